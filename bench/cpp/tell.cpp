@@ -106,10 +106,8 @@ void compare(const char *name, uint64_t batch)
     std::vector<double> times;
     std::vector<double> ratios;
     for (size_t run = 0; run < runs; run++) {
-        const double in_c =
-            nanoseconds(inbox, c_spawn(node, {batch, done}), c_spawn(node, {batch, done}));
-        times.push_back(
-            nanoseconds(inbox, node.spawn<Player>(batch, done), node.spawn<Player>(batch, done)));
+        const double in_c = nanoseconds(inbox, c_spawn(node, {batch, done}), c_spawn(node, {batch, done}));
+        times.push_back(nanoseconds(inbox, node.spawn<Player>(batch, done), node.spawn<Player>(batch, done)));
         ratios.push_back(times.back() / in_c);
     }
     std::sort(times.begin(), times.end());

@@ -30,8 +30,8 @@ typedef struct client {
     troupe_proxy_t *proxies[SERVICE_LEN];
 } client_t;
 
-static const troupe_service_t *const services[SERVICE_LEN] = {
-    &shop_desk_service, &shop_till_service, &shop_fleet_service};
+static const troupe_service_t *const services[SERVICE_LEN] = {&shop_desk_service, &shop_till_service,
+                                                              &shop_fleet_service};
 static const troupe_text_t customers = TROUPE_TEXT("customers");
 static troupe_node_t *own_node;
 static troupe_hub_t *hub;
@@ -74,8 +74,8 @@ static void client_stop(troupe_actor_t *self, void *state, troupe_err_t reason)
 }
 
 /* Returns OK if `on_result` will run, and EEND if the request is done and has no answer. */
-static troupe_err_t client_call(troupe_actor_t *self, const client_t *client, char *words,
-                                troupe_result_fn on_result, uintptr_t id)
+static troupe_err_t client_call(troupe_actor_t *self, const client_t *client, char *words, troupe_result_fn on_result,
+                                uintptr_t id)
 {
     const char *name = strsep(&words, " ");
     if (words == NULL) {
@@ -98,8 +98,8 @@ static troupe_err_t client_call(troupe_actor_t *self, const client_t *client, ch
         return troupe_proxy_ask(self, &request, on_result, (void *)id);
     }
     const troupe_subscribe_options_t quiet = {.size = sizeof(quiet), .no_ack = true};
-    const troupe_err_t err = strcmp(name, "watch") == 0 ? troupe_subscribe(self, feed, &quiet)
-                                                        : troupe_proxy_send(&request);
+    const troupe_err_t err =
+        strcmp(name, "watch") == 0 ? troupe_subscribe(self, feed, &quiet) : troupe_proxy_send(&request);
     return err == TROUPE_OK ? TROUPE_EEND : err;
 }
 
@@ -109,12 +109,10 @@ static shop_page_t page_of(const troupe_result_t *result)
     return result->error == TROUPE_OK ? *(const shop_page_t *)result->reply : error;
 }
 
-static troupe_err_t admin_receive(troupe_actor_t *self, void *state,
-                                  const troupe_message_t *message)
+static troupe_err_t admin_receive(troupe_actor_t *self, void *state, const troupe_message_t *message)
 {
     (void)state;
-    if (troupe_text_equal((troupe_text_t){message->body, message->size},
-                          troupe_text_from("demote"))) {
+    if (troupe_text_equal((troupe_text_t){message->body, message->size}, troupe_text_from("demote"))) {
         return troupe_hub_refresh(hub, troupe_text_from("CN=bob"), NULL, 0);
     }
     pthread_mutex_lock(&bob_lock);
@@ -139,8 +137,7 @@ static troupe_err_t gateway_send(troupe_actor_t *self, uintptr_t id, troupe_text
     return TROUPE_OK;
 }
 
-static troupe_err_t gateway_on_result(troupe_actor_t *self, void *state,
-                                      const troupe_result_t *result, void *id)
+static troupe_err_t gateway_on_result(troupe_actor_t *self, void *state, const troupe_result_t *result, void *id)
 {
     (void)state;
     troupe_release(self);
@@ -148,8 +145,7 @@ static troupe_err_t gateway_on_result(troupe_actor_t *self, void *state,
 }
 
 /* A session holds its mailbox during a call, which keeps its answers in order. */
-static troupe_err_t gateway_receive(troupe_actor_t *self, void *state,
-                                    const troupe_message_t *message)
+static troupe_err_t gateway_receive(troupe_actor_t *self, void *state, const troupe_message_t *message)
 {
     const troupe_text_t text = {message->body, message->size};
     if (!message->is_frame) {
@@ -159,13 +155,11 @@ static troupe_err_t gateway_receive(troupe_actor_t *self, void *state,
     char *rest = NULL;
     (void)snprintf(line, sizeof(line), "%.*s", (int)text.size, text.data);
     const uintptr_t id = strtoul(line, &rest, 10);
-    const troupe_err_t err =
-        client_call(self, state, rest + strspn(rest, " "), gateway_on_result, id);
+    const troupe_err_t err = client_call(self, state, rest + strspn(rest, " "), gateway_on_result, id);
     if (err == TROUPE_OK) {
         return troupe_hold(self, 0);
     }
-    return err == TROUPE_EEND ? TROUPE_OK
-                              : gateway_send(self, id, troupe_text_from(troupe_err_name(err)));
+    return err == TROUPE_EEND ? TROUPE_OK : gateway_send(self, id, troupe_text_from(troupe_err_name(err)));
 }
 
 /* ---- the hub --------------------------------------------------------------------------------- */
@@ -180,8 +174,7 @@ static troupe_err_t hub_authenticate(troupe_hub_request_t *request)
     /* Any token asks for a login that expires in one to two seconds. */
     const uint64_t expires_ms = request->data.size > 0 ? (uint64_t)(now.tv_sec + 2) * 1000 : 0;
     return err == TROUPE_OK
-               ? troupe_hub_admit_until(request, &(troupe_hub_session_t){user, user, &customers, 1},
-                                        expires_ms)
+               ? troupe_hub_admit_until(request, &(troupe_hub_session_t){user, user, &customers, 1}, expires_ms)
                : err;
 }
 
@@ -196,16 +189,13 @@ static void hub_disconnected(troupe_actor_t *self, void *context)
     client_stop(self, troupe_hub_state(self), TROUPE_OK);
 }
 
-static troupe_err_t hub_message(troupe_actor_t *self, const troupe_message_t *message,
-                                void *context)
+static troupe_err_t hub_message(troupe_actor_t *self, const troupe_message_t *message, void *context)
 {
     (void)context;
-    return troupe_hub_notify(self, "feed",
-                             troupe_hub_json((troupe_text_t){message->body, message->size}));
+    return troupe_hub_notify(self, "feed", troupe_hub_json((troupe_text_t){message->body, message->size}));
 }
 
-static troupe_err_t hub_on_result(troupe_actor_t *self, void *state, const troupe_result_t *result,
-                                  void *ticket)
+static troupe_err_t hub_on_result(troupe_actor_t *self, void *state, const troupe_result_t *result, void *ticket)
 {
     (void)state;
     troupe_hub_request_t *request = troupe_hub_resume(self, (troupe_hub_ticket_t)ticket);
@@ -224,16 +214,12 @@ static troupe_err_t hub_call(troupe_hub_request_t *request)
     troupe_hub_ticket_t ticket = 0;
     char words[REQUEST_SIZE];
     (void)snprintf(words, sizeof(words), "%.*s", (int)text.size, text.data);
-    troupe_err_t err =
-        troupe_hub_is_member(self, customers) ? troupe_hub_defer(request, &ticket) : TROUPE_EPERM;
-    err = err == TROUPE_OK ? client_call(self, troupe_hub_state(self), words, hub_on_result, ticket)
-                           : err;
+    troupe_err_t err = troupe_hub_is_member(self, customers) ? troupe_hub_defer(request, &ticket) : TROUPE_EPERM;
+    err = err == TROUPE_OK ? client_call(self, troupe_hub_state(self), words, hub_on_result, ticket) : err;
     if (err == TROUPE_EEND) {
         return troupe_hub_answer(request, troupe_hub_no_data());
     }
-    return err == TROUPE_OK
-               ? err
-               : troupe_hub_reject(request, troupe_err_name(err), troupe_hub_no_data());
+    return err == TROUPE_OK ? err : troupe_hub_reject(request, troupe_err_name(err), troupe_hub_no_data());
 }
 
 /* ---- the node -------------------------------------------------------------------------------- */
@@ -253,30 +239,24 @@ static troupe_err_t setup(troupe_node_t *node, troupe_config_t *config, void *ad
 {
     (void)config;
     static const troupe_behavior_t admin = {sizeof(admin), "admin", .receive = admin_receive};
-    static const troupe_behavior_t session = {sizeof(session),
-                                              "client",
-                                              sizeof(client_t),
-                                              .init = client_init,
-                                              .receive = gateway_receive,
-                                              .stop = client_stop};
-    static const troupe_hub_action_t action = {
-        .name = "call", .run = hub_call, .layout = &shop_page_layout};
+    static const troupe_behavior_t session = {
+        sizeof(session),    "client", sizeof(client_t), .init = client_init, .receive = gateway_receive,
+        .stop = client_stop};
+    static const troupe_hub_action_t action = {.name = "call", .run = hub_call, .layout = &shop_page_layout};
     static const troupe_hub_handler_t handler = {"shop", &action, .action_len = 1};
-    const troupe_hub_options_t hub_options = {.size = sizeof(hub_options),
-                                              .handlers = &handler,
-                                              .handler_len = 1,
-                                              .authenticate = hub_authenticate,
-                                              .state_size = sizeof(client_t),
-                                              .hooks = {.connected = hub_connected,
-                                                        .disconnected = hub_disconnected,
-                                                        .message = hub_message}};
-    const troupe_tls_options_t tls = {
-        .size = sizeof(tls),
-        .identities = &(troupe_tls_identity_t){NULL, "localhost.pem", "key.pem"},
-        .identities_len = 1,
-        .ca_file = "ca.pem",
-        .crl_file = "crl.pem",
-        .verify = TROUPE_TLS_VERIFY_REQUIRED};
+    const troupe_hub_options_t hub_options = {
+        .size = sizeof(hub_options),
+        .handlers = &handler,
+        .handler_len = 1,
+        .authenticate = hub_authenticate,
+        .state_size = sizeof(client_t),
+        .hooks = {.connected = hub_connected, .disconnected = hub_disconnected, .message = hub_message}};
+    const troupe_tls_options_t tls = {.size = sizeof(tls),
+                                      .identities = &(troupe_tls_identity_t){NULL, "localhost.pem", "key.pem"},
+                                      .identities_len = 1,
+                                      .ca_file = "ca.pem",
+                                      .crl_file = "crl.pem",
+                                      .verify = TROUPE_TLS_VERIFY_REQUIRED};
     const troupe_spawn_options_t spawn = {.size = sizeof(spawn), .name = "admin"};
     troupe_listener_options_t listener = TROUPE_LISTENER_OPTIONS_INIT;
     troupe_ref_t ref;

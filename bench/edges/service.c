@@ -51,13 +51,11 @@ static troupe_err_t feed_receive(troupe_actor_t *self, void *state, const troupe
     for (int i = 0; i < FEED_BATCH_LEN && feed_left > 0 && err == TROUPE_OK; i++, feed_left--) {
         err = troupe_publish(self, feed_topic, TROUPE_TYPE_BYTES, body, sizeof(body));
     }
-    return err == TROUPE_OK && feed_left > 0
-               ? troupe_timer_once(self, 1, FEED_PAUSE_MS, TROUPE_TYPE_BYTES, "", 0)
-               : err;
+    return err == TROUPE_OK && feed_left > 0 ? troupe_timer_once(self, 1, FEED_PAUSE_MS, TROUPE_TYPE_BYTES, "", 0)
+                                             : err;
 }
 
-static troupe_err_t news_watch(troupe_actor_t *self, void *state, troupe_call_t *call,
-                               const shop_amount_t *amount)
+static troupe_err_t news_watch(troupe_actor_t *self, void *state, troupe_call_t *call, const shop_amount_t *amount)
 {
     (void)amount;
     const troupe_subscribe_options_t options = {.size = sizeof(options), .no_ack = true};
@@ -105,8 +103,7 @@ static void till_stop(troupe_actor_t *self, void *state, troupe_err_t reason)
     sessions--;
 }
 
-static troupe_err_t till_add(troupe_actor_t *self, void *state, troupe_call_t *call,
-                             const shop_amount_t *amount)
+static troupe_err_t till_add(troupe_actor_t *self, void *state, troupe_call_t *call, const shop_amount_t *amount)
 {
     (void)self;
     const troupe_text_t user = troupe_call_principal(call);
@@ -124,8 +121,7 @@ static void desk_count_call(const troupe_call_t *call)
     bobs_calls += troupe_text_equal(troupe_call_principal(call), troupe_text_from("CN=bob"));
 }
 
-static troupe_err_t desk_note(troupe_actor_t *self, void *state, troupe_call_t *call,
-                              const shop_amount_t *amount)
+static troupe_err_t desk_note(troupe_actor_t *self, void *state, troupe_call_t *call, const shop_amount_t *amount)
 {
     (void)self;
     (void)state;
@@ -136,24 +132,20 @@ static troupe_err_t desk_note(troupe_actor_t *self, void *state, troupe_call_t *
     return TROUPE_OK;
 }
 
-static troupe_err_t desk_work(troupe_actor_t *self, void *state, troupe_call_t *call,
-                              const shop_amount_t *amount)
+static troupe_err_t desk_work(troupe_actor_t *self, void *state, troupe_call_t *call, const shop_amount_t *amount)
 {
     (void)desk_note(self, state, call, amount);
     return answer(call, "done");
 }
 
-static troupe_err_t desk_wait(troupe_actor_t *self, void *state, troupe_call_t *call,
-                              const shop_amount_t *amount)
+static troupe_err_t desk_wait(troupe_actor_t *self, void *state, troupe_call_t *call, const shop_amount_t *amount)
 {
     (void)state;
     troupe_due_t due;
     desk_count_call(call);
     troupe_err_t err = troupe_call_defer(call, &due);
     open_calls += err == TROUPE_OK;
-    return err == TROUPE_OK
-               ? troupe_timer_once(self, due.id, amount->n, TROUPE_TYPE_BYTES, &due, sizeof(due))
-               : err;
+    return err == TROUPE_OK ? troupe_timer_once(self, due.id, amount->n, TROUPE_TYPE_BYTES, &due, sizeof(due)) : err;
 }
 
 static troupe_err_t desk_receive(troupe_actor_t *self, void *state, const troupe_message_t *message)
@@ -164,8 +156,7 @@ static troupe_err_t desk_receive(troupe_actor_t *self, void *state, const troupe
     return call != NULL ? answer(call, "done") : TROUPE_OK;
 }
 
-static troupe_err_t desk_fetch(troupe_actor_t *self, void *state, troupe_call_t *call,
-                               const shop_amount_t *amount)
+static troupe_err_t desk_fetch(troupe_actor_t *self, void *state, troupe_call_t *call, const shop_amount_t *amount)
 {
     (void)self;
     (void)state;
@@ -173,8 +164,7 @@ static troupe_err_t desk_fetch(troupe_actor_t *self, void *state, troupe_call_t 
     return amount->n <= sizeof(filler) ? troupe_call_reply(call, &page) : TROUPE_ETOOBIG;
 }
 
-static troupe_err_t desk_count(troupe_actor_t *self, void *state, troupe_call_t *call,
-                               const shop_amount_t *amount)
+static troupe_err_t desk_count(troupe_actor_t *self, void *state, troupe_call_t *call, const shop_amount_t *amount)
 {
     (void)self;
     (void)state;
@@ -184,8 +174,7 @@ static troupe_err_t desk_count(troupe_actor_t *self, void *state, troupe_call_t 
     return answer(call, text);
 }
 
-static troupe_err_t desk_publish(troupe_actor_t *self, void *state, troupe_call_t *call,
-                                 const shop_amount_t *amount)
+static troupe_err_t desk_publish(troupe_actor_t *self, void *state, troupe_call_t *call, const shop_amount_t *amount)
 {
     (void)state;
     feed_left += amount->n;
@@ -210,8 +199,7 @@ static troupe_err_t mute_receive(troupe_actor_t *self, void *state, const troupe
     return TROUPE_OK;
 }
 
-static troupe_err_t fleet_on_timeout(troupe_actor_t *self, void *state, const troupe_reply_t *reply,
-                                     void *context)
+static troupe_err_t fleet_on_timeout(troupe_actor_t *self, void *state, const troupe_reply_t *reply, void *context)
 {
     (void)state;
     (void)reply;
@@ -220,21 +208,18 @@ static troupe_err_t fleet_on_timeout(troupe_actor_t *self, void *state, const tr
     return TROUPE_OK;
 }
 
-static troupe_err_t fleet_report(troupe_actor_t *self, void *state, troupe_call_t *call,
-                                 const shop_amount_t *amount)
+static troupe_err_t fleet_report(troupe_actor_t *self, void *state, troupe_call_t *call, const shop_amount_t *amount)
 {
     ++*(uint32_t *)state;
     desk_count_call(call);
     if (amount->n == 0) {
         return TROUPE_OK;
     }
-    const troupe_err_t err =
-        troupe_ask(self, mute, TROUPE_TYPE_BYTES, "", 0, amount->n, fleet_on_timeout, NULL);
+    const troupe_err_t err = troupe_ask(self, mute, TROUPE_TYPE_BYTES, "", 0, amount->n, fleet_on_timeout, NULL);
     return err == TROUPE_OK ? troupe_hold(self, 0) : err;
 }
 
-static troupe_err_t fleet_reports(troupe_actor_t *self, void *state, troupe_call_t *call,
-                                  const shop_amount_t *amount)
+static troupe_err_t fleet_reports(troupe_actor_t *self, void *state, troupe_call_t *call, const shop_amount_t *amount)
 {
     (void)self;
     (void)amount;
@@ -245,8 +230,7 @@ static troupe_err_t fleet_reports(troupe_actor_t *self, void *state, troupe_call
 
 /* ---- the node -------------------------------------------------------------------------------- */
 
-static troupe_err_t on_due(troupe_actor_t *self, void *state, troupe_due_t due,
-                           troupe_due_event_t event)
+static troupe_err_t on_due(troupe_actor_t *self, void *state, troupe_due_t due, troupe_due_event_t event)
 {
     if (event == TROUPE_DUE_ROOM) {
         return news_flush(self, state);
@@ -257,11 +241,10 @@ static troupe_err_t on_due(troupe_actor_t *self, void *state, troupe_due_t due,
 }
 
 /* The desk blocks its dispatcher, so all other actors are on the second one. */
-static troupe_err_t serve(troupe_node_t *node, troupe_servant_t servant,
-                          troupe_instances_t instances)
+static troupe_err_t serve(troupe_node_t *node, troupe_servant_t servant, troupe_instances_t instances)
 {
-    const troupe_spawn_options_t spawn = {
-        .size = sizeof(spawn), .place = TROUPE_PLACE(instances == TROUPE_INSTANCE_SINGLE ? 0 : 1)};
+    const troupe_spawn_options_t spawn = {.size = sizeof(spawn),
+                                          .place = TROUPE_PLACE(instances == TROUPE_INSTANCE_SINGLE ? 0 : 1)};
     const troupe_serve_options_t options = {
         .size = sizeof(options), .instances = instances, .permit = desk_permit, .spawn = &spawn};
     troupe_ref_t ref;
@@ -275,15 +258,12 @@ static troupe_err_t setup(troupe_node_t *node, troupe_config_t *config, void *us
     (void)user;
     static const troupe_behavior_t publisher = {sizeof(publisher), "feed", .receive = feed_receive};
     static const troupe_behavior_t desk = {sizeof(desk), "desk", .receive = desk_receive};
-    static const troupe_behavior_t news = {sizeof(news), "news", sizeof(news_t),
-                                           .receive = news_receive};
-    static const troupe_behavior_t till = {sizeof(till), "till", sizeof(uint32_t),
-                                           .init = till_init, .stop = till_stop};
+    static const troupe_behavior_t news = {sizeof(news), "news", sizeof(news_t), .receive = news_receive};
+    static const troupe_behavior_t till = {sizeof(till), "till", sizeof(uint32_t), .init = till_init,
+                                           .stop = till_stop};
     static const troupe_behavior_t silent = {sizeof(silent), "mute", .receive = mute_receive};
-    static const troupe_behavior_t fleet = {sizeof(fleet), "fleet", sizeof(uint32_t),
-                                            .receive = mute_receive};
-    static const shop_fleet_methods_t fleet_methods = {.report = fleet_report,
-                                                       .reports = fleet_reports};
+    static const troupe_behavior_t fleet = {sizeof(fleet), "fleet", sizeof(uint32_t), .receive = mute_receive};
+    static const shop_fleet_methods_t fleet_methods = {.report = fleet_report, .reports = fleet_reports};
     static const shop_till_methods_t till_methods = {.add = till_add};
     static const shop_news_methods_t news_methods = {.watch = news_watch};
     static const shop_desk_methods_t desk_methods = {.work = desk_work,
@@ -298,18 +278,10 @@ static troupe_err_t setup(troupe_node_t *node, troupe_config_t *config, void *us
     err = err == TROUPE_OK ? troupe_topic_open(node, "feed", 4, NULL, &feed_topic) : err;
     err = err == TROUPE_OK ? troupe_node_spawn(node, &publisher, &spawn, &feed) : err;
     err = err == TROUPE_OK ? troupe_node_spawn(node, &silent, &spawn, &mute) : err;
-    err = err == TROUPE_OK
-              ? serve(node, shop_fleet_servant(&fleet_methods, &fleet), TROUPE_INSTANCE_KEY)
-              : err;
-    err = err == TROUPE_OK
-              ? serve(node, shop_till_servant(&till_methods, &till), TROUPE_INSTANCE_CALLER)
-              : err;
-    err = err == TROUPE_OK
-              ? serve(node, shop_news_servant(&news_methods, &news), TROUPE_INSTANCE_CALL)
-              : err;
-    err = err == TROUPE_OK
-              ? serve(node, shop_desk_servant(&desk_methods, &desk), TROUPE_INSTANCE_SINGLE)
-              : err;
+    err = err == TROUPE_OK ? serve(node, shop_fleet_servant(&fleet_methods, &fleet), TROUPE_INSTANCE_KEY) : err;
+    err = err == TROUPE_OK ? serve(node, shop_till_servant(&till_methods, &till), TROUPE_INSTANCE_CALLER) : err;
+    err = err == TROUPE_OK ? serve(node, shop_news_servant(&news_methods, &news), TROUPE_INSTANCE_CALL) : err;
+    err = err == TROUPE_OK ? serve(node, shop_desk_servant(&desk_methods, &desk), TROUPE_INSTANCE_SINGLE) : err;
     (void)dprintf(STDOUT_FILENO, "%s\n", err == TROUPE_OK ? "ready" : troupe_err_name(err));
     return err;
 }

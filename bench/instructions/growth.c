@@ -56,12 +56,10 @@ __attribute__((noinline)) void count_end(void)
     (void)putchar('\n');
 }
 
-static void growth_count(const char *name, uint32_t step, growth_op_fn *op, uint32_t first,
-                         uint32_t len)
+static void growth_count(const char *name, uint32_t step, growth_op_fn *op, uint32_t first, uint32_t len)
 {
     if (op != NULL && len >= GROWTH_OPS) {
-        (void)printf("%s %s %u %u %d", growth_case->name, name, len, GROWTH_OPS,
-                     (growth_case->linear & step) != 0);
+        (void)printf("%s %s %u %u %d", growth_case->name, name, len, GROWTH_OPS, (growth_case->linear & step) != 0);
         count_begin();
         growth_run(op, first % (len / GROWTH_OPS), len / GROWTH_OPS, len);
         count_end();
@@ -72,8 +70,7 @@ static void growth_measure(uint32_t len)
 {
     growth_start(len);
     for (uint32_t at = 0; at < len; at += GROWTH_FILL_LEN) {
-        growth_run(growth_case->add, at, 1,
-                   at + GROWTH_FILL_LEN < len ? at + GROWTH_FILL_LEN : len);
+        growth_run(growth_case->add, at, 1, at + GROWTH_FILL_LEN < len ? at + GROWTH_FILL_LEN : len);
     }
     for (uint32_t round = 0; round < GROWTH_ROUNDS; round++) {
         growth_count("remove", GROWTH_REMOVE, growth_case->remove, round, len);

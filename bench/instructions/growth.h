@@ -19,11 +19,11 @@
 typedef troupe_err_t growth_op_fn(uint32_t index);
 
 /* Defines an operation that is one expression, in which `i` is the index. */
-#define OP(name, ...)                                                                              \
-    static troupe_err_t name(uint32_t i)                                                           \
-    {                                                                                              \
-        (void)i;                                                                                   \
-        return __VA_ARGS__;                                                                        \
+#define OP(name, ...)                                                                                                  \
+    static troupe_err_t name(uint32_t i)                                                                               \
+    {                                                                                                                  \
+        (void)i;                                                                                                       \
+        return __VA_ARGS__;                                                                                            \
     }
 
 enum { GROWTH_ADD = 1, GROWTH_USE = 2, GROWTH_MISS = 4, GROWTH_REMOVE = 8 };

@@ -55,15 +55,13 @@ static troupe_err_t session_init(troupe_actor_t *self, void *state, const void *
     return growth_case->variant == TCP ? troupe_audience_join(self, audience) : TROUPE_OK;
 }
 
-static troupe_err_t session_receive(troupe_actor_t *self, void *state,
-                                    const troupe_message_t *message)
+static troupe_err_t session_receive(troupe_actor_t *self, void *state, const troupe_message_t *message)
 {
     (void)state;
     return troupe_session_send(self, message->body, message->size);
 }
 
-static troupe_err_t mirror_echo(troupe_actor_t *self, void *state, troupe_call_t *call,
-                                const load_number_t *number)
+static troupe_err_t mirror_echo(troupe_actor_t *self, void *state, troupe_call_t *call, const load_number_t *number)
 {
     (void)self, (void)state;
     troupe_due_t due;
@@ -80,8 +78,7 @@ static void node_serve(uint32_t len)
         services[i] = load_mirror_service;
         services[i].hash += i;
         servant.service = &services[i];
-        MUST(troupe_serve(node, &servant, OPTIONS(serve_options, .name = growth_text("s#", i)),
-                          &ref));
+        MUST(troupe_serve(node, &servant, OPTIONS(serve_options, .name = growth_text("s#", i)), &ref));
     }
 }
 
@@ -97,8 +94,7 @@ static void node_listen(const char *address)
         listener.session.transport = TROUPE_TRANSPORT_DATAGRAM;
     }
     listener.session.framing.kind = TROUPE_FRAMING_LINE;
-    MUST(troupe_audience_open(node, OPTIONS(audience_options, .framing = listener.session.framing),
-                              &audience));
+    MUST(troupe_audience_open(node, OPTIONS(audience_options, .framing = listener.session.framing), &audience));
     MUST(troupe_node_listen(node, &listener, &ref));
 }
 
@@ -119,8 +115,7 @@ static void client_send(uint32_t i, const void *data, size_t size)
 static troupe_err_t client_say(uint32_t i, const char *text)
 {
     client_send(i, input, (size_t)snprintf(input, sizeof(input), "%sPING\r\n", text));
-    for (size_t size = 0;
-         memmem(input, size, growth_case->variant == NATS ? "PONG" : "PING", 4) == NULL;) {
+    for (size_t size = 0; memmem(input, size, growth_case->variant == NATS ? "PONG" : "PING", 4) == NULL;) {
         const ssize_t got = recv(clients[i], input + size, sizeof(input) - size, 0);
         CHECK(got > 0);
         size += (size_t)got;
@@ -150,8 +145,7 @@ static void client_call(uint32_t i, uint64_t id)
 static troupe_err_t client_use(uint32_t i)
 {
     if (growth_case->variant != ENDPOINT) {
-        return client_say(i, growth_case->variant == NATS ? growth_text("PUB a.#.z 0\r\n\r\n", i)
-                                                          : "");
+        return client_say(i, growth_case->variant == NATS ? growth_text("PUB a.#.z 0\r\n\r\n", i) : "");
     }
     struct {
         uint16_t flags, status;
@@ -190,14 +184,12 @@ static troupe_err_t client_open(uint32_t i)
     CHECK(bind(clients[i], (const struct sockaddr *)&own, sizeof(own)) == 0);
     CHECK(connect(clients[i], (const struct sockaddr *)&address, sizeof(address)) == 0);
     (void)setsockopt(clients[i], IPPROTO_TCP, TCP_NODELAY, &(int){1}, sizeof(int));
-    (void)setsockopt(clients[i], SOL_SOCKET, SO_RCVTIMEO, &(struct timeval){.tv_sec = 120},
-                     sizeof(struct timeval));
+    (void)setsockopt(clients[i], SOL_SOCKET, SO_RCVTIMEO, &(struct timeval){.tv_sec = 120}, sizeof(struct timeval));
     return growth_case->variant != NATS
                ? client_use(i)
-               : client_say(i,
-                            growth_text("CONNECT {\"verbose\":false,\"auth_token\":\"t#\"}\r\nSUB "
-                                        "a.#.z a\r\nSUB _INBOX.#.* b\r\n",
-                                        i));
+               : client_say(i, growth_text("CONNECT {\"verbose\":false,\"auth_token\":\"t#\"}\r\nSUB "
+                                           "a.#.z a\r\nSUB _INBOX.#.* b\r\n",
+                                           i));
 }
 
 OP(client_set_up, client_open(0))
@@ -223,9 +215,8 @@ OP(nats_unsubscribe, client_say(0, growth_text("UNSUB #\r\n", i)))
 
 /* ---- the table ------------------------------------------------------------------------------- */
 
-#define CLIENTS(port)                                                                              \
-    client_open, client_use, NULL, client_close, .variant = (port), .len_max = CLIENTS_MAX
-#define SUBSCRIPTIONS(lines)                                                                       \
+#define CLIENTS(port) client_open, client_use, NULL, client_close, .variant = (port), .len_max = CLIENTS_MAX
+#define SUBSCRIPTIONS(lines)                                                                                           \
     nats_add, nats_publish, nats_request, nats_unsubscribe, client_set_up, lines, .variant = NATS
 
 /* The columns are add, use, miss, remove and set-up. */
@@ -267,12 +258,10 @@ void growth_start(uint32_t len)
     char address[64];
     const int file = mkstemp(users);
     for (uint32_t i = 0; i < len && growth_case->flags == USERS; i++) {
-        CHECK(dprintf(file, "%s", growth_text("user u#\ntoken t#\npublish >\nsubscribe >\n", i)) >
-              0);
+        CHECK(dprintf(file, "%s", growth_text("user u#\ntoken t#\npublish >\nsubscribe >\n", i)) > 0);
     }
     host.s_addr = htonl(UINT32_C(0x7f800000) | (uint32_t)getpid());
-    (void)snprintf(address, sizeof(address), "%s:%u",
-                   inet_ntop(AF_INET, &host, input, sizeof(input)), port);
+    (void)snprintf(address, sizeof(address), "%s:%u", inet_ntop(AF_INET, &host, input, sizeof(input)), port);
     MUST(troupe_node_create(OPTIONS(node_options, .dispatchers = 1, .log_level = TROUPE_LOG_ERROR,
                                     .nats_address = port == NATS ? address : NULL,
                                     .nats_users_file = growth_case->flags == USERS ? users : NULL,
@@ -297,12 +286,11 @@ void growth_start(uint32_t len)
 void growth_stop(void)
 {
     const int64_t end_ns = slow_ns + NS_PER_S / 100; /* The clock must not go back. */
-    (void)clock_nanosleep(CLOCK_MONOTONIC, TIMER_ABSTIME,
-                          &(struct timespec){end_ns / NS_PER_S, end_ns % NS_PER_S}, NULL);
+    (void)clock_nanosleep(CLOCK_MONOTONIC, TIMER_ABSTIME, &(struct timespec){end_ns / NS_PER_S, end_ns % NS_PER_S},
+                          NULL);
     slow_ns = 0;
     for (uint32_t i = 0; i < CLIENTS_MAX && clients[i] != 0; i++) {
-        (void)setsockopt(clients[i], SOL_SOCKET, SO_LINGER, &(struct linger){1, 0},
-                         sizeof(struct linger));
+        (void)setsockopt(clients[i], SOL_SOCKET, SO_LINGER, &(struct linger){1, 0}, sizeof(struct linger));
         (void)close(clients[i]);
         clients[i] = 0;
     }

@@ -71,8 +71,7 @@ static troupe_err_t or_missing(troupe_err_t err)
 }
 
 /* A blob is a command. */
-static troupe_err_t actor_receive(troupe_actor_t *self, void *state,
-                                  const troupe_message_t *message)
+static troupe_err_t actor_receive(troupe_actor_t *self, void *state, const troupe_message_t *message)
 {
     (void)state;
     if (message->type.id == TROUPE_TYPE_BLOB.id) {
@@ -89,8 +88,7 @@ static troupe_err_t actor_receive(troupe_actor_t *self, void *state,
 
 static const troupe_behavior_t actor = {.size = sizeof(actor), .receive = actor_receive};
 
-static troupe_err_t on_reply(troupe_actor_t *self, void *state, const troupe_reply_t *reply,
-                             void *context)
+static troupe_err_t on_reply(troupe_actor_t *self, void *state, const troupe_reply_t *reply, void *context)
 {
     (void)self, (void)state, (void)reply, (void)context;
     return TROUPE_OK;
@@ -103,8 +101,7 @@ static troupe_err_t tell(troupe_ref_t to)
 
 /* ---- actors ---------------------------------------------------------------------------------- */
 
-OP(child_spawn, troupe_spawn(run.self, &actor, OPTIONS(spawn_options, .name = growth_text("n#", i)),
-                             &things[i].ref))
+OP(child_spawn, troupe_spawn(run.self, &actor, OPTIONS(spawn_options, .name = growth_text("n#", i)), &things[i].ref))
 
 static troupe_err_t child_tell(uint32_t i)
 {
@@ -129,10 +126,9 @@ static troupe_err_t unwatch(uint32_t i)
     return TROUPE_OK;
 }
 
-OP(timer_set, (has(IN_ENTITY) ? troupe_entity_timer_once
-                              : troupe_timer_once)(run.self, i, GROWTH_FOREVER_MS + i, BYTES))
-OP(timer_fire,
-   (has(IN_ENTITY) ? troupe_entity_timer_once : troupe_timer_once)(run.self, i, 1, BYTES))
+OP(timer_set,
+   (has(IN_ENTITY) ? troupe_entity_timer_once : troupe_timer_once)(run.self, i, GROWTH_FOREVER_MS + i, BYTES))
+OP(timer_fire, (has(IN_ENTITY) ? troupe_entity_timer_once : troupe_timer_once)(run.self, i, 1, BYTES))
 
 static troupe_err_t timer_cancel(uint32_t i)
 {
@@ -155,11 +151,10 @@ static uint64_t router_key(const troupe_message_t *message)
     return message->size;
 }
 
-OP(router_set_up,
-   troupe_router_spawn(run.self,
-                       OPTIONS(router_options, .route = (troupe_route_t)growth_case->variant,
-                               .hash_key = router_key, .routees = &things[0].ref, .routees_len = 1),
-                       &run.target))
+OP(router_set_up, troupe_router_spawn(run.self,
+                                      OPTIONS(router_options, .route = (troupe_route_t)growth_case->variant,
+                                              .hash_key = router_key, .routees = &things[0].ref, .routees_len = 1),
+                                      &run.target))
 OP(routee_add, troupe_router_add(run.self, run.target, things[i].ref))
 OP(routee_remove, troupe_router_remove(run.self, run.target, things[i].ref))
 OP(target_tell, tell(run.target))
@@ -168,8 +163,7 @@ static troupe_err_t type_add(uint32_t i)
 {
     (void)i;
     troupe_type_t type;
-    return troupe_type_register(run.node, OPTIONS(type_options, .name = name_of(run.serial++)),
-                                &type);
+    return troupe_type_register(run.node, OPTIONS(type_options, .name = name_of(run.serial++)), &type);
 }
 
 static troupe_err_t type_find(uint32_t i)
@@ -204,16 +198,14 @@ static troupe_err_t subscription_change(uint32_t i, bool is_on)
 {
     const uint32_t variant = growth_case->variant;
     const char *name = name_of(i);
-    troupe_subscribe_options_t *options =
-        OPTIONS(subscribe_options, .id = variant == OWN_ID ? i : 0,
-                .cluster = variant == CLUSTER_ACK, .timeout_ms = GROWTH_FOREVER_MS);
+    troupe_subscribe_options_t *options = OPTIONS(subscribe_options, .id = variant == OWN_ID ? i : 0,
+                                                  .cluster = variant == CLUSTER_ACK, .timeout_ms = GROWTH_FOREVER_MS);
     if (variant == IN_GROUP || variant == OWN_GROUP) {
         options->group = growth_text(TROUPE_QUEUE_GROUP "#", variant == OWN_GROUP ? i : 0);
         options->group_size = strlen(options->group);
     }
     if (strpbrk(name, "*>") != NULL) {
-        return (is_on ? troupe_subscribe_pattern
-                      : troupe_unsubscribe_pattern)(run.self, name, strlen(name), options);
+        return (is_on ? troupe_subscribe_pattern : troupe_unsubscribe_pattern)(run.self, name, strlen(name), options);
     }
     return (is_on ? troupe_subscribe : troupe_unsubscribe)(run.self, topic_of(name), options);
 }
@@ -229,12 +221,11 @@ static troupe_err_t publish(uint32_t i)
 
 OP(publish_new, publish(run.len + run.serial++))
 OP(publish_same, troupe_publish_name(run.self, "t", 1, BYTES))
-OP(publish_keyed, troupe_publish_with(run.self, topic_of("t"),
-                                      OPTIONS(publish_options, .to = TROUPE_TO_GROUPS,
-                                              .routing = TROUPE_ROUTING_HASH, .key = i),
-                                      BYTES))
-OP(publish_lossy, troupe_publish_with(run.self, things[i].topic,
-                                      OPTIONS(publish_options, .never_wait = true), BYTES))
+OP(publish_keyed,
+   troupe_publish_with(run.self, topic_of("t"),
+                       OPTIONS(publish_options, .to = TROUPE_TO_GROUPS, .routing = TROUPE_ROUTING_HASH, .key = i),
+                       BYTES))
+OP(publish_lossy, troupe_publish_with(run.self, things[i].topic, OPTIONS(publish_options, .never_wait = true), BYTES))
 
 static troupe_err_t publish_confirmed(uint32_t i)
 {
@@ -264,13 +255,9 @@ OP(path_send, troupe_send(run.self, growth_text("/user/driver/n#", i), NULL, BYT
 OP(path_remove, troupe_remove(run.self, NULL))
 OP(history_append,
    troupe_history_append(run.self, TEXT(name_of(i)),
-                         &(troupe_history_retention_t){.len_max = run.len,
-                                                       .size_max = TROUPE_HISTORY_SIZE_MAX},
-                         BYTES))
-OP(history_read,
-   troupe_history_subscribe(run.self, TEXT(name_of(i)),
-                            OPTIONS(history_options, .last = 1, .is_replay_only = true),
-                            &things[i].ref))
+                         &(troupe_history_retention_t){.len_max = run.len, .size_max = TROUPE_HISTORY_SIZE_MAX}, BYTES))
+OP(history_read, troupe_history_subscribe(run.self, TEXT(name_of(i)),
+                                          OPTIONS(history_options, .last = 1, .is_replay_only = true), &things[i].ref))
 
 /* ---- backlogs -------------------------------------------------------------------------------- */
 
@@ -279,12 +266,10 @@ enum { DROPS_NEWEST = 4, DROPS_OLDEST, STASHES, FAILS };
 
 static troupe_subscribe_options_t backlog_policy(void)
 {
-    return *OPTIONS(subscribe_options, .slow = (troupe_slow_t)growth_case->variant,
-                    .queue_len_max = run.len);
+    return *OPTIONS(subscribe_options, .slow = (troupe_slow_t)growth_case->variant, .queue_len_max = run.len);
 }
 
-static troupe_err_t worker_resume(troupe_actor_t *self, void *state, const troupe_reply_t *reply,
-                                  void *context)
+static troupe_err_t worker_resume(troupe_actor_t *self, void *state, const troupe_reply_t *reply, void *context)
 {
     (void)state, (void)reply, (void)context;
     troupe_unstash_all(self);
@@ -293,8 +278,7 @@ static troupe_err_t worker_resume(troupe_actor_t *self, void *state, const troup
 }
 
 /* It handles one message each time that its ask is answered. */
-static troupe_err_t worker_receive(troupe_actor_t *self, void *state,
-                                   const troupe_message_t *message)
+static troupe_err_t worker_receive(troupe_actor_t *self, void *state, const troupe_message_t *message)
 {
     (void)state, (void)message;
     if (growth_case->variant == FAILS) {
@@ -317,15 +301,13 @@ static troupe_err_t worker_init(troupe_actor_t *self, void *state, const void *a
 
 static troupe_err_t backlog_set_up(uint32_t len)
 {
-    static const troupe_behavior_t worker = {
-        .size = sizeof(worker), .init = worker_init, .receive = worker_receive};
+    static const troupe_behavior_t worker = {.size = sizeof(worker), .init = worker_init, .receive = worker_receive};
     const uint32_t variant = growth_case->variant;
-    return troupe_spawn(
-        run.self, &worker,
-        OPTIONS(spawn_options,
-                .mailbox_len_max = variant == DROPS_NEWEST || variant == DROPS_OLDEST ? len : 0,
-                .overflow = variant == DROPS_OLDEST),
-        &run.target);
+    return troupe_spawn(run.self, &worker,
+                        OPTIONS(spawn_options,
+                                .mailbox_len_max = variant == DROPS_NEWEST || variant == DROPS_OLDEST ? len : 0,
+                                .overflow = variant == DROPS_OLDEST),
+                        &run.target);
 }
 
 static troupe_err_t backlog_take(uint32_t i)
@@ -344,8 +326,7 @@ static troupe_err_t backlog_take(uint32_t i)
 
 /* ---- services -------------------------------------------------------------------------------- */
 
-static troupe_err_t mirror_echo(troupe_actor_t *self, void *state, troupe_call_t *call,
-                                const load_number_t *number)
+static troupe_err_t mirror_echo(troupe_actor_t *self, void *state, troupe_call_t *call, const load_number_t *number)
 {
     (void)self, (void)state;
     troupe_due_t due;
@@ -372,8 +353,7 @@ static troupe_err_t proxy_open(uint32_t i)
 {
     troupe_proxy_close(&things[i].proxy);
     return troupe_proxy_open(
-        run.node, OPTIONS(proxy_options, .service = service_of(i), .timeout_ms = GROWTH_FOREVER_MS),
-        &things[i].proxy);
+        run.node, OPTIONS(proxy_options, .service = service_of(i), .timeout_ms = GROWTH_FOREVER_MS), &things[i].proxy);
 }
 
 static troupe_err_t serve(uint32_t i)
@@ -393,10 +373,8 @@ OP(service_set_up, serve(0))
 static troupe_err_t call_begin(uint32_t i, bool is_deferred, troupe_slot_t **ret_slot)
 {
     const troupe_request_t request = {
-        things[things[i].proxy != NULL ? i : 0].proxy, load_mirror_service.methods,
-        &(load_number_t){is_deferred},
-        OPTIONS(call_options,
-                .key = TEXT(growth_case->variant == TROUPE_INSTANCE_KEY ? name_of(i) : ""))};
+        things[things[i].proxy != NULL ? i : 0].proxy, load_mirror_service.methods, &(load_number_t){is_deferred},
+        OPTIONS(call_options, .key = TEXT(growth_case->variant == TROUPE_INSTANCE_KEY ? name_of(i) : ""))};
     return troupe_proxy_begin(&request, ret_slot);
 }
 
@@ -430,8 +408,8 @@ static troupe_err_t caller_add(uint32_t i)
 static troupe_err_t entity_run(const char *key, command_t command)
 {
     run.commands++;
-    return troupe_inbox_entity_tell(run.inbox, troupe_entity(run.kind, key), TROUPE_TYPE_BLOB,
-                                    &command, sizeof(command), GROWTH_FOREVER_MS);
+    return troupe_inbox_entity_tell(run.inbox, troupe_entity(run.kind, key), TROUPE_TYPE_BLOB, &command,
+                                    sizeof(command), GROWTH_FOREVER_MS);
 }
 
 OP(state_save, troupe_entity_save(run.self, BYTES))
@@ -455,9 +433,9 @@ static troupe_err_t produce(uint32_t i)
     if (things[own].producer == NULL) {
         MUST(troupe_producer_open(run.node, name_of(i), 0, &things[own].producer));
     }
-    return troupe_producer_send_with(
-        things[own].producer, OPTIONS(entry_options, .id = TEXT(growth_text("#", run.serial++))),
-        BYTES, GROWTH_FOREVER_MS);
+    return troupe_producer_send_with(things[own].producer,
+                                     OPTIONS(entry_options, .id = TEXT(growth_text("#", run.serial++))), BYTES,
+                                     GROWTH_FOREVER_MS);
 }
 
 static troupe_err_t producer_close(uint32_t i)
@@ -467,8 +445,7 @@ static troupe_err_t producer_close(uint32_t i)
 }
 
 OP(consumer_add,
-   troupe_consumer_spawn(run.self, OPTIONS(consumer_options, .topic = "t", .name = name_of(i)),
-                         &things[i].ref))
+   troupe_consumer_spawn(run.self, OPTIONS(consumer_options, .topic = "t", .name = name_of(i)), &things[i].ref))
 
 /* ---- the hub --------------------------------------------------------------------------------- */
 
@@ -482,8 +459,7 @@ static troupe_err_t hub_connect(uint32_t i)
 {
     const troupe_text_t user = TEXT(growth_text("u#", i));
     const troupe_text_t group = TEXT(name_of(i));
-    return troupe_hub_probe_open(run.hub, &(troupe_hub_session_t){user, user, &group, 1},
-                                 &things[i].probe);
+    return troupe_hub_probe_open(run.hub, &(troupe_hub_session_t){user, user, &group, 1}, &things[i].probe);
 }
 
 static troupe_err_t hub_disconnect(uint32_t i)
@@ -496,10 +472,9 @@ static troupe_err_t hub_set_up(uint32_t len)
 {
     (void)len;
     static const troupe_hub_group_rule_t rule = {.prefix = "present", .has_presence = true};
-    MUST(troupe_hub_open(run.node,
-                         OPTIONS(hub_options, .hooks.may_join = hub_may_join, .group_rules = &rule,
-                                 .group_rule_len = 1),
-                         &run.hub));
+    MUST(troupe_hub_open(
+        run.node, OPTIONS(hub_options, .hooks.may_join = hub_may_join, .group_rules = &rule, .group_rule_len = 1),
+        &run.hub));
     return growth_case->add != hub_connect ? hub_connect(0) : TROUPE_OK;
 }
 
@@ -507,8 +482,7 @@ static troupe_err_t hub_post(uint32_t i)
 {
     const troupe_hub_target_kind_t kind = (troupe_hub_target_kind_t)growth_case->variant;
     const troupe_hub_broadcast_t news = {
-        .to = {.kind = kind,
-               .id = TEXT(kind == TROUPE_HUB_GROUP ? name_of(i) : growth_text("u#", i))},
+        .to = {.kind = kind, .id = TEXT(kind == TROUPE_HUB_GROUP ? name_of(i) : growth_text("u#", i))},
         .action = "news"};
     return troupe_hub_post(run.hub, &news, GROWTH_FOREVER_MS);
 }
@@ -516,22 +490,20 @@ static troupe_err_t hub_post(uint32_t i)
 static troupe_err_t hub_join(uint32_t i)
 {
     troupe_hub_heard_t answer;
-    return troupe_hub_probe_call(things[0].probe, "@join", growth_text("{\"group\":\"n#\"}", i),
-                                 1000, &answer);
+    return troupe_hub_probe_call(things[0].probe, "@join", growth_text("{\"group\":\"n#\"}", i), 1000, &answer);
 }
 
 static troupe_err_t hub_leave(uint32_t i)
 {
     troupe_hub_heard_t answer;
-    return troupe_hub_probe_call(things[0].probe, "@leave", growth_text("{\"group\":\"n#\"}", i),
-                                 1000, &answer);
+    return troupe_hub_probe_call(things[0].probe, "@leave", growth_text("{\"group\":\"n#\"}", i), 1000, &answer);
 }
 
 /* ---- the table ------------------------------------------------------------------------------- */
 
-#define ROUTER(route)                                                                              \
-    routee_add, target_tell, routee_remove, routee_remove, router_set_up,                          \
-        .variant = TROUPE_ROUTE_##route, .flags = MEMBERS
+#define ROUTER(route)                                                                                                  \
+    routee_add, target_tell, routee_remove, routee_remove, router_set_up, .variant = TROUPE_ROUTE_##route,             \
+                                                                          .flags = MEMBERS
 #define BY_NAME(name) subscribe, publish, publish, unsubscribe, .text = (name)
 #define ON_ONE_TOPIC(use) subscribe, use, unsubscribe, unsubscribe, .text = "t"
 #define MAILBOX(state) target_tell, NULL, NULL, backlog_take, backlog_set_up, .variant = (state)
@@ -540,9 +512,8 @@ static troupe_err_t hub_leave(uint32_t i)
 #define OF_INBOX .flags = TOPICS | INBOX
 /* Both sizes must be on one side of the mark from which each send also spends credit, or drops. */
 #define UNTHROTTLED .len_max = 3000
-#define HUB(group, to)                                                                             \
-    hub_connect, hub_post, hub_post, hub_disconnect, hub_set_up, group, TROUPE_HUB_##to,           \
-        .flags = ON_THREAD
+#define HUB(group, to)                                                                                                 \
+    hub_connect, hub_post, hub_post, hub_disconnect, hub_set_up, group, TROUPE_HUB_##to, .flags = ON_THREAD
 
 /* The columns are add, use, miss, remove and set-up. */
 /* clang-format off */
@@ -632,8 +603,7 @@ static void run_settle(void)
 static void run_in(troupe_ref_t ref, command_t command)
 {
     run.commands++;
-    MUST(troupe_inbox_tell(run.inbox, ref, TROUPE_TYPE_BLOB, &command, sizeof(command),
-                           GROWTH_FOREVER_MS));
+    MUST(troupe_inbox_tell(run.inbox, ref, TROUPE_TYPE_BLOB, &command, sizeof(command), GROWTH_FOREVER_MS));
 }
 
 void growth_run(growth_op_fn *op, uint32_t first, uint32_t step, uint32_t end)
@@ -651,8 +621,7 @@ void growth_run(growth_op_fn *op, uint32_t first, uint32_t step, uint32_t end)
     } else {
         run_in(run.driver, (command_t){op, first, step, end});
     }
-    if (op !=
-        backlog_take) { /* It is complete, and the samples of a long backlog would outweigh it. */
+    if (op != backlog_take) { /* It is complete, and the samples of a long backlog would outweigh it. */
         run_settle();
     }
 }
@@ -668,8 +637,8 @@ void growth_start(uint32_t len)
 {
     memset(&run, 0, sizeof(run));
     run.len = len;
-    MUST(troupe_sim_create(OPTIONS(sim_options, .seed = 1, .nodes = has(PEER) ? 2 : 0,
-                                   .configure = run_configure, .has_store = has(STORE)),
+    MUST(troupe_sim_create(OPTIONS(sim_options, .seed = 1, .nodes = has(PEER) ? 2 : 0, .configure = run_configure,
+                                   .has_store = has(STORE)),
                            &run.sim));
     MUST(troupe_sim_start_all(run.sim));
     run.node = troupe_sim_node(run.sim, 0);
@@ -682,9 +651,8 @@ void growth_start(uint32_t len)
                            &run.driver));
     if (has(STORE)) {
         MUST(troupe_kind_offer(run.node,
-                               OPTIONS(kind_options, .name = "kind", .behavior = &actor,
-                                       .is_durable = true, .restore = actor_receive,
-                                       .apply = actor_receive),
+                               OPTIONS(kind_options, .name = "kind", .behavior = &actor, .is_durable = true,
+                                       .restore = actor_receive, .apply = actor_receive),
                                &run.kind));
         troupe_sim_sleep(run.sim, 3000);
     }

@@ -60,8 +60,7 @@ typedef struct path {
     uint32_t turn;           /* Messages of a burst that the sender sends in one callback. */
     const void *object;      /* `reading` or `series`, in place of bytes. */
     bool has_slow_neighbour; /* An unrelated subscriber of many topics limits its publisher. */
-    bool
-        is_traced; /* One trace in 100 is sampled. The simulator has no collector to take the spans. */
+    bool is_traced;          /* One trace in 100 is sampled. The simulator has no collector to take the spans. */
 } path_t;
 
 static const uint32_t samples[] = {0, 1000, 2000, 3000, 4000, 5000, 6000, 7000};
@@ -93,8 +92,7 @@ static const path_t paths[] = {
     {"call", WAY_CALL, 0, 0, 0, 1, .bursts = 5},
     {"call-traced", WAY_CALL, 0, 0, 0, 1, .bursts = 5, .is_traced = true},
     {"one-way-call", WAY_ONEWAY, 0, 0, 0, 1, .bursts = 5},
-    {"entity-same-dispatcher", WAY_ENTITY, 0, 0, 0, 1, .bursts = 5, .node_dispatchers = 1,
-     .turn = 64},
+    {"entity-same-dispatcher", WAY_ENTITY, 0, 0, 0, 1, .bursts = 5, .node_dispatchers = 1, .turn = 64},
     {"spawn-and-stop", WAY_SPAWN, 0, 0, 0, 1, .bursts = 5},
     {"pack-16-entries", WAY_PACK, 0, 0, 0, 1, .bursts = 1},
     {"unpack-16-entries", WAY_UNPACK, 0, 0, 0, 1, .bursts = 1},
@@ -103,17 +101,13 @@ static const path_t paths[] = {
     {"typed-publish", WAY_PUBLISH, 0, 0, 1, 1, .bursts = 5, .object = &reading},
     {"typed-publish-list", WAY_PUBLISH, 0, 0, 1, 1, .bursts = 5, .object = &series},
     {"typed-entity", WAY_ENTITY, 0, 0, 0, 1, .bursts = 5, .object = &reading},
-    {"typed-remote-tell", WAY_GENERATED_TELL, 1, 0, 1, 1, .bursts = PATHS_BURSTS,
-     .object = &reading},
+    {"typed-remote-tell", WAY_GENERATED_TELL, 1, 0, 1, 1, .bursts = PATHS_BURSTS, .object = &reading},
     {"typed-remote-publish", WAY_PUBLISH, 1, 0, 1, 1, .bursts = PATHS_BURSTS, .object = &reading},
-    {"typed-remote-publish-list", WAY_PUBLISH, 1, 0, 1, 1, .bursts = PATHS_BURSTS,
-     .object = &series},
+    {"typed-remote-publish-list", WAY_PUBLISH, 1, 0, 1, 1, .bursts = PATHS_BURSTS, .object = &series},
     {"typed-port-tell", WAY_PORT_TELL, 0, 0, 1, 1, .bursts = 5, .object = &reading},
-    {"typed-port-remote-publish", WAY_PORT_NAMES, 1, 0, 1, 1, .bursts = PATHS_BURSTS,
-     .object = &reading},
+    {"typed-port-remote-publish", WAY_PORT_NAMES, 1, 0, 1, 1, .bursts = PATHS_BURSTS, .object = &reading},
     {"single-among-2", WAY_PUBLISH, 1, 0, 1, 1, .bursts = 1000, .burst = 1},
-    {"single-among-64", WAY_PUBLISH, 1, 0, 1, 1, .bursts = 1000, .burst = 1,
-     .node_dispatchers = 64},
+    {"single-among-64", WAY_PUBLISH, 1, 0, 1, 1, .bursts = 1000, .burst = 1, .node_dispatchers = 64},
 };
 
 static struct {
@@ -165,18 +159,15 @@ static troupe_err_t receiver_init(troupe_actor_t *self, void *state, const void 
     (void)state;
     if (way == WAY_PUBLISH || way == WAY_REQUEST || way == WAY_JOB || way == WAY_PORT_NAMES ||
         way == WAY_PORT_HANDLES) {
-        return troupe_subscribe(self, *(const troupe_topic_t *)args,
-                                way == WAY_JOB ? &group : NULL);
+        return troupe_subscribe(self, *(const troupe_topic_t *)args, way == WAY_JOB ? &group : NULL);
     }
     return TROUPE_OK;
 }
 
-static troupe_err_t receiver_receive(troupe_actor_t *self, void *state,
-                                     const troupe_message_t *message)
+static troupe_err_t receiver_receive(troupe_actor_t *self, void *state, const troupe_message_t *message)
 {
     (void)state;
-    if (run.path->way == WAY_ASK ||
-        (run.path->way == WAY_REQUEST && message->type.id == run.type.id)) {
+    if (run.path->way == WAY_ASK || (run.path->way == WAY_REQUEST && message->type.id == run.type.id)) {
         return troupe_reply(self, run.type, run.body, run.size);
     }
     run.received += message->type.id == run.type.id;
@@ -189,20 +180,18 @@ static troupe_err_t receiver_receive(troupe_actor_t *self, void *state,
 static const troupe_behavior_t receiver_behavior = {
     .size = sizeof(troupe_behavior_t), .init = receiver_init, .receive = receiver_receive};
 
-static troupe_err_t sender_on_reply(troupe_actor_t *self, void *state, const troupe_reply_t *reply,
-                                    void *context)
+static troupe_err_t sender_on_reply(troupe_actor_t *self, void *state, const troupe_reply_t *reply, void *context)
 {
     (void)state;
     (void)context;
     MUST(reply->error);
     return ++run.received % run.burst == 0 || run.path->way != WAY_ASK
                ? TROUPE_OK
-               : troupe_ask(self, run.receivers[0], run.type, run.body, run.size, PATHS_PATIENCE_MS,
-                            sender_on_reply, NULL);
+               : troupe_ask(self, run.receivers[0], run.type, run.body, run.size, PATHS_PATIENCE_MS, sender_on_reply,
+                            NULL);
 }
 
-static troupe_err_t servant_take(troupe_actor_t *self, void *state, troupe_call_t *call,
-                                 const load_batch_t *request)
+static troupe_err_t servant_take(troupe_actor_t *self, void *state, troupe_call_t *call, const load_batch_t *request)
 {
     (void)self;
     (void)state;
@@ -210,8 +199,7 @@ static troupe_err_t servant_take(troupe_actor_t *self, void *state, troupe_call_
     return run.path->way == WAY_ONEWAY ? TROUPE_OK : troupe_call_reply(call, request);
 }
 
-static troupe_err_t sender_on_result(troupe_actor_t *self, void *state,
-                                     const troupe_result_t *result, void *context)
+static troupe_err_t sender_on_result(troupe_actor_t *self, void *state, const troupe_result_t *result, void *context)
 {
     const troupe_request_t request = {run.proxy, &load_counter_service.methods[3], &batch, NULL};
     (void)state;
@@ -237,16 +225,14 @@ static void sender_run_codec(void)
     }
     for (uint32_t i = 0; i < run.burst; i++) {
         troupe_memory_t memory = TROUPE_MEMORY_INIT(room, sizeof(room), 0);
-        MUST(i == 0 || run.path->way == WAY_PACK
-                 ? load_batch_pack(&many, packed, sizeof(packed), &size, NULL)
-                 : load_batch_unpack(packed, size, &memory, &many, NULL));
+        MUST(i == 0 || run.path->way == WAY_PACK ? load_batch_pack(&many, packed, sizeof(packed), &size, NULL)
+                                                 : load_batch_unpack(packed, size, &memory, &many, NULL));
     }
     run.received += run.burst;
 }
 
 /* Each message makes it send a burst, or a turn of one. Asks and calls follow one another. */
-static troupe_err_t sender_receive(troupe_actor_t *self, void *state,
-                                   const troupe_message_t *message)
+static troupe_err_t sender_receive(troupe_actor_t *self, void *state, const troupe_message_t *message)
 {
     static const troupe_publish_options_t job = {sizeof(job), .to = TROUPE_TO_GROUPS};
     static const troupe_request_options_t request = TROUPE_REQUEST_OPTIONS_INIT;
@@ -255,8 +241,8 @@ static troupe_err_t sender_receive(troupe_actor_t *self, void *state,
     (void)state;
     (void)message;
     if (path->way == WAY_ASK) {
-        return troupe_ask(self, run.receivers[0], run.type, run.body, run.size, PATHS_PATIENCE_MS,
-                          sender_on_reply, NULL);
+        return troupe_ask(self, run.receivers[0], run.type, run.body, run.size, PATHS_PATIENCE_MS, sender_on_reply,
+                          NULL);
     }
     if (path->way == WAY_CALL) {
         return sender_on_result(self, state, NULL, NULL);
@@ -274,31 +260,27 @@ static troupe_err_t sender_receive(troupe_actor_t *self, void *state,
             MUST(troupe_spawn(self, &receiver_behavior, &beside, &run.receivers[0]));
             MUST(troupe_tell(self, run.receivers[0], run.type, run.body, run.size));
         } else if (path->way == WAY_REQUEST || path->way == WAY_INBOX_REPLY) {
-            MUST(troupe_request(self, "ta", &request, run.type, run.body, run.size,
-                                PATHS_PATIENCE_MS, sender_on_reply, NULL));
+            MUST(troupe_request(self, "ta", &request, run.type, run.body, run.size, PATHS_PATIENCE_MS, sender_on_reply,
+                                NULL));
         } else if (path->way == WAY_GENERATED_TELL) {
             MUST(load_reading_tell(self, run.receivers[0], run.type, &reading));
         } else if (path->way == WAY_ONEWAY) {
-            MUST(troupe_proxy_send(
-                &(troupe_request_t){run.proxy, &load_counter_service.methods[2], &batch, NULL}));
+            MUST(troupe_proxy_send(&(troupe_request_t){run.proxy, &load_counter_service.methods[2], &batch, NULL}));
         } else if (path->way == WAY_ENTITY) {
-            MUST(troupe_entity_tell(self, troupe_entity(run.kind, run.keys[i % PATHS_ENTITIES]),
-                                    run.type, run.body, run.size));
+            MUST(troupe_entity_tell(self, troupe_entity(run.kind, run.keys[i % PATHS_ENTITIES]), run.type, run.body,
+                                    run.size));
         } else if (path->way == WAY_TELL) {
-            MUST(troupe_tell(self, run.receivers[i % path->receivers], run.type, run.body,
-                             run.size));
+            MUST(troupe_tell(self, run.receivers[i % path->receivers], run.type, run.body, run.size));
         } else if (path->way == WAY_JOB) {
             MUST(troupe_publish_with(self, run.topics[0], &job, run.type, run.body, run.size));
         } else {
-            MUST(troupe_publish(self, run.topics[i % path->receivers], run.type, run.body,
-                                run.size));
+            MUST(troupe_publish(self, run.topics[i % path->receivers], run.type, run.body, run.size));
         }
     }
     return TROUPE_OK;
 }
 
-static const troupe_behavior_t sender_behavior = {.size = sizeof(troupe_behavior_t),
-                                                  .receive = sender_receive};
+static const troupe_behavior_t sender_behavior = {.size = sizeof(troupe_behavior_t), .receive = sender_receive};
 
 /* ---- the run --------------------------------------------------------------------------------- */
 
@@ -370,8 +352,8 @@ static void paths_set_up(void)
     MUST(troupe_sim_create(&options, &run.sim));
     MUST(troupe_sim_start_all(run.sim));
     for (uint32_t i = 0; i < options.nodes && run.path->object != NULL; i++) {
-        MUST((run.path->object == &reading ? load_reading_type : load_series_type)(
-            troupe_sim_node(run.sim, i), &run.type));
+        MUST((run.path->object == &reading ? load_reading_type : load_series_type)(troupe_sim_node(run.sim, i),
+                                                                                   &run.type));
         run.body = run.path->object;
         run.size = TROUPE_SIZE_OBJECT;
     }
@@ -417,8 +399,8 @@ static void paths_answer_burst(void)
     for (uint32_t i = 0; i < run.burst; i++) {
         troupe_letter_t *letter = NULL;
         MUST(troupe_inbox_receive(run.inbox, PATHS_PATIENCE_MS, &letter));
-        MUST(troupe_inbox_reply(run.inbox, troupe_letter_message(letter)->sender, run.type,
-                                run.body, run.size, PATHS_PATIENCE_MS));
+        MUST(troupe_inbox_reply(run.inbox, troupe_letter_message(letter)->sender, run.type, run.body, run.size,
+                                PATHS_PATIENCE_MS));
         troupe_letter_free(&letter);
     }
 }
@@ -427,12 +409,12 @@ static troupe_err_t paths_send_by_port(uint32_t receiver)
 {
     const char name[] = {'t', (char)('a' + receiver), '\0'};
     if (run.path->way == WAY_PORT_TELL) {
-        return troupe_port_tell(run.port, run.receivers[receiver], troupe_ref_none(), run.type,
-                                run.body, run.size, PATHS_PATIENCE_MS);
+        return troupe_port_tell(run.port, run.receivers[receiver], troupe_ref_none(), run.type, run.body, run.size,
+                                PATHS_PATIENCE_MS);
     }
     if (run.path->way == WAY_PORT_HANDLES) {
-        return troupe_port_publish_with(run.port, run.topics[receiver], NULL, run.type, run.body,
-                                        run.size, PATHS_PATIENCE_MS);
+        return troupe_port_publish_with(run.port, run.topics[receiver], NULL, run.type, run.body, run.size,
+                                        PATHS_PATIENCE_MS);
     }
     return troupe_port_publish(run.port, name, run.type, run.body, run.size, PATHS_PATIENCE_MS);
 }
@@ -448,8 +430,7 @@ static void paths_send(void)
         }
         if (!is_by_port) {
             run.sent = 0;
-            MUST(troupe_port_tell(run.port, run.sender, troupe_ref_none(), TROUPE_TYPE_TEXT, "", 0,
-                                  PATHS_PATIENCE_MS));
+            MUST(troupe_port_tell(run.port, run.sender, troupe_ref_none(), TROUPE_TYPE_TEXT, "", 0, PATHS_PATIENCE_MS));
         }
         if (run.path->way == WAY_INBOX_REPLY) {
             paths_answer_burst();

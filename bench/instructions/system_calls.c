@@ -97,8 +97,7 @@ int main(int argc, char **argv)
     MUST(troupe_topic_open(sender, "alarms", strlen("alarms"), &options, &topic));
     MUST(troupe_port_open(sender, &port));
     MUST(pthread_create(&reader, NULL, read_letters, inbox) == 0 ? TROUPE_OK : TROUPE_ESYSTEM);
-    while (atomic_load(&received) ==
-           0) { /* On a busy machine, a node may be up before it knows the subscribers. */
+    while (atomic_load(&received) == 0) { /* On a busy machine, a node may be up before it knows the subscribers. */
         MUST(troupe_port_publish(port, "ticks", TROUPE_TYPE_BYTES, "", 0, WAIT_MS));
         (void)usleep(10 * PAUSE_US);
     }

@@ -22,8 +22,7 @@
 
 static struct {
     long workers;
-    long
-        warm; /* With this number, the workers first get so many empty jobs, and then wait for the others. */
+    long warm; /* With this number, the workers first get so many empty jobs, and then wait for the others. */
     long jobs;
     long slow_each; /* Each such job takes `slow_ms`, and the others no time. 0: none does. */
     long slow_ms;
@@ -80,8 +79,7 @@ static troupe_err_t handle(const troupe_entry_t *entry, void *context)
 
 static void *work(void *unused)
 {
-    const troupe_consumer_options_t *options =
-        TROUPE_WITH(consumer, .topic = topic, .name = "work");
+    const troupe_consumer_options_t *options = TROUPE_WITH(consumer, .topic = topic, .name = "work");
     (void)!troupe_consumer_run(member->node, options, PATIENCE_MS, handle, NULL);
     return unused;
 }
@@ -106,8 +104,7 @@ static void append(long len, long slow_each, bool is_busy)
         }
         options.key = troupe_text_from(key);
         options.delay_ms = (uint64_t)plan.delay_ms;
-        must(troupe_producer_send_with(producer, &options, type, body, (size_t)plan.size,
-                                       PATIENCE_MS));
+        must(troupe_producer_send_with(producer, &options, type, body, (size_t)plan.size, PATIENCE_MS));
     }
     must(troupe_producer_flush(producer, PATIENCE_MS, NULL));
     troupe_producer_close(&producer);
@@ -125,11 +122,10 @@ static void read_plan(char **words)
     const struct {
         const char *name;
         long *value;
-    } fields[] = {{"workers=", &plan.workers}, {"warm=", &plan.warm},
-                  {"jobs=", &plan.jobs},       {"slow_each=", &plan.slow_each},
-                  {"slow_ms=", &plan.slow_ms}, {"size=", &plan.size},
-                  {"keys=", &plan.keys},       {"delay_ms=", &plan.delay_ms},
-                  {"ids=", &plan.ids},         {"busy=", &plan.busy}};
+    } fields[] = {
+        {"workers=", &plan.workers}, {"warm=", &plan.warm}, {"jobs=", &plan.jobs}, {"slow_each=", &plan.slow_each},
+        {"slow_ms=", &plan.slow_ms}, {"size=", &plan.size}, {"keys=", &plan.keys}, {"delay_ms=", &plan.delay_ms},
+        {"ids=", &plan.ids},         {"busy=", &plan.busy}};
     for (; *words != NULL; words++) {
         troupe_err_t err = TROUPE_EINVAL;
         for (size_t i = 0; i < sizeof(fields) / sizeof(*fields); i++) {
@@ -151,9 +147,7 @@ int main(int argc, char **argv)
     read_plan(argv + 3);
     must(troupe_join(TROUPE_WITH(join, .seeds = argv[1]), &member));
     must(troupe_type_register(
-        member->node,
-        TROUPE_WITH(type, .name = "job", .version = 1, .size_max = TROUPE_DURABLE_BODY_SIZE_MAX),
-        &type));
+        member->node, TROUPE_WITH(type, .name = "job", .version = 1, .size_max = TROUPE_DURABLE_BODY_SIZE_MAX), &type));
     const double append_begin_s = now_s();
     append(plan.busy, 0, true);
     append(plan.warm > 0 ? plan.warm : plan.jobs, plan.warm > 0 ? 0 : plan.slow_each, false);
@@ -176,7 +170,7 @@ int main(int argc, char **argv)
     }
     printf("{\"seconds\": %f, \"quick_seconds\": %f, \"at_once\": %ld, \"repeated\": %ld, "
            "\"append_seconds\": %f}\n",
-           end_s - begin_s, quick_end_s - begin_s, (long)running_max,
-           workers > 0 ? begun - plan.warm - plan.jobs : 0, append_s);
+           end_s - begin_s, quick_end_s - begin_s, (long)running_max, workers > 0 ? begun - plan.warm - plan.jobs : 0,
+           append_s);
     return 0;
 }

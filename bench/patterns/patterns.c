@@ -49,8 +49,7 @@ static troupe_node_t *start(bool is_first, const int seed_pipe[2])
     return node;
 }
 
-static troupe_err_t subscriber_receive(troupe_actor_t *self, void *state,
-                                       const troupe_message_t *message)
+static troupe_err_t subscriber_receive(troupe_actor_t *self, void *state, const troupe_message_t *message)
 {
     troupe_ref_t *asker = state;
     if (message->type.id == TROUPE_TYPE_PUBSUB_ACK.id) {
@@ -63,8 +62,7 @@ static troupe_err_t subscriber_receive(troupe_actor_t *self, void *state,
         const troupe_subscribe_options_t options = {
             .size = sizeof(options), .no_ack = i < len, .cluster = true, .timeout_ms = PATIENCE_MS};
         char name[32];
-        const size_t size =
-            (size_t)snprintf(name, sizeof(name), "device.%u.%s", i, len == TOPICS ? "state" : "*");
+        const size_t size = (size_t)snprintf(name, sizeof(name), "device.%u.%s", i, len == TOPICS ? "state" : "*");
         troupe_topic_t topic;
         if (len == TOPICS) {
             MUST(troupe_topic_open(troupe_actor_node(self), name, size, NULL, &topic) == TROUPE_OK);
@@ -78,16 +76,14 @@ static troupe_err_t subscriber_receive(troupe_actor_t *self, void *state,
 
 static void subscribe(troupe_node_t *node, uint32_t len)
 {
-    static const troupe_behavior_t subscriber = {.size = sizeof(subscriber),
-                                                 .state_size = sizeof(troupe_ref_t),
-                                                 .receive = subscriber_receive};
+    static const troupe_behavior_t subscriber = {
+        .size = sizeof(subscriber), .state_size = sizeof(troupe_ref_t), .receive = subscriber_receive};
     troupe_inbox_t *inbox = NULL;
     troupe_letter_t *done = NULL;
     troupe_ref_t ref;
     MUST(troupe_inbox_open(node, NULL, &inbox) == TROUPE_OK);
     MUST(troupe_node_spawn(node, &subscriber, NULL, &ref) == TROUPE_OK);
-    MUST(troupe_inbox_ask(inbox, ref, TROUPE_TYPE_BYTES, &len, sizeof(len), PATIENCE_MS, &done) ==
-         TROUPE_OK);
+    MUST(troupe_inbox_ask(inbox, ref, TROUPE_TYPE_BYTES, &len, sizeof(len), PATIENCE_MS, &done) == TROUPE_OK);
     troupe_letter_free(&done);
     troupe_inbox_close(&inbox);
 }
@@ -107,10 +103,8 @@ int main(int argc, char **argv)
     double most = 0;
     int seed_pipe[2];
     if (strcmp(argv[argc - 1], "--help") == 0) {
-        return dprintf(STDOUT_FILENO,
-                       "Usage: troupe-bench-patterns [--json]\n\nCases:\n"
-                       "  patterns  processor time of pattern subscriptions beside many topics\n") <
-               0;
+        return dprintf(STDOUT_FILENO, "Usage: troupe-bench-patterns [--json]\n\nCases:\n"
+                                      "  patterns  processor time of pattern subscriptions beside many topics\n") < 0;
     }
     MUST(argc == 1 || strcmp(argv[1], "--json") == 0);
     MUST(pipe(seed_pipe) == 0);

@@ -55,8 +55,8 @@ static pid_t jetstream_start_server(const char *folder, unsigned port)
     if (pid == 0) {
         (void)prctl(PR_SET_PDEATHSIG, SIGKILL);
         (void)close(JETSTREAM_ORDERS_FD);
-        (void)execl(JETSTREAM_SERVER, JETSTREAM_SERVER, "-a", "127.0.0.1", "-p", text, "-js", "-sd",
-                    folder, "-l", "/dev/null", (char *)NULL);
+        (void)execl(JETSTREAM_SERVER, JETSTREAM_SERVER, "-a", "127.0.0.1", "-p", text, "-js", "-sd", folder, "-l",
+                    "/dev/null", (char *)NULL);
         _exit(127);
     }
     jetstream_check(pid > 0 ? NATS_OK : NATS_SYS_ERROR);
@@ -73,8 +73,7 @@ static jsCtx *jetstream_connect(unsigned port)
     jsStreamConfig stream;
     natsStatus status;
     (void)snprintf(url, sizeof(url), "nats://127.0.0.1:%u", port);
-    while ((status = natsConnection_ConnectTo(&connection, url)) != NATS_OK &&
-           bench_clock_now() < deadline) {
+    while ((status = natsConnection_ConnectTo(&connection, url)) != NATS_OK && bench_clock_now() < deadline) {
         bench_clock_sleep_until(bench_clock_now() + 20 * BENCH_NS_PER_MS);
     }
     jetstream_check(status);
@@ -115,11 +114,9 @@ int main(void)
     const unsigned port = jetstream_free_port();
     const pid_t server = jetstream_start_server(folder, port);
     jsCtx *context = jetstream_connect(port);
-    while (
-        bench_worker_receive(JETSTREAM_ORDERS_FD, BENCH_JETSTREAM_PUBLISH, &count, sizeof(count))) {
+    while (bench_worker_receive(JETSTREAM_ORDERS_FD, BENCH_JETSTREAM_PUBLISH, &count, sizeof(count))) {
         const bench_jetstream_result_t result = jetstream_publish(context, count);
-        (void)bench_worker_send(JETSTREAM_ORDERS_FD, BENCH_JETSTREAM_PUBLISH, &result,
-                                sizeof(result));
+        (void)bench_worker_send(JETSTREAM_ORDERS_FD, BENCH_JETSTREAM_PUBLISH, &result, sizeof(result));
     }
     (void)kill(server, SIGKILL);
     (void)waitpid(server, NULL, 0);

@@ -15,9 +15,8 @@
 #define BENCH_JETSTREAM_BODY_SIZE 100
 
 enum {
-    BENCH_JETSTREAM_START =
-        1, /* The server's folder, in BENCH_WORKER_PATH_SIZE bytes. There is no answer. */
-    BENCH_JETSTREAM_PUBLISH, /* A count, as a uint64_t. The answer is a bench_jetstream_result_t. */
+    BENCH_JETSTREAM_START = 1, /* The server's folder, in BENCH_WORKER_PATH_SIZE bytes. There is no answer. */
+    BENCH_JETSTREAM_PUBLISH,   /* A count, as a uint64_t. The answer is a bench_jetstream_result_t. */
 };
 
 typedef struct bench_jetstream_result {

@@ -42,8 +42,7 @@ static troupe_err_t visit(troupe_proxy_t *teller)
 static troupe_err_t run(troupe_node_t *node)
 {
     troupe_proxy_t *teller = NULL; /* The bank knows a customer by this proxy. */
-    TROUPE_TRY(
-        troupe_proxy_open(node, TROUPE_WITH(proxy, .service = &bank_teller_service), &teller));
+    TROUPE_TRY(troupe_proxy_open(node, TROUPE_WITH(proxy, .service = &bank_teller_service), &teller));
     troupe_err_t err = visit(teller);
     troupe_proxy_close(&teller);
     return err;

@@ -26,8 +26,7 @@ static troupe_err_t session_init(troupe_actor_t *self, void *state, const void *
     TROUPE_TRY(troupe_topic_escape("online.", troupe_text_from(args), topic, sizeof(topic)));
     TROUPE_TRY(troupe_topic_subscribe(self, topic, NULL));
     TROUPE_TRY(troupe_presence_watch(self, "online.*", NULL));
-    return troupe_durable_follow(self, TROUPE_WITH(follow, .topic = "lobby.notice", .last = 1),
-                                 NULL);
+    return troupe_durable_follow(self, TROUPE_WITH(follow, .topic = "lobby.notice", .last = 1), NULL);
 }
 
 static troupe_err_t show_notice(const troupe_entry_t *entry, void *context)
@@ -37,8 +36,7 @@ static troupe_err_t show_notice(const troupe_entry_t *entry, void *context)
     return TROUPE_OK;
 }
 
-static troupe_err_t session_receive(troupe_actor_t *self, void *state,
-                                    const troupe_message_t *message)
+static troupe_err_t session_receive(troupe_actor_t *self, void *state, const troupe_message_t *message)
 {
     troupe_node_t *node = troupe_actor_node(self);
     troupe_presence_t presence;
@@ -69,8 +67,8 @@ int main(int argc, char **argv)
     if (troupe_join(TROUPE_WITH(join, .seeds = argv[1]), &member) != TROUPE_OK) {
         return EXIT_FAILURE; /* It has logged the reason. */
     }
-    const troupe_err_t err = troupe_node_spawn(
-        member->node, &session, TROUPE_WITH(spawn, .args = name, .args_size = sizeof(name)), NULL);
+    const troupe_err_t err =
+        troupe_node_spawn(member->node, &session, TROUPE_WITH(spawn, .args = name, .args_size = sizeof(name)), NULL);
     if (err != TROUPE_OK) {
         fprintf(stderr, "%s\n", troupe_err_text(err));
     }

@@ -21,8 +21,7 @@ static troupe_err_t greeter_init(troupe_actor_t *self, void *state, const void *
     return troupe_topic_subscribe(self, "greet", NULL);
 }
 
-static troupe_err_t greeter_receive(troupe_actor_t *self, void *state,
-                                    const troupe_message_t *message)
+static troupe_err_t greeter_receive(troupe_actor_t *self, void *state, const troupe_message_t *message)
 {
     unsigned *count = state;
     char text[2 * NAME_SIZE_MAX];

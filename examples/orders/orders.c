@@ -32,8 +32,7 @@ static troupe_err_t restore(troupe_actor_t *self, void *state, const troupe_mess
 /* ---- the scheduler --------------------------------------------------------------------------- */
 
 /* Its state has the last slot. The answer leaves after the commit, so no slot is given twice. */
-static troupe_err_t scheduler_receive(troupe_actor_t *self, void *state,
-                                      const troupe_message_t *message)
+static troupe_err_t scheduler_receive(troupe_actor_t *self, void *state, const troupe_message_t *message)
 {
     shop_order_t *last = state;
     last->slot++;
@@ -44,8 +43,7 @@ static troupe_err_t scheduler_receive(troupe_actor_t *self, void *state,
 /* ---- orders ---------------------------------------------------------------------------------- */
 
 /* Stores the order and announces the change. Both happen, or neither does. */
-static troupe_err_t order_commit(troupe_actor_t *self, const shop_order_t *order,
-                                 const char *change)
+static troupe_err_t order_commit(troupe_actor_t *self, const shop_order_t *order, const char *change)
 {
     const troupe_text_t number = troupe_entity_self(self).key;
     char text[TROUPE_ENTITY_KEY_SIZE_MAX + 32];
@@ -55,8 +53,7 @@ static troupe_err_t order_commit(troupe_actor_t *self, const shop_order_t *order
 }
 
 /* A caller repeats a call whose answer was lost, so placing the same order again changes nothing. */
-static troupe_err_t order_place(troupe_actor_t *self, void *state, troupe_call_t *call,
-                                const shop_order_t *request)
+static troupe_err_t order_place(troupe_actor_t *self, void *state, troupe_call_t *call, const shop_order_t *request)
 {
     shop_order_t *order = state;
     if (order->cents != request->cents) {
@@ -64,8 +61,7 @@ static troupe_err_t order_place(troupe_actor_t *self, void *state, troupe_call_t
         TROUPE_TRY(order_commit(self, order, "placed"));
     }
     if (order->slot == 0) {
-        TROUPE_TRY(
-            troupe_entity_timer_every(self, SLOT_TIMER, SLOT_RETRY_MS, TROUPE_TYPE_TEXT, "", 0));
+        TROUPE_TRY(troupe_entity_timer_every(self, SLOT_TIMER, SLOT_RETRY_MS, TROUPE_TYPE_TEXT, "", 0));
     }
     return shop_orders_place_reply(call, order);
 }
@@ -77,14 +73,12 @@ static troupe_err_t order_show(troupe_actor_t *self, void *state, troupe_call_t 
 }
 
 /* A crash can lose a message. So a durable timer asks the scheduler each second, until an answer brings a slot. */
-static troupe_err_t order_receive(troupe_actor_t *self, void *state,
-                                  const troupe_message_t *message)
+static troupe_err_t order_receive(troupe_actor_t *self, void *state, const troupe_message_t *message)
 {
     shop_order_t *order = state;
     const shop_order_t *answer = TROUPE_BODY_OF(self, shop_order, message);
     if (answer == NULL) { /* The timer. */
-        return troupe_entity_tell(self, troupe_entity(scheduler, ""),
-                                  TROUPE_BODY(self, shop_order, order));
+        return troupe_entity_tell(self, troupe_entity(scheduler, ""), TROUPE_BODY(self, shop_order, order));
     }
     if (order->slot != 0) { /* A second answer. */
         return TROUPE_OK;
@@ -102,19 +96,16 @@ static troupe_err_t offer_scheduler(troupe_node_t *node)
                                                .name = "scheduler",
                                                .state_size = sizeof(shop_order_t),
                                                .receive = scheduler_receive};
-    const troupe_kind_options_t *kind =
-        TROUPE_WITH(kind, .name = "scheduler", .behavior = &behavior, .is_durable = true,
-                    .is_singleton = true, .restore = restore);
+    const troupe_kind_options_t *kind = TROUPE_WITH(kind, .name = "scheduler", .behavior = &behavior,
+                                                    .is_durable = true, .is_singleton = true, .restore = restore);
     return troupe_kind_offer(node, kind, &scheduler);
 }
 
 /* The key of a call picks the order. */
 static troupe_err_t serve_orders(troupe_node_t *node)
 {
-    static const troupe_behavior_t behavior = {.size = sizeof(behavior),
-                                               .name = "order",
-                                               .state_size = sizeof(shop_order_t),
-                                               .receive = order_receive};
+    static const troupe_behavior_t behavior = {
+        .size = sizeof(behavior), .name = "order", .state_size = sizeof(shop_order_t), .receive = order_receive};
     static const shop_orders_methods_t methods = {.place = order_place, .show = order_show};
     const troupe_servant_t servant = shop_orders_servant(&methods, &behavior);
     const troupe_kind_options_t *kind = TROUPE_WITH(kind, .is_durable = true, .restore = restore);

@@ -10,15 +10,13 @@
 #define HEIGHT 1080
 #define WIDTH 1920
 
-static troupe_err_t on_result(troupe_actor_t *self, void *state, const troupe_reply_t *reply,
-                              void *context)
+static troupe_err_t on_result(troupe_actor_t *self, void *state, const troupe_reply_t *reply, void *context)
 {
     (void)self;
     (void)state;
     const size_t number = (uintptr_t)context;
     if (reply->error == TROUPE_OK) {
-        printf("frame %zu: %.*s\n", number, (int)reply->message.size,
-               (const char *)reply->message.body);
+        printf("frame %zu: %.*s\n", number, (int)reply->message.size, (const char *)reply->message.body);
     } else if (reply->error != TROUPE_ENOSUBSCRIBER) {
         printf("frame %zu: %s\n", number, troupe_err_text(reply->error));
     }
@@ -32,14 +30,13 @@ static troupe_err_t on_tick(troupe_actor_t *self, void *state, const troupe_mess
     static uint8_t frame[HEIGHT][WIDTH];
     static const troupe_header_t headers[] = {{TROUPE_TEXT("dtype"), TROUPE_TEXT("uint8")},
                                               {TROUPE_TEXT("shape"), TROUPE_TEXT("[1080, 1920]")}};
-    const troupe_request_options_t *options =
-        TROUPE_WITH(request, .headers = headers, .headers_len = 2);
+    const troupe_request_options_t *options = TROUPE_WITH(request, .headers = headers, .headers_len = 2);
     const size_t number = ++*(size_t *)state;
     (void)tick;
     memset(frame, 0, sizeof(frame));
     frame[number % HEIGHT][2 * number % WIDTH] = 255;
-    return troupe_request(self, "frames", options, TROUPE_TYPE_BULK, frame, sizeof(frame), 5000,
-                          on_result, (void *)(uintptr_t)number);
+    return troupe_request(self, "frames", options, TROUPE_TYPE_BULK, frame, sizeof(frame), 5000, on_result,
+                          (void *)(uintptr_t)number);
 }
 
 static troupe_err_t start_ticking(troupe_actor_t *self, void *state, const void *args)

@@ -56,8 +56,7 @@ struct Payments {
         if (due.card.number == "bad") {
             throw raised(declined{});
         }
-        troupe_logf(self.raw_node(), TROUPE_LOG_INFO, "shop.charged", "%s pays %ld", due.id.c_str(),
-                    due.cents);
+        troupe_logf(self.raw_node(), TROUPE_LOG_INFO, "shop.charged", "%s pays %ld", due.id.c_str(), due.cents);
     }
 };
 
@@ -186,8 +185,7 @@ struct Clerk {
 
     void start(context &self)
     {
-        self.consume("orders", "books",
-                     {.window = 1, .tries_max = TROUPE_CONSUMER_TRIES_UNLIMITED});
+        self.consume("orders", "books", {.window = 1, .tries_max = TROUPE_CONSUMER_TRIES_UNLIMITED});
     }
 
     task<> on(context &self, order placed)
@@ -199,8 +197,7 @@ struct Clerk {
 
 inline void start(troupe::node &node, troupe::duration patience)
 {
-    const troupe::counter abandoned(node.raw(), "shop_abandoned_total",
-                                    "Carts that were abandoned.");
+    const troupe::counter abandoned(node.raw(), "shop_abandoned_total", "Carts that were abandoned.");
     node.serve<Catalog>();
     node.serve<Payments>();
     node.serve<Cart>(node.connect<catalog>(), node.connect<payments>(), patience, abandoned);

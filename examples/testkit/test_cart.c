@@ -27,8 +27,7 @@ int main(void)
 
     assert(troupe_probe_tell(customer, cart, TROUPE_TYPE_TEXT, "tea", strlen("tea")) == TROUPE_OK);
     troupe_sim_sleep(sim, 20 * MINUTE_MS);
-    assert(troupe_probe_tell(customer, cart, TROUPE_TYPE_TEXT, "milk", strlen("milk")) ==
-           TROUPE_OK);
+    assert(troupe_probe_tell(customer, cart, TROUPE_TYPE_TEXT, "milk", strlen("milk")) == TROUPE_OK);
 
     assert(troupe_probe_expect_silence(customer, 30 * MINUTE_MS - 1) == TROUPE_OK);
     assert(troupe_probe_expect(customer, 1000, &message) == TROUPE_OK);

@@ -21,14 +21,13 @@ TROUPE_BEGIN_DECLS
 typedef struct troupe_follow_options {
     size_t size; /* sizeof(troupe_follow_options_t) */
     const char *topic;
-    uint64_t last; /* Begins with up to so many of the stored entries. */
-    uint64_t
-        first_seq; /* Not 0: begins with this number instead. To resume, add 1 to a saved `seq`. */
+    uint64_t last;      /* Begins with up to so many of the stored entries. */
+    uint64_t first_seq; /* Not 0: begins with this number instead. To resume, add 1 to a saved `seq`. */
 } troupe_follow_options_t;
 
-#define TROUPE_FOLLOW_OPTIONS_INIT                                                                 \
-    {                                                                                              \
-        sizeof(troupe_follow_options_t), 0, 0, 0                                                   \
+#define TROUPE_FOLLOW_OPTIONS_INIT                                                                                     \
+    {                                                                                                                  \
+        sizeof(troupe_follow_options_t), 0, 0, 0                                                                       \
     }
 
 /* Sends the caller the stored entries that the options ask for, then the marker of <troupe/caught_up.h>, and then each
@@ -41,19 +40,16 @@ typedef struct troupe_follow_options {
  * follower logs `follower.went_back`, and goes on with the `last` entries that the topic has.
  *
  * `ret_follower` may be NULL. EINVAL, also for an empty name; ETOOBIG; the errors of troupe_spawn. */
-TROUPE_API troupe_err_t troupe_durable_follow(troupe_actor_t *self,
-                                              const troupe_follow_options_t *options,
+TROUPE_API troupe_err_t troupe_durable_follow(troupe_actor_t *self, const troupe_follow_options_t *options,
                                               troupe_ref_t *ret_follower);
 /* The same for an inbox, from a thread. Close the inbox, or pass the follower to troupe_port_kill. ETHREAD, ESTOPPED. */
-TROUPE_API troupe_err_t troupe_inbox_durable_follow(troupe_inbox_t *inbox,
-                                                    const troupe_follow_options_t *options,
+TROUPE_API troupe_err_t troupe_inbox_durable_follow(troupe_inbox_t *inbox, const troupe_follow_options_t *options,
                                                     troupe_ref_t *ret_follower);
 
 /* If the message is an entry from a follower, calls `fn`, and returns its result. Otherwise returns OK. The result is no
  * verdict: an entry never comes again. ENOMEM: `fn` was not called. Any thread. */
-TROUPE_API troupe_err_t troupe_follower_receive(troupe_node_t *node,
-                                                const troupe_message_t *message, troupe_entry_fn fn,
-                                                void *context);
+TROUPE_API troupe_err_t troupe_follower_receive(troupe_node_t *node, const troupe_message_t *message,
+                                                troupe_entry_fn fn, void *context);
 
 TROUPE_END_DECLS
 

@@ -29,26 +29,24 @@ TROUPE_BEGIN_DECLS
  *
  * After ETOOBIG, ETYPE, EBODY or EINVAL for the value, the job becomes a dead letter that says so, whatever the callback
  * returns. Another try would only repeat its work. After ENOMEM, the try fails. */
-TROUPE_API troupe_err_t troupe_entry_set_result(const troupe_entry_t *entry, troupe_type_t type,
-                                                const void *body, size_t size);
+TROUPE_API troupe_err_t troupe_entry_set_result(const troupe_entry_t *entry, troupe_type_t type, const void *body,
+                                                size_t size);
 /* The same with headers. */
-TROUPE_API troupe_err_t troupe_entry_set_result_with(const troupe_entry_t *entry,
-                                                     troupe_header_list_t headers,
+TROUPE_API troupe_err_t troupe_entry_set_result_with(const troupe_entry_t *entry, troupe_header_list_t headers,
                                                      const troupe_message_t *value);
 /* The same in any callback of the handler of an entry, so also after a hold. EPERM also if `self` handles no entry of its
  * own worker. */
-TROUPE_API troupe_err_t troupe_consumer_set_result(troupe_actor_t *self, troupe_type_t type,
-                                                   const void *body, size_t size);
+TROUPE_API troupe_err_t troupe_consumer_set_result(troupe_actor_t *self, troupe_type_t type, const void *body,
+                                                   size_t size);
 
 /* These acknowledge a kept entry with a result, as troupe_consumer_settle and troupe_consumer_tell do without one. If
  * the value is refused, they make the job a dead letter, as above, and succeed. */
-TROUPE_API troupe_err_t troupe_consumer_settle_with(
-    troupe_node_t *node, const troupe_consumer_options_t *options, troupe_lease_t lease,
-    troupe_header_list_t headers, const troupe_message_t *value, uint32_t timeout_ms);
-TROUPE_API troupe_err_t troupe_consumer_tell_with(troupe_actor_t *self,
-                                                  const troupe_consumer_options_t *options,
-                                                  troupe_lease_t lease, troupe_type_t type,
-                                                  const void *body, size_t size);
+TROUPE_API troupe_err_t troupe_consumer_settle_with(troupe_node_t *node, const troupe_consumer_options_t *options,
+                                                    troupe_lease_t lease, troupe_header_list_t headers,
+                                                    const troupe_message_t *value, uint32_t timeout_ms);
+TROUPE_API troupe_err_t troupe_consumer_tell_with(troupe_actor_t *self, const troupe_consumer_options_t *options,
+                                                  troupe_lease_t lease, troupe_type_t type, const void *body,
+                                                  size_t size);
 
 /* ---- getting it ------------------------------------------------------------------------------ */
 
@@ -86,23 +84,20 @@ typedef void (*troupe_job_result_fn)(const troupe_job_result_t *result, void *co
 /* Waits up to `timeout_ms` for the job's end, through any move or crash of the topic, and then calls `fn`, which may be
  * NULL. With 0, it only reads. OK: the job is done; EFAILED: it is dead; ENOENT: it is unknown; ETIMEOUT: it has another
  * state. If the topic does not answer, ETIMEOUT comes 5 s later, without a call. EBODY: the stored result is corrupt. */
-TROUPE_API troupe_err_t troupe_job_wait(troupe_node_t *node, const troupe_job_t *job,
-                                        uint32_t timeout_ms, troupe_job_result_fn fn,
-                                        void *context);
+TROUPE_API troupe_err_t troupe_job_wait(troupe_node_t *node, const troupe_job_t *job, uint32_t timeout_ms,
+                                        troupe_job_result_fn fn, void *context);
 /* The same for an actor, through a child that ends with the reply. It waits for at most a day. Pass the reply's message
  * to troupe_job_read. The errors of troupe_spawn and troupe_ask. */
-TROUPE_API troupe_err_t troupe_job_ask(troupe_actor_t *self, const troupe_job_t *job,
-                                       uint32_t timeout_ms, troupe_reply_fn on_reply,
-                                       void *context);
+TROUPE_API troupe_err_t troupe_job_ask(troupe_actor_t *self, const troupe_job_t *job, uint32_t timeout_ms,
+                                       troupe_reply_fn on_reply, void *context);
 /* For an event loop: asks the topic once, as troupe_inbox_entity_ask_begin does. The topic waits up to `wait_ms`, and at
  * most 2 s, so give the ask more time than that. If the job has not ended or the ask fails, ask again. */
-TROUPE_API troupe_err_t troupe_inbox_job_ask_begin(troupe_inbox_t *inbox, const troupe_job_t *job,
-                                                   uint32_t wait_ms,
+TROUPE_API troupe_err_t troupe_inbox_job_ask_begin(troupe_inbox_t *inbox, const troupe_job_t *job, uint32_t wait_ms,
                                                    const troupe_ask_options_t *ask);
 /* Calls `fn` for the answer to either, and returns as troupe_job_wait does. EPROTOCOL: it is another message. Any
  * thread. */
-TROUPE_API troupe_err_t troupe_job_read(troupe_node_t *node, const troupe_message_t *answer,
-                                        troupe_job_result_fn fn, void *context);
+TROUPE_API troupe_err_t troupe_job_read(troupe_node_t *node, const troupe_message_t *answer, troupe_job_result_fn fn,
+                                        void *context);
 
 TROUPE_END_DECLS
 

@@ -33,8 +33,8 @@ typedef void (*troupe_presence_fn)(const troupe_presence_t *presence, void *cont
 
 /* Calls `fn` once for each present topic that matches, in no order, and without a lock. A topic that comes or leaves
  * during the call may be left out. No C++ exception may leave `fn`. Any thread. */
-TROUPE_API troupe_err_t troupe_presence_list(troupe_node_t *node, const char *pattern,
-                                             troupe_presence_fn fn, void *context);
+TROUPE_API troupe_err_t troupe_presence_list(troupe_node_t *node, const char *pattern, troupe_presence_fn fn,
+                                             void *context);
 
 /* Sends the caller a message for each present topic that matches, then the marker of <troupe/caught_up.h>, and then a
  * message whenever the count of such a topic changes. A slow caller gets only each topic's latest count, so its view
@@ -42,8 +42,7 @@ TROUPE_API troupe_err_t troupe_presence_list(troupe_node_t *node, const char *pa
  *
  * A child of the caller, the *watcher*, sends the messages. It ends when the caller ends or restarts, or by troupe_kill,
  * and takes its unread messages along. `ret_watcher` may be NULL. Also the errors of troupe_spawn. */
-TROUPE_API troupe_err_t troupe_presence_watch(troupe_actor_t *self, const char *pattern,
-                                              troupe_ref_t *ret_watcher);
+TROUPE_API troupe_err_t troupe_presence_watch(troupe_actor_t *self, const char *pattern, troupe_ref_t *ret_watcher);
 /* The same for an inbox, from a thread. Close the inbox, or pass the watcher to troupe_port_kill. ETHREAD, ESTOPPED. */
 TROUPE_API troupe_err_t troupe_inbox_presence_watch(troupe_inbox_t *inbox, const char *pattern,
                                                     troupe_ref_t *ret_watcher);
@@ -60,8 +59,7 @@ TROUPE_API bool troupe_presence_read(troupe_node_t *node, const troupe_message_t
  *     "online.", "a.b*"   ->   "online.a%2Eb%2A"
  *
  * ETOOBIG; EINVAL: the word has a zero byte. After an error, the topic is empty. Any thread. */
-TROUPE_API troupe_err_t troupe_topic_escape(const char *prefix, troupe_text_t word, char *ret_topic,
-                                            size_t capacity);
+TROUPE_API troupe_err_t troupe_topic_escape(const char *prefix, troupe_text_t word, char *ret_topic, size_t capacity);
 /* Writes the topic's last word as it was before troupe_topic_escape. The same errors; EINVAL also for a stray `%`. */
 TROUPE_API troupe_err_t troupe_topic_unescape(troupe_text_t topic, char *ret_word, size_t capacity);
 

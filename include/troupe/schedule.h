@@ -49,9 +49,9 @@ typedef struct troupe_schedule_options {
     size_t headers_len;
 } troupe_schedule_options_t;
 
-#define TROUPE_SCHEDULE_OPTIONS_INIT                                                               \
-    {                                                                                              \
-        sizeof(troupe_schedule_options_t), 0, 0, 0, 0, 0, 0, 0, {0}, 0, 0, {0, 0}, 0, 0            \
+#define TROUPE_SCHEDULE_OPTIONS_INIT                                                                                   \
+    {                                                                                                                  \
+        sizeof(troupe_schedule_options_t), 0, 0, 0, 0, 0, 0, 0, {0}, 0, 0, {0, 0}, 0, 0                                \
     }
 
 /* Creates the schedule with that name, or replaces it. Setting it again changes nothing, so each worker may do so at its
@@ -60,15 +60,13 @@ typedef struct troupe_schedule_options {
  * `ret_next_ms` gets the next time, or 0 if there is none. After EINVAL, `ret_problem` names the wrong option or field,
  * and without it the log does. Both may be NULL. EFULL: the store is full, or the topic has its most schedules. ETYPE,
  * EBODY or ETOOBIG for the entry. */
-TROUPE_API troupe_err_t troupe_schedule_set(troupe_node_t *node,
-                                            const troupe_schedule_options_t *options,
-                                            uint32_t timeout_ms, uint64_t *ret_next_ms,
-                                            troupe_problem_t *ret_problem);
+TROUPE_API troupe_err_t troupe_schedule_set(troupe_node_t *node, const troupe_schedule_options_t *options,
+                                            uint32_t timeout_ms, uint64_t *ret_next_ms, troupe_problem_t *ret_problem);
 
 /* Removes the schedule. Entries that it has appended stay. ENOENT: there is none, which may also be so because this call
  * has lost an answer, and asked again. */
-TROUPE_API troupe_err_t troupe_schedule_cancel(troupe_node_t *node, const char *topic,
-                                               const char *name, uint32_t timeout_ms);
+TROUPE_API troupe_err_t troupe_schedule_cancel(troupe_node_t *node, const char *topic, const char *name,
+                                               uint32_t timeout_ms);
 
 /* Valid until the callback returns. The first six fields are as they were set, with empty texts for NULL. */
 typedef struct troupe_schedule {
@@ -87,9 +85,8 @@ typedef troupe_err_t (*troupe_schedule_fn)(const troupe_schedule_t *schedule, vo
 
 /* Calls `fn` for each schedule that has a next time, by name, and returns its first error. `timeout_ms` is for each
  * page. */
-TROUPE_API troupe_err_t troupe_schedule_list(troupe_node_t *node, const char *topic,
-                                             uint32_t timeout_ms, troupe_schedule_fn fn,
-                                             void *context);
+TROUPE_API troupe_err_t troupe_schedule_list(troupe_node_t *node, const char *topic, uint32_t timeout_ms,
+                                             troupe_schedule_fn fn, void *context);
 
 TROUPE_END_DECLS
 

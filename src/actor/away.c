@@ -9,8 +9,7 @@
 static bool away_must_wait(void *context)
 {
     const trp_runtime_t *runtime = context;
-    return (atomic_load(&runtime->closed) & (TRP_CLOSED_AWAY | TRP_CLOSED_PORTS)) ==
-           TRP_CLOSED_AWAY;
+    return (atomic_load(&runtime->closed) & (TRP_CLOSED_AWAY | TRP_CLOSED_PORTS)) == TRP_CLOSED_AWAY;
 }
 
 troupe_err_t trp_runtime_await_server(void *context, uint64_t deadline_ns)
@@ -23,8 +22,8 @@ troupe_err_t trp_runtime_await_server(void *context, uint64_t deadline_ns)
     if (deadline_ns == 0) {
         return TROUPE_EFULL;
     }
-    const troupe_err_t err = trp_space_wait_block(&trp_runtime_core(runtime)->reconnect.senders,
-                                                  away_must_wait, runtime, deadline_ns);
+    const troupe_err_t err =
+        trp_space_wait_block(&trp_runtime_core(runtime)->reconnect.senders, away_must_wait, runtime, deadline_ns);
     return err == TROUPE_OK ? TROUPE_OK : TROUPE_EUNREACHABLE;
 }
 

@@ -97,9 +97,7 @@ void trp_events_forget(trp_dispatcher_t *d, troupe_actor_t *cell)
 
 bool trp_events_wanted(const trp_dispatcher_t *d, uint32_t kind)
 {
-    return (atomic_load_explicit(&trp_runtime_core(d->runtime)->events->mask,
-                                 memory_order_relaxed) &
-            kind) != 0;
+    return (atomic_load_explicit(&trp_runtime_core(d->runtime)->events->mask, memory_order_relaxed) & kind) != 0;
 }
 
 void trp_event_init(troupe_event_t *event, uint32_t kind, const void *text, size_t size)
@@ -161,20 +159,18 @@ static bool events_is_about(const trp_incident_t *incident, const trp_incident_s
            (subject->place != 0 && incident->subject.place == subject->place);
 }
 
-void trp_events_add_incident(trp_runtime_t *runtime, trp_incident_kind_t kind,
-                             const trp_incident_subject_t *subject, troupe_err_t error)
+void trp_events_add_incident(trp_runtime_t *runtime, trp_incident_kind_t kind, const trp_incident_subject_t *subject,
+                             troupe_err_t error)
 {
     trp_event_hub_t *hub = trp_runtime_core(runtime)->events;
-    trp_incident_t incident = {
-        .subject = *subject, .error = error, .count = 1, .at_ns = trp_clock_now()};
+    trp_incident_t incident = {.subject = *subject, .error = error, .count = 1, .at_ns = trp_clock_now()};
     trp_incident_t *latest = hub->incidents.latest[kind];
     size_t at = 0;
     pthread_mutex_lock(&hub->mutex);
     while (at < TRP_INCIDENTS_LEN - 1 && !events_is_about(&latest[at], subject)) {
         at++;
     }
-    if (events_is_about(&latest[at], subject) &&
-        incident.at_ns < latest[at].at_ns + TRP_INCIDENT_NS) {
+    if (events_is_about(&latest[at], subject) && incident.at_ns < latest[at].at_ns + TRP_INCIDENT_NS) {
         incident.count += latest[at].count;
     }
     memmove(latest + 1, latest, at * sizeof(*latest));
@@ -183,8 +179,7 @@ void trp_events_add_incident(trp_runtime_t *runtime, trp_incident_kind_t kind,
     pthread_mutex_unlock(&hub->mutex);
 }
 
-void trp_events_end_incident(trp_runtime_t *runtime, trp_incident_kind_t kind,
-                             const trp_incident_subject_t *subject)
+void trp_events_end_incident(trp_runtime_t *runtime, trp_incident_kind_t kind, const trp_incident_subject_t *subject)
 {
     trp_event_hub_t *hub = trp_runtime_core(runtime)->events;
     trp_incident_t *latest = hub->incidents.latest[kind];
@@ -222,8 +217,7 @@ void trp_events_copy_incidents(trp_runtime_t *runtime, trp_incidents_t *ret_inci
 /* A session's failure is not an incident, because any client can cause it. At most one log record a second for each
  * kind has a level above info. */
 /* People know an entity by its kind and key. The event itself keeps the path, for programs. */
-static const char *events_name(const troupe_actor_t *cell, const troupe_event_t *event,
-                               char out[TRP_HANDLER_TEXT_SIZE])
+static const char *events_name(const troupe_actor_t *cell, const troupe_event_t *event, char out[TRP_HANDLER_TEXT_SIZE])
 {
     return trp_cell_entity_name(cell, out)[0] != '\0' ? out : event->text;
 }
@@ -234,16 +228,14 @@ static void events_label(const troupe_actor_t *cell, const char *entity, char ou
     if (entity[0] != '\0') {
         (void)trp_label_of_name(out, trp_view_from_string(entity));
     } else {
-        (void)trp_label_of_path(out,
-                                troupe_path(cell, path, sizeof(path)) == TROUPE_OK ? path : "...");
+        (void)trp_label_of_path(out, troupe_path(cell, path, sizeof(path)) == TROUPE_OK ? path : "...");
     }
 }
 
 void trp_events_incident(const troupe_actor_t *cell, trp_incident_kind_t kind, troupe_err_t error)
 {
     static const char *const names[] = {NULL, "actor.stopped", "actor.failed", "actor.restarted"};
-    static const troupe_log_level_t levels[] = {0, TROUPE_LOG_ERROR, TROUPE_LOG_WARN,
-                                                TROUPE_LOG_INFO};
+    static const troupe_log_level_t levels[] = {0, TROUPE_LOG_ERROR, TROUPE_LOG_WARN, TROUPE_LOG_INFO};
     trp_runtime_t *runtime = cell->dispatcher->runtime;
     troupe_event_t event = {0};
     bool is_raised = false;
@@ -259,13 +251,13 @@ void trp_events_incident(const troupe_actor_t *cell, trp_incident_kind_t kind, t
             events_label(cell, entity, subject.label);
             trp_events_add_incident(runtime, kind, &subject, error);
         }
-        is_raised = trp_log_limit_pass(&trp_runtime_core(runtime)->events->incident_limits[kind],
-                                       cell->dispatcher->now, TRP_LOG_LIMIT_NS, &(uint64_t){0});
+        is_raised = trp_log_limit_pass(&trp_runtime_core(runtime)->events->incident_limits[kind], cell->dispatcher->now,
+                                       TRP_LOG_LIMIT_NS, &(uint64_t){0});
     }
     /* No supervisor ends an entity's failures, and entity.handler_failed counts them. */
     const troupe_log_level_t low = trp_cell_is_stateful(cell) ? TROUPE_LOG_DEBUG : TROUPE_LOG_INFO;
-    TRP_LOG(runtime->log, TROUPE_LOG_ACTOR, is_raised ? levels[kind] : low, names[kind],
-            "path=%s error=%s", name, troupe_err_name(error));
+    TRP_LOG(runtime->log, TROUPE_LOG_ACTOR, is_raised ? levels[kind] : low, names[kind], "path=%s error=%s", name,
+            troupe_err_name(error));
 }
 
 void trp_events_failure(trp_dispatcher_t *d, troupe_actor_t *cell, troupe_err_t error)
@@ -290,9 +282,8 @@ void trp_events_mailbox_full(trp_dispatcher_t *d, troupe_actor_t *cell)
     const trp_backlog_t backlog = trp_mailbox_backlog(cell);
     event.count = backlog.len;
     trp_event_set_path(&event, cell);
-    TRP_LOG(d->runtime->log, TROUPE_LOG_ACTOR, TROUPE_LOG_WARN, "mailbox.full",
-            "path=%s messages=%u bytes=%zu", events_name(cell, &event, entity), backlog.len,
-            backlog.size);
+    TRP_LOG(d->runtime->log, TROUPE_LOG_ACTOR, TROUPE_LOG_WARN, "mailbox.full", "path=%s messages=%u bytes=%zu",
+            events_name(cell, &event, entity), backlog.len, backlog.size);
     if (trp_events_wanted(d, TROUPE_EVENT_MAILBOX_FULL)) {
         trp_events_raise(d, &event);
     }
@@ -306,13 +297,11 @@ void trp_events_stalled(trp_dispatcher_t *d, troupe_ref_t receiver, trp_view_t t
     const size_t size = strnlen((const char *)text.data, text.size);
     const size_t name_at = size < text.size ? size + 1 : 0;
     char name[sizeof(event.text)];
-    (void)trp_text_format(name, sizeof(name), "%.*s", (int)(text.size - name_at),
-                          (const char *)text.data + name_at);
+    (void)trp_text_format(name, sizeof(name), "%.*s", (int)(text.size - name_at), (const char *)text.data + name_at);
     trp_event_init(&event, TROUPE_EVENT_STALLED, text.data, size);
     event.target = receiver;
-    TRP_LOG_LIMITED(runtime->log, &trp_runtime_core(runtime)->events->stall_limit, d->now,
-                    TROUPE_LOG_ACTOR, TROUPE_LOG_WARN, "receiver.stalled",
-                    "receiver=%s node=%016llx", name,
+    TRP_LOG_LIMITED(runtime->log, &trp_runtime_core(runtime)->events->stall_limit, d->now, TROUPE_LOG_ACTOR,
+                    TROUPE_LOG_WARN, "receiver.stalled", "receiver=%s node=%016llx", name,
                     (unsigned long long)(receiver.node != 0 ? receiver.node : d->uid));
     if (trp_events_wanted(d, TROUPE_EVENT_STALLED)) {
         trp_events_raise(d, &event);
@@ -323,8 +312,8 @@ void trp_events_overload(trp_dispatcher_t *d)
 {
     trp_runtime_t *runtime = d->runtime;
     uint64_t episode = atomic_load_explicit(&runtime->depot->episodes, memory_order_relaxed);
-    uint64_t told = atomic_exchange_explicit(&trp_runtime_core(runtime)->events->overload_episode,
-                                             episode, memory_order_relaxed);
+    uint64_t told =
+        atomic_exchange_explicit(&trp_runtime_core(runtime)->events->overload_episode, episode, memory_order_relaxed);
     if (told == episode) {
         return;
     }
@@ -335,8 +324,8 @@ void trp_events_overload(trp_dispatcher_t *d)
         event.target = trp_dispatcher_ref(d, d->current->id);
         trp_event_set_path(&event, d->current);
     }
-    TRP_LOG(runtime->log, TROUPE_LOG_ACTOR, TROUPE_LOG_WARN, "node.overload",
-            "bytes=%llu sender=%s", (unsigned long long)event.count, event.text);
+    TRP_LOG(runtime->log, TROUPE_LOG_ACTOR, TROUPE_LOG_WARN, "node.overload", "bytes=%llu sender=%s",
+            (unsigned long long)event.count, event.text);
     if (trp_events_wanted(d, TROUPE_EVENT_OVERLOAD)) {
         trp_events_raise(d, &event);
     }
@@ -347,8 +336,7 @@ void trp_events_overload_end(trp_dispatcher_t *d)
     trp_runtime_t *runtime = d->runtime;
     trp_event_hub_t *hub = trp_runtime_core(runtime)->events;
     uint64_t told = atomic_load_explicit(&hub->overload_episode, memory_order_relaxed);
-    if (told == hub->overload_ended ||
-        atomic_load_explicit(&runtime->depot->is_shedding, memory_order_relaxed)) {
+    if (told == hub->overload_ended || atomic_load_explicit(&runtime->depot->is_shedding, memory_order_relaxed)) {
         return;
     }
     hub->overload_ended = told;

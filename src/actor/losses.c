@@ -26,11 +26,9 @@ void trp_runtime_note_loss(trp_runtime_t *runtime, const trp_remote_mail_t *mail
 
 void trp_runtime_report_losses(trp_runtime_t *runtime, uint64_t total)
 {
-    total =
-        trp_min(total, atomic_load(&runtime->lost_tells)); /* Anybody can send such a message. */
+    total = trp_min(total, atomic_load(&runtime->lost_tells)); /* Anybody can send such a message. */
     uint64_t reported = atomic_load(&runtime->reported_losses);
-    while (reported < total &&
-           !atomic_compare_exchange_weak(&runtime->reported_losses, &reported, total)) {
+    while (reported < total && !atomic_compare_exchange_weak(&runtime->reported_losses, &reported, total)) {
     }
 }
 

@@ -26,14 +26,13 @@ static trp_log_limit_t *refusal_limit(const trp_runtime_t *runtime, const void *
 }
 
 /* Returns the log if a record is due, or NULL. In a forked child, the sink's locks may be held for good. */
-static trp_log_t *refusal_admit(const trp_runtime_t *given, const void *rule,
-                                uint64_t *ret_suppressed)
+static trp_log_t *refusal_admit(const trp_runtime_t *given, const void *rule, uint64_t *ret_suppressed)
 {
     const trp_runtime_t *runtime = given != NULL ? given : trp_here_runtime();
-    const bool is_due = runtime != NULL && !trp_runtime_is_inherited(runtime) &&
-                        trp_log_is_on(runtime->log, TROUPE_LOG_BASE, TROUPE_LOG_WARN) &&
-                        trp_log_limit_pass(refusal_limit(runtime, rule), trp_clock_now(),
-                                           REFUSAL_INTERVAL_NS, ret_suppressed);
+    const bool is_due =
+        runtime != NULL && !trp_runtime_is_inherited(runtime) &&
+        trp_log_is_on(runtime->log, TROUPE_LOG_BASE, TROUPE_LOG_WARN) &&
+        trp_log_limit_pass(refusal_limit(runtime, rule), trp_clock_now(), REFUSAL_INTERVAL_NS, ret_suppressed);
     return is_due ? runtime->log : NULL;
 }
 
@@ -41,8 +40,8 @@ void trp_refusal_log(trp_caller_t caller, const char *rule)
 {
     uint64_t suppressed = 0;
     trp_log_t *log = refusal_admit(caller.runtime, rule, &suppressed);
-    TRP_LOG(log, TROUPE_LOG_BASE, TROUPE_LOG_WARN, "api.refused", "call=%s text=%s suppressed=%llu",
-            caller.call, rule, (unsigned long long)suppressed);
+    TRP_LOG(log, TROUPE_LOG_BASE, TROUPE_LOG_WARN, "api.refused", "call=%s text=%s suppressed=%llu", caller.call, rule,
+            (unsigned long long)suppressed);
 }
 
 void trp_refusal_log_value(trp_caller_t caller, const char *rule, const void *value, size_t size)
@@ -50,9 +49,8 @@ void trp_refusal_log_value(trp_caller_t caller, const char *rule, const void *va
     char shown[TRP_LOG_TEXT_SIZE_MAX / 4];
     uint64_t suppressed = 0;
     trp_log_t *log = refusal_admit(caller.runtime, rule, &suppressed);
-    TRP_LOG(log, TROUPE_LOG_BASE, TROUPE_LOG_WARN, "api.refused",
-            "call=%s text=%s given=%s suppressed=%llu", caller.call, rule,
-            trp_text_escape(shown, sizeof(shown), value, value != NULL ? size : 0),
+    TRP_LOG(log, TROUPE_LOG_BASE, TROUPE_LOG_WARN, "api.refused", "call=%s text=%s given=%s suppressed=%llu",
+            caller.call, rule, trp_text_escape(shown, sizeof(shown), value, value != NULL ? size : 0),
             (unsigned long long)suppressed);
 }
 
@@ -65,8 +63,8 @@ troupe_err_t trp_refusal_of_rule(trp_caller_t caller, troupe_err_t err, const ch
 }
 
 /* `rule` applies if `layout` is NULL, or finds no fault in the message. */
-static void refusal_log_typed(trp_caller_t caller, const char *type, const troupe_layout_t *layout,
-                              const void *message, const char *rule)
+static void refusal_log_typed(trp_caller_t caller, const char *type, const troupe_layout_t *layout, const void *message,
+                              const char *rule)
 {
     uint64_t suppressed = 0;
     troupe_problem_t problem = {""};
@@ -74,25 +72,22 @@ static void refusal_log_typed(trp_caller_t caller, const char *type, const troup
     if (log != NULL && layout != NULL) {
         (void)!troupe_layout_check(layout, message, &problem);
     }
-    TRP_LOG(log, TROUPE_LOG_BASE, TROUPE_LOG_WARN, "api.refused",
-            "call=%s type=%s text=%s suppressed=%llu", caller.call, type,
-            problem.text[0] != '\0' ? problem.text : rule, (unsigned long long)suppressed);
+    TRP_LOG(log, TROUPE_LOG_BASE, TROUPE_LOG_WARN, "api.refused", "call=%s type=%s text=%s suppressed=%llu",
+            caller.call, type, problem.text[0] != '\0' ? problem.text : rule, (unsigned long long)suppressed);
 }
 
-troupe_err_t trp_refusal_of_message(trp_caller_t caller, troupe_err_t err,
-                                    const troupe_layout_t *layout, const void *message)
+troupe_err_t trp_refusal_of_message(trp_caller_t caller, troupe_err_t err, const troupe_layout_t *layout,
+                                    const void *message)
 {
     if (err == TROUPE_EINVAL || err == TROUPE_EBODY) {
         refusal_log_typed(caller, layout != NULL ? layout->name : "JSON", layout, message,
-                          layout != NULL && message == NULL
-                              ? "the message is NULL"
-                              : "the data is malformed, or has more than 32 levels");
+                          layout != NULL && message == NULL ? "the message is NULL"
+                                                            : "the data is malformed, or has more than 32 levels");
     }
     return err;
 }
 
-troupe_err_t trp_refusal_of_body(trp_caller_t caller, troupe_err_t err, troupe_type_t id,
-                                 const void *body, size_t size)
+troupe_err_t trp_refusal_of_body(trp_caller_t caller, troupe_err_t err, troupe_type_t id, const void *body, size_t size)
 {
     const trp_runtime_t *runtime = caller.runtime != NULL ? caller.runtime : trp_here_runtime();
     if (runtime == NULL || (err != TROUPE_EINVAL && err != TROUPE_EBODY)) {

@@ -27,8 +27,7 @@ trp_runtime_t *trp_runtime_ref(trp_runtime_t *runtime)
 void trp_runtime_retire(trp_runtime_t *runtime, trp_node_cleanup_t *handle)
 {
     trp_runtime_core_t *core = trp_runtime_core(runtime);
-    trp_node_cleanup_t *_Atomic *place =
-        &core->retired[atomic_fetch_add(&core->retired_next, 1) % TRP_RETIRED_LEN];
+    trp_node_cleanup_t *_Atomic *place = &core->retired[atomic_fetch_add(&core->retired_next, 1) % TRP_RETIRED_LEN];
     trp_tsan_give(place);
     trp_node_cleanup_t *oldest = atomic_exchange(place, handle);
     if (oldest != NULL) {

@@ -9,8 +9,7 @@
 #include "base/memory.h"
 #include "base/tsan.h"
 
-void *trp_scatter_gather_new(size_t size, trp_visit_fn visit,
-                             void (*fini)(trp_scatter_gather_t *gather))
+void *trp_scatter_gather_new(size_t size, trp_visit_fn visit, void (*fini)(trp_scatter_gather_t *gather))
 {
     trp_scatter_gather_t *gather = trp_calloc(1, size);
     if (gather == NULL) {
@@ -67,8 +66,7 @@ static void gather_abandon(trp_dispatcher_t *d, void *payload, size_t size)
     trp_scatter_gather_unref(gather);
 }
 
-static troupe_err_t gather_post(trp_scatter_gather_t *gather, trp_runtime_t *runtime,
-                                uint32_t index)
+static troupe_err_t gather_post(trp_scatter_gather_t *gather, trp_runtime_t *runtime, uint32_t index)
 {
     const trp_task_t task = {gather_arrive, gather_abandon, &gather, sizeof(gather)};
     atomic_fetch_add(&gather->refs, 1);
@@ -80,8 +78,7 @@ static troupe_err_t gather_post(trp_scatter_gather_t *gather, trp_runtime_t *run
     return err;
 }
 
-troupe_err_t trp_scatter_gather_take(trp_scatter_gather_t *gather, trp_runtime_t *runtime,
-                                     uint64_t deadline_ns)
+troupe_err_t trp_scatter_gather_take(trp_scatter_gather_t *gather, trp_runtime_t *runtime, uint64_t deadline_ns)
 {
     bool is_asked[TRP_DISPATCHERS_MAX] = {false};
     troupe_err_t err = TROUPE_OK;

@@ -22,8 +22,7 @@ bool trp_address_split(const char *text, char *ret_host, size_t capacity, uint16
 {
     const char *colon = strrchr(text, ':');
     uint64_t port = 0;
-    if (colon == NULL || colon == text ||
-        trp_text_parse_u64(colon + 1, UINT16_MAX, &port) != TROUPE_OK) {
+    if (colon == NULL || colon == text || trp_text_parse_u64(colon + 1, UINT16_MAX, &port) != TROUPE_OK) {
         return false;
     }
     const size_t bracket = trp_address_has_brackets(text) ? 1 : 0;
@@ -58,25 +57,21 @@ bool trp_address_is_name(const char *host)
 
 void trp_address_format(char *out, size_t capacity, const char *host, uint16_t port)
 {
-    (void)trp_text_format(out, capacity, strchr(host, ':') != NULL ? "[%s]:%u" : "%s:%u", host,
-                          (unsigned)port);
+    (void)trp_text_format(out, capacity, strchr(host, ':') != NULL ? "[%s]:%u" : "%s:%u", host, (unsigned)port);
 }
 
-static void address_add_family(trp_address_list_t *list, const struct addrinfo *found, int family,
-                               uint16_t port)
+static void address_add_family(trp_address_list_t *list, const struct addrinfo *found, int family, uint16_t port)
 {
     for (; found != NULL && list->len < TRP_ADDRESS_LIST_LEN_MAX; found = found->ai_next) {
         char host[TRP_ADDRESS_NUMERIC_SIZE - sizeof("[]:65535") + 1];
         if ((family == AF_UNSPEC || found->ai_family == family) &&
-            getnameinfo(found->ai_addr, found->ai_addrlen, host, sizeof(host), NULL, 0,
-                        NI_NUMERICHOST) == 0) {
+            getnameinfo(found->ai_addr, found->ai_addrlen, host, sizeof(host), NULL, 0, NI_NUMERICHOST) == 0) {
             trp_address_format(list->items[list->len++], TRP_ADDRESS_NUMERIC_SIZE, host, port);
         }
     }
 }
 
-void trp_address_look_up(const char *host, uint16_t port, int first_family,
-                         trp_address_list_t *list)
+void trp_address_look_up(const char *host, uint16_t port, int first_family, trp_address_list_t *list)
 {
     const struct addrinfo hints = {.ai_socktype = SOCK_STREAM,
                                    .ai_flags = first_family == AF_UNSPEC ? AI_ADDRCONFIG : 0};

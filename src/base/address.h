@@ -40,7 +40,6 @@ typedef struct trp_address_list {
 
 /* Looks up the numeric addresses of a host, and blocks meanwhile. Those of `first_family` come first. With AF_UNSPEC,
  * the order is the resolver's, and a family in which this machine has no address is left out. */
-void trp_address_look_up(const char *host, uint16_t port, int first_family,
-                         trp_address_list_t *list);
+void trp_address_look_up(const char *host, uint16_t port, int first_family, trp_address_list_t *list);
 
 #endif

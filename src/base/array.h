@@ -17,10 +17,9 @@
 /* Makes space for `len` elements, and updates `items` and `capacity`. An empty array starts with a
  * capacity of `first`. New elements are not zeroed. Arguments are evaluated more than once.
  * ENOMEM, also if the capacity would not fit 32 bits; the array is then unchanged. */
-#define TRP_ARRAY_RESERVE(items, capacity, len, first)                                             \
-    ((len) <= (capacity) || (len) <= ((capacity) = trp_array_grow(&(items), sizeof(*(items)),      \
-                                                                  capacity, len, first))           \
-         ? TROUPE_OK                                                                               \
+#define TRP_ARRAY_RESERVE(items, capacity, len, first)                                                                 \
+    ((len) <= (capacity) || (len) <= ((capacity) = trp_array_grow(&(items), sizeof(*(items)), capacity, len, first))   \
+         ? TROUPE_OK                                                                                                   \
          : TROUPE_ENOMEM)
 
 /* For the macro. Returns the new capacity, or the old one on failure. */
@@ -28,18 +27,18 @@ uint32_t trp_array_grow(void *items_p, size_t item_size, size_t capacity, size_t
 
 /* Binary search in `len` sorted elements. Sets the size_t `at` to the first index at which the expression `is_before`,
  * which uses `at`, is false; or to `len`. */
-#define TRP_ARRAY_SEARCH(at, len, is_before)                                                       \
-    do {                                                                                           \
-        size_t low_ = 0;                                                                           \
-        for (size_t high_ = (len); low_ < high_;) {                                                \
-            (at) = low_ + (high_ - low_) / 2;                                                      \
-            if (is_before) {                                                                       \
-                low_ = (at) + 1;                                                                   \
-            } else {                                                                               \
-                high_ = (at);                                                                      \
-            }                                                                                      \
-        }                                                                                          \
-        (at) = low_;                                                                               \
+#define TRP_ARRAY_SEARCH(at, len, is_before)                                                                           \
+    do {                                                                                                               \
+        size_t low_ = 0;                                                                                               \
+        for (size_t high_ = (len); low_ < high_;) {                                                                    \
+            (at) = low_ + (high_ - low_) / 2;                                                                          \
+            if (is_before) {                                                                                           \
+                low_ = (at) + 1;                                                                                       \
+            } else {                                                                                                   \
+                high_ = (at);                                                                                          \
+            }                                                                                                          \
+        }                                                                                                              \
+        (at) = low_;                                                                                                   \
     } while (0)
 
 /* Linear search, for short arrays that are not sorted. */

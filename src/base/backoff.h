@@ -26,8 +26,7 @@ void trp_backoff_init(trp_backoff_t *backoff, uint64_t min_ns, uint64_t max_ns, 
 uint64_t trp_backoff_next(trp_backoff_t *backoff, trp_random_t *random);
 
 /* A delay without jitter, for a caller that counts its own failures: `first`, doubled for each of them. */
-static inline uint64_t trp_backoff_doubled(uint64_t first, uint64_t failures,
-                                           uint32_t doublings_max)
+static inline uint64_t trp_backoff_doubled(uint64_t first, uint64_t failures, uint32_t doublings_max)
 {
     return first << trp_min(failures, doublings_max);
 }

@@ -59,8 +59,7 @@ troupe_err_t trp_buf_reserve(trp_buf_t *buf, size_t extra)
         return TROUPE_ETOOBIG;
     }
     size_t capacity = buf_next_capacity(buf, buf->size + extra);
-    if (buf->owner != NULL && capacity > TRP_BUF_SMALL_MAX &&
-        !buf->owner->on_grow(buf->owner, buf)) {
+    if (buf->owner != NULL && capacity > TRP_BUF_SMALL_MAX && !buf->owner->on_grow(buf->owner, buf)) {
         return TROUPE_ENOMEM;
     }
     uint8_t *data = trp_realloc(buf->data, capacity);

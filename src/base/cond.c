@@ -20,8 +20,7 @@ void trp_cond_init(pthread_cond_t *cond)
 bool trp_cond_wait(pthread_cond_t *cond, pthread_mutex_t *mutex, uint64_t deadline_ns)
 {
     TRP_DEFER_CANCEL();
-    const struct timespec deadline = {(time_t)(deadline_ns / TRP_NS_PER_S),
-                                      (long)(deadline_ns % TRP_NS_PER_S)};
+    const struct timespec deadline = {(time_t)(deadline_ns / TRP_NS_PER_S), (long)(deadline_ns % TRP_NS_PER_S)};
     return pthread_cond_timedwait(cond, mutex, &deadline) == 0;
 }
 

@@ -10,8 +10,8 @@
 const char *troupe_err_name(troupe_err_t err)
 {
     switch (err) {
-#define ERROR_NAME(name, number, text)                                                             \
-    case name:                                                                                     \
+#define ERROR_NAME(name, number, text)                                                                                 \
+    case name:                                                                                                         \
         return #name;
         TROUPE_ERROR_TABLE(ERROR_NAME)
 #undef ERROR_NAME
@@ -22,8 +22,8 @@ const char *troupe_err_name(troupe_err_t err)
 const char *troupe_err_text(troupe_err_t err)
 {
     switch (err) {
-#define ERROR_TEXT(name, number, text)                                                             \
-    case name:                                                                                     \
+#define ERROR_TEXT(name, number, text)                                                                                 \
+    case name:                                                                                                         \
         return text;
         TROUPE_ERROR_TABLE(ERROR_TEXT)
 #undef ERROR_TEXT

@@ -54,8 +54,7 @@ static troupe_err_t file_read_all(int fd, size_t size_max, char *out, size_t *re
     return TROUPE_OK;
 }
 
-static troupe_err_t file_read(const char *path, size_t size_max, mode_t forbidden, char **ret_text,
-                              size_t *ret_size)
+static troupe_err_t file_read(const char *path, size_t size_max, mode_t forbidden, char **ret_text, size_t *ret_size)
 {
     TRP_DEFER_CANCEL();
     TRP_ASSERT(path != NULL);
@@ -91,8 +90,7 @@ troupe_err_t trp_file_read(const char *path, size_t size_max, char **ret_text, s
     return file_read(path, size_max, 0, ret_text, ret_size);
 }
 
-troupe_err_t trp_file_read_secret(const char *path, size_t size_max, char **ret_text,
-                                  size_t *ret_size)
+troupe_err_t trp_file_read_secret(const char *path, size_t size_max, char **ret_text, size_t *ret_size)
 {
     return file_read(path, size_max, S_IWGRP | S_IXGRP | S_IRWXO, ret_text, ret_size);
 }

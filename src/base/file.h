@@ -17,8 +17,7 @@
 troupe_err_t trp_file_read(const char *path, size_t size_max, char **ret_text, size_t *ret_size);
 
 /* EPERM if other users have access, or the group may do more than read. Kubernetes mounts Secrets with mode 0440. */
-troupe_err_t trp_file_read_secret(const char *path, size_t size_max, char **ret_text,
-                                  size_t *ret_size);
+troupe_err_t trp_file_read_secret(const char *path, size_t size_max, char **ret_text, size_t *ret_size);
 
 /* Makes the bytes the whole of the file: written beside it, brought to the disk, and put in its place at
  * once, so that a crash leaves the old file or the new one. ESYSTEM: errno says why; ENOMEM. */

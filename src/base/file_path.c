@@ -11,8 +11,7 @@
 
 #include "base/text.h"
 
-#define FILE_PATH_JOINT                                                                            \
-    "/.//" /* Means the same as a slash, and marks where the given path begins. */
+#define FILE_PATH_JOINT "/.//" /* Means the same as a slash, and marks where the given path begins. */
 
 void trp_file_path_absolute(char *out, size_t capacity, const char *folder, const char *path)
 {
@@ -60,8 +59,7 @@ int trp_file_path_check_folder(const char *path)
 {
     char folder[PATH_MAX + sizeof(".")];
     const char *slash = strrchr(path, '/');
-    (void)trp_text_format(folder, sizeof(folder), "%.*s.",
-                          slash != NULL ? (int)(slash - path) + 1 : 0, path);
+    (void)trp_text_format(folder, sizeof(folder), "%.*s.", slash != NULL ? (int)(slash - path) + 1 : 0, path);
     return access(folder, W_OK | X_OK) == 0 ? 0 : errno;
 }
 

@@ -28,8 +28,7 @@ troupe_err_t trp_hash_table_resize(trp_hash_table_t *table, const trp_hash_kind_
                                    const void *context)
 {
     TRP_ASSERT(len >= table->len);
-    const size_t capacity =
-        trp_hash_table_slots_for(kind, len > HASH_TABLE_LEN_MIN ? len : HASH_TABLE_LEN_MIN);
+    const size_t capacity = trp_hash_table_slots_for(kind, len > HASH_TABLE_LEN_MIN ? len : HASH_TABLE_LEN_MIN);
     trp_hash_table_t other = {trp_calloc(capacity, kind->slot_size), capacity - 1, 0};
     if (other.slots == NULL) {
         return TROUPE_ENOMEM;
@@ -37,8 +36,7 @@ troupe_err_t trp_hash_table_resize(trp_hash_table_t *table, const trp_hash_kind_
     for (size_t at = 0; other.len < table->len; at++) {
         const void *slot = trp_hash_table_at(table, kind, at);
         if (trp_hash_table_is_used(kind, slot)) {
-            memcpy(trp_hash_table_add(&other, kind, kind->hash(slot, context)), slot,
-                   kind->slot_size);
+            memcpy(trp_hash_table_add(&other, kind, kind->hash(slot, context)), slot, kind->slot_size);
         }
     }
     trp_free(table->slots);

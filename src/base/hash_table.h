@@ -32,8 +32,7 @@ typedef struct trp_hash_table {
 
 typedef struct trp_hash_kind {
     size_t slot_size;
-    size_t
-        tag_size; /* Of the slot's first member, which is zero exactly in free slots; 8 at most. */
+    size_t tag_size; /* Of the slot's first member, which is zero exactly in free slots; 8 at most. */
     /* The hash of a used slot; `context` is what the caller of reserve or remove passed. NULL for a
      * table that is reserved once and never removed from. */
     uint64_t (*hash)(const void *slot, const void *context);
@@ -57,8 +56,7 @@ troupe_err_t trp_hash_table_resize(trp_hash_table_t *table, const trp_hash_kind_
                                    const void *context);
 
 /* Makes space for `len` entries in all. ENOMEM: the table is as it was. */
-static TRP_ALWAYS_INLINE troupe_err_t trp_hash_table_reserve(trp_hash_table_t *table,
-                                                             const trp_hash_kind_t *kind,
+static TRP_ALWAYS_INLINE troupe_err_t trp_hash_table_reserve(trp_hash_table_t *table, const trp_hash_kind_t *kind,
                                                              size_t len, const void *context)
 {
     return table->slots != NULL && len <= trp_hash_table_len_max(kind, table->mask + 1)
@@ -71,8 +69,7 @@ static inline size_t trp_hash_table_capacity(const trp_hash_table_t *table)
     return table->slots != NULL ? table->mask + 1 : 0;
 }
 
-static TRP_ALWAYS_INLINE void *trp_hash_table_at(const trp_hash_table_t *table,
-                                                 const trp_hash_kind_t *kind, size_t at)
+static TRP_ALWAYS_INLINE void *trp_hash_table_at(const trp_hash_table_t *table, const trp_hash_kind_t *kind, size_t at)
 {
     return (char *)table->slots + at * kind->slot_size;
 }
@@ -86,9 +83,8 @@ static TRP_ALWAYS_INLINE bool trp_hash_table_is_used(const trp_hash_kind_t *kind
 
 /* The slot that matches the key, or else the free one that ends the run. The table must have slots.
  * With `matches` NULL, nothing matches. */
-static TRP_ALWAYS_INLINE void *trp_hash_table_probe(const trp_hash_table_t *table,
-                                                    const trp_hash_kind_t *kind, uint64_t hash,
-                                                    trp_hash_match_fn matches, const void *key)
+static TRP_ALWAYS_INLINE void *trp_hash_table_probe(const trp_hash_table_t *table, const trp_hash_kind_t *kind,
+                                                    uint64_t hash, trp_hash_match_fn matches, const void *key)
 {
     for (size_t at = (size_t)hash & table->mask;; at = (at + 1) & table->mask) {
         void *slot = trp_hash_table_at(table, kind, at);
@@ -99,17 +95,15 @@ static TRP_ALWAYS_INLINE void *trp_hash_table_probe(const trp_hash_table_t *tabl
 }
 
 /* The slot that matches the key; NULL if there is none. */
-static TRP_ALWAYS_INLINE void *trp_hash_table_find(const trp_hash_table_t *table,
-                                                   const trp_hash_kind_t *kind, uint64_t hash,
-                                                   trp_hash_match_fn matches, const void *key)
+static TRP_ALWAYS_INLINE void *trp_hash_table_find(const trp_hash_table_t *table, const trp_hash_kind_t *kind,
+                                                   uint64_t hash, trp_hash_match_fn matches, const void *key)
 {
     void *slot = table->len > 0 ? trp_hash_table_probe(table, kind, hash, matches, key) : NULL;
     return slot != NULL && trp_hash_table_is_used(kind, slot) ? slot : NULL;
 }
 
 /* The slot for a key that is not in the table, which the caller must fill. Space must be reserved. */
-static TRP_ALWAYS_INLINE void *trp_hash_table_add(trp_hash_table_t *table,
-                                                  const trp_hash_kind_t *kind, uint64_t hash)
+static TRP_ALWAYS_INLINE void *trp_hash_table_add(trp_hash_table_t *table, const trp_hash_kind_t *kind, uint64_t hash)
 {
     TRP_ASSERT(table->len < table->mask);
     table->len++;
@@ -117,8 +111,7 @@ static TRP_ALWAYS_INLINE void *trp_hash_table_add(trp_hash_table_t *table,
 }
 
 /* Frees a used slot. Each later entry of the run moves into the gap, unless its home lies behind it. */
-static TRP_ALWAYS_INLINE void trp_hash_table_remove(trp_hash_table_t *table,
-                                                    const trp_hash_kind_t *kind, void *slot,
+static TRP_ALWAYS_INLINE void trp_hash_table_remove(trp_hash_table_t *table, const trp_hash_kind_t *kind, void *slot,
                                                     const void *context)
 {
     TRP_ASSERT(trp_hash_table_is_used(kind, slot));

@@ -7,8 +7,7 @@ void trp_histogram_add(trp_histogram_t *histogram, uint64_t ns)
 {
     const uint32_t power = 63u - (uint32_t)__builtin_clzll(ns | 4u);
     const uint32_t step = 4 * power + ((uint32_t)(ns >> (power - 2)) & 3u);
-    trp_counter_add(&histogram->steps[step < TRP_HISTOGRAM_STEPS ? step : TRP_HISTOGRAM_STEPS - 1],
-                    1);
+    trp_counter_add(&histogram->steps[step < TRP_HISTOGRAM_STEPS ? step : TRP_HISTOGRAM_STEPS - 1], 1);
     trp_counter_add(&histogram->sum_ns, ns);
 }
 

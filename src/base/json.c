@@ -31,8 +31,7 @@ char trp_json_peek(trp_json_reader_t *json)
 
 bool trp_json_is_at_comment(trp_json_reader_t json)
 {
-    return trp_json_peek(&json) == '/' && json.end - json.at > 1 &&
-           (json.at[1] == '/' || json.at[1] == '*');
+    return trp_json_peek(&json) == '/' && json.end - json.at > 1 && (json.at[1] == '/' || json.at[1] == '*');
 }
 
 bool trp_json_take(trp_json_reader_t *json, char c)
@@ -109,8 +108,8 @@ static const char *json_pass_plain(const char *at, const char *end)
     for (; (size_t)(end - at) >= sizeof(uint64_t); at += sizeof(uint64_t)) {
         const uint64_t word = trp_load_le64(at);
         /* With this bit flipped the quote is next to the control characters. */
-        const uint64_t found = word_below(word ^ JSON_EACH_BYTE * ('"' ^ ' '), ' ' + 1) |
-                               word_below(word ^ JSON_EACH_BYTE * '\\', 1);
+        const uint64_t found =
+            word_below(word ^ JSON_EACH_BYTE * ('"' ^ ' '), ' ' + 1) | word_below(word ^ JSON_EACH_BYTE * '\\', 1);
         if (found != 0) {
             return at + __builtin_ctzll(found) / 8;
         }
@@ -204,8 +203,7 @@ static bool json_pass_digits(trp_json_reader_t *json)
 bool trp_json_pass_number(trp_json_reader_t *json)
 {
     (void)json_pass(json, '-');
-    if ((!json_pass(json, '0') && !json_pass_digits(json)) ||
-        (json_pass(json, '.') && !json_pass_digits(json))) {
+    if ((!json_pass(json, '0') && !json_pass_digits(json)) || (json_pass(json, '.') && !json_pass_digits(json))) {
         return false;
     }
     if (!json_pass(json, 'e') && !json_pass(json, 'E')) {
@@ -238,8 +236,7 @@ static bool json_skip_number(trp_json_reader_t *json)
         at += 1;
     }
     const size_t size = (size_t)(at - json->at);
-    const bool is_whole =
-        size == 1 || (size > 1 && size <= TRP_JSON_NUMBER_SIZE_MAX && *json->at != '0');
+    const bool is_whole = size == 1 || (size > 1 && size <= TRP_JSON_NUMBER_SIZE_MAX && *json->at != '0');
     if (!is_whole || at == json->end || (*at != ',' && *at != ']' && *at != '}')) {
         return json_skip_real(json);
     }
@@ -248,8 +245,7 @@ static bool json_skip_number(trp_json_reader_t *json)
 }
 
 /* The members of an object or a list, behind the bracket. */
-static TRP_NOINLINE TRP_FLATTEN bool json_skip_members(trp_json_reader_t *json, uint32_t depth,
-                                                       bool is_object)
+static TRP_NOINLINE TRP_FLATTEN bool json_skip_members(trp_json_reader_t *json, uint32_t depth, bool is_object)
 {
     char close = is_object ? '}' : ']';
     trp_json_string_t name;
@@ -295,8 +291,7 @@ static TRP_NOINLINE size_t json_write_escape(char *out, char c, unsigned style)
     static const char digits[] = "0123456789abcdef";
     const char *special = c != '\0' ? strchr(json_escape_bytes, c) : NULL;
     out[0] = '\\';
-    if (special != NULL &&
-        (style & (c < ' ' ? TRP_JSON_SHORT_CONTROLS : TRP_JSON_SHORT_QUOTES)) != 0) {
+    if (special != NULL && (style & (c < ' ' ? TRP_JSON_SHORT_CONTROLS : TRP_JSON_SHORT_QUOTES)) != 0) {
         out[1] = json_escape_names[special - json_escape_bytes];
         return 2;
     }
@@ -307,8 +302,7 @@ static TRP_NOINLINE size_t json_write_escape(char *out, char c, unsigned style)
 
 size_t trp_json_escape(char *out, char c, unsigned style)
 {
-    if (TRP_UNLIKELY((uint8_t)c < ' ' || c == '"' || c == '\\' ||
-                     (c == 0x7f && (style & TRP_JSON_ESCAPE_DEL) != 0))) {
+    if (TRP_UNLIKELY((uint8_t)c < ' ' || c == '"' || c == '\\' || (c == 0x7f && (style & TRP_JSON_ESCAPE_DEL) != 0))) {
         return json_write_escape(out, c, style);
     }
     out[0] = c;
@@ -330,8 +324,7 @@ TRP_FLATTEN troupe_err_t trp_json_append_quoted(trp_buf_t *out, trp_view_t text,
 {
     char escaped[TRP_JSON_ESCAPE_SIZE_MAX];
     size_t plain_size = trp_text_skip_ascii(text.data, text.size);
-    if (plain_size > 0 && (memchr(text.data, '"', plain_size) != NULL ||
-                           memchr(text.data, '\\', plain_size) != NULL)) {
+    if (plain_size > 0 && (memchr(text.data, '"', plain_size) != NULL || memchr(text.data, '\\', plain_size) != NULL)) {
         plain_size = 0;
     }
     size_t size = 2 + plain_size;

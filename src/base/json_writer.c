@@ -43,8 +43,7 @@ static void json_put_key(trp_json_t *json, const char *key, const char *suffix)
 {
     uint32_t bit = 1u << json->depth;
     if ((json->has_members & bit) != 0) {
-        json_put_string(json,
-                        json->indent_depth > 0 && json->depth > json->indent_depth ? ", " : ",");
+        json_put_string(json, json->indent_depth > 0 && json->depth > json->indent_depth ? ", " : ",");
     }
     if (json->depth > 0 && json->depth <= json->indent_depth) {
         json_put_line(json);

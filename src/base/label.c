@@ -12,8 +12,7 @@
 #define LABEL_TAIL_SIZE 60u
 #define LABEL_PIECE_SIZE 5u /* One character or one escape, with a zero. */
 
-static_assert(LABEL_HEAD_SIZE + LABEL_TAIL_SIZE + sizeof("... #01234567") <= TRP_LABEL_SIZE,
-              "a shortened label fits");
+static_assert(LABEL_HEAD_SIZE + LABEL_TAIL_SIZE + sizeof("... #01234567") <= TRP_LABEL_SIZE, "a shortened label fits");
 
 /* Decodes one percent-encoded character beyond ASCII. Returns its size, or 0 if the text begins with none. */
 static size_t label_decode(trp_view_t text, char piece[LABEL_PIECE_SIZE])
@@ -21,8 +20,7 @@ static size_t label_decode(trp_view_t text, char piece[LABEL_PIECE_SIZE])
     size_t len = 0;
     size_t size = 0;
     while (len < LABEL_PIECE_SIZE - 1 && text.size >= 3 * (len + 1) && text.data[3 * len] == '%' &&
-           trp_text_percent_decode((const char *)text.data + 3 * len, 3, piece + len, 1, &size) ==
-               TROUPE_OK) {
+           trp_text_percent_decode((const char *)text.data + 3 * len, 3, piece + len, 1, &size) == TROUPE_OK) {
         len++;
     }
     size = trp_text_printable_size(piece, len);

@@ -57,8 +57,7 @@ static inline bool trp_latch_set(trp_latch_t *latch)
 {
     trp_tsan_give(latch);
     /* Release: what was done before is seen by who finds it open. */
-    return atomic_exchange_explicit(&latch->state, TRP_LATCH_OPEN, memory_order_release) ==
-           TRP_LATCH_SLEEPING;
+    return atomic_exchange_explicit(&latch->state, TRP_LATCH_OPEN, memory_order_release) == TRP_LATCH_SLEEPING;
 }
 
 /* Rouses who sleeps in trp_latch_doze, or will next. True: the sleeper must be woken. */
@@ -68,8 +67,8 @@ static inline bool trp_latch_rouse(trp_latch_t *latch)
     trp_tsan_give(latch);
     /* Release: as in trp_latch_set. */
     while (state != TRP_LATCH_OPEN &&
-           !atomic_compare_exchange_weak_explicit(&latch->state, &state, TRP_LATCH_ROUSED,
-                                                  memory_order_release, memory_order_relaxed)) {
+           !atomic_compare_exchange_weak_explicit(&latch->state, &state, TRP_LATCH_ROUSED, memory_order_release,
+                                                  memory_order_relaxed)) {
     }
     return state == TRP_LATCH_SLEEPING;
 }

@@ -121,12 +121,12 @@ static inline void trp_list_append(trp_list_t *list, trp_list_t *from)
 }
 
 /* Walks over the links; the body must not take `link` out. */
-#define TRP_LIST_FOREACH(link, list)                                                               \
+#define TRP_LIST_FOREACH(link, list)                                                                                   \
     for (trp_node_link_t *link = (list)->head.next; link != &(list)->head; link = link->next)
 
 /* As above; the body may take `link`, and no other, out or free it. */
-#define TRP_LIST_FOREACH_SAFE(link, list)                                                          \
-    for (trp_node_link_t *link = (list)->head.next, *link##_next = link->next;                     \
-         link != &(list)->head; link = link##_next, link##_next = link->next)
+#define TRP_LIST_FOREACH_SAFE(link, list)                                                                              \
+    for (trp_node_link_t *link = (list)->head.next, *link##_next = link->next; link != &(list)->head;                  \
+         link = link##_next, link##_next = link->next)
 
 #endif

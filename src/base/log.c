@@ -84,12 +84,10 @@ static size_t log_print(char *out, size_t capacity, const char *format, size_t s
 static size_t log_print_fields(char text[TRP_LOG_TEXT_SIZE_MAX], const char *format, va_list args,
                                troupe_log_field_t fields[TROUPE_LOG_FIELDS_MAX])
 {
-    const size_t size =
-        trp_min(log_print(text, TRP_LOG_TEXT_SIZE_MAX, format, strlen(format), args),
-                (size_t)TRP_LOG_TEXT_SIZE_MAX - 1);
+    const size_t size = trp_min(log_print(text, TRP_LOG_TEXT_SIZE_MAX, format, strlen(format), args),
+                                (size_t)TRP_LOG_TEXT_SIZE_MAX - 1);
     size_t len = 0;
-    for (size_t at = 0, begin = 0;
-         format[at] != '\0' && begin < size && len < TROUPE_LOG_FIELDS_MAX;) {
+    for (size_t at = 0, begin = 0; format[at] != '\0' && begin < size && len < TROUPE_LOG_FIELDS_MAX;) {
         at = log_field_end(format, at);
         size_t end = size;
         if (format[at] != '\0') {
@@ -107,8 +105,8 @@ static size_t log_print_fields(char text[TRP_LOG_TEXT_SIZE_MAX], const char *for
     return len;
 }
 
-void trp_log_write(trp_log_t *log, troupe_log_room_t room, troupe_log_level_t level,
-                   const char *event, const char *format, ...)
+void trp_log_write(trp_log_t *log, troupe_log_room_t room, troupe_log_level_t level, const char *event,
+                   const char *format, ...)
 {
     TRP_DEFER_CANCEL();
     TRP_ASSERT(log->sink != NULL);
@@ -143,14 +141,9 @@ void trp_log_write_record(trp_log_t *log, const troupe_log_record_t *record)
     char text[TRP_LOG_TEXT_SIZE_MAX];
     troupe_log_field_t fields[TROUPE_LOG_FIELDS_MAX];
     size_t used = 0;
-    troupe_log_record_t copy = {trp_clock_wall_ms(),
-                                record->level,
-                                record->room,
-                                log_copy(text, &used, record->event),
-                                fields,
-                                0};
-    while (copy.field_count < record->field_count && copy.field_count < TROUPE_LOG_FIELDS_MAX &&
-           used < sizeof(text)) {
+    troupe_log_record_t copy = {
+        trp_clock_wall_ms(), record->level, record->room, log_copy(text, &used, record->event), fields, 0};
+    while (copy.field_count < record->field_count && copy.field_count < TROUPE_LOG_FIELDS_MAX && used < sizeof(text)) {
         const troupe_log_field_t *field = &record->fields[copy.field_count];
         fields[copy.field_count].key = log_copy(text, &used, field->key);
         fields[copy.field_count++].value = log_copy(text, &used, field->value);
@@ -158,16 +151,15 @@ void trp_log_write_record(trp_log_t *log, const troupe_log_record_t *record)
     log->sink(&copy, log->user);
 }
 
-bool trp_log_limit_pass(trp_log_limit_t *limit, uint64_t now_ns, uint64_t interval_ns,
-                        uint64_t *ret_suppressed)
+bool trp_log_limit_pass(trp_log_limit_t *limit, uint64_t now_ns, uint64_t interval_ns, uint64_t *ret_suppressed)
 {
     TRP_ASSERT(limit != NULL);
     /* All relaxed: the numbers order nothing but themselves. Of several threads at the end of an
      * interval the one whose exchange succeeds passes. */
     uint64_t open = atomic_load_explicit(&limit->open_ns, memory_order_relaxed);
-    if (now_ns < open || !atomic_compare_exchange_strong_explicit(
-                             &limit->open_ns, &open, trp_clock_add(now_ns, interval_ns),
-                             memory_order_relaxed, memory_order_relaxed)) {
+    if (now_ns < open ||
+        !atomic_compare_exchange_strong_explicit(&limit->open_ns, &open, trp_clock_add(now_ns, interval_ns),
+                                                 memory_order_relaxed, memory_order_relaxed)) {
         atomic_fetch_add_explicit(&limit->suppressed, 1, memory_order_relaxed);
         return false;
     }

@@ -52,34 +52,33 @@ static inline bool trp_log_is_on(trp_log_t *log, troupe_log_room_t room, troupe_
 }
 
 /* Gives the record to the sink whatever the level is; use TRP_LOG. */
-void trp_log_write(trp_log_t *log, troupe_log_room_t room, troupe_log_level_t level,
-                   const char *event, const char *format, ...) TRP_COLD TRP_PRINTF(5, 6);
+void trp_log_write(trp_log_t *log, troupe_log_room_t room, troupe_log_level_t level, const char *event,
+                   const char *format, ...) TRP_COLD TRP_PRINTF(5, 6);
 
 /* Gives the sink a printable copy of a record, with the present time. Its texts may be anything, or NULL. */
 void trp_log_write_record(trp_log_t *log, const troupe_log_record_t *record);
 
 /* Whether a record may pass now; how many were held back since the last goes to ret_suppressed. */
-bool trp_log_limit_pass(trp_log_limit_t *limit, uint64_t now_ns, uint64_t interval_ns,
-                        uint64_t *ret_suppressed);
+bool trp_log_limit_pass(trp_log_limit_t *limit, uint64_t now_ns, uint64_t interval_ns, uint64_t *ret_suppressed);
 
 /* `log` may be NULL. The arguments are evaluated only when the record is wanted. */
-#define TRP_LOG(log, room, level, event, ...)                                                      \
-    do {                                                                                           \
-        if (TRP_UNLIKELY(trp_log_is_on((log), (room), (level)))) {                                 \
-            trp_log_write((log), (room), (level), (event), __VA_ARGS__);                           \
-        }                                                                                          \
+#define TRP_LOG(log, room, level, event, ...)                                                                          \
+    do {                                                                                                               \
+        if (TRP_UNLIKELY(trp_log_is_on((log), (room), (level)))) {                                                     \
+            trp_log_write((log), (room), (level), (event), __VA_ARGS__);                                               \
+        }                                                                                                              \
     } while (0)
 
 /* As TRP_LOG, at most once a second for each `limit`; the record has a field "suppressed" with the
  * count of those held back. The format must be a literal and not empty. */
-#define TRP_LOG_LIMITED(log, limit, now_ns, room, level, event, format, ...)                       \
-    do {                                                                                           \
-        uint64_t trp_log_held = 0;                                                                 \
-        if (trp_log_is_on((log), (room), (level)) &&                                               \
-            trp_log_limit_pass((limit), (now_ns), TRP_LOG_LIMIT_NS, &trp_log_held)) {              \
-            trp_log_write((log), (room), (level), (event), format " suppressed=%llu", __VA_ARGS__, \
-                          (unsigned long long)trp_log_held);                                       \
-        }                                                                                          \
+#define TRP_LOG_LIMITED(log, limit, now_ns, room, level, event, format, ...)                                           \
+    do {                                                                                                               \
+        uint64_t trp_log_held = 0;                                                                                     \
+        if (trp_log_is_on((log), (room), (level)) &&                                                                   \
+            trp_log_limit_pass((limit), (now_ns), TRP_LOG_LIMIT_NS, &trp_log_held)) {                                  \
+            trp_log_write((log), (room), (level), (event), format " suppressed=%llu", __VA_ARGS__,                     \
+                          (unsigned long long)trp_log_held);                                                           \
+        }                                                                                                              \
     } while (0)
 
 #define TRP_LOG_LIMIT_NS UINT64_C(1000000000)

@@ -35,8 +35,7 @@ troupe_err_t trp_map_put(trp_map_t *map, uint64_t key, uint64_t value)
 
 bool trp_map_remove(trp_map_t *map, uint64_t key, uint64_t *ret_value)
 {
-    trp_map_entry_t *entry =
-        trp_hash_table_find(map, &trp_map_kind, trp_hash_u64(key), trp_map_matches, &key);
+    trp_map_entry_t *entry = trp_hash_table_find(map, &trp_map_kind, trp_hash_u64(key), trp_map_matches, &key);
     if (entry == NULL) {
         return false;
     }

@@ -31,8 +31,7 @@ static inline bool trp_map_matches(const void *entry, const void *key)
     return ((const trp_map_entry_t *)entry)->key == *(const uint64_t *)key;
 }
 
-static const trp_hash_kind_t trp_map_kind = {sizeof(trp_map_entry_t), sizeof(uint64_t),
-                                             trp_map_hash, false};
+static const trp_hash_kind_t trp_map_kind = {sizeof(trp_map_entry_t), sizeof(uint64_t), trp_map_hash, false};
 
 void trp_map_init(trp_map_t *map);
 void trp_map_fini(trp_map_t *map);
@@ -40,8 +39,7 @@ void trp_map_fini(trp_map_t *map);
 /* Where the key's value lies, or NULL. Valid until the map is written to. */
 static inline uint64_t *trp_map_find(const trp_map_t *map, uint64_t key)
 {
-    trp_map_entry_t *entry =
-        trp_hash_table_find(map, &trp_map_kind, trp_hash_u64(key), trp_map_matches, &key);
+    trp_map_entry_t *entry = trp_hash_table_find(map, &trp_map_kind, trp_hash_u64(key), trp_map_matches, &key);
     return entry != NULL ? &entry->value : NULL;
 }
 
@@ -62,10 +60,9 @@ troupe_err_t trp_map_reserve(trp_map_t *map);
 bool trp_map_remove(trp_map_t *map, uint64_t key, uint64_t *ret_value);
 
 /* Walks over the entries in no order; the body must not write to the map. */
-#define TRP_MAP_FOREACH(entry, map)                                                                \
-    for (trp_map_entry_t *entry = (map)->slots,                                                    \
-                         *entry##_end = entry != NULL ? entry + (map)->mask + 1 : NULL;            \
-         entry != entry##_end; entry++)                                                            \
+#define TRP_MAP_FOREACH(entry, map)                                                                                    \
+    for (trp_map_entry_t *entry = (map)->slots, *entry##_end = entry != NULL ? entry + (map)->mask + 1 : NULL;         \
+         entry != entry##_end; entry++)                                                                                \
         if (entry->key != 0)
 
 #endif

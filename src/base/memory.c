@@ -42,9 +42,8 @@ uint64_t trp_memory_fail_in(uint64_t count)
 static bool memory_counts_down(void)
 {
     uint64_t left = atomic_load_explicit(&memory_countdown, memory_order_relaxed);
-    while (left > 0 &&
-           !atomic_compare_exchange_weak_explicit(&memory_countdown, &left, left - 1,
-                                                  memory_order_relaxed, memory_order_relaxed)) {
+    while (left > 0 && !atomic_compare_exchange_weak_explicit(&memory_countdown, &left, left - 1, memory_order_relaxed,
+                                                              memory_order_relaxed)) {
     }
     return left == 1;
 }

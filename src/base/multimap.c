@@ -16,8 +16,7 @@ static bool multimap_matches(const void *ring, const void *key)
     return ((const trp_multimap_ring_t *)ring)->key == *(const uint64_t *)key;
 }
 
-static const trp_hash_kind_t multimap_kind = {sizeof(trp_multimap_ring_t), sizeof(void *),
-                                              multimap_hash, false};
+static const trp_hash_kind_t multimap_kind = {sizeof(trp_multimap_ring_t), sizeof(void *), multimap_hash, false};
 
 static trp_multimap_ring_t *multimap_probe(const trp_multimap_t *map, uint64_t key)
 {

@@ -22,8 +22,7 @@ static bool place_is_fixed(const char *host, uint16_t port)
 }
 
 /* The kernel reuses the number of a namespace, but only after the last socket in it has closed. */
-uint64_t trp_place_make_uid(uint64_t random, const char *host, uint16_t port,
-                            const char *advertised)
+uint64_t trp_place_make_uid(uint64_t random, const char *host, uint16_t port, const char *advertised)
 {
     struct stat network;
     char *boot = NULL;

@@ -22,8 +22,7 @@
 
 /* Makes a uid of random bits, for a node that will listen at `host` and `port` in this thread's namespace. `advertised`
  * tells the clones of a running machine apart. If the place is not certain, returns `random`. */
-uint64_t trp_place_make_uid(uint64_t random, const char *host, uint16_t port,
-                            const char *advertised);
+uint64_t trp_place_make_uid(uint64_t random, const char *host, uint16_t port, const char *advertised);
 
 static inline bool trp_place_is_shared(uint64_t uid, uint64_t other)
 {

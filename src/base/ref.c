@@ -19,8 +19,7 @@ static_assert(REF_END + 1 <= TROUPE_REF_TEXT_SIZE, "a reference's text must fit"
 const char *troupe_ref_format(troupe_ref_t ref, char text[TROUPE_REF_TEXT_SIZE])
 {
     TRP_ASSERT(text != NULL);
-    (void)trp_text_format(text, TROUPE_REF_TEXT_SIZE, "#%016" PRIx64 ".%016" PRIx64, ref.node,
-                          ref.id);
+    (void)trp_text_format(text, TROUPE_REF_TEXT_SIZE, "#%016" PRIx64 ".%016" PRIx64, ref.node, ref.id);
     return text;
 }
 

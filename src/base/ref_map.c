@@ -17,13 +17,11 @@ static bool ref_map_matches(const void *slot, const void *key)
     return troupe_ref_equal(((const trp_ref_map_slot_t *)slot)->ref, *(const troupe_ref_t *)key);
 }
 
-static const trp_hash_kind_t ref_map_kind = {sizeof(trp_ref_map_slot_t), sizeof(size_t),
-                                             ref_map_hash, false};
+static const trp_hash_kind_t ref_map_kind = {sizeof(trp_ref_map_slot_t), sizeof(size_t), ref_map_hash, false};
 
 static trp_ref_map_slot_t *ref_map_find(const trp_ref_map_t *map, troupe_ref_t ref)
 {
-    return trp_hash_table_find(map, &ref_map_kind,
-                               ref_map_hash(&(trp_ref_map_slot_t){0, ref}, NULL), ref_map_matches,
+    return trp_hash_table_find(map, &ref_map_kind, ref_map_hash(&(trp_ref_map_slot_t){0, ref}, NULL), ref_map_matches,
                                &ref);
 }
 

@@ -19,8 +19,7 @@ static inline int trp_program_holds(struct dl_phdr_info *program, size_t size, v
     (void)size;
     for (size_t i = 0; i < program->dlpi_phnum; i++) {
         const uintptr_t begin = program->dlpi_addr + program->dlpi_phdr[i].p_vaddr;
-        if (program->dlpi_phdr[i].p_type == PT_LOAD &&
-            (uintptr_t)address - begin < program->dlpi_phdr[i].p_memsz) {
+        if (program->dlpi_phdr[i].p_type == PT_LOAD && (uintptr_t)address - begin < program->dlpi_phdr[i].p_memsz) {
             return 1;
         }
     }
@@ -32,8 +31,7 @@ static inline int trp_program_holds(struct dl_phdr_info *program, size_t size, v
 static inline void trp_shared_library_pin(const void *address)
 {
     Dl_info info;
-    if (dl_iterate_phdr(trp_program_holds, (void *)(uintptr_t)address) < 0 &&
-        dladdr(address, &info) != 0 &&
+    if (dl_iterate_phdr(trp_program_holds, (void *)(uintptr_t)address) < 0 && dladdr(address, &info) != 0 &&
         dlopen(info.dli_fname, RTLD_LAZY | RTLD_NOLOAD | RTLD_NODELETE) == NULL) {
         // NOLINTNEXTLINE(concurrency-mt-unsafe): each thread has its own error.
         (void)dlerror();

@@ -68,8 +68,7 @@ void *trp_shared_memory_create(size_t size, int *ret_fd)
     char *bytes = first + page - TRP_SHARED_MEMORY_PRIVATE_SIZE;
     /* Allocate now, because a page that cannot be had at a write raises SIGBUS. */
     if (ftruncate(fd, (off_t)file_size) != 0 || fallocate(fd, 0, 0, (off_t)size) != 0 ||
-        mmap(first + page, size, access, MAP_SHARED | MAP_FIXED | MAP_POPULATE, fd, 0) ==
-            MAP_FAILED ||
+        mmap(first + page, size, access, MAP_SHARED | MAP_FIXED | MAP_POPULATE, fd, 0) == MAP_FAILED ||
         fcntl(fd, F_ADD_SEALS, SHARED_MEMORY_SEALS) != 0) {
         trp_shared_memory_destroy(bytes, size, fd);
         return NULL;
@@ -111,13 +110,12 @@ const uint8_t *trp_shared_memory_map(int loan, size_t size, trp_view_t tail)
     const int seals = fcntl(loan, F_GET_SEALS);
     struct stat about;
     /* A read beyond the end of the file raises SIGBUS. */
-    if (seals < 0 || (seals & SHARED_MEMORY_SEALS) != SHARED_MEMORY_SEALS ||
-        fstat(loan, &about) != 0 || (uint64_t)about.st_size < whole) {
+    if (seals < 0 || (seals & SHARED_MEMORY_SEALS) != SHARED_MEMORY_SEALS || fstat(loan, &about) != 0 ||
+        (uint64_t)about.st_size < whole) {
         return NULL;
     }
     /* A private mapping copies only the pages that the tail is written to. */
-    uint8_t *bytes =
-        mmap(NULL, whole, PROT_READ | (tail.size > 0 ? PROT_WRITE : 0), MAP_PRIVATE, loan, 0);
+    uint8_t *bytes = mmap(NULL, whole, PROT_READ | (tail.size > 0 ? PROT_WRITE : 0), MAP_PRIVATE, loan, 0);
     if (bytes == MAP_FAILED) {
         return NULL;
     }

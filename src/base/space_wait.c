@@ -21,8 +21,8 @@ void trp_space_wait_fini(trp_space_wait_t *room)
     (void)pthread_mutex_destroy(&room->mutex);
 }
 
-troupe_err_t trp_space_wait_block(trp_space_wait_t *room, trp_space_wait_is_full_fn is_full,
-                                  void *context, uint64_t deadline_ns)
+troupe_err_t trp_space_wait_block(trp_space_wait_t *room, trp_space_wait_is_full_fn is_full, void *context,
+                                  uint64_t deadline_ns)
 {
     (void)pthread_mutex_lock(&room->mutex);
     atomic_fetch_add(&room->waiting, 1);

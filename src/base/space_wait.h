@@ -34,8 +34,8 @@ troupe_err_t trp_space_wait_init(trp_space_wait_t *room);
 void trp_space_wait_fini(trp_space_wait_t *room);
 
 /* ETIMEOUT: it was still full when the deadline had passed. */
-troupe_err_t trp_space_wait_block(trp_space_wait_t *room, trp_space_wait_is_full_fn is_full,
-                                  void *context, uint64_t deadline_ns);
+troupe_err_t trp_space_wait_block(trp_space_wait_t *room, trp_space_wait_is_full_fn is_full, void *context,
+                                  uint64_t deadline_ns);
 /* There may be room for those who wait. */
 void trp_space_wait_tell(trp_space_wait_t *room);
 

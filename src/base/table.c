@@ -29,16 +29,14 @@ static unsigned table_hash(const trp_table_t *table, const void *key, size_t key
     return (unsigned)trp_hash_bytes(key, key_size, table->seed);
 }
 
-static trp_table_entry_t *table_find_hashed(const trp_table_t *table, const void *key,
-                                            size_t key_size, unsigned hash)
+static trp_table_entry_t *table_find_hashed(const trp_table_t *table, const void *key, size_t key_size, unsigned hash)
 {
     trp_table_entry_t *found = NULL;
     HASH_FIND_BYHASHVALUE(hh, table->head, key, key_size, hash, found);
     return found;
 }
 
-troupe_err_t trp_table_add(trp_table_t *table, trp_table_entry_t *entry, const void *key,
-                           size_t key_size)
+troupe_err_t trp_table_add(trp_table_t *table, trp_table_entry_t *entry, const void *key, size_t key_size)
 {
     TRP_ASSERT(entry != NULL && key != NULL);
     TRP_ASSERT(key_size <= UINT_MAX);

@@ -42,8 +42,7 @@ void trp_table_fini(trp_table_t *table);
 
 /* Enters `entry` under `key`, which must stay as it is until the entry is removed.
  * TROUPE_EEXIST, TROUPE_EFULL, TROUPE_ENOMEM; on error the table is unchanged. */
-troupe_err_t trp_table_add(trp_table_t *table, trp_table_entry_t *entry, const void *key,
-                           size_t key_size);
+troupe_err_t trp_table_add(trp_table_t *table, trp_table_entry_t *entry, const void *key, size_t key_size);
 
 /* The entry under that key, or NULL. */
 trp_table_entry_t *trp_table_find(const trp_table_t *table, const void *key, size_t key_size);
@@ -58,10 +57,9 @@ trp_table_entry_t *trp_table_first(const trp_table_t *table);
 trp_table_entry_t *trp_table_next(const trp_table_entry_t *entry);
 
 /* Walks over the entries; the body may remove `entry`, and no other. */
-#define TRP_TABLE_FOREACH(entry, table)                                                            \
-    for (trp_table_entry_t *entry = trp_table_first(table),                                        \
-                           *entry##_next = entry != NULL ? trp_table_next(entry) : NULL;           \
-         entry != NULL;                                                                            \
-         entry = entry##_next, entry##_next = entry != NULL ? trp_table_next(entry) : NULL)
+#define TRP_TABLE_FOREACH(entry, table)                                                                                \
+    for (trp_table_entry_t *entry = trp_table_first(table),                                                            \
+                           *entry##_next = entry != NULL ? trp_table_next(entry) : NULL;                               \
+         entry != NULL; entry = entry##_next, entry##_next = entry != NULL ? trp_table_next(entry) : NULL)
 
 #endif

@@ -39,8 +39,7 @@ bool trp_text_parse_hex(const char *text, size_t len, uint64_t *ret_value);
 
 /* A whole number for the setting `name`. If the name ends in _ms or _us, the number may have a unit (us, ms, s, m, min
  * or h), and is converted. TROUPE_EINVAL when it is none, has a fraction in the setting's unit, or is above `max`. */
-troupe_err_t trp_text_parse_setting(const char *name, const char *text, uint64_t max,
-                                    uint64_t *ret_value);
+troupe_err_t trp_text_parse_setting(const char *name, const char *text, uint64_t max, uint64_t *ret_value);
 
 /* Makes any bytes printable UTF-8. Visible characters of all scripts stay, and other bytes become \n, \t, \\, \" and
  * \xHH. The text ends with "..." if it does not fit, and no character is split.
@@ -69,13 +68,11 @@ const char *trp_text_printable(char *out, size_t capacity, const char *text);
 /* Writes `data` with everything but letters, digits and -._~!$&'()+,;=:@ as %HH, and a zero. So what
  * means something in paths and patterns (/ * > # % ?) never stands unencoded. One meaning, one
  * encoding. TROUPE_ETOOBIG when `out` is too small for it. */
-troupe_err_t trp_text_percent_encode(const void *data, size_t size, char *out, size_t capacity,
-                                     size_t *ret_size);
+troupe_err_t trp_text_percent_encode(const void *data, size_t size, char *out, size_t capacity, size_t *ret_size);
 
 /* Reads %HH (either case); other bytes stand for themselves. Adds no zero. TROUPE_EINVAL when a % is
  * not followed by two digits, TROUPE_ETOOBIG when `out` is too small. `out` may be `text` itself. */
-troupe_err_t trp_text_percent_decode(const char *text, size_t size, void *out, size_t capacity,
-                                     size_t *ret_size);
+troupe_err_t trp_text_percent_decode(const char *text, size_t size, void *out, size_t capacity, size_t *ret_size);
 
 /* Insertions, deletions, replacements and swaps of neighbours that lead from `a` to `b`; strings
  * longer than TRP_TEXT_DISTANCE_SIZE_MAX are as far apart as can be (SIZE_MAX). */

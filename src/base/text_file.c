@@ -42,8 +42,7 @@ static uint32_t text_file_unit(const uint8_t *at, bool is_big)
     return is_big ? (uint32_t)at[0] << 8 | at[1] : (uint32_t)at[1] << 8 | at[0];
 }
 
-static troupe_err_t text_file_take_utf16(trp_text_file_t *file, const uint8_t *data, size_t size,
-                                         bool is_big)
+static troupe_err_t text_file_take_utf16(trp_text_file_t *file, const uint8_t *data, size_t size, bool is_big)
 {
     for (size_t at = 0; at < size; at += 2) {
         uint32_t code = size - at >= 2 ? text_file_unit(data + at, is_big) : 0;
@@ -67,9 +66,8 @@ static troupe_err_t text_file_take_bytes(trp_text_file_t *file, const char *data
     size_t mark = size >= 3 && memcmp(data, TEXT_FILE_BOM, 3) == 0 ? 3 : 0;
     file->size = strnlen(data + mark, size - mark);
     memcpy(file->text, data + mark, file->size);
-    return file->size == size - mark
-               ? TROUPE_OK
-               : text_file_fail_here(file, "has a zero byte; save the file as UTF-8 text");
+    return file->size == size - mark ? TROUPE_OK
+                                     : text_file_fail_here(file, "has a zero byte; save the file as UTF-8 text");
 }
 
 troupe_err_t trp_text_file_decode(trp_text_file_t *file, const void *data, size_t size)
@@ -85,8 +83,8 @@ troupe_err_t trp_text_file_decode(trp_text_file_t *file, const void *data, size_
     }
     bool is_little = size >= 2 && text_file_unit(bytes, false) == 0xfeff;
     bool is_big = size >= 2 && text_file_unit(bytes, true) == 0xfeff;
-    troupe_err_t err = is_little || is_big ? text_file_take_utf16(file, bytes, size, is_big)
-                                           : text_file_take_bytes(file, data, size);
+    troupe_err_t err =
+        is_little || is_big ? text_file_take_utf16(file, bytes, size, is_big) : text_file_take_bytes(file, data, size);
     file->rest = err == TROUPE_OK ? file->text : NULL;
     return err;
 }
@@ -97,15 +95,12 @@ bool trp_text_is_path(const char *path)
 {
     char folder[PATH_MAX];
     const char *slash = strchr(path + strspn(path, "/"), '/');
-    (void)trp_text_format(folder, sizeof(folder), "%.*s", slash != NULL ? (int)(slash - path) : 0,
-                          path);
+    (void)trp_text_format(folder, sizeof(folder), "%.*s", slash != NULL ? (int)(slash - path) : 0, path);
     return access(path, F_OK) == 0 || access(folder, F_OK) == 0 ||
-           (strpbrk(path, "/.") != NULL &&
-            path[strspn(path, "abcdefghijklmnopqrstuvwxyz0123456789/._-")] == '\0');
+           (strpbrk(path, "/.") != NULL && path[strspn(path, "abcdefghijklmnopqrstuvwxyz0123456789/._-")] == '\0');
 }
 
-static troupe_err_t text_file_read(trp_text_file_t *file, const char *path, size_t size_max,
-                                   bool is_secret)
+static troupe_err_t text_file_read(trp_text_file_t *file, const char *path, size_t size_max, bool is_secret)
 {
     char *data = NULL;
     size_t size = 0;
@@ -114,8 +109,7 @@ static troupe_err_t text_file_read(trp_text_file_t *file, const char *path, size
                                  : trp_file_read(path, size_max + 1, &data, &size);
     if (err == TROUPE_ESYSTEM) {
         err = errno == ENOENT ? TROUPE_ENOENT : TROUPE_ECONFIG;
-        (void)trp_text_format(file->problem, sizeof(file->problem), "can't be read: %s",
-                              trp_text_of_errno(errno));
+        (void)trp_text_format(file->problem, sizeof(file->problem), "can't be read: %s", trp_text_of_errno(errno));
         file->hides_path = is_secret && errno != EACCES && !trp_text_is_path(path);
     } else if (err == TROUPE_EPERM) {
         err = text_file_fail(file, TROUPE_ECONFIG, "is open to other users; chmod 600 it");
@@ -123,8 +117,7 @@ static troupe_err_t text_file_read(trp_text_file_t *file, const char *path, size
         err = text_file_fail(file, err, "no memory");
     } else if (size > size_max) {
         err = TROUPE_ECONFIG;
-        (void)trp_text_format(file->problem, sizeof(file->problem), "is larger than %zu bytes",
-                              size_max);
+        (void)trp_text_format(file->problem, sizeof(file->problem), "is larger than %zu bytes", size_max);
     } else {
         err = trp_text_file_decode(file, data, size);
     }
@@ -154,13 +147,13 @@ void trp_text_file_fini(trp_text_file_t *file)
     file->text = NULL;
 }
 
-const char *trp_text_file_explain(const trp_text_file_t *file, const char *path,
-                                  const char *problem, char *out, size_t capacity)
+const char *trp_text_file_explain(const trp_text_file_t *file, const char *path, const char *problem, char *out,
+                                  size_t capacity)
 {
     char line[16] = "";
     char shown[PATH_MAX];
-    path = file->hides_path ? TRP_TEXT_HIDDEN_PATH
-                            : trp_text_hide_secret(shown, sizeof(shown), trp_file_path_given(path));
+    path =
+        file->hides_path ? TRP_TEXT_HIDDEN_PATH : trp_text_hide_secret(shown, sizeof(shown), trp_file_path_given(path));
     size_t size = strlen(path);
     size_t cut = size > TEXT_FILE_PATH_SHOWN ? size - TEXT_FILE_PATH_SHOWN : 0;
     if (file->line > 0) {
@@ -177,8 +170,7 @@ const char *trp_text_file_explain(const trp_text_file_t *file, const char *path,
 static size_t text_blank_size(const char *text, size_t size, bool at_end)
 {
     /* The last three: a no-break space, a zero-width space, and the mark of a file that was appended. */
-    static const char *const blanks[] = {" ",        "\t",           "\r",         "\n",
-                                         "\xc2\xa0", "\xe2\x80\x8b", TEXT_FILE_BOM};
+    static const char *const blanks[] = {" ", "\t", "\r", "\n", "\xc2\xa0", "\xe2\x80\x8b", TEXT_FILE_BOM};
     for (size_t i = 0; i < TRP_ARRAY_LEN(blanks); i++) {
         size_t blank = strlen(blanks[i]);
         if (blank <= size && memcmp(text + (at_end ? size - blank : 0), blanks[i], blank) == 0) {
@@ -254,8 +246,7 @@ const char *trp_text_suspicion(const char *text)
     if (text[0] == '<' && text[size - 1] == '>') {
         return "is a placeholder that was not filled in";
     }
-    if (text[0] == '$' || (size > 2 && text[0] == '%' && text[size - 1] == '%') ||
-        strncmp(text, "~/", 2) == 0) {
+    if (text[0] == '$' || (size > 2 && text[0] == '%' && text[size - 1] == '%') || strncmp(text, "~/", 2) == 0) {
         return "was not expanded by a shell";
     }
     if (size > 0 && (strchr("\"'[", text[0]) != NULL || strncmp(text, "\xe2\x80\x9c", 3) == 0)) {

@@ -43,8 +43,8 @@ char *trp_text_file_next_line(trp_text_file_t *file);
 char *trp_text_file_next_word(trp_text_file_t *file, size_t key_size);
 
 /* Writes "path:line: problem", and shortens a long path in front. With a NULL `problem`, it is the file's own. */
-const char *trp_text_file_explain(const trp_text_file_t *file, const char *path,
-                                  const char *problem, char *out, size_t capacity);
+const char *trp_text_file_explain(const trp_text_file_t *file, const char *path, const char *problem, char *out,
+                                  size_t capacity);
 
 /* Why a value looks like something that a template, a shell or an editor left behind; NULL if it does not. */
 const char *trp_text_suspicion(const char *text);

@@ -50,8 +50,7 @@ static void signals_on_signal(int number)
     }
     pid_t reader = 0;
     bool is_sent = false;
-    while (!is_sent &&
-           reader != signals_reader) { /* A reader may end after another has taken over. */
+    while (!is_sent && reader != signals_reader) { /* A reader may end after another has taken over. */
         reader = signals_reader;
         is_sent = gettid() != reader && syscall(SYS_tgkill, getpid(), reader, number) == 0;
     }
@@ -128,8 +127,8 @@ void trp_signals_pass_hang_up(void)
 {
     struct sigaction action = {.sa_handler = SIG_DFL};
     (void)sigaction(SIGHUP, NULL, &action);
-    const bool has_handler = action.sa_handler != signals_on_signal &&
-                             action.sa_handler != SIG_DFL && action.sa_handler != SIG_IGN;
+    const bool has_handler =
+        action.sa_handler != signals_on_signal && action.sa_handler != SIG_DFL && action.sa_handler != SIG_IGN;
     DIR *threads = opendir("/proc/self/task");
     if (threads == NULL) {
         return;
@@ -160,8 +159,7 @@ void trp_signals_unblock(sigset_t blocked)
     uint64_t kept = signals_of_main_thread() | 1u << (SIGPIPE - 1) | 1u << (SIGXFSZ - 1);
     for (int number = 1; number < NSIG; number++, kept >>= 1) {
         struct sigaction action;
-        if (((kept & 1u) != 0 || sigismember(&blocked, number) == 1) &&
-            sigaction(number, NULL, &action) == 0) {
+        if (((kept & 1u) != 0 || sigismember(&blocked, number) == 1) && sigaction(number, NULL, &action) == 0) {
             /* During system(), a job would discard SIGINT. */
             bool is_harmless = action.sa_handler == signals_on_signal && number != SIGINT;
             (void)(is_harmless ? sigdelset : sigaddset)(&blocked, number);
@@ -176,17 +174,14 @@ int trp_thread_niceness(void)
     if (now >= thread_priority.valid_until) {
         const int policy = sched_getscheduler(0) & ~SCHED_RESET_ON_FORK;
         const bool is_background = policy == SCHED_BATCH || policy == SCHED_IDLE;
-        const int offset = is_background          ? THREAD_NICE_RANGE
-                           : policy > SCHED_OTHER ? -THREAD_NICE_RANGE
-                                                  : 0;
+        const int offset = is_background ? THREAD_NICE_RANGE : policy > SCHED_OTHER ? -THREAD_NICE_RANGE : 0;
         thread_priority.niceness = getpriority(PRIO_PROCESS, 0) + offset;
         thread_priority.valid_until = now + THREAD_PRIORITY_AGE_NS;
     }
     return thread_priority.niceness;
 }
 
-troupe_err_t trp_thread_start(const char *name, void *(*run)(void *), void *context,
-                              pthread_t *ret_thread)
+troupe_err_t trp_thread_start(const char *name, void *(*run)(void *), void *context, pthread_t *ret_thread)
 {
     sigset_t before;
     trp_signals_block(&before);

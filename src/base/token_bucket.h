@@ -26,8 +26,8 @@ typedef struct trp_token_bucket_fill {
 } trp_token_bucket_fill_t;
 
 /* With what has come in since it was counted; never more than the burst. */
-static inline uint64_t trp_token_bucket_level(const trp_token_bucket_t *bucket,
-                                              const trp_token_bucket_fill_t *fill, uint64_t now_ns)
+static inline uint64_t trp_token_bucket_level(const trp_token_bucket_t *bucket, const trp_token_bucket_fill_t *fill,
+                                              uint64_t now_ns)
 {
     uint64_t full = (uint64_t)bucket->burst * TRP_NS_PER_S;
     if (!fill->is_used || bucket->per_s == 0) {
@@ -39,8 +39,7 @@ static inline uint64_t trp_token_bucket_level(const trp_token_bucket_t *bucket,
 }
 
 /* Takes tokens for `cost` times; false: there are not so many, and none was taken. */
-static inline bool trp_token_bucket_take(const trp_token_bucket_t *bucket,
-                                         trp_token_bucket_fill_t *fill, uint32_t cost,
+static inline bool trp_token_bucket_take(const trp_token_bucket_t *bucket, trp_token_bucket_fill_t *fill, uint32_t cost,
                                          uint64_t now_ns)
 {
     uint64_t price = (uint64_t)cost * TRP_NS_PER_S;
@@ -53,13 +52,11 @@ static inline bool trp_token_bucket_take(const trp_token_bucket_t *bucket,
 }
 
 /* How long to wait before one may be taken; 0: it may now. */
-static inline uint64_t trp_token_bucket_wait(const trp_token_bucket_t *bucket,
-                                             const trp_token_bucket_fill_t *fill, uint64_t now_ns)
+static inline uint64_t trp_token_bucket_wait(const trp_token_bucket_t *bucket, const trp_token_bucket_fill_t *fill,
+                                             uint64_t now_ns)
 {
     uint64_t level = trp_token_bucket_level(bucket, fill, now_ns);
-    return bucket->per_s == 0 || level >= TRP_NS_PER_S
-               ? 0
-               : (TRP_NS_PER_S - level + bucket->per_s - 1) / bucket->per_s;
+    return bucket->per_s == 0 || level >= TRP_NS_PER_S ? 0 : (TRP_NS_PER_S - level + bucket->per_s - 1) / bucket->per_s;
 }
 
 #endif

@@ -35,18 +35,17 @@ static const struct {
     uint8_t width;
     uint8_t amount;
 } unpack_forms[32] = {
-    {FORM_FIXED, 0, 0},                                         /* nil */
-    {FORM_NEVER, 0, 0}, {FORM_FIXED, 0, 0},                     /* false, true */
-    {FORM_FIXED, 0, 0}, {FORM_SIZED, 1, 0},                     /* bin */
-    {FORM_SIZED, 2, 0}, {FORM_SIZED, 4, 0}, {FORM_SIZED, 1, 1}, /* ext, with a byte of type */
-    {FORM_SIZED, 2, 1}, {FORM_SIZED, 4, 1}, {FORM_FIXED, 0, 4}, /* float */
-    {FORM_FIXED, 0, 8}, {FORM_FIXED, 0, 1},                     /* uint */
+    {FORM_FIXED, 0, 0},                                                             /* nil */
+    {FORM_NEVER, 0, 0}, {FORM_FIXED, 0, 0},                                         /* false, true */
+    {FORM_FIXED, 0, 0}, {FORM_SIZED, 1, 0},                                         /* bin */
+    {FORM_SIZED, 2, 0}, {FORM_SIZED, 4, 0}, {FORM_SIZED, 1, 1},                     /* ext, with a byte of type */
+    {FORM_SIZED, 2, 1}, {FORM_SIZED, 4, 1}, {FORM_FIXED, 0, 4},                     /* float */
+    {FORM_FIXED, 0, 8}, {FORM_FIXED, 0, 1},                                         /* uint */
     {FORM_FIXED, 0, 2}, {FORM_FIXED, 0, 4}, {FORM_FIXED, 0, 8}, {FORM_FIXED, 0, 1}, /* int */
     {FORM_FIXED, 0, 2}, {FORM_FIXED, 0, 4}, {FORM_FIXED, 0, 8}, {FORM_FIXED, 0, 2}, /* fixext */
-    {FORM_FIXED, 0, 3}, {FORM_FIXED, 0, 5}, {FORM_FIXED, 0, 9}, {FORM_FIXED, 0, 17},
-    {FORM_SIZED, 1, 0}, /* str */
-    {FORM_SIZED, 2, 0}, {FORM_SIZED, 4, 0}, {FORM_ARRAY, 2, 0}, {FORM_ARRAY, 4, 0},
-    {FORM_MAP, 2, 0},   {FORM_MAP, 4, 0},
+    {FORM_FIXED, 0, 3}, {FORM_FIXED, 0, 5}, {FORM_FIXED, 0, 9}, {FORM_FIXED, 0, 17}, {FORM_SIZED, 1, 0}, /* str */
+    {FORM_SIZED, 2, 0}, {FORM_SIZED, 4, 0}, {FORM_ARRAY, 2, 0}, {FORM_ARRAY, 4, 0},  {FORM_MAP, 2, 0},
+    {FORM_MAP, 4, 0},
 };
 
 /* Takes a big-endian number. */
@@ -65,8 +64,7 @@ static bool unpack_take_number(trp_view_t *rest, size_t width, uint64_t *ret_num
 }
 
 /* A head from 0xc0 to 0xdf. */
-static TRP_ALWAYS_INLINE bool unpack_take_wide(trp_view_t *rest, uint8_t byte,
-                                               unpack_head_t *ret_head)
+static TRP_ALWAYS_INLINE bool unpack_take_wide(trp_view_t *rest, uint8_t byte, unpack_head_t *ret_head)
 {
     uint64_t number = 0;
     unsigned at = byte & 0x1fu;
@@ -216,8 +214,7 @@ troupe_err_t trp_unpack_tree(trp_unpack_zone_t **zone_p, size_t kept_size, trp_v
 
 /* ---- readers --------------------------------------------------------------------------------- */
 
-troupe_err_t trp_unpack_open(trp_unpack_zone_t **zone_p, trp_view_t *bytes,
-                             trp_unpack_t *ret_reader)
+troupe_err_t trp_unpack_open(trp_unpack_zone_t **zone_p, trp_view_t *bytes, trp_unpack_t *ret_reader)
 {
     trp_view_t value = *bytes;
     const msgpack_object *object = NULL;
@@ -280,9 +277,7 @@ trp_view_t trp_unpack_string(trp_unpack_t *reader, unsigned types, size_t size_m
     } else {
         reader->is_bad = true;
     }
-    return unpack_accept(reader, !reader->is_bad && string.size <= size_max)
-               ? string
-               : trp_view_make(NULL, 0);
+    return unpack_accept(reader, !reader->is_bad && string.size <= size_max) ? string : trp_view_make(NULL, 0);
 }
 
 bool trp_unpack_nil(trp_unpack_t *reader)

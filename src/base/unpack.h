@@ -47,8 +47,7 @@ typedef struct trp_unpack {
 } trp_unpack_t;
 
 /* Both steps: takes one value off the front, and gives a reader with it as the only element. */
-troupe_err_t trp_unpack_open(trp_unpack_zone_t **zone_p, trp_view_t *bytes,
-                             trp_unpack_t *ret_reader);
+troupe_err_t trp_unpack_open(trp_unpack_zone_t **zone_p, trp_view_t *bytes, trp_unpack_t *ret_reader);
 
 /* Types of strings, as bits. */
 #define TRP_UNPACK_TEXT 1u

@@ -6,8 +6,7 @@
 #include <troupe/version.h>
 
 #define VERSION_TEXT_OF(part) #part
-#define VERSION_TEXT(major, minor, patch)                                                          \
-    VERSION_TEXT_OF(major) "." VERSION_TEXT_OF(minor) "." VERSION_TEXT_OF(patch)
+#define VERSION_TEXT(major, minor, patch) VERSION_TEXT_OF(major) "." VERSION_TEXT_OF(minor) "." VERSION_TEXT_OF(patch)
 
 const char *troupe_version_text(void)
 {

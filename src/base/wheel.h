@@ -41,8 +41,8 @@ typedef struct trp_wheel {
     uint64_t base; /* Timers in slots are placed relative to it; see wheel.c. */
     size_t len;    /* Timers armed. */
     bool advancing;
-    trp_list_t due;    /* Armed when their time had already come; the next advance fires them. */
-    trp_list_t firing; /* Taken out of a slot by the advance that is running. */
+    trp_list_t due;                  /* Armed when their time had already come; the next advance fires them. */
+    trp_list_t firing;               /* Taken out of a slot by the advance that is running. */
     uint64_t used[TRP_WHEEL_LEVELS]; /* A bit a slot: 0 means surely empty. */
     trp_list_t slots[TRP_WHEEL_LEVELS][TRP_WHEEL_SLOTS];
 } trp_wheel_t;

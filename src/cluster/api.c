@@ -23,15 +23,13 @@ static trp_cluster_t *api_cluster(troupe_node_t *node)
     return trp_cluster_of(runtime->dispatchers[trp_runtime_system_index(runtime)]);
 }
 
-troupe_err_t troupe_cluster_members(troupe_node_t *node, troupe_member_t *ret_members,
-                                    size_t capacity, size_t *ret_len)
+troupe_err_t troupe_cluster_members(troupe_node_t *node, troupe_member_t *ret_members, size_t capacity, size_t *ret_len)
 {
     TRP_REFUSE_UNUSABLE(node);
     TRP_REFUSE_NULL(node, ret_len);
     TRP_REFUSE_IF(node, ret_members == NULL && capacity > 0, "ret_members is NULL");
     trp_cluster_t *cluster = api_cluster(node);
-    return cluster == NULL ? TROUPE_ENOTREADY
-                           : trp_cluster_members(cluster, ret_members, capacity, ret_len);
+    return cluster == NULL ? TROUPE_ENOTREADY : trp_cluster_members(cluster, ret_members, capacity, ret_len);
 }
 
 troupe_err_t troupe_cluster_member(troupe_node_t *node, uint64_t uid, troupe_member_t *ret_member)
@@ -55,8 +53,7 @@ troupe_err_t troupe_cluster_leader(troupe_node_t *node, troupe_member_t *ret_mem
     TRP_REFUSE_UNUSABLE(node);
     TRP_REFUSE_NULL(node, ret_member);
     trp_cluster_t *cluster = api_cluster(node);
-    return cluster == NULL ? TROUPE_ENOTREADY
-                           : api_member(cluster, trp_cluster_leader(cluster), ret_member);
+    return cluster == NULL ? TROUPE_ENOTREADY : api_member(cluster, trp_cluster_leader(cluster), ret_member);
 }
 
 troupe_err_t troupe_cluster_oldest(troupe_node_t *node, troupe_member_t *ret_member)
@@ -64,8 +61,7 @@ troupe_err_t troupe_cluster_oldest(troupe_node_t *node, troupe_member_t *ret_mem
     TRP_REFUSE_UNUSABLE(node);
     TRP_REFUSE_NULL(node, ret_member);
     trp_cluster_t *cluster = api_cluster(node);
-    return cluster == NULL ? TROUPE_ENOTREADY
-                           : api_member(cluster, trp_cluster_oldest(cluster), ret_member);
+    return cluster == NULL ? TROUPE_ENOTREADY : api_member(cluster, trp_cluster_oldest(cluster), ret_member);
 }
 
 troupe_err_t troupe_cluster_self(troupe_node_t *node, troupe_member_t *ret_member)
@@ -163,16 +159,15 @@ troupe_err_t troupe_outage_subscribe(troupe_node_t *node, troupe_ref_t subscribe
         return TROUPE_ENOTREADY;
     }
     const trp_subscribe_message_t request = {runtime->uid, subscriber.id, TRP_SUBSCRIBE_OUTAGES};
-    return trp_runtime_post(runtime, trp_runtime_system_index(runtime), api_subscribe_to_outages,
-                            &request, sizeof(request));
+    return trp_runtime_post(runtime, trp_runtime_system_index(runtime), api_subscribe_to_outages, &request,
+                            sizeof(request));
 }
 
 /* An inbox keeps its letters after the cluster has stopped, so the type is known by its name. */
-bool troupe_outage_read(troupe_node_t *node, const troupe_message_t *message,
-                        troupe_outage_t *ret_outage)
+bool troupe_outage_read(troupe_node_t *node, const troupe_message_t *message, troupe_outage_t *ret_outage)
 {
-    if (!trp_node_is_usable(node) || message == NULL || ret_outage == NULL ||
-        message->size != sizeof(*ret_outage) || message->sender.id != 0) {
+    if (!trp_node_is_usable(node) || message == NULL || ret_outage == NULL || message->size != sizeof(*ret_outage) ||
+        message->sender.id != 0) {
         return false;
     }
     trp_runtime_t *runtime = trp_node_runtime(node);

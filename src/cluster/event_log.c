@@ -9,8 +9,7 @@
 #define EVENT_LOG_GATHER_MS 250
 #define EVENT_LOG_UID_SIZE sizeof(",0123456789abcdef")
 
-static_assert(TROUPE_MEMBER_ADDRESS_SIZE + EVENT_LOG_UID_SIZE < TRP_EVENT_LOG_LISTS_SIZE,
-              "one event fits a line");
+static_assert(TROUPE_MEMBER_ADDRESS_SIZE + EVENT_LOG_UID_SIZE < TRP_EVENT_LOG_LISTS_SIZE, "one event fits a line");
 
 static troupe_log_level_t event_log_level(const troupe_member_event_t *event)
 {
@@ -18,8 +17,7 @@ static troupe_log_level_t event_log_level(const troupe_member_event_t *event)
     case TROUPE_MEMBER_EVENT_DOWN:
         return TROUPE_LOG_WARN;
     case TROUPE_MEMBER_EVENT_UNREACHABLE: /* A guest may have left before this node could connect. */
-        return troupe_member_has_role(&event->member, TROUPE_ROLE_GUEST) ? TROUPE_LOG_DEBUG
-                                                                         : TROUPE_LOG_WARN;
+        return troupe_member_has_role(&event->member, TROUPE_ROLE_GUEST) ? TROUPE_LOG_DEBUG : TROUPE_LOG_WARN;
     case TROUPE_MEMBER_EVENT_JOINED: /* These are steps on the way to "up" and "removed". */
     case TROUPE_MEMBER_EVENT_LEAVING:
     case TROUPE_MEMBER_EVENT_EXITED:
@@ -29,8 +27,8 @@ static troupe_log_level_t event_log_level(const troupe_member_event_t *event)
     }
 }
 
-static void event_log_write(trp_log_t *log, troupe_log_level_t level, uint32_t kind,
-                            const char *members, const char *uids, uint32_t state)
+static void event_log_write(trp_log_t *log, troupe_log_level_t level, uint32_t kind, const char *members,
+                            const char *uids, uint32_t state)
 {
     TRP_LOG(log, TROUPE_LOG_CLUSTER, level, "cluster.event", "event=%s member=%s uid=%s state=%s",
             troupe_member_event_name((troupe_member_event_kind_t)kind), members, uids,
@@ -59,18 +57,15 @@ static void event_log_append(char list[TRP_EVENT_LOG_LISTS_SIZE], const char *te
     (void)snprintf(list + size, TRP_EVENT_LOG_LISTS_SIZE - size, "%s%s", size > 0 ? "," : "", text);
 }
 
-void trp_event_log_add(trp_event_log_t *line, trp_dispatcher_t *d, trp_log_t *log,
-                       const troupe_member_event_t *event)
+void trp_event_log_add(trp_event_log_t *line, trp_dispatcher_t *d, trp_log_t *log, const troupe_member_event_t *event)
 {
     const troupe_member_t *member = &event->member;
     troupe_log_level_t level = event_log_level(event);
     char uid[EVENT_LOG_UID_SIZE];
     (void)snprintf(uid, sizeof(uid), "%016llx", (unsigned long long)member->uid);
-    size_t size =
-        strlen(line->members) + strlen(line->uids) + strlen(member->address) + EVENT_LOG_UID_SIZE;
+    size_t size = strlen(line->members) + strlen(line->uids) + strlen(member->address) + EVENT_LOG_UID_SIZE;
     /* The lines at info level and above keep the order of their events. */
-    if (level != TROUPE_LOG_DEBUG &&
-        (event->kind != line->kind || size >= TRP_EVENT_LOG_LISTS_SIZE)) {
+    if (level != TROUPE_LOG_DEBUG && (event->kind != line->kind || size >= TRP_EVENT_LOG_LISTS_SIZE)) {
         trp_event_log_flush(line, d);
     }
     if (event->kind != TROUPE_MEMBER_EVENT_UP && event->kind != TROUPE_MEMBER_EVENT_WEAKLY_UP &&

@@ -29,8 +29,7 @@ typedef struct trp_event_log {
     char uids[TRP_EVENT_LOG_LISTS_SIZE];
 } trp_event_log_t;
 
-void trp_event_log_add(trp_event_log_t *line, trp_dispatcher_t *d, trp_log_t *log,
-                       const troupe_member_event_t *event);
+void trp_event_log_add(trp_event_log_t *line, trp_dispatcher_t *d, trp_log_t *log, const troupe_member_event_t *event);
 
 /* Writes the pending line, and cancels the alarm. */
 void trp_event_log_flush(trp_event_log_t *line, trp_dispatcher_t *d);

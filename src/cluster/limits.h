@@ -15,11 +15,11 @@
 #define TRP_KEY_SIZE_MAX 40
 #define TRP_ROLES_MAX TROUPE_MEMBER_ROLES_MAX
 
-#define TRP_MEMBERS_MAX 4096    /* Default bound of the member table. */
-#define TRP_TOMBSTONES_MAX 4096 /* Removed uids that are remembered. */
-#define TRP_RUMORS_MAX 8192     /* Queued rumors. */
-#define TRP_PAIRED_MAX 5        /* Up to this many members, probes are paired. */
-#define TRP_REST_PROBES 3 /* Probe intervals for which a guest rests; its watcher pings sooner. */
+#define TRP_MEMBERS_MAX 4096        /* Default bound of the member table. */
+#define TRP_TOMBSTONES_MAX 4096     /* Removed uids that are remembered. */
+#define TRP_RUMORS_MAX 8192         /* Queued rumors. */
+#define TRP_PAIRED_MAX 5            /* Up to this many members, probes are paired. */
+#define TRP_REST_PROBES 3           /* Probe intervals for which a guest rests; its watcher pings sooner. */
 #define TRP_CONTACTS_MAX 128        /* Seeds and known peers that a seeker dials. */
 #define TRP_OUTPUTS_MAX 65536       /* Undrained outputs; sends are dropped at half of it. */
 #define TRP_INDIRECT_PROBES_MAX 128 /* Made for others at one time. */

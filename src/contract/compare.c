@@ -43,8 +43,8 @@ typedef struct compare_place {
 } compare_place_t;
 
 TRP_PRINTF(4, 5)
-static void compare_report(trp_comparison_t *comparison, troupe_change_t change,
-                           const compare_place_t *place, const char *format, ...)
+static void compare_report(trp_comparison_t *comparison, troupe_change_t change, const compare_place_t *place,
+                           const char *format, ...)
 {
     char where[COMPARE_TEXT_SIZE];
     char text[COMPARE_TEXT_SIZE];
@@ -54,8 +54,8 @@ static void compare_report(trp_comparison_t *comparison, troupe_change_t change,
         return;
     }
     if (place->kind != NULL) {
-        (void)trp_text_format(where, sizeof(where), "%s, %s %" PRIu32 " %s", place->owner,
-                              place->kind, place->number, place->name);
+        (void)trp_text_format(where, sizeof(where), "%s, %s %" PRIu32 " %s", place->owner, place->kind, place->number,
+                              place->name);
     } else {
         (void)trp_text_copy(where, sizeof(where), place->owner);
     }
@@ -81,8 +81,8 @@ static void compare_order(const trp_comparison_t *comparison, trp_order_t order)
 }
 
 /* Compares two limits in the unit `what`. 0 means unlimited. */
-static void compare_limit(trp_comparison_t *comparison, const compare_place_t *place,
-                          const char *what, uint32_t before, uint32_t after)
+static void compare_limit(trp_comparison_t *comparison, const compare_place_t *place, const char *what, uint32_t before,
+                          uint32_t after)
 {
     if (before == after) {
         return;
@@ -94,20 +94,18 @@ static void compare_limit(trp_comparison_t *comparison, const compare_place_t *p
     }
     if (after == 0) {
         compare_report(comparison, TROUPE_CHANGE_COMPATIBLE, place,
-                       "may have any number of %s; old peers refuse more than %" PRIu32, what,
-                       before);
+                       "may have any number of %s; old peers refuse more than %" PRIu32, what, before);
     } else {
         compare_report(comparison, TROUPE_CHANGE_COMPATIBLE, place,
-                       "may have %" PRIu32 " %s; old peers refuse more than %" PRIu32, after, what,
-                       before);
+                       "may have %" PRIu32 " %s; old peers refuse more than %" PRIu32, after, what, before);
     }
     compare_rollback(comparison, TRP_ROLLBACK_UNREADABLE);
     compare_order(comparison, TRP_ORDER_VALUE);
 }
 
 /* Reports a new item whose number was reserved. */
-static void compare_reserved(trp_comparison_t *comparison, const compare_place_t *place,
-                             const uint16_t *reserved, uint32_t len)
+static void compare_reserved(trp_comparison_t *comparison, const compare_place_t *place, const uint16_t *reserved,
+                             uint32_t len)
 {
     size_t at = 0;
     TRP_ARRAY_SEARCH(at, len, reserved[at] < place->number);
@@ -133,8 +131,7 @@ static bool compare_pair_matches(const void *slot, const void *key)
     return a->before == b->before && a->after == b->after;
 }
 
-static const trp_hash_kind_t compare_kind = {sizeof(trp_compare_pair_t), sizeof(void *),
-                                             compare_pair_hash, false};
+static const trp_hash_kind_t compare_kind = {sizeof(trp_compare_pair_t), sizeof(void *), compare_pair_hash, false};
 
 /* Doubles the capacity for pairs. */
 static bool compare_grow(trp_comparison_t *comparison)
@@ -149,8 +146,7 @@ static bool compare_grow(trp_comparison_t *comparison)
     if (pairs != NULL) {
         comparison->pairs = pairs;
     }
-    if (pairs == NULL ||
-        trp_hash_table_reserve(&comparison->seen, &compare_kind, capacity, NULL) != TROUPE_OK) {
+    if (pairs == NULL || trp_hash_table_reserve(&comparison->seen, &compare_kind, capacity, NULL) != TROUPE_OK) {
         comparison->err = TROUPE_ENOMEM;
         return false;
     }
@@ -164,8 +160,7 @@ static void compare_add(trp_comparison_t *comparison, trp_compare_pair_t pair)
         return;
     }
     const uint64_t hash = compare_pair_hash(&pair, NULL);
-    if (trp_hash_table_find(&comparison->seen, &compare_kind, hash, compare_pair_matches, &pair) ==
-        NULL) {
+    if (trp_hash_table_find(&comparison->seen, &compare_kind, hash, compare_pair_matches, &pair) == NULL) {
         *(trp_compare_pair_t *)trp_hash_table_add(&comparison->seen, &compare_kind, hash) = pair;
         comparison->pairs[comparison->pair_len++] = pair;
     }
@@ -175,27 +170,24 @@ static void compare_add(trp_comparison_t *comparison, trp_compare_pair_t pair)
 static bool compare_is_reversed(const char *before, uint32_t before_revision, const char *after,
                                 uint32_t after_revision)
 {
-    return after_revision < before_revision &&
-           strncmp(before, after, strcspn(before, ".") + 1) == 0;
+    return after_revision < before_revision && strncmp(before, after, strcspn(before, ".") + 1) == 0;
 }
 
 /* Queues a pair unless it was seen before, and swaps it if the revisions require that. */
 static void compare_queue_layouts(trp_comparison_t *comparison, const troupe_layout_t *before,
                                   const troupe_layout_t *after)
 {
-    const bool is_reversed =
-        compare_is_reversed(before->name, before->revision, after->name, after->revision);
-    compare_add(comparison, is_reversed ? (trp_compare_pair_t){after, before, false}
-                                        : (trp_compare_pair_t){before, after, false});
+    const bool is_reversed = compare_is_reversed(before->name, before->revision, after->name, after->revision);
+    compare_add(comparison,
+                is_reversed ? (trp_compare_pair_t){after, before, false} : (trp_compare_pair_t){before, after, false});
 }
 
 static void compare_queue_enums(trp_comparison_t *comparison, const troupe_layout_enum_t *before,
                                 const troupe_layout_enum_t *after)
 {
-    const bool is_reversed =
-        compare_is_reversed(before->name, before->revision, after->name, after->revision);
-    compare_add(comparison, is_reversed ? (trp_compare_pair_t){after, before, true}
-                                        : (trp_compare_pair_t){before, after, true});
+    const bool is_reversed = compare_is_reversed(before->name, before->revision, after->name, after->revision);
+    compare_add(comparison,
+                is_reversed ? (trp_compare_pair_t){after, before, true} : (trp_compare_pair_t){before, after, true});
 }
 
 /* Frees the comparison's memory, and keeps its result. */
@@ -218,17 +210,15 @@ static bool compare_widens(troupe_value_t before, troupe_value_t after)
            (before == TROUPE_VALUE_F32 && after == TROUPE_VALUE_F64);
 }
 
-static void compare_type(trp_comparison_t *comparison, const compare_place_t *place,
-                         const troupe_layout_type_t *before, const troupe_layout_type_t *after)
+static void compare_type(trp_comparison_t *comparison, const compare_place_t *place, const troupe_layout_type_t *before,
+                         const troupe_layout_type_t *after)
 {
     const char *was = trp_value_kinds[before->value].name;
     const char *is = trp_value_kinds[after->value].name;
     if (before->value != after->value) {
         bool widens = compare_widens(before->value, after->value);
-        compare_report(
-            comparison, widens ? TROUPE_CHANGE_COMPATIBLE : TROUPE_CHANGE_BREAKING, place,
-            widens ? "%s became %s; old peers refuse what they can't hold" : "%s became %s", was,
-            is);
+        compare_report(comparison, widens ? TROUPE_CHANGE_COMPATIBLE : TROUPE_CHANGE_BREAKING, place,
+                       widens ? "%s became %s; old peers refuse what they can't hold" : "%s became %s", was, is);
         if (widens) {
             compare_rollback(comparison, TRP_ROLLBACK_UNREADABLE);
             compare_order(comparison, TRP_ORDER_VALUE);
@@ -247,8 +237,8 @@ static void compare_type(trp_comparison_t *comparison, const compare_place_t *pl
 /* ---- fields ---------------------------------------------------------------------------------- */
 
 /* A field that exists in only one version, so that the other never writes it. */
-static void compare_only(trp_comparison_t *comparison, const compare_place_t *place,
-                         const troupe_layout_field_t *field, bool is_new)
+static void compare_only(trp_comparison_t *comparison, const compare_place_t *place, const troupe_layout_field_t *field,
+                         bool is_new)
 {
     bool is_needed = field->form == TROUPE_FORM_PLAIN && !field->has_default;
     if (is_needed) {
@@ -257,8 +247,7 @@ static void compare_only(trp_comparison_t *comparison, const compare_place_t *pl
                               : "is gone, and old peers need it");
     } else {
         compare_report(comparison, TROUPE_CHANGE_COMPATIBLE, place,
-                       is_new ? "is new; old peers pass it over"
-                              : "is gone; its number should be reserved");
+                       is_new ? "is new; old peers pass it over" : "is gone; its number should be reserved");
         compare_order(comparison, is_new ? TRP_ORDER_FIELD : TRP_ORDER_RETIRE);
     }
 }
@@ -271,14 +260,13 @@ static void compare_form(trp_comparison_t *comparison, const compare_place_t *pl
     bool is_needed = after->form == TROUPE_FORM_PLAIN && !after->has_default;
     bool is_many = before->form >= TROUPE_FORM_LIST || after->form >= TROUPE_FORM_LIST;
     if (before->form != after->form && is_many) {
-        compare_report(comparison, TROUPE_CHANGE_BREAKING, place, "%s became %s",
-                       names[before->form], names[after->form]);
+        compare_report(comparison, TROUPE_CHANGE_BREAKING, place, "%s became %s", names[before->form],
+                       names[after->form]);
         return;
     }
     /* A plain field is always written, with or without a default: only optional ones can be missing. */
     if (was_needed && after->form == TROUPE_FORM_OPTIONAL) {
-        compare_report(comparison, TROUPE_CHANGE_BREAKING, place,
-                       "became optional, and old peers need it");
+        compare_report(comparison, TROUPE_CHANGE_BREAKING, place, "became optional, and old peers need it");
     } else if (is_needed && before->form == TROUPE_FORM_OPTIONAL) {
         compare_report(comparison, TROUPE_CHANGE_BREAKING, place,
                        "was optional and must be there, which old peers don't know");
@@ -296,8 +284,7 @@ static void compare_form(trp_comparison_t *comparison, const compare_place_t *pl
     }
 }
 
-static void compare_name(trp_comparison_t *comparison, const compare_place_t *place,
-                         const char *before)
+static void compare_name(trp_comparison_t *comparison, const compare_place_t *place, const char *before)
 {
     if (strcmp(before, place->name) != 0) {
         compare_report(comparison, TROUPE_CHANGE_COMPATIBLE, place,
@@ -322,8 +309,7 @@ static double compare_real(troupe_value_t value, const char *at)
     return value == TROUPE_VALUE_F32 ? (double)trp_value_f32(at) : trp_value_f64(at);
 }
 
-static bool compare_has_other_default(const troupe_layout_t *before,
-                                      const troupe_layout_field_t *was,
+static bool compare_has_other_default(const troupe_layout_t *before, const troupe_layout_field_t *was,
                                       const troupe_layout_t *after, const troupe_layout_field_t *is)
 {
     const troupe_value_t from = was->type.value;
@@ -342,16 +328,13 @@ static bool compare_has_other_default(const troupe_layout_t *before,
     return trp_value_integer(from, old) != trp_value_integer(to, new);
 }
 
-static trp_rollback_t compare_new_field(const trp_comparison_t *comparison,
-                                        const troupe_layout_t *before)
+static trp_rollback_t compare_new_field(const trp_comparison_t *comparison, const troupe_layout_t *before)
 {
-    return comparison->lacks_id != NULL && comparison->lacks_id(comparison->context, before)
-               ? TRP_ROLLBACK_ELEMENT
-               : TRP_ROLLBACK_FIELD;
+    return comparison->lacks_id != NULL && comparison->lacks_id(comparison->context, before) ? TRP_ROLLBACK_ELEMENT
+                                                                                             : TRP_ROLLBACK_FIELD;
 }
 
-static void compare_layouts(trp_comparison_t *comparison, const troupe_layout_t *before,
-                            const troupe_layout_t *after)
+static void compare_layouts(trp_comparison_t *comparison, const troupe_layout_t *before, const troupe_layout_t *after)
 {
     uint32_t old = 0;
     uint32_t new = 0;
@@ -381,8 +364,8 @@ static void compare_layouts(trp_comparison_t *comparison, const troupe_layout_t 
     compare_place_t place = {after->name, NULL, 0, NULL};
     compare_limit(comparison, &place, "packed bytes", before->size_max, after->size_max);
     if (before->error_number != after->error_number) {
-        compare_report(comparison, TROUPE_CHANGE_BREAKING, &place, "error %u became error %u",
-                       before->error_number, after->error_number);
+        compare_report(comparison, TROUPE_CHANGE_BREAKING, &place, "error %u became error %u", before->error_number,
+                       after->error_number);
     }
 }
 
@@ -394,13 +377,11 @@ static void compare_choice(trp_comparison_t *comparison, const troupe_layout_enu
     const troupe_layout_choice_t *shown = is != NULL ? is : was;
     compare_place_t place = {after->name, "value", shown->number, shown->name};
     if (was == NULL) {
-        compare_report(comparison, TROUPE_CHANGE_COMPATIBLE, &place,
-                       "is new; old peers read it as none");
+        compare_report(comparison, TROUPE_CHANGE_COMPATIBLE, &place, "is new; old peers read it as none");
         compare_rollback(comparison, TRP_ROLLBACK_CHOICE);
         compare_order(comparison, TRP_ORDER_VALUE);
     } else if (is == NULL) {
-        compare_report(comparison, TROUPE_CHANGE_BREAKING, &place,
-                       "is gone, and old peers send it");
+        compare_report(comparison, TROUPE_CHANGE_BREAKING, &place, "is gone, and old peers send it");
     } else if (strcmp(was->name, is->name) != 0) {
         compare_report(comparison, TROUPE_CHANGE_COMPATIBLE, &place,
                        "was called %s; JSON of old peers is not understood", was->name);
@@ -435,20 +416,19 @@ static const char *compare_flow(const troupe_method_t *method)
 }
 
 /* Compares two requests or two replies. Either may be NULL. */
-static void compare_body(trp_comparison_t *comparison, const compare_place_t *place,
-                         const char *what, const troupe_layout_t *before,
-                         const troupe_layout_t *after)
+static void compare_body(trp_comparison_t *comparison, const compare_place_t *place, const char *what,
+                         const troupe_layout_t *before, const troupe_layout_t *after)
 {
     if (before != NULL && after != NULL) {
         compare_queue_layouts(comparison, before, after);
     } else if (before != after) {
-        compare_report(comparison, TROUPE_CHANGE_BREAKING, place, "%s %s",
-                       before == NULL ? "has a new" : "has no more", what);
+        compare_report(comparison, TROUPE_CHANGE_BREAKING, place, "%s %s", before == NULL ? "has a new" : "has no more",
+                       what);
     }
 }
 
-static void compare_errors(trp_comparison_t *comparison, const compare_place_t *place,
-                           const troupe_method_t *before, const troupe_method_t *after)
+static void compare_errors(trp_comparison_t *comparison, const compare_place_t *place, const troupe_method_t *before,
+                           const troupe_method_t *after)
 {
     for (uint32_t i = 0; i < after->error_len; i++) {
         const troupe_layout_t *error = after->errors[i];
@@ -463,37 +443,33 @@ static void compare_errors(trp_comparison_t *comparison, const compare_place_t *
     }
     for (uint32_t i = 0; i < before->error_len; i++) {
         if (trp_method_find_error(after, before->errors[i]->error_number) == NULL) {
-            compare_report(comparison, TROUPE_CHANGE_COMPATIBLE, place, "raises no more %s",
-                           before->errors[i]->name);
+            compare_report(comparison, TROUPE_CHANGE_COMPATIBLE, place, "raises no more %s", before->errors[i]->name);
         }
     }
 }
 
-static void compare_method(trp_comparison_t *comparison, const compare_place_t *place,
-                           const troupe_method_t *before, const troupe_method_t *after)
+static void compare_method(trp_comparison_t *comparison, const compare_place_t *place, const troupe_method_t *before,
+                           const troupe_method_t *after)
 {
     const uint32_t flow = TROUPE_METHOD_ONEWAY | TROUPE_METHOD_STREAM;
     const char *was = before->permission != NULL ? before->permission : "none";
     const char *is = after->permission != NULL ? after->permission : "none";
     compare_name(comparison, place, before->name);
     if ((before->flags & flow) != (after->flags & flow)) {
-        compare_report(comparison, TROUPE_CHANGE_BREAKING, place, "was %s and is %s",
-                       compare_flow(before), compare_flow(after));
+        compare_report(comparison, TROUPE_CHANGE_BREAKING, place, "was %s and is %s", compare_flow(before),
+                       compare_flow(after));
     }
     if ((before->flags & TROUPE_METHOD_IDEMPOTENT) != (after->flags & TROUPE_METHOD_IDEMPOTENT)) {
         bool is_idempotent = (after->flags & TROUPE_METHOD_IDEMPOTENT) != 0;
-        compare_report(comparison, TROUPE_CHANGE_COMPATIBLE, place,
-                       "%s; calls between old and new are not repeated",
+        compare_report(comparison, TROUPE_CHANGE_COMPATIBLE, place, "%s; calls between old and new are not repeated",
                        is_idempotent ? "became idempotent" : "is idempotent no more");
     }
     if (before->deadline_ms != after->deadline_ms) {
-        compare_report(comparison, TROUPE_CHANGE_COMPATIBLE, place,
-                       "had a deadline of %u ms, and has %u ms", before->deadline_ms,
-                       after->deadline_ms);
+        compare_report(comparison, TROUPE_CHANGE_COMPATIBLE, place, "had a deadline of %u ms, and has %u ms",
+                       before->deadline_ms, after->deadline_ms);
     }
     if (strcmp(was, is) != 0) {
-        compare_report(comparison, TROUPE_CHANGE_COMPATIBLE, place,
-                       "needed the permission %s, and needs %s", was, is);
+        compare_report(comparison, TROUPE_CHANGE_COMPATIBLE, place, "needed the permission %s, and needs %s", was, is);
         if (after->permission != NULL) {
             compare_order(comparison, TRP_ORDER_PREPARE);
         }
@@ -518,8 +494,7 @@ static void compare_services(trp_comparison_t *comparison, const troupe_service_
         if (has_old && has_new) {
             compare_method(comparison, &place, was, is);
         } else if (has_new) {
-            compare_report(comparison, TROUPE_CHANGE_COMPATIBLE, &place,
-                           "is new; old servants don't know it");
+            compare_report(comparison, TROUPE_CHANGE_COMPATIBLE, &place, "is new; old servants don't know it");
             compare_order(comparison, TRP_ORDER_CALL);
             compare_reserved(comparison, &place, before->reserved, before->reserved_len);
         } else {
@@ -534,8 +509,7 @@ static void compare_services(trp_comparison_t *comparison, const troupe_service_
 /* ---- contracts --------------------------------------------------------------------------- */
 
 /* Services and top-level messages are matched by name, as they are at run time. */
-static const troupe_service_t *compare_find_service(const troupe_contract_t *contract,
-                                                    const char *name)
+static const troupe_service_t *compare_find_service(const troupe_contract_t *contract, const char *name)
 {
     for (uint32_t i = 0; i < contract->service_len; i++) {
         if (strcmp(contract->services[i]->name, name) == 0) {
@@ -545,8 +519,7 @@ static const troupe_service_t *compare_find_service(const troupe_contract_t *con
     return NULL;
 }
 
-static const troupe_layout_t *compare_find_message(const troupe_contract_t *contract,
-                                                   const char *name)
+static const troupe_layout_t *compare_find_message(const troupe_contract_t *contract, const char *name)
 {
     for (uint32_t i = 0; i < contract->message_len; i++) {
         if (strcmp(contract->messages[i]->name, name) == 0) {
@@ -568,8 +541,7 @@ static void compare_all_services(trp_comparison_t *comparison, const troupe_cont
         } else if (is != NULL) {
             compare_services(comparison, was, is);
         } else {
-            compare_report(comparison, TROUPE_CHANGE_BREAKING, &place,
-                           "is gone, and old callers call it");
+            compare_report(comparison, TROUPE_CHANGE_BREAKING, &place, "is gone, and old callers call it");
         }
     }
     for (uint32_t i = 0; i < after->service_len; i++) {
@@ -629,9 +601,8 @@ troupe_err_t trp_compare_run(trp_comparison_t *comparison, const troupe_contract
     return comparison->err;
 }
 
-troupe_err_t troupe_contract_compare(const troupe_contract_t *before,
-                                     const troupe_contract_t *after, troupe_change_fn on_change,
-                                     void *context, troupe_change_t *ret_change)
+troupe_err_t troupe_contract_compare(const troupe_contract_t *before, const troupe_contract_t *after,
+                                     troupe_change_fn on_change, void *context, troupe_change_t *ret_change)
 {
     if (before == NULL || after == NULL || ret_change == NULL) {
         return TROUPE_EINVAL;
@@ -653,8 +624,7 @@ typedef struct compatible_reason {
     size_t size;
 } compatible_reason_t;
 
-static void compatible_keep(void *context, troupe_change_t change, const char *place,
-                            const char *text)
+static void compatible_keep(void *context, troupe_change_t change, const char *place, const char *text)
 {
     const compatible_reason_t *reason = context;
     (void)change;
@@ -662,22 +632,20 @@ static void compatible_keep(void *context, troupe_change_t change, const char *p
 }
 
 /* EVERSION: the change is breaking. `reason`, if not NULL, receives the first breaking difference. */
-static troupe_err_t compatible_change(const troupe_contract_t *before,
-                                      const troupe_contract_t *after, compatible_reason_t *reason)
+static troupe_err_t compatible_change(const troupe_contract_t *before, const troupe_contract_t *after,
+                                      compatible_reason_t *reason)
 {
     troupe_change_t change = TROUPE_CHANGE_BREAKING;
     trp_comparison_t comparison = {
         .on_change = reason != NULL ? compatible_keep : NULL, .context = reason, .is_brief = true};
     troupe_err_t err = trp_compare_run(&comparison, before, after, &change);
     if (err != TROUPE_OK && reason != NULL) {
-        (void)trp_text_format(reason->text, reason->size, "they can't be compared: %s",
-                              troupe_err_text(err));
+        (void)trp_text_format(reason->text, reason->size, "they can't be compared: %s", troupe_err_text(err));
     }
     return err == TROUPE_OK && change == TROUPE_CHANGE_BREAKING ? TROUPE_EVERSION : err;
 }
 
-static troupe_err_t compatible_load(trp_view_t description, size_t memory_max,
-                                    const compatible_reason_t *reason,
+static troupe_err_t compatible_load(trp_view_t description, size_t memory_max, const compatible_reason_t *reason,
                                     troupe_contract_t **ret_contract)
 {
     troupe_problem_t problem;
@@ -690,8 +658,7 @@ static troupe_err_t compatible_load(trp_view_t description, size_t memory_max,
     return err;
 }
 
-static troupe_err_t compatible_match(trp_view_t ours, trp_view_t theirs, size_t memory_max,
-                                     compatible_reason_t reason)
+static troupe_err_t compatible_match(trp_view_t ours, trp_view_t theirs, size_t memory_max, compatible_reason_t reason)
 {
     troupe_contract_t *own = NULL;
     troupe_contract_t *other = NULL;
@@ -716,14 +683,12 @@ static troupe_err_t compatible_match(trp_view_t ours, trp_view_t theirs, size_t 
 
 troupe_err_t trp_compatible_service(trp_view_t ours, trp_view_t theirs, char *reason, size_t size)
 {
-    return compatible_match(ours, theirs, COMPATIBLE_MEMORY_MAX,
-                            (compatible_reason_t){reason, size});
+    return compatible_match(ours, theirs, COMPATIBLE_MEMORY_MAX, (compatible_reason_t){reason, size});
 }
 
 troupe_err_t trp_compatible_message(trp_view_t ours, trp_view_t theirs, char *reason, size_t size)
 {
-    const size_t memory_max =
-        COMPATIBLE_MEMORY_MIN + COMPATIBLE_MEMORY_FACTOR * (ours.size + theirs.size);
+    const size_t memory_max = COMPATIBLE_MEMORY_MIN + COMPATIBLE_MEMORY_FACTOR * (ours.size + theirs.size);
     return compatible_match(ours, theirs, memory_max, (compatible_reason_t){reason, size});
 }
 
@@ -744,8 +709,7 @@ static void compatible_add_terms(const troupe_service_t *caller, const troupe_se
             k++;
         }
         if (k < servant->method_len) {
-            terms->is_once |=
-                compatible_is_idempotent(method) && !compatible_is_idempotent(&servant->methods[k]);
+            terms->is_once |= compatible_is_idempotent(method) && !compatible_is_idempotent(&servant->methods[k]);
         } else if (terms->first_missing == 0 || method->number < terms->first_missing) {
             terms->first_missing = method->number;
         }
@@ -757,9 +721,8 @@ trp_call_terms_t trp_compatible_terms(trp_view_t caller, trp_view_t servant)
     troupe_contract_t *ours = NULL;
     troupe_contract_t *theirs = NULL;
     troupe_problem_t problem;
-    const bool is_loaded =
-        trp_contract_load(caller, COMPATIBLE_MEMORY_MAX, &ours, &problem) == TROUPE_OK &&
-        trp_contract_load(servant, COMPATIBLE_MEMORY_MAX, &theirs, &problem) == TROUPE_OK;
+    const bool is_loaded = trp_contract_load(caller, COMPATIBLE_MEMORY_MAX, &ours, &problem) == TROUPE_OK &&
+                           trp_contract_load(servant, COMPATIBLE_MEMORY_MAX, &theirs, &problem) == TROUPE_OK;
     trp_call_terms_t terms = {.is_once = !is_loaded};
     for (uint32_t i = 0; is_loaded && i < ours->service_len; i++) {
         for (uint32_t k = 0; k < theirs->service_len; k++) {

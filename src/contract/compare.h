@@ -22,8 +22,8 @@ typedef struct trp_compare_pair {
 
 /* How a compatible change affects the old program, once the new one has stored it in an entity. */
 typedef enum trp_rollback {
-    TRP_ROLLBACK_FIELD, /* A save must carry it over. */
-    TRP_ROLLBACK_ELEMENT, /* The same within a list's element without an id, where a change drops it. */
+    TRP_ROLLBACK_FIELD,      /* A save must carry it over. */
+    TRP_ROLLBACK_ELEMENT,    /* The same within a list's element without an id, where a change drops it. */
     TRP_ROLLBACK_CHOICE,     /* A value of an enum, which no save can carry over. */
     TRP_ROLLBACK_UNREADABLE, /* A new message, or a value beyond the old limit. */
     TRP_ROLLBACK_LEN,
@@ -83,8 +83,7 @@ typedef struct trp_call_terms {
     /* Calls that may have started are not retried: only the caller declares some method idempotent, or a description
      * cannot be loaded. */
     bool is_once;
-    uint16_t
-        first_missing; /* The lowest of the caller's methods that the servant lacks; 0: none. */
+    uint16_t first_missing; /* The lowest of the caller's methods that the servant lacks; 0: none. */
 } trp_call_terms_t;
 
 trp_call_terms_t trp_compatible_terms(trp_view_t caller, trp_view_t servant);

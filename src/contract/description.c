@@ -38,26 +38,23 @@ static const troupe_layout_enum_t forms = {
 
 /* `owner` is the short name of the struct that has the field. */
 #define OWNER_OF(owner) trp_description_##owner##_t
-#define FIELD(n, label, owner, member, kind)                                                       \
-    .number = (n), .name = (label), .offset = offsetof(OWNER_OF(owner), member),                   \
-    .type.value = (kind)
-#define PLAIN(n, owner, member, kind)                                                              \
-    FIELD(n, #member, owner, member, TROUPE_VALUE_##kind), .form = TROUPE_FORM_PLAIN
-#define OPTIONAL(n, label, owner, member, kind)                                                    \
-    FIELD(n, label, owner, member, TROUPE_VALUE_##kind),                                           \
-        .form = TROUPE_FORM_OPTIONAL, .side_offset = offsetof(OWNER_OF(owner), has_##member)
-#define LIST(n, owner, member, kind)                                                               \
-    FIELD(n, #member, owner, member, TROUPE_VALUE_##kind),                                         \
-        .form = TROUPE_FORM_LIST, .side_offset = offsetof(OWNER_OF(owner), member##_len),          \
-        .element_size = sizeof(*((OWNER_OF(owner) *)0)->member)
+#define FIELD(n, label, owner, member, kind)                                                                           \
+    .number = (n), .name = (label), .offset = offsetof(OWNER_OF(owner), member), .type.value = (kind)
+#define PLAIN(n, owner, member, kind) FIELD(n, #member, owner, member, TROUPE_VALUE_##kind), .form = TROUPE_FORM_PLAIN
+#define OPTIONAL(n, label, owner, member, kind)                                                                        \
+    FIELD(n, label, owner, member, TROUPE_VALUE_##kind), .form = TROUPE_FORM_OPTIONAL,                                 \
+                                                         .side_offset = offsetof(OWNER_OF(owner), has_##member)
+#define LIST(n, owner, member, kind)                                                                                   \
+    FIELD(n, #member, owner, member, TROUPE_VALUE_##kind), .form = TROUPE_FORM_LIST,                                   \
+                                                           .side_offset = offsetof(OWNER_OF(owner), member##_len),     \
+                                                           .element_size = sizeof(*((OWNER_OF(owner) *)0)->member)
 #define NAMED .type.size_max = TRP_DESCRIPTION_NAME_SIZE_MAX
 
 /* The layout of a struct with `owner##_fields` and `owner##_defaults`. */
-#define LAYOUT(owner)                                                                              \
-    {                                                                                              \
-        .name = "troupe." #owner, .fields = owner##_fields,                                        \
-        .field_len = TRP_ARRAY_LEN(owner##_fields), .defaults = &owner##_defaults,                 \
-        .size = sizeof(OWNER_OF(owner))                                                            \
+#define LAYOUT(owner)                                                                                                  \
+    {                                                                                                                  \
+        .name = "troupe." #owner, .fields = owner##_fields, .field_len = TRP_ARRAY_LEN(owner##_fields),                \
+        .defaults = &owner##_defaults, .size = sizeof(OWNER_OF(owner))                                                 \
     }
 
 static const trp_description_type_t type_defaults;
@@ -74,8 +71,7 @@ static const troupe_layout_field_t field_fields[] = {
     {PLAIN(2, field, name, TEXT), NAMED},
     {PLAIN(3, field, form, ENUM), .type.choices = &forms, .has_default = true},
     {PLAIN(4, field, type, MESSAGE), .type.message = &type_layout},
-    {FIELD(5, "key", field, key, TROUPE_VALUE_MESSAGE), .form = TROUPE_FORM_OPTIONAL,
-     .type.message = &type_layout},
+    {FIELD(5, "key", field, key, TROUPE_VALUE_MESSAGE), .form = TROUPE_FORM_OPTIONAL, .type.message = &type_layout},
     {OPTIONAL(6, "len_max", field, len_max, U32)},
     {OPTIONAL(7, "unsigned", field, unsigned_value, U64)},
     {OPTIONAL(8, "signed", field, signed_value, I64)},
@@ -87,8 +83,7 @@ static const troupe_layout_t field_layout = LAYOUT(field);
 static const trp_description_layout_t layout_defaults;
 static const troupe_layout_field_t layout_fields[] = {
     {PLAIN(1, layout, name, TEXT), NAMED},
-    {LIST(2, layout, fields, MESSAGE), .type.message = &field_layout,
-     .len_max = TROUPE_LAYOUT_FIELDS_MAX},
+    {LIST(2, layout, fields, MESSAGE), .type.message = &field_layout, .len_max = TROUPE_LAYOUT_FIELDS_MAX},
     {LIST(3, layout, reserved, U16)},
     {OPTIONAL(4, "size_max", layout, size_max, U32)},
     {OPTIONAL(5, "error", layout, error, U16)},
@@ -144,12 +139,9 @@ typedef trp_description_t trp_description_whole_t;
 static const trp_description_t description_defaults;
 static const troupe_layout_field_t description_fields[] = {
     {PLAIN(1, whole, name, TEXT), NAMED},
-    {LIST(2, whole, enums, MESSAGE), .type.message = &choices_layout,
-     .len_max = TRP_DESCRIPTION_LEN_MAX},
-    {LIST(3, whole, messages, MESSAGE), .type.message = &layout_layout,
-     .len_max = TRP_DESCRIPTION_LEN_MAX},
-    {LIST(4, whole, services, MESSAGE), .type.message = &service_layout,
-     .len_max = TRP_DESCRIPTION_LEN_MAX},
+    {LIST(2, whole, enums, MESSAGE), .type.message = &choices_layout, .len_max = TRP_DESCRIPTION_LEN_MAX},
+    {LIST(3, whole, messages, MESSAGE), .type.message = &layout_layout, .len_max = TRP_DESCRIPTION_LEN_MAX},
+    {LIST(4, whole, services, MESSAGE), .type.message = &service_layout, .len_max = TRP_DESCRIPTION_LEN_MAX},
 };
 const troupe_layout_t trp_description_message = {.name = "troupe.description",
                                                  .fields = description_fields,
@@ -293,21 +285,18 @@ static trp_description_type_t describe_type(const troupe_layout_type_t *type)
     to.size_max = type->size_max;
     to.has_name = type->value == TROUPE_VALUE_ENUM || type->value == TROUPE_VALUE_MESSAGE;
     if (to.has_name) {
-        to.name = troupe_text_from(type->value == TROUPE_VALUE_ENUM ? type->choices->name
-                                                                    : type->message->name);
+        to.name = troupe_text_from(type->value == TROUPE_VALUE_ENUM ? type->choices->name : type->message->name);
     }
     return to;
 }
 
-static void describe_default(const troupe_layout_field_t *field, const char *at,
-                             trp_description_field_t *to)
+static void describe_default(const troupe_layout_field_t *field, const char *at, trp_description_field_t *to)
 {
     switch (field->type.value) {
     case TROUPE_VALUE_F32:
     case TROUPE_VALUE_F64:
         to->has_real = true;
-        to->real =
-            field->type.value == TROUPE_VALUE_F32 ? (double)trp_value_f32(at) : trp_value_f64(at);
+        to->real = field->type.value == TROUPE_VALUE_F32 ? (double)trp_value_f32(at) : trp_value_f64(at);
         break;
     case TROUPE_VALUE_TEXT:
         to->has_text = true;
@@ -322,8 +311,8 @@ static void describe_default(const troupe_layout_field_t *field, const char *at,
     }
 }
 
-static void describe_field(describer_t *describer, const troupe_layout_t *layout,
-                           const troupe_layout_field_t *field, trp_description_field_t *to)
+static void describe_field(describer_t *describer, const troupe_layout_t *layout, const troupe_layout_field_t *field,
+                           trp_description_field_t *to)
 {
     to->number = field->number;
     to->name = troupe_text_from(field->name);
@@ -349,8 +338,7 @@ static const trp_description_layout_t *describe_messages(describer_t *describer)
     trp_description_layout_t *messages = describe_take(describer, len, sizeof(*messages));
     for (uint32_t i = 0; i < len && messages != NULL; i++) {
         const troupe_layout_t *layout = describer->messages.items[i];
-        trp_description_field_t *fields =
-            describe_take(describer, layout->field_len, sizeof(*fields));
+        trp_description_field_t *fields = describe_take(describer, layout->field_len, sizeof(*fields));
         for (uint32_t j = 0; j < layout->field_len && fields != NULL; j++) {
             describe_field(describer, layout, &layout->fields[j], &fields[j]);
         }
@@ -375,8 +363,7 @@ static const trp_description_choices_t *describe_enums(describer_t *describer)
     trp_description_choices_t *enums = describe_take(describer, len, sizeof(*enums));
     for (uint32_t i = 0; i < len && enums != NULL; i++) {
         const troupe_layout_enum_t *from = describer->enums.items[i];
-        trp_description_choice_t *choices =
-            describe_take(describer, from->choice_len, sizeof(*choices));
+        trp_description_choice_t *choices = describe_take(describer, from->choice_len, sizeof(*choices));
         for (uint32_t j = 0; j < from->choice_len && choices != NULL; j++) {
             choices[j].number = (uint16_t)from->choices[j].number;
             choices[j].name = troupe_text_from(from->choices[j].name);
@@ -392,8 +379,7 @@ static const trp_description_choices_t *describe_enums(describer_t *describer)
     return enums;
 }
 
-static void describe_method(describer_t *describer, const troupe_method_t *method,
-                            trp_description_method_t *to)
+static void describe_method(describer_t *describer, const troupe_method_t *method, trp_description_method_t *to)
 {
     troupe_text_t *errors = describe_take(describer, method->error_len, sizeof(*errors));
     for (uint32_t i = 0; i < method->error_len && errors != NULL; i++) {
@@ -416,20 +402,17 @@ static void describe_method(describer_t *describer, const troupe_method_t *metho
     to->permission = troupe_text_from(method->permission);
 }
 
-static const trp_description_service_t *describe_services(describer_t *describer,
-                                                          const troupe_contract_t *contract)
+static const trp_description_service_t *describe_services(describer_t *describer, const troupe_contract_t *contract)
 {
     describe_found_t sorted = {describe_take(describer, contract->service_len, sizeof(void *)), 0};
-    trp_description_service_t *services =
-        describe_take(describer, contract->service_len, sizeof(*services));
+    trp_description_service_t *services = describe_take(describer, contract->service_len, sizeof(*services));
     for (uint32_t i = 0; i < contract->service_len && services != NULL; i++) {
         describe_find(describer, &sorted, contract->services[i]);
     }
     describe_sort(describer, &sorted);
     for (uint32_t i = 0; i < sorted.len; i++) {
         const troupe_service_t *from = sorted.items[i];
-        trp_description_method_t *methods =
-            describe_take(describer, from->method_len, sizeof(*methods));
+        trp_description_method_t *methods = describe_take(describer, from->method_len, sizeof(*methods));
         for (uint32_t j = 0; j < from->method_len && methods != NULL; j++) {
             describe_method(describer, &from->methods[j], &methods[j]);
         }
@@ -446,11 +429,9 @@ static const trp_description_service_t *describe_services(describer_t *describer
 
 /* ---- contracts --------------------------------------------------------------------------- */
 
-troupe_err_t troupe_contract_describe(const troupe_contract_t *contract, void *out, size_t capacity,
-                                      size_t *ret_size)
+troupe_err_t troupe_contract_describe(const troupe_contract_t *contract, void *out, size_t capacity, size_t *ret_size)
 {
-    if (contract == NULL || contract->name == NULL || (out == NULL && capacity > 0) ||
-        ret_size == NULL) {
+    if (contract == NULL || contract->name == NULL || (out == NULL && capacity > 0) || ret_size == NULL) {
         return TROUPE_EINVAL;
     }
     describer_t describer = {.memory = TROUPE_MEMORY_INIT(NULL, 0, DESCRIBE_MEMORY_MAX)};
@@ -464,8 +445,7 @@ troupe_err_t troupe_contract_describe(const troupe_contract_t *contract, void *o
                                      .services_len = contract->service_len};
     troupe_err_t err = describer.err;
     if (err == TROUPE_OK) {
-        err = troupe_layout_pack(&trp_description_message, &description, out, capacity, ret_size,
-                                 NULL);
+        err = troupe_layout_pack(&trp_description_message, &description, out, capacity, ret_size, NULL);
     }
     trp_map_fini(&describer.seen);
     troupe_memory_free(&describer.memory);

@@ -35,8 +35,8 @@
 #define TRP_DESCRIPTION_ERRORS_MAX 64u
 
 /* The members of a list field, as the codec expects them. */
-#define TRP_DESCRIPTION_LIST(type, name)                                                           \
-    const type *name;                                                                              \
+#define TRP_DESCRIPTION_LIST(type, name)                                                                               \
+    const type *name;                                                                                                  \
     uint32_t name##_len
 
 typedef struct trp_description_type {

@@ -19,14 +19,11 @@ bool trp_fast_path_is_common(const troupe_layout_t *layout, bool *ret_has_text);
 
 /* Writes the fields in [`field`, `last`) and advances `*at`. Returns the first field not written. Bytes between
  * `*at` and `end` may have been overwritten. */
-const troupe_layout_field_t *trp_fast_path_pack(const troupe_layout_field_t *field,
-                                                const troupe_layout_field_t *last,
-                                                const char *message, uint8_t **at,
-                                                const uint8_t *end);
+const troupe_layout_field_t *trp_fast_path_pack(const troupe_layout_field_t *field, const troupe_layout_field_t *last,
+                                                const char *message, uint8_t **at, const uint8_t *end);
 
 /* Reads fields likewise. The member of the returned field is left unchanged. */
-const troupe_layout_field_t *trp_fast_path_unpack(const troupe_layout_field_t *field,
-                                                  const troupe_layout_field_t *last, char *message,
-                                                  const uint8_t **at, const uint8_t *end);
+const troupe_layout_field_t *trp_fast_path_unpack(const troupe_layout_field_t *field, const troupe_layout_field_t *last,
+                                                  char *message, const uint8_t **at, const uint8_t *end);
 
 #endif

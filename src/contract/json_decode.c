@@ -43,8 +43,7 @@ static bool decode_message(decoder_t *decoder, const troupe_layout_t *layout, ch
 
 /* Reports an unexpected value at `at`, and quotes it up to the next comma or bracket. `wanted` is the short word
  * for programs, and `explained` the one for people. */
-static bool decode_wrong(const decoder_t *decoder, const char *at, const char *wanted,
-                         const char *explained)
+static bool decode_wrong(const decoder_t *decoder, const char *at, const char *wanted, const char *explained)
 {
     char shown[DECODE_SHOWN_SIZE];
     size_t size = 0;
@@ -56,8 +55,7 @@ static bool decode_wrong(const decoder_t *decoder, const char *at, const char *w
         (void)trp_json_peek(&rest);
         at = rest.at;
     }
-    while (at + size < decoder->json.end && size < sizeof(shown) &&
-           (size == 0 || strchr(",}]", at[size]) == NULL)) {
+    while (at + size < decoder->json.end && size < sizeof(shown) && (size == 0 || strchr(",}]", at[size]) == NULL)) {
         size += 1;
     }
     /* Quotes stay as they are, because whoever puts the text into JSON or a log escapes it. */
@@ -68,8 +66,7 @@ static bool decode_wrong(const decoder_t *decoder, const char *at, const char *w
         return trp_problem_set(decoder->problem, "no %s: %s", wanted, shown);
     }
     if (trp_json_pass_number(&rest) && (size_t)(rest.at - at) > TRP_JSON_NUMBER_SIZE_MAX) {
-        return trp_problem_set(decoder->problem, "a number of more than %u characters",
-                               TRP_JSON_NUMBER_SIZE_MAX);
+        return trp_problem_set(decoder->problem, "a number of more than %u characters", TRP_JSON_NUMBER_SIZE_MAX);
     }
     return trp_problem_set(decoder->problem, "expected %s, but found %s", explained,
                            size > 0 ? shown : "the end of the input");
@@ -102,8 +99,7 @@ static bool decode_string(decoder_t *decoder, troupe_text_t *ret_text)
     return true;
 }
 
-static bool decode_check_size(const decoder_t *decoder, const troupe_layout_type_t *type,
-                              size_t size)
+static bool decode_check_size(const decoder_t *decoder, const troupe_layout_type_t *type, size_t size)
 {
     return type->size_max == 0 || size <= type->size_max ||
            trp_problem_set(decoder->problem, "%zu bytes, at most %" PRIu32, size, type->size_max);
@@ -194,8 +190,7 @@ static int32_t decode_exponent(const char *at, const char *end)
 {
     const bool is_negative = *at == '-';
     int32_t exponent = 0;
-    for (at += *at == '-' || *at == '+' ? 1 : 0;
-         at < end && exponent < 2 * (int32_t)TRP_JSON_NUMBER_SIZE_MAX; at++) {
+    for (at += *at == '-' || *at == '+' ? 1 : 0; at < end && exponent < 2 * (int32_t)TRP_JSON_NUMBER_SIZE_MAX; at++) {
         exponent = exponent * 10 + (*at - '0');
     }
     return is_negative ? -exponent : exponent;
@@ -224,11 +219,9 @@ static bool decode_digits(troupe_text_t text, uint64_t *ret_amount, bool *ret_ne
             point = last;
         }
     }
-    int32_t whole = (int32_t)((point != NULL ? point : last) - at) +
-                    (last < end ? decode_exponent(last + 1, end) : 0);
+    int32_t whole = (int32_t)((point != NULL ? point : last) - at) + (last < end ? decode_exponent(last + 1, end) : 0);
     for (; at < last; at++) {
-        if (at != point &&
-            (whole-- > 0 ? !decode_append_digit(ret_amount, (uint64_t)(*at - '0')) : *at != '0')) {
+        if (at != point && (whole-- > 0 ? !decode_append_digit(ret_amount, (uint64_t)(*at - '0')) : *at != '0')) {
             return false;
         }
     }
@@ -287,15 +280,14 @@ static bool decode_real(decoder_t *decoder, troupe_value_t value, char *to)
     troupe_text_t number;
     double real = 0;
     const bool is_special = decode_special(decoder, &real);
-    if (!is_special && (!trp_json_take_number(&decoder->json, &number) ||
-                        !trp_float_text_parse(number.data, number.size, &real))) {
+    if (!is_special &&
+        (!trp_json_take_number(&decoder->json, &number) || !trp_float_text_parse(number.data, number.size, &real))) {
         return decode_wrong(decoder, from, trp_value_kinds[value].name, "a number");
     }
     float narrow = (float)real;
     if (value == TROUPE_VALUE_F64) {
         memcpy(to, &real, sizeof(real));
-        return !isinf(real) || is_special ||
-               trp_problem_set(decoder->problem, "a number beyond f64");
+        return !isinf(real) || is_special || trp_problem_set(decoder->problem, "a number beyond f64");
     }
     memcpy(to, &narrow, sizeof(narrow));
     return !isinf(narrow) || is_special || trp_problem_set(decoder->problem, "a number beyond f32");
@@ -306,8 +298,7 @@ static bool decode_bool(decoder_t *decoder, char *to)
     const char *from = decoder->json.at;
     bool value = trp_json_take_word(&decoder->json, "true");
     memcpy(to, &value, sizeof(value));
-    return value || trp_json_take_word(&decoder->json, "false") ||
-           decode_wrong(decoder, from, "bool", "true or false");
+    return value || trp_json_take_word(&decoder->json, "false") || decode_wrong(decoder, from, "bool", "true or false");
 }
 
 static bool decode_value(decoder_t *decoder, const troupe_layout_type_t *type, char *to)
@@ -376,8 +367,7 @@ static bool decode_elements(decoder_t *decoder, const troupe_layout_field_t *fie
         return decode_wrong(decoder, decoder->json.at, is_map ? "map" : "list",
                             is_map ? "a JSON object" : "a JSON array");
     }
-    if (!decode_count(decoder, is_map, &len) ||
-        !trp_field_check_len(field, len, decoder->problem)) {
+    if (!decode_count(decoder, is_map, &len) || !trp_field_check_len(field, len, decoder->problem)) {
         return false;
     }
     char *element = len > 0 ? decode_take(decoder, (uint64_t)len * field->element_size) : NULL;
@@ -386,8 +376,7 @@ static bool decode_elements(decoder_t *decoder, const troupe_layout_field_t *fie
     }
     trp_field_set_elements(field, message, element, len);
     for (uint32_t i = 0; i < len; i++, element += field->element_size) {
-        if ((i > 0 && !trp_json_take(&decoder->json, ',')) ||
-            !decode_element(decoder, field, element)) {
+        if ((i > 0 && !trp_json_take(&decoder->json, ',')) || !decode_element(decoder, field, element)) {
             trp_problem_at(decoder->problem, i);
             return false;
         }
@@ -422,8 +411,8 @@ static void decode_unknown(decoder_t *decoder, const troupe_layout_t *layout, tr
 {
     const char *names[TROUPE_LAYOUT_FIELDS_MAX];
     char shown[DECODE_SHOWN_SIZE];
-    const bool is_extra = decoder->depth == 1 && decoder->extra != NULL &&
-                          troupe_text_equal(name, troupe_text_from(decoder->extra));
+    const bool is_extra =
+        decoder->depth == 1 && decoder->extra != NULL && troupe_text_equal(name, troupe_text_from(decoder->extra));
     if (decoder->problem == NULL || decoder->has_unknown || is_extra) {
         return;
     }
@@ -433,14 +422,13 @@ static void decode_unknown(decoder_t *decoder, const troupe_layout_t *layout, tr
     (void)trp_text_escape(shown, sizeof(shown), name.data, name.size);
     const char *near = trp_text_suggest(shown, names, layout->field_len);
     (void)trp_problem_set(decoder->problem, "%s has no \"%s\"%s%s%s", layout->name, shown,
-                          near != NULL ? ": is it \"" : "", near != NULL ? near : "",
-                          near != NULL ? "\"?" : "");
+                          near != NULL ? ": is it \"" : "", near != NULL ? near : "", near != NULL ? "\"?" : "");
     decoder->has_unknown = true;
 }
 
 /* Decodes the value of the member `name`. `seen` has a bit for each field. */
-static bool decode_member(decoder_t *decoder, const troupe_layout_t *layout, troupe_text_t name,
-                          uint64_t *seen, char *message)
+static bool decode_member(decoder_t *decoder, const troupe_layout_t *layout, troupe_text_t name, uint64_t *seen,
+                          char *message)
 {
     const troupe_layout_field_t *field = trp_layout_find_name(layout, name);
     if (field == NULL) {
@@ -465,8 +453,7 @@ static bool decode_member(decoder_t *decoder, const troupe_layout_t *layout, tro
     return is_good;
 }
 
-static bool decode_members(decoder_t *decoder, const troupe_layout_t *layout, uint64_t *seen,
-                           char *message)
+static bool decode_members(decoder_t *decoder, const troupe_layout_t *layout, uint64_t *seen, char *message)
 {
     if (trp_json_take(&decoder->json, '}')) {
         return true;
@@ -494,8 +481,7 @@ static bool decode_message(decoder_t *decoder, const troupe_layout_t *layout, ch
     uint64_t seen[TROUPE_LAYOUT_FIELDS_MAX / 64] = {0};
     TRP_ASSERT(layout->field_len <= TROUPE_LAYOUT_FIELDS_MAX);
     if (decoder->depth == TROUPE_LAYOUT_DEPTH_MAX) {
-        return trp_problem_set(decoder->problem, "more than %u levels of messages",
-                               TROUPE_LAYOUT_DEPTH_MAX);
+        return trp_problem_set(decoder->problem, "more than %u levels of messages", TROUPE_LAYOUT_DEPTH_MAX);
     }
     if (!trp_json_take(&decoder->json, '{')) {
         return decode_wrong(decoder, decoder->json.at, "message", "a JSON object");
@@ -505,8 +491,7 @@ static bool decode_message(decoder_t *decoder, const troupe_layout_t *layout, ch
     bool is_good = decode_members(decoder, layout, seen, message);
     decoder->depth -= 1;
     for (uint32_t i = 0; i < layout->field_len && is_good; i++) {
-        if ((seen[i / 64] >> i % 64 & 1) == 0 &&
-            !trp_field_check_missing(&layout->fields[i], decoder->problem)) {
+        if ((seen[i / 64] >> i % 64 & 1) == 0 && !trp_field_check_missing(&layout->fields[i], decoder->problem)) {
             trp_problem_in(decoder->problem, layout->fields[i].name);
             is_good = false;
         }
@@ -515,8 +500,7 @@ static bool decode_message(decoder_t *decoder, const troupe_layout_t *layout, ch
 }
 
 /* The caller has set the decoder's memory, problem and options. */
-static troupe_err_t decode_whole(decoder_t *decoder, const troupe_layout_t *layout, trp_view_t json,
-                                 void *ret_message)
+static troupe_err_t decode_whole(decoder_t *decoder, const troupe_layout_t *layout, trp_view_t json, void *ret_message)
 {
     troupe_problem_t *problem = decoder->problem;
     trp_problem_clear(problem);
@@ -528,27 +512,23 @@ static troupe_err_t decode_whole(decoder_t *decoder, const troupe_layout_t *layo
     decoder->err = TROUPE_EBODY;
     bool is_good = trp_text_is_utf8(from, json.size) || trp_problem_set(problem, "not UTF-8");
     is_good = is_good && decode_message(decoder, layout, ret_message);
-    if (is_good &&
-        (trp_json_peek(&decoder->json) != '\0' || decoder->json.at < decoder->json.end)) {
-        is_good = trp_problem_set(problem, trp_json_is_at_comment(decoder->json)
-                                               ? DECODE_COMMENT_TEXT
-                                               : "more text follows the message");
+    if (is_good && (trp_json_peek(&decoder->json) != '\0' || decoder->json.at < decoder->json.end)) {
+        is_good = trp_problem_set(problem, trp_json_is_at_comment(decoder->json) ? DECODE_COMMENT_TEXT
+                                                                                 : "more text follows the message");
     }
     trp_problem_end(problem);
     return is_good ? TROUPE_OK : decoder->err;
 }
 
-troupe_err_t trp_layout_read_json(const troupe_layout_t *layout, trp_view_t json,
-                                  bool is_for_people, troupe_memory_t *memory, void *ret_message,
-                                  troupe_problem_t *problem)
+troupe_err_t trp_layout_read_json(const troupe_layout_t *layout, trp_view_t json, bool is_for_people,
+                                  troupe_memory_t *memory, void *ret_message, troupe_problem_t *problem)
 {
     decoder_t decoder = {.memory = memory, .problem = problem, .is_for_people = is_for_people};
     return decode_whole(&decoder, layout, json, ret_message);
 }
 
-troupe_err_t trp_layout_read_request(const troupe_layout_t *layout, trp_view_t json,
-                                     const char *extra, troupe_memory_t *memory, void *ret_message,
-                                     troupe_problem_t *problem)
+troupe_err_t trp_layout_read_request(const troupe_layout_t *layout, trp_view_t json, const char *extra,
+                                     troupe_memory_t *memory, void *ret_message, troupe_problem_t *problem)
 {
     decoder_t decoder = {.memory = memory, .problem = problem, .extra = extra};
     TROUPE_TRY(decode_whole(&decoder, layout, json, ret_message));
@@ -556,8 +536,7 @@ troupe_err_t trp_layout_read_request(const troupe_layout_t *layout, trp_view_t j
 }
 
 troupe_err_t troupe_layout_unpack_json(const troupe_layout_t *layout, const char *text, size_t size,
-                                       troupe_memory_t *memory, void *ret_message,
-                                       troupe_problem_t *problem)
+                                       troupe_memory_t *memory, void *ret_message, troupe_problem_t *problem)
 {
     const trp_view_t json = {(const uint8_t *)text, size};
     return trp_layout_read_json(layout, json, false, memory, ret_message, problem);

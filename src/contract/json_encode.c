@@ -88,16 +88,14 @@ static void encode_bytes(encode_t *encoder, troupe_bytes_t bytes)
     }
     encode_words(encoder, "<");
     for (size_t i = 0; i < bytes.size && i < ENCODE_BYTES_SIZE_MAX; i++) {
-        encode_put(encoder, text,
-                   trp_text_format(text, sizeof(text), i > 0 ? " %02x" : "%02x", data[i]));
+        encode_put(encoder, text, trp_text_format(text, sizeof(text), i > 0 ? " %02x" : "%02x", data[i]));
     }
     encode_words(encoder, bytes.size > ENCODE_BYTES_SIZE_MAX ? " ...>" : ">");
 }
 
 /* ---- other values ---------------------------------------------------------------------------- */
 
-static void encode_integer(encode_t *encoder, const troupe_layout_type_t *type, const char *at,
-                           bool is_key)
+static void encode_integer(encode_t *encoder, const troupe_layout_type_t *type, const char *at, bool is_key)
 {
     uint64_t bits = trp_value_integer(type->value, at);
     bool is_negative = trp_value_is_signed(type->value) && (int64_t)bits < 0;
@@ -105,8 +103,8 @@ static void encode_integer(encode_t *encoder, const troupe_layout_type_t *type, 
     bool is_text = encoder->is_json && (is_key || amount > ENCODE_INTEGER_MAX);
     char text[32];
     encode_put(encoder, text,
-               trp_text_format(text, sizeof(text), "%s%s%" PRIu64 "%s", is_text ? "\"" : "",
-                               is_negative ? "-" : "", amount, is_text ? "\"" : ""));
+               trp_text_format(text, sizeof(text), "%s%s%" PRIu64 "%s", is_text ? "\"" : "", is_negative ? "-" : "",
+                               amount, is_text ? "\"" : ""));
 }
 
 static void encode_real(encode_t *encoder, troupe_value_t value, const char *at)
@@ -181,8 +179,7 @@ static void encode_value(encode_t *encoder, const troupe_layout_type_t *type, co
 
 /* ---- fields ---------------------------------------------------------------------------------- */
 
-static void encode_elements(encode_t *encoder, const troupe_layout_field_t *field,
-                            const char *message)
+static void encode_elements(encode_t *encoder, const troupe_layout_field_t *field, const char *message)
 {
     bool is_map = field->form == TROUPE_FORM_MAP;
     uint32_t len = trp_field_len(field, message);
@@ -196,8 +193,7 @@ static void encode_elements(encode_t *encoder, const troupe_layout_field_t *fiel
     for (uint32_t i = 0; i < shown; i++, element += field->element_size) {
         encode_words(encoder, i == 0 ? "" : encoder->is_json ? "," : ", ");
         if (is_map) {
-            bool is_integer =
-                trp_value_is_signed(field->key->value) || trp_value_is_unsigned(field->key->value);
+            bool is_integer = trp_value_is_signed(field->key->value) || trp_value_is_unsigned(field->key->value);
             if (is_integer) {
                 encode_integer(encoder, field->key, element, true);
             } else {
@@ -248,8 +244,8 @@ static void encode_message(encode_t *encoder, const troupe_layout_t *layout, con
 
 /* ---- whole messages -------------------------------------------------------------------------- */
 
-troupe_err_t troupe_layout_pack_json(const troupe_layout_t *layout, const void *message, char *out,
-                                     size_t capacity, size_t *ret_size, troupe_problem_t *problem)
+troupe_err_t troupe_layout_pack_json(const troupe_layout_t *layout, const void *message, char *out, size_t capacity,
+                                     size_t *ret_size, troupe_problem_t *problem)
 {
     if ((out == NULL && capacity > 0) || ret_size == NULL) {
         trp_problem_clear(problem);
@@ -262,8 +258,7 @@ troupe_err_t troupe_layout_pack_json(const troupe_layout_t *layout, const void *
     return TROUPE_OK;
 }
 
-const char *troupe_layout_print(const troupe_layout_t *layout, const void *message, char *out,
-                                size_t capacity)
+const char *troupe_layout_print(const troupe_layout_t *layout, const void *message, char *out, size_t capacity)
 {
     static const char dots[] = "...";
     if (layout == NULL || message == NULL || out == NULL || capacity == 0) {
@@ -284,8 +279,7 @@ const char *troupe_layout_print(const troupe_layout_t *layout, const void *messa
     return out;
 }
 
-troupe_err_t trp_layout_write_json(const troupe_layout_t *layout, const void *message,
-                                   trp_buf_t *out)
+troupe_err_t trp_layout_write_json(const troupe_layout_t *layout, const void *message, trp_buf_t *out)
 {
     troupe_err_t err = TROUPE_OK;
     size_t size = 0;
@@ -293,8 +287,7 @@ troupe_err_t trp_layout_write_json(const troupe_layout_t *layout, const void *me
     do {
         err = trp_buf_reserve(out, size);
         if (err == TROUPE_OK) {
-            err = troupe_layout_pack_json(layout, message, (char *)out->data, out->capacity, &size,
-                                          NULL);
+            err = troupe_layout_pack_json(layout, message, (char *)out->data, out->capacity, &size, NULL);
         }
     } while (err == TROUPE_OK && size > out->capacity);
     out->size = err == TROUPE_OK ? size : 0;

@@ -58,8 +58,7 @@ static const char *load_text(loader_t *loader, troupe_text_t text)
 /* Copies a name. It may appear in logs, C and JSON, so only letters, digits, underscores and dots are allowed. */
 static const char *load_name(loader_t *loader, troupe_text_t name)
 {
-    static const char allowed[] =
-        "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_.";
+    static const char allowed[] = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_.";
     const char *copy = load_text(loader, name);
     if (copy != NULL && (name.size == 0 || strspn(copy, allowed) != name.size)) {
         (void)trp_problem_set(loader->problem, "a name that is none");
@@ -75,8 +74,7 @@ static bool load_is_named(const void *slot, const void *name)
 
 /* Checks that `len` structs of `size` bytes have distinct names at offset `name_at`, as JSON requires. The hash seed
  * is an address, so a peer cannot choose names that collide. */
-static bool load_unique(loader_t *loader, const void *items, uint32_t len, size_t size,
-                        size_t name_at)
+static bool load_unique(loader_t *loader, const void *items, uint32_t len, size_t size, size_t name_at)
 {
     static const trp_hash_kind_t kind = {sizeof(char *), sizeof(char *), NULL, false};
     const size_t slot_len = trp_hash_table_slots_for(&kind, len);
@@ -97,15 +95,14 @@ static bool load_unique(loader_t *loader, const void *items, uint32_t len, size_
 static bool load_ascends(const loader_t *loader, uint32_t number, uint32_t *last)
 {
     if (number <= *last) {
-        return trp_problem_set(loader->problem, "number %" PRIu32 " behind %" PRIu32, number,
-                               *last);
+        return trp_problem_set(loader->problem, "number %" PRIu32 " behind %" PRIu32, number, *last);
     }
     *last = number;
     return true;
 }
 
-static bool load_reserved(loader_t *loader, const uint16_t *from, uint32_t len,
-                          const uint16_t **ret_reserved, uint32_t *ret_len)
+static bool load_reserved(loader_t *loader, const uint16_t *from, uint32_t len, const uint16_t **ret_reserved,
+                          uint32_t *ret_len)
 {
     uint16_t *reserved = load_take(loader, len, sizeof(*reserved));
     uint32_t last = 0;
@@ -150,15 +147,13 @@ static uint32_t load_find(const void *items, uint32_t len, size_t size, troupe_t
 /* The message of that name; NULL: there is none. */
 static const troupe_layout_t *load_find_message(const loader_t *loader, troupe_text_t name)
 {
-    uint32_t index =
-        load_find(loader->messages, loader->from->messages_len, sizeof(*loader->messages), name);
+    uint32_t index = load_find(loader->messages, loader->from->messages_len, sizeof(*loader->messages), name);
     return index != UINT32_MAX ? &loader->messages[index] : NULL;
 }
 
 static const troupe_layout_enum_t *load_find_enum(const loader_t *loader, troupe_text_t name)
 {
-    uint32_t index =
-        load_find(loader->enums, loader->from->enums_len, sizeof(*loader->enums), name);
+    uint32_t index = load_find(loader->enums, loader->from->enums_len, sizeof(*loader->enums), name);
     return index != UINT32_MAX ? &loader->enums[index] : NULL;
 }
 
@@ -175,8 +170,7 @@ static const troupe_layout_enum_t *load_find_enum(const loader_t *loader, troupe
 
 static bool load_message(loader_t *loader, uint32_t index);
 
-static bool load_type(loader_t *loader, const trp_description_type_t *from,
-                      troupe_layout_type_t *to)
+static bool load_type(loader_t *loader, const trp_description_type_t *from, troupe_layout_type_t *to)
 {
     bool is_message = from->kind == TROUPE_VALUE_MESSAGE;
     *to = (troupe_layout_type_t){.value = from->kind, .size_max = from->size_max};
@@ -216,8 +210,7 @@ static uint32_t load_place(troupe_layout_t *layout, uint32_t size)
     return offset;
 }
 
-static bool load_key(loader_t *loader, const trp_description_field_t *from,
-                     troupe_layout_field_t *to)
+static bool load_key(loader_t *loader, const trp_description_field_t *from, troupe_layout_field_t *to)
 {
     troupe_layout_type_t *key = load_take(loader, 1, sizeof(*key));
     to->key = key;
@@ -227,19 +220,17 @@ static bool load_key(loader_t *loader, const trp_description_field_t *from,
     if (key == NULL || !load_type(loader, from->key, key)) {
         return false;
     }
-    return trp_value_is_signed(key->value) || trp_value_is_unsigned(key->value) ||
-           key->value == TROUPE_VALUE_TEXT || key->value == TROUPE_VALUE_ENUM ||
-           trp_problem_set(loader->problem, "a key of the kind %s",
-                           trp_value_kinds[key->value].name);
+    return trp_value_is_signed(key->value) || trp_value_is_unsigned(key->value) || key->value == TROUPE_VALUE_TEXT ||
+           key->value == TROUPE_VALUE_ENUM ||
+           trp_problem_set(loader->problem, "a key of the kind %s", trp_value_kinds[key->value].name);
 }
 
 /* Assigns the field's offsets. The target of a pointer is laid out later, because it may be this message. */
 static bool load_offsets(loader_t *loader, troupe_layout_t *layout, troupe_layout_field_t *field)
 {
     uint32_t size = 0;
-    bool is_pointer =
-        field->form != TROUPE_FORM_PLAIN &&
-        (field->form != TROUPE_FORM_OPTIONAL || field->type.value == TROUPE_VALUE_MESSAGE);
+    bool is_pointer = field->form != TROUPE_FORM_PLAIN &&
+                      (field->form != TROUPE_FORM_OPTIONAL || field->type.value == TROUPE_VALUE_MESSAGE);
     if (is_pointer) {
         size = LOAD_ALIGN;
     } else if (!load_size(loader, &field->type, &size)) {
@@ -247,24 +238,21 @@ static bool load_offsets(loader_t *loader, troupe_layout_t *layout, troupe_layou
     }
     field->offset = load_place(layout, size);
     field->side_offset = field->form != TROUPE_FORM_PLAIN ? load_place(layout, LOAD_ALIGN) : 0;
-    return layout->size <= LOAD_STRUCT_SIZE_MAX ||
-           trp_problem_set(loader->problem, "too large a message");
+    return layout->size <= LOAD_STRUCT_SIZE_MAX || trp_problem_set(loader->problem, "too large a message");
 }
 
-static bool load_field(loader_t *loader, const trp_description_field_t *from,
-                       troupe_layout_t *layout, troupe_layout_field_t *to)
+static bool load_field(loader_t *loader, const trp_description_field_t *from, troupe_layout_t *layout,
+                       troupe_layout_field_t *to)
 {
     to->number = from->number;
     to->form = (uint8_t)from->form;
     to->len_max = from->len_max;
-    to->has_default =
-        from->form == TROUPE_FORM_PLAIN &&
-        (from->has_unsigned_value || from->has_signed_value || from->has_real || from->has_text);
+    to->has_default = from->form == TROUPE_FORM_PLAIN &&
+                      (from->has_unsigned_value || from->has_signed_value || from->has_real || from->has_text);
     if (from->form == 0) {
         return trp_problem_set(loader->problem, "a form that only newer versions know");
     }
-    return load_type(loader, &from->type, &to->type) &&
-           (from->form != TROUPE_FORM_MAP || load_key(loader, from, to)) &&
+    return load_type(loader, &from->type, &to->type) && (from->form != TROUPE_FORM_MAP || load_key(loader, from, to)) &&
            load_offsets(loader, layout, to);
 }
 
@@ -284,13 +272,12 @@ static bool load_default_integer(const loader_t *loader, const trp_description_f
     if (!fits) {
         return trp_problem_set(loader->problem, "a default that does not fit");
     }
-    trp_value_set_integer(field->type.value, at,
-                          is_signed ? (uint64_t)from->signed_value : from->unsigned_value);
+    trp_value_set_integer(field->type.value, at, is_signed ? (uint64_t)from->signed_value : from->unsigned_value);
     return true;
 }
 
-static bool load_default(loader_t *loader, const trp_description_field_t *from,
-                         const troupe_layout_field_t *field, char *at)
+static bool load_default(loader_t *loader, const trp_description_field_t *from, const troupe_layout_field_t *field,
+                         char *at)
 {
     float narrow = (float)from->real;
     troupe_text_t text = from->text;
@@ -314,8 +301,7 @@ static bool load_default(loader_t *loader, const trp_description_field_t *from,
     }
 }
 
-static bool load_defaults(loader_t *loader, const trp_description_layout_t *from,
-                          troupe_layout_t *to)
+static bool load_defaults(loader_t *loader, const trp_description_layout_t *from, troupe_layout_t *to)
 {
     char *defaults = load_take(loader, 1, to->size);
     to->defaults = defaults;
@@ -354,8 +340,7 @@ static bool load_fields(loader_t *loader, const trp_description_layout_t *from, 
     to->field_len = from->fields_len;
     to->size += from->fields_len == 0 ? LOAD_ALIGN : 0;
     return fields != NULL &&
-           load_unique(loader, fields, from->fields_len, sizeof(*fields),
-                       offsetof(troupe_layout_field_t, name)) &&
+           load_unique(loader, fields, from->fields_len, sizeof(*fields), offsetof(troupe_layout_field_t, name)) &&
            load_defaults(loader, from, to);
 }
 
@@ -374,8 +359,8 @@ static bool load_message(loader_t *loader, uint32_t index)
     to->size_max = from->size_max;
     to->error_number = from->error;
     to->revision = from->revision;
-    if (!load_fields(loader, from, to) || !load_reserved(loader, from->reserved, from->reserved_len,
-                                                         &to->reserved, &to->reserved_len)) {
+    if (!load_fields(loader, from, to) ||
+        !load_reserved(loader, from->reserved, from->reserved_len, &to->reserved, &to->reserved_len)) {
         trp_problem_in(loader->problem, to->name);
         return false;
     }
@@ -390,8 +375,7 @@ static void load_elements(troupe_layout_field_t *fields, uint32_t len)
     for (uint32_t i = 0; i < len; i++) {
         troupe_layout_field_t *field = &fields[i];
         const troupe_layout_type_t *type = &field->type;
-        uint32_t size =
-            type->message != NULL ? type->message->size : trp_value_kinds[type->value].size;
+        uint32_t size = type->message != NULL ? type->message->size : trp_value_kinds[type->value].size;
         if (field->form == TROUPE_FORM_MAP) {
             uint32_t key = trp_value_kinds[field->key->value].size;
             field->value_offset = (key + LOAD_ALIGN - 1) / LOAD_ALIGN * LOAD_ALIGN;
@@ -429,8 +413,7 @@ typedef struct load_contract {
 
 /* ---- enums ----------------------------------------------------------------------------------- */
 
-static bool load_enum(loader_t *loader, const trp_description_choices_t *from,
-                      troupe_layout_enum_t *to)
+static bool load_enum(loader_t *loader, const trp_description_choices_t *from, troupe_layout_enum_t *to)
 {
     troupe_layout_choice_t *choices = load_take(loader, from->choices_len, sizeof(*choices));
     uint32_t last = 0;
@@ -445,20 +428,16 @@ static bool load_enum(loader_t *loader, const trp_description_choices_t *from,
     to->choice_len = from->choices_len;
     to->revision = from->revision;
     return choices != NULL &&
-           load_unique(loader, choices, from->choices_len, sizeof(*choices),
-                       offsetof(troupe_layout_choice_t, name)) &&
-           load_reserved(loader, from->reserved, from->reserved_len, &to->reserved,
-                         &to->reserved_len);
+           load_unique(loader, choices, from->choices_len, sizeof(*choices), offsetof(troupe_layout_choice_t, name)) &&
+           load_reserved(loader, from->reserved, from->reserved_len, &to->reserved, &to->reserved_len);
 }
 
 /* Copies an array's names and checks their order. This comes first, so that items can refer to one another. */
-static bool load_names(loader_t *loader, const void *from, size_t from_size, uint32_t len, void *to,
-                       size_t to_size)
+static bool load_names(loader_t *loader, const void *from, size_t from_size, uint32_t len, void *to, size_t to_size)
 {
     const char *last = "";
     for (uint32_t i = 0; i < len; i++) {
-        const char *name =
-            load_name(loader, trp_value_text((const char *)from + (size_t)i * from_size));
+        const char *name = load_name(loader, trp_value_text((const char *)from + (size_t)i * from_size));
         if (name == NULL) {
             return false;
         }
@@ -475,9 +454,8 @@ static bool load_enums(loader_t *loader)
 {
     uint32_t len = loader->from->enums_len;
     loader->enums = load_take(loader, len, sizeof(*loader->enums));
-    if (loader->enums == NULL ||
-        !load_names(loader, loader->from->enums, sizeof(*loader->from->enums), len, loader->enums,
-                    sizeof(*loader->enums))) {
+    if (loader->enums == NULL || !load_names(loader, loader->from->enums, sizeof(*loader->from->enums), len,
+                                             loader->enums, sizeof(*loader->enums))) {
         return false;
     }
     for (uint32_t i = 0; i < len; i++) {
@@ -498,10 +476,9 @@ static bool load_messages(loader_t *loader, troupe_contract_t *contract)
     loader->messages = load_take(loader, len, sizeof(*loader->messages));
     loader->states = load_take(loader, len, sizeof(*loader->states));
     loader->fields = load_take(loader, len, sizeof(*loader->fields));
-    if (messages == NULL || loader->messages == NULL || loader->states == NULL ||
-        loader->fields == NULL ||
-        !load_names(loader, loader->from->messages, sizeof(*loader->from->messages), len,
-                    loader->messages, sizeof(*loader->messages))) {
+    if (messages == NULL || loader->messages == NULL || loader->states == NULL || loader->fields == NULL ||
+        !load_names(loader, loader->from->messages, sizeof(*loader->from->messages), len, loader->messages,
+                    sizeof(*loader->messages))) {
         return false;
     }
     for (uint32_t i = 0; i < len; i++) {
@@ -515,12 +492,10 @@ static bool load_messages(loader_t *loader, troupe_contract_t *contract)
 /* ---- services -------------------------------------------------------------------------------- */
 
 /* Resolves a method's message by name. Sets NULL if `has_name` is false. */
-static bool load_named(loader_t *loader, bool has_name, troupe_text_t name,
-                       const troupe_layout_t **ret_message)
+static bool load_named(loader_t *loader, bool has_name, troupe_text_t name, const troupe_layout_t **ret_message)
 {
     *ret_message = has_name ? load_find_message(loader, name) : NULL;
-    return !has_name || *ret_message != NULL ||
-           trp_problem_set(loader->problem, "a message that is not described");
+    return !has_name || *ret_message != NULL || trp_problem_set(loader->problem, "a message that is not described");
 }
 
 static bool load_errors(loader_t *loader, const trp_description_method_t *from, troupe_method_t *to)
@@ -542,25 +517,21 @@ static bool load_method(loader_t *loader, const trp_description_method_t *from, 
 {
     to->number = from->number;
     to->name = load_name(loader, from->name);
-    to->flags = (from->oneway ? TROUPE_METHOD_ONEWAY : 0) |
-                (from->idempotent ? TROUPE_METHOD_IDEMPOTENT : 0) |
+    to->flags = (from->oneway ? TROUPE_METHOD_ONEWAY : 0) | (from->idempotent ? TROUPE_METHOD_IDEMPOTENT : 0) |
                 (from->stream ? TROUPE_METHOD_STREAM : 0);
     to->deadline_ms = from->deadline_ms;
     to->permission = from->has_permission ? load_text(loader, from->permission) : NULL;
     return to->name != NULL && (to->permission != NULL || !from->has_permission) &&
            load_named(loader, from->has_request, from->request, &to->request) &&
-           load_named(loader, from->has_reply, from->reply, &to->reply) &&
-           load_errors(loader, from, to);
+           load_named(loader, from->has_reply, from->reply, &to->reply) && load_errors(loader, from, to);
 }
 
-static bool load_service(loader_t *loader, const trp_description_service_t *from,
-                         troupe_service_t *to)
+static bool load_service(loader_t *loader, const trp_description_service_t *from, troupe_service_t *to)
 {
     troupe_method_t *methods = load_take(loader, from->methods_len, sizeof(*methods));
     uint32_t last = 0;
     for (uint32_t i = 0; i < from->methods_len && methods != NULL; i++) {
-        if (!load_method(loader, &from->methods[i], &methods[i]) ||
-            !load_ascends(loader, methods[i].number, &last)) {
+        if (!load_method(loader, &from->methods[i], &methods[i]) || !load_ascends(loader, methods[i].number, &last)) {
             return false;
         }
     }
@@ -568,10 +539,8 @@ static bool load_service(loader_t *loader, const trp_description_service_t *from
     to->method_len = from->methods_len;
     to->revision = from->revision;
     return methods != NULL &&
-           load_unique(loader, methods, from->methods_len, sizeof(*methods),
-                       offsetof(troupe_method_t, name)) &&
-           load_reserved(loader, from->reserved, from->reserved_len, &to->reserved,
-                         &to->reserved_len);
+           load_unique(loader, methods, from->methods_len, sizeof(*methods), offsetof(troupe_method_t, name)) &&
+           load_reserved(loader, from->reserved, from->reserved_len, &to->reserved, &to->reserved_len);
 }
 
 static bool load_services(loader_t *loader, troupe_contract_t *contract)
@@ -580,8 +549,7 @@ static bool load_services(loader_t *loader, troupe_contract_t *contract)
     troupe_service_t *services = load_take(loader, from->services_len, sizeof(*services));
     const troupe_service_t **pointers = load_take(loader, from->services_len, sizeof(*pointers));
     if (services == NULL || pointers == NULL ||
-        !load_names(loader, from->services, sizeof(*from->services), from->services_len, services,
-                    sizeof(*services))) {
+        !load_names(loader, from->services, sizeof(*from->services), from->services_len, services, sizeof(*services))) {
         return false;
     }
     for (uint32_t i = 0; i < from->services_len; i++) {
@@ -599,20 +567,16 @@ static bool load_services(loader_t *loader, troupe_contract_t *contract)
 /* ---- loading ----------------------------------------------------------------------------- */
 
 /* Unpacks the description into a temporary arena, and builds the tables. */
-static troupe_err_t load_from(const void *description, size_t size, load_contract_t *loaded,
-                              troupe_problem_t *problem)
+static troupe_err_t load_from(const void *description, size_t size, load_contract_t *loaded, troupe_problem_t *problem)
 {
     trp_description_t from;
     troupe_memory_t memory = TROUPE_MEMORY_INIT(NULL, 0, loaded->memory.size_max);
-    troupe_err_t err =
-        troupe_layout_unpack(&trp_description_message, description, size, &memory, &from, problem);
+    troupe_err_t err = troupe_layout_unpack(&trp_description_message, description, size, &memory, &from, problem);
     if (err == TROUPE_OK) {
-        loader_t loader = {
-            .memory = &loaded->memory, .from = &from, .err = TROUPE_EBODY, .problem = problem};
+        loader_t loader = {.memory = &loaded->memory, .from = &from, .err = TROUPE_EBODY, .problem = problem};
         loaded->contract.name = load_name(&loader, from.name);
         bool is_good = loaded->contract.name != NULL && load_enums(&loader) &&
-                       load_messages(&loader, &loaded->contract) &&
-                       load_services(&loader, &loaded->contract);
+                       load_messages(&loader, &loaded->contract) && load_services(&loader, &loaded->contract);
         err = is_good ? TROUPE_OK : loader.err;
         trp_problem_end(problem);
     }
@@ -620,8 +584,8 @@ static troupe_err_t load_from(const void *description, size_t size, load_contrac
     return err;
 }
 
-troupe_err_t trp_contract_load(trp_view_t description, size_t memory_max,
-                               troupe_contract_t **ret_contract, troupe_problem_t *problem)
+troupe_err_t trp_contract_load(trp_view_t description, size_t memory_max, troupe_contract_t **ret_contract,
+                               troupe_problem_t *problem)
 {
     load_contract_t *loaded = trp_calloc(1, sizeof(*loaded));
     if (loaded == NULL) {
@@ -682,8 +646,7 @@ static troupe_err_t load_set_hashes(load_contract_t *loaded)
         total += text.size;
     }
     troupe_err_t err = TROUPE_OK;
-    for (uint32_t i = 0;
-         i < all->message_len && total < LOAD_DESCRIBED_SIZE_MAX && err == TROUPE_OK; i++) {
+    for (uint32_t i = 0; i < all->message_len && total < LOAD_DESCRIBED_SIZE_MAX && err == TROUPE_OK; i++) {
         troupe_layout_t *layout = (troupe_layout_t *)(uintptr_t)all->messages[i];
         const troupe_contract_t part = {all->name, &all->messages[i], 1, 0, NULL};
         troupe_memory_t scratch = TROUPE_MEMORY_INIT(NULL, 0, LOAD_DESCRIBED_SIZE_MAX);
@@ -695,16 +658,15 @@ static troupe_err_t load_set_hashes(load_contract_t *loaded)
     return err;
 }
 
-troupe_err_t troupe_contract_load(const void *description, size_t size,
-                                  troupe_contract_t **ret_contract, troupe_problem_t *problem)
+troupe_err_t troupe_contract_load(const void *description, size_t size, troupe_contract_t **ret_contract,
+                                  troupe_problem_t *problem)
 {
     trp_problem_clear(problem);
     if ((description == NULL && size > 0) || ret_contract == NULL) {
         return TROUPE_EINVAL;
     }
     troupe_contract_t *contract = NULL;
-    TROUPE_TRY(
-        trp_contract_load(trp_view_make(description, size), LOAD_MEMORY_MAX, &contract, problem));
+    TROUPE_TRY(trp_contract_load(trp_view_make(description, size), LOAD_MEMORY_MAX, &contract, problem));
     if (load_set_hashes((load_contract_t *)contract) == TROUPE_ENOMEM) {
         troupe_contract_destroy(&contract);
         return TROUPE_ENOMEM;

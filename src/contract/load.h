@@ -14,7 +14,7 @@
 
 /* troupe_contract_load with a memory limit, which applies to the unpacked description and to the tables. Messages
  * nested by value can make a small description expand. ETOOBIG: the limit is exceeded. */
-troupe_err_t trp_contract_load(trp_view_t description, size_t memory_max,
-                               troupe_contract_t **ret_contract, troupe_problem_t *problem);
+troupe_err_t trp_contract_load(trp_view_t description, size_t memory_max, troupe_contract_t **ret_contract,
+                               troupe_problem_t *problem);
 
 #endif

@@ -10,8 +10,7 @@
 
 /* ---- numbers --------------------------------------------------------------------------------- */
 
-const uint8_t *trp_msgpack_read_rare(const uint8_t *at, const uint8_t *end,
-                                     trp_msgpack_integer_t *ret_integer)
+const uint8_t *trp_msgpack_read_rare(const uint8_t *at, const uint8_t *end, trp_msgpack_integer_t *ret_integer)
 {
     size_t left = (size_t)(end - at);
     if (left > 0 && at[0] >= 0xe0) {
@@ -63,8 +62,7 @@ const uint8_t *trp_msgpack_read_real(const uint8_t *at, const uint8_t *end, doub
 /* ---- heads ----------------------------------------------------------------------------------- */
 
 /* Reads the big-endian number of `width` bytes after the type byte. */
-static const uint8_t *msgpack_read_behind(const uint8_t *at, const uint8_t *end, size_t width,
-                                          uint64_t *ret_number)
+static const uint8_t *msgpack_read_behind(const uint8_t *at, const uint8_t *end, size_t width, uint64_t *ret_number)
 {
     uint64_t number = 0;
     if ((size_t)(end - at) <= width) {
@@ -78,8 +76,8 @@ static const uint8_t *msgpack_read_behind(const uint8_t *at, const uint8_t *end,
 }
 
 /* Reads a count: from the low bits of `fix`, from two bytes after `head16`, or from four after `head16` + 1. */
-static const uint8_t *msgpack_read_len(const uint8_t *at, const uint8_t *end, uint8_t fix,
-                                       uint8_t head16, uint64_t *ret_len)
+static const uint8_t *msgpack_read_len(const uint8_t *at, const uint8_t *end, uint8_t fix, uint8_t head16,
+                                       uint64_t *ret_len)
 {
     if (at == end) {
         return NULL;
@@ -111,8 +109,7 @@ const uint8_t *trp_msgpack_read_list(const uint8_t *at, const uint8_t *end, uint
 }
 
 /* Reads a sized block. The size has 1, 2 or 4 bytes for the types `head8`, `head8` + 1 and `head8` + 2. */
-static const uint8_t *msgpack_read_block(const uint8_t *at, const uint8_t *end, uint8_t head8,
-                                         size_t *ret_size)
+static const uint8_t *msgpack_read_block(const uint8_t *at, const uint8_t *end, uint8_t head8, size_t *ret_size)
 {
     uint64_t size = 0;
     if (at == end || *at < head8 || *at > head8 + 2) {

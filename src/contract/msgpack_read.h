@@ -21,8 +21,7 @@ typedef struct trp_msgpack_integer {
 } trp_msgpack_integer_t;
 
 /* The slow path: negative fixints, values near the end of the input, and other types. */
-const uint8_t *trp_msgpack_read_rare(const uint8_t *at, const uint8_t *end,
-                                     trp_msgpack_integer_t *ret_integer);
+const uint8_t *trp_msgpack_read_rare(const uint8_t *at, const uint8_t *end, trp_msgpack_integer_t *ret_integer);
 
 /* The fast path; `left` is at least 1. Returns the bytes consumed, or 0 if the slow path is needed. */
 static TRP_ALWAYS_INLINE size_t trp_msgpack_read_common(const uint8_t *at, size_t left,
@@ -56,8 +55,7 @@ static inline const uint8_t *trp_msgpack_read_integer(const uint8_t *at, const u
  * write 1.0 as 1. */
 const uint8_t *trp_msgpack_read_real(const uint8_t *at, const uint8_t *end, double *ret_value);
 
-static inline const uint8_t *trp_msgpack_read_bool(const uint8_t *at, const uint8_t *end,
-                                                   bool *ret_value)
+static inline const uint8_t *trp_msgpack_read_bool(const uint8_t *at, const uint8_t *end, bool *ret_value)
 {
     if (at == end || (*at & 0xfe) != 0xc2) {
         return NULL;
@@ -80,8 +78,7 @@ const uint8_t *trp_msgpack_read_bytes(const uint8_t *at, const uint8_t *end, siz
 /* str8, str16 and str32. */
 const uint8_t *trp_msgpack_read_long_text(const uint8_t *at, const uint8_t *end, size_t *ret_size);
 
-static inline const uint8_t *trp_msgpack_read_text(const uint8_t *at, const uint8_t *end,
-                                                   size_t *ret_size)
+static inline const uint8_t *trp_msgpack_read_text(const uint8_t *at, const uint8_t *end, size_t *ret_size)
 {
     if (TRP_LIKELY(at < end && (*at & 0xe0) == 0xa0 && (*at & 0x1f) < end - at)) {
         *ret_size = *at & 0x1f;

@@ -25,8 +25,7 @@ typedef struct trp_msgpack_writer {
 } trp_msgpack_writer_t;
 
 /* Appends raw bytes. After one write does not fit, all later ones are only counted. */
-static inline uint8_t *trp_msgpack_raw(trp_msgpack_writer_t *writer, uint8_t *at, const void *data,
-                                       size_t size)
+static inline uint8_t *trp_msgpack_raw(trp_msgpack_writer_t *writer, uint8_t *at, const void *data, size_t size)
 {
     if (TRP_UNLIKELY(size > (size_t)(writer->end - at))) {
         writer->end = at;
@@ -46,8 +45,7 @@ static inline uint8_t *trp_msgpack_reserve(trp_msgpack_writer_t *writer, uint8_t
 }
 
 /* Commits `size` bytes of the reserved space, and returns the new cursor. */
-static inline uint8_t *trp_msgpack_commit(trp_msgpack_writer_t *writer, uint8_t *at,
-                                          const uint8_t *out, size_t size)
+static inline uint8_t *trp_msgpack_commit(trp_msgpack_writer_t *writer, uint8_t *at, const uint8_t *out, size_t size)
 {
     return TRP_LIKELY(out != writer->spare) ? at + size : trp_msgpack_raw(writer, at, out, size);
 }
@@ -66,8 +64,7 @@ static inline size_t trp_msgpack_wide(uint8_t *out, uint8_t head8, uint64_t numb
 /* 0 to 3: one, two, four or eight bytes. */
 static inline unsigned trp_msgpack_width(uint64_t number)
 {
-    return (number > UINT8_MAX ? 1u : 0u) + (number > UINT16_MAX ? 1u : 0u) +
-           (number > UINT32_MAX ? 1u : 0u);
+    return (number > UINT8_MAX ? 1u : 0u) + (number > UINT16_MAX ? 1u : 0u) + (number > UINT32_MAX ? 1u : 0u);
 }
 
 static inline size_t trp_msgpack_unsigned(uint8_t *out, uint64_t number)

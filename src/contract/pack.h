@@ -12,7 +12,7 @@
 
 /* As troupe_layout_pack, but an enum may be 0. An old program reads a new value as 0, and must be able to answer with
  * what it has read. */
-troupe_err_t trp_pack_answer(const troupe_layout_t *layout, const void *message, void *out,
-                             size_t capacity, size_t *ret_size, troupe_problem_t *problem);
+troupe_err_t trp_pack_answer(const troupe_layout_t *layout, const void *message, void *out, size_t capacity,
+                             size_t *ret_size, troupe_problem_t *problem);
 
 #endif

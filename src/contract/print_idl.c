@@ -41,8 +41,7 @@ static void put(idl_t *source, const char *text)
 static void put_number(idl_t *source, const char *before, uint64_t number, const char *after)
 {
     if (source->error == TROUPE_OK) {
-        source->error =
-            trp_buf_append_format(source->out, "%s%" PRIu64 "%s", before, number, after);
+        source->error = trp_buf_append_format(source->out, "%s%" PRIu64 "%s", before, number, after);
     }
 }
 
@@ -148,8 +147,7 @@ static void put_choice(idl_t *source, troupe_text_t name, uint64_t number)
     const trp_description_t *description = source->description;
     for (uint32_t i = 0; i < description->enums_len; i++) {
         const trp_description_choices_t *choices = &description->enums[i];
-        for (uint32_t j = 0; troupe_text_equal(choices->name, name) && j < choices->choices_len;
-             j++) {
+        for (uint32_t j = 0; troupe_text_equal(choices->name, name) && j < choices->choices_len; j++) {
             if (choices->choices[j].number == number) {
                 put_text(source, choices->choices[j].name);
                 return;
@@ -161,8 +159,7 @@ static void put_choice(idl_t *source, troupe_text_t name, uint64_t number)
 static void put_default(idl_t *source, const trp_description_field_t *field)
 {
     char real[TRP_FLOAT_TEXT_SIZE];
-    bool is_there =
-        field->has_unsigned_value || field->has_signed_value || field->has_real || field->has_text;
+    bool is_there = field->has_unsigned_value || field->has_signed_value || field->has_real || field->has_text;
     put(source, is_there ? " = " : "");
     if (field->has_text) {
         put_string(source, field->text);

@@ -24,15 +24,13 @@ typedef struct unknown_field {
 static bool unknown_take_value(trp_view_t *in, trp_view_t *ret_value)
 {
     const uint8_t *next = in->size > 0 ? trp_msgpack_skip(in->data, in->data + in->size) : NULL;
-    return next != NULL &&
-           trp_view_take_view(in, (size_t)(next - in->data), ret_value) == TROUPE_OK;
+    return next != NULL && trp_view_take_view(in, (size_t)(next - in->data), ret_value) == TROUPE_OK;
 }
 
 static bool unknown_read_number(trp_view_t value, uint64_t *ret_number)
 {
     trp_msgpack_integer_t integer = {0};
-    const bool is_number =
-        trp_msgpack_read_integer(value.data, value.data + value.size, &integer) != NULL;
+    const bool is_number = trp_msgpack_read_integer(value.data, value.data + value.size, &integer) != NULL;
     *ret_number = integer.bits;
     return is_number;
 }
@@ -56,8 +54,7 @@ static trp_view_t unknown_items(trp_view_t value, bool is_map, uint32_t *ret_len
         return value;
     }
     const uint8_t *end = value.data + value.size;
-    const uint8_t *at =
-        (is_map ? trp_msgpack_read_map : trp_msgpack_read_list)(value.data, end, ret_len);
+    const uint8_t *at = (is_map ? trp_msgpack_read_map : trp_msgpack_read_list)(value.data, end, ret_len);
     return at != NULL ? trp_view_make(at, (size_t)(end - at)) : trp_view_make(end, 0);
 }
 
@@ -74,8 +71,7 @@ static const troupe_layout_field_t *unknown_look_up(const troupe_layout_t *layou
 {
     size_t at = 0;
     TRP_ARRAY_SEARCH(at, layout->field_len, layout->fields[at].number < number);
-    return at < layout->field_len && layout->fields[at].number == number ? &layout->fields[at]
-                                                                         : NULL;
+    return at < layout->field_len && layout->fields[at].number == number ? &layout->fields[at] : NULL;
 }
 
 static bool unknown_is_new(const troupe_layout_t *layout, uint64_t number)
@@ -91,8 +87,7 @@ typedef struct unknown_element {
     size_t size;
 } unknown_element_t;
 
-troupe_err_t trp_unknown_add_element(trp_buf_t *elements, const troupe_layout_t *layout,
-                                     trp_view_t message)
+troupe_err_t trp_unknown_add_element(trp_buf_t *elements, const troupe_layout_t *layout, trp_view_t message)
 {
     const unknown_element_t head = {layout, message.size};
     TROUPE_TRY(trp_buf_append(elements, &head, sizeof(head)));
@@ -127,8 +122,8 @@ static trp_unknown_t unknown_in_value(const troupe_layout_type_t *type, trp_view
     if (type->value == TROUPE_VALUE_MESSAGE) {
         return trp_unknown_find(type->message, value);
     }
-    const bool is_new = type->value == TROUPE_VALUE_ENUM && unknown_read_number(value, &number) &&
-                        number != 0 && trp_enum_find(choices, (uint32_t)number) == NULL &&
+    const bool is_new = type->value == TROUPE_VALUE_ENUM && unknown_read_number(value, &number) && number != 0 &&
+                        trp_enum_find(choices, (uint32_t)number) == NULL &&
                         !unknown_is_reserved(choices->reserved, choices->reserved_len, number);
     return is_new ? TRP_UNKNOWN_CHOICE : TRP_UNKNOWN_NONE;
 }
@@ -143,8 +138,7 @@ static trp_unknown_t unknown_in_field(const troupe_layout_field_t *field, trp_vi
     }
     trp_view_t items = unknown_items(value, is_map, &len);
     for (size_t i = 0; unknown_take_value(&items, &value); i++) {
-        const trp_unknown_t found =
-            unknown_in_value(is_map && i % 2 == 0 ? field->key : &field->type, value);
+        const trp_unknown_t found = unknown_in_value(is_map && i % 2 == 0 ? field->key : &field->type, value);
         worst = (trp_unknown_t)trp_max(worst, found);
     }
     return worst;
@@ -158,7 +152,7 @@ trp_unknown_t trp_unknown_find(const troupe_layout_t *layout, trp_view_t message
     unknown_field_t field;
     while (unknown_take_field(&items, &field)) {
         const troupe_layout_field_t *known = unknown_look_up(layout, field.number);
-        const trp_unknown_t found = known != NULL ? unknown_in_field(known, field.value)
+        const trp_unknown_t found = known != NULL                          ? unknown_in_field(known, field.value)
                                     : unknown_is_new(layout, field.number) ? TRP_UNKNOWN_FIELD
                                                                            : TRP_UNKNOWN_NONE;
         worst = (trp_unknown_t)trp_max(worst, found);
@@ -172,8 +166,7 @@ size_t trp_unknown_count(const troupe_layout_t *layout, trp_view_t message, trp_
     size_t count = 0;
     uint32_t len = 0;
     unknown_field_t field;
-    for (trp_view_t fields = unknown_items(message, true, &len);
-         unknown_take_field(&fields, &field);) {
+    for (trp_view_t fields = unknown_items(message, true, &len); unknown_take_field(&fields, &field);) {
         const troupe_layout_field_t *known = unknown_look_up(layout, field.number);
         count += unknown_is_new(layout, field.number);
         if (known == NULL || known->type.value != TROUPE_VALUE_MESSAGE) {
@@ -202,16 +195,13 @@ static uint64_t unknown_hash(const troupe_layout_type_t *type, trp_view_t value,
     if (type->value != TROUPE_VALUE_MESSAGE) {
         return trp_hash_bytes(value.data, value.size, hash);
     }
-    for (trp_view_t fields = unknown_items(value, true, &len);
-         unknown_take_field(&fields, &field);) {
+    for (trp_view_t fields = unknown_items(value, true, &len); unknown_take_field(&fields, &field);) {
         const troupe_layout_field_t *known = unknown_look_up(type->message, field.number);
         if (known == NULL) {
             continue;
         }
         const bool is_map = known->form == TROUPE_FORM_MAP;
-        trp_view_t items = known->form >= TROUPE_FORM_LIST
-                               ? unknown_items(field.value, is_map, &len)
-                               : field.value;
+        trp_view_t items = known->form >= TROUPE_FORM_LIST ? unknown_items(field.value, is_map, &len) : field.value;
         for (size_t i = 0; unknown_take_value(&items, &value); i++) {
             hash = unknown_hash(is_map && i % 2 == 0 ? known->key : &known->type, value,
                                 trp_hash_u64(hash + field.number));
@@ -275,13 +265,11 @@ static troupe_err_t unknown_add_items(unknown_match_t *match, trp_view_t in)
     const bool is_map = field->form == TROUPE_FORM_MAP;
     const troupe_layout_field_t *id = is_map ? NULL : trp_unknown_id_field(field->type.message);
     unknown_item_t item = {0};
-    while ((!is_map || unknown_take_value(&in, &item.key)) &&
-           unknown_take_value(&in, &item.value)) {
+    while ((!is_map || unknown_take_value(&in, &item.key)) && unknown_take_value(&in, &item.value)) {
         if (TRP_ARRAY_RESERVE(match->items, match->capacity, match->len + 1, 8) != TROUPE_OK) {
             return TROUPE_ENOMEM;
         }
-        item.hash = 1u | (is_map ? unknown_hash(field->key, item.key, 0)
-                                 : unknown_hash(&field->type, item.value, 0));
+        item.hash = 1u | (is_map ? unknown_hash(field->key, item.key, 0) : unknown_hash(&field->type, item.value, 0));
         item.id = unknown_id(id, item.value);
         match->items[match->len++] = item;
     }
@@ -299,8 +287,7 @@ static troupe_err_t unknown_group(const unknown_match_t *match, bool is_by_id, t
         const unknown_item_t *next = first != NULL ? &match->items[*first - 1] : NULL;
         old->next = first != NULL ? *first : 0;
         old->old_len = next != NULL ? next->old_len + 1 : 1;
-        old->is_mixed =
-            next != NULL && (next->is_mixed || !trp_view_equal(next->value, old->value));
+        old->is_mixed = next != NULL && (next->is_mixed || !trp_view_equal(next->value, old->value));
         old->new_len = 0;
         err = hash != 0 ? trp_map_put(firsts, hash, i + 1) : TROUPE_OK;
     }
@@ -343,16 +330,16 @@ static troupe_err_t unknown_pair(const unknown_match_t *match, bool is_by_id)
 
 /* ---- merging --------------------------------------------------------------------------------- */
 
-static troupe_err_t unknown_merge_value(const troupe_layout_type_t *type, trp_view_t value,
-                                        trp_view_t old, trp_buf_t *out)
+static troupe_err_t unknown_merge_value(const troupe_layout_type_t *type, trp_view_t value, trp_view_t old,
+                                        trp_buf_t *out)
 {
     return type->value == TROUPE_VALUE_MESSAGE && unknown_in_value(type, old) != TRP_UNKNOWN_NONE
                ? trp_unknown_merge(type->message, value, old, trp_view_make("", 0), out)
                : trp_buf_append(out, value.data, value.size);
 }
 
-static troupe_err_t unknown_merge_field(const troupe_layout_field_t *field, trp_view_t value,
-                                        trp_view_t old, trp_view_t elements, trp_buf_t *out)
+static troupe_err_t unknown_merge_field(const troupe_layout_field_t *field, trp_view_t value, trp_view_t old,
+                                        trp_view_t elements, trp_buf_t *out)
 {
     if (field->form < TROUPE_FORM_LIST) {
         return unknown_merge_value(&field->type, value, old, out);
@@ -417,8 +404,8 @@ static unknown_field_t unknown_next_field(trp_view_t *in)
     return unknown_take_field(in, &field) ? field : (unknown_field_t){.number = UINT64_MAX};
 }
 
-troupe_err_t trp_unknown_merge(const troupe_layout_t *layout, trp_view_t message, trp_view_t old,
-                               trp_view_t elements, trp_buf_t *out)
+troupe_err_t trp_unknown_merge(const troupe_layout_t *layout, trp_view_t message, trp_view_t old, trp_view_t elements,
+                               trp_buf_t *out)
 {
     uint8_t head[2 * sizeof(uint64_t)];
     uint32_t len = 0;

@@ -30,8 +30,7 @@ size_t trp_unknown_count(const troupe_layout_t *layout, trp_view_t message, trp_
 const troupe_layout_field_t *trp_unknown_id_field(const troupe_layout_t *layout);
 
 /* Adds a message to `elements`, for trp_unknown_merge. ETOOBIG, ENOMEM. */
-troupe_err_t trp_unknown_add_element(trp_buf_t *elements, const troupe_layout_t *layout,
-                                     trp_view_t message);
+troupe_err_t trp_unknown_add_element(trp_buf_t *elements, const troupe_layout_t *layout, trp_view_t message);
 
 /* Appends `message` to `out`, with the unknown fields of its predecessor `old`, which may be empty.
  *
@@ -40,7 +39,7 @@ troupe_err_t trp_unknown_add_element(trp_buf_t *elements, const troupe_layout_t 
  *
  * Each of `elements` counts as a further element of the list of its type in `old`. EVERSION: the layout has no such
  * list, or several. EBODY, ETOOBIG, ENOMEM. */
-troupe_err_t trp_unknown_merge(const troupe_layout_t *layout, trp_view_t message, trp_view_t old,
-                               trp_view_t elements, trp_buf_t *out);
+troupe_err_t trp_unknown_merge(const troupe_layout_t *layout, trp_view_t message, trp_view_t old, trp_view_t elements,
+                               trp_buf_t *out);
 
 #endif

@@ -26,19 +26,17 @@ typedef struct unpacker {
 } unpacker_t;
 
 /* Reads one value of that type. */
-typedef const uint8_t *(*unpack_fn)(unpacker_t *unpacker, const uint8_t *at,
-                                    const troupe_layout_type_t *type, char *to);
+typedef const uint8_t *(*unpack_fn)(unpacker_t *unpacker, const uint8_t *at, const troupe_layout_type_t *type,
+                                    char *to);
 
 static const unpack_fn unpack_values[TROUPE_VALUE_MESSAGE + 1];
 
 /* ---- errors ------------------------------------------------------------------------------ */
 
 /* Reports a value that has the wrong type or is truncated. */
-static TRP_COLD const uint8_t *unpack_wrong(const unpacker_t *unpacker, const uint8_t *at,
-                                            const char *wanted)
+static TRP_COLD const uint8_t *unpack_wrong(const unpacker_t *unpacker, const uint8_t *at, const char *wanted)
 {
-    (void)trp_problem_set(unpacker->problem, "no %s, but %s", wanted,
-                          trp_msgpack_type_name(at, unpacker->end));
+    (void)trp_problem_set(unpacker->problem, "no %s, but %s", wanted, trp_msgpack_type_name(at, unpacker->end));
     return NULL;
 }
 
@@ -65,34 +63,31 @@ static TRP_COLD const uint8_t *unpack_whole_real(const uint8_t *at, const uint8_
         return NULL;
     }
     const uint64_t amount = (uint64_t)(real < 0 ? -real : real);
-    *ret_integer =
-        (trp_msgpack_integer_t){.bits = real < 0 ? 0 - amount : amount, .is_negative = real < 0};
+    *ret_integer = (trp_msgpack_integer_t){.bits = real < 0 ? 0 - amount : amount, .is_negative = real < 0};
     return (double)amount < (real < 0 ? -real : real) ? NULL : next;
 }
 
-#define UNPACK_DEFINE_INTEGER(name, number_t, fits)                                                \
-    static const uint8_t *unpack_##name(unpacker_t *unpacker, const uint8_t *at,                   \
-                                        const troupe_layout_type_t *type, char *to)                \
-    {                                                                                              \
-        trp_msgpack_integer_t integer;                                                             \
-        const uint8_t *next = trp_msgpack_read_integer(at, unpacker->end, &integer);               \
-        (void)type;                                                                                \
-        if (TRP_UNLIKELY(next == NULL) &&                                                          \
-            (next = unpack_whole_real(at, unpacker->end, &integer)) == NULL) {                     \
-            return unpack_wrong(unpacker, at, #name);                                              \
-        }                                                                                          \
-        number_t number = (number_t)integer.bits;                                                  \
-        if (TRP_UNLIKELY(!(fits))) {                                                               \
-            return unpack_beyond(unpacker, #name);                                                 \
-        }                                                                                          \
-        memcpy(to, &number, sizeof(number));                                                       \
-        return next;                                                                               \
+#define UNPACK_DEFINE_INTEGER(name, number_t, fits)                                                                    \
+    static const uint8_t *unpack_##name(unpacker_t *unpacker, const uint8_t *at, const troupe_layout_type_t *type,     \
+                                        char *to)                                                                      \
+    {                                                                                                                  \
+        trp_msgpack_integer_t integer;                                                                                 \
+        const uint8_t *next = trp_msgpack_read_integer(at, unpacker->end, &integer);                                   \
+        (void)type;                                                                                                    \
+        if (TRP_UNLIKELY(next == NULL) && (next = unpack_whole_real(at, unpacker->end, &integer)) == NULL) {           \
+            return unpack_wrong(unpacker, at, #name);                                                                  \
+        }                                                                                                              \
+        number_t number = (number_t)integer.bits;                                                                      \
+        if (TRP_UNLIKELY(!(fits))) {                                                                                   \
+            return unpack_beyond(unpacker, #name);                                                                     \
+        }                                                                                                              \
+        memcpy(to, &number, sizeof(number));                                                                           \
+        return next;                                                                                                   \
     }
 
 /* Whether narrowing has preserved the value. */
 #define UNPACK_FITS_UNSIGNED (number == integer.bits && !integer.is_negative)
-#define UNPACK_FITS_SIGNED                                                                         \
-    ((uint64_t)(int64_t)number == integer.bits && (number < 0) == integer.is_negative)
+#define UNPACK_FITS_SIGNED ((uint64_t)(int64_t)number == integer.bits && (number < 0) == integer.is_negative)
 
 UNPACK_DEFINE_INTEGER(u8, uint8_t, UNPACK_FITS_UNSIGNED)
 UNPACK_DEFINE_INTEGER(u16, uint16_t, UNPACK_FITS_UNSIGNED)
@@ -103,8 +98,7 @@ UNPACK_DEFINE_INTEGER(i16, int16_t, UNPACK_FITS_SIGNED)
 UNPACK_DEFINE_INTEGER(i32, int32_t, UNPACK_FITS_SIGNED)
 UNPACK_DEFINE_INTEGER(i64, int64_t, UNPACK_FITS_SIGNED)
 
-static const uint8_t *unpack_f64(unpacker_t *unpacker, const uint8_t *at,
-                                 const troupe_layout_type_t *type, char *to)
+static const uint8_t *unpack_f64(unpacker_t *unpacker, const uint8_t *at, const troupe_layout_type_t *type, char *to)
 {
     double real = 0;
     const uint8_t *next = trp_msgpack_read_real(at, unpacker->end, &real);
@@ -116,8 +110,7 @@ static const uint8_t *unpack_f64(unpacker_t *unpacker, const uint8_t *at,
     return next;
 }
 
-static const uint8_t *unpack_f32(unpacker_t *unpacker, const uint8_t *at,
-                                 const troupe_layout_type_t *type, char *to)
+static const uint8_t *unpack_f32(unpacker_t *unpacker, const uint8_t *at, const troupe_layout_type_t *type, char *to)
 {
     double real = 0;
     const uint8_t *next = trp_msgpack_read_real(at, unpacker->end, &real);
@@ -133,8 +126,7 @@ static const uint8_t *unpack_f32(unpacker_t *unpacker, const uint8_t *at,
     return next;
 }
 
-static const uint8_t *unpack_bool(unpacker_t *unpacker, const uint8_t *at,
-                                  const troupe_layout_type_t *type, char *to)
+static const uint8_t *unpack_bool(unpacker_t *unpacker, const uint8_t *at, const troupe_layout_type_t *type, char *to)
 {
     bool value = false;
     const uint8_t *next = trp_msgpack_read_bool(at, unpacker->end, &value);
@@ -143,15 +135,13 @@ static const uint8_t *unpack_bool(unpacker_t *unpacker, const uint8_t *at,
     return next != NULL ? next : unpack_wrong(unpacker, at, "bool");
 }
 
-static bool unpack_check_size(const unpacker_t *unpacker, const troupe_layout_type_t *type,
-                              size_t size)
+static bool unpack_check_size(const unpacker_t *unpacker, const troupe_layout_type_t *type, size_t size)
 {
     return TRP_LIKELY(type->size_max == 0 || size <= type->size_max) ||
            trp_problem_set(unpacker->problem, "%zu bytes, at most %" PRIu32, size, type->size_max);
 }
 
-static const uint8_t *unpack_text(unpacker_t *unpacker, const uint8_t *at,
-                                  const troupe_layout_type_t *type, char *to)
+static const uint8_t *unpack_text(unpacker_t *unpacker, const uint8_t *at, const troupe_layout_type_t *type, char *to)
 {
     troupe_text_t text = {NULL, 0};
     const uint8_t *next = trp_msgpack_read_text(at, unpacker->end, &text.size);
@@ -170,8 +160,7 @@ static const uint8_t *unpack_text(unpacker_t *unpacker, const uint8_t *at,
     return next;
 }
 
-static const uint8_t *unpack_bytes(unpacker_t *unpacker, const uint8_t *at,
-                                   const troupe_layout_type_t *type, char *to)
+static const uint8_t *unpack_bytes(unpacker_t *unpacker, const uint8_t *at, const troupe_layout_type_t *type, char *to)
 {
     troupe_bytes_t bytes = {NULL, 0};
     const uint8_t *next = trp_msgpack_read_bytes(at, unpacker->end, &bytes.size);
@@ -183,8 +172,7 @@ static const uint8_t *unpack_bytes(unpacker_t *unpacker, const uint8_t *at,
     return unpack_check_size(unpacker, type, bytes.size) ? next : NULL;
 }
 
-static const uint8_t *unpack_ref(unpacker_t *unpacker, const uint8_t *at,
-                                 const troupe_layout_type_t *type, char *to)
+static const uint8_t *unpack_ref(unpacker_t *unpacker, const uint8_t *at, const troupe_layout_type_t *type, char *to)
 {
     troupe_ref_t ref;
     size_t size = 0;
@@ -204,8 +192,7 @@ static const uint8_t *unpack_ref(unpacker_t *unpacker, const uint8_t *at,
 }
 
 /* An unknown value, as from a newer peer, is read as 0. */
-static const uint8_t *unpack_enum(unpacker_t *unpacker, const uint8_t *at,
-                                  const troupe_layout_type_t *type, char *to)
+static const uint8_t *unpack_enum(unpacker_t *unpacker, const uint8_t *at, const troupe_layout_type_t *type, char *to)
 {
     const uint8_t *next = unpack_u32(unpacker, at, type, to);
     if (next != NULL && TRP_UNLIKELY(trp_enum_find(type->choices, trp_value_u32(to)) == NULL)) {
@@ -214,31 +201,30 @@ static const uint8_t *unpack_enum(unpacker_t *unpacker, const uint8_t *at,
     return next;
 }
 
-static inline const uint8_t *unpack_value(unpacker_t *unpacker, const uint8_t *at,
-                                          const troupe_layout_type_t *type, char *to)
+static inline const uint8_t *unpack_value(unpacker_t *unpacker, const uint8_t *at, const troupe_layout_type_t *type,
+                                          char *to)
 {
     return unpack_values[type->value](unpacker, at, type, to);
 }
 
 /* ---- fields ---------------------------------------------------------------------------------- */
 
-static const uint8_t *unpack_element(unpacker_t *unpacker, const uint8_t *at,
-                                     const troupe_layout_field_t *field, char *element)
+static const uint8_t *unpack_element(unpacker_t *unpacker, const uint8_t *at, const troupe_layout_field_t *field,
+                                     char *element)
 {
     if (field->form == TROUPE_FORM_MAP) {
         at = unpack_value(unpacker, at, field->key, element);
     }
-    return at != NULL ? unpack_value(unpacker, at, &field->type, element + field->value_offset)
-                      : NULL;
+    return at != NULL ? unpack_value(unpacker, at, &field->type, element + field->value_offset) : NULL;
 }
 
-static const uint8_t *unpack_elements(unpacker_t *unpacker, const uint8_t *at,
-                                      const troupe_layout_field_t *field, char *message)
+static const uint8_t *unpack_elements(unpacker_t *unpacker, const uint8_t *at, const troupe_layout_field_t *field,
+                                      char *message)
 {
     bool is_map = field->form == TROUPE_FORM_MAP;
     uint32_t len = 0;
-    const uint8_t *next = is_map ? trp_msgpack_read_map(at, unpacker->end, &len)
-                                 : trp_msgpack_read_list(at, unpacker->end, &len);
+    const uint8_t *next =
+        is_map ? trp_msgpack_read_map(at, unpacker->end, &len) : trp_msgpack_read_list(at, unpacker->end, &len);
     if (next == NULL) {
         return unpack_wrong(unpacker, at, is_map ? "map" : "list");
     }
@@ -261,8 +247,8 @@ static const uint8_t *unpack_elements(unpacker_t *unpacker, const uint8_t *at,
 }
 
 /* An optional message is allocated in the arena. */
-static const uint8_t *unpack_pointed(unpacker_t *unpacker, const uint8_t *at,
-                                     const troupe_layout_field_t *field, char *message)
+static const uint8_t *unpack_pointed(unpacker_t *unpacker, const uint8_t *at, const troupe_layout_field_t *field,
+                                     char *message)
 {
     void *pointed = unpack_take(unpacker, field->type.message->size);
     if (pointed == NULL) {
@@ -272,8 +258,8 @@ static const uint8_t *unpack_pointed(unpacker_t *unpacker, const uint8_t *at,
     return unpack_value(unpacker, at, &field->type, pointed);
 }
 
-static const uint8_t *unpack_field(unpacker_t *unpacker, const uint8_t *at,
-                                   const troupe_layout_field_t *field, char *message)
+static const uint8_t *unpack_field(unpacker_t *unpacker, const uint8_t *at, const troupe_layout_field_t *field,
+                                   char *message)
 {
     if (TRP_UNLIKELY(trp_msgpack_is_nil(at, unpacker->end))) {
         return trp_field_check_missing(field, unpacker->problem) ? at + 1 : NULL;
@@ -312,8 +298,7 @@ static bool unpack_skip(const unpacker_t *unpacker, unpack_walk_t *walk, uint64_
 }
 
 /* Reads a field number, and advances the walk to the first layout field that is not below it. */
-static const uint8_t *unpack_number(const unpacker_t *unpacker, const uint8_t *at,
-                                    unpack_walk_t *walk)
+static const uint8_t *unpack_number(const unpacker_t *unpacker, const uint8_t *at, unpack_walk_t *walk)
 {
     trp_msgpack_integer_t number;
     const uint8_t *next = trp_msgpack_read_integer(at, unpacker->end, &number);
@@ -321,8 +306,7 @@ static const uint8_t *unpack_number(const unpacker_t *unpacker, const uint8_t *a
         return unpack_wrong(unpacker, at, "number of a field");
     }
     if (number.bits <= walk->number) {
-        (void)trp_problem_set(unpacker->problem, "field %" PRIu64 " behind field %" PRIu64,
-                              number.bits, walk->number);
+        (void)trp_problem_set(unpacker->problem, "field %" PRIu64 " behind field %" PRIu64, number.bits, walk->number);
         return NULL;
     }
     walk->number = number.bits;
@@ -330,8 +314,7 @@ static const uint8_t *unpack_number(const unpacker_t *unpacker, const uint8_t *a
 }
 
 /* The slow path: reads one field, known or not. */
-static const uint8_t *unpack_any(unpacker_t *unpacker, const uint8_t *at, unpack_walk_t *walk,
-                                 char *message)
+static const uint8_t *unpack_any(unpacker_t *unpacker, const uint8_t *at, unpack_walk_t *walk, char *message)
 {
     at = unpack_number(unpacker, at, walk);
     if (at == NULL) {
@@ -351,8 +334,8 @@ static const uint8_t *unpack_any(unpacker_t *unpacker, const uint8_t *at, unpack
 }
 
 /* The fast path: reads up to `*len` fields that arrive in layout order. */
-static inline const uint8_t *unpack_expected(const unpacker_t *unpacker, const uint8_t *at,
-                                             unpack_walk_t *walk, uint32_t *len, char *message)
+static inline const uint8_t *unpack_expected(const unpacker_t *unpacker, const uint8_t *at, unpack_walk_t *walk,
+                                             uint32_t *len, char *message)
 {
     const troupe_layout_field_t *first = walk->field;
     const troupe_layout_field_t *last = *len < walk->end - first ? first + *len : walk->end;
@@ -364,14 +347,13 @@ static inline const uint8_t *unpack_expected(const unpacker_t *unpacker, const u
     return at;
 }
 
-static const uint8_t *unpack_message(unpacker_t *unpacker, const uint8_t *at,
-                                     const troupe_layout_t *layout, char *message)
+static const uint8_t *unpack_message(unpacker_t *unpacker, const uint8_t *at, const troupe_layout_t *layout,
+                                     char *message)
 {
     unpack_walk_t walk = {layout->fields, trp_layout_end(layout), 0};
     uint32_t len = 0;
     if (unpacker->depth == TROUPE_LAYOUT_DEPTH_MAX) {
-        (void)trp_problem_set(unpacker->problem, "more than %u levels of messages",
-                              TROUPE_LAYOUT_DEPTH_MAX);
+        (void)trp_problem_set(unpacker->problem, "more than %u levels of messages", TROUPE_LAYOUT_DEPTH_MAX);
         return NULL;
     }
     const uint8_t *next = trp_msgpack_read_map(at, unpacker->end, &len);
@@ -391,26 +373,22 @@ static const uint8_t *unpack_message(unpacker_t *unpacker, const uint8_t *at,
     return next != NULL && unpack_skip(unpacker, &walk, UINT64_MAX) ? next : NULL;
 }
 
-static const uint8_t *unpack_nested(unpacker_t *unpacker, const uint8_t *at,
-                                    const troupe_layout_type_t *type, char *to)
+static const uint8_t *unpack_nested(unpacker_t *unpacker, const uint8_t *at, const troupe_layout_type_t *type, char *to)
 {
     return unpack_message(unpacker, at, type->message, to);
 }
 
 static const unpack_fn unpack_values[TROUPE_VALUE_MESSAGE + 1] = {
-    [TROUPE_VALUE_BOOL] = unpack_bool,   [TROUPE_VALUE_U8] = unpack_u8,
-    [TROUPE_VALUE_U16] = unpack_u16,     [TROUPE_VALUE_U32] = unpack_u32,
-    [TROUPE_VALUE_U64] = unpack_u64,     [TROUPE_VALUE_I8] = unpack_i8,
-    [TROUPE_VALUE_I16] = unpack_i16,     [TROUPE_VALUE_I32] = unpack_i32,
-    [TROUPE_VALUE_I64] = unpack_i64,     [TROUPE_VALUE_F32] = unpack_f32,
-    [TROUPE_VALUE_F64] = unpack_f64,     [TROUPE_VALUE_TEXT] = unpack_text,
-    [TROUPE_VALUE_BYTES] = unpack_bytes, [TROUPE_VALUE_REF] = unpack_ref,
-    [TROUPE_VALUE_ENUM] = unpack_enum,   [TROUPE_VALUE_MESSAGE] = unpack_nested,
+    [TROUPE_VALUE_BOOL] = unpack_bool,      [TROUPE_VALUE_U8] = unpack_u8,   [TROUPE_VALUE_U16] = unpack_u16,
+    [TROUPE_VALUE_U32] = unpack_u32,        [TROUPE_VALUE_U64] = unpack_u64, [TROUPE_VALUE_I8] = unpack_i8,
+    [TROUPE_VALUE_I16] = unpack_i16,        [TROUPE_VALUE_I32] = unpack_i32, [TROUPE_VALUE_I64] = unpack_i64,
+    [TROUPE_VALUE_F32] = unpack_f32,        [TROUPE_VALUE_F64] = unpack_f64, [TROUPE_VALUE_TEXT] = unpack_text,
+    [TROUPE_VALUE_BYTES] = unpack_bytes,    [TROUPE_VALUE_REF] = unpack_ref, [TROUPE_VALUE_ENUM] = unpack_enum,
+    [TROUPE_VALUE_MESSAGE] = unpack_nested,
 };
 
-troupe_err_t troupe_layout_unpack(const troupe_layout_t *layout, const void *data, size_t size,
-                                  troupe_memory_t *memory, void *ret_message,
-                                  troupe_problem_t *problem)
+troupe_err_t troupe_layout_unpack(const troupe_layout_t *layout, const void *data, size_t size, troupe_memory_t *memory,
+                                  void *ret_message, troupe_problem_t *problem)
 {
     static const uint8_t nothing[1];
     trp_problem_clear(problem);

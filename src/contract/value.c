@@ -37,12 +37,10 @@ const trp_value_kind_t trp_value_kinds[TROUPE_VALUE_MESSAGE + 1] = {
 
 bool trp_field_check_missing(const troupe_layout_field_t *field, troupe_problem_t *problem)
 {
-    return field->form != TROUPE_FORM_PLAIN || field->has_default ||
-           trp_problem_set(problem, "missing");
+    return field->form != TROUPE_FORM_PLAIN || field->has_default || trp_problem_set(problem, "missing");
 }
 
-bool trp_field_check_len(const troupe_layout_field_t *field, uint32_t len,
-                         troupe_problem_t *problem)
+bool trp_field_check_len(const troupe_layout_field_t *field, uint32_t len, troupe_problem_t *problem)
 {
     return field->len_max == 0 || len <= field->len_max ||
            trp_problem_set(problem, "%" PRIu32 " elements, at most %" PRIu32, len, field->len_max);
@@ -75,8 +73,7 @@ static bool name_is(const char *name, troupe_text_t wanted)
     return troupe_text_equal(troupe_text_from(name), wanted);
 }
 
-const troupe_layout_choice_t *trp_enum_find_name(const troupe_layout_enum_t *choices,
-                                                 troupe_text_t name)
+const troupe_layout_choice_t *trp_enum_find_name(const troupe_layout_enum_t *choices, troupe_text_t name)
 {
     for (uint32_t i = 0; i < choices->choice_len; i++) {
         if (name_is(choices->choices[i].name, name)) {
@@ -106,8 +103,7 @@ const troupe_layout_t *trp_method_find_error(const troupe_method_t *method, uint
     return NULL;
 }
 
-void *trp_value_take(troupe_memory_t *memory, uint64_t size, troupe_problem_t *problem,
-                     troupe_err_t *ret_err)
+void *trp_value_take(troupe_memory_t *memory, uint64_t size, troupe_problem_t *problem, troupe_err_t *ret_err)
 {
     void *data = NULL;
     troupe_err_t err = TROUPE_ETOOBIG;

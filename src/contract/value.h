@@ -51,16 +51,15 @@ static inline bool trp_value_is_scalar(troupe_value_t value)
 /* Whether the value may point to memory outside the struct. */
 static inline bool trp_value_points(troupe_value_t value)
 {
-    return value == TROUPE_VALUE_TEXT || value == TROUPE_VALUE_BYTES ||
-           value == TROUPE_VALUE_MESSAGE;
+    return value == TROUPE_VALUE_TEXT || value == TROUPE_VALUE_BYTES || value == TROUPE_VALUE_MESSAGE;
 }
 
-#define TRP_VALUE_DEFINE_LOAD(type, name)                                                          \
-    static inline type trp_value_##name(const void *at)                                            \
-    {                                                                                              \
-        type value;                                                                                \
-        memcpy(&value, at, sizeof(value));                                                         \
-        return value;                                                                              \
+#define TRP_VALUE_DEFINE_LOAD(type, name)                                                                              \
+    static inline type trp_value_##name(const void *at)                                                                \
+    {                                                                                                                  \
+        type value;                                                                                                    \
+        memcpy(&value, at, sizeof(value));                                                                             \
+        return value;                                                                                                  \
     }
 
 TRP_VALUE_DEFINE_LOAD(uint32_t, u32)
@@ -156,13 +155,12 @@ static inline bool trp_field_is_set(const troupe_layout_field_t *field, const ch
 static inline const char *trp_field_at(const troupe_layout_field_t *field, const char *message)
 {
     const char *at = message + field->offset;
-    bool is_pointer =
-        field->form == TROUPE_FORM_OPTIONAL && field->type.value == TROUPE_VALUE_MESSAGE;
+    bool is_pointer = field->form == TROUPE_FORM_OPTIONAL && field->type.value == TROUPE_VALUE_MESSAGE;
     return is_pointer ? trp_value_pointer(at) : at;
 }
 
-static inline void trp_field_set_elements(const troupe_layout_field_t *field, char *message,
-                                          const void *elements, uint32_t len)
+static inline void trp_field_set_elements(const troupe_layout_field_t *field, char *message, const void *elements,
+                                          uint32_t len)
 {
     memcpy(message + field->offset, &elements, sizeof(elements));
     memcpy(message + field->side_offset, &len, sizeof(len));
@@ -171,41 +169,34 @@ static inline void trp_field_set_elements(const troupe_layout_field_t *field, ch
 /* These checks return false and set the problem if a missing field is required, a list is too long, or a packed
  * message is too large. */
 bool trp_field_check_missing(const troupe_layout_field_t *field, troupe_problem_t *problem);
-bool trp_field_check_len(const troupe_layout_field_t *field, uint32_t len,
-                         troupe_problem_t *problem);
+bool trp_field_check_len(const troupe_layout_field_t *field, uint32_t len, troupe_problem_t *problem);
 bool trp_layout_check_size(const troupe_layout_t *layout, size_t size, troupe_problem_t *problem);
 
 /* ---- names ----------------------------------------------------------------------------------- */
 
 /* The value of that number; NULL: the enum has none. */
 const troupe_layout_choice_t *trp_enum_find(const troupe_layout_enum_t *choices, uint64_t number);
-const troupe_layout_choice_t *trp_enum_find_name(const troupe_layout_enum_t *choices,
-                                                 troupe_text_t name);
-const troupe_layout_field_t *trp_layout_find_name(const troupe_layout_t *layout,
-                                                  troupe_text_t name);
+const troupe_layout_choice_t *trp_enum_find_name(const troupe_layout_enum_t *choices, troupe_text_t name);
+const troupe_layout_field_t *trp_layout_find_name(const troupe_layout_t *layout, troupe_text_t name);
 
 /* NULL: the method declares no error of that number. */
 const troupe_layout_t *trp_method_find_error(const troupe_method_t *method, uint64_t number);
 
 /* Memory for a decoder, whose `memory` may be NULL. On failure, returns NULL and sets `problem` and `ret_err`. */
-void *trp_value_take(troupe_memory_t *memory, uint64_t size, troupe_problem_t *problem,
-                     troupe_err_t *ret_err);
+void *trp_value_take(troupe_memory_t *memory, uint64_t size, troupe_problem_t *problem, troupe_err_t *ret_err);
 
 /* As troupe_layout_unpack_json. A problem for people says what was expected. The short texts of the public function must
  * stay, because clients receive and compare them. */
-troupe_err_t trp_layout_read_json(const troupe_layout_t *layout, trp_view_t json,
-                                  bool is_for_people, troupe_memory_t *memory, void *ret_message,
-                                  troupe_problem_t *problem);
+troupe_err_t trp_layout_read_json(const troupe_layout_t *layout, trp_view_t json, bool is_for_people,
+                                  troupe_memory_t *memory, void *ret_message, troupe_problem_t *problem);
 
 /* As troupe_layout_unpack_json, but a member or an enum's value that the contract lacks is EBODY, because a misspelt field
  * would keep its default. Unless `extra` is NULL, the outermost object may also have a member of that name. `problem`
  * must not be NULL. */
-troupe_err_t trp_layout_read_request(const troupe_layout_t *layout, trp_view_t json,
-                                     const char *extra, troupe_memory_t *memory, void *ret_message,
-                                     troupe_problem_t *problem);
+troupe_err_t trp_layout_read_request(const troupe_layout_t *layout, trp_view_t json, const char *extra,
+                                     troupe_memory_t *memory, void *ret_message, troupe_problem_t *problem);
 
 /* As troupe_layout_pack_json, but replaces the content of a buffer that grows. */
-troupe_err_t trp_layout_write_json(const troupe_layout_t *layout, const void *message,
-                                   trp_buf_t *out);
+troupe_err_t trp_layout_write_json(const troupe_layout_t *layout, const void *message, trp_buf_t *out);
 
 #endif

@@ -51,8 +51,7 @@ typedef enum trp_stop_phase {
 /* ETIMEOUT: work is left. If a leave takes the phase, a wait ends with ECANCELED once `is_leave_canceled` is set. */
 typedef troupe_err_t (*trp_phase_fn)(trp_node_t *node, uint64_t deadline_ns);
 /* Answers the client. Returns OK, or the error that ends the session. */
-typedef troupe_err_t (*trp_admin_op_fn)(trp_admin_session_t *session,
-                                        const trp_admin_request_t *request);
+typedef troupe_err_t (*trp_admin_op_fn)(trp_admin_session_t *session, const trp_admin_request_t *request);
 typedef void (*trp_times_fn)(void *context, const char *name, const trp_histogram_t *times);
 
 /* Takes lines "key: text" for the operator. */
@@ -61,8 +60,7 @@ typedef struct trp_problems {
     void *context;
 } trp_problems_t;
 
-static inline void trp_problems_doubt_secret(const trp_problems_t *warnings, const char *key,
-                                             const char *secret)
+static inline void trp_problems_doubt_secret(const trp_problems_t *warnings, const char *key, const char *secret)
 {
     char text[TRP_OPTION_PROBLEM_SIZE];
     const char *suspicion = secret != NULL ? trp_text_suspicion(secret) : NULL;
@@ -117,13 +115,12 @@ typedef struct trp_module {
 } trp_module_t;
 
 /* Visits the modules of a trp_modules_t that have the callback. */
-#define TRP_MODULES_FOREACH(module, modules, callback)                                             \
-    for (const trp_module_t *const *at_ = (modules)->items, *module; (module = *at_) != NULL;      \
-         at_++)                                                                                    \
+#define TRP_MODULES_FOREACH(module, modules, callback)                                                                 \
+    for (const trp_module_t *const *at_ = (modules)->items, *module; (module = *at_) != NULL; at_++)                   \
         if (module->callback != NULL)
-#define TRP_MODULES_FOREACH_REVERSE(module, modules, callback)                                     \
-    for (const trp_module_t *const *at_ = (modules)->items + (modules)->len, *module;              \
-         at_ > (modules)->items && (module = *--at_) != NULL;)                                     \
+#define TRP_MODULES_FOREACH_REVERSE(module, modules, callback)                                                         \
+    for (const trp_module_t *const *at_ = (modules)->items + (modules)->len, *module;                                  \
+         at_ > (modules)->items && (module = *--at_) != NULL;)                                                         \
         if (module->callback != NULL)
 
 #endif

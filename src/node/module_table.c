@@ -22,9 +22,7 @@ static const struct trp_module *const modules[] = {
 };
 
 #if defined(TRP_CORE_ONLY)
-#define MISSING                                                                                    \
-    "gateway.", "limits.output", "monitor.", "store.", "endpoint.", "services.", "nats.",          \
-        "trace.", NULL
+#define MISSING "gateway.", "limits.output", "monitor.", "store.", "endpoint.", "services.", "nats.", "trace.", NULL
 #define BUILT_WITH "TROUPE_CORE_ONLY=ON"
 #elif defined(TRP_WITHOUT_NATS)
 #define MISSING "nats.address", "nats.websocket_address", NULL
@@ -36,5 +34,4 @@ static const struct trp_module *const modules[] = {
 
 static const char *const missing[] = {MISSING};
 
-const trp_modules_t trp_modules = {modules, TRP_ARRAY_LEN(modules) - 1, missing,
-                                   "Troupe was built with " BUILT_WITH};
+const trp_modules_t trp_modules = {modules, TRP_ARRAY_LEN(modules) - 1, missing, "Troupe was built with " BUILT_WITH};

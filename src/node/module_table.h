@@ -13,14 +13,13 @@
 typedef struct trp_modules {
     const struct trp_module *const *items; /* Lower layers first, and then NULL. */
     size_t len;
-    const char *const
-        *missing_options; /* Prefixes of the keys that this build refuses, and then NULL. */
+    const char *const *missing_options; /* Prefixes of the keys that this build refuses, and then NULL. */
     const char *why_missing;
 } trp_modules_t;
 
 extern const trp_modules_t trp_modules;
-extern const struct trp_module trp_trace_module, trp_gateway_module, trp_http_module,
-    trp_entity_module, trp_durable_module, trp_rpc_module, trp_nats_module, trp_hub_module;
+extern const struct trp_module trp_trace_module, trp_gateway_module, trp_http_module, trp_entity_module,
+    trp_durable_module, trp_rpc_module, trp_nats_module, trp_hub_module;
 
 typedef struct trp_clients {
     struct trp_client *items; /* In the arena; they point into the option's list, too. */

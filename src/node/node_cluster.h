@@ -32,8 +32,7 @@ bool trp_node_cluster_has_begun(const trp_node_cluster_t *cluster);
 /* Leaves, and waits until the node is removed. ETIMEOUT. If the deadline has passed, no leave is requested. */
 troupe_err_t trp_node_cluster_leave_and_wait(trp_node_cluster_t *cluster, uint64_t deadline_ns);
 /* All members as this node sees them, in new memory for trp_free. Any thread but a dispatcher's. */
-troupe_err_t trp_node_cluster_members(trp_node_cluster_t *cluster, troupe_member_t **ret_members,
-                                      size_t *ret_len);
+troupe_err_t trp_node_cluster_members(trp_node_cluster_t *cluster, troupe_member_t **ret_members, size_t *ret_len);
 /* For the questions and commands of cluster/driver.h. */
 trp_cluster_t *trp_node_cluster_driver(trp_node_cluster_t *cluster);
 /* Writes the peers file, if there is one. After the dispatchers have ended. NULL is fine. */

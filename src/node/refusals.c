@@ -24,8 +24,7 @@ static void refusals_remove(trp_refusals_t *refusals, size_t index)
 {
     TRP_ASSERT(index < refusals->len);
     refusals->len--;
-    memmove(&refusals->rows[index], &refusals->rows[index + 1],
-            (refusals->len - index) * sizeof(refusals->rows[0]));
+    memmove(&refusals->rows[index], &refusals->rows[index + 1], (refusals->len - index) * sizeof(refusals->rows[0]));
 }
 
 /* Ignores the uid, so that a node that keeps restarting takes only one row. */

@@ -14,19 +14,17 @@ static trp_log_t *user_log(troupe_node_t *node, troupe_log_level_t level)
     return level < TROUPE_LOG_OFF && trp_log_is_on(log, TROUPE_LOG_USER, level) ? log : NULL;
 }
 
-void troupe_log(troupe_node_t *node, troupe_log_level_t level, const char *event,
-                const troupe_log_field_t *fields, size_t field_count)
+void troupe_log(troupe_node_t *node, troupe_log_level_t level, const char *event, const troupe_log_field_t *fields,
+                size_t field_count)
 {
     trp_log_t *log = user_log(node, level);
     if (log != NULL) {
-        const troupe_log_record_t record = {0,     level,  TROUPE_LOG_USER,
-                                            event, fields, fields != NULL ? field_count : 0};
+        const troupe_log_record_t record = {0, level, TROUPE_LOG_USER, event, fields, fields != NULL ? field_count : 0};
         trp_log_write_record(log, &record);
     }
 }
 
-void troupe_logf(troupe_node_t *node, troupe_log_level_t level, const char *event,
-                 const char *format, ...)
+void troupe_logf(troupe_node_t *node, troupe_log_level_t level, const char *event, const char *format, ...)
 {
     char text[TRP_LOG_TEXT_SIZE_MAX] = "";
     if (user_log(node, level) == NULL || format == NULL) {

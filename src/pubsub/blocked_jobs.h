@@ -13,8 +13,7 @@
 
 /* Counts a job that goes to a member on a blocked dispatcher. */
 void trp_blocked_jobs_add(trp_pubsub_shard_t *shard, const trp_route_cache_topic_t *topic,
-                          const trp_target_member_t *member, const trp_routing_words_t *words,
-                          size_t size);
+                          const trp_target_member_t *member, const trp_routing_words_t *words, size_t size);
 /* A group has changed, and may have a free member. If it has none, its next job limits it again. */
 void trp_blocked_jobs_lift(trp_pubsub_shard_t *shard);
 void trp_blocked_jobs_fini(trp_pubsub_shard_t *shard);

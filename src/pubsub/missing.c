@@ -48,18 +48,15 @@ trp_missing_kind_t trp_missing_kind(trp_missing_t *missing, uint64_t uid)
 
 void trp_missing_name(troupe_publish_report_t *report, uint64_t uid)
 {
-    if (report->missed_len < TROUPE_PUBLISH_MISSED_MAX &&
-        !trp_array_has(report->missed, report->missed_len, uid)) {
+    if (report->missed_len < TROUPE_PUBLISH_MISSED_MAX && !trp_array_has(report->missed, report->missed_len, uid)) {
         report->missed[report->missed_len++] = uid;
     }
 }
 
-static bool missing_name_kind(const trp_missing_t *missing, trp_missing_kind_t kind,
-                              troupe_publish_report_t *report)
+static bool missing_name_kind(const trp_missing_t *missing, trp_missing_kind_t kind, troupe_publish_report_t *report)
 {
     bool has_any = false;
-    TRP_MAP_FOREACH(entry, &missing->kinds)
-    {
+    TRP_MAP_FOREACH (entry, &missing->kinds) {
         if (entry->value == kind) {
             trp_missing_name(report, entry->key);
             has_any = true;

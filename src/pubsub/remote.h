@@ -22,14 +22,12 @@
 #include "pubsub/publish/outgoing.h"
 
 /* To another node; `words` NULL: plain. True when it is in flight. */
-bool trp_publish_remote(trp_pubsub_shard_t *shard, const trp_route_cache_topic_t *topic,
-                        uint64_t node, const trp_publication_t *what,
-                        const trp_routing_words_t *words);
+bool trp_publish_remote(trp_pubsub_shard_t *shard, const trp_route_cache_topic_t *topic, uint64_t node,
+                        const trp_publication_t *what, const trp_routing_words_t *words);
 /* To one member of each of several groups on another node, which takes trailers. The body is no object. `keys` are
  * the groups', 8 bytes each, little-endian. */
-void trp_publish_remote_groups(trp_pubsub_shard_t *shard, const trp_route_cache_topic_t *topic,
-                               uint64_t node, const trp_publication_t *what,
-                               const trp_routing_words_t *words, trp_view_t keys);
+void trp_publish_remote_groups(trp_pubsub_shard_t *shard, const trp_route_cache_topic_t *topic, uint64_t node,
+                               const trp_publication_t *what, const trp_routing_words_t *words, trp_view_t keys);
 /* Queues the kept values for that node as lossless publishes, so that a marker can follow them. */
 void trp_remote_flush_newest(trp_pubsub_shard_t *shard, uint64_t node);
 void trp_remote_fini(trp_pubsub_shard_t *shard);

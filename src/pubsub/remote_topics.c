@@ -37,22 +37,20 @@ static uint64_t remote_topics_bits(uint64_t key)
 
 static void remote_topics_put(trp_remote_topics_t *topics, uint64_t key)
 {
-    atomic_fetch_or_explicit(&topics->words[remote_topics_word(key)], remote_topics_bits(key),
-                             memory_order_relaxed);
+    atomic_fetch_or_explicit(&topics->words[remote_topics_word(key)], remote_topics_bits(key), memory_order_relaxed);
 }
 
 static bool remote_topics_find(const trp_remote_topics_t *topics, uint64_t key)
 {
     const uint64_t bits = remote_topics_bits(key);
-    const uint64_t word =
-        atomic_load_explicit(&topics->words[remote_topics_word(key)], memory_order_relaxed);
+    const uint64_t word = atomic_load_explicit(&topics->words[remote_topics_word(key)], memory_order_relaxed);
     return (word & bits) == bits;
 }
 
 /* ---- keys ------------------------------------------------------------------------------------ */
 
-static uint64_t remote_topics_name_key(const trp_remote_topics_t *topics, trp_space_t space,
-                                       trp_view_t name, bool is_group)
+static uint64_t remote_topics_name_key(const trp_remote_topics_t *topics, trp_space_t space, trp_view_t name,
+                                       bool is_group)
 {
     return trp_intern_hash(topics->names, space, name) + is_group;
 }
@@ -76,15 +74,13 @@ static uint64_t remote_topics_end_key(uint64_t last)
 /* Whether a pattern that begins with `parent` has further tokens that match `rest`. It calls itself once for each token, up
  * to TRP_PATTERN_DEPTH_MAX. */
 /* NOLINTNEXTLINE(misc-no-recursion) */
-static bool remote_topics_match(const trp_remote_topics_t *topics, uint64_t parent, trp_view_t rest,
-                                uint32_t depth)
+static bool remote_topics_match(const trp_remote_topics_t *topics, uint64_t parent, trp_view_t rest, uint32_t depth)
 {
     trp_view_t tokens[2] = {trp_view_from_string("*")};
     bool is_last = false;
     (void)trp_pattern_next(&rest, &is_last, &tokens[1]);
     const size_t tokens_len = trp_view_equal(tokens[0], tokens[1]) ? 1 : 2;
-    bool is_found =
-        remote_topics_find(topics, remote_topics_child_key(parent, trp_view_from_string(">")));
+    bool is_found = remote_topics_find(topics, remote_topics_child_key(parent, trp_view_from_string(">")));
     for (size_t i = 0; i < tokens_len && !is_found; i++) {
         const uint64_t key = remote_topics_child_key(parent, tokens[i]);
         if (!remote_topics_find(topics, key)) {

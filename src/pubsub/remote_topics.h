@@ -26,7 +26,6 @@ void trp_remote_topics_clear(trp_remote_topics_t *topics);
 /* `name` is a topic, a pattern or a path. The members of groups are kept apart from plain subscribers. */
 void trp_remote_topics_add(trp_remote_topics_t *topics, const trp_atom_t *name, bool is_group);
 /* `name` is a topic or a path. */
-bool trp_remote_topics_has(const trp_remote_topics_t *topics, const trp_atom_t *name,
-                           bool is_group);
+bool trp_remote_topics_has(const trp_remote_topics_t *topics, const trp_atom_t *name, bool is_group);
 
 #endif

@@ -30,8 +30,7 @@ typedef struct topic_watcher {
 
 static troupe_err_t watcher_type(troupe_node_t *node, troupe_type_t *ret_type)
 {
-    return troupe_type_register(
-        node, TROUPE_WITH(type, .name = TROUPE_PRESENCE_TYPE_NAME, .version = 1), ret_type);
+    return troupe_type_register(node, TROUPE_WITH(type, .name = TROUPE_PRESENCE_TYPE_NAME, .version = 1), ret_type);
 }
 
 static troupe_err_t watcher_send(troupe_actor_t *self, watcher_t *watcher)
@@ -39,8 +38,7 @@ static troupe_err_t watcher_send(troupe_actor_t *self, watcher_t *watcher)
     uint8_t body[WATCHER_HEAD_SIZE + TRP_ATOM_SIZE_MAX + 1];
     trp_presence_news_t *news = &watcher->news;
     if (news->step == TRP_PRESENCE_CAUGHT_UP) {
-        return trp_feed_send_caught_up(self, &watcher->feed, trp_presence_pattern(watcher->watch),
-                                       0, 0);
+        return trp_feed_send_caught_up(self, &watcher->feed, trp_presence_pattern(watcher->watch), 0, 0);
     }
     if (news->step != TRP_PRESENCE_CHANGED) {
         return TROUPE_OK;
@@ -49,16 +47,14 @@ static troupe_err_t watcher_send(troupe_actor_t *self, watcher_t *watcher)
     trp_store_le64(body, news->subscribers);
     memcpy(body + WATCHER_HEAD_SIZE, news->topic->bytes, news->topic->size);
     body[size] = '\0';
-    TROUPE_TRY(trp_feed_send(self, &watcher->feed,
-                             troupe_type_resolve(troupe_actor_node(self), watcher_type),
+    TROUPE_TRY(trp_feed_send(self, &watcher->feed, troupe_type_resolve(troupe_actor_node(self), watcher_type),
                              trp_view_make(body, size + 1)));
     trp_intern_unref(&watcher->pubsub->names, &news->topic);
     return TROUPE_OK;
 }
 
 /* Every message only wakes the watcher. Once the node stops, other nodes' news must not keep it busy. */
-static troupe_err_t watcher_receive(troupe_actor_t *self, void *state,
-                                    const troupe_message_t *message TRP_UNUSED)
+static troupe_err_t watcher_receive(troupe_actor_t *self, void *state, const troupe_message_t *message TRP_UNUSED)
 {
     watcher_t *watcher = state;
     if (!watcher->has_joined && atomic_load(&watcher->pubsub->is_joining)) {
@@ -87,8 +83,7 @@ static troupe_err_t watcher_init(troupe_actor_t *self, void *state, const void *
 {
     watcher_t *watcher = state;
     watcher->pubsub = trp_pubsub_shard_of(self->dispatcher)->pubsub;
-    TROUPE_TRY(trp_presence_open(&watcher->pubsub->directory, trp_view_from_string(args), self->id,
-                                 &watcher->watch));
+    TROUPE_TRY(trp_presence_open(&watcher->pubsub->directory, trp_view_from_string(args), self->id, &watcher->watch));
     trp_feed_wake(self->dispatcher, troupe_self(self));
     return TROUPE_OK;
 }
@@ -115,14 +110,12 @@ static const troupe_behavior_t watcher_behavior = {
 static troupe_err_t watcher_check(troupe_node_t *node, const char *pattern)
 {
     const trp_caller_t caller = TRP_CALLER_AS("troupe_presence_*", node);
-    TRP_REFUSE_IF(caller,
-                  pattern == NULL || trp_pattern_check(trp_view_from_string(pattern)) != TROUPE_OK,
+    TRP_REFUSE_IF(caller, pattern == NULL || trp_pattern_check(trp_view_from_string(pattern)) != TROUPE_OK,
                   TRP_PATTERN_RULE);
     return trp_pubsub_of(node) != NULL ? TROUPE_OK : TROUPE_ENOTREADY;
 }
 
-troupe_err_t troupe_presence_list(troupe_node_t *node, const char *pattern, troupe_presence_fn fn,
-                                  void *context)
+troupe_err_t troupe_presence_list(troupe_node_t *node, const char *pattern, troupe_presence_fn fn, void *context)
 {
     TRP_DEFER_CANCEL();
     TRP_REFUSE_UNUSABLE(node);
@@ -132,40 +125,34 @@ troupe_err_t troupe_presence_list(troupe_node_t *node, const char *pattern, trou
     return TROUPE_OK;
 }
 
-troupe_err_t troupe_presence_watch(troupe_actor_t *self, const char *pattern,
-                                   troupe_ref_t *ret_watcher)
+troupe_err_t troupe_presence_watch(troupe_actor_t *self, const char *pattern, troupe_ref_t *ret_watcher)
 {
     trp_pubsub_shard_t *shard = NULL;
     TROUPE_TRY(trp_pubsub_shard_get(self, &shard));
     TROUPE_TRY(watcher_check(troupe_actor_node(self), pattern));
-    return trp_feed_spawn(self, &watcher_behavior, trp_view_make(pattern, strlen(pattern) + 1),
-                          ret_watcher);
+    return trp_feed_spawn(self, &watcher_behavior, trp_view_make(pattern, strlen(pattern) + 1), ret_watcher);
 }
 
-static troupe_err_t watcher_spawn(troupe_actor_t *self, const void *pattern,
-                                  troupe_ref_t *ret_child)
+static troupe_err_t watcher_spawn(troupe_actor_t *self, const void *pattern, troupe_ref_t *ret_child)
 {
     return troupe_presence_watch(self, pattern, ret_child);
 }
 
-troupe_err_t troupe_inbox_presence_watch(troupe_inbox_t *inbox, const char *pattern,
-                                         troupe_ref_t *ret_watcher)
+troupe_err_t troupe_inbox_presence_watch(troupe_inbox_t *inbox, const char *pattern, troupe_ref_t *ret_watcher)
 {
     TRP_REFUSE_NULL(NULL, inbox);
     TRP_REFUSE_FORKED(trp_inbox_runtime(inbox));
     return trp_inbox_spawn(inbox, watcher_spawn, pattern, ret_watcher);
 }
 
-bool troupe_presence_read(troupe_node_t *node, const troupe_message_t *message,
-                          troupe_presence_t *ret_presence)
+bool troupe_presence_read(troupe_node_t *node, const troupe_message_t *message, troupe_presence_t *ret_presence)
 {
-    if (!trp_node_is_usable(node) || message == NULL || ret_presence == NULL ||
-        message->size <= WATCHER_HEAD_SIZE ||
+    if (!trp_node_is_usable(node) || message == NULL || ret_presence == NULL || message->size <= WATCHER_HEAD_SIZE ||
         message->type.id != troupe_type_resolve(node, watcher_type).id) {
         return false;
     }
     const char *body = message->body;
-    *ret_presence = (troupe_presence_t){
-        {body + WATCHER_HEAD_SIZE, message->size - WATCHER_HEAD_SIZE - 1}, trp_load_le64(body)};
+    *ret_presence =
+        (troupe_presence_t){{body + WATCHER_HEAD_SIZE, message->size - WATCHER_HEAD_SIZE - 1}, trp_load_le64(body)};
     return true;
 }

@@ -68,8 +68,7 @@ void trp_sim_alarm_set(trp_sim_alarm_t *alarm, uint64_t at, trp_sim_alarm_fn fir
     alarm->fire = fire;
     if (alarm->place == 0) {
         alarm->place = ++alarm_heap.len;
-        if (TRP_ARRAY_RESERVE(alarm_heap.items, alarm_heap.capacity, alarm_heap.len, 64) !=
-            TROUPE_OK) {
+        if (TRP_ARRAY_RESERVE(alarm_heap.items, alarm_heap.capacity, alarm_heap.len, 64) != TROUPE_OK) {
             trp_world_abort("out of memory");
         }
     }

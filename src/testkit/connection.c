@@ -18,7 +18,7 @@
 #define CONNECTION_HEADER_SIZE 66u                    /* Of a packet, for the bandwidth. */
 #define CONNECTION_RETRY_MIN_NS (200 * TRP_NS_PER_MS) /* TCP's timeout, which doubles. */
 #define CONNECTION_RETRY_MAX_NS (6400 * TRP_NS_PER_MS)
-#define CONNECTION_BUFFER_SIZE (256u << 10) /* The kernels of both ends hold so much together. */
+#define CONNECTION_BUFFER_SIZE (256u << 10)       /* The kernels of both ends hold so much together. */
 #define CONNECTION_PAUSED_NS (20 * TRP_NS_PER_MS) /* Between looks at a paused receiver. */
 
 typedef enum connection_state {
@@ -85,8 +85,7 @@ static uint64_t connection_size(const trp_mock_packet_t *packet)
 
 static uint64_t connection_duration(const trp_world_route_t *route, const trp_mock_packet_t *packet)
 {
-    return route->bytes_per_s != 0 ? connection_size(packet) * TRP_NS_PER_S / route->bytes_per_s
-                                   : 0;
+    return route->bytes_per_s != 0 ? connection_size(packet) * TRP_NS_PER_S / route->bytes_per_s : 0;
 }
 
 static void connection_put(connection_end_t *end, trp_mock_packet_t *packet)
@@ -105,8 +104,8 @@ static void connection_put(connection_end_t *end, trp_mock_packet_t *packet)
     at += connection_duration(route, packet);
     end->busy_until = at;
     packet->leaves_at = at;
-    packet->arrives_at = at + route->delay_ns + CONNECTION_DELAY_NS +
-                         trp_random_below(&trp_world.random, CONNECTION_JITTER_NS);
+    packet->arrives_at =
+        at + route->delay_ns + CONNECTION_DELAY_NS + trp_random_below(&trp_world.random, CONNECTION_JITTER_NS);
     if (trp_list_is_empty(&end->under_way)) {
         trp_sim_alarm_set(&end->arrival, packet->arrives_at, connection_on_arrival);
     }
@@ -157,8 +156,7 @@ void trp_connections_send(trp_mock_socket_t *socket, trp_mock_part_t part)
     connection_end_t *end = socket->end;
     if (part.bytes != NULL) {
         trp_world.bytes_sent += part.bytes->size;
-        trp_world.bytes_hash =
-            trp_hash_bytes(part.bytes->data, part.bytes->size, trp_world.bytes_hash);
+        trp_world.bytes_hash = trp_hash_bytes(part.bytes->data, part.bytes->size, trp_world.bytes_hash);
     }
     trp_mock_packet_t *packet = trp_mock_packet_create(TRP_MOCK_DATA, part);
     if (end->state == CONNECTION_OPEN) {
@@ -315,10 +313,8 @@ static uint64_t connection_received(connection_end_t *end)
     }
     const trp_mock_packet_t *packet = TRP_CONTAINER_OF(at, trp_mock_packet_t, link);
     const uint64_t length = packet->leaves_at - packet->begins_at;
-    const uint64_t left =
-        packet->arrives_at > trp_world.now ? packet->arrives_at - trp_world.now : 0;
-    return end->counts.received +
-           (left < length ? (length - left) / (length / connection_size(packet) + 1) : 0);
+    const uint64_t left = packet->arrives_at > trp_world.now ? packet->arrives_at - trp_world.now : 0;
+    return end->counts.received + (left < length ? (length - left) / (length / connection_size(packet) + 1) : 0);
 }
 
 /* Acknowledgements take no time, but they do not cross a cut. */
@@ -351,12 +347,10 @@ static void connection_on_keepalive(trp_sim_alarm_t *alarm)
 {
     connection_end_t *end = TRP_CONTAINER_OF(alarm, connection_end_t, timer);
     const trp_connection_counts_t counts = trp_connections_count(end);
-    bool is_missed = counts.acked == counts.sent &&
-                     !(connection_is_passable(end) && connection_is_passable(end->peer));
+    bool is_missed = counts.acked == counts.sent && !(connection_is_passable(end) && connection_is_passable(end->peer));
     end->probes_missed = is_missed ? end->probes_missed + 1 : 0;
     bool is_dead = end->probes_missed >= end->socket->keepalive_probes;
-    connection_set_timer(end, end->socket->keepalive_ns,
-                         is_dead ? connection_on_timeout : connection_on_keepalive);
+    connection_set_timer(end, end->socket->keepalive_ns, is_dead ? connection_on_timeout : connection_on_keepalive);
 }
 
 /* ---- receiving ------------------------------------------------------------------------------- */
@@ -380,8 +374,7 @@ static bool connection_meets(const connection_t *connection, troupe_sim_firewall
            trp_world_firewall(connection->client.host, connection->server.host) == rule;
 }
 
-static void connection_begin_greeting(connection_end_t *end, uint16_t event,
-                                      trp_mock_packet_kind_t answer)
+static void connection_begin_greeting(connection_end_t *end, uint16_t event, trp_mock_packet_kind_t answer)
 {
     end->state = CONNECTION_GREETING;
     end->descriptor = trp_descriptor_open(TRP_DESCRIPTOR_SOCKET);
@@ -403,8 +396,7 @@ static void connection_accept(connection_end_t *end)
     }
     if (end->socket->is_stream) {
         trp_mock_socket_t *listener = end->socket;
-        end->socket = trp_mock_stream_create(trp_descriptor_open(TRP_DESCRIPTOR_STREAM),
-                                             listener->context->process);
+        end->socket = trp_mock_stream_create(trp_descriptor_open(TRP_DESCRIPTOR_STREAM), listener->context->process);
         trp_list_push_back(&listener->context->sockets, &end->socket->link);
         trp_descriptor_signal(listener->signal, 1);
         end->socket->end = end;
@@ -558,8 +550,7 @@ bool trp_connections_listen(trp_mock_socket_t *router)
     return true;
 }
 
-static void connection_init_end(connection_t *connection, connection_end_t *end,
-                                trp_world_host_t *host)
+static void connection_init_end(connection_t *connection, connection_end_t *end, trp_world_host_t *host)
 {
     end->connection = connection;
     end->peer = end == &connection->client ? &connection->server : &connection->client;
@@ -591,8 +582,7 @@ void trp_connections_select(trp_mock_socket_t *router, const void *routing_id, s
     router->end = NULL;
     TRP_LIST_FOREACH (at, &router->accepted) {
         connection_end_t *end = TRP_CONTAINER_OF(at, connection_end_t, link);
-        if (size == sizeof(end->connection->id) &&
-            memcmp(routing_id, &end->connection->id, size) == 0) {
+        if (size == sizeof(end->connection->id) && memcmp(routing_id, &end->connection->id, size) == 0) {
             router->end = end;
             return;
         }
@@ -604,8 +594,7 @@ uint64_t trp_connections_open_len(void)
     uint64_t len = 0;
     TRP_LIST_FOREACH (at, &connection_table.all) {
         const connection_t *connection = TRP_CONTAINER_OF(at, connection_t, link);
-        len += connection->client.state == CONNECTION_OPEN &&
-               connection->server.state == CONNECTION_OPEN &&
+        len += connection->client.state == CONNECTION_OPEN && connection->server.state == CONNECTION_OPEN &&
                connection->client.host != connection->server.host;
     }
     return len;
@@ -623,8 +612,8 @@ static void connection_retime(connection_end_t *end)
         }
         const uint64_t flight = packet->arrives_at - packet->leaves_at;
         const uint64_t duration = connection_duration(connection_route(end), packet);
-        const double share_left = (double)(packet->leaves_at - trp_world.now) /
-                                  (double)(packet->leaves_at - packet->begins_at);
+        const double share_left =
+            (double)(packet->leaves_at - trp_world.now) / (double)(packet->leaves_at - packet->begins_at);
         end->busy_until += share_left < 1 ? (uint64_t)(share_left * (double)duration) : duration;
         packet->leaves_at = end->busy_until;
         packet->begins_at = packet->leaves_at > duration ? packet->leaves_at - duration : 0;
@@ -657,11 +646,9 @@ bool trp_connections_harm(const trp_world_host_t *from, const trp_world_host_t *
     uint64_t seen = 0;
     TRP_LIST_FOREACH (at, &connection_table.all) {
         connection_t *connection = TRP_CONTAINER_OF(at, connection_t, link);
-        if (connection->client.state == CONNECTION_OPEN &&
-            connection->server.state == CONNECTION_OPEN && !connection->is_silenced &&
-            (from == NULL || connection->client.host == from) &&
-            (to == NULL || connection->server.host == to) &&
-            trp_random_below(&trp_world.random, ++seen) == 0) {
+        if (connection->client.state == CONNECTION_OPEN && connection->server.state == CONNECTION_OPEN &&
+            !connection->is_silenced && (from == NULL || connection->client.host == from) &&
+            (to == NULL || connection->server.host == to) && trp_random_below(&trp_world.random, ++seen) == 0) {
             chosen = connection;
         }
     }

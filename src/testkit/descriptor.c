@@ -141,8 +141,7 @@ static int descriptor_number(const trp_descriptor_t *descriptor)
 
 static uint64_t descriptor_deadline(int timeout_ms)
 {
-    return timeout_ms < 0 ? TRP_CLOCK_NEVER
-                          : trp_fiber_deadline(trp_clock_from_ms((uint64_t)timeout_ms));
+    return timeout_ms < 0 ? TRP_CLOCK_NEVER : trp_fiber_deadline(trp_clock_from_ms((uint64_t)timeout_ms));
 }
 
 /* ---- eventfd: always non-blocking ------------------------------------------------------------ */
@@ -206,8 +205,7 @@ int trp_fake_epoll_ctl(int epoll_fd, int operation, int fd, struct epoll_event *
         return trp_fail_with(EPERM);
     }
     TRP_LIST_FOREACH (at, &descriptor->watches) {
-        if (operation == EPOLL_CTL_ADD &&
-            TRP_CONTAINER_OF(at, descriptor_watch_t, link)->epoll == epoll) {
+        if (operation == EPOLL_CTL_ADD && TRP_CONTAINER_OF(at, descriptor_watch_t, link)->epoll == epoll) {
             return trp_fail_with(EEXIST);
         }
     }
@@ -309,14 +307,12 @@ int trp_fake_poll(struct pollfd *fds, nfds_t len, int timeout_ms)
 }
 
 TRP_FAKE(ppoll);
-int trp_fake_ppoll(struct pollfd *fds, nfds_t len, const struct timespec *timeout,
-                   const sigset_t *signals)
+int trp_fake_ppoll(struct pollfd *fds, nfds_t len, const struct timespec *timeout, const sigset_t *signals)
 {
     (void)signals;
     uint64_t deadline = TRP_CLOCK_NEVER;
     if (timeout != NULL) {
-        deadline = trp_fiber_deadline((uint64_t)timeout->tv_sec * TRP_NS_PER_S +
-                                      (uint64_t)timeout->tv_nsec);
+        deadline = trp_fiber_deadline((uint64_t)timeout->tv_sec * TRP_NS_PER_S + (uint64_t)timeout->tv_nsec);
     }
     return descriptor_poll(fds, len, deadline, true);
 }

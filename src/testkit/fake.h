@@ -16,21 +16,21 @@
 #define TRP_FAKE(name) extern typeof(name) trp_fake_##name
 
 /* Defines a replacement that ignores its arguments, and fails with that errno. */
-#define TRP_FAKE_FAILS(name, error)                                                                \
-    long trp_fake_##name(void);                                                                    \
-    long trp_fake_##name(void)                                                                     \
-    {                                                                                              \
-        return trp_fail_with(error);                                                               \
-    }                                                                                              \
+#define TRP_FAKE_FAILS(name, error)                                                                                    \
+    long trp_fake_##name(void);                                                                                        \
+    long trp_fake_##name(void)                                                                                         \
+    {                                                                                                                  \
+        return trp_fail_with(error);                                                                                   \
+    }                                                                                                                  \
     long trp_fake_##name(void)
 
 /* Defines a replacement that ignores its arguments, and returns 0. */
-#define TRP_FAKE_SUCCEEDS(name)                                                                    \
-    int trp_fake_##name(void);                                                                     \
-    int trp_fake_##name(void)                                                                      \
-    {                                                                                              \
-        return 0;                                                                                  \
-    }                                                                                              \
+#define TRP_FAKE_SUCCEEDS(name)                                                                                        \
+    int trp_fake_##name(void);                                                                                         \
+    int trp_fake_##name(void)                                                                                          \
+    {                                                                                                                  \
+        return 0;                                                                                                      \
+    }                                                                                                                  \
     int trp_fake_##name(void)
 
 static inline int trp_fail_with(int error)

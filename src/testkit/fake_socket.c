@@ -38,8 +38,7 @@ typedef struct socket_answer {
 static struct addrinfo *socket_answer_v4(uint32_t ip, uint16_t port, struct addrinfo *next)
 {
     socket_answer_t *answer = trp_world_alloc(sizeof(*answer));
-    answer->address.v4 = (struct sockaddr_in){
-        .sin_family = AF_INET, .sin_port = htons(port), .sin_addr = {htonl(ip)}};
+    answer->address.v4 = (struct sockaddr_in){.sin_family = AF_INET, .sin_port = htons(port), .sin_addr = {htonl(ip)}};
     answer->info = (struct addrinfo){.ai_family = AF_INET,
                                      .ai_socktype = SOCK_STREAM,
                                      .ai_addrlen = sizeof(answer->address.v4),
@@ -51,8 +50,7 @@ static struct addrinfo *socket_answer_v4(uint32_t ip, uint16_t port, struct addr
 static struct addrinfo *socket_answer_v6(const struct in6_addr *ip, uint16_t port)
 {
     socket_answer_t *answer = TRP_CONTAINER_OF(socket_answer_v4(0, 0, NULL), socket_answer_t, info);
-    answer->address.v6 =
-        (struct sockaddr_in6){.sin6_family = AF_INET6, .sin6_port = htons(port), .sin6_addr = *ip};
+    answer->address.v6 = (struct sockaddr_in6){.sin6_family = AF_INET6, .sin6_port = htons(port), .sin6_addr = *ip};
     answer->info.ai_family = AF_INET6;
     answer->info.ai_addrlen = sizeof(answer->address.v6);
     return &answer->info;
@@ -94,8 +92,7 @@ int trp_fake_getaddrinfo(const char *name, const char *service, const struct add
         *ret_infos = socket_answer_v6(&v6, port);
         return 0;
     }
-    if (hints != NULL &&
-        ((hints->ai_flags & AI_NUMERICHOST) != 0 || hints->ai_family == AF_INET6)) {
+    if (hints != NULL && ((hints->ai_flags & AI_NUMERICHOST) != 0 || hints->ai_family == AF_INET6)) {
         return EAI_NONAME;
     }
     return socket_look_up(name, port, ret_infos);
@@ -176,8 +173,7 @@ static struct trp_mock_connection_end *socket_end(int fd)
     if (descriptor != NULL && descriptor->kind == TRP_DESCRIPTOR_STREAM) {
         return ((trp_mock_socket_t *)descriptor->owner)->end;
     }
-    return descriptor != NULL && descriptor->kind == TRP_DESCRIPTOR_SOCKET ? descriptor->owner
-                                                                           : NULL;
+    return descriptor != NULL && descriptor->kind == TRP_DESCRIPTOR_SOCKET ? descriptor->owner : NULL;
 }
 
 TRP_FAKE(shutdown);
@@ -198,8 +194,7 @@ int trp_fake_getsockopt(int fd, int level, int option, void *ret_value, socklen_
         return -1;
     }
     const trp_connection_counts_t counts = trp_connections_count(socket_end(fd));
-    const struct tcp_info info = {.tcpi_bytes_received = counts.received,
-                                  .tcpi_bytes_acked = counts.acked};
+    const struct tcp_info info = {.tcpi_bytes_received = counts.received, .tcpi_bytes_acked = counts.acked};
     if (*size >= sizeof(info)) {
         *size = (socklen_t)sizeof(info);
     }
@@ -216,8 +211,7 @@ int trp_fake_ioctl(int fd, unsigned long request, ...)
     const trp_connection_counts_t counts = trp_connections_count(socket_end(fd));
     va_list arguments;
     va_start(arguments, request);
-    *va_arg(arguments, int *) =
-        (int)(request == FIONREAD ? counts.unread : counts.sent - counts.acked);
+    *va_arg(arguments, int *) = (int)(request == FIONREAD ? counts.unread : counts.sent - counts.acked);
     va_end(arguments);
     return 0;
 }

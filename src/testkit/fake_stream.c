@@ -19,8 +19,7 @@
 static trp_mock_socket_t *stream_find(int fd)
 {
     const trp_descriptor_t *descriptor = trp_descriptor_find(fd);
-    return descriptor != NULL && descriptor->kind == TRP_DESCRIPTOR_STREAM ? descriptor->owner
-                                                                           : NULL;
+    return descriptor != NULL && descriptor->kind == TRP_DESCRIPTOR_STREAM ? descriptor->owner : NULL;
 }
 
 TRP_FAKE(listen);
@@ -36,8 +35,7 @@ int trp_fake_listen(int fd, int backlog TRP_UNUSED)
 }
 
 int trp_fake_accept4(int fd, void *ret_address, void *ret_size, int flags);
-int trp_fake_accept4(int fd, void *ret_address TRP_UNUSED, void *ret_size TRP_UNUSED,
-                     int flags TRP_UNUSED)
+int trp_fake_accept4(int fd, void *ret_address TRP_UNUSED, void *ret_size TRP_UNUSED, int flags TRP_UNUSED)
 {
     trp_mock_socket_t *listener = stream_find(fd);
     trp_node_link_t *at = listener != NULL ? trp_list_pop_front(&listener->context->sockets) : NULL;

@@ -32,8 +32,7 @@ static bool faults_matches(uint32_t choice, uint32_t index)
 
 troupe_err_t troupe_sim_drift(troupe_sim_t *sim, uint32_t index, int32_t ppm)
 {
-    if (!faults_is_choice(sim, index) || ppm > FAULTS_DRIFT_PPM_MAX ||
-        ppm < -FAULTS_DRIFT_PPM_MAX) {
+    if (!faults_is_choice(sim, index) || ppm > FAULTS_DRIFT_PPM_MAX || ppm < -FAULTS_DRIFT_PPM_MAX) {
         return TROUPE_EINVAL;
     }
     for (uint32_t i = 0; i < trp_world.hosts_len; i++) {
@@ -44,8 +43,7 @@ troupe_err_t troupe_sim_drift(troupe_sim_t *sim, uint32_t index, int32_t ppm)
     return TROUPE_OK;
 }
 
-troupe_err_t troupe_sim_name_service(troupe_sim_t *sim, uint32_t index, uint32_t delay_ms,
-                                     bool fails)
+troupe_err_t troupe_sim_name_service(troupe_sim_t *sim, uint32_t index, uint32_t delay_ms, bool fails)
 {
     if (!faults_is_choice(sim, index)) {
         return TROUPE_EINVAL;
@@ -183,8 +181,8 @@ static uint32_t faults_end(uint32_t choice)
     return choice == TROUPE_SIM_ALL ? trp_world.hosts_len : choice + 1;
 }
 
-static troupe_err_t faults_set_routes(const troupe_sim_t *sim, uint32_t from, uint32_t to,
-                                      faults_field_t field, uint64_t value)
+static troupe_err_t faults_set_routes(const troupe_sim_t *sim, uint32_t from, uint32_t to, faults_field_t field,
+                                      uint64_t value)
 {
     if (!faults_is_choice(sim, from) || !faults_is_choice(sim, to)) {
         return TROUPE_EINVAL;
@@ -204,8 +202,7 @@ troupe_err_t troupe_sim_delay(troupe_sim_t *sim, uint32_t from, uint32_t to, uin
     return faults_set_routes(sim, from, to, FAULTS_DELAY, trp_clock_from_ms(delay_ms));
 }
 
-troupe_err_t troupe_sim_bandwidth(troupe_sim_t *sim, uint32_t from, uint32_t to,
-                                  uint64_t bytes_per_s)
+troupe_err_t troupe_sim_bandwidth(troupe_sim_t *sim, uint32_t from, uint32_t to, uint64_t bytes_per_s)
 {
     return faults_set_routes(sim, from, to, FAULTS_BANDWIDTH, bytes_per_s);
 }
@@ -240,8 +237,7 @@ troupe_err_t troupe_sim_partition(troupe_sim_t *sim, const uint32_t *side, size_
     return TROUPE_OK;
 }
 
-troupe_err_t troupe_sim_firewall(troupe_sim_t *sim, uint32_t from, uint32_t to,
-                                 troupe_sim_firewall_t rule)
+troupe_err_t troupe_sim_firewall(troupe_sim_t *sim, uint32_t from, uint32_t to, troupe_sim_firewall_t rule)
 {
     if ((uint32_t)rule > TROUPE_SIM_REJECT) {
         return TROUPE_EINVAL;
@@ -268,9 +264,8 @@ static troupe_err_t faults_harm(const troupe_sim_t *sim, uint32_t from, uint32_t
     if (!faults_is_choice(sim, from) || !faults_is_choice(sim, to)) {
         return TROUPE_EINVAL;
     }
-    bool has_hit =
-        trp_connections_harm(from == TROUPE_SIM_ALL ? NULL : &trp_world.hosts[from],
-                             to == TROUPE_SIM_ALL ? NULL : &trp_world.hosts[to], silently);
+    bool has_hit = trp_connections_harm(from == TROUPE_SIM_ALL ? NULL : &trp_world.hosts[from],
+                                        to == TROUPE_SIM_ALL ? NULL : &trp_world.hosts[to], silently);
     return has_hit ? TROUPE_OK : TROUPE_ENOENT;
 }
 

@@ -330,8 +330,7 @@ static void fiber_make_ready(fiber_t *fiber)
         fiber_list_add(&fiber_scheduler.ready, fiber);
         return;
     }
-    trp_sim_alarm_set(&fiber->alarm, trp_world.now + trp_random_below(&trp_world.random, delay_ns),
-                      fiber_on_processor);
+    trp_sim_alarm_set(&fiber->alarm, trp_world.now + trp_random_below(&trp_world.random, delay_ns), fiber_on_processor);
 }
 
 static void fiber_on_deadline(trp_sim_alarm_t *alarm)

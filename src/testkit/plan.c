@@ -18,11 +18,10 @@
 #define PLAN_STOP_MS 120000u /* For a node that still stops when its plan is over. */
 
 static const char *const plan_names[TRP_FAULT_KINDS] = {
-    "partition",   "cut",           "delay",       "bandwidth",    "break",      "silence",
-    "pause",       "crash",         "stop",        "loss",         "late",       "drift",
-    "dns-slow",    "dns-fail",      "store-delay", "store-outage", "store-loss", "store-full",
-    "store-copy",  "store-restore", "replace",     "scale",        "swap",       "dns-stale",
-    "dns-missing", "blackout",      "slow-cpu",    "readdress"};
+    "partition",   "cut",          "delay",      "bandwidth",   "break",      "silence",       "pause",
+    "crash",       "stop",         "loss",       "late",        "drift",      "dns-slow",      "dns-fail",
+    "store-delay", "store-outage", "store-loss", "store-full",  "store-copy", "store-restore", "replace",
+    "scale",       "swap",         "dns-stale",  "dns-missing", "blackout",   "slow-cpu",      "readdress"};
 
 /* ---- drawing --------------------------------------------------------------------------------- */
 
@@ -31,20 +30,17 @@ static uint32_t plan_draw_duration(trp_random_t *random)
 {
     static const uint32_t bounds[] = {50, 1500, 7000, 14000, 25000};
     uint32_t range = trp_plan_between(random, 0, TRP_ARRAY_LEN(bounds) - 2);
-    return trp_plan_one_in(random, 40) ? 45000
-                                       : trp_plan_between(random, bounds[range], bounds[range + 1]);
+    return trp_plan_one_in(random, 40) ? 45000 : trp_plan_between(random, bounds[range], bounds[range + 1]);
 }
 
 static void plan_draw_nodes(trp_random_t *random, uint32_t nodes, trp_fault_t *fault)
 {
     const uint32_t all = (1u << nodes) - 1;
-    const uint32_t one =
-        1u << (trp_plan_one_in(random, 4) ? 0 : trp_plan_between(random, 0, nodes - 1));
+    const uint32_t one = 1u << (trp_plan_one_in(random, 4) ? 0 : trp_plan_between(random, 0, nodes - 1));
     const uint32_t some = trp_plan_between(random, 1, all - 1);
     if (fault->kind == TRP_FAULT_DNS_MISSING) {
         fault->from = trp_plan_one_in(random, 2) ? one : some;
-        fault->to =
-            trp_plan_one_in(random, 2) ? all & ~fault->from : trp_plan_between(random, 1, all);
+        fault->to = trp_plan_one_in(random, 2) ? all & ~fault->from : trp_plan_between(random, 1, all);
     } else if (fault->kind == TRP_FAULT_BLACKOUT) {
         fault->from = all;
     } else if (fault->kind >= TRP_FAULT_REPLACE && fault->kind <= TRP_FAULT_SWAP) {
@@ -88,8 +84,7 @@ static int32_t plan_draw_value(trp_random_t *random, trp_fault_kind_t kind)
     }
 }
 
-void trp_plan_draw_fault(trp_random_t *random, trp_plan_t *plan, uint32_t nodes,
-                         trp_fault_kind_t kind)
+void trp_plan_draw_fault(trp_random_t *random, trp_plan_t *plan, uint32_t nodes, trp_fault_kind_t kind)
 {
     trp_fault_t fault = {.kind = kind, .value = plan_draw_value(random, kind)};
     fault.duration_ms = plan_draw_duration(random);
@@ -98,11 +93,9 @@ void trp_plan_draw_fault(trp_random_t *random, trp_plan_t *plan, uint32_t nodes,
     if (plan->len > 0 && trp_plan_one_in(random, 3)) { /* Right after another begins or ends. */
         const trp_fault_t *other = &plan->items[trp_plan_between(random, 0, plan->len - 1)];
         bool is_at_end = trp_plan_one_in(random, 2) && other->at_ms + other->duration_ms < 25000;
-        fault.at_ms =
-            other->at_ms + (is_at_end ? other->duration_ms : 0) + trp_plan_between(random, 0, 300);
+        fault.at_ms = other->at_ms + (is_at_end ? other->duration_ms : 0) + trp_plan_between(random, 0, 300);
     }
-    if (plan->len > 0 &&
-        trp_plan_one_in(random, 5)) { /* While the split of the first is decided. */
+    if (plan->len > 0 && trp_plan_one_in(random, 5)) { /* While the split of the first is decided. */
         fault.at_ms = plan->items[0].at_ms + trp_plan_between(random, 4200, 5200);
     }
     if (kind == TRP_FAULT_BREAK || kind == TRP_FAULT_SILENCE || kind == TRP_FAULT_LOSS ||
@@ -121,9 +114,7 @@ void trp_plan_draw_fault(trp_random_t *random, trp_plan_t *plan, uint32_t nodes,
 /* NULL: there is no such kind. */
 static const char *plan_name(uint32_t kind, const char *const *more)
 {
-    return kind < TRP_FAULT_KINDS ? plan_names[kind]
-           : more != NULL         ? more[kind - TRP_FAULT_KINDS]
-                                  : NULL;
+    return kind < TRP_FAULT_KINDS ? plan_names[kind] : more != NULL ? more[kind - TRP_FAULT_KINDS] : NULL;
 }
 
 static const char *plan_digits(uint32_t nodes, char ret_digits[TRP_PLAN_NODES_MAX + 1])
@@ -137,8 +128,7 @@ static const char *plan_digits(uint32_t nodes, char ret_digits[TRP_PLAN_NODES_MA
     return ret_digits;
 }
 
-void trp_plan_format(const trp_plan_t *plan, const char *const *more,
-                     char ret_text[TROUPE_SIM_PLAN_SIZE])
+void trp_plan_format(const trp_plan_t *plan, const char *const *more, char ret_text[TROUPE_SIM_PLAN_SIZE])
 {
     char from[TRP_PLAN_NODES_MAX + 1];
     char to[TRP_PLAN_NODES_MAX + 1];
@@ -146,10 +136,9 @@ void trp_plan_format(const trp_plan_t *plan, const char *const *more,
     for (uint32_t i = 0; i < plan->len; i++) {
         const trp_fault_t *fault = &plan->items[i];
         const size_t used = strlen(ret_text);
-        (void)trp_text_format(ret_text + used, TROUPE_SIM_PLAN_SIZE - used, "%s%s@%u+%u:%s/%s=%d",
-                              i > 0 ? " " : "", plan_name(fault->kind, more), fault->at_ms,
-                              fault->duration_ms, plan_digits(fault->from, from),
-                              plan_digits(fault->to, to), fault->value);
+        (void)trp_text_format(ret_text + used, TROUPE_SIM_PLAN_SIZE - used, "%s%s@%u+%u:%s/%s=%d", i > 0 ? " " : "",
+                              plan_name(fault->kind, more), fault->at_ms, fault->duration_ms,
+                              plan_digits(fault->from, from), plan_digits(fault->to, to), fault->value);
     }
 }
 
@@ -161,8 +150,7 @@ static bool plan_take_word(const char **text, const char *word)
     return is_there;
 }
 
-static bool plan_take_number(const char **text, const char *before, int64_t min, int64_t max,
-                             void *out)
+static bool plan_take_number(const char **text, const char *before, int64_t min, int64_t max, void *out)
 {
     char *end = NULL;
     if (!plan_take_word(text, before)) {
@@ -176,8 +164,7 @@ static bool plan_take_number(const char **text, const char *before, int64_t min,
     return is_good;
 }
 
-static bool plan_take_nodes(const char **text, const char *before, uint32_t len,
-                            uint32_t *ret_nodes)
+static bool plan_take_nodes(const char **text, const char *before, uint32_t len, uint32_t *ret_nodes)
 {
     bool is_there = plan_take_word(text, before);
     for (; **text >= '0' && **text < (char)('0' + len); ++*text) {
@@ -200,25 +187,21 @@ bool trp_plan_parse(const char *text, uint32_t nodes, const char *const *more, t
 {
     bool is_good = true;
     *ret_plan = (trp_plan_t){0};
-    while (is_good && *(text += strspn(text, " \n")) != '\0' &&
-           ret_plan->len < TRP_PLAN_FAULTS_MAX) {
+    while (is_good && *(text += strspn(text, " \n")) != '\0' && ret_plan->len < TRP_PLAN_FAULTS_MAX) {
         trp_fault_t *fault = &ret_plan->items[ret_plan->len++];
         is_good = plan_take_kind(&text, more, &fault->kind) &&
                   plan_take_number(&text, "@", 0, PLAN_TIME_MS_MAX, &fault->at_ms) &&
                   plan_take_number(&text, "+", 0, PLAN_TIME_MS_MAX, &fault->duration_ms) &&
-                  plan_take_nodes(&text, ":", nodes, &fault->from) &&
-                  plan_take_nodes(&text, "/", nodes, &fault->to) &&
+                  plan_take_nodes(&text, ":", nodes, &fault->from) && plan_take_nodes(&text, "/", nodes, &fault->to) &&
                   plan_take_number(&text, "=", fault->kind == TRP_FAULT_DRIFT ? -PLAN_DRIFT_MAX : 0,
-                                   fault->kind == TRP_FAULT_DRIFT ? PLAN_DRIFT_MAX : PLAN_VALUE_MAX,
-                                   &fault->value);
+                                   fault->kind == TRP_FAULT_DRIFT ? PLAN_DRIFT_MAX : PLAN_VALUE_MAX, &fault->value);
     }
     return is_good && *text == '\0';
 }
 
 /* ---- shrinking ------------------------------------------------------------------------------- */
 
-void trp_plan_shrink(trp_plan_t *plan, bool (*fails)(const trp_plan_t *plan, void *user),
-                     void *user)
+void trp_plan_shrink(trp_plan_t *plan, bool (*fails)(const trp_plan_t *plan, void *user), void *user)
 {
     for (bool has_shrunk = true; has_shrunk;) {
         has_shrunk = false;
@@ -298,8 +281,7 @@ static void plan_begin(trp_plan_player_t *player, const trp_fault_t *fault, uint
 }
 
 /* The sum of the values of the active faults of that kind; with `counts`, their number. */
-static int32_t plan_sum(const trp_plan_player_t *player, trp_fault_kind_t kind, uint32_t from,
-                        uint32_t to, bool counts)
+static int32_t plan_sum(const trp_plan_player_t *player, trp_fault_kind_t kind, uint32_t from, uint32_t to, bool counts)
 {
     int32_t sum = 0;
     for (uint32_t i = 0; i < player->plan->len; i++) {
@@ -338,27 +320,21 @@ static void plan_set_host(const trp_plan_player_t *player, uint32_t i)
     troupe_sim_t *sim = player->sim;
     trp_world_host_t *host = &trp_world.hosts[i];
     trp_world_set_stale(host, trp_plan_has(player, TRP_FAULT_DNS_STALE, i));
-    host->wake_delay_ns =
-        trp_clock_from_ms((uint64_t)plan_sum(player, TRP_FAULT_SLOW_CPU, i, i, false));
+    host->wake_delay_ns = trp_clock_from_ms((uint64_t)plan_sum(player, TRP_FAULT_SLOW_CPU, i, i, false));
     for (uint32_t to = 0; to < trp_world.hosts_len; to++) {
         host->routes[to].is_name_missing = plan_sum(player, TRP_FAULT_DNS_MISSING, i, to, true) > 0;
         int32_t cuts = plan_sum(player, TRP_FAULT_PARTITION, i, to, true) +
-                       plan_sum(player, TRP_FAULT_CUT, i, to, true) +
-                       trp_plan_has(player, TRP_FAULT_BLACKOUT, i) +
+                       plan_sum(player, TRP_FAULT_CUT, i, to, true) + trp_plan_has(player, TRP_FAULT_BLACKOUT, i) +
                        trp_plan_has(player, TRP_FAULT_BLACKOUT, to);
         (void)!troupe_sim_cut(sim, i, to, cuts > 0);
-        (void)!troupe_sim_delay(sim, i, to,
-                                (uint32_t)plan_sum(player, TRP_FAULT_DELAY, i, to, false));
-        (void)!troupe_sim_bandwidth(sim, i, to,
-                                    (uint64_t)plan_sum(player, TRP_FAULT_BANDWIDTH, i, to, false));
+        (void)!troupe_sim_delay(sim, i, to, (uint32_t)plan_sum(player, TRP_FAULT_DELAY, i, to, false));
+        (void)!troupe_sim_bandwidth(sim, i, to, (uint64_t)plan_sum(player, TRP_FAULT_BANDWIDTH, i, to, false));
     }
-    int32_t lookup_ms = plan_sum(player, TRP_FAULT_DNS_SLOW, i, i, false) +
-                        plan_sum(player, TRP_FAULT_DNS_FAIL, i, i, false);
-    (void)!troupe_sim_name_service(sim, i, (uint32_t)lookup_ms,
-                                   trp_plan_has(player, TRP_FAULT_DNS_FAIL, i));
+    int32_t lookup_ms =
+        plan_sum(player, TRP_FAULT_DNS_SLOW, i, i, false) + plan_sum(player, TRP_FAULT_DNS_FAIL, i, i, false);
+    (void)!troupe_sim_name_service(sim, i, (uint32_t)lookup_ms, trp_plan_has(player, TRP_FAULT_DNS_FAIL, i));
     (void)!troupe_sim_drift(sim, i, plan_sum(player, TRP_FAULT_DRIFT, i, i, false));
-    (void)!troupe_sim_store_delay(sim, i,
-                                  (uint32_t)plan_sum(player, TRP_FAULT_STORE_DELAY, i, i, false));
+    (void)!troupe_sim_store_delay(sim, i, (uint32_t)plan_sum(player, TRP_FAULT_STORE_DELAY, i, i, false));
     (void)!troupe_sim_store_outage(sim, i, trp_plan_has(player, TRP_FAULT_STORE_OUTAGE, i));
 }
 
@@ -374,13 +350,11 @@ static void plan_set_store(trp_plan_player_t *player, const trp_fault_t *fault, 
         (void)!troupe_sim_store_full(sim, is_full);
     } else if (fault->kind == TRP_FAULT_STORE_RESTORE && is_begin) {
         (void)!troupe_sim_store_backup(sim);
-    } else if (fault->kind == TRP_FAULT_STORE_RESTORE &&
-               troupe_sim_store_restore(sim) == TROUPE_OK) {
+    } else if (fault->kind == TRP_FAULT_STORE_RESTORE && troupe_sim_store_restore(sim) == TROUPE_OK) {
         player->restored_ms = troupe_sim_now_ms(sim);
     }
     for (uint32_t i = 0; fault->kind == TRP_FAULT_STORE_COPY && i < trp_world.hosts_len; i++) {
-        if (plan_hits(fault->from, i) &&
-            (is_begin || !trp_plan_has(player, TRP_FAULT_STORE_COPY, i))) {
+        if (plan_hits(fault->from, i) && (is_begin || !trp_plan_has(player, TRP_FAULT_STORE_COPY, i))) {
             (void)!troupe_sim_store_copy(sim, i, is_begin);
         }
     }
@@ -424,8 +398,7 @@ uint64_t trp_plan_play(trp_plan_player_t *player)
 
 /* ---- public ---------------------------------------------------------------------------------- */
 
-troupe_err_t troupe_sim_plan_draw(uint64_t seed, uint32_t nodes, const char *kinds,
-                                  char ret_plan[TROUPE_SIM_PLAN_SIZE])
+troupe_err_t troupe_sim_plan_draw(uint64_t seed, uint32_t nodes, const char *kinds, char ret_plan[TROUPE_SIM_PLAN_SIZE])
 {
     uint32_t choices[TRP_PLAN_FAULTS_MAX];
     uint32_t len = 0;
@@ -443,8 +416,7 @@ troupe_err_t troupe_sim_plan_draw(uint64_t seed, uint32_t nodes, const char *kin
     trp_random_t random;
     trp_random_seed(&random, ~seed);
     for (uint32_t left = trp_plan_between(&random, 1, PLAN_DRAWN_MAX); left > 0; left--) {
-        trp_plan_draw_fault(&random, &plan, nodes,
-                            (trp_fault_kind_t)choices[trp_random_below(&random, len)]);
+        trp_plan_draw_fault(&random, &plan, nodes, (trp_fault_kind_t)choices[trp_random_below(&random, len)]);
     }
     trp_plan_format(&plan, NULL, ret_plan);
     return TROUPE_OK;
@@ -473,8 +445,7 @@ static troupe_err_t plan_keep_processes(const trp_plan_player_t *player)
 troupe_err_t troupe_sim_plan_run(troupe_sim_t *sim, const char *text)
 {
     trp_plan_t plan;
-    const uint32_t nodes =
-        trp_world.hosts_len < TRP_PLAN_NODES_MAX ? trp_world.hosts_len : TRP_PLAN_NODES_MAX;
+    const uint32_t nodes = trp_world.hosts_len < TRP_PLAN_NODES_MAX ? trp_world.hosts_len : TRP_PLAN_NODES_MAX;
     if (sim == NULL || text == NULL || !trp_plan_parse(text, nodes, NULL, &plan)) {
         return TROUPE_EINVAL;
     }
@@ -486,9 +457,7 @@ troupe_err_t troupe_sim_plan_run(troupe_sim_t *sim, const char *text)
             return err;
         }
         const uint64_t now = troupe_sim_now_ms(sim);
-        troupe_sim_sleep(sim, next <= now                 ? 0
-                              : next - now < PLAN_STEP_MS ? next - now
-                                                          : PLAN_STEP_MS);
+        troupe_sim_sleep(sim, next <= now ? 0 : next - now < PLAN_STEP_MS ? next - now : PLAN_STEP_MS);
         late_ms += next == UINT64_MAX ? PLAN_STEP_MS : 0;
     }
     return TROUPE_ETIMEOUT;
@@ -507,8 +476,8 @@ static bool plan_test_fails(const trp_plan_t *plan, void *user)
     return test->fails(text, test->user);
 }
 
-troupe_err_t troupe_sim_plan_shrink(char text[TROUPE_SIM_PLAN_SIZE],
-                                    bool (*fails)(const char *plan, void *user), void *user)
+troupe_err_t troupe_sim_plan_shrink(char text[TROUPE_SIM_PLAN_SIZE], bool (*fails)(const char *plan, void *user),
+                                    void *user)
 {
     trp_plan_t plan;
     if (text == NULL || fails == NULL || !trp_plan_parse(text, TRP_PLAN_NODES_MAX, NULL, &plan)) {

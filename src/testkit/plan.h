@@ -41,14 +41,14 @@ typedef enum trp_fault_kind {
     TRP_FAULT_STORE_FULL,    /* For all nodes, as is the restore. */
     TRP_FAULT_STORE_COPY,    /* The nodes reach a copy from the fault's beginning. */
     TRP_FAULT_STORE_RESTORE, /* A backup at the beginning, which is restored at the end. */
-    TRP_FAULT_REPLACE, /* The machine vanishes. At the end, the node starts at a new address, without files. */
-    TRP_FAULT_SCALE,       /* The same, after an orderly stop. */
-    TRP_FAULT_SWAP,        /* A crash, after which the nodes have one another's addresses. */
-    TRP_FAULT_DNS_STALE,   /* Lookups give the answers of the fault's beginning. */
-    TRP_FAULT_DNS_MISSING, /* For FROM, the names of TO do not exist. */
-    TRP_FAULT_BLACKOUT,    /* FROM reaches no node. */
-    TRP_FAULT_SLOW_CPU,    /* VALUE: milliseconds that a thread may wait for a processor. */
-    TRP_FAULT_READDRESS,   /* As a swap, but the processes go on. */
+    TRP_FAULT_REPLACE,       /* The machine vanishes. At the end, the node starts at a new address, without files. */
+    TRP_FAULT_SCALE,         /* The same, after an orderly stop. */
+    TRP_FAULT_SWAP,          /* A crash, after which the nodes have one another's addresses. */
+    TRP_FAULT_DNS_STALE,     /* Lookups give the answers of the fault's beginning. */
+    TRP_FAULT_DNS_MISSING,   /* For FROM, the names of TO do not exist. */
+    TRP_FAULT_BLACKOUT,      /* FROM reaches no node. */
+    TRP_FAULT_SLOW_CPU,      /* VALUE: milliseconds that a thread may wait for a processor. */
+    TRP_FAULT_READDRESS,     /* As a swap, but the processes go on. */
     TRP_FAULT_KINDS,
 } trp_fault_kind_t;
 
@@ -68,8 +68,7 @@ typedef struct trp_plan {
 
 static inline bool trp_fault_ends_process(uint32_t kind)
 {
-    return (kind >= TRP_FAULT_CRASH && kind <= TRP_FAULT_LOSS) ||
-           (kind >= TRP_FAULT_REPLACE && kind <= TRP_FAULT_SWAP);
+    return (kind >= TRP_FAULT_CRASH && kind <= TRP_FAULT_LOSS) || (kind >= TRP_FAULT_REPLACE && kind <= TRP_FAULT_SWAP);
 }
 
 static inline uint32_t trp_plan_between(trp_random_t *random, uint32_t low, uint32_t high)
@@ -83,19 +82,15 @@ static inline bool trp_plan_one_in(trp_random_t *random, uint32_t chances)
 }
 
 /* Adds a random fault of that kind. The plan has room, and there are at least two nodes. */
-void trp_plan_draw_fault(trp_random_t *random, trp_plan_t *plan, uint32_t nodes,
-                         trp_fault_kind_t kind);
+void trp_plan_draw_fault(trp_random_t *random, trp_plan_t *plan, uint32_t nodes, trp_fault_kind_t kind);
 
 /* `more` names the caller's own kinds, and ends with NULL. It may be NULL. */
-void trp_plan_format(const trp_plan_t *plan, const char *const *more,
-                     char ret_text[TROUPE_SIM_PLAN_SIZE]);
+void trp_plan_format(const trp_plan_t *plan, const char *const *more, char ret_text[TROUPE_SIM_PLAN_SIZE]);
 /* False: the text is no list of faults for so many nodes. */
-bool trp_plan_parse(const char *text, uint32_t nodes, const char *const *more,
-                    trp_plan_t *ret_plan);
+bool trp_plan_parse(const char *text, uint32_t nodes, const char *const *more, trp_plan_t *ret_plan);
 
 /* Removes faults, and then halves their durations, for as long as the plan fails. */
-void trp_plan_shrink(trp_plan_t *plan, bool (*fails)(const trp_plan_t *plan, void *user),
-                     void *user);
+void trp_plan_shrink(trp_plan_t *plan, bool (*fails)(const trp_plan_t *plan, void *user), void *user);
 
 /* Applies a plan as time passes. Faults may overlap, so the state of the world is recomputed from all faults
  * whenever one begins or ends. The caller starts and pauses the processes. */

@@ -25,8 +25,7 @@
 
 /* ---- the program of a process ---------------------------------------------------------------- */
 
-static void program_on_state(troupe_node_t *node, troupe_node_state_t state, troupe_err_t reason,
-                             void *user)
+static void program_on_state(troupe_node_t *node, troupe_node_state_t state, troupe_err_t reason, void *user)
 {
     trp_program_t *program = user;
     if (program->on_state != NULL) {
@@ -79,8 +78,7 @@ static troupe_err_t program_run_node(trp_program_t *program, troupe_node_t *node
 {
     const troupe_sim_options_t *options = &program->sim->options;
     const uint32_t index = program->process.host->index;
-    troupe_err_t err =
-        options->on_create != NULL ? options->on_create(index, node, options->user) : TROUPE_OK;
+    troupe_err_t err = options->on_create != NULL ? options->on_create(index, node, options->user) : TROUPE_OK;
     if (err == TROUPE_OK) {
         err = troupe_node_start(node);
     }
@@ -93,8 +91,7 @@ static troupe_err_t program_run_node(trp_program_t *program, troupe_node_t *node
         program->node = node;
         program->has_started = true;
         trp_fiber_wake(program);
-        while (!program->must_stop && program->ended != TROUPE_NODE_LEFT &&
-               !program_rejoins(program)) {
+        while (!program->must_stop && program->ended != TROUPE_NODE_LEFT && !program_rejoins(program)) {
             (void)trp_fiber_wait(program, TRP_CLOCK_NEVER);
         }
         program->node = NULL;
@@ -121,8 +118,7 @@ static void *program_main(void *argument)
         troupe_node_options_t options;
         err = program_configure(program, &options);
         if (err == TROUPE_OK) {
-            err = node == NULL ? troupe_node_create(&options, &node)
-                               : troupe_node_recreate(&options, &node);
+            err = node == NULL ? troupe_node_create(&options, &node) : troupe_node_recreate(&options, &node);
         }
         if (err == TROUPE_OK) {
             err = program_run_node(program, node);
@@ -141,10 +137,9 @@ static void simulation_write_addresses(troupe_sim_t *sim, uint32_t index)
 {
     trp_simulation_node_t *node = &sim->nodes[index];
     const uint32_t ip = trp_world_own_ip(&trp_world.hosts[index]);
-    (void)trp_text_format(node->bind, sizeof(node->bind), "%u.%u.%u.%u:%u", ip >> 24,
-                          ip >> 16 & 0xffu, ip >> 8 & 0xffu, ip & 0xffu, SIMULATION_PORT);
-    (void)trp_text_format(node->advertise, sizeof(node->advertise), "node%u:%u", index,
-                          SIMULATION_PORT);
+    (void)trp_text_format(node->bind, sizeof(node->bind), "%u.%u.%u.%u:%u", ip >> 24, ip >> 16 & 0xffu, ip >> 8 & 0xffu,
+                          ip & 0xffu, SIMULATION_PORT);
+    (void)trp_text_format(node->advertise, sizeof(node->advertise), "node%u:%u", index, SIMULATION_PORT);
     if (!sim->options.use_names) {
         (void)trp_text_copy(node->advertise, sizeof(node->advertise), node->bind);
     }
@@ -168,8 +163,7 @@ troupe_err_t troupe_sim_create(const troupe_sim_options_t *options, troupe_sim_t
         simulation_write_addresses(sim, i);
     }
     for (size_t i = 0; i < TRP_ARRAY_LEN(sim->seeds); i++) {
-        (void)trp_text_copy(sim->seed_texts[i], sizeof(sim->seed_texts[i]),
-                            sim->nodes[i].advertise);
+        (void)trp_text_copy(sim->seed_texts[i], sizeof(sim->seed_texts[i]), sim->nodes[i].advertise);
         sim->seeds[i] = sim->seed_texts[i];
     }
     trp_fibers_open();
@@ -300,13 +294,11 @@ troupe_err_t troupe_sim_start_all(troupe_sim_t *sim)
 
 troupe_node_t *troupe_sim_node(const troupe_sim_t *sim, uint32_t index)
 {
-    const trp_program_t *program =
-        trp_simulation_has(sim, index) ? trp_simulation_program(sim, index) : NULL;
+    const trp_program_t *program = trp_simulation_has(sim, index) ? trp_simulation_program(sim, index) : NULL;
     return program != NULL ? program->node : NULL;
 }
 
-troupe_err_t troupe_sim_write_file(troupe_sim_t *sim, uint32_t index, const char *path,
-                                   const char *text)
+troupe_err_t troupe_sim_write_file(troupe_sim_t *sim, uint32_t index, const char *path, const char *text)
 {
     if (!trp_simulation_has(sim, index) || path == NULL) {
         return TROUPE_EINVAL;
@@ -374,8 +366,8 @@ static void *simulation_thread_main(void *argument)
     return NULL;
 }
 
-troupe_err_t troupe_sim_thread(troupe_sim_t *sim, uint32_t index,
-                               void (*run)(troupe_node_t *node, void *user), void *user)
+troupe_err_t troupe_sim_thread(troupe_sim_t *sim, uint32_t index, void (*run)(troupe_node_t *node, void *user),
+                               void *user)
 {
     trp_program_t *program = NULL;
     TROUPE_TRY(run != NULL ? simulation_find(sim, index, &program) : TROUPE_EINVAL);

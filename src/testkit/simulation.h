@@ -19,11 +19,11 @@ typedef struct trp_program {
     trp_node_link_t link; /* In the simulation's list. */
     trp_process_t process;
     troupe_sim_t *sim;
-    troupe_node_t *node;       /* NULL unless it has started and is not stopping. */
-    troupe_node_t *starting;   /* The node, during on_start. */
-    uint32_t threads;          /* Application threads that have not returned. */
-    uint32_t borrowers;        /* Calls of probes that use `node`. It is not stopped under them. */
-    troupe_node_state_t ended; /* DOWN or LEFT, once the node has said so. */
+    troupe_node_t *node;           /* NULL unless it has started and is not stopping. */
+    troupe_node_t *starting;       /* The node, during on_start. */
+    uint32_t threads;              /* Application threads that have not returned. */
+    uint32_t borrowers;            /* Calls of probes that use `node`. It is not stopped under them. */
+    troupe_node_state_t ended;     /* DOWN or LEFT, once the node has said so. */
     troupe_node_state_fn on_state; /* The user's. */
     void *on_state_user;
     bool has_started;

@@ -86,8 +86,8 @@ uint64_t trp_world_clock(const trp_world_host_t *host)
     if (host == NULL) {
         return trp_world.now;
     }
-    return host->clock_ns + world_scale(trp_world.now - host->clock_set_ns,
-                                        (uint64_t)(WORLD_MILLION + host->drift_ppm), WORLD_MILLION);
+    return host->clock_ns +
+           world_scale(trp_world.now - host->clock_set_ns, (uint64_t)(WORLD_MILLION + host->drift_ppm), WORLD_MILLION);
 }
 
 uint64_t trp_world_time_of(const trp_world_host_t *host, uint64_t clock_ns)
@@ -138,8 +138,7 @@ static trp_world_host_t *world_balance(void)
 
 trp_world_host_t *trp_world_host_at(trp_world_host_t *from, uint32_t ip)
 {
-    if (ip >> 24 == IN_LOOPBACKNET ||
-        (ip == TRP_WORLD_PRIVATE_IP && from != NULL && from->is_behind_nat)) {
+    if (ip >> 24 == IN_LOOPBACKNET || (ip == TRP_WORLD_PRIVATE_IP && from != NULL && from->is_behind_nat)) {
         return from;
     }
     for (uint32_t i = 0; i < trp_world.hosts_len && ip != 0; i++) {
@@ -154,8 +153,8 @@ uint32_t trp_world_free_ip(void)
 {
     for (;;) {
         const uint32_t len = trp_world.hosts_len;
-        const uint32_t ip = TRP_WORLD_FIRST_IP + len +
-                            (uint32_t)trp_random_below(&trp_world.random, len + WORLD_SPARE_IPS);
+        const uint32_t ip =
+            TRP_WORLD_FIRST_IP + len + (uint32_t)trp_random_below(&trp_world.random, len + WORLD_SPARE_IPS);
         if (trp_world_host_at(NULL, ip) == NULL) {
             return ip;
         }

@@ -25,8 +25,8 @@
 
 #define TRP_WORLD_START_NS UINT64_C(3600000000000) /* Code may take a time of 0 for "never". */
 #define TRP_WORLD_FIRST_IP 0x0a000001u             /* 10.0.0.1 is host 0, until it moves. */
-#define TRP_WORLD_BALANCER_IP 0x0a010001u /* 10.1.0.1 passes each connection to a random host. */
-#define TRP_WORLD_PRIVATE_IP 0xac110002u  /* Every host behind NAT has 172.17.0.2. */
+#define TRP_WORLD_BALANCER_IP 0x0a010001u          /* 10.1.0.1 passes each connection to a random host. */
+#define TRP_WORLD_PRIVATE_IP 0xac110002u           /* Every host behind NAT has 172.17.0.2. */
 
 /* One direction between two hosts. */
 typedef struct trp_world_route {
@@ -61,8 +61,7 @@ typedef struct trp_world_host {
     uint64_t store_delay_ns;
     uint32_t store_answers_to_lose;
     bool store_is_out;
-    troupe_store_t
-        *store_copy; /* What the host reaches in place of the world's database, or NULL. */
+    troupe_store_t *store_copy; /* What the host reaches in place of the world's database, or NULL. */
 } trp_world_host_t;
 
 typedef struct trp_process {

@@ -10,8 +10,7 @@
 
 #include <troupe/troupe.h>
 
-static troupe_err_t blocker_receive(troupe_actor_t *self, void *state,
-                                    const troupe_message_t *message)
+static troupe_err_t blocker_receive(troupe_actor_t *self, void *state, const troupe_message_t *message)
 {
     (void)self;
     (void)state;

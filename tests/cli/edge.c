@@ -17,8 +17,7 @@ static const char *check_file(void *path)
     return access(path, F_OK) == 0 ? "the file exists" : NULL;
 }
 
-static troupe_err_t open_hub(troupe_node_t *node, const char *address,
-                             const troupe_service_t *service)
+static troupe_err_t open_hub(troupe_node_t *node, const char *address, const troupe_service_t *service)
 {
     troupe_hub_options_t options = TROUPE_HUB_OPTIONS_INIT;
     troupe_listener_options_t listener = TROUPE_LISTENER_OPTIONS_INIT;

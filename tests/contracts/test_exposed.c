@@ -20,14 +20,13 @@ static void an_exposed_topic_needs_no_registration(void)
     troupe_hub_heard_t heard;
     troupe_type_t point;
     REQUIRE_OK(troupe_join(TROUPE_WITH(join, .defaults = QUIET), &web));
-    REQUIRE_OK(troupe_join(
-        TROUPE_WITH(join, .seeds = troupe_node_address(web->node), .defaults = QUIET), &game));
+    REQUIRE_OK(troupe_join(TROUPE_WITH(join, .seeds = troupe_node_address(web->node), .defaults = QUIET), &game));
     REQUIRE_OK(troupe_hub_open(web->node, TROUPE_WITH(hub, .name = "hub"), &hub));
     REQUIRE_OK(troupe_hub_expose_topic(hub, "moves.>", TROUPE_WITH(hub_topic, .is_public = true)));
     REQUIRE_OK(troupe_hub_probe_open(hub, NULL, &page));
     REQUIRE_OK(kinds_point_type(game->node, &point));
-    CHECK_OK(troupe_port_publish(game->port, "moves.1", point, &(kinds_point_t){3, 4},
-                                 troupe_detail_size_kinds_point(), WAIT_MS));
+    CHECK_OK(troupe_port_publish(game->port, "moves.1", point, &(kinds_point_t){3, 4}, troupe_detail_size_kinds_point(),
+                                 WAIT_MS));
     REQUIRE_OK(troupe_hub_probe_next(page, WAIT_MS, &heard));
     CHECK_EQ_STR(heard.action, "moves.1");
     CHECK_EQ_STR(heard.data, "{\"x\":3,\"y\":4}");

@@ -43,9 +43,8 @@ static void note_failure(const troupe_log_record_t *record, void *user)
 static troupe_err_t join(const char *seeds, const char *defaults, troupe_joined_t **ret_joined)
 {
     failure[0] = '\0';
-    return troupe_join(TROUPE_WITH(join, .seeds = seeds, .defaults = defaults, .log = note_failure,
-                                   .log_user = failure),
-                       ret_joined);
+    return troupe_join(
+        TROUPE_WITH(join, .seeds = seeds, .defaults = defaults, .log = note_failure, .log_user = failure), ret_joined);
 }
 
 static const troupe_node_options_t *in_force(const troupe_joined_t *joined)
@@ -148,14 +147,12 @@ static void a_failed_join_says_why(void)
     const char *address = troupe_node_address(server->node);
     trp_text_format(taken, sizeof(taken), QUIET "node.bind: %s", address);
     check_fails(NULL, taken, TROUPE_EADDRINUSE, address);
-    trp_text_format(taken, sizeof(taken), SERVER "link.direct: true\nlink.direct_port: %s",
-                    strchr(address, ':') + 1);
+    trp_text_format(taken, sizeof(taken), SERVER "link.direct: true\nlink.direct_port: %s", strchr(address, ':') + 1);
     check_fails(NULL, taken, TROUPE_EADDRINUSE, "change link.direct_port");
     trp_text_format(taken, sizeof(taken), QUIET "monitor.address: %s", address);
     check_fails(address, taken, TROUPE_EADDRINUSE, "change monitor.address");
     check_fails(address, QUIET "cluster.name: shop", TROUPE_ECLUSTER, "yours is shop");
-    check_fails("127.0.0.1:1", QUIET "node.join_timeout_ms: 200", TROUPE_ETIMEOUT,
-                "seed 127.0.0.1:1: ");
+    check_fails("127.0.0.1:1", QUIET "node.join_timeout_ms: 200", TROUPE_ETIMEOUT, "seed 127.0.0.1:1: ");
     check_fails("a..invalid:1", QUIET, TROUPE_ECONFIG, "a..invalid:1");
     check_fails("no port", QUIET, TROUPE_ECONFIG, "cluster.seeds");
     check_fails(NULL, "cluster.nmae: x", TROUPE_ECONFIG, "cluster.name");
@@ -189,10 +186,9 @@ static troupe_err_t join_late(const char *address, uint32_t delay_ms, uint32_t t
     late_seed_t seed = {address, delay_ms, path};
     const int fd = mkstemp(path);
     REQUIRE(dprintf(fd, NO_ROUTE) > 0 && close(fd) == 0);
-    trp_text_format(text, sizeof(text), QUIET "cluster.seeds_file: %s\nnode.join_timeout_ms: %u",
-                    path, timeout_ms);
-    const troupe_err_t err = troupe_join(
-        TROUPE_WITH(join, .defaults = text, .log = supply_seed, .log_user = &seed), &guest);
+    trp_text_format(text, sizeof(text), QUIET "cluster.seeds_file: %s\nnode.join_timeout_ms: %u", path, timeout_ms);
+    const troupe_err_t err =
+        troupe_join(TROUPE_WITH(join, .defaults = text, .log = supply_seed, .log_user = &seed), &guest);
     unlink(path);
     return err;
 }
@@ -215,8 +211,7 @@ static void a_guest_avoids_its_servers_direct_port_and_socket(void)
     char folder[] = "/tmp/troupe-joined-XXXXXX";
     char text[256];
     REQUIRE(mkdtemp(folder) != NULL);
-    const size_t size =
-        trp_text_format(text, sizeof(text), "node.bind: 127.0.0.1:0\nadmin.socket: %s/a\n", folder);
+    const size_t size = trp_text_format(text, sizeof(text), "node.bind: 127.0.0.1:0\nadmin.socket: %s/a\n", folder);
     REQUIRE_OK(join(NULL, text, &server));
     check_fails(NULL, text, TROUPE_EADDRINUSE, "change admin.socket");
     const char *address = troupe_node_address(server->node);
@@ -247,8 +242,7 @@ static void a_join_without_memory_leaks_nothing(void)
     }
 }
 
-static troupe_err_t pricer_init(troupe_actor_t *self, void *state TRP_UNUSED,
-                                const void *args TRP_UNUSED)
+static troupe_err_t pricer_init(troupe_actor_t *self, void *state TRP_UNUSED, const void *args TRP_UNUSED)
 {
     CHECK_ERR(troupe_leave(&server), TROUPE_ETHREAD);
     CHECK_ERR(troupe_topic_subscribe(self, NULL, NULL), TROUPE_EINVAL);
@@ -257,13 +251,11 @@ static troupe_err_t pricer_init(troupe_actor_t *self, void *state TRP_UNUSED,
     CHECK_ERR(troupe_topic_publish(self, NULL, NULL, TROUPE_TYPE_TEXT, "", 0), TROUPE_EINVAL);
     TROUPE_TRY(troupe_topic_subscribe(self, "prices", NULL));
     TROUPE_TRY(troupe_topic_unsubscribe(self, "prices", NULL));
-    return TROUPE_SUBSCRIBE(self, market_quote, "quotes.*",
-                            TROUPE_WITH(subscribe, .group = "pricers"));
+    return TROUPE_SUBSCRIBE(self, market_quote, "quotes.*", TROUPE_WITH(subscribe, .group = "pricers"));
 }
 
 /* Gets neither an acknowledgement nor its own prices. */
-static troupe_err_t pricer_receive(troupe_actor_t *self, void *state TRP_UNUSED,
-                                   const troupe_message_t *message)
+static troupe_err_t pricer_receive(troupe_actor_t *self, void *state TRP_UNUSED, const troupe_message_t *message)
 {
     const market_quote_t *quote = TROUPE_BODY_OF(self, market_quote, message);
     CHECK(quote != NULL && TROUPE_BODY_OF(self, price, message) == NULL);
@@ -280,15 +272,11 @@ static troupe_err_t pricer_receive(troupe_actor_t *self, void *state TRP_UNUSED,
 static void check_price(uint32_t cents)
 {
     troupe_letter_t *letter = NULL;
-    const market_quote_t sent = {
-        .symbol = troupe_text_from("tea"), .price = cents, .place = MARKET_PLACE_NEW_YORK};
-    REQUIRE_OK(troupe_inbox_request(guest->inbox, "quotes.tea", NULL,
-                                    TROUPE_BODY(guest->node, market_quote, &sent), WAIT_MS, &letter,
-                                    &(size_t){1}));
-    const market_quote_t *quote =
-        TROUPE_BODY_OF(guest->node, market_quote, troupe_letter_message(letter));
-    CHECK(quote != NULL && (uint32_t)quote->price == cents &&
-          memcmp(quote->symbol.data, "tea", 3) == 0);
+    const market_quote_t sent = {.symbol = troupe_text_from("tea"), .price = cents, .place = MARKET_PLACE_NEW_YORK};
+    REQUIRE_OK(troupe_inbox_request(guest->inbox, "quotes.tea", NULL, TROUPE_BODY(guest->node, market_quote, &sent),
+                                    WAIT_MS, &letter, &(size_t){1}));
+    const market_quote_t *quote = TROUPE_BODY_OF(guest->node, market_quote, troupe_letter_message(letter));
+    CHECK(quote != NULL && (uint32_t)quote->price == cents && memcmp(quote->symbol.data, "tea", 3) == 0);
     troupe_letter_free(&letter);
     for (int i = 0; i < 2; i++) {
         REQUIRE_OK(troupe_inbox_receive(guest->inbox, WAIT_MS, &letter));
@@ -301,14 +289,12 @@ static void check_price(uint32_t cents)
 /* Over direct lanes, the waiting thread decodes the contract's replies itself. */
 static void typed_messages_cross_nodes_that_number_them_differently(void)
 {
-    static const troupe_behavior_t pricer = {sizeof(pricer), "pricer", .init = pricer_init,
-                                             .receive = pricer_receive};
+    static const troupe_behavior_t pricer = {sizeof(pricer), "pricer", .init = pricer_init, .receive = pricer_receive};
     REQUIRE_OK(join(NULL, SERVER "link.direct: true", &server));
     REQUIRE_OK(troupe_node_spawn(server->node, &pricer, NULL, NULL));
     REQUIRE_OK(join(troupe_node_address(server->node), QUIET "link.direct: true", &guest));
     REQUIRE_OK(TROUPE_REGISTER(guest->node, price));
-    REQUIRE_OK(
-        troupe_inbox_subscribe(guest->inbox, "prices", TROUPE_WITH(subscribe, .cluster = true)));
+    REQUIRE_OK(troupe_inbox_subscribe(guest->inbox, "prices", TROUPE_WITH(subscribe, .cluster = true)));
     for (uint32_t cents = 0; cents < 200; cents++) {
         check_price(cents);
     }
@@ -323,12 +309,9 @@ static void a_type_whose_name_is_taken_is_not_sent(void)
     const market_quote_t quote = MARKET_QUOTE_INIT;
     REQUIRE_OK(join(NULL, QUIET, &server));
     troupe_node_t *node = server->node;
-    REQUIRE_OK(
-        troupe_type_register(node, TROUPE_WITH(type, .name = "market.quote"), &(troupe_type_t){0}));
+    REQUIRE_OK(troupe_type_register(node, TROUPE_WITH(type, .name = "market.quote"), &(troupe_type_t){0}));
     CHECK_ERR(TROUPE_REGISTER(node, market_quote), TROUPE_EEXIST);
-    CHECK_ERR(
-        troupe_port_publish(server->port, "quotes", TROUPE_BODY(node, market_quote, &quote), 0),
-        TROUPE_ETYPE);
+    CHECK_ERR(troupe_port_publish(server->port, "quotes", TROUPE_BODY(node, market_quote, &quote), 0), TROUPE_ETYPE);
     CHECK(TROUPE_BODY_OF(node, market_quote, &(troupe_message_t){.body = ""}) == NULL);
     CHECK(troupe_type_resolve(NULL, price_type).id == 0 && troupe_type_resolve(node, NULL).id == 0);
     CHECK_OK(troupe_leave(&server));
@@ -339,13 +322,10 @@ static troupe_err_t leave_unread(const char *group, const troupe_confirm_options
 {
     troupe_topic_t topic;
     REQUIRE_OK(join(troupe_node_address(server->node), QUIET, &guest));
-    REQUIRE_OK(
-        troupe_inbox_subscribe(guest->inbox, "other", TROUPE_WITH(subscribe, .group = "workers")));
-    REQUIRE_OK(troupe_inbox_subscribe(guest->inbox, "jobs",
-                                      TROUPE_WITH(subscribe, .group = group, .cluster = true)));
+    REQUIRE_OK(troupe_inbox_subscribe(guest->inbox, "other", TROUPE_WITH(subscribe, .group = "workers")));
+    REQUIRE_OK(troupe_inbox_subscribe(guest->inbox, "jobs", TROUPE_WITH(subscribe, .group = group, .cluster = true)));
     REQUIRE_OK(troupe_topic_open(server->node, "jobs", 4, NULL, &topic));
-    REQUIRE_OK(
-        troupe_port_publish_confirmed(server->port, topic, options, TROUPE_TYPE_TEXT, "", 0, NULL));
+    REQUIRE_OK(troupe_port_publish_confirmed(server->port, topic, options, TROUPE_TYPE_TEXT, "", 0, NULL));
     return troupe_leave(&guest);
 }
 
@@ -354,9 +334,9 @@ static void a_leave_reports_lost_jobs_but_no_unread_news(void)
     REQUIRE_OK(join(NULL, SERVER, &server));
     CHECK_OK(leave_unread(NULL, NULL));
     CHECK_ERR(leave_unread("workers", TROUPE_WITH(confirm, .to_groups = true)), TROUPE_ETIMEOUT);
-    CHECK_ERR(leave_unread("workers", TROUPE_WITH(confirm, .to_groups = true,
-                                                  .routing = TROUPE_ROUTING_HASH, .key = 7)),
-              TROUPE_ETIMEOUT);
+    CHECK_ERR(
+        leave_unread("workers", TROUPE_WITH(confirm, .to_groups = true, .routing = TROUPE_ROUTING_HASH, .key = 7)),
+        TROUPE_ETIMEOUT);
     CHECK_OK(troupe_leave(&server));
 }
 
@@ -366,12 +346,11 @@ static void a_leave_reports_a_job_with_a_key_beside_a_plain_subscription(void)
     REQUIRE_OK(join(NULL, SERVER, &server));
     REQUIRE_OK(join(troupe_node_address(server->node), QUIET, &guest));
     REQUIRE_OK(troupe_inbox_subscribe(guest->inbox, "news", NULL));
-    REQUIRE_OK(troupe_inbox_subscribe(guest->inbox, "jobs",
-                                      TROUPE_WITH(subscribe, .group = "workers", .cluster = true)));
+    REQUIRE_OK(
+        troupe_inbox_subscribe(guest->inbox, "jobs", TROUPE_WITH(subscribe, .group = "workers", .cluster = true)));
     REQUIRE_OK(troupe_topic_open(server->node, "jobs", 4, NULL, &topic));
     REQUIRE_OK(troupe_port_publish_confirmed(
-        server->port, topic,
-        TROUPE_WITH(confirm, .to_groups = true, .routing = TROUPE_ROUTING_HASH, .key = 7),
+        server->port, topic, TROUPE_WITH(confirm, .to_groups = true, .routing = TROUPE_ROUTING_HASH, .key = 7),
         TROUPE_TYPE_TEXT, "", 0, NULL));
     CHECK_ERR(troupe_leave(&guest), TROUPE_ETIMEOUT);
     CHECK_OK(troupe_leave(&server));
@@ -380,12 +359,11 @@ static void a_leave_reports_a_job_with_a_key_beside_a_plain_subscription(void)
 static void rejoin_and_reconnect_are_two_names_of_one_option(void)
 {
     REQUIRE_OK(troupe_join(TROUPE_WITH(join, .defaults = SERVER), &server));
-    const char *const defaults[] = {QUIET, QUIET "node.reconnect: false",
-                                    QUIET "node.rejoin: false"};
+    const char *const defaults[] = {QUIET, QUIET "node.reconnect: false", QUIET "node.rejoin: false"};
     for (size_t i = 0; i < TRP_ARRAY_LEN(defaults); i++) {
-        REQUIRE_OK(troupe_join(TROUPE_WITH(join, .seeds = troupe_node_address(server->node),
-                                           .defaults = defaults[i], .reconnect = true),
-                               &guest));
+        REQUIRE_OK(troupe_join(
+            TROUPE_WITH(join, .seeds = troupe_node_address(server->node), .defaults = defaults[i], .reconnect = true),
+            &guest));
         CHECK(in_force(guest)->no_rejoin == (i != 0));
         CHECK_OK(troupe_leave(&guest));
     }
@@ -395,8 +373,7 @@ static void rejoin_and_reconnect_are_two_names_of_one_option(void)
 static void options_in_place_have_all_their_sizes(void)
 {
     const troupe_endpoint_options_t *endpoint = TROUPE_WITH(endpoint, .listener.name = "a");
-    CHECK(endpoint->size == sizeof(*endpoint) &&
-          endpoint->listener.size == sizeof(endpoint->listener));
+    CHECK(endpoint->size == sizeof(*endpoint) && endpoint->listener.size == sizeof(endpoint->listener));
     const troupe_session_options_t *sessions[] = {
         &endpoint->listener.session,
         &TROUPE_WITH(listener, .session.framing.kind = TROUPE_FRAMING_LINE)->session,
@@ -404,11 +381,9 @@ static void options_in_place_have_all_their_sizes(void)
         TROUPE_WITH(session, .behavior = NULL),
     };
     for (size_t i = 0; i < TRP_ARRAY_LEN(sessions); i++) {
-        CHECK(sessions[i]->size == sizeof(*sessions[i]) &&
-              sessions[i]->framing.size == sizeof(troupe_framing_t));
+        CHECK(sessions[i]->size == sizeof(*sessions[i]) && sessions[i]->framing.size == sizeof(troupe_framing_t));
     }
-    CHECK(TROUPE_WITH(audience, .framing.kind = TROUPE_FRAMING_LINE)->framing.size ==
-          sizeof(troupe_framing_t));
+    CHECK(TROUPE_WITH(audience, .framing.kind = TROUPE_FRAMING_LINE)->framing.size == sizeof(troupe_framing_t));
 }
 
 static const check_case_t cases[] = {

@@ -39,14 +39,12 @@ size_t received;
 
 /* Answers with a copy, or with the borrowed message itself. */
 struct Mirror {
-    using protocol =
-        troupe::takes<kinds::scalars(kinds::scalars), kinds::optionals(kinds::optionals),
-                      kinds::lists(kinds::lists), kinds::tree(kinds::tree)>;
+    using protocol = troupe::takes<kinds::scalars(kinds::scalars), kinds::optionals(kinds::optionals),
+                                   kinds::lists(kinds::lists), kinds::tree(kinds::tree)>;
     void start(troupe::context &self) { self.subscribe<kinds::tree>("json"); }
     kinds::scalars on(troupe::context &, const borrowed<kinds::scalars> &it)
     {
-        EXPECT(it.text == "a" && it.color == kinds::color::blue && it.point.y == -7 &&
-               it.ref.id == 2);
+        EXPECT(it.text == "a" && it.color == kinds::color::blue && it.point.y == -7 && it.ref.id == 2);
         return kinds::scalars(it);
     }
     kinds::optionals on(troupe::context &, borrowed<kinds::optionals> it)
@@ -77,13 +75,10 @@ void every_kind_of_field_can_be_borrowed(troupe::node &here, troupe::node &there
     const auto returns = [&](const auto &message) {
         return troupe::pack(here.ask(mirror, message, 1s)) == troupe::pack(message);
     };
-    const std::string tree =
-        R"({"name":"a","left":{"name":"b","children":[{"name":"c"}]},"named":{"d":{"name":"e"}}})";
-    auto lists = troupe::from_json<kinds::lists>(
-        R"({"truths":[false,true],"texts":["a",""],"colors":["red"]})");
+    const std::string tree = R"({"name":"a","left":{"name":"b","children":[{"name":"c"}]},"named":{"d":{"name":"e"}}})";
+    auto lists = troupe::from_json<kinds::lists>(R"({"truths":[false,true],"texts":["a",""],"colors":["red"]})");
     EXPECT(returns(kinds::scalars{.text = "a", .ref = {1, 2}, .color = kinds::color::blue}));
-    EXPECT(returns(
-        troupe::from_json<kinds::optionals>(R"({"text":"","bytes":"AAE=","point":{"x":1}})")));
+    EXPECT(returns(troupe::from_json<kinds::optionals>(R"({"text":"","bytes":"AAE=","point":{"x":1}})")));
     EXPECT(returns(troupe::from_json<kinds::tree>(tree)));
     EXPECT(returns(lists));
     lists.numbers.assign(1000, 60000); /* Too large for the buffers on the stack. */
@@ -117,8 +112,7 @@ struct Repeater {
 
 /* The pools grow whenever the schedule makes a longer backlog, so the best round counts. The simulator
  * allocates for each frame. */
-void a_publish_to_ten_that_borrow_allocates_nothing(troupe_sim_t *sim, troupe::node &here,
-                                                    troupe::node &there)
+void a_publish_to_ten_that_borrow_allocates_nothing(troupe_sim_t *sim, troupe::node &here, troupe::node &there)
 {
     const kinds::tree tree{.name = std::string(long_text), .children = {{}, {}}};
     const auto repeater = here.spawn<Repeater>();

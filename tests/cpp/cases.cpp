@@ -22,9 +22,9 @@ namespace
 
 constexpr auto patience = 20s;
 
-#define EVENTUALLY(condition)                                                                      \
-    for (int tries = 0; !(condition); tries++, usleep(1000)) {                                     \
-        expect(tries < 20000, __FILE__, __LINE__, #condition);                                     \
+#define EVENTUALLY(condition)                                                                                          \
+    for (int tries = 0; !(condition); tries++, usleep(1000)) {                                                         \
+        expect(tries < 20000, __FILE__, __LINE__, #condition);                                                         \
     }
 
 struct Number {
@@ -230,9 +230,8 @@ struct Stage {
     troupe::inbox answers = node.open_inbox();
     troupe::ref<> suspend(const string &order)
     {
-        troupe::check(troupe_port_request(port.raw(), answers.raw(), "news", nullptr,
-                                          troupe::detail::text_type, order.data(), order.size(),
-                                          3600000));
+        troupe::check(troupe_port_request(port.raw(), answers.raw(), "news", nullptr, troupe::detail::text_type,
+                                          order.data(), order.size(), 3600000));
         const auto asked = inbox.receive(patience);
         expect(bool(asked), __FILE__, __LINE__, asked ? "" : (order + ": " + outcome()).c_str());
         return asked.sender();
@@ -385,8 +384,7 @@ void a_poison_comes_after_the_tells_of_its_port(Stage &s)
 
 void a_foreign_message_is_refused_or_counted(Stage &s)
 {
-    const troupe::ref<troupe::takes<Tick(bank::entry), troupe::bytes(troupe::bytes)>> wrong(
-        s.puppet.raw());
+    const troupe::ref<troupe::takes<Tick(bank::entry), troupe::bytes(troupe::bytes)>> wrong(s.puppet.raw());
     s.ask("note");
     EXPECT_ERROR(TROUPE_ETYPE, s.node.ask(wrong, bank::entry{}, patience));
     s.port.tell(wrong, bank::entry{});
@@ -394,8 +392,7 @@ void a_foreign_message_is_refused_or_counted(Stage &s)
     troupe_type_t type{};
     troupe_letter_t *none = nullptr;
     troupe::check(troupe_type_find(s.node.raw(), "bank.account", &type));
-    EXPECT(troupe_inbox_ask(s.inbox.raw(), wrong.raw(), type, "\xc1", 1, 20000, &none) ==
-           TROUPE_EBODY);
+    EXPECT(troupe_inbox_ask(s.inbox.raw(), wrong.raw(), type, "\xc1", 1, 20000, &none) == TROUPE_EBODY);
     EXPECT(none == nullptr);
     EXPECT(s.node.ask(wrong, troupe::bytes(3), patience).size() == 3 && s.ask("notes") == "note");
     EXPECT_ERROR(TROUPE_EBODY, s.node.tell(wrong, bank::entry{.text = string(101, 'x')}));
@@ -529,10 +526,7 @@ struct Courier {
         self.tell(peer, "blocked");
         co_await work;
     }
-    void on(context &self, const bank::account &account) const
-    {
-        self.publish("seen", account.last);
-    }
+    void on(context &self, const bank::account &account) const { self.publish("seen", account.last); }
     void start(context &self) const { self.subscribe<bank::account>("accounts"); }
     void signal(context &self, const troupe_signal_t &) const { self.tell(peer, "ended"); }
 };
@@ -648,11 +642,9 @@ static void settings_reach_their_variables()
     program.setting("my.pause_ms", pause_ms, "");
     const auto check = [&](std::vector<const char *> words) {
         words.insert(words.begin(), {"cases", "--check"});
-        return program.run(int(words.size()), const_cast<char **>(words.data()),
-                           [](troupe::node &) {});
+        return program.run(int(words.size()), const_cast<char **>(words.data()), [](troupe::node &) {});
     };
-    EXPECT(check({"--my.banks=b,c", "--my.wait_ms=2s", "--my.is_open=yes", "--my.tax=0.5",
-                  "--my.floor=-3"}) == 0);
+    EXPECT(check({"--my.banks=b,c", "--my.wait_ms=2s", "--my.is_open=yes", "--my.tax=0.5", "--my.floor=-3"}) == 0);
     EXPECT(banks == std::vector<std::string>{"b", "c"} && name == "kept" && wait.count() == 2000);
     EXPECT(is_open && tax == 0.5 && floor == -3);
     EXPECT(check({"--my.floor=128"}) == 2 && check({}) == 2);

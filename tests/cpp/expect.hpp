@@ -20,10 +20,10 @@ inline void expect(bool holds, const char *file, int line, const char *text)
 
 #define EXPECT(...) expect(bool(__VA_ARGS__), __FILE__, __LINE__, #__VA_ARGS__)
 
-#define EXPECT_ERROR(expected, ...)                                                                \
-    try {                                                                                          \
-        __VA_ARGS__;                                                                               \
-        expect(false, __FILE__, __LINE__, "nothing was thrown");                                   \
-    } catch (const troupe::error &thrown) {                                                        \
-        expect(thrown.code == (expected), __FILE__, __LINE__, thrown.what());                      \
+#define EXPECT_ERROR(expected, ...)                                                                                    \
+    try {                                                                                                              \
+        __VA_ARGS__;                                                                                                   \
+        expect(false, __FILE__, __LINE__, "nothing was thrown");                                                       \
+    } catch (const troupe::error &thrown) {                                                                            \
+        expect(thrown.code == (expected), __FILE__, __LINE__, thrown.what());                                          \
     }

@@ -20,10 +20,7 @@ struct Cents {
 
 struct Clerk {
     using protocol = troupe::takes<Cents(Cents), std::string(std::string)>;
-    void start(troupe::context &self)
-    {
-        self.consume("jobs", "shop", {.tries_max = 1, .results = true});
-    }
+    void start(troupe::context &self) { self.consume("jobs", "shop", {.tries_max = 1, .results = true}); }
     troupe::task<Cents> on(troupe::context &self, Cents price)
     {
         co_await self.sleep(3s);
@@ -64,8 +61,7 @@ void results(troupe::node &node)
     EXPECT(node.ask(node.spawn<Asker>(), Cents{1}, 60s).value == 8);
     EXPECT(node.job_result<Cents>(good, 0s).value == 8);
     EXPECT_ERROR(TROUPE_ETYPE, node.job_result<std::string>(good, 0s));
-    EXPECT(text_of([&] { node.job_result<Cents>(bad, 30s); }).find("too little") !=
-           std::string::npos);
+    EXPECT(text_of([&] { node.job_result<Cents>(bad, 30s); }).find("too little") != std::string::npos);
     EXPECT_ERROR(TROUPE_ENOENT, node.job_result({"jobs", "shop", 9}, 0s));
 }
 
@@ -73,14 +69,13 @@ void schedules(troupe_sim_t *sim, troupe::node &node)
 {
     const auto next = node.schedule("jobs", "ping", "ping", {.every = 1min, .key = "k"});
     EXPECT(next && next == node.schedule("jobs", "ping", "ping", {.every = 1min, .key = "k"}));
-    EXPECT(text_of([&] {
-               node.schedule("jobs", "bad", Cents{1}, {.cron = "0 0 * 13 *"});
-           }).find("month is \"13\"") != std::string::npos);
+    EXPECT(text_of([&] { node.schedule("jobs", "bad", Cents{1}, {.cron = "0 0 * 13 *"}); }).find("month is \"13\"") !=
+           std::string::npos);
     troupe_sim_sleep(sim, 61000);
     EXPECT(node.job_result<std::string>({"jobs", "shop", 3}, 10s) == "ping!");
     const auto all = node.schedules("jobs");
-    EXPECT(all.size() == 1 && all[0].name == "ping" && all[0].options.every == 1min &&
-           all[0].options.key == "k" && all[0].last >= next);
+    EXPECT(all.size() == 1 && all[0].name == "ping" && all[0].options.every == 1min && all[0].options.key == "k" &&
+           all[0].last >= next);
     EXPECT(node.cancel("jobs", "ping") && !node.cancel("jobs", "ping"));
 }
 

@@ -12,5 +12,4 @@ struct Memo {
     std::shared_ptr<int> token;
 };
 
-[[gnu::visibility("default")]] void spawn_in_plugin(troupe::context &parent,
-                                                    troupe::ref<troupe::takes<Memo>> to);
+[[gnu::visibility("default")]] void spawn_in_plugin(troupe::context &parent, troupe::ref<troupe::takes<Memo>> to);

@@ -114,9 +114,7 @@ void a_loss_of_which_the_program_has_heard_fails_no_stop(const char *seed)
 {
     troupe::node first{{"node.bind", seed}};
     first.spawn<Echo>();
-    const auto join = [seed] {
-        return troupe::node{{"cluster.seeds", seed}, {"cluster.guest", "true"}};
-    };
+    const auto join = [seed] { return troupe::node{{"cluster.seeds", seed}, {"cluster.guest", "true"}}; };
     troupe::node guests[] = {join(), join(), join()};
     const auto witness = guests[0].spawn<Witness>();
     troupe::inbox inbox = guests[1].open_inbox();
@@ -144,8 +142,7 @@ int main() // NOLINT(bugprone-exception-escape): an exception fails the test.
 {
     const std::string seed = troupe::node{{"node.bind", "127.0.0.1:0"}}.address();
     a_loss_of_which_the_program_has_heard_fails_no_stop(seed.c_str());
-    std::string words[] = {"reconnect", "--cluster.seeds=" + seed, "--cluster.guest=true",
-                           "--admin.socket=none"};
+    std::string words[] = {"reconnect", "--cluster.seeds=" + seed, "--cluster.guest=true", "--admin.socket=none"};
     char *argv[] = {words[0].data(), words[1].data(), words[2].data(), words[3].data(), nullptr};
     troupe_main_options_t options = TROUPE_MAIN_OPTIONS_INIT;
     options.reconnect = true; // It has no effect, but programs that set it must still compile.

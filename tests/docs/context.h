@@ -35,8 +35,7 @@ extern troupe_ref_t ref, listener, asker;
 extern troupe_topic_t topic;
 extern troupe_type_t type;
 extern const troupe_message_t *message;
-extern const troupe_behavior_t admin_behavior, cart_behavior, chat_behavior, echo_behavior,
-    ticker_behavior;
+extern const troupe_behavior_t admin_behavior, cart_behavior, chat_behavior, echo_behavior, ticker_behavior;
 extern troupe_reply_fn on_reply;
 extern troupe_receive_fn restore;
 extern troupe_log_fn my_log;

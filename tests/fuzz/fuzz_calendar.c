@@ -27,8 +27,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     if (trp_zone_parse(rules, NOW_MS / 1000, &parsed) == TROUPE_OK) {
         rules = trp_buf_view(&parsed);
     }
-    if (trp_cron_parse(trp_view_make(data, (size_t)(end - data)), &cron, &(troupe_problem_t){0}) ==
-        TROUPE_OK) {
+    if (trp_cron_parse(trp_view_make(data, (size_t)(end - data)), &cron, &(troupe_problem_t){0}) == TROUPE_OK) {
         const uint64_t next_ms = trp_cron_next(&cron, rules, NOW_MS);
         if (next_ms != 0 && next_ms <= NOW_MS) {
             abort();

@@ -24,8 +24,7 @@
 /* The library's reader and writer try the fast path on every field. These copies never do. */
 /* NOLINTBEGIN(bugprone-suspicious-include,readability-identifier-naming) */
 #define trp_fast_path_pack(first, last, ...) ((void)(last), (first))
-#define trp_fast_path_unpack(first, last, message, at, end)                                        \
-    ((void)(last), (void)(message), (void)(end), (first))
+#define trp_fast_path_unpack(first, last, message, at, end) ((void)(last), (void)(message), (void)(end), (first))
 typeof(troupe_layout_unpack) general_unpack;
 typeof(troupe_layout_pack) general_pack, general_pack_answer;
 typeof(troupe_layout_check) general_check;
@@ -63,14 +62,14 @@ static void take_fields(trp_view_t *input, troupe_layout_field_t *fields, uint32
     for (uint32_t i = 0; i < len; i++) {
         const uint8_t kind = take(input);
         number = (uint16_t)(number + 1 + take(input));
-        fields[i] = (troupe_layout_field_t){
-            .name = "field",
-            .type = {(troupe_value_t)trp_max(kind & 15u, 1), take(input), NULL, &letters},
-            .offset = i * SLOT_SIZE,
-            .side_offset = i * SLOT_SIZE + VALUE_SIZE,
-            .number = number,
-            .form = kind >> 4 == 1 ? TROUPE_FORM_OPTIONAL : TROUPE_FORM_PLAIN,
-            .has_default = kind >> 4 == 2};
+        fields[i] =
+            (troupe_layout_field_t){.name = "field",
+                                    .type = {(troupe_value_t)trp_max(kind & 15u, 1), take(input), NULL, &letters},
+                                    .offset = i * SLOT_SIZE,
+                                    .side_offset = i * SLOT_SIZE + VALUE_SIZE,
+                                    .number = number,
+                                    .form = kind >> 4 == 1 ? TROUPE_FORM_OPTIONAL : TROUPE_FORM_PLAIN,
+                                    .has_default = kind >> 4 == 2};
     }
 }
 
@@ -83,8 +82,7 @@ static void check_writing(const trp_type_t *type, const void *message)
     size_t expected_size = 0;
     size_t size = 0;
     const troupe_layout_t *layout = type->layout;
-    const troupe_err_t err =
-        general_pack(layout, message, expected, sizeof(expected), &expected_size, NULL);
+    const troupe_err_t err = general_pack(layout, message, expected, sizeof(expected), &expected_size, NULL);
     TRP_ASSERT(troupe_layout_pack(layout, message, packed, sizeof(packed), &size, NULL) == err);
     TRP_ASSERT(size == expected_size && memcmp(packed, expected, size) == 0);
     const bool is_valid = err == TROUPE_OK && size <= type->size_max &&
@@ -122,10 +120,8 @@ static void check_reading(const trp_type_t *type, trp_view_t bytes)
     troupe_problem_t expected_problem;
     troupe_problem_t problem;
     const troupe_layout_t *layout = type->layout;
-    const troupe_err_t err =
-        general_unpack(layout, bytes.data, bytes.size, NULL, expected, &expected_problem);
-    TRP_ASSERT(troupe_layout_unpack(layout, bytes.data, bytes.size, NULL, message, &problem) ==
-               err);
+    const troupe_err_t err = general_unpack(layout, bytes.data, bytes.size, NULL, expected, &expected_problem);
+    TRP_ASSERT(troupe_layout_unpack(layout, bytes.data, bytes.size, NULL, message, &problem) == err);
     TRP_ASSERT(strcmp(problem.text, expected_problem.text) == 0);
     trp_body_t *body = trp_flat_body_decode(&depot, type, bytes, trp_view_make(NULL, 0));
     TRP_ASSERT((body != NULL) == (err == TROUPE_OK && bytes.size <= type->size_max));
@@ -170,13 +166,11 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     }
     trp_view_t input = trp_view_make(data, trp_min(size, MESSAGE_SIZE_MAX));
     troupe_layout_field_t fields[FIELDS_MAX];
-    troupe_layout_t layout = {"message", fields, 1 + take(&input) % FIELDS_MAX,
-                              .defaults = defaults};
+    troupe_layout_t layout = {"message", fields, 1 + take(&input) % FIELDS_MAX, .defaults = defaults};
     layout.size = layout.field_len * SLOT_SIZE;
     layout.size_max = take(&input);
     const uint8_t limit = take(&input);
-    trp_type_t type = {
-        .layout = &layout, .size_max = limit > 0 ? limit : UINT16_MAX, .is_generated = true};
+    trp_type_t type = {.layout = &layout, .size_max = limit > 0 ? limit : UINT16_MAX, .is_generated = true};
     take_fields(&input, fields, layout.field_len);
     type.is_common = trp_fast_path_is_common(&layout, &type.has_text);
     check_reading(&type, input);

@@ -18,20 +18,19 @@
 
 enum {
     STEP_DOUBT = SCRIPT_OWN, /* The node suspects the remote node. */
-    STEP_KEYS, /* The allowed keys change. A: to the peers' and another; B: to that other alone. */
+    STEP_KEYS,               /* The allowed keys change. A: to the peers' and another; B: to that other alone. */
 };
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
 static void allow_keys(trp_link_t *link, uint8_t flags)
 {
-    static const trp_link_key_t allow[] = {{MOCK_KEY},
-                                           {"key-of-some-peer-0123456789-0123456789-0"}};
+    static const trp_link_key_t allow[] = {{MOCK_KEY}, {"key-of-some-peer-0123456789-0123456789-0"}};
     const bool lacks_peers = (flags & SCRIPT_B) != 0;
     const size_t len = (flags & SCRIPT_A) != 0 && !lacks_peers ? 2 : 1;
     trp_key_set_t *keys = NULL;
-    TRP_ASSERT(trp_key_set_create(&link->keys->public_key, &link->keys->secret_key,
-                                  &allow[lacks_peers], len, &keys) == TROUPE_OK);
+    TRP_ASSERT(trp_key_set_create(&link->keys->public_key, &link->keys->secret_key, &allow[lacks_peers], len, &keys) ==
+               TROUPE_OK);
     TRP_ASSERT(trp_keys_reload(link, &keys) == TROUPE_OK);
 }
 

@@ -76,8 +76,7 @@ static void connection_close(const connection_t *connection)
     TRP_ASSERT(close(connection->far_fd) == 0);
 }
 
-static void drop_in_turn(const script_step_t *step, mock_socket_t *monitor,
-                         void (*drop)(void *context), void *context)
+static void drop_in_turn(const script_step_t *step, mock_socket_t *monitor, void (*drop)(void *context), void *context)
 {
     if ((step->flags & SCRIPT_B) == 0) {
         drop(context);
@@ -136,8 +135,7 @@ static void dealer_drop(void *context)
 
 static void dealer_take_step(const script_step_t *step)
 {
-    trp_direct_lane_t *lane =
-        step->peer != NULL ? trp_direct_of(step->peer, step->lane)->out : NULL;
+    trp_direct_lane_t *lane = step->peer != NULL ? trp_direct_of(step->peer, step->lane)->out : NULL;
     mock_socket_t *dealer = lane != NULL ? lane->handover.socket.dealer : NULL;
     if (dealer == NULL || dealer->is_cut) {
         return;

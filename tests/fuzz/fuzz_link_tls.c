@@ -129,8 +129,8 @@ static void allow_keys(uint8_t others_len)
     }
     allow[others_len] = (trp_link_key_t){MOCK_KEY};
     trp_key_set_t *keys = NULL;
-    TRP_ASSERT(trp_key_set_create(&node->keys->public_key, &node->keys->secret_key, allow,
-                                  others_len + 1u, &keys) == TROUPE_OK);
+    TRP_ASSERT(trp_key_set_create(&node->keys->public_key, &node->keys->secret_key, allow, others_len + 1u, &keys) ==
+               TROUPE_OK);
     TRP_ASSERT(trp_keys_reload(node, &keys) == TROUPE_OK);
 }
 

@@ -24,8 +24,7 @@ static uint64_t fuzz_parse(const uint8_t *data, size_t size, size_t piece_size)
     (void)zmq_msg_init(&message);
     uint64_t hash = 0;
     troupe_err_t err = TROUPE_OK;
-    for (size_t at = 0, count = 0; at < size && (err == TROUPE_OK || err == TROUPE_EAGAIN);
-         at += count) {
+    for (size_t at = 0, count = 0; at < size && (err == TROUPE_OK || err == TROUPE_EAGAIN); at += count) {
         uint8_t *space = trp_zmtp_space(&parser, &count);
         if (count == 0 || count > parser.size_max) {
             abort();

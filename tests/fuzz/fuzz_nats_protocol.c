@@ -24,10 +24,9 @@ static bool check_headers(trp_view_t headers)
         return false;
     }
     const bool is_raw = first.headers.data != texts[0];
-    const bool is_same =
-        (is_raw ? trp_nats_headers_keep : trp_nats_headers_read)(&again, first.headers) &&
-        trp_nats_headers_write(trp_buf_view(&again), texts[1], &second) &&
-        trp_view_equal(first.headers, second.headers);
+    const bool is_same = (is_raw ? trp_nats_headers_keep : trp_nats_headers_read)(&again, first.headers) &&
+                         trp_nats_headers_write(trp_buf_view(&again), texts[1], &second) &&
+                         trp_view_equal(first.headers, second.headers);
     TRP_ASSERT(is_same && second.reply.size == 0);
     return true;
 }
@@ -48,10 +47,9 @@ static void check_jetstream(const trp_nats_message_t *message)
     const troupe_lease_t lease = request.settlement.lease;
     const trp_durable_pulled_t answer = {
         .lease_id = lease.id, .generation = lease.generation, .undelivered_len = UINT64_MAX};
-    const trp_durable_entry_t entry = {
-        .seq = lease.seq, .time_ms = UINT64_MAX, .failures = UINT32_MAX};
-    const bool is_read = trp_js_request_parse(
-        trp_js_ack_subject(&request.names, &answer, &entry, room), TRP_NATS_TEXT(""), &again);
+    const trp_durable_entry_t entry = {.seq = lease.seq, .time_ms = UINT64_MAX, .failures = UINT32_MAX};
+    const bool is_read =
+        trp_js_request_parse(trp_js_ack_subject(&request.names, &answer, &entry, room), TRP_NATS_TEXT(""), &again);
     TRP_ASSERT(is_read && memcmp(&again.names, &request.names, sizeof(again.names)) == 0 &&
                memcmp(&again.settlement.lease, &lease, sizeof(lease)) == 0);
 }
@@ -61,8 +59,7 @@ static void check_message(const trp_nats_message_t *message)
     uint8_t room[TROUPE_PUBLISH_HEADERS_SIZE_MAX];
     trp_buf_t headers = trp_buf_fixed(room, sizeof(room));
     TRP_ASSERT(message->headers.size + message->body.size <= TRP_NATS_PAYLOAD_SIZE_MAX);
-    if (trp_nats_headers_read(&headers, message->headers) ||
-        trp_nats_headers_keep(&headers, message->headers)) {
+    if (trp_nats_headers_read(&headers, message->headers) || trp_nats_headers_keep(&headers, message->headers)) {
         TRP_ASSERT(check_headers(trp_buf_view(&headers)));
     }
     (void)check_headers(message->body); /* A peer's headers are any bytes. */
@@ -89,8 +86,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
         if (kind == TRP_NATS_OP_PUB) {
             check_message(&op.message);
             check_jetstream(&op.message);
-        } else if (kind == TRP_NATS_OP_CONNECT &&
-                   trp_nats_parse_connect(op.message.body, &connect)) {
+        } else if (kind == TRP_NATS_OP_CONNECT && trp_nats_parse_connect(op.message.body, &connect)) {
             TRP_ASSERT(strlen(connect.password) < sizeof(connect.password));
         }
     }

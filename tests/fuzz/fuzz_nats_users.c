@@ -15,12 +15,11 @@ static void check_users(const trp_nats_users_t *users)
 {
     TRP_ASSERT(trp_nats_users_find(users, TRP_NATS_TOKEN, "") == NULL);
     TRP_ASSERT(trp_nats_users_find(users, TRP_NATS_CERTIFICATE, "") == NULL);
-    for (const trp_nats_user_t *user = trp_nats_users_find(users, TRP_NATS_TOKEN, "last");
-         user != NULL; user = user->next) {
+    for (const trp_nats_user_t *user = trp_nats_users_find(users, TRP_NATS_TOKEN, "last"); user != NULL;
+         user = user->next) {
         TRP_ASSERT(trp_nats_users_find_same(users, user) == user);
         for (trp_nats_action_t action = 0; action < TRP_NATS_ACTION_LEN; action++) {
-            for (const trp_nats_rule_t *rule = user->rules[action]; rule != NULL;
-                 rule = rule->next) {
+            for (const trp_nats_rule_t *rule = user->rules[action]; rule != NULL; rule = rule->next) {
                 TRP_ASSERT(!trp_nats_user_may(user, action, rule->pattern) || !rule->is_denial);
             }
         }

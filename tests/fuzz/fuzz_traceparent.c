@@ -22,12 +22,11 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     for (size_t i = 0; i < size && i + 1 < sizeof(text); i++) {
         text[i] = data[i] > ' ' && data[i] <= '~' ? (char)data[i] : '?';
     }
-    const bool is_valid =
-        trp_text_matches(text, "^[0-9a-f]{2}-[0-9a-f]{32}-[0-9a-f]{16}-[0-9a-f]{2}-?$") &&
-        !trp_text_matches(text, "^ff|^00.*-$|-0{32}-|-0{16}-");
+    const bool is_valid = trp_text_matches(text, "^[0-9a-f]{2}-[0-9a-f]{32}-[0-9a-f]{16}-[0-9a-f]{2}-?$") &&
+                          !trp_text_matches(text, "^ff|^00.*-$|-0{32}-|-0{16}-");
     TRP_ASSERT(trp_trace_parse(data, size, &context) == is_valid);
-    TRP_ASSERT(!is_valid || (trp_trace_parse(context.text, strlen(context.text), &again) &&
-                             strcmp(again.text, context.text) == 0));
+    TRP_ASSERT(!is_valid ||
+               (trp_trace_parse(context.text, strlen(context.text), &again) && strcmp(again.text, context.text) == 0));
     trp_trace_clear(&context);
     trp_trace_set_state(&context, data, size);
     TRP_ASSERT(context.state_size <= size && context.state_size <= TRP_TRACE_STATE_SIZE_MAX);

@@ -153,8 +153,7 @@ troupe_err_t trp_sim_wake(trp_sim_t *sim, size_t index, uint64_t at)
 
 troupe_err_t trp_sim_call(trp_sim_t *sim, uint64_t delay, trp_sim_call_fn fn, uint64_t arg)
 {
-    trp_sim_event_t event = {
-        .kind = TRP_SIM_CALL, .at = trp_clock_add(sim->now, delay), .call = fn, .token = arg};
+    trp_sim_event_t event = {.kind = TRP_SIM_CALL, .at = trp_clock_add(sim->now, delay), .call = fn, .token = arg};
     return sim_push(sim, &event);
 }
 
@@ -186,8 +185,8 @@ static void sim_deliver(trp_sim_t *sim, const trp_sim_event_t *event)
     }
     sim->stats.delivered++;
     sim_trace(sim, event->size);
-    sim->options.on_message(sim->options.user, event->node, trp_sim_node_now(sim, event->node),
-                            event->from, event->data, event->size);
+    sim->options.on_message(sim->options.user, event->node, trp_sim_node_now(sim, event->node), event->from,
+                            event->data, event->size);
 }
 
 static void sim_wake(trp_sim_t *sim, const trp_sim_event_t *event)
@@ -283,8 +282,7 @@ static uint64_t sim_arrival(trp_sim_t *sim, size_t from, size_t to)
     return *last;
 }
 
-static troupe_err_t sim_send_copy(trp_sim_t *sim, size_t from, size_t to, const void *data,
-                                  size_t size)
+static troupe_err_t sim_send_copy(trp_sim_t *sim, size_t from, size_t to, const void *data, size_t size)
 {
     trp_sim_event_t event = {.kind = TRP_SIM_MESSAGE,
                              .at = sim_arrival(sim, from, to),
@@ -448,7 +446,6 @@ uint64_t trp_sim_trace(const trp_sim_t *sim)
 
 uint64_t trp_sim_fresh_seed(uint64_t fallback)
 {
-    const char *text =
-        getenv("TROUPE_SIM_SEED"); /* NOLINT(concurrency-mt-unsafe): before threads. */
+    const char *text = getenv("TROUPE_SIM_SEED"); /* NOLINT(concurrency-mt-unsafe): before threads. */
     return text == NULL || text[0] == '\0' ? fallback : strtoull(text, NULL, 0);
 }

@@ -29,8 +29,7 @@
 typedef struct trp_sim trp_sim_t;
 
 /* `now` is the node's own clock: the world's time and the node's skew. */
-typedef void (*trp_sim_message_fn)(void *user, size_t node, uint64_t now, size_t from,
-                                   const void *data, size_t size);
+typedef void (*trp_sim_message_fn)(void *user, size_t node, uint64_t now, size_t from, const void *data, size_t size);
 typedef void (*trp_sim_wake_fn)(void *user, size_t node, uint64_t now);
 typedef void (*trp_sim_call_fn)(void *user, uint64_t arg);
 

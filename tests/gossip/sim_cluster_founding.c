@@ -62,8 +62,7 @@ static void a_majority_that_lost_to_the_oldest_founds_nothing(void)
 {
     world_t world;
     start_whole(&world,
-                (world_options_t){
-                    .seed = base_seed(), .len = 5, .seeds_len = 5, .strategy = TRP_QUORUM_OLDEST});
+                (world_options_t){.seed = base_seed(), .len = 5, .seeds_len = 5, .strategy = TRP_QUORUM_OLDEST});
     trp_sim_partition(world.sim, (uint32_t[]){0, 0, 1, 1, 1});
     world_run(&world, 90 * WORLD_S);
     CHECK_EQ_U64(world_up_in(&world, 0, 2), 2);
@@ -94,10 +93,8 @@ static void a_minority_does_not_outlive_a_majority_that_lost(void)
 {
     for (uint64_t i = 0; i < check_count(40, 500); i++) {
         world_t world;
-        start_whole(&world, (world_options_t){.seed = base_seed() + i,
-                                              .len = 5,
-                                              .seeds_len = 2,
-                                              .strategy = TRP_QUORUM_DOWN_ALL});
+        start_whole(&world, (world_options_t){
+                                .seed = base_seed() + i, .len = 5, .seeds_len = 2, .strategy = TRP_QUORUM_DOWN_ALL});
         trp_sim_partition(world.sim, (uint32_t[]){0, 0, 0, 0, 1});
         world_run(&world, i % 5 * WORLD_S);
         trp_sim_heal(world.sim);
@@ -178,11 +175,9 @@ static void the_established_cluster_wins_a_tie(void)
 static void members_with_different_strategies_leave_one_side_at_most(void)
 {
     world_t world;
-    world_init(&world, &(world_options_t){.seed = base_seed(),
-                                          .len = 5,
-                                          .seeds_len = 1,
-                                          .strategy = TRP_QUORUM_OLDEST,
-                                          .no_restart = true});
+    world_init(&world,
+               &(world_options_t){
+                   .seed = base_seed(), .len = 5, .seeds_len = 1, .strategy = TRP_QUORUM_OLDEST, .no_restart = true});
     for (size_t i = 0; i < 5; i++) {
         world.options.strategy = i < 2 ? TRP_QUORUM_OLDEST : TRP_QUORUM_MAJORITY;
         world_start(&world, i);

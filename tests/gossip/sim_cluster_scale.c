@@ -229,8 +229,7 @@ static void members_that_pause_take_no_other_down(void)
     CHECK_GT_U64(world.counts.unreachable, 0);
     CHECK(world_settle(&world, len, 30 * WORLD_S));
     for (size_t i = 0; i < len; i++) {
-        CHECK(i % WORLD_PAUSED_EACH == 0 ||
-              world.processes[i].downed + world.processes[i].restarts == 0);
+        CHECK(i % WORLD_PAUSED_EACH == 0 || world.processes[i].downed + world.processes[i].restarts == 0);
     }
     world_fini(&world);
 }
@@ -259,8 +258,7 @@ static void every_cut_between_two_of_five_gives_one_warning_each_and_no_change(v
 static bool lose_most_direct_pings(world_t *world, size_t index, const trp_output_t *output)
 {
     bool is_between = (index == 1 || index == 3) && output->uid == world->processes[4 - index].uid;
-    return !is_between || sent_type(output) != TRP_WIRE_PING ||
-           trp_random_below(trp_sim_random(world->sim), 5) == 0;
+    return !is_between || sent_type(output) != TRP_WIRE_PING || trp_random_below(trp_sim_random(world->sim), 5) == 0;
 }
 
 static void direct_probes_that_mostly_fail_give_one_state_and_one_warning_each(void)
@@ -278,8 +276,7 @@ static void direct_probes_that_mostly_fail_give_one_state_and_one_warning_each(v
 /* Every ping to or from process 1 is lost. All its other messages pass. */
 static bool lose_all_pings(world_t *world, size_t index, const trp_output_t *output)
 {
-    return (index != 1 && output->uid != world->processes[1].uid) ||
-           sent_type(output) != TRP_WIRE_PING;
+    return (index != 1 && output->uid != world->processes[1].uid) || sent_type(output) != TRP_WIRE_PING;
 }
 
 static void run_without_pings(uint64_t seed, size_t len)

@@ -25,8 +25,7 @@ static void must(troupe_err_t err, const char *what)
     }
 }
 
-static troupe_err_t count(troupe_actor_t *self, void *state, troupe_call_t *call,
-                          const load_number_t *request)
+static troupe_err_t count(troupe_actor_t *self, void *state, troupe_call_t *call, const load_number_t *request)
 {
     load_number_t *calls = state;
     (void)self;

@@ -37,19 +37,17 @@ static troupe_err_t publish(const troupe_joined_t *sender, const char *type_name
 {
     const count_t count = {1};
     troupe_type_t type;
-    TROUPE_TRY(troupe_type_register(
-        sender->node, TROUPE_WITH(type, .name = type_name, .fixed_size = sizeof(count)), &type));
+    TROUPE_TRY(
+        troupe_type_register(sender->node, TROUPE_WITH(type, .name = type_name, .fixed_size = sizeof(count)), &type));
     return troupe_port_publish(sender->port, "counts", type, &count, sizeof(count), WAIT_MS);
 }
 
 static troupe_err_t print_arrivals(const troupe_joined_t *sender, bool has_plugin_type)
 {
     troupe_joined_t *receiver = NULL;
-    TROUPE_TRY(troupe_join(
-        TROUPE_WITH(join, .seeds = troupe_node_address(sender->node), .defaults = DEFAULTS),
-        &receiver));
     TROUPE_TRY(
-        troupe_inbox_subscribe(receiver->inbox, "counts", TROUPE_WITH(subscribe, .cluster = true)));
+        troupe_join(TROUPE_WITH(join, .seeds = troupe_node_address(sender->node), .defaults = DEFAULTS), &receiver));
+    TROUPE_TRY(troupe_inbox_subscribe(receiver->inbox, "counts", TROUPE_WITH(subscribe, .cluster = true)));
     TROUPE_TRY(publish(sender, "test.program"));
     TROUPE_TRY(has_plugin_type ? publish(sender, "test.plugin") : TROUPE_OK);
     TROUPE_TRY(troupe_port_publish(sender->port, "counts", TROUPE_TYPE_TEXT, "", 0, WAIT_MS));

@@ -25,8 +25,7 @@ static int plugin_run(void)
 {
     const troupe_node_options_t options = TROUPE_NODE_OPTIONS_INIT;
     troupe_node_t *node = NULL;
-    const bool has_failed =
-        troupe_node_create(&options, &node) != TROUPE_OK || troupe_node_start(node) != TROUPE_OK;
+    const bool has_failed = troupe_node_create(&options, &node) != TROUPE_OK || troupe_node_start(node) != TROUPE_OK;
     troupe_node_destroy(&node);
     return has_failed;
 }

@@ -43,14 +43,12 @@ static troupe_err_t open_handles(void)
 {
     static const troupe_hub_action_t action = {.name = "do", .run = on_request};
     static const troupe_hub_handler_t handler = {.name = "a", .actions = &action, .action_len = 1};
-    TROUPE_TRY(troupe_node_create(
-        TROUPE_WITH(node, .dispatchers = 1, .log = on_log, .log_level = TROUPE_LOG_WARN),
-        &handles.node));
+    TROUPE_TRY(troupe_node_create(TROUPE_WITH(node, .dispatchers = 1, .log = on_log, .log_level = TROUPE_LOG_WARN),
+                                  &handles.node));
     TROUPE_TRY(troupe_node_start(handles.node));
     TROUPE_TRY(troupe_inbox_open(handles.node, NULL, &handles.inbox));
     TROUPE_TRY(troupe_port_open(handles.node, &handles.port));
-    TROUPE_TRY(troupe_hub_open(
-        handles.node, TROUPE_WITH(hub, .handlers = &handler, .handler_len = 1), &handles.hub));
+    TROUPE_TRY(troupe_hub_open(handles.node, TROUPE_WITH(hub, .handlers = &handler, .handler_len = 1), &handles.hub));
     return troupe_hub_probe_open(handles.hub, NULL, &handles.hub_probe);
 }
 

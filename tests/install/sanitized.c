@@ -61,8 +61,7 @@ static troupe_err_t relay_init(troupe_actor_t *self, void *state, const void *ar
     return TROUPE_OK;
 }
 
-static troupe_err_t relay_receive(troupe_actor_t *self, void *state,
-                                  const troupe_message_t *message)
+static troupe_err_t relay_receive(troupe_actor_t *self, void *state, const troupe_message_t *message)
 {
     if (is_racy) {
         unguarded++;

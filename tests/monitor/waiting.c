@@ -19,27 +19,23 @@
 static troupe_proxy_t *mirror;
 static troupe_kind_t *mirrors;
 
-static troupe_err_t on_result(troupe_actor_t *self, void *state, const troupe_result_t *result,
-                              void *context)
+static troupe_err_t on_result(troupe_actor_t *self, void *state, const troupe_result_t *result, void *context)
 {
     (void)state, (void)result, (void)context;
     troupe_release(self);
     return TROUPE_OK;
 }
 
-static troupe_err_t on_reply(troupe_actor_t *self, void *state, const troupe_reply_t *reply,
-                             void *context)
+static troupe_err_t on_reply(troupe_actor_t *self, void *state, const troupe_reply_t *reply, void *context)
 {
     (void)reply;
     return on_result(self, state, NULL, context);
 }
 
-static troupe_err_t ask_self(troupe_actor_t *self, void *state, const troupe_reply_t *reply,
-                             void *context)
+static troupe_err_t ask_self(troupe_actor_t *self, void *state, const troupe_reply_t *reply, void *context)
 {
     (void)state, (void)reply;
-    return troupe_ask(self, troupe_self(self), TROUPE_TYPE_TEXT, "?", 1, WAIT_MS, on_reply,
-                      context);
+    return troupe_ask(self, troupe_self(self), TROUPE_TYPE_TEXT, "?", 1, WAIT_MS, on_reply, context);
 }
 
 static troupe_err_t call_next(troupe_actor_t *self, troupe_text_t own, const load_number_t *request)
@@ -52,33 +48,28 @@ static troupe_err_t call_next(troupe_actor_t *self, troupe_text_t own, const loa
     return load_mirror_echo_ask(self, mirror, request, &options, on_result, NULL);
 }
 
-static troupe_err_t echo(troupe_actor_t *self, void *state, troupe_call_t *call,
-                         const load_number_t *request)
+static troupe_err_t echo(troupe_actor_t *self, void *state, troupe_call_t *call, const load_number_t *request)
 {
     troupe_err_t err = troupe_hold(self, WAIT_MS);
     (void)state;
     if (err == TROUPE_OK && request->value < 0) {
-        err = troupe_entity_ask(self, troupe_entity(mirrors, "0"), TROUPE_TYPE_TEXT, "?", 1,
-                                WAIT_MS, on_reply, NULL);
+        err = troupe_entity_ask(self, troupe_entity(mirrors, "0"), TROUPE_TYPE_TEXT, "?", 1, WAIT_MS, on_reply, NULL);
     } else if (err == TROUPE_OK && request->value == 0) {
         err = troupe_sleep(self, 1, ask_self, NULL);
     }
-    if (err == TROUPE_OK && request->value > 0 &&
-        !troupe_text_equal(troupe_call_key(call), troupe_text_from("1"))) {
+    if (err == TROUPE_OK && request->value > 0 && !troupe_text_equal(troupe_call_key(call), troupe_text_from("1"))) {
         err = troupe_call_defer(call, &(troupe_due_t){0});
     } else if (err == TROUPE_OK) {
         err = load_mirror_echo_reply(call, request);
     }
-    return err == TROUPE_OK && request->value > 0 ? call_next(self, troupe_call_key(call), request)
-                                                  : err;
+    return err == TROUPE_OK && request->value > 0 ? call_next(self, troupe_call_key(call), request) : err;
 }
 
 static troupe_err_t setup(troupe_node_t *node, troupe_config_t *config, void *user)
 {
     static const load_mirror_methods_t methods = {echo};
     const troupe_servant_t servant = load_mirror_servant(&methods, NULL);
-    const troupe_serve_options_t options = {.size = sizeof(options),
-                                            .instances = TROUPE_INSTANCE_KEY};
+    const troupe_serve_options_t options = {.size = sizeof(options), .instances = TROUPE_INSTANCE_KEY};
     const troupe_proxy_options_t proxy = {.size = sizeof(proxy), .service = &load_mirror_service};
     troupe_ref_t ref;
     (void)config, (void)user;

@@ -49,8 +49,7 @@ static troupe_err_t subscriber_init(troupe_actor_t *self, void *state, const voi
     return TROUPE_OK;
 }
 
-static troupe_err_t subscriber_receive(troupe_actor_t *self, void *state,
-                                       const troupe_message_t *message)
+static troupe_err_t subscriber_receive(troupe_actor_t *self, void *state, const troupe_message_t *message)
 {
     const order_t *order = state;
     if (order->number > 0) {
@@ -62,14 +61,12 @@ static troupe_err_t subscriber_receive(troupe_actor_t *self, void *state,
     return message->size == 3 && memcmp(message->body, "bad", 3) == 0 ? TROUPE_EFAILED : TROUPE_OK;
 }
 
-static troupe_err_t publisher_receive(troupe_actor_t *self, void *state,
-                                      const troupe_message_t *message)
+static troupe_err_t publisher_receive(troupe_actor_t *self, void *state, const troupe_message_t *message)
 {
     const order_t *order = state;
     (void)message;
     for (int i = 0; i < 100; i++) {
-        (void)!troupe_publish_name(self, order->topic, strlen(order->topic), TROUPE_TYPE_TEXT, "x",
-                                   1);
+        (void)!troupe_publish_name(self, order->topic, strlen(order->topic), TROUPE_TYPE_TEXT, "x", 1);
     }
     (void)usleep(2000);
     return troupe_tell(self, troupe_self(self), TROUPE_TYPE_TEXT, "", 0);
@@ -81,8 +78,7 @@ static troupe_err_t publisher_init(troupe_actor_t *self, void *state, const void
     return troupe_tell(self, troupe_self(self), TROUPE_TYPE_TEXT, "", 0);
 }
 
-static troupe_err_t ticker_receive(troupe_actor_t *self, void *state,
-                                   const troupe_message_t *message)
+static troupe_err_t ticker_receive(troupe_actor_t *self, void *state, const troupe_message_t *message)
 {
     const order_t *order = state;
     (void)message;
@@ -131,8 +127,7 @@ static troupe_err_t worker_start(troupe_actor_t *self, const order_t *order)
     return TROUPE_OK;
 }
 
-static troupe_err_t control_receive(troupe_actor_t *self, void *state,
-                                    const troupe_message_t *message)
+static troupe_err_t control_receive(troupe_actor_t *self, void *state, const troupe_message_t *message)
 {
     static const troupe_behavior_t subscriber = {.size = sizeof(troupe_behavior_t),
                                                  .name = "subscriber",
@@ -165,8 +160,7 @@ static troupe_err_t control_receive(troupe_actor_t *self, void *state,
     if (strcmp(order.verb, "block") == 0) {
         (void)usleep((useconds_t)order.number);
     } else if (strcmp(order.verb, "hoard") == 0) {
-        static const troupe_behavior_t cart = {sizeof(cart), "cart", 4096,
-                                               .receive = subscriber_receive};
+        static const troupe_behavior_t cart = {sizeof(cart), "cart", 4096, .receive = subscriber_receive};
         for (unsigned long i = 0; i < order.number; i++) {
             (void)!troupe_spawn(self, &cart, NULL, &(troupe_ref_t){0});
         }
@@ -179,8 +173,7 @@ static troupe_err_t control_receive(troupe_actor_t *self, void *state,
         options.args = &order;
         options.args_size = sizeof(order);
         const troupe_behavior_t *sender = order.verb[0] == 't' ? &ticker : &publisher;
-        return troupe_spawn(self, order.verb[0] == 's' ? &subscriber : sender, &options,
-                            &(troupe_ref_t){0});
+        return troupe_spawn(self, order.verb[0] == 's' ? &subscriber : sender, &options, &(troupe_ref_t){0});
     }
     return TROUPE_OK;
 }
@@ -198,13 +191,11 @@ static double read_length(void *user)
 
 static troupe_err_t add_metric(troupe_node_t *node, const char *name, char *state)
 {
-    const troupe_metric_t metric = {
-        sizeof(metric), name, "With a \\ and\na line.", read_length, state, "state", state};
+    const troupe_metric_t metric = {sizeof(metric), name, "With a \\ and\na line.", read_length, state, "state", state};
     return troupe_monitor_add_metric(node, &metric);
 }
 
-static troupe_err_t deposit(troupe_actor_t *self, void *state, troupe_call_t *call,
-                            const bank_money_t *money)
+static troupe_err_t deposit(troupe_actor_t *self, void *state, troupe_call_t *call, const bank_money_t *money)
 {
     (void)self;
     (void)state;
@@ -212,8 +203,7 @@ static troupe_err_t deposit(troupe_actor_t *self, void *state, troupe_call_t *ca
     return bank_teller_deposit_reply(call, money);
 }
 
-static troupe_err_t sign_in(troupe_actor_t *self, void *state, troupe_call_t *call,
-                            const bank_customer_t *customer)
+static troupe_err_t sign_in(troupe_actor_t *self, void *state, troupe_call_t *call, const bank_customer_t *customer)
 {
     (void)self;
     (void)state;
@@ -245,8 +235,7 @@ static troupe_err_t setup(troupe_node_t *node, troupe_config_t *config, void *us
 {
     static const troupe_behavior_t control = {
         .size = sizeof(troupe_behavior_t), .name = "control", .receive = control_receive};
-    static const bank_teller_methods_t methods = {
-        .sign_in = sign_in, .deposit = deposit, .withdraw = deposit};
+    static const bank_teller_methods_t methods = {.sign_in = sign_in, .deposit = deposit, .withdraw = deposit};
     static char paid[] = "paid";
     static char odd[] = "\"\\\n";
     troupe_spawn_options_t options = TROUPE_SPAWN_OPTIONS_INIT;
@@ -258,11 +247,9 @@ static troupe_err_t setup(troupe_node_t *node, troupe_config_t *config, void *us
     options.name = "shop";
     options.supervision.restarts_max = 10;
     return troupe_monitor_add_check(node, "database", check_database, NULL) ||
-                   add_metric(node, "shop_orders_total", paid) ||
-                   add_metric(node, "shop_carts", paid) ||
-                   add_metric(node, "shop_orders_total", odd) ||
-                   troupe_hub_open(node, &hub_options, &hub) || offer_clock(node, config) ||
-                   troupe_serve(node, &servant, &serve_options, &(troupe_ref_t){0}) ||
+                   add_metric(node, "shop_orders_total", paid) || add_metric(node, "shop_carts", paid) ||
+                   add_metric(node, "shop_orders_total", odd) || troupe_hub_open(node, &hub_options, &hub) ||
+                   offer_clock(node, config) || troupe_serve(node, &servant, &serve_options, &(troupe_ref_t){0}) ||
                    troupe_node_spawn(node, &control, &options, NULL)
                ? TROUPE_EINVAL
                : TROUPE_OK;

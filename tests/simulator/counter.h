@@ -32,7 +32,7 @@ typedef struct scene {
     troupe_sim_t *sim;
     troupe_split_policy_t policy;
     bool resumes_after_loss;
-    uint32_t apart; /* This node and later ones each found a cluster of their own; 0: none. */
+    uint32_t apart;                  /* This node and later ones each found a cluster of their own; 0: none. */
     const char *clusters[NODES_MAX]; /* Their names; NULL: the default. */
     troupe_kind_t *kinds[NODES_MAX];
     troupe_inbox_t *inboxes[NODES_MAX];
@@ -76,8 +76,7 @@ static inline void counter_stop(troupe_actor_t *self, void *state, troupe_err_t 
     scene.alive--;
 }
 
-static inline troupe_err_t counter_restore(troupe_actor_t *self, void *state,
-                                           const troupe_message_t *saved)
+static inline troupe_err_t counter_restore(troupe_actor_t *self, void *state, const troupe_message_t *saved)
 {
     (void)self;
     if (saved->size != sizeof(uint64_t)) {
@@ -87,8 +86,7 @@ static inline troupe_err_t counter_restore(troupe_actor_t *self, void *state,
     return TROUPE_OK;
 }
 
-static inline troupe_err_t counter_apply(troupe_actor_t *self, void *state,
-                                         const troupe_message_t *event)
+static inline troupe_err_t counter_apply(troupe_actor_t *self, void *state, const troupe_message_t *event)
 {
     (void)self;
     (void)event;
@@ -103,13 +101,10 @@ static inline troupe_err_t counter_add(troupe_actor_t *self, uint64_t *count)
         return troupe_entity_append(self, TROUPE_TYPE_TEXT, "+", 1);
     }
     ++*count;
-    return scene.kind.restore != NULL
-               ? troupe_entity_save(self, TROUPE_TYPE_BYTES, count, sizeof(*count))
-               : TROUPE_OK;
+    return scene.kind.restore != NULL ? troupe_entity_save(self, TROUPE_TYPE_BYTES, count, sizeof(*count)) : TROUPE_OK;
 }
 
-static inline troupe_err_t counter_obey(troupe_actor_t *self, uint64_t *count,
-                                        const troupe_message_t *message)
+static inline troupe_err_t counter_obey(troupe_actor_t *self, uint64_t *count, const troupe_message_t *message)
 {
     static char large[TROUPE_ENTITY_BODY_SIZE_MAX + 1];
     if (is_command(message, "add") || is_command(message, "fail")) {
@@ -129,8 +124,7 @@ static inline troupe_err_t counter_obey(troupe_actor_t *self, uint64_t *count,
     } else if (is_command(message, "alarm")) {
         return troupe_entity_timer_once(self, 0, 60000, TROUPE_TYPE_TEXT, "tick0", 5);
     } else if (is_command(message, "oversize")) {
-        CHECK_ERR(troupe_entity_save(self, TROUPE_TYPE_BYTES, large, sizeof(large)),
-                  TROUPE_ETOOBIG);
+        CHECK_ERR(troupe_entity_save(self, TROUPE_TYPE_BYTES, large, sizeof(large)), TROUPE_ETOOBIG);
     } else if (is_command(message, "timers")) {
         CHECK_OK(troupe_entity_timer_once(self, 0, 1000, TROUPE_TYPE_TEXT, "tick0", 5));
         CHECK_OK(troupe_entity_timer_every(self, 1, 1000, TROUPE_TYPE_TEXT, "tick1", 5));
@@ -146,14 +140,12 @@ static inline troupe_err_t counter_obey(troupe_actor_t *self, uint64_t *count,
 }
 
 /* It replies before it writes, which must make no difference. */
-static inline troupe_err_t counter_receive(troupe_actor_t *self, void *state,
-                                           const troupe_message_t *message)
+static inline troupe_err_t counter_receive(troupe_actor_t *self, void *state, const troupe_message_t *message)
 {
     uint64_t *count = state;
     uint64_t more = is_command(message, "add");
     const answer_t answer = {*count + more, troupe_entity_epoch(self),
-                             troupe_entity_seq(self) + (scene.kind.apply != NULL ? more : 0),
-                             troupe_self(self).node};
+                             troupe_entity_seq(self) + (scene.kind.apply != NULL ? more : 0), troupe_self(self).node};
     scene.taken++;
     if (is_command(message, "refuse")) {
         CHECK_OK(counter_add(self, count));
@@ -255,13 +247,12 @@ static inline void scene_end(void)
     CHECK_EQ_U64(scene.alive, 0);
 }
 
-static inline troupe_err_t scene_ask(uint32_t node, const char *key, const char *command,
-                                     uint32_t timeout_ms, answer_t *ret_answer)
+static inline troupe_err_t scene_ask(uint32_t node, const char *key, const char *command, uint32_t timeout_ms,
+                                     answer_t *ret_answer)
 {
     troupe_letter_t *letter = NULL;
-    troupe_err_t err =
-        troupe_inbox_entity_ask(scene.inboxes[node], troupe_entity(scene.kinds[node], key),
-                                TROUPE_TYPE_TEXT, command, strlen(command), timeout_ms, &letter);
+    troupe_err_t err = troupe_inbox_entity_ask(scene.inboxes[node], troupe_entity(scene.kinds[node], key),
+                                               TROUPE_TYPE_TEXT, command, strlen(command), timeout_ms, &letter);
     if (err == TROUPE_OK && ret_answer != NULL) {
         memcpy(ret_answer, troupe_letter_message(letter)->body, sizeof(*ret_answer));
     }
@@ -279,8 +270,8 @@ static inline answer_t scene_do(uint32_t node, const char *key, const char *comm
 
 static inline void scene_tell(uint32_t node, const char *key, const char *command)
 {
-    CHECK_OK(troupe_inbox_entity_tell(scene.inboxes[node], troupe_entity(scene.kinds[node], key),
-                                      TROUPE_TYPE_TEXT, command, strlen(command), PATIENCE_MS));
+    CHECK_OK(troupe_inbox_entity_tell(scene.inboxes[node], troupe_entity(scene.kinds[node], key), TROUPE_TYPE_TEXT,
+                                      command, strlen(command), PATIENCE_MS));
 }
 
 /* Finds a key that this node owns. */
@@ -332,8 +323,7 @@ static inline void scene_check_balance(uint32_t node)
 {
     troupe_stats_t stats = {.size = sizeof(stats)};
     uint64_t out = 0;
-    for (uint32_t tries = 0;
-         tries == 0 || (tries < 20 && out != stats.user.made + stats.user.received); tries++) {
+    for (uint32_t tries = 0; tries == 0 || (tries < 20 && out != stats.user.made + stats.user.received); tries++) {
         REQUIRE_OK(troupe_node_stats(troupe_sim_node(scene.sim, node), 1000, &stats));
         out = stats.user.taken + stats.user.handed_over + stats.user.in_flight;
         for (size_t i = 0; i < TROUPE_DROP_LEN; i++) {

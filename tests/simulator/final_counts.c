@@ -12,8 +12,7 @@
 void trp_expect_zero(const char *name, uint64_t count)
 {
     if (count != 0) {
-        (void)fprintf(stderr, "a count has not returned to zero: %s is %" PRId64 "\n", name,
-                      (int64_t)count);
+        (void)fprintf(stderr, "a count has not returned to zero: %s is %" PRId64 "\n", name, (int64_t)count);
         abort();
     }
 }

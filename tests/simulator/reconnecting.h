@@ -71,22 +71,17 @@ static inline troupe_err_t counter_init(troupe_actor_t *self, void *state, const
     return stage_subscribe(self, "news");
 }
 
-static inline troupe_err_t counter_receive(troupe_actor_t *self, void *state,
-                                           const troupe_message_t *message)
+static inline troupe_err_t counter_receive(troupe_actor_t *self, void *state, const troupe_message_t *message)
 {
     scene.taken[*(uint32_t *)state]++;
     return troupe_ref_is_ask(message->sender) ? troupe_reply(self, EMPTY) : TROUPE_OK;
 }
 
-static inline troupe_err_t scene_on_start(uint32_t index, troupe_node_t *node,
-                                          void *user TRP_UNUSED)
+static inline troupe_err_t scene_on_start(uint32_t index, troupe_node_t *node, void *user TRP_UNUSED)
 {
-    static const troupe_behavior_t counter = {.size = sizeof(counter),
-                                              .state_size = sizeof(index),
-                                              .init = counter_init,
-                                              .receive = counter_receive};
-    return troupe_node_spawn(node, &counter,
-                             TROUPE_WITH(spawn, .args = &index, .args_size = sizeof(index)),
+    static const troupe_behavior_t counter = {
+        .size = sizeof(counter), .state_size = sizeof(index), .init = counter_init, .receive = counter_receive};
+    return troupe_node_spawn(node, &counter, TROUPE_WITH(spawn, .args = &index, .args_size = sizeof(index)),
                              &scene.counters[index]);
 }
 
@@ -97,9 +92,8 @@ static inline void scene_begin(struct scene plan, uint64_t seed)
     scene = plan;
     scene.guest = scene.servers;
     REQUIRE_OK(troupe_sim_create(TROUPE_WITH(sim, .seed = seed, .nodes = scene.servers + GUESTS,
-                                             .use_names = scene.uses_names, .rejoin = true,
-                                             .has_store = true, .configure = scene_configure,
-                                             .on_start = scene_on_start),
+                                             .use_names = scene.uses_names, .rejoin = true, .has_store = true,
+                                             .configure = scene_configure, .on_start = scene_on_start),
                                  &stage.sim));
     REQUIRE_OK(troupe_sim_nat(stage.sim, scene.guest + 1, true));
     REQUIRE_OK(troupe_sim_start_all(stage.sim));
@@ -123,9 +117,8 @@ static inline bool scene_is_whole(void)
         troupe_published_t published = {0};
         REQUIRE_OK(troupe_port_open(stage_node(i), &port));
         REQUIRE_OK(troupe_topic_open(stage_node(i), "news", 4, NULL, &topic));
-        is_whole &=
-            troupe_port_publish_confirmed(port, topic, NULL, EMPTY, &published) == TROUPE_OK &&
-            published.subscribers == len;
+        is_whole &= troupe_port_publish_confirmed(port, topic, NULL, EMPTY, &published) == TROUPE_OK &&
+                    published.subscribers == len;
         troupe_port_close(&port);
     }
     return is_whole;

@@ -35,8 +35,7 @@ static inline void stage_log(const troupe_log_record_t *record, void *user TRP_U
     (void)troupe_log_format_text(record, stage.warnings + size, sizeof(stage.warnings) - size);
 }
 
-static inline void stage_configure(uint32_t index TRP_UNUSED, troupe_node_options_t *options,
-                                   void *user TRP_UNUSED)
+static inline void stage_configure(uint32_t index TRP_UNUSED, troupe_node_options_t *options, void *user TRP_UNUSED)
 {
     options->memory_size_max = stage.memory;
     options->dispatchers = 2;
@@ -57,8 +56,7 @@ static inline void stage_sleep(uint64_t ms)
 static inline void stage_begin_with(uint32_t nodes, size_t memory,
                                     void (*configure)(uint32_t, troupe_node_options_t *, void *))
 {
-    const troupe_sim_options_t options = {
-        .size = sizeof(options), .nodes = nodes, .configure = configure};
+    const troupe_sim_options_t options = {.size = sizeof(options), .nodes = nodes, .configure = configure};
     stage = (struct stage){.memory = memory};
     REQUIRE_OK(troupe_sim_create(&options, &stage.sim));
     REQUIRE_OK(troupe_sim_start_all(stage.sim));
@@ -103,8 +101,7 @@ static inline troupe_err_t stage_subscribe(troupe_actor_t *self, const char *nam
     return troupe_subscribe(self, topic, &options);
 }
 
-static inline troupe_ref_t stage_spawn(uint32_t node, const troupe_behavior_t *behavior,
-                                       const char *name)
+static inline troupe_ref_t stage_spawn(uint32_t node, const troupe_behavior_t *behavior, const char *name)
 {
     const troupe_spawn_options_t options = {.size = sizeof(options), .name = name};
     troupe_ref_t ref = {0};
@@ -115,8 +112,7 @@ static inline troupe_ref_t stage_spawn(uint32_t node, const troupe_behavior_t *b
 /* These wait for up to 3 s, which is less than a stall takes. */
 static inline troupe_err_t stage_tell(uint32_t node, troupe_ref_t to, size_t size)
 {
-    return troupe_port_tell(stage.ports[node], to, (troupe_ref_t){0}, TROUPE_TYPE_BLOB, zeros, size,
-                            3000);
+    return troupe_port_tell(stage.ports[node], to, (troupe_ref_t){0}, TROUPE_TYPE_BLOB, zeros, size, 3000);
 }
 
 static inline troupe_err_t stage_publish(uint32_t node, const char *topic, size_t size)

@@ -8,8 +8,7 @@
 
 static bool has_run;
 
-static void note_run(trp_dispatcher_t *d TRP_UNUSED, void *payload TRP_UNUSED,
-                     size_t size TRP_UNUSED)
+static void note_run(trp_dispatcher_t *d TRP_UNUSED, void *payload TRP_UNUSED, size_t size TRP_UNUSED)
 {
     has_run = true;
 }

@@ -72,8 +72,7 @@ static troupe_err_t receiver_init(troupe_actor_t *self, void *state, const void 
     return troupe_subscribe(self, topic, &options);
 }
 
-static troupe_err_t receiver_receive(troupe_actor_t *self, void *state,
-                                     const troupe_message_t *message)
+static troupe_err_t receiver_receive(troupe_actor_t *self, void *state, const troupe_message_t *message)
 {
     member_t *member = state;
     uint64_t number = 0;
@@ -105,8 +104,7 @@ static troupe_err_t sender_init(troupe_actor_t *self, void *state, const void *a
     return troupe_timer_once(self, 1, 1, TROUPE_TYPE_BYTES, NULL, 0);
 }
 
-static troupe_err_t sender_receive(troupe_actor_t *self, void *state,
-                                   const troupe_message_t *message)
+static troupe_err_t sender_receive(troupe_actor_t *self, void *state, const troupe_message_t *message)
 {
     member_t *member = state;
     const char *name = topic_name(1 - member->node);
@@ -120,19 +118,16 @@ static troupe_err_t sender_receive(troupe_actor_t *self, void *state,
         }
         member->count++;
         if (load.also_tells) {
-            REQUIRE_OK(
-                troupe_tell(self, first_receiver, TROUPE_TYPE_BYTES, &number, sizeof(number)));
+            REQUIRE_OK(troupe_tell(self, first_receiver, TROUPE_TYPE_BYTES, &number, sizeof(number)));
         }
     }
-    return member->count < load.len
-               ? troupe_tell(self, troupe_self(self), TROUPE_TYPE_BYTES, NULL, 0)
-               : TROUPE_OK;
+    return member->count < load.len ? troupe_tell(self, troupe_self(self), TROUPE_TYPE_BYTES, NULL, 0) : TROUPE_OK;
 }
 
 static void sender_thread(troupe_node_t *node, void *user)
 {
-    const troupe_publish_options_t options = {
-        .size = sizeof(options), .to = load.uses_groups ? TROUPE_TO_GROUPS : TROUPE_TO_SUBSCRIBERS};
+    const troupe_publish_options_t options = {.size = sizeof(options),
+                                              .to = load.uses_groups ? TROUPE_TO_GROUPS : TROUPE_TO_SUBSCRIBERS};
     const char *name = topic_name(1);
     troupe_port_t *port = NULL;
     troupe_topic_t topic;
@@ -140,8 +135,7 @@ static void sender_thread(troupe_node_t *node, void *user)
     REQUIRE_OK(troupe_port_open(node, &port));
     REQUIRE_OK(troupe_topic_open(node, name, strlen(name), NULL, &topic));
     for (uint32_t i = 0; i < load.len; i++) {
-        CHECK_OK(
-            troupe_port_publish_with(port, topic, &options, news, body, load.size, PATIENCE_MS));
+        CHECK_OK(troupe_port_publish_with(port, topic, &options, news, body, load.size, PATIENCE_MS));
     }
     troupe_port_close(&port);
 }
@@ -181,8 +175,7 @@ static void spawn_crowd(crowd_t crowd)
 {
     static const troupe_behavior_t parent = {
         .size = sizeof(parent), .name = "crowd", .init = crowd_init, .receive = sender_receive};
-    const troupe_spawn_options_t options = {
-        .size = sizeof(options), .args = &crowd, .args_size = sizeof(crowd)};
+    const troupe_spawn_options_t options = {.size = sizeof(options), .args = &crowd, .args_size = sizeof(crowd)};
     troupe_ref_t ref;
     REQUIRE_OK(troupe_node_spawn(troupe_sim_node(sim, crowd.node), &parent, &options, &ref));
 }
@@ -197,8 +190,7 @@ static void configure(uint32_t index, troupe_node_options_t *options, void *user
 
 static troupe_err_t on_create(uint32_t index, troupe_node_t *node, void *user)
 {
-    const troupe_type_options_t options = {
-        .size = sizeof(options), .name = "news", .size_max = sizeof(body)};
+    const troupe_type_options_t options = {.size = sizeof(options), .name = "news", .size_max = sizeof(body)};
     (void)index;
     (void)user;
     return troupe_type_register(node, &options, &news);
@@ -206,10 +198,8 @@ static troupe_err_t on_create(uint32_t index, troupe_node_t *node, void *user)
 
 static void begin(load_t wanted)
 {
-    const troupe_sim_options_t options = {.size = sizeof(options),
-                                          .nodes = wanted.nodes,
-                                          .configure = configure,
-                                          .on_create = on_create};
+    const troupe_sim_options_t options = {
+        .size = sizeof(options), .nodes = wanted.nodes, .configure = configure, .on_create = on_create};
     load = wanted;
     received = refused = disordered = 0;
     REQUIRE_OK(troupe_sim_create(&options, &sim));
@@ -221,8 +211,7 @@ static void begin(load_t wanted)
 static uint64_t finish(void)
 {
     const uint32_t sending_nodes = load.is_mutual || load.nodes == 1 ? load.nodes : load.nodes - 1;
-    const uint64_t all =
-        (uint64_t)sending_nodes * load.senders * load.len * (load.receivers + load.also_tells);
+    const uint64_t all = (uint64_t)sending_nodes * load.senders * load.len * (load.receivers + load.also_tells);
     for (uint32_t node = load.is_mutual ? 0 : load.nodes - 1; node < load.nodes; node++) {
         spawn_crowd((crowd_t){&receiver, load.receivers, node});
     }
@@ -257,91 +246,54 @@ static void a_crowd_that_sends_once_waits_for_the_link(void)
 
 static void a_crowd_waits_for_a_slow_actor_of_its_node(void)
 {
-    (void)run((load_t){.nodes = 1,
-                       .dispatchers = 16,
-                       .senders = 2000,
-                       .receivers = 1,
-                       .len = 1,
-                       .size = 30000,
-                       .hold_ms = 10});
+    (void)run((load_t){
+        .nodes = 1, .dispatchers = 16, .senders = 2000, .receivers = 1, .len = 1, .size = 30000, .hold_ms = 10});
 }
 
 static void crowds_of_several_nodes_wait_for_a_slow_actor(void)
 {
-    (void)run((load_t){
-        .nodes = 4, .senders = 400, .receivers = 1, .len = 1, .size = 60000, .hold_ms = 60});
+    (void)run((load_t){.nodes = 4, .senders = 400, .receivers = 1, .len = 1, .size = 60000, .hold_ms = 60});
 }
 
 static void crowds_of_two_nodes_do_not_wait_for_each_other(void)
 {
-    (void)run((load_t){.nodes = 2,
-                       .senders = 2000,
-                       .receivers = 1,
-                       .len = 1,
-                       .size = 30000,
-                       .hold_ms = 1,
-                       .is_mutual = true});
+    (void)run((load_t){
+        .nodes = 2, .senders = 2000, .receivers = 1, .len = 1, .size = 30000, .hold_ms = 1, .is_mutual = true});
 }
 
 static void a_crowd_of_threads_waits(void)
 {
-    (void)run((load_t){.nodes = 2,
-                       .senders = 40,
-                       .receivers = 1,
-                       .len = 2,
-                       .size = MIB,
-                       .hold_ms = 20,
-                       .uses_threads = true});
+    (void)run((load_t){
+        .nodes = 2, .senders = 40, .receivers = 1, .len = 2, .size = MIB, .hold_ms = 20, .uses_threads = true});
 }
 
 static void large_bodies_of_several_nodes_wait_for_memory(void)
 {
-    (void)run((load_t){.nodes = 4,
-                       .senders = 4,
-                       .receivers = 1,
-                       .len = 1,
-                       .size = MEMORY / 4,
-                       .hold_ms = 3000,
-                       .may_refuse = true});
+    (void)run((load_t){
+        .nodes = 4, .senders = 4, .receivers = 1, .len = 1, .size = MEMORY / 4, .hold_ms = 3000, .may_refuse = true});
 }
 
 static void two_nodes_exchange_large_bodies(void)
 {
-    (void)run((load_t){.nodes = 2,
-                       .senders = 6,
-                       .receivers = 1,
-                       .len = 1,
-                       .size = MEMORY / 4,
-                       .is_mutual = true,
-                       .may_refuse = true});
+    (void)run((load_t){
+        .nodes = 2, .senders = 6, .receivers = 1, .len = 1, .size = MEMORY / 4, .is_mutual = true, .may_refuse = true});
 }
 
 static void a_link_to_many_slow_actors_does_not_stall(void)
 {
-    (void)run((load_t){
-        .nodes = 2, .senders = 1000, .receivers = 7, .len = 1, .size = 30000, .work_ms = 30});
+    (void)run((load_t){.nodes = 2, .senders = 1000, .receivers = 7, .len = 1, .size = 30000, .work_ms = 30});
 }
 
 static void a_callback_that_outgrows_the_memory_is_refused(void)
 {
-    (void)run((load_t){.nodes = 2,
-                       .senders = 1,
-                       .receivers = 1,
-                       .len = 2000,
-                       .batch = 2000,
-                       .size = 30000,
-                       .may_refuse = true});
+    (void)run((load_t){
+        .nodes = 2, .senders = 1, .receivers = 1, .len = 2000, .batch = 2000, .size = 30000, .may_refuse = true});
 }
 
 static void a_burst_of_one_callback_reaches_a_crowd_in_order(void)
 {
-    (void)run((load_t){.nodes = 1,
-                       .senders = 1,
-                       .receivers = 1000,
-                       .len = 1200,
-                       .batch = 1200,
-                       .size = 8,
-                       .also_tells = true});
+    (void)run((load_t){
+        .nodes = 1, .senders = 1, .receivers = 1000, .len = 1200, .batch = 1200, .size = 8, .also_tells = true});
 }
 
 static void a_burst_from_a_link_reaches_a_pattern_in_order(void)
@@ -358,13 +310,8 @@ static void a_burst_from_a_link_reaches_a_pattern_in_order(void)
 
 static void a_fan_out_waits_for_a_slow_crowd(void)
 {
-    (void)run((load_t){.nodes = 2,
-                       .senders = 1,
-                       .receivers = 1500,
-                       .len = 200,
-                       .batch = 200,
-                       .size = 60,
-                       .hold_ms = 20});
+    (void)run(
+        (load_t){.nodes = 2, .senders = 1, .receivers = 1500, .len = 200, .batch = 200, .size = 60, .hold_ms = 20});
 }
 
 static void a_crowd_shares_a_large_body(void)
@@ -406,26 +353,19 @@ static void copies_for_many_groups_fit_the_memory(void)
 
 static void a_stash_slows_its_senders(void)
 {
-    (void)run((load_t){
-        .nodes = 1, .senders = 1, .receivers = 1, .len = 2000, .size = 30000, .stash_len = 50});
+    (void)run((load_t){.nodes = 1, .senders = 1, .receivers = 1, .len = 2000, .size = 30000, .stash_len = 50});
 }
 
 /* One MiB for each round trip would take over four seconds. */
 static void large_bodies_fill_the_window_of_a_distant_node(void)
 {
-    begin((load_t){
-        .nodes = 2, .senders = 1, .receivers = 1, .len = 400, .size = 100000, .delay_ms = 50});
+    begin((load_t){.nodes = 2, .senders = 1, .receivers = 1, .len = 400, .size = 100000, .delay_ms = 50});
     CHECK_LT_U64(finish(), 2500);
 }
 
 static void mail_behind_a_large_body_waits_at_its_sender(void)
 {
-    begin((load_t){.nodes = 2,
-                   .senders = 1,
-                   .receivers = 1,
-                   .len = 800,
-                   .size = 30000,
-                   .first_size = MEMORY / 4});
+    begin((load_t){.nodes = 2, .senders = 1, .receivers = 1, .len = 800, .size = 30000, .first_size = MEMORY / 4});
     REQUIRE_OK(troupe_sim_delay(sim, TROUPE_SIM_ALL, TROUPE_SIM_ALL, 50));
     (void)finish();
 }
@@ -436,8 +376,7 @@ static void appender_thread(troupe_node_t *node, void *user)
     (void)user;
     REQUIRE_OK(troupe_port_open(node, &port));
     for (uint32_t i = 0; i < load.len; i++) {
-        CHECK_OK(troupe_port_history_append(port, "log",
-                                            &(troupe_history_retention_t){.len_max = 2}, news, body,
+        CHECK_OK(troupe_port_history_append(port, "log", &(troupe_history_retention_t){.len_max = 2}, news, body,
                                             load.size, PATIENCE_MS));
     }
     troupe_port_close(&port);
@@ -466,8 +405,7 @@ static void another_topic_passes_a_waiting_fan_out(void)
     troupe_inbox_t *inbox = NULL;
     troupe_port_t *port = NULL;
     troupe_letter_t *letter = NULL;
-    begin((load_t){
-        .nodes = 2, .len = 2000, .batch = 2000, .size = 8, .hold_ms = 1000, .also_tells = true});
+    begin((load_t){.nodes = 2, .len = 2000, .batch = 2000, .size = 8, .hold_ms = 1000, .also_tells = true});
     REQUIRE_OK(troupe_inbox_open(troupe_sim_node(sim, 1), NULL, &inbox));
     REQUIRE_OK(troupe_inbox_subscribe(inbox, "other", NULL));
     REQUIRE_OK(troupe_port_open(troupe_sim_node(sim, 0), &port));
@@ -487,8 +425,7 @@ static void another_topic_passes_a_waiting_fan_out(void)
 static void fill_memory(troupe_inbox_t *inbox)
 {
     for (size_t size = MIB; size >= 8; size /= 2) {
-        while (troupe_inbox_tell(inbox, troupe_inbox_ref(inbox), news, body, size, PATIENCE_MS) ==
-               TROUPE_OK) {
+        while (troupe_inbox_tell(inbox, troupe_inbox_ref(inbox), news, body, size, PATIENCE_MS) == TROUPE_OK) {
         }
     }
 }
@@ -500,8 +437,7 @@ static troupe_err_t watcher_init(troupe_actor_t *self, void *state, const void *
     return troupe_cluster_subscribe(self, TROUPE_MEMBER_EVENT_BIT(TROUPE_MEMBER_EVENT_REMOVED));
 }
 
-static troupe_err_t watcher_receive(troupe_actor_t *self, void *state,
-                                    const troupe_message_t *message)
+static troupe_err_t watcher_receive(troupe_actor_t *self, void *state, const troupe_message_t *message)
 {
     (void)state;
     (void)message;
@@ -511,10 +447,8 @@ static troupe_err_t watcher_receive(troupe_actor_t *self, void *state,
 
 static void membership_events_pass_the_ceiling_and_a_full_mailbox(void)
 {
-    static const troupe_behavior_t watcher = {.size = sizeof(watcher),
-                                              .name = "watcher",
-                                              .init = watcher_init,
-                                              .receive = watcher_receive};
+    static const troupe_behavior_t watcher = {
+        .size = sizeof(watcher), .name = "watcher", .init = watcher_init, .receive = watcher_receive};
     const troupe_spawn_options_t small = {.size = sizeof(small), .mailbox_len_max = 1};
     const troupe_inbox_options_t large = {.size = sizeof(large), .queue_size_max = 2 * MEMORY};
     troupe_inbox_t *inbox = NULL;
@@ -539,15 +473,14 @@ static void begin_with_priority(load_t wanted)
     begin(wanted);
     for (uint32_t node = 0; node < load.nodes; node++) {
         troupe_topic_t topic;
-        REQUIRE_OK(troupe_topic_open(troupe_sim_node(sim, node), topic_name(1),
-                                     strlen(topic_name(1)), &options, &topic));
+        REQUIRE_OK(
+            troupe_topic_open(troupe_sim_node(sim, node), topic_name(1), strlen(topic_name(1)), &options, &topic));
     }
 }
 
 static void priority_publishes_of_several_nodes_wait_for_memory(void)
 {
-    begin_with_priority((load_t){
-        .nodes = 4, .senders = 400, .receivers = 1, .len = 1, .size = 60000, .hold_ms = 60});
+    begin_with_priority((load_t){.nodes = 4, .senders = 400, .receivers = 1, .len = 1, .size = 60000, .hold_ms = 60});
     (void)finish();
 }
 
@@ -559,9 +492,8 @@ static void priority_publishes_wait_for_a_busy_dispatcher(void)
     spawn_crowd((crowd_t){&receiver, 1, 1});
     troupe_sim_sleep(sim, 3000);
     REQUIRE_OK(troupe_port_open(troupe_sim_node(sim, 0), &port));
-    for (body[0] = 1;
-         sent * load.size < MEMORY &&
-         troupe_port_publish(port, topic_name(1), news, body, load.size, 1000) == TROUPE_OK;
+    for (body[0] = 1; sent * load.size < MEMORY &&
+                      troupe_port_publish(port, topic_name(1), news, body, load.size, 1000) == TROUPE_OK;
          body[0]++) {
         sent++;
     }
@@ -580,8 +512,8 @@ static void replier_thread(troupe_node_t *node, void *inbox)
     for (uint32_t i = 0; i < load.len; i++) {
         troupe_letter_t *letter = NULL;
         REQUIRE_OK(troupe_inbox_receive(inbox, PATIENCE_MS, &letter));
-        refused += troupe_inbox_reply(inbox, troupe_letter_message(letter)->sender, news, body,
-                                      load.size, PATIENCE_MS) != TROUPE_OK;
+        refused += troupe_inbox_reply(inbox, troupe_letter_message(letter)->sender, news, body, load.size,
+                                      PATIENCE_MS) != TROUPE_OK;
         troupe_letter_free(&letter);
     }
 }
@@ -626,8 +558,7 @@ static void many_ports_share_a_part_of_the_memory(void)
     REQUIRE_OK(troupe_port_publish(ports[0], topic_name(1), news, body, 8, 0));
     troupe_sim_sleep(sim, 100); /* The receiver now blocks the only dispatcher. */
     for (uint32_t i = 0; i < PORTS; i++) {
-        while (buffered < MEMORY &&
-               troupe_port_publish(ports[i], "other", news, body, load.size, 0) == TROUPE_OK) {
+        while (buffered < MEMORY && troupe_port_publish(ports[i], "other", news, body, load.size, 0) == TROUPE_OK) {
             buffered += load.size;
         }
         troupe_port_close(&ports[i]);

@@ -8,8 +8,7 @@
 static const char *name;
 static uint32_t got;
 
-static troupe_err_t reader_init(troupe_actor_t *self, void *state TRP_UNUSED,
-                                const void *args TRP_UNUSED)
+static troupe_err_t reader_init(troupe_actor_t *self, void *state TRP_UNUSED, const void *args TRP_UNUSED)
 {
     return troupe_topic_subscribe(self, name, NULL);
 }
@@ -23,8 +22,7 @@ static troupe_err_t reader_receive(troupe_actor_t *self, void *state TRP_UNUSED,
 
 static void a_name_may_have_either_wildcard(void)
 {
-    static const troupe_behavior_t reader = {sizeof(reader), .init = reader_init,
-                                             .receive = reader_receive};
+    static const troupe_behavior_t reader = {sizeof(reader), .init = reader_init, .receive = reader_receive};
     static const char *const names[] = {"orders.eu.new", "orders.*.new", "orders.>"};
     stage_begin(1, 64 * MIB);
     for (uint32_t i = 0; i < TRP_ARRAY_LEN(names); i++) {

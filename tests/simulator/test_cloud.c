@@ -28,12 +28,8 @@ static void configure(uint32_t index, troupe_node_options_t *options, void *user
 
 static void start(uint32_t nodes, bool strict)
 {
-    const troupe_sim_options_t options = {.size = sizeof(options),
-                                          .seed = 1,
-                                          .nodes = nodes,
-                                          .use_names = true,
-                                          .rejoin = true,
-                                          .configure = configure};
+    const troupe_sim_options_t options = {
+        .size = sizeof(options), .seed = 1, .nodes = nodes, .use_names = true, .rejoin = true, .configure = configure};
     is_strict = strict;
     REQUIRE_OK(troupe_sim_create(&options, &sim));
     REQUIRE_OK(troupe_sim_start_all(sim));
@@ -49,8 +45,7 @@ static size_t members_of(uint32_t index)
 {
     size_t len = 0;
     troupe_node_t *node = troupe_sim_node(sim, index);
-    return troupe_node_is_up(node) && troupe_cluster_members(node, NULL, 0, &len) == TROUPE_OK ? len
-                                                                                               : 0;
+    return troupe_node_is_up(node) && troupe_cluster_members(node, NULL, 0, &len) == TROUPE_OK ? len : 0;
 }
 
 static void seeds_that_lose_a_split_found_nothing_beside_a_hidden_majority(void)
@@ -124,8 +119,7 @@ static void a_majority_that_wakes_up_keeps_all_its_members(void)
 static void a_set_that_is_scaled_to_one_survives_a_restart(void)
 {
     start(3, false);
-    REQUIRE_OK(
-        troupe_sim_plan_run(sim, "stop@0+9000:12/=0 loss@8000+0:12/=0 scale@10000+2000:0/=0"));
+    REQUIRE_OK(troupe_sim_plan_run(sim, "stop@0+9000:12/=0 loss@8000+0:12/=0 scale@10000+2000:0/=0"));
     troupe_sim_sleep(sim, 20000);
     CHECK_EQ_U64(members_of(0), 1);
     troupe_sim_destroy(&sim);
@@ -146,8 +140,7 @@ static void a_confirmed_publish_names_the_member_without_a_link(void)
         REQUIRE_OK(troupe_sim_cut(sim, 1, 2, is_cut));
         REQUIRE_OK(troupe_sim_cut(sim, 2, 1, is_cut));
         troupe_sim_sleep(sim, 20000);
-        CHECK_ERR(troupe_port_publish_confirmed(port, topic, &options, TROUPE_TYPE_TEXT, "hi", 2,
-                                                &report.published),
+        CHECK_ERR(troupe_port_publish_confirmed(port, topic, &options, TROUPE_TYPE_TEXT, "hi", 2, &report.published),
                   is_cut ? TROUPE_EUNREACHABLE : TROUPE_ENOSUBSCRIBER);
         CHECK_EQ_U64(report.missed_len, is_cut);
         CHECK_EQ_U64(report.missed[0], is_cut ? uid_of(2) : 0);
@@ -203,8 +196,7 @@ static void check_queues_of_dead_members(size_t size)
     }
     troupe_sim_sleep(sim, 10000);
     for (uint32_t i = 0; i < 3 * CEILING / size; i++) {
-        (void)!troupe_probe_tell(probes[0], troupe_probe_ref(probes[2 + i % 3]), TROUPE_TYPE_BLOB,
-                                 body, size);
+        (void)!troupe_probe_tell(probes[0], troupe_probe_ref(probes[2 + i % 3]), TROUPE_TYPE_BLOB, body, size);
         troupe_sim_sleep(sim, 20);
     }
     troupe_sim_sleep(sim, 2000);
@@ -213,8 +205,7 @@ static void check_queues_of_dead_members(size_t size)
     CHECK_LE_U64(stats.pool_bytes, CEILING * 3 / 4);
     CHECK_LE_U64(stats.user.in_flight * size, CEILING / 2);
     CHECK_GE_U64(stats.user.dropped[TROUPE_DROP_LINK_QUEUE_FULL] * size, CEILING);
-    REQUIRE_OK(
-        troupe_probe_tell(probes[0], troupe_probe_ref(probes[1]), TROUPE_TYPE_BLOB, body, size));
+    REQUIRE_OK(troupe_probe_tell(probes[0], troupe_probe_ref(probes[1]), TROUPE_TYPE_BLOB, body, size));
     CHECK_OK(troupe_probe_expect(probes[1], 100, NULL));
     troupe_sim_destroy(&sim);
 }

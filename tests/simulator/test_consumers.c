@@ -36,11 +36,9 @@ static void move_topic(void)
 static uint64_t publish_with(troupe_producer_t *producer, const char *id, uint64_t value)
 {
     const troupe_header_t header = {troupe_text_from("zone"), troupe_text_from("utc")};
-    const troupe_entry_options_t options = {sizeof(options), troupe_text_from(id), &header,
-                                            .headers_len = 1};
+    const troupe_entry_options_t options = {sizeof(options), troupe_text_from(id), &header, .headers_len = 1};
     uint64_t seq = 0;
-    CHECK_OK(troupe_producer_send_with(producer, &options, TROUPE_TYPE_BYTES, &value, sizeof(value),
-                                       PATIENCE_MS));
+    CHECK_OK(troupe_producer_send_with(producer, &options, TROUPE_TYPE_BYTES, &value, sizeof(value), PATIENCE_MS));
     CHECK_OK(troupe_producer_flush(producer, PATIENCE_MS, &seq));
     return seq;
 }
@@ -50,11 +48,9 @@ static troupe_err_t check_extras(const troupe_entry_t *entry, void *context)
     troupe_header_t header;
     troupe_text_t value;
     CHECK(troupe_text_equal(troupe_entry_id(entry), troupe_text_from("first")));
-    CHECK(troupe_entry_header(entry, "zone", &value) &&
-          troupe_text_equal(value, troupe_text_from("utc")));
+    CHECK(troupe_entry_header(entry, "zone", &value) && troupe_text_equal(value, troupe_text_from("utc")));
     CHECK(troupe_entry_header_at(entry, 0, &header) && header.name.size == 4);
-    CHECK_FALSE(troupe_entry_header_at(entry, 1, &header) ||
-                troupe_entry_header(entry, "zon", &value));
+    CHECK_FALSE(troupe_entry_header_at(entry, 1, &header) || troupe_entry_header(entry, "zon", &value));
     CHECK_EQ_U64(*(const uint64_t *)entry->message.body, 1);
     ++*(uint32_t *)context;
     return entry->consumer.size > 0 ? TROUPE_EEND : troupe_entry_give_up(entry);
@@ -76,13 +72,10 @@ static void an_id_makes_a_repeat_harmless_for_an_hour(void)
     CHECK_EQ_U64(publish_with(producer, "first", 5), 5);
     read_log(node, 0);
     check_run(&stored, 1, 5);
-    troupe_entry_options_t bad = {sizeof(bad), .headers = &(troupe_header_t){{"", 0}, {"", 0}},
-                                  .headers_len = 1};
+    troupe_entry_options_t bad = {sizeof(bad), .headers = &(troupe_header_t){{"", 0}, {"", 0}}, .headers_len = 1};
     CHECK_ERR(troupe_producer_send_with(producer, &bad, TROUPE_TYPE_TEXT, "", 0, 1), TROUPE_EINVAL);
-    bad = (troupe_entry_options_t){sizeof(bad),
-                                   .id = {(const char *)&seen, TROUPE_ENTRY_ID_SIZE_MAX + 1}};
-    CHECK_ERR(troupe_producer_send_with(producer, &bad, TROUPE_TYPE_TEXT, "", 0, 1),
-              TROUPE_ETOOBIG);
+    bad = (troupe_entry_options_t){sizeof(bad), .id = {(const char *)&seen, TROUPE_ENTRY_ID_SIZE_MAX + 1}};
+    CHECK_ERR(troupe_producer_send_with(producer, &bad, TROUPE_TYPE_TEXT, "", 0, 1), TROUPE_ETOOBIG);
     troupe_producer_close(&producer);
     troupe_sim_destroy(&sim);
 }
@@ -90,24 +83,23 @@ static void an_id_makes_a_repeat_harmless_for_an_hour(void)
 static uint64_t receipts[6];
 static uint32_t duplicates;
 
-static troupe_err_t on_receipt(troupe_actor_t *self TRP_UNUSED, void *state TRP_UNUSED,
-                               const troupe_reply_t *reply, void *context)
+static troupe_err_t on_receipt(troupe_actor_t *self TRP_UNUSED, void *state TRP_UNUSED, const troupe_reply_t *reply,
+                               void *context)
 {
     *(uint64_t *)context = troupe_producer_seq(reply);
     duplicates += troupe_producer_is_duplicate(reply);
     return TROUPE_OK;
 }
 
-static troupe_err_t publisher_init(troupe_actor_t *self, void *state TRP_UNUSED,
-                                   const void *args TRP_UNUSED)
+static troupe_err_t publisher_init(troupe_actor_t *self, void *state TRP_UNUSED, const void *args TRP_UNUSED)
 {
     static const char *const ids[] = {"a", "b", "", "a", "b", ""};
     troupe_ref_t producer;
     troupe_err_t err = troupe_producer_spawn(self, TOPIC, &producer);
     for (size_t i = 0; i < TRP_ARRAY_LEN(ids) && err == TROUPE_OK; i++) {
         const troupe_entry_options_t options = {sizeof(options), .id = troupe_text_from(ids[i])};
-        err = troupe_producer_ask_with(self, producer, &options, TROUPE_TYPE_TEXT, "", 0,
-                                       PATIENCE_MS, on_receipt, &receipts[i]);
+        err = troupe_producer_ask_with(self, producer, &options, TROUPE_TYPE_TEXT, "", 0, PATIENCE_MS, on_receipt,
+                                       &receipts[i]);
     }
     return err;
 }
@@ -184,8 +176,7 @@ static troupe_err_t work_slowly(const troupe_entry_t *entry, void *context)
     return note(entry, context);
 }
 
-static troupe_err_t idler_receive(troupe_actor_t *self, void *state TRP_UNUSED,
-                                  const troupe_message_t *message)
+static troupe_err_t idler_receive(troupe_actor_t *self, void *state TRP_UNUSED, const troupe_message_t *message)
 {
     CHECK(troupe_consumer_receive(self, message, note, &stored));
     return TROUPE_OK;
@@ -193,11 +184,9 @@ static troupe_err_t idler_receive(troupe_actor_t *self, void *state TRP_UNUSED,
 
 static troupe_err_t spawn_idler(const troupe_entry_t *entry, void *context)
 {
-    static const troupe_behavior_t behavior = {
-        .size = sizeof(behavior), .init = worker_init, .receive = idler_receive};
+    static const troupe_behavior_t behavior = {.size = sizeof(behavior), .init = worker_init, .receive = idler_receive};
     if (seen.len == 0) {
-        CHECK_OK(
-            troupe_node_spawn(troupe_sim_node(sim, CLIENT), &behavior, NULL, &(troupe_ref_t){0}));
+        CHECK_OK(troupe_node_spawn(troupe_sim_node(sim, CLIENT), &behavior, NULL, &(troupe_ref_t){0}));
     }
     return work_slowly(entry, context);
 }
@@ -309,8 +298,7 @@ static void retention_and_purges_cover_dead_letters(void)
     CHECK_EQ_U64(all.dead_letters, 2500);
     CHECK_OK(troupe_durable_purge_dead(node, TOPIC, 500, PATIENCE_MS));
     troupe_sim_sleep(sim, 2000);
-    CHECK(describe(node).dead_letters == 2000 &&
-          describe(node).dead_bytes > all.dead_bytes * 3 / 4);
+    CHECK(describe(node).dead_letters == 2000 && describe(node).dead_bytes > all.dead_bytes * 3 / 4);
     CHECK_OK(troupe_durable_retain(node, TOPIC, 60000, all.dead_bytes / 2, PATIENCE_MS));
     troupe_sim_sleep(sim, 2000);
     CHECK(describe(node).dead_letters > 1200 && describe(node).dead_bytes <= all.dead_bytes / 2);

@@ -20,8 +20,7 @@ static troupe_err_t ticker_init(troupe_actor_t *self, void *state, const void *a
     return counter_init(self, state, args);
 }
 
-static troupe_err_t ticker_receive(troupe_actor_t *self, void *state,
-                                   const troupe_message_t *message)
+static troupe_err_t ticker_receive(troupe_actor_t *self, void *state, const troupe_message_t *message)
 {
     const uint64_t epoch = troupe_entity_epoch(self);
     stale_ticks += epoch < epoch_max;

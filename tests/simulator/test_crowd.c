@@ -20,8 +20,8 @@
 static troupe_sim_t *sim;
 static uint32_t downs;
 
-static void on_state(troupe_node_t *node TRP_UNUSED, troupe_node_state_t state,
-                     troupe_err_t reason TRP_UNUSED, void *user TRP_UNUSED)
+static void on_state(troupe_node_t *node TRP_UNUSED, troupe_node_state_t state, troupe_err_t reason TRP_UNUSED,
+                     void *user TRP_UNUSED)
 {
     downs += state == TROUPE_NODE_DOWN;
 }
@@ -36,8 +36,7 @@ static void configure(uint32_t index, troupe_node_options_t *options, void *user
 
 static void create(void)
 {
-    const troupe_sim_options_t options = {
-        .size = sizeof(options), .seed = 1, .nodes = NODES, .configure = configure};
+    const troupe_sim_options_t options = {.size = sizeof(options), .seed = 1, .nodes = NODES, .configure = configure};
     downs = 0;
     REQUIRE_OK(troupe_sim_create(&options, &sim));
 }

@@ -10,9 +10,9 @@ static bool has_store;
 static void begin(void)
 {
     stage = (struct stage){0};
-    REQUIRE_OK(troupe_sim_create(TROUPE_WITH(sim, .seed = check_seed(), .nodes = 3,
-                                             .has_store = has_store, .configure = stage_configure),
-                                 &stage.sim));
+    REQUIRE_OK(troupe_sim_create(
+        TROUPE_WITH(sim, .seed = check_seed(), .nodes = 3, .has_store = has_store, .configure = stage_configure),
+        &stage.sim));
     REQUIRE_OK(troupe_sim_start_all(stage.sim));
     stage_sleep(5000);
     REQUIRE_OK(troupe_sim_partition(stage.sim, (uint32_t[]){0}, 1));

@@ -43,28 +43,25 @@ static struct cycle {
 
 /* ---- the catalogue --------------------------------------------------------------------------- */
 
-static troupe_err_t catalogue_init(troupe_actor_t *self, void *state TRP_UNUSED,
-                                   const void *args TRP_UNUSED)
+static troupe_err_t catalogue_init(troupe_actor_t *self, void *state TRP_UNUSED, const void *args TRP_UNUSED)
 {
     cycle.asked = cycle.catalogue = troupe_self(self);
     return stage_subscribe(self, "lookup");
 }
 
-static troupe_err_t catalogue_receive(troupe_actor_t *self, void *state TRP_UNUSED,
-                                      const troupe_message_t *message)
+static troupe_err_t catalogue_receive(troupe_actor_t *self, void *state TRP_UNUSED, const troupe_message_t *message)
 {
     if (troupe_ref_is_ask(message->sender)) {
         return troupe_reply(self, TROUPE_TYPE_BYTES, "", 0);
     }
-    cycle.published += troupe_publish_name(self, "changed", 7, TROUPE_TYPE_BLOB, zeros,
-                                           EVENT_SIZE + cycle.extra_size) == TROUPE_OK;
-    return cycle.feeds_itself && !stage.is_over
-               ? troupe_tell(self, troupe_self(self), TROUPE_TYPE_BYTES, "", 0)
-               : TROUPE_OK;
+    cycle.published +=
+        troupe_publish_name(self, "changed", 7, TROUPE_TYPE_BLOB, zeros, EVENT_SIZE + cycle.extra_size) == TROUPE_OK;
+    return cycle.feeds_itself && !stage.is_over ? troupe_tell(self, troupe_self(self), TROUPE_TYPE_BYTES, "", 0)
+                                                : TROUPE_OK;
 }
 
-static troupe_err_t catalogue_echo(troupe_actor_t *self TRP_UNUSED, void *state TRP_UNUSED,
-                                   troupe_call_t *call, const load_number_t *number)
+static troupe_err_t catalogue_echo(troupe_actor_t *self TRP_UNUSED, void *state TRP_UNUSED, troupe_call_t *call,
+                                   const load_number_t *number)
 {
     return load_mirror_echo_reply(call, number);
 }
@@ -93,8 +90,7 @@ static void catalogue_start(uint32_t indexer_node)
         REQUIRE_OK(troupe_serve(stage_node(0), &servant, NULL, &(troupe_ref_t){0}));
         REQUIRE_OK(troupe_proxy_open(stage_node(indexer_node), &to, &cycle.proxy));
     } else if (cycle.way == WAY_ENTITY) {
-        const troupe_kind_options_t kind = {
-            .size = sizeof(kind), .name = "item", .behavior = &behavior};
+        const troupe_kind_options_t kind = {.size = sizeof(kind), .name = "item", .behavior = &behavior};
         for (uint32_t i = 0; i <= indexer_node; i++) {
             REQUIRE_OK(troupe_kind_offer(stage_node(i), &kind, &cycle.kinds[i]));
         }
@@ -118,11 +114,9 @@ static void feeder_thread(troupe_node_t *node TRP_UNUSED, void *inbox)
 {
     for (uint64_t i = 0; !stage.is_over; i++) {
         if (cycle.way == WAY_ENTITY) {
-            (void)!troupe_inbox_entity_tell(inbox, item(0, i), TROUPE_TYPE_BLOB, zeros, EVENT_SIZE,
-                                            ASK_MS);
+            (void)!troupe_inbox_entity_tell(inbox, item(0, i), TROUPE_TYPE_BLOB, zeros, EVENT_SIZE, ASK_MS);
         } else {
-            (void)!stage_tell(0, cycle.way == WAY_FORWARD ? cycle.asked : cycle.catalogue,
-                              EVENT_SIZE);
+            (void)!stage_tell(0, cycle.way == WAY_FORWARD ? cycle.asked : cycle.catalogue, EVENT_SIZE);
         }
         if (i % 10 == 0) {
             stage_sleep(1);
@@ -132,22 +126,20 @@ static void feeder_thread(troupe_node_t *node TRP_UNUSED, void *inbox)
 
 /* ---- the front ------------------------------------------------------------------------------- */
 
-static troupe_err_t front_answer(troupe_actor_t *self, void *state TRP_UNUSED,
-                                 const troupe_reply_t *reply, void *context TRP_UNUSED)
+static troupe_err_t front_answer(troupe_actor_t *self, void *state TRP_UNUSED, const troupe_reply_t *reply,
+                                 void *context TRP_UNUSED)
 {
     troupe_release(self);
-    return reply->error == TROUPE_OK ? troupe_tell(self, cycle.asker, TROUPE_TYPE_BYTES, "", 0)
-                                     : TROUPE_OK;
+    return reply->error == TROUPE_OK ? troupe_tell(self, cycle.asker, TROUPE_TYPE_BYTES, "", 0) : TROUPE_OK;
 }
 
-static troupe_err_t front_ask(troupe_actor_t *self, void *state TRP_UNUSED,
-                              const troupe_reply_t *reply TRP_UNUSED, void *context TRP_UNUSED)
+static troupe_err_t front_ask(troupe_actor_t *self, void *state TRP_UNUSED, const troupe_reply_t *reply TRP_UNUSED,
+                              void *context TRP_UNUSED)
 {
     return troupe_ask(self, cycle.catalogue, TROUPE_TYPE_BYTES, "", 0, ASK_MS, front_answer, NULL);
 }
 
-static troupe_err_t front_receive(troupe_actor_t *self, void *state,
-                                  const troupe_message_t *message)
+static troupe_err_t front_receive(troupe_actor_t *self, void *state, const troupe_message_t *message)
 {
     if (cycle.way == WAY_FORWARD) {
         return troupe_forward(self, cycle.catalogue);
@@ -156,8 +148,7 @@ static troupe_err_t front_receive(troupe_actor_t *self, void *state,
     if (cycle.way == WAY_HELD) {
         CHECK_OK(troupe_hold(self, 0));
     }
-    return cycle.way == WAY_NESTED ? front_ask(self, state, NULL, NULL)
-                                   : troupe_sleep(self, 1, front_ask, NULL);
+    return cycle.way == WAY_NESTED ? front_ask(self, state, NULL, NULL) : troupe_sleep(self, 1, front_ask, NULL);
 }
 
 /* ---- the indexer ----------------------------------------------------------------------------- */
@@ -168,16 +159,15 @@ static void indexer_count(troupe_err_t err)
     cycle.failed += err != TROUPE_OK;
 }
 
-static troupe_err_t indexer_on_reply(troupe_actor_t *self, void *state TRP_UNUSED,
-                                     const troupe_reply_t *reply, void *context TRP_UNUSED)
+static troupe_err_t indexer_on_reply(troupe_actor_t *self, void *state TRP_UNUSED, const troupe_reply_t *reply,
+                                     void *context TRP_UNUSED)
 {
     indexer_count(reply->error);
     troupe_release(self);
     return troupe_hold(self, 2);
 }
 
-static troupe_err_t indexer_on_result(troupe_actor_t *self, void *state,
-                                      const troupe_result_t *result, void *context)
+static troupe_err_t indexer_on_result(troupe_actor_t *self, void *state, const troupe_result_t *result, void *context)
 {
     return indexer_on_reply(self, state, &(troupe_reply_t){.error = result->error}, context);
 }
@@ -188,39 +178,33 @@ static troupe_err_t indexer_ignore(troupe_actor_t *self TRP_UNUSED, void *state 
     return TROUPE_OK;
 }
 
-static troupe_err_t indexer_init(troupe_actor_t *self, void *state TRP_UNUSED,
-                                 const void *args TRP_UNUSED)
+static troupe_err_t indexer_init(troupe_actor_t *self, void *state TRP_UNUSED, const void *args TRP_UNUSED)
 {
     return stage_subscribe(self, "changed");
 }
 
-static troupe_err_t indexer_receive(troupe_actor_t *self, void *state,
-                                    const troupe_message_t *message TRP_UNUSED)
+static troupe_err_t indexer_receive(troupe_actor_t *self, void *state, const troupe_message_t *message TRP_UNUSED)
 {
     if (stage.is_over) {
         return TROUPE_OK;
     }
     CHECK_OK(troupe_hold(self, 0));
     if (cycle.way == WAY_ASIDE && cycle.handled % 100 == 0) {
-        CHECK_OK(
-            troupe_ask(self, cycle.asked, TROUPE_TYPE_BYTES, "", 0, ASK_MS, indexer_ignore, NULL));
+        CHECK_OK(troupe_ask(self, cycle.asked, TROUPE_TYPE_BYTES, "", 0, ASK_MS, indexer_ignore, NULL));
     }
     switch (cycle.way) {
     case WAY_ASIDE:
     case WAY_NONE:
         return indexer_on_reply(self, state, &(troupe_reply_t){0}, NULL);
     case WAY_REQUEST:
-        return troupe_request(self, "lookup", NULL, TROUPE_TYPE_BYTES, "", 0, ASK_MS,
-                              indexer_on_reply, NULL);
+        return troupe_request(self, "lookup", NULL, TROUPE_TYPE_BYTES, "", 0, ASK_MS, indexer_on_reply, NULL);
     case WAY_CALL:
-        return load_mirror_echo_ask(self, cycle.proxy, &(load_number_t){0}, NULL, indexer_on_result,
-                                    NULL);
+        return load_mirror_echo_ask(self, cycle.proxy, &(load_number_t){0}, NULL, indexer_on_result, NULL);
     case WAY_ENTITY:
-        return troupe_entity_ask(self, item(1, cycle.handled), TROUPE_TYPE_BYTES, "", 0, ASK_MS,
-                                 indexer_on_reply, NULL);
+        return troupe_entity_ask(self, item(1, cycle.handled), TROUPE_TYPE_BYTES, "", 0, ASK_MS, indexer_on_reply,
+                                 NULL);
     default:
-        return troupe_ask(self, cycle.asked, TROUPE_TYPE_BYTES, "", 0, ASK_MS, indexer_on_reply,
-                          NULL);
+        return troupe_ask(self, cycle.asked, TROUPE_TYPE_BYTES, "", 0, ASK_MS, indexer_on_reply, NULL);
     }
 }
 
@@ -229,16 +213,15 @@ static troupe_err_t look_up(void)
     troupe_letter_t *reply = NULL;
     troupe_err_t err = TROUPE_OK;
     if (cycle.way == WAY_REQUEST) {
-        err = troupe_inbox_request(cycle.questions, "lookup", NULL, TROUPE_TYPE_BYTES, "", 0,
-                                   ASK_MS, &reply, &(size_t){1});
+        err = troupe_inbox_request(cycle.questions, "lookup", NULL, TROUPE_TYPE_BYTES, "", 0, ASK_MS, &reply,
+                                   &(size_t){1});
     } else if (cycle.way == WAY_CALL) {
         err = load_mirror_echo(cycle.proxy, &(load_number_t){0}, NULL, NULL);
     } else if (cycle.way == WAY_ENTITY) {
-        err = troupe_inbox_entity_ask(cycle.questions, item(1, cycle.handled), TROUPE_TYPE_BYTES,
-                                      "", 0, ASK_MS, &reply);
+        err =
+            troupe_inbox_entity_ask(cycle.questions, item(1, cycle.handled), TROUPE_TYPE_BYTES, "", 0, ASK_MS, &reply);
     } else {
-        err = troupe_inbox_ask(cycle.questions, cycle.asked, TROUPE_TYPE_BYTES, "", 0, ASK_MS,
-                               &reply);
+        err = troupe_inbox_ask(cycle.questions, cycle.asked, TROUPE_TYPE_BYTES, "", 0, ASK_MS, &reply);
     }
     troupe_letter_free(&reply);
     return err;
@@ -267,8 +250,7 @@ static void start(way_t way, uint32_t nodes, bool uses_thread)
     }
     cycle.questions = stage_inbox(nodes - 1, NULL);
     if (uses_thread) {
-        REQUIRE_OK(troupe_sim_thread(stage.sim, nodes - 1, indexer_thread,
-                                     stage_inbox(nodes - 1, "changed")));
+        REQUIRE_OK(troupe_sim_thread(stage.sim, nodes - 1, indexer_thread, stage_inbox(nodes - 1, "changed")));
     } else {
         (void)stage_spawn(nodes - 1, &indexer, "indexer");
     }
@@ -294,8 +276,7 @@ static void check_progress(void)
     stage_sleep(5000);
     CHECK_EQ_U64(cycle.failed, 0);
     CHECK_LT_U64(handled + 400, cycle.handled);
-    CHECK_LT_U64(cycle.published - published,
-                 (cycle.handled - handled) * (cycle.feeds_itself ? 12 : 5) / 4);
+    CHECK_LT_U64(cycle.published - published, (cycle.handled - handled) * (cycle.feeds_itself ? 12 : 5) / 4);
     CHECK_LT_U64(cycle.published - cycle.handled, BACKLOG_MAX);
     CHECK(strstr(stage.warnings, "receiver.") == NULL);
     troupe_proxy_close(&cycle.proxy);
@@ -405,8 +386,7 @@ static void the_log_names_the_members_of_a_hidden_cycle(void)
     begin(WAY_HIDDEN, 2, false);
     feed();
     stage_sleep(5000);
-    CHECK(strstr(stage.warnings, "receiver=/user/indexer waiting=/user/catalogue,/user/front") !=
-          NULL);
+    CHECK(strstr(stage.warnings, "receiver=/user/indexer waiting=/user/catalogue,/user/front") != NULL);
     stage_end();
 }
 
@@ -421,8 +401,7 @@ static const char *const ring_topics[] = {"t0", "t1", "t2"};
 static void ring_pass(troupe_port_t *port, uint32_t index, size_t size)
 {
     while (!stage.is_over &&
-           troupe_port_publish(port, ring_topics[(index + 1) % 3], TROUPE_TYPE_BLOB, zeros, size,
-                               1000) != TROUPE_OK) {
+           troupe_port_publish(port, ring_topics[(index + 1) % 3], TROUPE_TYPE_BLOB, zeros, size, 1000) != TROUPE_OK) {
         stage_sleep(1);
     }
     cycle.published += size == RING_SIZE;
@@ -433,8 +412,7 @@ static void ring_stage(troupe_node_t *node, void *user)
     const uint32_t index = *(const uint32_t *)user;
     troupe_port_t *port = NULL;
     REQUIRE_OK(troupe_port_open(node, &port));
-    for (troupe_letter_t *letter = NULL;
-         troupe_inbox_receive(stage.inboxes[index], 60000, &letter) == TROUPE_OK;) {
+    for (troupe_letter_t *letter = NULL; troupe_inbox_receive(stage.inboxes[index], 60000, &letter) == TROUPE_OK;) {
         const size_t size = troupe_letter_message(letter)->size + 1;
         troupe_letter_free(&letter);
         stage_sleep(5);
@@ -482,8 +460,7 @@ static void coordinate_or_work(troupe_node_t *node, void *user)
     const uint32_t index = *(const uint32_t *)user;
     troupe_port_t *port = NULL;
     REQUIRE_OK(troupe_port_open(node, &port));
-    for (troupe_letter_t *letter = NULL;
-         troupe_inbox_receive(stage.inboxes[index], 60000, &letter) == TROUPE_OK;) {
+    for (troupe_letter_t *letter = NULL; troupe_inbox_receive(stage.inboxes[index], 60000, &letter) == TROUPE_OK;) {
         const bool is_result = troupe_letter_message(letter)->size > RING_SIZE;
         troupe_letter_free(&letter);
         if (index == 1) {

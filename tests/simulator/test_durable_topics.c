@@ -13,33 +13,30 @@ static uint64_t receipts[ENTRIES_MAX];
 
 /* ---- actors ---------------------------------------------------------------------------------- */
 
-static troupe_err_t on_receipt(troupe_actor_t *self TRP_UNUSED, void *state TRP_UNUSED,
-                               const troupe_reply_t *reply, void *context)
+static troupe_err_t on_receipt(troupe_actor_t *self TRP_UNUSED, void *state TRP_UNUSED, const troupe_reply_t *reply,
+                               void *context)
 {
     *(uint64_t *)context = troupe_producer_seq(reply);
     return TROUPE_OK;
 }
 
-static troupe_err_t publisher_init(troupe_actor_t *self, void *state TRP_UNUSED,
-                                   const void *args TRP_UNUSED)
+static troupe_err_t publisher_init(troupe_actor_t *self, void *state TRP_UNUSED, const void *args TRP_UNUSED)
 {
     troupe_ref_t producer;
     troupe_producer_t *handle = NULL;
     CHECK_ERR(troupe_producer_open(troupe_actor_node(self), TOPIC, 0, &handle), TROUPE_ETHREAD);
     troupe_err_t err = troupe_producer_spawn(self, TOPIC, &producer);
     for (uint64_t value = 1; value <= 300 && err == TROUPE_OK; value++) {
-        err = troupe_producer_ask(self, producer, TROUPE_TYPE_BYTES, &value, sizeof(value),
-                                  PATIENCE_MS, on_receipt, &receipts[value]);
+        err = troupe_producer_ask(self, producer, TROUPE_TYPE_BYTES, &value, sizeof(value), PATIENCE_MS, on_receipt,
+                                  &receipts[value]);
     }
     return err;
 }
 
 static void actors_publish_and_share_a_consumer(void)
 {
-    static const troupe_behavior_t behavior = {.size = sizeof(behavior),
-                                               .name = "publisher",
-                                               .init = publisher_init,
-                                               .receive = worker_receive};
+    static const troupe_behavior_t behavior = {
+        .size = sizeof(behavior), .name = "publisher", .init = publisher_init, .receive = worker_receive};
     troupe_node_t *node = begin(1);
     troupe_ref_t ref;
     uint64_t sum = 0;
@@ -248,12 +245,10 @@ static void tell_batch(troupe_node_t *node, uint64_t id)
     uint8_t bytes[64];
     trp_buf_t items = trp_buf_fixed(bytes, sizeof(bytes));
     const trp_type_t *type = trp_types_at(&trp_node_runtime(node)->types, TROUPE_TYPE_BYTES.id);
-    const trp_durable_new_entry_t entry = {.version = type->version,
-                                           .type = trp_view_from_string(type->name),
-                                           .body = trp_view_make(&id, sizeof(id))};
+    const trp_durable_new_entry_t entry = {
+        .version = type->version, .type = trp_view_from_string(type->name), .body = trp_view_make(&id, sizeof(id))};
     CHECK_OK(trp_durable_put_new_entry(&items, &entry));
-    tell_topic(node, &(trp_durable_frame_t){.op = TRP_DURABLE_PUBLISH,
-                                            .publish = {id, 1, trp_buf_view(&items)}});
+    tell_topic(node, &(trp_durable_frame_t){.op = TRP_DURABLE_PUBLISH, .publish = {id, 1, trp_buf_view(&items)}});
 }
 
 static void a_retry_that_waits_out_a_long_outage_is_stored_once(void)
@@ -331,8 +326,7 @@ static void skip_writer(void *context TRP_UNUSED, uint64_t id TRP_UNUSED, uint64
 {
 }
 
-static void note_shard(void *context, uint64_t id, uint64_t writer TRP_UNUSED,
-                       uint64_t epoch TRP_UNUSED)
+static void note_shard(void *context, uint64_t id, uint64_t writer TRP_UNUSED, uint64_t epoch TRP_UNUSED)
 {
     shards_t *shards = context;
     REQUIRE(shards->len < ENTRIES_MAX);
@@ -347,14 +341,12 @@ static void plant_row(troupe_store_row_t row)
     uint64_t unused = 0;
     shards.len = 0;
     REQUIRE_OK(store->open(store, 1, 1, &unused));
-    REQUIRE_OK(store->look(store, 0, INT64_MAX,
-                           &(troupe_store_visitor_t){skip_writer, note_shard, &shards}));
+    REQUIRE_OK(store->look(store, 0, INT64_MAX, &(troupe_store_visitor_t){skip_writer, note_shard, &shards}));
     for (size_t i = 0; i < shards.len; i++) {
         row.shard = shards.rows[i].shard;
         shards.rows[i] = row;
     }
-    REQUIRE_OK(
-        store->commit(store, &(troupe_store_batch_t){1, 1, shards.rows, shards.len}, &unused));
+    REQUIRE_OK(store->commit(store, &(troupe_store_batch_t){1, 1, shards.rows, shards.len}, &unused));
 }
 
 static void a_producer_reports_a_corrupt_topic(void)
@@ -380,8 +372,7 @@ static void a_topic_with_an_unreadable_state_can_be_deleted(void)
     troupe_producer_t *producer = NULL;
     publish(node, 1, 5);
     troupe_sim_sleep(sim, 600000);
-    plant_row((troupe_store_row_t){
-        .op = TROUPE_STORE_PUT, .key = {TOPIC, sizeof(TOPIC) - 1}, .name = {"s", 1}});
+    plant_row((troupe_store_row_t){.op = TROUPE_STORE_PUT, .key = {TOPIC, sizeof(TOPIC) - 1}, .name = {"s", 1}});
     CHECK_ERR(troupe_durable_read(node, TOPIC, 0, PATIENCE_MS, note, &seen), TROUPE_EBODY);
     CHECK_OK(troupe_durable_delete(node, TOPIC, PATIENCE_MS));
     REQUIRE_OK(troupe_producer_open(node, TOPIC, 0, &producer));
@@ -480,8 +471,7 @@ static void count_cell(void *len, size_t index TRP_UNUSED, const troupe_store_ro
 
 static uint64_t count_paced_trims(void)
 {
-    const troupe_store_query_t query = {
-        TROUPE_STORE_DUE, {.shard = TRP_STORE_TRIMS_SHARD, .time_ms = 1}, 10, 1};
+    const troupe_store_query_t query = {TROUPE_STORE_DUE, {.shard = TRP_STORE_TRIMS_SHARD, .time_ms = 1}, 10, 1};
     troupe_store_t *store = troupe_sim_store(sim);
     uint64_t len = 0;
     REQUIRE_OK(store->read(store, &query, 1, count_cell, &len));
@@ -497,8 +487,7 @@ static void a_purge_of_large_entries_is_paced(void)
     const uint32_t owner = find_owner();
     REQUIRE_OK(troupe_producer_open(troupe_sim_node(sim, owner), TOPIC, 0, &producer));
     for (uint32_t i = 0; i < 400; i++) {
-        REQUIRE_OK(
-            troupe_producer_send(producer, TROUPE_TYPE_BYTES, body, sizeof(body), PATIENCE_MS));
+        REQUIRE_OK(troupe_producer_send(producer, TROUPE_TYPE_BYTES, body, sizeof(body), PATIENCE_MS));
     }
     /* Neither the first nor the last entry shows how large the others are. */
     CHECK_OK(troupe_producer_send(producer, TROUPE_TYPE_BYTES, body, 1, PATIENCE_MS));
@@ -624,8 +613,8 @@ static void only_the_publish_that_finds_the_store_full_reloads_the_topic(void)
 static troupe_store_t real_store;
 
 /* The entries up to 10 are on a corrupt page. */
-static troupe_err_t read_corrupt(troupe_store_t *store, const troupe_store_query_t *queries,
-                                 size_t len, troupe_store_row_fn fn, void *context)
+static troupe_err_t read_corrupt(troupe_store_t *store, const troupe_store_query_t *queries, size_t len,
+                                 troupe_store_row_fn fn, void *context)
 {
     for (size_t i = 0; i < len; i++) {
         if (queries[i].range == TROUPE_STORE_LOG && queries[i].from.seq <= 10) {
@@ -674,15 +663,13 @@ static void retention_keeps_up_with_many_producers(void)
     uint64_t end = 0;
     (void)begin(19);
     troupe_sim_sleep(sim, 3000);
-    CHECK_OK(
-        troupe_durable_retain(troupe_sim_node(sim, 0), TOPIC, 0, 100 * sizeof(body), PATIENCE_MS));
+    CHECK_OK(troupe_durable_retain(troupe_sim_node(sim, 0), TOPIC, 0, 100 * sizeof(body), PATIENCE_MS));
     troupe_node_t *node = troupe_sim_node(sim, find_owner());
     CHECK_OK(troupe_sim_store_delay(sim, TROUPE_SIM_ALL, 40));
     for (uint32_t i = 0; i < 4000; i++) {
         troupe_producer_t **producer = &producers[i % TRP_ARRAY_LEN(producers)];
         REQUIRE(*producer != NULL || troupe_producer_open(node, TOPIC, 0, producer) == TROUPE_OK);
-        REQUIRE_OK(
-            troupe_producer_send(*producer, TROUPE_TYPE_BYTES, body, sizeof(body), PATIENCE_MS));
+        REQUIRE_OK(troupe_producer_send(*producer, TROUPE_TYPE_BYTES, body, sizeof(body), PATIENCE_MS));
     }
     CHECK_OK(troupe_producer_flush(producers[0], PATIENCE_MS, &end));
     CHECK_OK(troupe_durable_find(node, TOPIC, 0, PATIENCE_MS, &first));
@@ -735,8 +722,8 @@ static void an_expired_row_that_is_still_stored_is_not_read(void)
     publish(node, 1, 10);
     CHECK_OK(troupe_durable_retain(node, TOPIC, 0, 2 * sizeof(uint64_t), PATIENCE_MS));
     troupe_sim_sleep(sim, 5000);
-    plant_row((troupe_store_row_t){
-        .op = TROUPE_STORE_APPEND, .key = {TOPIC, sizeof(TOPIC) - 1}, .seq = 8, .time_ms = 1});
+    plant_row(
+        (troupe_store_row_t){.op = TROUPE_STORE_APPEND, .key = {TOPIC, sizeof(TOPIC) - 1}, .seq = 8, .time_ms = 1});
     CHECK_OK(troupe_durable_find(node, TOPIC, 0, PATIENCE_MS, &seq));
     CHECK_EQ_U64(seq, 9);
     read_log(node, 1);
@@ -752,8 +739,7 @@ static void the_largest_entry_passes_and_bad_input_is_refused(void)
     char name[TROUPE_DURABLE_NAME_SIZE_MAX + 2] = "";
     troupe_node_t *node = begin(7);
     troupe_producer_t *producer = NULL;
-    troupe_type_options_t options = {
-        .size = sizeof(options), .name = "big", .size_max = sizeof(big)};
+    troupe_type_options_t options = {.size = sizeof(options), .name = "big", .size_max = sizeof(big)};
     troupe_type_t type;
     REQUIRE_OK(troupe_type_register(node, &options, &type));
     memset(name, 'x', sizeof(name) - 1);
@@ -761,8 +747,7 @@ static void the_largest_entry_passes_and_bad_input_is_refused(void)
     CHECK_ERR(troupe_producer_open(node, "", 0, &producer), TROUPE_EINVAL);
     REQUIRE_OK(troupe_producer_open(node, TOPIC, 0, &producer));
     CHECK_ERR(troupe_producer_send(producer, type, big, sizeof(big), 1), TROUPE_ETOOBIG);
-    CHECK_OK(troupe_producer_publish(producer, type, big, sizeof(big) - sizeof(big[0]), PATIENCE_MS,
-                                     NULL));
+    CHECK_OK(troupe_producer_publish(producer, type, big, sizeof(big) - sizeof(big[0]), PATIENCE_MS, NULL));
     troupe_producer_close(&producer);
     consume(node, 1, 1);
     CHECK_EQ_U64(seen.last.message.size, TROUPE_DURABLE_BODY_SIZE_MAX);

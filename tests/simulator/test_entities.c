@@ -20,8 +20,7 @@ static struct {
     bool is_over;
 } load;
 
-static troupe_err_t load_on_reply(troupe_actor_t *self, void *state, const troupe_reply_t *reply,
-                                  void *context)
+static troupe_err_t load_on_reply(troupe_actor_t *self, void *state, const troupe_reply_t *reply, void *context)
 {
     uint64_t *count = context;
     answer_t answer;
@@ -45,9 +44,8 @@ static troupe_err_t load_receive(troupe_actor_t *self, void *state, const troupe
     (void)state;
     (void)message;
     return load.is_over ? TROUPE_OK
-                        : troupe_entity_ask(self, troupe_entity(scene.kinds[0], key),
-                                            TROUPE_TYPE_TEXT, "add?", 4, PATIENCE_MS, load_on_reply,
-                                            &load.counts[load.asked++ % LOAD_KEYS]);
+                        : troupe_entity_ask(self, troupe_entity(scene.kinds[0], key), TROUPE_TYPE_TEXT, "add?", 4,
+                                            PATIENCE_MS, load_on_reply, &load.counts[load.asked++ % LOAD_KEYS]);
 }
 
 static troupe_err_t load_init(troupe_actor_t *self, void *state, const void *args)
@@ -150,8 +148,7 @@ static void an_ask_fails_with_its_owner_and_the_next_one_finds_the_successor(voi
 static void large_mail_keeps_its_place_in_a_move(void)
 {
     static char large[200000] = "add";
-    const troupe_type_options_t options = {
-        .size = sizeof(options), .name = "large", .size_max = sizeof(large)};
+    const troupe_type_options_t options = {.size = sizeof(options), .name = "large", .size_max = sizeof(large)};
     troupe_type_t type;
     scene_prepare(3, false);
     scene_begin();
@@ -162,8 +159,8 @@ static void large_mail_keeps_its_place_in_a_move(void)
     (void)scene_do(0, key, "get?");
     REQUIRE_OK(troupe_sim_bandwidth(scene.sim, 0, 2, 4000000));
     for (uint32_t i = 0; i < 4; i++) {
-        CHECK_OK(troupe_inbox_entity_tell(scene.inboxes[0], troupe_entity(scene.kinds[0], key),
-                                          type, large, sizeof(large), PATIENCE_MS));
+        CHECK_OK(troupe_inbox_entity_tell(scene.inboxes[0], troupe_entity(scene.kinds[0], key), type, large,
+                                          sizeof(large), PATIENCE_MS));
     }
     REQUIRE_OK(troupe_sim_stop(scene.sim, 2));
     troupe_sim_sleep(scene.sim, 20);
@@ -186,8 +183,7 @@ static void an_entity_starts_on_demand_and_stops_when_idle(void)
     troupe_sim_sleep(scene.sim, 1300);
     CHECK_EQ_U64(scene.alive, 0);
     scene_tell(0, "ann", "stop");
-    CHECK_EQ_U64(scene_do(0, "ann", "add?").count,
-                 1); /* It waited behind the stop, and went to a successor. */
+    CHECK_EQ_U64(scene_do(0, "ann", "add?").count, 1); /* It waited behind the stop, and went to a successor. */
     CHECK_EQ_U64(scene.starts, 3);
     scene_end();
 }
@@ -310,15 +306,13 @@ static void wrong_arguments_get_errors(void)
     CHECK_EQ_U64(scene_do(0, key + 1, "add?").count, 1);
     CHECK_ERR(scene_ask(0, "another", "get?", 1000, NULL), TROUPE_EFULL);
     CHECK_ERR(scene_ask(0, key + 1, "compact?", 1000, NULL), TROUPE_OK);
-    CHECK_ERR(troupe_inbox_entity_tell(scene.inboxes[0], troupe_entity(scene.kinds[0], "a"),
-                                       (troupe_type_t){999}, "", 0, 0),
-              TROUPE_ETYPE);
-    CHECK_ERR(troupe_inbox_entity_tell(scene.inboxes[0], troupe_entity(NULL, "a"), TROUPE_TYPE_TEXT,
-                                       "", 0, 0),
+    CHECK_ERR(
+        troupe_inbox_entity_tell(scene.inboxes[0], troupe_entity(scene.kinds[0], "a"), (troupe_type_t){999}, "", 0, 0),
+        TROUPE_ETYPE);
+    CHECK_ERR(troupe_inbox_entity_tell(scene.inboxes[0], troupe_entity(NULL, "a"), TROUPE_TYPE_TEXT, "", 0, 0),
               TROUPE_EINVAL);
     CHECK_ERR(troupe_kind_offer(node, &scene.kind, NULL), TROUPE_EEXIST);
-    CHECK_ERR(troupe_kind_offer(node, &(troupe_kind_options_t)TROUPE_KIND_OPTIONS_INIT, NULL),
-              TROUPE_EINVAL);
+    CHECK_ERR(troupe_kind_offer(node, &(troupe_kind_options_t)TROUPE_KIND_OPTIONS_INIT, NULL), TROUPE_EINVAL);
     CHECK_ERR(troupe_store_info(node, &store), TROUPE_ENOENT);
     CHECK_ERR(troupe_entity_save(NULL, TROUPE_TYPE_BYTES, "", 0), TROUPE_EINVAL);
     REQUIRE_OK(troupe_kind_open(node, "nobody offers this", &scene.kinds[0]));

@@ -27,8 +27,8 @@ typedef struct keeper {
     troupe_ref_t asker;
 } keeper_t;
 
-static troupe_err_t on_reply(troupe_actor_t *self TRP_UNUSED, void *state TRP_UNUSED,
-                             const troupe_reply_t *reply, void *context TRP_UNUSED)
+static troupe_err_t on_reply(troupe_actor_t *self TRP_UNUSED, void *state TRP_UNUSED, const troupe_reply_t *reply,
+                             void *context TRP_UNUSED)
 {
     seen.answered += reply->error == TROUPE_OK;
     seen.timeouts += reply->error == TROUPE_ETIMEOUT;
@@ -48,22 +48,20 @@ static void flood(troupe_actor_t *self)
     static const char question[100000] = "work";
     for (uint32_t i = 0; i < ASKS; i++) {
         CHECK_OK(troupe_ref_is_none(seen.plain)
-                     ? troupe_entity_ask(self, entity_of(self, "slow"), TROUPE_TYPE_BLOB, question,
-                                         seen.size, ASK_MS, on_reply, NULL)
-                     : troupe_ask(self, seen.plain, TROUPE_TYPE_BLOB, question, seen.size, ASK_MS,
-                                  on_reply, NULL));
+                     ? troupe_entity_ask(self, entity_of(self, "slow"), TROUPE_TYPE_BLOB, question, seen.size, ASK_MS,
+                                         on_reply, NULL)
+                     : troupe_ask(self, seen.plain, TROUPE_TYPE_BLOB, question, seen.size, ASK_MS, on_reply, NULL));
     }
 }
 
-static troupe_err_t work_end(troupe_actor_t *self, void *state,
-                             const troupe_reply_t *reply TRP_UNUSED, void *context TRP_UNUSED)
+static troupe_err_t work_end(troupe_actor_t *self, void *state, const troupe_reply_t *reply TRP_UNUSED,
+                             void *context TRP_UNUSED)
 {
     troupe_release(self);
     return troupe_tell(self, ((keeper_t *)state)->asker, TROUPE_TYPE_TEXT, "done", 4);
 }
 
-static troupe_err_t keeper_receive(troupe_actor_t *self, void *state,
-                                   const troupe_message_t *message)
+static troupe_err_t keeper_receive(troupe_actor_t *self, void *state, const troupe_message_t *message)
 {
     keeper_t *keeper = state;
     if (is_command(message, "flood")) {
@@ -76,8 +74,8 @@ static troupe_err_t keeper_receive(troupe_actor_t *self, void *state,
         return troupe_sleep(self, WORK_MS, work_end, NULL);
     } else if (is_command(message, "wait")) {
         for (char key[] = "a"; key[0] < 'a' + (int)KEYS; key[0]++) {
-            CHECK_OK(troupe_entity_ask(self, entity_of(self, key), TROUPE_TYPE_TEXT, "keep", 4,
-                                       600000, on_reply, NULL));
+            CHECK_OK(
+                troupe_entity_ask(self, entity_of(self, key), TROUPE_TYPE_TEXT, "keep", 4, 600000, on_reply, NULL));
         }
     } else if (is_command(message, "keep")) {
         keeper->asker = message->sender;
@@ -97,10 +95,8 @@ static void keeper_stop(troupe_actor_t *self, void *state, troupe_err_t reason T
     }
 }
 
-static const troupe_behavior_t keeper_behavior = {.size = sizeof(keeper_behavior),
-                                                  .state_size = sizeof(keeper_t),
-                                                  .receive = keeper_receive,
-                                                  .stop = keeper_stop};
+static const troupe_behavior_t keeper_behavior = {
+    .size = sizeof(keeper_behavior), .state_size = sizeof(keeper_t), .receive = keeper_receive, .stop = keeper_stop};
 
 static void prepare(uint32_t nodes, bool is_durable)
 {
@@ -121,8 +117,7 @@ static troupe_ref_t spawn_actor(uint32_t node)
 
 static void tell_actor(uint32_t node, troupe_ref_t to, const char *command)
 {
-    REQUIRE_OK(troupe_inbox_tell(scene.inboxes[node], to, TROUPE_TYPE_TEXT, command,
-                                 strlen(command), PATIENCE_MS));
+    REQUIRE_OK(troupe_inbox_tell(scene.inboxes[node], to, TROUPE_TYPE_TEXT, command, strlen(command), PATIENCE_MS));
 }
 
 /* ---- deadlines ------------------------------------------------------------------------------- */
@@ -246,8 +241,7 @@ static void an_entity_forgets_its_expired_askers_but_not_the_others(void)
     troupe_letter_t *letter = NULL;
     troupe_err_t err = TROUPE_OK;
     uint64_t tag = 0;
-    REQUIRE_OK(troupe_inbox_entity_ask_begin(scene.inboxes[0], entity,
-                                             TROUPE_WITH(ask, .timeout_ms = 600000),
+    REQUIRE_OK(troupe_inbox_entity_ask_begin(scene.inboxes[0], entity, TROUPE_WITH(ask, .timeout_ms = 600000),
                                              TROUPE_TYPE_TEXT, "keep", 4));
     for (uint32_t i = 0; i < 100; i++) {
         CHECK_ERR(scene_ask(0, key, "keep", 50, NULL), TROUPE_ETIMEOUT);

@@ -31,14 +31,12 @@ static troupe_err_t bulky_restore(troupe_actor_t *self, void *state, const troup
 }
 
 /* Its state and its reply are large. Both begin with the count. */
-static troupe_err_t bulky_receive(troupe_actor_t *self, void *state,
-                                  const troupe_message_t *message)
+static troupe_err_t bulky_receive(troupe_actor_t *self, void *state, const troupe_message_t *message)
 {
     bulky[0] = ++*(uint64_t *)state;
     size_t size = is_command(message, "grow") ? sizeof(bulky) : sizeof(bulky[0]);
     CHECK_OK(troupe_entity_save(self, TROUPE_TYPE_BYTES, bulky, size));
-    return troupe_reply(self, TROUPE_TYPE_BYTES, bulky,
-                        is_command(message, "read") ? sizeof(bulky) : sizeof(answer_t));
+    return troupe_reply(self, TROUPE_TYPE_BYTES, bulky, is_command(message, "read") ? sizeof(bulky) : sizeof(answer_t));
 }
 
 static void a_move_keeps_more_states_than_a_link_can_queue(void)
@@ -63,8 +61,7 @@ static void a_move_keeps_more_states_than_a_link_can_queue(void)
     scene_end();
 }
 
-static troupe_err_t reader_on_reply(troupe_actor_t *self, void *state, const troupe_reply_t *reply,
-                                    void *context)
+static troupe_err_t reader_on_reply(troupe_actor_t *self, void *state, const troupe_reply_t *reply, void *context)
 {
     (void)self;
     (void)state;
@@ -78,8 +75,8 @@ static troupe_err_t reader_init(troupe_actor_t *self, void *state, const void *a
 {
     (void)state;
     for (uint32_t i = 0; i < 3000; i++) {
-        CHECK_OK(troupe_entity_ask(self, troupe_entity(scene.kinds[0], args), TROUPE_TYPE_TEXT,
-                                   "read", 4, PATIENCE_MS, reader_on_reply, NULL));
+        CHECK_OK(troupe_entity_ask(self, troupe_entity(scene.kinds[0], args), TROUPE_TYPE_TEXT, "read", 4, PATIENCE_MS,
+                                   reader_on_reply, NULL));
     }
     return TROUPE_OK;
 }
@@ -98,8 +95,7 @@ static void replies_that_wait_for_a_commit_do_not_overrun_a_slow_link(void)
         (void)snprintf(key, sizeof(key), "key%u", i);
         (void)scene_do(0, key, "add");
     }
-    const troupe_spawn_options_t spawn = {
-        .size = sizeof(spawn), .args = key, .args_size = sizeof(key)};
+    const troupe_spawn_options_t spawn = {.size = sizeof(spawn), .args = key, .args_size = sizeof(key)};
     REQUIRE_OK(troupe_sim_store_delay(scene.sim, 1, 50));
     REQUIRE_OK(troupe_sim_bandwidth(scene.sim, 1, 0, 10000000));
     REQUIRE_OK(troupe_node_spawn(troupe_sim_node(scene.sim, 0), &reader, &spawn, &ref));
@@ -195,8 +191,7 @@ static void a_stop_without_the_store_reports_the_tells_that_it_drops(void)
     }
 }
 
-static troupe_err_t ticker_init(troupe_actor_t *self, void *state TRP_UNUSED,
-                                const void *args TRP_UNUSED)
+static troupe_err_t ticker_init(troupe_actor_t *self, void *state TRP_UNUSED, const void *args TRP_UNUSED)
 {
     return troupe_timer_every(self, 1, 1, TROUPE_TYPE_TEXT, "", 0);
 }
@@ -204,14 +199,12 @@ static troupe_err_t ticker_init(troupe_actor_t *self, void *state TRP_UNUSED,
 static troupe_err_t ticker_receive(troupe_actor_t *self, void *state TRP_UNUSED,
                                    const troupe_message_t *message TRP_UNUSED)
 {
-    return troupe_entity_tell(self, troupe_entity(scene.kinds[0], "ann"), TROUPE_TYPE_TEXT, "get",
-                              3);
+    return troupe_entity_tell(self, troupe_entity(scene.kinds[0], "ann"), TROUPE_TYPE_TEXT, "get", 3);
 }
 
 static void an_outage_fails_no_stop_for_asks_or_for_kinds_without_a_store(void)
 {
-    static const troupe_behavior_t ticker = {
-        .size = sizeof(ticker), .init = ticker_init, .receive = ticker_receive};
+    static const troupe_behavior_t ticker = {.size = sizeof(ticker), .init = ticker_init, .receive = ticker_receive};
     troupe_ref_t ref;
     suffer_a_long_outage(1);
     CHECK_ERR(scene_ask(0, "ann", "add?", 100, NULL), TROUPE_ETIMEOUT);
@@ -227,8 +220,7 @@ static void an_outage_fails_no_stop_for_asks_or_for_kinds_without_a_store(void)
 
 /* ---- entities that misbehave ----------------------------------------------------------------- */
 
-static troupe_err_t poller_on_reply(troupe_actor_t *self, void *state, const troupe_reply_t *reply,
-                                    void *context)
+static troupe_err_t poller_on_reply(troupe_actor_t *self, void *state, const troupe_reply_t *reply, void *context)
 {
     (void)state;
     (void)reply;
@@ -236,8 +228,7 @@ static troupe_err_t poller_on_reply(troupe_actor_t *self, void *state, const tro
     return troupe_ask(self, silent, TROUPE_TYPE_TEXT, "", 0, 100, poller_on_reply, context);
 }
 
-static troupe_err_t poller_receive(troupe_actor_t *self, void *state,
-                                   const troupe_message_t *message)
+static troupe_err_t poller_receive(troupe_actor_t *self, void *state, const troupe_message_t *message)
 {
     (void)message;
     CHECK_OK(troupe_hold(self, 60000));

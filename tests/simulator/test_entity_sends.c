@@ -53,16 +53,14 @@ static struct sends_seen {
     bool has_ended;
 } seen;
 
-static troupe_err_t listener_init(troupe_actor_t *self, void *state TRP_UNUSED,
-                                  const void *args TRP_UNUSED)
+static troupe_err_t listener_init(troupe_actor_t *self, void *state TRP_UNUSED, const void *args TRP_UNUSED)
 {
     CHECK_OK(troupe_put(self, TROUPE_WITH(subscribe, .no_ack = true)));
-    return troupe_topic_subscribe(
-        self, TOPIC, TROUPE_WITH(subscribe, .group = seen.form == TO_GROUPS ? "group" : NULL));
+    return troupe_topic_subscribe(self, TOPIC,
+                                  TROUPE_WITH(subscribe, .group = seen.form == TO_GROUPS ? "group" : NULL));
 }
 
-static troupe_err_t listener_receive(troupe_actor_t *self, void *state TRP_UNUSED,
-                                     const troupe_message_t *message)
+static troupe_err_t listener_receive(troupe_actor_t *self, void *state TRP_UNUSED, const troupe_message_t *message)
 {
     troupe_text_t value;
     if (is_command(message, "tell")) {
@@ -76,8 +74,7 @@ static troupe_err_t listener_receive(troupe_actor_t *self, void *state TRP_UNUSE
     return TROUPE_OK;
 }
 
-static void listener_stop(troupe_actor_t *self TRP_UNUSED, void *state TRP_UNUSED,
-                          troupe_err_t reason TRP_UNUSED)
+static void listener_stop(troupe_actor_t *self TRP_UNUSED, void *state TRP_UNUSED, troupe_err_t reason TRP_UNUSED)
 {
     seen.has_ended = true;
 }
@@ -118,16 +115,14 @@ static troupe_err_t send_news(troupe_actor_t *self)
     case LARGE:
         return troupe_publish(self, seen.topic, TROUPE_TYPE_BLOB, large, sizeof(large));
     case WITH_HEADERS:
-        return troupe_publish_with(self, seen.topic,
-                                   TROUPE_WITH(publish, .headers = &header, .headers_len = 1), text,
+        return troupe_publish_with(self, seen.topic, TROUPE_WITH(publish, .headers = &header, .headers_len = 1), text,
                                    "paid", 4);
     case COMMITTED:
         return troupe_publish_committed(self, TOPIC, NULL, text, "paid", 4);
     case REQUEST:
         return troupe_request(self, TOPIC, NULL, text, "paid", 4, 5000, ignore_reply, NULL);
     case HISTORY:
-        return troupe_history_append(self, troupe_text_from(TOPIC),
-                                     &(troupe_history_retention_t){0}, text, "paid", 4);
+        return troupe_history_append(self, troupe_text_from(TOPIC), &(troupe_history_retention_t){0}, text, "paid", 4);
     case TO_PATH:
         return troupe_send(self, PATH, NULL, text, "paid", 4);
     case TO_ALL_PATHS:
@@ -155,14 +150,12 @@ static troupe_err_t send_news(troupe_actor_t *self)
     }
 }
 
-static troupe_err_t payer_receive(troupe_actor_t *self, void *state,
-                                  const troupe_message_t *message)
+static troupe_err_t payer_receive(troupe_actor_t *self, void *state, const troupe_message_t *message)
 {
     const troupe_hub_receipt_t *receipt = troupe_hub_receipt(seen.hub, message);
     if (receipt != NULL || message->type.id == TROUPE_TYPE_PUBLISHED.id) {
-        seen.confirmations += receipt != NULL
-                                  ? receipt->connections
-                                  : ((const troupe_published_t *)message->body)->subscribers;
+        seen.confirmations +=
+            receipt != NULL ? receipt->connections : ((const troupe_published_t *)message->body)->subscribers;
         return TROUPE_OK;
     }
     if (!is_command(message, "pay")) {
@@ -176,15 +169,13 @@ static troupe_err_t payer_receive(troupe_actor_t *self, void *state,
 
 /* ---- the hub and its backplane --------------------------------------------------------------- */
 
-static troupe_err_t backplane_start(troupe_backplane_t *backplane TRP_UNUSED,
-                                    troupe_backplane_host_t *host)
+static troupe_err_t backplane_start(troupe_backplane_t *backplane TRP_UNUSED, troupe_backplane_host_t *host)
 {
     host->connected(host);
     return TROUPE_OK;
 }
 
-static troupe_err_t backplane_publish(troupe_backplane_t *backplane TRP_UNUSED,
-                                      const void *envelope, size_t size)
+static troupe_err_t backplane_publish(troupe_backplane_t *backplane TRP_UNUSED, const void *envelope, size_t size)
 {
     seen.news += memmem(envelope, size, "paid", 4) != NULL;
     return TROUPE_OK;
@@ -208,12 +199,11 @@ static void open_hub(troupe_node_t *node)
     static const troupe_hub_handler_t handler = {
         .name = "room", .actions = &action, .action_len = 1, .is_anonymous = true};
     troupe_hub_heard_t heard;
-    REQUIRE_OK(troupe_hub_open(
-        node,
-        TROUPE_WITH(hub, .handlers = &handler, .handler_len = 1, .group_rules = &rule,
-                    .group_rule_len = seen.form == HUB_HISTORY,
-                    .backplane = seen.form == HUB_BACKPLANE ? &backplane : NULL),
-        &seen.hub));
+    REQUIRE_OK(troupe_hub_open(node,
+                               TROUPE_WITH(hub, .handlers = &handler, .handler_len = 1, .group_rules = &rule,
+                                           .group_rule_len = seen.form == HUB_HISTORY,
+                                           .backplane = seen.form == HUB_BACKPLANE ? &backplane : NULL),
+                               &seen.hub));
     if (seen.form != HUB_BACKPLANE) {
         REQUIRE_OK(troupe_hub_probe_open(seen.hub, NULL, &seen.probe));
         REQUIRE_OK(troupe_hub_probe_call(seen.probe, "room:join", NULL, 1000, &heard));
@@ -232,27 +222,21 @@ static void payer_stop(troupe_actor_t *self, void *state, troupe_err_t reason TR
 
 static void begin(form_t form)
 {
-    static const troupe_behavior_t payer = {.size = sizeof(payer),
-                                            .state_size = sizeof(uint64_t),
-                                            .receive = payer_receive,
-                                            .stop = payer_stop};
-    static const troupe_behavior_t listener = {.size = sizeof(listener),
-                                               .init = listener_init,
-                                               .receive = listener_receive,
-                                               .stop = listener_stop};
+    static const troupe_behavior_t payer = {
+        .size = sizeof(payer), .state_size = sizeof(uint64_t), .receive = payer_receive, .stop = payer_stop};
+    static const troupe_behavior_t listener = {
+        .size = sizeof(listener), .init = listener_init, .receive = listener_receive, .stop = listener_stop};
     seen = (struct sends_seen){.form = form};
     scene_prepare(1, true);
     scene.kind.behavior = &payer;
     scene_begin();
     troupe_node_t *node = troupe_sim_node(scene.sim, 0);
-    REQUIRE_OK(
-        troupe_node_spawn(node, &listener, TROUPE_WITH(spawn, .name = "listener"), &seen.listener));
+    REQUIRE_OK(troupe_node_spawn(node, &listener, TROUPE_WITH(spawn, .name = "listener"), &seen.listener));
     REQUIRE_OK(troupe_topic_open(node, TOPIC, strlen(TOPIC), NULL, &seen.topic));
     if (form >= HUB && form <= HUB_BACKPLANE) {
         open_hub(node);
     } else if (form == AUDIENCE) {
-        REQUIRE_OK(
-            troupe_audience_open(node, TROUPE_WITH(audience, .is_paced = false), &seen.audience));
+        REQUIRE_OK(troupe_audience_open(node, TROUPE_WITH(audience, .is_paced = false), &seen.audience));
     }
     (void)scene_do(0, "a", "get?");
     REQUIRE_OK(troupe_sim_store_delay(scene.sim, 0, COMMIT_MS));
@@ -286,8 +270,7 @@ static void every_form_of_send_waits_for_the_commit(void)
         const uint64_t early = count_news();
         troupe_sim_sleep(scene.sim, 5 * COMMIT_MS);
         if (early != 0 || count_news() != 1 || seen.has_overtaken) {
-            CHECK_FAIL("form %u: %u early, %u in all", form, (unsigned)early,
-                       (unsigned)count_news());
+            CHECK_FAIL("form %u: %u early, %u in all", form, (unsigned)early, (unsigned)count_news());
         }
         CHECK_EQ_U64(seen.confirmations, form == CONFIRMED || form == HUB_CONFIRMED);
         end();

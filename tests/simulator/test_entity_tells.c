@@ -41,8 +41,7 @@ static troupe_err_t stop_node(uint32_t index, uint32_t timeout_ms)
 {
     troupe_node_t *node = troupe_sim_node(scene.sim, index);
     const troupe_err_t err = troupe_node_stop(node, timeout_ms);
-    CHECK(atomic_load(&trp_node_of(node)->has_lost_mail) ==
-          (err != TROUPE_OK)); /* The exit code. */
+    CHECK(atomic_load(&trp_node_of(node)->has_lost_mail) == (err != TROUPE_OK)); /* The exit code. */
     return err;
 }
 
@@ -57,13 +56,11 @@ static troupe_err_t tell_key(troupe_actor_t *self, const char *key, const char *
 {
     troupe_kind_t *kind = NULL;
     REQUIRE_OK(troupe_kind_open(troupe_actor_node(self), KIND, &kind));
-    return troupe_entity_tell(self, troupe_entity(kind, key), TROUPE_TYPE_TEXT, command,
-                              strlen(command));
+    return troupe_entity_tell(self, troupe_entity(kind, key), TROUPE_TYPE_TEXT, command, strlen(command));
 }
 
 /* "pass N" counts, and goes on to key N. "beat" begins to count and to tell at each tick. */
-static troupe_err_t passer_receive(troupe_actor_t *self, void *state,
-                                   const troupe_message_t *message)
+static troupe_err_t passer_receive(troupe_actor_t *self, void *state, const troupe_message_t *message)
 {
     if (is_command(message, "pass")) {
         const uint32_t next = ((const uint8_t *)message->body)[4] - (uint32_t)'a' + 1;
@@ -132,8 +129,8 @@ static void tells_that_fill_the_space_in_an_outage_stay(void)
     REQUIRE_OK(troupe_kind_open(troupe_sim_node(scene.sim, 0), KIND, &kind));
     troupe_err_t err = TROUPE_OK;
     for (uint32_t i = 0; i < 100 && err == TROUPE_OK; i++) {
-        err = troupe_inbox_entity_tell(scene.inboxes[0], troupe_entity(kind, "large"),
-                                       TROUPE_TYPE_BLOB, large, sizeof(large), 1000);
+        err = troupe_inbox_entity_tell(scene.inboxes[0], troupe_entity(kind, "large"), TROUPE_TYPE_BLOB, large,
+                                       sizeof(large), 1000);
     }
     CHECK(err != TROUPE_OK);
     troupe_sim_sleep(scene.sim, 100000);
@@ -151,8 +148,8 @@ static void tells_to_a_mistyped_kind_give_way_when_the_space_is_used_up(void)
     scene_begin();
     REQUIRE_OK(troupe_kind_open(troupe_sim_node(scene.sim, 0), "countre", &mistyped));
     for (uint32_t i = 0; i < 100; i++) {
-        CHECK_OK(troupe_inbox_entity_tell(scene.inboxes[0], troupe_entity(mistyped, key_of(i)),
-                                          TROUPE_TYPE_BLOB, large, sizeof(large), PATIENCE_MS));
+        CHECK_OK(troupe_inbox_entity_tell(scene.inboxes[0], troupe_entity(mistyped, key_of(i)), TROUPE_TYPE_BLOB, large,
+                                          sizeof(large), PATIENCE_MS));
         troupe_sim_sleep(scene.sim, 2000);
     }
     tell_each_key(0, "add");
@@ -210,8 +207,8 @@ static void a_stop_fails_if_it_drops_a_tell_to_a_kind_that_nobody_offers(void)
         prepare(1);
         scene_begin();
         REQUIRE_OK(troupe_kind_open(troupe_sim_node(scene.sim, 0), "other", &other));
-        REQUIRE_OK(troupe_inbox_entity_tell(scene.inboxes[0], troupe_entity(other, "a"),
-                                            TROUPE_TYPE_TEXT, "add", 3, PATIENCE_MS));
+        REQUIRE_OK(troupe_inbox_entity_tell(scene.inboxes[0], troupe_entity(other, "a"), TROUPE_TYPE_TEXT, "add", 3,
+                                            PATIENCE_MS));
         troupe_sim_sleep(scene.sim, 100);
         CHECK_ERR(stop_node(0, timeout_ms), TROUPE_ETIMEOUT);
         scene_end();
@@ -233,8 +230,7 @@ static void a_stop_fails_wherever_an_outage_has_left_a_tell(void)
     }
 }
 
-static void gatherer_stop(troupe_actor_t *self, void *state TRP_UNUSED,
-                          troupe_err_t reason TRP_UNUSED)
+static void gatherer_stop(troupe_actor_t *self, void *state TRP_UNUSED, troupe_err_t reason TRP_UNUSED)
 {
     for (uint32_t i = 0; i < KEYS; i++) {
         seen.last_tell = tell_key(self, key_of(i), "add");

@@ -30,8 +30,7 @@ static void end(void)
 static void send(troupe_entry_options_t options, const char *text)
 {
     options.size = sizeof(options);
-    REQUIRE_OK(troupe_producer_send_with(producer, &options, TROUPE_TYPE_TEXT, text, strlen(text),
-                                         PATIENCE_MS));
+    REQUIRE_OK(troupe_producer_send_with(producer, &options, TROUPE_TYPE_TEXT, text, strlen(text), PATIENCE_MS));
 }
 
 static troupe_err_t flush(void)
@@ -41,9 +40,7 @@ static troupe_err_t flush(void)
 
 static troupe_err_t publish(const char *id, const char *text, const char *key, uint64_t delay_ms)
 {
-    send((troupe_entry_options_t){.id = troupe_text_from(id),
-                                  .key = troupe_text_from(key),
-                                  .delay_ms = delay_ms},
+    send((troupe_entry_options_t){.id = troupe_text_from(id), .key = troupe_text_from(key), .delay_ms = delay_ms},
          text);
     return flush();
 }
@@ -122,12 +119,10 @@ static void a_batch_that_is_sent_again_gets_the_same_receipts(void)
     end();
 }
 
-static troupe_err_t clerk_receive(troupe_actor_t *self, void *state TRP_UNUSED,
-                                  const troupe_message_t *message)
+static troupe_err_t clerk_receive(troupe_actor_t *self, void *state TRP_UNUSED, const troupe_message_t *message)
 {
     const uint32_t id = 1;
-    return troupe_entity_publish(self, TOPIC,
-                                 TROUPE_WITH(entry, .id = {(const char *)&id, sizeof(id)}),
+    return troupe_entity_publish(self, TOPIC, TROUPE_WITH(entry, .id = {(const char *)&id, sizeof(id)}),
                                  TROUPE_TYPE_TEXT, message->body, message->size);
 }
 
@@ -140,19 +135,18 @@ static troupe_err_t clerk_restore(troupe_actor_t *self TRP_UNUSED, void *state T
 /* An entity publishes the rows with the id 1. */
 static void publish_through_outbox(const char *first, const char *second)
 {
-    static const troupe_behavior_t behavior = {
-        .size = sizeof(behavior), .name = "clerk", .receive = clerk_receive};
+    static const troupe_behavior_t behavior = {.size = sizeof(behavior), .name = "clerk", .receive = clerk_receive};
     troupe_kind_t *kind = NULL;
-    REQUIRE_OK(troupe_kind_offer(stage_node(SERVER),
-                                 TROUPE_WITH(kind, .name = "clerk", .behavior = &behavior,
-                                             .is_durable = true, .restore = clerk_restore),
-                                 &kind));
+    REQUIRE_OK(troupe_kind_offer(
+        stage_node(SERVER),
+        TROUPE_WITH(kind, .name = "clerk", .behavior = &behavior, .is_durable = true, .restore = clerk_restore),
+        &kind));
     troupe_inbox_t *inbox = NULL;
     REQUIRE_OK(troupe_inbox_open(stage_node(SERVER), NULL, &inbox));
     const char *const texts[] = {first, second};
     for (size_t i = 0; i < TRP_ARRAY_LEN(texts); i++) {
-        REQUIRE_OK(troupe_inbox_entity_tell(inbox, troupe_entity(kind, "ann"), TROUPE_TYPE_TEXT,
-                                            texts[i], strlen(texts[i]), PATIENCE_MS));
+        REQUIRE_OK(troupe_inbox_entity_tell(inbox, troupe_entity(kind, "ann"), TROUPE_TYPE_TEXT, texts[i],
+                                            strlen(texts[i]), PATIENCE_MS));
     }
     stage_sleep(10000);
     troupe_inbox_close(&inbox);
@@ -183,10 +177,8 @@ static void count_row(void *len, size_t index TRP_UNUSED, const troupe_store_row
 
 static uint64_t spilled_ids(void)
 {
-    const troupe_store_query_t query = {TROUPE_STORE_CELLS,
-                                        {.shard = TRP_STORE_IDS_SHARD, .key = TROUPE_TEXT(TOPIC)},
-                                        UINT32_MAX,
-                                        UINT32_MAX};
+    const troupe_store_query_t query = {
+        TROUPE_STORE_CELLS, {.shard = TRP_STORE_IDS_SHARD, .key = TROUPE_TEXT(TOPIC)}, UINT32_MAX, UINT32_MAX};
     troupe_store_t *store = troupe_sim_store(stage.sim);
     uint64_t len = 0;
     REQUIRE_OK(store->read(store, &query, 1, count_row, &len));
@@ -292,8 +284,7 @@ static void dead_letters_have_no_bound_of_their_own(void)
     begin();
     work_add((job_t){0}, 101000);
     work.options.batch_len = 1000;
-    CHECK_ERR(troupe_consumer_run(stage_node(GUEST), &work.options, 5000, give_up, NULL),
-              TROUPE_ETIMEOUT);
+    CHECK_ERR(troupe_consumer_run(stage_node(GUEST), &work.options, 5000, give_up, NULL), TROUPE_ETIMEOUT);
     CHECK_EQ_U64(topic_info().dead_letters, 101000);
     end();
 }

@@ -8,8 +8,7 @@
 static uint64_t handled;
 static uint64_t inits;
 
-static troupe_err_t parse(troupe_actor_t *self TRP_UNUSED, void *state TRP_UNUSED,
-                          const troupe_message_t *message)
+static troupe_err_t parse(troupe_actor_t *self TRP_UNUSED, void *state TRP_UNUSED, const troupe_message_t *message)
 {
     handled += message->size > 0;
     return message->size > 0 ? TROUPE_OK : TROUPE_EBODY;
@@ -42,8 +41,7 @@ static void rare_failures_hardly_slow_an_actor(void)
     stage_end();
 }
 
-static troupe_err_t fail_at_once(troupe_actor_t *self, void *state TRP_UNUSED,
-                                 const void *args TRP_UNUSED)
+static troupe_err_t fail_at_once(troupe_actor_t *self, void *state TRP_UNUSED, const void *args TRP_UNUSED)
 {
     inits++;
     return troupe_tell(self, troupe_self(self), TROUPE_TYPE_BYTES, "", 0);
@@ -51,8 +49,7 @@ static troupe_err_t fail_at_once(troupe_actor_t *self, void *state TRP_UNUSED,
 
 static void an_actor_that_always_fails_backs_off_and_is_named_once(void)
 {
-    static const troupe_behavior_t broken = {
-        .size = sizeof(broken), .init = fail_at_once, .receive = parse};
+    static const troupe_behavior_t broken = {.size = sizeof(broken), .init = fail_at_once, .receive = parse};
     stage_begin(1, 0);
     (void)stage_spawn(0, &broken, NULL);
     stage_sleep(10000);

@@ -27,8 +27,7 @@ static uint64_t uid_of(uint32_t node)
     return troupe_node_uid(troupe_sim_node(scene.sim, node));
 }
 
-static troupe_err_t serve_echo(troupe_actor_t *self, void *state, troupe_call_t *call,
-                               const load_number_t *request)
+static troupe_err_t serve_echo(troupe_actor_t *self, void *state, troupe_call_t *call, const load_number_t *request)
 {
     (void)self;
     (void)state;
@@ -40,8 +39,7 @@ static troupe_err_t on_start(uint32_t index, troupe_node_t *node, void *user)
     static const load_mirror_methods_t methods = {.echo = serve_echo};
     const troupe_servant_t servant = load_mirror_servant(&methods, NULL);
     const troupe_kind_options_t kind = {.size = sizeof(kind), .is_durable = scene.kind.is_durable};
-    const troupe_serve_options_t serve = {
-        .size = sizeof(serve), .instances = TROUPE_INSTANCE_KEY, .kind = &kind};
+    const troupe_serve_options_t serve = {.size = sizeof(serve), .instances = TROUPE_INSTANCE_KEY, .kind = &kind};
     troupe_ref_t ref;
     TROUPE_TRY(troupe_serve(node, &servant, &serve, &ref));
     return scene_on_start(index, node, user);
@@ -55,8 +53,7 @@ static troupe_err_t note_answer(troupe_err_t err)
     return TROUPE_OK;
 }
 
-static troupe_err_t on_reply(troupe_actor_t *self, void *state, const troupe_reply_t *reply,
-                             void *context)
+static troupe_err_t on_reply(troupe_actor_t *self, void *state, const troupe_reply_t *reply, void *context)
 {
     (void)self;
     (void)state;
@@ -64,8 +61,7 @@ static troupe_err_t on_reply(troupe_actor_t *self, void *state, const troupe_rep
     return note_answer(reply->error);
 }
 
-static troupe_err_t on_result(troupe_actor_t *self, void *state, const troupe_result_t *result,
-                              void *context)
+static troupe_err_t on_result(troupe_actor_t *self, void *state, const troupe_result_t *result, void *context)
 {
     (void)self;
     (void)state;
@@ -74,20 +70,17 @@ static troupe_err_t on_result(troupe_actor_t *self, void *state, const troupe_re
 }
 
 /* Sends a tell, an ask and a call to each key. */
-static troupe_err_t client_receive(troupe_actor_t *self, void *state,
-                                   const troupe_message_t *message)
+static troupe_err_t client_receive(troupe_actor_t *self, void *state, const troupe_message_t *message)
 {
     (void)state;
     (void)message;
     for (uint32_t i = 0; i < KEYS; i++) {
         const char key[] = {(char)('A' + i), '\0'};
         const troupe_call_options_t options = {sizeof(options), PATIENCE_MS, .key = {key, 1}};
-        CHECK_OK(troupe_entity_tell(self, troupe_entity(scene.kinds[0], key), TROUPE_TYPE_TEXT,
-                                    "tick0", 5));
-        CHECK_OK(troupe_entity_ask(self, troupe_entity(scene.kinds[0], key), TROUPE_TYPE_TEXT,
-                                   "add?", 4, PATIENCE_MS, on_reply, NULL));
-        CHECK_OK(load_mirror_echo_ask(self, traffic.proxy, &(load_number_t){0}, &options, on_result,
-                                      NULL));
+        CHECK_OK(troupe_entity_tell(self, troupe_entity(scene.kinds[0], key), TROUPE_TYPE_TEXT, "tick0", 5));
+        CHECK_OK(troupe_entity_ask(self, troupe_entity(scene.kinds[0], key), TROUPE_TYPE_TEXT, "add?", 4, PATIENCE_MS,
+                                   on_reply, NULL));
+        CHECK_OK(load_mirror_echo_ask(self, traffic.proxy, &(load_number_t){0}, &options, on_result, NULL));
     }
     return TROUPE_OK;
 }
@@ -114,8 +107,7 @@ static uint64_t await_all(void)
 /* Returns a client on node 0, which has a ticket for each key. */
 static troupe_ref_t begin(uint32_t nodes, bool is_durable)
 {
-    static const troupe_behavior_t behavior = {
-        .size = sizeof(behavior), .name = "client", .receive = client_receive};
+    static const troupe_behavior_t behavior = {.size = sizeof(behavior), .name = "client", .receive = client_receive};
     const troupe_proxy_options_t proxy = {.size = sizeof(proxy), .service = &load_mirror_service};
     troupe_ref_t client;
     scene_prepare(nodes, is_durable);
@@ -184,13 +176,12 @@ static void a_feed_to_all_keys_goes_on_while_some_await_a_successor(void)
     const uint64_t crashed_ms = crash(2, client);
     for (uint32_t i = 0; i < 1000; i++, troupe_sim_sleep(scene.sim, 1)) {
         const char key[] = {(char)('A' + i % KEYS), '\0'};
-        CHECK_OK(troupe_inbox_entity_tell(scene.inboxes[0], troupe_entity(scene.kinds[0], key),
-                                          TROUPE_TYPE_BLOB, body, sizeof(body), PATIENCE_MS));
+        CHECK_OK(troupe_inbox_entity_tell(scene.inboxes[0], troupe_entity(scene.kinds[0], key), TROUPE_TYPE_BLOB, body,
+                                          sizeof(body), PATIENCE_MS));
     }
     uint32_t answered = 0;
     for (uint32_t i = 0; i < KEYS; i++) {
-        answered +=
-            scene_ask(0, (const char[]){(char)('A' + i), '\0'}, "get?", 20, NULL) == TROUPE_OK;
+        answered += scene_ask(0, (const char[]){(char)('A' + i), '\0'}, "get?", 20, NULL) == TROUPE_OK;
     }
     CHECK_GT_U64(answered, KEYS / 3);
     CHECK_LT_U64(troupe_sim_now_ms(scene.sim) - crashed_ms, LEASE_MIN_MS);

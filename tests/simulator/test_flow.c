@@ -42,8 +42,8 @@ static troupe_err_t part_send(troupe_actor_t *self, part_t *part)
 {
     body[0] = part->sent++;
     if (part->publishes != NULL) {
-        return troupe_publish_name(self, part->publishes, strlen(part->publishes),
-                                   TROUPE_TYPE_BYTES, body, sizeof(body));
+        return troupe_publish_name(self, part->publishes, strlen(part->publishes), TROUPE_TYPE_BYTES, body,
+                                   sizeof(body));
     }
     return troupe_tell(self, part->next, TROUPE_TYPE_BYTES, body, sizeof(body));
 }
@@ -51,8 +51,7 @@ static troupe_err_t part_send(troupe_actor_t *self, part_t *part)
 static troupe_err_t part_flood(troupe_actor_t *self, part_t *part)
 {
     troupe_err_t err = TROUPE_OK;
-    for (size_t i = 0; (i < 50 || part->bursts) && part->sent < part->floods && err == TROUPE_OK;
-         i++) {
+    for (size_t i = 0; (i < 50 || part->bursts) && part->sent < part->floods && err == TROUPE_OK; i++) {
         err = part_send(self, part);
     }
     bool is_done = err != TROUPE_OK || part->sent == part->floods;
@@ -66,8 +65,7 @@ static troupe_err_t part_init(troupe_actor_t *self, void *state, const void *arg
     *(part_t **)state = part;
     troupe_err_t err = TROUPE_OK;
     if (part->subscribes != NULL) {
-        err = troupe_topic_open(troupe_actor_node(self), part->subscribes, strlen(part->subscribes),
-                                NULL, &topic);
+        err = troupe_topic_open(troupe_actor_node(self), part->subscribes, strlen(part->subscribes), NULL, &topic);
         err = err == TROUPE_OK ? troupe_subscribe(self, topic, NULL) : err;
     }
     if (err == TROUPE_OK && strcmp(part->name, "watcher") == 0) {
@@ -81,8 +79,7 @@ static troupe_err_t part_receive(troupe_actor_t *self, void *state, const troupe
     part_t *part = *(part_t **)state;
     if (message->type.id == TROUPE_TYPE_EVENT.id) {
         part->stalls++;
-        memcpy(part->stall_text, ((const troupe_event_t *)message->body)->text,
-               sizeof(part->stall_text));
+        memcpy(part->stall_text, ((const troupe_event_t *)message->body)->text, sizeof(part->stall_text));
         return TROUPE_OK;
     }
     if (message->type.id != TROUPE_TYPE_BYTES.id) {
@@ -175,8 +172,7 @@ static void flood_by_port(troupe_ref_t to)
     troupe_port_t *port = NULL;
     REQUIRE_OK(troupe_port_open(troupe_sim_node(sim, 0), &port));
     for (own[0] = 0; own[0] < FLOOD_LEN; own[0]++) {
-        REQUIRE_OK(troupe_port_tell(port, to, troupe_ref_none(), TROUPE_TYPE_BYTES, own,
-                                    sizeof(own), PATIENCE_MS));
+        REQUIRE_OK(troupe_port_tell(port, to, troupe_ref_none(), TROUPE_TYPE_BYTES, own, sizeof(own), PATIENCE_MS));
     }
     troupe_port_close(&port);
 }
@@ -286,8 +282,7 @@ static void a_receiver_without_progress_is_reported_and_lets_its_senders_go(void
     troupe_sim_sleep(sim, (uint64_t)STALL_MS * 4);
     CHECK_EQ_U64(source.sent, FLOOD_LEN);
     troupe_stats_t stats = stats_of(1);
-    CHECK_EQ_U64(stats.user.dropped[TROUPE_DROP_MAILBOX_FULL] + stats.user.in_flight,
-                 FLOOD_LEN - 1);
+    CHECK_EQ_U64(stats.user.dropped[TROUPE_DROP_MAILBOX_FULL] + stats.user.in_flight, FLOOD_LEN - 1);
     for (size_t i = 0; i < 2; i++) {
         CHECK_EQ_U64(watchers[i].stalls, 1);
         CHECK_EQ_STR(watchers[i].stall_text, "/user/stuck flood");

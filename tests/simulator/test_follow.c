@@ -102,8 +102,7 @@ static troupe_err_t check_extras(const troupe_entry_t *entry, void *context TRP_
     troupe_text_t value;
     CHECK_EQ_STR(troupe_entry_topic(entry), TOPIC);
     CHECK(troupe_text_equal(troupe_entry_id(entry), troupe_text_from("first")));
-    CHECK(troupe_entry_header(entry, "by", &value) &&
-          troupe_text_equal(value, troupe_text_from("ann")));
+    CHECK(troupe_entry_header(entry, "by", &value) && troupe_text_equal(value, troupe_text_from("ann")));
     CHECK(entry->seq == 1 && entry->message.size == (size_t)TROUPE_DURABLE_BODY_SIZE_MAX);
     return TROUPE_EEND;
 }
@@ -117,27 +116,23 @@ static void the_largest_entry_comes_with_its_id_and_headers(void)
     troupe_letter_t *letter = NULL;
     REQUIRE_OK(troupe_producer_open(node, TOPIC, 0, &producer));
     REQUIRE_OK(troupe_producer_send_with(
-        producer,
-        TROUPE_WITH(entry, .id = TROUPE_TEXT("first"), .headers = &header, .headers_len = 1),
+        producer, TROUPE_WITH(entry, .id = TROUPE_TEXT("first"), .headers = &header, .headers_len = 1),
         TROUPE_TYPE_BLOB, body, sizeof(body), PATIENCE_MS));
     REQUIRE_OK(troupe_producer_flush(producer, PATIENCE_MS, NULL));
     troupe_producer_close(&producer);
     follow(node, 1, 0);
     REQUIRE_OK(troupe_inbox_receive(inbox, PATIENCE_MS, &letter));
-    CHECK_ERR(troupe_follower_receive(node, troupe_letter_message(letter), check_extras, NULL),
-              TROUPE_EEND);
+    CHECK_ERR(troupe_follower_receive(node, troupe_letter_message(letter), check_extras, NULL), TROUPE_EEND);
     troupe_letter_free(&letter);
     end();
 }
 
-static troupe_err_t reader_init(troupe_actor_t *self, void *state TRP_UNUSED,
-                                const void *args TRP_UNUSED)
+static troupe_err_t reader_init(troupe_actor_t *self, void *state TRP_UNUSED, const void *args TRP_UNUSED)
 {
     return troupe_durable_follow(self, TROUPE_WITH(follow, .topic = TOPIC, .last = 1), NULL);
 }
 
-static troupe_err_t reader_receive(troupe_actor_t *self, void *state TRP_UNUSED,
-                                   const troupe_message_t *message)
+static troupe_err_t reader_receive(troupe_actor_t *self, void *state TRP_UNUSED, const troupe_message_t *message)
 {
     take(troupe_actor_node(self), message);
     return TROUPE_OK;
@@ -145,8 +140,7 @@ static troupe_err_t reader_receive(troupe_actor_t *self, void *state TRP_UNUSED,
 
 static void an_actor_follows_through_a_move_a_crash_and_an_outage(void)
 {
-    static const troupe_behavior_t reader = {
-        .size = sizeof(reader), .init = reader_init, .receive = reader_receive};
+    static const troupe_behavior_t reader = {.size = sizeof(reader), .init = reader_init, .receive = reader_receive};
     troupe_node_t *node = begin(check_seed());
     markers = 0;
     publish(node, 1, 2);
@@ -208,8 +202,7 @@ static void after_a_restore_it_gets_the_value_that_the_database_has(void)
         if (last == 6) { /* With another follower, the topic keeps its new entries in memory. */
             troupe_inbox_t *other = NULL;
             REQUIRE_OK(troupe_inbox_open(troupe_sim_node(sim, 0), NULL, &other));
-            REQUIRE_OK(
-                troupe_inbox_durable_follow(other, TROUPE_WITH(follow, .topic = TOPIC), NULL));
+            REQUIRE_OK(troupe_inbox_durable_follow(other, TROUPE_WITH(follow, .topic = TOPIC), NULL));
             troupe_letter_t *letter = NULL;
             REQUIRE_OK(troupe_inbox_receive(other, 5000, &letter));
             troupe_letter_free(&letter);
@@ -231,10 +224,8 @@ static void wrong_options_are_refused(void)
     troupe_node_t *node = begin(check_seed());
     follow(node, 0, 0);
     CHECK_ERR(troupe_inbox_durable_follow(inbox, NULL, NULL), TROUPE_EINVAL);
-    CHECK_ERR(troupe_inbox_durable_follow(inbox, TROUPE_WITH(follow, .topic = ""), NULL),
-              TROUPE_EINVAL);
-    CHECK_ERR(troupe_inbox_durable_follow(
-                  inbox, TROUPE_WITH(follow, .topic = TOPIC, .first_seq = UINT64_MAX), NULL),
+    CHECK_ERR(troupe_inbox_durable_follow(inbox, TROUPE_WITH(follow, .topic = ""), NULL), TROUPE_EINVAL);
+    CHECK_ERR(troupe_inbox_durable_follow(inbox, TROUPE_WITH(follow, .topic = TOPIC, .first_seq = UINT64_MAX), NULL),
               TROUPE_EINVAL);
     CHECK_ERR(troupe_follower_receive(node, NULL, note, NULL), TROUPE_EINVAL);
     end();

@@ -62,8 +62,7 @@ static troupe_err_t member_obey(troupe_actor_t *self, const member_t *member, ch
     troupe_topic_t own;
     options.drain = order == 'd';
     if (member->by_pattern) {
-        return (order == 's' ? troupe_subscribe_pattern : troupe_unsubscribe_pattern)(self, "*", 1,
-                                                                                      &options);
+        return (order == 's' ? troupe_subscribe_pattern : troupe_unsubscribe_pattern)(self, "*", 1, &options);
     }
     REQUIRE_OK(troupe_topic_open(troupe_actor_node(self), "jobs", 4, NULL, &own));
     return (order == 's' ? troupe_subscribe : troupe_unsubscribe)(self, own, &options);
@@ -85,8 +84,7 @@ static troupe_err_t member_work(void *member)
     return TROUPE_OK;
 }
 
-static troupe_err_t member_worked(troupe_actor_t *self, void *state, troupe_err_t result,
-                                  void *member)
+static troupe_err_t member_worked(troupe_actor_t *self, void *state, troupe_err_t result, void *member)
 {
     (void)state;
     (void)member;
@@ -96,8 +94,7 @@ static troupe_err_t member_worked(troupe_actor_t *self, void *state, troupe_err_
     return result;
 }
 
-static troupe_err_t member_receive(troupe_actor_t *self, void *state,
-                                   const troupe_message_t *message)
+static troupe_err_t member_receive(troupe_actor_t *self, void *state, const troupe_message_t *message)
 {
     member_t *member = *(member_t **)state;
     if (message->type.id == TROUPE_TYPE_TEXT.id) {
@@ -131,8 +128,7 @@ static void child_stop(troupe_actor_t *self, void *state, troupe_err_t reason)
 
 static troupe_err_t member_init(troupe_actor_t *self, void *state, const void *args)
 {
-    static const troupe_behavior_t child = {
-        .size = sizeof(child), .receive = member_receive, .stop = child_stop};
+    static const troupe_behavior_t child = {.size = sizeof(child), .receive = member_receive, .stop = child_stop};
     member_t *member = *(member_t *const *)args;
     *(member_t **)state = member;
     if (member->has_child) {
@@ -155,10 +151,8 @@ static void await(const uint64_t *counter, uint64_t value)
 
 static void spawn(member_t *member, uint32_t node, uint32_t dispatcher)
 {
-    static const troupe_behavior_t behavior = {.size = sizeof(behavior),
-                                               .state_size = sizeof(member_t *),
-                                               .init = member_init,
-                                               .receive = member_receive};
+    static const troupe_behavior_t behavior = {
+        .size = sizeof(behavior), .state_size = sizeof(member_t *), .init = member_init, .receive = member_receive};
     troupe_spawn_options_t options = TROUPE_SPAWN_OPTIONS_INIT;
     options.args = &member;
     options.args_size = sizeof(member_t *);
@@ -181,21 +175,19 @@ static void order(const member_t *member, uint32_t node, char what)
     if (what == 'k') {
         troupe_port_kill(own, member->ref);
     } else {
-        REQUIRE_OK(
-            troupe_port_tell(own, member->ref, troupe_ref_none(), TROUPE_TYPE_TEXT, &what, 1, 0));
+        REQUIRE_OK(troupe_port_tell(own, member->ref, troupe_ref_none(), TROUPE_TYPE_TEXT, &what, 1, 0));
     }
     troupe_port_close(&own);
 }
 
 static void publish(uint32_t len, troupe_routing_t routing)
 {
-    troupe_publish_options_t options = {
-        .size = sizeof(options), .to = TROUPE_TO_ALL, .routing = routing};
+    troupe_publish_options_t options = {.size = sizeof(options), .to = TROUPE_TO_ALL, .routing = routing};
     for (uint32_t i = 0; i < len; i++) {
         const uint32_t number = (uint32_t)jobs.sent++;
         options.key = number % KEYS;
-        REQUIRE_OK(troupe_port_publish_with(port, topic, &options, TROUPE_TYPE_BYTES, &number,
-                                            sizeof(number), PATIENCE_MS));
+        REQUIRE_OK(
+            troupe_port_publish_with(port, topic, &options, TROUPE_TYPE_BYTES, &number, sizeof(number), PATIENCE_MS));
     }
     REQUIRE_OK(troupe_port_flush(port, PATIENCE_MS));
 }
@@ -218,8 +210,7 @@ static void configure(uint32_t index, troupe_node_options_t *options, void *user
 
 static void start(void)
 {
-    const troupe_sim_options_t options = {
-        .size = sizeof(options), .seed = 3, .nodes = 4, .configure = configure};
+    const troupe_sim_options_t options = {.size = sizeof(options), .seed = 3, .nodes = 4, .configure = configure};
     memset(&jobs, 0, sizeof(jobs));
     REQUIRE_OK(troupe_sim_create(&options, &sim));
     REQUIRE_OK(troupe_sim_start_all(sim));
@@ -435,8 +426,8 @@ static void a_confirmed_job_that_finds_its_member_gone_goes_to_another_node(void
     order(&gone, 2, 'k');
     for (uint32_t number = 0; number < 4; number++) {
         troupe_published_t published = {0};
-        CHECK_OK(troupe_port_publish_confirmed(port, topic, &options, TROUPE_TYPE_BYTES, &number,
-                                               sizeof(number), &published));
+        CHECK_OK(troupe_port_publish_confirmed(port, topic, &options, TROUPE_TYPE_BYTES, &number, sizeof(number),
+                                               &published));
         CHECK_EQ_U64(published.subscribers, 2);
     }
     await(&steady.jobs, 4);
@@ -506,8 +497,7 @@ static uint64_t offer_for(uint32_t duration_ms, const char *prefix, uint32_t top
         char name[32];
         const uint32_t number = (uint32_t)jobs.sent;
         (void)snprintf(name, sizeof(name), "%s%.0u", prefix, number % topics);
-        if (troupe_port_publish(port, name, TROUPE_TYPE_BYTES, &number, sizeof(number), 100) ==
-                TROUPE_OK &&
+        if (troupe_port_publish(port, name, TROUPE_TYPE_BYTES, &number, sizeof(number), 100) == TROUPE_OK &&
             ++jobs.sent % 10 == 0) {
             troupe_sim_sleep(sim, 1);
         }

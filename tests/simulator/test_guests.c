@@ -54,11 +54,9 @@ static void pass(uint64_t ms)
 }
 
 /* A guest that loses its membership is joining again. */
-static void on_state(troupe_node_t *node TRP_UNUSED, troupe_node_state_t state, troupe_err_t reason,
-                     void *downs)
+static void on_state(troupe_node_t *node TRP_UNUSED, troupe_node_state_t state, troupe_err_t reason, void *downs)
 {
-    *(uint32_t *)downs += state == TROUPE_NODE_DOWN ||
-                          (state == TROUPE_NODE_JOINING && reason == TROUPE_EUNREACHABLE);
+    *(uint32_t *)downs += state == TROUPE_NODE_DOWN || (state == TROUPE_NODE_JOINING && reason == TROUPE_EUNREACHABLE);
 }
 
 static void on_log(const troupe_log_record_t *record, void *advice)
@@ -80,14 +78,12 @@ static void configure(uint32_t index, troupe_node_options_t *options, void *user
     options->log_user = &world.advice[index];
 }
 
-static troupe_err_t echo_receive(troupe_actor_t *self, void *state TRP_UNUSED,
-                                 const troupe_message_t *message)
+static troupe_err_t echo_receive(troupe_actor_t *self, void *state TRP_UNUSED, const troupe_message_t *message)
 {
     return troupe_reply(self, message->type, message->body, message->size);
 }
 
-static const troupe_behavior_t echo = {
-    .size = sizeof(echo), .name = "echo", .receive = echo_receive};
+static const troupe_behavior_t echo = {.size = sizeof(echo), .name = "echo", .receive = echo_receive};
 
 static bool has_store(void)
 {
@@ -98,8 +94,7 @@ static troupe_err_t on_start(uint32_t index, troupe_node_t *node, void *user TRP
 {
     const troupe_kind_options_t kind = {
         .size = sizeof(kind), .name = "echo", .behavior = &echo, .is_durable = has_store()};
-    CHECK_ERR(troupe_kind_offer(node, &kind, NULL),
-              index < world.servers ? TROUPE_OK : TROUPE_ECONFIG);
+    CHECK_ERR(troupe_kind_offer(node, &kind, NULL), index < world.servers ? TROUPE_OK : TROUPE_ECONFIG);
     return TROUPE_OK;
 }
 
@@ -147,8 +142,8 @@ static void check_entities(uint32_t index, uint32_t timeout_ms)
     for (uint32_t i = 0; i < KEYS; i++) {
         const char key[] = {(char)('a' + i), '\0'};
         troupe_letter_t *reply = NULL;
-        CHECK_OK(troupe_inbox_entity_ask(inbox, troupe_entity(kind, key), TROUPE_TYPE_TEXT, "?", 1,
-                                         timeout_ms, &reply));
+        CHECK_OK(
+            troupe_inbox_entity_ask(inbox, troupe_entity(kind, key), TROUPE_TYPE_TEXT, "?", 1, timeout_ms, &reply));
         troupe_letter_free(&reply);
     }
     troupe_inbox_close(&inbox);
@@ -189,8 +184,7 @@ static void hit(fault_t fault, uint32_t victims)
         REQUIRE_OK(troupe_sim_partition(world.sim, side, len));
     }
     for (uint32_t i = 0; i < len && fault != CUT; i++) {
-        REQUIRE_OK(fault == CRASH ? troupe_sim_crash(world.sim, side[i])
-                                  : troupe_sim_pause(world.sim, side[i], true));
+        REQUIRE_OK(fault == CRASH ? troupe_sim_crash(world.sim, side[i]) : troupe_sim_pause(world.sim, side[i], true));
     }
 }
 
@@ -233,8 +227,7 @@ static void servers_outlive_all_guests_under_every_strategy(void)
 {
     for (uint32_t policy = TROUPE_SPLIT_KEEP_MAJORITY; policy <= TROUPE_SPLIT_LEASE; policy++) {
         for (uint32_t servers = 1; servers <= 3; servers += 2) {
-            begin((world_t){
-                .servers = servers, .guests = 4, .policy = (troupe_split_policy_t)policy});
+            begin((world_t){.servers = servers, .guests = 4, .policy = (troupe_split_policy_t)policy});
             for (fault_t fault = CRASH; fault < FAULTS; fault++) {
                 hit(fault, all_guests());
                 pass(policy == TROUPE_SPLIT_KEEP_ALL && fault != CRASH ? 36000 : 8000);
@@ -275,8 +268,7 @@ static uint64_t await_verdict(uint64_t uid)
 {
     const uint64_t since = now_ms();
     troupe_member_t member;
-    while (troupe_cluster_member(node_at(0), uid, &member) == TROUPE_OK &&
-           now_ms() < since + 30000) {
+    while (troupe_cluster_member(node_at(0), uid, &member) == TROUPE_OK && now_ms() < since + 30000) {
         pass(50);
     }
     return now_ms() - since;
@@ -396,8 +388,7 @@ static troupe_err_t confirm_at(uint32_t index, const char *name)
     troupe_topic_t topic;
     REQUIRE_OK(troupe_port_open(node_at(index), &port));
     REQUIRE_OK(troupe_topic_open(node_at(index), name, strlen(name), NULL, &topic));
-    const troupe_err_t err =
-        troupe_port_publish_confirmed(port, topic, NULL, TROUPE_TYPE_TEXT, "!", 1, NULL);
+    const troupe_err_t err = troupe_port_publish_confirmed(port, topic, NULL, TROUPE_TYPE_TEXT, "!", 1, NULL);
     troupe_port_close(&port);
     return err;
 }
@@ -412,17 +403,14 @@ static troupe_err_t drainer_init(troupe_actor_t *self, void *state, const void *
     return troupe_subscribe(self, *topic, TROUPE_WITH(subscribe, .cluster = true));
 }
 
-static troupe_err_t drainer_receive(troupe_actor_t *self, void *state,
-                                    const troupe_message_t *message)
+static troupe_err_t drainer_receive(troupe_actor_t *self, void *state, const troupe_message_t *message)
 {
     const troupe_topic_t *topic = state;
     if (message->type.id != TROUPE_TYPE_PUBSUB_ACK.id) {
         return TROUPE_OK;
     }
     CHECK_OK((troupe_err_t)((const troupe_pubsub_ack_t *)message->body)->error);
-    return ++world.count == 1
-               ? troupe_unsubscribe(self, *topic, TROUPE_WITH(subscribe, .drain = true))
-               : TROUPE_OK;
+    return ++world.count == 1 ? troupe_unsubscribe(self, *topic, TROUPE_WITH(subscribe, .drain = true)) : TROUPE_OK;
 }
 
 static const troupe_behavior_t drainer = {.size = sizeof(drainer),
@@ -509,8 +497,8 @@ static void guests_do_not_delay_their_only_servers_restart(void)
 
 static void guests_come_back_after_all_servers_have_restarted(void)
 {
-    static const troupe_split_policy_t policies[] = {TROUPE_SPLIT_KEEP_MAJORITY,
-                                                     TROUPE_SPLIT_KEEP_ALL, TROUPE_SPLIT_LEASE};
+    static const troupe_split_policy_t policies[] = {TROUPE_SPLIT_KEEP_MAJORITY, TROUPE_SPLIT_KEEP_ALL,
+                                                     TROUPE_SPLIT_LEASE};
     for (size_t i = 0; i < TRP_ARRAY_LEN(policies); i++) {
         begin((world_t){.servers = 3, .guests = 4, .policy = policies[i]});
         hit(CRASH, ~all_guests());
@@ -649,8 +637,8 @@ static void guests_that_start_together_know_each_other_when_up(void)
     end();
 }
 
-static troupe_err_t asker_on_reply(troupe_actor_t *self TRP_UNUSED, void *state TRP_UNUSED,
-                                   const troupe_reply_t *reply, void *context TRP_UNUSED)
+static troupe_err_t asker_on_reply(troupe_actor_t *self TRP_UNUSED, void *state TRP_UNUSED, const troupe_reply_t *reply,
+                                   void *context TRP_UNUSED)
 {
     CHECK_OK(reply->error);
     world.count++;
@@ -659,8 +647,7 @@ static troupe_err_t asker_on_reply(troupe_actor_t *self TRP_UNUSED, void *state 
 
 static troupe_err_t asker_init(troupe_actor_t *self, void *state TRP_UNUSED, const void *args)
 {
-    CHECK_OK(troupe_ask(self, *(const troupe_ref_t *)args, TROUPE_TYPE_TEXT, "?", 1, 10000,
-                        asker_on_reply, NULL));
+    CHECK_OK(troupe_ask(self, *(const troupe_ref_t *)args, TROUPE_TYPE_TEXT, "?", 1, 10000, asker_on_reply, NULL));
     return troupe_timer_once(self, 0, 5, TROUPE_TYPE_TEXT, "", 0);
 }
 
@@ -676,8 +663,7 @@ static void a_guests_last_reply_reaches_a_busy_asker(void)
     static const troupe_behavior_t asker = {
         .size = sizeof(asker), .name = "asker", .init = asker_init, .receive = asker_receive};
     troupe_ref_t worker;
-    const troupe_spawn_options_t options = {
-        .size = sizeof(options), .args = &worker, .args_size = sizeof(worker)};
+    const troupe_spawn_options_t options = {.size = sizeof(options), .args = &worker, .args_size = sizeof(worker)};
     begin((world_t){.servers = 1, .guests = 1});
     REQUIRE_OK(troupe_sim_delay(world.sim, 0, 1, 20));
     REQUIRE_OK(troupe_node_spawn(node_at(1), &echo, NULL, &worker));
@@ -691,8 +677,7 @@ static void a_guests_last_reply_reaches_a_busy_asker(void)
 
 /* ---- histories ------------------------------------------------------------------------------- */
 
-static troupe_err_t author_init(troupe_actor_t *self, void *state TRP_UNUSED,
-                                const void *args TRP_UNUSED)
+static troupe_err_t author_init(troupe_actor_t *self, void *state TRP_UNUSED, const void *args TRP_UNUSED)
 {
     const troupe_history_options_t options = {.size = sizeof(options), .last = 1000};
     troupe_ref_t follower;
@@ -700,17 +685,15 @@ static troupe_err_t author_init(troupe_actor_t *self, void *state TRP_UNUSED,
     return troupe_timer_every(self, 0, 1, TROUPE_TYPE_TEXT, "", 0);
 }
 
-static troupe_err_t author_receive(troupe_actor_t *self, void *state TRP_UNUSED,
-                                   const troupe_message_t *message)
+static troupe_err_t author_receive(troupe_actor_t *self, void *state TRP_UNUSED, const troupe_message_t *message)
 {
     static const troupe_history_retention_t retention = {.len_max = 10000};
     troupe_history_event_t event;
     if (!troupe_history_read(self, message, &event)) {
         if (world.appended < 6000) {
             world.appended++;
-            CHECK_OK(troupe_history_append(self, troupe_text_from("log"), &retention,
-                                           TROUPE_TYPE_BYTES, &world.appended,
-                                           sizeof(world.appended)));
+            CHECK_OK(troupe_history_append(self, troupe_text_from("log"), &retention, TROUPE_TYPE_BYTES,
+                                           &world.appended, sizeof(world.appended)));
         }
     } else if (event.kind == TROUPE_HISTORY_ENTRY) {
         world.count += *(const uint64_t *)event.body == world.count + 1;

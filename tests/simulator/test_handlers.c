@@ -49,12 +49,10 @@ static troupe_err_t finish_work(troupe_actor_t *self, void *state, const troupe_
     return seen.tries == 1 ? seen.error : TROUPE_OK;
 }
 
-static troupe_err_t waiter_receive(troupe_actor_t *self, void *state,
-                                   const troupe_message_t *message)
+static troupe_err_t waiter_receive(troupe_actor_t *self, void *state, const troupe_message_t *message)
 {
     if (memchr(message->body, '!', message->size) != NULL) {
-        CHECK_OK(troupe_publish_committed(self, TOPIC, NULL, message->type, message->body,
-                                          message->size));
+        CHECK_OK(troupe_publish_committed(self, TOPIC, NULL, message->type, message->body, message->size));
     }
     if (is_command(message, "arm")) {
         CHECK_OK(troupe_entity_timer_once(self, 1, 100, TROUPE_TYPE_TEXT, "work", 4));
@@ -72,10 +70,8 @@ static troupe_err_t waiter_receive(troupe_actor_t *self, void *state,
     return counter_receive(self, state, message);
 }
 
-static const troupe_behavior_t waiter_behavior = {.size = sizeof(troupe_behavior_t),
-                                                  .name = KIND,
-                                                  .state_size = sizeof(waiter_t),
-                                                  .receive = waiter_receive};
+static const troupe_behavior_t waiter_behavior = {
+    .size = sizeof(troupe_behavior_t), .name = KIND, .state_size = sizeof(waiter_t), .receive = waiter_receive};
 
 static void prepare(uint32_t nodes, bool is_durable)
 {
@@ -113,9 +109,8 @@ static void a_timer_comes_again_unless_its_whole_handler_succeeds(void)
 static void check_refusal(uint32_t node, const char *command)
 {
     troupe_letter_t *letter = (void *)&letter;
-    CHECK_ERR(troupe_inbox_entity_ask(scene.inboxes[node], troupe_entity(scene.kinds[node], "a"),
-                                      TROUPE_TYPE_TEXT, command, strlen(command), PATIENCE_MS,
-                                      &letter),
+    CHECK_ERR(troupe_inbox_entity_ask(scene.inboxes[node], troupe_entity(scene.kinds[node], "a"), TROUPE_TYPE_TEXT,
+                                      command, strlen(command), PATIENCE_MS, &letter),
               TROUPE_EREFUSED);
     CHECK(letter != (void *)&letter && troupe_letter_message(letter)->size == 8 &&
           is_command(troupe_letter_message(letter), "sold out"));
@@ -134,8 +129,7 @@ static void a_refusal_keeps_its_text_and_stores_nothing(void)
         CHECK_EQ_U64(scene_do(node, "a", "get?").count, 1);
         scene_check_balance(node);
     }
-    CHECK_EQ_U64(scene_info(0).started + scene_info(1).started,
-                 3); /* Only a write needs a new load. */
+    CHECK_EQ_U64(scene_info(0).started + scene_info(1).started, 3); /* Only a write needs a new load. */
     scene_end();
 }
 
@@ -160,15 +154,13 @@ static void a_publish_can_wait_for_the_commit(void)
     scene_end();
 }
 
-static troupe_err_t pass_error(troupe_actor_t *self, void *state, const troupe_reply_t *reply,
-                               void *context TRP_UNUSED)
+static troupe_err_t pass_error(troupe_actor_t *self, void *state, const troupe_reply_t *reply, void *context TRP_UNUSED)
 {
     CHECK_OK(troupe_ask_fail(self, ((waiter_t *)state)->asker, TROUPE_EAGAIN));
     return reply->error;
 }
 
-static troupe_err_t relay_receive(troupe_actor_t *self, void *state,
-                                  const troupe_message_t *message)
+static troupe_err_t relay_receive(troupe_actor_t *self, void *state, const troupe_message_t *message)
 {
     ((waiter_t *)state)->asker = message->sender;
     return wait_for(self, 0, pass_error);
@@ -184,8 +176,7 @@ static void timeouts_of_requests_do_not_stop_an_actor(void)
     scene_begin();
     REQUIRE_OK(troupe_node_spawn(troupe_sim_node(scene.sim, 0), &behavior, NULL, &relay));
     for (uint32_t i = 0; i < 30; i++) {
-        CHECK_ERR(troupe_inbox_ask(scene.inboxes[0], relay, TROUPE_TYPE_TEXT, "", 0, PATIENCE_MS,
-                                   &letter),
+        CHECK_ERR(troupe_inbox_ask(scene.inboxes[0], relay, TROUPE_TYPE_TEXT, "", 0, PATIENCE_MS, &letter),
                   TROUPE_EAGAIN);
     }
     scene_end();
@@ -218,8 +209,8 @@ static void a_start_that_fails_after_a_wait_does_not_loop(void)
 
 /* ---- entries --------------------------------------------------------------------------------- */
 
-static troupe_err_t finish_entry(troupe_actor_t *self, void *state,
-                                 const troupe_reply_t *reply TRP_UNUSED, void *context TRP_UNUSED)
+static troupe_err_t finish_entry(troupe_actor_t *self, void *state, const troupe_reply_t *reply TRP_UNUSED,
+                                 void *context TRP_UNUSED)
 {
     troupe_release(self);
     if (++seen.tries == 2) {
@@ -251,16 +242,13 @@ static troupe_err_t take_entry(const troupe_entry_t *entry, void *context)
     return TROUPE_OK;
 }
 
-static troupe_err_t consumer_init(troupe_actor_t *self, void *state TRP_UNUSED,
-                                  const void *args TRP_UNUSED)
+static troupe_err_t consumer_init(troupe_actor_t *self, void *state TRP_UNUSED, const void *args TRP_UNUSED)
 {
-    const troupe_consumer_options_t options = {
-        .size = sizeof(options), .topic = TOPIC, .name = "all"};
+    const troupe_consumer_options_t options = {.size = sizeof(options), .topic = TOPIC, .name = "all"};
     return troupe_consumer_spawn(self, &options, NULL);
 }
 
-static troupe_err_t consumer_receive(troupe_actor_t *self, void *state,
-                                     const troupe_message_t *message)
+static troupe_err_t consumer_receive(troupe_actor_t *self, void *state, const troupe_message_t *message)
 {
     CHECK(troupe_consumer_receive(self, message, seen.take, &(taker_t){self, state}));
     return TROUPE_OK;
@@ -276,13 +264,10 @@ static troupe_err_t fill_topic(troupe_actor_t *self, void *state TRP_UNUSED)
 
 static void spawn_consumer(uint32_t node, troupe_entry_fn take)
 {
-    static const troupe_behavior_t behavior = {.size = sizeof(behavior),
-                                               .state_size = sizeof(waiter_t),
-                                               .init = consumer_init,
-                                               .receive = consumer_receive};
+    static const troupe_behavior_t behavior = {
+        .size = sizeof(behavior), .state_size = sizeof(waiter_t), .init = consumer_init, .receive = consumer_receive};
     seen.take = take;
-    REQUIRE_OK(
-        troupe_node_spawn(troupe_sim_node(scene.sim, node), &behavior, NULL, &(troupe_ref_t){0}));
+    REQUIRE_OK(troupe_node_spawn(troupe_sim_node(scene.sim, node), &behavior, NULL, &(troupe_ref_t){0}));
 }
 
 static void begin_with_entries(uint32_t nodes)
@@ -308,8 +293,8 @@ static void an_entry_stays_open_until_its_handler_ends(void)
     }
 }
 
-static troupe_err_t crash(troupe_actor_t *self, void *state TRP_UNUSED,
-                          const troupe_reply_t *reply TRP_UNUSED, void *context TRP_UNUSED)
+static troupe_err_t crash(troupe_actor_t *self, void *state TRP_UNUSED, const troupe_reply_t *reply TRP_UNUSED,
+                          void *context TRP_UNUSED)
 {
     seen.tries++;
     troupe_abort(self, TROUPE_ABORT_CRASH, TROUPE_EFAILED, NULL);
@@ -342,8 +327,7 @@ static troupe_err_t consumer_start(troupe_actor_t *self, void *state)
     return consumer_init(self, state, NULL);
 }
 
-static troupe_err_t entity_consumer_receive(troupe_actor_t *self, void *state,
-                                            const troupe_message_t *message)
+static troupe_err_t entity_consumer_receive(troupe_actor_t *self, void *state, const troupe_message_t *message)
 {
     (void)troupe_consumer_receive(self, message, take_poison, &(taker_t){self, state});
     return TROUPE_OK;
@@ -351,9 +335,8 @@ static troupe_err_t entity_consumer_receive(troupe_actor_t *self, void *state,
 
 static void a_keyed_entity_that_consumes_starts_again_after_a_failure(void)
 {
-    static const troupe_behavior_t behavior = {.size = sizeof(behavior),
-                                               .state_size = sizeof(waiter_t),
-                                               .receive = entity_consumer_receive};
+    static const troupe_behavior_t behavior = {
+        .size = sizeof(behavior), .state_size = sizeof(waiter_t), .receive = entity_consumer_receive};
     for (uint32_t is_durable = 0; is_durable <= 1; is_durable++) {
         troupe_kind_t *kind = NULL;
         begin_with_entries(1);
@@ -363,8 +346,8 @@ static void a_keyed_entity_that_consumes_starts_again_after_a_failure(void)
         options.start = consumer_start;
         options.is_durable = is_durable;
         REQUIRE_OK(troupe_kind_offer(troupe_sim_node(scene.sim, 0), &options, &kind));
-        CHECK_OK(troupe_inbox_entity_tell(scene.inboxes[0], troupe_entity(kind, "a"),
-                                          TROUPE_TYPE_TEXT, "", 0, PATIENCE_MS));
+        CHECK_OK(
+            troupe_inbox_entity_tell(scene.inboxes[0], troupe_entity(kind, "a"), TROUPE_TYPE_TEXT, "", 0, PATIENCE_MS));
         troupe_sim_sleep(scene.sim, 100000);
         for (uint32_t seq = 1; seq <= ENTRIES; seq++) {
             CHECK_EQ_U64(seen.done[seq], 1);
@@ -373,8 +356,8 @@ static void a_keyed_entity_that_consumes_starts_again_after_a_failure(void)
     }
 }
 
-static troupe_err_t release(troupe_actor_t *self, void *state TRP_UNUSED,
-                            const troupe_reply_t *reply TRP_UNUSED, void *context TRP_UNUSED)
+static troupe_err_t release(troupe_actor_t *self, void *state TRP_UNUSED, const troupe_reply_t *reply TRP_UNUSED,
+                            void *context TRP_UNUSED)
 {
     troupe_release(self);
     return TROUPE_OK;
@@ -410,8 +393,7 @@ static void a_stopping_consumer_ends_its_entry_and_takes_no_other(void)
 
 enum { CALL_CRASH, CALL_CRASH_LATER, CALL_OUTER, CALL_SILENT, CALL_UNDO, CALL_AS_ANN };
 
-static troupe_err_t undo(troupe_actor_t *self, void *state, const troupe_result_t *result,
-                         void *context TRP_UNUSED)
+static troupe_err_t undo(troupe_actor_t *self, void *state, const troupe_result_t *result, void *context TRP_UNUSED)
 {
     const troupe_call_options_t named = {.size = sizeof(named),
                                          .within = troupe_call_due(self, ((waiter_t *)state)->due)};
@@ -420,25 +402,22 @@ static troupe_err_t undo(troupe_actor_t *self, void *state, const troupe_result_
         troupe_release(self);
         return TROUPE_OK;
     }
-    return load_mirror_echo_ask(self, seen.proxy, &(load_number_t){.value = CALL_UNDO},
-                                seen.calls == 1 ? NULL : &named, undo, NULL);
+    return load_mirror_echo_ask(self, seen.proxy, &(load_number_t){.value = CALL_UNDO}, seen.calls == 1 ? NULL : &named,
+                                undo, NULL);
 }
 
 static troupe_err_t ignore_result(troupe_actor_t *self TRP_UNUSED, void *state TRP_UNUSED,
-                                  const troupe_result_t *result TRP_UNUSED,
-                                  void *context TRP_UNUSED)
+                                  const troupe_result_t *result TRP_UNUSED, void *context TRP_UNUSED)
 {
     return TROUPE_OK;
 }
 
 static void call_again(void *self)
 {
-    CHECK_OK(load_mirror_echo_ask(self, seen.proxy, &(load_number_t){.value = CALL_UNDO}, NULL,
-                                  ignore_result, NULL));
+    CHECK_OK(load_mirror_echo_ask(self, seen.proxy, &(load_number_t){.value = CALL_UNDO}, NULL, ignore_result, NULL));
 }
 
-static troupe_err_t serve_badly(troupe_actor_t *self, void *state, troupe_call_t *call,
-                                const load_number_t *what)
+static troupe_err_t serve_badly(troupe_actor_t *self, void *state, troupe_call_t *call, const load_number_t *what)
 {
     CHECK_OK(troupe_call_defer(call, &((waiter_t *)state)->due));
     const troupe_text_t ann = troupe_text_from("ann");
@@ -455,8 +434,7 @@ static troupe_err_t serve_badly(troupe_actor_t *self, void *state, troupe_call_t
         return wait_for(self, 0, crash);
     case CALL_OUTER:
         CHECK_OK(troupe_hold(self, 0));
-        return load_mirror_echo_ask(self, seen.proxy, &(load_number_t){.value = CALL_SILENT}, NULL,
-                                    undo, NULL);
+        return load_mirror_echo_ask(self, seen.proxy, &(load_number_t){.value = CALL_SILENT}, NULL, undo, NULL);
     default:
         return what->value == CALL_SILENT ? TROUPE_OK : load_mirror_echo_reply(call, what);
     }
@@ -518,8 +496,7 @@ static void find_neighbor(const char *key, char ret_key[KEY_SIZE])
     uint32_t number = 0;
     do {
         (void)snprintf(ret_key, KEY_SIZE, "n%u", number++);
-    } while (trp_shard_of_key(troupe_text_from(ret_key)) !=
-             trp_shard_of_key(troupe_text_from(key)));
+    } while (trp_shard_of_key(troupe_text_from(ret_key)) != trp_shard_of_key(troupe_text_from(key)));
 }
 
 /* The new node takes about half of the keys. */
@@ -562,8 +539,8 @@ static void a_move_waits_for_a_handler_and_holds_up_no_other_key(void)
 
 /* ---- versions -------------------------------------------------------------------------------- */
 
-static troupe_err_t finish_call(troupe_actor_t *self, void *state,
-                                const troupe_reply_t *reply TRP_UNUSED, void *context TRP_UNUSED)
+static troupe_err_t finish_call(troupe_actor_t *self, void *state, const troupe_reply_t *reply TRP_UNUSED,
+                                void *context TRP_UNUSED)
 {
     waiter_t *waiter = state;
     troupe_release(self);
@@ -572,8 +549,7 @@ static troupe_err_t finish_call(troupe_actor_t *self, void *state,
                                   &(load_number_t){.value = (int64_t)waiter->count});
 }
 
-static troupe_err_t serve_slowly(troupe_actor_t *self, void *state, troupe_call_t *call,
-                                 const load_number_t *time_ms)
+static troupe_err_t serve_slowly(troupe_actor_t *self, void *state, troupe_call_t *call, const load_number_t *time_ms)
 {
     CHECK_OK(troupe_call_defer(call, &((waiter_t *)state)->due));
     return wait_for(self, (uint32_t)time_ms->value, finish_call);
@@ -588,8 +564,7 @@ static const troupe_service_t *next_version(void)
     service = load_mirror_service;
     service.revision++;
     service.description = description;
-    CHECK_OK(troupe_contract_describe(&contract, description, sizeof(description),
-                                      &service.description_size));
+    CHECK_OK(troupe_contract_describe(&contract, description, sizeof(description), &service.description_size));
     service.hash = troupe_description_hash(description, service.description_size);
     CHECK(service.hash != load_mirror_service.hash);
     return &service;
@@ -617,8 +592,7 @@ static void keep_calling(troupe_node_t *node, void *user TRP_UNUSED)
     troupe_proxy_t *proxy = NULL;
     (void)snprintf(keys[0], KEY_SIZE, "key%u", number / 2);
     find_neighbor(keys[0], keys[1]);
-    const troupe_call_options_t options = {.size = sizeof(options),
-                                           .key = troupe_text_from(keys[number % 2])};
+    const troupe_call_options_t options = {.size = sizeof(options), .key = troupe_text_from(keys[number % 2])};
     CHECK_OK(troupe_proxy_open(node, &to, &proxy));
     for (uint64_t count = 1; !seen.is_over; count++, seen.calls++) {
         troupe_result_t result = TROUPE_RESULT_INIT;

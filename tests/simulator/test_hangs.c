@@ -57,8 +57,7 @@ static uint64_t take(reader_t *reader)
         reader->gap_ms = trp_max(reader->gap_ms, now_ms - reader->at_ms);
     }
     reader->at_ms = now_ms;
-    return reader == &scene.workers ? trp_min(left_ms(), trp_or(scene.program.work_ms, UINT32_MAX))
-                                    : 0;
+    return reader == &scene.workers ? trp_min(left_ms(), trp_or(scene.program.work_ms, UINT32_MAX)) : 0;
 }
 
 static troupe_subscribe_options_t options_of(const reader_t *reader)
@@ -80,8 +79,7 @@ static void read_inbox(troupe_node_t *node, void *user)
     CHECK_OK(troupe_inbox_subscribe(inbox, reader->topic, &options));
     while (!stage.is_over) {
         troupe_letter_t *letter = NULL;
-        const uint64_t busy_ms =
-            troupe_inbox_receive(inbox, 1000, &letter) == TROUPE_OK ? take(reader) : 0;
+        const uint64_t busy_ms = troupe_inbox_receive(inbox, 1000, &letter) == TROUPE_OK ? take(reader) : 0;
         if (busy_ms > 0) {
             stage_sleep(busy_ms);
         }
@@ -108,8 +106,7 @@ static troupe_err_t actor_init(troupe_actor_t *self, void *state, const void *ar
     return troupe_subscribe(self, open_topic(troupe_actor_node(self), reader->topic), &options);
 }
 
-static troupe_err_t actor_receive(troupe_actor_t *self, void *state,
-                                  const troupe_message_t *message TRP_UNUSED)
+static troupe_err_t actor_receive(troupe_actor_t *self, void *state, const troupe_message_t *message TRP_UNUSED)
 {
     const uint64_t busy_ms = take(*(reader_t **)state);
     if (busy_ms > 0 && scene.program.kind == ACTOR_HOLDS) {
@@ -123,10 +120,10 @@ static troupe_err_t actor_receive(troupe_actor_t *self, void *state,
 
 static void start_reader(uint32_t node, reader_t *reader)
 {
-    static const troupe_behavior_t actor = {sizeof(actor), .state_size = sizeof(void *),
-                                            .init = actor_init, .receive = actor_receive};
-    const troupe_spawn_options_t options = {sizeof(options), .args = (const void *)&reader,
-                                            .args_size = sizeof(void *), .group = "own"};
+    static const troupe_behavior_t actor = {sizeof(actor), .state_size = sizeof(void *), .init = actor_init,
+                                            .receive = actor_receive};
+    const troupe_spawn_options_t options = {sizeof(options), .args = (const void *)&reader, .args_size = sizeof(void *),
+                                            .group = "own"};
     if (scene.program.kind == THREAD_SLEEPS) {
         REQUIRE_OK(troupe_sim_thread(stage.sim, node, read_inbox, reader));
     } else {
@@ -139,8 +136,8 @@ static void publish_orders(troupe_node_t *node, void *user TRP_UNUSED)
     troupe_port_t *port = NULL;
     CHECK_OK(troupe_port_open(node, &port));
     for (; troupe_sim_now_ms(stage.sim) < scene.end_ms + 1000; stage_sleep(100)) {
-        CHECK_OK(troupe_port_publish(port, "orders", TROUPE_TYPE_BLOB, zeros,
-                                     trp_or(scene.program.order_size, 2000), 100));
+        CHECK_OK(
+            troupe_port_publish(port, "orders", TROUPE_TYPE_BLOB, zeros, trp_or(scene.program.order_size, 2000), 100));
         scene.orders_sent++;
     }
     troupe_port_close(&port);
@@ -153,13 +150,11 @@ static void publish_feed(troupe_node_t *node, void *user TRP_UNUSED)
     const troupe_topic_t topic = open_topic(node, scene.workers.topic);
     for (uint64_t due = 0; left_ms() > 0; stage_sleep(STEP_MS)) {
         for (due += (uint64_t)program->per_s * STEP_MS; due >= 1000 && left_ms() > 0; due -= 1000) {
-            const troupe_err_t err =
-                troupe_port_publish_with(stage.ports[program->feed_node], topic, &options,
-                                         TROUPE_TYPE_BLOB, zeros, program->size, 1000);
+            const troupe_err_t err = troupe_port_publish_with(stage.ports[program->feed_node], topic, &options,
+                                                              TROUPE_TYPE_BLOB, zeros, program->size, 1000);
             scene.sent += err == TROUPE_OK;
             scene.refused += err != TROUPE_OK;
-            scene.backlog =
-                trp_max(scene.backlog, scene.sent - trp_min(scene.sent, scene.workers.got));
+            scene.backlog = trp_max(scene.backlog, scene.sent - trp_min(scene.sent, scene.workers.got));
         }
     }
 }
@@ -197,8 +192,7 @@ static uint64_t run(program_t program)
     CHECK_LE_U64(scene.orders.gap_ms, 300);
     CHECK_EQ_U64(scene.healthy.got, program.reader_node != SOURCE ? scene.sent : 0);
     CHECK_OK(troupe_node_stats(stage_node(HUNG), 1000, &stats));
-    CHECK_EQ_U64(scene.workers.got + stats.user.dropped[TROUPE_DROP_MAILBOX_FULL],
-                 scene.sent * copies);
+    CHECK_EQ_U64(scene.workers.got + stats.user.dropped[TROUPE_DROP_MAILBOX_FULL], scene.sent * copies);
     stage_end();
     return scene.sent * copies - scene.workers.got;
 }
@@ -226,13 +220,10 @@ static void the_other_subscribers_go_on_and_a_short_hang_loses_nothing(void)
 static void a_loan_makes_no_subscriber_lose_mail_while_memory_is_free(void)
 {
     for (kind_t kind = THREAD_SLEEPS; kind <= ACTOR_HOLDS; kind++) {
-        CHECK_EQ_U64(
-            run((program_t){kind, 10000, 400, 22000, .memory_mib = 256, .reader_node = OTHER}), 0);
+        CHECK_EQ_U64(run((program_t){kind, 10000, 400, 22000, .memory_mib = 256, .reader_node = OTHER}), 0);
         CHECK_LE_U64(scene.healthy.gap_ms, 400);
     }
-    CHECK_EQ_U64(
-        run((program_t){ACTOR_BLOCKS, 20000, 200, 22000, .memory_mib = 128, .reader_node = OTHER}),
-        0);
+    CHECK_EQ_U64(run((program_t){ACTOR_BLOCKS, 20000, 200, 22000, .memory_mib = 128, .reader_node = OTHER}), 0);
 }
 
 static void the_publisher_of_a_lone_subscriber_learns_of_the_hang(void)
@@ -245,15 +236,14 @@ static void the_publisher_of_a_lone_subscriber_learns_of_the_hang(void)
 
 static void a_slow_subscriber_borrows_only_at_its_own_pace(void)
 {
-    CHECK_EQ_U64(
-        run((program_t){ACTOR_HOLDS, 100, 200, 30000, .work_ms = 1000, .reader_node = OTHER}), 0);
+    CHECK_EQ_U64(run((program_t){ACTOR_HOLDS, 100, 200, 30000, .work_ms = 1000, .reader_node = OTHER}), 0);
     CHECK_LE_U64(scene.backlog, 2000);
 }
 
 static void the_loans_of_many_subscribers_leave_memory_for_other_topics(void)
 {
-    CHECK_EQ_U64(run((program_t){ACTOR_HOLDS, 30000, 200, 9000, .memory_mib = 64,
-                                 .pool_len = WORKERS_MAX, .reader_node = OTHER}),
+    CHECK_EQ_U64(run((program_t){ACTOR_HOLDS, 30000, 200, 9000, .memory_mib = 64, .pool_len = WORKERS_MAX,
+                                 .reader_node = OTHER}),
                  0);
 }
 
@@ -262,26 +252,21 @@ static void the_loans_of_many_subscribers_leave_memory_for_other_topics(void)
 static void a_hung_pool_delays_no_other_topic(void)
 {
     for (kind_t kind = THREAD_SLEEPS; kind <= ACTOR_BLOCKS; kind++) {
-        CHECK_GT_U64(
-            run((program_t){kind, 200000, 15, 40000, .memory_mib = 64, .pool_len = WORKERS_MAX}),
-            0);
+        CHECK_GT_U64(run((program_t){kind, 200000, 15, 40000, .memory_mib = 64, .pool_len = WORKERS_MAX}), 0);
         CHECK_GT_U64(scene.workers.got * scene.program.size, 48 * MIB);
         /* Each of these jobs fills only half of its block. */
-        CHECK_GT_U64(run((program_t){kind, 16370, 80, 40000, .memory_mib = 64,
-                                     .pool_len = WORKERS_MAX, .feed_node = HUNG}),
-                     0);
+        CHECK_GT_U64(
+            run((program_t){kind, 16370, 80, 40000, .memory_mib = 64, .pool_len = WORKERS_MAX, .feed_node = HUNG}), 0);
     }
 }
 
 /* Together they fill the memory before any of them has reached its limit. */
 static void many_hung_subscribers_stop_neither_their_topic_nor_their_node(void)
 {
-    CHECK_GT_U64(run((program_t){THREAD_SLEEPS, 1000, 1000, 25000, .memory_mib = 256, .copies = 8,
-                                 .reader_node = OTHER}),
-                 0);
+    CHECK_GT_U64(
+        run((program_t){THREAD_SLEEPS, 1000, 1000, 25000, .memory_mib = 256, .copies = 8, .reader_node = OTHER}), 0);
     CHECK_LE_U64(scene.healthy.gap_ms, 400);
-    CHECK_GT_U64(run((program_t){THREAD_SLEEPS, 100, 5000, 25000, .memory_mib = 32, .copies = 8,
-                                 .reader_node = OTHER}),
+    CHECK_GT_U64(run((program_t){THREAD_SLEEPS, 100, 5000, 25000, .memory_mib = 32, .copies = 8, .reader_node = OTHER}),
                  0);
 }
 
@@ -292,11 +277,9 @@ static void an_inbox_loses_nothing_below_a_bound_of_its_own(void)
     uint64_t sent = 0;
     uint64_t got = 0;
     stage_begin(1, 64 * MIB);
-    REQUIRE_OK(
-        troupe_inbox_open(stage_node(0), TROUPE_WITH(inbox, .queue_size_max = 1024 * MIB), &inbox));
-    for (;
-         sent < 2000 && troupe_port_tell(stage.ports[0], troupe_inbox_ref(inbox), (troupe_ref_t){0},
-                                         TROUPE_TYPE_BLOB, zeros, 60000, 30000) == TROUPE_OK;
+    REQUIRE_OK(troupe_inbox_open(stage_node(0), TROUPE_WITH(inbox, .queue_size_max = 1024 * MIB), &inbox));
+    for (; sent < 2000 && troupe_port_tell(stage.ports[0], troupe_inbox_ref(inbox), (troupe_ref_t){0}, TROUPE_TYPE_BLOB,
+                                           zeros, 60000, 30000) == TROUPE_OK;
          sent++) {
         stage_sleep(15);
     }
@@ -311,9 +294,7 @@ static void an_inbox_loses_nothing_below_a_bound_of_its_own(void)
 
 static void large_messages_are_dropped_for_the_stalled_dispatcher_alone(void)
 {
-    CHECK_GT_U64(
-        run((program_t){ACTOR_BLOCKS, 200000, 20, 35000, .memory_mib = 64, .order_size = 200000}),
-        0);
+    CHECK_GT_U64(run((program_t){ACTOR_BLOCKS, 200000, 20, 35000, .memory_mib = 64, .order_size = 200000}), 0);
 }
 
 static const check_case_t cases[] = {

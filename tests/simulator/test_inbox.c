@@ -196,8 +196,7 @@ static void a_run_takes_each_message_only_at_its_turn(void)
 
 static void (*errand)(void);
 
-static troupe_err_t errand_receive(troupe_actor_t *self, void *state,
-                                   const troupe_message_t *message)
+static troupe_err_t errand_receive(troupe_actor_t *self, void *state, const troupe_message_t *message)
 {
     (void)self;
     (void)state;
@@ -370,10 +369,9 @@ static void callbacks_may_close(void)
 
 /* ---- requests and replies -------------------------------------------------------------------- */
 
-#define REFUSED 13u /* The server fails this request, */
-#define IGNORED 14u /* and leaves this one alone. */
-#define FLOOD_MAX                                                                                  \
-    8000u /* Replies of 16 KiB. An inbox holds a few more, and limits senders at half. */
+#define REFUSED 13u     /* The server fails this request, */
+#define IGNORED 14u     /* and leaves this one alone. */
+#define FLOOD_MAX 8000u /* Replies of 16 KiB. An inbox holds a few more, and limits senders at half. */
 
 typedef struct server {
     uint32_t last;
@@ -400,9 +398,8 @@ static void server_run(troupe_node_t *on, void *user)
         if (server->last == REFUSED) {
             (void)!troupe_inbox_reply_error(own, message->sender, TROUPE_EBUSY);
         } else if (server->last != IGNORED && message->type.id == TROUPE_TYPE_TEXT.id) {
-            server->replies +=
-                troupe_inbox_reply(own, message->sender, message->type, message->body,
-                                   message->size, PATIENCE_MS) == TROUPE_OK;
+            server->replies += troupe_inbox_reply(own, message->sender, message->type, message->body, message->size,
+                                                  PATIENCE_MS) == TROUPE_OK;
         }
         troupe_letter_free(&letter);
     }
@@ -466,23 +463,20 @@ static void each_request_of_a_port_gets_its_last_answer(void)
     }
 }
 
-static troupe_err_t shop_init(troupe_actor_t *self, void *state TRP_UNUSED,
-                              const void *args TRP_UNUSED)
+static troupe_err_t shop_init(troupe_actor_t *self, void *state TRP_UNUSED, const void *args TRP_UNUSED)
 {
     const troupe_subscribe_options_t options = {sizeof(options), .no_ack = true};
     return troupe_subscribe_pattern(self, "buy.*", strlen("buy.*"), &options);
 }
 
-static troupe_err_t shop_receive(troupe_actor_t *self, void *state TRP_UNUSED,
-                                 const troupe_message_t *message)
+static troupe_err_t shop_receive(troupe_actor_t *self, void *state TRP_UNUSED, const troupe_message_t *message)
 {
     return troupe_ask_refuse(self, message->sender, TROUPE_EREFUSED, "sold out");
 }
 
 static void an_inbox_that_keeps_refusals_gets_their_text_from_a_port(void)
 {
-    static const troupe_behavior_t shop = {sizeof(shop), .init = shop_init,
-                                           .receive = shop_receive};
+    static const troupe_behavior_t shop = {sizeof(shop), .init = shop_init, .receive = shop_receive};
     for (uint32_t index = 0; index < 2; index++) {
         start(0);
         REQUIRE_OK(troupe_node_spawn(troupe_sim_node(sim, index), &shop, NULL, &(troupe_ref_t){0}));
@@ -499,8 +493,7 @@ static void an_inbox_that_keeps_refusals_gets_their_text_from_a_port(void)
         const troupe_message_t *text = troupe_letter_message(letter);
         CHECK_TRUE(troupe_letter_answer(letter, NULL, &error) && error == TROUPE_EREFUSED);
         CHECK_EQ_U64(text->type.id, TROUPE_TYPE_TEXT.id);
-        CHECK_TRUE(text->size == strlen("sold out") &&
-                   memcmp(text->body, "sold out", text->size) == 0);
+        CHECK_TRUE(text->size == strlen("sold out") && memcmp(text->body, "sold out", text->size) == 0);
         troupe_letter_free(&letter);
         finish();
     }
@@ -538,8 +531,8 @@ static void take_one_and_ask(troupe_node_t *on TRP_UNUSED, void *answer)
     troupe_letter_t *letter = NULL;
     CHECK_OK(troupe_inbox_receive(inbox, 0, &letter));
     troupe_letter_free(&letter);
-    CHECK_OK(troupe_inbox_request(inbox, "work", NULL, TROUPE_TYPE_TEXT, &(uint32_t){1},
-                                  sizeof(uint32_t), 1000, answer, &(size_t){1}));
+    CHECK_OK(troupe_inbox_request(inbox, "work", NULL, TROUPE_TYPE_TEXT, &(uint32_t){1}, sizeof(uint32_t), 1000, answer,
+                                  &(size_t){1}));
 }
 
 static void a_stop_waits_for_an_answer_that_is_not_kept(void)
@@ -572,8 +565,8 @@ static void a_request_stays_behind_the_publishes_of_its_port(void)
         size_t len = 1;
         CHECK_OK(troupe_port_publish(port, "news", TROUPE_TYPE_BYTES, &i, sizeof(i), 0));
         request("work", i + 1, 4, false);
-        CHECK_OK(troupe_inbox_request(inbox, "work", &options, TROUPE_TYPE_TEXT, &last,
-                                      sizeof(last), PATIENCE_MS, &letter, &len));
+        CHECK_OK(troupe_inbox_request(inbox, "work", &options, TROUPE_TYPE_TEXT, &last, sizeof(last), PATIENCE_MS,
+                                      &letter, &len));
         CHECK_FALSE(troupe_letter_answer(letter, NULL, NULL));
         troupe_letter_free(&letter);
         expect_answer(i + 1, TROUPE_OK, 4);
@@ -590,10 +583,8 @@ static uint32_t flood_server(const server_t *server, bool is_request)
     const troupe_type_t type = TROUPE_TYPE_TEXT;
     uint32_t sent = 0;
     for (uint32_t refused = 0; refused < 100 && sent < FLOOD_MAX;) {
-        troupe_err_t err =
-            is_request
-                ? troupe_port_request(port, inbox, "work", NULL, type, body, sizeof(body), 10000)
-                : troupe_inbox_tell(inbox, server->ref, type, body, sizeof(body), 0);
+        troupe_err_t err = is_request ? troupe_port_request(port, inbox, "work", NULL, type, body, sizeof(body), 10000)
+                                      : troupe_inbox_tell(inbox, server->ref, type, body, sizeof(body), 0);
         sent += err == TROUPE_OK ? 1 : 0;
         refused = err == TROUPE_OK ? 0 : refused + 1;
         if (refused > 0 || sent % 16 == 0) {
@@ -635,8 +626,8 @@ static void a_slow_server_paces_the_requests_of_a_port(void)
     REQUIRE_OK(troupe_inbox_open(troupe_sim_node(sim, 1), NULL, &answers));
     for (uint32_t ms = 0; ms < 2000; ms++) {
         for (uint32_t i = 0; i < 8; i++) {
-            sent += troupe_port_request(client, answers, "work", NULL, TROUPE_TYPE_BYTES, body,
-                                        sizeof(body), PATIENCE_MS) == TROUPE_OK;
+            sent += troupe_port_request(client, answers, "work", NULL, TROUPE_TYPE_BYTES, body, sizeof(body),
+                                        PATIENCE_MS) == TROUPE_OK;
         }
         troupe_sim_sleep(sim, 1);
     }
@@ -656,13 +647,11 @@ static void wrong_requests_and_replies_are_refused(void)
     CHECK_ERR(troupe_port_request(port, NULL, "t", NULL, type, "", 0, 1), TROUPE_EINVAL);
     CHECK_ERR(troupe_port_request(port, inbox, "", NULL, type, "", 0, 1), TROUPE_EINVAL);
     CHECK_ERR(troupe_port_request(port, inbox, "t", NULL, type, "", 0, 0), TROUPE_EINVAL);
-    CHECK_ERR(troupe_port_request(port, inbox, "t", NULL, (troupe_type_t){999}, "", 0, 1),
-              TROUPE_ETYPE);
+    CHECK_ERR(troupe_port_request(port, inbox, "t", NULL, (troupe_type_t){999}, "", 0, 1), TROUPE_ETYPE);
     CHECK_ERR(troupe_inbox_reply(NULL, troupe_inbox_ref(inbox), type, "", 0, 0), TROUPE_EINVAL);
     CHECK_ERR(troupe_inbox_reply(inbox, troupe_ref_none(), type, "", 0, 0), TROUPE_EINVAL);
     CHECK_ERR(troupe_inbox_reply_error(inbox, troupe_inbox_ref(inbox), TROUPE_OK), TROUPE_EINVAL);
-    CHECK_ERR(troupe_inbox_reply_error(inbox, troupe_inbox_ref(inbox), TROUPE_EBUSY),
-              TROUPE_ENOENT);
+    CHECK_ERR(troupe_inbox_reply_error(inbox, troupe_inbox_ref(inbox), TROUPE_EBUSY), TROUPE_ENOENT);
     CHECK_ERR(troupe_port_fd(NULL, &fd), TROUPE_EINVAL);
     CHECK_ERR(troupe_port_fd(port, NULL), TROUPE_EINVAL);
     CHECK_FALSE(troupe_letter_answer(NULL, NULL, NULL));
@@ -682,8 +671,7 @@ static void publish_until_full(troupe_port_t *from, const char *topic)
     }
 }
 
-static void check_unsubscribe(uint32_t index, const char *pattern,
-                              troupe_subscribe_options_t options)
+static void check_unsubscribe(uint32_t index, const char *pattern, troupe_subscribe_options_t options)
 {
     troupe_port_t *from = NULL;
     start(0);

@@ -26,8 +26,8 @@ static struct interference_seen {
     uint32_t failures[ENTRIES + 1];
 } seen;
 
-static troupe_err_t end_wait(troupe_actor_t *self, void *state TRP_UNUSED,
-                             const troupe_reply_t *reply TRP_UNUSED, void *context TRP_UNUSED)
+static troupe_err_t end_wait(troupe_actor_t *self, void *state TRP_UNUSED, const troupe_reply_t *reply TRP_UNUSED,
+                             void *context TRP_UNUSED)
 {
     troupe_release(self);
     return seen.fails_start ? TROUPE_EFAILED : TROUPE_OK;
@@ -194,13 +194,12 @@ static void a_failed_start_keeps_a_state_that_is_only_in_memory(void)
     }
 }
 
-static troupe_err_t set_timers(troupe_actor_t *self, void *state TRP_UNUSED,
-                               const troupe_reply_t *reply TRP_UNUSED, void *context TRP_UNUSED)
+static troupe_err_t set_timers(troupe_actor_t *self, void *state TRP_UNUSED, const troupe_reply_t *reply TRP_UNUSED,
+                               void *context TRP_UNUSED)
 {
     troupe_release(self);
     CHECK_OK(troupe_entity_timer_once(self, 0, 60000, TROUPE_TYPE_TEXT, "tick0", 5));
-    return troupe_entity_timer_every(self, 1, 100000, TROUPE_TYPE_TEXT, seen.odd_command,
-                                     strlen(seen.odd_command));
+    return troupe_entity_timer_every(self, 1, 100000, TROUPE_TYPE_TEXT, seen.odd_command, strlen(seen.odd_command));
 }
 
 static troupe_err_t start_with_timers(troupe_actor_t *self, void *state)
@@ -228,8 +227,7 @@ static void timers_fire_although_each_start_sets_them(void)
         troupe_sim_sleep(scene.sim, 30000);
         CHECK_EQ_U64(scene.ticks[0], 1);
         CHECK_EQ_U64(scene.ticks[1], 1);
-        seen.odd_command =
-            "fail"; /* The new body applies, and so does the delay after a failure. */
+        seen.odd_command = "fail"; /* The new body applies, and so does the delay after a failure. */
         scene.taken = 0;
         troupe_sim_sleep(scene.sim, 105000);
         CHECK_EQ_U64(scene.ticks[1], 1);
@@ -263,15 +261,14 @@ static void check_answers(troupe_proxy_t *proxy, bool is_stream)
         const char key[] = {is_stream ? 's' : 'c', (char)('0' + i)};
         const troupe_call_options_t options = {.size = sizeof(options), .key = {key, sizeof(key)}};
         const archive_query_t query = {.fails = i % 2 == 1};
-        REQUIRE_OK((is_stream ? archive_reader_follow_begin
-                              : archive_reader_fetch_begin)(proxy, &query, &options, &slots[i]));
+        REQUIRE_OK(
+            (is_stream ? archive_reader_follow_begin : archive_reader_fetch_begin)(proxy, &query, &options, &slots[i]));
         troupe_sim_sleep(scene.sim, 2);
     }
     troupe_sim_sleep(scene.sim, 3000);
     for (uint32_t i = 0; i < TRP_ARRAY_LEN(slots); i++) {
         troupe_result_t result = TROUPE_RESULT_INIT;
-        CHECK_ERR(is_stream ? troupe_slot_next(slots[i], PATIENCE_MS, &result)
-                            : troupe_slot_take(&slots[i], &result),
+        CHECK_ERR(is_stream ? troupe_slot_next(slots[i], PATIENCE_MS, &result) : troupe_slot_take(&slots[i], &result),
                   i % 2 == 1 ? TROUPE_EFAILED : TROUPE_OK);
         troupe_result_free(&result);
         troupe_slot_cancel(&slots[i]);
@@ -281,11 +278,9 @@ static void check_answers(troupe_proxy_t *proxy, bool is_stream)
 static void serve_entities(uint32_t node, const archive_reader_methods_t *methods)
 {
     const troupe_servant_t servant = archive_reader_servant(methods, &counter_behavior);
-    const troupe_kind_options_t kind = {
-        .size = sizeof(kind), .is_durable = true, .apply = counter_apply};
+    const troupe_kind_options_t kind = {.size = sizeof(kind), .is_durable = true, .apply = counter_apply};
     const troupe_serve_options_t serve = {.size = sizeof(serve), .kind = &kind};
-    REQUIRE_OK(
-        troupe_serve(troupe_sim_node(scene.sim, node), &servant, &serve, &(troupe_ref_t){0}));
+    REQUIRE_OK(troupe_serve(troupe_sim_node(scene.sim, node), &servant, &serve, &(troupe_ref_t){0}));
 }
 
 /* Node 1 serves, and node 0 is far from it. */
@@ -301,10 +296,8 @@ static void begin_with_entities(const archive_reader_methods_t *methods)
 /* The answers of the successful calls keep the link busy. */
 static void no_answer_confirms_a_discarded_write(void)
 {
-    static const archive_reader_methods_t methods = {.fetch = answer_and_fail,
-                                                     .follow = answer_and_fail};
-    const troupe_proxy_options_t options = {.size = sizeof(options),
-                                            .service = &archive_reader_service};
+    static const archive_reader_methods_t methods = {.fetch = answer_and_fail, .follow = answer_and_fail};
+    const troupe_proxy_options_t options = {.size = sizeof(options), .service = &archive_reader_service};
     begin_with_entities(&methods);
     for (uint32_t node = 0; node < 2; node++) {
         troupe_proxy_t *proxy = NULL;
@@ -316,8 +309,8 @@ static void no_answer_confirms_a_discarded_write(void)
     end();
 }
 
-static troupe_err_t end_stream(troupe_actor_t *self, void *state,
-                               const troupe_reply_t *reply TRP_UNUSED, void *context TRP_UNUSED)
+static troupe_err_t end_stream(troupe_actor_t *self, void *state, const troupe_reply_t *reply TRP_UNUSED,
+                               void *context TRP_UNUSED)
 {
     troupe_call_t *call = troupe_call_due(self, seen.due);
     CHECK_OK(counter_add(self, state));
@@ -327,8 +320,7 @@ static troupe_err_t end_stream(troupe_actor_t *self, void *state,
     return TROUPE_OK;
 }
 
-static void stop_slowly(troupe_actor_t *self TRP_UNUSED, void *state TRP_UNUSED,
-                        troupe_err_t reason TRP_UNUSED)
+static void stop_slowly(troupe_actor_t *self TRP_UNUSED, void *state TRP_UNUSED, troupe_err_t reason TRP_UNUSED)
 {
     troupe_sim_sleep(scene.sim, seen.wait_ms);
 }
@@ -337,10 +329,9 @@ static void stop_slowly(troupe_actor_t *self TRP_UNUSED, void *state TRP_UNUSED,
 static troupe_err_t begin_stream(troupe_actor_t *self, void *state TRP_UNUSED, troupe_call_t *call,
                                  const archive_query_t *query TRP_UNUSED)
 {
-    static const troupe_behavior_t child = {
-        .size = sizeof(child), .receive = receive, .stop = stop_slowly};
-    const troupe_spawn_options_t spawn = {
-        .size = sizeof(spawn), .place = TROUPE_PLACE(troupe_dispatcher(self) == 0 ? 1u : 0u)};
+    static const troupe_behavior_t child = {.size = sizeof(child), .receive = receive, .stop = stop_slowly};
+    const troupe_spawn_options_t spawn = {.size = sizeof(spawn),
+                                          .place = TROUPE_PLACE(troupe_dispatcher(self) == 0 ? 1u : 0u)};
     CHECK_OK(troupe_spawn(self, &child, &spawn, &(troupe_ref_t){0}));
     CHECK_OK(troupe_call_defer(call, &seen.due));
     CHECK_OK(seen.holds ? troupe_hold(self, 0) : TROUPE_OK);
@@ -378,8 +369,7 @@ static void check_last_reply(troupe_proxy_t *proxy, uint32_t pull_ms, bool is_re
 static void the_rest_of_a_stream_outlives_its_entity_if_that_has_committed(void)
 {
     static const archive_reader_methods_t methods = {.follow = begin_stream};
-    const troupe_proxy_options_t options = {.size = sizeof(options),
-                                            .service = &archive_reader_service};
+    const troupe_proxy_options_t options = {.size = sizeof(options), .service = &archive_reader_service};
     begin_with_entities(&methods);
     for (uint32_t node = 0; node < 2; node++) {
         troupe_proxy_t *proxy = NULL;
@@ -396,8 +386,8 @@ static void the_rest_of_a_stream_outlives_its_entity_if_that_has_committed(void)
     end();
 }
 
-static troupe_err_t begin_short_stream(troupe_actor_t *self, void *state TRP_UNUSED,
-                                       troupe_call_t *call, const archive_query_t *query TRP_UNUSED)
+static troupe_err_t begin_short_stream(troupe_actor_t *self, void *state TRP_UNUSED, troupe_call_t *call,
+                                       const archive_query_t *query TRP_UNUSED)
 {
     CHECK_OK(troupe_sim_store_delay(scene.sim, 0, 500));
     CHECK_OK(troupe_call_defer(call, &seen.due));
@@ -405,8 +395,8 @@ static troupe_err_t begin_short_stream(troupe_actor_t *self, void *state TRP_UNU
     return troupe_sleep(self, 100, end_stream, NULL);
 }
 
-static troupe_err_t write_and_stop(troupe_actor_t *self, void *state,
-                                   const troupe_reply_t *reply TRP_UNUSED, void *context TRP_UNUSED)
+static troupe_err_t write_and_stop(troupe_actor_t *self, void *state, const troupe_reply_t *reply TRP_UNUSED,
+                                   void *context TRP_UNUSED)
 {
     CHECK_OK(counter_add(self, state));
     troupe_stop(self);
@@ -414,8 +404,7 @@ static troupe_err_t write_and_stop(troupe_actor_t *self, void *state,
 }
 
 /* The write delays the pull until the servant has stopped. */
-static troupe_err_t read_one(troupe_actor_t *self, void *state, const troupe_result_t *result,
-                             void *context TRP_UNUSED)
+static troupe_err_t read_one(troupe_actor_t *self, void *state, const troupe_result_t *result, void *context TRP_UNUSED)
 {
     CHECK_OK(result->error);
     seen.stored++;
@@ -423,12 +412,10 @@ static troupe_err_t read_one(troupe_actor_t *self, void *state, const troupe_res
     return troupe_sleep(self, 200, write_and_stop, NULL);
 }
 
-static troupe_err_t follow(troupe_actor_t *self, void *state TRP_UNUSED,
-                           const troupe_message_t *message TRP_UNUSED)
+static troupe_err_t follow(troupe_actor_t *self, void *state TRP_UNUSED, const troupe_message_t *message TRP_UNUSED)
 {
     const troupe_call_options_t options = {.size = sizeof(options), .key = {"k", 1}};
-    return archive_reader_follow_ask(self, seen.proxy, &(archive_query_t){0}, &options, read_one,
-                                     NULL);
+    return archive_reader_follow_ask(self, seen.proxy, &(archive_query_t){0}, &options, read_one, NULL);
 }
 
 static void configure_one_dispatcher(uint32_t index, troupe_node_options_t *options, void *user)
@@ -439,11 +426,9 @@ static void configure_one_dispatcher(uint32_t index, troupe_node_options_t *opti
 
 static void one_commit_can_release_the_rest_of_a_stream_and_its_cancellation(void)
 {
-    static const troupe_behavior_t reader = {
-        .size = sizeof(reader), .state_size = sizeof(uint64_t), .receive = follow};
+    static const troupe_behavior_t reader = {.size = sizeof(reader), .state_size = sizeof(uint64_t), .receive = follow};
     static const archive_reader_methods_t methods = {.follow = begin_short_stream};
-    const troupe_proxy_options_t options = {.size = sizeof(options),
-                                            .service = &archive_reader_service};
+    const troupe_proxy_options_t options = {.size = sizeof(options), .service = &archive_reader_service};
     prepare(1, true);
     scene.options.configure = configure_one_dispatcher;
     scene.kind.behavior = &reader;
@@ -460,8 +445,7 @@ static void one_commit_can_release_the_rest_of_a_stream_and_its_cancellation(voi
 
 /* ---- one-way calls --------------------------------------------------------------------------- */
 
-static troupe_err_t store_file(troupe_actor_t *self, void *state TRP_UNUSED,
-                               troupe_call_t *call TRP_UNUSED,
+static troupe_err_t store_file(troupe_actor_t *self, void *state TRP_UNUSED, troupe_call_t *call TRP_UNUSED,
                                const archive_file_t *file TRP_UNUSED)
 {
     seen.stored++;
@@ -473,8 +457,7 @@ static void begin_with_archive(uint32_t nodes, const troupe_serve_options_t *ser
 {
     static const archive_reader_methods_t methods = {.store = store_file};
     const troupe_servant_t servant = archive_reader_servant(&methods, NULL);
-    const troupe_proxy_options_t options = {.size = sizeof(options),
-                                            .service = &archive_reader_service};
+    const troupe_proxy_options_t options = {.size = sizeof(options), .service = &archive_reader_service};
     prepare(nodes, true);
     scene_begin();
     REQUIRE_OK(troupe_serve(troupe_sim_node(scene.sim, 0), &servant, serve, &(troupe_ref_t){0}));
@@ -485,10 +468,8 @@ static void begin_with_archive(uint32_t nodes, const troupe_serve_options_t *ser
 static void send_file(uint32_t key, bool is_large)
 {
     static const uint8_t data[55000];
-    const troupe_call_options_t options = {.size = sizeof(options),
-                                           .key = {(const char *)&key, sizeof(key)}};
-    REQUIRE_OK(archive_reader_store(
-        seen.proxy, &(archive_file_t){{data, is_large ? sizeof(data) : 0}}, &options));
+    const troupe_call_options_t options = {.size = sizeof(options), .key = {(const char *)&key, sizeof(key)}};
+    REQUIRE_OK(archive_reader_store(seen.proxy, &(archive_file_t){{data, is_large ? sizeof(data) : 0}}, &options));
     seen.sent++;
 }
 
@@ -508,10 +489,8 @@ static void check_import(uint32_t nodes, const troupe_serve_options_t *serve, bo
     begin_with_archive(nodes, serve);
     seen.wait_ms = 2;
     if (is_actor) {
-        REQUIRE_OK(
-            troupe_node_spawn(troupe_sim_node(scene.sim, nodes - 1), &behavior, NULL, &importer));
-        CHECK_OK(troupe_inbox_tell(scene.inboxes[nodes - 1], importer, TROUPE_TYPE_TEXT, "", 0,
-                                   PATIENCE_MS));
+        REQUIRE_OK(troupe_node_spawn(troupe_sim_node(scene.sim, nodes - 1), &behavior, NULL, &importer));
+        CHECK_OK(troupe_inbox_tell(scene.inboxes[nodes - 1], importer, TROUPE_TYPE_TEXT, "", 0, PATIENCE_MS));
     }
     while (!is_actor && seen.sent < FILES) {
         send_file(0, true);
@@ -541,8 +520,7 @@ static void a_slow_servant_slows_its_one_way_callers(void)
 static void idle_instances_make_way_for_new_keys(void)
 {
     const troupe_kind_options_t kind = {.size = sizeof(kind), .is_durable = true};
-    begin_with_archive(
-        1, &(troupe_serve_options_t){.size = sizeof(troupe_serve_options_t), .kind = &kind});
+    begin_with_archive(1, &(troupe_serve_options_t){.size = sizeof(troupe_serve_options_t), .kind = &kind});
     while (seen.sent < 75000) {
         send_file(seen.sent, false);
         if (seen.sent % 100 == 0) {
@@ -559,8 +537,7 @@ static void idle_instances_make_way_for_new_keys(void)
 
 static troupe_err_t consume(troupe_actor_t *self, void *state TRP_UNUSED)
 {
-    const troupe_consumer_options_t options = {
-        .size = sizeof(options), .topic = TOPIC, .name = "all"};
+    const troupe_consumer_options_t options = {.size = sizeof(options), .topic = TOPIC, .name = "all"};
     return troupe_consumer_spawn(self, &options, NULL);
 }
 
@@ -571,10 +548,8 @@ static troupe_err_t consumer_init(troupe_actor_t *self, void *state, const void 
 
 static void spawn_consumer(void)
 {
-    static const troupe_behavior_t behavior = {
-        .size = sizeof(behavior), .init = consumer_init, .receive = receive};
-    REQUIRE_OK(
-        troupe_node_spawn(troupe_sim_node(scene.sim, 0), &behavior, NULL, &(troupe_ref_t){0}));
+    static const troupe_behavior_t behavior = {.size = sizeof(behavior), .init = consumer_init, .receive = receive};
+    REQUIRE_OK(troupe_node_spawn(troupe_sim_node(scene.sim, 0), &behavior, NULL, &(troupe_ref_t){0}));
 }
 
 static void begin_with_entries(void)

@@ -56,8 +56,8 @@ static uint64_t lag(void)
 
 /* ---- workers --------------------------------------------------------------------------------- */
 
-static troupe_err_t end_job(troupe_actor_t *self, void *state TRP_UNUSED,
-                            const troupe_reply_t *reply, void *context TRP_UNUSED)
+static troupe_err_t end_job(troupe_actor_t *self, void *state TRP_UNUSED, const troupe_reply_t *reply,
+                            void *context TRP_UNUSED)
 {
     jobs.ended += reply->error == TROUPE_ETIMEOUT;
     troupe_release(self);
@@ -76,16 +76,14 @@ static troupe_err_t begin_job(const troupe_entry_t *entry, void *self)
     return troupe_ask(self, troupe_self(self), EMPTY, jobs.job_ms, end_job, NULL);
 }
 
-static troupe_err_t worker_init(troupe_actor_t *self, void *state TRP_UNUSED,
-                                const void *args TRP_UNUSED)
+static troupe_err_t worker_init(troupe_actor_t *self, void *state TRP_UNUSED, const void *args TRP_UNUSED)
 {
     troupe_consumer_options_t options = consumer;
     options.tries_max = jobs.tries_max;
     return troupe_consumer_spawn(self, &options, NULL);
 }
 
-static troupe_err_t worker_receive(troupe_actor_t *self, void *state TRP_UNUSED,
-                                   const troupe_message_t *message)
+static troupe_err_t worker_receive(troupe_actor_t *self, void *state TRP_UNUSED, const troupe_message_t *message)
 {
     (void)troupe_consumer_receive(self, message, begin_job, self);
     return TROUPE_OK;
@@ -147,8 +145,7 @@ static troupe_err_t check_progress(const troupe_entry_t *entry, void *context TR
 static void a_thread_acknowledges_slow_jobs_as_it_goes(void)
 {
     begin(1, (struct jobs){0}, 50);
-    CHECK_ERR(troupe_consumer_run(stage_node(1), &consumer, 1000, check_progress, NULL),
-              TROUPE_ETIMEOUT);
+    CHECK_ERR(troupe_consumer_run(stage_node(1), &consumer, 1000, check_progress, NULL), TROUPE_ETIMEOUT);
     CHECK_EQ_U64(jobs.ended, 50);
     stage_end();
 }
@@ -249,8 +246,7 @@ static void a_job_that_ends_in_an_outage_is_acknowledged_after_its_thread_has_re
 {
     for (uint32_t i = 0; i < 2; i++) {
         begin(1, (struct jobs){.crashes = i == 0}, 1);
-        CHECK_ERR(troupe_consumer_run(stage_node(1), &consumer, 500, lose_servers, NULL),
-                  TROUPE_ETIMEOUT);
+        CHECK_ERR(troupe_consumer_run(stage_node(1), &consumer, 500, lose_servers, NULL), TROUPE_ETIMEOUT);
         spawn_worker(1);
         stage_sleep(120000);
         scene_start_servers();

@@ -29,8 +29,7 @@ static troupe_ref_t begin(uint64_t seed)
 {
     static const troupe_behavior_t behavior = {.size = sizeof(behavior), .receive = receive};
     stage = (struct stage){0};
-    REQUIRE_OK(troupe_sim_create(
-        TROUPE_WITH(sim, .seed = seed, .nodes = NODES, .configure = configure), &stage.sim));
+    REQUIRE_OK(troupe_sim_create(TROUPE_WITH(sim, .seed = seed, .nodes = NODES, .configure = configure), &stage.sim));
     REQUIRE_OK(troupe_sim_nat(stage.sim, SENDER, true));
     REQUIRE_OK(troupe_sim_nat(stage.sim, RECEIVER, true));
     REQUIRE_OK(troupe_sim_delay(stage.sim, TROUPE_SIM_ALL, TROUPE_SIM_ALL, 10));

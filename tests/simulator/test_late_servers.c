@@ -10,9 +10,8 @@ enum { SEEDS = 6 };
 static void begin(uint32_t servers, uint32_t seed)
 {
     stage = (struct stage){0};
-    REQUIRE_OK(troupe_sim_create(TROUPE_WITH(sim, .seed = check_seed() + seed, .nodes = servers,
-                                             .configure = stage_configure),
-                                 &stage.sim));
+    REQUIRE_OK(troupe_sim_create(
+        TROUPE_WITH(sim, .seed = check_seed() + seed, .nodes = servers, .configure = stage_configure), &stage.sim));
     REQUIRE_OK(troupe_sim_start_all(stage.sim));
     stage_sleep(5000);
 }
@@ -88,8 +87,7 @@ static void a_newcomer_joins_while_a_silent_server_has_yet_to_be_judged(void)
     for (uint32_t silent = 0; silent < 2; silent++) {
         troupe_member_t self = {0};
         stage = (struct stage){0};
-        REQUIRE_OK(troupe_sim_create(TROUPE_WITH(sim, .nodes = 3, .configure = configure_patient),
-                                     &stage.sim));
+        REQUIRE_OK(troupe_sim_create(TROUPE_WITH(sim, .nodes = 3, .configure = configure_patient), &stage.sim));
         REQUIRE_OK(troupe_sim_start(stage.sim, 0));
         REQUIRE_OK(troupe_sim_start(stage.sim, 1));
         stage_sleep(10000);

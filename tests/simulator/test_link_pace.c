@@ -41,8 +41,7 @@ static void configure(uint32_t index, troupe_node_options_t *options, void *user
 
 static void start_peers(void)
 {
-    const troupe_sim_options_t options = {
-        .size = sizeof(options), .nodes = PEERS + 1, .configure = configure};
+    const troupe_sim_options_t options = {.size = sizeof(options), .nodes = PEERS + 1, .configure = configure};
     world = (struct world){0};
     REQUIRE_OK(troupe_sim_create(&options, &world.sim));
     for (uint32_t i = 0; i < PEERS; i++) {
@@ -75,8 +74,7 @@ static void publish_beside_slow_peers(bool are_paused)
     }
     for (uint32_t i = 0; i < PEERS; i++) {
         if (i % HEALTHY_EVERY != 0) {
-            REQUIRE_OK(are_paused ? troupe_sim_pause(world.sim, i, true)
-                                  : troupe_sim_delay(world.sim, PEERS, i, 200));
+            REQUIRE_OK(are_paused ? troupe_sim_pause(world.sim, i, true) : troupe_sim_delay(world.sim, PEERS, i, 200));
         }
     }
     world.sessions = 0;

@@ -33,8 +33,7 @@ static world_t world;
 static void count_alarm(const troupe_log_record_t *record, void *user)
 {
     (void)user;
-    world.alarms += strcmp(record->event, "link.stalled") == 0 ||
-                    strcmp(record->event, "link.lost") == 0 ||
+    world.alarms += strcmp(record->event, "link.stalled") == 0 || strcmp(record->event, "link.lost") == 0 ||
                     strcmp(record->event, "link.direct.failed") == 0;
 }
 
@@ -69,8 +68,7 @@ static void run_flood(troupe_node_t *node, void *user)
     static char body[BULK_BODY];
     for (; world.sent < (world.len != 0 ? world.len : FLOOD_SIZE / world.size); world.sent++) {
         const uint64_t begin_ms = troupe_sim_now_ms(world.sim);
-        CHECK_OK(troupe_port_publish(world.port, "rows", TROUPE_TYPE_BLOB, body, world.size,
-                                     PATIENCE_MS));
+        CHECK_OK(troupe_port_publish(world.port, "rows", TROUPE_TYPE_BLOB, body, world.size, PATIENCE_MS));
         if (troupe_sim_now_ms(world.sim) - begin_ms > world.longest_ms) {
             world.longest_ms = troupe_sim_now_ms(world.sim) - begin_ms;
         }
@@ -86,8 +84,8 @@ static void run_confirmed(troupe_node_t *node, void *user)
     troupe_topic_t topic;
     REQUIRE_OK(troupe_topic_open(node, "rows", strlen("rows"), NULL, &topic));
     troupe_published_t published = {0};
-    const troupe_err_t err = troupe_port_publish_confirmed(world.port, topic, NULL,
-                                                           TROUPE_TYPE_BYTES, "", 0, &published);
+    const troupe_err_t err =
+        troupe_port_publish_confirmed(world.port, topic, NULL, TROUPE_TYPE_BYTES, "", 0, &published);
     CHECK_OK(err);
     CHECK_EQ_U64(published.subscribers, 1);
     world.sent++;
@@ -164,10 +162,7 @@ static void a_lost_peer_holds_its_senders_for_a_bounded_time(void)
 static void a_slow_link_is_not_a_silent_one(void)
 {
     for (uint32_t i = 0; i < 3; i++) {
-        start((world_t){.size = i == 0 ? BULK_BODY : FRAME_BODY,
-                        .is_direct = i == 2,
-                        .stall_ms = 2000},
-              run_flood);
+        start((world_t){.size = i == 0 ? BULK_BODY : FRAME_BODY, .is_direct = i == 2, .stall_ms = 2000}, run_flood);
         CHECK_OK(troupe_sim_bandwidth(world.sim, 0, 1, 10000));
         troupe_sim_sleep(world.sim, 40000);
         CHECK_EQ_U64(world.alarms, 0);

@@ -14,8 +14,8 @@ typedef enum worker_kind { THREAD, BLOCKING_ACTOR, HOLDING_ACTOR, WORKER_KINDS }
 
 static const troupe_consumer_options_t defaults;
 
-static troupe_err_t on_slept(troupe_actor_t *self, void *state TRP_UNUSED,
-                             const troupe_reply_t *reply TRP_UNUSED, void *context TRP_UNUSED)
+static troupe_err_t on_slept(troupe_actor_t *self, void *state TRP_UNUSED, const troupe_reply_t *reply TRP_UNUSED,
+                             void *context TRP_UNUSED)
 {
     work.done++;
     troupe_release(self);
@@ -34,8 +34,7 @@ static troupe_err_t actor_init(troupe_actor_t *self, void *state, const void *ar
     return troupe_consumer_spawn(self, &work.options, NULL);
 }
 
-static troupe_err_t actor_receive(troupe_actor_t *self, void *state,
-                                  const troupe_message_t *message)
+static troupe_err_t actor_receive(troupe_actor_t *self, void *state, const troupe_message_t *message)
 {
     const bool holds = *(worker_kind_t *)state == HOLDING_ACTOR;
     if (!troupe_consumer_receive(self, message, holds ? hold : work_handle, self)) {
@@ -53,8 +52,7 @@ static troupe_ref_t start_actor(uint32_t node, worker_kind_t kind)
                                                .receive = actor_receive};
     troupe_ref_t ref;
     REQUIRE_OK(troupe_node_spawn(stage_node(node), &behavior,
-                                 TROUPE_WITH(spawn, .args = &kind, .args_size = sizeof(kind)),
-                                 &ref));
+                                 TROUPE_WITH(spawn, .args = &kind, .args_size = sizeof(kind)), &ref));
     return ref;
 }
 
@@ -169,8 +167,7 @@ static void a_long_job_runs_once_although_its_topics_dispatcher_is_blocked(void)
     REQUIRE_OK(troupe_port_open(stage_node(SERVER), &stage.ports[SERVER]));
     for (uint32_t i = 0; i < trp_runtime_system_index(trp_node_runtime(stage_node(SERVER))); i++) {
         troupe_ref_t ref;
-        REQUIRE_OK(troupe_node_spawn(stage_node(SERVER), &blocker,
-                                     TROUPE_WITH(spawn, .place = TROUPE_PLACE(i)), &ref));
+        REQUIRE_OK(troupe_node_spawn(stage_node(SERVER), &blocker, TROUPE_WITH(spawn, .place = TROUPE_PLACE(i)), &ref));
         CHECK_OK(stage_tell(SERVER, ref, 1));
     }
     stage_sleep(3 * (uint64_t)MINUTE_MS);
@@ -186,16 +183,13 @@ static troupe_err_t ignore(troupe_actor_t *self TRP_UNUSED, void *state TRP_UNUS
 
 static void a_batch_that_an_actor_ignores_goes_to_another_worker(void)
 {
-    static const troupe_behavior_t behavior = {.size = sizeof(behavior),
-                                               .state_size = sizeof(worker_kind_t),
-                                               .init = actor_init,
-                                               .receive = ignore};
+    static const troupe_behavior_t behavior = {
+        .size = sizeof(behavior), .state_size = sizeof(worker_kind_t), .init = actor_init, .receive = ignore};
     const worker_kind_t kind = BLOCKING_ACTOR;
     work_begin(defaults);
     work_add((job_t){0}, 1);
     REQUIRE_OK(troupe_node_spawn(stage_node(GUEST), &behavior,
-                                 TROUPE_WITH(spawn, .args = &kind, .args_size = sizeof(kind)),
-                                 NULL));
+                                 TROUPE_WITH(spawn, .args = &kind, .args_size = sizeof(kind)), NULL));
     stage_sleep(500);
     work_start_threads(OTHER_GUEST, 8);
     stage_sleep(5 * (uint64_t)MINUTE_MS);
@@ -251,8 +245,7 @@ static void a_stop_waits_a_while_for_its_acknowledgement_and_fails_without_it(vo
         if (returns) {
             REQUIRE_OK(troupe_sim_thread(stage.sim, OTHER_GUEST, end_outage_soon, NULL));
         }
-        CHECK_ERR(troupe_node_stop(stage_node(GUEST), TROUPE_STOP_DEFAULT),
-                  returns ? TROUPE_OK : TROUPE_ETIMEOUT);
+        CHECK_ERR(troupe_node_stop(stage_node(GUEST), TROUPE_STOP_DEFAULT), returns ? TROUPE_OK : TROUPE_ETIMEOUT);
         CHECK(!returns || work_consumer().lag == 0);
         stage_end();
     }
@@ -299,8 +292,7 @@ static bool has_returned;
 
 static void consume_in_inbox(troupe_node_t *node TRP_UNUSED, void *inbox)
 {
-    CHECK_ERR(troupe_inbox_consume(inbox, &work.options, HOUR_MS, work_handle, NULL),
-              TROUPE_ESTOPPED);
+    CHECK_ERR(troupe_inbox_consume(inbox, &work.options, HOUR_MS, work_handle, NULL), TROUPE_ESTOPPED);
     has_returned = true;
 }
 

@@ -59,8 +59,7 @@ static topic_name_t name_of(uint32_t topic)
 static void feed_thread(troupe_node_t *node, void *user)
 {
     const troupe_topic_options_t opening = {.size = sizeof(opening), .slow_node = feed.slow_node};
-    const troupe_publish_options_t options = {.size = sizeof(options),
-                                              .never_wait = feed.never_wait};
+    const troupe_publish_options_t options = {.size = sizeof(options), .never_wait = feed.never_wait};
     const troupe_history_retention_t retention = {.len_max = 2};
     troupe_topic_t topics[TOPICS_MAX] = {0};
     troupe_port_t *port = NULL;
@@ -74,11 +73,10 @@ static void feed_thread(troupe_node_t *node, void *user)
         body[0] = ++seen.ticks;
         for (uint32_t i = 0; err == TROUPE_OK && i < feed.topics; i++) {
             const topic_name_t name = name_of(i);
-            err = feed.is_history
-                      ? troupe_port_history_append(port, name.text, &retention, TROUPE_TYPE_BLOB,
-                                                   body, feed.size, PATIENCE_MS)
-                      : troupe_port_publish_with(port, topics[i], &options, TROUPE_TYPE_BLOB, body,
-                                                 feed.size, PATIENCE_MS);
+            err = feed.is_history ? troupe_port_history_append(port, name.text, &retention, TROUPE_TYPE_BLOB, body,
+                                                               feed.size, PATIENCE_MS)
+                                  : troupe_port_publish_with(port, topics[i], &options, TROUPE_TYPE_BLOB, body,
+                                                             feed.size, PATIENCE_MS);
         }
         troupe_sim_sleep(sim, TICK_MS);
     }
@@ -108,9 +106,8 @@ static void reader_thread(troupe_node_t *node, void *user)
     for (uint32_t i = seen.readers++ % feed.topics; i < feed.topics; i += feed.readers) {
         const topic_name_t name = name_of(i);
         troupe_ref_t follower;
-        REQUIRE_OK(feed.is_history
-                       ? troupe_inbox_history_subscribe(inbox, name.text, &following, &follower)
-                       : troupe_inbox_subscribe(inbox, name.text, &options));
+        REQUIRE_OK(feed.is_history ? troupe_inbox_history_subscribe(inbox, name.text, &following, &follower)
+                                   : troupe_inbox_subscribe(inbox, name.text, &options));
     }
     (void)!troupe_inbox_run(inbox, PATIENCE_MS, reader_take, inbox);
     troupe_inbox_close(&inbox);
@@ -124,8 +121,7 @@ static void bystander_send(troupe_node_t *node, void *user)
     (void)user;
     while (err == TROUPE_OK && seen.ticks < TICK_LEN) {
         err = feed.bystander_tells
-                  ? troupe_port_tell(port, seen.bystander, troupe_ref_none(), TROUPE_TYPE_BLOB,
-                                     body, size, PATIENCE_MS)
+                  ? troupe_port_tell(port, seen.bystander, troupe_ref_none(), TROUPE_TYPE_BLOB, body, size, PATIENCE_MS)
                   : troupe_port_publish(port, "orders", TROUPE_TYPE_BLOB, body, size, PATIENCE_MS);
         troupe_sim_sleep(sim, TICK_MS);
     }
@@ -157,8 +153,7 @@ static void configure(uint32_t index, troupe_node_options_t *options, void *user
 
 static void begin(feed_t wanted)
 {
-    const troupe_sim_options_t options = {
-        .size = sizeof(options), .nodes = 2, .configure = configure};
+    const troupe_sim_options_t options = {.size = sizeof(options), .nodes = 2, .configure = configure};
     feed = wanted;
     seen = (struct outcome){0};
     REQUIRE_OK(troupe_sim_create(&options, &sim));
@@ -209,15 +204,13 @@ static void slow_subscribers_drop_before_they_fill_the_memory(void)
 
 static void a_slow_reader_of_many_histories_slows_nobody(void)
 {
-    const feed_t wanted = {
-        .topics = 16, .readers = 1, .read_ms = 100, .size = 20000, .is_history = true};
+    const feed_t wanted = {.topics = 16, .readers = 1, .read_ms = 100, .size = 20000, .is_history = true};
     CHECK_EQ_U64(run(wanted), 16);
 }
 
 static void many_slow_readers_of_a_history_slow_nobody(void)
 {
-    const feed_t wanted = {
-        .topics = 1, .readers = 20, .read_ms = 500, .size = 30000, .is_history = true};
+    const feed_t wanted = {.topics = 1, .readers = 20, .read_ms = 500, .size = 30000, .is_history = true};
     CHECK_EQ_U64(run(wanted), 20);
 }
 
@@ -254,8 +247,7 @@ static troupe_history_stats_t histories_of(uint32_t node)
 
 static void readers_that_wait_for_a_slow_link_get_few_repeated_replays(void)
 {
-    begin((feed_t){
-        .topics = 1, .readers = 100, .size = MIB / 2, .bytes_per_s = 8 * MIB, .is_history = true});
+    begin((feed_t){.topics = 1, .readers = 100, .size = MIB / 2, .bytes_per_s = 8 * MIB, .is_history = true});
     seen.ticks = TICK_LEN - 2;
     REQUIRE_OK(troupe_sim_thread(sim, 0, feed_thread, NULL));
     troupe_sim_sleep(sim, 1000);

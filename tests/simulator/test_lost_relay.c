@@ -20,8 +20,7 @@ static void configure(uint32_t index, troupe_node_options_t *options, void *user
 static void admit_only(uint32_t guest, uint32_t relay)
 {
     for (uint32_t i = 0; i < SERVERS; i++) {
-        REQUIRE_OK(troupe_sim_firewall(stage.sim, guest, i,
-                                       i == relay ? TROUPE_SIM_ACCEPT : TROUPE_SIM_DROP));
+        REQUIRE_OK(troupe_sim_firewall(stage.sim, guest, i, i == relay ? TROUPE_SIM_ACCEPT : TROUPE_SIM_DROP));
     }
 }
 
@@ -30,8 +29,7 @@ static void begin(uint32_t relay)
 {
     stage = (struct stage){0};
     REQUIRE_OK(troupe_sim_create(
-        TROUPE_WITH(sim, .seed = check_seed() + relay, .nodes = OTHER + 1, .configure = configure),
-        &stage.sim));
+        TROUPE_WITH(sim, .seed = check_seed() + relay, .nodes = OTHER + 1, .configure = configure), &stage.sim));
     REQUIRE_OK(troupe_sim_nat(stage.sim, RELAYED, true));
     REQUIRE_OK(troupe_sim_nat(stage.sim, OTHER, true));
     admit_only(RELAYED, relay);
@@ -43,8 +41,7 @@ static void begin(uint32_t relay)
 static bool is_member(uint32_t server, uint64_t uid)
 {
     troupe_member_t member;
-    return troupe_cluster_member(stage_node(server), uid, &member) == TROUPE_OK &&
-           member.state < TROUPE_MEMBER_DOWN;
+    return troupe_cluster_member(stage_node(server), uid, &member) == TROUPE_OK && member.state < TROUPE_MEMBER_DOWN;
 }
 
 /* As behind a balancer that takes long to send the guest to a healthy server. */

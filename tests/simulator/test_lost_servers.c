@@ -27,11 +27,9 @@ static void configure(uint32_t index, troupe_node_options_t *options, void *user
     options->no_rejoin = no_rejoin;
 }
 
-static troupe_err_t echo_receive(troupe_actor_t *self, void *state TRP_UNUSED,
-                                 const troupe_message_t *message)
+static troupe_err_t echo_receive(troupe_actor_t *self, void *state TRP_UNUSED, const troupe_message_t *message)
 {
-    return troupe_ref_is_ask(message->sender) ? troupe_reply(self, TROUPE_TYPE_TEXT, "", 0)
-                                              : TROUPE_OK;
+    return troupe_ref_is_ask(message->sender) ? troupe_reply(self, TROUPE_TYPE_TEXT, "", 0) : TROUPE_OK;
 }
 
 static void begin(uint32_t job_ms)
@@ -39,12 +37,11 @@ static void begin(uint32_t job_ms)
     static const troupe_behavior_t echo = {.size = sizeof(echo), .receive = echo_receive};
     stage = (struct stage){0};
     scene = (struct scene){.job_ms = job_ms};
-    REQUIRE_OK(troupe_sim_create(
-        TROUPE_WITH(sim, .seed = check_seed(), .nodes = 2, .configure = configure), &stage.sim));
+    REQUIRE_OK(
+        troupe_sim_create(TROUPE_WITH(sim, .seed = check_seed(), .nodes = 2, .configure = configure), &stage.sim));
     REQUIRE_OK(troupe_sim_start_all(stage.sim));
     REQUIRE_OK(troupe_port_open(stage_node(GUEST), &stage.ports[GUEST]));
-    REQUIRE_OK(troupe_kind_offer(stage_node(SERVER),
-                                 TROUPE_WITH(kind, .name = "echo", .behavior = &echo), NULL));
+    REQUIRE_OK(troupe_kind_offer(stage_node(SERVER), TROUPE_WITH(kind, .name = "echo", .behavior = &echo), NULL));
     REQUIRE_OK(troupe_kind_open(stage_node(GUEST), "echo", &scene.kind));
     scene.echo = stage_spawn(SERVER, &echo, NULL);
     stage_sleep(3000);
@@ -134,14 +131,12 @@ static void a_stop_with_a_chosen_timeout_does_not_wait_for_the_whole_backlog(voi
 }
 
 static troupe_err_t poller_on_reply(troupe_actor_t *self TRP_UNUSED, void *state TRP_UNUSED,
-                                    const troupe_reply_t *reply TRP_UNUSED,
-                                    void *context TRP_UNUSED)
+                                    const troupe_reply_t *reply TRP_UNUSED, void *context TRP_UNUSED)
 {
     return TROUPE_OK;
 }
 
-static troupe_err_t poller_init(troupe_actor_t *self, void *state TRP_UNUSED,
-                                const void *args TRP_UNUSED)
+static troupe_err_t poller_init(troupe_actor_t *self, void *state TRP_UNUSED, const void *args TRP_UNUSED)
 {
     return troupe_timer_every(self, 1, 100, TROUPE_TYPE_TEXT, "", 0);
 }
@@ -150,14 +145,13 @@ static troupe_err_t poller_receive(troupe_actor_t *self, void *state TRP_UNUSED,
                                    const troupe_message_t *message TRP_UNUSED)
 {
     TROUPE_TRY(troupe_ask(self, scene.echo, TROUPE_TYPE_TEXT, "", 0, 5000, poller_on_reply, NULL));
-    return troupe_entity_ask(self, troupe_entity(scene.kind, "a"), TROUPE_TYPE_TEXT, "", 0, 5000,
-                             poller_on_reply, NULL);
+    return troupe_entity_ask(self, troupe_entity(scene.kind, "a"), TROUPE_TYPE_TEXT, "", 0, 5000, poller_on_reply,
+                             NULL);
 }
 
 static void asks_to_the_lost_server_are_not_awaited(void)
 {
-    static const troupe_behavior_t poller = {
-        .size = sizeof(poller), .init = poller_init, .receive = poller_receive};
+    static const troupe_behavior_t poller = {.size = sizeof(poller), .init = poller_init, .receive = poller_receive};
     for (uint32_t crashes = 0; crashes < 2; crashes++) {
         begin(0);
         (void)stage_spawn(GUEST, &poller, NULL);
@@ -187,8 +181,7 @@ static void the_stop_reports_a_tell_that_no_entity_took_and_says_when(void)
     CHECK_ERR(troupe_node_stop(stage_node(GUEST), 10000), TROUPE_ETIMEOUT);
     CHECK_NOT_NULL(strstr(stage.warnings, "node.tells_lost count=1 "));
     const char *ago = strstr(stage.warnings, "last_seconds_ago=");
-    CHECK(ago != NULL &&
-          strtoul(strchr(ago, '=') + 1, NULL, 10) < 10); /* It has waited until the stop. */
+    CHECK(ago != NULL && strtoul(strchr(ago, '=') + 1, NULL, 10) < 10); /* It has waited until the stop. */
     stage_end();
 }
 
@@ -212,13 +205,11 @@ static void the_stop_reports_a_tell_for_a_crashed_server_but_no_question(void)
         troupe_letter_t *reply = NULL;
         begin(0);
         REQUIRE_OK(troupe_sim_pause(stage.sim, SERVER, true));
-        CHECK_ERR(troupe_inbox_ask(stage_inbox(GUEST, NULL), scene.echo, TROUPE_TYPE_TEXT, "", 0,
-                                   100, &reply),
+        CHECK_ERR(troupe_inbox_ask(stage_inbox(GUEST, NULL), scene.echo, TROUPE_TYPE_TEXT, "", 0, 100, &reply),
                   TROUPE_ETIMEOUT);
         REQUIRE_OK(tells > 0 ? stage_tell(GUEST, scene.echo, 1) : TROUPE_OK);
         REQUIRE_OK(troupe_sim_crash(stage.sim, SERVER));
-        CHECK_ERR(troupe_node_stop(stage_node(GUEST), 10000),
-                  tells > 0 ? TROUPE_ETIMEOUT : TROUPE_OK);
+        CHECK_ERR(troupe_node_stop(stage_node(GUEST), 10000), tells > 0 ? TROUPE_ETIMEOUT : TROUPE_OK);
         stage_end();
     }
 }

@@ -72,8 +72,7 @@ static void model_publish(uint32_t names)
         model_remove(at < model_len ? at : 0);
     }
     model[model_len++] = item;
-    CHECK_OK(troupe_port_publish(port, name_of(item.topic), TROUPE_TYPE_BYTES, &item, sizeof(item),
-                                 PATIENCE_MS));
+    CHECK_OK(troupe_port_publish(port, name_of(item.topic), TROUPE_TYPE_BYTES, &item, sizeof(item), PATIENCE_MS));
 }
 
 static void model_take(const troupe_message_t *message)
@@ -82,8 +81,7 @@ static void model_take(const troupe_message_t *message)
     model_remove(0);
 }
 
-static troupe_err_t reader_resume(troupe_actor_t *self, void *state, const troupe_reply_t *reply,
-                                  void *context)
+static troupe_err_t reader_resume(troupe_actor_t *self, void *state, const troupe_reply_t *reply, void *context)
 {
     (void)state, (void)reply, (void)context;
     troupe_release(self);
@@ -91,8 +89,7 @@ static troupe_err_t reader_resume(troupe_actor_t *self, void *state, const troup
 }
 
 /* The answer to its first ask waits at the end of the mailbox, from where the hold must fetch it. */
-static troupe_err_t reader_on_own_answer(troupe_actor_t *self, void *state,
-                                         const troupe_reply_t *reply, void *context)
+static troupe_err_t reader_on_own_answer(troupe_actor_t *self, void *state, const troupe_reply_t *reply, void *context)
 {
     (void)state, (void)reply, (void)context;
     CHECK_OK(troupe_ask(self, silent, TROUPE_TYPE_BYTES, "", 0, PATIENCE_MS, reader_resume, NULL));
@@ -100,15 +97,13 @@ static troupe_err_t reader_on_own_answer(troupe_actor_t *self, void *state,
     return TROUPE_OK;
 }
 
-static troupe_err_t reader_receive(troupe_actor_t *self, void *state,
-                                   const troupe_message_t *message)
+static troupe_err_t reader_receive(troupe_actor_t *self, void *state, const troupe_message_t *message)
 {
     (void)state;
     if (message->type.id == TROUPE_TYPE_BYTES.id) {
         model_take(message);
     }
-    CHECK_OK(troupe_ask(self, silent, TROUPE_TYPE_BYTES, "", 0, PATIENCE_MS, reader_on_own_answer,
-                        NULL));
+    CHECK_OK(troupe_ask(self, silent, TROUPE_TYPE_BYTES, "", 0, PATIENCE_MS, reader_on_own_answer, NULL));
     CHECK_OK(troupe_tell(self, troupe_ask_last(self), TROUPE_TYPE_BYTES, "", 0));
     return troupe_hold(self, PATIENCE_MS);
 }
@@ -153,18 +148,15 @@ static void take_by_inbox(void)
 
 static void follow_the_model(troupe_slow_t slow, void (*take)(void))
 {
-    static const troupe_behavior_t reader = {
-        .size = sizeof(reader), .init = reader_init, .receive = reader_receive};
+    static const troupe_behavior_t reader = {.size = sizeof(reader), .init = reader_init, .receive = reader_receive};
     troupe_ref_t ref;
     start(0);
-    policy = (troupe_subscribe_options_t){
-        .size = sizeof(policy), .slow = slow, .queue_len_max = QUEUE_LEN};
+    policy = (troupe_subscribe_options_t){.size = sizeof(policy), .slow = slow, .queue_len_max = QUEUE_LEN};
     model_len = 0;
     silent = troupe_inbox_ref(inbox);
     trp_random_seed(&dice, slow);
-    REQUIRE_OK(take == take_by_inbox
-                   ? troupe_inbox_subscribe_pattern(inbox, "a.*", &policy)
-                   : troupe_node_spawn(troupe_sim_node(sim, 0), &reader, NULL, &ref));
+    REQUIRE_OK(take == take_by_inbox ? troupe_inbox_subscribe_pattern(inbox, "a.*", &policy)
+                                     : troupe_node_spawn(troupe_sim_node(sim, 0), &reader, NULL, &ref));
     for (uint32_t round = 0; round < 40; round++) {
         for (uint64_t left = trp_random_below(&dice, 50); left > 0 && model_len > 0; left--) {
             take();

@@ -43,8 +43,7 @@ static void read_bodies(troupe_node_t *node TRP_UNUSED, void *inbox)
 static void all_bodies_arrive_without_a_stall(void)
 {
     stage = (struct stage){0};
-    REQUIRE_OK(troupe_sim_create(
-        TROUPE_WITH(sim, .nodes = SERVERS + SENDERS, .configure = configure), &stage.sim));
+    REQUIRE_OK(troupe_sim_create(TROUPE_WITH(sim, .nodes = SERVERS + SENDERS, .configure = configure), &stage.sim));
     REQUIRE_OK(troupe_sim_start_all(stage.sim));
     troupe_inbox_t *inbox = stage_inbox(0, "frames");
     stage_sleep(2000);

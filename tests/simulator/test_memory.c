@@ -43,8 +43,7 @@ static void a_burst_returns_within_a_minute(void)
     troupe_node_t *node = start(0);
     REQUIRE_OK(troupe_inbox_open(node, NULL, &inbox));
     for (size_t i = 0; i < TRP_ARRAY_LEN(letters); i++) {
-        REQUIRE_OK(troupe_inbox_tell(inbox, troupe_inbox_ref(inbox), TROUPE_TYPE_BYTES, zeros,
-                                     150 * i, WAIT_MS));
+        REQUIRE_OK(troupe_inbox_tell(inbox, troupe_inbox_ref(inbox), TROUPE_TYPE_BYTES, zeros, 150 * i, WAIT_MS));
         REQUIRE_OK(troupe_inbox_receive(inbox, WAIT_MS, &letters[i]));
     }
     troupe_letters_free(letters, TRP_ARRAY_LEN(letters));
@@ -124,14 +123,12 @@ static void no_dispatcher_keeps_a_node_that_has_gone(void)
 static size_t aligned_len;
 
 /* Sends runs of each size, so that a link packs them. */
-static troupe_err_t talker_receive(troupe_actor_t *self, void *state,
-                                   const troupe_message_t *message)
+static troupe_err_t talker_receive(troupe_actor_t *self, void *state, const troupe_message_t *message)
 {
     (void)state;
     aligned_len += (uintptr_t)message->body % 8 == 0;
     for (size_t i = 0; message->type.id == TROUPE_TYPE_TEXT.id && i < 400; i++) {
-        CHECK_OK(troupe_tell(self, *(const troupe_ref_t *)message->body, TROUPE_TYPE_BYTES, zeros,
-                             1 + i / 5));
+        CHECK_OK(troupe_tell(self, *(const troupe_ref_t *)message->body, TROUPE_TYPE_BYTES, zeros, 1 + i / 5));
     }
     return TROUPE_OK;
 }

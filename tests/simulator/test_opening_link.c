@@ -17,8 +17,7 @@ static struct {
     uint32_t time_left_ms; /* Of the question. */
 } seen;
 
-static troupe_err_t receiver_receive(troupe_actor_t *self, void *state TRP_UNUSED,
-                                     const troupe_message_t *message)
+static troupe_err_t receiver_receive(troupe_actor_t *self, void *state TRP_UNUSED, const troupe_message_t *message)
 {
     troupe_text_t value;
     seen.messages++;
@@ -30,8 +29,7 @@ static troupe_err_t receiver_receive(troupe_actor_t *self, void *state TRP_UNUSE
 }
 
 static troupe_err_t sender_on_reply(troupe_actor_t *self TRP_UNUSED, void *state TRP_UNUSED,
-                                    const troupe_reply_t *reply TRP_UNUSED,
-                                    void *context TRP_UNUSED)
+                                    const troupe_reply_t *reply TRP_UNUSED, void *context TRP_UNUSED)
 {
     return TROUPE_OK;
 }
@@ -40,10 +38,9 @@ static troupe_err_t sender_receive(troupe_actor_t *self, void *state TRP_UNUSED,
                                    const troupe_message_t *message TRP_UNUSED)
 {
     const troupe_header_t header = {TROUPE_TEXT("tenant"), TROUPE_TEXT("acme")};
-    CHECK_OK(troupe_tell_with_headers(self, seen.receiver, (troupe_header_list_t){&header, 1},
-                                      TROUPE_TYPE_TEXT, "tea", 3));
-    return troupe_ask(self, seen.receiver, TROUPE_TYPE_TEXT, "ready?", 6, ASK_MS, sender_on_reply,
-                      NULL);
+    CHECK_OK(
+        troupe_tell_with_headers(self, seen.receiver, (troupe_header_list_t){&header, 1}, TROUPE_TYPE_TEXT, "tea", 3));
+    return troupe_ask(self, seen.receiver, TROUPE_TYPE_TEXT, "ready?", 6, ASK_MS, sender_on_reply, NULL);
 }
 
 static void configure(uint32_t index, troupe_node_options_t *options, void *user)
@@ -60,11 +57,9 @@ static void cut(bool is_cut)
 
 static void a_tell_keeps_its_headers_and_an_ask_its_deadline(void)
 {
-    static const troupe_behavior_t receiver = {.size = sizeof(receiver),
-                                               .receive = receiver_receive};
+    static const troupe_behavior_t receiver = {.size = sizeof(receiver), .receive = receiver_receive};
     static const troupe_behavior_t sender = {.size = sizeof(sender), .receive = sender_receive};
-    REQUIRE_OK(
-        troupe_sim_create(TROUPE_WITH(sim, .nodes = NODES, .configure = configure), &stage.sim));
+    REQUIRE_OK(troupe_sim_create(TROUPE_WITH(sim, .nodes = NODES, .configure = configure), &stage.sim));
     cut(true);
     for (uint32_t i = 0; i < NODES; i++) {
         REQUIRE_OK(troupe_sim_start(stage.sim, i));

@@ -42,21 +42,18 @@ static bool is_silent(troupe_inbox_t *inbox)
 }
 
 /* Publishes as often as its message has bytes. */
-static troupe_err_t publisher_receive(troupe_actor_t *self, void *state TRP_UNUSED,
-                                      const troupe_message_t *message)
+static troupe_err_t publisher_receive(troupe_actor_t *self, void *state TRP_UNUSED, const troupe_message_t *message)
 {
     for (size_t i = 0; i < message->size; i++) {
-        CHECK_OK(feed.has_options
-                     ? troupe_topic_publish(self, feed.topic, &feed.options, EMPTY)
-                     : troupe_publish_name(self, feed.topic, strlen(feed.topic), EMPTY));
+        CHECK_OK(feed.has_options ? troupe_topic_publish(self, feed.topic, &feed.options, EMPTY)
+                                  : troupe_publish_name(self, feed.topic, strlen(feed.topic), EMPTY));
     }
     return TROUPE_OK;
 }
 
 static void publish(const char *topic, size_t times)
 {
-    static const troupe_behavior_t publisher = {.size = sizeof(publisher),
-                                                .receive = publisher_receive};
+    static const troupe_behavior_t publisher = {.size = sizeof(publisher), .receive = publisher_receive};
     feed.topic = topic;
     REQUIRE_OK(stage_tell(0, stage_spawn(scene.guest, &publisher, NULL), times));
     stage_sleep(100);
@@ -143,16 +140,14 @@ static void only_own_subscribers_and_real_outages_count(void)
     stage_end();
 }
 
-static troupe_err_t listener_init(troupe_actor_t *self, void *state TRP_UNUSED,
-                                  const void *args TRP_UNUSED)
+static troupe_err_t listener_init(troupe_actor_t *self, void *state TRP_UNUSED, const void *args TRP_UNUSED)
 {
     TROUPE_TRY(troupe_cluster_subscribe(self, TROUPE_MEMBER_EVENTS_ALL));
     return troupe_outage_subscribe(troupe_actor_node(self), troupe_self(self));
 }
 
 /* Ends its subscription to the members at the first return. */
-static troupe_err_t listener_receive(troupe_actor_t *self, void *state TRP_UNUSED,
-                                     const troupe_message_t *message)
+static troupe_err_t listener_receive(troupe_actor_t *self, void *state TRP_UNUSED, const troupe_message_t *message)
 {
     troupe_outage_t outage;
     const bool is_outage = troupe_outage_read(troupe_actor_node(self), message, &outage);
@@ -255,8 +250,7 @@ static void a_subscriber_that_has_gone_long_ago_still_counts(void)
     begin(1);
     (void)stage_inbox(0, "plain");
     REQUIRE_OK(troupe_inbox_subscribe_pattern(stage_inbox(0, NULL), "orders.*.paid", NULL));
-    REQUIRE_OK(troupe_inbox_subscribe(stage_inbox(0, NULL), "jobs",
-                                      TROUPE_WITH(subscribe, .group = "workers")));
+    REQUIRE_OK(troupe_inbox_subscribe(stage_inbox(0, NULL), "jobs", TROUPE_WITH(subscribe, .group = "workers")));
     stage_sleep(1000);
     feed.has_options = true;
     feed.options.to = TROUPE_TO_ALL;
@@ -268,8 +262,7 @@ static void a_subscriber_that_has_gone_long_ago_still_counts(void)
 
 static void a_job_that_a_local_member_takes_is_not_lost(void)
 {
-    const troupe_subscribe_options_t *member =
-        TROUPE_WITH(subscribe, .group = TROUPE_QUEUE_GROUP "workers");
+    const troupe_subscribe_options_t *member = TROUPE_WITH(subscribe, .group = TROUPE_QUEUE_GROUP "workers");
     begin(1);
     REQUIRE_OK(troupe_inbox_subscribe(stage_inbox(0, NULL), "jobs", member));
     REQUIRE_OK(troupe_inbox_subscribe(stage_inbox(scene.guest, NULL), "jobs", member));
@@ -298,8 +291,7 @@ static void each_message_of_a_burst_counts(void)
 }
 
 /* Blocks its dispatcher for a minute. If its message has a byte, it first tells the server's counter. */
-static troupe_err_t blocker_receive(troupe_actor_t *self, void *state TRP_UNUSED,
-                                    const troupe_message_t *message)
+static troupe_err_t blocker_receive(troupe_actor_t *self, void *state TRP_UNUSED, const troupe_message_t *message)
 {
     if (message->size > 0) {
         CHECK_OK(troupe_tell(self, scene.counters[0], EMPTY));
@@ -357,8 +349,7 @@ static void a_loss_fails_the_stop_unless_the_program_has_read_of_it(void)
             CHECK(back.lost == PUBLISHES && back.lost_total == i * PUBLISHES);
         }
         troupe_inbox_close(&stage.inboxes[0]);
-        CHECK_ERR(troupe_node_stop(stage_node(scene.guest), 10000),
-                  read_len == 2 ? TROUPE_OK : TROUPE_ETIMEOUT);
+        CHECK_ERR(troupe_node_stop(stage_node(scene.guest), 10000), read_len == 2 ? TROUPE_OK : TROUPE_ETIMEOUT);
         stage_end();
     }
 }

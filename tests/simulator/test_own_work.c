@@ -13,16 +13,7 @@
 #define ENTRIES 1000u
 #define SLOW_MS 16000u
 
-typedef enum source {
-    EVERY,
-    AGAIN,
-    DURABLE_TIMER,
-    TOPICS,
-    CONSUMER,
-    SOURCES,
-    NONE,
-    SLEEPS
-} source_t;
+typedef enum source { EVERY, AGAIN, DURABLE_TIMER, TOPICS, CONSUMER, SOURCES, NONE, SLEEPS } source_t;
 
 static struct own_work_seen {
     source_t source;
@@ -40,21 +31,20 @@ static struct own_work_seen {
     uint64_t ended;
 } seen;
 
-static troupe_err_t work_end(troupe_actor_t *self, void *state TRP_UNUSED,
-                             const troupe_reply_t *reply TRP_UNUSED, void *context TRP_UNUSED)
+static troupe_err_t work_end(troupe_actor_t *self, void *state TRP_UNUSED, const troupe_reply_t *reply TRP_UNUSED,
+                             void *context TRP_UNUSED)
 {
     seen.ended++;
     troupe_release(self);
     if (seen.source == TOPICS) {
-        return troupe_publish_name(self, troupe_entity_self(self).key.data,
-                                   troupe_entity_self(self).key.size, TROUPE_TYPE_TEXT, "work", 4);
+        return troupe_publish_name(self, troupe_entity_self(self).key.data, troupe_entity_self(self).key.size,
+                                   TROUPE_TYPE_TEXT, "work", 4);
     }
-    return seen.source == AGAIN ? troupe_timer_once(self, 1, 0, TROUPE_TYPE_TEXT, "work", 4)
-                                : TROUPE_OK;
+    return seen.source == AGAIN ? troupe_timer_once(self, 1, 0, TROUPE_TYPE_TEXT, "work", 4) : TROUPE_OK;
 }
 
-static troupe_err_t work_fail(troupe_actor_t *self TRP_UNUSED, void *state TRP_UNUSED,
-                              const troupe_reply_t *reply, void *context TRP_UNUSED)
+static troupe_err_t work_fail(troupe_actor_t *self TRP_UNUSED, void *state TRP_UNUSED, const troupe_reply_t *reply,
+                              void *context TRP_UNUSED)
 {
     return reply->error;
 }
@@ -81,15 +71,14 @@ static troupe_err_t work_begin(troupe_actor_t *self)
 }
 
 static troupe_err_t work_after_sleep(troupe_actor_t *self, void *state TRP_UNUSED,
-                                     const troupe_reply_t *reply TRP_UNUSED,
-                                     void *context TRP_UNUSED)
+                                     const troupe_reply_t *reply TRP_UNUSED, void *context TRP_UNUSED)
 {
     CHECK_OK(troupe_sleep(self, 50, work_after_sleep, NULL));
     return work_begin(self);
 }
 
-static troupe_err_t slow_end(troupe_actor_t *self, void *state TRP_UNUSED,
-                             const troupe_reply_t *reply TRP_UNUSED, void *context TRP_UNUSED)
+static troupe_err_t slow_end(troupe_actor_t *self, void *state TRP_UNUSED, const troupe_reply_t *reply TRP_UNUSED,
+                             void *context TRP_UNUSED)
 {
     troupe_release(self);
     return TROUPE_OK;
@@ -100,8 +89,7 @@ static troupe_err_t take_entry(const troupe_entry_t *entry TRP_UNUSED, void *sel
     return work_begin(self);
 }
 
-static troupe_err_t worker_receive(troupe_actor_t *self, void *state,
-                                   const troupe_message_t *message)
+static troupe_err_t worker_receive(troupe_actor_t *self, void *state, const troupe_message_t *message)
 {
     if (troupe_consumer_receive(self, message, take_entry, self)) {
         return TROUPE_OK;
@@ -149,9 +137,7 @@ static troupe_err_t worker_start(troupe_actor_t *self, void *state TRP_UNUSED)
         return troupe_timer_once(self, 1, 50, TROUPE_TYPE_TEXT, "work", 4);
     case CONSUMER:
         return troupe_consumer_spawn(
-            self,
-            &(troupe_consumer_options_t){
-                .size = sizeof(troupe_consumer_options_t), .topic = TOPIC, .name = name},
+            self, &(troupe_consumer_options_t){.size = sizeof(troupe_consumer_options_t), .topic = TOPIC, .name = name},
             NULL);
     case AGAIN:
         return troupe_timer_once(self, 1, 50, TROUPE_TYPE_TEXT, "work", 4);
@@ -190,10 +176,8 @@ static uint64_t feed(uint32_t len)
     REQUIRE_OK(seen.source == CONSUMER ? troupe_producer_open(node, TOPIC, 0, &producer)
                                        : troupe_port_open(node, &port));
     for (uint32_t i = 0; i < len; i++) {
-        CHECK_OK(
-            port != NULL
-                ? troupe_port_publish(port, TOPIC, TROUPE_TYPE_TEXT, "work", 4, PATIENCE_MS)
-                : troupe_producer_publish(producer, TROUPE_TYPE_TEXT, "job", 3, PATIENCE_MS, NULL));
+        CHECK_OK(port != NULL ? troupe_port_publish(port, TOPIC, TROUPE_TYPE_TEXT, "work", 4, PATIENCE_MS)
+                              : troupe_producer_publish(producer, TROUPE_TYPE_TEXT, "job", 3, PATIENCE_MS, NULL));
         troupe_sim_sleep(scene.sim, 100);
     }
     troupe_producer_close(&producer);
@@ -556,10 +540,8 @@ static void lazy_stop(troupe_actor_t *self, void *state, troupe_err_t reason)
 
 static void a_save_in_stop_survives_a_move_and_a_restart(void)
 {
-    static const troupe_behavior_t lazy = {.size = sizeof(lazy),
-                                           .state_size = sizeof(uint64_t),
-                                           .receive = lazy_receive,
-                                           .stop = lazy_stop};
+    static const troupe_behavior_t lazy = {
+        .size = sizeof(lazy), .state_size = sizeof(uint64_t), .receive = lazy_receive, .stop = lazy_stop};
     for (uint32_t is_durable = 0; is_durable < 2; is_durable++) {
         scene_prepare(3, is_durable);
         scene.kind.behavior = &lazy;

@@ -114,24 +114,21 @@ static troupe_err_t role_send(troupe_actor_t *self, role_t *role)
         return troupe_tell_selection(self, role->selects, TROUPE_TYPE_BYTES, body, role_size(role));
     }
     if (role->has_history) {
-        return troupe_history_append(self,
-                                     (troupe_text_t){role->publishes, strlen(role->publishes)},
-                                     &(troupe_history_retention_t){.len_max = 100},
-                                     TROUPE_TYPE_BYTES, body, role_size(role));
+        return troupe_history_append(self, (troupe_text_t){role->publishes, strlen(role->publishes)},
+                                     &(troupe_history_retention_t){.len_max = 100}, TROUPE_TYPE_BYTES, body,
+                                     role_size(role));
     }
     if (role->kind != NULL) {
-        return troupe_entity_tell(self, troupe_entity(role->kind, "hot"), TROUPE_TYPE_BYTES, body,
-                                  role_size(role));
+        return troupe_entity_tell(self, troupe_entity(role->kind, "hot"), TROUPE_TYPE_BYTES, body, role_size(role));
     }
     if (role->publishes == NULL) {
         return troupe_tell(self, role->to, TROUPE_TYPE_BYTES, body, role_size(role));
     }
     if (role->topics == 0) {
-        return troupe_publish_with(self, topic_of(troupe_actor_node(self), role->publishes),
-                                   &options, TROUPE_TYPE_BYTES, body, role_size(role));
+        return troupe_publish_with(self, topic_of(troupe_actor_node(self), role->publishes), &options,
+                                   TROUPE_TYPE_BYTES, body, role_size(role));
     }
-    int size = snprintf(name, sizeof(name), "%s.%u", role->publishes,
-                        (unsigned)(role->sent % role->topics));
+    int size = snprintf(name, sizeof(name), "%s.%u", role->publishes, (unsigned)(role->sent % role->topics));
     return troupe_publish_name(self, name, (size_t)size, TROUPE_TYPE_BYTES, body, role_size(role));
 }
 
@@ -146,14 +143,12 @@ static troupe_err_t role_init(troupe_actor_t *self, void *state, const void *arg
     const troupe_subscribe_options_t options = role_subscription(role);
     *(role_t **)state = role;
     if (role->subscribes != NULL && role->has_history) {
-        CHECK_OK(troupe_history_subscribe(
-            self, (troupe_text_t){role->subscribes, strlen(role->subscribes)}, NULL, NULL));
+        CHECK_OK(
+            troupe_history_subscribe(self, (troupe_text_t){role->subscribes, strlen(role->subscribes)}, NULL, NULL));
     } else if (role->subscribes != NULL) {
         CHECK_OK(role->is_pattern
-                     ? troupe_subscribe_pattern(self, role->subscribes, strlen(role->subscribes),
-                                                &options)
-                     : troupe_subscribe(self, topic_of(troupe_actor_node(self), role->subscribes),
-                                        &options));
+                     ? troupe_subscribe_pattern(self, role->subscribes, strlen(role->subscribes), &options)
+                     : troupe_subscribe(self, topic_of(troupe_actor_node(self), role->subscribes), &options));
     }
     if (role->sends_once) {
         CHECK_OK(role_send(self, role));
@@ -212,8 +207,7 @@ static bool role_publish(troupe_port_t *port, troupe_topic_t topic, role_t *role
     troupe_publish_options_t options = role_options(role);
     options.from = from;
     body[0] = role->sent + 1;
-    troupe_err_t err = troupe_port_publish_with(port, topic, &options, TROUPE_TYPE_BYTES, body,
-                                                role_size(role), 100);
+    troupe_err_t err = troupe_port_publish_with(port, topic, &options, TROUPE_TYPE_BYTES, body, role_size(role), 100);
     CHECK(err == TROUPE_OK || err == TROUPE_EFULL);
     role->sent += err == TROUPE_OK ? 1 : 0;
     return err == TROUPE_OK;
@@ -250,8 +244,7 @@ static void reader_run(troupe_node_t *node, void *user)
     troupe_err_t err = TROUPE_OK;
     REQUIRE_OK(troupe_inbox_open(node, NULL, &inbox));
     REQUIRE_OK(troupe_port_open(node, &port));
-    CHECK_OK(role->subscribes != NULL ? troupe_inbox_subscribe(inbox, role->subscribes, &options)
-                                      : TROUPE_OK);
+    CHECK_OK(role->subscribes != NULL ? troupe_inbox_subscribe(inbox, role->subscribes, &options) : TROUPE_OK);
     role->ref = troupe_inbox_ref(inbox);
     while (err == TROUPE_OK || !is_over) {
         troupe_letter_t *letter = NULL;
@@ -599,19 +592,15 @@ static void members_of_a_room_that_all_publish_go_on(void)
     role_t members[4];
     start();
     for (uint32_t i = 0; i < 4; i++) {
-        members[i] = (role_t){.subscribes = TOPIC,
-                              .publishes = TOPIC,
-                              .tick_ms = 1,
-                              .batch = 3000,
-                              .work_ms = i == 0 ? 2 : 0};
+        members[i] =
+            (role_t){.subscribes = TOPIC, .publishes = TOPIC, .tick_ms = 1, .batch = 3000, .work_ms = i == 0 ? 2 : 0};
         spawn(&members[i], i % 3, i / 3);
     }
     troupe_sim_sleep(sim, 15000);
     CHECK_LE_U64(members[0].gap_ms, GAP_MS);
     finish();
     for (uint32_t i = 0; i < 4; i++) {
-        CHECK_EQ_U64(members[i].received,
-                     members[0].sent + members[1].sent + members[2].sent + members[3].sent);
+        CHECK_EQ_U64(members[i].received, members[0].sent + members[1].sent + members[2].sent + members[3].sent);
     }
 }
 
@@ -670,8 +659,7 @@ static void slow_subscribers_lose_the_oldest_of_a_thread_that_never_waits(void)
 static void a_stuck_dispatcher_loses_the_oldest_too(void)
 {
     role_t stuck = {.subscribes = TOPIC, .work_ms = 5000};
-    role_t publisher = {
-        .publishes = TOPIC, .size = 4000, .tick_ms = 10, .batch = 100, .never_wait = true};
+    role_t publisher = {.publishes = TOPIC, .size = 4000, .tick_ms = 10, .batch = 100, .never_wait = true};
     start();
     spawn(&stuck, 0, 0);
     spawn(&publisher, 0, 1);
@@ -679,8 +667,7 @@ static void a_stuck_dispatcher_loses_the_oldest_too(void)
     drain();
     CHECK_EQ_U64(stuck.last, publisher.sent);
     CHECK_LT_U64(stuck.received, publisher.sent);
-    CHECK_EQ_U64(stuck.received + stats_of(0).user.dropped[TROUPE_DROP_SLOW_SUBSCRIBER],
-                 publisher.sent);
+    CHECK_EQ_U64(stuck.received + stats_of(0).user.dropped[TROUPE_DROP_SLOW_SUBSCRIBER], publisher.sent);
     troupe_sim_destroy(&sim);
 }
 

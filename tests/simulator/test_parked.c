@@ -29,10 +29,8 @@ static void count_row(void *len, size_t index TRP_UNUSED, const troupe_store_row
 static uint64_t parked_cells(void)
 {
     const troupe_text_t key = troupe_text_from(TOPIC);
-    const uint64_t shard = trp_shard_first_id(TROUPE_DURABLE_KIND, strlen(TROUPE_DURABLE_KIND)) +
-                           trp_shard_of_key(key);
-    const troupe_store_query_t query = {
-        TROUPE_STORE_CELLS, {.shard = shard, .key = key}, UINT32_MAX, UINT32_MAX};
+    const uint64_t shard = trp_shard_first_id(TROUPE_DURABLE_KIND, strlen(TROUPE_DURABLE_KIND)) + trp_shard_of_key(key);
+    const troupe_store_query_t query = {TROUPE_STORE_CELLS, {.shard = shard, .key = key}, UINT32_MAX, UINT32_MAX};
     troupe_store_t *store = troupe_sim_store(stage.sim);
     uint64_t len = 0;
     REQUIRE_OK(store->read(store, &query, 1, count_row, &len));
@@ -198,9 +196,8 @@ static void a_seek_or_a_deletion_drops_parked_entries_and_their_cells(void)
     for (uint32_t deletes = 0; deletes <= 1; deletes++) {
         begin_with_parked_entries();
         troupe_node_t *node = stage_node(SERVER);
-        REQUIRE_OK(
-            deletes ? troupe_durable_delete(node, TOPIC, PATIENCE_MS)
-                    : troupe_consumer_seek(node, TOPIC, "work", TROUPE_DURABLE_END, PATIENCE_MS));
+        REQUIRE_OK(deletes ? troupe_durable_delete(node, TOPIC, PATIENCE_MS)
+                           : troupe_consumer_seek(node, TOPIC, "work", TROUPE_DURABLE_END, PATIENCE_MS));
         stage_sleep(5000);
         CHECK_EQ_U64(work_consumer().lag + parked_cells(), 0);
         add_keyed(7, (job_t){0}, 1);

@@ -40,8 +40,7 @@ static troupe_err_t reader_init(troupe_actor_t *self, void *state, const void *a
 }
 
 /* A body begins with the numbers of its thread and of the message. Only messages in order count. */
-static troupe_err_t reader_receive(troupe_actor_t *self, void *state,
-                                   const troupe_message_t *message)
+static troupe_err_t reader_receive(troupe_actor_t *self, void *state, const troupe_message_t *message)
 {
     const uint32_t *body = message->body;
     (void)self;
@@ -62,8 +61,7 @@ static void writer_run(troupe_node_t *node, void *user)
         CHECK_OK(troupe_port_publish(port, TOPIC, TROUPE_TYPE_BYTES, body, load.size, PATIENCE_MS));
     }
     if (load.confirms_last) {
-        CHECK_OK(troupe_port_publish_confirmed(port, topic_of(node), NULL, TROUPE_TYPE_BYTES, body,
-                                               load.size, NULL));
+        CHECK_OK(troupe_port_publish_confirmed(port, topic_of(node), NULL, TROUPE_TYPE_BYTES, body, load.size, NULL));
     }
     troupe_port_close(&port);
 }

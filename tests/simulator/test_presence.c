@@ -85,20 +85,17 @@ static troupe_err_t session_init(troupe_actor_t *self, void *state TRP_UNUSED, c
 
 static troupe_ref_t come(uint32_t node, uint32_t first, uint32_t len)
 {
-    static const troupe_behavior_t session = {
-        .size = sizeof(session), .init = session_init, .receive = ignore};
+    static const troupe_behavior_t session = {.size = sizeof(session), .init = session_init, .receive = ignore};
     const range_t range = {first, len};
     troupe_ref_t ref;
     REQUIRE_OK(troupe_node_spawn(stage_node(node), &session,
-                                 TROUPE_WITH(spawn, .args = &range, .args_size = sizeof(range)),
-                                 &ref));
+                                 TROUPE_WITH(spawn, .args = &range, .args_size = sizeof(range)), &ref));
     return ref;
 }
 
 static void tell(troupe_ref_t to, const char *text)
 {
-    REQUIRE_OK(troupe_port_tell(stage.ports[0], to, troupe_ref_none(), TROUPE_TYPE_TEXT, text,
-                                strlen(text), 1000));
+    REQUIRE_OK(troupe_port_tell(stage.ports[0], to, troupe_ref_none(), TROUPE_TYPE_TEXT, text, strlen(text), 1000));
 }
 
 static troupe_err_t lobby_init(troupe_actor_t *self, void *state, const void *args TRP_UNUSED)
@@ -107,16 +104,15 @@ static troupe_err_t lobby_init(troupe_actor_t *self, void *state, const void *ar
     return troupe_presence_watch(self, "online.*", state);
 }
 
-static troupe_err_t lobby_wake(troupe_actor_t *self, void *state TRP_UNUSED,
-                               const troupe_reply_t *reply TRP_UNUSED, void *result)
+static troupe_err_t lobby_wake(troupe_actor_t *self, void *state TRP_UNUSED, const troupe_reply_t *reply TRP_UNUSED,
+                               void *result)
 {
     troupe_release(self);
     return (troupe_err_t)(uintptr_t)result;
 }
 
 /* A held actor does not read its own question, so it sleeps until the timeout. */
-static troupe_err_t lobby_receive(troupe_actor_t *self, void *state,
-                                  const troupe_message_t *message)
+static troupe_err_t lobby_receive(troupe_actor_t *self, void *state, const troupe_message_t *message)
 {
     if (message->type.id != TROUPE_TYPE_TEXT.id || message->size == 0) {
         note_message(troupe_actor_node(self), message);
@@ -134,10 +130,8 @@ static troupe_err_t lobby_receive(troupe_actor_t *self, void *state,
 
 static troupe_ref_t watch_with(uint32_t node, const troupe_spawn_options_t *options)
 {
-    static const troupe_behavior_t lobby = {.size = sizeof(lobby),
-                                            .state_size = sizeof(troupe_ref_t),
-                                            .init = lobby_init,
-                                            .receive = lobby_receive};
+    static const troupe_behavior_t lobby = {
+        .size = sizeof(lobby), .state_size = sizeof(troupe_ref_t), .init = lobby_init, .receive = lobby_receive};
     troupe_ref_t ref;
     REQUIRE_OK(troupe_node_spawn(stage_node(node), &lobby, options, &ref));
     stage_sleep(500);
@@ -163,15 +157,12 @@ static void a_list_counts_only_subscribers_of_the_name_itself(void)
     come(scene.guest, 3, 2);
     troupe_inbox_t *inbox = stage_inbox(1, "other.1");
     REQUIRE_OK(troupe_inbox_subscribe_pattern(inbox, "online.>", NULL));
-    REQUIRE_OK(troupe_inbox_subscribe(inbox, "online.9",
-                                      TROUPE_WITH(subscribe, .group = "g", .group_size = 1)));
+    REQUIRE_OK(troupe_inbox_subscribe(inbox, "online.9", TROUPE_WITH(subscribe, .group = "g", .group_size = 1)));
     stage_sleep(500);
     for (uint32_t node = 0; node <= scene.guest; node++) {
         CHECK_EQ_U64(list(node, "online.*")->len, 4);
         CHECK(list(node, "online.3")->len == 1 && list(node, "online.3")->counts[3] == 2);
-        CHECK_EQ_U64(list(node, "online.9")->len + list(node, "online.*.x")->len +
-                         list(node, "nobody")->len,
-                     0);
+        CHECK_EQ_U64(list(node, "online.9")->len + list(node, "online.*.x")->len + list(node, "nobody")->len, 0);
     }
     stage_end();
 }
@@ -376,16 +367,13 @@ static void a_name_from_a_client_is_one_plain_word(void)
     CHECK_OK(troupe_topic_unescape(troupe_text_from("online."), word, 1));
     CHECK_ERR(troupe_topic_unescape(troupe_text_from("a.%00"), word, sizeof(word)), TROUPE_EINVAL);
     CHECK_ERR(troupe_topic_unescape(troupe_text_from("a.%2"), word, sizeof(word)), TROUPE_EINVAL);
-    CHECK_ERR(troupe_topic_escape("a.", (troupe_text_t){"b\0c", 3}, topic, sizeof(topic)),
-              TROUPE_EINVAL);
+    CHECK_ERR(troupe_topic_escape("a.", (troupe_text_t){"b\0c", 3}, topic, sizeof(topic)), TROUPE_EINVAL);
     CHECK_ERR(troupe_topic_escape("a.", troupe_text_from("b*"), topic, 6), TROUPE_ETOOBIG);
     CHECK_EQ_STR(topic, "");
     CHECK_OK(troupe_topic_escape("a.", troupe_text_from("b*"), topic, 7));
 
-    CHECK(troupe_text_copy((troupe_text_t){"abcd", 3}, word, 4) == TROUPE_OK &&
-          strcmp(word, "abc") == 0);
-    CHECK(troupe_text_copy((troupe_text_t){"abcd", 4}, word, 4) == TROUPE_ETOOBIG &&
-          word[0] == '\0');
+    CHECK(troupe_text_copy((troupe_text_t){"abcd", 3}, word, 4) == TROUPE_OK && strcmp(word, "abc") == 0);
+    CHECK(troupe_text_copy((troupe_text_t){"abcd", 4}, word, 4) == TROUPE_ETOOBIG && word[0] == '\0');
     CHECK_ERR(troupe_text_copy((troupe_text_t){"a\0b", 3}, word, 4), TROUPE_EINVAL);
     CHECK_OK(troupe_text_copy((troupe_text_t){NULL, 0}, word, 1));
 }

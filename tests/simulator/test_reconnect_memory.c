@@ -50,9 +50,9 @@ static bool forget_block(const void *address)
     return false;
 }
 
-#define WRAP(type, name, ...)                                                                      \
-    type real_##name(__VA_ARGS__) __asm__("__real_" #name);                                        \
-    type wrap_##name(__VA_ARGS__) __asm__("__wrap_" #name);                                        \
+#define WRAP(type, name, ...)                                                                                          \
+    type real_##name(__VA_ARGS__) __asm__("__real_" #name);                                                            \
+    type wrap_##name(__VA_ARGS__) __asm__("__wrap_" #name);                                                            \
     type wrap_##name(__VA_ARGS__)
 
 WRAP(void *, malloc, size_t size)
@@ -116,12 +116,11 @@ static void outages_leave_no_memory_descriptor_or_thread_behind(void)
     (void)run_rounds(check_count(4, 197));
     const usage_t after = run_rounds(ROUNDS_MEASURED);
     printf("%u outages: from %llu to %llu blocks, and from %llu to %llu bytes\n", scene.returns,
-           (unsigned long long)before.blocks, (unsigned long long)after.blocks,
-           (unsigned long long)before.bytes, (unsigned long long)after.bytes);
+           (unsigned long long)before.blocks, (unsigned long long)after.blocks, (unsigned long long)before.bytes,
+           (unsigned long long)after.bytes);
     CHECK_LE_U64(100, before.blocks); /* The wrappers work. */
     CHECK_LE_U64(after.blocks, before.blocks + 10);
-    CHECK_LE_U64(after.bytes,
-                 before.bytes + 16384); /* Up to 1,024 freed ids of names wait for their reuse. */
+    CHECK_LE_U64(after.bytes, before.bytes + 16384); /* Up to 1,024 freed ids of names wait for their reuse. */
     CHECK_EQ_U64(scene.starts[scene.guest], 1);
     stage_end();
 }

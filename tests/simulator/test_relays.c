@@ -24,13 +24,11 @@ static struct relays_seen {
     uint32_t gaps;
 } seen;
 
-static troupe_err_t receiver_init(troupe_actor_t *self, void *state TRP_UNUSED,
-                                  const void *args TRP_UNUSED)
+static troupe_err_t receiver_init(troupe_actor_t *self, void *state TRP_UNUSED, const void *args TRP_UNUSED)
 {
     troupe_ref_t follower;
     CHECK_OK(troupe_put(self, TROUPE_WITH(subscribe, .no_ack = true)));
-    CHECK_OK(troupe_history_subscribe(self, troupe_text_from(HISTORY),
-                                      TROUPE_WITH(history, .last = 1), &follower));
+    CHECK_OK(troupe_history_subscribe(self, troupe_text_from(HISTORY), TROUPE_WITH(history, .last = 1), &follower));
     return TROUPE_SUBSCRIBE(self, load_number, TOPIC, NULL);
 }
 
@@ -41,8 +39,7 @@ static void check_entry(troupe_node_t *node, const troupe_history_event_t *event
     CHECK(number != NULL && number->value == VALUE && event->size == 0);
 }
 
-static troupe_err_t receiver_receive(troupe_actor_t *self, void *state TRP_UNUSED,
-                                     const troupe_message_t *message)
+static troupe_err_t receiver_receive(troupe_actor_t *self, void *state TRP_UNUSED, const troupe_message_t *message)
 {
     troupe_history_event_t event;
     if (troupe_history_read(self, message, &event)) {
@@ -55,16 +52,14 @@ static troupe_err_t receiver_receive(troupe_actor_t *self, void *state TRP_UNUSE
     }
     const load_number_t *number = TROUPE_BODY_OF(self, load_number, message);
     seen.numbers += number != NULL && number->value == VALUE;
-    return troupe_ref_is_ask(message->sender)
-               ? troupe_reply(self, message->type, message->body, message->size)
-               : TROUPE_OK;
+    return troupe_ref_is_ask(message->sender) ? troupe_reply(self, message->type, message->body, message->size)
+                                              : TROUPE_OK;
 }
 
-static const troupe_behavior_t receiver = {sizeof(receiver), .init = receiver_init,
-                                           .receive = receiver_receive};
+static const troupe_behavior_t receiver = {sizeof(receiver), .init = receiver_init, .receive = receiver_receive};
 
-static troupe_err_t on_reply(troupe_actor_t *self, void *state TRP_UNUSED,
-                             const troupe_reply_t *reply, void *context TRP_UNUSED)
+static troupe_err_t on_reply(troupe_actor_t *self, void *state TRP_UNUSED, const troupe_reply_t *reply,
+                             void *context TRP_UNUSED)
 {
     CHECK_OK(reply->error);
     CHECK(TROUPE_BODY_OF(self, load_number, &reply->message) != NULL);
@@ -81,25 +76,21 @@ static troupe_err_t relay_receive(troupe_actor_t *self, void *state, const troup
     }
     *(bool *)state = true;
     CHECK_OK(troupe_timer_once(self, 1, 1, m->type, m->body, m->size));
-    CHECK_OK(troupe_tell_with_headers(self, to, (troupe_header_list_t){&header, 1}, m->type,
-                                      m->body, m->size));
+    CHECK_OK(troupe_tell_with_headers(self, to, (troupe_header_list_t){&header, 1}, m->type, m->body, m->size));
     CHECK_OK(troupe_ask(self, to, m->type, m->body, m->size, 1000, on_reply, NULL));
     CHECK_OK(troupe_request(self, TOPIC, NULL, m->type, m->body, m->size, 1000, on_reply, NULL));
     CHECK_OK(troupe_topic_publish(self, TOPIC, NULL, m->type, m->body, m->size));
-    CHECK_OK(troupe_topic_publish(self, TOPIC,
-                                  TROUPE_WITH(publish, .headers = &header, .headers_len = 1),
-                                  m->type, m->body, m->size));
+    CHECK_OK(troupe_topic_publish(self, TOPIC, TROUPE_WITH(publish, .headers = &header, .headers_len = 1), m->type,
+                                  m->body, m->size));
     CHECK_OK(troupe_publish_committed(self, TOPIC, NULL, m->type, m->body, m->size));
     CHECK_OK(troupe_send(self, "/user/receiver", NULL, m->type, m->body, m->size));
     CHECK_OK(troupe_send_all(self, "/user/receiver", false, m->type, m->body, m->size));
-    CHECK_OK(to.node == troupe_self(self).node
-                 ? troupe_tell_selection(self, "/user/rec*", m->type, m->body, m->size)
-                 : troupe_tell(self, to, m->type, m->body, m->size));
+    CHECK_OK(to.node == troupe_self(self).node ? troupe_tell_selection(self, "/user/rec*", m->type, m->body, m->size)
+                                               : troupe_tell(self, to, m->type, m->body, m->size));
     CHECK_OK(troupe_body_create(self, m->type, m->body, m->size, &body));
     CHECK_OK(troupe_tell_shared(self, to, body));
     troupe_body_unref(&body);
-    CHECK_OK(troupe_history_append(self, troupe_text_from(HISTORY), &retention, m->type, m->body,
-                                   m->size));
+    CHECK_OK(troupe_history_append(self, troupe_text_from(HISTORY), &retention, m->type, m->body, m->size));
     CHECK_ERR(troupe_tell(self, to, m->type, NULL, 0), TROUPE_EINVAL);
     return TROUPE_OK;
 }
@@ -115,14 +106,12 @@ static void begin(uint32_t nodes, uint32_t receiver_node)
 static void tell_number(troupe_ref_t to)
 {
     REQUIRE_OK(troupe_port_tell(stage.ports[0], to, troupe_ref_none(),
-                                TROUPE_BODY(stage_node(0), load_number, &(load_number_t){VALUE}),
-                                1000));
+                                TROUPE_BODY(stage_node(0), load_number, &(load_number_t){VALUE}), 1000));
 }
 
 static void an_actor_sends_a_received_message_on_in_every_way(void)
 {
-    static const troupe_behavior_t relay = {sizeof(relay), .state_size = sizeof(bool),
-                                            .receive = relay_receive};
+    static const troupe_behavior_t relay = {sizeof(relay), .state_size = sizeof(bool), .receive = relay_receive};
     for (uint32_t node = 0; node < 2; node++) {
         begin(2, node);
         tell_number(stage_spawn(0, &relay, NULL));
@@ -146,18 +135,15 @@ static void relay_on_a_thread(troupe_inbox_t *inbox, const troupe_message_t *m)
     CHECK_OK(troupe_port_tell(port, to, troupe_ref_none(), m->type, m->body, m->size, 1000));
     CHECK_OK(troupe_port_publish(port, TOPIC, m->type, m->body, m->size, 1000));
     CHECK_OK(troupe_port_publish_with(port, topic, NULL, m->type, m->body, m->size, 1000));
-    CHECK_OK(
-        troupe_port_publish_confirmed(port, topic, NULL, m->type, m->body, m->size, &published));
+    CHECK_OK(troupe_port_publish_confirmed(port, topic, NULL, m->type, m->body, m->size, &published));
     CHECK_OK(troupe_inbox_tell(inbox, to, m->type, m->body, m->size, 1000));
     CHECK_OK(troupe_inbox_tell_with_headers(inbox, to, headers, m, 1000));
     CHECK_OK(troupe_inbox_ask(inbox, to, m->type, m->body, m->size, 1000, &reply));
     troupe_letter_free(&reply);
-    CHECK_OK(
-        troupe_inbox_request(inbox, TOPIC, NULL, m->type, m->body, m->size, 1000, &reply, &len));
+    CHECK_OK(troupe_inbox_request(inbox, TOPIC, NULL, m->type, m->body, m->size, 1000, &reply, &len));
     troupe_letter_free(&reply);
     CHECK_OK(troupe_inbox_ask_begin(inbox, to, NULL, m->type, m->body, m->size));
-    CHECK_OK(
-        troupe_port_history_append(port, HISTORY, &retention, m->type, m->body, m->size, 1000));
+    CHECK_OK(troupe_port_history_append(port, HISTORY, &retention, m->type, m->body, m->size, 1000));
     troupe_topic_close(stage_node(0), &topic);
 }
 
@@ -180,9 +166,8 @@ static void a_thread_sends_a_received_message_on_in_every_way(void)
 
 static void append_number(uint32_t node)
 {
-    REQUIRE_OK(troupe_port_history_append(
-        stage.ports[node], HISTORY, &retention,
-        TROUPE_BODY(stage_node(node), load_number, &(load_number_t){VALUE}), 1000));
+    REQUIRE_OK(troupe_port_history_append(stage.ports[node], HISTORY, &retention,
+                                          TROUPE_BODY(stage_node(node), load_number, &(load_number_t){VALUE}), 1000));
 }
 
 static void a_thread_reads_the_messages_of_a_history(void)
@@ -193,8 +178,7 @@ static void a_thread_reads_the_messages_of_a_history(void)
     append_number(0);
     stage_sleep(100);
     troupe_inbox_t *inbox = stage_inbox(1, NULL);
-    REQUIRE_OK(
-        troupe_inbox_history_subscribe(inbox, HISTORY, TROUPE_WITH(history, .last = 2), &follower));
+    REQUIRE_OK(troupe_inbox_history_subscribe(inbox, HISTORY, TROUPE_WITH(history, .last = 2), &follower));
     for (uint32_t i = 0; i < 2; i++) {
         troupe_letter_t *letter = NULL;
         troupe_history_event_t event;

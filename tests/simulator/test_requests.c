@@ -64,8 +64,7 @@ static troupe_ref_t spawn(uint32_t index, const troupe_behavior_t *behavior)
 
 static troupe_err_t join(troupe_actor_t *self, const char *name)
 {
-    const troupe_subscribe_options_t options = {
-        .size = sizeof(options), .group = "g", .group_size = 1};
+    const troupe_subscribe_options_t options = {.size = sizeof(options), .group = "g", .group_size = 1};
     troupe_topic_t topic;
     troupe_err_t err = troupe_topic_open(troupe_actor_node(self), name, strlen(name), NULL, &topic);
     return err == TROUPE_OK ? troupe_subscribe(self, topic, &options) : err;
@@ -87,8 +86,7 @@ static troupe_err_t server_init(troupe_actor_t *self, void *state, const void *a
     return join(self, "jobs");
 }
 
-static troupe_err_t server_receive(troupe_actor_t *self, void *state,
-                                   const troupe_message_t *message)
+static troupe_err_t server_receive(troupe_actor_t *self, void *state, const troupe_message_t *message)
 {
     (void)state;
     if (!troupe_ref_is_ask(message->sender)) {
@@ -104,16 +102,15 @@ static bool serve_letter(const troupe_letter_t *letter, void *inbox)
     serve(troupe_letter_time_left_ms(letter));
     const troupe_message_t *question = troupe_letter_message(letter);
     CHECK_FALSE(troupe_letter_answer(letter, NULL, NULL));
-    (void)!troupe_inbox_reply_with_headers(
-        inbox, question->sender, (troupe_header_list_t){&header, 1}, question, TIMEOUT_MS);
+    (void)!troupe_inbox_reply_with_headers(inbox, question->sender, (troupe_header_list_t){&header, 1}, question,
+                                           TIMEOUT_MS);
     return true;
 }
 
 static void run_server(troupe_node_t *node, void *user)
 {
     (void)user;
-    const troupe_subscribe_options_t options = {
-        .size = sizeof(options), .group = "g", .group_size = 1};
+    const troupe_subscribe_options_t options = {.size = sizeof(options), .group = "g", .group_size = 1};
     troupe_inbox_t *inbox = NULL;
     troupe_letter_t *letter = NULL;
     REQUIRE_OK(troupe_inbox_open(node, NULL, &inbox));
@@ -131,14 +128,12 @@ static void run_server(troupe_node_t *node, void *user)
 
 static troupe_err_t ask(troupe_actor_t *self);
 
-static troupe_err_t count_reply(troupe_actor_t *self, void *state, const troupe_reply_t *reply,
-                                void *context)
+static troupe_err_t count_reply(troupe_actor_t *self, void *state, const troupe_reply_t *reply, void *context)
 {
     (void)state;
     (void)context;
     troupe_text_t value;
-    CHECK_EQ_U64(troupe_message_header(self, "trace", &value),
-                 reply->error == TROUPE_OK && world.kind != ACTOR);
+    CHECK_EQ_U64(troupe_message_header(self, "trace", &value), reply->error == TROUPE_OK && world.kind != ACTOR);
     world.answered += reply->error == TROUPE_OK ? 1 : 0;
     CHECK(reply->error == TROUPE_OK || reply->error == TROUPE_ETIMEOUT);
     return world.callers > 0 && world.ticks < LOAD_MS / world.every_ms ? ask(self) : TROUPE_OK;
@@ -167,31 +162,22 @@ static troupe_err_t load_receive(troupe_actor_t *self, void *state, const troupe
 static troupe_err_t ask(troupe_actor_t *self)
 {
     world.asked++;
-    return world.by_topic ? troupe_request(self, "jobs", NULL, TROUPE_TYPE_TEXT, "", 0, TIMEOUT_MS,
-                                           count_reply, NULL)
-                          : troupe_ask(self, world.server, TROUPE_TYPE_TEXT, "", 0, TIMEOUT_MS,
-                                       count_reply, NULL);
+    return world.by_topic ? troupe_request(self, "jobs", NULL, TROUPE_TYPE_TEXT, "", 0, TIMEOUT_MS, count_reply, NULL)
+                          : troupe_ask(self, world.server, TROUPE_TYPE_TEXT, "", 0, TIMEOUT_MS, count_reply, NULL);
 }
 
-static const troupe_behavior_t server = {
-    .size = sizeof(server), .init = server_init, .receive = server_receive};
-static const troupe_behavior_t load = {
-    .size = sizeof(load), .init = load_init, .receive = load_receive};
+static const troupe_behavior_t server = {.size = sizeof(server), .init = server_init, .receive = server_receive};
+static const troupe_behavior_t load = {.size = sizeof(load), .init = load_init, .receive = load_receive};
 
 /* The bits of `way`: over a topic; from the other node. */
-static void run_load(server_kind_t kind, uint32_t way, uint32_t job_ms, uint32_t every_ms,
-                     uint32_t callers)
+static void run_load(server_kind_t kind, uint32_t way, uint32_t job_ms, uint32_t every_ms, uint32_t callers)
 {
-    world = (world_t){.kind = kind,
-                      .job_ms = job_ms,
-                      .every_ms = every_ms,
-                      .callers = callers,
-                      .by_topic = way % 2 == 1};
+    world =
+        (world_t){.kind = kind, .job_ms = job_ms, .every_ms = every_ms, .callers = callers, .by_topic = way % 2 == 1};
     start();
     if (kind == ACTOR) {
         const troupe_spawn_options_t apart = {.size = sizeof(apart), .group = "servers"};
-        REQUIRE_OK(
-            troupe_node_spawn(troupe_sim_node(world.sim, 0), &server, &apart, &world.server));
+        REQUIRE_OK(troupe_node_spawn(troupe_sim_node(world.sim, 0), &server, &apart, &world.server));
     } else {
         REQUIRE_OK(troupe_sim_thread(world.sim, 0, run_server, NULL));
     }
@@ -254,13 +240,11 @@ static void rounding_adds_at_most_a_millisecond_to_the_time_left(void)
 static void check_header(const troupe_actor_t *self, const troupe_message_t *message)
 {
     troupe_text_t value = {NULL, 0};
-    CHECK(troupe_message_header(self, "trace", &value) && value.size == 3 &&
-          memcmp(value.data, "abc", 3) == 0);
+    CHECK(troupe_message_header(self, "trace", &value) && value.size == 3 && memcmp(value.data, "abc", 3) == 0);
     CHECK(message->size == world.size && memcmp(message->body, blob, world.size) == 0);
 }
 
-static troupe_err_t relay_receive(troupe_actor_t *self, void *state,
-                                  const troupe_message_t *message)
+static troupe_err_t relay_receive(troupe_actor_t *self, void *state, const troupe_message_t *message)
 {
     (void)state;
     return troupe_ref_is_ask(message->sender) ? troupe_forward(self, world.server) : TROUPE_OK;
@@ -279,12 +263,11 @@ static troupe_err_t echo_receive(troupe_actor_t *self, void *state, const troupe
                                  sizeof(message->sender));
     }
     check_header(self, message);
-    return troupe_tell_with_headers(self, message->sender, (troupe_header_list_t){&header, 1},
-                                    message->type, message->body, message->size);
+    return troupe_tell_with_headers(self, message->sender, (troupe_header_list_t){&header, 1}, message->type,
+                                    message->body, message->size);
 }
 
-static troupe_err_t caller_on_reply(troupe_actor_t *self, void *state, const troupe_reply_t *reply,
-                                    void *context)
+static troupe_err_t caller_on_reply(troupe_actor_t *self, void *state, const troupe_reply_t *reply, void *context)
 {
     (void)state;
     (void)context;
@@ -301,14 +284,12 @@ static troupe_err_t caller_init(troupe_actor_t *self, void *state, const void *a
 {
     (void)state;
     (void)args;
-    const troupe_request_options_t options = {
-        .size = sizeof(options), .headers = &header, .headers_len = 1};
+    const troupe_request_options_t options = {.size = sizeof(options), .headers = &header, .headers_len = 1};
     CHECK(troupe_ref_is_none(troupe_ask_last(self)));
-    CHECK_OK(troupe_request(self, "jobs", &options, TROUPE_TYPE_BLOB, blob, world.size, TIMEOUT_MS,
-                            caller_on_reply, NULL));
+    CHECK_OK(
+        troupe_request(self, "jobs", &options, TROUPE_TYPE_BLOB, blob, world.size, TIMEOUT_MS, caller_on_reply, NULL));
     for (uint32_t i = 0; i < 2; i++) {
-        CHECK_OK(troupe_ask(self, world.relay, TROUPE_TYPE_TEXT, "", 0, TIMEOUT_MS, caller_on_reply,
-                            NULL));
+        CHECK_OK(troupe_ask(self, world.relay, TROUPE_TYPE_TEXT, "", 0, TIMEOUT_MS, caller_on_reply, NULL));
     }
     const troupe_ref_t last = troupe_ask_last(self);
     CHECK_OK(troupe_ask_cancel(self, last));
@@ -317,11 +298,9 @@ static troupe_err_t caller_init(troupe_actor_t *self, void *state, const void *a
     return TROUPE_OK;
 }
 
-static const troupe_behavior_t relay = {
-    .size = sizeof(relay), .init = server_init, .receive = relay_receive};
+static const troupe_behavior_t relay = {.size = sizeof(relay), .init = server_init, .receive = relay_receive};
 static const troupe_behavior_t echo = {.size = sizeof(echo), .receive = echo_receive};
-static const troupe_behavior_t caller = {
-    .size = sizeof(caller), .init = caller_init, .receive = relay_receive};
+static const troupe_behavior_t caller = {.size = sizeof(caller), .init = caller_init, .receive = relay_receive};
 
 static void headers_deadlines_and_late_failures_cross_a_forward(void)
 {
@@ -343,8 +322,7 @@ static void headers_deadlines_and_late_failures_cross_a_forward(void)
 
 /* ---- an ask in the slot of an earlier request ------------------------------------------------ */
 
-static troupe_err_t count_result(troupe_actor_t *self, void *state, const troupe_reply_t *reply,
-                                 void *context)
+static troupe_err_t count_result(troupe_actor_t *self, void *state, const troupe_reply_t *reply, void *context)
 {
     (void)self;
     (void)state;
@@ -354,14 +332,13 @@ static troupe_err_t count_result(troupe_actor_t *self, void *state, const troupe
     return TROUPE_OK;
 }
 
-static troupe_err_t ask_after_survey(troupe_actor_t *self, void *state, const troupe_reply_t *reply,
-                                     void *context)
+static troupe_err_t ask_after_survey(troupe_actor_t *self, void *state, const troupe_reply_t *reply, void *context)
 {
     (void)state;
     (void)context;
-    return reply->error == TROUPE_OK ? TROUPE_OK
-                                     : troupe_ask(self, world.server, TROUPE_TYPE_TEXT, "", 0,
-                                                  TIMEOUT_MS, count_result, NULL);
+    return reply->error == TROUPE_OK
+               ? TROUPE_OK
+               : troupe_ask(self, world.server, TROUPE_TYPE_TEXT, "", 0, TIMEOUT_MS, count_result, NULL);
 }
 
 static troupe_err_t surveyor_init(troupe_actor_t *self, void *state, const void *args)
@@ -369,8 +346,7 @@ static troupe_err_t surveyor_init(troupe_actor_t *self, void *state, const void 
     (void)state;
     (void)args;
     const troupe_request_options_t options = {.size = sizeof(options), .many = true};
-    return troupe_request(self, "jobs", &options, TROUPE_TYPE_TEXT, "", 0, TIMEOUT_MS,
-                          ask_after_survey, NULL);
+    return troupe_request(self, "jobs", &options, TROUPE_TYPE_TEXT, "", 0, TIMEOUT_MS, ask_after_survey, NULL);
 }
 
 static void an_ask_after_a_request_for_many_answers_has_one_result(void)

@@ -25,8 +25,7 @@ static troupe_err_t handle(const troupe_entry_t *entry, void *context)
 
 static void run(troupe_node_t *node, void *user TRP_UNUSED)
 {
-    while (troupe_consumer_run(node, &work.options, PATIENCE_MS, handle, NULL) == TROUPE_ETIMEOUT &&
-           !stage.is_over) {
+    while (troupe_consumer_run(node, &work.options, PATIENCE_MS, handle, NULL) == TROUPE_ETIMEOUT && !stage.is_over) {
     }
 }
 
@@ -48,16 +47,15 @@ static void start_workers(uint32_t len)
 static void show(const troupe_job_result_t *result, void *text)
 {
     const troupe_text_t rest = result->value != NULL ? result->value->bytes : result->error;
-    (void)snprintf(text, SHOWN_SIZE, "%s:%.*s", troupe_job_state_name(result->state),
-                   (int)rest.size, rest.data);
+    (void)snprintf(text, SHOWN_SIZE, "%s:%.*s", troupe_job_state_name(result->state), (int)rest.size, rest.data);
 }
 
 static const char *result_of(uint64_t seq, uint32_t timeout_ms)
 {
     static char text[SHOWN_SIZE];
     text[0] = '\0';
-    const troupe_err_t err = troupe_job_wait(
-        stage_node(OTHER_GUEST), &(troupe_job_t){TOPIC, "work", seq}, timeout_ms, show, text);
+    const troupe_err_t err =
+        troupe_job_wait(stage_node(OTHER_GUEST), &(troupe_job_t){TOPIC, "work", seq}, timeout_ms, show, text);
     CHECK((err == TROUPE_OK) == (strncmp(text, "done", 4) == 0));
     return text;
 }
@@ -70,13 +68,9 @@ static void count_row(void *len, size_t index TRP_UNUSED, const troupe_store_row
 static uint64_t stored_len(void)
 {
     const troupe_store_query_t query = {
-        TROUPE_STORE_CELLS,
-        {.shard = TRP_STORE_RESULTS_SHARD, .key = TROUPE_TEXT(TOPIC)},
-        UINT32_MAX,
-        UINT32_MAX};
+        TROUPE_STORE_CELLS, {.shard = TRP_STORE_RESULTS_SHARD, .key = TROUPE_TEXT(TOPIC)}, UINT32_MAX, UINT32_MAX};
     uint64_t len = 0;
-    REQUIRE_OK(
-        troupe_sim_store(stage.sim)->read(troupe_sim_store(stage.sim), &query, 1, count_row, &len));
+    REQUIRE_OK(troupe_sim_store(stage.sim)->read(troupe_sim_store(stage.sim), &query, 1, count_row, &len));
     return len;
 }
 
@@ -142,10 +136,9 @@ static void waiters_get_every_value_through_moves_and_crashes(void)
 {
     begin(with_results);
     troupe_sim_destroy(&stage.sim);
-    REQUIRE_OK(
-        troupe_sim_create(TROUPE_WITH(sim, .seed = check_seed(), .nodes = 4, .has_store = true,
-                                      .configure = configure_servers, .on_create = work_on_create),
-                          &stage.sim));
+    REQUIRE_OK(troupe_sim_create(TROUPE_WITH(sim, .seed = check_seed(), .nodes = 4, .has_store = true,
+                                             .configure = configure_servers, .on_create = work_on_create),
+                                 &stage.sim));
     REQUIRE_OK(troupe_sim_start_all(stage.sim));
     work_add((job_t){.ms = 700}, WAITED_LEN);
     waited_len = 0;
@@ -223,11 +216,9 @@ static void results_go_with_their_consumer_or_topic(void)
         start_workers(1);
         CHECK(strncmp(result_of(seq, PATIENCE_MS), "done:", 5) == 0);
         REQUIRE_OK(troupe_sim_stop(stage.sim, GUEST));
-        REQUIRE_OK(round == 1
-                       ? troupe_consumer_delete(stage_node(SERVER), TOPIC, "work", PATIENCE_MS)
-                       : troupe_durable_delete(stage_node(SERVER), TOPIC, PATIENCE_MS));
-        REQUIRE_OK(troupe_consumer_seek(stage_node(SERVER), TOPIC, "work", TROUPE_DURABLE_END,
-                                        PATIENCE_MS));
+        REQUIRE_OK(round == 1 ? troupe_consumer_delete(stage_node(SERVER), TOPIC, "work", PATIENCE_MS)
+                              : troupe_durable_delete(stage_node(SERVER), TOPIC, PATIENCE_MS));
+        REQUIRE_OK(troupe_consumer_seek(stage_node(SERVER), TOPIC, "work", TROUPE_DURABLE_END, PATIENCE_MS));
         CHECK_EQ_STR(result_of(seq, 0), "unknown:");
         stage_sleep(5000);
         CHECK_EQ_U64(stored_len(), 0);
@@ -248,13 +239,11 @@ static void the_largest_values_arrive_and_a_larger_one_fails_its_job(void)
     value_size = TROUPE_JOB_RESULT_SIZE_MAX;
     work_add((job_t){0}, 8);
     start_workers(1);
-    CHECK_OK(troupe_job_wait(stage_node(SERVER), &(troupe_job_t){TOPIC, "work", 8}, PATIENCE_MS,
-                             note_size, &size));
+    CHECK_OK(troupe_job_wait(stage_node(SERVER), &(troupe_job_t){TOPIC, "work", 8}, PATIENCE_MS, note_size, &size));
     CHECK_EQ_U64(size, value_size);
     value_size++;
-    CHECK_EQ_STR(
-        result_of(work_add((job_t){0}, 1), PATIENCE_MS),
-        "dead:the result is too large: it may have 1 MiB, and no more than its type allows");
+    CHECK_EQ_STR(result_of(work_add((job_t){0}, 1), PATIENCE_MS),
+                 "dead:the result is too large: it may have 1 MiB, and no more than its type allows");
     CHECK_EQ_U64(work.begun, 9);
     stage_end();
 }
@@ -279,8 +268,8 @@ static void a_value_waits_for_room_in_a_full_store(void)
 static troupe_lease_t leases[5];
 static char awaited[SHOWN_SIZE];
 
-static troupe_err_t actor_on_wake(troupe_actor_t *self, void *state TRP_UNUSED,
-                                  const troupe_reply_t *reply TRP_UNUSED, void *context TRP_UNUSED)
+static troupe_err_t actor_on_wake(troupe_actor_t *self, void *state TRP_UNUSED, const troupe_reply_t *reply TRP_UNUSED,
+                                  void *context TRP_UNUSED)
 {
     CHECK_OK(troupe_consumer_set_result(self, TROUPE_TYPE_TEXT, "held", 4));
     troupe_release(self);
@@ -295,58 +284,49 @@ static troupe_err_t actor_on_entry(const troupe_entry_t *entry, void *self)
     }
     if (entry->seq == 2) {
         const troupe_header_t header = {TROUPE_TEXT("unit"), TROUPE_TEXT("kg")};
-        return troupe_entry_set_result_with(
-            entry, (troupe_header_list_t){&header, 1},
-            &(troupe_message_t){.type = TROUPE_TYPE_TEXT, .body = "7", .size = 1});
+        return troupe_entry_set_result_with(entry, (troupe_header_list_t){&header, 1},
+                                            &(troupe_message_t){.type = TROUPE_TYPE_TEXT, .body = "7", .size = 1});
     }
     CHECK_OK(troupe_entry_keep(entry, &leases[entry->seq]));
-    return entry->seq == 3 ? troupe_consumer_tell_with(self, &work.options, leases[3],
-                                                       TROUPE_TYPE_TEXT, "told", 4)
+    return entry->seq == 3 ? troupe_consumer_tell_with(self, &work.options, leases[3], TROUPE_TYPE_TEXT, "told", 4)
                            : TROUPE_OK;
 }
 
-static troupe_err_t actor_init(troupe_actor_t *self, void *state TRP_UNUSED,
-                               const void *args TRP_UNUSED)
+static troupe_err_t actor_init(troupe_actor_t *self, void *state TRP_UNUSED, const void *args TRP_UNUSED)
 {
     CHECK_ERR(troupe_consumer_set_result(self, TROUPE_TYPE_TEXT, "", 0), TROUPE_EPERM);
     return troupe_consumer_spawn(self, &work.options, NULL);
 }
 
-static troupe_err_t actor_receive(troupe_actor_t *self, void *state TRP_UNUSED,
-                                  const troupe_message_t *message)
+static troupe_err_t actor_receive(troupe_actor_t *self, void *state TRP_UNUSED, const troupe_message_t *message)
 {
     (void)troupe_consumer_receive(self, message, actor_on_entry, self);
     return TROUPE_OK;
 }
 
-static troupe_err_t asker_on_reply(troupe_actor_t *self, void *state TRP_UNUSED,
-                                   const troupe_reply_t *reply, void *context TRP_UNUSED)
+static troupe_err_t asker_on_reply(troupe_actor_t *self, void *state TRP_UNUSED, const troupe_reply_t *reply,
+                                   void *context TRP_UNUSED)
 {
     CHECK_OK(reply->error);
     CHECK_OK(troupe_job_read(troupe_actor_node(self), &reply->message, show, awaited));
     return TROUPE_OK;
 }
 
-static troupe_err_t asker_init(troupe_actor_t *self, void *state TRP_UNUSED,
-                               const void *args TRP_UNUSED)
+static troupe_err_t asker_init(troupe_actor_t *self, void *state TRP_UNUSED, const void *args TRP_UNUSED)
 {
-    return troupe_job_ask(self, &(troupe_job_t){TOPIC, "work", 1}, PATIENCE_MS, asker_on_reply,
-                          NULL);
+    return troupe_job_ask(self, &(troupe_job_t){TOPIC, "work", 1}, PATIENCE_MS, asker_on_reply, NULL);
 }
 
 static void check_unit(const troupe_job_result_t *result, void *context TRP_UNUSED)
 {
     troupe_text_t unit;
-    CHECK(troupe_entry_header(result->value, "unit", &unit) &&
-          troupe_text_equal(unit, troupe_text_from("kg")));
+    CHECK(troupe_entry_header(result->value, "unit", &unit) && troupe_text_equal(unit, troupe_text_from("kg")));
 }
 
 static void actors_leases_and_inboxes_give_and_get_results(void)
 {
-    static const troupe_behavior_t actor = {
-        .size = sizeof(actor), .init = actor_init, .receive = actor_receive};
-    static const troupe_behavior_t asker = {
-        .size = sizeof(asker), .init = asker_init, .receive = actor_receive};
+    static const troupe_behavior_t actor = {.size = sizeof(actor), .init = actor_init, .receive = actor_receive};
+    static const troupe_behavior_t asker = {.size = sizeof(asker), .init = asker_init, .receive = actor_receive};
     troupe_letter_t *letter = NULL;
     begin(with_results);
     work_add((job_t){0}, 4);
@@ -358,15 +338,14 @@ static void actors_leases_and_inboxes_give_and_get_results(void)
     CHECK_EQ_STR(result_of(3, PATIENCE_MS), "done:told");
     stage_sleep(1000);
     CHECK_EQ_STR(awaited, "done:held");
-    CHECK_OK(troupe_consumer_settle_with(
-        stage_node(GUEST), &work.options, leases[4], (troupe_header_list_t){0},
-        &(troupe_message_t){.type = TROUPE_TYPE_TEXT, .body = "late", .size = 4}, PATIENCE_MS));
+    CHECK_OK(troupe_consumer_settle_with(stage_node(GUEST), &work.options, leases[4], (troupe_header_list_t){0},
+                                         &(troupe_message_t){.type = TROUPE_TYPE_TEXT, .body = "late", .size = 4},
+                                         PATIENCE_MS));
     CHECK_EQ_STR(result_of(4, 0), "done:late");
     troupe_inbox_t *inbox = stage_inbox(OTHER_GUEST, NULL);
     REQUIRE_OK(troupe_inbox_job_ask_begin(inbox, &(troupe_job_t){TOPIC, "work", 2}, 0, NULL));
     REQUIRE_OK(troupe_inbox_receive(inbox, PATIENCE_MS, &letter));
-    CHECK_OK(
-        troupe_job_read(stage_node(OTHER_GUEST), troupe_letter_message(letter), check_unit, NULL));
+    CHECK_OK(troupe_job_read(stage_node(OTHER_GUEST), troupe_letter_message(letter), check_unit, NULL));
     troupe_letter_free(&letter);
     stage_end();
 }

@@ -57,8 +57,7 @@ static void configure_seeds_file(uint32_t index, troupe_node_options_t *options,
 static void a_guest_that_is_away_soon_finds_a_new_server_in_its_seeds_file(void)
 {
     stage = (struct stage){0};
-    REQUIRE_OK(troupe_sim_create(TROUPE_WITH(sim, .nodes = 3, .configure = configure_seeds_file),
-                                 &stage.sim));
+    REQUIRE_OK(troupe_sim_create(TROUPE_WITH(sim, .nodes = 3, .configure = configure_seeds_file), &stage.sim));
     REQUIRE_OK(troupe_sim_write_file(stage.sim, 0, "seeds", "10.0.0.2:7000\n"));
     REQUIRE_OK(troupe_sim_start_all(stage.sim));
     stage_sleep(3000);
@@ -91,8 +90,7 @@ static void subscriptions_patterns_and_groups_come_back(void)
     stage_end();
 }
 
-static troupe_err_t registered_init(troupe_actor_t *self, void *state TRP_UNUSED,
-                                    const void *args TRP_UNUSED)
+static troupe_err_t registered_init(troupe_actor_t *self, void *state TRP_UNUSED, const void *args TRP_UNUSED)
 {
     return troupe_put(self, TROUPE_WITH(subscribe, .no_ack = true));
 }
@@ -104,8 +102,7 @@ static troupe_err_t registered_receive(troupe_actor_t *self TRP_UNUSED, void *st
     return TROUPE_OK;
 }
 
-static troupe_err_t sender_init(troupe_actor_t *self, void *state TRP_UNUSED,
-                                const void *args TRP_UNUSED)
+static troupe_err_t sender_init(troupe_actor_t *self, void *state TRP_UNUSED, const void *args TRP_UNUSED)
 {
     return troupe_send(self, "/user/desk", NULL, EMPTY);
 }
@@ -146,15 +143,12 @@ static void a_publish_that_has_waited_finds_the_subscriptions_of_slow_guests(voi
     stage_end();
 }
 
-static troupe_err_t reader_init(troupe_actor_t *self, void *state TRP_UNUSED,
-                                const void *args TRP_UNUSED)
+static troupe_err_t reader_init(troupe_actor_t *self, void *state TRP_UNUSED, const void *args TRP_UNUSED)
 {
-    return troupe_history_subscribe(self, troupe_text_from("price"),
-                                    TROUPE_WITH(history, .last = 1), NULL);
+    return troupe_history_subscribe(self, troupe_text_from("price"), TROUPE_WITH(history, .last = 1), NULL);
 }
 
-static troupe_err_t reader_receive(troupe_actor_t *self, void *state TRP_UNUSED,
-                                   const troupe_message_t *message)
+static troupe_err_t reader_receive(troupe_actor_t *self, void *state TRP_UNUSED, const troupe_message_t *message)
 {
     troupe_history_event_t event;
     REQUIRE(troupe_history_read(self, message, &event));
@@ -170,16 +164,15 @@ static void set_price(size_t value)
 {
     troupe_port_t *port = NULL;
     REQUIRE_OK(troupe_port_open(stage_node(0), &port));
-    CHECK_OK(troupe_port_history_append(port, "price", &(troupe_history_retention_t){0},
-                                        TROUPE_TYPE_BLOB, zeros, value, 1000));
+    CHECK_OK(troupe_port_history_append(port, "price", &(troupe_history_retention_t){0}, TROUPE_TYPE_BLOB, zeros, value,
+                                        1000));
     troupe_port_close(&port);
     stage_sleep(100);
 }
 
 static void a_reader_of_a_history_catches_up_without_a_further_entry(void)
 {
-    static const troupe_behavior_t reader = {
-        .size = sizeof(reader), .init = reader_init, .receive = reader_receive};
+    static const troupe_behavior_t reader = {.size = sizeof(reader), .init = reader_init, .receive = reader_receive};
     begin(1);
     set_price(1);
     (void)stage_spawn(scene.guest, &reader, NULL);
@@ -205,32 +198,27 @@ static void a_reader_of_a_history_catches_up_without_a_further_entry(void)
 
 /* ---- routers --------------------------------------------------------------------------------- */
 
-static troupe_err_t owner_init(troupe_actor_t *self, void *state TRP_UNUSED,
-                               const void *args TRP_UNUSED)
+static troupe_err_t owner_init(troupe_actor_t *self, void *state TRP_UNUSED, const void *args TRP_UNUSED)
 {
     TROUPE_TRY(troupe_outage_subscribe(troupe_actor_node(self), troupe_self(self)));
-    return troupe_router_spawn(self,
-                               TROUPE_WITH(router, .route = TROUPE_ROUTE_ROUND_ROBIN,
-                                           .routees = scene.counters, .routees_len = 1),
-                               &program.child);
+    return troupe_router_spawn(
+        self, TROUPE_WITH(router, .route = TROUPE_ROUTE_ROUND_ROBIN, .routees = scene.counters, .routees_len = 1),
+        &program.child);
 }
 
-static troupe_err_t owner_receive(troupe_actor_t *self, void *state TRP_UNUSED,
-                                  const troupe_message_t *message)
+static troupe_err_t owner_receive(troupe_actor_t *self, void *state TRP_UNUSED, const troupe_message_t *message)
 {
     troupe_outage_t outage;
     if (!troupe_outage_read(troupe_actor_node(self), message, &outage)) {
         return troupe_router_add(self, program.child, scene.counters[2]);
     }
-    return program.refills && outage.has_rejoined
-               ? troupe_router_add(self, program.child, scene.counters[0])
-               : TROUPE_OK;
+    return program.refills && outage.has_rejoined ? troupe_router_add(self, program.child, scene.counters[0])
+                                                  : TROUPE_OK;
 }
 
 static void a_router_takes_back_its_routee_even_if_its_owner_adds_it_too(void)
 {
-    static const troupe_behavior_t owner = {
-        .size = sizeof(owner), .init = owner_init, .receive = owner_receive};
+    static const troupe_behavior_t owner = {.size = sizeof(owner), .init = owner_init, .receive = owner_receive};
     begin(1);
     (void)stage_spawn(scene.guest, &owner, NULL);
     stage_sleep(100);
@@ -246,8 +234,7 @@ static void a_router_takes_back_its_routee_even_if_its_owner_adds_it_too(void)
 
 static void a_router_takes_back_no_routee_whose_node_has_crashed(void)
 {
-    static const troupe_behavior_t owner = {
-        .size = sizeof(owner), .init = owner_init, .receive = owner_receive};
+    static const troupe_behavior_t owner = {.size = sizeof(owner), .init = owner_init, .receive = owner_receive};
     begin(3);
     const troupe_ref_t ref = stage_spawn(scene.guest, &owner, NULL);
     stage_sleep(100);
@@ -264,20 +251,17 @@ static void a_router_takes_back_no_routee_whose_node_has_crashed(void)
     stage_end();
 }
 
-static troupe_err_t foreman_init(troupe_actor_t *self, void *state TRP_UNUSED,
-                                 const void *args TRP_UNUSED)
+static troupe_err_t foreman_init(troupe_actor_t *self, void *state TRP_UNUSED, const void *args TRP_UNUSED)
 {
     return troupe_router_spawn(self,
                                TROUPE_WITH(router, .route = TROUPE_ROUTE_ROUND_ROBIN,
-                                           .routees = &scene.counters[scene.guest],
-                                           .routees_len = 1),
+                                           .routees = &scene.counters[scene.guest], .routees_len = 1),
                                &program.child);
 }
 
 static void a_servers_router_takes_back_a_guests_actor_and_the_guest_warns_of_the_watch(void)
 {
-    static const troupe_behavior_t foreman = {
-        .size = sizeof(foreman), .init = foreman_init, .receive = owner_receive};
+    static const troupe_behavior_t foreman = {.size = sizeof(foreman), .init = foreman_init, .receive = owner_receive};
     begin(1);
     (void)stage_spawn(0, &foreman, NULL);
     stage_sleep(100);
@@ -304,13 +288,11 @@ static troupe_err_t mirror_echo(troupe_actor_t *self TRP_UNUSED, void *state, tr
 
 static troupe_ref_t serve(uint32_t node, troupe_instances_t instances)
 {
-    static const troupe_behavior_t behavior = {.size = sizeof(behavior),
-                                               .state_size = sizeof(int64_t)};
+    static const troupe_behavior_t behavior = {.size = sizeof(behavior), .state_size = sizeof(int64_t)};
     static const load_mirror_methods_t methods = {.echo = mirror_echo};
     const troupe_servant_t servant = load_mirror_servant(&methods, &behavior);
     troupe_ref_t ref;
-    REQUIRE_OK(
-        troupe_serve(stage_node(node), &servant, TROUPE_WITH(serve, .instances = instances), &ref));
+    REQUIRE_OK(troupe_serve(stage_node(node), &servant, TROUPE_WITH(serve, .instances = instances), &ref));
     stage_sleep(1000);
     return ref;
 }
@@ -318,10 +300,9 @@ static troupe_ref_t serve(uint32_t node, troupe_instances_t instances)
 static troupe_proxy_t *open_proxy(uint32_t node, troupe_ref_t servant)
 {
     troupe_proxy_t *proxy = NULL;
-    REQUIRE_OK(troupe_proxy_open(stage_node(node),
-                                 TROUPE_WITH(proxy, .service = &load_mirror_service,
-                                             .servant = servant, .timeout_ms = 60000),
-                                 &proxy));
+    REQUIRE_OK(troupe_proxy_open(
+        stage_node(node), TROUPE_WITH(proxy, .service = &load_mirror_service, .servant = servant, .timeout_ms = 60000),
+        &proxy));
     return proxy;
 }
 
@@ -330,8 +311,7 @@ static int64_t call(troupe_proxy_t *proxy, int64_t value)
 {
     troupe_result_t result = {0};
     const troupe_err_t err = load_mirror_echo(proxy, &(load_number_t){value}, NULL, &result);
-    const int64_t answer =
-        err == TROUPE_OK ? load_mirror_echo_result(&result)->value : -(int64_t)err;
+    const int64_t answer = err == TROUPE_OK ? load_mirror_echo_result(&result)->value : -(int64_t)err;
     troupe_result_free(&result);
     return answer;
 }
@@ -385,8 +365,7 @@ static void a_kind_finds_its_entities_on_a_new_server(void)
     troupe_inbox_t *inbox = stage_inbox(scene.guest, NULL);
     for (uint32_t round = 0; round < 2; round++) {
         TRP_CLEANUP(troupe_letter_free) troupe_letter_t *reply = NULL;
-        REQUIRE_OK(troupe_kind_offer(stage_node(0),
-                                     TROUPE_WITH(kind, .name = "echo", .behavior = &echo), NULL));
+        REQUIRE_OK(troupe_kind_offer(stage_node(0), TROUPE_WITH(kind, .name = "echo", .behavior = &echo), NULL));
         CHECK_OK(troupe_inbox_entity_ask(inbox, troupe_entity(kind, "a"), EMPTY, 20000, &reply));
         (void)scene_outlive(SERVERS_RESTART);
     }
@@ -401,8 +380,8 @@ static troupe_err_t note_entry(const troupe_entry_t *entry, void *context TRP_UN
     return TROUPE_OK;
 }
 
-static troupe_err_t shop_on_stored(troupe_actor_t *self TRP_UNUSED, void *state TRP_UNUSED,
-                                   const troupe_reply_t *reply, void *context TRP_UNUSED)
+static troupe_err_t shop_on_stored(troupe_actor_t *self TRP_UNUSED, void *state TRP_UNUSED, const troupe_reply_t *reply,
+                                   void *context TRP_UNUSED)
 {
     program.stored += reply->error == TROUPE_OK;
     program.failed += reply->error == TROUPE_ESTOPPED;
@@ -410,26 +389,22 @@ static troupe_err_t shop_on_stored(troupe_actor_t *self TRP_UNUSED, void *state 
 }
 
 /* It both appends and consumes. */
-static troupe_err_t shop_init(troupe_actor_t *self, void *state TRP_UNUSED,
-                              const void *args TRP_UNUSED)
+static troupe_err_t shop_init(troupe_actor_t *self, void *state TRP_UNUSED, const void *args TRP_UNUSED)
 {
-    TROUPE_TRY(troupe_consumer_spawn(self, TROUPE_WITH(consumer, .topic = "orders", .name = "ship"),
-                                     NULL));
+    TROUPE_TRY(troupe_consumer_spawn(self, TROUPE_WITH(consumer, .topic = "orders", .name = "ship"), NULL));
     return troupe_producer_spawn(self, "orders", &program.child);
 }
 
-static troupe_err_t shop_receive(troupe_actor_t *self, void *state TRP_UNUSED,
-                                 const troupe_message_t *message)
+static troupe_err_t shop_receive(troupe_actor_t *self, void *state TRP_UNUSED, const troupe_message_t *message)
 {
     if (troupe_consumer_receive(self, message, note_entry, NULL)) {
         return TROUPE_OK;
     }
-    return troupe_producer_ask(self, program.child, TROUPE_TYPE_BLOB, zeros, message->size,
-                               2 * HOUR_MS, shop_on_stored, NULL);
+    return troupe_producer_ask(self, program.child, TROUPE_TYPE_BLOB, zeros, message->size, 2 * HOUR_MS, shop_on_stored,
+                               NULL);
 }
 
-static const troupe_behavior_t shop = {
-    .size = sizeof(shop), .init = shop_init, .receive = shop_receive};
+static const troupe_behavior_t shop = {.size = sizeof(shop), .init = shop_init, .receive = shop_receive};
 
 /* The next entry is stored, but its answer is lost. */
 static void lose_answers(void)
@@ -481,12 +456,10 @@ static void a_threads_producer_works_again_once_it_has_reported_its_loss(void)
     REQUIRE_OK(troupe_producer_open(stage_node(scene.guest), "orders", 0, &producer));
     CHECK_OK(troupe_producer_publish(producer, TROUPE_TYPE_BLOB, zeros, 1, 20000, NULL));
     lose_answers();
-    CHECK_ERR(troupe_producer_publish(producer, TROUPE_TYPE_BLOB, zeros, 2, 100, NULL),
-              TROUPE_ETIMEOUT);
+    CHECK_ERR(troupe_producer_publish(producer, TROUPE_TYPE_BLOB, zeros, 2, 100, NULL), TROUPE_ETIMEOUT);
     CHECK_OK(troupe_producer_send(producer, TROUPE_TYPE_BLOB, zeros, 3, 100));
     stay_away_for_long();
-    CHECK_ERR(troupe_producer_publish(producer, TROUPE_TYPE_BLOB, zeros, 4, 20000, NULL),
-              TROUPE_ESTOPPED);
+    CHECK_ERR(troupe_producer_publish(producer, TROUPE_TYPE_BLOB, zeros, 4, 20000, NULL), TROUPE_ESTOPPED);
     CHECK_ERR(troupe_producer_flush(producer, 1000, NULL), TROUPE_ESTOPPED);
     CHECK_OK(troupe_producer_publish(producer, TROUPE_TYPE_BLOB, zeros, 5, 20000, &seq));
     CHECK_EQ_U64(seq, 3);

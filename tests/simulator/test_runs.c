@@ -67,9 +67,8 @@ static troupe_err_t sender_init(troupe_actor_t *self, void *state, const void *a
             CHECK_OK(troupe_publish_name(self, name, (size_t)size, sender.type, body, sender.size));
             continue;
         }
-        CHECK_OK(troupe_ref_is_none(sender.to)
-                     ? troupe_publish(self, topic, sender.type, body, sender.size)
-                     : troupe_tell(self, sender.to, sender.type, body, sender.size));
+        CHECK_OK(troupe_ref_is_none(sender.to) ? troupe_publish(self, topic, sender.type, body, sender.size)
+                                               : troupe_tell(self, sender.to, sender.type, body, sender.size));
     }
     return TROUPE_OK;
 }
@@ -80,14 +79,12 @@ static troupe_err_t receiver_init(troupe_actor_t *self, void *state, const void 
     const troupe_subscribe_options_t options = {
         .size = sizeof(options), .no_ack = true, .with_topic = receiver->with_topic};
     if (receiver->pattern != NULL) {
-        return troupe_subscribe_pattern(self, receiver->pattern, strlen(receiver->pattern),
-                                        &options);
+        return troupe_subscribe_pattern(self, receiver->pattern, strlen(receiver->pattern), &options);
     }
     return receiver->subscribes ? troupe_subscribe(self, topic_of(self), &options) : TROUPE_OK;
 }
 
-static troupe_err_t receiver_receive(troupe_actor_t *self, void *state,
-                                     const troupe_message_t *message)
+static troupe_err_t receiver_receive(troupe_actor_t *self, void *state, const troupe_message_t *message)
 {
     receiver_t *receiver = *(receiver_t **)state;
     uint8_t body[BODY_MAX];
@@ -167,8 +164,7 @@ static uint64_t send_all(void)
         sender.names[i] = pubsub.names;
     }
     CHECK_EQ_U64(stats.user.in_flight, 0);
-    CHECK_EQ_U64(stats.user.made + stats.user.received,
-                 stats.user.taken + stats.user.handed_over + dropped);
+    CHECK_EQ_U64(stats.user.made + stats.user.received, stats.user.taken + stats.user.handed_over + dropped);
     troupe_sim_destroy(&sim);
     return dropped;
 }

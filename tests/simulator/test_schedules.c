@@ -17,8 +17,7 @@ static void begin(void)
     caller = GUEST;
 }
 
-static troupe_err_t try_set(troupe_schedule_options_t options, uint64_t *ret_next_ms,
-                            troupe_problem_t *ret_problem)
+static troupe_err_t try_set(troupe_schedule_options_t options, uint64_t *ret_next_ms, troupe_problem_t *ret_problem)
 {
     options.size = sizeof(options);
     options.topic = TOPIC;
@@ -79,16 +78,15 @@ static void each_due_time_appends_once_through_moves_and_crashes(void)
 {
     const troupe_schedule_options_t options = {.name = "tick", .cron = "* * * * *"};
     stage = (struct stage){.memory = 256 * MIB};
-    REQUIRE_OK(troupe_sim_create(TROUPE_WITH(sim, .seed = check_seed(), .nodes = 3,
-                                             .has_store = true, .configure = configure_servers),
-                                 &stage.sim));
+    REQUIRE_OK(troupe_sim_create(
+        TROUPE_WITH(sim, .seed = check_seed(), .nodes = 3, .has_store = true, .configure = configure_servers),
+        &stage.sim));
     REQUIRE_OK(troupe_sim_start_all(stage.sim));
     caller = 0;
     const uint64_t first_ms = set(options);
     stage_sleep(MINUTE_MS);
     (void)read_entries();
-    const uint64_t wall_ms =
-        set((troupe_schedule_options_t){.name = "clock", .delay_ms = HOUR_MS}) - HOUR_MS;
+    const uint64_t wall_ms = set((troupe_schedule_options_t){.name = "clock", .delay_ms = HOUR_MS}) - HOUR_MS;
     const uint64_t second_ms = work_now_ms() + first_ms + 2 * MINUTE_MS - wall_ms;
     for (uint32_t i = 0; i < 12; i++) {
         stage_sleep(second_ms + i * MINUTE_MS + 2 * (uint64_t)i - 8 - work_now_ms());
@@ -125,17 +123,12 @@ static void missed_times_append_once_together_and_the_period_keeps_its_phase(voi
 static void setting_again_changes_nothing_and_other_times_replace(void)
 {
     begin();
-    const uint64_t first_ms =
-        set((troupe_schedule_options_t){.name = "a", .every_ms = 10000, .body = "1"});
-    const uint64_t once_ms =
-        set((troupe_schedule_options_t){.name = "b", .delay_ms = 15000, .body = "o"});
+    const uint64_t first_ms = set((troupe_schedule_options_t){.name = "a", .every_ms = 10000, .body = "1"});
+    const uint64_t once_ms = set((troupe_schedule_options_t){.name = "b", .delay_ms = 15000, .body = "o"});
     stage_sleep(5000);
-    CHECK_EQ_U64(set((troupe_schedule_options_t){.name = "a", .every_ms = 10000, .body = "1"}),
-                 first_ms);
-    CHECK_EQ_U64(set((troupe_schedule_options_t){.name = "b", .delay_ms = 15000, .body = "o"}),
-                 once_ms);
-    CHECK_EQ_U64(set((troupe_schedule_options_t){.name = "a", .every_ms = 10000, .body = "2"}),
-                 first_ms);
+    CHECK_EQ_U64(set((troupe_schedule_options_t){.name = "a", .every_ms = 10000, .body = "1"}), first_ms);
+    CHECK_EQ_U64(set((troupe_schedule_options_t){.name = "b", .delay_ms = 15000, .body = "o"}), once_ms);
+    CHECK_EQ_U64(set((troupe_schedule_options_t){.name = "a", .every_ms = 10000, .body = "2"}), first_ms);
     CHECK_EQ_U64(listed_len(), 2);
     stage_sleep(17000);
     CHECK_EQ_STR(read_entries(), "2o2");
@@ -155,8 +148,7 @@ static void setting_again_changes_nothing_and_other_times_replace(void)
 static void a_time_runs_once_however_late_a_worker_sets_it_again(void)
 {
     begin();
-    const uint64_t at_ms =
-        set((troupe_schedule_options_t){.name = "a", .delay_ms = 10000, .body = "d"});
+    const uint64_t at_ms = set((troupe_schedule_options_t){.name = "a", .delay_ms = 10000, .body = "d"});
     const troupe_schedule_options_t options = {.name = "a", .at_ms = at_ms, .body = "t"};
     CHECK_EQ_U64(set(options), at_ms);
     for (uint32_t i = 0; i < 3; i++) {
@@ -171,8 +163,7 @@ static void many_schedules_are_listed_and_served_and_go_with_their_topic(void)
 {
     begin();
     caller = SERVER;
-    const uint64_t at_ms =
-        set((troupe_schedule_options_t){.name = "later", .every_ms = 5 * MINUTE_MS}) - MINUTE_MS;
+    const uint64_t at_ms = set((troupe_schedule_options_t){.name = "later", .every_ms = 5 * MINUTE_MS}) - MINUTE_MS;
     for (uint32_t i = 0; i < 1200; i++) {
         char name[16];
         (void)snprintf(name, sizeof(name), "%u", i * 7919 % 1200);
@@ -194,14 +185,13 @@ static void wrong_options_are_named(void)
     static const struct {
         troupe_schedule_options_t options;
         const char *text;
-    } examples[] = {
-        {{.every_ms = 1}, "a name"},
-        {{.name = "a"}, "exactly one"},
-        {{.name = "a", .every_ms = 1, .cron = "@daily"}, "exactly one"},
-        {{.name = "a", .every_ms = 1, .zone = "UTC"}, "zone is only for"},
-        {{.name = "a", .delay_ms = TROUPE_ENTRY_DELAY_MAX_MS + 1}, "366 days"},
-        {{.name = "a", .cron = "0 25 * * *"}, "hour is \"25\""},
-        {{.name = "a", .cron = "@daily", .zone = "Mars/Olympus"}, "zone \"Mars/Olympus\""}};
+    } examples[] = {{{.every_ms = 1}, "a name"},
+                    {{.name = "a"}, "exactly one"},
+                    {{.name = "a", .every_ms = 1, .cron = "@daily"}, "exactly one"},
+                    {{.name = "a", .every_ms = 1, .zone = "UTC"}, "zone is only for"},
+                    {{.name = "a", .delay_ms = TROUPE_ENTRY_DELAY_MAX_MS + 1}, "366 days"},
+                    {{.name = "a", .cron = "0 25 * * *"}, "hour is \"25\""},
+                    {{.name = "a", .cron = "@daily", .zone = "Mars/Olympus"}, "zone \"Mars/Olympus\""}};
     begin();
     for (size_t i = 0; i < TRP_ARRAY_LEN(examples); i++) {
         troupe_problem_t problem;

@@ -11,8 +11,7 @@
 static uint32_t arrived;
 static uint32_t hold_ms;
 
-static troupe_err_t archive(troupe_actor_t *self, void *state TRP_UNUSED,
-                            const troupe_message_t *message TRP_UNUSED)
+static troupe_err_t archive(troupe_actor_t *self, void *state TRP_UNUSED, const troupe_message_t *message TRP_UNUSED)
 {
     return arrived++ == 0 ? troupe_hold(self, hold_ms) : TROUPE_OK;
 }
@@ -24,11 +23,11 @@ static troupe_err_t send_and_stop(uint32_t sender, uint32_t mailbox_len_max)
     troupe_ref_t to;
     arrived = 0;
     stage_begin(2, 0);
-    REQUIRE_OK(troupe_node_spawn(stage_node(0), &archiver,
-                                 TROUPE_WITH(spawn, .mailbox_len_max = mailbox_len_max), &to));
+    REQUIRE_OK(
+        troupe_node_spawn(stage_node(0), &archiver, TROUPE_WITH(spawn, .mailbox_len_max = mailbox_len_max), &to));
     for (uint32_t i = 0; i < ROWS; i++) {
-        REQUIRE_OK(troupe_port_tell(stage.ports[sender], to, troupe_ref_none(), TROUPE_TYPE_BYTES,
-                                    zeros, ROW_SIZE, 60000));
+        REQUIRE_OK(
+            troupe_port_tell(stage.ports[sender], to, troupe_ref_none(), TROUPE_TYPE_BYTES, zeros, ROW_SIZE, 60000));
         stage_sleep(i % 50 == 0 ? 50 : 0);
     }
     stage_sleep(hold_ms);

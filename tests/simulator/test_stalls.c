@@ -23,8 +23,7 @@ static void flood(uint32_t topics)
         const char name = (char)('A' + i % topics);
         troupe_topic_t topic;
         REQUIRE_OK(troupe_topic_open(stage_node(0), &name, 1, NULL, &topic));
-        REQUIRE_OK(troupe_port_publish_with(stage.ports[0], topic, &options, TROUPE_TYPE_BLOB,
-                                            zeros, SIZE, 60000));
+        REQUIRE_OK(troupe_port_publish_with(stage.ports[0], topic, &options, TROUPE_TYPE_BLOB, zeros, SIZE, 60000));
     }
 }
 
@@ -61,8 +60,7 @@ static void hung_threads_leave_memory_for_the_others(void)
     check_hung_threads(24, false);
 }
 
-static troupe_err_t reader_init(troupe_actor_t *self, void *state TRP_UNUSED,
-                                const void *args TRP_UNUSED)
+static troupe_err_t reader_init(troupe_actor_t *self, void *state TRP_UNUSED, const void *args TRP_UNUSED)
 {
     return stage_subscribe(self, "rows");
 }
@@ -75,8 +73,7 @@ static troupe_err_t reader_receive(troupe_actor_t *self TRP_UNUSED, void *state 
 
 static void a_killed_subscriber_does_not_pause_its_topic(void)
 {
-    static const troupe_behavior_t reader = {sizeof(reader), .init = reader_init,
-                                             .receive = reader_receive};
+    static const troupe_behavior_t reader = {sizeof(reader), .init = reader_init, .receive = reader_receive};
     stage_begin(3, 256 * MIB);
     (void)stage_spawn(2, &reader, NULL);
     stage_sleep(1000);

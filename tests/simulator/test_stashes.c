@@ -20,8 +20,7 @@ static struct run {
 static troupe_err_t limiter_tick(troupe_actor_t *self);
 
 static troupe_err_t limiter_on_sleep(troupe_actor_t *self, void *state TRP_UNUSED,
-                                     const troupe_reply_t *reply TRP_UNUSED,
-                                     void *context TRP_UNUSED)
+                                     const troupe_reply_t *reply TRP_UNUSED, void *context TRP_UNUSED)
 {
     return limiter_tick(self);
 }
@@ -32,14 +31,13 @@ static troupe_err_t limiter_job(void *context TRP_UNUSED)
     return TROUPE_OK;
 }
 
-static troupe_err_t limiter_on_job(troupe_actor_t *self, void *state TRP_UNUSED,
-                                   troupe_err_t err TRP_UNUSED, void *context TRP_UNUSED)
+static troupe_err_t limiter_on_job(troupe_actor_t *self, void *state TRP_UNUSED, troupe_err_t err TRP_UNUSED,
+                                   void *context TRP_UNUSED)
 {
     return self != NULL ? limiter_tick(self) : TROUPE_OK;
 }
 
-static troupe_err_t wake_up_later(troupe_actor_t *self, void *state TRP_UNUSED,
-                                  const void *args TRP_UNUSED)
+static troupe_err_t wake_up_later(troupe_actor_t *self, void *state TRP_UNUSED, const void *args TRP_UNUSED)
 {
     switch (run.wake_up) {
     case BY_PERIODIC_TIMER:
@@ -70,8 +68,7 @@ static troupe_err_t pass_or_stash(troupe_actor_t *self)
     return TROUPE_OK;
 }
 
-static troupe_err_t limiter_receive(troupe_actor_t *self, void *state TRP_UNUSED,
-                                    const troupe_message_t *message)
+static troupe_err_t limiter_receive(troupe_actor_t *self, void *state TRP_UNUSED, const troupe_message_t *message)
 {
     return message->size == 0 ? limiter_tick(self) : pass_or_stash(self);
 }
@@ -93,9 +90,8 @@ static void a_rate_limiter_keeps_its_back_pressure(void)
     static const troupe_behavior_t limiter = {
         .size = sizeof(limiter), .init = wake_up_later, .receive = limiter_receive};
     static const struct run runs[] = {
-        {BY_PERIODIC_TIMER, .period_ms = 1000}, {BY_PERIODIC_TIMER, .period_ms = 5000},
-        {BY_TIMER, .period_ms = 2000},          {BY_SLEEP, .period_ms = 1000},
-        {BY_OFFLOAD, .period_ms = 1000},
+        {BY_PERIODIC_TIMER, .period_ms = 1000}, {BY_PERIODIC_TIMER, .period_ms = 5000}, {BY_TIMER, .period_ms = 2000},
+        {BY_SLEEP, .period_ms = 1000},          {BY_OFFLOAD, .period_ms = 1000},
     };
     for (size_t i = 0; i < TRP_ARRAY_LEN(runs); i++) {
         run = runs[i];
@@ -111,8 +107,7 @@ static void a_rate_limiter_keeps_its_back_pressure(void)
 }
 
 /* Ignores its timer, and waits for a message of one byte. */
-static troupe_err_t collector_receive(troupe_actor_t *self, void *state TRP_UNUSED,
-                                      const troupe_message_t *message)
+static troupe_err_t collector_receive(troupe_actor_t *self, void *state TRP_UNUSED, const troupe_message_t *message)
 {
     if (message->size == 1) {
         run.allowed = RECORDS;

@@ -84,11 +84,9 @@ static troupe_err_t list_page(uint32_t node, const char *kind, const char *prefi
 {
     TRP_CLEANUP(troupe_letter_free) troupe_letter_t *page = NULL;
     const uint32_t before = listing.rows;
-    TROUPE_TRY(
-        troupe_inbox_states_ask(scene.inboxes[node], kind,
-                                TROUPE_WITH(states, .prefix = prefix, .after = listing.cursor,
-                                            .len = len, .timeout_ms = PATIENCE_MS),
-                                &page));
+    TROUPE_TRY(troupe_inbox_states_ask(
+        scene.inboxes[node], kind,
+        TROUPE_WITH(states, .prefix = prefix, .after = listing.cursor, .len = len, .timeout_ms = PATIENCE_MS), &page));
     TROUPE_TRY(take_page(troupe_sim_node(scene.sim, node), troupe_letter_message(page)));
     CHECK(listing.rows - before <= (len != 0 ? len : 256));
     return TROUPE_OK;
@@ -145,8 +143,8 @@ static void every_node_gets_each_row_once_and_starts_no_entity(void)
 
 static troupe_err_t ask_next(troupe_actor_t *self);
 
-static troupe_err_t on_page(troupe_actor_t *self, void *state TRP_UNUSED,
-                            const troupe_reply_t *reply, void *context TRP_UNUSED)
+static troupe_err_t on_page(troupe_actor_t *self, void *state TRP_UNUSED, const troupe_reply_t *reply,
+                            void *context TRP_UNUSED)
 {
     REQUIRE_OK(reply->error);
     CHECK_OK(take_page(troupe_actor_node(self), &reply->message));
@@ -155,12 +153,10 @@ static troupe_err_t on_page(troupe_actor_t *self, void *state TRP_UNUSED,
 
 static troupe_err_t ask_next(troupe_actor_t *self)
 {
-    return troupe_states_ask(self, KIND, TROUPE_WITH(states, .after = listing.cursor), on_page,
-                             NULL);
+    return troupe_states_ask(self, KIND, TROUPE_WITH(states, .after = listing.cursor), on_page, NULL);
 }
 
-static troupe_err_t lister_init(troupe_actor_t *self, void *state TRP_UNUSED,
-                                const void *args TRP_UNUSED)
+static troupe_err_t lister_init(troupe_actor_t *self, void *state TRP_UNUSED, const void *args TRP_UNUSED)
 {
     return ask_next(self);
 }
@@ -263,8 +259,7 @@ static void many_listings_hold_up_no_write(void)
 
 static void mistakes_are_errors_and_no_empty_pages(void)
 {
-    static const char *const cursors[] = {"ann", "000000000000000", "0000000000000000z1",
-                                          "ffffffffffffffff"};
+    static const char *const cursors[] = {"ann", "000000000000000", "0000000000000000z1", "ffffffffffffffff"};
     char long_prefix[TROUPE_ENTITY_KEY_SIZE_MAX + 2] = "";
     memset(long_prefix, 'x', sizeof(long_prefix) - 1);
     begin(true, false);

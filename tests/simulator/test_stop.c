@@ -69,17 +69,14 @@ static troupe_err_t job_done(troupe_actor_t *self, void *state, troupe_err_t res
     if (self == NULL || result != TROUPE_OK) {
         return TROUPE_OK;
     }
-    return world.style == OFFLOADS_FOR_EVER ? troupe_offload(self, job_work, job_done, context)
-                                            : worker_answer(self);
+    return world.style == OFFLOADS_FOR_EVER ? troupe_offload(self, job_work, job_done, context) : worker_answer(self);
 }
 
-static troupe_err_t worker_on_reply(troupe_actor_t *self, void *state, const troupe_reply_t *reply,
-                                    void *context)
+static troupe_err_t worker_on_reply(troupe_actor_t *self, void *state, const troupe_reply_t *reply, void *context)
 {
     (void)state;
     if (world.style == POLLS) {
-        return troupe_ask(self, world.backend, TROUPE_TYPE_BYTES, "", 0, 5000, worker_on_reply,
-                          context);
+        return troupe_ask(self, world.backend, TROUPE_TYPE_BYTES, "", 0, 5000, worker_on_reply, context);
     }
     return reply->error == TROUPE_OK ? worker_answer(self) : TROUPE_OK;
 }
@@ -93,8 +90,7 @@ static troupe_err_t worker_init(troupe_actor_t *self, void *state, const void *a
     return world.style == POLLS ? worker_on_reply(self, state, NULL, NULL) : TROUPE_OK;
 }
 
-static troupe_err_t worker_receive(troupe_actor_t *self, void *state,
-                                   const troupe_message_t *message)
+static troupe_err_t worker_receive(troupe_actor_t *self, void *state, const troupe_message_t *message)
 {
     (void)state;
     if (message->type.id == TROUPE_TYPE_BYTES.id) { /* The timer of declared work. */
@@ -107,8 +103,7 @@ static troupe_err_t worker_receive(troupe_actor_t *self, void *state,
     }
     world.askers[world.begun++] = message->sender;
     if (world.style == ASKS) {
-        return troupe_ask(self, world.backend, TROUPE_TYPE_TEXT, "", 0, PATIENCE_MS,
-                          worker_on_reply, NULL);
+        return troupe_ask(self, world.backend, TROUPE_TYPE_TEXT, "", 0, PATIENCE_MS, worker_on_reply, NULL);
     }
     if (world.style == DECLARES) {
         CHECK_OK(troupe_node_work_begin(troupe_actor_node(self)));
@@ -117,8 +112,7 @@ static troupe_err_t worker_receive(troupe_actor_t *self, void *state,
     if (world.style == OFFLOADS_AND_HOLDS || world.style == HOLDS_FOR_EVER) {
         CHECK_OK(troupe_hold(self, UINT32_MAX));
     }
-    return world.style == HOLDS_FOR_EVER ? TROUPE_OK
-                                         : troupe_offload(self, job_work, job_done, NULL);
+    return world.style == HOLDS_FOR_EVER ? TROUPE_OK : troupe_offload(self, job_work, job_done, NULL);
 }
 
 static void worker_stop(troupe_actor_t *self, void *state, troupe_err_t reason)
@@ -127,30 +121,25 @@ static void worker_stop(troupe_actor_t *self, void *state, troupe_err_t reason)
     (void)reason;
     world.stopped_at_ms = troupe_sim_now_ms(world.sim);
     if (world.style == SAYS_BYE) {
-        world.accepted +=
-            troupe_publish_name(self, "news", 4, TROUPE_TYPE_TEXT, "bye", 3) == TROUPE_OK;
-        world.accepted +=
-            troupe_tell(self, world.askers[0], TROUPE_TYPE_TEXT, "bye", 3) == TROUPE_OK;
+        world.accepted += troupe_publish_name(self, "news", 4, TROUPE_TYPE_TEXT, "bye", 3) == TROUPE_OK;
+        world.accepted += troupe_tell(self, world.askers[0], TROUPE_TYPE_TEXT, "bye", 3) == TROUPE_OK;
     }
 }
 
 /* Answers one job after the other, and no poll. */
-static troupe_err_t backend_receive(troupe_actor_t *self, void *state,
-                                    const troupe_message_t *message)
+static troupe_err_t backend_receive(troupe_actor_t *self, void *state, const troupe_message_t *message)
 {
     (void)state;
     if (message->type.id == TROUPE_TYPE_TEXT.id) {
         world.asked++;
-        return troupe_timer_once(self, world.asked, (uint64_t)world.asked * world.job_ms,
-                                 TROUPE_TYPE_BYTES, &message->sender, sizeof(message->sender));
+        return troupe_timer_once(self, world.asked, (uint64_t)world.asked * world.job_ms, TROUPE_TYPE_BYTES,
+                                 &message->sender, sizeof(message->sender));
     }
-    return message->size == 0
-               ? TROUPE_OK
-               : troupe_tell(self, *(const troupe_ref_t *)message->body, TROUPE_TYPE_TEXT, "", 0);
+    return message->size == 0 ? TROUPE_OK
+                              : troupe_tell(self, *(const troupe_ref_t *)message->body, TROUPE_TYPE_TEXT, "", 0);
 }
 
-static troupe_err_t client_on_reply(troupe_actor_t *self, void *state, const troupe_reply_t *reply,
-                                    void *context)
+static troupe_err_t client_on_reply(troupe_actor_t *self, void *state, const troupe_reply_t *reply, void *context)
 {
     (void)self;
     (void)state;
@@ -164,8 +153,7 @@ static troupe_err_t client_init(troupe_actor_t *self, void *state, const void *a
     (void)state;
     (void)args;
     for (uint32_t i = 0; i < JOBS; i++) {
-        CHECK_OK(troupe_ask(self, world.worker, TROUPE_TYPE_TEXT, "", 0, PATIENCE_MS,
-                            client_on_reply, NULL));
+        CHECK_OK(troupe_ask(self, world.worker, TROUPE_TYPE_TEXT, "", 0, PATIENCE_MS, client_on_reply, NULL));
     }
     return TROUPE_OK;
 }
@@ -173,14 +161,12 @@ static troupe_err_t client_init(troupe_actor_t *self, void *state, const void *a
 static const troupe_behavior_t worker = {
     .size = sizeof(worker), .init = worker_init, .receive = worker_receive, .stop = worker_stop};
 static const troupe_behavior_t backend = {.size = sizeof(backend), .receive = backend_receive};
-static const troupe_behavior_t client = {
-    .size = sizeof(client), .init = client_init, .receive = backend_receive};
+static const troupe_behavior_t client = {.size = sizeof(client), .init = client_init, .receive = backend_receive};
 
 static bool reader_handle(const troupe_letter_t *letter, void *inbox)
 {
     troupe_sim_sleep(world.sim, world.job_ms);
-    CHECK_OK(troupe_inbox_tell(inbox, troupe_letter_message(letter)->sender, TROUPE_TYPE_TEXT, "ok",
-                               2, 1000));
+    CHECK_OK(troupe_inbox_tell(inbox, troupe_letter_message(letter)->sender, TROUPE_TYPE_TEXT, "ok", 2, 1000));
     return true;
 }
 
@@ -194,8 +180,7 @@ static void run_reader(troupe_node_t *node, void *user)
     if (world.style == RUNS) {
         CHECK_ERR(troupe_inbox_run(inbox, PATIENCE_MS, reader_handle, inbox), TROUPE_ESTOPPED);
     }
-    while (world.style == RECEIVES &&
-           troupe_inbox_receive(inbox, PATIENCE_MS, &letter) == TROUPE_OK) {
+    while (world.style == RECEIVES && troupe_inbox_receive(inbox, PATIENCE_MS, &letter) == TROUPE_OK) {
         (void)reader_handle(letter, inbox);
         troupe_letter_free(&letter);
     }
@@ -205,8 +190,7 @@ static void run_reader(troupe_node_t *node, void *user)
     troupe_inbox_close(&inbox);
 }
 
-static void on_state(troupe_node_t *node, troupe_node_state_t state, troupe_err_t reason,
-                     void *user)
+static void on_state(troupe_node_t *node, troupe_node_state_t state, troupe_err_t reason, void *user)
 {
     (void)node;
     (void)user;
@@ -259,8 +243,7 @@ static void run_leave(troupe_node_t *node, void *user)
     troupe_member_t self;
     CHECK_OK(troupe_node_leave(node));
     while (troupe_node_state(node) < TROUPE_NODE_LEFT) {
-        if (troupe_cluster_member(node, troupe_node_uid(node), &self) == TROUPE_OK &&
-            self.state == TROUPE_MEMBER_UP) {
+        if (troupe_cluster_member(node, troupe_node_uid(node), &self) == TROUPE_OK && self.state == TROUPE_MEMBER_UP) {
             world.took_ms = troupe_sim_now_ms(world.sim) - begin_ms;
         }
         troupe_sim_sleep(world.sim, 1);
@@ -405,8 +388,7 @@ static void run_publisher(troupe_node_t *node, void *user)
         troupe_sim_sleep(world.sim, 1);
         err = world.accepted % 2 == 0
                   ? troupe_port_publish(port, "news", TROUPE_TYPE_TEXT, "n", 1, 1000)
-                  : troupe_port_tell(port, world.askers[0], troupe_ref_none(), TROUPE_TYPE_TEXT,
-                                     "n", 1, 1000);
+                  : troupe_port_tell(port, world.askers[0], troupe_ref_none(), TROUPE_TYPE_TEXT, "n", 1, 1000);
         world.accepted += err == TROUPE_OK ? 1 : 0;
     }
     CHECK_ERR(err, TROUPE_ESTOPPED);
@@ -434,8 +416,7 @@ static const char file[5000000];
 
 static troupe_type_t file_type(uint32_t index)
 {
-    const troupe_type_options_t options = {
-        .size = sizeof(options), .name = "file", .size_max = sizeof(file)};
+    const troupe_type_options_t options = {.size = sizeof(options), .name = "file", .size_max = sizeof(file)};
     troupe_type_t type;
     REQUIRE_OK(troupe_type_register(troupe_sim_node(world.sim, index), &options, &type));
     return type;
@@ -450,8 +431,7 @@ typedef struct transfer {
 } transfer_t;
 
 /* Sends a file for each text, and counts files. Its timer keeps the node from ever being idle. */
-static troupe_err_t carrier_receive(troupe_actor_t *self, void *state,
-                                    const troupe_message_t *message)
+static troupe_err_t carrier_receive(troupe_actor_t *self, void *state, const troupe_message_t *message)
 {
     (void)state;
     if (message->type.id != TROUPE_TYPE_TEXT.id) {
@@ -472,15 +452,13 @@ static void check_transfer(void (*run)(troupe_node_t *node, void *user), const t
     start(OFFLOADS, 0);
     (void)file_type(1 - from);
     REQUIRE_OK(troupe_sim_probe(world.sim, from, &probe));
-    REQUIRE_OK(
-        troupe_node_spawn(troupe_sim_node(world.sim, 1 - from), &carrier, NULL, &world.backend));
+    REQUIRE_OK(troupe_node_spawn(troupe_sim_node(world.sim, 1 - from), &carrier, NULL, &world.backend));
     REQUIRE_OK(troupe_node_spawn(troupe_sim_node(world.sim, from), &carrier, NULL, &sender));
     REQUIRE_OK(troupe_node_spawn(troupe_sim_node(world.sim, from), &carrier, NULL, &ticker));
     CHECK_OK(troupe_probe_tell(probe, ticker, TROUPE_TYPE_BYTES, "", 0));
     CHECK_OK(transfer->takes_s == 0
                  ? troupe_sim_cut(world.sim, from, 1 - from, true)
-                 : troupe_sim_bandwidth(world.sim, from, 1 - from,
-                                        transfer->len * transfer->size / transfer->takes_s));
+                 : troupe_sim_bandwidth(world.sim, from, 1 - from, transfer->len * transfer->size / transfer->takes_s));
     for (uint32_t i = 0; i < transfer->len; i++) {
         CHECK_OK(troupe_probe_tell(probe, sender, TROUPE_TYPE_TEXT, transfer, sizeof(*transfer)));
     }
@@ -509,15 +487,13 @@ static void bytes_on_a_slow_link_arrive_or_the_result_says_so(void)
 
 #define PUBLISHES 10u
 
-static troupe_err_t subscriber_init(troupe_actor_t *self, void *state TRP_UNUSED,
-                                    const void *args TRP_UNUSED)
+static troupe_err_t subscriber_init(troupe_actor_t *self, void *state TRP_UNUSED, const void *args TRP_UNUSED)
 {
     return troupe_subscribe_pattern(self, "jobs.*", strlen("jobs.*"), NULL);
 }
 
 /* A text makes it drain its subscription. */
-static troupe_err_t subscriber_receive(troupe_actor_t *self, void *state TRP_UNUSED,
-                                       const troupe_message_t *message)
+static troupe_err_t subscriber_receive(troupe_actor_t *self, void *state TRP_UNUSED, const troupe_message_t *message)
 {
     const troupe_subscribe_options_t drain = {.size = sizeof(drain), .drain = true};
     if (message->type.id == TROUPE_TYPE_TEXT.id) {

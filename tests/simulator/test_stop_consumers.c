@@ -49,8 +49,7 @@ static troupe_err_t handle(const troupe_entry_t *entry, void *node)
 
 static void consume(troupe_node_t *node, void *user TRP_UNUSED)
 {
-    const troupe_consumer_options_t options = {sizeof(options), "orders", "shipping",
-                                               .batch_len = scene.batch_len};
+    const troupe_consumer_options_t options = {sizeof(options), "orders", "shipping", .batch_len = scene.batch_len};
     scene.run_result = troupe_consumer_run(node, &options, 40000, handle, node);
 }
 
@@ -59,8 +58,8 @@ static void begin(struct consumers_scene given)
     troupe_producer_t *producer = NULL;
     scene = given;
     stage = (struct stage){.memory = 256 * MIB};
-    REQUIRE_OK(troupe_sim_create(
-        TROUPE_WITH(sim, .nodes = NODES, .has_store = true, .configure = configure), &stage.sim));
+    REQUIRE_OK(
+        troupe_sim_create(TROUPE_WITH(sim, .nodes = NODES, .has_store = true, .configure = configure), &stage.sim));
     REQUIRE_OK(troupe_sim_start_all(stage.sim));
     REQUIRE_OK(troupe_port_open(stage_node(GUEST), &stage.ports[GUEST]));
     REQUIRE_OK(troupe_producer_open(stage_node(SERVER), "orders", 0, &producer));
@@ -154,14 +153,12 @@ static troupe_err_t stage_receive(troupe_actor_t *self, void *state TRP_UNUSED,
     return troupe_sleep(self, 1500, on_slept, NULL);
 }
 
-static void stage_stop(troupe_actor_t *self TRP_UNUSED, void *state TRP_UNUSED,
-                       troupe_err_t reason TRP_UNUSED)
+static void stage_stop(troupe_actor_t *self TRP_UNUSED, void *state TRP_UNUSED, troupe_err_t reason TRP_UNUSED)
 {
     stage_sleep(scene.stop_callback_ms);
 }
 
-static const troupe_behavior_t next_stage = {sizeof(next_stage), .receive = stage_receive,
-                                             .stop = stage_stop};
+static const troupe_behavior_t next_stage = {sizeof(next_stage), .receive = stage_receive, .stop = stage_stop};
 
 static void a_stop_finishes_the_work_that_the_job_passes_on(void)
 {

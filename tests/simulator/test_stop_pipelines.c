@@ -55,8 +55,7 @@ static troupe_err_t tell_large_rows(troupe_actor_t *self, troupe_ref_t to, uint3
     return TROUPE_OK;
 }
 
-static troupe_err_t stage_receive(troupe_actor_t *self, void *state,
-                                  const troupe_message_t *message)
+static troupe_err_t stage_receive(troupe_actor_t *self, void *state, const troupe_message_t *message)
 {
     (void)message;
     const pipeline_t *plan = &world.plan;
@@ -77,8 +76,7 @@ static troupe_err_t stage_receive(troupe_actor_t *self, void *state,
         CHECK_OK(troupe_tell(self, world.refs[0], TROUPE_TYPE_BYTES, "", 0));
     }
     for (uint32_t i = 0; i < (index == 0 ? plan->rows : 1); i++) {
-        CHECK_OK(
-            troupe_tell(self, world.refs[(index + 1) % plan->stages], TROUPE_TYPE_BYTES, "", 0));
+        CHECK_OK(troupe_tell(self, world.refs[(index + 1) % plan->stages], TROUPE_TYPE_BYTES, "", 0));
     }
     return TROUPE_OK;
 }
@@ -99,10 +97,8 @@ static void configure(uint32_t index, troupe_node_options_t *options, void *user
 
 static troupe_err_t run_and_stop(pipeline_t plan, uint32_t dispatchers, uint32_t timeout_ms)
 {
-    static const troupe_behavior_t stage = {.size = sizeof(stage),
-                                            .state_size = sizeof(uint32_t),
-                                            .init = stage_init,
-                                            .receive = stage_receive};
+    static const troupe_behavior_t stage = {
+        .size = sizeof(stage), .state_size = sizeof(uint32_t), .init = stage_init, .receive = stage_receive};
     troupe_sim_options_t options = TROUPE_SIM_OPTIONS_INIT;
     options.configure = configure;
     options.user = &dispatchers;
@@ -112,21 +108,17 @@ static troupe_err_t run_and_stop(pipeline_t plan, uint32_t dispatchers, uint32_t
     REQUIRE_OK(troupe_sim_create(&options, &world.sim));
     REQUIRE_OK(troupe_sim_start_all(world.sim));
     troupe_node_t *node = troupe_sim_node(world.sim, 0);
-    const troupe_type_options_t type = {
-        .size = sizeof(type), .name = "row", .size_max = LARGE_ROW_SIZE};
+    const troupe_type_options_t type = {.size = sizeof(type), .name = "row", .size_max = LARGE_ROW_SIZE};
     REQUIRE_OK(troupe_type_register(node, &type, &world.large_row));
     for (uint32_t i = plan.stages; i-- > 0;) {
-        const troupe_spawn_options_t spawn = {.size = sizeof(spawn),
-                                              .args = &i,
-                                              .args_size = sizeof(i),
-                                              .place = TROUPE_PLACE(i % dispatchers)};
+        const troupe_spawn_options_t spawn = {
+            .size = sizeof(spawn), .args = &i, .args_size = sizeof(i), .place = TROUPE_PLACE(i % dispatchers)};
         REQUIRE_OK(troupe_node_spawn(node, &stage, &spawn, &world.refs[i]));
     }
     troupe_port_t *port = NULL;
     REQUIRE_OK(troupe_port_open(node, &port));
     for (uint32_t i = 0; i < plan.files; i++) {
-        CHECK_OK(troupe_port_tell(port, world.refs[0], (troupe_ref_t){0}, TROUPE_TYPE_BYTES, "", 0,
-                                  1000));
+        CHECK_OK(troupe_port_tell(port, world.refs[0], (troupe_ref_t){0}, TROUPE_TYPE_BYTES, "", 0, 1000));
     }
     troupe_port_close(&port);
     troupe_sim_sleep(world.sim, (uint64_t)plan.tick_ms * 20);
@@ -214,8 +206,7 @@ static void a_loop_without_an_end_fails_the_stop_at_its_timeout(void)
         {.stages = 2, .files = 1, .rows = 1, .rows_per_ms = 4, .is_scanner = true},
     };
     for (size_t i = 0; i < sizeof(plans) / sizeof(plans[0]); i++) {
-        CHECK_ERR(run_and_stop(plans[i], 2, i % 2 == 0 ? 10000 : TROUPE_STOP_DEFAULT),
-                  TROUPE_ETIMEOUT);
+        CHECK_ERR(run_and_stop(plans[i], 2, i % 2 == 0 ? 10000 : TROUPE_STOP_DEFAULT), TROUPE_ETIMEOUT);
         CHECK(world.has_given_up);
         CHECK_LE_U64(world.stop_ms, 10000);
     }
@@ -223,8 +214,7 @@ static void a_loop_without_an_end_fails_the_stop_at_its_timeout(void)
 
 static void a_stop_without_a_chosen_timeout_goes_on_while_its_backlog_shrinks(void)
 {
-    const pipeline_t plan = {
-        .stages = 2, .files = 300, .rows = 1, .stage_ms = 200, .rows_per_ms = 1};
+    const pipeline_t plan = {.stages = 2, .files = 300, .rows = 1, .stage_ms = 200, .rows_per_ms = 1};
     CHECK_ERR(run_and_stop(plan, 2, 10000), TROUPE_ETIMEOUT);
     CHECK_OK(run_and_stop(plan, 2, TROUPE_STOP_DEFAULT));
     CHECK_EQ_U64(world.stored, plan.files);
@@ -232,24 +222,21 @@ static void a_stop_without_a_chosen_timeout_goes_on_while_its_backlog_shrinks(vo
 
 static void it_goes_on_if_each_callback_takes_most_of_its_time(void)
 {
-    const pipeline_t plan = {
-        .stages = 2, .files = 4, .rows = 1, .stage_ms = 6000, .rows_per_ms = 1};
+    const pipeline_t plan = {.stages = 2, .files = 4, .rows = 1, .stage_ms = 6000, .rows_per_ms = 1};
     CHECK_OK(run_and_stop(plan, 2, TROUPE_STOP_DEFAULT));
     CHECK_EQ_U64(world.stored, plan.files);
 }
 
 static void it_also_goes_on_while_a_stage_makes_more_than_it_takes(void)
 {
-    const pipeline_t plan = {
-        .stages = 3, .files = 100, .rows = 3, .stage_ms = 200, .rows_per_ms = 1};
+    const pipeline_t plan = {.stages = 3, .files = 100, .rows = 3, .stage_ms = 200, .rows_per_ms = 1};
     CHECK_OK(run_and_stop(plan, 2, TROUPE_STOP_DEFAULT));
     CHECK_EQ_U64(world.stored, plan.files * plan.rows);
 }
 
 static void endless_work_need_not_be_proved_twice(void)
 {
-    const pipeline_t plan = {
-        .stages = 2, .tick_ms = 100, .rows = 1, .stage_ms = 500, .rows_per_ms = 1};
+    const pipeline_t plan = {.stages = 2, .tick_ms = 100, .rows = 1, .stage_ms = 500, .rows_per_ms = 1};
     CHECK_OK(run_and_stop(plan, 1, 10000));
 }
 

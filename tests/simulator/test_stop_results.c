@@ -127,8 +127,7 @@ static void a_large_body_that_has_not_begun_to_travel_counts_once(void)
     stage_end();
 }
 
-static void note_left(troupe_node_t *node TRP_UNUSED, troupe_node_state_t state,
-                      troupe_err_t reason, void *user)
+static void note_left(troupe_node_t *node TRP_UNUSED, troupe_node_state_t state, troupe_err_t reason, void *user)
 {
     if (state == TROUPE_NODE_LEFT) {
         *(troupe_err_t *)user = reason;
@@ -211,8 +210,7 @@ static void that_holds_from_the_moment_at_which_the_peer_is_down(void)
 static void a_stop_waits_for_a_paused_peer(void)
 {
     const troupe_ref_t to = begin_with_a_counter();
-    stage_sleep(
-        600000); /* In time, a quick ping shows that the peer is near. Its queue then stalls sooner. */
+    stage_sleep(600000); /* In time, a quick ping shows that the peer is near. Its queue then stalls sooner. */
     pause_target(3000);
     tell_all(to, 20000);
     CHECK_OK(stop());
@@ -222,8 +220,7 @@ static void a_stop_waits_for_a_paused_peer(void)
 
 /* ---- a backlog ------------------------------------------------------------------------------- */
 
-static troupe_err_t subscriber_init(troupe_actor_t *self, void *state TRP_UNUSED,
-                                    const void *args TRP_UNUSED)
+static troupe_err_t subscriber_init(troupe_actor_t *self, void *state TRP_UNUSED, const void *args TRP_UNUSED)
 {
     return stage_subscribe(self, "rows");
 }
@@ -235,8 +232,7 @@ static troupe_err_t subscriber_receive(troupe_actor_t *self, void *state TRP_UNU
     if (scene.work_every != 0 && scene.got % scene.work_every == 0) {
         stage_sleep(1);
     }
-    const bool pauses = scene.got == scene.pause_at ||
-                        (scene.pause_every != 0 && scene.got % scene.pause_every == 0);
+    const bool pauses = scene.got == scene.pause_at || (scene.pause_every != 0 && scene.got % scene.pause_every == 0);
     return pauses ? troupe_hold(self, scene.pause_ms) : TROUPE_OK;
 }
 
@@ -260,14 +256,12 @@ static void feed(troupe_node_t *node TRP_UNUSED, void *user TRP_UNUSED)
  * must be OK exactly if nothing is lost. */
 static troupe_err_t feed_and_stop(struct results_scene given, uint32_t feed_ms)
 {
-    static const troupe_behavior_t healthy = {sizeof(healthy), .init = subscriber_init,
-                                              .receive = ignore};
+    static const troupe_behavior_t healthy = {sizeof(healthy), .init = subscriber_init, .receive = ignore};
     static const troupe_behavior_t subscriber = {sizeof(subscriber), .init = subscriber_init,
                                                  .receive = subscriber_receive};
     begin(given);
     (void)stage_spawn(TARGET, &healthy, NULL);
-    REQUIRE_OK(
-        troupe_node_spawn(stage_node(OWN), &subscriber, TROUPE_WITH(spawn, .group = "own"), NULL));
+    REQUIRE_OK(troupe_node_spawn(stage_node(OWN), &subscriber, TROUPE_WITH(spawn, .group = "own"), NULL));
     stage_sleep(1000);
     scene.is_fed = true;
     REQUIRE_OK(troupe_sim_thread(stage.sim, SOURCE, feed, NULL));
@@ -291,8 +285,7 @@ static void mail_that_outlasts_the_step_work_fails_the_stop_only_if_it_is_lost(v
 /* Passes each letter on to the counter, after 100 ms. */
 static void pass_on(troupe_node_t *node TRP_UNUSED, void *to)
 {
-    for (troupe_letter_t *letter = NULL;
-         troupe_inbox_receive(stage.inboxes[0], 60000, &letter) == TROUPE_OK;
+    for (troupe_letter_t *letter = NULL; troupe_inbox_receive(stage.inboxes[0], 60000, &letter) == TROUPE_OK;
          troupe_letter_free(&letter)) {
         stage_sleep(100);
         (void)!stage_tell(OWN, *(const troupe_ref_t *)to, 1);
@@ -314,8 +307,7 @@ static void the_work_of_a_thread_that_outlasts_the_step_work_fails_the_stop(void
     to = begin_with_a_counter();
     const troupe_ref_t inbox = troupe_inbox_ref(stage_inbox(OWN, NULL));
     troupe_ref_t actor;
-    REQUIRE_OK(
-        troupe_node_spawn(stage_node(OWN), &slow, TROUPE_WITH(spawn, .group = "own"), &actor));
+    REQUIRE_OK(troupe_node_spawn(stage_node(OWN), &slow, TROUPE_WITH(spawn, .group = "own"), &actor));
     for (uint32_t i = 0; i < 86; i++) {
         REQUIRE_OK(i < 82 ? stage_tell(OWN, inbox, 1) : TROUPE_OK);
         REQUIRE_OK(stage_tell(OWN, actor, 1));
@@ -328,27 +320,22 @@ static void the_work_of_a_thread_that_outlasts_the_step_work_fails_the_stop(void
 
 static void a_bulk_load_leaves_a_backlog_that_a_stop_can_finish(void)
 {
-    CHECK_OK(feed_and_stop((struct results_scene){.per_ms = 50,
-                                                  .work_every = 2,
-                                                  .pause_at = 1,
-                                                  .pause_ms = 3000,
-                                                  .stop_ms = TROUPE_STOP_DEFAULT},
-                           8000));
     CHECK_OK(feed_and_stop(
         (struct results_scene){
-            .per_ms = 50, .pause_every = 1000, .pause_ms = 2000, .stop_ms = TROUPE_STOP_DEFAULT},
+            .per_ms = 50, .work_every = 2, .pause_at = 1, .pause_ms = 3000, .stop_ms = TROUPE_STOP_DEFAULT},
+        8000));
+    CHECK_OK(feed_and_stop(
+        (struct results_scene){.per_ms = 50, .pause_every = 1000, .pause_ms = 2000, .stop_ms = TROUPE_STOP_DEFAULT},
         20000));
 }
 
 /* ---- warnings -------------------------------------------------------------------------------- */
 
-static troupe_err_t import_row(troupe_actor_t *self, void *state TRP_UNUSED,
-                               const troupe_message_t *message TRP_UNUSED)
+static troupe_err_t import_row(troupe_actor_t *self, void *state TRP_UNUSED, const troupe_message_t *message TRP_UNUSED)
 {
     stage_sleep(10);
     scene.got++;
-    return scene.is_fed ? troupe_tell(self, troupe_self(self), TROUPE_TYPE_BYTES, "", 0)
-                        : TROUPE_OK;
+    return scene.is_fed ? troupe_tell(self, troupe_self(self), TROUPE_TYPE_BYTES, "", 0) : TROUPE_OK;
 }
 
 static void a_stop_names_the_busy_actor_that_it_gives_up(void)
@@ -376,16 +363,15 @@ static troupe_err_t answer_slowly(troupe_actor_t *self, void *state TRP_UNUSED,
     return troupe_reply(self, TROUPE_TYPE_BYTES, "", 0);
 }
 
-static troupe_err_t ask_again(troupe_actor_t *self, void *state TRP_UNUSED,
-                              const troupe_reply_t *reply TRP_UNUSED, void *kind)
+static troupe_err_t ask_again(troupe_actor_t *self, void *state TRP_UNUSED, const troupe_reply_t *reply TRP_UNUSED,
+                              void *kind)
 {
-    return scene.is_fed ? troupe_entity_ask(self, troupe_entity(kind, "ann"), TROUPE_TYPE_BYTES, "",
-                                            0, 1000, ask_again, kind)
-                        : TROUPE_OK;
+    return scene.is_fed
+               ? troupe_entity_ask(self, troupe_entity(kind, "ann"), TROUPE_TYPE_BYTES, "", 0, 1000, ask_again, kind)
+               : TROUPE_OK;
 }
 
-static troupe_err_t begin_asking(troupe_actor_t *self, void *state,
-                                 const troupe_message_t *message TRP_UNUSED)
+static troupe_err_t begin_asking(troupe_actor_t *self, void *state, const troupe_message_t *message TRP_UNUSED)
 {
     troupe_kind_t *kind = NULL;
     TROUPE_TRY(troupe_kind_open(stage_node(SOURCE), "order", &kind));
@@ -397,8 +383,7 @@ static void a_stop_does_not_warn_of_an_entity_that_others_keep_busy(void)
     static const troupe_behavior_t order = {sizeof(order), .receive = answer_slowly};
     static const troupe_behavior_t client = {sizeof(client), .receive = begin_asking};
     begin((struct results_scene){.is_fed = true});
-    REQUIRE_OK(troupe_kind_offer(stage_node(OWN),
-                                 TROUPE_WITH(kind, .name = "order", .behavior = &order), NULL));
+    REQUIRE_OK(troupe_kind_offer(stage_node(OWN), TROUPE_WITH(kind, .name = "order", .behavior = &order), NULL));
     const troupe_ref_t asker = stage_spawn(SOURCE, &client, "client");
     for (uint32_t i = 0; i < ASKS; i++) {
         REQUIRE_OK(stage_tell(SOURCE, asker, 1));
@@ -417,12 +402,10 @@ static troupe_inbox_t **read_jobs(uint32_t len)
     troupe_topic_t topic;
     begin((struct results_scene){0});
     troupe_inbox_t *inbox = stage_inbox(OWN, NULL);
-    REQUIRE_OK(troupe_inbox_subscribe(inbox, "jobs",
-                                      TROUPE_WITH(subscribe, .group = "workers", .cluster = true)));
+    REQUIRE_OK(troupe_inbox_subscribe(inbox, "jobs", TROUPE_WITH(subscribe, .group = "workers", .cluster = true)));
     REQUIRE_OK(troupe_topic_open(stage_node(SOURCE), "jobs", strlen("jobs"), NULL, &topic));
     for (uint32_t i = 0; i < TELLS; i++) {
-        REQUIRE_OK(troupe_port_publish_with(stage.ports[SOURCE], topic,
-                                            TROUPE_WITH(publish, .to = TROUPE_TO_GROUPS),
+        REQUIRE_OK(troupe_port_publish_with(stage.ports[SOURCE], topic, TROUPE_WITH(publish, .to = TROUPE_TO_GROUPS),
                                             TROUPE_TYPE_BYTES, "", 0, 1000));
     }
     stage_sleep(500);
@@ -471,8 +454,7 @@ static void ask_in_vain(troupe_inbox_t *inbox, troupe_inbox_t *answer_to, troupe
 {
     for (uint32_t i = 0; i < ASKS; i++) {
         REQUIRE_OK(troupe_inbox_ask_begin(
-            inbox, to,
-            TROUPE_WITH(ask, .timeout_ms = 600000, .answer_to = troupe_inbox_ref(answer_to)),
+            inbox, to, TROUPE_WITH(ask, .timeout_ms = 600000, .answer_to = troupe_inbox_ref(answer_to)),
             TROUPE_TYPE_BYTES, "", 0));
     }
 }
@@ -524,8 +506,7 @@ static void whoever_keeps_a_question_can_learn_that_its_ask_has_ended(void)
         begin((struct results_scene){0});
         troupe_inbox_t *keeper = stage_inbox(OWN, NULL);
         REQUIRE_OK(troupe_inbox_ask_begin(stage_inbox(asker_node, NULL), troupe_inbox_ref(keeper),
-                                          TROUPE_WITH(ask, .timeout_ms = 2000), TROUPE_TYPE_BYTES,
-                                          "", 0));
+                                          TROUPE_WITH(ask, .timeout_ms = 2000), TROUPE_TYPE_BYTES, "", 0));
         REQUIRE_OK(troupe_inbox_receive(keeper, 1000, &question));
         const troupe_ref_t asker = troupe_letter_message(question)->sender;
         troupe_letter_free(&question);
@@ -547,8 +528,7 @@ static bool stop_loses_mail(void)
     return stop() == TROUPE_ETIMEOUT && atomic_load(&node->has_lost_mail);
 }
 
-static troupe_err_t tell_ann(troupe_actor_t *self, void *state TRP_UNUSED,
-                             const troupe_message_t *message TRP_UNUSED)
+static troupe_err_t tell_ann(troupe_actor_t *self, void *state TRP_UNUSED, const troupe_message_t *message TRP_UNUSED)
 {
     troupe_kind_t *kind = NULL;
     TROUPE_TRY(troupe_kind_open(stage_node(OWN), "order", &kind));
@@ -569,12 +549,11 @@ static void beside_a_silent_owner_a_stop_loses_mail_only_if_a_tell_waits_for_it(
     static const troupe_behavior_t client = {sizeof(client), .receive = tell_ann};
     for (uint32_t tells = 0; tells < 2; tells++) {
         begin((struct results_scene){.stop_ms = 2000});
-        REQUIRE_OK(troupe_kind_offer(
-            stage_node(TARGET), TROUPE_WITH(kind, .name = "order", .behavior = &counter), NULL));
+        REQUIRE_OK(
+            troupe_kind_offer(stage_node(TARGET), TROUPE_WITH(kind, .name = "order", .behavior = &counter), NULL));
         const troupe_ref_t teller = stage_spawn(OWN, &client, "client");
         stage_sleep(3000);
-        const troupe_ref_t blockers[] = {stage_spawn(TARGET, &blocker, NULL),
-                                         stage_spawn(TARGET, &blocker, NULL)};
+        const troupe_ref_t blockers[] = {stage_spawn(TARGET, &blocker, NULL), stage_spawn(TARGET, &blocker, NULL)};
         for (size_t i = 0; i < TRP_ARRAY_LEN(blockers); i++) {
             REQUIRE_OK(stage_tell(TARGET, blockers[i], 1));
         }

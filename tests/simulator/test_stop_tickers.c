@@ -23,15 +23,15 @@ static struct run {
     uint64_t gap_ms_max;
 } run;
 
-static troupe_err_t worker_on_job(troupe_actor_t *self, void *state TRP_UNUSED,
-                                  troupe_err_t err TRP_UNUSED, void *context TRP_UNUSED)
+static troupe_err_t worker_on_job(troupe_actor_t *self, void *state TRP_UNUSED, troupe_err_t err TRP_UNUSED,
+                                  void *context TRP_UNUSED)
 {
     run.finished++;
     return self != NULL ? troupe_tell(self, run.ticker, TROUPE_TYPE_BYTES, "!", 1) : TROUPE_OK;
 }
 
-static troupe_err_t worker_on_sleep(troupe_actor_t *self, void *state,
-                                    const troupe_reply_t *reply TRP_UNUSED, void *context)
+static troupe_err_t worker_on_sleep(troupe_actor_t *self, void *state, const troupe_reply_t *reply TRP_UNUSED,
+                                    void *context)
 {
     return worker_on_job(self, state, TROUPE_OK, context);
 }
@@ -43,8 +43,7 @@ static troupe_err_t worker_job(void *context TRP_UNUSED)
 }
 
 /* A message that is not empty takes as many milliseconds as it has bytes. */
-static troupe_err_t worker_receive(troupe_actor_t *self, void *state TRP_UNUSED,
-                                   const troupe_message_t *message)
+static troupe_err_t worker_receive(troupe_actor_t *self, void *state TRP_UNUSED, const troupe_message_t *message)
 {
     if (run.offloads) {
         return troupe_offload(self, worker_job, worker_on_job, NULL);
@@ -52,11 +51,9 @@ static troupe_err_t worker_receive(troupe_actor_t *self, void *state TRP_UNUSED,
     return troupe_sleep(self, trp_or((uint32_t)message->size, run.work_ms), worker_on_sleep, NULL);
 }
 
-static troupe_err_t ticker_init(troupe_actor_t *self, void *state TRP_UNUSED,
-                                const void *args TRP_UNUSED)
+static troupe_err_t ticker_init(troupe_actor_t *self, void *state TRP_UNUSED, const void *args TRP_UNUSED)
 {
-    return (run.rearms ? troupe_timer_once : troupe_timer_every)(self, 1, run.tick_ms,
-                                                                 TROUPE_TYPE_BYTES, "", 0);
+    return (run.rearms ? troupe_timer_once : troupe_timer_every)(self, 1, run.tick_ms, TROUPE_TYPE_BYTES, "", 0);
 }
 
 static void note_tick(void)
@@ -65,8 +62,7 @@ static void note_tick(void)
     run.ticked_ms = troupe_sim_now_ms(stage.sim);
 }
 
-static troupe_err_t ticker_receive(troupe_actor_t *self, void *state,
-                                   const troupe_message_t *message)
+static troupe_err_t ticker_receive(troupe_actor_t *self, void *state, const troupe_message_t *message)
 {
     bool sends = !run.is_silent;
     if (message->size == 0) {
@@ -80,8 +76,7 @@ static troupe_err_t ticker_receive(troupe_actor_t *self, void *state,
     return sends ? troupe_tell(self, run.worker, TROUPE_TYPE_BYTES, "", 0) : TROUPE_OK;
 }
 
-static void ticker_stop(troupe_actor_t *self TRP_UNUSED, void *state TRP_UNUSED,
-                        troupe_err_t reason TRP_UNUSED)
+static void ticker_stop(troupe_actor_t *self TRP_UNUSED, void *state TRP_UNUSED, troupe_err_t reason TRP_UNUSED)
 {
     note_tick();
 }
@@ -89,10 +84,8 @@ static void ticker_stop(troupe_actor_t *self TRP_UNUSED, void *state TRP_UNUSED,
 static void begin(struct run plan)
 {
     static const troupe_behavior_t worker = {.size = sizeof(worker), .receive = worker_receive};
-    static const troupe_behavior_t ticker = {.size = sizeof(ticker),
-                                             .init = ticker_init,
-                                             .receive = ticker_receive,
-                                             .stop = ticker_stop};
+    static const troupe_behavior_t ticker = {
+        .size = sizeof(ticker), .init = ticker_init, .receive = ticker_receive, .stop = ticker_stop};
     run = plan;
     stage_begin(2, 0);
     run.ticked_ms = troupe_sim_now_ms(stage.sim);
@@ -122,8 +115,7 @@ static void overlapping_work_of_a_ticker_ends(void)
     };
     for (size_t i = 0; i < TRP_ARRAY_LEN(plans); i++) {
         begin(plans[i]);
-        CHECK_LT_U64(stop(), (plans[i].offloads ? 7 : 3) * EIGHTH_MS + 1000 + 2 * plans[i].tick_ms +
-                                 plans[i].work_ms);
+        CHECK_LT_U64(stop(), (plans[i].offloads ? 7 : 3) * EIGHTH_MS + 1000 + 2 * plans[i].tick_ms + plans[i].work_ms);
     }
 }
 
@@ -141,15 +133,14 @@ static void the_default_stop_waits_for_the_last_offloads_of_a_ticker(void)
     }
 }
 
-static troupe_err_t relay_init(troupe_actor_t *self TRP_UNUSED, void *next,
-                               const void *args TRP_UNUSED)
+static troupe_err_t relay_init(troupe_actor_t *self TRP_UNUSED, void *next, const void *args TRP_UNUSED)
 {
     *(troupe_ref_t *)next = run.worker;
     return TROUPE_OK;
 }
 
-static troupe_err_t relay_on_sleep(troupe_actor_t *self, void *next,
-                                   const troupe_reply_t *reply TRP_UNUSED, void *context TRP_UNUSED)
+static troupe_err_t relay_on_sleep(troupe_actor_t *self, void *next, const troupe_reply_t *reply TRP_UNUSED,
+                                   void *context TRP_UNUSED)
 {
     return troupe_tell(self, *(troupe_ref_t *)next, TROUPE_TYPE_BYTES, "", 0);
 }
@@ -163,10 +154,8 @@ static troupe_err_t relay_receive(troupe_actor_t *self, void *state TRP_UNUSED,
 /* No timeout shows how long this work takes, so the pause cannot wait until shortly before the deadline. */
 static void a_pipeline_of_short_asks_behind_a_ticker_ends(void)
 {
-    static const troupe_behavior_t relay = {.size = sizeof(relay),
-                                            .state_size = sizeof(troupe_ref_t),
-                                            .init = relay_init,
-                                            .receive = relay_receive};
+    static const troupe_behavior_t relay = {
+        .size = sizeof(relay), .state_size = sizeof(troupe_ref_t), .init = relay_init, .receive = relay_receive};
     begin((struct run){.tick_ms = 100, .work_ms = 930});
     for (uint32_t i = 0; i < 5; i++) {
         const troupe_ref_t first = stage_spawn(0, &relay, NULL);

@@ -64,11 +64,9 @@ static troupe_topic_t jobs_topic(const troupe_actor_t *self)
     return topic;
 }
 
-static troupe_err_t worker_init(troupe_actor_t *self, void *state TRP_UNUSED,
-                                const void *args TRP_UNUSED)
+static troupe_err_t worker_init(troupe_actor_t *self, void *state TRP_UNUSED, const void *args TRP_UNUSED)
 {
-    const troupe_subscribe_options_t options = {sizeof(options), .group = "g", .group_size = 1,
-                                                .no_ack = true};
+    const troupe_subscribe_options_t options = {sizeof(options), .group = "g", .group_size = 1, .no_ack = true};
     return troupe_subscribe(self, jobs_topic(self), &options);
 }
 
@@ -79,18 +77,14 @@ static troupe_err_t worker_receive(troupe_actor_t *self TRP_UNUSED, void *state,
     return ++*(uint32_t *)state < 100 ? TROUPE_OK : TROUPE_EFAILED;
 }
 
-static troupe_err_t supervisor_init(troupe_actor_t *self, void *state TRP_UNUSED,
-                                    const void *args TRP_UNUSED)
+static troupe_err_t supervisor_init(troupe_actor_t *self, void *state TRP_UNUSED, const void *args TRP_UNUSED)
 {
-    static const troupe_behavior_t worker = {.size = sizeof(worker),
-                                             .state_size = sizeof(uint32_t),
-                                             .init = worker_init,
-                                             .receive = worker_receive};
+    static const troupe_behavior_t worker = {
+        .size = sizeof(worker), .state_size = sizeof(uint32_t), .init = worker_init, .receive = worker_receive};
     return troupe_spawn(self, &worker, NULL, &(troupe_ref_t){0});
 }
 
-static troupe_err_t feeder_receive(troupe_actor_t *self, void *state,
-                                   const troupe_message_t *message TRP_UNUSED)
+static troupe_err_t feeder_receive(troupe_actor_t *self, void *state, const troupe_message_t *message TRP_UNUSED)
 {
     const troupe_publish_options_t options = {sizeof(options), TROUPE_TO_GROUPS, run.routing,
                                               .key = ++*(uint32_t *)state};
@@ -107,10 +101,9 @@ static void work_and_stop(struct run plan, uint32_t workers)
         .size = sizeof(supervisor), .init = supervisor_init, .receive = feeder_receive};
     static const troupe_behavior_t feeder = {
         .size = sizeof(feeder), .state_size = sizeof(uint32_t), .receive = feeder_receive};
-    const troupe_spawn_options_t options = {sizeof(options),
-                                            .supervision = {.restarts_max = plan.restarts_max,
-                                                            .backoff_min_ms = 200,
-                                                            .backoff_max_ms = 200}};
+    const troupe_spawn_options_t options = {
+        sizeof(options),
+        .supervision = {.restarts_max = plan.restarts_max, .backoff_min_ms = 200, .backoff_max_ms = 200}};
     run = plan;
     stage_begin(NODES, 0);
     for (uint32_t i = 1; i <= workers; i++) {

@@ -40,11 +40,9 @@ static void configure(uint32_t index, troupe_node_options_t *options, void *user
     options->log = on_log;
 }
 
-static troupe_err_t worker_init(troupe_actor_t *self, void *state TRP_UNUSED,
-                                const void *args TRP_UNUSED)
+static troupe_err_t worker_init(troupe_actor_t *self, void *state TRP_UNUSED, const void *args TRP_UNUSED)
 {
-    return troupe_topic_subscribe(
-        self, "jobs", TROUPE_WITH(subscribe, .group = "g", .group_size = 1, .no_ack = true));
+    return troupe_topic_subscribe(self, "jobs", TROUPE_WITH(subscribe, .group = "g", .group_size = 1, .no_ack = true));
 }
 
 static troupe_err_t worker_receive(troupe_actor_t *self TRP_UNUSED, void *state TRP_UNUSED,
@@ -58,8 +56,7 @@ static troupe_err_t worker_receive(troupe_actor_t *self TRP_UNUSED, void *state 
 static troupe_err_t feeder_receive(troupe_actor_t *self, void *state TRP_UNUSED,
                                    const troupe_message_t *message TRP_UNUSED)
 {
-    const troupe_publish_options_t options = {sizeof(options), TROUPE_TO_GROUPS,
-                                              .routing = TROUPE_ROUTING_ROUND_ROBIN};
+    const troupe_publish_options_t options = {sizeof(options), TROUPE_TO_GROUPS, .routing = TROUPE_ROUTING_ROUND_ROBIN};
     troupe_topic_t topic;
     REQUIRE_OK(troupe_topic_open(troupe_actor_node(self), "jobs", strlen("jobs"), NULL, &topic));
     for (uint32_t i = 0; i < run.jobs; i++) {
@@ -80,16 +77,14 @@ static void stop_node(troupe_node_t *node, void *is_watched)
 
 static void work_and_stop(struct run plan)
 {
-    static const troupe_behavior_t worker = {sizeof(worker), .init = worker_init,
-                                             .receive = worker_receive};
+    static const troupe_behavior_t worker = {sizeof(worker), .init = worker_init, .receive = worker_receive};
     static const troupe_behavior_t feeder = {sizeof(feeder), .receive = feeder_receive};
     const troupe_sim_options_t options = {sizeof(options), 1, .nodes = 3, .configure = configure};
     run = plan;
     REQUIRE_OK(troupe_sim_create(&options, &stage.sim));
     REQUIRE_OK(troupe_sim_start_all(stage.sim));
     for (uint32_t i = 1; i < options.nodes; i++) {
-        REQUIRE_OK(troupe_node_spawn(stage_node(i), &worker,
-                                     TROUPE_WITH(spawn, .group = "blocking"), NULL));
+        REQUIRE_OK(troupe_node_spawn(stage_node(i), &worker, TROUPE_WITH(spawn, .group = "blocking"), NULL));
     }
     const troupe_ref_t ref = stage_spawn(0, &feeder, NULL);
     troupe_probe_t *probe = NULL;

@@ -13,8 +13,7 @@ static troupe_sim_t *sim;
 static troupe_store_create_fn create;
 static void (*scene)(troupe_store_t *store);
 
-static void configure(uint32_t index TRP_UNUSED, troupe_node_options_t *options,
-                      void *user TRP_UNUSED)
+static void configure(uint32_t index TRP_UNUSED, troupe_node_options_t *options, void *user TRP_UNUSED)
 {
     create = options->store_create;
     /* The node's own writer would meet the faults that are meant for the scene. */
@@ -22,8 +21,7 @@ static void configure(uint32_t index TRP_UNUSED, troupe_node_options_t *options,
     options->store_create = NULL;
 }
 
-static troupe_err_t on_start(uint32_t index TRP_UNUSED, troupe_node_t *node TRP_UNUSED,
-                             void *user TRP_UNUSED)
+static troupe_err_t on_start(uint32_t index TRP_UNUSED, troupe_node_t *node TRP_UNUSED, void *user TRP_UNUSED)
 {
     troupe_store_t *store = NULL;
     uint64_t id = 0;
@@ -139,10 +137,8 @@ static void without_a_store_its_faults_are_refused(void)
 }
 
 static const check_case_t cases[] = {
-    CHECK_CASE(a_batch_whose_answer_is_lost_has_landed),
-    CHECK_CASE(nothing_lands_in_an_outage),
-    CHECK_CASE(a_batch_that_timed_out_lands_later),
-    CHECK_CASE(a_roll_back_forgets_the_last_batch),
+    CHECK_CASE(a_batch_whose_answer_is_lost_has_landed), CHECK_CASE(nothing_lands_in_an_outage),
+    CHECK_CASE(a_batch_that_timed_out_lands_later),      CHECK_CASE(a_roll_back_forgets_the_last_batch),
     CHECK_CASE(without_a_store_its_faults_are_refused),
 };
 

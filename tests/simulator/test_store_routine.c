@@ -61,8 +61,7 @@ static void a_store_is_unverified_until_an_older_member_has_seen_it(void)
 static bool is_password_wrong;
 static troupe_store_t engine;
 
-static troupe_err_t open_with_password(troupe_store_t *store, uint64_t writer, uint64_t node,
-                                       uint64_t *ret_id)
+static troupe_err_t open_with_password(troupe_store_t *store, uint64_t writer, uint64_t node, uint64_t *ret_id)
 {
     return is_password_wrong ? TROUPE_EAUTH : engine.open(store, writer, node, ret_id);
 }
@@ -88,8 +87,7 @@ static void a_node_rejoins_while_its_password_is_rotated(void)
     scene.options.rejoin = true;
     scene_begin();
     is_password_wrong = true;
-    REQUIRE_OK(troupe_cluster_down(troupe_sim_node(scene.sim, 0),
-                                   troupe_node_uid(troupe_sim_node(scene.sim, 1))));
+    REQUIRE_OK(troupe_cluster_down(troupe_sim_node(scene.sim, 0), troupe_node_uid(troupe_sim_node(scene.sim, 1))));
     troupe_sim_sleep(scene.sim, 5000);
     CHECK(troupe_node_is_up(troupe_sim_node(scene.sim, 1)));
     is_password_wrong = false;
@@ -185,23 +183,22 @@ static void check_export(void)
         }
         (void)scene_do(0, key, "get?");
     }
-    CHECK_OK(trp_inspect(&(trp_inspection_t){TRP_INSPECT_STATES, troupe_entity(scene.kinds[1], ""),
-                                             PATIENCE_MS, replay_row, &all},
-                         NULL));
+    CHECK_OK(trp_inspect(
+        &(trp_inspection_t){TRP_INSPECT_STATES, troupe_entity(scene.kinds[1], ""), PATIENCE_MS, replay_row, &all},
+        NULL));
     for (uint32_t i = 0; i < 100; i++) {
         CHECK_EQ_U64(all.counts[i], 3 * i + 1);
     }
     CHECK_EQ_U64(all.states, 50);
-    CHECK_OK(
-        trp_inspect(&(trp_inspection_t){TRP_INSPECT_STATES, troupe_entity(scene.kinds[1], "99"),
-                                        PATIENCE_MS, replay_row, &one},
-                    NULL));
+    CHECK_OK(trp_inspect(
+        &(trp_inspection_t){TRP_INSPECT_STATES, troupe_entity(scene.kinds[1], "99"), PATIENCE_MS, replay_row, &one},
+        NULL));
     CHECK(one.counts[99] == all.counts[99] + 1 && one.states == 1);
     REQUIRE_OK(troupe_sim_store_outage(scene.sim, 1, true));
-    CHECK_ERR(trp_inspect(&(trp_inspection_t){TRP_INSPECT_STATES, troupe_entity(scene.kinds[1], ""),
-                                              100, replay_row, &all},
-                          NULL),
-              TROUPE_ETIMEOUT);
+    CHECK_ERR(
+        trp_inspect(&(trp_inspection_t){TRP_INSPECT_STATES, troupe_entity(scene.kinds[1], ""), 100, replay_row, &all},
+                    NULL),
+        TROUPE_ETIMEOUT);
     scene_end();
 }
 
@@ -248,8 +245,8 @@ static void an_export_ends_with_the_state_that_has_replaced_its_events(void)
     for (uint32_t i = 0; i < 300; i++) { /* More than a page. */
         (void)scene_do(0, "ann", "add?");
     }
-    CHECK_OK(trp_inspect(&(trp_inspection_t){TRP_INSPECT_STATES, troupe_entity(scene.kinds[0], ""),
-                                             PATIENCE_MS, compact_meanwhile, &last},
+    CHECK_OK(trp_inspect(&(trp_inspection_t){TRP_INSPECT_STATES, troupe_entity(scene.kinds[0], ""), PATIENCE_MS,
+                                             compact_meanwhile, &last},
                          NULL));
     CHECK_EQ_U64(last, 300);
     scene_end();
@@ -257,8 +254,7 @@ static void an_export_ends_with_the_state_that_has_replaced_its_events(void)
 
 static bool are_trims_slow;
 
-static troupe_err_t commit_slow_trims(troupe_store_t *store, const troupe_store_batch_t *batch,
-                                      uint64_t *ret_turn)
+static troupe_err_t commit_slow_trims(troupe_store_t *store, const troupe_store_batch_t *batch, uint64_t *ret_turn)
 {
     for (size_t i = 0; i < batch->len && are_trims_slow; i++) {
         if (batch->rows[i].op == TROUPE_STORE_TRIM) {
@@ -301,8 +297,7 @@ static void a_short_trim_that_times_out_outlives_its_node(void)
     are_trims_slow = false;
     REQUIRE_OK(troupe_sim_start_all(scene.sim));
     troupe_sim_sleep(scene.sim, 30000);
-    CHECK_OK(
-        troupe_entity_show(troupe_entity(scene.kinds[0], "ann"), PATIENCE_MS, count_event, &len));
+    CHECK_OK(troupe_entity_show(troupe_entity(scene.kinds[0], "ann"), PATIENCE_MS, count_event, &len));
     CHECK_EQ_U64(len, 0);
     scene_end();
 }

@@ -70,8 +70,7 @@ static void end(void)
 static void tell(uint32_t from, uint32_t to, size_t size)
 {
     static const char body[50000];
-    CHECK_OK(troupe_probe_tell(scene.probes[from], troupe_probe_ref(scene.probes[to]),
-                               TROUPE_TYPE_BYTES, body, size));
+    CHECK_OK(troupe_probe_tell(scene.probes[from], troupe_probe_ref(scene.probes[to]), TROUPE_TYPE_BYTES, body, size));
 }
 
 /* How long a message takes. */
@@ -218,8 +217,7 @@ static troupe_err_t crier_init(troupe_actor_t *self, void *state, const void *ar
     return troupe_timer_once(self, 1, 11000, TROUPE_TYPE_BYTES, NULL, 0);
 }
 
-static troupe_err_t crier_receive(troupe_actor_t *self, void *state,
-                                  const troupe_message_t *message)
+static troupe_err_t crier_receive(troupe_actor_t *self, void *state, const troupe_message_t *message)
 {
     (void)state;
     (void)message;
@@ -332,8 +330,7 @@ static void a_plan_is_played_and_leaves_no_fault_behind(void)
 {
     troupe_sim_t *sim = begin((troupe_sim_options_t){.rejoin = true});
     const uint64_t start_ms = troupe_sim_now_ms(sim);
-    REQUIRE_OK(troupe_sim_plan_run(
-        sim, "partition@100+20000:2/01=0 stop@25000+1:1/=0 pause@25000+500:0/=0"));
+    REQUIRE_OK(troupe_sim_plan_run(sim, "partition@100+20000:2/01=0 stop@25000+1:1/=0 pause@25000+500:0/=0"));
     CHECK_GE_U64(troupe_sim_now_ms(sim), start_ms + 25500);
     REQUIRE_OK(troupe_sim_start_all(sim));
     CHECK_EQ_U64(scene.starts[0], 1);
@@ -409,8 +406,7 @@ static void a_listener_is_refused(void)
 
 static void a_wait_without_end_aborts(void)
 {
-    static const troupe_behavior_t idle = {
-        .size = sizeof(idle), .name = "idle", .receive = crier_receive};
+    static const troupe_behavior_t idle = {.size = sizeof(idle), .name = "idle", .receive = crier_receive};
     troupe_ref_t ref;
     create((troupe_sim_options_t){0});
     REQUIRE_OK(troupe_sim_start_all(scene.sim));
@@ -463,8 +459,7 @@ static troupe_err_t start_thread(uint32_t index, troupe_node_t *node, void *user
 static void a_thread_of_a_crashed_node_ends_with_the_simulation(void)
 {
     troupe_err_t result = TROUPE_OK;
-    const troupe_sim_options_t options = {
-        .size = sizeof(options), .on_start = start_thread, .user = &result};
+    const troupe_sim_options_t options = {.size = sizeof(options), .on_start = start_thread, .user = &result};
     scene = (scene_t){0};
     REQUIRE_OK(troupe_sim_create(&options, &scene.sim));
     CHECK_OK(troupe_sim_start_all(scene.sim));

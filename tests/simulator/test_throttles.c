@@ -28,8 +28,7 @@ static struct throttles_scene {
     uint32_t got_cold; /* and by the one that pauses. */
 } scene;
 
-static troupe_err_t flood_init(troupe_actor_t *self, void *state TRP_UNUSED,
-                               const void *args TRP_UNUSED)
+static troupe_err_t flood_init(troupe_actor_t *self, void *state TRP_UNUSED, const void *args TRP_UNUSED)
 {
     return troupe_timer_every(self, 0, 1, TROUPE_TYPE_TEXT, "", 0);
 }
@@ -39,10 +38,9 @@ static troupe_err_t flood_receive(troupe_actor_t *self, void *state TRP_UNUSED,
 {
     for (uint32_t i = 0; i < BURST && !stage.is_over; i++) {
         const troupe_topic_t topic = scene.topics[scene.sent++ % scene.topics_len];
-        CHECK_OK(
-            scene.options.to == TROUPE_TO_GROUPS
-                ? troupe_publish_with(self, topic, &scene.options, TROUPE_TYPE_BLOB, zeros, SIZE)
-                : troupe_publish(self, topic, TROUPE_TYPE_BLOB, zeros, SIZE));
+        CHECK_OK(scene.options.to == TROUPE_TO_GROUPS
+                     ? troupe_publish_with(self, topic, &scene.options, TROUPE_TYPE_BLOB, zeros, SIZE)
+                     : troupe_publish(self, topic, TROUPE_TYPE_BLOB, zeros, SIZE));
     }
     return TROUPE_OK;
 }
@@ -54,10 +52,9 @@ static void flood_by_port(sender_kind_t sender)
     for (; err == TROUPE_OK && scene.sent < SENT_MAX; scene.sent++) {
         const uint32_t at = scene.sent % scene.topics_len;
         err = sender == BY_NAME
-                  ? troupe_port_publish(stage.ports[0], scene.names[at], TROUPE_TYPE_BLOB, zeros,
-                                        SIZE, 100)
-                  : troupe_port_publish_with(stage.ports[0], scene.topics[at], &scene.options,
-                                             TROUPE_TYPE_BLOB, zeros, SIZE, 100);
+                  ? troupe_port_publish(stage.ports[0], scene.names[at], TROUPE_TYPE_BLOB, zeros, SIZE, 100)
+                  : troupe_port_publish_with(stage.ports[0], scene.topics[at], &scene.options, TROUPE_TYPE_BLOB, zeros,
+                                             SIZE, 100);
         if (scene.sent % BURST == 0) {
             stage_sleep(1);
         }
@@ -73,27 +70,23 @@ static void subscribe_unread_inbox(subscription_kind_t kind)
     scene.options.to = kind == TO_GROUP ? TROUPE_TO_GROUPS : TROUPE_TO_SUBSCRIBERS;
     for (uint32_t i = 0; i < scene.topics_len; i++) {
         const int size = snprintf(scene.names[i], sizeof(scene.names[i]), "new.%u", i);
-        REQUIRE_OK(
-            troupe_topic_open(stage_node(0), scene.names[i], (size_t)size, NULL, &scene.topics[i]));
-        REQUIRE_OK(kind == TO_PATTERN ? TROUPE_OK
-                                      : troupe_inbox_subscribe(inbox, scene.names[i],
-                                                               kind == TO_GROUP ? &group : NULL));
+        REQUIRE_OK(troupe_topic_open(stage_node(0), scene.names[i], (size_t)size, NULL, &scene.topics[i]));
+        REQUIRE_OK(kind == TO_PATTERN
+                       ? TROUPE_OK
+                       : troupe_inbox_subscribe(inbox, scene.names[i], kind == TO_GROUP ? &group : NULL));
     }
-    REQUIRE_OK(kind == TO_PATTERN ? troupe_inbox_subscribe_pattern(inbox, "new.*", NULL)
-                                  : TROUPE_OK);
+    REQUIRE_OK(kind == TO_PATTERN ? troupe_inbox_subscribe_pattern(inbox, "new.*", NULL) : TROUPE_OK);
 }
 
 /* The publishes that pass before a subscriber that reads nothing has stopped the sender. */
-static uint32_t sent_until_limited(sender_kind_t sender, subscription_kind_t kind,
-                                   bool is_throttled)
+static uint32_t sent_until_limited(sender_kind_t sender, subscription_kind_t kind, bool is_throttled)
 {
-    static const troupe_behavior_t flood = {
-        .size = sizeof(flood), .init = flood_init, .receive = flood_receive};
+    static const troupe_behavior_t flood = {.size = sizeof(flood), .init = flood_init, .receive = flood_receive};
     scene = (struct throttles_scene){.options = TROUPE_PUBLISH_OPTIONS_INIT};
     stage_begin(1, 64 * MIB);
     (void)stage_inbox(0, "old");
-    while (is_throttled && troupe_port_publish(stage.ports[0], "old", TROUPE_TYPE_BLOB, zeros, SIZE,
-                                               100) == TROUPE_OK) {
+    while (is_throttled &&
+           troupe_port_publish(stage.ports[0], "old", TROUPE_TYPE_BLOB, zeros, SIZE, 100) == TROUPE_OK) {
     }
     subscribe_unread_inbox(kind);
     if (sender == BY_ACTOR) {
@@ -118,24 +111,18 @@ static void a_new_throttle_limits_a_sender_as_soon_as_the_first_does(void)
     }
 }
 
-static troupe_err_t grant_one_credit(troupe_actor_t *self, void *state TRP_UNUSED,
-                                     const void *args TRP_UNUSED)
+static troupe_err_t grant_one_credit(troupe_actor_t *self, void *state TRP_UNUSED, const void *args TRP_UNUSED)
 {
-    const trp_notice_t notice = {.kind = TRP_NOTICE_CREDIT,
-                                 .space = TRP_FLOW_TOPIC,
-                                 .receiver = self->id,
-                                 .credits = 1,
-                                 .lease_ms = 10000};
-    trp_notice_send(self->dispatcher, self->dispatcher->uid, &notice,
-                    trp_view_from_string("limited"));
+    const trp_notice_t notice = {
+        .kind = TRP_NOTICE_CREDIT, .space = TRP_FLOW_TOPIC, .receiver = self->id, .credits = 1, .lease_ms = 10000};
+    trp_notice_send(self->dispatcher, self->dispatcher->uid, &notice, trp_view_from_string("limited"));
     return TROUPE_OK;
 }
 
 /* The second publish to the free topic stamps the port as clear. The limited topic has credit for one publish. */
 static void a_port_does_not_carry_a_clear_stamp_to_a_limited_topic(void)
 {
-    static const troupe_behavior_t granter = {sizeof(granter), .init = grant_one_credit,
-                                              .receive = flood_receive};
+    static const troupe_behavior_t granter = {sizeof(granter), .init = grant_one_credit, .receive = flood_receive};
     stage_begin(1, 64 * MIB);
     CHECK_OK(stage_publish(0, "other", SIZE));
     (void)stage_spawn(0, &granter, NULL);
@@ -158,23 +145,20 @@ static void configure_many(uint32_t index, troupe_node_options_t *options, void 
 }
 
 /* Passes the message on to the actor that its body names. */
-static troupe_err_t relay_receive(troupe_actor_t *self, void *state TRP_UNUSED,
-                                  const troupe_message_t *message)
+static troupe_err_t relay_receive(troupe_actor_t *self, void *state TRP_UNUSED, const troupe_message_t *message)
 {
     troupe_ref_t to;
     memcpy(&to, message->body, sizeof(to));
     scene.sent += troupe_ref_equal(to, troupe_self(self)) ? 1 : 0;
-    return troupe_ref_equal(to, troupe_self(self))
-               ? TROUPE_OK
-               : troupe_tell(self, to, TROUPE_TYPE_BLOB, &to, sizeof(to));
+    return troupe_ref_equal(to, troupe_self(self)) ? TROUPE_OK
+                                                   : troupe_tell(self, to, TROUPE_TYPE_BLOB, &to, sizeof(to));
 }
 
 /* Each channel is idle for hundreds of rounds between its two messages. */
 static void a_dispatcher_hears_every_idle_channel_again(void)
 {
     static const troupe_behavior_t relay = {.size = sizeof(relay), .receive = relay_receive};
-    const troupe_sim_options_t options = {
-        .size = sizeof(options), .nodes = 2, .configure = configure_many};
+    const troupe_sim_options_t options = {.size = sizeof(options), .nodes = 2, .configure = configure_many};
     troupe_ref_t relays[DISPATCHERS + 1];
     scene.sent = 0;
     stage = (struct stage){0};
@@ -182,14 +166,12 @@ static void a_dispatcher_hears_every_idle_channel_again(void)
     REQUIRE_OK(troupe_sim_start_all(stage.sim));
     REQUIRE_OK(troupe_port_open(stage_node(0), &stage.ports[0]));
     for (uint32_t i = 0; i <= DISPATCHERS; i++) {
-        const troupe_spawn_options_t spawn = {sizeof(spawn),
-                                              .place = TROUPE_PLACE(i % DISPATCHERS)};
+        const troupe_spawn_options_t spawn = {sizeof(spawn), .place = TROUPE_PLACE(i % DISPATCHERS)};
         REQUIRE_OK(troupe_node_spawn(stage_node(i / DISPATCHERS), &relay, &spawn, &relays[i]));
     }
     for (uint32_t i = 0; i < 2 * TRP_ARRAY_LEN(relays); i++) {
-        CHECK_OK(troupe_port_tell(stage.ports[0], relays[i % TRP_ARRAY_LEN(relays)],
-                                  troupe_ref_none(), TROUPE_TYPE_BLOB, &relays[1],
-                                  sizeof(relays[1]), 0));
+        CHECK_OK(troupe_port_tell(stage.ports[0], relays[i % TRP_ARRAY_LEN(relays)], troupe_ref_none(),
+                                  TROUPE_TYPE_BLOB, &relays[1], sizeof(relays[1]), 0));
         stage_sleep(20);
         CHECK_EQ_U64(scene.sent, i + 1);
     }
@@ -197,14 +179,12 @@ static void a_dispatcher_hears_every_idle_channel_again(void)
 }
 
 /* Each grant comes alone, as it does from slow subscribers. */
-static troupe_err_t count_settlements(troupe_actor_t *self, void *state TRP_UNUSED,
-                                      const void *args TRP_UNUSED)
+static troupe_err_t count_settlements(troupe_actor_t *self, void *state TRP_UNUSED, const void *args TRP_UNUSED)
 {
     const uint32_t receivers = 3200;
     trp_dispatcher_t *d = self->dispatcher;
     trp_throttles_t *throttles = &trp_runtime_core(d->runtime)->throttles;
-    trp_notice_t notice = {
-        .kind = TRP_NOTICE_CREDIT, .space = TRP_FLOW_TOPIC, .credits = 1, .lease_ms = 1000};
+    trp_notice_t notice = {.kind = TRP_NOTICE_CREDIT, .space = TRP_FLOW_TOPIC, .credits = 1, .lease_ms = 1000};
     trp_throttle_waiters_t waiters;
     trp_notice_request_t fetch;
     for (uint32_t round = 0; round < 2; round++) {
@@ -221,8 +201,7 @@ static troupe_err_t count_settlements(troupe_actor_t *self, void *state TRP_UNUS
 /* Their node would otherwise be too busy to send its heartbeats. */
 static void a_round_of_grants_from_many_receivers_visits_them_only_a_few_times(void)
 {
-    static const troupe_behavior_t counter = {sizeof(counter), .init = count_settlements,
-                                              .receive = flood_receive};
+    static const troupe_behavior_t counter = {sizeof(counter), .init = count_settlements, .receive = flood_receive};
     scene = (struct throttles_scene){0};
     stage_begin(1, 64 * MIB);
     REQUIRE_OK(troupe_node_spawn(stage_node(0), &counter, NULL, NULL));
@@ -231,8 +210,7 @@ static void a_round_of_grants_from_many_receivers_visits_them_only_a_few_times(v
     stage_end();
 }
 
-static troupe_err_t reader_init(troupe_actor_t *self, void *state TRP_UNUSED,
-                                const void *args TRP_UNUSED)
+static troupe_err_t reader_init(troupe_actor_t *self, void *state TRP_UNUSED, const void *args TRP_UNUSED)
 {
     return stage_subscribe(self, "feed");
 }
@@ -244,8 +222,8 @@ static troupe_err_t reader_receive(troupe_actor_t *self TRP_UNUSED, void *state 
     return TROUPE_OK;
 }
 
-static troupe_err_t cold_wake(troupe_actor_t *self, void *state TRP_UNUSED,
-                              const troupe_reply_t *reply TRP_UNUSED, void *context TRP_UNUSED)
+static troupe_err_t cold_wake(troupe_actor_t *self, void *state TRP_UNUSED, const troupe_reply_t *reply TRP_UNUSED,
+                              void *context TRP_UNUSED)
 {
     troupe_release(self);
     return TROUPE_OK;
@@ -264,10 +242,8 @@ static troupe_err_t cold_receive(troupe_actor_t *self, void *state TRP_UNUSED,
 
 static void a_new_subscriber_that_pauses_does_not_slow_its_topic(void)
 {
-    static const troupe_behavior_t reader = {sizeof(reader), .init = reader_init,
-                                             .receive = reader_receive};
-    static const troupe_behavior_t cold = {sizeof(cold), .init = reader_init,
-                                           .receive = cold_receive};
+    static const troupe_behavior_t reader = {sizeof(reader), .init = reader_init, .receive = reader_receive};
+    static const troupe_behavior_t cold = {sizeof(cold), .init = reader_init, .receive = cold_receive};
     scene = (struct throttles_scene){0};
     stage_begin(1, 1024 * MIB);
     (void)stage_spawn(0, &reader, NULL);

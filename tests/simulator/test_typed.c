@@ -59,8 +59,7 @@ static troupe_err_t decode(const void *data, size_t size, void **ret_object)
 {
     run.outcome.decodes++;
     return run.refuses ? TROUPE_EBODY
-                       : troupe_layout_unpack_copy(run.layout, data, size,
-                                                   TROUPE_MESSAGE_MEMORY_MAX, ret_object, NULL);
+                       : troupe_layout_unpack_copy(run.layout, data, size, TROUPE_MESSAGE_MEMORY_MAX, ret_object, NULL);
 }
 
 static troupe_type_options_t options_of(const char *name)
@@ -84,8 +83,8 @@ static troupe_type_t register_type(bool is_generated)
     (void)snprintf(name, sizeof(name), "%s.%d", run.layout->name, is_generated);
     const troupe_type_options_t options = options_of(name);
     for (uint32_t node = 2; node-- > 0;) {
-        REQUIRE_OK((is_generated ? troupe_type_register_generated
-                                 : troupe_type_register)(stage_node(node), &options, &type));
+        REQUIRE_OK(
+            (is_generated ? troupe_type_register_generated : troupe_type_register)(stage_node(node), &options, &type));
     }
     return type;
 }
@@ -95,19 +94,16 @@ static troupe_err_t receiver_init(troupe_actor_t *self, void *state TRP_UNUSED, 
     return stage_subscribe(self, args);
 }
 
-static troupe_err_t receiver_receive(troupe_actor_t *self, void *state TRP_UNUSED,
-                                     const troupe_message_t *message)
+static troupe_err_t receiver_receive(troupe_actor_t *self, void *state TRP_UNUSED, const troupe_message_t *message)
 {
     outcome_t *outcome = &run.outcome;
     troupe_text_t value;
     CHECK(message->body != run.message && (uintptr_t)message->body % alignof(max_align_t) == 0);
     outcome->received++;
-    outcome->with_header +=
-        troupe_message_header(self, "name", &value) && troupe_text_equal(value, header.value);
+    outcome->with_header += troupe_message_header(self, "name", &value) && troupe_text_equal(value, header.value);
     outcome->weight = troupe_layout_weigh(message->body);
     (void)!encode(message->body, outcome->packed, sizeof(outcome->packed), &outcome->packed_size);
-    if (run.layout == &kinds_optionals_layout &&
-        outcome->weight <= sizeof(outcome->as_bytes) + 16) {
+    if (run.layout == &kinds_optionals_layout && outcome->weight <= sizeof(outcome->as_bytes) + 16) {
         memcpy(outcome->as_bytes, message->body, sizeof(outcome->as_bytes));
     }
     return TROUPE_OK;
@@ -140,32 +136,27 @@ static troupe_err_t send_one(troupe_actor_t *self)
     case WAY_TELL:
         return troupe_tell(self, to, run.type, run.message, size);
     case WAY_TELL_WITH_HEADERS:
-        return troupe_tell_with_headers(self, to, (troupe_header_list_t){&header, 1}, run.type,
-                                        run.message, size);
+        return troupe_tell_with_headers(self, to, (troupe_header_list_t){&header, 1}, run.type, run.message, size);
     case WAY_ASK:
         return troupe_ask(self, to, run.type, run.message, size, 1000, ignore_reply, NULL);
     case WAY_PUBLISH:
         return troupe_publish(self, topic, run.type, run.message, size);
     case WAY_ENTITY:
-        return troupe_entity_tell(self, troupe_entity(run.kind, "key"), run.type, run.message,
-                                  size);
+        return troupe_entity_tell(self, troupe_entity(run.kind, "key"), run.type, run.message, size);
     case WAY_GENERATED_TELL:
         return troupe_message_tell(self, to, run.type, run.layout, run.message);
     case WAY_GENERATED_BODY:
         return send_shared(self);
     case WAY_PORT_TELL:
-        return troupe_port_tell(stage.ports[0], to, troupe_ref_none(), run.type, run.message, size,
-                                1000);
+        return troupe_port_tell(stage.ports[0], to, troupe_ref_none(), run.type, run.message, size, 1000);
     default:
-        return troupe_port_publish_with(stage.ports[0], topic,
-                                        run.way == WAY_PORT_PUBLISH ? NULL : &with, run.type,
+        return troupe_port_publish_with(stage.ports[0], topic, run.way == WAY_PORT_PUBLISH ? NULL : &with, run.type,
                                         run.message, size, 1000);
     }
 }
 
 /* Three equal messages make a run on a link. */
-static troupe_err_t send_three(troupe_actor_t *self, void *state TRP_UNUSED,
-                               const troupe_message_t *message TRP_UNUSED)
+static troupe_err_t send_three(troupe_actor_t *self, void *state TRP_UNUSED, const troupe_message_t *message TRP_UNUSED)
 {
     for (uint32_t i = 0; i < 3; i++) {
         run.outcome.err = send_one(self);
@@ -176,8 +167,7 @@ static troupe_err_t send_three(troupe_actor_t *self, void *state TRP_UNUSED,
 /* Each node has `len` subscribers, spread over `dispatchers`. */
 static void begin_with(uint32_t len, uint32_t dispatchers)
 {
-    static const troupe_behavior_t receiver = {sizeof(receiver), .init = receiver_init,
-                                               .receive = receiver_receive};
+    static const troupe_behavior_t receiver = {sizeof(receiver), .init = receiver_init, .receive = receiver_receive};
     static const troupe_behavior_t entity = {sizeof(entity), .receive = receiver_receive};
     static const troupe_behavior_t sender = {sizeof(sender), .receive = send_three};
     const troupe_kind_options_t kind = {sizeof(kind), .name = "kind", .behavior = &entity};
@@ -188,8 +178,7 @@ static void begin_with(uint32_t len, uint32_t dispatchers)
         for (uint32_t i = 0; i < len; i++) {
             const troupe_spawn_options_t spawn = {sizeof(spawn), .args = name, .args_size = 2,
                                                   .place = TROUPE_PLACE(i % dispatchers)};
-            REQUIRE_OK(
-                troupe_node_spawn(stage_node(node), &receiver, &spawn, &run.receivers[node]));
+            REQUIRE_OK(troupe_node_spawn(stage_node(node), &receiver, &spawn, &run.receivers[node]));
         }
         REQUIRE_OK(troupe_topic_open(stage_node(0), name, 1, NULL, &run.topics[node]));
     }
@@ -208,8 +197,7 @@ static outcome_t outcome_of(troupe_type_t type)
 {
     run.type = type;
     run.outcome = (outcome_t){0};
-    REQUIRE_OK(run.way >= WAY_PORT_TELL ? send_three(NULL, NULL, NULL)
-                                        : stage_tell(0, run.sender, 0));
+    REQUIRE_OK(run.way >= WAY_PORT_TELL ? send_three(NULL, NULL, NULL) : stage_tell(0, run.sender, 0));
     stage_sleep(100);
     return run.outcome;
 }
@@ -233,8 +221,7 @@ static uint32_t compare(const troupe_layout_t *layout, const void *message, trou
         CHECK_EQ_U64(generated.weight, own.weight);
         CHECK_EQ_U64(generated.packed_size, own.packed_size);
         CHECK_EQ_BYTES(generated.packed, sizeof(own.packed), own.packed, sizeof(own.packed));
-        CHECK_EQ_BYTES(generated.as_bytes, sizeof(own.as_bytes), own.as_bytes,
-                       sizeof(own.as_bytes));
+        CHECK_EQ_BYTES(generated.as_bytes, sizeof(own.as_bytes), own.as_bytes, sizeof(own.as_bytes));
         decodes += generated.decodes;
     }
     return decodes;
@@ -252,8 +239,7 @@ static void every_kind_of_field_arrives_without_the_codec(void)
     const kinds_tree_t leaf = {.name = TROUPE_TEXT("leaf")};
     const kinds_tree_named_entry_t named = {TROUPE_TEXT("x"), leaf};
     const kinds_tree_t tree = {TROUPE_TEXT(""), &leaf, &leaf, 1, &named, 1};
-    const kinds_optionals_t some = {
-        .has_text = true, .text = TROUPE_TEXT("a"), .point = &scalars.point};
+    const kinds_optionals_t some = {.has_text = true, .text = TROUPE_TEXT("a"), .point = &scalars.point};
     const kinds_nothing_t nothing = KINDS_NOTHING_INIT;
     begin();
     CHECK_EQ_U64(compare(&kinds_scalars_layout, &scalars, TROUPE_OK), 0);
@@ -287,8 +273,7 @@ static void padding_and_absent_fields_arrive_as_before(void)
 {
     kinds_optionals_t dirty;
     memset(&dirty, 0x5a, sizeof(dirty));
-    dirty.has_truth = dirty.has_f64 = dirty.has_text = dirty.has_bytes = dirty.has_ref =
-        dirty.has_color = false;
+    dirty.has_truth = dirty.has_f64 = dirty.has_text = dirty.has_bytes = dirty.has_ref = dirty.has_color = false;
     dirty.has_i64 = true;
     dirty.point = NULL;
     begin();
@@ -303,8 +288,7 @@ static void only_a_large_message_needs_the_codec(void)
     static const kinds_tree_t children[1000];
     begin();
     for (size_t i = 0; i < 2 * TRP_ARRAY_LEN(edges); i++) {
-        const troupe_bytes_t blob = {zeros,
-                                     edges[i / 2] + i % 2 - sizeof(kinds_lists_t) - sizeof(blob)};
+        const troupe_bytes_t blob = {zeros, edges[i / 2] + i % 2 - sizeof(kinds_lists_t) - sizeof(blob)};
         const kinds_lists_t lists = {.blobs = &blob, .blobs_len = 1};
         CHECK_EQ_U64(compare(&kinds_lists_layout, &lists, TROUPE_OK) > 0, i / 2 == 3);
     }
@@ -327,11 +311,9 @@ static void an_invalid_message_gets_the_error_of_the_codec(void)
     for (size_t i = 0; i < TRP_ARRAY_LEN(wrong); i++) {
         (void)compare(&kinds_scalars_layout, &wrong[i], TROUPE_EBODY);
     }
-    (void)compare(&kinds_lists_layout, &(kinds_lists_t){.truths = truths, .truths_len = 11},
-                  TROUPE_EBODY);
+    (void)compare(&kinds_lists_layout, &(kinds_lists_t){.truths = truths, .truths_len = 11}, TROUPE_EBODY);
     (void)compare(&kinds_tree_layout, &cycle, TROUPE_EBODY);
-    (void)compare(&kinds_tree_layout, &(kinds_tree_t){.name = {(const char *)zeros, 65536}},
-                  TROUPE_ETOOBIG);
+    (void)compare(&kinds_tree_layout, &(kinds_tree_t){.name = {(const char *)zeros, 65536}}, TROUPE_ETOOBIG);
     (void)compare(&kinds_tree_layout, NULL, TROUPE_EINVAL);
     stage_end();
 }
@@ -365,12 +347,9 @@ static void a_codec_of_the_program_is_never_skipped(void)
 }
 
 static const check_case_t cases[] = {
-    CHECK_CASE(every_kind_of_field_arrives_without_the_codec),
-    CHECK_CASE(subscribers_of_one_dispatcher_get_the_same),
-    CHECK_CASE(padding_and_absent_fields_arrive_as_before),
-    CHECK_CASE(only_a_large_message_needs_the_codec),
-    CHECK_CASE(an_invalid_message_gets_the_error_of_the_codec),
-    CHECK_CASE(the_limit_of_a_type_is_exact),
+    CHECK_CASE(every_kind_of_field_arrives_without_the_codec),  CHECK_CASE(subscribers_of_one_dispatcher_get_the_same),
+    CHECK_CASE(padding_and_absent_fields_arrive_as_before),     CHECK_CASE(only_a_large_message_needs_the_codec),
+    CHECK_CASE(an_invalid_message_gets_the_error_of_the_codec), CHECK_CASE(the_limit_of_a_type_is_exact),
     CHECK_CASE(a_codec_of_the_program_is_never_skipped),
 };
 

@@ -17,8 +17,7 @@ enum { SOURCE, NEAR, FAR };
 #define SETTLE_MS 12000u
 #define KEPT_TOPICS_LEN 38u /* Half of them fill the link, and the publisher keeps the others. */
 
-static const troupe_subscribe_options_t latest = {sizeof(latest), .cluster = true,
-                                                  .slow = TROUPE_SLOW_KEEP_LATEST};
+static const troupe_subscribe_options_t latest = {sizeof(latest), .cluster = true, .slow = TROUPE_SLOW_KEEP_LATEST};
 
 static struct viewers_scene {
     uint64_t sent; /* Also the last value. */
@@ -43,8 +42,8 @@ static void begin(void)
 static troupe_inbox_t *view(const char *name, const troupe_subscribe_options_t *options)
 {
     troupe_inbox_t *inbox = stage_inbox(FAR, NULL);
-    REQUIRE_OK((strchr(name, '*') != NULL ? troupe_inbox_subscribe_pattern
-                                          : troupe_inbox_subscribe)(inbox, name, options));
+    REQUIRE_OK(
+        (strchr(name, '*') != NULL ? troupe_inbox_subscribe_pattern : troupe_inbox_subscribe)(inbox, name, options));
     return inbox;
 }
 
@@ -55,8 +54,8 @@ static void publish(const char *name)
     scene.sent++;
     memcpy(zeros, &scene.sent, sizeof(scene.sent));
     REQUIRE_OK(troupe_topic_open(stage_node(SOURCE), name, strlen(name), NULL, &topic));
-    CHECK_OK(troupe_port_publish_with(stage.ports[SOURCE], topic, &options, TROUPE_TYPE_BLOB, zeros,
-                                      scene.size, 60000));
+    CHECK_OK(
+        troupe_port_publish_with(stage.ports[SOURCE], topic, &options, TROUPE_TYPE_BLOB, zeros, scene.size, 60000));
     CHECK_OK(troupe_port_flush(stage.ports[SOURCE], 60000));
     troupe_topic_close(stage_node(SOURCE), &topic);
 }
@@ -100,8 +99,7 @@ static values_t take(troupe_inbox_t *inbox)
 static uint64_t refusals(void)
 {
     trp_link_peer_info_t info = {0};
-    CHECK_OK(trp_link_peer(trp_node_of(stage_node(SOURCE))->link, troupe_node_uid(stage_node(FAR)),
-                           &info));
+    CHECK_OK(trp_link_peer(trp_node_of(stage_node(SOURCE))->link, troupe_node_uid(stage_node(FAR)), &info));
     return info.queue_full;
 }
 
@@ -135,8 +133,8 @@ static void check_viewer(const char *name, const troupe_subscribe_options_t *opt
 
 static void a_viewer_slows_nobody_gets_the_last_value_and_counts_the_rest(void)
 {
-    const troupe_subscribe_options_t one = {sizeof(one), .cluster = true,
-                                            .slow = TROUPE_SLOW_DROP_OLDEST, .queue_len_max = 1};
+    const troupe_subscribe_options_t one = {sizeof(one), .cluster = true, .slow = TROUPE_SLOW_DROP_OLDEST,
+                                            .queue_len_max = 1};
     check_viewer("prices.tea", &latest, SIZE);
     check_viewer("prices.*", &latest, 200000);
     check_viewer("prices.tea", &one, SIZE);
@@ -148,8 +146,7 @@ static void any_other_subscriber_of_its_node_keeps_the_link_lossless(void)
         const troupe_subscribe_options_t options = {sizeof(options), .cluster = true, .slow = slow};
         begin();
         (void)view("prices.tea", &latest);
-        troupe_inbox_t *other =
-            view(slow == TROUPE_SLOW_DROP_NEWEST ? "prices.*" : "prices.tea", &options);
+        troupe_inbox_t *other = view(slow == TROUPE_SLOW_DROP_NEWEST ? "prices.*" : "prices.tea", &options);
         CHECK(!feed(FEED_LEN));
         stage_sleep(SETTLE_MS);
         CHECK_EQ_U64(take(other).len, FEED_LEN);
@@ -268,8 +265,7 @@ static void a_priority_topic_passes_the_full_queue(void)
 {
     const troupe_topic_options_t options = {sizeof(options), .priority = true};
     begin();
-    REQUIRE_OK(troupe_topic_open(stage_node(SOURCE), "alarm", strlen("alarm"), &options,
-                                 &(troupe_topic_t){0}));
+    REQUIRE_OK(troupe_topic_open(stage_node(SOURCE), "alarm", strlen("alarm"), &options, &(troupe_topic_t){0}));
     troupe_inbox_t *alarms = view("alarm", &latest);
     fill_without_viewers();
     const uint64_t refused = refusals();
@@ -287,10 +283,9 @@ static troupe_err_t relay_receive(troupe_actor_t *self, void *state TRP_UNUSED,
 {
     scene.sent++;
     /* It opens a frame, so that the price can take the shortcut. */
-    CHECK_OK(
-        troupe_publish_name(self, "prices.milk", strlen("prices.milk"), TROUPE_TYPE_BLOB, "", 0));
-    return troupe_publish_name(self, "prices.tea", strlen("prices.tea"), TROUPE_TYPE_BLOB,
-                               &scene.sent, sizeof(scene.sent));
+    CHECK_OK(troupe_publish_name(self, "prices.milk", strlen("prices.milk"), TROUPE_TYPE_BLOB, "", 0));
+    return troupe_publish_name(self, "prices.tea", strlen("prices.tea"), TROUPE_TYPE_BLOB, &scene.sent,
+                               sizeof(scene.sent));
 }
 
 static const troupe_behavior_t relay = {sizeof(relay), .receive = relay_receive};
@@ -389,9 +384,8 @@ static bool is_off_the_fast_path(const char *name)
     const trp_runtime_t *runtime = trp_node_runtime(stage_node(SOURCE));
     bool is_off = false;
     for (uint32_t i = 0; i < 2; i++) {
-        const trp_route_cache_topic_t *topic =
-            trp_route_cache_find(&trp_pubsub_shard_of(runtime->dispatchers[i])->cache,
-                                 TRP_SPACE_TOPIC, trp_view_from_string(name));
+        const trp_route_cache_topic_t *topic = trp_route_cache_find(
+            &trp_pubsub_shard_of(runtime->dispatchers[i])->cache, TRP_SPACE_TOPIC, trp_view_from_string(name));
         is_off |= topic != NULL && (topic->flags & TRP_ROUTE_CACHE_NEWEST) != 0;
     }
     return is_off;
@@ -513,8 +507,7 @@ static uint64_t feed_topics_and_stop(uint32_t topics_len, uint32_t len, uint32_t
     static troupe_topic_t topics[20000];
     stage_begin(3, 1024 * MIB);
     REQUIRE_OK(troupe_sim_delay(stage.sim, SOURCE, FAR, 10));
-    REQUIRE_OK(troupe_sim_break_connection(stage.sim, SOURCE,
-                                           FAR)); /* The link forgets that it was short. */
+    REQUIRE_OK(troupe_sim_break_connection(stage.sim, SOURCE, FAR)); /* The link forgets that it was short. */
     troupe_inbox_t *viewer = view("prices.*", &latest);
     stage_sleep(3000);
     REQUIRE_OK(troupe_sim_bandwidth(stage.sim, SOURCE, FAR, 1000000));
@@ -524,8 +517,8 @@ static uint64_t feed_topics_and_stop(uint32_t topics_len, uint32_t len, uint32_t
         REQUIRE_OK(troupe_topic_open(stage_node(SOURCE), name, (size_t)size, NULL, &topics[i]));
     }
     for (uint32_t i = 0; i < len; i++) {
-        CHECK_OK(troupe_port_publish_with(stage.ports[SOURCE], topics[i % topics_len], NULL,
-                                          TROUPE_TYPE_BLOB, zeros, 1000, 5000));
+        CHECK_OK(troupe_port_publish_with(stage.ports[SOURCE], topics[i % topics_len], NULL, TROUPE_TYPE_BLOB, zeros,
+                                          1000, 5000));
         if (i % step_len == 0) {
             stage_sleep(STEP_MS);
         }

@@ -74,8 +74,7 @@ static void a_slow_job_gives_up_its_batch_and_outlasts_the_server(void)
 
 static void a_failure_before_a_slow_job_keeps_its_delay_and_its_text(void)
 {
-    uint64_t slow =
-        begin_slow_job_in_a_batch((job_t){.end = JOB_RETRIES, .delay_ms = 60000, .good_try = 1});
+    uint64_t slow = begin_slow_job_in_a_batch((job_t){.end = JOB_RETRIES, .delay_ms = 60000, .good_try = 1});
     stage_sleep(55000);
     CHECK_EQ_U64(work.tries[slow - 1], 1);
     stage_sleep(10000);
@@ -128,14 +127,14 @@ static void only_the_job_that_kills_its_process_becomes_a_dead_letter(void)
 
 static job_t held_job;
 
-static troupe_err_t end_held_job(troupe_actor_t *self, void *state TRP_UNUSED,
-                                 const troupe_reply_t *reply TRP_UNUSED, void *context TRP_UNUSED)
+static troupe_err_t end_held_job(troupe_actor_t *self, void *state TRP_UNUSED, const troupe_reply_t *reply TRP_UNUSED,
+                                 void *context TRP_UNUSED)
 {
     if (held_job.end == JOB_RETRIES) {
         CHECK_OK(troupe_consumer_retry(self, held_job.delay_ms));
     }
-    troupe_abort(self, held_job.end == JOB_CRASHES ? TROUPE_ABORT_CRASH : TROUPE_ABORT_REFUSAL,
-                 TROUPE_EFAILED, "not today");
+    troupe_abort(self, held_job.end == JOB_CRASHES ? TROUPE_ABORT_CRASH : TROUPE_ABORT_REFUSAL, TROUPE_EFAILED,
+                 "not today");
     return TROUPE_OK;
 }
 
@@ -153,19 +152,16 @@ static troupe_err_t begin_job(const troupe_entry_t *entry, void *self)
     }
     (void)work_note_try(entry);
     CHECK_OK(troupe_hold(self, HOUR_MS));
-    return troupe_ask(self, troupe_self(self), TROUPE_TYPE_TEXT, "", 0, held_job.ms, end_held_job,
-                      NULL);
+    return troupe_ask(self, troupe_self(self), TROUPE_TYPE_TEXT, "", 0, held_job.ms, end_held_job, NULL);
 }
 
-static troupe_err_t clerk_init(troupe_actor_t *self, void *state TRP_UNUSED,
-                               const void *args TRP_UNUSED)
+static troupe_err_t clerk_init(troupe_actor_t *self, void *state TRP_UNUSED, const void *args TRP_UNUSED)
 {
     CHECK_ERR(troupe_consumer_retry(self, 1), TROUPE_EPERM);
     return troupe_consumer_spawn(self, &work.options, NULL);
 }
 
-static troupe_err_t clerk_receive(troupe_actor_t *self, void *state TRP_UNUSED,
-                                  const troupe_message_t *message)
+static troupe_err_t clerk_receive(troupe_actor_t *self, void *state TRP_UNUSED, const troupe_message_t *message)
 {
     (void)troupe_consumer_receive(self, message, begin_job, self);
     return TROUPE_OK;
@@ -173,8 +169,7 @@ static troupe_err_t clerk_receive(troupe_actor_t *self, void *state TRP_UNUSED,
 
 static void start_worker(bool is_actor)
 {
-    static const troupe_behavior_t clerk = {
-        .size = sizeof(clerk), .init = clerk_init, .receive = clerk_receive};
+    static const troupe_behavior_t clerk = {.size = sizeof(clerk), .init = clerk_init, .receive = clerk_receive};
     if (is_actor) {
         REQUIRE_OK(troupe_node_spawn(stage_node(GUEST), &clerk, NULL, NULL));
     } else {
@@ -208,8 +203,7 @@ static troupe_err_t save_and_stop(const troupe_entry_t *entry, void *self)
     return work_handle(entry, NULL);
 }
 
-static troupe_err_t saver_receive(troupe_actor_t *self, void *state TRP_UNUSED,
-                                  const troupe_message_t *message)
+static troupe_err_t saver_receive(troupe_actor_t *self, void *state TRP_UNUSED, const troupe_message_t *message)
 {
     (void)troupe_consumer_receive(self, message, save_and_stop, self);
     return TROUPE_OK;
@@ -233,14 +227,13 @@ static void an_entity_that_stops_before_its_commit_still_acknowledges_its_job(vo
     troupe_kind_t *kind = NULL;
     work_begin(defaults);
     work_add((job_t){0}, 1);
-    REQUIRE_OK(
-        troupe_kind_offer(stage_node(SERVER),
-                          TROUPE_WITH(kind, .name = "saver", .behavior = &saver, .is_durable = true,
-                                      .start = saver_start, .restore = saver_restore),
-                          &kind));
+    REQUIRE_OK(troupe_kind_offer(stage_node(SERVER),
+                                 TROUPE_WITH(kind, .name = "saver", .behavior = &saver, .is_durable = true,
+                                             .start = saver_start, .restore = saver_restore),
+                                 &kind));
     REQUIRE_OK(troupe_sim_store_delay(stage.sim, SERVER, 200));
-    REQUIRE_OK(troupe_inbox_entity_tell(stage_inbox(SERVER, NULL), troupe_entity(kind, "s"),
-                                        TROUPE_TYPE_TEXT, "", 0, PATIENCE_MS));
+    REQUIRE_OK(troupe_inbox_entity_tell(stage_inbox(SERVER, NULL), troupe_entity(kind, "s"), TROUPE_TYPE_TEXT, "", 0,
+                                        PATIENCE_MS));
     stage_sleep(10000);
     CHECK_EQ_U64(work.done, 1);
     CHECK_EQ_U64(work_consumer().lag, 0);
@@ -323,8 +316,7 @@ static void a_delay_and_a_text_outlast_an_outage_and_their_thread(void)
     for (uint32_t gives_up = 0; gives_up < 2; gives_up++) {
         work_begin(defaults);
         work_add((job_t){0, gives_up ? JOB_GIVES_UP : JOB_RETRIES, 100000, .good_try = 1}, 1);
-        CHECK_ERR(troupe_consumer_run(stage_node(GUEST), &work.options, 500, fail_in_outage, NULL),
-                  TROUPE_ETIMEOUT);
+        CHECK_ERR(troupe_consumer_run(stage_node(GUEST), &work.options, 500, fail_in_outage, NULL), TROUPE_ETIMEOUT);
         stage_sleep(20000);
         REQUIRE_OK(troupe_sim_start_all(stage.sim));
         work_start_threads(OTHER_GUEST, 1);
@@ -380,8 +372,7 @@ static void the_errors_of_many_dead_letters_are_read_in_pages(void)
     work_add((job_t){.end = JOB_GIVES_UP}, 2500);
     start_worker(false);
     stage_sleep(5000);
-    CHECK_OK(
-        troupe_durable_read_dead(stage_node(GUEST), TOPIC, 0, PATIENCE_MS, count_hopeless, &len));
+    CHECK_OK(troupe_durable_read_dead(stage_node(GUEST), TOPIC, 0, PATIENCE_MS, count_hopeless, &len));
     CHECK_EQ_U64(len, 2500);
     stage_end();
 }
@@ -394,8 +385,7 @@ static void a_timeout_is_logged(void)
     work_add((job_t){.ms = 3000, .good_try = 1}, 1);
     work_start_threads(GUEST, 2);
     stage_sleep(5000);
-    CHECK_EQ_U64(work_count_warnings("consumer.timed_out topic=jobs consumer=work seq=1 worker="),
-                 1);
+    CHECK_EQ_U64(work_count_warnings("consumer.timed_out topic=jobs consumer=work seq=1 worker="), 1);
     stage_end();
 }
 
@@ -411,9 +401,7 @@ static void the_removal_of_waiting_jobs_is_logged_without_filling_the_log(void)
     CHECK_EQ_U64(work_count_warnings("consumer.missed"), 1);
     start_worker(false);
     stage_sleep(10000);
-    CHECK_EQ_U64(
-        work_count_warnings("consumer.missed topic=jobs consumer=work entries=50 before_seq=51"),
-        1);
+    CHECK_EQ_U64(work_count_warnings("consumer.missed topic=jobs consumer=work entries=50 before_seq=51"), 1);
     CHECK_EQ_U64(work_count_warnings("consumer.missed"), 2);
     stage_end();
 }
@@ -444,8 +432,7 @@ static void a_worker_that_stops_without_its_acknowledgement_says_so(void)
         stage_sleep(1200);
         REQUIRE_OK(troupe_sim_stop(stage.sim, GUEST));
         stage_sleep(30000);
-        CHECK_EQ_U64(work_count_warnings("consumer.unacknowledged topic=jobs consumer=work"),
-                     loses_server);
+        CHECK_EQ_U64(work_count_warnings("consumer.unacknowledged topic=jobs consumer=work"), loses_server);
         stage_end();
     }
 }

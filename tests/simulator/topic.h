@@ -55,8 +55,7 @@ static inline troupe_node_t *begin(uint64_t seed)
     options.has_store = true;
     options.configure = configure;
     memset(&seen, 0, sizeof(seen));
-    consumer =
-        (troupe_consumer_options_t){.size = sizeof(consumer), .topic = TOPIC, .name = "billing"};
+    consumer = (troupe_consumer_options_t){.size = sizeof(consumer), .topic = TOPIC, .name = "billing"};
     REQUIRE_OK(troupe_sim_create(&options, &sim));
     REQUIRE_OK(troupe_sim_start_all(sim));
     return troupe_sim_node(sim, CLIENT);
@@ -81,8 +80,7 @@ static inline troupe_err_t note(const troupe_entry_t *entry, void *context)
 static inline void send_values(troupe_producer_t *producer, uint64_t first, uint64_t last)
 {
     for (uint64_t value = first; value <= last; value++) {
-        REQUIRE_OK(
-            troupe_producer_send(producer, TROUPE_TYPE_BYTES, &value, sizeof(value), PATIENCE_MS));
+        REQUIRE_OK(troupe_producer_send(producer, TROUPE_TYPE_BYTES, &value, sizeof(value), PATIENCE_MS));
     }
 }
 
@@ -141,14 +139,12 @@ static inline uint32_t find_owner(void)
     return 0;
 }
 
-static inline troupe_err_t worker_init(troupe_actor_t *self, void *state TRP_UNUSED,
-                                       const void *args TRP_UNUSED)
+static inline troupe_err_t worker_init(troupe_actor_t *self, void *state TRP_UNUSED, const void *args TRP_UNUSED)
 {
     return troupe_consumer_spawn(self, &consumer, NULL);
 }
 
-static inline troupe_err_t worker_receive(troupe_actor_t *self, void *state TRP_UNUSED,
-                                          const troupe_message_t *message)
+static inline troupe_err_t worker_receive(troupe_actor_t *self, void *state TRP_UNUSED, const troupe_message_t *message)
 {
     CHECK(troupe_consumer_receive(self, message, note, &seen));
     return TROUPE_OK;

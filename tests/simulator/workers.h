@@ -46,9 +46,8 @@ static struct work {
     bool must_crash;
     uint32_t begun;
     uint32_t done;
-    uint64_t done_ms; /* When the last job was done. */
-    uint32_t tries
-        [JOBS_MAX]; /* These three are by the entry's number, and the times are of the last try. */
+    uint64_t done_ms;         /* When the last job was done. */
+    uint32_t tries[JOBS_MAX]; /* These three are by the entry's number, and the times are of the last try. */
     uint64_t begin_ms[JOBS_MAX];
     uint64_t end_ms[JOBS_MAX];
     char dead[2048]; /* The dead letters as `SEQ:ERROR `. */
@@ -70,11 +69,9 @@ static inline void work_configure(uint32_t index, troupe_node_options_t *options
     }
 }
 
-static inline troupe_err_t work_on_create(uint32_t index TRP_UNUSED, troupe_node_t *node,
-                                          void *user TRP_UNUSED)
+static inline troupe_err_t work_on_create(uint32_t index TRP_UNUSED, troupe_node_t *node, void *user TRP_UNUSED)
 {
-    return troupe_type_register(
-        node, TROUPE_WITH(type, .name = "job", .version = 1, .size_max = MIB), &work.type);
+    return troupe_type_register(node, TROUPE_WITH(type, .name = "job", .version = 1, .size_max = MIB), &work.type);
 }
 
 static inline void work_begin_with(troupe_consumer_options_t options, bool lacks_store)
@@ -86,10 +83,9 @@ static inline void work_begin_with(troupe_consumer_options_t options, bool lacks
     work.options.topic = TOPIC;
     work.options.name = "work";
     stage = (struct stage){.memory = 256 * MIB};
-    REQUIRE_OK(
-        troupe_sim_create(TROUPE_WITH(sim, .seed = check_seed(), .nodes = NODES, .has_store = true,
-                                      .configure = work_configure, .on_create = work_on_create),
-                          &stage.sim));
+    REQUIRE_OK(troupe_sim_create(TROUPE_WITH(sim, .seed = check_seed(), .nodes = NODES, .has_store = true,
+                                             .configure = work_configure, .on_create = work_on_create),
+                                 &stage.sim));
     REQUIRE_OK(troupe_sim_start_all(stage.sim));
 }
 
@@ -99,16 +95,14 @@ static inline void work_begin(troupe_consumer_options_t options)
 }
 
 /* Returns the number of the last job. `options` may be NULL. */
-static inline uint64_t work_add_with(job_t job, uint32_t len, size_t size,
-                                     const troupe_entry_options_t *options)
+static inline uint64_t work_add_with(job_t job, uint32_t len, size_t size, const troupe_entry_options_t *options)
 {
     troupe_producer_t *producer = NULL;
     uint64_t seq = 0;
     memcpy(zeros, &job, sizeof(job));
     REQUIRE_OK(troupe_producer_open(stage_node(SERVER), TOPIC, 0, &producer));
     for (uint32_t i = 0; i < len; i++) {
-        REQUIRE_OK(
-            troupe_producer_send_with(producer, options, work.type, zeros, size, PATIENCE_MS));
+        REQUIRE_OK(troupe_producer_send_with(producer, options, work.type, zeros, size, PATIENCE_MS));
     }
     REQUIRE_OK(troupe_producer_flush(producer, PATIENCE_MS, &seq));
     troupe_producer_close(&producer);
@@ -167,8 +161,7 @@ static inline troupe_err_t work_handle(const troupe_entry_t *entry, void *contex
 
 static inline void work_run(troupe_node_t *node, void *user TRP_UNUSED)
 {
-    while (troupe_consumer_run(node, &work.options, PATIENCE_MS, work_handle, NULL) ==
-           TROUPE_ETIMEOUT) {
+    while (troupe_consumer_run(node, &work.options, PATIENCE_MS, work_handle, NULL) == TROUPE_ETIMEOUT) {
     }
 }
 
@@ -189,8 +182,7 @@ static inline troupe_consumer_info_t work_consumer(void)
 {
     troupe_durable_info_t info = {.size = sizeof(info)};
     troupe_consumer_info_t consumer = {0};
-    REQUIRE_OK(troupe_durable_info(stage_node(SERVER), TOPIC, PATIENCE_MS, work_note_consumer,
-                                   &consumer, &info));
+    REQUIRE_OK(troupe_durable_info(stage_node(SERVER), TOPIC, PATIENCE_MS, work_note_consumer, &consumer, &info));
     return consumer;
 }
 
@@ -198,16 +190,15 @@ static inline troupe_err_t work_note_dead(const troupe_entry_t *entry, void *con
 {
     const size_t size = strlen(work.dead);
     const troupe_text_t error = troupe_entry_error(entry);
-    (void)snprintf(work.dead + size, sizeof(work.dead) - size, "%u:%.*s ",
-                   (unsigned)entry->origin_seq, (int)error.size, error.data);
+    (void)snprintf(work.dead + size, sizeof(work.dead) - size, "%u:%.*s ", (unsigned)entry->origin_seq, (int)error.size,
+                   error.data);
     return TROUPE_OK;
 }
 
 static inline const char *work_dead_letters(void)
 {
     work.dead[0] = '\0';
-    REQUIRE_OK(
-        troupe_durable_read_dead(stage_node(SERVER), TOPIC, 0, PATIENCE_MS, work_note_dead, NULL));
+    REQUIRE_OK(troupe_durable_read_dead(stage_node(SERVER), TOPIC, 0, PATIENCE_MS, work_note_dead, NULL));
     return work.dead;
 }
 

@@ -49,8 +49,7 @@ static void show_row(void *context, size_t index TRP_UNUSED, const troupe_store_
     const size_t size = strlen(shown);
     trp_text_format(shown + size, SHOWN_SIZE - size, "%s%s/%s#%" PRIu64 "=%s", size > 0 ? " " : "",
                     trp_text_escape(texts[0], sizeof(texts[0]), row->key.data, row->key.size),
-                    trp_text_escape(texts[1], sizeof(texts[1]), row->name.data, row->name.size),
-                    row->seq,
+                    trp_text_escape(texts[1], sizeof(texts[1]), row->name.data, row->name.size), row->seq,
                     trp_text_escape(texts[2], sizeof(texts[2]), row->body.data, row->body.size));
 }
 
@@ -78,8 +77,8 @@ static void see_shard(void *context, uint64_t id, uint64_t writer, uint64_t epoc
     sight_t *sight = context;
     REQUIRE(id < IDS_LEN);
     sight->has_shard = true;
-    trp_text_format(sight->items[IDS_LEN + id], sizeof(sight->items[0]),
-                    " s%" PRIu64 ":%" PRIu64 "#%" PRIu64, id, writer, epoch);
+    trp_text_format(sight->items[IDS_LEN + id], sizeof(sight->items[0]), " s%" PRIu64 ":%" PRIu64 "#%" PRIu64, id,
+                    writer, epoch);
 }
 
 const char *show_look(troupe_store_t *store, uint64_t first, uint64_t len)
@@ -134,8 +133,7 @@ static void expect_row(void *context, size_t index, const troupe_store_row_t *ro
     CHECK_EQ_BYTES(row->body.data, row->body.size, want->body.data, want->body.size);
 }
 
-static void check_page(troupe_store_t *store, troupe_store_query_t query,
-                       const troupe_store_row_t *rows, size_t len)
+static void check_page(troupe_store_t *store, troupe_store_query_t query, const troupe_store_row_t *rows, size_t len)
 {
     expected_t expected = {rows, len, len, 0};
     CHECK_OK(store->read(store, &query, 1, expect_row, &expected));
@@ -222,11 +220,10 @@ void a_duplicate_append_changes_nothing(void)
     troupe_store_t *store = engine_create_empty();
     writer_t writer = writer_open(store, 1);
     CHECK_OK(writer_commit(&writer, ROWS(ROW(APPEND, .seq = 1), ROW(PUT, .time_ms = 5))));
-    CHECK_ERR(writer_commit(&writer, ROWS(ROW(TRIM, .seq = 1), ROW(PUT, .seq = 9),
-                                          ROW(CLAIM, .shard = 5), ROW(APPEND, .seq = 1))),
+    CHECK_ERR(writer_commit(&writer, ROWS(ROW(TRIM, .seq = 1), ROW(PUT, .seq = 9), ROW(CLAIM, .shard = 5),
+                                          ROW(APPEND, .seq = 1))),
               TROUPE_EBODY);
-    CHECK_ERR(writer_commit(&writer, ROWS(ROW(APPEND, .seq = 2), ROW(APPEND, .seq = 2))),
-              TROUPE_EBODY);
+    CHECK_ERR(writer_commit(&writer, ROWS(ROW(APPEND, .seq = 2), ROW(APPEND, .seq = 2))), TROUPE_EBODY);
     CHECK_STR(show_page(store, QUERY(LOG, 0)), "/#1=");
     CHECK_STR(show_page(store, QUERY(CELLS, 0)), "/#0=");
     CHECK_STR(show_page(store, QUERY(DUE, 0)), "/#0=");
@@ -239,15 +236,13 @@ void cells_are_replaced_and_deleted(void)
 {
     troupe_store_t *store = engine_create_empty();
     writer_t writer = writer_open(store, 1);
-    CHECK_OK(writer_commit(&writer, ROWS(ROW(PUT, .name = TEXT("a"), .body = TEXT("old")),
-                                         ROW(PUT, .name = TEXT("b")),
+    CHECK_OK(writer_commit(&writer, ROWS(ROW(PUT, .name = TEXT("a"), .body = TEXT("old")), ROW(PUT, .name = TEXT("b")),
                                          ROW(PUT, .key = TEXT("k"), .name = TEXT("b")),
                                          ROW(PUT, .shard = 1, .name = TEXT("b")))));
     const troupe_store_row_t replacement =
-        ROW(PUT, .name = TEXT("a"), .seq = 2, .time_ms = 3, .type = TEXT("T"), .version = 4,
-            .body = TEXT("new"));
-    CHECK_OK(writer_commit(&writer, ROWS(replacement, ROW(DELETE, .name = TEXT("b")),
-                                         ROW(DELETE, .name = TEXT("missing")))));
+        ROW(PUT, .name = TEXT("a"), .seq = 2, .time_ms = 3, .type = TEXT("T"), .version = 4, .body = TEXT("new"));
+    CHECK_OK(writer_commit(&writer,
+                           ROWS(replacement, ROW(DELETE, .name = TEXT("b")), ROW(DELETE, .name = TEXT("missing")))));
     check_page(store, QUERY(CELLS, 0), &replacement, 1);
     CHECK_STR(show_page(store, QUERY(CELLS, .key = TEXT("k"))), "k/b#0=");
     CHECK_STR(show_page(store, QUERY(CELLS, .shard = 1)), "/b#0=");
@@ -260,8 +255,8 @@ void a_trim_includes_its_own_batch(void)
     writer_t writer = writer_open(store, 1);
     CHECK_OK(writer_commit(&writer, ROWS(ROW(APPEND, .seq = 1), ROW(APPEND, .shard = 1, .seq = 1),
                                          ROW(APPEND, .key = TEXT("k"), .seq = 1))));
-    CHECK_OK(writer_commit(&writer, ROWS(ROW(TRIM, .seq = 2), ROW(TRIM, .seq = 1),
-                                         ROW(APPEND, .seq = 2), ROW(APPEND, .seq = 3))));
+    CHECK_OK(writer_commit(
+        &writer, ROWS(ROW(TRIM, .seq = 2), ROW(TRIM, .seq = 1), ROW(APPEND, .seq = 2), ROW(APPEND, .seq = 3))));
     CHECK_STR(show_page(store, QUERY(LOG, 0)), "/#3=");
     CHECK_STR(show_page(store, QUERY(LOG, .key = TEXT("k"))), "k/#1=");
     CHECK_STR(show_page(store, QUERY(LOG, .shard = 1)), "/#1=");
@@ -270,9 +265,8 @@ void a_trim_includes_its_own_batch(void)
 
 void any_bytes_sort_as_memcmp_does(void)
 {
-    const troupe_text_t names[] = {TEXT(""),   TEXT("\0"), TEXT("\0\0"), TEXT("'); --"),
-                                   TEXT("10"), TEXT("9"),  TEXT("B"),    TEXT("\\x00"),
-                                   TEXT("a"),  TEXT("a "), TEXT("\x80"), TEXT("\xff")};
+    const troupe_text_t names[] = {TEXT(""),  TEXT("\0"),    TEXT("\0\0"), TEXT("'); --"), TEXT("10"),   TEXT("9"),
+                                   TEXT("B"), TEXT("\\x00"), TEXT("a"),    TEXT("a "),     TEXT("\x80"), TEXT("\xff")};
     troupe_store_row_t rows[TRP_ARRAY_LEN(names)];
     writer_t writer = writer_open(engine_create_empty(), 1);
     for (size_t i = TRP_ARRAY_LEN(names); i-- > 0;) {
@@ -296,9 +290,8 @@ void the_largest_values_come_back(void)
     const troupe_text_t key = {bytes, TROUPE_STORE_KEY_SIZE_MAX};
     troupe_store_row_t rows[3];
     for (size_t i = 0; i < TRP_ARRAY_LEN(rows); i++) {
-        rows[i] = ROW(APPEND, .shard = INT64_MAX, .key = key, .seq = INT64_MAX - 1 + i % 2,
-                      .time_ms = INT64_MAX, .type = key, .version = UINT64_MAX,
-                      .body = {bytes, sizeof(bytes)});
+        rows[i] = ROW(APPEND, .shard = INT64_MAX, .key = key, .seq = INT64_MAX - 1 + i % 2, .time_ms = INT64_MAX,
+                      .type = key, .version = UINT64_MAX, .body = {bytes, sizeof(bytes)});
     }
     rows[2].op = TROUPE_STORE_PUT;
     rows[2].name = (troupe_text_t){bytes + key.size, key.size};
@@ -333,16 +326,15 @@ void pages_end_by_length_or_by_size(void)
     writer_t writer = writer_open(store, 1);
     for (uint64_t i = 1; i <= 4; i++) {
         const troupe_text_t name = {&"abcd"[i - 1], 1};
-        CHECK_OK(writer_commit(&writer, ROWS(ROW(APPEND, .seq = 2 * i, .body = TEXT("xy")),
-                                             ROW(PUT, .name = name, .body = TEXT("xy")))));
+        CHECK_OK(writer_commit(
+            &writer, ROWS(ROW(APPEND, .seq = 2 * i, .body = TEXT("xy")), ROW(PUT, .name = name, .body = TEXT("xy")))));
     }
-    const uint32_t cases[][3] = {{1, 99, 1}, {2, 99, 2}, {9, 1, 1}, {9, 2, 1},
-                                 {9, 3, 2},  {9, 4, 2},  {9, 99, 3}}; /* len_max, size_max, rows */
+    /* len_max, size_max, rows */
+    const uint32_t cases[][3] = {{1, 99, 1}, {2, 99, 2}, {9, 1, 1}, {9, 2, 1}, {9, 3, 2}, {9, 4, 2}, {9, 99, 3}};
     const char *const logs[] = {"/#4=xy", "/#4=xy /#6=xy", "/#4=xy /#6=xy /#8=xy"};
     const char *const cells[] = {"/b#0=xy", "/b#0=xy /c#0=xy", "/b#0=xy /c#0=xy /d#0=xy"};
     for (size_t i = 0; i < TRP_ARRAY_LEN(cases); i++) {
-        troupe_store_query_t query = {
-            TROUPE_STORE_LOG, {.name = TEXT("b"), .seq = 3}, cases[i][0], cases[i][1]};
+        troupe_store_query_t query = {TROUPE_STORE_LOG, {.name = TEXT("b"), .seq = 3}, cases[i][0], cases[i][1]};
         CHECK_STR(show_page(store, query), logs[cases[i][2] - 1]);
         query.range = TROUPE_STORE_CELLS;
         CHECK_STR(show_page(store, query), cells[cases[i][2] - 1]);
@@ -358,19 +350,16 @@ void due_cells_come_by_time(void)
     writer_t writer = writer_open(store, 1);
     const troupe_text_t a = TEXT("a");
     const troupe_text_t b = TEXT("b");
-    CHECK_OK(writer_commit(
-        &writer,
-        ROWS(ROW(PUT, .key = a, .time_ms = 9, .body = TEXT("left out")), ROW(PUT, .key = b),
-             ROW(PUT, .key = b, .name = a, .time_ms = 7), ROW(PUT, .shard = 1, .time_ms = 8),
-             ROW(PUT, .key = b, .name = b, .time_ms = 7), ROW(APPEND, .time_ms = 8),
-             ROW(PUT, .key = a, .name = b, .time_ms = 7))));
+    CHECK_OK(
+        writer_commit(&writer, ROWS(ROW(PUT, .key = a, .time_ms = 9, .body = TEXT("left out")), ROW(PUT, .key = b),
+                                    ROW(PUT, .key = b, .name = a, .time_ms = 7), ROW(PUT, .shard = 1, .time_ms = 8),
+                                    ROW(PUT, .key = b, .name = b, .time_ms = 7), ROW(APPEND, .time_ms = 8),
+                                    ROW(PUT, .key = a, .name = b, .time_ms = 7))));
     CHECK_STR(show_page(store, QUERY(DUE, 0)), "a/b#0= b/a#0= b/b#0= a/#0=");
     CHECK_STR(show_page(store, QUERY(DUE, .time_ms = 7, .key = b, .name = b)), "b/b#0= a/#0=");
-    CHECK_STR(show_page(store, (troupe_store_query_t){TROUPE_STORE_DUE, {0}, 2, 1}),
-              "a/b#0= b/a#0=");
-    CHECK_OK(
-        writer_commit(&writer, ROWS(ROW(PUT, .key = a, .time_ms = 1), ROW(PUT, .key = b, .name = a),
-                                    ROW(DELETE, .key = b, .name = b))));
+    CHECK_STR(show_page(store, (troupe_store_query_t){TROUPE_STORE_DUE, {0}, 2, 1}), "a/b#0= b/a#0=");
+    CHECK_OK(writer_commit(&writer, ROWS(ROW(PUT, .key = a, .time_ms = 1), ROW(PUT, .key = b, .name = a),
+                                         ROW(DELETE, .key = b, .name = b))));
     CHECK_STR(show_page(store, QUERY(DUE, 0)), "a/#0= a/b#0=");
     store->destroy(store);
 }
@@ -381,20 +370,16 @@ void keys_come_once_by_shard_and_prefix(void)
     writer_t writer = writer_open(store, 1);
     const troupe_text_t ab = TEXT("ab");
     CHECK_OK(writer_commit(
-        &writer, ROWS(ROW(PUT, .shard = 1), ROW(PUT, .shard = 1, .key = TEXT("a")),
-                      ROW(PUT, .shard = 1, .key = ab), ROW(PUT, .shard = 1, .key = ab, .name = ab),
-                      ROW(APPEND, .shard = 1, .key = ab, .seq = 1),
-                      ROW(APPEND, .shard = 1, .key = TEXT("b"), .seq = 1),
-                      ROW(APPEND, .shard = 1, .key = TEXT("b"), .seq = 2),
-                      ROW(APPEND, .shard = 3, .key = TEXT("abc"), .seq = 1),
-                      ROW(PUT, .shard = INT64_MAX, .key = TEXT("z")))));
-    CHECK_STR(show_page(store, QUERY(KEYS, .seq = INT64_MAX)),
-              "/#0= a/#0= ab/#0= b/#0= abc/#0= z/#0=");
+        &writer,
+        ROWS(ROW(PUT, .shard = 1), ROW(PUT, .shard = 1, .key = TEXT("a")), ROW(PUT, .shard = 1, .key = ab),
+             ROW(PUT, .shard = 1, .key = ab, .name = ab), ROW(APPEND, .shard = 1, .key = ab, .seq = 1),
+             ROW(APPEND, .shard = 1, .key = TEXT("b"), .seq = 1), ROW(APPEND, .shard = 1, .key = TEXT("b"), .seq = 2),
+             ROW(APPEND, .shard = 3, .key = TEXT("abc"), .seq = 1), ROW(PUT, .shard = INT64_MAX, .key = TEXT("z")))));
+    CHECK_STR(show_page(store, QUERY(KEYS, .seq = INT64_MAX)), "/#0= a/#0= ab/#0= b/#0= abc/#0= z/#0=");
     CHECK_STR(show_page(store, QUERY(KEYS, .shard = 1, .key = ab, .seq = 2)), "ab/#0= b/#0=");
     check_page(store, QUERY(KEYS, .name = ab, .seq = INT64_MAX),
                ROWS(ROW(PUT, .shard = 1, .key = ab), ROW(PUT, .shard = 3, .key = TEXT("abc"))));
-    CHECK_STR(show_page(store, (troupe_store_query_t){TROUPE_STORE_KEYS, {.seq = 9}, 2, 1}),
-              "/#0= a/#0=");
+    CHECK_STR(show_page(store, (troupe_store_query_t){TROUPE_STORE_KEYS, {.seq = 9}, 2, 1}), "/#0= a/#0=");
     store->destroy(store);
 }
 
@@ -408,25 +393,20 @@ void the_rows_of_many_keys_come_by_shard_and_prefix(void)
     CHECK_STR(show_page(store, QUERY(ALL_LOGS, .seq = 1023)), "");
     CHECK_OK(writer_commit(
         &writer,
-        ROWS(ROW(PUT, .shard = 1, .key = ab, .name = a),
-             ROW(PUT, .shard = 1, .key = ab, .body = ab), ROW(PUT, .shard = 1, .key = a, .body = a),
-             ROW(PUT, .shard = 1, .key = TEXT("b")), ROW(PUT, .shard = 2, .key = TEXT("ac")),
-             ROW(PUT, .shard = 4, .key = a), ROW(PUT, .shard = 4, .key = high),
+        ROWS(ROW(PUT, .shard = 1, .key = ab, .name = a), ROW(PUT, .shard = 1, .key = ab, .body = ab),
+             ROW(PUT, .shard = 1, .key = a, .body = a), ROW(PUT, .shard = 1, .key = TEXT("b")),
+             ROW(PUT, .shard = 2, .key = TEXT("ac")), ROW(PUT, .shard = 4, .key = a), ROW(PUT, .shard = 4, .key = high),
              ROW(PUT, .shard = 5, .key = ab), ROW(APPEND, .shard = 1, .key = ab, .seq = 2),
-             ROW(APPEND, .shard = 1, .key = ab, .seq = 1),
-             ROW(APPEND, .shard = 3, .key = a, .seq = 7))));
+             ROW(APPEND, .shard = 1, .key = ab, .seq = 1), ROW(APPEND, .shard = 3, .key = a, .seq = 7))));
     CHECK_STR(show_page(store, QUERY(ALL_CELLS, .seq = 2)), "a/#0=a ab/#0=ab ab/a#0= b/#0= ac/#0=");
-    CHECK_STR(show_page(store, QUERY(ALL_CELLS, .shard = 1, .key = TEXT("b"), .seq = 2)),
-              "b/#0= ac/#0=");
+    CHECK_STR(show_page(store, QUERY(ALL_CELLS, .shard = 1, .key = TEXT("b"), .seq = 2)), "b/#0= ac/#0=");
     check_page(store, QUERY(ALL_CELLS, .name = ab, .seq = 4),
-               ROWS(ROW(PUT, .shard = 1, .key = ab, .body = ab),
-                    ROW(PUT, .shard = 1, .key = ab, .name = a), ROW(PUT, .shard = 4, .key = high)));
+               ROWS(ROW(PUT, .shard = 1, .key = ab, .body = ab), ROW(PUT, .shard = 1, .key = ab, .name = a),
+                    ROW(PUT, .shard = 4, .key = high)));
     CHECK_STR(show_page(store, QUERY(ALL_LOGS, .seq = 1023)), "ab/#1= ab/#2= a/#7=");
     CHECK_STR(show_page(store, QUERY(ALL_LOGS, .name = ab, .seq = 1023)), "ab/#1= ab/#2=");
-    CHECK_STR(show_page(store, (troupe_store_query_t){TROUPE_STORE_ALL_LOGS, {.seq = 9}, 1, 9}),
-              "ab/#1=");
-    CHECK_STR(show_page(store, (troupe_store_query_t){TROUPE_STORE_ALL_CELLS, {.seq = 9}, 9, 2}),
-              "a/#0=a ab/#0=ab");
+    CHECK_STR(show_page(store, (troupe_store_query_t){TROUPE_STORE_ALL_LOGS, {.seq = 9}, 1, 9}), "ab/#1=");
+    CHECK_STR(show_page(store, (troupe_store_query_t){TROUPE_STORE_ALL_CELLS, {.seq = 9}, 9, 2}), "a/#0=a ab/#0=ab");
     store->destroy(store);
 }
 
@@ -440,8 +420,7 @@ void many_queries_are_answered_in_order(void)
         const troupe_text_t key = {(const char *)&keys[i], sizeof(keys[i])};
         rows[i] = i % 3 == 0 ? ROW(PUT, .shard = i % 7, .key = key, .body = key)
                              : ROW(APPEND, .shard = i % 7, .key = key, .seq = i);
-        queries[i] = i % 3 == 0 ? QUERY(CELLS, .shard = i % 7, .key = key)
-                                : QUERY(LOG, .shard = i % 7, .key = key);
+        queries[i] = i % 3 == 0 ? QUERY(CELLS, .shard = i % 7, .key = key) : QUERY(LOG, .shard = i % 7, .key = key);
     }
     troupe_store_t *store = engine_create_empty();
     writer_t writer = writer_open(store, 1);
@@ -458,8 +437,7 @@ void a_bounded_read_answers_the_first_queries(void)
     const troupe_store_row_t rows[] = {ROW(PUT, .key = TEXT("a"), .body = TEXT("0123456789")),
                                        ROW(APPEND, .key = TEXT("b"), .body = TEXT("0123456789")),
                                        ROW(PUT, .key = TEXT("c"))};
-    const troupe_store_query_t queries[] = {QUERY(CELLS, .key = TEXT("a")),
-                                            QUERY(LOG, .key = TEXT("b")),
+    const troupe_store_query_t queries[] = {QUERY(CELLS, .key = TEXT("a")), QUERY(LOG, .key = TEXT("b")),
                                             QUERY(CELLS, .key = TEXT("c"))};
     troupe_store_t *store = engine_create_empty();
     writer_t writer = writer_open(store, 1);
@@ -499,8 +477,8 @@ void a_claim_raises_the_epoch_to_its_time(void)
 {
     troupe_store_t *store = engine_create_empty();
     writer_t writer = writer_open(store, 1);
-    CHECK_OK(writer_commit(&writer, ROWS(ROW(CLAIM, .shard = 5, .time_ms = 70),
-                                         ROW(CLAIM, .shard = 6, .time_ms = 80))));
+    CHECK_OK(
+        writer_commit(&writer, ROWS(ROW(CLAIM, .shard = 5, .time_ms = 70), ROW(CLAIM, .shard = 6, .time_ms = 80))));
     CHECK_OK(writer_commit(&writer, ROWS(ROW(FREE, .shard = 5))));
     CHECK_OK(writer_commit(&writer, ROWS(ROW(CLAIM, .shard = 5, .seq = 70, .time_ms = 60))));
     CHECK_STR(show_look(store, 0, IDS_LEN), "w1@4 s5:1#71 s6:1#80");
@@ -543,8 +521,7 @@ void look_keeps_to_its_range(void)
 {
     troupe_store_t *store = engine_create_empty();
     writer_t writer = writer_open(store, 1);
-    CHECK_OK(writer_commit(
-        &writer, ROWS(ROW(CLAIM, .shard = 0), ROW(CLAIM, .shard = 1), ROW(CLAIM, .shard = 2))));
+    CHECK_OK(writer_commit(&writer, ROWS(ROW(CLAIM, .shard = 0), ROW(CLAIM, .shard = 1), ROW(CLAIM, .shard = 2))));
     CHECK_STR(show_look(store, 0, 0), "w1@2");
     CHECK_STR(show_look(store, 1, 1), "w1@2 s1:1#1");
     CHECK_STR(show_look(store, 2, INT64_MAX), "w1@2 s2:1#1");

@@ -18,11 +18,8 @@ troupe_store_t *engine_restart(troupe_store_t *store);
 
 #define TEXT(literal) ((troupe_text_t){literal, sizeof(literal) - 1})
 #define ROW(op_, ...) ((troupe_store_row_t){.op = TROUPE_STORE_##op_, __VA_ARGS__})
-#define ROWS(...)                                                                                  \
-    (const troupe_store_row_t[]){__VA_ARGS__},                                                     \
-        TRP_ARRAY_LEN(((const troupe_store_row_t[]){__VA_ARGS__}))
-#define QUERY(range_, ...)                                                                         \
-    ((troupe_store_query_t){TROUPE_STORE_##range_, {__VA_ARGS__}, UINT32_MAX, UINT32_MAX})
+#define ROWS(...) (const troupe_store_row_t[]){__VA_ARGS__}, TRP_ARRAY_LEN(((const troupe_store_row_t[]){__VA_ARGS__}))
+#define QUERY(range_, ...) ((troupe_store_query_t){TROUPE_STORE_##range_, {__VA_ARGS__}, UINT32_MAX, UINT32_MAX})
 
 typedef struct writer {
     troupe_store_t *store;
@@ -50,25 +47,25 @@ void check_version_1(troupe_store_t *store);
 /* The text of a file in tests/store. Valid until the next call. */
 const char *read_fixture(const char *name);
 
-#define CONFORMANCE_LIST(X)                                                                        \
-    X(everything_outlives_a_restart)                                                               \
-    X(the_fence_refuses_another_turn)                                                              \
-    X(an_ended_writer_stores_nothing)                                                              \
-    X(a_duplicate_append_changes_nothing)                                                          \
-    X(cells_are_replaced_and_deleted)                                                              \
-    X(a_trim_includes_its_own_batch)                                                               \
-    X(any_bytes_sort_as_memcmp_does)                                                               \
-    X(the_largest_values_come_back)                                                                \
-    X(pages_end_by_length_or_by_size)                                                              \
-    X(due_cells_come_by_time)                                                                      \
-    X(a_claim_needs_a_free_shard_and_its_epoch)                                                    \
-    X(a_claim_raises_the_epoch_to_its_time)                                                        \
-    X(the_rows_of_many_keys_come_by_shard_and_prefix)                                              \
-    X(keys_come_once_by_shard_and_prefix)                                                          \
-    X(look_keeps_to_its_range)                                                                     \
-    X(a_bounded_read_answers_the_first_queries)                                                    \
-    X(many_queries_are_answered_in_order)                                                          \
-    X(retention_removes_the_rows_of_a_long_topic)                                                  \
+#define CONFORMANCE_LIST(X)                                                                                            \
+    X(everything_outlives_a_restart)                                                                                   \
+    X(the_fence_refuses_another_turn)                                                                                  \
+    X(an_ended_writer_stores_nothing)                                                                                  \
+    X(a_duplicate_append_changes_nothing)                                                                              \
+    X(cells_are_replaced_and_deleted)                                                                                  \
+    X(a_trim_includes_its_own_batch)                                                                                   \
+    X(any_bytes_sort_as_memcmp_does)                                                                                   \
+    X(the_largest_values_come_back)                                                                                    \
+    X(pages_end_by_length_or_by_size)                                                                                  \
+    X(due_cells_come_by_time)                                                                                          \
+    X(a_claim_needs_a_free_shard_and_its_epoch)                                                                        \
+    X(a_claim_raises_the_epoch_to_its_time)                                                                            \
+    X(the_rows_of_many_keys_come_by_shard_and_prefix)                                                                  \
+    X(keys_come_once_by_shard_and_prefix)                                                                              \
+    X(look_keeps_to_its_range)                                                                                         \
+    X(a_bounded_read_answers_the_first_queries)                                                                        \
+    X(many_queries_are_answered_in_order)                                                                              \
+    X(retention_removes_the_rows_of_a_long_topic)                                                                      \
     X(a_batch_without_memory_changes_nothing)
 
 #define CONFORMANCE_DECLARE(name) void name(void);

@@ -16,8 +16,7 @@ static troupe_store_t *engine;
 static troupe_store_t original; /* The engine's own functions. */
 static uint64_t shard;
 
-static troupe_err_t commit_and_note_shard(troupe_store_t *store, const troupe_store_batch_t *batch,
-                                          uint64_t *ret_turn)
+static troupe_err_t commit_and_note_shard(troupe_store_t *store, const troupe_store_batch_t *batch, uint64_t *ret_turn)
 {
     for (size_t i = 0; i < batch->len; i++) {
         if (batch->rows[i].op == TROUPE_STORE_APPEND) {
@@ -69,7 +68,6 @@ void retention_removes_the_rows_of_a_long_topic(void)
     CHECK_EVENTUALLY(oldest_seq(node) == ENTRIES_LEN - 1, WAIT_MS);
     CHECK_OK(troupe_node_stop(node, WAIT_MS));
     troupe_node_destroy(&node);
-    CHECK_STR(show_page(engine, QUERY(LOG, .shard = shard, .key = TEXT(TOPIC))),
-              "orders/#9999=tea orders/#10000=tea");
+    CHECK_STR(show_page(engine, QUERY(LOG, .shard = shard, .key = TEXT(TOPIC))), "orders/#9999=tea orders/#10000=tea");
     original.destroy(engine);
 }

@@ -16,8 +16,7 @@ static inline bool trp_cluster_core_is_member(const trp_cluster_core_t *core)
     return core->phase == TRP_PHASE_MEMBER;
 }
 
-static inline const trp_member_t *trp_cluster_core_find_address(const trp_cluster_core_t *core,
-                                                                const char *address)
+static inline const trp_member_t *trp_cluster_core_find_address(const trp_cluster_core_t *core, const char *address)
 {
     return trp_members_find_address(&core->members, address, 0);
 }

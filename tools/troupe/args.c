@@ -98,8 +98,7 @@ static void args_complain_flag(const tool_command_t *command, const char *name)
     if (near != NULL) {
         tool_complain("%s: unknown flag --%s; did you mean --%s?", command->name, word, near);
     } else {
-        tool_complain("%s: unknown flag --%s; see `troupe %s --help`", command->name, word,
-                      command->name);
+        tool_complain("%s: unknown flag --%s; see `troupe %s --help`", command->name, word, command->name);
     }
 }
 
@@ -109,9 +108,8 @@ static bool args_number(const tool_flag_t *flag, const char *text, uint32_t *ret
 {
     const bool is_time = flag->kind == TOOL_FLAG_MS;
     uint64_t number = 0;
-    if (trp_text_parse_setting(is_time ? "_ms" : "", text,
-                               is_time ? TRP_ADMIN_TIMEOUT_MAX_MS : UINT32_MAX,
-                               &number) != TROUPE_OK) {
+    if (trp_text_parse_setting(is_time ? "_ms" : "", text, is_time ? TRP_ADMIN_TIMEOUT_MAX_MS : UINT32_MAX, &number) !=
+        TROUPE_OK) {
         return false;
     }
     *ret_number = (uint32_t)number;
@@ -122,8 +120,7 @@ static bool args_number(const tool_flag_t *flag, const char *text, uint32_t *ret
 static bool args_is_good(const tool_flag_t *flag, const char *value)
 {
     uint32_t number = 0;
-    return (flag->kind != TOOL_FLAG_MS && flag->kind != TOOL_FLAG_NUMBER) ||
-           args_number(flag, value, &number);
+    return (flag->kind != TOOL_FLAG_MS && flag->kind != TOOL_FLAG_NUMBER) || args_number(flag, value, &number);
 }
 
 /* Without a `value`, the key is "key=value". */
@@ -182,8 +179,8 @@ static bool args_is_bare(const tool_args_t *args, const char *name, const char *
     if (next == NULL || strncmp(next, "--", 2) == 0) {
         return true;
     }
-    return args->command->reach != TOOL_LOCAL && trp_program_is_switch(NULL, name) &&
-           strcmp(next, "true") != 0 && strcmp(next, "false") != 0;
+    return args->command->reach != TOOL_LOCAL && trp_program_is_switch(NULL, name) && strcmp(next, "true") != 0 &&
+           strcmp(next, "false") != 0;
 }
 
 /* One flag at argv[*at]; its value may be the argument after it. */
@@ -192,10 +189,8 @@ static bool args_take_flag(tool_args_t *args, int argc, char **argv, int *at)
     const char *name = argv[*at] + 2;
     size_t size = strcspn(name, "=");
     const char *value = name[size] == '=' ? name + size + 1 : NULL;
-    if ((args->command->has_options || args->command->reach != TOOL_LOCAL) &&
-        memchr(name, '.', size) != NULL) {
-        const bool is_bare =
-            value == NULL && args_is_bare(args, name, *at + 1 < argc ? argv[*at + 1] : NULL);
+    if ((args->command->has_options || args->command->reach != TOOL_LOCAL) && memchr(name, '.', size) != NULL) {
+        const bool is_bare = value == NULL && args_is_bare(args, name, *at + 1 < argc ? argv[*at + 1] : NULL);
         if (is_bare && !trp_program_is_switch(NULL, name)) {
             char key[TRP_OPTION_KEY_SIZE_MAX];
             trp_option_show_key(key, sizeof(key), name);
@@ -240,18 +235,16 @@ static bool args_take_item(tool_args_t *args, const char *item, int at)
     /* Beside options and headers, the word may be a secret that has lost its flag. */
     if (args->len >= args->command->len_max &&
         (args->command->has_options || args->options_len + args->settings_len > 0)) {
-        const bool is_file =
-            args->command->has_options &&
-            (args->settings_len == 0 || strcmp(item, "-c") == 0 || access(item, F_OK) == 0);
+        const bool is_file = args->command->has_options &&
+                             (args->settings_len == 0 || strcmp(item, "-c") == 0 || access(item, F_OK) == 0);
         tool_complain("%s: too many arguments, at number %d; %s", args->command->name, at + 1,
                       is_file ? "to read a configuration, give --config FILE"
                               : "put no blank after =, and quote a value that has blanks");
         return false;
     }
     if (args->len >= args->command->len_max) {
-        tool_complain("%s: too many arguments, at \"%s\"; see `troupe %s --help`",
-                      args->command->name, trp_text_hide_secret(shown, sizeof(shown), item),
-                      args->command->name);
+        tool_complain("%s: too many arguments, at \"%s\"; see `troupe %s --help`", args->command->name,
+                      trp_text_hide_secret(shown, sizeof(shown), item), args->command->name);
         return false;
     }
     args->items[args->len] = item;
@@ -286,8 +279,7 @@ static const char *args_why_no_guest(const tool_args_t *args)
 static bool args_check_guest(const tool_args_t *args)
 {
     const char *problem = args->is_guest ? args_why_no_guest(args) : NULL;
-    if (args->is_guest &&
-        (args->socket != NULL || args->via != NULL || tool_flag(args, "at") != NULL)) {
+    if (args->is_guest && (args->socket != NULL || args->via != NULL || tool_flag(args, "at") != NULL)) {
         problem = "--seeds and --config do not go with --socket, --via or --at";
     } else if (!args->is_guest && args->command->reach != TOOL_LOCAL && args->settings_len > 0) {
         problem = "a node's options go only with --seeds or --config";
@@ -296,8 +288,7 @@ static bool args_check_guest(const tool_args_t *args)
         tool_complain("%s: %s", args->command->name, problem);
     }
     const char *file = getenv("TROUPE_CONFIG"); /* NOLINT(concurrency-mt-unsafe) */
-    const bool names_node =
-        args->socket != NULL || args->via != NULL || tool_flag(args, "at") != NULL;
+    const bool names_node = args->socket != NULL || args->via != NULL || tool_flag(args, "at") != NULL;
     if (problem == NULL && file != NULL && file[0] != '\0' && !args->is_guest && !names_node &&
         args->command->reach != TOOL_LOCAL && args->command->reach != TOOL_ONE_NODE) {
         tool_complain("warning: this command asks this host's node, and ignores TROUPE_CONFIG; to "
@@ -306,8 +297,7 @@ static bool args_check_guest(const tool_args_t *args)
     return problem == NULL;
 }
 
-bool tool_args_parse(const tool_command_t *command, int argc, char **argv, tool_args_t *ret_args,
-                     bool *ret_is_help)
+bool tool_args_parse(const tool_command_t *command, int argc, char **argv, tool_args_t *ret_args, bool *ret_is_help)
 {
     memset(ret_args, 0, sizeof(*ret_args));
     ret_args->command = command;
@@ -337,8 +327,7 @@ bool tool_args_parse(const tool_command_t *command, int argc, char **argv, tool_
         is_good = false;
     }
     if (is_good && ret_args->len < command->len_min) {
-        tool_complain("%s: wants %s; see `troupe %s --help`", command->name, command->items,
-                      command->name);
+        tool_complain("%s: wants %s; see `troupe %s --help`", command->name, command->items, command->name);
         is_good = false;
     }
     return is_good && args_check_guest(ret_args);
@@ -389,16 +378,15 @@ static void help_flags(const tool_flag_t *flags)
 {
     for (; flags->kind != TOOL_FLAG_END; flags++) {
         char left[40];
-        trp_text_format(left, sizeof(left), "--%s%s%s", flags->name,
-                        flags->value[0] != '\0' ? " " : "", flags->value);
+        trp_text_format(left, sizeof(left), "--%s%s%s", flags->name, flags->value[0] != '\0' ? " " : "", flags->value);
         printf("  %-22s %s\n", left, flags->help);
     }
 }
 
 void tool_help(const tool_command_t *command)
 {
-    printf("troupe %s%s%s %s\n\n%c%s.\n", command->name, command->items[0] != '\0' ? " " : "",
-           command->items, "[flags]", command->summary[0] - 'a' + 'A', command->summary + 1);
+    printf("troupe %s%s%s %s\n\n%c%s.\n", command->name, command->items[0] != '\0' ? " " : "", command->items,
+           "[flags]", command->summary[0] - 'a' + 'A', command->summary + 1);
     if (command->help != NULL) {
         printf("\n%s", command->help);
     }
@@ -412,8 +400,7 @@ void tool_help(const tool_command_t *command)
     }
     help_flags(tool_common_flags);
     if (command->reach != TOOL_LOCAL) {
-        printf("\n%s%s", TOOL_REMOTE_HELP,
-               command->reach >= TOOL_ANY_MEMBER ? TOOL_GUEST_HELP : "");
+        printf("\n%s%s", TOOL_REMOTE_HELP, command->reach >= TOOL_ANY_MEMBER ? TOOL_GUEST_HELP : "");
     }
     if (command->has_options) {
         trp_program_config_help(NULL);

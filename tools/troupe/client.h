@@ -72,11 +72,9 @@ tool_exit_t tool_call(const tool_args_t *args, cJSON *request, cJSON **ret_reply
 
 /* Sends the request, and prints each reply that has a topic, until the last one or --count. It tells of a marker and of
  * expired entries on standard error. If the request follows, only --timeout bounds the wait for a reply. */
-tool_exit_t tool_call_stream(const tool_args_t *args, cJSON *request,
-                             void (*print)(const cJSON *reply));
+tool_exit_t tool_call_stream(const tool_args_t *args, cJSON *request, void (*print)(const cJSON *reply));
 
 /* As tool_call, gathering the arrays under `key` of all replies into one (of the first reply). */
-tool_exit_t tool_call_rows(const tool_args_t *args, cJSON *request, const char *key,
-                           cJSON **ret_reply);
+tool_exit_t tool_call_rows(const tool_args_t *args, cJSON *request, const char *key, cJSON **ret_reply);
 
 #endif

@@ -117,8 +117,7 @@ static cJSON *call_request(const tool_args_t *args)
     tool_request_add(request, "body", body.text, body.size);
     cJSON_AddNumberToObject(request, "timeout_ms", args->timeout_ms);
     cJSON_AddNumberToObject(request, "limit", tool_flag_number(args, "count", 0));
-    cJSON_AddItemToObject(request, "headers",
-                          cJSON_CreateStringArray(args->options, (int)args->options_len));
+    cJSON_AddItemToObject(request, "headers", cJSON_CreateStringArray(args->options, (int)args->options_len));
     call_add(request, "target", args->items[0]);
     call_add(request, "key", tool_flag(args, "key"));
     call_add(request, "principal", tool_flag(args, "as"));
@@ -130,8 +129,7 @@ static tool_exit_t call_receive(const tool_args_t *args, tool_client_t *client)
 {
     for (uint32_t replies = 0;; replies++) {
         cJSON *answer = NULL;
-        tool_exit_t code =
-            tool_client_take(client, tool_client_deadline(args->timeout_ms), &answer);
+        tool_exit_t code = tool_client_take(client, tool_client_deadline(args->timeout_ms), &answer);
         if (code != TOOL_OK) {
             tool_client_complain(client);
             return code;
@@ -195,9 +193,8 @@ static cJSON *call_answer(const trp_dynamic_end_t *end)
     return answer;
 }
 
-static tool_exit_t call_run(const tool_args_t *args, const troupe_proxy_options_t *where,
-                            uint64_t deadline_ns, const trp_dynamic_service_t *service,
-                            const char *method, trp_view_t body)
+static tool_exit_t call_run(const tool_args_t *args, const troupe_proxy_options_t *where, uint64_t deadline_ns,
+                            const trp_dynamic_service_t *service, const char *method, trp_view_t body)
 {
     troupe_header_t headers[TRP_ADMIN_HEADERS_MAX];
     call_visit_t visit = {args, 0};
@@ -270,8 +267,7 @@ static tool_exit_t call_by_endpoint(const tool_args_t *args, const troupe_proxy_
     tool_exit_t code = TOOL_FAILED;
     TRP_CLEANUP(trp_text_file_fini) trp_text_file_t body = {.text = NULL};
     if (call_read_body(args, &body)) {
-        code =
-            call_run(args, where, deadline, &service, method, trp_view_make(body.text, body.size));
+        code = call_run(args, where, deadline, &service, method, trp_view_make(body.text, body.size));
     }
     trp_dynamic_service_fini(&service);
     return code;

@@ -54,11 +54,11 @@ static const char *config_hide(const char *key, char *value)
         const char *item = strsep(&value, is_map ? "," : "");
         const char *equals = is_map ? strchr(item, '=') : NULL;
         const char *path = equals != NULL ? equals + 1 : item;
-        const bool is_hidden = strstr(path, "PRIVATE KEY-----") != NULL ||
-                               (trp_option_is_secret_file(is_map ? item : key) && path[0] != '\0' &&
-                                !trp_text_is_path(path));
-        size += trp_text_format(shown + size, sizeof(shown) - size, "%.*s%s%s", (int)(path - item),
-                                item, is_hidden ? "***" : path, value != NULL ? "," : "");
+        const bool is_hidden =
+            strstr(path, "PRIVATE KEY-----") != NULL ||
+            (trp_option_is_secret_file(is_map ? item : key) && path[0] != '\0' && !trp_text_is_path(path));
+        size += trp_text_format(shown + size, sizeof(shown) - size, "%.*s%s%s", (int)(path - item), item,
+                                is_hidden ? "***" : path, value != NULL ? "," : "");
     }
     return shown;
 }
@@ -107,8 +107,7 @@ static void config_describe(const troupe_config_option_t *option)
     }
     printf("| `%s` | ", option->key);
     config_print_cell(option->choices[0] != '\0' ? option->choices : option->kind);
-    if (option->max > option->min && option->choices[0] == '\0' &&
-        strcmp(option->kind, "true or false") != 0) {
+    if (option->max > option->min && option->choices[0] == '\0' && strcmp(option->kind, "true or false") != 0) {
         printf(", %llu to %llu", (unsigned long long)option->min, (unsigned long long)option->max);
     }
     printf(" | %s%s%s | ", option->default_text[0] != '\0' ? "`" : "", option->default_text,
@@ -131,8 +130,8 @@ static void config_describe_all(void)
         size_t size = config_section_size(option->key);
         if (size != config_section_size(section) || memcmp(section, option->key, size) != 0) {
             section = option->key;
-            printf("%s### %.*s\n\n| key | value | default | meaning |\n|---|---|---|---|\n",
-                   i > 0 ? "\n" : "", (int)size, section);
+            printf("%s### %.*s\n\n| key | value | default | meaning |\n|---|---|---|---|\n", i > 0 ? "\n" : "",
+                   (int)size, section);
         }
         config_describe(option);
     }

@@ -18,16 +18,14 @@
 static void entities_print(const tool_args_t *args, const cJSON *reply)
 {
     static const print_column_t columns[] = {
-        {"KIND", "kind", false},           {"MODE", "mode", false},
-        {"NODES", "nodes", true},          {"SHARDS", "shards", true},
-        {"WANTED", "shards_wanted", true}, {"ENTITIES", "entities", true},
-        {"LOADING", "loading", true},      {"STARTED", "started", true},
-        {"FAILED", "failed", true},        {"MOVED", "moved", true},
+        {"KIND", "kind", false},      {"MODE", "mode", false},           {"NODES", "nodes", true},
+        {"SHARDS", "shards", true},   {"WANTED", "shards_wanted", true}, {"ENTITIES", "entities", true},
+        {"LOADING", "loading", true}, {"STARTED", "started", true},      {"FAILED", "failed", true},
+        {"MOVED", "moved", true},
     };
     const cJSON *store = cJSON_GetObjectItemCaseSensitive(reply, "store");
     if (args->is_guest) { /* The other columns and the store are about one node. */
-        print_table(cJSON_GetObjectItemCaseSensitive(reply, "kinds"), columns,
-                    ENTITIES_CLUSTER_COLUMNS_LEN);
+        print_table(cJSON_GetObjectItemCaseSensitive(reply, "kinds"), columns, ENTITIES_CLUSTER_COLUMNS_LEN);
         return;
     }
     print_table(cJSON_GetObjectItemCaseSensitive(reply, "kinds"), columns, TRP_ARRAY_LEN(columns));
@@ -44,16 +42,15 @@ static void entities_print(const tool_args_t *args, const cJSON *reply)
 static void entities_print_rows(const tool_args_t *args, const cJSON *reply)
 {
     static const print_column_t columns[] = {
-        {"ROW", "row", false},   {"SEQ", "seq", true},         {"TIME_MS", "time_ms", true},
-        {"TYPE", "type", false}, {"VERSION", "version", true}, {"SIZE", "size", true},
-        {"BODY", "body", false},
+        {"ROW", "row", false},        {"SEQ", "seq", true},   {"TIME_MS", "time_ms", true}, {"TYPE", "type", false},
+        {"VERSION", "version", true}, {"SIZE", "size", true}, {"BODY", "body", false},
     };
     const cJSON *rows = cJSON_GetObjectItemCaseSensitive(reply, "rows");
     if (tool_flag(args, "show") != NULL) {
         print_table(rows, columns, TRP_ARRAY_LEN(columns));
     }
-    for (const cJSON *row = rows != NULL ? rows->child : NULL;
-         row != NULL && tool_flag(args, "keys") != NULL; row = row->next) {
+    for (const cJSON *row = rows != NULL ? rows->child : NULL; row != NULL && tool_flag(args, "keys") != NULL;
+         row = row->next) {
         char *key = print_cell(row, "key");
         printf("%s\n", key);
         free(key);
@@ -120,8 +117,7 @@ static const char *entities_choose(const tool_args_t *args)
     const bool is_delete = tool_flag(args, "delete") != NULL;
     const bool has_states = tool_flag(args, "states") != NULL;
     if (has_keys + has_rows + has_states + is_delete > (args->len > 0)) {
-        tool_complain(
-            "entities: give a KIND, and only one of --keys, --show, --states and --delete");
+        tool_complain("entities: give a KIND, and only one of --keys, --show, --states and --delete");
         return NULL;
     }
     if (is_delete && args->len < 2) {
@@ -129,17 +125,13 @@ static const char *entities_choose(const tool_args_t *args)
         return NULL;
     }
     if (is_delete && tool_flag(args, "yes") == NULL) {
-        tool_complain(
-            "entities: --delete removes the state, events and timers for good; confirm with --yes");
+        tool_complain("entities: --delete removes the state, events and timers for good; confirm with --yes");
         return NULL;
     }
     if (has_states) {
         return "entity_states";
     }
-    return has_keys    ? "entity_keys"
-           : has_rows  ? "entity_rows"
-           : is_delete ? "entity_delete"
-                       : "entities";
+    return has_keys ? "entity_keys" : has_rows ? "entity_rows" : is_delete ? "entity_delete" : "entities";
 }
 
 tool_exit_t tool_run_entities(const tool_args_t *args)

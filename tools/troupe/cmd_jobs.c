@@ -106,8 +106,7 @@ static uint64_t jobs_number(const cJSON *row, const char *key)
 static const char *jobs_format_date(char out[JOBS_TIME_SIZE], uint64_t time_ms)
 {
     struct tm date;
-    const bool has_date = time_ms != 0 &&
-                          gmtime_r(&(time_t){(time_t)(time_ms / 1000)}, &date) != NULL &&
+    const bool has_date = time_ms != 0 && gmtime_r(&(time_t){(time_t)(time_ms / 1000)}, &date) != NULL &&
                           strftime(out, JOBS_TIME_SIZE, "%Y-%m-%dT%H:%M:%SZ", &date) > 0;
     return has_date ? out : "never";
 }
@@ -123,8 +122,7 @@ static const char *jobs_format_period(char out[JOBS_TIME_SIZE], uint64_t time_ms
     while (time_ms % units[i].ms != 0) {
         i++;
     }
-    (void)trp_text_format(out, JOBS_TIME_SIZE, "%llu%s",
-                          (unsigned long long)(time_ms / units[i].ms), units[i].name);
+    (void)trp_text_format(out, JOBS_TIME_SIZE, "%llu%s", (unsigned long long)(time_ms / units[i].ms), units[i].name);
     return time_ms != 0 ? out : "";
 }
 
@@ -140,8 +138,7 @@ static void jobs_print_schedules(const cJSON *reply)
     {
         cJSON_AddStringToObject(row, "next", jobs_format_date(text, jobs_number(row, "next_ms")));
         cJSON_AddStringToObject(row, "last", jobs_format_date(text, jobs_number(row, "last_ms")));
-        cJSON_AddStringToObject(row, "every",
-                                jobs_format_period(text, jobs_number(row, "every_ms")));
+        cJSON_AddStringToObject(row, "every", jobs_format_period(text, jobs_number(row, "every_ms")));
     }
     print_table(rows, columns, TRP_ARRAY_LEN(columns));
 }

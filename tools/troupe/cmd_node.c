@@ -26,8 +26,7 @@ tool_exit_t tool_run_node(const tool_args_t *args)
     if (tool_flag(args, "check") != NULL) {
         code = (tool_exit_t)trp_program_check("troupe", config, args->is_json);
     } else {
-        code = (tool_exit_t)trp_program_run("troupe", config,
-                                            &(troupe_main_options_t)TROUPE_MAIN_OPTIONS_INIT);
+        code = (tool_exit_t)trp_program_run("troupe", config, &(troupe_main_options_t)TROUPE_MAIN_OPTIONS_INIT);
     }
     troupe_config_destroy(&config);
     return code;

@@ -25,9 +25,7 @@ static tool_exit_t ready_ask(tool_client_t *client, const char *op, cJSON **answ
     cJSON_Delete(*answer);
     *answer = NULL;
     const tool_exit_t code = tool_client_send(client, request);
-    return code == TOOL_OK
-               ? tool_client_take(client, tool_client_deadline(client->args->timeout_ms), answer)
-               : code;
+    return code == TOOL_OK ? tool_client_take(client, tool_client_deadline(client->args->timeout_ms), answer) : code;
 }
 
 /* Unless `is_quiet`, it says why there is no answer. */

@@ -61,16 +61,13 @@ static void service_add_row(void *rows, const troupe_service_info_t *info)
 static tool_exit_t service_complain(const tool_args_t *args, troupe_err_t error, const char *text)
 {
     tool_complain("%s: %s", tool_flag(args, "at"), text[0] != '\0' ? text : troupe_err_text(error));
-    return error == TROUPE_EUNREACHABLE ? TOOL_UNREACHABLE
-           : error == TROUPE_EINVAL     ? TOOL_USAGE
-                                        : TOOL_FAILED;
+    return error == TROUPE_EUNREACHABLE ? TOOL_UNREACHABLE : error == TROUPE_EINVAL ? TOOL_USAGE : TOOL_FAILED;
 }
 
 static tool_exit_t service_list_at(const tool_args_t *args, const troupe_proxy_options_t *where)
 {
-    static const print_column_t columns[] = {{"SERVICE", "service", false},
-                                             {"INSTANCES", "instances", false},
-                                             {"VERSION", "version", false}};
+    static const print_column_t columns[] = {
+        {"SERVICE", "service", false}, {"INSTANCES", "instances", false}, {"VERSION", "version", false}};
     char text[TRP_DYNAMIC_TEXT_SIZE];
     cJSON *rows = cJSON_CreateArray();
     troupe_err_t err = trp_dynamic_list(where, args->timeout_ms, service_add_row, rows, text);
@@ -83,14 +80,12 @@ static tool_exit_t service_list_at(const tool_args_t *args, const troupe_proxy_o
     return err == TROUPE_OK ? TOOL_OK : service_complain(args, err, text);
 }
 
-static tool_exit_t service_print_contract_at(const tool_args_t *args,
-                                             const troupe_proxy_options_t *where)
+static tool_exit_t service_print_contract_at(const tool_args_t *args, const troupe_proxy_options_t *where)
 {
     char text[TRP_DYNAMIC_TEXT_SIZE];
     trp_dynamic_service_t service;
     trp_buf_t source;
-    troupe_err_t err =
-        trp_dynamic_service_fetch(&service, where, args->items[0], args->timeout_ms, text);
+    troupe_err_t err = trp_dynamic_service_fetch(&service, where, args->items[0], args->timeout_ms, text);
     if (err != TROUPE_OK) {
         return service_complain(args, err, text);
     }
@@ -98,8 +93,7 @@ static tool_exit_t service_print_contract_at(const tool_args_t *args,
     err = trp_dynamic_service_write(&service, &source);
     cJSON *reply = cJSON_CreateArray();
     if (err == TROUPE_OK) {
-        const troupe_service_info_t info = {.name = service.service.name,
-                                            .hash = service.service.hash};
+        const troupe_service_info_t info = {.name = service.service.name, .hash = service.service.hash};
         service_add_row(reply, &info);
         cJSON *row = cJSON_GetArrayItem(reply, 0);
         cJSON_DeleteItemFromObjectCaseSensitive(row, "instances");
@@ -119,9 +113,8 @@ static tool_exit_t service_print_contract_at(const tool_args_t *args,
 tool_exit_t tool_run_services(const tool_args_t *args)
 {
     static const print_column_t columns[] = {
-        {"SERVICE", "service", false},     {"NODE", "node", false},
-        {"SERVANT", "servant", false},     {"INSTANCES", "instances", false},
-        {"REACHABLE", "reachable", false}, {"VERSION", "version", false},
+        {"SERVICE", "service", false},     {"NODE", "node", false},           {"SERVANT", "servant", false},
+        {"INSTANCES", "instances", false}, {"REACHABLE", "reachable", false}, {"VERSION", "version", false},
         {"REFUSED", "refused", false},
     };
     cJSON *reply = NULL;
@@ -134,8 +127,7 @@ tool_exit_t tool_run_services(const tool_args_t *args)
         return TOOL_USAGE;
     }
     if (place.where.address != NULL) {
-        return args->len > 0 ? service_print_contract_at(args, &place.where)
-                             : service_list_at(args, &place.where);
+        return args->len > 0 ? service_print_contract_at(args, &place.where) : service_list_at(args, &place.where);
     }
     if (args->len > 0) {
         return service_print_contract(args);

@@ -29,28 +29,25 @@ static void stats_print_flow(const cJSON *reply, const char *key)
     for (size_t i = 0; i < TRP_ARRAY_LEN(parts); i++) {
         printf("  %-24s %16.0f\n", parts[i], stats_number(flow, parts[i]));
     }
-    for (const cJSON *item = dropped != NULL ? dropped->child : NULL; item != NULL;
-         item = item->next) {
+    for (const cJSON *item = dropped != NULL ? dropped->child : NULL; item != NULL; item = item->next) {
         lost += item->valuedouble;
         if (item->valuedouble > 0) {
             printf("  dropped: %-15s %16.0f\n", item->string, item->valuedouble);
         }
     }
     double in = stats_number(flow, "made") + stats_number(flow, "received");
-    double out = stats_number(flow, "taken") + stats_number(flow, "handed_over") + lost +
-                 stats_number(flow, "in_flight");
-    printf("  %-24s %16.0f\n  made + received = taken + handed over + dropped + in flight: %s\n",
-           "dropped", lost, in == out ? "holds" : "moving");
+    double out =
+        stats_number(flow, "taken") + stats_number(flow, "handed_over") + lost + stats_number(flow, "in_flight");
+    printf("  %-24s %16.0f\n  made + received = taken + handed over + dropped + in flight: %s\n", "dropped", lost,
+           in == out ? "holds" : "moving");
 }
 
 /* What went wrong, by its reason. `name` is the member that has the row's name. */
-static void stats_print_named_reasons(const cJSON *row, const char *name, const char *key,
-                                      const char *text)
+static void stats_print_named_reasons(const cJSON *row, const char *name, const char *key, const char *text)
 {
     const cJSON *reasons = cJSON_GetObjectItemCaseSensitive(row, key);
     char *shown = print_cell(row, name);
-    for (const cJSON *item = reasons != NULL ? reasons->child : NULL; item != NULL;
-         item = item->next) {
+    for (const cJSON *item = reasons != NULL ? reasons->child : NULL; item != NULL; item = item->next) {
         if (item->valuedouble > 0) {
             printf("  %s %s, %s: %.0f\n", shown, text, item->string, item->valuedouble);
         }
@@ -107,8 +104,7 @@ static void stats_print_rows(const cJSON *rows, bool is_connector, bool has_rate
         {"SESSIONS", "sessions", true},
         {is_connector ? "STATE" : "ACCEPTED", is_connector ? "state" : "accepted", !is_connector},
         {is_connector ? "ATTEMPTS" : "REFUSED", is_connector ? "attempts" : "refused", true},
-        {is_connector ? "FAILED" : "FAILED handshakes",
-         is_connector ? "failed" : "handshakes_failed", true},
+        {is_connector ? "FAILED" : "FAILED handshakes", is_connector ? "failed" : "handshakes_failed", true},
         {"IN frames", "frames_in", true},
         {"OUT frames", "frames_out", true},
         {"IN bytes", "bytes_in", true},
@@ -177,11 +173,9 @@ static void stats_print_table(cJSON *rows, const print_column_t *columns, size_t
 static void stats_print_methods(cJSON *rows)
 {
     static const print_column_t columns[] = {
-        {"METHOD", "method", false},      {"CALLS", "calls", true},
-        {"ERRORS", "errors", true},       {"P50 us", "p50", true},
-        {"P99 us", "p99", true},          {"IN bytes", "bytes_in", true},
-        {"OUT bytes", "bytes_out", true}, {"CANCELLED", "cancelled", true},
-        {"EXPIRED", "expired", true},
+        {"METHOD", "method", false},      {"CALLS", "calls", true},         {"ERRORS", "errors", true},
+        {"P50 us", "p50", true},          {"P99 us", "p99", true},          {"IN bytes", "bytes_in", true},
+        {"OUT bytes", "bytes_out", true}, {"CANCELLED", "cancelled", true}, {"EXPIRED", "expired", true},
     };
     stats_print_table(rows, columns, TRP_ARRAY_LEN(columns));
 }
@@ -190,9 +184,8 @@ static void stats_print_methods(cJSON *rows)
 static void stats_print_called(cJSON *rows)
 {
     static const print_column_t columns[] = {
-        {"CALLED", "method", false},    {"CALLS", "calls", true},
-        {"ERRORS", "errors", true},     {"P50 us", "p50", true},
-        {"P99 us", "p99", true},        {"OUT bytes", "bytes_out", true},
+        {"CALLED", "method", false},    {"CALLS", "calls", true},     {"ERRORS", "errors", true},
+        {"P50 us", "p50", true},        {"P99 us", "p99", true},      {"OUT bytes", "bytes_out", true},
         {"IN bytes", "bytes_in", true}, {"RETRIES", "retries", true},
     };
     stats_print_table(rows, columns, TRP_ARRAY_LEN(columns));

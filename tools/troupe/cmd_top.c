@@ -25,9 +25,8 @@
 
 typedef struct top_list {
     const char *title;
-    const char *key; /* In a member's report. */
-    const char
-        *order; /* The field whose largest values come first; NULL: the order of the reports. */
+    const char *key;   /* In a member's report. */
+    const char *order; /* The field whose largest values come first; NULL: the order of the reports. */
     print_column_t columns[13];
 } top_list_t;
 
@@ -107,17 +106,11 @@ static const top_list_t top_lists[] = {
     {"Drops",
      "drops",
      "per_s",
-     {{"NODE", "node", false},
-      {"REASON", "reason", false},
-      {"DROPS/s", "per_s", true},
-      {"TOTAL", "total", true}}},
+     {{"NODE", "node", false}, {"REASON", "reason", false}, {"DROPS/s", "per_s", true}, {"TOTAL", "total", true}}},
     {"Spans",
      "trace",
      NULL,
-     {{"NODE", "node", false},
-      {"QUEUED", "queued", true},
-      {"EXPORTED", "exported", true},
-      {"LOST", "lost", false}}},
+     {{"NODE", "node", false}, {"QUEUED", "queued", true}, {"EXPORTED", "exported", true}, {"LOST", "lost", false}}},
     {"Memory in bytes",
      "members",
      "process_bytes",
@@ -268,8 +261,7 @@ static void top_on_signal(int signal_number)
 static int top_open_keys(void)
 {
     const pid_t foreground = tcgetpgrp(STDIN_FILENO);
-    if ((foreground > 0 && foreground != getpgrp()) ||
-        tcgetattr(STDIN_FILENO, &top_saved_mode) != 0) {
+    if ((foreground > 0 && foreground != getpgrp()) || tcgetattr(STDIN_FILENO, &top_saved_mode) != 0) {
         return -1;
     }
     struct termios mode = top_saved_mode;
@@ -307,8 +299,7 @@ static void top_draw(top_screen_t *screen)
         }
         lines += *at == '\n';
     }
-    printf("%d/%d   %.*s\033[?7h", screen->page + 1, pages, width > 8 ? width - 8 : 0,
-           TOP_KEYS_HELP);
+    printf("%d/%d   %.*s\033[?7h", screen->page + 1, pages, width > 8 ? width - 8 : 0, TOP_KEYS_HELP);
     (void)fflush(stdout);
 }
 

@@ -10,8 +10,7 @@
 /* These commands use optional layers in this program. The node refuses the other commands that it lacks. */
 static tool_exit_t tool_refuse(const tool_args_t *args)
 {
-    tool_complain("this program lacks `%s`: Troupe was built with TROUPE_CORE_ONLY=ON",
-                  args->command->name);
+    tool_complain("this program lacks `%s`: Troupe was built with TROUPE_CORE_ONLY=ON", args->command->name);
     return TOOL_USAGE;
 }
 #define IF_WHOLE(run) tool_refuse
@@ -30,8 +29,7 @@ static const tool_flag_t tool_node_flags[] = {
 static const tool_flag_t tool_entities_flags[] = {
     {TOOL_FLAG_BOOL, "keys", "", "list the stored keys of KIND that begin with KEY"},
     {TOOL_FLAG_BOOL, "show", "", "show the stored state, timers and events of KEY"},
-    {TOOL_FLAG_BOOL, "states", "",
-     "print the states of all keys that begin with KEY, as JSON lines"},
+    {TOOL_FLAG_BOOL, "states", "", "print the states of all keys that begin with KEY, as JSON lines"},
     {TOOL_FLAG_BOOL, "delete", "", "delete the entity of KEY, also if it cannot load"},
     {TOOL_FLAG_BOOL, "yes", "", "confirm --delete"},
     {TOOL_FLAG_NUMBER, "limit", "N", "at most N keys or rows; all, or 10000 with --show; 0: all"},
@@ -108,8 +106,7 @@ static const tool_flag_t tool_pub_flags[] = {
     {TOOL_FLAG_BOOL, "durable", "", "store it in the durable topic, and print its number"},
     {TOOL_FLAG_TEXT, "id", "ID", "with --durable: store it only once within an hour"},
     {TOOL_FLAG_TEXT, "key", "KEY", "with --durable: workers get the entries of one key in turn"},
-    {TOOL_FLAG_TEXT, "delay", "TIME",
-     "with --durable: append it after this time, such as 90s or 7d"},
+    {TOOL_FLAG_TEXT, "delay", "TIME", "with --durable: append it after this time, such as 90s or 7d"},
     {TOOL_FLAG_BOOL, "lines", "", "publish each line of the input as a message"},
     {TOOL_FLAG_TEXT, "file", "FILE", "read the input from this file"},
     {TOOL_FLAG_END, "", "", ""},
@@ -123,8 +120,7 @@ static const tool_flag_t tool_sub_flags[] = {
     {TOOL_FLAG_BOOL, "drop", "", "lose messages rather than slow the publishers, as on a terminal"},
     {TOOL_FLAG_NUMBER, "count", "N", "end after N messages"},
     {TOOL_FLAG_BOOL, "raw", "", "print bodies only"},
-    {TOOL_FLAG_BOOL, "no-newline", "",
-     "print bodies only, byte for byte, with nothing between them"},
+    {TOOL_FLAG_BOOL, "no-newline", "", "print bodies only, byte for byte, with nothing between them"},
     {TOOL_FLAG_BOOL, "headers", "", "print a message's headers before it"},
     {TOOL_FLAG_BOOL, "rate", "", "print the messages and bytes of each second instead"},
     {TOOL_FLAG_END, "", "", ""},
@@ -132,8 +128,7 @@ static const tool_flag_t tool_sub_flags[] = {
 
 static const tool_flag_t tool_durable_flags[] = {
     {TOOL_FLAG_TEXT, "consumer", "NAME", "for seek, resend, delete and result"},
-    {TOOL_FLAG_TEXT, "seq", "N",
-     "where read, dead and seek begin, or purge ends; also start or end"},
+    {TOOL_FLAG_TEXT, "seq", "N", "where read, dead and seek begin, or purge ends; also start or end"},
     {TOOL_FLAG_NUMBER, "count", "N", "read at most N entries"},
     {TOOL_FLAG_NUMBER, "last", "N", "for read: begin with the last N entries"},
     {TOOL_FLAG_BOOL, "follow", "", "for read: go on with each new entry"},
@@ -173,9 +168,9 @@ static const tool_flag_t tool_reply_flags[] = {
     {TOOL_FLAG_END, "", "", ""},
 };
 
-#define TOOL_KEY_FLAG                                                                              \
-    {                                                                                              \
-        TOOL_FLAG_TEXT, "key", "KEY", "ACTOR is a kind, and this is its entity; '': a singleton"   \
+#define TOOL_KEY_FLAG                                                                                                  \
+    {                                                                                                                  \
+        TOOL_FLAG_TEXT, "key", "KEY", "ACTOR is a kind, and this is its entity; '': a singleton"                       \
     }
 
 static const tool_flag_t tool_tell_flags[] = {
@@ -234,20 +229,20 @@ static const tool_flag_t tool_dump_flags[] = {
     {TOOL_FLAG_END, "", "", ""},
 };
 
-#define TOOL_CALL_HELP                                                                             \
-    "MESSAGE is JSON, with members as the contract names them; -: from standard input. The "       \
-    "reply\n"                                                                                      \
-    "is printed as JSON, each of a stream on a line of its own. `troupe services SERVICE` shows\n" \
-    "the contract. --timeout is how long an answer may take, or each reply of a stream.\n\n"       \
-    "    troupe call bank.teller.open '{\"owner\": \"Ann\"}'\n\n"                                  \
-    "When the call fails the exit code is 1, when MESSAGE is not what the contract says 2. With\n" \
-    "--json each answer is a line, {\"reply\": ...} or {\"error\": ..., \"text\": ...}, of "       \
-    "declared\n"                                                                                   \
+#define TOOL_CALL_HELP                                                                                                 \
+    "MESSAGE is JSON, with members as the contract names them; -: from standard input. The "                           \
+    "reply\n"                                                                                                          \
+    "is printed as JSON, each of a stream on a line of its own. `troupe services SERVICE` shows\n"                     \
+    "the contract. --timeout is how long an answer may take, or each reply of a stream.\n\n"                           \
+    "    troupe call bank.teller.open '{\"owner\": \"Ann\"}'\n\n"                                                      \
+    "When the call fails the exit code is 1, when MESSAGE is not what the contract says 2. With\n"                     \
+    "--json each answer is a line, {\"reply\": ...} or {\"error\": ..., \"text\": ...}, of "                           \
+    "declared\n"                                                                                                       \
     "errors with \"raised\" and \"data\".\n"
 
-#define TOOL_MESSAGE_HELP                                                                          \
-    "ACTOR is a path (/user/chat), an address (troupe://name@host:port/user/chat) or a\n"          \
-    "reference (#uid.id). With --key, it is a kind of entities. BODY is the message's bytes;\n"    \
+#define TOOL_MESSAGE_HELP                                                                                              \
+    "ACTOR is a path (/user/chat), an address (troupe://name@host:port/user/chat) or a\n"                              \
+    "reference (#uid.id). With --key, it is a kind of entities. BODY is the message's bytes;\n"                        \
     "without it, or when it is -, they are read from standard input.\n"
 
 const tool_command_t tool_commands[] = {
@@ -258,17 +253,14 @@ const tool_command_t tool_commands[] = {
      "Exit codes: 0 stopped as asked, 1 failed, 2 configuration not valid, 4 not up in time,\n"
      "5 refused by the cluster, 6 downed.\n",
      0, 0, tool_node_flags, TOOL_LOCAL, true, tool_run_node},
-    {"config", "", "show the options in force and where they come from", 0, 0, 0, tool_config_flags,
-     TOOL_LOCAL, true, tool_run_config},
-    {"ps", "", "your nodes on this host",
-     "Lists the nodes that have no admin.socket of their own.\n", 0, 0, tool_no_flags, TOOL_LOCAL,
-     false, tool_run_ps},
-    {"info", "", "the node's state, address and version", 0, 0, 0, tool_no_flags, TOOL_ONE_NODE,
-     false, tool_run_info},
-    {"members", "", "the members of the cluster, as the node sees them", 0, 0, 0, tool_no_flags,
-     TOOL_ANY_MEMBER, false, tool_run_members},
-    {"links", "", "the node's links to other nodes", 0, 0, 0, tool_no_flags, TOOL_ONE_NODE, false,
-     tool_run_links},
+    {"config", "", "show the options in force and where they come from", 0, 0, 0, tool_config_flags, TOOL_LOCAL, true,
+     tool_run_config},
+    {"ps", "", "your nodes on this host", "Lists the nodes that have no admin.socket of their own.\n", 0, 0,
+     tool_no_flags, TOOL_LOCAL, false, tool_run_ps},
+    {"info", "", "the node's state, address and version", 0, 0, 0, tool_no_flags, TOOL_ONE_NODE, false, tool_run_info},
+    {"members", "", "the members of the cluster, as the node sees them", 0, 0, 0, tool_no_flags, TOOL_ANY_MEMBER, false,
+     tool_run_members},
+    {"links", "", "the node's links to other nodes", 0, 0, 0, tool_no_flags, TOOL_ONE_NODE, false, tool_run_links},
     {"topics", "[PATTERN]", "topics and patterns that have subscribers; who is present",
      "With PATTERN or --watch, shows the present topics: those that have subscribers of their own\n"
      "name, without groups and patterns. --watch prints a topic with 0 when it has left.\n",
@@ -277,19 +269,18 @@ const tool_command_t tool_commands[] = {
      "Ask the publisher's node. With TOPIC, lists the subscriptions that match it, and those that\n"
      "nearly do. `troupe tree` on a subscriber's node names its actors.\n",
      0, 1, tool_subscribers_flags, TOOL_ANY_MEMBER, false, tool_run_subscribers},
-    {"stats", "", "counters, and the law of conservation", 0, 0, 0, tool_stats_flags, TOOL_ONE_NODE,
-     false, tool_run_stats},
+    {"stats", "", "counters, and the law of conservation", 0, 0, 0, tool_stats_flags, TOOL_ONE_NODE, false,
+     tool_run_stats},
     {"top", "", "a live view of the cluster: load, slow subscribers, busy topics, drops",
      "Shows what the dashboard shows, once a second. It needs no monitor.address. q quits.\n"
      "Space turns the page, and h and l scroll sideways.\n",
      0, 0, tool_top_flags, TOOL_ANY_MEMBER, false, tool_run_top},
     {"sessions", "[LISTENER]", "clients of the node's gateways",
-     "LISTENER is its address, as `troupe stats` shows it.\n", 0, 1, tool_sessions_flags,
-     TOOL_ONE_NODE, false, tool_run_sessions},
-    {"tree", "", "the actors of the node", 0, 0, 0, tool_tree_flags, TOOL_ONE_NODE, false,
-     tool_run_tree},
-    {"ping", "[MEMBER]", "is the node there; how far away is a member", 0, 0, 1, tool_ping_flags,
-     TOOL_ANY_MEMBER, false, tool_run_ping},
+     "LISTENER is its address, as `troupe stats` shows it.\n", 0, 1, tool_sessions_flags, TOOL_ONE_NODE, false,
+     tool_run_sessions},
+    {"tree", "", "the actors of the node", 0, 0, 0, tool_tree_flags, TOOL_ONE_NODE, false, tool_run_tree},
+    {"ping", "[MEMBER]", "is the node there; how far away is a member", 0, 0, 1, tool_ping_flags, TOOL_ANY_MEMBER,
+     false, tool_run_ping},
     {"ready", "", "should the node get traffic, and if not, why",
      "Gives the answer of the monitor's /ready, and needs no monitor.address. If the node is not\n"
      "ready, the exit code is 1, or 4 with --wait.\n",
@@ -317,21 +308,21 @@ const tool_command_t tool_commands[] = {
      "Answers with BODY; when it is -, with standard input. Without BODY, a request's own body\n"
      "is its reply. Ends as `troupe sub` does.\n",
      1, 2, tool_reply_flags, TOOL_ANY_MEMBER, false, tool_run_sub},
-    {"tell", "ACTOR [BODY]", "send a message to an actor", TOOL_MESSAGE_HELP, 1, 2, tool_tell_flags,
-     TOOL_ANY_MEMBER, false, tool_run_tell},
-    {"ask", "ACTOR [BODY]", "send a message to an actor and print its answer", TOOL_MESSAGE_HELP, 1,
-     2, tool_ask_flags, TOOL_ANY_MEMBER, false, tool_run_ask},
+    {"tell", "ACTOR [BODY]", "send a message to an actor", TOOL_MESSAGE_HELP, 1, 2, tool_tell_flags, TOOL_ANY_MEMBER,
+     false, tool_run_tell},
+    {"ask", "ACTOR [BODY]", "send a message to an actor and print its answer", TOOL_MESSAGE_HELP, 1, 2, tool_ask_flags,
+     TOOL_ANY_MEMBER, false, tool_run_ask},
     {"services", "[SERVICE]", "who serves what in the cluster; a service's contract",
-     "With SERVICE its contract: methods, and the messages that they take and give.\n", 0, 1,
-     tool_services_flags, TOOL_ANY_MEMBER, false, IF_WHOLE(tool_run_services)},
-    {"call", "SERVICE.METHOD [MESSAGE]", "call a method of a service", TOOL_CALL_HELP, 1, 2,
-     tool_call_flags, TOOL_ANY_MEMBER, false, IF_WHOLE(tool_run_call)},
+     "With SERVICE its contract: methods, and the messages that they take and give.\n", 0, 1, tool_services_flags,
+     TOOL_ANY_MEMBER, false, IF_WHOLE(tool_run_services)},
+    {"call", "SERVICE.METHOD [MESSAGE]", "call a method of a service", TOOL_CALL_HELP, 1, 2, tool_call_flags,
+     TOOL_ANY_MEMBER, false, IF_WHOLE(tool_run_call)},
     {"dump", "[SERVICE]", "write calls and answers to the node's log, in plain text",
-     "Covers the calls that this node serves and makes, for SERVICE or for all services.\n", 0, 1,
-     tool_dump_flags, TOOL_ONE_NODE, false, IF_WHOLE(tool_run_dump)},
+     "Covers the calls that this node serves and makes, for SERVICE or for all services.\n", 0, 1, tool_dump_flags,
+     TOOL_ONE_NODE, false, IF_WHOLE(tool_run_dump)},
     {"entities", "[KIND [KEY]]", "the node's kinds of entities and its store; the place of a key",
-     "With KIND, shows the shard of KEY and the node that wants it. A singleton needs no KEY.\n", 0,
-     2, tool_entities_flags, TOOL_ANY_MEMBER, false, tool_run_entities},
+     "With KIND, shows the shard of KEY and the node that wants it. A singleton needs no KEY.\n", 0, 2,
+     tool_entities_flags, TOOL_ANY_MEMBER, false, tool_run_entities},
     {"backup", "FILE", "write a snapshot of the node's SQLite store to a new file",
      "The node writes FILE, as its own user, and goes on working meanwhile. For PostgreSQL, use\n"
      "pg_dump. The node and you must see the same folder: under the systemd unit, "
@@ -358,19 +349,18 @@ const tool_command_t tool_commands[] = {
      "or unknown, and with 4 if it has not ended.\n"
      "schedule NAME [BODY] sets a schedule, cancel NAME removes it, and schedules lists them.\n",
      0, 4, tool_durable_flags, TOOL_ANY_MEMBER, false, tool_run_durable},
-    {"leave", "", "let the node, or another member, leave the cluster", 0, 0, 0, tool_leave_flags,
-     TOOL_ANY_MEMBER, false, tool_run_leave},
-    {"down", "MEMBER", "declare a member down for good, by address or uid", 0, 1, 1, tool_no_flags,
-     TOOL_ANY_MEMBER, false, tool_run_down},
-    {"found", "", "let a waiting node found a new cluster, if the old one is gone for good", 0, 0,
-     0, tool_no_flags, TOOL_ONE_NODE, false, tool_run_found},
-    {"log", "LEVEL", "change the log level of the running node", 0, 1, 1, tool_log_flags,
-     TOOL_ONE_NODE, false, tool_run_log},
-    {"keygen", "", "make a node's pair of keys", 0, 0, 0, tool_keygen_flags, TOOL_LOCAL, false,
-     tool_run_keygen},
+    {"leave", "", "let the node, or another member, leave the cluster", 0, 0, 0, tool_leave_flags, TOOL_ANY_MEMBER,
+     false, tool_run_leave},
+    {"down", "MEMBER", "declare a member down for good, by address or uid", 0, 1, 1, tool_no_flags, TOOL_ANY_MEMBER,
+     false, tool_run_down},
+    {"found", "", "let a waiting node found a new cluster, if the old one is gone for good", 0, 0, 0, tool_no_flags,
+     TOOL_ONE_NODE, false, tool_run_found},
+    {"log", "LEVEL", "change the log level of the running node", 0, 1, 1, tool_log_flags, TOOL_ONE_NODE, false,
+     tool_run_log},
+    {"keygen", "", "make a node's pair of keys", 0, 0, 0, tool_keygen_flags, TOOL_LOCAL, false, tool_run_keygen},
     {"bench", "...", "run the benchmark (troupe-bench), with its own arguments",
-     "It also answers --help and --version itself.\n", 0, TOOL_ARGS_MAX, tool_no_flags, TOOL_LOCAL,
-     false, tool_run_bench},
+     "It also answers --help and --version itself.\n", 0, TOOL_ARGS_MAX, tool_no_flags, TOOL_LOCAL, false,
+     tool_run_bench},
     {"version", "", "the version", 0, 0, 0, tool_no_flags, TOOL_LOCAL, false, tool_run_version},
     {0, 0, 0, 0, 0, 0, 0, TOOL_LOCAL, false, 0},
 };

@@ -12,8 +12,7 @@
 
 static void completion_flags(const tool_command_t *command, void (*write)(const tool_flag_t *flag))
 {
-    const tool_flag_t *const tables[] = {command->flags, tool_common_flags, tool_remote_flags,
-                                         tool_guest_flags};
+    const tool_flag_t *const tables[] = {command->flags, tool_common_flags, tool_remote_flags, tool_guest_flags};
     const size_t len = 2u + (command->reach != TOOL_LOCAL) + (command->reach >= TOOL_ANY_MEMBER);
     for (size_t i = 0; i < len; i++) {
         for (const tool_flag_t *flag = tables[i]; flag->kind != TOOL_FLAG_END; flag++) {
@@ -109,8 +108,7 @@ static void zsh_text(const char *text)
 static void zsh_flag(const tool_flag_t *flag)
 {
     const bool has_value = flag->kind != TOOL_FLAG_BOOL;
-    printf(" \\\n        '%s--%s%s[", flag->kind == TOOL_FLAG_MANY ? "*" : "", flag->name,
-           has_value ? "=" : "");
+    printf(" \\\n        '%s--%s%s[", flag->kind == TOOL_FLAG_MANY ? "*" : "", flag->name, has_value ? "=" : "");
     zsh_text(flag->help);
     putchar(']');
     if (has_value) {
@@ -158,8 +156,7 @@ void tool_write_zsh_completion(void)
            "(( CURRENT-- ))\n"
            "case $words[1] in\n");
     for (const tool_command_t *command = tool_commands; command->name != NULL; command++) {
-        printf("%s)\n    _arguments -S%s%s", command->name,
-               command->len_max > 0 ? " '*: :_default'" : "",
+        printf("%s)\n    _arguments -S%s%s", command->name, command->len_max > 0 ? " '*: :_default'" : "",
                command->has_options ? " $troupe_options" : "");
         completion_flags(command, zsh_flag);
         printf("\n    ;;\n");

@@ -23,10 +23,9 @@ static void findings_add_row(cJSON *rows, const cJSON *row, const cJSON *member)
     const char *program = findings_text(member, "program_name");
     char label[2 * TROUPE_NODE_ADDRESS_SIZE];
     if (name[0] == '\0') { /* A guest's port changes, so its address says little. */
-        const bool is_named =
-            cJSON_IsTrue(cJSON_GetObjectItem(member, "guest")) && *program != '\0';
-        (void)trp_text_format(label, sizeof(label), "%s%s%s", is_named ? program : "",
-                              is_named ? "@" : "", findings_text(member, "address"));
+        const bool is_named = cJSON_IsTrue(cJSON_GetObjectItem(member, "guest")) && *program != '\0';
+        (void)trp_text_format(label, sizeof(label), "%s%s%s", is_named ? program : "", is_named ? "@" : "",
+                              findings_text(member, "address"));
         name = label;
     }
     cJSON_AddStringToObject(copy, "node", name[0] != '\0' ? name : "this node");
@@ -52,8 +51,7 @@ cJSON *findings_gather(const cJSON *members, const char *list)
     {
         const cJSON *found = cJSON_GetObjectItem(cJSON_GetObjectItem(member, "report"), list);
         findings_add_row(rows, strcmp(list, "members") == 0 ? member : found, member);
-        for (const cJSON *row = cJSON_IsArray(found) ? found->child : NULL; row != NULL;
-             row = row->next) {
+        for (const cJSON *row = cJSON_IsArray(found) ? found->child : NULL; row != NULL; row = row->next) {
             findings_add_row(rows, row, member);
         }
     }
@@ -134,15 +132,13 @@ static cJSON *findings_fill(const char *text, const cJSON *row)
             out[size++] = *text;
             continue;
         }
-        text +=
-            1 + trp_text_format(key, sizeof(key), "%.*s", (int)strcspn(text + 1, "}"), text + 1);
+        text += 1 + trp_text_format(key, sizeof(key), "%.*s", (int)strcspn(text + 1, "}"), text + 1);
         char *fallback = key + strcspn(key, "|");
         if (*fallback != '\0') {
             *fallback++ = '\0';
         }
         char *value = print_cell(row, key);
-        size += trp_text_copy(out + size, sizeof(out) - size,
-                              value != NULL && value[0] != '\0' ? value : fallback);
+        size += trp_text_copy(out + size, sizeof(out) - size, value != NULL && value[0] != '\0' ? value : fallback);
         free(value);
     }
     return cJSON_CreateString(out);

@@ -150,8 +150,7 @@ int main(int argc, char **argv)
         tool_help_all();
         return TOOL_USAGE;
     }
-    if (strcmp(argv[1], "--help") == 0 || strcmp(argv[1], "-h") == 0 ||
-        strcmp(argv[1], "help") == 0) {
+    if (strcmp(argv[1], "--help") == 0 || strcmp(argv[1], "-h") == 0 || strcmp(argv[1], "help") == 0) {
         return (int)main_finish(main_help(argc > 2 ? argv[2] : NULL));
     }
     const char *name = strcmp(argv[1], "--version") == 0 ? "version" : argv[1];

@@ -11,17 +11,15 @@
 
 #include "tool.h"
 
-#define TOOL_PLACE_FLAGS                                                                           \
-    {TOOL_FLAG_TEXT, "at", "ADDRESS",                                                              \
-     "by an endpoint, troupe+tcp://host:port or troupe+tls://host:port, instead of a node"},       \
-        {TOOL_FLAG_TEXT, "ca-file", "FILE",                                                        \
-         "TLS: the CA certificates to trust; by default the system's"},                            \
-        {TOOL_FLAG_TEXT, "certificate-file", "FILE", "TLS: your own certificate"},                 \
-        {TOOL_FLAG_TEXT, "key-file", "FILE", "TLS: and its key"},                                  \
-        {TOOL_FLAG_TEXT, "crl-file", "FILE", "TLS: certificates that were revoked"},               \
-    {                                                                                              \
-        TOOL_FLAG_TEXT, "server-name", "NAME",                                                     \
-            "TLS: whose certificate it must be; without it the address's host"                     \
+#define TOOL_PLACE_FLAGS                                                                                               \
+    {TOOL_FLAG_TEXT, "at", "ADDRESS",                                                                                  \
+     "by an endpoint, troupe+tcp://host:port or troupe+tls://host:port, instead of a node"},                           \
+        {TOOL_FLAG_TEXT, "ca-file", "FILE", "TLS: the CA certificates to trust; by default the system's"},             \
+        {TOOL_FLAG_TEXT, "certificate-file", "FILE", "TLS: your own certificate"},                                     \
+        {TOOL_FLAG_TEXT, "key-file", "FILE", "TLS: and its key"},                                                      \
+        {TOOL_FLAG_TEXT, "crl-file", "FILE", "TLS: certificates that were revoked"},                                   \
+    {                                                                                                                  \
+        TOOL_FLAG_TEXT, "server-name", "NAME", "TLS: whose certificate it must be; without it the address's host"      \
     }
 
 typedef struct tool_place {

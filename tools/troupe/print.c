@@ -92,8 +92,7 @@ static const char *print_hex_of(const cJSON *row, const char *key)
     const cJSON *item = NULL;
     cJSON_ArrayForEach(item, row)
     {
-        if (item->string != NULL && strncmp(item->string, key, size) == 0 &&
-            strcmp(item->string + size, "_hex") == 0) {
+        if (item->string != NULL && strncmp(item->string, key, size) == 0 && strcmp(item->string + size, "_hex") == 0) {
             return cJSON_GetStringValue(item);
         }
     }
@@ -129,19 +128,16 @@ static char *print_list(const cJSON *list)
     size_t room = 1;
     for (const cJSON *item = list->child; item != NULL; item = item->next) {
         room += cJSON_IsString(item) ? strlen(item->valuestring) + 1 : 0;
-        room += cJSON_IsNumber(item) && item->string != NULL
-                    ? strlen(item->string) + PRINT_NUMBER_SIZE
-                    : 0;
+        room += cJSON_IsNumber(item) && item->string != NULL ? strlen(item->string) + PRINT_NUMBER_SIZE : 0;
     }
     char *joined = tool_alloc(room);
     size_t used = 0;
     for (const cJSON *item = list->child; item != NULL; item = item->next) {
         if (cJSON_IsString(item)) {
-            used += (size_t)snprintf(joined + used, room - used, "%s%s", used > 0 ? "," : "",
-                                     item->valuestring);
+            used += (size_t)snprintf(joined + used, room - used, "%s%s", used > 0 ? "," : "", item->valuestring);
         } else if (cJSON_IsNumber(item) && item->string != NULL) {
-            used += (size_t)snprintf(joined + used, room - used, "%s%s: %.0f", used > 0 ? ", " : "",
-                                     item->string, item->valuedouble);
+            used += (size_t)snprintf(joined + used, room - used, "%s%s: %.0f", used > 0 ? ", " : "", item->string,
+                                     item->valuedouble);
         }
     }
     joined[used] = '\0';
@@ -153,9 +149,7 @@ static char *print_list(const cJSON *list)
 /* The member, or its more readable form if the node has sent one. */
 static const cJSON *print_member(const cJSON *row, const char *key)
 {
-    const char *other = strcmp(key, "body") == 0      ? "json"
-                        : strcmp(key, "version") == 0 ? "version_hash"
-                                                      : key;
+    const char *other = strcmp(key, "body") == 0 ? "json" : strcmp(key, "version") == 0 ? "version_hash" : key;
     const cJSON *item = other != key ? cJSON_GetObjectItemCaseSensitive(row, other) : NULL;
     return item != NULL ? item : cJSON_GetObjectItemCaseSensitive(row, key);
 }
@@ -193,8 +187,7 @@ void print_fields(const cJSON *object)
 /* Prints the first character so that it cannot control a terminal, and returns its size. */
 static size_t print_character(const char *text, size_t size)
 {
-    const bool is_layout =
-        text[0] == '\n' || text[0] == '\t' || (text[0] == '\r' && size > 1 && text[1] == '\n');
+    const bool is_layout = text[0] == '\n' || text[0] == '\t' || (text[0] == '\r' && size > 1 && text[1] == '\n');
     const size_t step = is_layout ? 1 : trp_text_printable_size(text, size);
     if (step == 0) {
         printf("\\x%02x", (unsigned char)text[0]);
@@ -277,8 +270,7 @@ static char *print_table_cell(const cJSON *row, const print_column_t *column)
     return cell;
 }
 
-static void print_widths(const cJSON *rows, const print_column_t *columns, size_t len,
-                         size_t *ret_widths)
+static void print_widths(const cJSON *rows, const print_column_t *columns, size_t len, size_t *ret_widths)
 {
     for (size_t i = 0; i < len; i++) {
         ret_widths[i] = print_width(columns[i].title);

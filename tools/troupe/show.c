@@ -36,8 +36,7 @@ tool_show_t tool_show_of(const tool_args_t *args)
     const bool has_newline = tool_flag(args, "no-newline") == NULL;
     const bool wants_bytes = tool_flag(args, "raw") != NULL || !has_newline;
     return (tool_show_t){.is_json = args->is_json,
-                         .is_raw = !args->is_json &&
-                                   (wants_bytes || strcmp(args->command->name, "request") == 0),
+                         .is_raw = !args->is_json && (wants_bytes || strcmp(args->command->name, "request") == 0),
                          .is_rate = tool_flag(args, "rate") != NULL,
                          .has_fields = !args->is_json && !wants_bytes,
                          .has_headers = !args->is_json && tool_flag(args, "headers") != NULL,
@@ -118,8 +117,7 @@ bool tool_show_message(const tool_show_t *show, cJSON *reply)
         cJSON_DeleteItemFromObjectCaseSensitive(reply, "notice");
         print_json(reply);
     } else if (show->is_rate) {
-        printf("%.0f messages/s, %.0f bytes/s\n",
-               cJSON_GetNumberValue(cJSON_GetObjectItem(reply, "messages_per_s")),
+        printf("%.0f messages/s, %.0f bytes/s\n", cJSON_GetNumberValue(cJSON_GetObjectItem(reply, "messages_per_s")),
                cJSON_GetNumberValue(cJSON_GetObjectItem(reply, "bytes_per_s")));
     } else if (tool_show_has_fields(show, reply)) {
         show_fields(reply);

@@ -53,9 +53,8 @@ typedef struct tool_command tool_command_t;
 
 typedef struct tool_args {
     const tool_command_t *command;
-    const char
-        *given[TOOL_FLAGS_MAX]; /* Values, in the order of the command's flags; NULL: not given. */
-    const char *items[TOOL_ARGS_MAX]; /* What is no flag. */
+    const char *given[TOOL_FLAGS_MAX]; /* Values, in the order of the command's flags; NULL: not given. */
+    const char *items[TOOL_ARGS_MAX];  /* What is no flag. */
     size_t len;
     bool is_json;
     const char *socket; /* NULL: the default. */
@@ -91,22 +90,21 @@ extern const tool_flag_t tool_common_flags[];
 extern const tool_flag_t tool_remote_flags[];
 extern const tool_flag_t tool_guest_flags[];
 
-#define TOOL_GUEST_HELP                                                                            \
-    "With --seeds or --config, the command needs no running node. It joins the cluster as a\n"     \
-    "guest, and takes a node's options too, such as --cluster.name=shop. It ignores a file's\n"    \
+#define TOOL_GUEST_HELP                                                                                                \
+    "With --seeds or --config, the command needs no running node. It joins the cluster as a\n"                         \
+    "guest, and takes a node's options too, such as --cluster.name=shop. It ignores a file's\n"                        \
     "listeners, store, log and admin socket. The exit code is 5 if the cluster refuses it.\n"
 
-#define TOOL_REMOTE_HELP                                                                           \
-    "Without --socket: $TROUPE_ADMIN_SOCKET, then $XDG_RUNTIME_DIR/troupe.sock, then\n"            \
-    "/tmp/troupe-UID/troupe.sock. If that is missing: /run/troupe/troupe.sock.\n"                  \
-    "If a guest has the default socket, a server of its cluster on this host is preferred.\n"      \
-    "If you run several nodes on this host, `troupe ps` lists them, and --via chooses one.\n"      \
+#define TOOL_REMOTE_HELP                                                                                               \
+    "Without --socket: $TROUPE_ADMIN_SOCKET, then $XDG_RUNTIME_DIR/troupe.sock, then\n"                                \
+    "/tmp/troupe-UID/troupe.sock. If that is missing: /run/troupe/troupe.sock.\n"                                      \
+    "If a guest has the default socket, a server of its cluster on this host is preferred.\n"                          \
+    "If you run several nodes on this host, `troupe ps` lists them, and --via chooses one.\n"                          \
     "Exit codes: 0 done, 1 failed, 2 wrong arguments, 3 no node answers, 4 timed out.\n"
 
 /* Reads the arguments after the command's name. False, with words on standard error, when they are
  * wrong. `ret_is_help`: --help was given, and nothing else matters. */
-bool tool_args_parse(const tool_command_t *command, int argc, char **argv, tool_args_t *ret_args,
-                     bool *ret_is_help);
+bool tool_args_parse(const tool_command_t *command, int argc, char **argv, tool_args_t *ret_args, bool *ret_is_help);
 void tool_args_fini(tool_args_t *args);
 
 /* The flag's value; NULL when it was not given. */

@@ -33,9 +33,8 @@ const char *trc_parser_quote(trc_parser_t *parser, trc_place_t place)
     if (text[0] == '"') {
         return "a string";
     }
-    return size <= PARSER_QUOTE_MAX
-               ? trc_arena_format(&parser->session->arena, "`%.*s`", size, text)
-               : trc_arena_format(&parser->session->arena, "`%.*s...`", PARSER_QUOTE_MAX, text);
+    return size <= PARSER_QUOTE_MAX ? trc_arena_format(&parser->session->arena, "`%.*s`", size, text)
+                                    : trc_arena_format(&parser->session->arena, "`%.*s...`", PARSER_QUOTE_MAX, text);
 }
 
 /* The index of the first token that begins at `offset` or behind it. */
@@ -67,8 +66,7 @@ static bool build_begins_line(const trc_source_t *source, uint32_t index)
 }
 
 /* The bytes behind `///` and one space. */
-static size_t build_doc_line(const trc_source_t *source, const trc_token_t *token,
-                             const char **ret_text)
+static size_t build_doc_line(const trc_source_t *source, const trc_token_t *token, const char **ret_text)
 {
     uint32_t begin = token->begin + 3;
     if (begin < token->end && source->text[begin] == ' ') {
@@ -127,8 +125,7 @@ void trc_build_end(trc_parser_t *parser)
 
 /* ---- contract ---------------------------------------------------------------------------------- */
 
-void trc_build_contract(trc_parser_t *parser, trc_place_t place, trc_name_t name,
-                        trc_number_t revision)
+void trc_build_contract(trc_parser_t *parser, trc_place_t place, trc_name_t name, trc_number_t revision)
 {
     parser->contract->name = name;
     parser->contract->revision = revision.value;
@@ -160,8 +157,7 @@ trc_member_t *trc_build_append(trc_member_t *ring, trc_member_t *more)
     return more;
 }
 
-trc_member_t *trc_build_member(trc_parser_t *parser, trc_place_t place, trc_number_t number,
-                               trc_name_t name)
+trc_member_t *trc_build_member(trc_parser_t *parser, trc_place_t place, trc_number_t number, trc_name_t name)
 {
     trc_member_t *member = trc_arena_take(&parser->session->arena, sizeof(*member));
     member->next = member;
@@ -189,8 +185,8 @@ static void build_sort_out(trc_declaration_t *declaration, trc_member_t *ring)
     }
 }
 
-trc_declaration_t *trc_build_declaration(trc_parser_t *parser, trc_declaration_kind_t kind,
-                                         trc_place_t place, trc_name_t name, trc_member_t *ring)
+trc_declaration_t *trc_build_declaration(trc_parser_t *parser, trc_declaration_kind_t kind, trc_place_t place,
+                                         trc_name_t name, trc_member_t *ring)
 {
     trc_declaration_t *declaration = trc_arena_take(&parser->session->arena, sizeof(*declaration));
     declaration->kind = kind;

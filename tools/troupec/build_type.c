@@ -15,8 +15,7 @@ static trc_type_t *type_make(trc_parser_t *parser, trc_form_t form, trc_place_t 
     return type;
 }
 
-trc_type_t *trc_build_type(trc_parser_t *parser, trc_place_t place, trc_path_t path,
-                           trc_number_t limit)
+trc_type_t *trc_build_type(trc_parser_t *parser, trc_place_t place, trc_path_t path, trc_number_t limit)
 {
     trc_type_t *type = type_make(parser, TRC_FORM_PLAIN, place);
     type->path = path;
@@ -36,8 +35,7 @@ trc_type_t *trc_build_optional(trc_parser_t *parser, trc_place_t place, trc_type
     return type;
 }
 
-trc_type_t *trc_build_list(trc_parser_t *parser, trc_place_t place, trc_type_t *inner,
-                           trc_number_t limit)
+trc_type_t *trc_build_list(trc_parser_t *parser, trc_place_t place, trc_type_t *inner, trc_number_t limit)
 {
     trc_type_t *type = type_make(parser, TRC_FORM_LIST, place);
     type->inner = inner;
@@ -45,8 +43,8 @@ trc_type_t *trc_build_list(trc_parser_t *parser, trc_place_t place, trc_type_t *
     return type;
 }
 
-trc_type_t *trc_build_map(trc_parser_t *parser, trc_place_t place, trc_type_t *key,
-                          trc_type_t *inner, trc_number_t limit)
+trc_type_t *trc_build_map(trc_parser_t *parser, trc_place_t place, trc_type_t *key, trc_type_t *inner,
+                          trc_number_t limit)
 {
     trc_type_t *type = type_make(parser, TRC_FORM_MAP, place);
     type->key = key;
@@ -90,8 +88,8 @@ trc_raised_t *trc_build_raised(trc_parser_t *parser, trc_raised_t *list, trc_pat
         len += 1;
     }
     if (len == TRC_RAISED_MAX) {
-        trc_report_error(&parser->session->report, path.name.place,
-                         "a method raises at most %u errors", TRC_RAISED_MAX);
+        trc_report_error(&parser->session->report, path.name.place, "a method raises at most %u errors",
+                         TRC_RAISED_MAX);
         return list;
     }
     if (last == NULL) {

@@ -19,8 +19,7 @@ static const word_unit_t word_times[] = {{"ms", 1}, {"s", 1000}, {"min", 60000}}
 
 static const char *word_text(trc_parser_t *parser, trc_place_t place)
 {
-    return trc_arena_text(&parser->session->arena, place.source->text + place.begin,
-                          place.end - place.begin);
+    return trc_arena_text(&parser->session->arena, place.source->text + place.begin, place.end - place.begin);
 }
 
 trc_name_t trc_build_name(trc_parser_t *parser, trc_place_t place)
@@ -62,8 +61,7 @@ static bool word_parse(const char *text, const word_unit_t *units, size_t len, u
 
 static trc_number_t word_complain(trc_parser_t *parser, trc_place_t place, const char *hint)
 {
-    trc_report_error(&parser->session->report, place, "%s can't stand here",
-                     trc_parser_quote(parser, place));
+    trc_report_error(&parser->session->report, place, "%s can't stand here", trc_parser_quote(parser, place));
     trc_report_hint(&parser->session->report, "%s", hint);
     /* So that no second complaint follows from it. */
     return (trc_number_t){0, place};
@@ -72,8 +70,7 @@ static trc_number_t word_complain(trc_parser_t *parser, trc_place_t place, const
 trc_number_t trc_build_number(trc_parser_t *parser, trc_place_t place)
 {
     uint64_t value = 0;
-    if (!word_parse(word_text(parser, place), word_sizes, 1, &value) || value == 0 ||
-        value > TRC_NUMBER_MAX) {
+    if (!word_parse(word_text(parser, place), word_sizes, 1, &value) || value == 0 || value > TRC_NUMBER_MAX) {
         return word_complain(parser, place, "a whole number from 1 to 65535 is wanted");
     }
     return (trc_number_t){(uint32_t)value, place};
@@ -82,8 +79,8 @@ trc_number_t trc_build_number(trc_parser_t *parser, trc_place_t place)
 trc_number_t trc_build_size(trc_parser_t *parser, trc_place_t place)
 {
     uint64_t value = 0;
-    if (!word_parse(word_text(parser, place), word_sizes, TRP_ARRAY_LEN(word_sizes), &value) ||
-        value == 0 || value > TRC_SIZE_MAX) {
+    if (!word_parse(word_text(parser, place), word_sizes, TRP_ARRAY_LEN(word_sizes), &value) || value == 0 ||
+        value > TRC_SIZE_MAX) {
         return word_complain(parser, place,
                              "a limit is wanted, such as 100, 64KiB or 1MiB; 256MiB at "
                              "most");
@@ -94,10 +91,9 @@ trc_number_t trc_build_size(trc_parser_t *parser, trc_place_t place)
 static trc_number_t word_build_time(trc_parser_t *parser, trc_place_t place)
 {
     uint64_t value = 0;
-    if (!word_parse(word_text(parser, place), word_times, TRP_ARRAY_LEN(word_times), &value) ||
-        value == 0 || value > TRC_DEADLINE_MAX) {
-        return word_complain(parser, place,
-                             "a time is wanted, such as 500ms, 2s or 5min; 1440min at most");
+    if (!word_parse(word_text(parser, place), word_times, TRP_ARRAY_LEN(word_times), &value) || value == 0 ||
+        value > TRC_DEADLINE_MAX) {
+        return word_complain(parser, place, "a time is wanted, such as 500ms, 2s or 5min; 1440min at most");
     }
     return (trc_number_t){(uint32_t)value, place};
 }
@@ -128,8 +124,7 @@ static void word_build_string(trc_parser_t *parser, trc_constant_t *constant)
         }
         if (byte == '\0') {
             uint32_t begin = (uint32_t)(from - 2 - place.source->text);
-            trc_report_error(&parser->session->report,
-                             (trc_place_t){place.source, begin, begin + 2},
+            trc_report_error(&parser->session->report, (trc_place_t){place.source, begin, begin + 2},
                              "a backslash and this letter stand for nothing");
             trc_report_hint(&parser->session->report,
                             "there are \\n, \\r, \\t, \\\" and \\\\; other characters stand for "
@@ -154,8 +149,7 @@ static void word_build_number(trc_parser_t *parser, trc_constant_t *constant)
     constant->size = strlen(from);
 }
 
-trc_constant_t *trc_build_constant(trc_parser_t *parser, trc_constant_kind_t kind,
-                                   trc_place_t place)
+trc_constant_t *trc_build_constant(trc_parser_t *parser, trc_constant_kind_t kind, trc_place_t place)
 {
     trc_constant_t *constant = trc_arena_take(&parser->session->arena, sizeof(*constant));
     constant->kind = kind;
@@ -176,14 +170,12 @@ trc_constant_t *trc_build_constant(trc_parser_t *parser, trc_constant_kind_t kin
 static bool word_is_first(trc_parser_t *parser, trc_place_t place, bool is_given)
 {
     if (is_given) {
-        trc_report_error(&parser->session->report, place, "`%s` is said twice",
-                         word_text(parser, place));
+        trc_report_error(&parser->session->report, place, "`%s` is said twice", word_text(parser, place));
     }
     return !is_given;
 }
 
-trc_method_t *trc_build_raises(trc_parser_t *parser, trc_method_t *method, trc_place_t place,
-                               trc_raised_t *raised)
+trc_method_t *trc_build_raises(trc_parser_t *parser, trc_method_t *method, trc_place_t place, trc_raised_t *raised)
 {
     if (word_is_first(parser, place, method->raised != NULL)) {
         method->raised = raised;
@@ -191,8 +183,7 @@ trc_method_t *trc_build_raises(trc_parser_t *parser, trc_method_t *method, trc_p
     return method;
 }
 
-trc_method_t *trc_build_deadline(trc_parser_t *parser, trc_method_t *method, trc_place_t place,
-                                 trc_place_t number)
+trc_method_t *trc_build_deadline(trc_parser_t *parser, trc_method_t *method, trc_place_t place, trc_place_t number)
 {
     if (word_is_first(parser, place, method->deadline_ms.place.source != NULL)) {
         method->deadline_ms = word_build_time(parser, number);
@@ -208,8 +199,7 @@ trc_method_t *trc_build_idempotent(trc_parser_t *parser, trc_method_t *method, t
     return method;
 }
 
-trc_method_t *trc_build_permit(trc_parser_t *parser, trc_method_t *method, trc_place_t place,
-                               trc_place_t word)
+trc_method_t *trc_build_permit(trc_parser_t *parser, trc_method_t *method, trc_place_t place, trc_place_t word)
 {
     if (word_is_first(parser, place, method->permit.text != NULL)) {
         const trc_constant_t *text = trc_build_constant(parser, TRC_CONSTANT_STRING, word);

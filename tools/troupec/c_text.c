@@ -13,8 +13,7 @@
 
 const char *trc_c_name(trp_arena_t *arena, const trc_declaration_t *declaration)
 {
-    return trc_arena_format(arena, "%s_%s", declaration->contract->name.text,
-                            declaration->name.text);
+    return trc_arena_format(arena, "%s_%s", declaration->contract->name.text, declaration->name.text);
 }
 
 const char *trc_c_upper(trp_arena_t *arena, const char *name)
@@ -47,9 +46,9 @@ static size_t c_plain_size(const char *text, size_t size)
 {
     const unsigned char *at = (const unsigned char *)text;
     size_t plain = trp_text_printable_size(text, size);
-    bool is_directional = plain == 3 && at[0] == 0xe2 &&
-                          ((at[1] == 0x80 && at[2] >= 0xaa && at[2] <= 0xae) ||
-                           (at[1] == 0x81 && at[2] >= 0xa6 && at[2] <= 0xa9));
+    bool is_directional =
+        plain == 3 && at[0] == 0xe2 &&
+        ((at[1] == 0x80 && at[2] >= 0xaa && at[2] <= 0xae) || (at[1] == 0x81 && at[2] >= 0xa6 && at[2] <= 0xa9));
     return is_directional ? 0 : plain;
 }
 
@@ -70,10 +69,8 @@ static void c_comment_text(trc_out_t *out, const char *text, size_t size)
 {
     for (size_t i = 0; i < size;) {
         size_t plain = text[i] == '\t' ? 1 : c_plain_size(text + i, size - i);
-        bool is_mark =
-            i > 0 &&
-            ((text[i - 1] == '*' && text[i] == '/') || (text[i - 1] == '/' && text[i] == '*') ||
-             (i > 1 && text[i - 2] == '?' && text[i - 1] == '?' && text[i] == '/'));
+        bool is_mark = i > 0 && ((text[i - 1] == '*' && text[i] == '/') || (text[i - 1] == '/' && text[i] == '*') ||
+                                 (i > 1 && text[i - 2] == '?' && text[i - 1] == '?' && text[i] == '/'));
         trc_out_put(out, is_mark || plain == 0 ? " " : "");
         trc_out_put_bytes(out, text + i, plain);
         i += plain > 0 ? plain : 1;
@@ -87,8 +84,7 @@ void trc_c_comment_lines(trc_out_t *out, size_t indent, const char *text)
         c_comment_text(out, text, end != NULL ? (size_t)(end - text) : strlen(text));
         text = end != NULL ? end + 1 : NULL;
         if (text != NULL) {
-            trc_out_format(out, "\n%*s *%s", (int)indent, "",
-                           *text != '\n' && *text != '\0' ? " " : "");
+            trc_out_format(out, "\n%*s *%s", (int)indent, "", *text != '\n' && *text != '\0' ? " " : "");
         }
     }
 }
@@ -100,8 +96,7 @@ void trc_c_comment(trc_out_t *out, size_t indent, const char *text, const char *
     }
     trc_out_format(out, "%*s/* ", (int)indent, "");
     trc_c_comment_lines(out, indent, text);
-    trc_out_format(out, "%s%s */\n", text != NULL && note != NULL ? " " : "",
-                   note != NULL ? note : "");
+    trc_out_format(out, "%s%s */\n", text != NULL && note != NULL ? " " : "", note != NULL ? note : "");
 }
 
 void trc_c_section(trc_out_t *out, const char *name)
@@ -139,8 +134,7 @@ void trc_c_string(trc_out_t *out, const char *text, size_t size)
 /* ---- lists ------------------------------------------------------------------------------------- */
 
 /* Writes items with commas between them and `tail` after the last, from `column` on. Fills each line. */
-static void c_wrap(trc_out_t *out, const char *const *items, size_t len, size_t column,
-                   size_t indent, const char *tail)
+static void c_wrap(trc_out_t *out, const char *const *items, size_t len, size_t column, size_t indent, const char *tail)
 {
     for (size_t i = 0; i < len; i++) {
         const char *after = i + 1 < len ? "," : tail;
@@ -162,8 +156,7 @@ void trc_c_function(trc_out_t *out, const trc_signature_t *signature)
     char tail[C_WIDTH];
     (void)trp_text_format(tail, sizeof(tail), ")%s", signature->tail);
     trc_out_format(out, "%s%s(", signature->type, signature->name);
-    c_wrap(out, signature->parameters, signature->len,
-           strlen(signature->type) + strlen(signature->name) + 1,
+    c_wrap(out, signature->parameters, signature->len, strlen(signature->type) + strlen(signature->name) + 1,
            strspn(signature->type, " ") + C_INDENT, tail);
 }
 

@@ -30,7 +30,7 @@ void trc_check_generated(trc_session_t *session, const trc_contract_t *contract)
 bool trc_name_is_keyword(const char *name);
 
 /* Finds what a path names; NULL, with an error, when there is none. */
-trc_declaration_t *trc_resolve(trc_session_t *session, const trc_contract_t *contract,
-                               trc_path_t *path, const char *what);
+trc_declaration_t *trc_resolve(trc_session_t *session, const trc_contract_t *contract, trc_path_t *path,
+                               const char *what);
 
 #endif

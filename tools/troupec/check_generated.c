@@ -26,17 +26,14 @@ typedef struct generated {
 
 /* What is put behind "bank_account", by the kind of the declaration; ended by NULL. generate_*.c and <troupe/typed.h>
  * write them. Tags of structs and enums are not among them: they may be called as a function is. */
-static const char *const generated_enum[] = {"_t",       "_choices",  "_name",
-                                             "_numbers", "_reserved", NULL};
+static const char *const generated_enum[] = {"_t", "_choices", "_name", "_numbers", "_reserved", NULL};
 static const char *const generated_message[] = {
-    "_t",      "_layout", "_pack",     "_pack_json", "_unpack", "_unpack_json", "_check",
-    "_print",  "_copy",   "_free",     "_type",      "_tell",   "_body",        "_encode",
-    "_decode", "_fields", "_defaults", "_reserved",  NULL};
+    "_t",    "_layout", "_pack", "_pack_json", "_unpack", "_unpack_json", "_check",    "_print",    "_copy", "_free",
+    "_type", "_tell",   "_body", "_encode",    "_decode", "_fields",      "_defaults", "_reserved", NULL};
 static const char *const generated_error[] = {"_raise", "_result", NULL};
 static const char *const generated_service[] = {"_service",   "_methods_t",   "_servant",  "_table",
                                                 "_functions", "_description", "_reserved", NULL};
-static const char *const generated_method[] = {"",       "_begin",  "_ask", "_result",
-                                               "_reply", "_errors", NULL};
+static const char *const generated_method[] = {"", "_begin", "_ask", "_result", "_reply", "_errors", NULL};
 static const char *const generated_map[] = {"_entry_t", "_key", NULL};
 
 /* ---- gathering --------------------------------------------------------------------------------- */
@@ -59,13 +56,11 @@ static void generated_add_all(generated_t *generated, trc_place_t place, const c
                               const char *const *suffixes)
 {
     for (; *suffixes != NULL; suffixes++) {
-        generated_add(generated, place,
-                      trc_arena_format(generated->arena, "%s%s", prefix, *suffixes));
+        generated_add(generated, place, trc_arena_format(generated->arena, "%s%s", prefix, *suffixes));
     }
 }
 
-static void generated_add_members(generated_t *generated, const char *prefix,
-                                  const trc_declaration_t *declaration)
+static void generated_add_members(generated_t *generated, const char *prefix, const trc_declaration_t *declaration)
 {
     trp_arena_t *arena = generated->arena;
     const trc_member_t *member = declaration->members;
@@ -85,8 +80,8 @@ static void generated_add_members(generated_t *generated, const char *prefix,
 
 static void generated_add_contract(generated_t *generated, const trc_contract_t *contract)
 {
-    static const char *const *const suffixes[] = {generated_enum, generated_message,
-                                                  generated_message, generated_service};
+    static const char *const *const suffixes[] = {generated_enum, generated_message, generated_message,
+                                                  generated_service};
     const trc_declaration_t *at = contract->declarations;
     for (; at != NULL; at = at->next) {
         const char *prefix = trc_c_name(generated->arena, at);
@@ -94,11 +89,9 @@ static void generated_add_contract(generated_t *generated, const trc_contract_t 
         generated_add_all(generated, at->name.place, prefix, suffixes[at->kind]);
         generated_add_members(generated, prefix, at);
         if (at->kind == TRC_ENUM) {
-            generated_add(generated, at->name.place,
-                          trc_arena_format(generated->arena, "%s_NONE", upper));
+            generated_add(generated, at->name.place, trc_arena_format(generated->arena, "%s_NONE", upper));
         } else if (at->kind != TRC_SERVICE) {
-            generated_add(generated, at->name.place,
-                          trc_arena_format(generated->arena, "%s_INIT", upper));
+            generated_add(generated, at->name.place, trc_arena_format(generated->arena, "%s_INIT", upper));
         }
         if (at->kind == TRC_ERROR) {
             generated_add_all(generated, at->name.place, prefix, generated_error);
@@ -121,8 +114,7 @@ static int generated_compare(const void *a, const void *b)
 }
 
 /* One complaint for two things, however many of their names meet. */
-static void generated_check_names(trc_session_t *session, const trc_contract_t *contract,
-                                  const generated_t *generated)
+static void generated_check_names(trc_session_t *session, const trc_contract_t *contract, const generated_t *generated)
 {
     trc_place_t last = {0};
     for (size_t i = 1; i < generated->len; i++) {
@@ -135,8 +127,8 @@ static void generated_check_names(trc_session_t *session, const trc_contract_t *
             continue;
         }
         last = own->place;
-        trc_report_error(&session->report, own->place,
-                         "this would be called `%s` in C, as another thing is", own->text);
+        trc_report_error(&session->report, own->place, "this would be called `%s` in C, as another thing is",
+                         own->text);
         trc_report_other(&session->report, other->place, "the other one is here");
         trc_report_hint(&session->report, "give one of them another name");
     }
@@ -150,12 +142,11 @@ static void generated_check_struct(trc_session_t *session, const trc_declaration
         if (form == TRC_FORM_PLAIN) {
             continue;
         }
-        const char *side = trc_arena_format(
-            &session->arena, form == TRC_FORM_OPTIONAL ? "has_%s" : "%s_len", field->name.text);
+        const char *side =
+            trc_arena_format(&session->arena, form == TRC_FORM_OPTIONAL ? "has_%s" : "%s_len", field->name.text);
         const trc_member_t *other = trc_declaration_find(message, side);
         if (other != NULL) {
-            trc_report_error(&session->report, other->name.place,
-                             "the struct in C has a member `%s` already", side);
+            trc_report_error(&session->report, other->name.place, "the struct in C has a member `%s` already", side);
             trc_report_other(&session->report, field->name.place, "it belongs to this field");
         }
     }
@@ -172,33 +163,27 @@ static void generated_check_included(trc_session_t *session, trc_place_t place, 
                                 strcmp(name, trc_c_guard(&session->arena, at)) == 0);
     }
     if (is_taken) {
-        trc_report_error(&session->report, place,
-                         "the C name `%s` is taken by a header that the generated code needs",
+        trc_report_error(&session->report, place, "the C name `%s` is taken by a header that the generated code needs",
                          name);
         trc_report_hint(&session->report, "choose another name");
     }
 }
 
-static void generated_check_declaration(trc_session_t *session,
-                                        const trc_declaration_t *declaration)
+static void generated_check_declaration(trc_session_t *session, const trc_declaration_t *declaration)
 {
     trp_arena_t *arena = &session->arena;
     const char *prefix = trc_c_name(arena, declaration);
     if (declaration->kind != TRC_SERVICE) {
-        generated_check_included(session, declaration->name.place,
-                                 trc_arena_format(arena, "%s_t", prefix));
+        generated_check_included(session, declaration->name.place, trc_arena_format(arena, "%s_t", prefix));
     }
     for (const trc_member_t *at = declaration->members; at != NULL; at = at->next) {
         const char *name = at->name.text;
         if (declaration->kind == TRC_ENUM) {
-            generated_check_included(
-                session, at->name.place,
-                trc_c_upper(arena, trc_arena_format(arena, "%s_%s", prefix, name)));
+            generated_check_included(session, at->name.place,
+                                     trc_c_upper(arena, trc_arena_format(arena, "%s_%s", prefix, name)));
         } else if (declaration->contract->importer == NULL && trc_system_breaks_member(name)) {
-            trc_report_error(&session->warnings, at->name.place,
-                             "a system header defines `%s` as a macro", name);
-            trc_report_hint(&session->warnings,
-                            "a file that includes that header needs `#undef %s` to use this member",
+            trc_report_error(&session->warnings, at->name.place, "a system header defines `%s` as a macro", name);
+            trc_report_hint(&session->warnings, "a file that includes that header needs `#undef %s` to use this member",
                             name);
         }
     }
@@ -206,8 +191,7 @@ static void generated_check_declaration(trc_session_t *session,
 
 /* These names compile without the system header, so programs may rely on them. Hiding a macro would not help: after
  * the generated header, the name would silently have the system's value. */
-static void generated_warn_system(trc_session_t *session, const trc_contract_t *contract,
-                                  trp_arena_t *scratch)
+static void generated_warn_system(trc_session_t *session, const trc_contract_t *contract, trp_arena_t *scratch)
 {
     generated_t own = {.arena = scratch};
     generated_add_contract(&own, contract);
@@ -218,8 +202,8 @@ static void generated_warn_system(trc_session_t *session, const trc_contract_t *
     }
     for (size_t i = 0; i < own.len; i++) {
         if (trc_system_has_name(own.names[i].text)) {
-            trc_report_error(&session->warnings, own.names[i].place,
-                             "a system header also defines the C name `%s`", own.names[i].text);
+            trc_report_error(&session->warnings, own.names[i].place, "a system header also defines the C name `%s`",
+                             own.names[i].text);
             trc_report_hint(&session->warnings, "choose another name, or include that header and "
                                                 "the generated one in separate files");
         }

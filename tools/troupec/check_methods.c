@@ -8,8 +8,7 @@
 #include "builtin.h"
 #include "check.h"
 
-static void methods_check_message(trc_session_t *session, const trc_contract_t *contract,
-                                  trc_path_t *path)
+static void methods_check_message(trc_session_t *session, const trc_contract_t *contract, trc_path_t *path)
 {
     if (path == NULL) {
         return;
@@ -28,8 +27,7 @@ static void methods_check_message(trc_session_t *session, const trc_contract_t *
 }
 
 /* Whoever gets an answer knows an error by its number alone. */
-static void methods_check_number(trc_session_t *session, const trc_raised_t *first,
-                                 const trc_raised_t *raised)
+static void methods_check_number(trc_session_t *session, const trc_raised_t *first, const trc_raised_t *raised)
 {
     for (const trc_raised_t *other = first; other != raised; other = other->next) {
         if (other->path.target == raised->path.target) {
@@ -37,8 +35,7 @@ static void methods_check_number(trc_session_t *session, const trc_raised_t *fir
                              raised->path.name.text);
             return;
         }
-        if (other->path.target != NULL &&
-            other->path.target->number.value == raised->path.target->number.value) {
+        if (other->path.target != NULL && other->path.target->number.value == raised->path.target->number.value) {
             trc_report_error(&session->report, raised->path.name.place,
                              "`%s` and `%s` both have number %u: they could not be told apart",
                              other->path.target->name.text, raised->path.target->name.text,
@@ -48,8 +45,7 @@ static void methods_check_number(trc_session_t *session, const trc_raised_t *fir
     }
 }
 
-static void methods_check_raised(trc_session_t *session, const trc_contract_t *contract,
-                                 const trc_method_t *method)
+static void methods_check_raised(trc_session_t *session, const trc_contract_t *contract, const trc_method_t *method)
 {
     for (trc_raised_t *raised = method->raised; raised != NULL; raised = raised->next) {
         const trc_declaration_t *target = trc_resolve(session, contract, &raised->path, "error");
@@ -57,9 +53,8 @@ static void methods_check_raised(trc_session_t *session, const trc_contract_t *c
             continue;
         }
         if (target->kind != TRC_ERROR) {
-            trc_report_error(&session->report, raised->path.name.place,
-                             "`%s` is no error but a%s %s", target->name.text,
-                             target->kind == TRC_ENUM ? "n" : "", trc_kind_name(target->kind));
+            trc_report_error(&session->report, raised->path.name.place, "`%s` is no error but a%s %s",
+                             target->name.text, target->kind == TRC_ENUM ? "n" : "", trc_kind_name(target->kind));
             raised->path.target = NULL;
             continue;
         }
@@ -67,8 +62,7 @@ static void methods_check_raised(trc_session_t *session, const trc_contract_t *c
     }
 }
 
-static void methods_check(trc_session_t *session, const trc_contract_t *contract,
-                          const trc_member_t *member)
+static void methods_check(trc_session_t *session, const trc_contract_t *contract, const trc_member_t *member)
 {
     const trc_method_t *method = member->method;
     methods_check_message(session, contract, method->input);
@@ -80,8 +74,7 @@ static void methods_check(trc_session_t *session, const trc_contract_t *contract
     }
     size_t size = method->permit.text != NULL ? strlen(method->permit.text) : 1;
     if (size == 0 || size > TRC_PERMIT_SIZE_MAX) {
-        trc_report_error(&session->report, method->permit.place, "a permission has 1 to %u bytes",
-                         TRC_PERMIT_SIZE_MAX);
+        trc_report_error(&session->report, method->permit.place, "a permission has 1 to %u bytes", TRC_PERMIT_SIZE_MAX);
     }
 }
 

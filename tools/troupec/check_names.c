@@ -80,12 +80,10 @@ static const char *names_to_snake(trp_arena_t *arena, const char *name)
 static void names_check_spelling(trc_session_t *session, const trc_name_t *name)
 {
     if (strlen(name->text) > TRC_NAME_SIZE_MAX) {
-        trc_report_error(&session->report, name->place, "a name has at most %u letters",
-                         TRC_NAME_SIZE_MAX);
+        trc_report_error(&session->report, name->place, "a name has at most %u letters", TRC_NAME_SIZE_MAX);
     } else if (!names_is_snake(name->text)) {
         const char *snake = names_to_snake(&session->arena, name->text);
-        trc_report_error(&session->report, name->place,
-                         "names are lower case, with single underscores between words");
+        trc_report_error(&session->report, name->place, "names are lower case, with single underscores between words");
         if (snake[0] != '\0') {
             trc_report_hint(&session->report, "write `%s`", snake);
         }
@@ -107,8 +105,7 @@ static void names_check_member(trc_session_t *session, const trc_name_t *name)
 {
     names_check_spelling(session, name);
     if (trc_name_is_keyword(name->text)) {
-        trc_report_error(&session->report, name->place,
-                         "`%s` means something in C or C++, whose code could not use it",
+        trc_report_error(&session->report, name->place, "`%s` means something in C or C++, whose code could not use it",
                          name->text);
         trc_report_hint(&session->report, "take another name, such as `%s_value`", name->text);
     }
@@ -127,14 +124,12 @@ static int names_compare(const void *a, const void *b)
     return x->place.begin < y->place.begin ? -1 : x->place.begin > y->place.begin;
 }
 
-static void names_check_twice(trc_session_t *session, const trc_name_t **names, size_t len,
-                              const char *what)
+static void names_check_twice(trc_session_t *session, const trc_name_t **names, size_t len, const char *what)
 {
     qsort(names, len, sizeof(const trc_name_t *), names_compare);
     for (size_t i = 1; i < len; i++) {
         if (strcmp(names[i - 1]->text, names[i]->text) == 0) {
-            trc_report_error(&session->report, names[i]->place, "there is a second %s `%s`", what,
-                             names[i]->text);
+            trc_report_error(&session->report, names[i]->place, "there is a second %s `%s`", what, names[i]->text);
             trc_report_other(&session->report, names[i - 1]->place, "the first one is here");
         }
     }
@@ -146,11 +141,9 @@ static void names_check_numbers(trc_session_t *session, const trc_declaration_t 
     size_t len = 0;
     size_t reserved_len = 0;
     const trc_member_t **members = trc_members_sorted(&session->arena, declaration->members, &len);
-    const trc_member_t **reserved =
-        trc_members_sorted(&session->arena, declaration->reserved, &reserved_len);
+    const trc_member_t **reserved = trc_members_sorted(&session->arena, declaration->reserved, &reserved_len);
     for (size_t i = 1; i < len; i++) {
-        if (members[i - 1]->number.value == members[i]->number.value &&
-            members[i]->number.value != 0) {
+        if (members[i - 1]->number.value == members[i]->number.value && members[i]->number.value != 0) {
             trc_report_error(&session->report, members[i]->number.place, "number %u is taken",
                              members[i]->number.value);
             trc_report_other(&session->report, members[i - 1]->number.place, "it is here");
@@ -186,14 +179,13 @@ static const char *names_what(const trc_declaration_t *declaration)
 static void names_check_members(trc_session_t *session, const trc_declaration_t *declaration)
 {
     if (declaration->members_len > names_len_max(declaration)) {
-        trc_report_error(&session->report, declaration->name.place,
-                         "`%s` has %zu %ss, at most %zu are possible", declaration->name.text,
-                         declaration->members_len, names_what(declaration),
+        trc_report_error(&session->report, declaration->name.place, "`%s` has %zu %ss, at most %zu are possible",
+                         declaration->name.text, declaration->members_len, names_what(declaration),
                          names_len_max(declaration));
         return;
     }
-    const trc_name_t **names = trc_arena_take(&session->arena, (declaration->members_len + 1) *
-                                                                   sizeof(const trc_name_t *));
+    const trc_name_t **names =
+        trc_arena_take(&session->arena, (declaration->members_len + 1) * sizeof(const trc_name_t *));
     size_t len = 0;
     for (const trc_member_t *member = declaration->members; member != NULL; member = member->next) {
         if (declaration->kind == TRC_ENUM) {
@@ -214,8 +206,8 @@ static void names_check_contract(trc_session_t *session, const trc_contract_t *c
 {
     const char *name = contract->name.text;
     names_check_spelling(session, &contract->name);
-    if (strcmp(name, "trp") == 0 || strcmp(name, "troupe") == 0 ||
-        strncmp(name, "troupe_", 7) == 0 || strncmp(name, "trp_", 4) == 0) {
+    if (strcmp(name, "trp") == 0 || strcmp(name, "troupe") == 0 || strncmp(name, "troupe_", 7) == 0 ||
+        strncmp(name, "trp_", 4) == 0) {
         trc_report_error(&session->report, contract->name.place,
                          "`%s` is Troupe's own: the generated code would meet its functions", name);
     }
@@ -225,11 +217,9 @@ static void names_check_contract(trc_session_t *session, const trc_contract_t *c
 static void names_check_contracts(trc_session_t *session, const trc_contract_t *contract)
 {
     for (const trc_contract_t *other = session->contracts; other != NULL; other = other->next) {
-        if (other != contract && other->name.text != NULL &&
-            strcmp(other->name.text, contract->name.text) == 0) {
+        if (other != contract && other->name.text != NULL && strcmp(other->name.text, contract->name.text) == 0) {
             trc_report_error(&session->report, contract->name.place,
-                             "another contract that goes with this one is called `%s`, too",
-                             contract->name.text);
+                             "another contract that goes with this one is called `%s`, too", contract->name.text);
             trc_report_other(&session->report, other->name.place, "it is here");
         }
     }
@@ -244,14 +234,14 @@ void trc_check_names(trc_session_t *session, const trc_contract_t *contract)
     const trc_declaration_t *declaration = contract->declarations;
     for (; declaration != NULL; declaration = declaration->next) {
         if (len == TRC_DECLARATIONS_MAX) {
-            trc_report_error(&session->report, declaration->name.place,
-                             "a contract has at most %u declarations", TRC_DECLARATIONS_MAX);
+            trc_report_error(&session->report, declaration->name.place, "a contract has at most %u declarations",
+                             TRC_DECLARATIONS_MAX);
             break;
         }
         names_check_spelling(session, &declaration->name);
         if (trc_builtin_find(declaration->name.text) != NULL) {
-            trc_report_error(&session->report, declaration->name.place,
-                             "`%s` is a type of the language", declaration->name.text);
+            trc_report_error(&session->report, declaration->name.place, "`%s` is a type of the language",
+                             declaration->name.text);
         }
         names_check_members(session, declaration);
         names[len++] = &declaration->name;

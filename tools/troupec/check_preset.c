@@ -11,8 +11,7 @@
 #include "builtin.h"
 #include "check.h"
 
-static void preset_complain(trc_session_t *session, const trc_constant_t *preset,
-                            const char *wanted)
+static void preset_complain(trc_session_t *session, const trc_constant_t *preset, const char *wanted)
 {
     trc_report_error(&session->report, preset->place, "this is no default for the field");
     trc_report_hint(&session->report, "%s is wanted", wanted);
@@ -38,8 +37,7 @@ static bool preset_parse_signed(trc_constant_t *preset, uint64_t max)
 {
     uint64_t size = 0;
     bool is_negative = preset->text[0] == '-';
-    if (!preset_parse_digits(preset->text + (is_negative ? 1 : 0), &size) ||
-        size > max + (is_negative ? 1 : 0)) {
+    if (!preset_parse_digits(preset->text + (is_negative ? 1 : 0), &size) || size > max + (is_negative ? 1 : 0)) {
         return false;
     }
     /* So written that the lowest number has its place, too. */
@@ -57,21 +55,17 @@ static bool preset_parse_float(trc_constant_t *preset, bool is_short)
     return *end == '\0' && isfinite(preset->f);
 }
 
-static void preset_check_integer(trc_session_t *session, troupe_value_t value,
-                                 trc_constant_t *preset)
+static void preset_check_integer(trc_session_t *session, troupe_value_t value, trc_constant_t *preset)
 {
     bool is_signed = trc_value_is_signed(value);
     unsigned bits = 8u << (value - (is_signed ? TROUPE_VALUE_I8 : TROUPE_VALUE_U8));
     uint64_t max = UINT64_MAX >> (64 - bits + (is_signed ? 1 : 0));
-    bool is_good =
-        preset->kind == TRC_CONSTANT_NUMBER &&
-        (is_signed ? preset_parse_signed(preset, max) : preset_parse_unsigned(preset, max));
+    bool is_good = preset->kind == TRC_CONSTANT_NUMBER &&
+                   (is_signed ? preset_parse_signed(preset, max) : preset_parse_unsigned(preset, max));
     if (!is_good) {
         preset_complain(session, preset,
-                        trc_arena_format(&session->arena, "a whole number from %s%llu to %llu",
-                                         is_signed ? "-" : "",
-                                         is_signed ? (unsigned long long)max + 1 : 0ull,
-                                         (unsigned long long)max));
+                        trc_arena_format(&session->arena, "a whole number from %s%llu to %llu", is_signed ? "-" : "",
+                                         is_signed ? (unsigned long long)max + 1 : 0ull, (unsigned long long)max));
     }
 }
 
@@ -80,41 +74,34 @@ static void preset_check_integer(trc_session_t *session, troupe_value_t value,
 static void preset_check_bool(trc_session_t *session, trc_constant_t *preset)
 {
     preset->u = strcmp(preset->text, "true") == 0 ? 1 : 0;
-    if (preset->kind != TRC_CONSTANT_WORD ||
-        (preset->u == 0 && strcmp(preset->text, "false") != 0)) {
+    if (preset->kind != TRC_CONSTANT_WORD || (preset->u == 0 && strcmp(preset->text, "false") != 0)) {
         preset_complain(session, preset, "`true` or `false`");
     }
 }
 
-static void preset_check_enum(trc_session_t *session, const trc_declaration_t *choices,
-                              trc_constant_t *preset)
+static void preset_check_enum(trc_session_t *session, const trc_declaration_t *choices, trc_constant_t *preset)
 {
     const char *candidates[TRC_MEMBERS_MAX];
     size_t len = 0;
-    const trc_member_t *choice =
-        preset->kind == TRC_CONSTANT_WORD ? trc_declaration_find(choices, preset->text) : NULL;
+    const trc_member_t *choice = preset->kind == TRC_CONSTANT_WORD ? trc_declaration_find(choices, preset->text) : NULL;
     if (choice != NULL) {
         preset->u = choice->number.value;
         return;
     }
-    trc_report_error(&session->report, preset->place, "this is no value of `%s`",
-                     choices->name.text);
-    for (choice = choices->members; choice != NULL && len < TRC_MEMBERS_MAX;
-         choice = choice->next) {
+    trc_report_error(&session->report, preset->place, "this is no value of `%s`", choices->name.text);
+    for (choice = choices->members; choice != NULL && len < TRC_MEMBERS_MAX; choice = choice->next) {
         candidates[len++] = choice->name.text;
     }
     (void)trc_report_suggest(&session->report, preset->text, candidates, len);
 }
 
-static void preset_check_text(trc_session_t *session, const trc_type_t *type,
-                              const trc_constant_t *preset)
+static void preset_check_text(trc_session_t *session, const trc_type_t *type, const trc_constant_t *preset)
 {
     if (preset->kind != TRC_CONSTANT_STRING) {
         preset_complain(session, preset, "a text in quotes");
     } else if (type->limit.value != 0 && preset->size > type->limit.value) {
-        trc_report_error(&session->report, preset->place,
-                         "the default has %zu bytes, the field at most %u", preset->size,
-                         type->limit.value);
+        trc_report_error(&session->report, preset->place, "the default has %zu bytes, the field at most %u",
+                         preset->size, type->limit.value);
     }
 }
 
@@ -140,10 +127,8 @@ void trc_check_preset(trc_session_t *session, const trc_member_t *field)
         preset_check_text(session, type, preset);
     } else if (!trc_value_is_float(type->value)) {
         trc_report_error(&session->report, preset->place, "this type has no defaults");
-        trc_report_hint(&session->report,
-                        "numbers, bool, text and enums have; others may be optional");
-    } else if (preset->kind != TRC_CONSTANT_NUMBER ||
-               !preset_parse_float(preset, type->value == TROUPE_VALUE_F32)) {
+        trc_report_hint(&session->report, "numbers, bool, text and enums have; others may be optional");
+    } else if (preset->kind != TRC_CONSTANT_NUMBER || !preset_parse_float(preset, type->value == TROUPE_VALUE_F32)) {
         preset_complain(session, preset, "a number that the type can hold");
     }
 }

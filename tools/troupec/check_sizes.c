@@ -44,16 +44,13 @@ static uint32_t sizes_of_field(const trc_member_t *field)
     return 2 * SIZES_ALIGN;
 }
 
-static void sizes_complain_circle(trc_session_t *session, const trc_declaration_t *message,
-                                  const trc_member_t *field)
+static void sizes_complain_circle(trc_session_t *session, const trc_declaration_t *message, const trc_member_t *field)
 {
-    trc_report_error(&session->report, field->place, "`%s` would hold itself, without an end",
-                     message->name.text);
+    trc_report_error(&session->report, field->place, "`%s` would hold itself, without an end", message->name.text);
     trc_report_hint(&session->report, "make `%s` optional, or a list", field->name.text);
 }
 
-static void sizes_add_field(trc_session_t *session, trc_declaration_t *message,
-                            const trc_member_t *field)
+static void sizes_add_field(trc_session_t *session, trc_declaration_t *message, const trc_member_t *field)
 {
     trc_declaration_t *part = sizes_part(field);
     if (part != NULL && part->is_visited && part->nesting == 0) {
@@ -65,8 +62,7 @@ static void sizes_add_field(trc_session_t *session, trc_declaration_t *message,
     }
     uint32_t nesting = part != NULL ? part->nesting : 0;
     if (nesting >= TRC_NESTING_MAX) {
-        trc_report_error(&session->report, field->place, "more than %u messages are in one another",
-                         TRC_NESTING_MAX);
+        trc_report_error(&session->report, field->place, "more than %u messages are in one another", TRC_NESTING_MAX);
         return;
     }
     message->nesting_below = nesting > message->nesting_below ? nesting : message->nesting_below;
@@ -87,8 +83,8 @@ static void sizes_check(trc_session_t *session, trc_declaration_t *message)
     message->nesting = message->nesting_below + 1;
     if (message->struct_size > TRC_STRUCT_SIZE_MAX) {
         trc_report_error(&session->report, message->name.place,
-                         "a `%s` would take %u bytes of memory, at most %u are possible",
-                         message->name.text, message->struct_size, TRC_STRUCT_SIZE_MAX);
+                         "a `%s` would take %u bytes of memory, at most %u are possible", message->name.text,
+                         message->struct_size, TRC_STRUCT_SIZE_MAX);
         trc_report_hint(&session->report, "make the largest messages in it optional");
         message->struct_size = 0;
     }

@@ -13,13 +13,12 @@
 
 /* What people write who come from elsewhere. */
 static const char *const types_foreign[][2] = {
-    {"string", "text"}, {"str", "text"},     {"char", "u8"},      {"byte", "u8"},
-    {"int", "i32"},     {"uint", "u32"},     {"long", "i64"},     {"int8", "i8"},
-    {"int16", "i16"},   {"int32", "i32"},    {"int64", "i64"},    {"uint8", "u8"},
-    {"uint16", "u16"},  {"uint32", "u32"},   {"uint64", "u64"},   {"float", "f32"},
-    {"double", "f64"},  {"boolean", "bool"}, {"blob", "bytes"},   {"binary", "bytes"},
-    {"list", "[T]"},    {"array", "[T]"},    {"repeated", "[T]"}, {"map", "{K: T}"},
-    {"dict", "{K: T}"}, {"optional", "T?"},  {"actor", "ref"},
+    {"string", "text"}, {"str", "text"},   {"char", "u8"},      {"byte", "u8"},    {"int", "i32"},
+    {"uint", "u32"},    {"long", "i64"},   {"int8", "i8"},      {"int16", "i16"},  {"int32", "i32"},
+    {"int64", "i64"},   {"uint8", "u8"},   {"uint16", "u16"},   {"uint32", "u32"}, {"uint64", "u64"},
+    {"float", "f32"},   {"double", "f64"}, {"boolean", "bool"}, {"blob", "bytes"}, {"binary", "bytes"},
+    {"list", "[T]"},    {"array", "[T]"},  {"repeated", "[T]"}, {"map", "{K: T}"}, {"dict", "{K: T}"},
+    {"optional", "T?"}, {"actor", "ref"},
 };
 
 /* ---- names ------------------------------------------------------------------------------------- */
@@ -36,21 +35,19 @@ static bool types_suggest_foreign(trc_session_t *session, const char *name)
 }
 
 /* It may only lack the name of the contract that it is from. */
-static bool types_suggest_import(trc_session_t *session, const trc_contract_t *contract,
-                                 const char *name)
+static bool types_suggest_import(trc_session_t *session, const trc_contract_t *contract, const char *name)
 {
     for (const trc_import_t *import = contract->imports; import != NULL; import = import->next) {
         if (trc_contract_find(import->contract, name) != NULL) {
-            trc_report_hint(&session->report, "did you mean `%s.%s`?", import->contract->name.text,
-                            name);
+            trc_report_hint(&session->report, "did you mean `%s.%s`?", import->contract->name.text, name);
             return true;
         }
     }
     return false;
 }
 
-static void types_complain(trc_session_t *session, const trc_contract_t *contract,
-                           const trc_name_t *name, const char *what)
+static void types_complain(trc_session_t *session, const trc_contract_t *contract, const trc_name_t *name,
+                           const char *what)
 {
     const char *candidates[TYPES_CANDIDATES_MAX];
     size_t len = 0;
@@ -70,8 +67,8 @@ static void types_complain(trc_session_t *session, const trc_contract_t *contrac
 }
 
 /* The contract that the path is about; NULL, with an error, when it is not imported. */
-static const trc_contract_t *
-types_find_scope(trc_session_t *session, const trc_contract_t *contract, const trc_name_t *scope)
+static const trc_contract_t *types_find_scope(trc_session_t *session, const trc_contract_t *contract,
+                                              const trc_name_t *scope)
 {
     const char *candidates[TRC_FILES_MAX];
     size_t len = 0;
@@ -91,8 +88,8 @@ types_find_scope(trc_session_t *session, const trc_contract_t *contract, const t
     return NULL;
 }
 
-trc_declaration_t *trc_resolve(trc_session_t *session, const trc_contract_t *contract,
-                               trc_path_t *path, const char *what)
+trc_declaration_t *trc_resolve(trc_session_t *session, const trc_contract_t *contract, trc_path_t *path,
+                               const char *what)
 {
     const trc_contract_t *scope = types_find_scope(session, contract, &path->scope);
     if (scope == NULL) {
@@ -107,11 +104,9 @@ trc_declaration_t *trc_resolve(trc_session_t *session, const trc_contract_t *con
 
 /* ---- types ------------------------------------------------------------------------------------- */
 
-static void types_resolve_plain(trc_session_t *session, const trc_contract_t *contract,
-                                trc_type_t *type)
+static void types_resolve_plain(trc_session_t *session, const trc_contract_t *contract, trc_type_t *type)
 {
-    const trc_builtin_t *builtin =
-        type->path.scope.text == NULL ? trc_builtin_find(type->path.name.text) : NULL;
+    const trc_builtin_t *builtin = type->path.scope.text == NULL ? trc_builtin_find(type->path.name.text) : NULL;
     if (builtin != NULL) {
         type->value = builtin->value;
         return;
@@ -125,52 +120,44 @@ static void types_resolve_plain(trc_session_t *session, const trc_contract_t *co
     } else if (target->kind == TRC_MESSAGE) {
         type->value = TROUPE_VALUE_MESSAGE;
     } else {
-        trc_report_error(&session->report, type->path.name.place, "`%s` is a%s %s, no type",
-                         target->name.text, target->kind == TRC_ERROR ? "n" : "",
-                         trc_kind_name(target->kind));
+        trc_report_error(&session->report, type->path.name.place, "`%s` is a%s %s, no type", target->name.text,
+                         target->kind == TRC_ERROR ? "n" : "", trc_kind_name(target->kind));
     }
 }
 
-static void types_check_plain(trc_session_t *session, const trc_contract_t *contract,
-                              trc_type_t *type)
+static void types_check_plain(trc_session_t *session, const trc_contract_t *contract, trc_type_t *type)
 {
     types_resolve_plain(session, contract, type);
     if (type->limit.place.source != NULL && type->value != 0 && type->value != TROUPE_VALUE_TEXT &&
         type->value != TROUPE_VALUE_BYTES) {
-        trc_report_error(&session->report, type->limit.place, "`%s` has no limit",
-                         type->path.name.text);
+        trc_report_error(&session->report, type->limit.place, "`%s` has no limit", type->path.name.text);
         trc_report_hint(&session->report, "limits are for text, bytes, lists and maps");
     }
 }
 
 /* What a list, a map or `?` is about: a plain type. */
-static void types_check_inner(trc_session_t *session, const trc_contract_t *contract,
-                              trc_type_t *type)
+static void types_check_inner(trc_session_t *session, const trc_contract_t *contract, trc_type_t *type)
 {
     if (type->form == TRC_FORM_PLAIN) {
         types_check_plain(session, contract, type);
         return;
     }
     trc_report_error(&session->report, type->place, "this can't stand inside of another type");
-    trc_report_hint(&session->report,
-                    "put it into a message of its own: message part { 1 value: ...; }");
+    trc_report_hint(&session->report, "put it into a message of its own: message part { 1 value: ...; }");
 }
 
-static void types_check_key(trc_session_t *session, const trc_contract_t *contract,
-                            trc_type_t *type)
+static void types_check_key(trc_session_t *session, const trc_contract_t *contract, trc_type_t *type)
 {
     types_check_inner(session, contract, type);
     bool is_key = trc_value_is_signed(type->value) || trc_value_is_unsigned(type->value) ||
                   type->value == TROUPE_VALUE_TEXT || type->value == TROUPE_VALUE_ENUM;
     if (type->form == TRC_FORM_PLAIN && type->value != 0 && !is_key) {
-        trc_report_error(&session->report, type->place, "`%s` can't be the key of a map",
-                         type->path.name.text);
+        trc_report_error(&session->report, type->place, "`%s` can't be the key of a map", type->path.name.text);
         trc_report_hint(&session->report, "keys are integers, text or enums");
     }
 }
 
-static void types_check_optional(trc_session_t *session, const trc_contract_t *contract,
-                                 trc_type_t *type)
+static void types_check_optional(trc_session_t *session, const trc_contract_t *contract, trc_type_t *type)
 {
     if (type->inner->form == TRC_FORM_PLAIN) {
         types_check_plain(session, contract, type->inner);
@@ -200,19 +187,17 @@ static void types_check(trc_session_t *session, const trc_contract_t *contract, 
 }
 
 /* A part that may be larger than the whole is a mistake of one of the two. */
-static void types_check_limit(trc_session_t *session, const trc_declaration_t *message,
-                              const trc_member_t *field)
+static void types_check_limit(trc_session_t *session, const trc_declaration_t *message, const trc_member_t *field)
 {
     const trc_type_t *type = field->type->inner != NULL ? field->type->inner : field->type;
     uint32_t whole = trc_declaration_limit(message);
     if (type->form != TRC_FORM_PLAIN || type->limit.value <= whole) {
         return;
     }
-    trc_report_error(&session->report, type->limit.place,
-                     "`%s` may have %u bytes, but the whole %s has at most %u", field->name.text,
-                     type->limit.value, trc_kind_name(message->kind), whole);
-    trc_report_hint(&session->report, "say how large it may be: %s %s(1MiB)",
-                    trc_kind_name(message->kind), message->name.text);
+    trc_report_error(&session->report, type->limit.place, "`%s` may have %u bytes, but the whole %s has at most %u",
+                     field->name.text, type->limit.value, trc_kind_name(message->kind), whole);
+    trc_report_hint(&session->report, "say how large it may be: %s %s(1MiB)", trc_kind_name(message->kind),
+                    message->name.text);
 }
 
 void trc_check_types(trc_session_t *session, trc_contract_t *contract)

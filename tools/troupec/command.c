@@ -41,8 +41,7 @@ static void command_save(trc_session_t *session, const trc_out_t *out, const cha
 {
     const char *reason = trc_out_save(out, path);
     if (reason != NULL) {
-        trc_report_error(&session->report, (trc_place_t){0}, "%s can't be written: %s", path,
-                         reason);
+        trc_report_error(&session->report, (trc_place_t){0}, "%s can't be written: %s", path, reason);
     }
 }
 
@@ -56,8 +55,7 @@ static trc_exit_t command_fmt_file(const trc_arguments_t *arguments, const char 
     const trc_source_t *source = trc_load_source(&session, path);
     if (source != NULL) {
         trc_format(&session, source, &out);
-        bool is_same =
-            out.buf.size == source->size && memcmp(out.buf.data, source->text, source->size) == 0;
+        bool is_same = out.buf.size == source->size && memcmp(out.buf.data, source->text, source->size) == 0;
         if (arguments->is_check) {
             code = is_same ? TRC_EXIT_OK : TRC_EXIT_NO;
             (void)printf("%s%s", is_same ? "" : path, is_same ? "" : "\n");
@@ -96,8 +94,7 @@ typedef struct command_uses {
     size_t capacity;
 } command_uses_t;
 
-static troupe_err_t command_add_use(command_uses_t *uses, const troupe_layout_t *layout,
-                                    bool lacks_id)
+static troupe_err_t command_add_use(command_uses_t *uses, const troupe_layout_t *layout, bool lacks_id)
 {
     const uint64_t key = (uintptr_t)layout + lacks_id;
     if (trp_map_find(&uses->seen, key) != NULL) {
@@ -121,8 +118,8 @@ static troupe_err_t command_find_uses(command_uses_t *uses, const troupe_contrac
         for (uint32_t i = 0; err == TROUPE_OK && i < use.layout->field_len; i++) {
             const troupe_layout_field_t *field = &use.layout->fields[i];
             if (field->type.value == TROUPE_VALUE_MESSAGE) {
-                const bool lacks_id = field->form == TROUPE_FORM_LIST &&
-                                      trp_unknown_id_field(field->type.message) == NULL;
+                const bool lacks_id =
+                    field->form == TROUPE_FORM_LIST && trp_unknown_id_field(field->type.message) == NULL;
                 err = command_add_use(uses, field->type.message, use.lacks_id || lacks_id);
             }
         }
@@ -139,12 +136,11 @@ typedef struct command_changes {
     char place[TROUPE_PROBLEM_SIZE]; /* The last change is there. */
 } command_changes_t;
 
-static void command_add_change(void *context, troupe_change_t change, const char *place,
-                               const char *text)
+static void command_add_change(void *context, troupe_change_t change, const char *place, const char *text)
 {
     command_changes_t *changes = context;
-    trc_out_format(change == TROUPE_CHANGE_BREAKING ? &changes->breaking : &changes->compatible,
-                   "    %s %s\n", place, text);
+    trc_out_format(change == TROUPE_CHANGE_BREAKING ? &changes->breaking : &changes->compatible, "    %s %s\n", place,
+                   text);
     (void)snprintf(changes->place, sizeof(changes->place), "%s", place);
 }
 
@@ -169,8 +165,7 @@ static bool command_lacks_id(void *context, const troupe_layout_t *layout)
 /* Whether a call can fail if the deploy ignores the order. A field that is dropped fails no call. */
 static bool command_needs_order(const command_changes_t *changes)
 {
-    return changes->order[TRP_ORDER_PREPARE].buf.size > 0 ||
-           changes->order[TRP_ORDER_CALL].buf.size > 0 ||
+    return changes->order[TRP_ORDER_PREPARE].buf.size > 0 || changes->order[TRP_ORDER_CALL].buf.size > 0 ||
            changes->order[TRP_ORDER_VALUE].buf.size > 0;
 }
 
@@ -182,14 +177,11 @@ static void command_tell_order(const command_changes_t *changes)
                               "    JSON and stored data",
         [TRP_ORDER_RETIRE] = "before the deploy, make the old programs do without these",
         [TRP_ORDER_CALL] = "first deploy every node that serves these, and then call them",
-        [TRP_ORDER_VALUE] =
-            "first deploy every program that reads these, and then send or store the new values",
-        [TRP_ORDER_FIELD] =
-            "first deploy every program that reads or passes on these fields, and then set them;\n"
-            "    an old program drops them",
-        [TRP_ORDER_JSON] =
-            "no order helps a client that uses these names in JSON, as a browser does; for such\n"
-            "    clients, keep the old name, and add the new one with a new number",
+        [TRP_ORDER_VALUE] = "first deploy every program that reads these, and then send or store the new values",
+        [TRP_ORDER_FIELD] = "first deploy every program that reads or passes on these fields, and then set them;\n"
+                            "    an old program drops them",
+        [TRP_ORDER_JSON] = "no order helps a client that uses these names in JSON, as a browser does; for such\n"
+                           "    clients, keep the old name, and add the new one with a new number",
     };
     const char *title = "order of deploys:\n";
     for (size_t i = 0; i < TRP_ORDER_LEN; i++) {
@@ -205,25 +197,22 @@ static void command_tell_order(const command_changes_t *changes)
 static void command_tell_rollback(const command_changes_t *changes)
 {
     static const char *const limits[TRP_ROLLBACK_LEN] = {
-        [TRP_ROLLBACK_FIELD] =
-            "the old program keeps these fields, unless it removes or moves their message",
+        [TRP_ROLLBACK_FIELD] = "the old program keeps these fields, unless it removes or moves their message",
         [TRP_ROLLBACK_ELEMENT] = "the old program loses these fields if it changes or moves the "
                                  "list's element that has\n"
                                  "    them; a field named `id` or `key` in each enclosing element "
                                  "keeps them through a change",
         [TRP_ROLLBACK_CHOICE] = "the old program cannot save an entity that has stored these",
-        [TRP_ROLLBACK_UNREADABLE] =
-            "the old program cannot load these new messages, or values beyond its limits",
+        [TRP_ROLLBACK_UNREADABLE] = "the old program cannot load these new messages, or values beyond its limits",
     };
-    const bool is_blocked = changes->rollback[TRP_ROLLBACK_CHOICE].buf.size > 0 ||
-                            changes->rollback[TRP_ROLLBACK_UNREADABLE].buf.size > 0;
+    const bool is_blocked =
+        changes->rollback[TRP_ROLLBACK_CHOICE].buf.size > 0 || changes->rollback[TRP_ROLLBACK_UNREADABLE].buf.size > 0;
     const bool is_lossy = changes->rollback[TRP_ROLLBACK_ELEMENT].buf.size > 0;
     const bool has_fields = is_lossy || changes->rollback[TRP_ROLLBACK_FIELD].buf.size > 0;
-    (void)printf("can be rolled back: %s\n",
-                 is_blocked   ? "only until an entity has stored the new data:"
-                 : is_lossy   ? "only at the risk of losing stored fields:"
-                 : has_fields ? "yes, with limits for stored data:"
-                              : "yes");
+    (void)printf("can be rolled back: %s\n", is_blocked   ? "only until an entity has stored the new data:"
+                                             : is_lossy   ? "only at the risk of losing stored fields:"
+                                             : has_fields ? "yes, with limits for stored data:"
+                                                          : "yes");
     for (size_t i = 0; i < TRP_ROLLBACK_LEN; i++) {
         const trp_buf_t *places = &changes->rollback[i].buf;
         if (places->size > 0) {
@@ -231,9 +220,8 @@ static void command_tell_rollback(const command_changes_t *changes)
         }
     }
     if (has_fields) {
-        (void)puts(
-            "    after an event with a new field, the old program can save only a state that has\n"
-            "    exactly one list of that message");
+        (void)puts("    after an event with a new field, the old program can save only a state that has\n"
+                   "    exactly one list of that message");
     }
 }
 
@@ -279,14 +267,12 @@ static trc_exit_t command_compare(trc_session_t *session, const troupe_contract_
                                    .on_order = command_add_order,
                                    .lacks_id = command_lacks_id,
                                    .context = &changes};
-    troupe_err_t err =
-        before != NULL && after != NULL ? command_find_uses(&changes.uses, before) : TROUPE_EINVAL;
+    troupe_err_t err = before != NULL && after != NULL ? command_find_uses(&changes.uses, before) : TROUPE_EINVAL;
     err = err == TROUPE_OK ? trp_compare_run(&comparison, before, after, &change) : err;
     if (err == TROUPE_OK) {
         command_tell_changes(&changes);
     } else {
-        trc_report_error(&session->report, (trc_place_t){0}, "these can't be compared: %s",
-                         troupe_err_text(err));
+        trc_report_error(&session->report, (trc_place_t){0}, "these can't be compared: %s", troupe_err_text(err));
     }
     trp_map_fini(&changes.uses.seen);
     trp_free(changes.uses.queue);
@@ -306,9 +292,8 @@ static trc_exit_t command_judge(trc_session_t sessions[2], const trc_contract_t 
 {
     const size_t old = contracts[1]->revision < contracts[0]->revision ? 1 : 0;
     const size_t new = 1 - old;
-    const trc_exit_t code =
-        command_compare(&sessions[0], trc_layout_make(&sessions[old], contracts[old]),
-                        trc_layout_make(&sessions[new], contracts[new]));
+    const trc_exit_t code = command_compare(&sessions[0], trc_layout_make(&sessions[old], contracts[old]),
+                                            trc_layout_make(&sessions[new], contracts[new]));
     if (old != 0) {
         (void)printf("note: the first file has the higher revision, and so is the new one\n");
     }
@@ -365,7 +350,6 @@ trc_exit_t trc_command_describe(const trc_arguments_t *arguments)
     const trc_contract_t *contract = trc_load_file(&session, arguments->files[0]);
     const trc_description_t description =
         contract != NULL ? trc_layout_describe_all(&session, contract) : (trc_description_t){0};
-    const bool is_written =
-        description.size > 0 && fwrite(description.data, description.size, 1, stdout) == 1;
+    const bool is_written = description.size > 0 && fwrite(description.data, description.size, 1, stdout) == 1;
     return trc_command_end(&session, is_written ? TRC_EXIT_OK : TRC_EXIT_WRONG);
 }

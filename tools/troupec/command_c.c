@@ -13,8 +13,7 @@ static bool command_c_save(trc_session_t *session, const trc_out_t *out, const c
 {
     const char *reason = trc_out_save(out, path);
     if (reason != NULL) {
-        trc_report_error(&session->report, (trc_place_t){0}, "%s can't be written: %s", path,
-                         reason);
+        trc_report_error(&session->report, (trc_place_t){0}, "%s can't be written: %s", path, reason);
     }
     return reason == NULL;
 }
@@ -23,42 +22,38 @@ static bool command_c_save(trc_session_t *session, const trc_out_t *out, const c
 static const char *command_c_base(trc_session_t *session, const trc_arguments_t *arguments,
                                   const trc_contract_t *contract)
 {
-    return arguments->out == NULL ? contract->source->path
-                                  : trc_arena_format(&session->arena, "%s/%s", arguments->out,
-                                                     trc_source_name(contract->source));
+    return arguments->out == NULL
+               ? contract->source->path
+               : trc_arena_format(&session->arena, "%s/%s", arguments->out, trc_source_name(contract->source));
 }
 
-static bool command_c_generate(trc_session_t *session, const trc_contract_t *contract,
-                               const char *base)
+static bool command_c_generate(trc_session_t *session, const trc_contract_t *contract, const char *base)
 {
     trc_out_t header;
     trc_out_t source;
     if (!trc_c_can_include(trc_source_name(contract->source))) {
-        trc_report_error(&session->report, (trc_place_t){0},
-                         "%s: C can't include a file of this name", contract->source->path);
+        trc_report_error(&session->report, (trc_place_t){0}, "%s: C can't include a file of this name",
+                         contract->source->path);
         return false;
     }
     trc_out_init(&header);
     trc_out_init(&source);
     trc_generate_header(session, contract, &header);
     trc_generate_source(session, contract, &source);
-    bool is_good =
-        session->report.len == 0 &&
-        command_c_save(session, &header, trc_arena_format(&session->arena, "%s.h", base)) &&
-        command_c_save(session, &source, trc_arena_format(&session->arena, "%s.c", base));
+    bool is_good = session->report.len == 0 &&
+                   command_c_save(session, &header, trc_arena_format(&session->arena, "%s.h", base)) &&
+                   command_c_save(session, &source, trc_arena_format(&session->arena, "%s.c", base));
     trc_out_fini(&header);
     trc_out_fini(&source);
     return is_good;
 }
 
-static bool command_c_generate_cpp(trc_session_t *session, const trc_contract_t *contract,
-                                   const char *base)
+static bool command_c_generate_cpp(trc_session_t *session, const trc_contract_t *contract, const char *base)
 {
     trc_out_t header;
     trc_out_init(&header);
     trc_generate_cpp(session, contract, &header);
-    bool is_good =
-        command_c_save(session, &header, trc_arena_format(&session->arena, "%s.hpp", base));
+    bool is_good = command_c_save(session, &header, trc_arena_format(&session->arena, "%s.hpp", base));
     trc_out_fini(&header);
     return is_good;
 }
@@ -82,8 +77,8 @@ static void command_c_depend(const trc_session_t *session, trc_out_t *depfile)
 typedef bool (*command_c_write_fn)(trc_session_t *session, const trc_arguments_t *arguments,
                                    const trc_contract_t *contract, trc_out_t *depfile);
 
-static bool command_c_write(trc_session_t *session, const trc_arguments_t *arguments,
-                            const trc_contract_t *contract, trc_out_t *depfile)
+static bool command_c_write(trc_session_t *session, const trc_arguments_t *arguments, const trc_contract_t *contract,
+                            trc_out_t *depfile)
 {
     const char *base = command_c_base(session, arguments, contract);
     trc_out_format(depfile, "%s.h %s.c", base, base);
@@ -94,23 +89,21 @@ static bool command_c_write(trc_session_t *session, const trc_arguments_t *argum
            (!arguments->is_cpp || command_c_generate_cpp(session, contract, base));
 }
 
-static bool command_c_write_ts(trc_session_t *session, const trc_arguments_t *arguments,
-                               const trc_contract_t *contract, trc_out_t *depfile)
+static bool command_c_write_ts(trc_session_t *session, const trc_arguments_t *arguments, const trc_contract_t *contract,
+                               trc_out_t *depfile)
 {
-    const char *path =
-        trc_arena_format(&session->arena, "%s.d.ts", command_c_base(session, arguments, contract));
+    const char *path = trc_arena_format(&session->arena, "%s.d.ts", command_c_base(session, arguments, contract));
     trc_out_t out;
     trc_out_init(&out);
-    trc_generate_ts(&(trc_generator_t){session, contract, &out}, arguments->exposed,
-                    arguments->exposed_len);
+    trc_generate_ts(&(trc_generator_t){session, contract, &out}, arguments->exposed, arguments->exposed_len);
     trc_out_put(depfile, path);
     const bool is_good = session->report.len == 0 && command_c_save(session, &out, path);
     trc_out_fini(&out);
     return is_good;
 }
 
-static trc_exit_t command_c_file(const trc_arguments_t *arguments, const char *path,
-                                 command_c_write_fn write, trc_out_t *depfile)
+static trc_exit_t command_c_file(const trc_arguments_t *arguments, const char *path, command_c_write_fn write,
+                                 trc_out_t *depfile)
 {
     trc_session_t session;
     trc_command_begin(arguments, &session);

@@ -61,8 +61,7 @@ static uint32_t format_lines_between(const format_t *format, uint32_t from, uint
 /* Whether the token is a remark on the line of the one before it. */
 static bool format_is_behind(const format_t *format, uint32_t index)
 {
-    return index > 0 && format_is_remark(format, index) &&
-           format_lines_between(format, index - 1, index) == 0;
+    return index > 0 && format_is_remark(format, index) && format_lines_between(format, index - 1, index) == 0;
 }
 
 /* Of the tokens from `from` to `to`, itself included, on one line. */
@@ -103,8 +102,7 @@ static bool format_breaks(trc_token_kind_t before, trc_token_kind_t kind)
 static uint8_t format_flags(trc_token_kind_t before, trc_token_kind_t kind, uint32_t depth)
 {
     bool is_tight = depth > 1 || before == TRC_TOKEN_BRACE_OPEN;
-    if (format_clings(kind) || format_holds(before) ||
-        (kind == TRC_TOKEN_BRACE_CLOSE && is_tight) ||
+    if (format_clings(kind) || format_holds(before) || (kind == TRC_TOKEN_BRACE_CLOSE && is_tight) ||
         (before == TRC_TOKEN_BRACE_OPEN && depth > 1)) {
         return 0;
     }
@@ -141,8 +139,7 @@ static void format_begin_line(format_t *format, uint32_t indent)
 static void format_end_line(format_t *format)
 {
     format_line_t *line = trc_arena_take(&format->session->arena, sizeof(*line));
-    line->text = trc_arena_text(&format->session->arena, (const char *)format->line.buf.data,
-                                format->line.buf.size);
+    line->text = trc_arena_text(&format->session->arena, (const char *)format->line.buf.data, format->line.buf.size);
     line->has_gap = format->has_gap;
     format->has_gap = false;
     if (format->last != NULL) {
@@ -159,8 +156,7 @@ static void format_put(format_t *format, uint32_t index)
     if (!format->is_fresh && (format->flags[index] & FORMAT_SPACE) != 0) {
         trc_out_put(&format->line, " ");
     }
-    trc_out_put_bytes(&format->line, format->source->text + token->begin,
-                      token->end - token->begin);
+    trc_out_put_bytes(&format->line, format->source->text + token->begin, token->end - token->begin);
     format->is_fresh = false;
 }
 
@@ -168,8 +164,8 @@ static void format_put(format_t *format, uint32_t index)
 static void format_attach(format_t *format, uint32_t index)
 {
     const trc_token_t *token = &format->source->tokens[index];
-    format->last->remark = trc_arena_text(
-        &format->session->arena, format->source->text + token->begin, token->end - token->begin);
+    format->last->remark =
+        trc_arena_text(&format->session->arena, format->source->text + token->begin, token->end - token->begin);
 }
 
 /* ---- statements -------------------------------------------------------------------------------- */
@@ -197,8 +193,7 @@ static bool format_is_full(const format_t *format, uint32_t index, uint32_t end)
     if (format->is_fresh || (format->flags[index] & FORMAT_BREAK) == 0) {
         return false;
     }
-    while (to < end && (format->flags[to + 1] & FORMAT_BREAK) == 0 &&
-           !format_is_remark(format, to + 1)) {
+    while (to < end && (format->flags[to + 1] & FORMAT_BREAK) == 0 && !format_is_remark(format, to + 1)) {
         to += 1;
     }
     return trc_source_width((const char *)format->line.buf.data, format->line.buf.size) +

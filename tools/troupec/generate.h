@@ -45,8 +45,7 @@ void trc_generate_servant(trc_generator_t *generator, const trc_declaration_t *s
 void trc_generate_servant_head(trc_generator_t *generator, const char *name, const char *tail);
 
 /* "    .name = value," in a table; on two lines when it must be. */
-void trc_generate_entry(trc_generator_t *generator, size_t indent, const char *name,
-                        const char *value);
+void trc_generate_entry(trc_generator_t *generator, size_t indent, const char *name, const char *value);
 /* The numbers that must not come back, if there are any: their array. */
 void trc_generate_reserved(trc_generator_t *generator, const trc_declaration_t *declaration);
 /* What a table says of that array, and of the contract's revision. */

@@ -25,8 +25,8 @@ static const char *cpp_namespace(trc_generator_t *generator, const trc_contract_
 {
     const char *name = contract->name.text;
     return cpp_name(generator, name,
-                    trc_system_breaks_namespace(name) || strcmp(name, "std") == 0 ||
-                        strcmp(name, "main") == 0 || strcmp(name, "troupe") == 0);
+                    trc_system_breaks_namespace(name) || strcmp(name, "std") == 0 || strcmp(name, "main") == 0 ||
+                        strcmp(name, "troupe") == 0);
 }
 
 /* "::bank::account" */
@@ -39,8 +39,7 @@ static const char *cpp_path(trc_generator_t *generator, const trc_declaration_t 
 static const char *cpp_method_name(trc_generator_t *generator, const trc_declaration_t *service,
                                    const trc_member_t *method)
 {
-    return cpp_name(generator, method->name.text,
-                    strcmp(method->name.text, service->name.text) == 0);
+    return cpp_name(generator, method->name.text, strcmp(method->name.text, service->name.text) == 0);
 }
 
 static const char *cpp_plain_type(trc_generator_t *generator, const trc_type_t *type)
@@ -65,24 +64,19 @@ static const char *cpp_type(trc_generator_t *generator, const trc_type_t *type)
     }
     const char *inner = cpp_plain_type(generator, type->inner);
     if (type->form == TRC_FORM_MAP) {
-        return CPP_TEXT(generator, "::std::map<%s, %s>", cpp_plain_type(generator, type->key),
-                        inner);
+        return CPP_TEXT(generator, "::std::map<%s, %s>", cpp_plain_type(generator, type->key), inner);
     }
-    const char *optional =
-        type->inner->value == TROUPE_VALUE_MESSAGE ? "troupe::box" : "std::optional";
-    return CPP_TEXT(generator, "::%s<%s>", type->form == TRC_FORM_LIST ? "std::vector" : optional,
-                    inner);
+    const char *optional = type->inner->value == TROUPE_VALUE_MESSAGE ? "troupe::box" : "std::optional";
+    return CPP_TEXT(generator, "::%s<%s>", type->form == TRC_FORM_LIST ? "std::vector" : optional, inner);
 }
 
 /* ---- structs ----------------------------------------------------------------------------------- */
 
-static void cpp_open(trc_generator_t *generator, const char *keyword,
-                     const trc_declaration_t *declaration)
+static void cpp_open(trc_generator_t *generator, const char *keyword, const trc_declaration_t *declaration)
 {
     trc_out_put(generator->out, "\n");
     trc_c_comment(generator->out, 0, declaration->doc, NULL);
-    trc_out_format(generator->out, "%s %s {\n", keyword,
-                   cpp_name(generator, declaration->name.text, false));
+    trc_out_format(generator->out, "%s %s {\n", keyword, cpp_name(generator, declaration->name.text, false));
 }
 
 static void cpp_enum(trc_generator_t *generator, const trc_declaration_t *choices)
@@ -91,8 +85,8 @@ static void cpp_enum(trc_generator_t *generator, const trc_declaration_t *choice
     trc_out_put(generator->out, "    none = 0,\n");
     for (const trc_member_t *choice = choices->members; choice != NULL; choice = choice->next) {
         trc_c_comment(generator->out, 4, choice->doc, NULL);
-        trc_out_format(generator->out, "    %s = %u,\n",
-                       cpp_name(generator, choice->name.text, false), choice->number.value);
+        trc_out_format(generator->out, "    %s = %u,\n", cpp_name(generator, choice->name.text, false),
+                       choice->number.value);
     }
     trc_out_put(generator->out, "};\n");
 }
@@ -107,8 +101,7 @@ static void cpp_initializer(trc_generator_t *generator, const trc_member_t *fiel
         trc_out_put(out, " = ");
         trc_c_string(out, preset->text, preset->size);
     } else if (field->type->value == TROUPE_VALUE_ENUM) {
-        trc_out_format(out, " = %s::%s", cpp_type(generator, field->type),
-                       cpp_name(generator, preset->text, false));
+        trc_out_format(out, " = %s::%s", cpp_type(generator, field->type), cpp_name(generator, preset->text, false));
     } else {
         trc_out_format(out, " = %s", trc_generate_preset(generator, field));
     }
@@ -140,8 +133,7 @@ static void cpp_message(trc_generator_t *generator, trc_declaration_t *message)
     for (const trc_member_t *field = message->members; field != NULL; field = field->next) {
         const trc_declaration_t *held = cpp_held(message, field);
         trc_c_comment(generator->out, 4, field->doc, NULL);
-        trc_out_format(generator->out, "    %s %s", cpp_type(generator, field->type),
-                       field->name.text);
+        trc_out_format(generator->out, "    %s %s", cpp_type(generator, field->type), field->name.text);
         /* An initializer needs the destructors of all that the field holds. */
         if (held == NULL || held->is_complete) {
             cpp_initializer(generator, field);
@@ -159,10 +151,8 @@ static void cpp_service(trc_generator_t *generator, const trc_declaration_t *ser
     for (const trc_member_t *at = service->members; at != NULL; at = at->next) {
         const trc_path_t *input = at->method->input;
         trc_c_comment(generator->out, 4, at->doc, NULL);
-        trc_out_format(
-            generator->out, "    struct %s {%s};\n", cpp_method_name(generator, service, at),
-            input != NULL ? CPP_TEXT(generator, " %s request; ", cpp_path(generator, input->target))
-                          : "");
+        trc_out_format(generator->out, "    struct %s {%s};\n", cpp_method_name(generator, service, at),
+                       input != NULL ? CPP_TEXT(generator, " %s request; ", cpp_path(generator, input->target)) : "");
     }
     trc_out_put(generator->out, "};\n");
 }
@@ -173,8 +163,7 @@ static void cpp_declarations(trc_generator_t *generator)
     for (trc_declaration_t *at = first; at != NULL; at = at->next) {
         if (trc_declaration_has_fields(at)) {
             at->is_written = false;
-            trc_out_format(generator->out, "struct %s;\n",
-                           cpp_name(generator, at->name.text, false));
+            trc_out_format(generator->out, "struct %s;\n", cpp_name(generator, at->name.text, false));
         }
     }
     for (trc_declaration_t *at = first; at != NULL; at = at->next) {
@@ -206,8 +195,7 @@ static void cpp_message_traits(trc_generator_t *generator, const trc_declaration
                    "    static constexpr auto name = \"%s.%s\";\n"
                    "    static constexpr auto layout = &::%s_layout;\n"
                    "    static void fields(%s)\n    {\n",
-                   cpp_path(generator, message), c_name, message->contract->name.text,
-                   message->name.text, c_name,
+                   cpp_path(generator, message), c_name, message->contract->name.text, message->name.text, c_name,
                    message->members != NULL ? "auto &convert, auto &m, auto &c" : "auto &...");
     for (const trc_member_t *field = message->members; field != NULL; field = field->next) {
         const trc_type_t *type = field->type;
@@ -222,21 +210,18 @@ static void cpp_message_traits(trc_generator_t *generator, const trc_declaration
     }
     trc_out_put(out, "    }\n    template <template <class, class> class As_> struct members_ {\n");
     for (const trc_member_t *field = message->members; field != NULL; field = field->next) {
-        trc_out_format(out, "        As_<%s, decltype(::%s_t::%s)> %s;\n",
-                       cpp_type(generator, field->type), c_name, field->name.text,
-                       field->name.text);
+        trc_out_format(out, "        As_<%s, decltype(::%s_t::%s)> %s;\n", cpp_type(generator, field->type), c_name,
+                       field->name.text, field->name.text);
     }
     trc_out_put(out, "    };\n};\n");
 }
 
-static void cpp_method_traits(trc_generator_t *generator, const trc_declaration_t *service,
-                              const trc_member_t *member, size_t index)
+static void cpp_method_traits(trc_generator_t *generator, const trc_declaration_t *service, const trc_member_t *member,
+                              size_t index)
 {
     const trc_method_t *method = member->method;
     const char *path = cpp_path(generator, service);
-    const char *form = method->is_oneway   ? "TROUPE_METHOD_ONEWAY"
-                       : method->is_stream ? "TROUPE_METHOD_STREAM"
-                                           : "0";
+    const char *form = method->is_oneway ? "TROUPE_METHOD_ONEWAY" : method->is_stream ? "TROUPE_METHOD_STREAM" : "0";
     trc_out_format(generator->out,
                    "\ntemplate <> struct method_of<%s::%s> {\n"
                    "    static constexpr uint32_t index = %zu, form = %s;\n"
@@ -246,8 +231,7 @@ static void cpp_method_traits(trc_generator_t *generator, const trc_declaration_
                    path, cpp_method_name(generator, service, member), index, form, path,
                    method->output != NULL ? cpp_path(generator, method->output->target) : "void");
     for (const trc_raised_t *at = method->raised; at != NULL; at = at->next) {
-        trc_out_format(generator->out, "%s%s", cpp_path(generator, at->path.target),
-                       at->next != NULL ? ", " : "");
+        trc_out_format(generator->out, "%s%s", cpp_path(generator, at->path.target), at->next != NULL ? ", " : "");
     }
     trc_out_put(generator->out, ">;\n};\n");
 }

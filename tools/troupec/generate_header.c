@@ -29,8 +29,7 @@ static void header_enum(trc_generator_t *generator, const trc_declaration_t *cho
     trc_out_format(out, "    %s_NONE = 0,\n", upper);
     for (const trc_member_t *choice = choices->members; choice != NULL; choice = choice->next) {
         trc_c_comment(out, 4, choice->doc, NULL);
-        trc_out_format(out, "    %s_%s = %u,\n", upper, trc_c_upper(arena, choice->name.text),
-                       choice->number.value);
+        trc_out_format(out, "    %s_%s = %u,\n", upper, trc_c_upper(arena, choice->name.text), choice->number.value);
     }
     trc_out_format(out, "} %s_t;\nTROUPE_ENUM(%s);\n", name, name);
 }
@@ -101,8 +100,7 @@ void trc_generate_header(trc_session_t *session, const trc_contract_t *contract,
     trc_generate_begin(&generator);
     trc_out_put(out, "\n");
     trc_c_comment(out, 0, contract->doc, NULL);
-    trc_out_format(out, "%s#ifndef %s\n#define %s\n\n", contract->doc != NULL ? "\n" : "", guard,
-                   guard);
+    trc_out_format(out, "%s#ifndef %s\n#define %s\n\n", contract->doc != NULL ? "\n" : "", guard, guard);
     header_includes(&generator);
     trc_out_put(out, "\nTROUPE_BEGIN_DECLS\n");
     trc_generate_macro_guards(&generator, true);

@@ -53,14 +53,11 @@ static const char *message_note(trc_generator_t *generator, const trc_type_t *ty
     if (plain->limit.value == 0) {
         return NULL;
     }
-    const char *what = plain->form == TRC_FORM_LIST  ? "elements"
-                       : plain->form == TRC_FORM_MAP ? "entries"
-                                                     : "bytes";
+    const char *what = plain->form == TRC_FORM_LIST ? "elements" : plain->form == TRC_FORM_MAP ? "entries" : "bytes";
     return trc_arena_format(arena, "At most %u %s.", plain->limit.value, what);
 }
 
-static void message_member(trc_generator_t *generator, const trc_declaration_t *message,
-                           const trc_member_t *field)
+static void message_member(trc_generator_t *generator, const trc_declaration_t *message, const trc_member_t *field)
 {
     trc_out_t *out = generator->out;
     const trc_type_t *type = field->type;
@@ -69,14 +66,13 @@ static void message_member(trc_generator_t *generator, const trc_declaration_t *
     if (type->form == TRC_FORM_PLAIN) {
         trc_out_format(out, "    %s %s;\n", trc_c_type(&generator->session->arena, type), name);
     } else if (type->form != TRC_FORM_OPTIONAL) {
-        trc_out_format(out, "    const %s *%s;\n    uint32_t %s_len;\n",
-                       message_element(generator, message, field), name, name);
+        trc_out_format(out, "    const %s *%s;\n    uint32_t %s_len;\n", message_element(generator, message, field),
+                       name, name);
     } else if (type->inner->value == TROUPE_VALUE_MESSAGE) {
-        trc_out_format(out, "    const %s *%s;\n", message_element(generator, message, field),
-                       name);
+        trc_out_format(out, "    const %s *%s;\n", message_element(generator, message, field), name);
     } else {
-        trc_out_format(out, "    bool has_%s;\n    %s %s;\n", name,
-                       trc_c_type(&generator->session->arena, type->inner), name);
+        trc_out_format(out, "    bool has_%s;\n    %s %s;\n", name, trc_c_type(&generator->session->arena, type->inner),
+                       name);
     }
 }
 
@@ -94,11 +90,9 @@ static const char *message_blank(trc_generator_t *generator, const trc_type_t *t
     case TROUPE_VALUE_REF:
         return "TROUPE_BLANK";
     case TROUPE_VALUE_ENUM:
-        return trc_arena_format(arena, "%s_NONE",
-                                trc_c_upper(arena, trc_c_name(arena, type->path.target)));
+        return trc_arena_format(arena, "%s_NONE", trc_c_upper(arena, trc_c_name(arena, type->path.target)));
     case TROUPE_VALUE_MESSAGE:
-        return trc_arena_format(arena, "%s_INIT",
-                                trc_c_upper(arena, trc_c_name(arena, type->path.target)));
+        return trc_arena_format(arena, "%s_INIT", trc_c_upper(arena, trc_c_name(arena, type->path.target)));
     default:
         return "0";
     }
@@ -108,8 +102,7 @@ static const char *message_blank(trc_generator_t *generator, const trc_type_t *t
 static const char *message_float(trp_arena_t *arena, const trc_constant_t *preset, bool is_short)
 {
     bool is_whole = strpbrk(preset->text, ".eE") == NULL;
-    return trc_arena_format(arena, "%s%s%s", preset->text, is_whole ? ".0" : "",
-                            is_short ? "f" : "");
+    return trc_arena_format(arena, "%s%s%s", preset->text, is_whole ? ".0" : "", is_short ? "f" : "");
 }
 
 static const char *message_text(trp_arena_t *arena, const trc_constant_t *preset)
@@ -117,8 +110,8 @@ static const char *message_text(trp_arena_t *arena, const trc_constant_t *preset
     trc_out_t literal;
     trc_out_init(&literal);
     trc_c_string(&literal, preset->text, preset->size);
-    const char *text = trc_arena_format(arena, "TROUPE_TEXT(%.*s)", (int)literal.buf.size,
-                                        (const char *)literal.buf.data);
+    const char *text =
+        trc_arena_format(arena, "TROUPE_TEXT(%.*s)", (int)literal.buf.size, (const char *)literal.buf.data);
     trc_out_fini(&literal);
     return text;
 }
@@ -135,8 +128,7 @@ const char *trc_generate_preset(trc_generator_t *generator, const trc_member_t *
         return message_text(arena, preset);
     }
     if (type->value == TROUPE_VALUE_ENUM) {
-        return trc_arena_format(arena, "%s_%s",
-                                trc_c_upper(arena, trc_c_name(arena, type->path.target)),
+        return trc_arena_format(arena, "%s_%s", trc_c_upper(arena, trc_c_name(arena, type->path.target)),
                                 trc_c_upper(arena, preset->text));
     }
     if (trc_value_is_float(type->value)) {
@@ -146,18 +138,15 @@ const char *trc_generate_preset(trc_generator_t *generator, const trc_member_t *
         return trc_arena_format(arena, "%lluu", (unsigned long long)preset->u);
     }
     /* The lowest number has no literal in C. */
-    return preset->i == INT64_MIN ? "INT64_MIN"
-                                  : trc_arena_format(arena, "%lld", (long long)preset->i);
+    return preset->i == INT64_MIN ? "INT64_MIN" : trc_arena_format(arena, "%lld", (long long)preset->i);
 }
 
 /* The initializers of a field's members, two at most. Returns how many. */
-static size_t message_values(trc_generator_t *generator, const trc_member_t *field,
-                             const char *ret_values[2])
+static size_t message_values(trc_generator_t *generator, const trc_member_t *field, const char *ret_values[2])
 {
     const trc_type_t *type = field->type;
     if (type->form == TRC_FORM_PLAIN) {
-        ret_values[0] = field->preset != NULL ? trc_generate_preset(generator, field)
-                                              : message_blank(generator, type);
+        ret_values[0] = field->preset != NULL ? trc_generate_preset(generator, field) : message_blank(generator, type);
         return 1;
     }
     if (type->form == TRC_FORM_OPTIONAL) {
@@ -176,8 +165,7 @@ static void message_macro_line(trc_out_t *out, const char *text, size_t size)
 {
     size_t width = trc_source_width(text, size);
     trc_out_put_bytes(out, text, size);
-    trc_out_format(out, "%*s\\\n",
-                   (int)(width < MESSAGE_MACRO_WIDTH ? MESSAGE_MACRO_WIDTH + 1 - width : 1), "");
+    trc_out_format(out, "%*s\\\n", (int)(width < MESSAGE_MACRO_WIDTH ? MESSAGE_MACRO_WIDTH + 1 - width : 1), "");
 }
 
 /* As many values on each line as there is room for. */
@@ -211,8 +199,7 @@ static void message_init(trc_generator_t *generator, const trc_declaration_t *me
     for (const trc_member_t *field = message->members; field != NULL; field = field->next) {
         len += message_values(generator, field, values + len);
     }
-    const char *head =
-        trc_arena_format(arena, "#define %s_INIT", trc_c_upper(arena, trc_c_name(arena, message)));
+    const char *head = trc_arena_format(arena, "#define %s_INIT", trc_c_upper(arena, trc_c_name(arena, message)));
     message_macro_line(out, head, strlen(head));
     message_macro_line(out, "    {", 5);
     message_macro_values(out, values, len > 0 ? len : 1);
@@ -237,8 +224,7 @@ void trc_generate_message(trc_generator_t *generator, const trc_declaration_t *m
     trc_out_format(out, "} %s_t;\n", name);
     message_init(generator, message);
     if (message->kind == TRC_ERROR) {
-        trc_out_format(out, "#define %s %uu\n", trc_c_upper(&generator->session->arena, name),
-                       message->number.value);
+        trc_out_format(out, "#define %s %uu\n", trc_c_upper(&generator->session->arena, name), message->number.value);
     }
     trc_out_format(out, "TROUPE_MESSAGE(%s);\n", name);
 }
@@ -251,8 +237,7 @@ void trc_generate_entries(trc_generator_t *generator, const trc_declaration_t *m
             continue;
         }
         const char *name = message_entry_name(generator, message, field);
-        trc_out_format(
-            generator->out, "\ntypedef struct %s {\n    %s key;\n    %s value;\n} %s_t;\n", name,
-            trc_c_type(arena, field->type->key), trc_c_type(arena, field->type->inner), name);
+        trc_out_format(generator->out, "\ntypedef struct %s {\n    %s key;\n    %s value;\n} %s_t;\n", name,
+                       trc_c_type(arena, field->type->key), trc_c_type(arena, field->type->inner), name);
     }
 }

@@ -22,8 +22,7 @@ static int servant_compare_errors(const void *a, const void *b)
 }
 
 /* The errors that a method raises, by their numbers. Returns how many. */
-static size_t servant_errors(trc_generator_t *generator, const char *name,
-                             const trc_member_t *method)
+static size_t servant_errors(trc_generator_t *generator, const char *name, const trc_member_t *method)
 {
     trp_arena_t *arena = &generator->session->arena;
     const trc_declaration_t *errors[TRC_RAISED_MAX + 1];
@@ -35,11 +34,9 @@ static size_t servant_errors(trc_generator_t *generator, const char *name,
         return 0;
     }
     qsort(errors, len, sizeof(errors[0]), servant_compare_errors);
-    trc_out_format(generator->out, "static const troupe_layout_t *const %s_%s_errors[] = {\n", name,
-                   method->name.text);
+    trc_out_format(generator->out, "static const troupe_layout_t *const %s_%s_errors[] = {\n", name, method->name.text);
     for (size_t i = 0; i < len; i++) {
-        trc_out_format(generator->out, "    [%zu] = &%s_layout,\n", i,
-                       trc_c_name(arena, errors[i]));
+        trc_out_format(generator->out, "    [%zu] = &%s_layout,\n", i, trc_c_name(arena, errors[i]));
     }
     trc_out_put(generator->out, "};\n");
     return len;
@@ -63,13 +60,11 @@ static void servant_layout(trc_generator_t *generator, const char *name, const t
 {
     trp_arena_t *arena = &generator->session->arena;
     if (path != NULL) {
-        trc_generate_entry(generator, 8, name,
-                           trc_arena_format(arena, "&%s_layout", trc_c_name(arena, path->target)));
+        trc_generate_entry(generator, 8, name, trc_arena_format(arena, "&%s_layout", trc_c_name(arena, path->target)));
     }
 }
 
-static void servant_method(trc_generator_t *generator, const char *name, const trc_member_t *member,
-                           size_t errors_len)
+static void servant_method(trc_generator_t *generator, const char *name, const trc_member_t *member, size_t errors_len)
 {
     trp_arena_t *arena = &generator->session->arena;
     const trc_method_t *method = member->method;
@@ -80,16 +75,14 @@ static void servant_method(trc_generator_t *generator, const char *name, const t
     servant_layout(generator, "request", method->input);
     servant_layout(generator, "reply", method->output);
     if (errors_len > 0) {
-        trc_generate_entry(generator, 8, "errors",
-                           trc_arena_format(arena, "%s_%s_errors", name, member->name.text));
+        trc_generate_entry(generator, 8, "errors", trc_arena_format(arena, "%s_%s_errors", name, member->name.text));
         trc_generate_entry(generator, 8, "error_len", trc_arena_format(arena, "%zu", errors_len));
     }
     if (flags != NULL) {
         trc_generate_entry(generator, 8, "flags", flags);
     }
     if (method->deadline_ms.value != 0) {
-        trc_generate_entry(generator, 8, "deadline_ms",
-                           trc_arena_format(arena, "%u", method->deadline_ms.value));
+        trc_generate_entry(generator, 8, "deadline_ms", trc_arena_format(arena, "%u", method->deadline_ms.value));
     }
     if (method->permit.text != NULL) {
         trc_out_put(generator->out, "        .permission = ");
@@ -110,8 +103,7 @@ static void servant_byte(trc_out_t *out, uint8_t byte)
 }
 
 /* Bytes as pieces of a string. */
-static void servant_description(trc_generator_t *generator, const char *name,
-                                const trc_description_t *description)
+static void servant_description(trc_generator_t *generator, const char *name, const trc_description_t *description)
 {
     trc_out_t *out = generator->out;
     size_t line = 0;
@@ -126,37 +118,30 @@ static void servant_description(trc_generator_t *generator, const char *name,
     trc_out_put(out, "\",\n};\n");
 }
 
-static void servant_service(trc_generator_t *generator, const char *name,
-                            const trc_declaration_t *service)
+static void servant_service(trc_generator_t *generator, const char *name, const trc_declaration_t *service)
 {
     trp_arena_t *arena = &generator->session->arena;
     const trc_description_t description = trc_layout_describe(generator->session, service);
     servant_description(generator, name, &description);
-    trc_out_format(generator->out,
-                   "const troupe_service_t %s_service = {\n    .name = \"%s.%s\",\n", name,
+    trc_out_format(generator->out, "const troupe_service_t %s_service = {\n    .name = \"%s.%s\",\n", name,
                    service->contract->name.text, service->name.text);
     if (service->members_len > 0) {
         trc_generate_entry(generator, 4, "methods", trc_arena_format(arena, "%s_table", name));
-        trc_generate_entry(generator, 4, "method_len",
-                           trc_arena_format(arena, "%zu", service->members_len));
+        trc_generate_entry(generator, 4, "method_len", trc_arena_format(arena, "%zu", service->members_len));
     }
     trc_generate_history_entries(generator, service);
-    trc_generate_entry(
-        generator, 4, "hash",
-        trc_arena_format(arena, "UINT64_C(0x%016llx)", (unsigned long long)description.hash));
-    trc_generate_entry(generator, 4, "description",
-                       trc_arena_format(arena, "%s_description", name));
+    trc_generate_entry(generator, 4, "hash",
+                       trc_arena_format(arena, "UINT64_C(0x%016llx)", (unsigned long long)description.hash));
+    trc_generate_entry(generator, 4, "description", trc_arena_format(arena, "%s_description", name));
     /* Without the zero that ends a string. */
-    trc_generate_entry(generator, 4, "description_size",
-                       trc_arena_format(arena, "%zu", description.size));
+    trc_generate_entry(generator, 4, "description_size", trc_arena_format(arena, "%zu", description.size));
     trc_out_put(generator->out, "};\n");
 }
 
 /* ---- serving ----------------------------------------------------------------------------------- */
 
 /* What finds the program's function of a method, and calls it with its own types. */
-static void servant_function(trc_generator_t *generator, const char *name,
-                             const trc_member_t *method)
+static void servant_function(trc_generator_t *generator, const char *name, const trc_member_t *method)
 {
     trp_arena_t *arena = &generator->session->arena;
     trc_out_t *out = generator->out;
@@ -165,22 +150,19 @@ static void servant_function(trc_generator_t *generator, const char *name,
     const char *member = method->name.text;
     bool has_input = method->method->input != NULL;
     trc_out_put(out, "\n");
-    const trc_signature_t signature = {"static troupe_err_t ",
-                                       trc_arena_format(arena, "%s_serve_%s", name, member),
+    const trc_signature_t signature = {"static troupe_err_t ", trc_arena_format(arena, "%s_serve_%s", name, member),
                                        parameters, 4, ""};
     trc_c_function(out, &signature);
     trc_out_format(out, "{\n    const %s_methods_t *methods = troupe_call_methods(call);\n", name);
     trc_out_put(out, has_input ? "" : "    (void)request;\n");
-    trc_out_format(out, "    if (methods->%s == NULL) {\n        return TROUPE_EMETHOD;\n    }\n",
-                   member);
+    trc_out_format(out, "    if (methods->%s == NULL) {\n        return TROUPE_EMETHOD;\n    }\n", member);
     /* The parentheses keep a macro with parameters, such as `major`, from expanding. */
-    trc_out_format(out, "    return (methods->%s)(self, state, call%s);\n}\n", member,
-                   has_input ? ", request" : "");
+    trc_out_format(out, "    return (methods->%s)(self, state, call%s);\n}\n", member, has_input ? ", request" : "");
 }
 
 /* All of them, in the order of the service's table. */
-static void servant_functions(trc_generator_t *generator, const char *name,
-                              const trc_member_t *const *methods, size_t len)
+static void servant_functions(trc_generator_t *generator, const char *name, const trc_member_t *const *methods,
+                              size_t len)
 {
     trp_arena_t *arena = &generator->session->arena;
     const char **names = trc_arena_take(arena, (len + 1) * sizeof(*names));
@@ -189,8 +171,7 @@ static void servant_functions(trc_generator_t *generator, const char *name,
         names[i] = trc_arena_format(arena, "%s_serve_%s", name, methods[i]->name.text);
     }
     if (len > 0) {
-        trc_out_format(generator->out, "\nstatic const troupe_method_fn %s_functions[] = {\n",
-                       name);
+        trc_out_format(generator->out, "\nstatic const troupe_method_fn %s_functions[] = {\n", name);
         trc_c_elements(generator->out, names, len);
         trc_out_put(generator->out, "};\n");
     }
@@ -201,8 +182,8 @@ void trc_generate_servant_head(trc_generator_t *generator, const char *name, con
     trp_arena_t *arena = &generator->session->arena;
     const char *const parameters[] = {trc_arena_format(arena, "const %s_methods_t *methods", name),
                                       "const troupe_behavior_t *behavior"};
-    const trc_signature_t signature = {
-        "troupe_servant_t ", trc_arena_format(arena, "%s_servant", name), parameters, 2, tail};
+    const trc_signature_t signature = {"troupe_servant_t ", trc_arena_format(arena, "%s_servant", name), parameters, 2,
+                                       tail};
     trc_c_function(generator->out, &signature);
 }
 

@@ -21,8 +21,7 @@ static void service_add(service_parameters_t *parameters, const char *item)
 }
 
 /* "const bank_account_t *request" */
-static const char *service_pointer(trc_generator_t *generator, const trc_path_t *path,
-                                   const char *name)
+static const char *service_pointer(trc_generator_t *generator, const trc_path_t *path, const char *name)
 {
     trp_arena_t *arena = &generator->session->arena;
     return trc_arena_format(arena, "const %s_t *%s", trc_c_name(arena, path->target), name);
@@ -32,9 +31,8 @@ static const char *service_pointer(trc_generator_t *generator, const trc_path_t 
 static void service_function(trc_generator_t *generator, const char *type, const char *name,
                              const service_parameters_t *parameters, const char *body)
 {
-    const trc_signature_t signature = {
-        trc_arena_format(&generator->session->arena, "static inline %s", type), name,
-        parameters->items, parameters->len, ""};
+    const trc_signature_t signature = {trc_arena_format(&generator->session->arena, "static inline %s", type), name,
+                                       parameters->items, parameters->len, ""};
     trc_c_function(generator->out, &signature);
     trc_out_format(generator->out, "{\n%s}\n", body);
 }
@@ -45,34 +43,28 @@ void trc_generate_error(trc_generator_t *generator, const trc_declaration_t *err
 {
     trp_arena_t *arena = &generator->session->arena;
     const char *name = trc_c_name(arena, error);
-    service_parameters_t raise = {
-        {"troupe_call_t *call", trc_arena_format(arena, "const %s_t *data", name)}, 2};
+    service_parameters_t raise = {{"troupe_call_t *call", trc_arena_format(arena, "const %s_t *data", name)}, 2};
     service_parameters_t result = {{"const troupe_result_t *result"}, 1};
     trc_out_put(generator->out, "\n");
-    trc_c_comment(generator->out, 0,
-                  trc_arena_format(arena, "Answers a call with the error `%s`.", error->name.text),
+    trc_c_comment(generator->out, 0, trc_arena_format(arena, "Answers a call with the error `%s`.", error->name.text),
                   NULL);
-    service_function(
-        generator, "troupe_err_t ", trc_arena_format(arena, "%s_raise", name), &raise,
-        trc_arena_format(arena, "    return troupe_call_raise(call, &%s_layout, data);\n", name));
+    service_function(generator, "troupe_err_t ", trc_arena_format(arena, "%s_raise", name), &raise,
+                     trc_arena_format(arena, "    return troupe_call_raise(call, &%s_layout, data);\n", name));
     trc_out_put(generator->out, "\n");
-    trc_c_comment(generator->out, 0, "Its data, when that is what a call ended with; else NULL.",
-                  NULL);
-    service_function(
-        generator, trc_arena_format(arena, "const %s_t *", name),
-        trc_arena_format(arena, "%s_result", name), &result,
-        trc_arena_format(arena,
-                         "    bool is_raised = result->error == TROUPE_ERAISED;\n"
-                         "    is_raised = is_raised && result->raised == %s;\n"
-                         "    return is_raised ? (const %s_t *)result->reply : NULL;\n",
-                         trc_c_upper(arena, name), name));
+    trc_c_comment(generator->out, 0, "Its data, when that is what a call ended with; else NULL.", NULL);
+    service_function(generator, trc_arena_format(arena, "const %s_t *", name),
+                     trc_arena_format(arena, "%s_result", name), &result,
+                     trc_arena_format(arena,
+                                      "    bool is_raised = result->error == TROUPE_ERAISED;\n"
+                                      "    is_raised = is_raised && result->raised == %s;\n"
+                                      "    return is_raised ? (const %s_t *)result->reply : NULL;\n",
+                                      trc_c_upper(arena, name), name));
 }
 
 /* ---- methods ----------------------------------------------------------------------------------- */
 
 /* What a program implements: a struct with a function for each method. */
-static void service_methods(trc_generator_t *generator, const trc_declaration_t *service,
-                            const char *name)
+static void service_methods(trc_generator_t *generator, const trc_declaration_t *service, const char *name)
 {
     trp_arena_t *arena = &generator->session->arena;
     trc_out_t *out = generator->out;
@@ -80,14 +72,12 @@ static void service_methods(trc_generator_t *generator, const trc_declaration_t 
     trc_c_comment(out, 0, "What serves it. A method that is NULL is none to callers.", NULL);
     trc_out_format(out, "typedef struct %s_methods {\n", name);
     for (const trc_member_t *method = service->members; method != NULL; method = method->next) {
-        service_parameters_t parameters = {
-            {"troupe_actor_t *self", "void *state", "troupe_call_t *call"}, 3};
+        service_parameters_t parameters = {{"troupe_actor_t *self", "void *state", "troupe_call_t *call"}, 3};
         if (method->method->input != NULL) {
             service_add(&parameters, service_pointer(generator, method->method->input, "request"));
         }
         trc_c_comment(out, 4, method->doc, NULL);
-        const trc_signature_t signature = {"    troupe_err_t ",
-                                           trc_arena_format(arena, "(*%s)", method->name.text),
+        const trc_signature_t signature = {"    troupe_err_t ", trc_arena_format(arena, "(*%s)", method->name.text),
                                            parameters.items, parameters.len, ";"};
         trc_c_function(out, &signature);
     }
@@ -108,9 +98,8 @@ typedef struct service_call {
 
 /* One way to call a method: `first` and `last` are its parameters around those that all ways have, `end` is what
  * the room's function gets besides the request. */
-static void service_call(trc_generator_t *generator, const service_call_t *call,
-                         const service_parameters_t *first, const service_parameters_t *last,
-                         const char *suffix, const char *end)
+static void service_call(trc_generator_t *generator, const service_call_t *call, const service_parameters_t *first,
+                         const service_parameters_t *last, const char *suffix, const char *end)
 {
     trp_arena_t *arena = &generator->session->arena;
     service_parameters_t parameters = *first;
@@ -123,14 +112,13 @@ static void service_call(trc_generator_t *generator, const service_call_t *call,
     for (size_t i = 0; i < last->len; i++) {
         service_add(&parameters, last->items[i]);
     }
-    const char *body =
-        trc_arena_format(arena,
-                         "    troupe_request_t call = {proxy, NULL, %s, options};\n"
-                         "    call.method = &%s_service.methods[%zu];\n"
-                         "    return %s;\n",
-                         has_input ? "request" : "NULL", call->service, call->index, end);
-    service_function(generator, "troupe_err_t ",
-                     trc_arena_format(arena, "%s%s", call->name, suffix), &parameters, body);
+    const char *body = trc_arena_format(arena,
+                                        "    troupe_request_t call = {proxy, NULL, %s, options};\n"
+                                        "    call.method = &%s_service.methods[%zu];\n"
+                                        "    return %s;\n",
+                                        has_input ? "request" : "NULL", call->service, call->index, end);
+    service_function(generator, "troupe_err_t ", trc_arena_format(arena, "%s%s", call->name, suffix), &parameters,
+                     body);
 }
 
 static void service_calls(trc_generator_t *generator, const service_call_t *call)
@@ -150,8 +138,7 @@ static void service_calls(trc_generator_t *generator, const service_call_t *call
     }
     service_call(generator, call, &none, &slot, "_begin", "troupe_proxy_begin(&call, ret_slot)");
     trc_out_put(generator->out, "\n");
-    service_call(generator, call, &self, &reply, "_ask",
-                 "troupe_proxy_ask(self, &call, on_result, context)");
+    service_call(generator, call, &self, &reply, "_ask", "troupe_proxy_ask(self, &call, on_result, context)");
 }
 
 /* The reply on both sides. */
@@ -160,8 +147,7 @@ static void service_reply(trc_generator_t *generator, const service_call_t *call
     trp_arena_t *arena = &generator->session->arena;
     const trc_path_t *output = call->method->output;
     service_parameters_t result = {{"const troupe_result_t *result"}, 1};
-    service_parameters_t reply = {
-        {"troupe_call_t *call", service_pointer(generator, output, "reply")}, 2};
+    service_parameters_t reply = {{"troupe_call_t *call", service_pointer(generator, output, "reply")}, 2};
     const char *type = trc_arena_format(arena, "const %s_t *", trc_c_name(arena, output->target));
     trc_out_put(generator->out, "\n");
     service_function(generator, type, trc_arena_format(arena, "%s_result", call->name), &result,
@@ -170,8 +156,8 @@ static void service_reply(trc_generator_t *generator, const service_call_t *call
                                       "    return is_good ? (%s)result->reply : NULL;\n",
                                       type));
     trc_out_put(generator->out, "\n");
-    service_function(generator, "troupe_err_t ", trc_arena_format(arena, "%s_reply", call->name),
-                     &reply, "    return troupe_call_reply(call, reply);\n");
+    service_function(generator, "troupe_err_t ", trc_arena_format(arena, "%s_reply", call->name), &reply,
+                     "    return troupe_call_reply(call, reply);\n");
 }
 
 /* "Raises no_funds, closed." */
@@ -179,8 +165,8 @@ static const char *service_note(trp_arena_t *arena, const trc_method_t *method)
 {
     const char *note = NULL;
     for (const trc_raised_t *raised = method->raised; raised != NULL; raised = raised->next) {
-        note = trc_arena_format(arena, "%s%s%s", note != NULL ? note : "Raises ",
-                                raised->path.target->name.text, raised->next != NULL ? ", " : ".");
+        note = trc_arena_format(arena, "%s%s%s", note != NULL ? note : "Raises ", raised->path.target->name.text,
+                                raised->next != NULL ? ", " : ".");
     }
     return note;
 }
@@ -199,16 +185,15 @@ void trc_generate_service(trc_generator_t *generator, const trc_declaration_t *s
     service_methods(generator, service, name);
     if (len > 0) {
         trc_out_put(out, "\n");
-        trc_c_comment(
-            out, 0,
-            "Calling: a function with the method's name waits for the result, one with _begin\n"
-            "gives a slot to wait for later, one with _ask is for actors. `options` may be NULL.\n"
-            "Answering, in a function of the servant: _reply, or _raise of an error.",
-            NULL);
+        trc_c_comment(out, 0,
+                      "Calling: a function with the method's name waits for the result, one with _begin\n"
+                      "gives a slot to wait for later, one with _ask is for actors. `options` may be NULL.\n"
+                      "Answering, in a function of the servant: _reply, or _raise of an error.",
+                      NULL);
     }
     for (size_t i = 0; i < len; i++) {
-        const service_call_t call = {trc_arena_format(arena, "%s_%s", name, methods[i]->name.text),
-                                     name, methods[i]->method, i};
+        const service_call_t call = {trc_arena_format(arena, "%s_%s", name, methods[i]->name.text), name,
+                                     methods[i]->method, i};
         trc_out_put(out, "\n");
         trc_c_comment(out, 0, methods[i]->doc, service_note(arena, methods[i]->method));
         service_calls(generator, &call);

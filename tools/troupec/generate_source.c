@@ -13,8 +13,7 @@
 
 /* ---- pieces ------------------------------------------------------------------------------------ */
 
-void trc_generate_entry(trc_generator_t *generator, size_t indent, const char *name,
-                        const char *value)
+void trc_generate_entry(trc_generator_t *generator, size_t indent, const char *name, const char *value)
 {
     bool is_long = indent + strlen(name) + strlen(value) + 5 > SOURCE_WIDTH;
     trc_out_format(generator->out, "%*s.%s =", (int)indent, "", name);
@@ -27,8 +26,7 @@ void trc_generate_entry(trc_generator_t *generator, size_t indent, const char *n
 
 static void source_number(trc_generator_t *generator, size_t indent, const char *name, size_t value)
 {
-    trc_generate_entry(generator, indent, name,
-                       trc_arena_format(&generator->session->arena, "%zu", value));
+    trc_generate_entry(generator, indent, name, trc_arena_format(&generator->session->arena, "%zu", value));
 }
 
 void trc_generate_reserved(trc_generator_t *generator, const trc_declaration_t *declaration)
@@ -43,8 +41,7 @@ void trc_generate_reserved(trc_generator_t *generator, const trc_declaration_t *
     for (size_t i = 0; i < len; i++) {
         numbers[i] = trc_arena_format(arena, "%u", reserved[i]->number.value);
     }
-    trc_out_format(generator->out, "static const uint16_t %s_reserved[] = {\n",
-                   trc_c_name(arena, declaration));
+    trc_out_format(generator->out, "static const uint16_t %s_reserved[] = {\n", trc_c_name(arena, declaration));
     trc_c_elements(generator->out, numbers, len);
     trc_out_put(generator->out, "};\n");
 }
@@ -76,8 +73,7 @@ void trc_generate_macro_guards(trc_generator_t *generator, bool is_hiding)
             }
             /* The pragmas form a stack, so a name that several structs have may repeat. */
             if (is_hiding) {
-                trc_out_format(generator->out, "\n#pragma push_macro(\"%s\")\n#undef %s\n", name,
-                               name);
+                trc_out_format(generator->out, "\n#pragma push_macro(\"%s\")\n#undef %s\n", name, name);
             } else {
                 trc_out_format(generator->out, "\n#pragma pop_macro(\"%s\")\n", name);
             }
@@ -97,8 +93,7 @@ static void source_enum(trc_generator_t *generator, const trc_declaration_t *cho
     trc_out_format(out, "static const troupe_layout_choice_t %s_numbers[] = {\n", name);
     const char **items = trc_arena_take(arena, (len + 1) * sizeof(*items));
     for (size_t i = 0; i < len; i++) {
-        items[i] =
-            trc_arena_format(arena, "{%u, \"%s\"}", sorted[i]->number.value, sorted[i]->name.text);
+        items[i] = trc_arena_format(arena, "{%u, \"%s\"}", sorted[i]->number.value, sorted[i]->name.text);
     }
     trc_c_elements(out, items, len);
     trc_out_put(out, "};\n");
@@ -115,31 +110,28 @@ static void source_enum(trc_generator_t *generator, const trc_declaration_t *cho
 /* ---- fields ------------------------------------------------------------------------------------ */
 
 /* The members of a troupe_layout_type_t; `prefix` is "type." within a field. */
-static void source_type(trc_generator_t *generator, size_t indent, const char *prefix,
-                        const trc_type_t *type)
+static void source_type(trc_generator_t *generator, size_t indent, const char *prefix, const trc_type_t *type)
 {
     trp_arena_t *arena = &generator->session->arena;
-    const char *value = trc_arena_format(arena, "TROUPE_VALUE_%s",
-                                         type->value == TROUPE_VALUE_ENUM ? "ENUM"
-                                         : type->value == TROUPE_VALUE_MESSAGE
-                                             ? "MESSAGE"
-                                             : trc_c_upper(arena, type->path.name.text));
+    const char *value =
+        trc_arena_format(arena, "TROUPE_VALUE_%s",
+                         type->value == TROUPE_VALUE_ENUM      ? "ENUM"
+                         : type->value == TROUPE_VALUE_MESSAGE ? "MESSAGE"
+                                                               : trc_c_upper(arena, type->path.name.text));
     trc_generate_entry(generator, indent, trc_arena_format(arena, "%svalue", prefix), value);
     if (type->limit.value != 0) {
-        source_number(generator, indent, trc_arena_format(arena, "%ssize_max", prefix),
-                      type->limit.value);
+        source_number(generator, indent, trc_arena_format(arena, "%ssize_max", prefix), type->limit.value);
     }
     if (type->path.target != NULL) {
         bool is_enum = type->value == TROUPE_VALUE_ENUM;
-        trc_generate_entry(generator, indent,
-                           trc_arena_format(arena, "%s%s", prefix, is_enum ? "choices" : "message"),
-                           trc_arena_format(arena, "&%s_%s", trc_c_name(arena, type->path.target),
-                                            is_enum ? "choices" : "layout"));
+        trc_generate_entry(
+            generator, indent, trc_arena_format(arena, "%s%s", prefix, is_enum ? "choices" : "message"),
+            trc_arena_format(arena, "&%s_%s", trc_c_name(arena, type->path.target), is_enum ? "choices" : "layout"));
     }
 }
 
-static const char *source_offset(trp_arena_t *arena, const char *name, const char *prefix,
-                                 const char *member, const char *suffix)
+static const char *source_offset(trp_arena_t *arena, const char *name, const char *prefix, const char *member,
+                                 const char *suffix)
 {
     return trc_arena_format(arena, "offsetof(%s_t, %s%s%s)", name, prefix, member, suffix);
 }
@@ -152,18 +144,14 @@ static void source_elements(trc_generator_t *generator, const char *name, const 
     const char *element = trc_c_type(arena, type->inner);
     if (type->form == TRC_FORM_MAP) {
         element = trc_arena_format(arena, "%s_%s_entry_t", name, field->name.text);
-        trc_generate_entry(generator, 8, "key",
-                           trc_arena_format(arena, "&%s_%s_key", name, field->name.text));
-        trc_generate_entry(generator, 8, "value_offset",
-                           trc_arena_format(arena, "offsetof(%s, value)", element));
+        trc_generate_entry(generator, 8, "key", trc_arena_format(arena, "&%s_%s_key", name, field->name.text));
+        trc_generate_entry(generator, 8, "value_offset", trc_arena_format(arena, "offsetof(%s, value)", element));
     }
-    trc_generate_entry(generator, 8, "side_offset",
-                       source_offset(arena, name, "", field->name.text, "_len"));
+    trc_generate_entry(generator, 8, "side_offset", source_offset(arena, name, "", field->name.text, "_len"));
     if (type->limit.value != 0) {
         source_number(generator, 8, "len_max", type->limit.value);
     }
-    trc_generate_entry(generator, 8, "element_size",
-                       trc_arena_format(arena, "sizeof(%s)", element));
+    trc_generate_entry(generator, 8, "element_size", trc_arena_format(arena, "sizeof(%s)", element));
 }
 
 static void source_field(trc_generator_t *generator, const char *name, const trc_member_t *field)
@@ -175,14 +163,11 @@ static void source_field(trc_generator_t *generator, const char *name, const trc
     trc_out_put(generator->out, "    {\n");
     source_number(generator, 8, "number", field->number.value);
     trc_generate_entry(generator, 8, "name", trc_arena_format(arena, "\"%s\"", field->name.text));
-    trc_generate_entry(generator, 8, "form",
-                       trc_arena_format(arena, "TROUPE_FORM_%s", forms[type->form]));
+    trc_generate_entry(generator, 8, "form", trc_arena_format(arena, "TROUPE_FORM_%s", forms[type->form]));
     source_type(generator, 8, "type.", plain);
-    trc_generate_entry(generator, 8, "offset",
-                       source_offset(arena, name, "", field->name.text, ""));
+    trc_generate_entry(generator, 8, "offset", source_offset(arena, name, "", field->name.text, ""));
     if (type->form == TRC_FORM_OPTIONAL && plain->value != TROUPE_VALUE_MESSAGE) {
-        trc_generate_entry(generator, 8, "side_offset",
-                           source_offset(arena, name, "has_", field->name.text, ""));
+        trc_generate_entry(generator, 8, "side_offset", source_offset(arena, name, "has_", field->name.text, ""));
     } else if (type->form == TRC_FORM_LIST || type->form == TRC_FORM_MAP) {
         source_elements(generator, name, field);
     }
@@ -194,28 +179,23 @@ static void source_field(trc_generator_t *generator, const char *name, const trc
 
 /* ---- messages ---------------------------------------------------------------------------------- */
 
-static void source_keys(trc_generator_t *generator, const char *name,
-                        const trc_declaration_t *message)
+static void source_keys(trc_generator_t *generator, const char *name, const trc_declaration_t *message)
 {
     for (const trc_member_t *field = message->members; field != NULL; field = field->next) {
         if (field->type->form == TRC_FORM_MAP) {
-            trc_out_format(generator->out, "static const troupe_layout_type_t %s_%s_key = {\n",
-                           name, field->name.text);
+            trc_out_format(generator->out, "static const troupe_layout_type_t %s_%s_key = {\n", name, field->name.text);
             source_type(generator, 4, "", field->type->key);
             trc_out_put(generator->out, "};\n");
         }
     }
 }
 
-static void source_fields(trc_generator_t *generator, const char *name,
-                          const trc_declaration_t *message)
+static void source_fields(trc_generator_t *generator, const char *name, const trc_declaration_t *message)
 {
     size_t len = 0;
-    const trc_member_t **fields =
-        trc_members_sorted(&generator->session->arena, message->members, &len);
+    const trc_member_t **fields = trc_members_sorted(&generator->session->arena, message->members, &len);
     if (len > 0) {
-        trc_out_format(generator->out, "static const troupe_layout_field_t %s_fields[] = {\n",
-                       name);
+        trc_out_format(generator->out, "static const troupe_layout_field_t %s_fields[] = {\n", name);
         for (size_t i = 0; i < len; i++) {
             source_field(generator, name, fields[i]);
         }
@@ -232,8 +212,8 @@ static void source_message(trc_generator_t *generator, trc_declaration_t *messag
     source_fields(generator, name, message);
     trc_generate_reserved(generator, message);
     bool is_long = 3 * strlen(name) + 32 > SOURCE_WIDTH;
-    trc_out_format(out, "static const %s_t %s_defaults =%s%s_INIT;\n", name, name,
-                   is_long ? "\n    " : " ", trc_c_upper(arena, name));
+    trc_out_format(out, "static const %s_t %s_defaults =%s%s_INIT;\n", name, name, is_long ? "\n    " : " ",
+                   trc_c_upper(arena, name));
     trc_out_format(out, "const troupe_layout_t %s_layout = {\n    .name = \"%s.%s\",\n", name,
                    message->contract->name.text, message->name.text);
     if (message->members_len > 0) {
@@ -247,10 +227,9 @@ static void source_message(trc_generator_t *generator, trc_declaration_t *messag
     if (message->kind == TRC_ERROR) {
         source_number(generator, 4, "error_number", message->number.value);
     }
-    trc_generate_entry(
-        generator, 4, "hash",
-        trc_arena_format(arena, "UINT64_C(0x%016llx)",
-                         (unsigned long long)trc_layout_hash(generator->session, message)));
+    trc_generate_entry(generator, 4, "hash",
+                       trc_arena_format(arena, "UINT64_C(0x%016llx)",
+                                        (unsigned long long)trc_layout_hash(generator->session, message)));
     trc_out_format(out, "};\nTROUPE_MESSAGE_DEFINE(%s);\n", name);
 }
 
@@ -268,8 +247,7 @@ void trc_generate_source(trc_session_t *session, const trc_contract_t *contract,
     trc_generator_t generator = {.session = session, .contract = contract, .out = out};
     trc_generate_begin(&generator);
     (void)trc_layout_make(session, contract);
-    trc_out_format(out, "\n#include \"%s.h\"\n\n#include <stddef.h>\n",
-                   trc_source_name(contract->source));
+    trc_out_format(out, "\n#include \"%s.h\"\n\n#include <stddef.h>\n", trc_source_name(contract->source));
     trc_generate_macro_guards(&generator, true);
     trc_declaration_t *declaration = contract->declarations;
     for (; declaration != NULL; declaration = declaration->next) {

@@ -13,8 +13,7 @@
 #include "base/text.h"
 
 #define TS_TEXT(generator, ...) trc_arena_format(&(generator)->session->arena, __VA_ARGS__)
-#define TS_ERROR(generator, ...)                                                                   \
-    trc_report_error(&(generator)->session->report, (trc_place_t){0}, __VA_ARGS__)
+#define TS_ERROR(generator, ...) trc_report_error(&(generator)->session->report, (trc_place_t){0}, __VA_ARGS__)
 
 /* ---- names ------------------------------------------------------------------------------------- */
 
@@ -34,8 +33,7 @@ static const char *ts_name(trc_generator_t *generator, const char *name)
 }
 
 /* "Bank.Account", or "Bank.Account_Input" for the message as a client may send it. */
-static const char *ts_path(trc_generator_t *generator, const trc_declaration_t *declaration,
-                           bool is_input)
+static const char *ts_path(trc_generator_t *generator, const trc_declaration_t *declaration, bool is_input)
 {
     return TS_TEXT(generator, "%s.%s%s", ts_name(generator, declaration->contract->name.text),
                    ts_name(generator, declaration->name.text),
@@ -44,8 +42,7 @@ static const char *ts_path(trc_generator_t *generator, const trc_declaration_t *
 
 static const char *ts_quote(trc_generator_t *generator, const char *text)
 {
-    char *quoted =
-        trc_arena_take(&generator->session->arena, TRP_JSON_ESCAPE_SIZE_MAX * strlen(text) + 3);
+    char *quoted = trc_arena_take(&generator->session->arena, TRP_JSON_ESCAPE_SIZE_MAX * strlen(text) + 3);
     (void)trp_json_quote(quoted, trp_view_from_string(text), TRP_JSON_SHORT_QUOTES);
     return quoted;
 }
@@ -87,8 +84,7 @@ static const char *ts_plain_type(trc_generator_t *generator, const trc_type_t *t
 
 static const char *ts_type(trc_generator_t *generator, const trc_type_t *type, bool is_input)
 {
-    const char *value =
-        ts_plain_type(generator, type->form == TRC_FORM_PLAIN ? type : type->inner, is_input);
+    const char *value = ts_plain_type(generator, type->form == TRC_FORM_PLAIN ? type : type->inner, is_input);
     if (type->form == TRC_FORM_LIST) {
         return TS_TEXT(generator, "%s%s[]", is_input ? "readonly " : "", value);
     }
@@ -111,17 +107,15 @@ static bool ts_may_omit(const trc_member_t *field, bool is_input)
 static void ts_message(trc_generator_t *generator, const trc_declaration_t *message, bool is_input)
 {
     ts_comment(generator, 4, message->doc);
-    trc_out_format(generator->out, "    type %s = {\n",
-                   strchr(ts_path(generator, message, is_input), '.') + 1);
+    trc_out_format(generator->out, "    type %s = {\n", strchr(ts_path(generator, message, is_input), '.') + 1);
     if (message->members == NULL && is_input) { /* An empty type would accept any field. */
         trc_out_put(generator->out, "        [field: string]: never;\n");
     }
     for (const trc_member_t *field = message->members; field != NULL; field = field->next) {
         const bool may_omit = ts_may_omit(field, is_input);
         ts_comment(generator, 8, field->doc);
-        trc_out_format(generator->out, "        %s%s: %s%s;\n", field->name.text,
-                       may_omit ? "?" : "", ts_type(generator, field->type, is_input),
-                       may_omit && is_input ? " | null" : "");
+        trc_out_format(generator->out, "        %s%s: %s%s;\n", field->name.text, may_omit ? "?" : "",
+                       ts_type(generator, field->type, is_input), may_omit && is_input ? " | null" : "");
     }
     trc_out_put(generator->out, "    };\n");
 }
@@ -141,8 +135,7 @@ static void ts_namespace(trc_generator_t *generator, const trc_contract_t *contr
 {
     trc_out_put(generator->out, "\n");
     ts_comment(generator, 0, contract->doc);
-    trc_out_format(generator->out, "export namespace %s {\n",
-                   ts_name(generator, contract->name.text));
+    trc_out_format(generator->out, "export namespace %s {\n", ts_name(generator, contract->name.text));
     for (const trc_declaration_t *at = contract->declarations; at != NULL; at = at->next) {
         if (at->kind == TRC_ENUM) {
             ts_enum(generator, at);
@@ -160,8 +153,8 @@ static void ts_errors(trc_generator_t *generator, const trc_contract_t *contract
 {
     for (const trc_declaration_t *at = contract->declarations; at != NULL; at = at->next) {
         if (at->kind == TRC_ERROR) {
-            trc_out_format(generator->out, "    \"%s.%s\": %s;\n", contract->name.text,
-                           at->name.text, ts_path(generator, at, false));
+            trc_out_format(generator->out, "    \"%s.%s\": %s;\n", contract->name.text, at->name.text,
+                           ts_path(generator, at, false));
         }
     }
 }
@@ -169,8 +162,7 @@ static void ts_errors(trc_generator_t *generator, const trc_contract_t *contract
 /* ---- what is exposed --------------------------------------------------------------------------- */
 
 /* Finds "cart" in the main contract, or "shop.cart" in any. Reports a failure, and returns NULL. */
-static const trc_declaration_t *ts_find(trc_generator_t *generator, const char *name,
-                                        trc_declaration_kind_t kind)
+static const trc_declaration_t *ts_find(trc_generator_t *generator, const char *name, trc_declaration_kind_t kind)
 {
     for (const trc_contract_t *at = generator->session->contracts; at != NULL; at = at->next) {
         const char *prefix = TS_TEXT(generator, "%s.", at->name.text);
@@ -184,16 +176,14 @@ static const trc_declaration_t *ts_find(trc_generator_t *generator, const char *
     return NULL;
 }
 
-static const char *ts_parameter(trc_generator_t *generator, const trc_path_t *input,
-                                const char *key_member)
+static const char *ts_parameter(trc_generator_t *generator, const trc_path_t *input, const char *key_member)
 {
     const trc_member_t *field = input != NULL ? input->target->members : NULL;
     const char *type = input != NULL ? ts_path(generator, input->target, true) : NULL;
     if (key_member != NULL) { /* The hub takes only a string, whatever the field's type is. */
         const char *key = ts_quote(generator, key_member);
-        return field == NULL
-                   ? TS_TEXT(generator, "data: { %s: string }", key)
-                   : TS_TEXT(generator, "data: Omit<%s, %s> & { %s: string }", type, key, key);
+        return field == NULL ? TS_TEXT(generator, "data: { %s: string }", key)
+                             : TS_TEXT(generator, "data: Omit<%s, %s> & { %s: string }", type, key, key);
     }
     while (field != NULL && ts_may_omit(field, true)) {
         field = field->next;
@@ -201,8 +191,8 @@ static const char *ts_parameter(trc_generator_t *generator, const trc_path_t *in
     return type == NULL ? "" : TS_TEXT(generator, "data%s: %s", field == NULL ? "?" : "", type);
 }
 
-static void ts_action(trc_generator_t *generator, const trc_declaration_t *service,
-                      const trc_member_t *member, const trc_exposed_t *exposed)
+static void ts_action(trc_generator_t *generator, const trc_declaration_t *service, const trc_member_t *member,
+                      const trc_exposed_t *exposed)
 {
     const trc_method_t *method = member->method;
     const char *name = exposed->name;
@@ -210,16 +200,14 @@ static void ts_action(trc_generator_t *generator, const trc_declaration_t *servi
         name = TS_TEXT(generator, "%s.%s", service->contract->name.text, service->name.text);
     }
     if (method->is_stream) {
-        TS_ERROR(generator, "`%s.%s` is a stream, which a hub cannot expose", service->name.text,
-                 member->name.text);
+        TS_ERROR(generator, "`%s.%s` is a stream, which a hub cannot expose", service->name.text, member->name.text);
         trc_report_hint(&generator->session->report, "list the other methods with --methods");
     }
     ts_comment(generator, 4, member->doc);
     trc_out_format(generator->out, "    %s(%s): %s;\n",
                    ts_quote(generator, TS_TEXT(generator, "%s:%s", name, member->name.text)),
                    ts_parameter(generator, method->input, exposed->key_member),
-                   method->output != NULL ? ts_path(generator, method->output->target, false)
-                                          : "undefined");
+                   method->output != NULL ? ts_path(generator, method->output->target, false) : "undefined");
 }
 
 static void ts_service(trc_generator_t *generator, const trc_exposed_t *exposed)
@@ -271,8 +259,7 @@ static void ts_topic(trc_generator_t *generator, const trc_exposed_t *exposed)
     const trc_declaration_t *message =
         exposed->message != NULL ? ts_find(generator, exposed->message, TRC_MESSAGE) : NULL;
     trc_out_format(generator->out, "\n    & { %s: %s }",
-                   exposed->name != NULL ? ts_quote(generator, exposed->name)
-                                         : ts_topic_key(generator, exposed->topic),
+                   exposed->name != NULL ? ts_quote(generator, exposed->name) : ts_topic_key(generator, exposed->topic),
                    message != NULL ? ts_path(generator, message, false) : "unknown");
 }
 
@@ -282,10 +269,9 @@ void trc_generate_ts(trc_generator_t *generator, const trc_exposed_t *exposed, s
     const trc_contract_t *contracts = generator->session->contracts;
     trc_out_format(out, "/* Generated by troupec from %s, where changes belong. */\n",
                    trc_source_name(generator->contract->source));
-    trc_out_put(out,
-                "\n/** From 2^53 up, an integer is a string. */\n"
-                "export type Int64_Value = number | `${bigint}`;\n"
-                "export type Float_Value = number | \"NaN\" | \"Infinity\" | \"-Infinity\";\n");
+    trc_out_put(out, "\n/** From 2^53 up, an integer is a string. */\n"
+                     "export type Int64_Value = number | `${bigint}`;\n"
+                     "export type Float_Value = number | \"NaN\" | \"Infinity\" | \"-Infinity\";\n");
     for (const trc_contract_t *at = contracts; at != NULL; at = at->next) {
         ts_namespace(generator, at);
     }

@@ -40,8 +40,7 @@ static void json_path(trp_json_t *json, const char *name, const trc_path_t *path
     if (path != NULL) {
         trp_arena_t scratch = TRP_ARENA_INIT;
         trp_json_text(json, name,
-                      trc_arena_format(&scratch, "%s.%s", path->target->contract->name.text,
-                                       path->target->name.text));
+                      trc_arena_format(&scratch, "%s.%s", path->target->contract->name.text, path->target->name.text));
         trp_arena_fini(&scratch);
     }
 }
@@ -147,9 +146,8 @@ static void json_declaration(trp_json_t *json, const trc_declaration_t *declarat
 void trc_json(const trc_contract_t *contract, trc_out_t *out)
 {
     static const char *const kinds[] = {"enums", "messages", "errors", "services"};
-    trp_json_t json = {.out = &out->buf,
-                       .indent_depth = JSON_DEPTH_SPREAD,
-                       .style = TRP_JSON_SHORT_QUOTES | TRP_JSON_ESCAPE_DEL};
+    trp_json_t json = {
+        .out = &out->buf, .indent_depth = JSON_DEPTH_SPREAD, .style = TRP_JSON_SHORT_QUOTES | TRP_JSON_ESCAPE_DEL};
     trp_json_object_begin(&json, NULL);
     json_text(&json, "contract", contract->name.text);
     if (contract->revision > 0) {

@@ -17,12 +17,10 @@
 
 static const char *layout_name(trp_arena_t *arena, const trc_declaration_t *declaration)
 {
-    return trc_arena_format(arena, "%s.%s", declaration->contract->name.text,
-                            declaration->name.text);
+    return trc_arena_format(arena, "%s.%s", declaration->contract->name.text, declaration->name.text);
 }
 
-static const uint16_t *layout_reserved(trp_arena_t *arena, const trc_declaration_t *declaration,
-                                       uint32_t *ret_len)
+static const uint16_t *layout_reserved(trp_arena_t *arena, const trc_declaration_t *declaration, uint32_t *ret_len)
 {
     size_t len = 0;
     const trc_member_t **sorted = trc_members_sorted(arena, declaration->reserved, &len);
@@ -70,8 +68,7 @@ static uint32_t layout_size_of(const trc_type_t *type)
     if (type->value == TROUPE_VALUE_MESSAGE) {
         return type->path.target->layout->size;
     }
-    return type->value == TROUPE_VALUE_ENUM ? (uint32_t)sizeof(int)
-                                            : trc_builtin_find(type->path.name.text)->c_size;
+    return type->value == TROUPE_VALUE_ENUM ? (uint32_t)sizeof(int) : trc_builtin_find(type->path.name.text)->c_size;
 }
 
 /* Room for a member at the end of the struct. Returns its offset. */
@@ -82,8 +79,8 @@ static uint32_t layout_take(troupe_layout_t *layout, uint32_t size)
     return offset;
 }
 
-static void layout_fill_field(trp_arena_t *arena, troupe_layout_t *message,
-                              const trc_member_t *member, troupe_layout_field_t *field)
+static void layout_fill_field(trp_arena_t *arena, troupe_layout_t *message, const trc_member_t *member,
+                              troupe_layout_field_t *field)
 {
     const trc_type_t *type = member->type;
     const trc_type_t *plain = type->inner != NULL ? type->inner : type;
@@ -94,8 +91,7 @@ static void layout_fill_field(trp_arena_t *arena, troupe_layout_t *message,
     field->form = (uint8_t)((int)type->form + TROUPE_FORM_PLAIN);
     field->type = layout_type(plain);
     field->has_default = member->preset != NULL;
-    field->offset =
-        layout_take(message, is_pointer ? (uint32_t)sizeof(void *) : layout_size_of(plain));
+    field->offset = layout_take(message, is_pointer ? (uint32_t)sizeof(void *) : layout_size_of(plain));
     if (is_many || !is_pointer) {
         field->side_offset = type->inner != NULL ? layout_take(message, sizeof(uint32_t)) : 0;
     }
@@ -145,8 +141,7 @@ static void layout_set_preset(const trc_constant_t *preset, troupe_value_t value
     }
 }
 
-static void layout_fill_defaults(trp_arena_t *arena, troupe_layout_t *message,
-                                 const trc_member_t *const *members)
+static void layout_fill_defaults(trp_arena_t *arena, troupe_layout_t *message, const trc_member_t *const *members)
 {
     char *defaults = trc_arena_take(arena, message->size);
     for (uint32_t i = 0; i < message->field_len; i++) {
@@ -154,8 +149,7 @@ static void layout_fill_defaults(trp_arena_t *arena, troupe_layout_t *message,
         if (field->has_default) {
             layout_set_preset(members[i]->preset, field->type.value, defaults + field->offset);
         } else if (field->form == TROUPE_FORM_PLAIN && field->type.message != NULL) {
-            memcpy(defaults + field->offset, field->type.message->defaults,
-                   field->type.message->size);
+            memcpy(defaults + field->offset, field->type.message->defaults, field->type.message->size);
         }
     }
     message->defaults = defaults;
@@ -200,8 +194,7 @@ static int layout_compare_errors(const void *a, const void *b)
     return x->error_number < y->error_number ? -1 : 1;
 }
 
-static void layout_fill_errors(trp_arena_t *arena, const trc_method_t *from,
-                               troupe_method_t *method)
+static void layout_fill_errors(trp_arena_t *arena, const trc_method_t *from, troupe_method_t *method)
 {
     const troupe_layout_t **errors = trc_arena_take(arena, (TRC_RAISED_MAX + 1) * sizeof(*errors));
     for (const trc_raised_t *raised = from->raised; raised != NULL; raised = raised->next) {
@@ -213,8 +206,7 @@ static void layout_fill_errors(trp_arena_t *arena, const trc_method_t *from,
     }
 }
 
-static void layout_fill_method(trp_arena_t *arena, const trc_member_t *member,
-                               troupe_method_t *method)
+static void layout_fill_method(trp_arena_t *arena, const trc_member_t *member, troupe_method_t *method)
 {
     const trc_method_t *from = member->method;
     method->name = member->name.text;
@@ -224,13 +216,11 @@ static void layout_fill_method(trp_arena_t *arena, const trc_member_t *member,
     method->deadline_ms = from->deadline_ms.value;
     method->permission = from->permit.text;
     method->flags = (from->is_oneway ? TROUPE_METHOD_ONEWAY : 0) |
-                    (from->is_idempotent ? TROUPE_METHOD_IDEMPOTENT : 0) |
-                    (from->is_stream ? TROUPE_METHOD_STREAM : 0);
+                    (from->is_idempotent ? TROUPE_METHOD_IDEMPOTENT : 0) | (from->is_stream ? TROUPE_METHOD_STREAM : 0);
     layout_fill_errors(arena, from, method);
 }
 
-static troupe_service_t *layout_make_service(trp_arena_t *arena,
-                                             const trc_declaration_t *declaration)
+static troupe_service_t *layout_make_service(trp_arena_t *arena, const trc_declaration_t *declaration)
 {
     size_t len = 0;
     const trc_member_t **members = trc_members_sorted(arena, declaration->members, &len);
@@ -273,14 +263,11 @@ static void layout_fill(trp_arena_t *arena, const trc_contract_t *contract)
     }
 }
 
-static const troupe_contract_t *layout_make_contract(trp_arena_t *arena,
-                                                     const trc_contract_t *contract)
+static const troupe_contract_t *layout_make_contract(trp_arena_t *arena, const trc_contract_t *contract)
 {
     troupe_contract_t *made = trc_arena_take(arena, sizeof(*made));
-    const troupe_layout_t **messages =
-        trc_arena_take(arena, TRC_DECLARATIONS_MAX * sizeof(*messages));
-    const troupe_service_t **services =
-        trc_arena_take(arena, TRC_DECLARATIONS_MAX * sizeof(*services));
+    const troupe_layout_t **messages = trc_arena_take(arena, TRC_DECLARATIONS_MAX * sizeof(*messages));
+    const troupe_service_t **services = trc_arena_take(arena, TRC_DECLARATIONS_MAX * sizeof(*services));
     trc_declaration_t *at = contract->declarations;
     for (; at != NULL; at = at->next) {
         if (at->kind == TRC_SERVICE) {
@@ -311,8 +298,7 @@ const troupe_contract_t *trc_layout_make(trc_session_t *session, const trc_contr
 /* ---- descriptions ------------------------------------------------------------------------------ */
 
 /* Contracts are so bounded that only their whole may be too large. */
-static trc_description_t layout_describe(trc_session_t *session, trp_arena_t *arena,
-                                         const trc_declaration_t *about,
+static trc_description_t layout_describe(trc_session_t *session, trp_arena_t *arena, const trc_declaration_t *about,
                                          const troupe_contract_t *contract)
 {
     trc_description_t description = {0};
@@ -323,8 +309,8 @@ static trc_description_t layout_describe(trc_session_t *session, trp_arena_t *ar
         err = troupe_contract_describe(contract, data, size, &size);
     }
     if (err != TROUPE_OK) {
-        trc_report_error(&session->report, about->name.place, "`%s` can't be described: %s",
-                         about->name.text, troupe_err_text(err));
+        trc_report_error(&session->report, about->name.place, "`%s` can't be described: %s", about->name.text,
+                         troupe_err_text(err));
         return description;
     }
     description.data = data;
@@ -360,8 +346,7 @@ static uint32_t layout_reach(trc_declaration_t *message)
 uint64_t trc_layout_hash(trc_session_t *session, trc_declaration_t *message)
 {
     const troupe_layout_t *const messages[] = {message->layout};
-    const troupe_contract_t contract = {
-        .name = message->contract->name.text, .messages = messages, .message_len = 1};
+    const troupe_contract_t contract = {.name = message->contract->name.text, .messages = messages, .message_len = 1};
     if (message->reach > 0) {
         return message->hash;
     }
@@ -371,8 +356,7 @@ uint64_t trc_layout_hash(trc_session_t *session, trc_declaration_t *message)
         same = same->next_reached;
     }
     trp_arena_t scratch = TRP_ARENA_INIT;
-    message->hash =
-        same != NULL ? same->hash : layout_describe(session, &scratch, message, &contract).hash;
+    message->hash = same != NULL ? same->hash : layout_describe(session, &scratch, message, &contract).hash;
     message->reach = reach;
     trp_arena_fini(&scratch);
     return message->hash;
@@ -381,8 +365,7 @@ uint64_t trc_layout_hash(trc_session_t *session, trc_declaration_t *message)
 trc_description_t trc_layout_describe(trc_session_t *session, const trc_declaration_t *service)
 {
     const troupe_service_t *const services[] = {service->service};
-    const troupe_contract_t contract = {
-        .name = service->contract->name.text, .services = services, .service_len = 1};
+    const troupe_contract_t contract = {.name = service->contract->name.text, .services = services, .service_len = 1};
     return layout_describe(session, &session->arena, service, &contract);
 }
 

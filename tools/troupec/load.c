@@ -47,8 +47,7 @@ static bool load_is_text(trc_session_t *session, const trc_source_t *source)
         uint32_t next = end != NULL ? (uint32_t)(end - source->text) + 1 : source->size;
         if (!trp_text_is_utf8(source->text + line, next - line) ||
             memchr(source->text + line, '\0', next - line) != NULL) {
-            trc_report_error(&session->report, (trc_place_t){source, line, line},
-                             "this line is no text in UTF-8");
+            trc_report_error(&session->report, (trc_place_t){source, line, line}, "this line is no text in UTF-8");
             return false;
         }
         line = next;
@@ -84,13 +83,12 @@ trc_source_t *trc_load_source(trc_session_t *session, const char *path)
 /* ---- imports ----------------------------------------------------------------------------------- */
 
 /* The path of an import in one folder, when there is such a file; its real path then is its identity. */
-static const char *load_look_in(trc_session_t *session, const char *folder, int folder_size,
-                                const char *path, const char **ret_identity)
+static const char *load_look_in(trc_session_t *session, const char *folder, int folder_size, const char *path,
+                                const char **ret_identity)
 {
     char real[PATH_MAX];
     const char *between = folder_size > 0 && folder[folder_size - 1] != '/' ? "/" : "";
-    const char *full =
-        trc_arena_format(&session->arena, "%.*s%s%s", folder_size, folder, between, path);
+    const char *full = trc_arena_format(&session->arena, "%.*s%s%s", folder_size, folder, between, path);
     if (realpath(full, real) == NULL) {
         return NULL;
     }
@@ -115,24 +113,22 @@ static const char *load_look(trc_session_t *session, const trc_contract_t *from,
 static trc_contract_t *load_find_loaded(const trc_session_t *session, const char *identity)
 {
     trc_contract_t *contract = session->contracts;
-    while (contract != NULL &&
-           (contract->identity == NULL || strcmp(contract->identity, identity) != 0)) {
+    while (contract != NULL && (contract->identity == NULL || strcmp(contract->identity, identity) != 0)) {
         contract = contract->next;
     }
     return contract;
 }
 
 /* Which way leads from the contract that is imported back to itself: "a.troupe -> b.troupe -> a.troupe". */
-static void load_complain_circle(trc_session_t *session, const trc_import_t *import,
-                                 const trc_contract_t *target, const trc_contract_t *from)
+static void load_complain_circle(trc_session_t *session, const trc_import_t *import, const trc_contract_t *target,
+                                 const trc_contract_t *from)
 {
     const char *way = target->source->path;
     for (const trc_contract_t *at = from; at != target; at = at->importer) {
         way = trc_arena_format(&session->arena, "%s -> %s", at->source->path, way);
     }
     trc_report_error(&session->report, import->place, "this import leads in a circle");
-    trc_report_hint(&session->report, "%s -> %s: put what both need into a third contract",
-                    target->source->path, way);
+    trc_report_hint(&session->report, "%s -> %s: put what both need into a third contract", target->source->path, way);
 }
 
 static bool load_may_import(trc_session_t *session, const trc_import_t *import)
@@ -142,19 +138,16 @@ static bool load_may_import(trc_session_t *session, const trc_import_t *import)
         return false;
     }
     if (import->path[0] == '/' || import->path[0] == '\0') {
-        trc_report_error(&session->report, import->place,
-                         "an import is a path from the file's own folder");
+        trc_report_error(&session->report, import->place, "an import is a path from the file's own folder");
         return false;
     }
     if (!trc_c_can_include(import->path)) {
-        trc_report_error(
-            &session->report, import->place,
-            "C can't include a path with a quote, a backslash, a trigraph or a control character");
+        trc_report_error(&session->report, import->place,
+                         "C can't include a path with a quote, a backslash, a trigraph or a control character");
         return false;
     }
     if (session->contracts_len >= TRC_FILES_MAX) {
-        trc_report_error(&session->report, import->place, "more than %u files are imported",
-                         TRC_FILES_MAX);
+        trc_report_error(&session->report, import->place, "more than %u files are imported", TRC_FILES_MAX);
         return false;
     }
     return true;
@@ -163,9 +156,8 @@ static bool load_may_import(trc_session_t *session, const trc_import_t *import)
 static bool load_finish(trc_session_t *session, trc_contract_t *contract);
 
 /* Reads what is imported for the first time. */
-static trc_contract_t *load_import_file(trc_session_t *session, const trc_import_t *import,
-                                        trc_contract_t *from, const char *path,
-                                        const char *identity)
+static trc_contract_t *load_import_file(trc_session_t *session, const trc_import_t *import, trc_contract_t *from,
+                                        const char *path, const char *identity)
 {
     const char *reason = "there is no such file";
     trc_source_t *source = path != NULL ? trc_source_read(&session->arena, path, &reason) : NULL;
@@ -232,10 +224,8 @@ const trc_contract_t *trc_load_file(trc_session_t *session, const char *path)
     return load_finish(session, contract) ? contract : NULL;
 }
 
-const trc_contract_t *trc_load_text(trc_session_t *session, const char *path, const char *text,
-                                    size_t size)
+const trc_contract_t *trc_load_text(trc_session_t *session, const char *path, const char *text, size_t size)
 {
-    trc_contract_t *contract =
-        load_parse(session, trc_source_make(&session->arena, path, text, size));
+    trc_contract_t *contract = load_parse(session, trc_source_make(&session->arena, path, text, size));
     return load_finish(session, contract) ? contract : NULL;
 }

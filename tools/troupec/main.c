@@ -22,8 +22,7 @@ static const trc_command_t main_commands[] = {
      "writes CONTRACT.d.ts, the types of a hub's JavaScript client. EXPOSED is\n"
      "           --service SERVICE [--methods \"A B\"] [--name NAME] [--key-member MEMBER]\n"
      "           or --topic PATTERN [--message MESSAGE] [--action ACTION]",
-     "out import depfile service methods name key-member topic message action ", 1, 1,
-     trc_command_ts},
+     "out import depfile service methods name key-member topic message action ", 1, 1, trc_command_ts},
     {"check", "[--import DIR] CONTRACT [NEW]",
      "says whether the contract is right; with NEW, whether programs with either version\n"
      "           work together, so that one can be rolled over to the other",
@@ -32,11 +31,10 @@ static const trc_command_t main_commands[] = {
      "writes contracts as they should look (- reads from stdin and writes to stdout);\n"
      "           with --check only tells which don't",
      "check ", 1, TRC_ARGUMENTS_MAX, trc_command_fmt},
-    {"json", "[--import DIR] CONTRACT", "prints what the contract says as JSON", "import ", 1, 1,
-     trc_command_json},
+    {"json", "[--import DIR] CONTRACT", "prints what the contract says as JSON", "import ", 1, 1, trc_command_json},
     {"describe", "[--import DIR] CONTRACT",
-     "prints the contract's binary description, which programs can load at run time", "import ", 1,
-     1, trc_command_describe},
+     "prints the contract's binary description, which programs can load at run time", "import ", 1, 1,
+     trc_command_describe},
 };
 
 static void main_help(FILE *out)
@@ -44,14 +42,12 @@ static void main_help(FILE *out)
     (void)fputs("troupec compiles contracts of Troupe.\n\n", out);
     for (size_t i = 0; i < TRP_ARRAY_LEN(main_commands); i++) {
         const trc_command_t *command = &main_commands[i];
-        (void)fprintf(out, "  troupec %s %s\n           %s\n", command->name, command->usage,
-                      command->help);
+        (void)fprintf(out, "  troupec %s %s\n           %s\n", command->name, command->usage, command->help);
     }
-    (void)fputs(
-        "\n--import DIR names a folder in which imports are looked for; there may be several.\n"
-        "Ends with 0, 1 when the answer is no, 2 for wrong arguments, 3 when a contract is\n"
-        "wrong or a file can't be read or written.\n",
-        out);
+    (void)fputs("\n--import DIR names a folder in which imports are looked for; there may be several.\n"
+                "Ends with 0, 1 when the answer is no, 2 for wrong arguments, 3 when a contract is\n"
+                "wrong or a file can't be read or written.\n",
+                out);
 }
 
 static const trc_command_t *main_find(const char *name)
@@ -101,8 +97,7 @@ static const char **main_find_exposed(const char *flag, trc_arguments_t *argumen
 }
 
 /* Where the flag's value goes; NULL when the command has no such flag, or enough of them. */
-static const char **main_find_value(const trc_command_t *command, const char *flag,
-                                    trc_arguments_t *arguments)
+static const char **main_find_value(const trc_command_t *command, const char *flag, trc_arguments_t *arguments)
 {
     size_t size = strlen(flag);
     const char *known = strstr(command->flags, flag);
@@ -121,8 +116,7 @@ static const char **main_find_value(const trc_command_t *command, const char *fl
     return main_find_exposed(flag, arguments);
 }
 
-static bool main_take_flag(const trc_command_t *command, char **argv, int *at,
-                           trc_arguments_t *arguments)
+static bool main_take_flag(const trc_command_t *command, char **argv, int *at, trc_arguments_t *arguments)
 {
     const char *flag = argv[*at] + 2;
     if (strcmp(flag, "check") == 0 && strstr(command->flags, "check ") != NULL) {
@@ -154,8 +148,7 @@ static bool main_read(const trc_command_t *command, char **argv, trc_arguments_t
         } else if (arguments->files_len < command->files_max) {
             arguments->files[arguments->files_len++] = argv[i];
         } else {
-            (void)fprintf(stderr, "troupec %s: too many arguments, at %s\n", command->name,
-                          argv[i]);
+            (void)fprintf(stderr, "troupec %s: too many arguments, at %s\n", command->name, argv[i]);
             return false;
         }
     }

@@ -37,8 +37,7 @@ static int member_compare(const void *a, const void *b)
     return x->number.value < y->number.value ? -1 : x->number.value > y->number.value;
 }
 
-const trc_member_t **trc_members_sorted(trp_arena_t *arena, const trc_member_t *members,
-                                        size_t *ret_len)
+const trc_member_t **trc_members_sorted(trp_arena_t *arena, const trc_member_t *members, size_t *ret_len)
 {
     size_t len = 0;
     for (const trc_member_t *member = members; member != NULL; member = member->next) {

@@ -146,8 +146,7 @@ struct trc_declaration {
     /* Of messages and errors, by trc_layout_hash. */
     const trc_declaration_t *reached_from; /* The message whose search came here last. */
     trc_declaration_t *next_reached;
-    uint32_t
-        reach; /* How many messages this one leads to, itself included; 0: it has no hash yet. */
+    uint32_t reach; /* How many messages this one leads to, itself included; 0: it has no hash yet. */
     uint64_t hash;
 };
 
@@ -193,7 +192,6 @@ static inline uint32_t trc_declaration_limit(const trc_declaration_t *declaratio
 }
 
 /* The members (or reserved ones) by their numbers, in the arena. */
-const trc_member_t **trc_members_sorted(trp_arena_t *arena, const trc_member_t *members,
-                                        size_t *ret_len);
+const trc_member_t **trc_members_sorted(trp_arena_t *arena, const trc_member_t *members, size_t *ret_len);
 
 #endif

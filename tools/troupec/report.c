@@ -55,8 +55,7 @@ void trc_report_error(trc_report_t *report, trc_place_t place, const char *forma
 /* NULL when there was no room for the last error. */
 static trc_error_t *report_last(trc_report_t *report)
 {
-    return report->len > 0 && report->len <= TRC_ERRORS_MAX ? &report->errors[report->len - 1]
-                                                            : NULL;
+    return report->len > 0 && report->len <= TRC_ERRORS_MAX ? &report->errors[report->len - 1] : NULL;
 }
 
 void trc_report_hint(trc_report_t *report, const char *format, ...)
@@ -71,8 +70,7 @@ void trc_report_hint(trc_report_t *report, const char *format, ...)
     va_end(args);
 }
 
-bool trc_report_suggest(trc_report_t *report, const char *word, const char *const *candidates,
-                        size_t len)
+bool trc_report_suggest(trc_report_t *report, const char *word, const char *const *candidates, size_t len)
 {
     /* Nobody would see it, and there may be many. */
     const char *near = report_last(report) != NULL ? trp_text_suggest(word, candidates, len) : NULL;
@@ -168,8 +166,7 @@ static void report_print_line(const trc_place_t *place, const trc_position_t *po
     (void)fputc('\n', out);
 }
 
-static void report_print_place(const trc_place_t *place, const char *kind, const char *text,
-                               FILE *out)
+static void report_print_place(const trc_place_t *place, const char *kind, const char *text, FILE *out)
 {
     if (place->source == NULL) {
         (void)fputs("troupec: ", out);
@@ -189,8 +186,7 @@ void trc_report_print(trc_report_t *report, FILE *out)
     qsort(report->errors, len, sizeof(report->errors[0]), report_compare);
     for (size_t i = 0; i < len; i++) {
         const trc_error_t *error = &report->errors[i];
-        report_print_place(&error->place,
-                           report->is_warnings ? "warning: " : "error: ", error->text, out);
+        report_print_place(&error->place, report->is_warnings ? "warning: " : "error: ", error->text, out);
         if (error->other.source != NULL) {
             report_print_place(&error->other, "", error->other_text, out);
         }

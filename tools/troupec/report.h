@@ -45,12 +45,10 @@ void trc_report_error(trc_report_t *report, trc_place_t place, const char *forma
     __attribute__((format(printf, 3, 4)));
 
 /* Adds to the last error what may help. */
-void trc_report_hint(trc_report_t *report, const char *format, ...)
-    __attribute__((format(printf, 2, 3)));
+void trc_report_hint(trc_report_t *report, const char *format, ...) __attribute__((format(printf, 2, 3)));
 
 /* Adds "did you mean `...`?" when one of the candidates is near. Returns whether it was. */
-bool trc_report_suggest(trc_report_t *report, const char *word, const char *const *candidates,
-                        size_t len);
+bool trc_report_suggest(trc_report_t *report, const char *word, const char *const *candidates, size_t len);
 
 /* Adds another place to the last error: "the first one is here". */
 void trc_report_other(trc_report_t *report, trc_place_t place, const char *text);

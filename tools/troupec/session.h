@@ -44,8 +44,7 @@ void trc_session_fini(trc_session_t *session);
  * it. */
 const trc_contract_t *trc_load_file(trc_session_t *session, const char *path);
 /* The same for a text; `path` stands in messages, and imports are looked for beside it. */
-const trc_contract_t *trc_load_text(trc_session_t *session, const char *path, const char *text,
-                                    size_t size);
+const trc_contract_t *trc_load_text(trc_session_t *session, const char *path, const char *text, size_t size);
 
 /* Reads and scans a file, and parses it without looking at what it means: enough for the formatter. NULL
  * as above. */

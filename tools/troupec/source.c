@@ -37,8 +37,7 @@ static void source_mend_line_ends(char *text)
 }
 
 /* One byte more than is allowed is read, so that too much is noticed. */
-static trc_source_t *source_read_stream(trp_arena_t *arena, const char *path, FILE *stream,
-                                        const char **ret_reason)
+static trc_source_t *source_read_stream(trp_arena_t *arena, const char *path, FILE *stream, const char **ret_reason)
 {
     trp_arena_t scratch = TRP_ARENA_INIT;
     char *text = trc_arena_take(&scratch, TRC_SOURCE_SIZE_MAX + 1);
@@ -48,8 +47,7 @@ static trc_source_t *source_read_stream(trp_arena_t *arena, const char *path, FI
     trp_text_file_t file = {.text = NULL};
     if (ferror(stream)) {
         *ret_reason = trp_text_of_errno(errno);
-    } else if (size <= TRC_SOURCE_SIZE_MAX &&
-               trp_text_file_decode(&file, text, size) != TROUPE_OK) {
+    } else if (size <= TRC_SOURCE_SIZE_MAX && trp_text_file_decode(&file, text, size) != TROUPE_OK) {
         *ret_reason = trc_arena_format(arena, "line %u %s", file.line, file.problem);
     } else if (size > TRC_SOURCE_SIZE_MAX || file.size > TRC_SOURCE_SIZE_MAX) {
         *ret_reason = "it is larger than 1 MiB";
@@ -102,8 +100,7 @@ trc_position_t trc_source_position(const trc_source_t *source, uint32_t offset)
             position.line_begin = i + 1;
         }
     }
-    position.column += (uint32_t)trc_source_width(source->text + position.line_begin,
-                                                  offset - position.line_begin);
+    position.column += (uint32_t)trc_source_width(source->text + position.line_begin, offset - position.line_begin);
     const char *end = memchr(source->text + offset, '\n', source->size - offset);
     position.line_end = end != NULL ? (uint32_t)(end - source->text) : source->size;
     return position;

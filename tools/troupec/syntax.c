@@ -22,21 +22,18 @@ static bool syntax_expects(const char *const *expected, size_t len, const char *
 /* Whether a line ends between the last token that was taken and `place`. */
 static bool syntax_is_new_line(const trc_source_t *source, uint32_t before, trc_place_t place)
 {
-    return place.begin > before &&
-           memchr(source->text + before, '\n', place.begin - before) != NULL;
+    return place.begin > before && memchr(source->text + before, '\n', place.begin - before) != NULL;
 }
 
 /* A word that is nearly one of the expected ones. */
-static bool syntax_suggest(trc_parser_t *parser, const char *word, const char *const *expected,
-                           size_t len)
+static bool syntax_suggest(trc_parser_t *parser, const char *word, const char *const *expected, size_t len)
 {
     char words[TRC_EXPECTED_MAX][16];
     const char *candidates[TRC_EXPECTED_MAX];
     size_t candidates_len = 0;
     for (size_t i = 0; i < len; i++) {
         if (expected[i][0] == '`' && expected[i][1] >= 'a' && expected[i][1] <= 'z') {
-            trp_text_copy(words[candidates_len], strcspn(expected[i] + 1, "`") + 1,
-                          expected[i] + 1);
+            trp_text_copy(words[candidates_len], strcspn(expected[i] + 1, "`") + 1, expected[i] + 1);
             candidates[candidates_len] = words[candidates_len];
             candidates_len += 1;
         }
@@ -55,22 +52,19 @@ static void syntax_list(trc_parser_t *parser, const char *const *expected, size_
     trc_report_hint(&parser->session->report, "%s may stand here", text);
 }
 
-static void syntax_hint(trc_parser_t *parser, trc_place_t place, const char *const *expected,
-                        size_t len)
+static void syntax_hint(trc_parser_t *parser, trc_place_t place, const char *const *expected, size_t len)
 {
     const char *word = trc_build_name(parser, place).text;
     bool is_word = (word[0] >= 'a' && word[0] <= 'z') || (word[0] >= 'A' && word[0] <= 'Z');
     if (is_word && syntax_suggest(parser, word, expected, len)) {
         return;
     }
-    if (is_word &&
-        (syntax_expects(expected, len, "`reserved`") || parser->before.kind == TRC_TOKEN_ERROR)) {
+    if (is_word && (syntax_expects(expected, len, "`reserved`") || parser->before.kind == TRC_TOKEN_ERROR)) {
         trc_report_hint(&parser->session->report, "its number comes first, as in `1 %s`", word);
         return;
     }
     if (is_word && syntax_expects(expected, len, "a name")) {
-        trc_report_hint(&parser->session->report,
-                        "`%s` is a word of the language: take another name", word);
+        trc_report_hint(&parser->session->report, "`%s` is a word of the language: take another name", word);
         return;
     }
     if (syntax_expects(expected, len, "`contract`")) {
@@ -82,8 +76,7 @@ static void syntax_hint(trc_parser_t *parser, trc_place_t place, const char *con
     }
 }
 
-void trc_syntax_error(trc_parser_t *parser, trc_place_t place, const char *const *expected,
-                      size_t len)
+void trc_syntax_error(trc_parser_t *parser, trc_place_t place, const char *const *expected, size_t len)
 {
     trc_report_t *report = &parser->session->report;
     const trc_source_t *source = place.source;

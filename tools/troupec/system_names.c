@@ -27,8 +27,7 @@ static int system_compare(const void *name, const void *entry)
 
 bool trc_system_has_name(const char *name)
 {
-    return bsearch(name, system_names, TRP_ARRAY_LEN(system_names), sizeof(system_names[0]),
-                   system_compare) != NULL;
+    return bsearch(name, system_names, TRP_ARRAY_LEN(system_names), sizeof(system_names[0]), system_compare) != NULL;
 }
 
 bool trc_system_breaks_namespace(const char *name)
@@ -39,8 +38,8 @@ bool trc_system_breaks_namespace(const char *name)
 
 bool trc_system_breaks_member(const char *name)
 {
-    return bsearch(name, system_member_macros, TRP_ARRAY_LEN(system_member_macros),
-                   sizeof(system_member_macros[0]), system_compare) != NULL;
+    return bsearch(name, system_member_macros, TRP_ARRAY_LEN(system_member_macros), sizeof(system_member_macros[0]),
+                   system_compare) != NULL;
 }
 
 bool trc_system_is_standard(const char *name)

@@ -12,36 +12,36 @@
 #include <stdint.h>
 
 /* X(kind, text): words that mean something where a declaration or a clause may begin. */
-#define TRC_KEYWORDS(X)                                                                            \
-    X(CONTRACT, "contract")                                                                        \
-    X(REVISION, "revision")                                                                        \
-    X(IMPORT, "import")                                                                            \
-    X(ENUM, "enum")                                                                                \
-    X(MESSAGE, "message")                                                                          \
-    X(ERROR, "error")                                                                              \
-    X(SERVICE, "service")                                                                          \
-    X(RESERVED, "reserved")                                                                        \
-    X(ONEWAY, "oneway")                                                                            \
-    X(STREAM, "stream")                                                                            \
-    X(RAISES, "raises")                                                                            \
-    X(DEADLINE, "deadline")                                                                        \
-    X(IDEMPOTENT, "idempotent")                                                                    \
+#define TRC_KEYWORDS(X)                                                                                                \
+    X(CONTRACT, "contract")                                                                                            \
+    X(REVISION, "revision")                                                                                            \
+    X(IMPORT, "import")                                                                                                \
+    X(ENUM, "enum")                                                                                                    \
+    X(MESSAGE, "message")                                                                                              \
+    X(ERROR, "error")                                                                                                  \
+    X(SERVICE, "service")                                                                                              \
+    X(RESERVED, "reserved")                                                                                            \
+    X(ONEWAY, "oneway")                                                                                                \
+    X(STREAM, "stream")                                                                                                \
+    X(RAISES, "raises")                                                                                                \
+    X(DEADLINE, "deadline")                                                                                            \
+    X(IDEMPOTENT, "idempotent")                                                                                        \
     X(PERMIT, "permit")
 
-#define TRC_SIGNS(X)                                                                               \
-    X(SEMICOLON, ";")                                                                              \
-    X(COLON, ":")                                                                                  \
-    X(COMMA, ",")                                                                                  \
-    X(DOT, ".")                                                                                    \
-    X(EQUALS, "=")                                                                                 \
-    X(MINUS, "-")                                                                                  \
-    X(QUESTION, "?")                                                                               \
-    X(ARROW, "->")                                                                                 \
-    X(PAREN_OPEN, "(")                                                                             \
-    X(PAREN_CLOSE, ")")                                                                            \
-    X(SQUARE_OPEN, "[")                                                                            \
-    X(SQUARE_CLOSE, "]")                                                                           \
-    X(BRACE_OPEN, "{")                                                                             \
+#define TRC_SIGNS(X)                                                                                                   \
+    X(SEMICOLON, ";")                                                                                                  \
+    X(COLON, ":")                                                                                                      \
+    X(COMMA, ",")                                                                                                      \
+    X(DOT, ".")                                                                                                        \
+    X(EQUALS, "=")                                                                                                     \
+    X(MINUS, "-")                                                                                                      \
+    X(QUESTION, "?")                                                                                                   \
+    X(ARROW, "->")                                                                                                     \
+    X(PAREN_OPEN, "(")                                                                                                 \
+    X(PAREN_CLOSE, ")")                                                                                                \
+    X(SQUARE_OPEN, "[")                                                                                                \
+    X(SQUARE_CLOSE, "]")                                                                                               \
+    X(BRACE_OPEN, "{")                                                                                                 \
     X(BRACE_CLOSE, "}")
 
 typedef enum trc_token_kind {

@@ -22,7 +22,7 @@ typedef struct branch_order {
     const bench_node_t *node; /* Down, from here on. */
     uint32_t leaves;          /* Below the child; 0 on the way up. */
     uint32_t first;           /* Ordinal of the first of them. */
-    uint64_t spread; /* Every actor with default placement, not just the root's children. */
+    uint64_t spread;          /* Every actor with default placement, not just the root's children. */
 } branch_order_t;
 TROUPE_TYPE_ASSERT_FIXED(branch_order_t, sizeof(bench_message_t));
 
@@ -33,8 +33,7 @@ typedef struct branch {
     uint32_t waiting;
 } branch_t;
 
-static troupe_err_t branch_receive(troupe_actor_t *self, void *state,
-                                   const troupe_message_t *message);
+static troupe_err_t branch_receive(troupe_actor_t *self, void *state, const troupe_message_t *message);
 
 static const troupe_behavior_t branch_behavior = {
     .size = sizeof(troupe_behavior_t),
@@ -48,8 +47,7 @@ static void branch_tell(troupe_actor_t *self, troupe_ref_t to, const branch_orde
     bench_must(troupe_tell(self, to, order->node->message, order, sizeof(*order)), "tell a branch");
 }
 
-static void branch_grow(troupe_actor_t *self, branch_t *branch, const branch_order_t *order,
-                        uint32_t place)
+static void branch_grow(troupe_actor_t *self, branch_t *branch, const branch_order_t *order, uint32_t place)
 {
     troupe_spawn_options_t options = TROUPE_SPAWN_OPTIONS_INIT;
     branch_order_t child_order = *order;
@@ -71,8 +69,7 @@ static void branch_end(troupe_actor_t *self, const branch_t *branch, uint64_t su
     troupe_stop(self);
 }
 
-static troupe_err_t branch_receive(troupe_actor_t *self, void *state,
-                                   const troupe_message_t *message)
+static troupe_err_t branch_receive(troupe_actor_t *self, void *state, const troupe_message_t *message)
 {
     branch_t *branch = state;
     branch_order_t order;
@@ -89,8 +86,7 @@ static troupe_err_t branch_receive(troupe_actor_t *self, void *state,
     if (order.leaves == 1) {
         branch_end(self, branch, order.first);
     } else {
-        branch_grow(self, branch, &order,
-                    order.spread != 0 ? TROUPE_PLACE_DEFAULT : TROUPE_PLACE_SAME);
+        branch_grow(self, branch, &order, order.spread != 0 ? TROUPE_PLACE_DEFAULT : TROUPE_PLACE_SAME);
     }
     return TROUPE_OK;
 }
@@ -115,8 +111,7 @@ static troupe_err_t root_init(troupe_actor_t *self, void *state, const void *arg
 
 static void root_go(troupe_actor_t *self, root_t *root, const troupe_message_t *message)
 {
-    const branch_order_t order = {
-        .node = root->is.node, .leaves = TREE_LEAVES, .spread = root->is.spread};
+    const branch_order_t order = {.node = root->is.node, .leaves = TREE_LEAVES, .spread = root->is.spread};
     root->branch.to = message->sender;
     root->branch.sum = 0;
     branch_grow(self, &root->branch, &order, TROUPE_PLACE_DEFAULT);
@@ -175,8 +170,7 @@ static bool tree_run(void *context, uint64_t messages, bench_sample_t *ret_sampl
 static bool tree_measure(bench_context_t *context, const char *name, bool spread)
 {
     tree_t tree = {0};
-    const bench_plan_t plan = {
-        .run = tree_run, .context = &tree, .messages_start = 1, .fixed = true};
+    const bench_plan_t plan = {.run = tree_run, .context = &tree, .messages_start = 1, .fixed = true};
     bench_row_t *row = bench_report_add(context->report, "actor", name, "ms");
     const root_args_t args = {&tree.node, spread};
     bool ok;
@@ -186,8 +180,7 @@ static bool tree_measure(bench_context_t *context, const char *name, bool spread
     bench_params_count(&row->params, "leaves", TREE_LEAVES);
     bench_params_count(&row->params, "fanout", TREE_FANOUT);
     bench_params_count(&row->params, "dispatchers", tree.node.dispatchers);
-    ok = bench_node_spawn(&tree.node, &root_behavior, TROUPE_PLACE(0), &args, sizeof(args),
-                          &tree.root) &&
+    ok = bench_node_spawn(&tree.node, &root_behavior, TROUPE_PLACE(0), &args, sizeof(args), &tree.root) &&
          bench_measure(context, &plan, row);
     bench_node_close(&tree.node);
     return ok;

@@ -45,8 +45,7 @@ static void cores_start(cores_t *cores, size_t len)
 }
 
 /* With a `series`, the row is a point of that line in the chart. */
-static bool cores_report(const cores_t *cores, const char *name, const char *unit,
-                         const char *series, double value)
+static bool cores_report(const cores_t *cores, const char *name, const char *unit, const char *series, double value)
 {
     bench_row_t *row = bench_report_add(cores->report, "cluster", name, unit);
     bench_sample_t sample = {0};
@@ -95,10 +94,10 @@ static bool cores_scale(bench_report_t *report, size_t len)
     const uint64_t cpu = bench_clock_cpu();
     cores_t cores = {.report = report};
     cores_start(&cores, len);
-    bool ok = cores_report_time(&cores, len, "start-time", "all start at once") &&
-              cores_report(&cores, "start-cpu", "s", NULL,
-                           (double)(bench_clock_cpu() - cpu) / (double)BENCH_NS_PER_S) &&
-              cores_report_bytes(&cores, "start-bytes", "all start at once");
+    bool ok =
+        cores_report_time(&cores, len, "start-time", "all start at once") &&
+        cores_report(&cores, "start-cpu", "s", NULL, (double)(bench_clock_cpu() - cpu) / (double)BENCH_NS_PER_S) &&
+        cores_report_bytes(&cores, "start-bytes", "all start at once");
     if (ok) {
         world_start(&cores.world, len);
         ok = cores_report_time(&cores, len + 1, "join-time", "one joins") &&
@@ -117,8 +116,7 @@ static bool cores_scale(bench_report_t *report, size_t len)
 bool bench_cluster_scale(bench_context_t *context)
 {
     static const bench_list_t usual = {{10, 30, 100, 300, 1000}, 5};
-    const bench_list_t *lens =
-        context->options->clients.len > 0 ? &context->options->clients : &usual;
+    const bench_list_t *lens = context->options->clients.len > 0 ? &context->options->clients : &usual;
     bool ok = true;
     for (size_t i = 0; ok && i < lens->len; i++) {
         ok = cores_scale(context->report, (size_t)lens->values[i]);

@@ -46,8 +46,7 @@ static bool fleet_order(fleet_t *fleet, uint32_t tag, size_t first, size_t end)
         ok = bench_worker_send(fleet->workers[i].fd, tag, &fleet->order, sizeof(fleet->order));
     }
     for (size_t i = first; ok && i < end; i++) {
-        ok = bench_worker_await(&fleet->workers[i], tag, &fleet->statuses[i],
-                                sizeof(fleet->statuses[i]));
+        ok = bench_worker_await(&fleet->workers[i], tag, &fleet->statuses[i], sizeof(fleet->statuses[i]));
     }
     return ok;
 }
@@ -67,9 +66,7 @@ static bool fleet_found(fleet_t *fleet, const bench_context_t *context, size_t l
     }
     /* A newcomer tries the allowed keys on its seed in turn. The seed's is in the middle, which is the mean case. */
     for (size_t i = 0; i < len && has_keys; i++) {
-        bench_must(troupe_key_generate(fleet->order.public_keys[(i + len / 2) % len],
-                                       fleet->secret_keys[i]),
-                   "key");
+        bench_must(troupe_key_generate(fleet->order.public_keys[(i + len / 2) % len], fleet->secret_keys[i]), "key");
     }
     return fleet_order(fleet, BENCH_CLUSTER_START, 0, 1);
 }
@@ -124,8 +121,7 @@ bool bench_cluster_mesh(bench_context_t *context)
     bench_sample_t unreachable = {.has_value = true};
     bench_sample_t lines = {.has_value = true};
     fleet_t fleet;
-    bool ok = fleet_start(&fleet, context, len) &&
-              fleet_order(&fleet, BENCH_CLUSTER_PUBLISH, 0, len) &&
+    bool ok = fleet_start(&fleet, context, len) && fleet_order(&fleet, BENCH_CLUSTER_PUBLISH, 0, len) &&
               fleet_order(&fleet, BENCH_CLUSTER_STOP, 0, len);
     for (size_t i = 0; i < len; i++) {
         const bench_cluster_status_t *status = &fleet.statuses[i];
@@ -142,8 +138,7 @@ bool bench_cluster_mesh(bench_context_t *context)
 
 /* ---- keys ------------------------------------------------------------------------------------- */
 
-static bool fleet_report_one(bench_context_t *context, const char *name, const char *unit,
-                             size_t nodes, double value)
+static bool fleet_report_one(bench_context_t *context, const char *name, const char *unit, size_t nodes, double value)
 {
     const bench_sample_t sample = {.has_value = true, .value = value};
     return fleet_report(context, name, unit, nodes, &sample, 1);
@@ -196,8 +191,7 @@ static bool fleet_read_processor_time(const fleet_t *fleet, size_t first, double
     for (size_t i = first; i < fleet->len; i++) {
         clockid_t clock;
         struct timespec used;
-        if (clock_getcpuclockid(fleet->workers[i].pid, &clock) != 0 ||
-            clock_gettime(clock, &used) != 0) {
+        if (clock_getcpuclockid(fleet->workers[i].pid, &clock) != 0 || clock_gettime(clock, &used) != 0) {
             bench_complain("a node's processor time can't be read");
             return false;
         }
@@ -218,8 +212,7 @@ bool bench_cluster_keys(bench_context_t *context)
     fleet_t fleet;
     bool ok = fleet_found(&fleet, context, len, true) && fleet_read_usage(&fleet, 0, &alone);
     const uint64_t begin = bench_clock_now();
-    ok = ok && fleet_join(&fleet) &&
-         fleet_report_one(context, "keys-start", "s", len, fleet_seconds_since(begin)) &&
+    ok = ok && fleet_join(&fleet) && fleet_report_one(context, "keys-start", "s", len, fleet_seconds_since(begin)) &&
          fleet_read_processor_time(&fleet, 0, &seconds) &&
          fleet_report_one(context, "keys-start-cpu", "s", len, seconds) &&
          fleet_read_usage(&fleet, FLEET_IDLE_NS, &calm);
@@ -229,8 +222,7 @@ bool bench_cluster_keys(bench_context_t *context)
     fleet_kill(&fleet);
     return ok &&
            fleet_report_one(context, "keys-connections", "x kept", len,
-                            2 * (later.opened - alone.opened) /
-                                (later.established - alone.established)) &&
+                            2 * (later.opened - alone.opened) / (later.established - alone.established)) &&
            fleet_report_one(context, "keys-descriptors", "per peer", len,
                             (later.descriptors - alone.descriptors) / peers) &&
            fleet_report_one(context, "keys-packets", "per s", len, packets / peers / (double)len);
@@ -265,8 +257,7 @@ bool bench_cluster_guests(bench_context_t *context)
     fleet_share_key(&fleet);
     fleet.order.guests = len - FLEET_SMALL_LEN;
     const uint64_t begin = bench_clock_now();
-    ok = ok && fleet_join(&fleet) &&
-         fleet_report_one(context, "guests-start", "s", len, fleet_seconds_since(begin)) &&
+    ok = ok && fleet_join(&fleet) && fleet_report_one(context, "guests-start", "s", len, fleet_seconds_since(begin)) &&
          fleet_read_usage(&fleet, FLEET_SETTLE_NS, &calm) &&
          fleet_read_processor_time(&fleet, FLEET_SMALL_LEN, &before_s);
     const uint64_t calm_ns = bench_clock_now();
@@ -280,8 +271,7 @@ bool bench_cluster_guests(bench_context_t *context)
     fleet_kill(&fleet);
     return ok && fleet_report_one(context, "guests-downed", "nodes", len, downed) &&
            fleet_report_one(context, "guests-connections", "per guest", len,
-                            (calm.established - alone.established) / 2 /
-                                (double)fleet.order.guests) &&
+                            (calm.established - alone.established) / 2 / (double)fleet.order.guests) &&
            fleet_report_one(context, "guests-idle-cpu", "ms per s", len, idle_ms);
 }
 
@@ -308,8 +298,7 @@ bool bench_cluster_busy(bench_context_t *context)
         loops_len += ok ? 1 : 0;
     }
     const uint64_t begin = bench_clock_now();
-    ok = ok && fleet_join(&fleet) &&
-         fleet_report_one(context, "busy-start", "s", len, fleet_seconds_since(begin));
+    ok = ok && fleet_join(&fleet) && fleet_report_one(context, "busy-start", "s", len, fleet_seconds_since(begin));
     bench_clock_sleep_until(bench_clock_now() + (ok ? FLEET_SETTLE_NS : 0));
     ok = ok && fleet_order(&fleet, BENCH_CLUSTER_READY, 0, len);
     atomic_store_explicit(&is_over, true, memory_order_relaxed);
@@ -385,18 +374,15 @@ bool bench_cluster_idle(bench_context_t *context)
     bench_sample_t wakeups[FLEET_SMALL_LEN] = {{0}};
     bench_sample_t switches[FLEET_SMALL_LEN] = {{0}};
     fleet_t fleet;
-    bool ok = fleet_start(&fleet, context, FLEET_SMALL_LEN) &&
-              fleet_count_all(&fleet, FLEET_SETTLE_NS, before) &&
+    bool ok = fleet_start(&fleet, context, FLEET_SMALL_LEN) && fleet_count_all(&fleet, FLEET_SETTLE_NS, before) &&
               fleet_count_all(&fleet, FLEET_IDLE_NS, after);
     fleet_kill(&fleet);
     for (size_t i = 0; i < FLEET_SMALL_LEN; i++) {
         const uint64_t voluntary = after[i].voluntary - before[i].voluntary;
         bench_sample_set(&wakeups[i], (double)voluntary / seconds);
-        bench_sample_set(&switches[i],
-                         (double)(voluntary + after[i].forced - before[i].forced) / seconds);
+        bench_sample_set(&switches[i], (double)(voluntary + after[i].forced - before[i].forced) / seconds);
     }
-    return ok &&
-           fleet_report(context, "idle-wakeups", "per s", fleet.len, wakeups, FLEET_SMALL_LEN) &&
+    return ok && fleet_report(context, "idle-wakeups", "per s", fleet.len, wakeups, FLEET_SMALL_LEN) &&
            fleet_report(context, "idle-switches", "per s", fleet.len, switches, FLEET_SMALL_LEN);
 }
 
@@ -406,8 +392,7 @@ bool bench_cluster_idle(bench_context_t *context)
 static bool fleet_detect(fleet_t *fleet, bench_sample_t *ret_sample)
 {
     const uint64_t start = bench_clock_now();
-    if (kill(fleet->workers[2].pid, SIGSTOP) != 0 ||
-        !fleet_order(fleet, BENCH_CLUSTER_DETECT, 0, 2)) {
+    if (kill(fleet->workers[2].pid, SIGSTOP) != 0 || !fleet_order(fleet, BENCH_CLUSTER_DETECT, 0, 2)) {
         return false;
     }
     const uint64_t first = fleet->statuses[0].unreachable_ns;
@@ -416,8 +401,7 @@ static bool fleet_detect(fleet_t *fleet, bench_sample_t *ret_sample)
         bench_complain("a node was unreachable before it was frozen");
         return false;
     }
-    bench_sample_set(ret_sample,
-                     (double)((first > second ? first : second) - start) / (double)BENCH_NS_PER_S);
+    bench_sample_set(ret_sample, (double)((first > second ? first : second) - start) / (double)BENCH_NS_PER_S);
     return true;
 }
 
@@ -440,6 +424,5 @@ bool bench_cluster_detection(bench_context_t *context)
         fleet_kill(&fleets[i]);
     }
     free(fleets);
-    return ok &&
-           fleet_report(context, "detection", "s", FLEET_SMALL_LEN, samples, FLEET_DETECTIONS);
+    return ok && fleet_report(context, "detection", "s", FLEET_SMALL_LEN, samples, FLEET_DETECTIONS);
 }

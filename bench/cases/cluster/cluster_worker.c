@@ -70,27 +70,24 @@ static troupe_err_t member_init(troupe_actor_t *self, void *state, const void *a
     options.no_ack = true;
     troupe_err_t err = troupe_subscribe(self, actor->member->topic, &options);
     return err != TROUPE_OK ? err
-                            : troupe_cluster_subscribe(
-                                  self, TROUPE_MEMBER_EVENT_BIT(TROUPE_MEMBER_EVENT_UNREACHABLE));
+                            : troupe_cluster_subscribe(self, TROUPE_MEMBER_EVENT_BIT(TROUPE_MEMBER_EVENT_UNREACHABLE));
 }
 
 static void member_publish(troupe_actor_t *self, member_actor_t *actor)
 {
     const member_t *member = actor->member;
     const bench_message_t body = {.sequence = actor->published, .client = member->setup.index};
-    bench_must(troupe_publish(self, member->topic, member->node.message, &body, sizeof(body)),
-               "publish");
+    bench_must(troupe_publish(self, member->topic, member->node.message, &body, sizeof(body)), "publish");
     actor->published++;
     if (actor->published < BENCH_CLUSTER_MESSAGES) {
         const bench_order_t more = {.op = BENCH_OP_MORE};
-        bench_must(troupe_timer_once(self, MEMBER_TIMER_KEY, BENCH_CLUSTER_PERIOD_MS,
-                                     member->node.order, &more, sizeof(more)),
-                   "timer");
+        bench_must(
+            troupe_timer_once(self, MEMBER_TIMER_KEY, BENCH_CLUSTER_PERIOD_MS, member->node.order, &more, sizeof(more)),
+            "timer");
     }
 }
 
-static troupe_err_t member_receive(troupe_actor_t *self, void *state,
-                                   const troupe_message_t *message)
+static troupe_err_t member_receive(troupe_actor_t *self, void *state, const troupe_message_t *message)
 {
     member_actor_t *actor = state;
     member_t *member = actor->member;
@@ -146,8 +143,7 @@ static bool member_start(member_t *member, const bench_cluster_order_t *order)
     }
     bench_must(troupe_topic_open(member->node.node, "all", 3, NULL, &member->topic), "topic");
     bench_must(troupe_cluster_event_type(member->node.node, &member->event_type), "event type");
-    return bench_node_spawn(&member->node, &member_behavior, TROUPE_PLACE_DEFAULT, &args,
-                            sizeof(args), &member->actor);
+    return bench_node_spawn(&member->node, &member_behavior, TROUPE_PLACE_DEFAULT, &args, sizeof(args), &member->actor);
 }
 
 static bool member_is_ready(member_t *member)
@@ -210,8 +206,7 @@ static bool member_answer(const member_t *member, int fd, uint32_t tag)
         .unreachable_ns = member_read(&member->unreachable_ns),
     };
     if (member->node.node != NULL) {
-        (void)snprintf(status.address, sizeof(status.address), "%s",
-                       troupe_node_address(member->node.node));
+        (void)snprintf(status.address, sizeof(status.address), "%s", troupe_node_address(member->node.node));
     }
     return bench_worker_send(fd, tag, &status, sizeof(status));
 }
@@ -224,8 +219,7 @@ int bench_cluster_worker(int fd)
     size_t size = 0;
     bool ok = true;
     while (ok && bench_worker_receive_any(fd, &tag, &order, sizeof(order), &size)) {
-        ok = size == sizeof(order) && member_obey(&member, tag, &order) &&
-             member_answer(&member, fd, tag);
+        ok = size == sizeof(order) && member_obey(&member, tag, &order) && member_answer(&member, fd, tag);
     }
     if (!ok) {
         bench_complain("node %u could not carry out order %u", (unsigned)member.setup.index, tag);

@@ -60,21 +60,18 @@ static void receiver_write(troupe_actor_t *self, const receiver_t *receiver)
     char event[BENCH_ENTITY_EVENT_SIZE] = "";
     memcpy(event, &receiver->next, sizeof(receiver->next));
     if (receiver->args.topic != NULL) {
-        bench_must(troupe_entity_publish(self, receiver->args.topic, NULL,
-                                         receiver->args.node->bytes, event, sizeof(event)),
-                   "publish");
+        bench_must(
+            troupe_entity_publish(self, receiver->args.topic, NULL, receiver->args.node->bytes, event, sizeof(event)),
+            "publish");
     }
     if (receiver->args.saves) {
-        bench_must(troupe_entity_save(self, receiver->args.node->bytes, event, sizeof(event)),
-                   "save");
+        bench_must(troupe_entity_save(self, receiver->args.node->bytes, event, sizeof(event)), "save");
     } else {
-        bench_must(troupe_entity_append(self, receiver->args.node->bytes, event, sizeof(event)),
-                   "append");
+        bench_must(troupe_entity_append(self, receiver->args.node->bytes, event, sizeof(event)), "append");
     }
 }
 
-static troupe_err_t receiver_receive(troupe_actor_t *self, void *state,
-                                     const troupe_message_t *message)
+static troupe_err_t receiver_receive(troupe_actor_t *self, void *state, const troupe_message_t *message)
 {
     receiver_t *receiver = state;
     bench_message_t body;
@@ -118,8 +115,7 @@ static troupe_kind_t *receiver_offer(const char *name, uint32_t place, receiver_
     return kind;
 }
 
-troupe_kind_t *bench_entity_offer(bench_node_t *node, const char *name, uint32_t place,
-                                  bool is_durable)
+troupe_kind_t *bench_entity_offer(bench_node_t *node, const char *name, uint32_t place, bool is_durable)
 {
     return receiver_offer(name, place, (receiver_args_t){.node = node, .is_durable = is_durable});
 }
@@ -129,8 +125,7 @@ troupe_kind_t *bench_entity_offer_saving(bench_node_t *node, const char *name, c
     return receiver_offer(name, TROUPE_PLACE_DEFAULT, (receiver_args_t){node, true, true, topic});
 }
 
-bool bench_entity_spawn_actors(bench_node_t *node, uint32_t place, troupe_ref_t *ret_actors,
-                               size_t len)
+bool bench_entity_spawn_actors(bench_node_t *node, uint32_t place, troupe_ref_t *ret_actors, size_t len)
 {
     const receiver_args_t args = {.node = node};
     bool ok = true;
@@ -142,8 +137,7 @@ bool bench_entity_spawn_actors(bench_node_t *node, uint32_t place, troupe_ref_t 
 
 /* ---- the sender ------------------------------------------------------------------------------- */
 
-static troupe_err_t sender_on_reply(troupe_actor_t *self, void *state, const troupe_reply_t *reply,
-                                    void *context);
+static troupe_err_t sender_on_reply(troupe_actor_t *self, void *state, const troupe_reply_t *reply, void *context);
 
 static void sender_send(troupe_actor_t *self, sender_t *sender)
 {
@@ -153,14 +147,12 @@ static void sender_send(troupe_actor_t *self, sender_t *sender)
     const bool wants_reply = load->window > 0 || sender->unsent <= load->len;
     const bench_message_t body = {.sequence = sender->round, .spare = wants_reply};
     if (load->window > 0) {
-        bench_must(troupe_entity_ask(self, to, type, &body, sizeof(body), LOAD_ASK_TIMEOUT_MS,
-                                     sender_on_reply, NULL),
+        bench_must(troupe_entity_ask(self, to, type, &body, sizeof(body), LOAD_ASK_TIMEOUT_MS, sender_on_reply, NULL),
                    "ask");
     } else if (load->kind != NULL) {
         bench_must(troupe_entity_tell(self, to, type, &body, sizeof(body)), "tell");
     } else {
-        bench_must(troupe_tell(self, load->actors[sender->index], type, &body, sizeof(body)),
-                   "tell");
+        bench_must(troupe_tell(self, load->actors[sender->index], type, &body, sizeof(body)), "tell");
     }
     sender->unsent--;
     if (++sender->index == load->len) {
@@ -178,8 +170,7 @@ static void sender_count_answer(troupe_actor_t *self, sender_t *sender, uint64_t
     }
 }
 
-static troupe_err_t sender_on_reply(troupe_actor_t *self, void *state, const troupe_reply_t *reply,
-                                    void *context)
+static troupe_err_t sender_on_reply(troupe_actor_t *self, void *state, const troupe_reply_t *reply, void *context)
 {
     sender_t *sender = state;
     (void)context;
@@ -197,8 +188,7 @@ static troupe_err_t sender_init(troupe_actor_t *self, void *state, const void *a
     return TROUPE_OK;
 }
 
-static troupe_err_t sender_receive(troupe_actor_t *self, void *state,
-                                   const troupe_message_t *message)
+static troupe_err_t sender_receive(troupe_actor_t *self, void *state, const troupe_message_t *message)
 {
     sender_t *sender = state;
     const bench_entity_load_t *load = sender->load;
@@ -236,8 +226,7 @@ static const troupe_behavior_t sender_behavior = {
 bool bench_entity_load_start(bench_entity_load_t *load)
 {
     const sender_t args = {.load = load};
-    return bench_node_spawn(load->node, &sender_behavior, TROUPE_PLACE(0), &args, sizeof(args),
-                            &load->sender);
+    return bench_node_spawn(load->node, &sender_behavior, TROUPE_PLACE(0), &args, sizeof(args), &load->sender);
 }
 
 bool bench_entity_load_run(void *context, uint64_t messages, bench_sample_t *ret_sample)
@@ -248,8 +237,7 @@ bool bench_entity_load_run(void *context, uint64_t messages, bench_sample_t *ret
     const uint64_t start = bench_clock_now();
     bench_tally_t tally;
     if (!bench_node_order_op(load->node, load->sender, BENCH_OP_GO, count) ||
-        !bench_node_collect_within(load->node, BENCH_OP_DONE, 1, BENCH_ENTITY_RUN_TIMEOUT_MS,
-                                   &tally)) {
+        !bench_node_collect_within(load->node, BENCH_OP_DONE, 1, BENCH_ENTITY_RUN_TIMEOUT_MS, &tally)) {
         return false;
     }
     load->total += count;

@@ -29,12 +29,10 @@ typedef struct bench_entity_load {
     troupe_ref_t sender;
 } bench_entity_load_t;
 
-troupe_kind_t *bench_entity_offer(bench_node_t *node, const char *name, uint32_t place,
-                                  bool is_durable);
+troupe_kind_t *bench_entity_offer(bench_node_t *node, const char *name, uint32_t place, bool is_durable);
 /* A durable kind whose receivers save 100 B for each message. With a topic, they also publish them there. */
 troupe_kind_t *bench_entity_offer_saving(bench_node_t *node, const char *name, const char *topic);
-bool bench_entity_spawn_actors(bench_node_t *node, uint32_t place, troupe_ref_t *ret_actors,
-                               size_t len);
+bool bench_entity_spawn_actors(bench_node_t *node, uint32_t place, troupe_ref_t *ret_actors, size_t len);
 
 /* Spawns the sender, on dispatcher 0. */
 bool bench_entity_load_start(bench_entity_load_t *load);

@@ -48,8 +48,7 @@ const char *bench_engine_name(bench_engine_t engine)
 }
 
 /* Runs a program with two arguments, and waits for its end. `ret_line` gets the first line of its output. */
-static bool database_run(char *program, const char *verb, char *folder,
-                         char ret_line[BENCH_ENTITY_URL_SIZE])
+static bool database_run(char *program, const char *verb, char *folder, char ret_line[BENCH_ENTITY_URL_SIZE])
 {
     char word[16];
     char *arguments[] = {program, word, folder, NULL};
@@ -89,14 +88,11 @@ int bench_entity_store_worker(int fd)
     (void)signal(SIGINT, SIG_IGN);
     (void)signal(SIGTERM, SIG_IGN);
     (void)fcntl(fd, F_SETFD, FD_CLOEXEC);
-    (void)snprintf(folder, sizeof(folder), "%s/troupe-bench-XXXXXX",
-                   parent != NULL ? parent : "/var/tmp");
-    if (!bench_worker_receive(fd, DATABASE_TAG, &engine, sizeof(engine)) ||
-        mkdtemp(folder) == NULL) {
+    (void)snprintf(folder, sizeof(folder), "%s/troupe-bench-XXXXXX", parent != NULL ? parent : "/var/tmp");
+    if (!bench_worker_receive(fd, DATABASE_TAG, &engine, sizeof(engine)) || mkdtemp(folder) == NULL) {
         return BENCH_EXIT_FAILED;
     }
-    const bool has_server = engine == BENCH_ENGINE_POSTGRES &&
-                            bench_worker_find_peer(DATABASE_SCRIPT, script) &&
+    const bool has_server = engine == BENCH_ENGINE_POSTGRES && bench_worker_find_peer(DATABASE_SCRIPT, script) &&
                             database_run(script, "start", folder, url);
     if (engine == BENCH_ENGINE_SQLITE) {
         (void)snprintf(url, sizeof(url), "%s/store.db", folder);
@@ -105,19 +101,16 @@ int bench_entity_store_worker(int fd)
         (void)!read(fd, url, 1); /* Returns when the parent closes the socket. */
     }
     const bool is_stopped = !has_server || database_run(script, "stop", folder, url);
-    return is_stopped && database_run(remover, "-rf", folder, url) ? BENCH_EXIT_OK
-                                                                   : BENCH_EXIT_FAILED;
+    return is_stopped && database_run(remover, "-rf", folder, url) ? BENCH_EXIT_OK : BENCH_EXIT_FAILED;
 }
 
 bool bench_database_start(bench_engine_t engine, bench_database_t *ret_database)
 {
     bench_database_t database = {0};
-    if (engine != BENCH_ENGINE_NONE &&
-        (!bench_worker_start(BENCH_ENTITY_STORE_KIND, &database.worker) ||
-         !bench_worker_ask(&database.worker, DATABASE_TAG, &engine, sizeof(engine), database.url,
-                           sizeof(database.url)))) {
-        bench_complain("no %s database could be made; a server needs " DATABASE_SCRIPT
-                       " from the build folder",
+    if (engine != BENCH_ENGINE_NONE && (!bench_worker_start(BENCH_ENTITY_STORE_KIND, &database.worker) ||
+                                        !bench_worker_ask(&database.worker, DATABASE_TAG, &engine, sizeof(engine),
+                                                          database.url, sizeof(database.url)))) {
+        bench_complain("no %s database could be made; a server needs " DATABASE_SCRIPT " from the build folder",
                        bench_engine_name(engine));
         bench_worker_stop(&database.worker);
         return false;
@@ -128,8 +121,7 @@ bool bench_database_start(bench_engine_t engine, bench_database_t *ret_database)
 
 /* ---- the node --------------------------------------------------------------------------------- */
 
-bool bench_entity_node_open(const char *seed, const char *url, uint64_t dispatchers,
-                            bench_node_t *ret_node)
+bool bench_entity_node_open(const char *seed, const char *url, uint64_t dispatchers, bench_node_t *ret_node)
 {
     troupe_node_options_t options = TROUPE_NODE_OPTIONS_INIT;
     options.cluster_name = "bench";
@@ -145,19 +137,17 @@ bool bench_entity_node_open(const char *seed, const char *url, uint64_t dispatch
     return true;
 }
 
-bool bench_entity_node_start(const char *seed, const char *url, uint64_t dispatchers,
-                             bench_worker_t *ret_worker, uint64_t *ret_uid)
+bool bench_entity_node_start(const char *seed, const char *url, uint64_t dispatchers, bench_worker_t *ret_worker,
+                             uint64_t *ret_uid)
 {
     member_setup_t setup = {.dispatchers = dispatchers, .has_links = seed != NULL};
     (void)snprintf(setup.seed, sizeof(setup.seed), "%s", seed != NULL ? seed : "");
     (void)snprintf(setup.url, sizeof(setup.url), "%s", url);
     return bench_worker_start(BENCH_ENTITY_NODE_KIND, ret_worker) &&
-           bench_worker_ask(ret_worker, BENCH_ENTITY_START, &setup, sizeof(setup), ret_uid,
-                            sizeof(*ret_uid));
+           bench_worker_ask(ret_worker, BENCH_ENTITY_START, &setup, sizeof(setup), ret_uid, sizeof(*ret_uid));
 }
 
-bool bench_entity_node_ask(const bench_worker_t *worker, uint32_t tag, uint64_t order,
-                           uint64_t *ret_answer)
+bool bench_entity_node_ask(const bench_worker_t *worker, uint32_t tag, uint64_t order, uint64_t *ret_answer)
 {
     return bench_worker_ask(worker, tag, &order, sizeof(order), ret_answer, sizeof(*ret_answer));
 }
@@ -195,8 +185,7 @@ static bool member_populate(member_t *member, uint64_t len, uint64_t *ret_growth
     bench_sample_t sample = {0};
     member->load.len = len;
     member->load.window = MEMBER_WINDOW;
-    const bool ok = bench_entity_load_start(&member->load) &&
-                    bench_entity_load_run(&member->load, len, &sample);
+    const bool ok = bench_entity_load_start(&member->load) && bench_entity_load_run(&member->load, len, &sample);
     *ret_growth = bench_host_memory(0) - before;
     return ok && sample.lost == 0 && member_info(member).entities == len;
 }
@@ -206,8 +195,7 @@ static bool member_obey(member_t *member, int fd, uint32_t tag, uint64_t order)
     troupe_ref_t actors[BENCH_ENTITY_ACTORS_LEN];
     uint64_t answer = bench_alloc_total().troupe;
     if (tag == BENCH_ENTITY_SPAWN) {
-        return bench_entity_spawn_actors(&member->node, TROUPE_PLACE_DEFAULT, actors,
-                                         BENCH_ENTITY_ACTORS_LEN) &&
+        return bench_entity_spawn_actors(&member->node, TROUPE_PLACE_DEFAULT, actors, BENCH_ENTITY_ACTORS_LEN) &&
                bench_worker_send(fd, tag, actors, sizeof(actors));
     }
     return (tag != BENCH_ENTITY_SETTLE || member_settle(member, order)) &&
@@ -220,13 +208,12 @@ int bench_entity_node_worker(int fd)
     member_t member = {0};
     member_setup_t setup;
     if (!bench_worker_receive(fd, BENCH_ENTITY_START, &setup, sizeof(setup)) ||
-        !bench_entity_node_open(setup.has_links ? setup.seed : NULL, setup.url, setup.dispatchers,
-                                &member.node)) {
+        !bench_entity_node_open(setup.has_links ? setup.seed : NULL, setup.url, setup.dispatchers, &member.node)) {
         return BENCH_EXIT_FAILED;
     }
     member.load.node = &member.node;
-    member.load.kind = bench_entity_offer(&member.node, BENCH_ENTITY_KIND_NAME,
-                                          TROUPE_PLACE_DEFAULT, setup.url[0] != '\0');
+    member.load.kind =
+        bench_entity_offer(&member.node, BENCH_ENTITY_KIND_NAME, TROUPE_PLACE_DEFAULT, setup.url[0] != '\0');
     const uint64_t uid = troupe_node_uid(member.node.node);
     bool ok = bench_worker_send(fd, BENCH_ENTITY_START, &uid, sizeof(uid));
     uint64_t order = 0;

@@ -74,8 +74,8 @@ static void presence_close(presence_t *presence)
     bench_worker_stop(&presence->database.worker);
 }
 
-static bool presence_measure(bench_context_t *context, presence_t *presence, const char *name,
-                             const char *unit, bench_run_fn run)
+static bool presence_measure(bench_context_t *context, presence_t *presence, const char *name, const char *unit,
+                             bench_run_fn run)
 {
     const bench_plan_t plan = {.run = run, .context = presence, .messages_start = 1, .fixed = true};
     bench_row_t *row = bench_report_add(context->report, "presence", name, unit);
@@ -84,8 +84,7 @@ static bool presence_measure(bench_context_t *context, presence_t *presence, con
 
 static int presence_compare(const void *a, const void *b)
 {
-    return (*(const uint64_t *)a > *(const uint64_t *)b) -
-           (*(const uint64_t *)a < *(const uint64_t *)b);
+    return (*(const uint64_t *)a > *(const uint64_t *)b) - (*(const uint64_t *)a < *(const uint64_t *)b);
 }
 
 static void presence_set_median_ms(bench_sample_t *sample, uint64_t *times_ns, size_t len)
@@ -118,8 +117,7 @@ static troupe_inbox_t *presence_watch(const presence_t *presence)
 }
 
 /* Reads until the watcher's view has that many names. Each has one subscriber. */
-static void presence_await_view(const presence_t *presence, troupe_inbox_t *watcher, uint64_t *seen,
-                                uint64_t len)
+static void presence_await_view(const presence_t *presence, troupe_inbox_t *watcher, uint64_t *seen, uint64_t len)
 {
     while (*seen != len) {
         troupe_letter_t *letter = NULL;
@@ -153,8 +151,7 @@ static bool presence_run_lookups(void *context, uint64_t messages, bench_sample_
                        (unsigned long long)(++presence->serial * 7919 % presence->names));
         ret_sample->lost += 1 - presence_list(presence, topic);
     }
-    bench_sample_set(ret_sample, (double)(bench_clock_now() - begin_ns) / PRESENCE_LOOKUPS /
-                                     (double)BENCH_NS_PER_US);
+    bench_sample_set(ret_sample, (double)(bench_clock_now() - begin_ns) / PRESENCE_LOOKUPS / (double)BENCH_NS_PER_US);
     return true;
 }
 
@@ -165,8 +162,7 @@ static bool presence_run_joins(void *context, uint64_t messages, bench_sample_t 
     (void)messages;
     for (uint32_t i = 0; i < PRESENCE_JOINS; i++) {
         bench_clock_sleep_until(bench_clock_now() + 2 * BENCH_NS_PER_MS);
-        const uint64_t begin_ns =
-            bench_presence_ask(&presence->servers[1], BENCH_PRESENCE_COME, presence->names++, 1);
+        const uint64_t begin_ns = bench_presence_ask(&presence->servers[1], BENCH_PRESENCE_COME, presence->names++, 1);
         presence_await_view(presence, presence->watcher, &presence->seen, presence->names);
         times_ns[i] = bench_clock_now() - begin_ns;
     }
@@ -202,12 +198,9 @@ static double presence_longest_ms(presence_t *presence)
         const uint64_t begin_ns = bench_clock_now();
         bench_must(troupe_inbox_subscribe(presence->guest.inbox, topic, NULL), "subscribe");
         const uint64_t subscribed_ns = bench_clock_now();
-        bench_must(troupe_port_publish(presence->port, topic, TROUPE_TYPE_TEXT, "", 0, 1000),
-                   "publish");
-        bench_must(troupe_inbox_receive(presence->guest.inbox, BENCH_COLLECT_TIMEOUT_MS, &letter),
-                   "receive");
-        longest_ns = trp_max(longest_ns,
-                             trp_max(subscribed_ns - begin_ns, bench_clock_now() - subscribed_ns));
+        bench_must(troupe_port_publish(presence->port, topic, TROUPE_TYPE_TEXT, "", 0, 1000), "publish");
+        bench_must(troupe_inbox_receive(presence->guest.inbox, BENCH_COLLECT_TIMEOUT_MS, &letter), "receive");
+        longest_ns = trp_max(longest_ns, trp_max(subscribed_ns - begin_ns, bench_clock_now() - subscribed_ns));
         troupe_letter_free(&letter);
         bench_must(troupe_inbox_unsubscribe(presence->guest.inbox, topic, NULL), "unsubscribe");
         bench_clock_sleep_until(bench_clock_now() + BENCH_NS_PER_MS);
@@ -236,8 +229,7 @@ static bool presence_is_member(const presence_t *presence, uint64_t uid)
 {
     troupe_member_t members[PRESENCE_SERVERS + 1];
     size_t len = 0;
-    bench_must(troupe_cluster_members(presence->guest.node, members, PRESENCE_SERVERS + 1, &len),
-               "list the members");
+    bench_must(troupe_cluster_members(presence->guest.node, members, PRESENCE_SERVERS + 1, &len), "list the members");
     for (size_t i = 0; i < len; i++) {
         if (members[i].uid == uid) {
             return members[i].state < TROUPE_MEMBER_DOWN;
@@ -263,8 +255,7 @@ static void presence_kill(bench_context_t *context, presence_t *presence, uint64
 static bool presence_names(bench_context_t *context)
 {
     presence_t presence = {0};
-    const uint64_t names =
-        context->options->messages > 0 ? context->options->messages : PRESENCE_NAMES;
+    const uint64_t names = context->options->messages > 0 ? context->options->messages : PRESENCE_NAMES;
     const uint64_t each = (names + PRESENCE_SERVERS - 1) / PRESENCE_SERVERS;
     bool ok = presence_open(&presence, BENCH_ENGINE_NONE);
     for (uint32_t i = 0; i < PRESENCE_SERVERS && ok; i++, presence.names += each) {
@@ -295,13 +286,12 @@ static bool presence_run_values(void *context, uint64_t messages, bench_sample_t
         uint64_t seq = 0;
         bench_clock_sleep_until(bench_clock_now() + 20 * BENCH_NS_PER_MS);
         const uint64_t begin_ns = bench_clock_now();
-        bench_must(troupe_producer_publish(presence->producer, TROUPE_TYPE_TEXT, "on", 2,
-                                           BENCH_COLLECT_TIMEOUT_MS, &seq),
-                   "append");
+        bench_must(
+            troupe_producer_publish(presence->producer, TROUPE_TYPE_TEXT, "on", 2, BENCH_COLLECT_TIMEOUT_MS, &seq),
+            "append");
         uint64_t end_ns = bench_presence_obey(&presence->guest, BENCH_PRESENCE_AWAIT, seq, 0);
         for (uint32_t k = 0; k < PRESENCE_SERVERS; k++) {
-            end_ns = trp_max(
-                end_ns, bench_presence_ask(&presence->servers[k], BENCH_PRESENCE_AWAIT, seq, 0));
+            end_ns = trp_max(end_ns, bench_presence_ask(&presence->servers[k], BENCH_PRESENCE_AWAIT, seq, 0));
         }
         times_ns[i] = end_ns - begin_ns;
     }
@@ -315,13 +305,11 @@ static bool presence_follow(bench_context_t *context)
     bool ok = presence_open(&presence, BENCH_ENGINE_SQLITE);
     if (ok) {
         for (uint32_t i = 0; i < PRESENCE_SERVERS; i++) {
-            (void)bench_presence_ask(&presence.servers[i], BENCH_PRESENCE_FOLLOW,
-                                     PRESENCE_FOLLOWERS, 0);
+            (void)bench_presence_ask(&presence.servers[i], BENCH_PRESENCE_FOLLOW, PRESENCE_FOLLOWERS, 0);
         }
         (void)bench_presence_obey(&presence.guest, BENCH_PRESENCE_FOLLOW, PRESENCE_FOLLOWERS, 0);
-        bench_must(
-            troupe_producer_open(presence.guest.node, BENCH_PRESENCE_TOPIC, 0, &presence.producer),
-            "open a producer");
+        bench_must(troupe_producer_open(presence.guest.node, BENCH_PRESENCE_TOPIC, 0, &presence.producer),
+                   "open a producer");
         ok = presence_measure(context, &presence, "follow", "ms", presence_run_values);
     }
     presence_close(&presence);
@@ -329,8 +317,7 @@ static bool presence_follow(bench_context_t *context)
 }
 
 const bench_case_t bench_presence_cases[] = {
-    {"names", "lists and watches of 100,000 present names", presence_names,
-     "list,one-name,join,bystander,killed"},
+    {"names", "lists and watches of 100,000 present names", presence_names, "list,one-name,join,bystander,killed"},
     {"follow", "a new value of a durable topic reaches 100 followers", presence_follow, NULL},
     {NULL, NULL, NULL, NULL},
 };

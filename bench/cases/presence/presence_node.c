@@ -40,8 +40,7 @@ static troupe_err_t presence_on_entry(const troupe_entry_t *entry, void *context
     return TROUPE_OK;
 }
 
-static troupe_err_t presence_receive(troupe_actor_t *self, void *state,
-                                     const troupe_message_t *message)
+static troupe_err_t presence_receive(troupe_actor_t *self, void *state, const troupe_message_t *message)
 {
     troupe_node_t *node = troupe_actor_node(self);
     atomic_fetch_add(&presence_markers, troupe_caught_up_read(node, message, NULL));
@@ -59,18 +58,15 @@ static troupe_err_t presence_session_init(troupe_actor_t *self, void *state, con
 {
     char topic[32];
     (void)state;
-    (void)snprintf(topic, sizeof(topic), "online.%llu",
-                   (unsigned long long)*(const uint64_t *)args);
+    (void)snprintf(topic, sizeof(topic), "online.%llu", (unsigned long long)*(const uint64_t *)args);
     return troupe_topic_subscribe(self, topic, NULL);
 }
 
-static void presence_spawn(bench_node_t *node, const troupe_behavior_t *behavior, uint64_t first,
-                           uint64_t len)
+static void presence_spawn(bench_node_t *node, const troupe_behavior_t *behavior, uint64_t first, uint64_t len)
 {
     for (uint64_t number = first; number < first + len; number++) {
-        bench_must(troupe_node_spawn(
-                       node->node, behavior,
-                       TROUPE_WITH(spawn, .args = &number, .args_size = sizeof(number)), NULL),
+        bench_must(troupe_node_spawn(node->node, behavior,
+                                     TROUPE_WITH(spawn, .args = &number, .args_size = sizeof(number)), NULL),
                    "spawn");
     }
 }
@@ -86,14 +82,10 @@ static void presence_await(const _Atomic uint64_t *counter, uint64_t value)
 
 uint64_t bench_presence_obey(bench_node_t *node, bench_presence_op_t op, uint64_t a, uint64_t b)
 {
-    static const troupe_behavior_t session = {.size = sizeof(session),
-                                              .name = "session",
-                                              .init = presence_session_init,
-                                              .receive = presence_receive};
-    static const troupe_behavior_t follower = {.size = sizeof(follower),
-                                               .name = "follower",
-                                               .init = presence_follower_init,
-                                               .receive = presence_receive};
+    static const troupe_behavior_t session = {
+        .size = sizeof(session), .name = "session", .init = presence_session_init, .receive = presence_receive};
+    static const troupe_behavior_t follower = {
+        .size = sizeof(follower), .name = "follower", .init = presence_follower_init, .receive = presence_receive};
     const uint64_t begin_ns = bench_clock_now();
     if (op == BENCH_PRESENCE_COME) {
         presence_spawn(node, &session, a, b);
@@ -108,8 +100,7 @@ uint64_t bench_presence_obey(bench_node_t *node, bench_presence_op_t op, uint64_
     return op == BENCH_PRESENCE_UID ? troupe_node_uid(node->node) : begin_ns;
 }
 
-uint64_t bench_presence_ask(const bench_worker_t *worker, bench_presence_op_t op, uint64_t a,
-                            uint64_t b)
+uint64_t bench_presence_ask(const bench_worker_t *worker, bench_presence_op_t op, uint64_t a, uint64_t b)
 {
     const uint64_t order[] = {a, b};
     uint64_t answer = 0;

@@ -29,8 +29,7 @@ typedef enum bench_presence_op {
 /* Starts a server. With an empty `seed`, it founds the cluster. `url` may be empty. */
 bool bench_presence_start(const char *seed, const char *url, bench_worker_t *ret_worker,
                           char ret_address[BENCH_PRESENCE_ADDRESS_SIZE]);
-uint64_t bench_presence_ask(const bench_worker_t *worker, bench_presence_op_t op, uint64_t a,
-                            uint64_t b);
+uint64_t bench_presence_ask(const bench_worker_t *worker, bench_presence_op_t op, uint64_t a, uint64_t b);
 /* The same for the node of this process. */
 uint64_t bench_presence_obey(bench_node_t *node, bench_presence_op_t op, uint64_t a, uint64_t b);
 

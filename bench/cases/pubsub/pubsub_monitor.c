@@ -22,8 +22,7 @@
 #include "pubsub_stage.h"
 
 #define WATCHED_CLIENTS 30
-#define WATCHED_AFTERGLOW_NS                                                                       \
-    (5 * BENCH_NS_PER_S) /* A node samples its actors for so long after a view. */
+#define WATCHED_AFTERGLOW_NS (5 * BENCH_NS_PER_S) /* A node samples its actors for so long after a view. */
 #define WATCHED_TICK_NS (BENCH_NS_PER_S / 100)
 #define SCRAPE_ACTORS 1000000u
 #define SCRAPE_BATCH 10000u
@@ -37,13 +36,11 @@ static bool monitor_get(const bench_node_t *node, const char *path)
                                         .sin_addr = {htonl(INADDR_LOOPBACK)}};
     static const char good[] = "HTTP/1.1 200";
     char text[65536];
-    const int size =
-        snprintf(text, sizeof(text), "GET %s HTTP/1.1\r\nHost: localhost\r\n\r\n", path);
+    const int size = snprintf(text, sizeof(text), "GET %s HTTP/1.1\r\nHost: localhost\r\n\r\n", path);
     const int fd = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
-    const bool ok = fd >= 0 && connect(fd, (const void *)&address, sizeof(address)) == 0 &&
-                    write(fd, text, (size_t)size) == size &&
-                    recv(fd, text, strlen(good), MSG_WAITALL) == (ssize_t)strlen(good) &&
-                    memcmp(text, good, strlen(good)) == 0;
+    const bool ok =
+        fd >= 0 && connect(fd, (const void *)&address, sizeof(address)) == 0 && write(fd, text, (size_t)size) == size &&
+        recv(fd, text, strlen(good), MSG_WAITALL) == (ssize_t)strlen(good) && memcmp(text, good, strlen(good)) == 0;
     while (ok && read(fd, text, sizeof(text)) > 0) {
     }
     if (fd >= 0) {
@@ -72,8 +69,7 @@ static void *watched_ask(void *context)
     for (uint64_t next = 0; !watched->is_over && !watched->has_failed;) {
         if (bench_clock_now() >= next) {
             next = bench_clock_now() + BENCH_NS_PER_S;
-            watched->has_failed =
-                !monitor_get(node, "/metrics") || !monitor_get(node, "/cluster.json");
+            watched->has_failed = !monitor_get(node, "/metrics") || !monitor_get(node, "/cluster.json");
             watched->viewed_at = bench_clock_now();
         }
         bench_clock_sleep_until(bench_clock_now() + 10 * WATCHED_TICK_NS);
@@ -101,8 +97,7 @@ static bool watched_run_alone(void *context, uint64_t messages, bench_sample_t *
     watched_t *watched = context;
     bench_sample_t unused = {0};
     bool ok = true;
-    while (ok && watched->viewed_at != 0 &&
-           bench_clock_now() < watched->viewed_at + WATCHED_AFTERGLOW_NS) {
+    while (ok && watched->viewed_at != 0 && bench_clock_now() < watched->viewed_at + WATCHED_AFTERGLOW_NS) {
         ok = bench_stage_run(&watched->stage, messages / 4 + 1, &unused) && unused.lost == 0;
     }
     return ok && bench_stage_run(&watched->stage, messages, ret_sample);
@@ -143,8 +138,7 @@ static troupe_err_t holder_init(troupe_actor_t *self, void *state, const void *a
     return troupe_subscribe(self, holder->topic, NULL);
 }
 
-static troupe_err_t holder_receive(troupe_actor_t *self, void *state,
-                                   const troupe_message_t *message)
+static troupe_err_t holder_receive(troupe_actor_t *self, void *state, const troupe_message_t *message)
 {
     const holder_args_t *holder = state;
     (void)self;
@@ -165,8 +159,7 @@ static bool scrape_fill(bench_node_t *node, _Atomic uint32_t *subscribed)
         holder_args_t args = {.subscribed = subscribed};
         troupe_ref_t holder;
         const int size = snprintf(name, sizeof(name), "topic.%u", made);
-        bench_must(troupe_topic_open(node->node, name, (size_t)size, NULL, &args.topic),
-                   "open a topic");
+        bench_must(troupe_topic_open(node->node, name, (size_t)size, NULL, &args.topic), "open a topic");
         ok = bench_node_spawn(node, &behavior, TROUPE_PLACE_DEFAULT, &args, sizeof(args), &holder);
         const uint64_t deadline = bench_clock_now() + 60 * BENCH_NS_PER_S;
         while (ok && made % SCRAPE_BATCH == 0 && *subscribed < made) {
@@ -196,8 +189,7 @@ bool bench_pubsub_scrape(bench_context_t *context)
     troupe_node_options_t options = TROUPE_NODE_OPTIONS_INIT;
     _Atomic uint32_t subscribed = 0;
     bench_node_t node = {0};
-    const bench_plan_t plan = {
-        .run = scrape_run, .context = &node, .messages_start = 1, .fixed = true};
+    const bench_plan_t plan = {.run = scrape_run, .context = &node, .messages_start = 1, .fixed = true};
     bench_row_t *row = bench_report_add(context->report, "pubsub", "scrape", "ms");
     options.monitor_address = "127.0.0.1:0";
     if (row == NULL) {

@@ -23,23 +23,20 @@ typedef struct traced_side {
 } traced_side_t;
 
 /* Answers when a read ends as the body of an export does. */
-static troupe_err_t collector_receive(troupe_actor_t *self, void *state,
-                                      const troupe_message_t *message)
+static troupe_err_t collector_receive(troupe_actor_t *self, void *state, const troupe_message_t *message)
 {
     static const char answer[] = "HTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n";
     static const char end[] = "]}]}]}";
     const size_t size = sizeof(end) - 1;
     (void)state;
-    return message->size >= size &&
-                   memcmp((const char *)message->body + message->size - size, end, size) == 0
+    return message->size >= size && memcmp((const char *)message->body + message->size - size, end, size) == 0
                ? troupe_session_send(self, answer, sizeof(answer) - 1)
                : TROUPE_OK;
 }
 
 static bool traced_open_collector(troupe_node_t *node, char *url, size_t capacity)
 {
-    static const troupe_behavior_t behavior = {.size = sizeof(behavior),
-                                               .receive = collector_receive};
+    static const troupe_behavior_t behavior = {.size = sizeof(behavior), .receive = collector_receive};
     troupe_listener_options_t options = TROUPE_LISTENER_OPTIONS_INIT;
     troupe_listener_info_t info = {.size = sizeof(info)};
     troupe_ref_t listener;
@@ -63,14 +60,12 @@ static bool traced_open(const bench_context_t *context, const troupe_node_option
 bool bench_rpc_traced(bench_context_t *context)
 {
     char url[TROUPE_CLIENT_ADDRESS_SIZE + sizeof("http://")];
-    const troupe_node_options_t options = {sizeof(options), .trace_endpoint = url,
-                                           .trace_sample_one_in = 100};
+    const troupe_node_options_t options = {sizeof(options), .trace_endpoint = url, .trace_sample_one_in = 100};
     traced_side_t sides[2] = {0};
     bench_payload_t payload;
     bench_contest_t contest = {.messages = context->options->messages};
     bench_match_t match = {.row = bench_report_add(context->report, "rpc", "traced", "calls/s")};
-    bool ok = match.row != NULL && bench_payload_make(0, &payload) &&
-              traced_open(context, NULL, &payload, &sides[0]) &&
+    bool ok = match.row != NULL && bench_payload_make(0, &payload) && traced_open(context, NULL, &payload, &sides[0]) &&
               traced_open_collector(sides[0].node.node, url, sizeof(url)) &&
               traced_open(context, &options, &payload, &sides[1]);
     if (ok) {

@@ -22,10 +22,8 @@ struct runtime_actor : caf::event_based_actor {
     caf::actor parent;
     load_actor_t state;
 
-    runtime_actor(caf::actor_config &config, caf::actor spawner, load_receive_fn receive,
-                  uint32_t index)
-        : caf::event_based_actor(config),
-          parent(std::move(spawner)), state{this, receive, index, 0, 0}
+    runtime_actor(caf::actor_config &config, caf::actor spawner, load_receive_fn receive, uint32_t index)
+        : caf::event_based_actor(config), parent(std::move(spawner)), state{this, receive, index, 0, 0}
     {
     }
 
@@ -41,8 +39,7 @@ struct runtime_actor : caf::event_based_actor {
 
     caf::actor spawn_child(load_receive_fn receive, uint32_t index)
     {
-        return spawn<runtime_actor, caf::lazy_init>(caf::actor_cast<caf::actor>(this), receive,
-                                                    index);
+        return spawn<runtime_actor, caf::lazy_init>(caf::actor_cast<caf::actor>(this), receive, index);
     }
 };
 

@@ -194,16 +194,14 @@ static void banking_start(load_actor_t *root)
     for (uint32_t i = 0; i < BANKING_TRANSFERS; i++) {
         const uint32_t payer = load_scatter(i, BANKING_PAYERS);
         const uint32_t payee = payer + 1 + load_scatter(i + 1, BANKING_ACCOUNTS - payer - 1);
-        runtime_tell(root, payer,
-                     &(load_message_t){.kind = KIND_START, .value = 1, .worker = payee});
+        runtime_tell(root, payer, &(load_message_t){.kind = KIND_START, .value = 1, .worker = payee});
     }
 }
 
 static void banking_receive(load_actor_t *self, const load_message_t *message)
 {
     if (message->kind == KIND_START) {
-        runtime_await(self, message->worker,
-                      &(load_message_t){.kind = KIND_WORK, .value = message->value});
+        runtime_await(self, message->worker, &(load_message_t){.kind = KIND_WORK, .value = message->value});
     } else {
         self->value += message->value;
     }
@@ -224,8 +222,7 @@ static uint32_t queens_count(uint32_t columns, uint32_t rising, uint32_t falling
     uint32_t safe = QUEENS_ROW & ~(columns | rising | falling);
     while (safe != 0) {
         const uint32_t square = safe & -safe;
-        solutions +=
-            queens_count(columns | square, (rising | square) << 1, (falling | square) >> 1);
+        solutions += queens_count(columns | square, (rising | square) << 1, (falling | square) >> 1);
         safe ^= square;
     }
     return solutions;
@@ -241,8 +238,7 @@ static void queens_receive(load_actor_t *self, const load_message_t *job)
         if ((square & (job->board.columns | job->board.rising | job->board.falling)) == 0) {
             const load_message_t next = {.kind = KIND_WORK,
                                          .value = job->value + 1,
-                                         .board = {job->board.columns | square,
-                                                   (job->board.rising | square) << 1,
+                                         .board = {job->board.columns | square, (job->board.rising | square) << 1,
                                                    (job->board.falling | square) >> 1}};
             runtime_tell(self, LOAD_PARENT, &next);
         }
@@ -266,14 +262,12 @@ static void queens_start(load_actor_t *root)
 static const load_t loads[] = {
     {"ring", load_start_first, ring_receive, NULL, RING_WORKERS, 1, RING_HOPS},
     {"counting", load_start_first, counting_receive, NULL, 2, 1, COUNTING_MESSAGES},
-    {"fork-join", fork_start, fork_receive, NULL, FORK_WORKERS, FORK_WORKERS,
-     (FORK_WORKERS * FORK_MESSAGES)},
+    {"fork-join", fork_start, fork_receive, NULL, FORK_WORKERS, FORK_WORKERS, (FORK_WORKERS * FORK_MESSAGES)},
     {"fibonacci", fibonacci_start, fibonacci_receive, NULL, 1, 1, FIBONACCI_NUMBER},
     {"big", load_start_all, big_receive, NULL, BIG_WORKERS, BIG_WORKERS, (BIG_WORKERS * BIG_PINGS)},
-    {"chameneos", load_start_all, chameneos_receive, chameneos_pair, CHAMENEOS_WORKERS,
-     CHAMENEOS_WORKERS, 2 * CHAMENEOS_MEETINGS},
-    {"banking", banking_start, banking_receive, NULL, BANKING_ACCOUNTS, BANKING_TRANSFERS,
-     BANKING_TRANSFERS},
+    {"chameneos", load_start_all, chameneos_receive, chameneos_pair, CHAMENEOS_WORKERS, CHAMENEOS_WORKERS,
+     2 * CHAMENEOS_MEETINGS},
+    {"banking", banking_start, banking_receive, NULL, BANKING_ACCOUNTS, BANKING_TRANSFERS, BANKING_TRANSFERS},
     {"queens", queens_start, queens_receive, queens_deal, QUEENS_WORKERS, 0, QUEENS_SOLUTIONS},
 };
 

@@ -28,16 +28,14 @@ static void quiet_check(troupe_err_t err)
     }
 }
 
-static troupe_err_t quiet_receive(troupe_actor_t *self, void *state,
-                                  const troupe_message_t *message)
+static troupe_err_t quiet_receive(troupe_actor_t *self, void *state, const troupe_message_t *message)
 {
     uint64_t sent_ns;
     (void)self;
     (void)state;
     memcpy(&sent_ns, message->body, sizeof(sent_ns));
     bench_histogram_record(&quiet_waits, bench_clock_now() - sent_ns);
-    atomic_store_explicit(&quiet_has_all, quiet_waits.count == QUIET_MESSAGES,
-                          memory_order_release);
+    atomic_store_explicit(&quiet_has_all, quiet_waits.count == QUIET_MESSAGES, memory_order_release);
     return TROUPE_OK;
 }
 
@@ -61,8 +59,7 @@ static troupe_err_t busy_init(troupe_actor_t *self, void *state, const void *arg
 
 int main(void)
 {
-    static const troupe_behavior_t busy = {
-        .size = sizeof(busy), .init = busy_init, .receive = busy_receive};
+    static const troupe_behavior_t busy = {.size = sizeof(busy), .init = busy_init, .receive = busy_receive};
     static const troupe_behavior_t quiet = {.size = sizeof(quiet), .receive = quiet_receive};
     troupe_node_options_t options = TROUPE_NODE_OPTIONS_INIT;
     troupe_node_t *node;
@@ -78,8 +75,8 @@ int main(void)
     for (uint32_t i = 0; i < QUIET_MESSAGES; i++) {
         peer_sleep(1);
         const uint64_t now_ns = bench_clock_now();
-        quiet_check(troupe_port_tell(port, ref, troupe_ref_none(), TROUPE_TYPE_BYTES, &now_ns,
-                                     sizeof(now_ns), QUIET_WAIT_MS));
+        quiet_check(
+            troupe_port_tell(port, ref, troupe_ref_none(), TROUPE_TYPE_BYTES, &now_ns, sizeof(now_ns), QUIET_WAIT_MS));
     }
     for (uint32_t ms = 0; !atomic_load_explicit(&quiet_has_all, memory_order_acquire); ms++) {
         peer_require(ms < QUIET_WAIT_MS, "messages are lost");

@@ -29,8 +29,7 @@ static troupe_err_t runtime_init(troupe_actor_t *self, void *state, const void *
     return TROUPE_OK;
 }
 
-static troupe_err_t runtime_receive(troupe_actor_t *self, void *state,
-                                    const troupe_message_t *message)
+static troupe_err_t runtime_receive(troupe_actor_t *self, void *state, const troupe_message_t *message)
 {
     load_actor_t *actor = state;
     actor->handle = self;
@@ -43,10 +42,8 @@ static troupe_err_t runtime_receive(troupe_actor_t *self, void *state,
 
 static troupe_ref_t runtime_spawn(load_actor_t *parent, load_receive_fn receive, uint32_t index)
 {
-    static const troupe_behavior_t behavior = {.size = sizeof(behavior),
-                                               .state_size = sizeof(load_actor_t),
-                                               .init = runtime_init,
-                                               .receive = runtime_receive};
+    static const troupe_behavior_t behavior = {
+        .size = sizeof(behavior), .state_size = sizeof(load_actor_t), .init = runtime_init, .receive = runtime_receive};
     const load_actor_t actor = {.receive = receive, .index = index};
     troupe_spawn_options_t options = TROUPE_SPAWN_OPTIONS_INIT;
     troupe_ref_t ref;
@@ -71,8 +68,8 @@ void runtime_open(void)
 
 void runtime_spawn_root(load_receive_fn receive, const load_message_t *first)
 {
-    runtime_check(troupe_port_tell(runtime_port, runtime_spawn(NULL, receive, 0), troupe_ref_none(),
-                                   TROUPE_TYPE_BYTES, first, sizeof(*first), RUNTIME_WAIT_MS));
+    runtime_check(troupe_port_tell(runtime_port, runtime_spawn(NULL, receive, 0), troupe_ref_none(), TROUPE_TYPE_BYTES,
+                                   first, sizeof(*first), RUNTIME_WAIT_MS));
 }
 
 void runtime_spawn_worker(load_actor_t *self, load_receive_fn receive, uint32_t index)
@@ -82,8 +79,7 @@ void runtime_spawn_worker(load_actor_t *self, load_receive_fn receive, uint32_t 
 
 void runtime_spawn_child(load_actor_t *self, load_receive_fn receive, const load_message_t *first)
 {
-    runtime_check(troupe_tell(self->handle, runtime_spawn(self, receive, 0), TROUPE_TYPE_BYTES,
-                              first, sizeof(*first)));
+    runtime_check(troupe_tell(self->handle, runtime_spawn(self, receive, 0), TROUPE_TYPE_BYTES, first, sizeof(*first)));
 }
 
 void runtime_tell(load_actor_t *self, uint32_t to, const load_message_t *message)
@@ -92,8 +88,7 @@ void runtime_tell(load_actor_t *self, uint32_t to, const load_message_t *message
     runtime_check(troupe_tell(self->handle, ref, TROUPE_TYPE_BYTES, message, sizeof(*message)));
 }
 
-static troupe_err_t runtime_resume(troupe_actor_t *self, void *state, const troupe_reply_t *reply,
-                                   void *context)
+static troupe_err_t runtime_resume(troupe_actor_t *self, void *state, const troupe_reply_t *reply, void *context)
 {
     load_actor_t *actor = state;
     (void)context;
@@ -106,8 +101,8 @@ static troupe_err_t runtime_resume(troupe_actor_t *self, void *state, const trou
 
 void runtime_await(load_actor_t *self, uint32_t to, const load_message_t *message)
 {
-    runtime_check(troupe_ask(self->handle, runtime_workers[to], runtime_request, message,
-                             sizeof(*message), RUNTIME_WAIT_MS, runtime_resume, NULL));
+    runtime_check(troupe_ask(self->handle, runtime_workers[to], runtime_request, message, sizeof(*message),
+                             RUNTIME_WAIT_MS, runtime_resume, NULL));
     runtime_check(troupe_hold(self->handle, RUNTIME_WAIT_MS));
 }
 

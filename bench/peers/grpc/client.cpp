@@ -23,16 +23,14 @@ using Stub = load::Counter::Stub;
 struct Pings {
     using Message = load::Nothing;
     static constexpr auto call =
-        static_cast<grpc::Status (Stub::*)(grpc::ClientContext *, const Message &, Message *)>(
-            &Stub::Ping2);
+        static_cast<grpc::Status (Stub::*)(grpc::ClientContext *, const Message &, Message *)>(&Stub::Ping2);
     static constexpr auto begin = &Stub::AsyncPing2;
     static constexpr auto stream = &Stub::Ping1;
 };
 struct Takes {
     using Message = load::Batch;
     static constexpr auto call =
-        static_cast<grpc::Status (Stub::*)(grpc::ClientContext *, const Message &, Message *)>(
-            &Stub::Take2);
+        static_cast<grpc::Status (Stub::*)(grpc::ClientContext *, const Message &, Message *)>(&Stub::Take2);
     static constexpr auto begin = &Stub::AsyncTake2;
     static constexpr auto stream = &Stub::Take1;
 };
@@ -78,8 +76,7 @@ template <class Message> struct Pending { // gRPC wants a new context for each c
     std::unique_ptr<grpc::ClientAsyncResponseReader<Message>> reader;
 };
 
-template <class Methods>
-void call_in_window(Share *share, const typename Methods::Message &request, uint32_t window)
+template <class Methods> void call_in_window(Share *share, const typename Methods::Message &request, uint32_t window)
 {
     using Call = Pending<typename Methods::Message>;
     grpc::CompletionQueue queue;
@@ -141,8 +138,8 @@ std::unique_ptr<Stub> connect(uint64_t port)
 {
     grpc::ChannelArguments arguments;
     arguments.SetInt(GRPC_ARG_USE_LOCAL_SUBCHANNEL_POOL, 1);
-    return load::Counter::NewStub(grpc::CreateCustomChannel(
-        "127.0.0.1:" + std::to_string(port), grpc::InsecureChannelCredentials(), arguments));
+    return load::Counter::NewStub(
+        grpc::CreateCustomChannel("127.0.0.1:" + std::to_string(port), grpc::InsecureChannelCredentials(), arguments));
 }
 
 bench_peer_answer_t run(std::vector<Share> *shares, const bench_peer_order_t *order)
@@ -157,8 +154,7 @@ bench_peer_answer_t run(std::vector<Share> *shares, const bench_peer_order_t *or
         Share *share = &(*shares)[i];
         share->calls = order->calls / order->threads + (i < order->calls % order->threads ? 1 : 0);
         share->lost = 0;
-        threads.emplace_back(order->entries > 0 ? run_share<Takes> : run_share<Pings>, share,
-                             order);
+        threads.emplace_back(order->entries > 0 ? run_share<Takes> : run_share<Pings>, share, order);
     }
     for (uint32_t i = 0; i < order->threads; i++) {
         const Share &share = (*shares)[i];

@@ -22,8 +22,7 @@ using Service = load::Counter::WithAsyncMethod_Ping2<load::Counter::WithAsyncMet
 
 constexpr int calls_ready = 512; // Of each method and queue: as many as may come at once.
 
-template <class Request>
-grpc::Status count_all(grpc::ServerReader<Request> *reader, load::Tally *tally)
+template <class Request> grpc::Status count_all(grpc::ServerReader<Request> *reader, load::Tally *tally)
 {
     Request request;
     uint64_t count = 0;
@@ -61,12 +60,10 @@ class Call
 template <class Message> class Echo final : public Call
 {
   public:
-    using Ask = void (Service::*)(grpc::ServerContext *, Message *,
-                                  grpc::ServerAsyncResponseWriter<Message> *,
+    using Ask = void (Service::*)(grpc::ServerContext *, Message *, grpc::ServerAsyncResponseWriter<Message> *,
                                   grpc::CompletionQueue *, grpc::ServerCompletionQueue *, void *);
 
-    Echo(Counter *service, grpc::ServerCompletionQueue *queue, Ask ask)
-        : service_(service), queue_(queue), ask_(ask)
+    Echo(Counter *service, grpc::ServerCompletionQueue *queue, Ask ask) : service_(service), queue_(queue), ask_(ask)
     {
         begin();
     }
@@ -92,8 +89,7 @@ template <class Message> class Echo final : public Call
     {
         is_answered_ = false;
         state_ = std::make_unique<State>();
-        (service_->*ask_)(&state_->context, &state_->message, &state_->writer, queue_, queue_,
-                          this);
+        (service_->*ask_)(&state_->context, &state_->message, &state_->writer, queue_, queue_, this);
     }
 
     Counter *service_;
@@ -109,10 +105,8 @@ void serve_queue(Counter *service, grpc::ServerCompletionQueue *queue)
     void *tag = nullptr;
     bool is_good = false;
     for (int i = 0; i < calls_ready; i++) {
-        calls.push_back(
-            std::make_unique<Echo<load::Nothing>>(service, queue, &Service::RequestPing2));
-        calls.push_back(
-            std::make_unique<Echo<load::Batch>>(service, queue, &Service::RequestTake2));
+        calls.push_back(std::make_unique<Echo<load::Nothing>>(service, queue, &Service::RequestPing2));
+        calls.push_back(std::make_unique<Echo<load::Batch>>(service, queue, &Service::RequestTake2));
     }
     while (queue->Next(&tag, &is_good)) {
         if (is_good) {

@@ -21,14 +21,11 @@ static troupe_err_t cart_restore(troupe_actor_t *self, void *state, const troupe
 
 static troupe_err_t cart_setup(troupe_node_t *node, troupe_config_t *config, void *user)
 {
-    static const troupe_behavior_t cart = {
-        .size = sizeof(cart), .name = "cart", .receive = cart_receive};
+    static const troupe_behavior_t cart = {.size = sizeof(cart), .name = "cart", .receive = cart_receive};
     (void)config;
     (void)user;
-    return troupe_kind_offer(node,
-                             TROUPE_WITH(kind, .name = "cart", .behavior = &cart,
-                                         .restore = cart_restore, .is_durable = true),
-                             NULL);
+    return troupe_kind_offer(
+        node, TROUPE_WITH(kind, .name = "cart", .behavior = &cart, .restore = cart_restore, .is_durable = true), NULL);
 }
 
 int main(int argc, char **argv)

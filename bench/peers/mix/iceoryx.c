@@ -24,8 +24,7 @@ static iox_pub_t transport_publishers[TRANSPORT_TOPICS_MAX];
 static void transport_join(uint32_t process)
 {
     char name[MIX_ADDRESS_SIZE];
-    peer_require(mix_options.topics <= TRANSPORT_TOPICS_MAX && mix_options.publishers == 1 &&
-                     mix_options.headers == 0,
+    peer_require(mix_options.topics <= TRANSPORT_TOPICS_MAX && mix_options.publishers == 1 && mix_options.headers == 0,
                  "the system has no such load");
     (void)snprintf(name, sizeof(name), TRANSPORT_RUNTIME, process);
     iox_set_loglevel(Iceoryx_LogLevel_Error);
@@ -66,8 +65,8 @@ void mix_transport_subscribe(uint32_t process)
             char name[MIX_NAME_SIZE];
             mix_topic_name(i, '.', name);
             iox_sub_t subscriber = iox_sub_init(&storage[i], "troupe", "mix", name, &options);
-            peer_require(iox_ws_attach_subscriber_state(set, subscriber, SubscriberState_HAS_DATA,
-                                                        i, NULL) == WaitSetResult_SUCCESS,
+            peer_require(iox_ws_attach_subscriber_state(set, subscriber, SubscriberState_HAS_DATA, i, NULL) ==
+                             WaitSetResult_SUCCESS,
                          "subscribing");
         }
     }
@@ -92,8 +91,7 @@ void mix_transport_publish(const mix_head_t *message)
 {
     iox_pub_t publisher = transport_publishers[message->topic];
     void *chunk;
-    peer_require(iox_pub_loan_chunk(publisher, &chunk, message->size) == AllocationResult_SUCCESS,
-                 "loaning a chunk");
+    peer_require(iox_pub_loan_chunk(publisher, &chunk, message->size) == AllocationResult_SUCCESS, "loaning a chunk");
     iox_pub_publish_chunk(publisher, memcpy(chunk, message, message->size));
 }
 

@@ -40,7 +40,7 @@
 /* Counters have one writer each. They pass no other memory, so they are relaxed. */
 typedef struct mix_source {
     alignas(128) _Atomic uint64_t expected; /* Deliveries. */
-    atomic_bool has_ended; /* Its release publishes the last value of `expected`. */
+    atomic_bool has_ended;                  /* Its release publishes the last value of `expected`. */
     _Atomic uint64_t refused;
     mix_head_t *message;
     uint32_t rate;
@@ -67,13 +67,8 @@ typedef struct mix_shared {
     mix_sink_t sinks[MIX_PROCESSES_MAX * MIX_CLIENTS_MAX];
 } mix_shared_t;
 
-mix_options_t mix_options = {.time_ms = 1000,
-                             .size = 32,
-                             .topics = 1,
-                             .publishers = 1,
-                             .processes = 1,
-                             .subscribers = 1,
-                             .burst = 256};
+mix_options_t mix_options = {
+    .time_ms = 1000, .size = 32, .topics = 1, .publishers = 1, .processes = 1, .subscribers = 1, .burst = 256};
 
 static mix_shared_t *mix_shared;
 static mix_sink_t *mix_own_sinks;
@@ -105,8 +100,8 @@ void mix_topic_name(uint32_t topic, char separator, char ret_name[MIX_NAME_SIZE]
         (void)snprintf(ret_name, MIX_NAME_SIZE, "s%u", topic);
         return;
     }
-    (void)snprintf(ret_name, MIX_NAME_SIZE, "market%czone%u%citem%04u", separator, topic % 7,
-                   separator, topic % MIX_TOPICS_MAX);
+    (void)snprintf(ret_name, MIX_NAME_SIZE, "market%czone%u%citem%04u", separator, topic % 7, separator,
+                   topic % MIX_TOPICS_MAX);
 }
 
 bool mix_topic_has_group(uint32_t topic)
@@ -116,8 +111,7 @@ bool mix_topic_has_group(uint32_t topic)
 
 bool mix_topic_is_for(uint32_t topic, uint32_t process)
 {
-    return !mix_topic_has_group(topic) ||
-           topic / MIX_GROUP_EVERY % mix_options.processes == process;
+    return !mix_topic_has_group(topic) || topic / MIX_GROUP_EVERY % mix_options.processes == process;
 }
 
 bool mix_stream_has_requests(uint32_t stream)
@@ -185,9 +179,8 @@ static void mix_schedule_draw(void)
         }
         mix_schedule[i].topic = topic;
         mix_schedule[i].deliveries = mix_topic_deliveries(topic);
-        mix_schedule[i].size = mix_options.size != 0
-                                   ? mix_options.size
-                                   : (uint32_t)(50 * pow(2000.0 / 50, mix_random(&seed)));
+        mix_schedule[i].size =
+            mix_options.size != 0 ? mix_options.size : (uint32_t)(50 * pow(2000.0 / 50, mix_random(&seed)));
     }
 }
 
@@ -206,34 +199,29 @@ void mix_sink_read(const mix_head_t *head, size_t offset, const void *fragment, 
         const size_t rest = (is_head ? sizeof(*head) : MIX_PAGE_SIZE) - at;
         const size_t step = rest < size - done ? rest : size - done;
         const uint8_t *expected = is_head ? (const uint8_t *)head : mix_filler;
-        peer_require(memcmp((const uint8_t *)fragment + done, expected + at, step) == 0,
-                     "a body is damaged");
+        peer_require(memcmp((const uint8_t *)fragment + done, expected + at, step) == 0, "a body is damaged");
         done += step;
     }
 }
 
 void mix_sink_count(uint32_t sink, const mix_head_t *head, size_t size)
 {
-    peer_require(head->size == size && head->topic < mix_options.topics &&
-                     head->source < mix_options.publishers,
+    peer_require(head->size == size && head->topic < mix_options.topics && head->source < mix_options.publishers,
                  "a message is damaged");
     if (head->is_probe) {
-        atomic_fetch_add_explicit(&mix_shared->probes[head->sequence / MIX_PATTERNS], 1,
-                                  memory_order_relaxed);
+        atomic_fetch_add_explicit(&mix_shared->probes[head->sequence / MIX_PATTERNS], 1, memory_order_relaxed);
         return;
     }
     mix_sink_t *own = &mix_own_sinks[MIX_HAS_STREAMS ? head->source : sink];
     uint64_t *last = &own->sequences[head->source * mix_options.topics + head->topic];
     /* A member of a group can take over older messages from a slow member. */
-    peer_require(head->sequence > *last ||
-                     (head->sequence != *last && mix_topic_has_group(head->topic)),
+    peer_require(head->sequence > *last || (head->sequence != *last && mix_topic_has_group(head->topic)),
                  "a message is repeated or out of order");
     *last = head->sequence;
     if (head->sent_ns != 0 && atomic_load_explicit(&mix_shared->is_warm, memory_order_relaxed)) {
         bench_histogram_record(&own->latencies, bench_clock_now() - head->sent_ns);
     }
-    peer_compute(MIX_HAS_STREAMS && head->source != 0 ? mix_options.other_work_ns
-                                                      : mix_options.work_ns);
+    peer_compute(MIX_HAS_STREAMS && head->source != 0 ? mix_options.other_work_ns : mix_options.work_ns);
     mix_add(&own->received, 1);
 }
 
@@ -345,8 +333,7 @@ static void *mix_source_run(void *first)
             }
         }
         while (mix_options.backlog != 0 &&
-               (mix_options.backlog < MIX_BACKLOG_CHECK_EVERY ||
-                message->sequence % MIX_BACKLOG_CHECK_EVERY == 0) &&
+               (mix_options.backlog < MIX_BACKLOG_CHECK_EVERY || message->sequence % MIX_BACKLOG_CHECK_EVERY == 0) &&
                mix_outstanding() > mix_options.backlog) {
             peer_sleep(1);
         }
@@ -498,8 +485,7 @@ static void mix_prepare(void)
     }
     peer_require(MIX_HAS_STREAMS || mix_options.count == 0, "only a stream has a count");
     mix_sources_len = mix_measured_len = mix_options.publishers;
-    mix_sinks_len =
-        mix_options.subscribers * (mix_options.processes != 0 ? mix_options.processes : 1);
+    mix_sinks_len = mix_options.subscribers * (mix_options.processes != 0 ? mix_options.processes : 1);
     mix_shared = mix_map(sizeof(*mix_shared), MAP_SHARED);
     mix_own_sinks = mix_shared->sinks;
     for (uint32_t i = 0; i < mix_sinks_len; i++) {
@@ -509,8 +495,7 @@ static void mix_prepare(void)
     for (uint32_t i = 0; i < mix_options.publishers; i++) {
         mix_head_t *message = mix_map(MIX_BODY_SIZE_MAX, MAP_PRIVATE);
         memset(message, MIX_FILLER, mix_options.size != 0 ? mix_options.size : MIX_PAGE_SIZE);
-        *message = (mix_head_t){.sequence = i * MIX_SCHEDULE_LEN / mix_options.publishers,
-                                .source = (uint8_t)i};
+        *message = (mix_head_t){.sequence = i * MIX_SCHEDULE_LEN / mix_options.publishers, .source = (uint8_t)i};
         mix_shared->sources[i].message = message;
         mix_shared->sources[i].rate = mix_options.rate;
     }
@@ -557,11 +542,9 @@ static uint64_t mix_mallocs(void)
 {
     uint64_t total = 0;
     for (uint32_t i = 0; MIX_HAS_STREAMS && i <= mix_options.processes; i++) {
-        const uint32_t before =
-            atomic_load_explicit(&mix_shared->answers_len, memory_order_relaxed);
+        const uint32_t before = atomic_load_explicit(&mix_shared->answers_len, memory_order_relaxed);
         (void)sem_post(&mix_shared->asked[i]);
-        for (uint32_t ms = 0;
-             atomic_load_explicit(&mix_shared->answers_len, memory_order_acquire) == before; ms++) {
+        for (uint32_t ms = 0; atomic_load_explicit(&mix_shared->answers_len, memory_order_acquire) == before; ms++) {
             mix_wait(ms, "counting calls of malloc");
         }
         total += mix_shared->mallocs;
@@ -585,8 +568,7 @@ static pid_t mix_process_start(uint32_t process)
         atomic_store_explicit(&mix_shared->ready_len, process + 1, memory_order_relaxed);
         mix_process_serve(process);
     }
-    for (uint32_t ms = 0;
-         atomic_load_explicit(&mix_shared->ready_len, memory_order_relaxed) <= process; ms++) {
+    for (uint32_t ms = 0; atomic_load_explicit(&mix_shared->ready_len, memory_order_relaxed) <= process; ms++) {
         mix_wait(ms, "getting ready");
     }
     return pid;
@@ -595,8 +577,7 @@ static pid_t mix_process_start(uint32_t process)
 /* It wakes rarely, so that it disturbs no latency. */
 static void mix_wait_for_count(void)
 {
-    for (uint32_t ms = 0;
-         !atomic_load_explicit(&mix_shared->sources[0].has_ended, memory_order_acquire);
+    for (uint32_t ms = 0; !atomic_load_explicit(&mix_shared->sources[0].has_ended, memory_order_acquire);
          ms += MIX_COUNT_CHECK_MS) {
         peer_require(ms < MIX_COUNT_PATIENCE_MS && waitpid(-1, NULL, WNOHANG) == 0, "sending");
         peer_sleep(MIX_COUNT_CHECK_MS);
@@ -609,8 +590,7 @@ static int64_t mix_drain(void)
     /* With a count, stream 0 has ended, and its last messages must still meet the load of stream 1. */
     atomic_store_explicit(&mix_shared->should_stop, mix_options.count == 0, memory_order_relaxed);
     for (uint32_t i = 0; i < mix_measured_len; i++) {
-        for (uint32_t ms = 0;
-             !atomic_load_explicit(&mix_shared->sources[i].has_ended, memory_order_acquire); ms++) {
+        for (uint32_t ms = 0; !atomic_load_explicit(&mix_shared->sources[i].has_ended, memory_order_acquire); ms++) {
             mix_wait(ms, "stopping the publishers");
         }
     }
@@ -663,8 +643,7 @@ static void mix_print_latencies(void)
     for (uint32_t i = 0; i < mix_sinks_len; i++) {
         bench_histogram_merge(&all, &mix_shared->sinks[i].latencies);
     }
-    (void)printf(",\"p50-us\":%.3f,\"p99-us\":%.3f",
-                 (double)bench_histogram_quantile(&all, 0.5) / BENCH_NS_PER_US,
+    (void)printf(",\"p50-us\":%.3f,\"p99-us\":%.3f", (double)bench_histogram_quantile(&all, 0.5) / BENCH_NS_PER_US,
                  (double)bench_histogram_quantile(&all, 0.99) / BENCH_NS_PER_US);
 }
 
@@ -712,10 +691,9 @@ int main(int argc, char **argv)
     mix_transport_clean_up();
     (void)printf("{\"msg/s\":%.0f,\"lost\":%" PRId64, len / seconds, lost);
     if (MIX_HAS_STREAMS) {
-        (void)printf(
-            ",\"other-msg/s\":%.0f,\"mallocs/msg\":%g,\"growth-MiB\":%.3f,\"refused\":%" PRIu64,
-            other_len / seconds, mallocs / fmax(len, 1), growth_mib,
-            mix_read(&mix_shared->sources[0].refused));
+        (void)printf(",\"other-msg/s\":%.0f,\"mallocs/msg\":%g,\"growth-MiB\":%.3f,\"refused\":%" PRIu64,
+                     other_len / seconds, mallocs / fmax(len, 1), growth_mib,
+                     mix_read(&mix_shared->sources[0].refused));
     }
     if (mix_options.rate != 0) {
         mix_print_latencies();

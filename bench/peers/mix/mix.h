@@ -53,7 +53,7 @@ typedef struct mix_options {
     uint32_t size;                     /* 0: from 50 to 2,000 bytes, with a uniform logarithm. */
     uint32_t topics;                   /* Their popularity follows Zipf's law. */
     uint32_t headers;                  /* 1: each message has two headers. */
-    uint32_t groups; /* 1: a message of every tenth topic goes to only one sink. */
+    uint32_t groups;                   /* 1: a message of every tenth topic goes to only one sink. */
     uint32_t publishers;
     uint32_t processes; /* Those with sinks. 0: the sinks are in Troupe's publishing node. */
     uint32_t work_ns;   /* A sink's time for each message. */
@@ -62,8 +62,7 @@ typedef struct mix_options {
     uint32_t rate;      /* If not 0, a thread publishes so many a second, and they are timed. */
     uint32_t read_all;  /* 1: a sink compares every byte of a body, and not only the head. */
     uint32_t shared;    /* 1: Troupe and Zenoh pass bodies in shared memory. */
-    uint32_t
-        keys; /* 1: encrypt. Zenoh and NATS use the working directory's ca.pem, cert.pem and key.pem. */
+    uint32_t keys;      /* 1: encrypt. Zenoh and NATS use the working directory's ca.pem, cert.pem and key.pem. */
     /* For streams. `size`, `rate` and `work_ns` describe stream 0. */
     uint32_t count;      /* If not 0, stream 0 sends so many after the warm-up, and the run ends. */
     uint32_t from_due;   /* 1: latency counts from when a message was due, not from the call. */
@@ -74,8 +73,7 @@ typedef struct mix_options {
     uint32_t other_work_ns;
     uint32_t at_once;     /* 1: NATS sends each message at once, instead of collecting for 1 ms. */
     uint32_t short_queue; /* 1: ZeroMQ's high-water mark is 32, not 1,000. */
-    uint32_t
-        low_latency; /* 1: Zenoh is in its low-latency mode, and a request and its reply are two publishes. */
+    uint32_t low_latency; /* 1: Zenoh is in its low-latency mode, and a request and its reply are two publishes. */
     /* Only Troupe knows the rest. */
     uint32_t direct;      /* 1: `link.direct`. */
     uint32_t subscribers; /* In each process. */
@@ -83,10 +81,10 @@ typedef struct mix_options {
     uint32_t burst;       /* An actor's publishes in one receive. */
     uint32_t dispatchers;
     /* For Troupe's streams. */
-    uint32_t relay_out; /* 1: a flood comes from a plain thread, through the publishing actor. */
-    uint32_t relay_in;  /* 1: the subscriber forwards to an actor on the other dispatcher. */
-    uint32_t priority;  /* 1: stream 0 is a priority topic. */
-    uint32_t echo; /* 1: the subscribing actor tells each message back, which starts the next. */
+    uint32_t relay_out;   /* 1: a flood comes from a plain thread, through the publishing actor. */
+    uint32_t relay_in;    /* 1: the subscriber forwards to an actor on the other dispatcher. */
+    uint32_t priority;    /* 1: stream 0 is a priority topic. */
+    uint32_t echo;        /* 1: the subscribing actor tells each message back, which starts the next. */
     uint32_t many_topics; /* 1: the messages go to MIX_TURNS topics in turn. */
 } mix_options_t;
 

@@ -26,8 +26,7 @@ void mix_transport_connect(void)
     (void)snprintf(url, sizeof(url), "nats://127.0.0.1:%u", mix_options.ports[0]);
     transport_check(natsOptions_Create(&options));
     transport_check(natsOptions_SetURL(options, url));
-    transport_check(natsOptions_UseGlobalMessageDelivery(options, !MIX_HAS_STREAMS ||
-                                                                      mix_options.patterns != 0));
+    transport_check(natsOptions_UseGlobalMessageDelivery(options, !MIX_HAS_STREAMS || mix_options.patterns != 0));
     transport_check(natsOptions_SetAllowReconnect(options, !MIX_HAS_STREAMS));
     transport_check(natsOptions_SetSendAsap(options, mix_options.at_once != 0));
     if (mix_options.keys != 0) {
@@ -42,8 +41,7 @@ void mix_transport_connect(void)
     }
 }
 
-static void transport_take(natsConnection *connection, natsSubscription *subscription,
-                           natsMsg *message, void *context)
+static void transport_take(natsConnection *connection, natsSubscription *subscription, natsMsg *message, void *context)
 {
     const char *tenant;
     (void)connection;
@@ -63,19 +61,17 @@ void mix_transport_subscribe(uint32_t process)
     mix_transport_connect();
     for (uint32_t i = 0; i < mix_options.topics; i++) {
         if (mix_topic_has_group(i)) {
-            transport_check(natsConnection_QueueSubscribe(&subscription, transport_connection,
-                                                          transport_names[i], MIX_GROUP,
-                                                          transport_take, NULL));
+            transport_check(natsConnection_QueueSubscribe(&subscription, transport_connection, transport_names[i],
+                                                          MIX_GROUP, transport_take, NULL));
         } else {
-            transport_check(natsConnection_Subscribe(&subscription, transport_connection,
-                                                     transport_names[i], transport_take, NULL));
+            transport_check(natsConnection_Subscribe(&subscription, transport_connection, transport_names[i],
+                                                     transport_take, NULL));
         }
     }
     for (uint32_t i = 0; mix_options.patterns != 0 && i < MIX_PATTERNS; i++) {
         char pattern[MIX_ADDRESS_SIZE];
         (void)mix_pattern(i, pattern);
-        transport_check(natsConnection_Subscribe(&subscription, transport_connection, pattern,
-                                                 transport_take, NULL));
+        transport_check(natsConnection_Subscribe(&subscription, transport_connection, pattern, transport_take, NULL));
     }
     transport_check(natsConnection_Flush(transport_connection));
 }
@@ -88,8 +84,7 @@ static void stream_publish(const mix_head_t *message)
         (void)mix_new_name(message->sequence, name);
         subject = name;
     }
-    if (natsConnection_Publish(transport_connection, subject, message, (int)message->size) !=
-        NATS_OK) {
+    if (natsConnection_Publish(transport_connection, subject, message, (int)message->size) != NATS_OK) {
         mix_source_refuse(message->source);
     }
 }
@@ -101,8 +96,8 @@ void mix_transport_publish(const mix_head_t *message)
         stream_publish(message);
         return;
     }
-    transport_check(natsMsg_Create(&copy, transport_names[message->topic], NULL,
-                                   (const char *)message, (int)message->size));
+    transport_check(
+        natsMsg_Create(&copy, transport_names[message->topic], NULL, (const char *)message, (int)message->size));
     if (mix_options.headers != 0) {
         transport_check(natsMsgHeader_Set(copy, MIX_TRACE_NAME, MIX_TRACE_VALUE));
         transport_check(natsMsgHeader_Set(copy, MIX_TENANT_NAME, MIX_TENANT_VALUE));

@@ -74,23 +74,21 @@ static void transport_start_node(bool is_first)
     transport_check(troupe_node_wait_up(transport_node, TRANSPORT_WAIT_MS));
     for (uint32_t i = 0; mix_options.many_topics != 0 && i < MIX_TURNS; i++) {
         const char name[] = {'m', (char)('a' + i)};
-        transport_check(
-            troupe_topic_open(transport_node, name, sizeof(name), NULL, &transport_turns[i]));
+        transport_check(troupe_topic_open(transport_node, name, sizeof(name), NULL, &transport_turns[i]));
     }
     for (uint32_t i = 0; i < mix_options.topics; i++) {
         troupe_topic_options_t topic = TROUPE_TOPIC_OPTIONS_INIT;
         char *name = transport_names[i];
         topic.priority = i == 0 && mix_options.priority != 0;
         mix_topic_name(i, '.', name);
-        transport_check(troupe_topic_open(transport_node, name, strlen(name),
-                                          MIX_HAS_STREAMS ? &topic : NULL, &transport_topics[i]));
+        transport_check(troupe_topic_open(transport_node, name, strlen(name), MIX_HAS_STREAMS ? &topic : NULL,
+                                          &transport_topics[i]));
     }
 }
 
 /* An actor's state is the index of its source or sink. Within one node, the default placement would depend on the
  * number of ports, so `place` puts each source on the dispatcher after that of the sink with the same index. */
-static troupe_ref_t transport_spawn(const troupe_behavior_t *behavior, uint32_t index,
-                                    uint32_t place)
+static troupe_ref_t transport_spawn(const troupe_behavior_t *behavior, uint32_t index, uint32_t place)
 {
     troupe_spawn_options_t options = TROUPE_SPAWN_OPTIONS_INIT;
     troupe_ref_t ref;
@@ -117,8 +115,8 @@ static troupe_err_t transport_actor_init(troupe_actor_t *self, void *state, cons
 static bool server_take(const troupe_letter_t *letter, void *inbox)
 {
     const troupe_message_t *request = troupe_letter_message(letter);
-    transport_check(troupe_inbox_reply(inbox, request->sender, request->type, request->body,
-                                       request->size, TRANSPORT_WAIT_MS));
+    transport_check(
+        troupe_inbox_reply(inbox, request->sender, request->type, request->body, request->size, TRANSPORT_WAIT_MS));
     return true;
 }
 
@@ -132,9 +130,8 @@ static void client_request(troupe_inbox_t *inbox)
 {
     const mix_head_t *request = mix_source_next(0);
     while (request != NULL) {
-        const troupe_err_t err =
-            troupe_port_request(transport_ports[0], inbox, TRANSPORT_SERVICE, NULL, transport_type,
-                                request, request->size, TRANSPORT_WAIT_MS);
+        const troupe_err_t err = troupe_port_request(transport_ports[0], inbox, TRANSPORT_SERVICE, NULL, transport_type,
+                                                     request, request->size, TRANSPORT_WAIT_MS);
         if (err != TROUPE_EFULL) {
             transport_check(err);
             return;
@@ -172,8 +169,7 @@ static troupe_err_t server_init(troupe_actor_t *self, void *state, const void *a
     return troupe_topic_subscribe(self, TRANSPORT_SERVICE, NULL);
 }
 
-static troupe_err_t server_receive(troupe_actor_t *self, void *state,
-                                   const troupe_message_t *request)
+static troupe_err_t server_receive(troupe_actor_t *self, void *state, const troupe_message_t *request)
 {
     (void)state;
     if (troupe_ref_is_ask(request->sender)) {
@@ -183,8 +179,7 @@ static troupe_err_t server_receive(troupe_actor_t *self, void *state,
 }
 
 /* Also makes the first requests, without a reply. */
-static troupe_err_t client_on_reply(troupe_actor_t *self, void *state, const troupe_reply_t *reply,
-                                    void *context)
+static troupe_err_t client_on_reply(troupe_actor_t *self, void *state, const troupe_reply_t *reply, void *context)
 {
     (void)state;
     (void)context;
@@ -194,8 +189,8 @@ static troupe_err_t client_on_reply(troupe_actor_t *self, void *state, const tro
     }
     const mix_head_t *request = mix_source_next(0);
     if (request != NULL) {
-        transport_check(troupe_request(self, TRANSPORT_SERVICE, NULL, transport_type, request,
-                                       request->size, TRANSPORT_WAIT_MS, client_on_reply, NULL));
+        transport_check(troupe_request(self, TRANSPORT_SERVICE, NULL, transport_type, request, request->size,
+                                       TRANSPORT_WAIT_MS, client_on_reply, NULL));
     }
     return TROUPE_OK;
 }
@@ -232,8 +227,7 @@ static troupe_err_t subscriber_init(troupe_actor_t *self, void *state, const voi
     return TROUPE_OK;
 }
 
-static troupe_err_t subscriber_receive(troupe_actor_t *self, void *state,
-                                       const troupe_message_t *message)
+static troupe_err_t subscriber_receive(troupe_actor_t *self, void *state, const troupe_message_t *message)
 {
     troupe_text_t tenant;
     peer_require(mix_options.headers == 0 || troupe_message_header(self, MIX_TENANT_NAME, &tenant),
@@ -265,12 +259,9 @@ static void *subscriber_run(void *slot)
 
 static void subscriber_start(uint32_t sink)
 {
-    static const troupe_behavior_t behavior = {.size = sizeof(behavior),
-                                               .state_size = sizeof(sink),
-                                               .init = subscriber_init,
-                                               .receive = subscriber_receive};
-    static const troupe_behavior_t server = {
-        .size = sizeof(server), .init = server_init, .receive = server_receive};
+    static const troupe_behavior_t behavior = {
+        .size = sizeof(behavior), .state_size = sizeof(sink), .init = subscriber_init, .receive = subscriber_receive};
+    static const troupe_behavior_t server = {.size = sizeof(server), .init = server_init, .receive = server_receive};
     troupe_inbox_t **slot = &transport_inboxes[sink];
     if (mix_options.actors != 0) {
         (void)transport_spawn(mix_options.requests != 0 ? &server : &behavior, sink, sink);
@@ -374,9 +365,8 @@ static troupe_err_t stream_publish(troupe_actor_t *self, const mix_head_t *messa
         const size_t size = mix_new_name(message->sequence, name);
         return troupe_publish_name(self, name, size, type, message, message->size);
     }
-    const troupe_topic_t topic = mix_options.many_topics != 0
-                                     ? transport_turns[message->sequence % MIX_TURNS]
-                                     : transport_topics[message->source];
+    const troupe_topic_t topic = mix_options.many_topics != 0 ? transport_turns[message->sequence % MIX_TURNS]
+                                                              : transport_topics[message->source];
     return troupe_publish(self, topic, type, message, message->size);
 }
 
@@ -386,8 +376,7 @@ static troupe_err_t publisher_init(troupe_actor_t *self, void *state, const void
     return troupe_tell(self, troupe_self(self), TROUPE_TYPE_TEXT, "", 0);
 }
 
-static troupe_err_t publisher_receive(troupe_actor_t *self, void *state,
-                                      const troupe_message_t *message)
+static troupe_err_t publisher_receive(troupe_actor_t *self, void *state, const troupe_message_t *message)
 {
     (void)message;
     for (uint32_t i = 0, size = 0; i < mix_options.burst && size < TRANSPORT_BURST_SIZE_MAX; i++) {
@@ -404,17 +393,14 @@ static troupe_err_t publisher_receive(troupe_actor_t *self, void *state,
         }
         const troupe_publish_options_t *options = publisher_options(next->topic);
         const troupe_topic_t topic = transport_topics[next->topic];
-        transport_check(
-            options != NULL
-                ? troupe_publish_with(self, topic, options, transport_type, next, next->size)
-                : troupe_publish(self, topic, transport_type, next, next->size));
+        transport_check(options != NULL ? troupe_publish_with(self, topic, options, transport_type, next, next->size)
+                                        : troupe_publish(self, topic, transport_type, next, next->size));
     }
     return troupe_tell(self, troupe_self(self), TROUPE_TYPE_TEXT, "", 0);
 }
 
 /* A text starts the flood. Any other message comes from a plain thread, and is published. */
-static troupe_err_t stream_publisher_receive(troupe_actor_t *self, void *state,
-                                             const troupe_message_t *message)
+static troupe_err_t stream_publisher_receive(troupe_actor_t *self, void *state, const troupe_message_t *message)
 {
     const mix_head_t *head = message->body;
     if (message->type.id == TROUPE_TYPE_TEXT.id) {
@@ -433,8 +419,7 @@ static troupe_err_t stream_publisher_receive(troupe_actor_t *self, void *state,
 }
 
 /* A text starts the round trips, and each echo starts the next one. */
-static troupe_err_t stream_pinger_receive(troupe_actor_t *self, void *state,
-                                          const troupe_message_t *message)
+static troupe_err_t stream_pinger_receive(troupe_actor_t *self, void *state, const troupe_message_t *message)
 {
     const mix_head_t *head = message->body;
     if (message->type.id != TROUPE_TYPE_TEXT.id) {
@@ -461,16 +446,15 @@ static void stream_connect(uint32_t stream)
                                              .state_size = sizeof(stream),
                                              .init = transport_actor_init,
                                              .receive = stream_pinger_receive};
-    transport_stream_actors[stream] =
-        transport_spawn(mix_options.echo != 0 ? &pinger : &publisher, stream, stream);
+    transport_stream_actors[stream] = transport_spawn(mix_options.echo != 0 ? &pinger : &publisher, stream, stream);
     transport_check(troupe_port_open(transport_node, &transport_ports[stream]));
     transport_check(troupe_inbox_open(transport_node, NULL, &transport_inboxes[stream]));
 }
 
 static troupe_err_t stream_tell(uint32_t stream, troupe_type_t type, const void *body, size_t size)
 {
-    return troupe_port_tell(transport_ports[stream], transport_stream_actors[stream],
-                            troupe_ref_none(), type, body, size, TRANSPORT_WAIT_MS);
+    return troupe_port_tell(transport_ports[stream], transport_stream_actors[stream], troupe_ref_none(), type, body,
+                            size, TRANSPORT_WAIT_MS);
 }
 
 /* For a plain thread. */
@@ -481,12 +465,10 @@ static troupe_err_t stream_send(const mix_head_t *message)
     if (mix_stream_has_requests(stream)) {
         troupe_letter_t *reply = NULL;
         size_t len = 1;
-        const troupe_err_t err =
-            troupe_inbox_request(transport_inboxes[stream], transport_names[stream], NULL, type,
-                                 message, message->size, TRANSPORT_WAIT_MS, &reply, &len);
+        const troupe_err_t err = troupe_inbox_request(transport_inboxes[stream], transport_names[stream], NULL, type,
+                                                      message, message->size, TRANSPORT_WAIT_MS, &reply, &len);
         if (err == TROUPE_OK) {
-            mix_sink_take(0, troupe_letter_message(reply)->body,
-                          troupe_letter_message(reply)->size);
+            mix_sink_take(0, troupe_letter_message(reply)->body, troupe_letter_message(reply)->size);
             troupe_letter_free(&reply);
         }
         return err;
@@ -494,8 +476,8 @@ static troupe_err_t stream_send(const mix_head_t *message)
     if (mix_options.actors != 0) {
         return stream_tell(stream, type, message, message->size);
     }
-    return troupe_port_publish(transport_ports[stream], transport_names[stream], type, message,
-                               message->size, TRANSPORT_WAIT_MS);
+    return troupe_port_publish(transport_ports[stream], transport_names[stream], type, message, message->size,
+                               TRANSPORT_WAIT_MS);
 }
 
 static bool stream_start(uint32_t stream)
@@ -511,10 +493,8 @@ static bool stream_start(uint32_t stream)
 void mix_transport_connect(void)
 {
     static const troupe_header_t headers[] = {
-        {{MIX_TRACE_NAME, sizeof(MIX_TRACE_NAME) - 1},
-         {MIX_TRACE_VALUE, sizeof(MIX_TRACE_VALUE) - 1}},
-        {{MIX_TENANT_NAME, sizeof(MIX_TENANT_NAME) - 1},
-         {MIX_TENANT_VALUE, sizeof(MIX_TENANT_VALUE) - 1}},
+        {{MIX_TRACE_NAME, sizeof(MIX_TRACE_NAME) - 1}, {MIX_TRACE_VALUE, sizeof(MIX_TRACE_VALUE) - 1}},
+        {{MIX_TENANT_NAME, sizeof(MIX_TENANT_NAME) - 1}, {MIX_TENANT_VALUE, sizeof(MIX_TENANT_VALUE) - 1}},
     };
     if (mix_options.processes == 0) {
         mix_transport_subscribe(0);
@@ -544,20 +524,16 @@ void mix_transport_publish(const mix_head_t *message)
         }
         return;
     }
-    transport_check(troupe_port_publish_with(transport_ports[message->source],
-                                             transport_topics[message->topic],
-                                             publisher_options(message->topic), transport_type,
-                                             message, message->size, TRANSPORT_WAIT_MS));
+    transport_check(troupe_port_publish_with(transport_ports[message->source], transport_topics[message->topic],
+                                             publisher_options(message->topic), transport_type, message, message->size,
+                                             TRANSPORT_WAIT_MS));
 }
 
 bool mix_transport_start(uint32_t source)
 {
-    static const troupe_behavior_t behavior = {.size = sizeof(behavior),
-                                               .state_size = sizeof(source),
-                                               .init = publisher_init,
-                                               .receive = publisher_receive};
-    static const troupe_behavior_t client = {
-        .size = sizeof(client), .init = client_init, .receive = server_receive};
+    static const troupe_behavior_t behavior = {
+        .size = sizeof(behavior), .state_size = sizeof(source), .init = publisher_init, .receive = publisher_receive};
+    static const troupe_behavior_t client = {.size = sizeof(client), .init = client_init, .receive = server_receive};
     if (MIX_HAS_STREAMS) {
         return stream_start(source);
     }

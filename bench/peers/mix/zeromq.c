@@ -62,8 +62,7 @@ static void transport_attach(int (*attach)(void *, const char *), void *socket, 
 
 static void *transport_open(void)
 {
-    transport_prefix_size =
-        MIX_HAS_STREAMS ? 0 : MIX_NAME_SIZE + mix_options.headers * strlen(MIX_HEADERS);
+    transport_prefix_size = MIX_HAS_STREAMS ? 0 : MIX_NAME_SIZE + mix_options.headers * strlen(MIX_HEADERS);
     for (uint32_t i = 0; i < mix_options.topics; i++) {
         mix_topic_name(i, '.', transport_names[i]);
     }
@@ -90,8 +89,7 @@ static void stream_subscribe(void)
 {
     void *context = transport_open();
     for (uint32_t i = 0; i < MIX_STREAMS; i++) {
-        transport_sockets[i] =
-            zmq_socket(context, transport_has_requests(i) ? ZMQ_DEALER : ZMQ_SUB);
+        transport_sockets[i] = zmq_socket(context, transport_has_requests(i) ? ZMQ_DEALER : ZMQ_SUB);
         if (!transport_has_requests(i)) {
             transport_check(zmq_setsockopt(transport_sockets[i], ZMQ_SUBSCRIBE, "", 0));
         }
@@ -110,8 +108,7 @@ void mix_transport_subscribe(uint32_t process)
     transport_set(socket, ZMQ_SNDHWM, 0); /* Subscriptions beyond the mark would be dropped. */
     for (uint32_t i = 0; mix_options.requests == 0 && i < mix_options.topics; i++) {
         if (mix_topic_is_for(i, process)) {
-            transport_check(
-                zmq_setsockopt(socket, ZMQ_SUBSCRIBE, transport_names[i], MIX_NAME_SIZE));
+            transport_check(zmq_setsockopt(socket, ZMQ_SUBSCRIBE, transport_names[i], MIX_NAME_SIZE));
         }
     }
     transport_sockets[0] = socket;

@@ -63,8 +63,7 @@ static int dial(const char *subject)
 {
     const struct sockaddr_in address = {AF_INET, htons(port), {htonl(INADDR_LOOPBACK)}, {0}};
     const int fd = socket(AF_INET, SOCK_STREAM, 0);
-    must(fd >= 0 && connect(fd, (const struct sockaddr *)&address, sizeof(address)) == 0,
-         "connect");
+    must(fd >= 0 && connect(fd, (const struct sockaddr *)&address, sizeof(address)) == 0, "connect");
     setsockopt(fd, IPPROTO_TCP, TCP_NODELAY, &(int){1}, sizeof(int));
     dprintf(fd,
             "CONNECT "
@@ -127,8 +126,8 @@ static double fan(long len, long count)
         fds[len].events = sent < count && sent - done < IN_FLIGHT_MAX ? POLLOUT : 0;
         must(poll(fds, (nfds_t)len + 1, -1) > 0, "poll");
         if (fds[len].revents != 0) {
-            const ssize_t size = send(fds[len].fd, output + written % batch_size,
-                                      batch_size - written % batch_size, MSG_DONTWAIT);
+            const ssize_t size =
+                send(fds[len].fd, output + written % batch_size, batch_size - written % batch_size, MSG_DONTWAIT);
             written += size > 0 ? (size_t)size : 0;
         }
         done = count;
@@ -225,8 +224,7 @@ static double connect_all(long subjects, long count)
 
 int main(int argc, char **argv)
 {
-    must(argc == 6 && clock_getcpuclockid((pid_t)strtol(argv[1], NULL, 10), &server_clock) == 0,
-         "use these arguments");
+    must(argc == 6 && clock_getcpuclockid((pid_t)strtol(argv[1], NULL, 10), &server_clock) == 0, "use these arguments");
     const long width = strtol(argv[4], NULL, 10);
     const long count = strtol(argv[5], NULL, 10);
     port = (uint16_t)strtol(argv[2], NULL, 10);

@@ -41,8 +41,7 @@ static void pull_fill(jsCtx *js, long count)
 int main(int argc, char **argv)
 {
     char url[64];
-    jsOptions options = {.Wait = PULL_TIMEOUT_MS,
-                         .PublishAsync = {.MaxPending = 1000, .StallWait = PULL_TIMEOUT_MS}};
+    jsOptions options = {.Wait = PULL_TIMEOUT_MS, .PublishAsync = {.MaxPending = 1000, .StallWait = PULL_TIMEOUT_MS}};
     natsConnection *connection = NULL;
     natsSubscription *consumer = NULL;
     jsConsumerInfo *info = NULL;
@@ -62,15 +61,13 @@ int main(int argc, char **argv)
         natsMsgList list;
         pull_check(natsSubscription_Fetch(&list, consumer, batch, PULL_TIMEOUT_MS, NULL));
         for (int i = 0; i < list.Count; i++) {
-            pull_check(--left > 0 ? natsMsg_Ack(list.Msgs[i], NULL)
-                                  : natsMsg_AckSync(list.Msgs[i], NULL, NULL));
+            pull_check(--left > 0 ? natsMsg_Ack(list.Msgs[i], NULL) : natsMsg_AckSync(list.Msgs[i], NULL, NULL));
         }
         natsMsgList_Destroy(&list);
     }
     printf("%.0f\n", (double)count * 1e9 / (double)(nats_NowInNanoSeconds() - start_ns));
     pull_check(js_GetConsumerInfo(&info, js, "bench", "worker", NULL, NULL));
-    pull_check(fflush(stdout) == 0 && info->AckFloor.Stream == (uint64_t)count ? NATS_OK
-                                                                               : NATS_ERR);
+    pull_check(fflush(stdout) == 0 && info->AckFloor.Stream == (uint64_t)count ? NATS_OK : NATS_ERR);
     _Exit(EXIT_SUCCESS); /* The client's threads still run. */
 }
 #endif

@@ -50,7 +50,7 @@ typedef struct cores_pair {
     troupe_topic_t topics[CORES_TOPICS];
     _Atomic uint32_t subscribed; /* Topics. The publisher starts after acquiring the last. */
     alignas(128) uint64_t body[CORES_BODY_SIZE_MAX / sizeof(uint64_t)];
-    atomic_bool has_ended; /* Its release publishes body[0], which is then the number sent. */
+    atomic_bool has_ended;                  /* Its release publishes body[0], which is then the number sent. */
     alignas(128) _Atomic uint64_t received; /* One writer, and it passes no other memory. */
 } cores_pair_t;
 
@@ -98,8 +98,7 @@ static void *slow_publish(void *port)
         char name[CORES_NAME_SIZE];
         (void)snprintf(name, sizeof(name), "slow.topic%u", i % SLOW_TOPICS);
         atomic_fetch_add_explicit(&slow_backlog, 1, memory_order_relaxed);
-        cores_check(
-            troupe_port_publish(port, name, TROUPE_TYPE_BYTES, body, sizeof(body), CORES_WAIT_MS));
+        cores_check(troupe_port_publish(port, name, TROUPE_TYPE_BYTES, body, sizeof(body), CORES_WAIT_MS));
     }
     return NULL;
 }
@@ -113,8 +112,7 @@ static void slow_start(void)
     cores_check(troupe_port_open(cores_node, &port));
     peer_thread_start(slow_subscribe, inbox);
     peer_thread_start(slow_publish, port);
-    for (uint32_t ms = 0;
-         atomic_load_explicit(&slow_backlog, memory_order_relaxed) < SLOW_BACKLOG_MIN; ms++) {
+    for (uint32_t ms = 0; atomic_load_explicit(&slow_backlog, memory_order_relaxed) < SLOW_BACKLOG_MIN; ms++) {
         cores_wait(ms, "making the slow subscriber fall behind");
     }
 }
@@ -131,8 +129,7 @@ static troupe_err_t subscriber_init(troupe_actor_t *self, void *state, const voi
     return TROUPE_OK;
 }
 
-static troupe_err_t subscriber_receive(troupe_actor_t *self, void *state,
-                                       const troupe_message_t *message)
+static troupe_err_t subscriber_receive(troupe_actor_t *self, void *state, const troupe_message_t *message)
 {
     cores_pair_t *pair = *(cores_pair_t **)state;
     const uint64_t received = atomic_load_explicit(&pair->received, memory_order_relaxed);
@@ -141,8 +138,7 @@ static troupe_err_t subscriber_receive(troupe_actor_t *self, void *state,
         atomic_fetch_add_explicit(&pair->subscribed, 1, memory_order_release);
         return TROUPE_OK;
     }
-    peer_require(message->size == cores_load->size &&
-                     memcmp(message->body, &received, sizeof(received)) == 0,
+    peer_require(message->size == cores_load->size && memcmp(message->body, &received, sizeof(received)) == 0,
                  "a message is lost, damaged or out of order");
     atomic_store_explicit(&pair->received, received + 1, memory_order_relaxed);
     return TROUPE_OK;
@@ -163,17 +159,15 @@ static troupe_err_t publisher_init(troupe_actor_t *self, void *state, const void
     return troupe_tell(self, troupe_self(self), TROUPE_TYPE_TEXT, "", 0);
 }
 
-static troupe_err_t publisher_receive(troupe_actor_t *self, void *state,
-                                      const troupe_message_t *message)
+static troupe_err_t publisher_receive(troupe_actor_t *self, void *state, const troupe_message_t *message)
 {
     cores_pair_t *pair = *(cores_pair_t **)state;
     (void)message;
     for (uint32_t i = 0; i < CORES_BURST_LEN; i++, pair->body[0]++) {
-        cores_check(troupe_publish(self, pair->topics[pair->body[0] % CORES_TOPICS],
-                                   TROUPE_TYPE_BYTES, pair->body, cores_load->size));
+        cores_check(troupe_publish(self, pair->topics[pair->body[0] % CORES_TOPICS], TROUPE_TYPE_BYTES, pair->body,
+                                   cores_load->size));
     }
-    return publisher_goes_on(pair) ? troupe_tell(self, troupe_self(self), TROUPE_TYPE_TEXT, "", 0)
-                                   : TROUPE_OK;
+    return publisher_goes_on(pair) ? troupe_tell(self, troupe_self(self), TROUPE_TYPE_TEXT, "", 0) : TROUPE_OK;
 }
 
 static void *publisher_run(void *argument)
@@ -184,11 +178,11 @@ static void *publisher_run(void *argument)
     for (; publisher_goes_on(pair); pair->body[0]++) {
         const size_t topic = pair->body[0] % CORES_TOPICS;
         if (cores_load->source == SOURCE_NAMES) {
-            cores_check(troupe_port_publish(port, pair->names[topic], TROUPE_TYPE_BYTES, pair->body,
-                                            cores_load->size, CORES_WAIT_MS));
+            cores_check(troupe_port_publish(port, pair->names[topic], TROUPE_TYPE_BYTES, pair->body, cores_load->size,
+                                            CORES_WAIT_MS));
         } else {
-            cores_check(troupe_port_publish_with(port, pair->topics[topic], NULL, TROUPE_TYPE_BYTES,
-                                                 pair->body, cores_load->size, CORES_WAIT_MS));
+            cores_check(troupe_port_publish_with(port, pair->topics[topic], NULL, TROUPE_TYPE_BYTES, pair->body,
+                                                 cores_load->size, CORES_WAIT_MS));
         }
     }
     return NULL;
@@ -210,19 +204,15 @@ static void cores_pair_start(uint32_t index)
                                                  .state_size = sizeof(void *),
                                                  .init = subscriber_init,
                                                  .receive = subscriber_receive};
-    static const troupe_behavior_t publisher = {.size = sizeof(publisher),
-                                                .state_size = sizeof(void *),
-                                                .init = publisher_init,
-                                                .receive = publisher_receive};
+    static const troupe_behavior_t publisher = {
+        .size = sizeof(publisher), .state_size = sizeof(void *), .init = publisher_init, .receive = publisher_receive};
     cores_pair_t *pair = &cores_pairs[index];
     for (uint32_t i = 0; i < CORES_TOPICS; i++) {
         (void)snprintf(pair->names[i], CORES_NAME_SIZE, "pair%u.topic%u", index, i);
-        cores_check(troupe_topic_open(cores_node, pair->names[i], strlen(pair->names[i]), NULL,
-                                      &pair->topics[i]));
+        cores_check(troupe_topic_open(cores_node, pair->names[i], strlen(pair->names[i]), NULL, &pair->topics[i]));
     }
     cores_spawn(&subscriber, index);
-    for (uint32_t ms = 0;
-         atomic_load_explicit(&pair->subscribed, memory_order_acquire) < CORES_TOPICS; ms++) {
+    for (uint32_t ms = 0; atomic_load_explicit(&pair->subscribed, memory_order_acquire) < CORES_TOPICS; ms++) {
         cores_wait(ms, "subscribing");
     }
     if (cores_load->source == SOURCE_ACTOR) {
@@ -284,8 +274,7 @@ int main(int argc, char **argv)
     const uint64_t began_ns = bench_clock_now();
     const uint64_t before = cores_received();
     peer_sleep(CORES_TIME_MS);
-    const double rate =
-        (double)(cores_received() - before) * 1e9 / (double)(bench_clock_now() - began_ns);
+    const double rate = (double)(cores_received() - before) * 1e9 / (double)(bench_clock_now() - began_ns);
     (void)printf("{\"msg/s\":%.0f,\"lost\":%" PRIu64 "}\n", rate, cores_drain());
     (void)fflush(stdout);
     _exit(0); /* The slow subscriber still has its backlog. */

@@ -25,8 +25,7 @@ typedef enum load_way { WAY_PUBLISH, WAY_TELL, WAY_ASK } load_way_t;
 
 typedef struct load {
     const char *name;
-    load_way_t
-        way; /* Publishers flood the other dispatcher. The rest wait for replies, all on one. */
+    load_way_t way; /* Publishers flood the other dispatcher. The rest wait for replies, all on one. */
     uint32_t servers;
     uint32_t clients;
     uint32_t window; /* A client's requests in flight. */
@@ -68,28 +67,22 @@ static troupe_err_t server_init(troupe_actor_t *self, void *state, const void *a
     return load->way == WAY_PUBLISH ? troupe_subscribe(self, pair->topic, &options) : TROUPE_OK;
 }
 
-static troupe_err_t server_receive(troupe_actor_t *self, void *state,
-                                   const troupe_message_t *message)
+static troupe_err_t server_receive(troupe_actor_t *self, void *state, const troupe_message_t *message)
 {
     _Atomic uint64_t *len = &load_served[((const load_pair_t *)state)->dispatcher].len;
-    atomic_store_explicit(len, atomic_load_explicit(len, memory_order_relaxed) + 1,
-                          memory_order_relaxed);
-    return load->way == WAY_PUBLISH
-               ? TROUPE_OK
-               : troupe_reply(self, message->type, message->body, message->size);
+    atomic_store_explicit(len, atomic_load_explicit(len, memory_order_relaxed) + 1, memory_order_relaxed);
+    return load->way == WAY_PUBLISH ? TROUPE_OK : troupe_reply(self, message->type, message->body, message->size);
 }
 
-static troupe_err_t client_ask(troupe_actor_t *self, void *state, const troupe_reply_t *reply,
-                               void *context)
+static troupe_err_t client_ask(troupe_actor_t *self, void *state, const troupe_reply_t *reply, void *context)
 {
     (void)context;
     load_check(reply != NULL ? reply->error : TROUPE_OK);
-    return troupe_ask(self, ((const load_pair_t *)state)->server, TROUPE_TYPE_BYTES, load_body,
-                      sizeof(load_body), LOAD_ASK_MS, client_ask, NULL);
+    return troupe_ask(self, ((const load_pair_t *)state)->server, TROUPE_TYPE_BYTES, load_body, sizeof(load_body),
+                      LOAD_ASK_MS, client_ask, NULL);
 }
 
-static troupe_err_t client_receive(troupe_actor_t *self, void *state,
-                                   const troupe_message_t *message)
+static troupe_err_t client_receive(troupe_actor_t *self, void *state, const troupe_message_t *message)
 {
     const load_pair_t *pair = state;
     (void)message;
@@ -97,8 +90,7 @@ static troupe_err_t client_receive(troupe_actor_t *self, void *state,
         return troupe_tell(self, pair->server, TROUPE_TYPE_BYTES, load_body, sizeof(load_body));
     }
     for (uint32_t i = 0; i < LOAD_BURST_LEN; i++) {
-        load_check(
-            troupe_publish(self, pair->topic, TROUPE_TYPE_BYTES, load_body, sizeof(load_body)));
+        load_check(troupe_publish(self, pair->topic, TROUPE_TYPE_BYTES, load_body, sizeof(load_body)));
     }
     return troupe_tell(self, troupe_self(self), TROUPE_TYPE_TEXT, "", 0);
 }
@@ -109,8 +101,7 @@ static troupe_err_t client_init(troupe_actor_t *self, void *state, const void *a
     for (uint32_t i = 1; i < load->window; i++) {
         load_check(client_receive(self, state, NULL));
     }
-    return load->way == WAY_ASK ? client_ask(self, state, NULL, NULL)
-                                : client_receive(self, state, NULL);
+    return load->way == WAY_ASK ? client_ask(self, state, NULL, NULL) : client_receive(self, state, NULL);
 }
 
 static const troupe_behavior_t server_behavior = {.size = sizeof(troupe_behavior_t),
@@ -132,8 +123,7 @@ static troupe_err_t parent_init(troupe_actor_t *self, void *state, const void *a
         const char name[] = {'t', (char)('a' + i % 26)};
         load_pair_t pair = {.dispatcher = i % 2 * across};
         troupe_ref_t client;
-        load_check(
-            troupe_topic_open(troupe_actor_node(self), name, sizeof(name), NULL, &pair.topic));
+        load_check(troupe_topic_open(troupe_actor_node(self), name, sizeof(name), NULL, &pair.topic));
         options.args = &pair;
         options.args_size = sizeof(pair);
         options.place = TROUPE_PLACE(pair.dispatcher);
@@ -153,8 +143,7 @@ static uint64_t load_count(void)
 
 int main(int argc, char **argv)
 {
-    static const troupe_behavior_t parent = {
-        .size = sizeof(parent), .init = parent_init, .receive = server_receive};
+    static const troupe_behavior_t parent = {.size = sizeof(parent), .init = parent_init, .receive = server_receive};
     troupe_node_options_t options = TROUPE_NODE_OPTIONS_INIT;
     troupe_spawn_options_t spawn = TROUPE_SPAWN_OPTIONS_INIT;
     troupe_node_t *node = NULL;
@@ -176,8 +165,7 @@ int main(int argc, char **argv)
     const uint64_t mallocs = bench_alloc_total().troupe;
     bench_clock_sleep_until(began_ns + BENCH_NS_PER_S);
     const double len = (double)(load_count() - before);
-    (void)printf("{\"msg/s\":%.0f,\"mallocs/msg\":%g}\n",
-                 len * 1e9 / (double)(bench_clock_now() - began_ns),
+    (void)printf("{\"msg/s\":%.0f,\"mallocs/msg\":%g}\n", len * 1e9 / (double)(bench_clock_now() - began_ns),
                  (double)(bench_alloc_total().troupe - mallocs) / (len + 1));
     (void)fflush(stdout);
     _exit(0); /* The actors still run. */

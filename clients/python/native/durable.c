@@ -22,8 +22,7 @@ PyObject *py_producer_open(PyObject *node, PyObject *args)
     if (self == NULL) {
         return NULL;
     }
-    return py_handle_end(self, troupe_producer_open(self->node->node, topic, 0, &self->producer),
-                         topic);
+    return py_handle_end(self, troupe_producer_open(self->node->node, topic, 0, &self->producer), topic);
 }
 
 #define DURABLE_CONSUMERS_MAX 256u
@@ -59,8 +58,7 @@ PyObject *py_lag(PyObject *object, PyObject *args)
     lags.len = 0;
     troupe_node_t *incarnation = node->node;
     PyThreadState *thread = PyEval_SaveThread();
-    const troupe_err_t err =
-        troupe_durable_info(incarnation, topic, timeout_ms, durable_note_lag, &lags, &info);
+    const troupe_err_t err = troupe_durable_info(incarnation, topic, timeout_ms, durable_note_lag, &lags, &info);
     PyEval_RestoreThread(thread);
     py_node_leave(node);
     if (err != TROUPE_OK && err != TROUPE_ENOENT) {
@@ -93,11 +91,11 @@ typedef struct py_consumer {
     PyObject *handler;
     PyObject *on_start; /* Gets the reference of the worker's inbox, and says whether to go on. */
     PyThreadState *thread;
-    bool is_late; /* The incarnation has ended during a handler, and the thread stays outside. */
+    bool is_late;     /* The incarnation has ended during a handler, and the thread stays outside. */
     uint64_t renewal; /* The last round of py_renew_leases that has seen it. */
     py_job_t job;
     PyObject *last_value; /* A list of the worker with the result of that job, or with None. */
-    bool has_result; /* py_next_job has ended the batch, and the callback must return `result`. */
+    bool has_result;      /* py_next_job has ended the batch, and the callback must return `result`. */
     troupe_err_t result;
     const troupe_entry_t *entry; /* While the consumer is in the list of busy ones. */
     struct py_consumer *next_busy;
@@ -110,9 +108,8 @@ static PyObject *durable_begin_job(py_consumer_t *consumer, const troupe_entry_t
     troupe_lease_t lease = {0};
     (void)!troupe_entry_lease(entry, &lease);
     PyObject *job =
-        Py_BuildValue("NKINKK", py_entry_new(node, entry), (unsigned long long)entry->seq,
-                      entry->failures, py_text(troupe_entry_id(entry)),
-                      (unsigned long long)entry->missed, (unsigned long long)lease.id);
+        Py_BuildValue("NKINKK", py_entry_new(node, entry), (unsigned long long)entry->seq, entry->failures,
+                      py_text(troupe_entry_id(entry)), (unsigned long long)entry->missed, (unsigned long long)lease.id);
     if (job == NULL || !node->is_running) {
         Py_XDECREF(job);
         return NULL;
@@ -153,13 +150,12 @@ static PyObject *durable_call(py_consumer_t *consumer, const troupe_entry_t *ent
 }
 
 /* Inside the node. A value that cannot be encoded makes a dead letter, as one that the library refuses does. */
-static troupe_err_t durable_set_result(py_consumer_t *consumer, const troupe_entry_t *entry,
-                                       PyObject *value)
+static troupe_err_t durable_set_result(py_consumer_t *consumer, const troupe_entry_t *entry, PyObject *value)
 {
     py_body_t body;
     if (py_body_open(consumer->node, value, &body)) {
-        const troupe_err_t err = troupe_entry_set_result_with(
-            entry, (troupe_header_list_t){body.headers, body.headers_len}, &body.message);
+        const troupe_err_t err =
+            troupe_entry_set_result_with(entry, (troupe_header_list_t){body.headers, body.headers_len}, &body.message);
         py_body_close(&body);
         return err;
     }
@@ -177,8 +173,7 @@ static troupe_err_t durable_set_result(py_consumer_t *consumer, const troupe_ent
 }
 
 /* Takes the handler's verdict, which is NULL after an exception. */
-static troupe_err_t durable_take_verdict(py_consumer_t *consumer, const troupe_entry_t *entry,
-                                         PyObject *verdict)
+static troupe_err_t durable_take_verdict(py_consumer_t *consumer, const troupe_entry_t *entry, PyObject *verdict)
 {
     py_job_t *job = &consumer->job;
     const char *text = NULL;
@@ -193,8 +188,7 @@ static troupe_err_t durable_take_verdict(py_consumer_t *consumer, const troupe_e
         (void)PyList_SetItem(consumer->last_value, 0, Py_NewRef(value));
         return consumer->is_late ? TROUPE_OK : durable_set_result(consumer, entry, value);
     }
-    if (verdict == NULL || verdict == Py_None ||
-        !PyArg_ParseTuple(verdict, "yIp", &text, &delay_ms, &gives_up)) {
+    if (verdict == NULL || verdict == Py_None || !PyArg_ParseTuple(verdict, "yIp", &text, &delay_ms, &gives_up)) {
         job->lease.id = 0;
         return TROUPE_ECANCELED;
     }
@@ -212,8 +206,7 @@ static troupe_err_t durable_on_entry(const troupe_entry_t *entry, void *context)
     PyEval_RestoreThread(consumer->thread);
     consumer->has_result = false;
     PyObject *verdict = durable_call(consumer, entry);
-    const troupe_err_t err =
-        consumer->has_result ? consumer->result : durable_take_verdict(consumer, entry, verdict);
+    const troupe_err_t err = consumer->has_result ? consumer->result : durable_take_verdict(consumer, entry, verdict);
     Py_XDECREF(verdict);
     consumer->thread = PyEval_SaveThread();
     return consumer->is_late ? TROUPE_ECANCELED : err;
@@ -232,8 +225,7 @@ PyObject *py_next_job(PyObject *object, PyObject *args)
     while (consumer != NULL && !troupe_ref_equal(consumer->ref, inbox)) {
         consumer = consumer->next_busy;
     }
-    if (consumer == NULL || consumer->has_result || durable_has_outlived_node(consumer) ||
-        !py_node_enter(node)) {
+    if (consumer == NULL || consumer->has_result || durable_has_outlived_node(consumer) || !py_node_enter(node)) {
         PyErr_Clear();
         return py_none();
     }
@@ -249,26 +241,22 @@ PyObject *py_next_job(PyObject *object, PyObject *args)
 }
 
 /* With the GIL, and inside that incarnation: repeats the verdict on the newest job, with its result. */
-static troupe_err_t durable_repeat_verdict(const py_consumer_t *consumer,
-                                           troupe_node_t *incarnation)
+static troupe_err_t durable_repeat_verdict(const py_consumer_t *consumer, troupe_node_t *incarnation)
 {
     const py_job_t *job = &consumer->job;
     const bool has_value = consumer->options.results && job->verdict == TROUPE_LEASE_DONE;
     py_body_t body;
-    const bool is_open =
-        has_value && py_body_open(consumer->node, PyList_GetItem(consumer->last_value, 0), &body);
+    const bool is_open = has_value && py_body_open(consumer->node, PyList_GetItem(consumer->last_value, 0), &body);
     if (has_value && !is_open) {
         PyErr_Clear();
     }
     PyThreadState *thread = PyEval_SaveThread();
     const troupe_err_t err =
-        is_open
-            ? troupe_consumer_settle_with(incarnation, &consumer->options, job->lease,
-                                          (troupe_header_list_t){body.headers, body.headers_len},
-                                          &body.message, DURABLE_SETTLE_MS)
-            : troupe_consumer_settle(incarnation, &consumer->options, job->lease,
-                                     has_value ? TROUPE_LEASE_GIVE_UP : job->verdict,
-                                     DURABLE_SETTLE_MS);
+        is_open ? troupe_consumer_settle_with(incarnation, &consumer->options, job->lease,
+                                              (troupe_header_list_t){body.headers, body.headers_len}, &body.message,
+                                              DURABLE_SETTLE_MS)
+                : troupe_consumer_settle(incarnation, &consumer->options, job->lease,
+                                         has_value ? TROUPE_LEASE_GIVE_UP : job->verdict, DURABLE_SETTLE_MS);
     PyEval_RestoreThread(thread);
     if (is_open) {
         py_body_close(&body);
@@ -282,10 +270,8 @@ static bool durable_settle(const py_consumer_t *consumer)
 {
     py_node_t *node = consumer->node;
     troupe_err_t err = consumer->job.lease.id != 0 ? TROUPE_ESTOPPED : TROUPE_OK;
-    while ((err == TROUPE_ESTOPPED || err == TROUPE_ETIMEOUT) && node->node != NULL &&
-           !node->closes_without_cluster) {
-        const bool has_joined =
-            node->is_running && troupe_node_state(node->node) > TROUPE_NODE_JOINING;
+    while ((err == TROUPE_ESTOPPED || err == TROUPE_ETIMEOUT) && node->node != NULL && !node->closes_without_cluster) {
+        const bool has_joined = node->is_running && troupe_node_state(node->node) > TROUPE_NODE_JOINING;
         troupe_node_t *next = has_joined && py_node_enter(node) ? node->node : NULL;
         if (next != NULL) {
             err = durable_repeat_verdict(consumer, next);
@@ -311,16 +297,14 @@ static void durable_renew(py_node_t *node, const py_consumer_t *consumer, uint32
 {
     char topic[TROUPE_DURABLE_NAME_SIZE_MAX + 1];
     char name[TROUPE_DURABLE_NAME_SIZE_MAX + 1];
-    const troupe_consumer_options_t options = {
-        .size = sizeof(options), .topic = topic, .name = name};
+    const troupe_consumer_options_t options = {.size = sizeof(options), .topic = topic, .name = name};
     const troupe_lease_t lease = consumer->job.lease;
     (void)snprintf(topic, sizeof(topic), "%s", consumer->options.topic);
     (void)snprintf(name, sizeof(name), "%s", consumer->options.name);
     if (py_node_enter(node)) {
         troupe_node_t *incarnation = node->node;
         PyThreadState *thread = PyEval_SaveThread();
-        (void)!troupe_consumer_settle(incarnation, &options, lease, TROUPE_LEASE_WORKING,
-                                      timeout_ms);
+        (void)!troupe_consumer_settle(incarnation, &options, lease, TROUPE_LEASE_WORKING, timeout_ms);
         PyEval_RestoreThread(thread);
         py_node_leave(node);
     }
@@ -339,8 +323,7 @@ PyObject *py_renew_leases(PyObject *object, PyObject *Py_UNUSED(args))
     const uint64_t renewal = ++node->renewals;
     py_consumer_t *consumer = node->busy;
     while (consumer != NULL && node->is_running && node->stops == stops) {
-        if (consumer->job.told_in != stops ||
-            (durable_needs_renewals(consumer) && consumer->renewal < renewal)) {
+        if (consumer->job.told_in != stops || (durable_needs_renewals(consumer) && consumer->renewal < renewal)) {
             consumer->job.told_in = stops;
             consumer->renewal = renewal;
             durable_renew(node, consumer, DURABLE_RENEW_MS);
@@ -376,8 +359,7 @@ PyObject *py_progress(PyObject *object, PyObject *args)
         return NULL;
     }
     const py_consumer_t *consumer = node->busy;
-    while (consumer != NULL &&
-           (consumer->job.lease.id != lease_id || consumer->entry->seq != seq)) {
+    while (consumer != NULL && (consumer->job.lease.id != lease_id || consumer->entry->seq != seq)) {
         consumer = consumer->next_busy;
     }
     if (consumer == NULL || consumer->has_result || !node->is_running) {
@@ -405,8 +387,7 @@ static troupe_err_t durable_run(py_consumer_t *consumer)
         }
         job->lease.id = 0;
     }
-    return troupe_inbox_consume(consumer->inbox, &consumer->options, UINT32_MAX, durable_on_entry,
-                                consumer);
+    return troupe_inbox_consume(consumer->inbox, &consumer->options, UINT32_MAX, durable_on_entry, consumer);
 }
 
 /* The worker waits in an inbox whose reference the Python half knows, so that a close can wake it. */
@@ -439,10 +420,9 @@ PyObject *py_consume(PyObject *node, PyObject *args)
     troupe_consumer_options_t *options = &consumer.options;
     PyObject *last_job = NULL;
     unsigned long long start_seq = 0;
-    if (!PyArg_ParseTuple(args, "ssIIIIIKIOOYO!", &options->topic, &options->name,
-                          &options->batch_len, &options->tries_max, &options->ack_timeout_ms,
-                          &options->window, &options->backoff_ms, &start_seq,
-                          &options->result_age_ms, &consumer.handler, &consumer.on_start, &last_job,
+    if (!PyArg_ParseTuple(args, "ssIIIIIKIOOYO!", &options->topic, &options->name, &options->batch_len,
+                          &options->tries_max, &options->ack_timeout_ms, &options->window, &options->backoff_ms,
+                          &start_seq, &options->result_age_ms, &consumer.handler, &consumer.on_start, &last_job,
                           &PyList_Type, &consumer.last_value) ||
         !py_node_enter(consumer.node)) {
         return NULL;

@@ -10,8 +10,7 @@
 static void feed_add_present(const troupe_presence_t *presence, void *topics)
 {
     if (PyErr_Occurred() == NULL) {
-        (void)py_dict_put(topics, py_text(presence->topic),
-                          PyLong_FromUnsignedLongLong(presence->subscribers));
+        (void)py_dict_put(topics, py_text(presence->topic), PyLong_FromUnsignedLongLong(presence->subscribers));
     }
 }
 
@@ -66,9 +65,8 @@ typedef struct feed_entry {
 static troupe_err_t feed_read_entry(const troupe_entry_t *entry, void *context)
 {
     feed_entry_t *read = context;
-    read->fields =
-        Py_BuildValue("NKNK", py_entry_new(read->node, entry), (unsigned long long)entry->seq,
-                      py_text(troupe_entry_id(entry)), (unsigned long long)entry->missed);
+    read->fields = Py_BuildValue("NKNK", py_entry_new(read->node, entry), (unsigned long long)entry->seq,
+                                 py_text(troupe_entry_id(entry)), (unsigned long long)entry->missed);
     return TROUPE_EEND;
 }
 
@@ -78,12 +76,10 @@ PyObject *py_feed_read(py_node_t *node, const troupe_message_t *message)
     troupe_caught_up_t marker;
     feed_entry_t read = {node, NULL};
     if (troupe_presence_read(node->node, message, &presence)) {
-        return Py_BuildValue("NK", py_text(presence.topic),
-                             (unsigned long long)presence.subscribers);
+        return Py_BuildValue("NK", py_text(presence.topic), (unsigned long long)presence.subscribers);
     }
     if (troupe_caught_up_read(node->node, message, &marker)) {
-        return Py_BuildValue("KK", (unsigned long long)marker.seq,
-                             (unsigned long long)marker.missed);
+        return Py_BuildValue("KK", (unsigned long long)marker.seq, (unsigned long long)marker.missed);
     }
     const troupe_err_t err = troupe_follower_receive(node->node, message, feed_read_entry, &read);
     return err == TROUPE_EEND ? read.fields : py_result(err, NULL);

@@ -75,8 +75,8 @@ static PyObject *read_elements(const troupe_layout_field_t *field, const char *m
     PyObject *all = is_map ? PyDict_New() : PyList_New(len);
     for (uint32_t i = 0; i < len && all != NULL; i++, at += field->element_size) {
         PyObject *value = read_value(&field->type, is_map ? at + field->value_offset : at);
-        if (value == NULL || (is_map ? !py_dict_put(all, read_value(field->key, at), value)
-                                     : PyList_SetItem(all, i, value) != 0)) {
+        if (value == NULL ||
+            (is_map ? !py_dict_put(all, read_value(field->key, at), value) : PyList_SetItem(all, i, value) != 0)) {
             Py_CLEAR(all);
         }
     }
@@ -105,8 +105,8 @@ static PyObject *read_message(const troupe_layout_t *layout, const char *message
         if (at == NULL) {
             continue;
         }
-        PyObject *value = field->form >= TROUPE_FORM_LIST ? read_elements(field, message)
-                                                          : read_value(&field->type, at);
+        PyObject *value =
+            field->form >= TROUPE_FORM_LIST ? read_elements(field, message) : read_value(&field->type, at);
         if (value == NULL || !py_dict_put(fields, PyUnicode_FromString(field->name), value)) {
             Py_CLEAR(fields);
         }
@@ -122,13 +122,11 @@ PyObject *py_fields_unpack(const troupe_layout_t *layout, troupe_bytes_t packed,
     troupe_err_t err = troupe_memory_take(&memory, layout->size, &message);
     if (err == TROUPE_OK && is_json) {
         memory.size_max += packed.size; /* For unescaped texts and decoded bytes. */
-        err =
-            troupe_layout_unpack_json(layout, packed.data, packed.size, &memory, message, &problem);
+        err = troupe_layout_unpack_json(layout, packed.data, packed.size, &memory, message, &problem);
     } else if (err == TROUPE_OK) {
         err = troupe_layout_unpack(layout, packed.data, packed.size, &memory, message, &problem);
     }
-    PyObject *fields =
-        err == TROUPE_OK ? read_message(layout, message) : py_text(troupe_text_from(problem.text));
+    PyObject *fields = err == TROUPE_OK ? read_message(layout, message) : py_text(troupe_text_from(problem.text));
     troupe_memory_free(&memory);
     return fields;
 }
@@ -143,8 +141,7 @@ typedef struct py_place {
     uint32_t depth;
 } py_place_t;
 
-static bool write_message(py_place_t place, const troupe_layout_t *layout, PyObject *fields,
-                          char *message);
+static bool write_message(py_place_t place, const troupe_layout_t *layout, PyObject *fields, char *message);
 
 /* Raises Invalid in place of a conversion's error. Returns false. */
 static bool write_refuse(const py_place_t *place, const char *problem, PyObject *value)
@@ -153,9 +150,8 @@ static bool write_refuse(const py_place_t *place, const char *problem, PyObject 
         return false;
     }
     PyErr_Clear();
-    PyObject *text =
-        PyUnicode_FromFormat("%s%s%s %s %.60A", place->message, place->field[0] != '\0' ? "." : "",
-                             place->field, problem, value);
+    PyObject *text = PyUnicode_FromFormat("%s%s%s %s %.60A", place->message, place->field[0] != '\0' ? "." : "",
+                                          place->field, problem, value);
     if (text != NULL) {
         (void)py_fail(TROUPE_EBODY, PyUnicode_AsUTF8AndSize(text, NULL));
         Py_DECREF(text);
@@ -178,8 +174,7 @@ static bool write_integer(const py_place_t *place, troupe_value_t kind, PyObject
     if (integer == NULL) {
         return write_refuse(place, "must be an int, not", value);
     }
-    const uint64_t number =
-        is_signed ? (uint64_t)PyLong_AsLongLong(integer) : PyLong_AsUnsignedLongLong(integer);
+    const uint64_t number = is_signed ? (uint64_t)PyLong_AsLongLong(integer) : PyLong_AsUnsignedLongLong(integer);
     Py_DECREF(integer);
     const uint64_t above_min = is_signed ? number + (UINT64_C(1) << (bits - 1)) : number;
     if (PyErr_Occurred() != NULL || (bits < 64 && above_min >> bits != 0)) {
@@ -221,23 +216,20 @@ static bool write_bytes(const py_place_t *place, PyObject *value, troupe_bytes_t
         return write_refuse(place, "must be bytes, not", value);
     }
     void *copy = write_allocate(place, (size_t)buffer.len);
-    const bool is_copied =
-        copy != NULL && PyBuffer_ToContiguous(copy, &buffer, buffer.len, 'C') == 0;
+    const bool is_copied = copy != NULL && PyBuffer_ToContiguous(copy, &buffer, buffer.len, 'C') == 0;
     *at = (troupe_bytes_t){copy, (size_t)buffer.len};
     PyBuffer_Release(&buffer);
     return is_copied;
 }
 
-static bool write_string(const py_place_t *place, const troupe_layout_type_t *type, PyObject *value,
-                         void *at)
+static bool write_string(const py_place_t *place, const troupe_layout_type_t *type, PyObject *value, void *at)
 {
     troupe_text_t text;
     if (!py_text_read(value, &text)) {
         return write_refuse(place, "must be a valid str, not", value);
     }
     if (type->value == TROUPE_VALUE_REF) {
-        return troupe_ref_parse(text.data, at) == TROUPE_OK ||
-               write_refuse(place, "must be a reference, not", value);
+        return troupe_ref_parse(text.data, at) == TROUPE_OK || write_refuse(place, "must be a reference, not", value);
     }
     if (type->value == TROUPE_VALUE_TEXT) {
         char *copy = write_allocate(place, text.size);
@@ -255,8 +247,7 @@ static bool write_string(const py_place_t *place, const troupe_layout_type_t *ty
     return write_refuse(place, "has no value", value);
 }
 
-static bool write_value(const py_place_t *place, const troupe_layout_type_t *type, PyObject *value,
-                        void *at)
+static bool write_value(const py_place_t *place, const troupe_layout_type_t *type, PyObject *value, void *at)
 {
     switch (type->value) {
     case TROUPE_VALUE_BOOL:
@@ -278,8 +269,7 @@ static bool write_value(const py_place_t *place, const troupe_layout_type_t *typ
     }
 }
 
-static bool write_elements(const py_place_t *place, const troupe_layout_field_t *field,
-                           PyObject *value, char *message)
+static bool write_elements(const py_place_t *place, const troupe_layout_field_t *field, PyObject *value, char *message)
 {
     const bool is_map = field->form == TROUPE_FORM_MAP;
     if (is_map ? !PyDict_Check(value) : !PySequence_Check(value) || PyUnicode_Check(value)) {
@@ -298,8 +288,7 @@ static bool write_elements(const py_place_t *place, const troupe_layout_field_t 
         PyObject *item = PyList_GetItem(items, i);
         if (is_map) {
             is_valid = write_value(place, field->key, PyTuple_GetItem(item, 0), at) &&
-                       write_value(place, &field->type, PyTuple_GetItem(item, 1),
-                                   at + field->value_offset);
+                       write_value(place, &field->type, PyTuple_GetItem(item, 1), at + field->value_offset);
         } else {
             is_valid = write_value(place, &field->type, item, at);
         }
@@ -308,8 +297,7 @@ static bool write_elements(const py_place_t *place, const troupe_layout_field_t 
     return is_valid;
 }
 
-static bool write_field(const py_place_t *place, const troupe_layout_field_t *field,
-                        PyObject *value, char *message)
+static bool write_field(const py_place_t *place, const troupe_layout_field_t *field, PyObject *value, char *message)
 {
     char *at = message + field->offset;
     if (value == NULL || value == Py_None) {
@@ -339,8 +327,7 @@ static bool write_is_known(const troupe_layout_t *layout, PyObject *key)
 }
 
 /* Reads a copy of the dictionary, because converting a value can run any Python code. */
-static bool write_message(py_place_t place, const troupe_layout_t *layout, PyObject *fields,
-                          char *message)
+static bool write_message(py_place_t place, const troupe_layout_t *layout, PyObject *fields, char *message)
 {
     if (!PyDict_Check(fields)) {
         return write_refuse(&place, "must be a dict, not", fields);
@@ -360,15 +347,13 @@ static bool write_message(py_place_t place, const troupe_layout_t *layout, PyObj
     }
     for (uint32_t i = 0; i < layout->field_len && is_valid; i++) {
         place.field = layout->fields[i].name;
-        is_valid = write_field(&place, &layout->fields[i], PyDict_GetItemString(copy, place.field),
-                               message);
+        is_valid = write_field(&place, &layout->fields[i], PyDict_GetItemString(copy, place.field), message);
     }
     Py_XDECREF(copy);
     return is_valid;
 }
 
-const void *py_fields_to_struct(const troupe_layout_t *layout, PyObject *fields,
-                                troupe_memory_t *memory)
+const void *py_fields_to_struct(const troupe_layout_t *layout, PyObject *fields, troupe_memory_t *memory)
 {
     const py_place_t place = {memory, layout->name, "", 0};
     troupe_problem_t problem;
@@ -388,8 +373,7 @@ PyObject *py_fields_pack(const troupe_layout_t *layout, PyObject *fields)
     const void *message = py_fields_to_struct(layout, fields, &memory);
     if (message != NULL) {
         const troupe_err_t err = troupe_layout_pack(layout, message, NULL, 0, &size, NULL);
-        packed = err == TROUPE_OK ? PyBytes_FromStringAndSize(NULL, (Py_ssize_t)size)
-                                  : py_fail(err, layout->name);
+        packed = err == TROUPE_OK ? PyBytes_FromStringAndSize(NULL, (Py_ssize_t)size) : py_fail(err, layout->name);
     }
     if (packed != NULL) {
         (void)!troupe_layout_pack(layout, message, PyBytes_AsString(packed), size, &size, NULL);

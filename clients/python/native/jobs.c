@@ -54,11 +54,9 @@ static troupe_err_t jobs_add_row(py_call_t *call, PyObject *row)
 static void jobs_note_result(const troupe_job_result_t *result, void *context)
 {
     py_call_t *call = context;
-    PyObject *value = result->value != NULL
-                          ? py_content_new(call->node, py_module.message_type, result->value)
-                          : py_message_empty();
-    call->rows =
-        Py_BuildValue("sNN", troupe_job_state_name(result->state), value, py_text(result->error));
+    PyObject *value =
+        result->value != NULL ? py_content_new(call->node, py_module.message_type, result->value) : py_message_empty();
+    call->rows = Py_BuildValue("sNN", troupe_job_state_name(result->state), value, py_text(result->error));
 }
 
 PyObject *py_read_job(PyObject *node, PyObject *args)
@@ -70,8 +68,7 @@ PyObject *py_read_job(PyObject *node, PyObject *args)
         return NULL;
     }
     troupe_message_t answer = {.body = bytes.buf, .size = (size_t)bytes.len};
-    troupe_err_t err =
-        TROUPE_ESTOPPED; /* Also if only an earlier incarnation has known the type. */
+    troupe_err_t err = TROUPE_ESTOPPED; /* Also if only an earlier incarnation has known the type. */
     if (py_node_enter(call.node)) {
         if (troupe_type_find(call.node->node, type, &answer.type) == TROUPE_OK) {
             err = troupe_job_read(call.node->node, &answer, jobs_note_result, &call);
@@ -94,8 +91,8 @@ PyObject *py_schedule(PyObject *object, PyObject *args)
     uint64_t next_ms = 0;
     PyObject *given = NULL;
     py_body_t body;
-    if (!PyArg_ParseTuple(args, "ssOKKKzzI", &options.topic, &options.name, &given, &times_ms[0],
-                          &times_ms[1], &times_ms[2], &options.cron, &options.zone, &timeout_ms) ||
+    if (!PyArg_ParseTuple(args, "ssOKKKzzI", &options.topic, &options.name, &given, &times_ms[0], &times_ms[1],
+                          &times_ms[2], &options.cron, &options.zone, &timeout_ms) ||
         !py_node_enter(node)) {
         return NULL;
     }
@@ -113,27 +110,24 @@ PyObject *py_schedule(PyObject *object, PyObject *args)
     options.headers = body.headers;
     options.headers_len = body.headers_len;
     PyThreadState *thread = PyEval_SaveThread();
-    const troupe_err_t err =
-        troupe_schedule_set(incarnation, &options, timeout_ms, &next_ms, &problem);
+    const troupe_err_t err = troupe_schedule_set(incarnation, &options, timeout_ms, &next_ms, &problem);
     PyEval_RestoreThread(thread);
     py_body_close(&body);
     py_node_leave(node);
-    return err == TROUPE_OK
-               ? PyLong_FromUnsignedLongLong(next_ms)
-               : py_node_result(node, err, problem.text[0] != '\0' ? problem.text : options.topic);
+    return err == TROUPE_OK ? PyLong_FromUnsignedLongLong(next_ms)
+                            : py_node_result(node, err, problem.text[0] != '\0' ? problem.text : options.topic);
 }
 
 static troupe_err_t jobs_add_schedule(const troupe_schedule_t *schedule, void *context)
 {
     py_call_t *call = context;
     PyEval_RestoreThread(call->thread);
-    return jobs_add_row(
-        call, Py_BuildValue("NNKKKNNKK", py_content_new(call->node, call->type, schedule->entry),
-                            py_text(schedule->name), (unsigned long long)schedule->at_ms,
-                            (unsigned long long)schedule->delay_ms,
-                            (unsigned long long)schedule->every_ms, py_text(schedule->cron),
-                            py_text(schedule->zone), (unsigned long long)schedule->next_ms,
-                            (unsigned long long)schedule->last_ms));
+    return jobs_add_row(call,
+                        Py_BuildValue("NNKKKNNKK", py_content_new(call->node, call->type, schedule->entry),
+                                      py_text(schedule->name), (unsigned long long)schedule->at_ms,
+                                      (unsigned long long)schedule->delay_ms, (unsigned long long)schedule->every_ms,
+                                      py_text(schedule->cron), py_text(schedule->zone),
+                                      (unsigned long long)schedule->next_ms, (unsigned long long)schedule->last_ms));
 }
 
 PyObject *py_schedules(PyObject *node, PyObject *args)
@@ -141,13 +135,10 @@ PyObject *py_schedules(PyObject *node, PyObject *args)
     py_call_t call = {0};
     const char *topic = NULL;
     unsigned timeout_ms = 0;
-    if (!PyArg_ParseTuple(args, "sOI", &topic, &call.type, &timeout_ms) ||
-        !jobs_begin(&call, node)) {
+    if (!PyArg_ParseTuple(args, "sOI", &topic, &call.type, &timeout_ms) || !jobs_begin(&call, node)) {
         return NULL;
     }
-    return jobs_end(
-        &call, troupe_schedule_list(call.incarnation, topic, timeout_ms, jobs_add_schedule, &call),
-        topic);
+    return jobs_end(&call, troupe_schedule_list(call.incarnation, topic, timeout_ms, jobs_add_schedule, &call), topic);
 }
 
 /* ---- dead letters and operating -------------------------------------------------------------- */
@@ -156,12 +147,11 @@ static troupe_err_t jobs_add_letter(const troupe_entry_t *entry, void *context)
 {
     py_call_t *call = context;
     PyEval_RestoreThread(call->thread);
-    TROUPE_TRY(jobs_add_row(
-        call,
-        Py_BuildValue("NKKNINNK", py_content_new(call->node, call->type, entry),
-                      (unsigned long long)entry->seq, (unsigned long long)entry->origin_seq,
-                      py_text(entry->consumer), entry->failures, py_text(troupe_entry_error(entry)),
-                      py_text(troupe_entry_id(entry)), (unsigned long long)entry->time_ms)));
+    TROUPE_TRY(
+        jobs_add_row(call, Py_BuildValue("NKKNINNK", py_content_new(call->node, call->type, entry),
+                                         (unsigned long long)entry->seq, (unsigned long long)entry->origin_seq,
+                                         py_text(entry->consumer), entry->failures, py_text(troupe_entry_error(entry)),
+                                         py_text(troupe_entry_id(entry)), (unsigned long long)entry->time_ms)));
     return --call->left == 0 ? TROUPE_EEND : TROUPE_OK;
 }
 
@@ -175,10 +165,8 @@ PyObject *py_dead_letters(PyObject *node, PyObject *args)
         !jobs_begin(&call, node)) {
         return NULL;
     }
-    return jobs_end(
-        &call,
-        troupe_durable_read_dead(call.incarnation, topic, seq, timeout_ms, jobs_add_letter, &call),
-        topic);
+    return jobs_end(&call, troupe_durable_read_dead(call.incarnation, topic, seq, timeout_ms, jobs_add_letter, &call),
+                    topic);
 }
 
 PyObject *py_operate(PyObject *node, PyObject *args)
@@ -189,8 +177,7 @@ PyObject *py_operate(PyObject *node, PyObject *args)
     const char *name = NULL;
     unsigned long long number = 0;
     unsigned timeout_ms = 0;
-    if (!PyArg_ParseTuple(args, "sszKI", &topic, &action, &name, &number, &timeout_ms) ||
-        !jobs_begin(&call, node)) {
+    if (!PyArg_ParseTuple(args, "sszKI", &topic, &action, &name, &number, &timeout_ms) || !jobs_begin(&call, node)) {
         return NULL;
     }
     troupe_err_t err = TROUPE_EINVAL;

@@ -33,10 +33,8 @@ static const troupe_contract_t *contract_load(const py_node_t *node, PyObject *d
     if (capsule != NULL) {
         return PyCapsule_GetPointer(capsule, NULL);
     }
-    const troupe_err_t err =
-        troupe_contract_load(data, (size_t)PyBytes_Size(description), &contract, &problem);
-    capsule = err == TROUPE_OK ? PyCapsule_New(contract, NULL, contract_free)
-                               : py_fail(err, problem.text);
+    const troupe_err_t err = troupe_contract_load(data, (size_t)PyBytes_Size(description), &contract, &problem);
+    capsule = err == TROUPE_OK ? PyCapsule_New(contract, NULL, contract_free) : py_fail(err, problem.text);
     if (capsule == NULL) {
         troupe_contract_destroy(&contract);
         return NULL;
@@ -49,8 +47,7 @@ static troupe_err_t contract_register(const py_node_t *node, const troupe_contra
 {
     for (uint32_t i = 0; i < contract->message_len; i++) {
         troupe_type_t type;
-        const troupe_err_t err =
-            troupe_type_register_packed(node->node, contract->messages[i], &type);
+        const troupe_err_t err = troupe_type_register_packed(node->node, contract->messages[i], &type);
         if (err != TROUPE_OK && err != TROUPE_EEXIST) {
             return err;
         }
@@ -61,9 +58,7 @@ static troupe_err_t contract_register(const py_node_t *node, const troupe_contra
 PyObject *py_contract_register(PyObject *node, PyObject *description)
 {
     const troupe_contract_t *contract = contract_load((py_node_t *)node, description);
-    return contract != NULL
-               ? py_result(contract_register((py_node_t *)node, contract), contract->name)
-               : NULL;
+    return contract != NULL ? py_result(contract_register((py_node_t *)node, contract), contract->name) : NULL;
 }
 
 /* ---- proxies --------------------------------------------------------------------------------- */
@@ -89,13 +84,12 @@ PyObject *py_service_describe(PyObject *node, PyObject *args)
     troupe_err_t err = data != NULL ? TROUPE_ENOENT : TROUPE_ENOMEM;
     troupe_services(self->node, service_find, &wanted);
     if (data != NULL && !troupe_ref_is_none(wanted.servant)) {
-        err = troupe_service_describe(self->node, wanted.servant, data,
-                                      SERVICE_DESCRIPTION_SIZE_MAX, &size);
+        err = troupe_service_describe(self->node, wanted.servant, data, SERVICE_DESCRIPTION_SIZE_MAX, &size);
     }
     PyEval_RestoreThread(thread);
     py_node_leave(self);
-    PyObject *description = err == TROUPE_OK ? PyBytes_FromStringAndSize(data, (Py_ssize_t)size)
-                                             : py_node_result(self, err, wanted.name);
+    PyObject *description =
+        err == TROUPE_OK ? PyBytes_FromStringAndSize(data, (Py_ssize_t)size) : py_node_result(self, err, wanted.name);
     free(data);
     return description;
 }
@@ -151,16 +145,13 @@ static const troupe_layout_t *service_result_layout(const troupe_method_t *metho
     return raised == 0 ? method->reply : NULL;
 }
 
-static troupe_err_t service_post_reply(const py_call_t *call, const troupe_result_t *result,
-                                       troupe_problem_t *problem)
+static troupe_err_t service_post_reply(const py_call_t *call, const troupe_result_t *result, troupe_problem_t *problem)
 {
-    const troupe_layout_t *layout =
-        result->reply != NULL ? service_result_layout(call->method, result->raised) : NULL;
+    const troupe_layout_t *layout = result->reply != NULL ? service_result_layout(call->method, result->raised) : NULL;
     const size_t head = sizeof(result->raised);
     size_t size = 0;
-    troupe_err_t err = layout != NULL
-                           ? troupe_layout_pack_json(layout, result->reply, NULL, 0, &size, problem)
-                           : TROUPE_OK;
+    troupe_err_t err =
+        layout != NULL ? troupe_layout_pack_json(layout, result->reply, NULL, 0, &size, problem) : TROUPE_OK;
     if (err != TROUPE_OK) {
         return err;
     }
@@ -172,8 +163,7 @@ static troupe_err_t service_post_reply(const py_call_t *call, const troupe_resul
     if (layout != NULL) {
         (void)!troupe_layout_pack_json(layout, result->reply, body + head, size + 1, &size, NULL);
     }
-    err = troupe_inbox_post_answer(call->sender, call->answers, call->tag, result->error, body,
-                                   head + size);
+    err = troupe_inbox_post_answer(call->sender, call->answers, call->tag, result->error, body, head + size);
     free(body);
     return err;
 }
@@ -187,8 +177,7 @@ static void service_on_result(void *context, const troupe_result_t *result)
     const troupe_err_t err = has_reply ? service_post_reply(call, result, &problem) : result->error;
     if (err != TROUPE_OK) {
         const char *text = has_reply ? problem.text : result->text;
-        (void)!troupe_inbox_post_answer(call->sender, call->answers, call->tag, err, text,
-                                        strlen(text));
+        (void)!troupe_inbox_post_answer(call->sender, call->answers, call->tag, err, text, strlen(text));
     }
     free(call);
 }
@@ -198,9 +187,7 @@ static troupe_err_t service_begin(const troupe_request_t *request, const py_call
     troupe_slot_t *slot = NULL;
     if ((request->method->flags & TROUPE_METHOD_ONEWAY) != 0) {
         const troupe_err_t err = troupe_proxy_send(request);
-        return err == TROUPE_OK
-                   ? service_post_reply(call, &(troupe_result_t)TROUPE_RESULT_INIT, NULL)
-                   : err;
+        return err == TROUPE_OK ? service_post_reply(call, &(troupe_result_t)TROUPE_RESULT_INIT, NULL) : err;
     }
     py_call_t *kept = malloc(sizeof(*kept));
     const troupe_err_t err = kept != NULL ? troupe_proxy_begin(request, &slot) : TROUPE_ENOMEM;
@@ -213,8 +200,8 @@ static troupe_err_t service_begin(const troupe_request_t *request, const py_call
     return TROUPE_OK;
 }
 
-troupe_err_t py_service_call(const py_handle_t *handle, const char *name, troupe_text_t key,
-                             PyObject *fields, const troupe_ask_options_t *ask)
+troupe_err_t py_service_call(const py_handle_t *handle, const char *name, troupe_text_t key, PyObject *fields,
+                             const troupe_ask_options_t *ask)
 {
     const troupe_method_t *method = service_method(handle->service, name);
     if (method == NULL) {
@@ -229,16 +216,14 @@ troupe_err_t py_service_call(const py_handle_t *handle, const char *name, troupe
         return TROUPE_EINVAL;
     }
     troupe_memory_t memory = TROUPE_MEMORY_INIT(NULL, 0, (size_t)TROUPE_BULK_SIZE_MAX);
-    const troupe_call_options_t options = {sizeof(options), ask->timeout_ms,  key,
-                                           ask->headers,    ask->headers_len, NULL};
+    const troupe_call_options_t options = {sizeof(options), ask->timeout_ms, key, ask->headers, ask->headers_len, NULL};
     troupe_request_t request = {handle->proxy, method, NULL, &options};
     troupe_err_t err = TROUPE_EBODY;
     if (method->request != NULL) {
         request.message = py_fields_to_struct(method->request, fields, &memory);
     }
     if (PyErr_Occurred() == NULL) {
-        err = service_begin(&request,
-                            &(py_call_t){handle->node->sender, ask->answer_to, ask->tag, method});
+        err = service_begin(&request, &(py_call_t){handle->node->sender, ask->answer_to, ask->tag, method});
     }
     troupe_memory_free(&memory);
     if (err == TROUPE_EINVAL && key.size == 0 && ask->headers_len == 0) {

@@ -54,13 +54,12 @@ template <class R, class F> R read_job(troupe_node_t *node, F read)
     const auto take = [](const troupe_job_result_t *ended, void *context) noexcept {
         auto &to = *static_cast<reading *>(context);
         to.thrown = attempt([&] {
-            to.text = ended->state == TROUPE_JOB_DEAD ? to_string(ended->error)
-                                                      : std::string("the job's state is ") +
-                                                            troupe_job_state_name(ended->state);
+            to.text = ended->state == TROUPE_JOB_DEAD
+                          ? to_string(ended->error)
+                          : std::string("the job's state is ") + troupe_job_state_name(ended->state);
             if constexpr (!std::is_void_v<R>) {
                 if (ended->value != nullptr &&
-                    reads_as<R>(ended->value->message, to.types.template get<R>(),
-                                to.types.node())) {
+                    reads_as<R>(ended->value->message, to.types.template get<R>(), to.types.node())) {
                     to.value.emplace(decode<R>(ended->value->message, to.types.node()));
                 }
             }
@@ -89,8 +88,7 @@ inline schedule_time time_of_ms(uint64_t time_ms)
 
 template <class Body>
 std::optional<schedule_time> set_schedule(troupe_node_t *node, troupe_schedule_options_t options,
-                                          const schedule_options &given, const Body &body,
-                                          duration timeout)
+                                          const schedule_options &given, const Body &body, duration timeout)
 {
     troupe_problem_t problem{};
     uint64_t next_ms = 0;
@@ -111,8 +109,7 @@ std::optional<schedule_time> set_schedule(troupe_node_t *node, troupe_schedule_o
     return next_ms != 0 ? std::optional(time_of_ms(next_ms)) : std::nullopt;
 }
 
-inline std::vector<schedule_info> list_schedules(troupe_node_t *node, const std::string &topic,
-                                                 duration timeout)
+inline std::vector<schedule_info> list_schedules(troupe_node_t *node, const std::string &topic, duration timeout)
 {
     struct list {
         std::vector<schedule_info> items;
@@ -123,13 +120,12 @@ inline std::vector<schedule_info> list_schedules(troupe_node_t *node, const std:
         troupe_text_t key{"", 0};
         (void)troupe_entry_header(next->entry, TROUPE_ENTRY_KEY_HEADER, &key);
         to.thrown = attempt([&] {
-            to.items.push_back(
-                {to_string(next->name),
-                 {time_of_ms(next->at_ms), time_of_ms(next->delay_ms).time_since_epoch(),
-                  time_of_ms(next->every_ms).time_since_epoch(), to_string(next->cron),
-                  to_string(next->zone), to_string(key)},
-                 time_of_ms(next->next_ms),
-                 next->last_ms != 0 ? std::optional(time_of_ms(next->last_ms)) : std::nullopt});
+            to.items.push_back({to_string(next->name),
+                                {time_of_ms(next->at_ms), time_of_ms(next->delay_ms).time_since_epoch(),
+                                 time_of_ms(next->every_ms).time_since_epoch(), to_string(next->cron),
+                                 to_string(next->zone), to_string(key)},
+                                time_of_ms(next->next_ms),
+                                next->last_ms != 0 ? std::optional(time_of_ms(next->last_ms)) : std::nullopt});
         });
         return to.thrown ? TROUPE_EFAILED : TROUPE_OK;
     };

@@ -78,8 +78,7 @@ inline std::map<std::string, uint64_t> list_present(troupe_node_t *node, const s
     const auto add = [](const troupe_presence_t *next, void *context) noexcept {
         list &to = *static_cast<list *>(context);
         if (!to.thrown) {
-            to.thrown =
-                attempt([&] { to.topics.emplace(to_string(next->topic), next->subscribers); });
+            to.thrown = attempt([&] { to.topics.emplace(to_string(next->topic), next->subscribers); });
         }
     };
     check(troupe_presence_list(node, pattern.c_str(), add, &found));

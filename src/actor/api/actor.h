@@ -51,16 +51,15 @@ enum {
     TRP_CELL_DEFERRED = 1 << 28,   /* Publishes for it may wait in the expander (send.h). */
 
     /* The actor takes no mail while one of these is set. */
-    TRP_CELL_BLOCKED = TRP_CELL_PARKED | TRP_CELL_HELD | TRP_CELL_SUSPENDED | TRP_CELL_RESTARTING |
-                       TRP_CELL_STOPPING | TRP_CELL_PAUSED | TRP_CELL_LOADING,
+    TRP_CELL_BLOCKED = TRP_CELL_PARKED | TRP_CELL_HELD | TRP_CELL_SUSPENDED | TRP_CELL_RESTARTING | TRP_CELL_STOPPING |
+                       TRP_CELL_PAUSED | TRP_CELL_LOADING,
     /* Appending to the mailbox takes the slow path when one of these is set. */
-    TRP_CELL_SPECIAL = TRP_CELL_BLOCKED | TRP_CELL_BOUNDED | TRP_CELL_FULL | TRP_CELL_GAUGED |
-                       TRP_CELL_CONGESTED | TRP_CELL_DEFERRED,
+    TRP_CELL_SPECIAL =
+        TRP_CELL_BLOCKED | TRP_CELL_BOUNDED | TRP_CELL_FULL | TRP_CELL_GAUGED | TRP_CELL_CONGESTED | TRP_CELL_DEFERRED,
     /* The beginning of an activation takes the slow path when one of these is set. */
     TRP_CELL_SLOW_BEGIN = TRP_CELL_PENDING | TRP_CELL_TIMED | TRP_CELL_ENTITY,
     /* The end of an activation takes the slow path when one of these is set. */
-    TRP_CELL_SLOW_END = TRP_CELL_STOPPING | TRP_CELL_AWAITED | TRP_CELL_TIMED | TRP_CELL_GAUGED |
-                        TRP_CELL_CONGESTED,
+    TRP_CELL_SLOW_END = TRP_CELL_STOPPING | TRP_CELL_AWAITED | TRP_CELL_TIMED | TRP_CELL_GAUGED | TRP_CELL_CONGESTED,
 };
 
 typedef struct trp_extra trp_extra_t;
@@ -130,8 +129,7 @@ static inline trp_slot_t *trp_slot_table_entry(trp_slots_t *slots, uint32_t slot
         return NULL;
     }
     /* Acquire: pairs with the release in slot_table_chunk_new. */
-    trp_slot_t *chunk =
-        atomic_load_explicit(&slots->chunks[slot >> TRP_SLOT_CHUNK_BITS], memory_order_acquire);
+    trp_slot_t *chunk = atomic_load_explicit(&slots->chunks[slot >> TRP_SLOT_CHUNK_BITS], memory_order_acquire);
     return chunk == NULL ? NULL : &chunk[slot & (TRP_SLOT_CHUNK_LEN - 1)];
 }
 
@@ -179,24 +177,21 @@ static inline troupe_err_t trp_here_error(const troupe_actor_t *self)
 /* ---- life cycle ------------------------------------------------------------------------------ */
 
 /* The default options of a spawn, with a variable as the args. */
-#define TRP_SPAWN_WITH(variable)                                                                   \
-    ((troupe_spawn_options_t){.size = sizeof(troupe_spawn_options_t),                              \
-                              .args = &(variable),                                                 \
-                              .args_size = sizeof(variable)})
+#define TRP_SPAWN_WITH(variable)                                                                                       \
+    ((troupe_spawn_options_t){                                                                                         \
+        .size = sizeof(troupe_spawn_options_t), .args = &(variable), .args_size = sizeof(variable)})
 
 /* troupe_spawn, also outside the parent's callbacks. */
-troupe_err_t trp_spawn(troupe_actor_t *parent, const troupe_behavior_t *behavior,
-                       const troupe_spawn_options_t *options, troupe_ref_t *ret_ref);
+troupe_err_t trp_spawn(troupe_actor_t *parent, const troupe_behavior_t *behavior, const troupe_spawn_options_t *options,
+                       troupe_ref_t *ret_ref);
 /* Spawns under /system on the system dispatcher. Any thread but a dispatcher's; waits for its init. */
 troupe_err_t trp_runtime_spawn_system(trp_runtime_t *runtime, const troupe_behavior_t *behavior,
                                       const troupe_spawn_options_t *options, troupe_ref_t *ret_ref);
 /* The same under any guardian. */
-troupe_err_t trp_runtime_spawn(trp_runtime_t *runtime, uint64_t guardian,
-                               const troupe_behavior_t *behavior,
+troupe_err_t trp_runtime_spawn(trp_runtime_t *runtime, uint64_t guardian, const troupe_behavior_t *behavior,
                                const troupe_spawn_options_t *options, troupe_ref_t *ret_ref);
 /* The dispatcher on which such a spawn would place the actor. ENOENT: no such group or place. */
-troupe_err_t trp_spawn_choose(trp_dispatcher_t *d, const troupe_spawn_options_t *options,
-                              uint32_t *ret_index);
+troupe_err_t trp_spawn_choose(trp_dispatcher_t *d, const troupe_spawn_options_t *options, uint32_t *ret_index);
 /* Runs `fn` as a callback of a living actor, whatever waits in its mailbox. In a task. */
 void trp_activation_call(trp_dispatcher_t *d, troupe_actor_t *cell, bool may_park,
                          void (*fn)(troupe_actor_t *self, void *context), void *context);
@@ -205,12 +200,11 @@ void trp_cell_run_init(trp_dispatcher_t *d, troupe_actor_t *cell);
 /* Suspends an actor whose callback has failed, until its supervisor decides. */
 void trp_fail(trp_dispatcher_t *d, troupe_actor_t *cell, troupe_err_t error);
 /* troupe_offload, also outside the actor's callbacks. */
-troupe_err_t trp_offload(troupe_actor_t *cell, troupe_work_fn work, troupe_done_fn done,
-                         void *context);
+troupe_err_t trp_offload(troupe_actor_t *cell, troupe_work_fn work, troupe_done_fn done, void *context);
 /* Like trp_offload, but runs as a detached job (threads.h) and takes no thread of the pool. If the node stops first,
  * `done` gets TROUPE_ECANCELED and the unchanged context. */
-troupe_err_t trp_offload_job(troupe_actor_t *cell, troupe_work_fn work, troupe_done_fn done,
-                             void *context, size_t size);
+troupe_err_t trp_offload_job(troupe_actor_t *cell, troupe_work_fn work, troupe_done_fn done, void *context,
+                             size_t size);
 
 /* ---- handlers -------------------------------------------------------------------------------- */
 
@@ -229,11 +223,11 @@ troupe_err_t trp_offload_job(troupe_actor_t *cell, troupe_work_fn work, troupe_d
 struct trp_handler {
     /* While a service's method runs. The call then has its names, deadline and principal (`fill` in hooks.h). */
     const struct troupe_call *call;
-    const char *subject;  /* The service or topic; NULL: none. */
-    const char *action;   /* The method or consumer, or "timer"; NULL: a plain message. */
-    troupe_ref_t asker;   /* Waits for the answer; none if nobody does. */
-    uint64_t deadline_ns; /* 0: none. */
-    trp_view_t principal; /* Empty: anonymous. */
+    const char *subject;              /* The service or topic; NULL: none. */
+    const char *action;               /* The method or consumer, or "timer"; NULL: a plain message. */
+    troupe_ref_t asker;               /* Waits for the answer; none if nobody does. */
+    uint64_t deadline_ns;             /* 0: none. */
+    trp_view_t principal;             /* Empty: anonymous. */
     const trp_trace_context_t *trace; /* NULL: that of the open handler, or none. */
     /* Gets the text of troupe_abort, which may be NULL, before the handler ends. NULL: nobody wants it. */
     void (*on_abort)(troupe_actor_t *self, troupe_err_t error, const char *text);
@@ -281,8 +275,7 @@ typedef struct trp_ask_target {
 } trp_ask_target_t;
 
 /* Notes that the running actor's ask goes to that entity. */
-void trp_handler_note_entity_ask(trp_dispatcher_t *d, uint64_t ask, const char *kind,
-                                 troupe_text_t key);
+void trp_handler_note_entity_ask(trp_dispatcher_t *d, uint64_t ask, const char *kind, troupe_text_t key);
 
 /* Printable texts about an open handler. */
 typedef struct trp_handler_report {
@@ -299,16 +292,12 @@ bool trp_handler_report(const troupe_actor_t *cell, trp_handler_report_t *ret_re
 void trp_handler_report_deferred(const trp_deferred_call_t *call, trp_handler_report_t *ret_report);
 
 /* Writes "KIND/KEY", made printable, and returns `out`. */
-const char *trp_handler_name_entity(const char *kind, troupe_text_t key,
-                                    char out[TRP_HANDLER_TEXT_SIZE]);
+const char *trp_handler_name_entity(const char *kind, troupe_text_t key, char out[TRP_HANDLER_TEXT_SIZE]);
 /* The same for an actor. It is "" unless the actor is an entity. */
-static inline const char *trp_cell_entity_name(const troupe_actor_t *cell,
-                                               char out[TRP_HANDLER_TEXT_SIZE])
+static inline const char *trp_cell_entity_name(const troupe_actor_t *cell, char out[TRP_HANDLER_TEXT_SIZE])
 {
     out[0] = '\0';
-    return (cell->flags & TRP_CELL_ENTITY) != 0
-               ? cell->dispatcher->runtime->entities.name(cell, out)
-               : out;
+    return (cell->flags & TRP_CELL_ENTITY) != 0 ? cell->dispatcher->runtime->entities.name(cell, out) : out;
 }
 
 /* ---- actors of gateways and entities --------------------------------------------------------- */
@@ -335,8 +324,7 @@ static inline void *trp_cell_attachment(const troupe_actor_t *cell)
 {
     void *attachment = NULL;
     if ((cell->flags & TRP_CELL_ATTACHED) != 0) {
-        memcpy(&attachment, (const char *)cell + cell->cell_size - sizeof(attachment),
-               sizeof(attachment));
+        memcpy(&attachment, (const char *)cell + cell->cell_size - sizeof(attachment), sizeof(attachment));
     }
     return attachment;
 }

@@ -130,8 +130,7 @@ static inline bool trp_dispatcher_has_runnable(const trp_dispatcher_t *d)
 /* Lets up to `len_max` actors run in the middle of a long task, except those known to be slow. The
  * task's first call passes *end_ns = 0, which starts a budget of `budget_ns`. Returns false once
  * the task should stop yielding. */
-bool trp_dispatcher_yield(trp_dispatcher_t *d, uint32_t len_max, uint64_t budget_ns,
-                          uint64_t *end_ns);
+bool trp_dispatcher_yield(trp_dispatcher_t *d, uint32_t len_max, uint64_t budget_ns, uint64_t *end_ns);
 
 /* Makes the dispatcher sleep without spinning first, because its next work will come from a socket. */
 void trp_dispatcher_skip_spin(trp_dispatcher_t *d);
@@ -159,17 +158,15 @@ typedef struct trp_task {
 } trp_task_t;
 
 /* Runs fn on another dispatcher (or on this one, later), in order with this one's messages to it. */
-troupe_err_t trp_dispatcher_post(trp_dispatcher_t *d, uint32_t target_index, trp_task_fn fn,
-                                 const void *payload, size_t size);
-troupe_err_t trp_dispatcher_post_task(trp_dispatcher_t *d, uint32_t target_index,
-                                      const trp_task_t *task);
+troupe_err_t trp_dispatcher_post(trp_dispatcher_t *d, uint32_t target_index, trp_task_fn fn, const void *payload,
+                                 size_t size);
+troupe_err_t trp_dispatcher_post_task(trp_dispatcher_t *d, uint32_t target_index, const trp_task_t *task);
 /* Runs fn on this dispatcher soon, never at once: after the present activation, or in the next round. */
 troupe_err_t trp_dispatcher_defer(trp_dispatcher_t *d, trp_task_fn fn);
 /* Runs fn on a dispatcher's thread. Any thread. ENOMEM, ESTOPPED. */
-troupe_err_t trp_runtime_post(trp_runtime_t *runtime, uint32_t target_index, trp_task_fn fn,
-                              const void *payload, size_t size);
-troupe_err_t trp_runtime_post_task(trp_runtime_t *runtime, uint32_t target_index,
-                                   const trp_task_t *task);
+troupe_err_t trp_runtime_post(trp_runtime_t *runtime, uint32_t target_index, trp_task_fn fn, const void *payload,
+                              size_t size);
+troupe_err_t trp_runtime_post_task(trp_runtime_t *runtime, uint32_t target_index, const trp_task_t *task);
 /* Whether another dispatcher has taken all messages and tasks that this one has sent to it. */
 bool trp_dispatcher_is_flushed(trp_dispatcher_t *d, uint32_t target_index);
 /* Flushes the channels to other dispatchers. Returns a count that grows with each message or task that this one sends
@@ -180,8 +177,7 @@ bool trp_dispatcher_is_jammed(trp_dispatcher_t *d, uint32_t target_index, size_t
 /* Removes the oldest matching message from the outbox to that dispatcher. NULL if none is near the front. The caller
  * must send a replacement, because others have recorded positions in the channel. */
 trp_message_t *trp_dispatcher_take_unsent(trp_dispatcher_t *d, uint32_t target_index,
-                                          bool (*matches)(trp_message_t *, const void *),
-                                          const void *context);
+                                          bool (*matches)(trp_message_t *, const void *), const void *context);
 
 /* ---- alarms and descriptors ------------------------------------------------------------------ */
 
@@ -210,8 +206,7 @@ void trp_dispatcher_poll_remove(trp_dispatcher_t *d, trp_poll_t *poll);
 /* Adds the descriptor to a dispatcher's set with EPOLLEXCLUSIVE, or removes it. The dispatcher serves it only when
  * it would otherwise sleep, and then before the others. All such descriptors have one `poll`, which outlives the
  * dispatchers. Any thread. */
-void trp_dispatcher_share_poll(trp_runtime_t *runtime, uint32_t index, trp_poll_t *poll, int fd,
-                               bool is_added);
+void trp_dispatcher_share_poll(trp_runtime_t *runtime, uint32_t index, trp_poll_t *poll, int fd, bool is_added);
 
 /* ---- borrowing ------------------------------------------------------------------------------- */
 

@@ -70,8 +70,7 @@ troupe_err_t troupe_lookup(troupe_actor_t *self, const char *path, troupe_ref_t 
     trp_dispatcher_t *d = self->dispatcher;
     uint64_t id = 0;
     troupe_err_t err = trp_names_resolve(&trp_runtime_core(d->runtime)->names, path, &id);
-    TRP_REFUSE_VALUE_IF(self, err == TROUPE_EINVAL, TRP_NAMES_RULE_PATH, path,
-                        troupe_text_from(path).size);
+    TRP_REFUSE_VALUE_IF(self, err == TROUPE_EINVAL, TRP_NAMES_RULE_PATH, path, troupe_text_from(path).size);
     if (err == TROUPE_OK) {
         *ret_ref = trp_dispatcher_ref(d, id);
     }
@@ -98,8 +97,7 @@ typedef struct actor_poison {
 
 /* A poison waits only to stay behind its sender's tells. It also leaves after a failure, because `stop` may be ending
  * the entity's helpers. */
-static void actor_send_poison(trp_dispatcher_t *d, const trp_effect_t *effect,
-                              troupe_err_t loss TRP_UNUSED)
+static void actor_send_poison(trp_dispatcher_t *d, const trp_effect_t *effect, troupe_err_t loss TRP_UNUSED)
 {
     const actor_poison_t *poison = (const actor_poison_t *)effect;
     trp_system_send(d, poison->who, TRP_SYSTEM_POISON, poison->sender, NULL, 0);

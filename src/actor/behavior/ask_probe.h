@@ -21,12 +21,10 @@
 #include "actor/flow/notice_format.h"
 #include "base/clock.h"
 
-#define TRP_ASK_PROBE_NS                                                                           \
-    (50 * TRP_NS_PER_MS) /* The least time between two searches of a mailbox. */
+#define TRP_ASK_PROBE_NS (50 * TRP_NS_PER_MS) /* The least time between two searches of a mailbox. */
 
 /* Probes one asker of an actor whose wait for credit ends at `root`. */
-void trp_ask_probe(trp_dispatcher_t *d, const troupe_actor_t *cell, trp_wait_root_t root,
-                   troupe_ref_t asker);
+void trp_ask_probe(trp_dispatcher_t *d, const troupe_actor_t *cell, trp_wait_root_t root, troupe_ref_t asker);
 /* Probes all askers in its mailbox, unless that was done recently. Returns whether it has sent a probe. */
 bool trp_ask_probe_mail(trp_dispatcher_t *d, troupe_actor_t *cell, trp_wait_root_t root);
 

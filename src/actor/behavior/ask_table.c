@@ -37,8 +37,7 @@ static TRP_NOINLINE trp_ask_t *ask_table_take_fresh(trp_ask_table_t *asks)
     if (*chunk == NULL) {
         /* No huge page for the first chunk: most nodes touch little of it. */
         const size_t size = TRP_ASK_CHUNK_LEN * sizeof(**chunk);
-        *chunk =
-            asks->fresh == 0 ? trp_alloc_aligned(sizeof(**chunk), size) : trp_alloc_large(size);
+        *chunk = asks->fresh == 0 ? trp_alloc_aligned(sizeof(**chunk), size) : trp_alloc_large(size);
         if (*chunk == NULL) {
             return NULL;
         }
@@ -103,7 +102,6 @@ TRP_NOINLINE void trp_ask_table_set_waiter(trp_ask_table_t *asks, uint64_t id, t
 troupe_ref_t trp_ask_table_waiter(const trp_ask_table_t *asks, uint64_t id)
 {
     const uint32_t index = trp_id_slot(id) - TRP_SLOT_ASK;
-    return index < asks->waiters_capacity && asks->waiters[index].ask == id
-               ? asks->waiters[index].ref
-               : troupe_ref_none();
+    return index < asks->waiters_capacity && asks->waiters[index].ask == id ? asks->waiters[index].ref
+                                                                            : troupe_ref_none();
 }

@@ -128,8 +128,7 @@ static inline trp_ask_t *trp_ask_table_last(const trp_ask_table_t *asks)
 }
 
 /* Makes a new ask the `later` of an earlier one. `question` is the expected address of its message, or NULL. */
-static inline void trp_ask_table_link_later(trp_ask_table_t *asks, trp_ask_t *ask,
-                                            const void *question)
+static inline void trp_ask_table_link_later(trp_ask_table_t *asks, trp_ask_t *ask, const void *question)
 {
     trp_ask_t **place = &asks->recent[asks->recent_len++ % TRP_ASK_LATER];
     trp_ask_t *earlier = *place;
@@ -150,8 +149,7 @@ static inline void trp_ask_table_set_question(trp_ask_table_t *asks, const void 
     }
 }
 
-static TRP_ALWAYS_INLINE void trp_ask_table_prefetch_later(trp_ask_table_t *asks,
-                                                           const trp_ask_t *ask)
+static TRP_ALWAYS_INLINE void trp_ask_table_prefetch_later(trp_ask_table_t *asks, const trp_ask_t *ask)
 {
     if (ask->later != 0) {
         const trp_ask_t *later = trp_ask_table_at(asks, ask->later - 1);

@@ -12,25 +12,23 @@
 
 #define REPORT_ASKS_MAX 4u /* Further asks would not fit into the text. */
 
-const char *trp_handler_name_entity(const char *kind, troupe_text_t key,
-                                    char out[TRP_HANDLER_TEXT_SIZE])
+const char *trp_handler_name_entity(const char *kind, troupe_text_t key, char out[TRP_HANDLER_TEXT_SIZE])
 {
     char raw[TRP_HANDLER_TEXT_SIZE];
     char escaped[TRP_HANDLER_TEXT_SIZE];
     if (key.size > 0 && memchr(key.data, '\0', key.size) != NULL) {
         key = troupe_text_from(trp_text_escape(escaped, sizeof(escaped), key.data, key.size));
     }
-    (void)trp_text_format(raw, sizeof(raw), "%s%s%.*s", kind, key.size > 0 ? "/" : "",
-                          (int)key.size, key.size > 0 ? key.data : "");
+    (void)trp_text_format(raw, sizeof(raw), "%s%s%.*s", kind, key.size > 0 ? "/" : "", (int)key.size,
+                          key.size > 0 ? key.data : "");
     return trp_text_printable(out, TRP_HANDLER_TEXT_SIZE, raw);
 }
 
 static const char *report_ask(const trp_ask_t *ask, char out[TRP_HANDLER_TEXT_SIZE])
 {
     const trp_caller_port_t *callers = &ask->owner->dispatcher->runtime->callers;
-    const trp_ask_target_t *target = trp_handler_is_open(ask->owner)
-                                         ? &ask->owner->extra->handler->last_target
-                                         : &trp_core(ask->owner->dispatcher)->last_target;
+    const trp_ask_target_t *target = trp_handler_is_open(ask->owner) ? &ask->owner->extra->handler->last_target
+                                                                     : &trp_core(ask->owner->dispatcher)->last_target;
     if (callers->context != NULL && callers->name_call(ask->on_reply, ask->context, out)) {
         return out;
     }
@@ -42,16 +40,14 @@ static const char *report_ask(const trp_ask_t *ask, char out[TRP_HANDLER_TEXT_SI
         return troupe_ref_format((troupe_ref_t){ask->target_node, target->actor}, out);
     }
     return target->kind != NULL
-               ? trp_handler_name_entity(target->kind,
-                                         (troupe_text_t){target->key, target->key_size}, out)
+               ? trp_handler_name_entity(target->kind, (troupe_text_t){target->key, target->key_size}, out)
                : "a sleep";
 }
 
 static void report_append(char list[TRP_HANDLER_TEXT_SIZE], const char *item)
 {
     char joined[2 * TRP_HANDLER_TEXT_SIZE];
-    (void)trp_text_format(joined, sizeof(joined), "%s%s%s", list, list[0] != '\0' ? ", " : "",
-                          item);
+    (void)trp_text_format(joined, sizeof(joined), "%s%s%s", list, list[0] != '\0' ? ", " : "", item);
     (void)trp_text_printable(list, TRP_HANDLER_TEXT_SIZE, joined);
 }
 
@@ -83,14 +79,12 @@ static void report_fill(const troupe_actor_t *cell, const trp_handler_t *request
     const uint64_t now = trp_clock_now();
     char text[TRP_HANDLER_TEXT_SIZE];
     ret_report->age_ns = now - since_ns;
-    ret_report->left_ns =
-        request->deadline_ns != 0 ? trp_max(request->deadline_ns, now) - now : TRP_CLOCK_NEVER;
-    (void)trp_text_format(
-        text, sizeof(text), "%s%s%s", request->subject != NULL ? request->subject : "",
-        request->subject != NULL ? "." : "", request->action != NULL ? request->action : "message");
+    ret_report->left_ns = request->deadline_ns != 0 ? trp_max(request->deadline_ns, now) - now : TRP_CLOCK_NEVER;
+    (void)trp_text_format(text, sizeof(text), "%s%s%s", request->subject != NULL ? request->subject : "",
+                          request->subject != NULL ? "." : "", request->action != NULL ? request->action : "message");
     (void)trp_text_printable(ret_report->request, sizeof(ret_report->request), text);
-    (void)trp_text_escape(ret_report->principal, sizeof(ret_report->principal),
-                          request->principal.data, request->principal.size);
+    (void)trp_text_escape(ret_report->principal, sizeof(ret_report->principal), request->principal.data,
+                          request->principal.size);
     report_awaits(cell, ret_report->awaits);
 }
 

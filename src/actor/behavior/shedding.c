@@ -8,31 +8,25 @@
 #include "base/number.h"
 
 /* The margin grows by at most one step for each served request, and its first step has no effect. */
-#define SHEDDING_STEPS 16u /* Steps per timeout. */
-#define SHEDDING_STEPS_MAX                                                                         \
-    13u                   /* So a request in the first quarter of its timeout is never skipped. */
-#define SHEDDING_DECAY 8u /* The margin shrinks this many times slower than it grows. */
+#define SHEDDING_STEPS 16u     /* Steps per timeout. */
+#define SHEDDING_STEPS_MAX 13u /* So a request in the first quarter of its timeout is never skipped. */
+#define SHEDDING_DECAY 8u      /* The margin shrinks this many times slower than it grows. */
 
-bool trp_shedding_skips(trp_shedding_t *shedding, trp_deadline_t deadline, uint64_t now_ns,
-                        bool has_more)
+bool trp_shedding_skips(trp_shedding_t *shedding, trp_deadline_t deadline, uint64_t now_ns, bool has_more)
 {
     const uint64_t left_ns = trp_deadline_left_ms(deadline, now_ns) * TRP_NS_PER_MS;
     const uint64_t step_ns = trp_deadline_timeout_ms(deadline) * TRP_NS_PER_MS / SHEDDING_STEPS;
     const uint64_t margin_max_ns = SHEDDING_STEPS_MAX * step_ns;
-    if (left_ns == 0 ||
-        (has_more && left_ns + step_ns < trp_min(shedding->margin_ns, margin_max_ns))) {
+    if (left_ns == 0 || (has_more && left_ns + step_ns < trp_min(shedding->margin_ns, margin_max_ns))) {
         shedding->has_skipped = true;
         return true;
     }
     const uint64_t gap_ns = now_ns > shedding->served_ns ? now_ns - shedding->served_ns : 0;
-    const bool may_be_late =
-        has_more && left_ns < trp_min(gap_ns + step_ns, SHEDDING_STEPS * step_ns / 2);
+    const bool may_be_late = has_more && left_ns < trp_min(gap_ns + step_ns, SHEDDING_STEPS * step_ns / 2);
     if (shedding->has_skipped || may_be_late) {
-        shedding->margin_ns =
-            trp_min(shedding->margin_ns + trp_min(gap_ns, step_ns), margin_max_ns);
+        shedding->margin_ns = trp_min(shedding->margin_ns + trp_min(gap_ns, step_ns), margin_max_ns);
     } else {
-        shedding->margin_ns -=
-            trp_min(shedding->margin_ns, has_more ? gap_ns / SHEDDING_DECAY : gap_ns);
+        shedding->margin_ns -= trp_min(shedding->margin_ns, has_more ? gap_ns / SHEDDING_DECAY : gap_ns);
     }
     shedding->served_ns = now_ns;
     shedding->has_skipped = false;
@@ -45,6 +39,5 @@ uint32_t trp_shedding_time_left_ms(trp_message_t *message)
     if (deadline == 0) {
         return TROUPE_NO_DEADLINE;
     }
-    return (uint32_t)trp_min(trp_deadline_left_ms(deadline, trp_clock_now()),
-                             trp_deadline_timeout_ms(deadline));
+    return (uint32_t)trp_min(trp_deadline_left_ms(deadline, trp_clock_now()), trp_deadline_timeout_ms(deadline));
 }

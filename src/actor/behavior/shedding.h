@@ -27,8 +27,7 @@ static inline bool trp_shedding_is_off(const trp_shedding_t *shedding)
 }
 
 /* `has_more`: other messages wait behind the request. */
-bool trp_shedding_skips(trp_shedding_t *shedding, trp_deadline_t deadline, uint64_t now_ns,
-                        bool has_more);
+bool trp_shedding_skips(trp_shedding_t *shedding, trp_deadline_t deadline, uint64_t now_ns, bool has_more);
 
 /* The time left as the API gives it. `message` may be NULL. */
 uint32_t trp_shedding_time_left_ms(trp_message_t *message);

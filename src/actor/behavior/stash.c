@@ -118,8 +118,7 @@ void trp_stash_start_measuring(const troupe_actor_t *cell)
 bool trp_stash_is_first_pass(const troupe_actor_t *cell)
 {
     const int32_t len = (int32_t)cell->extra->bounds.stash_len;
-    return len > 0 &&
-           (int32_t)(stash_balance(cell) - cell->extra->congestion->stash_balance) <= len;
+    return len > 0 && (int32_t)(stash_balance(cell) - cell->extra->congestion->stash_balance) <= len;
 }
 
 /* Whether the actor may still end its stash by itself. A periodic timer gets one period for that. */
@@ -132,16 +131,13 @@ static bool stash_may_end(const troupe_actor_t *cell, uint64_t stall_ns)
         return false;
     }
     const trp_timers_summary_t timers = trp_timers_summarize(cell, stall_ns);
-    const bool awaits_event = timers.first_once_ns < events_until || cell->extra->offloads > 0 ||
-                              !trp_list_is_empty(&cell->extra->asks);
-    return (awaits_event && now < events_until) ||
-           now < since + timers.longest_period_ns + TRP_CONTROLLER_IDLE_NS;
+    const bool awaits_event =
+        timers.first_once_ns < events_until || cell->extra->offloads > 0 || !trp_list_is_empty(&cell->extra->asks);
+    return (awaits_event && now < events_until) || now < since + timers.longest_period_ns + TRP_CONTROLLER_IDLE_NS;
 }
 
 bool trp_stash_awaits_senders(const troupe_actor_t *cell, uint64_t stall_ns)
 {
-    return (cell->flags & (TRP_CELL_BOUNDED | TRP_CELL_CLIENT)) == 0 &&
-           trp_stash_is_first_pass(cell) &&
-           trp_controller_is_idle(&cell->extra->congestion->controller) &&
-           !stash_may_end(cell, stall_ns);
+    return (cell->flags & (TRP_CELL_BOUNDED | TRP_CELL_CLIENT)) == 0 && trp_stash_is_first_pass(cell) &&
+           trp_controller_is_idle(&cell->extra->congestion->controller) && !stash_may_end(cell, stall_ns);
 }

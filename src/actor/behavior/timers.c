@@ -93,16 +93,14 @@ static void timer_rearm(trp_dispatcher_t *d, trp_actor_timer_t *timer)
 
 static bool timer_is_stopped(const trp_dispatcher_t *d, const trp_actor_timer_t *timer)
 {
-    return (timer->cell->flags & TRP_CELL_ENTITY) != 0 &&
-           d->runtime->entities.stops_timers(timer->cell);
+    return (timer->cell->flags & TRP_CELL_ENTITY) != 0 && d->runtime->entities.stops_timers(timer->cell);
 }
 
 /* A stop can pause the program's tickers. The node's own actors keep theirs. */
 static bool timer_is_paused(const trp_dispatcher_t *d, const trp_actor_timer_t *timer)
 {
     return trp_runtime_is_closed(d->runtime, TRP_CLOSED_TICKERS) && timer->is_ticker &&
-           d->index != trp_runtime_system_index(d->runtime) &&
-           timer->cell->parent != d->runtime->guardian_system;
+           d->index != trp_runtime_system_index(d->runtime) && timer->cell->parent != d->runtime->guardian_system;
 }
 
 static void timer_fired(trp_dispatcher_t *d, trp_alarm_t *alarm)
@@ -112,8 +110,7 @@ static void timer_fired(trp_dispatcher_t *d, trp_alarm_t *alarm)
         trp_alarm_set(d, alarm, d->now + TIMER_PAUSE_POLL_NS);
         return;
     }
-    trp_message_t *message =
-        timer->is_queued || timer_is_stopped(d, timer) ? NULL : firing_new(d, timer);
+    trp_message_t *message = timer->is_queued || timer_is_stopped(d, timer) ? NULL : firing_new(d, timer);
     if (message != NULL) {
         timer->is_queued = true;
         trp_balance_enter(d, TRP_USER, TRP_MADE);
@@ -170,8 +167,7 @@ static troupe_err_t timer_check(troupe_actor_t *self, troupe_type_t type, size_t
     if (size != TROUPE_SIZE_OBJECT && size > TIMER_SIZE_MAX) {
         return TROUPE_ETOOBIG;
     }
-    return (self->flags & TRP_CELL_STOPPING) != 0 || trp_core(d)->is_ending ? TROUPE_ESTOPPED
-                                                                            : TROUPE_OK;
+    return (self->flags & TRP_CELL_STOPPING) != 0 || trp_core(d)->is_ending ? TROUPE_ESTOPPED : TROUPE_OK;
 }
 
 static troupe_err_t timer_enter(trp_dispatcher_t *d, trp_extra_t *extra, trp_actor_timer_t *timer)
@@ -212,8 +208,7 @@ static troupe_err_t timer_start(troupe_actor_t *self, trp_actor_timer_t spec, co
     *timer = spec;
     timer->cell = self;
     timer->turn = ++extra->timer_turn;
-    timer->is_ticker =
-        spec.period_ns != 0 || (d->message != NULL && (d->message->flags & TRP_MESSAGE_TIMER) != 0);
+    timer->is_ticker = spec.period_ns != 0 || (d->message != NULL && (d->message->flags & TRP_MESSAGE_TIMER) != 0);
     timer->alarm.fn = timer_fired;
     if (spec.size > 0) {
         memcpy(timer->body, body, spec.size);
@@ -228,8 +223,8 @@ static troupe_err_t timer_start(troupe_actor_t *self, trp_actor_timer_t spec, co
     return TROUPE_OK;
 }
 
-troupe_err_t troupe_timer_once(troupe_actor_t *self, uint64_t key, uint64_t delay_ms,
-                               troupe_type_t type, const void *body, size_t size)
+troupe_err_t troupe_timer_once(troupe_actor_t *self, uint64_t key, uint64_t delay_ms, troupe_type_t type,
+                               const void *body, size_t size)
 {
     if (!trp_is_here(self)) {
         return trp_here_error(self);
@@ -240,26 +235,25 @@ troupe_err_t troupe_timer_once(troupe_actor_t *self, uint64_t key, uint64_t dela
     return timer_start(self, spec, body);
 }
 
-troupe_err_t troupe_timer_every(troupe_actor_t *self, uint64_t key, uint64_t period_ms,
-                                troupe_type_t type, const void *body, size_t size)
+troupe_err_t troupe_timer_every(troupe_actor_t *self, uint64_t key, uint64_t period_ms, troupe_type_t type,
+                                const void *body, size_t size)
 {
     return troupe_timer_repeat(self, key, period_ms, period_ms, type, body, size);
 }
 
-troupe_err_t troupe_timer_repeat(troupe_actor_t *self, uint64_t key, uint64_t delay_ms,
-                                 uint64_t period_ms, troupe_type_t type, const void *body,
-                                 size_t size)
+troupe_err_t troupe_timer_repeat(troupe_actor_t *self, uint64_t key, uint64_t delay_ms, uint64_t period_ms,
+                                 troupe_type_t type, const void *body, size_t size)
 {
     if (!trp_is_here(self)) {
         return trp_here_error(self);
     }
     TRP_REFUSE_IF(self, period_ms == 0, "period_ms is 0");
-    trp_actor_timer_t spec = {.key = key,
-                              .period_ns = trp_clock_from_ms(period_ms),
-                              .due_ns = trp_clock_add(trp_dispatcher_now_exact(self->dispatcher),
-                                                      trp_clock_from_ms(delay_ms)),
-                              .type = type,
-                              .size = size};
+    trp_actor_timer_t spec = {
+        .key = key,
+        .period_ns = trp_clock_from_ms(period_ms),
+        .due_ns = trp_clock_add(trp_dispatcher_now_exact(self->dispatcher), trp_clock_from_ms(delay_ms)),
+        .type = type,
+        .size = size};
     return timer_start(self, spec, body);
 }
 
@@ -349,8 +343,7 @@ void trp_idle_touch(trp_dispatcher_t *d, troupe_actor_t *cell)
 {
     trp_extra_t *extra = cell->extra;
     extra->pending &= ~(uint32_t)TRP_PENDING_IDLE;
-    trp_alarm_set(d, &extra->idle,
-                  trp_clock_add(trp_dispatcher_now_exact(d), extra->idle_timeout_ns));
+    trp_alarm_set(d, &extra->idle, trp_clock_add(trp_dispatcher_now_exact(d), extra->idle_timeout_ns));
 }
 
 void trp_idle_expired(trp_dispatcher_t *d, troupe_actor_t *cell)
@@ -359,8 +352,7 @@ void trp_idle_expired(trp_dispatcher_t *d, troupe_actor_t *cell)
         return;
     }
     trp_idle_touch(d, cell);
-    troupe_err_t err =
-        trp_signal(d, cell, TROUPE_SIGNAL_RECEIVE_TIMEOUT, troupe_ref_none(), TROUPE_OK);
+    troupe_err_t err = trp_signal(d, cell, TROUPE_SIGNAL_RECEIVE_TIMEOUT, troupe_ref_none(), TROUPE_OK);
     if (err != TROUPE_OK) {
         trp_fail(d, cell, err);
     }

@@ -39,8 +39,7 @@ static void channel_set_signal(const trp_channel_set_t *channel_set, uint32_t ta
         /* Release: pairs with the acquire in channel_next_active, so that the channel is visible. */
         atomic_fetch_or_explicit(word, bit, memory_order_release);
         trp_waker_wake(&target->channel_set.waker);
-    } else if (TRP_UNLIKELY(atomic_load_explicit(&target->channel_set.waker.is_sleeping,
-                                                 memory_order_relaxed))) {
+    } else if (TRP_UNLIKELY(atomic_load_explicit(&target->channel_set.waker.is_sleeping, memory_order_relaxed))) {
         trp_waker_write(&target->channel_set.waker);
     }
 }
@@ -72,14 +71,12 @@ void trp_channel_set_settle(trp_channel_set_t *channel_set)
     channel_set->unfenced_len = 0;
 }
 
-bool trp_channel_set_put(trp_channel_set_t *channel_set, uint32_t target_index,
-                         trp_message_t *message)
+bool trp_channel_set_put(trp_channel_set_t *channel_set, uint32_t target_index, trp_message_t *message)
 {
     trp_channel_t *channel = channel_set->out[target_index];
     bool is_high = trp_channel_put(channel, message);
     if (channel->outbox_len > 0 && channel->outbox_len % TRP_CHANNEL_CHAIN == 0) {
-        (void)trp_channel_outbox_move(
-            channel); /* The consumer need not wait for a long callback. */
+        (void)trp_channel_outbox_move(channel); /* The consumer need not wait for a long callback. */
     }
     channel_set_mark_dirty(channel_set, target_index);
     if (channel->tail - channel->published >= TRP_CHANNEL_CHAIN) {
@@ -123,8 +120,7 @@ uint32_t trp_channel_set_last(const trp_channel_set_t *channel_set, uint32_t tar
     return trp_channel_next(channel_set->out[target_index]) - 1;
 }
 
-bool trp_channel_set_has_passed(const trp_channel_set_t *channel_set, uint32_t target_index,
-                                uint32_t position)
+bool trp_channel_set_has_passed(const trp_channel_set_t *channel_set, uint32_t target_index, uint32_t position)
 {
     return trp_channel_has_passed(channel_set->out[target_index], position);
 }
@@ -242,8 +238,7 @@ static troupe_err_t channel_set_register(trp_channel_set_t *channel_set)
     return err;
 }
 
-troupe_err_t trp_channel_set_open(trp_channel_set_t *channel_set, trp_pool_t *pool,
-                                  trp_runtime_t *runtime)
+troupe_err_t trp_channel_set_open(trp_channel_set_t *channel_set, trp_pool_t *pool, trp_runtime_t *runtime)
 {
     memset(channel_set, 0, sizeof(*channel_set));
     channel_set->runtime = runtime;

@@ -16,8 +16,7 @@
 #include "actor/delivery/channel.h"
 #include "actor/memory/pool.h"
 
-#define TRP_CHANNEL_SETS_MAX                                                                       \
-    (TRP_DISPATCHERS_MAX + 4u) /* Dispatchers, the link thread, spare ones. */
+#define TRP_CHANNEL_SETS_MAX (TRP_DISPATCHERS_MAX + 4u) /* Dispatchers, the link thread, spare ones. */
 
 /* The channels that a dispatcher polls: a bit for each channel set. A producer sets its bit if it finds it clear, and the
  * consumer clears the bit of a channel that stays empty. So a steady flow only reads these words. */

@@ -26,8 +26,8 @@ void trp_dispatcher_run_tasks(trp_dispatcher_t *d);
 
 /* Offers a system message to a link. Returns TROUPE_DROP_LEN on success. Otherwise returns the reason, and counts
  * nothing. */
-troupe_drop_t trp_system_offer(trp_dispatcher_t *d, troupe_ref_t to, trp_system_kind_t kind,
-                               uint64_t sender, trp_view_t body);
+troupe_drop_t trp_system_offer(trp_dispatcher_t *d, troupe_ref_t to, trp_system_kind_t kind, uint64_t sender,
+                               trp_view_t body);
 
 /* ---- dead letters ---------------------------------------------------------------------------- */
 

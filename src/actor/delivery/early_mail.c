@@ -105,8 +105,7 @@ static uint64_t early_mail_node(trp_dispatcher_t *d, trp_message_t *message)
 /* Finds or creates the source. NULL without memory. */
 static early_mail_source_t *source_get(trp_early_mail_t *early_mail, uint64_t node)
 {
-    early_mail_source_t *source =
-        source_of(trp_table_find(&early_mail->sources, &node, sizeof(node)));
+    early_mail_source_t *source = source_of(trp_table_find(&early_mail->sources, &node, sizeof(node)));
     if (source != NULL) {
         return source;
     }
@@ -115,8 +114,7 @@ static early_mail_source_t *source_get(trp_early_mail_t *early_mail, uint64_t no
         return NULL;
     }
     source->node = node;
-    if (trp_table_add(&early_mail->sources, &source->entry, &source->node, sizeof(source->node)) !=
-        TROUPE_OK) {
+    if (trp_table_add(&early_mail->sources, &source->entry, &source->node, sizeof(source->node)) != TROUPE_OK) {
         trp_free(source);
         return NULL;
     }
@@ -124,8 +122,7 @@ static early_mail_source_t *source_get(trp_early_mail_t *early_mail, uint64_t no
 }
 
 /* Finds or creates the queue. NULL without memory. */
-static early_mail_queue_t *queue_get(trp_early_mail_t *early_mail, early_mail_source_t *source,
-                                     uint64_t id)
+static early_mail_queue_t *queue_get(trp_early_mail_t *early_mail, early_mail_source_t *source, uint64_t id)
 {
     const early_mail_key_t key = {id, source->node};
     early_mail_queue_t *queue = queue_of(trp_table_find(&early_mail->queues, &key, sizeof(key)));
@@ -138,8 +135,7 @@ static early_mail_queue_t *queue_get(trp_early_mail_t *early_mail, early_mail_so
     }
     queue->key = key;
     queue->source = source;
-    if (trp_table_add(&early_mail->queues, &queue->entry, &queue->key, sizeof(queue->key)) !=
-        TROUPE_OK) {
+    if (trp_table_add(&early_mail->queues, &queue->entry, &queue->key, sizeof(queue->key)) != TROUPE_OK) {
         trp_free(queue);
         return NULL;
     }
@@ -160,9 +156,8 @@ static early_mail_queue_t *early_mail_admit(trp_dispatcher_t *d, trp_message_t *
     if (source == NULL) {
         return NULL;
     }
-    early_mail_queue_t *queue = source_has_space(early_mail, source)
-                                    ? queue_get(early_mail, source, message->target)
-                                    : NULL;
+    early_mail_queue_t *queue =
+        source_has_space(early_mail, source) ? queue_get(early_mail, source, message->target) : NULL;
     if (queue == NULL && source->messages == 0) {
         trp_table_remove(&early_mail->sources, &source->entry);
         trp_free(source);
@@ -198,8 +193,7 @@ static trp_message_t *early_mail_take(trp_early_mail_t *early_mail, uint64_t id)
     trp_message_t *all = NULL;
     TRP_TABLE_FOREACH (entry, &early_mail->sources) {
         const early_mail_key_t key = {id, source_of(entry)->node};
-        early_mail_queue_t *queue =
-            queue_of(trp_table_find(&early_mail->queues, &key, sizeof(key)));
+        early_mail_queue_t *queue = queue_of(trp_table_find(&early_mail->queues, &key, sizeof(key)));
         if (queue != NULL) {
             trp_message_t *last = queue->last;
             trp_message_t *first = queue_end(early_mail, queue);

@@ -42,8 +42,7 @@ static void injector_link(trp_injector_t *injector, trp_message_t *message)
 {
     next_store(message, NULL);
     /* Acquire and release: the predecessor's contents are there before its `next` is set. */
-    trp_message_t *before =
-        atomic_exchange_explicit(&injector->tail, message, memory_order_acq_rel);
+    trp_message_t *before = atomic_exchange_explicit(&injector->tail, message, memory_order_acq_rel);
     next_store(before, message);
 }
 

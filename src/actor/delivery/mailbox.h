@@ -20,8 +20,7 @@ void trp_mailbox_append_urgent(trp_dispatcher_t *d, troupe_actor_t *cell, trp_me
 trp_message_t *trp_mailbox_pop_urgent(trp_dispatcher_t *d, troupe_actor_t *cell);
 
 /* Puts messages back in front, in the order of the list from `first` to `last`. */
-void trp_mailbox_prepend(trp_dispatcher_t *d, troupe_actor_t *cell, trp_message_t *first,
-                         trp_message_t *last);
+void trp_mailbox_prepend(trp_dispatcher_t *d, troupe_actor_t *cell, trp_message_t *first, trp_message_t *last);
 
 /* Moves answers and signals to the urgent ring, where a held actor takes them. */
 void trp_mailbox_promote_answers(trp_dispatcher_t *d, troupe_actor_t *cell);
@@ -36,10 +35,9 @@ void trp_mailbox_kick(trp_dispatcher_t *d, troupe_actor_t *cell);
 
 static inline bool trp_cell_is_runnable(const troupe_actor_t *cell)
 {
-    return ((cell->flags & TRP_CELL_BLOCKED) == 0 &&
-            (cell->head != NULL || (cell->flags & TRP_CELL_NEWBORN) != 0)) ||
-           (cell->flags & TRP_CELL_PENDING) != 0 ||
-           cell->urgent != NULL; /* Tested last, because it is on the second cache line. */
+    return ((cell->flags & TRP_CELL_BLOCKED) == 0 && (cell->head != NULL || (cell->flags & TRP_CELL_NEWBORN) != 0)) ||
+           /* Tested last, because it is on the second cache line. */
+           (cell->flags & TRP_CELL_PENDING) != 0 || cell->urgent != NULL;
 }
 
 #endif

@@ -34,9 +34,8 @@ static inline void trp_send_note_answer(troupe_actor_t *self, troupe_ref_t to)
 troupe_err_t trp_send_made(trp_dispatcher_t *d, trp_message_t *message);
 
 /* Sends to a target on this node. Call only after trp_short_fits. Always returns OK. */
-static TRP_ALWAYS_INLINE troupe_err_t trp_short_send(trp_dispatcher_t *d, uint64_t target,
-                                                     uint64_t sender, troupe_type_t type,
-                                                     const void *body, size_t size)
+static TRP_ALWAYS_INLINE troupe_err_t trp_short_send(trp_dispatcher_t *d, uint64_t target, uint64_t sender,
+                                                     troupe_type_t type, const void *body, size_t size)
 {
     trp_message_t *message = trp_short_make(d, target, sender, type, body, size);
     troupe_actor_t *cell = d->found;

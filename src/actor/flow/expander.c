@@ -31,8 +31,7 @@ static uint64_t expander_sender_bit(const trp_dispatcher_t *d, trp_message_t *me
     return UINT64_C(1) << (trp_hash_u64(sender.node) + trp_id_dispatcher(sender.id)) % 64;
 }
 
-static void expander_push(trp_expander_t *expander, trp_message_t *task,
-                          const trp_message_t *message)
+static void expander_push(trp_expander_t *expander, trp_message_t *task, const trp_message_t *message)
 {
     task->target = (uintptr_t)message;
     task->next = NULL;
@@ -49,8 +48,7 @@ static void expander_on_turn_end(trp_dispatcher_t *d, void *payload, size_t size
     trp_parking_release(d, &expander_of(d)->turn_end);
 }
 
-static troupe_err_t expander_receive(troupe_actor_t *self, void *state,
-                                     const troupe_message_t *message)
+static troupe_err_t expander_receive(troupe_actor_t *self, void *state, const troupe_message_t *message)
 {
     trp_dispatcher_t *d = self->dispatcher;
     trp_expander_t *expander = expander_of(d);
@@ -75,8 +73,7 @@ static troupe_err_t expander_receive(troupe_actor_t *self, void *state,
     }
     /* The expander waits for no single subscriber, but goes behind them all in the run queue. */
     trp_parking_cancel(d);
-    if (trp_dispatcher_backlog(d) >= TRP_BACKLOG_HIGH &&
-        trp_dispatcher_defer(d, expander_on_turn_end) == TROUPE_OK) {
+    if (trp_dispatcher_backlog(d) >= TRP_BACKLOG_HIGH && trp_dispatcher_defer(d, expander_on_turn_end) == TROUPE_OK) {
         trp_parking_enter(d, &expander->turn_end);
     }
     return TROUPE_OK;
@@ -116,8 +113,7 @@ static troupe_actor_t *expander_actor(trp_dispatcher_t *d)
     return cell != NULL && trp_extra_get(cell) != NULL ? cell : NULL;
 }
 
-bool trp_expander_put(trp_dispatcher_t *d, trp_message_t *message, const trp_arrival_t *arrival,
-                      const trp_task_t *task)
+bool trp_expander_put(trp_dispatcher_t *d, trp_message_t *message, const trp_arrival_t *arrival, const trp_task_t *task)
 {
     troupe_actor_t *cell = expander_actor(d);
     trp_message_t *made = cell != NULL ? trp_task_make(&d->pool, task) : NULL;
@@ -142,8 +138,7 @@ bool trp_expander_put(trp_dispatcher_t *d, trp_message_t *message, const trp_arr
 
 bool trp_expander_is_ahead(const trp_dispatcher_t *d)
 {
-    return expander_of(d)->first != NULL &&
-           (d->current == NULL || d->current->id != expander_of(d)->actor);
+    return expander_of(d)->first != NULL && (d->current == NULL || d->current->id != expander_of(d)->actor);
 }
 
 bool trp_expander_post(trp_dispatcher_t *d, const trp_task_t *task)
@@ -179,8 +174,7 @@ static void expander_on_mail(trp_dispatcher_t *d, void *payload, size_t size)
 }
 
 /* A poison or the end of a node may name no sender, and still comes after the publishes. */
-TRP_NOINLINE bool trp_expander_keeps(trp_dispatcher_t *d, troupe_actor_t *cell,
-                                     trp_message_t *message)
+TRP_NOINLINE bool trp_expander_keeps(trp_dispatcher_t *d, troupe_actor_t *cell, trp_message_t *message)
 {
     trp_expander_t *expander = expander_of(d);
     if (!trp_expander_is_ahead(d)) {
@@ -188,13 +182,11 @@ TRP_NOINLINE bool trp_expander_keeps(trp_dispatcher_t *d, troupe_actor_t *cell,
         return false;
     }
     const bool is_system = (message->flags & TRP_MESSAGE_SYSTEM) != 0;
-    const bool is_end =
-        is_system && (message->type == TRP_SYSTEM_POISON || message->type == TRP_SYSTEM_TERMINATED);
+    const bool is_end = is_system && (message->type == TRP_SYSTEM_POISON || message->type == TRP_SYSTEM_TERMINATED);
     const uint64_t bit = expander_sender_bit(d, message);
     const expander_mail_t mail = {cell->id, message};
     if ((!is_end && (expander->senders & bit) == 0) || (message->flags & TRP_MESSAGE_FRAME) != 0 ||
-        !trp_expander_post(
-            d, &(trp_task_t){expander_on_mail, expander_on_mail, &mail, sizeof(mail)})) {
+        !trp_expander_post(d, &(trp_task_t){expander_on_mail, expander_on_mail, &mail, sizeof(mail)})) {
         return false;
     }
     expander->senders |= bit;

@@ -28,8 +28,7 @@ trp_loan_t trp_budget_loan(const trp_runtime_t *runtime, uint64_t idle_ns)
     }
     const uint64_t idle_ms = trp_min(idle_ns / TRP_NS_PER_MS, LOAN_GROWTH_MS);
     const uint64_t size = trp_budget_share(runtime, TRP_MAILBOX_SIZE_MAX, TRP_MAILBOX_SIZE_SHARE);
-    return (trp_loan_t){TRP_INBOX_MARK_LEN * idle_ms / LOAN_GROWTH_MS,
-                        size * idle_ms / LOAN_GROWTH_MS};
+    return (trp_loan_t){TRP_INBOX_MARK_LEN * idle_ms / LOAN_GROWTH_MS, size * idle_ms / LOAN_GROWTH_MS};
 }
 
 /* A block can be half empty. Too high a guess only makes senders wait later, but too low a guess pauses the node. */

@@ -46,8 +46,7 @@ static troupe_err_t children_grow(trp_children_t *children, trp_cell_slab_t *cel
     return TROUPE_OK;
 }
 
-troupe_err_t trp_children_add(trp_children_t *children, trp_cell_slab_t *cells, uint64_t id,
-                              uint32_t *ret_index)
+troupe_err_t trp_children_add(trp_children_t *children, trp_cell_slab_t *cells, uint64_t id, uint32_t *ret_index)
 {
     uint32_t index = 0;
     if (children->free_first != 0) {
@@ -79,8 +78,7 @@ bool trp_children_remove(trp_children_t *children, uint64_t id, uint32_t index)
     children->ids[index] = FREE_ENTRY_MARK | children->free_first;
     children->free_first = index + 1;
     children->alive--;
-    if (children->alive ==
-        0) { /* Start afresh, so that a long life does not scatter the entries. */
+    if (children->alive == 0) { /* Start afresh, so that a long life does not scatter the entries. */
         children->len = 0;
         children->free_first = 0;
     }
@@ -104,8 +102,7 @@ uint64_t trp_children_next(const trp_children_t *children, uint32_t *index)
     return 0;
 }
 
-void trp_children_tell(trp_dispatcher_t *d, troupe_actor_t *cell, trp_system_kind_t kind,
-                       const void *body, size_t size)
+void trp_children_tell(trp_dispatcher_t *d, troupe_actor_t *cell, trp_system_kind_t kind, const void *body, size_t size)
 {
     if (cell->extra == NULL) {
         return;

@@ -14,8 +14,7 @@
 #define TRP_CHILD_AWAITED 1u /* An all-for-one decision waits for its answer. */
 
 /* ENOMEM, EFULL. */
-troupe_err_t trp_children_add(trp_children_t *children, trp_cell_slab_t *cells, uint64_t id,
-                              uint32_t *ret_index);
+troupe_err_t trp_children_add(trp_children_t *children, trp_cell_slab_t *cells, uint64_t id, uint32_t *ret_index);
 /* Returns false if there is no such child. */
 bool trp_children_remove(trp_children_t *children, uint64_t id, uint32_t index);
 void trp_children_fini(trp_children_t *children, trp_cell_slab_t *cells);
@@ -25,7 +24,7 @@ bool trp_children_has(const trp_children_t *children, uint64_t id, uint32_t inde
 uint64_t trp_children_next(const trp_children_t *children, uint32_t *index);
 
 /* Sends a system message to all children. */
-void trp_children_tell(trp_dispatcher_t *d, troupe_actor_t *cell, trp_system_kind_t kind,
-                       const void *body, size_t size);
+void trp_children_tell(trp_dispatcher_t *d, troupe_actor_t *cell, trp_system_kind_t kind, const void *body,
+                       size_t size);
 
 #endif

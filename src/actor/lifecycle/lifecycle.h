@@ -28,7 +28,7 @@ void trp_restart_begin(trp_dispatcher_t *d, troupe_actor_t *cell, uint64_t delay
 void trp_lifecycle_pending(trp_dispatcher_t *d, troupe_actor_t *cell);
 
 /* Calls the signal callback, if there is one. */
-troupe_err_t trp_signal(trp_dispatcher_t *d, troupe_actor_t *cell, troupe_signal_kind_t kind,
-                        troupe_ref_t who, troupe_err_t reason);
+troupe_err_t trp_signal(trp_dispatcher_t *d, troupe_actor_t *cell, troupe_signal_kind_t kind, troupe_ref_t who,
+                        troupe_err_t reason);
 
 #endif

@@ -41,10 +41,8 @@ static void names_leave(trp_names_t *names, name_entry_t *entry)
 
 static troupe_err_t names_enter(trp_names_t *names, name_entry_t *entry)
 {
-    TROUPE_TRY(trp_table_add(&names->table, &entry->by_text, &entry->parent_id,
-                             name_key_size(entry->name.size)));
-    troupe_err_t err =
-        trp_table_add(&names->by_id, &entry->by_id, &entry->name.id, sizeof(entry->name.id));
+    TROUPE_TRY(trp_table_add(&names->table, &entry->by_text, &entry->parent_id, name_key_size(entry->name.size)));
+    troupe_err_t err = trp_table_add(&names->by_id, &entry->by_id, &entry->name.id, sizeof(entry->name.id));
     if (err != TROUPE_OK) {
         trp_table_remove(&names->table, &entry->by_text);
     }
@@ -88,8 +86,7 @@ static troupe_err_t name_check(const char *text, size_t *ret_size)
 {
     size_t size = text == NULL ? 0 : strlen(text);
     TRP_REFUSE_VALUE_IF(TRP_CALLER_AS("a spawn", NULL),
-                        text != NULL &&
-                            (size == 0 || size > TROUPE_NAME_SIZE_MAX || text[0] == UNNAMED_MARK),
+                        text != NULL && (size == 0 || size > TROUPE_NAME_SIZE_MAX || text[0] == UNNAMED_MARK),
                         "options.name must have 1 to 255 bytes, and not begin with $", text, size);
     *ret_size = size;
     return TROUPE_OK;
@@ -106,8 +103,8 @@ static troupe_err_t unnamed_new(const trp_name_t *parent, uint64_t id, trp_name_
     return TROUPE_OK;
 }
 
-troupe_err_t trp_names_add(trp_names_t *names, const trp_name_t *parent, uint64_t id,
-                           const char *text, trp_name_t **ret_name)
+troupe_err_t trp_names_add(trp_names_t *names, const trp_name_t *parent, uint64_t id, const char *text,
+                           trp_name_t **ret_name)
 {
     size_t size = 0;
     TROUPE_TRY(name_check(text, &size));
@@ -119,8 +116,7 @@ troupe_err_t trp_names_add(trp_names_t *names, const trp_name_t *parent, uint64_
         return TROUPE_ENOMEM;
     }
     memcpy(entry->text, text, size);
-    entry->name =
-        (trp_name_t){.parent = parent, .id = id, .text = entry->text, .size = (uint32_t)size};
+    entry->name = (trp_name_t){.parent = parent, .id = id, .text = entry->text, .size = (uint32_t)size};
     entry->parent_id = parent == NULL ? 0 : parent->id;
     pthread_mutex_lock(&names->mutex);
     troupe_err_t err = names_enter(names, entry);
@@ -219,8 +215,7 @@ static troupe_err_t unnamed_parse(const char *text, uint64_t *ret_id)
     return TROUPE_OK;
 }
 
-static troupe_err_t unnamed_find(const trp_names_t *names, uint64_t parent_id, const char *text,
-                                 uint64_t *ret_id)
+static troupe_err_t unnamed_find(const trp_names_t *names, uint64_t parent_id, const char *text, uint64_t *ret_id)
 {
     uint64_t id = 0;
     TROUPE_TRY(unnamed_parse(text, &id));
@@ -231,8 +226,7 @@ static troupe_err_t unnamed_find(const trp_names_t *names, uint64_t parent_id, c
     return TROUPE_OK;
 }
 
-troupe_err_t trp_names_find(trp_names_t *names, uint64_t parent_id, const char *text, size_t size,
-                            uint64_t *ret_id)
+troupe_err_t trp_names_find(trp_names_t *names, uint64_t parent_id, const char *text, size_t size, uint64_t *ret_id)
 {
     if (text[0] == UNNAMED_MARK) {
         return unnamed_find(names, parent_id, text + 1, ret_id);
@@ -259,8 +253,7 @@ troupe_err_t trp_names_resolve(trp_names_t *names, const char *path, uint64_t *r
     for (uint32_t depth = 0; *path != '\0'; depth++) {
         char text[TROUPE_NAME_SIZE_MAX + 1];
         size_t size = 0;
-        TROUPE_TRY(depth == TRP_PATH_DEPTH_MAX ? TROUPE_EINVAL
-                                               : trp_names_component(&path, text, &size));
+        TROUPE_TRY(depth == TRP_PATH_DEPTH_MAX ? TROUPE_EINVAL : trp_names_component(&path, text, &size));
         TROUPE_TRY(trp_names_find(names, id, text, size, &id));
     }
     *ret_id = id;
@@ -269,16 +262,14 @@ troupe_err_t trp_names_resolve(trp_names_t *names, const char *path, uint64_t *r
 
 /* ---- writing paths --------------------------------------------------------------------------- */
 
-static troupe_err_t component_append(const char *data, size_t size, char *text, size_t capacity,
-                                     size_t *used)
+static troupe_err_t component_append(const char *data, size_t size, char *text, size_t capacity, size_t *used)
 {
     if (*used + 2 > capacity) {
         return TROUPE_ETOOBIG;
     }
     text[(*used)++] = '/';
     size_t written = 0;
-    troupe_err_t err =
-        trp_text_percent_encode(data, size, text + *used, capacity - *used, &written);
+    troupe_err_t err = trp_text_percent_encode(data, size, text + *used, capacity - *used, &written);
     *used += written;
     return err;
 }
@@ -295,8 +286,7 @@ static troupe_err_t unnamed_append(uint64_t id, char *text, size_t capacity, siz
     return TROUPE_OK;
 }
 
-troupe_err_t trp_names_format(const trp_name_t *name, uint64_t child_id, char *ret_text,
-                              size_t capacity)
+troupe_err_t trp_names_format(const trp_name_t *name, uint64_t child_id, char *ret_text, size_t capacity)
 {
     const trp_name_t *chain[TRP_PATH_DEPTH_MAX];
     size_t depth = 0;
@@ -310,9 +300,8 @@ troupe_err_t trp_names_format(const trp_name_t *name, uint64_t child_id, char *r
     troupe_err_t err = TROUPE_OK;
     while (depth-- > 0 && err == TROUPE_OK) {
         name = chain[depth];
-        err = name->text != NULL
-                  ? component_append(name->text, name->size, ret_text, capacity, &used)
-                  : unnamed_append(name->id, ret_text, capacity, &used);
+        err = name->text != NULL ? component_append(name->text, name->size, ret_text, capacity, &used)
+                                 : unnamed_append(name->id, ret_text, capacity, &used);
     }
     if (err == TROUPE_OK && child_id != 0) {
         err = unnamed_append(child_id, ret_text, capacity, &used);
@@ -338,8 +327,8 @@ static int match_take(const char **pattern)
     if (byte == '?') {
         return MATCH_ONE;
     }
-    if (byte == '%' && at[1] != '\0' && at[2] != '\0' &&
-        trp_text_percent_decode(at, 3, &byte, 1, &size) == TROUPE_OK && size == 1) {
+    if (byte == '%' && at[1] != '\0' && at[2] != '\0' && trp_text_percent_decode(at, 3, &byte, 1, &size) == TROUPE_OK &&
+        size == 1) {
         *pattern = at + 3;
     }
     return (unsigned char)byte;

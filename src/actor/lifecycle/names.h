@@ -22,8 +22,7 @@
 
 #define TRP_NAMES_MAX ((size_t)16 * 1024 * 1024)
 #define TRP_PATH_DEPTH_MAX 64u
-#define TRP_NAMES_RULE_PATH                                                                        \
-    "a path begins with /, and has 1 to 64 percent-encoded names, such as /user/shop"
+#define TRP_NAMES_RULE_PATH "a path begins with /, and has 1 to 64 percent-encoded names, such as /user/shop"
 
 typedef struct trp_name {
     const struct trp_name *parent; /* NULL: a child of the root (/user, /system, ...). */
@@ -49,8 +48,8 @@ void trp_names_fini(trp_names_t *names);
 
 /* Makes a name for `id` under `parent`; `text` may be NULL for an unnamed actor. EEXIST; EINVAL: empty,
  * too long, or starting with '$'; ENOMEM; EFULL. */
-troupe_err_t trp_names_add(trp_names_t *names, const trp_name_t *parent, uint64_t id,
-                           const char *text, trp_name_t **ret_name);
+troupe_err_t trp_names_add(trp_names_t *names, const trp_name_t *parent, uint64_t id, const char *text,
+                           trp_name_t **ret_name);
 /* Makes the name available again, and sets the pointer to NULL. *name may be NULL. */
 void trp_names_remove(trp_names_t *names, trp_name_t **name);
 /* Frees the retired names. Watchdog only. */
@@ -62,8 +61,7 @@ void trp_names_close(trp_names_t *names);
 bool trp_names_child_text(trp_names_t *names, uint64_t parent_id, uint64_t id, char *ret_text);
 
 /* Looks up one child. ENOENT. */
-troupe_err_t trp_names_find(trp_names_t *names, uint64_t parent_id, const char *text, size_t size,
-                            uint64_t *ret_id);
+troupe_err_t trp_names_find(trp_names_t *names, uint64_t parent_id, const char *text, size_t size, uint64_t *ret_id);
 
 /* Looks up an absolute path. ENOENT, EINVAL. */
 troupe_err_t trp_names_resolve(trp_names_t *names, const char *path, uint64_t *ret_id);
@@ -74,8 +72,7 @@ troupe_err_t trp_names_component(const char **path_p, char *out, size_t *ret_siz
 
 /* Writes the path of the owner of `name`, which is NULL for the root. Appends "/$id" unless `child_id` is 0.
  * ETOOBIG. */
-troupe_err_t trp_names_format(const trp_name_t *name, uint64_t child_id, char *ret_text,
-                              size_t capacity);
+troupe_err_t trp_names_format(const trp_name_t *name, uint64_t child_id, char *ret_text, size_t capacity);
 
 /* True when `text` matches the first component of `pattern`, in which `*` is any run of bytes and `?` any one.
  * Percent-encoded bytes are literal: %2A matches a star. */

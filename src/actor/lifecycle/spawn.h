@@ -21,8 +21,8 @@ troupe_err_t trp_spawn_awaited(troupe_actor_t *parent, const troupe_behavior_t *
                                troupe_ref_t *ret_ref);
 
 /* Spawns a top-level actor on this dispatcher. */
-troupe_err_t trp_spawn_guardian(trp_dispatcher_t *d, const troupe_behavior_t *behavior,
-                                const char *name, uint64_t *ret_id);
+troupe_err_t trp_spawn_guardian(trp_dispatcher_t *d, const troupe_behavior_t *behavior, const char *name,
+                                uint64_t *ret_id);
 
 /* ---- guardians (lifecycle.c) ------------------------------------------------------------------ */
 
@@ -33,7 +33,6 @@ void trp_guardian_ended(trp_runtime_t *runtime, uint64_t id);
 /* Whether the actor is a guardian or a child of /system. Only the node itself may end these. */
 bool trp_guardian_protects(const trp_dispatcher_t *d, const troupe_actor_t *cell);
 /* Whether the message is a kill or poison of such an actor from a sender that may not end it. Logs the refusal. */
-bool trp_guardian_refuses(trp_dispatcher_t *d, const troupe_actor_t *cell,
-                          const trp_message_t *message);
+bool trp_guardian_refuses(trp_dispatcher_t *d, const troupe_actor_t *cell, const trp_message_t *message);
 
 #endif

@@ -61,14 +61,11 @@ typedef struct trp_restart_window {
 } trp_restart_window_t;
 
 /* `policy` has its defaults filled in, here and below. */
-uint32_t trp_restart_window_count(trp_restart_window_t *restarts,
-                                  const troupe_supervision_t *policy, uint64_t now);
+uint32_t trp_restart_window_count(trp_restart_window_t *restarts, const troupe_supervision_t *policy, uint64_t now);
 /* Records a restart. Returns false if the window is full, or without memory. */
-bool trp_restart_window_add(trp_restart_window_t *restarts, const troupe_supervision_t *policy,
-                            uint64_t now);
+bool trp_restart_window_add(trp_restart_window_t *restarts, const troupe_supervision_t *policy, uint64_t now);
 /* The back-off for the restart that was just recorded. */
-uint64_t trp_restart_window_delay(trp_restart_window_t *restarts,
-                                  const troupe_supervision_t *policy, uint64_t now,
+uint64_t trp_restart_window_delay(trp_restart_window_t *restarts, const troupe_supervision_t *policy, uint64_t now,
                                   trp_random_t *random);
 void trp_restart_window_fini(trp_restart_window_t *restarts);
 

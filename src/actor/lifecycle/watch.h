@@ -23,8 +23,7 @@ void trp_watchers_add(trp_dispatcher_t *d, troupe_actor_t *cell, troupe_ref_t wa
 void trp_watchers_remove(troupe_actor_t *cell, troupe_ref_t watcher);
 
 /* Handles TRP_SYSTEM_TERMINATED. The signal is raised once, and never after an unwatch. */
-troupe_err_t trp_watch_terminated(trp_dispatcher_t *d, troupe_actor_t *cell,
-                                  trp_message_t *message);
+troupe_err_t trp_watch_terminated(trp_dispatcher_t *d, troupe_actor_t *cell, trp_message_t *message);
 /* Notifies the watchers of an actor that ends, and cancels its own watches. */
 void trp_watch_end(trp_dispatcher_t *d, troupe_actor_t *cell, troupe_err_t reason);
 /* Notifies the watchers of the node's actors, and forgets the watchers on that node. */

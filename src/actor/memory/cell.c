@@ -48,14 +48,12 @@ bool trp_cell_has_asks(const troupe_actor_t *cell)
 
 bool trp_cell_owns_name(const troupe_actor_t *cell)
 {
-    return (cell->flags & TRP_CELL_NAMED) != 0 ||
-           (cell->name != NULL && cell->name->id == cell->id);
+    return (cell->flags & TRP_CELL_NAMED) != 0 || (cell->name != NULL && cell->name->id == cell->id);
 }
 
 bool trp_cell_has_mail(const troupe_actor_t *cell)
 {
-    return cell->head != NULL || cell->urgent != NULL ||
-           (cell->extra != NULL && cell->extra->bounds.stash_len > 0);
+    return cell->head != NULL || cell->urgent != NULL || (cell->extra != NULL && cell->extra->bounds.stash_len > 0);
 }
 
 bool trp_cell_is_idle(const troupe_actor_t *cell)

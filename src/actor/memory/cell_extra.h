@@ -104,8 +104,7 @@ struct trp_extra {
     trp_message_t *stash_head;
     trp_message_t *stash_tail;
     size_t stash_size;
-    uint32_t
-        put_back; /* The part of `taken` that was no progress, because it is to be taken again. */
+    uint32_t put_back; /* The part of `taken` that was no progress, because it is to be taken again. */
     /* behavior/hold.c */
     uint8_t aborted; /* trp_aborted_t */
     trp_alarm_t hold;

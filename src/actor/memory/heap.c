@@ -161,8 +161,7 @@ uint32_t trp_heap_take(trp_heap_t *heap, uint32_t class_index, void **ret_blocks
         while (word != 0 && left > 0) {
             const size_t line = (size_t)__builtin_ctzll(word);
             word &= ~(lines << line);
-            ret_blocks[--left] =
-                slab->bytes + page * HEAP_PAGE_SIZE + (line << TRP_POOL_BLOCK_MIN_BITS);
+            ret_blocks[--left] = slab->bytes + page * HEAP_PAGE_SIZE + (line << TRP_POOL_BLOCK_MIN_BITS);
         }
         slab->free[page] = word;
     }
@@ -200,8 +199,7 @@ void trp_heap_put(trp_heap_t *heap, uint32_t class_index, void *const *blocks, u
             heap_set_idle(heap, slab, idle);
         }
         trp_list_unlink(&slab->link);
-        trp_list_push_front(slab->used > 0 ? &heap->partial[class_index] : &heap->empty,
-                            &slab->link);
+        trp_list_push_front(slab->used > 0 ? &heap->partial[class_index] : &heap->empty, &slab->link);
     }
 }
 
@@ -229,8 +227,7 @@ size_t trp_heap_release_pages(trp_heap_t *heap)
     /* Whole runs, because the system's pages may be larger. */
     for (size_t first = 0, end = 0; end <= HEAP_PAGES; end++) {
         if (end == HEAP_PAGES || (slab->resident >> end & 1) != 0) {
-            trp_memory_release(slab->bytes + first * HEAP_PAGE_SIZE,
-                               (end - first) * HEAP_PAGE_SIZE);
+            trp_memory_release(slab->bytes + first * HEAP_PAGE_SIZE, (end - first) * HEAP_PAGE_SIZE);
             first = end + 1;
         }
     }

@@ -57,8 +57,7 @@ static uint32_t slot_table_take_fresh(trp_slot_table_t *slots)
         return 0;
     }
     uint32_t chunk_index = slots->fresh >> TRP_SLOT_CHUNK_BITS;
-    if (trp_slot_table_entry(slots->entries, slots->fresh) == NULL &&
-        !slot_table_chunk_new(slots, chunk_index)) {
+    if (trp_slot_table_entry(slots->entries, slots->fresh) == NULL && !slot_table_chunk_new(slots, chunk_index)) {
         return 0;
     }
     return slots->fresh++;
@@ -68,8 +67,7 @@ static uint32_t slot_table_take_freed(trp_slot_table_t *slots)
 {
     uint32_t slot = slots->free_first;
     if (slot != 0) {
-        slots->free_first =
-            atomic_load_explicit(&slot_table_at(slots, slot)->next, memory_order_relaxed);
+        slots->free_first = atomic_load_explicit(&slot_table_at(slots, slot)->next, memory_order_relaxed);
         if (slots->free_first == 0) {
             slots->free_last = 0;
         }
@@ -107,8 +105,7 @@ static void slot_table_append(trp_slot_table_t *slots, uint32_t slot)
     if (slots->free_last == 0) {
         slots->free_first = slot;
     } else {
-        atomic_store_explicit(&slot_table_at(slots, slots->free_last)->next, slot,
-                              memory_order_relaxed);
+        atomic_store_explicit(&slot_table_at(slots, slots->free_last)->next, slot, memory_order_relaxed);
     }
     slots->free_last = slot;
 }

@@ -48,8 +48,7 @@ typedef struct trp_lease {
     uint64_t ids[TRP_LEASE_LEN];
 } trp_lease_t;
 
-troupe_err_t trp_slot_table_init(trp_slot_table_t *slots, trp_slots_t *entries,
-                                 uint32_t dispatcher);
+troupe_err_t trp_slot_table_init(trp_slot_table_t *slots, trp_slots_t *entries, uint32_t dispatcher);
 void trp_slot_table_fini(trp_slot_table_t *slots);
 
 /* Fills an empty lease. EFULL when no slot is left, ENOMEM. Any thread. */

@@ -70,9 +70,7 @@ static void trim_buffers(trp_dispatcher_t *d, trp_alarm_t *alarm)
         trp_buf_t *buf = trim->buffers[i];
         const bool is_needed = trim->has_grown || buf->size > buf->capacity / 4;
         trp_buf_clear(buf);
-        if (is_needed &&
-            trp_depot_used(depot) + buf->capacity <=
-                trp_mark_size(depot->ceiling, TRP_MARK_CACHES) &&
+        if (is_needed && trp_depot_used(depot) + buf->capacity <= trp_mark_size(depot->ceiling, TRP_MARK_CACHES) &&
             trp_depot_charge(depot, buf->capacity, true)) {
             trim->charged += buf->capacity;
             trp_alarm_set(d, alarm, d->now + TRIM_PERIOD_NS);
@@ -89,8 +87,7 @@ static bool trim_on_grow(trp_buf_owner_t *owner, trp_buf_t *buf)
     trp_dispatcher_t *d = &TRP_CONTAINER_OF(owner, trp_dispatcher_core_t, trim.owner)->api;
     trp_trim_t *trim = &trp_core(d)->trim;
     if (buf->capacity <= TRP_BUF_SMALL_MAX) {
-        if (TRP_ARRAY_RESERVE(trim->buffers, trim->buffers_capacity, trim->buffers_len + 1, 8) !=
-            TROUPE_OK) {
+        if (TRP_ARRAY_RESERVE(trim->buffers, trim->buffers_capacity, trim->buffers_len + 1, 8) != TROUPE_OK) {
             return false;
         }
         trim->buffers[trim->buffers_len++] = buf;

@@ -37,8 +37,7 @@ typedef struct activation_forward {
     troupe_ref_t to;
 } activation_forward_t;
 
-static void activation_on_forward(trp_dispatcher_t *d, const trp_effect_t *effect,
-                                  troupe_err_t loss)
+static void activation_on_forward(trp_dispatcher_t *d, const trp_effect_t *effect, troupe_err_t loss)
 {
     const activation_forward_t *forward = (const activation_forward_t *)effect;
     trp_balance_keep(d, -1);
@@ -52,8 +51,7 @@ static void activation_on_forward(trp_dispatcher_t *d, const trp_effect_t *effec
     trp_drop(d, forward->message, TROUPE_DROP_STOPPED);
 }
 
-static TRP_NOINLINE void activation_forward_later(trp_dispatcher_t *d, troupe_actor_t *cell,
-                                                  trp_message_t *message)
+static TRP_NOINLINE void activation_forward_later(trp_dispatcher_t *d, troupe_actor_t *cell, trp_message_t *message)
 {
     const activation_forward_t forward = {
         {activation_on_forward, sizeof(forward), message->size}, message, trp_core(d)->forward_to};
@@ -120,8 +118,7 @@ static void activation_attend(trp_dispatcher_t *d, troupe_actor_t *cell)
 /* ---- one message ----------------------------------------------------------------------------- */
 
 /* Everything in the mailbox that is not a plain user message. */
-static TRP_NOINLINE void activation_take_other(trp_dispatcher_t *d, troupe_actor_t *cell,
-                                               trp_message_t *message)
+static TRP_NOINLINE void activation_take_other(trp_dispatcher_t *d, troupe_actor_t *cell, trp_message_t *message)
 {
     troupe_err_t err = TROUPE_OK;
     if (trp_id_is_ask(message->target)) {
@@ -140,8 +137,8 @@ static TRP_NOINLINE void activation_take_other(trp_dispatcher_t *d, troupe_actor
 
 /* The slow path after a receive that has failed, or has forwarded, stashed or kept its message. A question fails
  * with the receive, unless it was passed on. */
-static TRP_NOINLINE void activation_settle(trp_dispatcher_t *d, troupe_actor_t *cell,
-                                           trp_message_t *message, troupe_err_t err)
+static TRP_NOINLINE void activation_settle(trp_dispatcher_t *d, troupe_actor_t *cell, trp_message_t *message,
+                                           troupe_err_t err)
 {
     if (err != TROUPE_OK && d->fate == TRP_FATE_FREE && trp_id_is_ask(message->sender)) {
         trp_ask_reply_fail(d, trp_message_sender(d, message),
@@ -153,8 +150,8 @@ static TRP_NOINLINE void activation_settle(trp_dispatcher_t *d, troupe_actor_t *
     }
 }
 
-static TRP_NOINLINE TRP_FLATTEN void
-activation_take_answer(trp_dispatcher_t *d, troupe_actor_t *cell, trp_message_t *message)
+static TRP_NOINLINE TRP_FLATTEN void activation_take_answer(trp_dispatcher_t *d, troupe_actor_t *cell,
+                                                            trp_message_t *message)
 {
     troupe_err_t err = trp_ask_reply_take(d, cell, message);
     d->message = NULL;
@@ -166,8 +163,7 @@ activation_take_answer(trp_dispatcher_t *d, troupe_actor_t *cell, trp_message_t 
 }
 
 /* Returns true if the caller must free the message. */
-static TRP_ALWAYS_INLINE bool activation_receive(trp_dispatcher_t *d, troupe_actor_t *cell,
-                                                 trp_message_t *message)
+static TRP_ALWAYS_INLINE bool activation_receive(trp_dispatcher_t *d, troupe_actor_t *cell, trp_message_t *message)
 {
     troupe_message_t view;
     trp_message_show(d, message, &view);
@@ -184,8 +180,7 @@ static TRP_ALWAYS_INLINE bool activation_receive(trp_dispatcher_t *d, troupe_act
 
 /* Drops a request that its asker cannot get an answer to in time. The ask ends by its own timeout. An inbox leaves the
  * decision to its readers. */
-static TRP_NOINLINE bool activation_skip(trp_dispatcher_t *d, troupe_actor_t *cell,
-                                         trp_message_t *message)
+static TRP_NOINLINE bool activation_skip(trp_dispatcher_t *d, troupe_actor_t *cell, trp_message_t *message)
 {
     const trp_deadline_t deadline = trp_message_deadline(message);
     const uint64_t now = trp_dispatcher_now(d);
@@ -199,30 +194,27 @@ static TRP_NOINLINE bool activation_skip(trp_dispatcher_t *d, troupe_actor_t *ce
         return false;
     }
     atomic_fetch_add_explicit(&trp_runtime_core(d->runtime)->expired, 1, memory_order_relaxed);
-    trp_dispatcher_drop(d, TROUPE_DROP_LATE_REPLY, trp_dispatcher_ref(d, cell->id),
-                        troupe_ref_none(), message->type, NULL);
+    trp_dispatcher_drop(d, TROUPE_DROP_LATE_REPLY, trp_dispatcher_ref(d, cell->id), troupe_ref_none(), message->type,
+                        NULL);
     trp_message_free(&d->pool, message);
     return true;
 }
 
 /* An entity may move before it answers, so its module must know of the askers that it keeps. */
-static TRP_NOINLINE void activation_ask_entity(trp_dispatcher_t *d, troupe_actor_t *cell,
-                                               trp_message_t *message)
+static TRP_NOINLINE void activation_ask_entity(trp_dispatcher_t *d, troupe_actor_t *cell, trp_message_t *message)
 {
     d->is_answered = false;
     if (activation_skip(d, cell, message) || !activation_receive(d, cell, message)) {
         return;
     }
     if (TRP_UNLIKELY(!d->is_answered) && trp_id_is_ask(message->sender)) {
-        d->runtime->entities.keeps_asker(cell, trp_message_sender(d, message),
-                                         trp_message_deadline(message));
+        d->runtime->entities.keeps_asker(cell, trp_message_sender(d, message), trp_message_deadline(message));
     }
     trp_message_free(&d->pool, message);
 }
 
 /* Returns false if the question is dealt with already. */
-static TRP_NOINLINE bool activation_admit_question(trp_dispatcher_t *d, troupe_actor_t *cell,
-                                                   trp_message_t *message)
+static TRP_NOINLINE bool activation_admit_question(trp_dispatcher_t *d, troupe_actor_t *cell, trp_message_t *message)
 {
     if (trp_cell_is_entity(cell)) {
         activation_ask_entity(d, cell, message);
@@ -232,8 +224,7 @@ static TRP_NOINLINE bool activation_admit_question(trp_dispatcher_t *d, troupe_a
 }
 
 /* Short local messages have their own branch, in which the compiler folds away half of the work. */
-static TRP_ALWAYS_INLINE void activation_take(trp_dispatcher_t *d, troupe_actor_t *cell,
-                                              trp_message_t *message)
+static TRP_ALWAYS_INLINE void activation_take(trp_dispatcher_t *d, troupe_actor_t *cell, trp_message_t *message)
 {
     if (TRP_UNLIKELY(trp_id_is_ask(message->target))) {
         activation_take_answer(d, cell, message);
@@ -243,8 +234,7 @@ static TRP_ALWAYS_INLINE void activation_take(trp_dispatcher_t *d, troupe_actor_
         }
     } else if ((message->flags & (TRP_MESSAGE_SYSTEM | TRP_MESSAGE_TIMER)) != 0) {
         activation_take_other(d, cell, message);
-    } else if (((message->flags & TRP_MESSAGE_DEADLINE) == 0 ||
-                activation_admit_question(d, cell, message)) &&
+    } else if (((message->flags & TRP_MESSAGE_DEADLINE) == 0 || activation_admit_question(d, cell, message)) &&
                activation_receive(d, cell, message)) {
         trp_message_free(&d->pool, message);
     }
@@ -281,9 +271,8 @@ static bool activation_take_urgent(trp_dispatcher_t *d, troupe_actor_t *cell, bo
         if (d->attention) {
             activation_attend(d, cell);
         }
-        bool is_over =
-            ++taken >= d->throughput || ((cell->flags & TRP_CELL_TIMED) != 0 &&
-                                         trp_time_slice_is_over(&trp_core(d)->slices, cell));
+        bool is_over = ++taken >= d->throughput ||
+                       ((cell->flags & TRP_CELL_TIMED) != 0 && trp_time_slice_is_over(&trp_core(d)->slices, cell));
         if (is_over && cell->urgent != NULL && (cell->flags & TRP_CELL_STOPPING) == 0) {
             return false;
         }
@@ -293,8 +282,7 @@ static bool activation_take_urgent(trp_dispatcher_t *d, troupe_actor_t *cell, bo
 
 /* Takes `len` messages. Returns false if the activation must end. Anything that blocks the actor or overtakes its
  * mail during a receive sets `attention`. */
-static TRP_ALWAYS_INLINE bool activation_take_some(trp_dispatcher_t *d, troupe_actor_t *cell,
-                                                   uint32_t len)
+static TRP_ALWAYS_INLINE bool activation_take_some(trp_dispatcher_t *d, troupe_actor_t *cell, uint32_t len)
 {
     for (; len > 0; len--) {
         trp_message_t *message = trp_mailbox_pop(d, cell);
@@ -308,8 +296,7 @@ static TRP_ALWAYS_INLINE bool activation_take_some(trp_dispatcher_t *d, troupe_a
                 cell->flags |= TRP_CELL_TIMED; /* That also ends the round. */
                 return false;
             }
-            if ((cell->flags & TRP_CELL_BLOCKED) != 0 || cell->urgent != NULL ||
-                d->park_on != NULL) {
+            if ((cell->flags & TRP_CELL_BLOCKED) != 0 || cell->urgent != NULL || d->park_on != NULL) {
                 return false;
             }
         }
@@ -322,8 +309,7 @@ static void activation_begin_pass(trp_dispatcher_t *d, uint64_t turn)
 {
     trp_time_slices_t *slices = &trp_core(d)->slices;
     uint64_t len = 0;
-    for (const troupe_actor_t *next = d->run_first; next != NULL && len < OVERTIME_CROWD;
-         next = next->run_next) {
+    for (const troupe_actor_t *next = d->run_first; next != NULL && len < OVERTIME_CROWD; next = next->run_next) {
         len++;
     }
     const bool is_crowded = len == OVERTIME_CROWD;
@@ -334,8 +320,7 @@ static void activation_begin_pass(trp_dispatcher_t *d, uint64_t turn)
 }
 
 /* Lets a quick actor take up to `len` further messages after its turn. */
-static TRP_NOINLINE void activation_take_overtime(trp_dispatcher_t *d, troupe_actor_t *cell,
-                                                  uint32_t len)
+static TRP_NOINLINE void activation_take_overtime(trp_dispatcher_t *d, troupe_actor_t *cell, uint32_t len)
 {
     trp_time_slices_t *slices = &trp_core(d)->slices;
     const uint64_t turn = atomic_load_explicit(&slices->turn, memory_order_relaxed);
@@ -345,10 +330,8 @@ static TRP_NOINLINE void activation_take_overtime(trp_dispatcher_t *d, troupe_ac
     const uint64_t limit_ns = slices->overtime_max_ns;
     const uint64_t used_ns = slices->overtime_ns;
     bool goes_on = used_ns < limit_ns && !trp_time_slice_is_over(slices, cell);
-    const uint32_t step =
-        slices->checked_at - slices->began < OVERTIME_FAST_NS ? CHECK_LEN_FAST : CHECK_LEN;
-    while (goes_on && len > 0 && slices->overtime_ns < limit_ns &&
-           slices->checked_at - slices->began < limit_ns) {
+    const uint32_t step = slices->checked_at - slices->began < OVERTIME_FAST_NS ? CHECK_LEN_FAST : CHECK_LEN;
+    while (goes_on && len > 0 && slices->overtime_ns < limit_ns && slices->checked_at - slices->began < limit_ns) {
         const uint64_t before = slices->checked_at;
         const uint32_t some = len < step ? len : step;
         goes_on = activation_take_some(d, cell, some);
@@ -364,8 +347,8 @@ static TRP_NOINLINE void activation_take_overtime(trp_dispatcher_t *d, troupe_ac
 }
 
 /* Takes `len` messages until the slice is over, with a clock check after every `check_len` messages. */
-static TRP_NOINLINE void activation_take_many(trp_dispatcher_t *d, troupe_actor_t *cell,
-                                              uint32_t len, uint32_t check_len)
+static TRP_NOINLINE void activation_take_many(trp_dispatcher_t *d, troupe_actor_t *cell, uint32_t len,
+                                              uint32_t check_len)
 {
     trp_dispatcher_core_t *core = trp_core(d);
     if (check_len == CHECK_LEN) { /* A timed actor's slice has started already. */
@@ -374,22 +357,18 @@ static TRP_NOINLINE void activation_take_many(trp_dispatcher_t *d, troupe_actor_
     uint32_t step = check_len;
     const uint32_t rest = cell->mail_len - len;
     while (activation_take_some(d, cell, len < step ? len : step)) {
-        if (len <= step && rest > 0 && check_len == CHECK_LEN &&
-            d->runtime->options.throughput == 0) {
+        if (len <= step && rest > 0 && check_len == CHECK_LEN && d->runtime->options.throughput == 0) {
             activation_take_overtime(d, cell, rest);
         }
         if (len <= step || trp_time_slice_is_over(&core->slices, cell)) {
             return;
         }
         len -= step;
-        step = step == CHECK_LEN && core->slices.checked_at - core->slices.began < FAST_NS
-                   ? CHECK_LEN_FAST
-                   : check_len;
+        step = step == CHECK_LEN && core->slices.checked_at - core->slices.began < FAST_NS ? CHECK_LEN_FAST : check_len;
     }
 }
 
-static TRP_ALWAYS_INLINE void activation_take_mail(trp_dispatcher_t *d, troupe_actor_t *cell,
-                                                   uint32_t check_len)
+static TRP_ALWAYS_INLINE void activation_take_mail(trp_dispatcher_t *d, troupe_actor_t *cell, uint32_t check_len)
 {
     uint32_t budget = cell->mail_len < d->throughput ? cell->mail_len : d->throughput;
     if (budget > check_len) {
@@ -428,16 +407,13 @@ static void activation_on_debt(trp_dispatcher_t *d, void *payload, size_t size)
 }
 
 /* The slow path at the end of an activation. Returns false if the cell is gone. */
-static TRP_NOINLINE bool activation_end_slow(trp_dispatcher_t *d, troupe_actor_t *cell,
-                                             const trp_parking_t *parking)
+static TRP_NOINLINE bool activation_end_slow(trp_dispatcher_t *d, troupe_actor_t *cell, const trp_parking_t *parking)
 {
     if (parking != NULL && parking->node != 0 &&
-        (cell->flags & (TRP_CELL_STOPPING | TRP_CELL_ENTITY | TRP_CELL_ATTACHED)) ==
-            TRP_CELL_STOPPING &&
+        (cell->flags & (TRP_CELL_STOPPING | TRP_CELL_ENTITY | TRP_CELL_ATTACHED)) == TRP_CELL_STOPPING &&
         cell->parent != 0 && trp_id_dispatcher(cell->parent) < d->runtime->len) {
         const activation_debt_t debt = {cell->parent, parking->node};
-        (void)!trp_runtime_post(d->runtime, trp_id_dispatcher(cell->parent), activation_on_debt,
-                                &debt, sizeof(debt));
+        (void)!trp_runtime_post(d->runtime, trp_id_dispatcher(cell->parent), activation_on_debt, &debt, sizeof(debt));
     }
     if ((cell->flags & TRP_CELL_TIMED) != 0) {
         trp_time_slice_end_timed(&trp_core(d)->slices, cell);
@@ -463,8 +439,7 @@ static void activation_end(trp_dispatcher_t *d, troupe_actor_t *cell)
     trp_parking_t *parking = d->park_on;
     d->park_on = NULL;
     cell->flags &= ~(uint32_t)TRP_CELL_RUNNING;
-    if (TRP_UNLIKELY((cell->flags & TRP_CELL_SLOW_END) != 0) &&
-        !activation_end_slow(d, cell, parking)) {
+    if (TRP_UNLIKELY((cell->flags & TRP_CELL_SLOW_END) != 0) && !activation_end_slow(d, cell, parking)) {
         return;
     }
     if (TRP_UNLIKELY(parking != NULL) && (cell->flags & TRP_CELL_PARKED) == 0) {
@@ -504,8 +479,7 @@ static TRP_ALWAYS_INLINE void activation_look_ahead(trp_dispatcher_t *d)
 
 static inline void activation_enter(trp_dispatcher_t *d, troupe_actor_t *cell)
 {
-    TRP_ASSERT_DEBUG(trp_core(d)->borrower_here == NULL ||
-                     (cell->flags & TRP_CELL_UNPAUSABLE) != 0);
+    TRP_ASSERT_DEBUG(trp_core(d)->borrower_here == NULL || (cell->flags & TRP_CELL_UNPAUSABLE) != 0);
     cell->flags |= TRP_CELL_RUNNING;
     d->current = cell;
     d->turn_base = trp_balance_of(d, TRP_USER)->taken;
@@ -557,19 +531,16 @@ static TRP_NOINLINE uint32_t activation_prepare(trp_dispatcher_t *d, troupe_acto
     }
     bool goes_on = (cell->flags & TRP_CELL_ENTITY) != 0 ? activation_prepare_entity(d, cell)
                                                         : activation_take_urgent(d, cell, true);
-    if (TRP_UNLIKELY(trp_core(d)->flow.budget.crowds_added > 0) && goes_on &&
-        trp_budget_parks(d, cell)) {
+    if (TRP_UNLIKELY(trp_core(d)->flow.budget.crowds_added > 0) && goes_on && trp_budget_parks(d, cell)) {
         return 0;
     }
     return goes_on ? check_len : 0;
 }
 
 /* Runs the init if it is due, and then the mail. */
-static TRP_ALWAYS_INLINE void activation_take_turn(trp_dispatcher_t *d, troupe_actor_t *cell,
-                                                   uint32_t check_len)
+static TRP_ALWAYS_INLINE void activation_take_turn(trp_dispatcher_t *d, troupe_actor_t *cell, uint32_t check_len)
 {
-    if (TRP_UNLIKELY((cell->flags & TRP_CELL_NEWBORN) != 0) &&
-        (cell->flags & TRP_CELL_BLOCKED) == 0) {
+    if (TRP_UNLIKELY((cell->flags & TRP_CELL_NEWBORN) != 0) && (cell->flags & TRP_CELL_BLOCKED) == 0) {
         trp_cell_run_init(d, cell);
         if (d->attention) {
             activation_attend(d, cell);
@@ -632,28 +603,22 @@ void trp_inline_begin(trp_dispatcher_t *d, troupe_actor_t *cell, trp_inline_batc
 }
 
 /* Copies a frame that was forwarded or stashed into a message block. */
-static TRP_NOINLINE void inline_keep(trp_dispatcher_t *d, troupe_actor_t *cell,
-                                     trp_message_t *header, trp_view_t body)
+static TRP_NOINLINE void inline_keep(trp_dispatcher_t *d, troupe_actor_t *cell, trp_message_t *header, trp_view_t body)
 {
-    trp_incoming_t in = {.target = header->target,
-                         .data = body.data,
-                         .size = body.size,
-                         .type = header->type,
-                         .is_frame = true};
+    trp_incoming_t in = {
+        .target = header->target, .data = body.data, .size = body.size, .type = header->type, .is_frame = true};
     trp_message_t *message = trp_incoming_block(d, &in, false);
     if (message != NULL) {
         message_finish(d, cell, message);
         return;
     }
-    troupe_ref_t to = d->fate == TRP_FATE_FORWARD ? trp_core(d)->forward_to
-                                                  : trp_dispatcher_ref(d, header->target);
+    troupe_ref_t to = d->fate == TRP_FATE_FORWARD ? trp_core(d)->forward_to : trp_dispatcher_ref(d, header->target);
     d->fate = TRP_FATE_FREE;
     trp_balance_requeue(d);
     trp_dispatcher_drop(d, TROUPE_DROP_OVERLOAD, to, troupe_ref_none(), header->type, NULL);
 }
 
-bool trp_inline_settle(trp_dispatcher_t *d, troupe_actor_t *cell, trp_inline_batch_t *batch,
-                       troupe_err_t err)
+bool trp_inline_settle(trp_dispatcher_t *d, troupe_actor_t *cell, trp_inline_batch_t *batch, troupe_err_t err)
 {
     const bool is_stashed = d->fate == TRP_FATE_STASH; /* The reader must check its mark. */
     if (d->fate != TRP_FATE_FREE) {
@@ -669,8 +634,7 @@ bool trp_inline_settle(trp_dispatcher_t *d, troupe_actor_t *cell, trp_inline_bat
         (cell->flags & TRP_CELL_BLOCKED) != 0) {
         return false;
     }
-    if (batch->left == 0 && batch->rest > 0 &&
-        !trp_time_slice_is_over(&trp_core(d)->slices, cell)) {
+    if (batch->left == 0 && batch->rest > 0 && !trp_time_slice_is_over(&trp_core(d)->slices, cell)) {
         batch->left++;
         batch->rest--;
     }
@@ -706,8 +670,7 @@ static TRP_ALWAYS_INLINE trp_message_t *run_message(trp_dispatcher_t *d, const t
 
 /* Reuses one message block for all bodies until the actor keeps it. The copy aligns the bodies, and allows stashing
  * and forwarding. Advances `run`. Returns false if the rest must wait. */
-static bool run_take_some(trp_dispatcher_t *d, troupe_actor_t *cell, trp_message_run_t *run,
-                          uint32_t len)
+static bool run_take_some(trp_dispatcher_t *d, troupe_actor_t *cell, trp_message_run_t *run, uint32_t len)
 {
     trp_message_t *message = run_message(d, cell, run);
     if (TRP_UNLIKELY(message == NULL)) {
@@ -725,8 +688,7 @@ static bool run_take_some(trp_dispatcher_t *d, troupe_actor_t *cell, trp_message
         trp_balance_enter(d, TRP_USER, run->origin);
         trp_balance_take(d, TRP_USER);
         err = cell->receive(cell, cell->state, &view);
-    } while (++taken < len && cell->head == NULL &&
-             ((unsigned)err | (unsigned)d->fate | (unsigned)d->attention) == 0);
+    } while (++taken < len && cell->head == NULL && ((unsigned)err | (unsigned)d->fate | (unsigned)d->attention) == 0);
     d->message = NULL;
     run->body = body;
     run->len -= taken;
@@ -734,8 +696,7 @@ static bool run_take_some(trp_dispatcher_t *d, troupe_actor_t *cell, trp_message
     if (d->attention) {
         activation_attend(d, cell);
     }
-    return (cell->flags & TRP_CELL_BLOCKED) == 0 && cell->head == NULL && cell->urgent == NULL &&
-           d->park_on == NULL;
+    return (cell->flags & TRP_CELL_BLOCKED) == 0 && cell->head == NULL && cell->urgent == NULL && d->park_on == NULL;
 }
 
 static uint32_t run_take(trp_dispatcher_t *d, troupe_actor_t *cell, trp_message_run_t run)
@@ -753,27 +714,22 @@ static uint32_t run_take(trp_dispatcher_t *d, troupe_actor_t *cell, trp_message_
     return len - run.len;
 }
 
-uint32_t trp_message_run_deliver(trp_dispatcher_t *d, troupe_actor_t *cell,
-                                 const trp_message_run_t *run, bool may_run)
+uint32_t trp_message_run_deliver(trp_dispatcher_t *d, troupe_actor_t *cell, const trp_message_run_t *run, bool may_run)
 {
     /* An inbox, which is never paused, moves its mail in batches. */
     const uint32_t by_mailbox = TRP_CELL_TIMED | TRP_CELL_ENTITY | TRP_CELL_UNPAUSABLE;
-    if (may_run && run->len >= CHECK_LEN && trp_mailbox_is_plain(cell) &&
-        trp_inline_is_possible(cell) && (cell->flags & by_mailbox) == 0 &&
-        trp_core(d)->borrower_here == NULL) {
+    if (may_run && run->len >= CHECK_LEN && trp_mailbox_is_plain(cell) && trp_inline_is_possible(cell) &&
+        (cell->flags & by_mailbox) == 0 && trp_core(d)->borrower_here == NULL) {
         return run_take(d, cell, *run);
     }
     const trp_message_run_t all = *run;
     const uint32_t len = all.len < RUN_QUEUE_LEN ? all.len : RUN_QUEUE_LEN;
-    const uint32_t skipped =
-        trp_mailbox_is_plain(cell) ? 0 : trp_congestion_skip(d, cell, len, all.size);
+    const uint32_t skipped = trp_mailbox_is_plain(cell) ? 0 : trp_congestion_skip(d, cell, len, all.size);
     uint32_t queued = 0;
-    for (trp_message_t *message = NULL;
-         queued < len && (trp_mailbox_is_plain(cell) || queued < skipped) &&
-         (message = run_message(d, cell, &all)) != NULL;
+    for (trp_message_t *message = NULL; queued < len && (trp_mailbox_is_plain(cell) || queued < skipped) &&
+                                        (message = run_message(d, cell, &all)) != NULL;
          queued++) {
-        trp_copy(trp_message_extension(message) + 1, all.body + (size_t)queued * all.stride,
-                 all.size);
+        trp_copy(trp_message_extension(message) + 1, all.body + (size_t)queued * all.stride, all.size);
         trp_balance_enter(d, TRP_USER, all.origin);
         trp_mailbox_push(d, cell, message);
     }
@@ -781,8 +737,8 @@ uint32_t trp_message_run_deliver(trp_dispatcher_t *d, troupe_actor_t *cell,
         trp_schedule(d, cell);
     }
     /* An inbox runs no user code, so it passes its mail on while that is still in the cache. */
-    if (queued == RUN_QUEUE_LEN && d->run_first == cell && cell->extra != NULL &&
-        cell->extra->queue != NULL && cell->urgent == NULL) {
+    if (queued == RUN_QUEUE_LEN && d->run_first == cell && cell->extra != NULL && cell->extra->queue != NULL &&
+        cell->urgent == NULL) {
         trp_activation_run(d);
     }
     return queued;
@@ -797,8 +753,7 @@ uint32_t trp_prefetch_mail(const troupe_actor_t *first)
 {
     const trp_message_t *lanes[PREFETCH_WIDTH];
     uint32_t len = 0;
-    for (const troupe_actor_t *cell = first; cell != NULL && len < PREFETCH_WIDTH;
-         cell = cell->run_next) {
+    for (const troupe_actor_t *cell = first; cell != NULL && len < PREFETCH_WIDTH; cell = cell->run_next) {
         trp_prefetch_some(cell->head);
         lanes[len++] = cell->head;
     }

@@ -34,8 +34,7 @@ static bool borrow_take(trp_dispatcher_t *d, bool is_sending)
         return false;
     }
     const uint64_t now = trp_clock_now();
-    if ((is_sending &&
-         now < atomic_load_explicit(&core->sent_at, memory_order_relaxed) + BORROW_GAP_NS) ||
+    if ((is_sending && now < atomic_load_explicit(&core->sent_at, memory_order_relaxed) + BORROW_GAP_NS) ||
         !trp_runtime_may_help(d->runtime) || pthread_mutex_trylock(&core->owner) != 0) {
         return false;
     }
@@ -85,8 +84,7 @@ bool trp_dispatcher_is_borrowed(trp_dispatcher_t *d)
 
 static bool borrow_is_task(trp_message_t *message, trp_task_fn fn)
 {
-    return message != NULL && (message->flags & TRP_MESSAGE_SYSTEM) != 0 &&
-           message->type == TRP_SYSTEM_TASK &&
+    return message != NULL && (message->flags & TRP_MESSAGE_SYSTEM) != 0 && message->type == TRP_SYSTEM_TASK &&
            memcmp(trp_message_extension(message), &fn, sizeof(fn)) == 0;
 }
 
@@ -94,9 +92,8 @@ void trp_dispatcher_take_injected(trp_dispatcher_t *d, trp_task_fn fn)
 {
     trp_dispatcher_core_t *core = trp_core(d);
     const size_t backlog_max = d->backlog + TRP_BACKLOG_HIGH / 4;
-    for (uint32_t i = 0;
-         i < BORROW_INJECTED_MAX && core->task_first == NULL && d->backlog < backlog_max &&
-         borrow_is_task(trp_injector_peek(&core->injector), fn);
+    for (uint32_t i = 0; i < BORROW_INJECTED_MAX && core->task_first == NULL && d->backlog < backlog_max &&
+                         borrow_is_task(trp_injector_peek(&core->injector), fn);
          i++) {
         core->is_in_task = false; /* It is the only task that can run. */
         trp_round_take_injected(d);
@@ -119,10 +116,8 @@ void trp_dispatcher_take_tasks(trp_dispatcher_t *d, uint32_t from, trp_task_fn f
 
 void trp_dispatcher_run_helpers(trp_dispatcher_t *d)
 {
-    for (uint32_t i = 0;
-         i < BORROW_TURNS && d->run_first != NULL &&
-         (d->run_first->flags & TRP_CELL_UNPAUSABLE) != 0 &&
-         d->run_first->parent == d->runtime->guardian_user && d->run_first->urgent == NULL;
+    for (uint32_t i = 0; i < BORROW_TURNS && d->run_first != NULL && (d->run_first->flags & TRP_CELL_UNPAUSABLE) != 0 &&
+                         d->run_first->parent == d->runtime->guardian_user && d->run_first->urgent == NULL;
          i++) {
         trp_activation_run(d);
     }
@@ -134,8 +129,8 @@ void trp_dispatcher_give_back(trp_dispatcher_t *d)
     trp_runtime_t *runtime = d->runtime;
     trp_waker_t *waker = &core->channel_set.waker;
     trp_round_publish(d);
-    bool must_wake = !core->keeps_frames_open && runtime->remote.flush != NULL &&
-                     runtime->remote.flush(runtime->remote.context, d);
+    bool must_wake =
+        !core->keeps_frames_open && runtime->remote.flush != NULL && runtime->remote.flush(runtime->remote.context, d);
     core->keeps_frames_open = false;
     trp_here = core->borrower_here;
     core->borrower_here = NULL;
@@ -145,8 +140,8 @@ void trp_dispatcher_give_back(trp_dispatcher_t *d)
     }
     atomic_store_explicit(&waker->is_sleeping, true, memory_order_relaxed);
     atomic_thread_fence(memory_order_seq_cst); /* As in dispatcher_sleep of loop.c. */
-    must_wake = must_wake || trp_round_has_work(d) || trp_watchdog_is_due(d) ||
-                core->channel_set.dirty_len > 0 || core->wheel_next < core->sleeps_until;
+    must_wake = must_wake || trp_round_has_work(d) || trp_watchdog_is_due(d) || core->channel_set.dirty_len > 0 ||
+                core->wheel_next < core->sleeps_until;
     if (must_wake) {
         core->sleeps_until = 0;
     }

@@ -30,12 +30,10 @@ void trp_alarm_cancel(trp_dispatcher_t *d, trp_alarm_t *alarm)
 
 /* ---- descriptors ----------------------------------------------------------------------------- */
 
-static troupe_err_t poll_control(trp_dispatcher_t *d, trp_poll_t *poll, uint32_t events,
-                                 int operation)
+static troupe_err_t poll_control(trp_dispatcher_t *d, trp_poll_t *poll, uint32_t events, int operation)
 {
     struct epoll_event event = {.events = events, .data = {.ptr = poll}};
-    return epoll_ctl(trp_core(d)->epoll_fd, operation, poll->fd, &event) == 0 ? TROUPE_OK
-                                                                              : TROUPE_ESYSTEM;
+    return epoll_ctl(trp_core(d)->epoll_fd, operation, poll->fd, &event) == 0 ? TROUPE_OK : TROUPE_ESYSTEM;
 }
 
 troupe_err_t trp_dispatcher_poll_add(trp_dispatcher_t *d, trp_poll_t *poll, uint32_t events)
@@ -56,13 +54,12 @@ void trp_dispatcher_poll_remove(trp_dispatcher_t *d, trp_poll_t *poll)
     trp_core(d)->polls--;
 }
 
-void trp_dispatcher_share_poll(trp_runtime_t *runtime, uint32_t index, trp_poll_t *poll, int fd,
-                               bool is_added)
+void trp_dispatcher_share_poll(trp_runtime_t *runtime, uint32_t index, trp_poll_t *poll, int fd, bool is_added)
 {
     atomic_store(&trp_runtime_core(runtime)->shared_poll, poll);
     struct epoll_event event = {EPOLLIN | EPOLLET | EPOLLEXCLUSIVE, {.ptr = poll}};
-    (void)epoll_ctl(trp_core(runtime->dispatchers[index])->epoll_fd,
-                    is_added ? EPOLL_CTL_ADD : EPOLL_CTL_DEL, fd, &event);
+    (void)epoll_ctl(trp_core(runtime->dispatchers[index])->epoll_fd, is_added ? EPOLL_CTL_ADD : EPOLL_CTL_DEL, fd,
+                    &event);
 }
 
 /* ---- parking --------------------------------------------------------------------------------- */

@@ -43,15 +43,13 @@ static troupe_err_t dispatcher_open(trp_dispatcher_t *d)
         return TROUPE_ENOMEM;
     }
     core->epoll_fd = epoll_create1(EPOLL_CLOEXEC);
-    if (core->epoll_fd < 0 ||
-        epoll_ctl(core->epoll_fd, EPOLL_CTL_ADD, core->channel_set.waker.fd, &event) != 0) {
+    if (core->epoll_fd < 0 || epoll_ctl(core->epoll_fd, EPOLL_CTL_ADD, core->channel_set.waker.fd, &event) != 0) {
         return TROUPE_ESYSTEM;
     }
     return TROUPE_OK;
 }
 
-troupe_err_t trp_dispatcher_create(trp_runtime_t *runtime, uint32_t index,
-                                   trp_dispatcher_t **ret_dispatcher)
+troupe_err_t trp_dispatcher_create(trp_runtime_t *runtime, uint32_t index, trp_dispatcher_t **ret_dispatcher)
 {
     trp_dispatcher_t *d = trp_calloc_aligned(sizeof(trp_dispatcher_core_t));
     trp_dispatcher_core_t *core = trp_core(d);

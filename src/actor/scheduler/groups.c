@@ -20,8 +20,7 @@ static uint32_t group_find(const trp_groups_t *groups, const char *name)
     return at;
 }
 
-troupe_err_t trp_groups_choose(trp_groups_t *groups, const troupe_spawn_options_t *options,
-                               uint32_t *ret_index)
+troupe_err_t trp_groups_choose(trp_groups_t *groups, const troupe_spawn_options_t *options, uint32_t *ret_index)
 {
     uint32_t place = options == NULL ? TROUPE_PLACE_DEFAULT : options->place;
     if (place == TROUPE_PLACE_SAME) {
@@ -60,9 +59,7 @@ uint32_t trp_cpu_set_len(void)
 {
     cpu_set_t allowed[8]; /* One set holds 1,024 processors, and Linux supports 8,192. */
     CPU_ZERO_S(sizeof(allowed), allowed);
-    int len = sched_getaffinity(0, sizeof(allowed), allowed) == 0
-                  ? CPU_COUNT_S(sizeof(allowed), allowed)
-                  : 0;
+    int len = sched_getaffinity(0, sizeof(allowed), allowed) == 0 ? CPU_COUNT_S(sizeof(allowed), allowed) : 0;
     return len < 1 ? 1 : (uint32_t)len;
 }
 
@@ -87,7 +84,7 @@ void trp_cpu_set_pin(uint32_t index, trp_log_t *log)
         failed = pthread_setaffinity_np(pthread_self(), sizeof(one), &one);
     }
     if (failed != 0) {
-        TRP_LOG(log, TROUPE_LOG_ACTOR, TROUPE_LOG_WARN, "dispatcher.unpinned",
-                "dispatcher=%u reason=%s", index, trp_text_of_errno(failed));
+        TRP_LOG(log, TROUPE_LOG_ACTOR, TROUPE_LOG_WARN, "dispatcher.unpinned", "dispatcher=%u reason=%s", index,
+                trp_text_of_errno(failed));
     }
 }

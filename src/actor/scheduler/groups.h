@@ -25,8 +25,7 @@ typedef struct trp_groups {
 } trp_groups_t;
 
 /* `options` may be NULL. ENOENT: no such group or place. */
-troupe_err_t trp_groups_choose(trp_groups_t *groups, const troupe_spawn_options_t *options,
-                               uint32_t *ret_index);
+troupe_err_t trp_groups_choose(trp_groups_t *groups, const troupe_spawn_options_t *options, uint32_t *ret_index);
 
 /* ---- processors ------------------------------------------------------------------------------ */
 

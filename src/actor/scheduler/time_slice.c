@@ -21,10 +21,8 @@ void trp_time_slices_init(trp_time_slices_t *slices, trp_slots_t *slots, uint64_
 static void time_slice_blame(trp_time_slices_t *slices, uint64_t end)
 {
     bool are_kept = end - slices->checked_turn <= TRP_TIME_SLICES_KEPT;
-    for (uint64_t at = are_kept ? slices->checked_turn : end - TRP_TIME_SLICES_KEPT; at != end;
-         at++) {
-        uint64_t id =
-            atomic_load_explicit(&slices->ids[at % TRP_TIME_SLICES_KEPT], memory_order_relaxed);
+    for (uint64_t at = are_kept ? slices->checked_turn : end - TRP_TIME_SLICES_KEPT; at != end; at++) {
+        uint64_t id = atomic_load_explicit(&slices->ids[at % TRP_TIME_SLICES_KEPT], memory_order_relaxed);
         const trp_slot_t *entry = trp_slot_table_entry(slices->slots, trp_id_slot(id));
         if (entry != NULL && entry->actor != NULL && entry->actor->id == id) {
             entry->actor->flags |= TRP_CELL_TIMED;
@@ -68,8 +66,7 @@ void trp_time_slice_end_timed(trp_time_slices_t *slices, troupe_actor_t *cell)
     if (slices->checked_at >= slices->round_end) {
         slices->left = 1; /* Ends the round after this activation. */
     }
-    const bool is_inbox =
-        cell->extra != NULL && cell->extra->queue != NULL; /* It runs no user code. */
+    const bool is_inbox = cell->extra != NULL && cell->extra->queue != NULL; /* It runs no user code. */
     if (is_inbox || slices->checked_at - slices->began < slices->slice_ns / SHORT_DIVISOR) {
         cell->flags &= ~(uint32_t)(TRP_CELL_TIMED | TRP_CELL_SLOW);
     } else {

@@ -13,8 +13,7 @@
 #include "actor/api/threads.h"
 
 /* The caller keeps its reference to the body. */
-void trp_answer_send_body(trp_dispatcher_t *d, const trp_async_ask_t *request, trp_body_t *body,
-                          troupe_err_t error);
+void trp_answer_send_body(trp_dispatcher_t *d, const trp_async_ask_t *request, trp_body_t *body, troupe_err_t error);
 void trp_answer_send_signal(trp_dispatcher_t *d, uint64_t inbox, const troupe_signal_t *signal);
 
 #endif

@@ -34,8 +34,7 @@ static void *work_main(void *argument)
     return NULL;
 }
 
-static troupe_err_t job_start(trp_detached_job_t *job, troupe_work_fn fn, const void *context,
-                              size_t size)
+static troupe_err_t job_start(trp_detached_job_t *job, troupe_work_fn fn, const void *context, size_t size)
 {
     pthread_t thread;
     work_t *work = trp_calloc(1, sizeof(*work) + size);
@@ -73,8 +72,8 @@ static troupe_err_t job_wait(trp_detached_job_t *job, uint64_t deadline_ns)
     }
 }
 
-troupe_err_t trp_detached_job_ask(trp_detached_job_t *job, troupe_work_fn work, void *context,
-                                  size_t size, uint64_t deadline_ns)
+troupe_err_t trp_detached_job_ask(trp_detached_job_t *job, troupe_work_fn work, void *context, size_t size,
+                                  uint64_t deadline_ns)
 {
     if (job->work != NULL && trp_latch_is_set(&job->work->latch) &&
         trp_clock_now() > trp_clock_add(job->work->ended_ns, job->keep_ns)) {
@@ -102,8 +101,7 @@ void trp_detached_job_fini(trp_detached_job_t *job)
     job->work = NULL;
 }
 
-troupe_err_t trp_detached_job_run(troupe_work_fn work, void *context, size_t size,
-                                  const _Atomic bool *is_over)
+troupe_err_t trp_detached_job_run(troupe_work_fn work, void *context, size_t size, const _Atomic bool *is_over)
 {
     trp_detached_job_t job = {.is_over = is_over};
     troupe_err_t err = trp_detached_job_ask(&job, work, context, size, TRP_CLOCK_NEVER);

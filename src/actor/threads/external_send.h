@@ -10,8 +10,7 @@
 
 /* Waits until dispatcher `index` accepts a thread's message for `to`. A deadline of 0 does not wait. EFULL,
  * ESTOPPED. */
-troupe_err_t trp_external_wait(trp_runtime_t *runtime, uint32_t index, troupe_ref_t to,
-                               uint64_t deadline_ns);
+troupe_err_t trp_external_wait(trp_runtime_t *runtime, uint32_t index, troupe_ref_t to, uint64_t deadline_ns);
 
 typedef struct trp_external_tell {
     trp_runtime_t *runtime;
@@ -22,7 +21,6 @@ typedef struct trp_external_tell {
 /* A trp_attempt_fn that sends a trp_external_tell_t. */
 troupe_err_t trp_external_tell(void *context, uint64_t deadline_ns);
 /* trp_external_system with a sender. */
-troupe_err_t trp_external_system_as(trp_runtime_t *runtime, troupe_ref_t to, uint16_t kind,
-                                    uint64_t sender);
+troupe_err_t trp_external_system_as(trp_runtime_t *runtime, troupe_ref_t to, uint16_t kind, uint64_t sender);
 
 #endif

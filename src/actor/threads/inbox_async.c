@@ -53,9 +53,8 @@ static troupe_err_t async_post(troupe_inbox_t *inbox, trp_task_fn fn, async_task
 {
     trp_runtime_t *runtime = trp_inbox_runtime(inbox);
     task->inbox = troupe_inbox_ref(inbox).id;
-    const troupe_err_t err =
-        trp_runtime_post_task(runtime, trp_id_dispatcher(task->inbox),
-                              &(trp_task_t){fn, async_on_abandon, task, sizeof(*task)});
+    const troupe_err_t err = trp_runtime_post_task(runtime, trp_id_dispatcher(task->inbox),
+                                                   &(trp_task_t){fn, async_on_abandon, task, sizeof(*task)});
     if (err != TROUPE_OK) {
         async_release(runtime, task);
     }
@@ -63,8 +62,7 @@ static troupe_err_t async_post(troupe_inbox_t *inbox, trp_task_fn fn, async_task
 }
 
 /* Runs `fn` as a callback of the inbox's actor. False: the actor has ended. */
-static bool async_call(trp_dispatcher_t *d, async_task_t *task,
-                       void (*fn)(troupe_actor_t *self, void *task))
+static bool async_call(trp_dispatcher_t *d, async_task_t *task, void (*fn)(troupe_actor_t *self, void *task))
 {
     troupe_actor_t *cell = trp_cell_find(d, task->inbox);
     if (cell == NULL || (cell->flags & TRP_CELL_STOPPING) != 0) {
@@ -76,8 +74,8 @@ static bool async_call(trp_dispatcher_t *d, async_task_t *task,
 
 static bool async_is_local_actor(const trp_runtime_t *runtime, troupe_ref_t ref)
 {
-    return ref.node == runtime->uid && trp_id_dispatcher(ref.id) < runtime->len &&
-           !trp_id_is_ask(ref.id) && trp_id_slot(ref.id) != TRP_SLOT_DISPATCHER;
+    return ref.node == runtime->uid && trp_id_dispatcher(ref.id) < runtime->len && !trp_id_is_ask(ref.id) &&
+           trp_id_slot(ref.id) != TRP_SLOT_DISPATCHER;
 }
 
 /* ---- asks ------------------------------------------------------------------------------------ */
@@ -90,8 +88,7 @@ static void async_ask(troupe_actor_t *self, void *context)
     if (id == 0) {
         return;
     }
-    const troupe_err_t err =
-        trp_send_shared_question(d, task->to, id, task->body, trp_ask_deadline(d, id));
+    const troupe_err_t err = trp_send_shared_question(d, task->to, id, task->body, trp_ask_deadline(d, id));
     if (err != TROUPE_OK) {
         trp_ask_reply_fail(d, trp_dispatcher_ref(d, id), err);
     }
@@ -121,20 +118,19 @@ static troupe_err_t async_reserve(trp_runtime_t *runtime, async_task_t *task)
         err = trp_budget_wait(runtime, task->reserved_size, 0);
     }
     if (err == TROUPE_OK && !is_local && runtime->remote.reserve != NULL) {
-        err = runtime->remote.reserve(runtime->remote.context, task->to.node, task->reserved_size,
-                                      0, &task->reservation);
+        err =
+            runtime->remote.reserve(runtime->remote.context, task->to.node, task->reserved_size, 0, &task->reservation);
     }
     return err;
 }
 
-static troupe_err_t async_copy_question(trp_runtime_t *runtime, async_task_t *task,
-                                        troupe_type_t type, trp_view_t body, trp_view_t headers)
+static troupe_err_t async_copy_question(trp_runtime_t *runtime, async_task_t *task, troupe_type_t type, trp_view_t body,
+                                        trp_view_t headers)
 {
     if (trp_types_means_object(&runtime->types, type, body.size)) {
         const troupe_err_t err = trp_object_copy(runtime, type, body.data, headers, &task->body);
         if (err != TROUPE_OK) {
-            return trp_refusal_of_body(TRP_CALLER_AS("an ask of a thread", runtime), err, type,
-                                       body.data, body.size);
+            return trp_refusal_of_body(TRP_CALLER_AS("an ask of a thread", runtime), err, type, body.data, body.size);
         }
         task->reserved_size = trp_body_weight(task->body);
         return async_reserve(runtime, task);
@@ -145,48 +141,36 @@ static troupe_err_t async_copy_question(trp_runtime_t *runtime, async_task_t *ta
         err = async_reserve(runtime, task);
     }
     if (err != TROUPE_OK) {
-        return trp_refusal_of_body(TRP_CALLER_AS("an ask of a thread", runtime), err, type,
-                                   body.data, body.size);
+        return trp_refusal_of_body(TRP_CALLER_AS("an ask of a thread", runtime), err, type, body.data, body.size);
     }
     task->body = trp_body_with_headers(runtime->depot, type.id, body, headers);
     return task->body != NULL ? TROUPE_OK : TROUPE_EOVERLOAD;
 }
 
-troupe_err_t trp_inbox_ask_begin(troupe_inbox_t *inbox, troupe_ref_t to,
-                                 const troupe_ask_options_t *options, troupe_type_t type,
-                                 trp_view_t body, trp_view_t headers)
+troupe_err_t trp_inbox_ask_begin(troupe_inbox_t *inbox, troupe_ref_t to, const troupe_ask_options_t *options,
+                                 troupe_type_t type, trp_view_t body, trp_view_t headers)
 {
     options = TRP_SIZED_READ_OPTIONAL(options);
-    TRP_REFUSE_IF(TRP_CALLER_AS("troupe_inbox_*_begin", inbox), options == NULL,
-                  TRP_RULE_SIZED(options));
+    TRP_REFUSE_IF(TRP_CALLER_AS("troupe_inbox_*_begin", inbox), options == NULL, TRP_RULE_SIZED(options));
     TROUPE_TRY(async_check(inbox));
     trp_runtime_t *runtime = trp_inbox_runtime(inbox);
     to.node = trp_runtime_resolve(runtime, to.node);
     const troupe_ref_t own = troupe_inbox_ref(inbox);
-    const troupe_ref_t answer_to =
-        troupe_ref_is_none(options->answer_to) ? own : options->answer_to;
+    const troupe_ref_t answer_to = troupe_ref_is_none(options->answer_to) ? own : options->answer_to;
     const trp_caller_t caller = {"troupe_inbox_*_begin", runtime};
-    TRP_REFUSE_IF(caller,
-                  troupe_ref_is_none(to) ||
-                      (to.node == own.node && !async_is_local_actor(runtime, to)),
+    TRP_REFUSE_IF(caller, troupe_ref_is_none(to) || (to.node == own.node && !async_is_local_actor(runtime, to)),
                   "`to` is no actor");
-    TRP_REFUSE_IF(caller, !async_is_local_actor(runtime, answer_to),
-                  "options.answer_to is no actor of this node");
+    TRP_REFUSE_IF(caller, !async_is_local_actor(runtime, answer_to), "options.answer_to is no actor of this node");
     TRP_REFUSE_IF(caller, body.data == NULL && body.size > 0, "body.data is NULL");
-    TRP_REFUSE_IF(caller, options->timeout_ms > TROUPE_ASK_TIMEOUT_MAX_MS,
-                  "options.timeout_ms exceeds 86,400,000");
-    const uint64_t deadline_ns =
-        trp_clock_now() + trp_clock_from_ms(trp_or(options->timeout_ms, ASYNC_TIMEOUT_MS));
-    async_task_t task = {
-        .inbox = own.id, .to = to, .ask = {answer_to.id, options->tag, deadline_ns, false, true}};
+    TRP_REFUSE_IF(caller, options->timeout_ms > TROUPE_ASK_TIMEOUT_MAX_MS, "options.timeout_ms exceeds 86,400,000");
+    const uint64_t deadline_ns = trp_clock_now() + trp_clock_from_ms(trp_or(options->timeout_ms, ASYNC_TIMEOUT_MS));
+    async_task_t task = {.inbox = own.id, .to = to, .ask = {answer_to.id, options->tag, deadline_ns, false, true}};
     troupe_err_t err = async_copy_question(runtime, &task, type, body, headers);
     if (err != TROUPE_OK) {
         async_release(runtime, &task);
         return err;
     }
-    trp_dispatcher_t *d = to.node != own.node
-                              ? trp_send_batch_borrow(runtime, trp_id_dispatcher(own.id), true)
-                              : NULL;
+    trp_dispatcher_t *d = to.node != own.node ? trp_send_batch_borrow(runtime, trp_id_dispatcher(own.id), true) : NULL;
     if (d == NULL) {
         return async_post(inbox, async_on_ask, &task);
     }
@@ -202,8 +186,8 @@ static void async_on_answer(trp_dispatcher_t *d, void *payload, size_t size)
     async_release(d->runtime, &task);
 }
 
-troupe_err_t troupe_inbox_post_answer(troupe_inbox_t *inbox, troupe_ref_t to, uint64_t tag,
-                                      troupe_err_t error, const void *body, size_t size)
+troupe_err_t troupe_inbox_post_answer(troupe_inbox_t *inbox, troupe_ref_t to, uint64_t tag, troupe_err_t error,
+                                      const void *body, size_t size)
 {
     TROUPE_TRY(async_check(inbox));
     trp_runtime_t *runtime = trp_inbox_runtime(inbox);
@@ -250,8 +234,8 @@ static void async_on_unwatch(trp_dispatcher_t *d, void *payload, size_t size)
 
 static troupe_err_t async_post_watch(troupe_inbox_t *inbox, troupe_ref_t who, trp_task_fn fn)
 {
-    TRP_REFUSE_IF(TRP_CALLER_AS("troupe_inbox_*watch", inbox),
-                  troupe_ref_is_none(who) || who.id == 0, "`who` is no actor");
+    TRP_REFUSE_IF(TRP_CALLER_AS("troupe_inbox_*watch", inbox), troupe_ref_is_none(who) || who.id == 0,
+                  "`who` is no actor");
     TROUPE_TRY(async_check(inbox));
     return async_post(inbox, fn, &(async_task_t){.to = who});
 }
@@ -280,8 +264,7 @@ static void async_on_refusal(trp_dispatcher_t *d, void *payload, size_t size)
 }
 
 /* Without memory for the text, the asker gets only the error. */
-troupe_err_t troupe_inbox_refuse(troupe_inbox_t *inbox, troupe_ref_t to, troupe_err_t error,
-                                 const char *text)
+troupe_err_t troupe_inbox_refuse(troupe_inbox_t *inbox, troupe_ref_t to, troupe_err_t error, const char *text)
 {
     TRP_REFUSE_IF(inbox, error <= TROUPE_OK || error > TROUPE_EINTERNAL, "`error` is no error");
     TROUPE_TRY(async_check(inbox));

@@ -44,8 +44,7 @@ trp_backlog_t trp_letter_queue_backlog(trp_letter_queue_t *queue)
     }
     return (trp_backlog_t){.len = (uint32_t)(queue->tail - head - queue->holes_len),
                            .taken = (uint32_t)(head - queue->removed),
-                           .size = queue->size_total - queue_size_before(queue, head) -
-                                   queue->holes_size};
+                           .size = queue->size_total - queue_size_before(queue, head) - queue->holes_size};
 }
 
 static TRP_NOINLINE bool queue_grow(trp_letter_queue_t *queue)
@@ -55,8 +54,8 @@ static TRP_NOINLINE bool queue_grow(trp_letter_queue_t *queue)
     if (slots == NULL) {
         return false;
     }
-    for (uint64_t at = queue->holes_len > 0 ? queue->holes_from : trp_letter_queue_head(queue);
-         at < queue->tail; at++) {
+    for (uint64_t at = queue->holes_len > 0 ? queue->holes_from : trp_letter_queue_head(queue); at < queue->tail;
+         at++) {
         slots[at & (capacity - 1)] = *trp_letter_queue_at(queue, at);
     }
     trp_free(queue->slots);
@@ -82,8 +81,7 @@ bool trp_letter_queue_push(trp_letter_queue_t *queue, uint32_t len, trp_message_
 /* Advances all positions by one turn of the ring, so that each message keeps its slot. Returns the new head. */
 static uint64_t queue_turn(trp_letter_queue_t *queue)
 {
-    const uint64_t head =
-        atomic_fetch_add_explicit(&queue->head, queue->capacity, memory_order_relaxed);
+    const uint64_t head = atomic_fetch_add_explicit(&queue->head, queue->capacity, memory_order_relaxed);
     queue_pass_holes(queue, head);
     queue->tail += queue->capacity;
     queue->removed += queue->capacity;
@@ -120,8 +118,7 @@ trp_message_t *trp_letter_queue_remove(trp_letter_queue_t *queue, uint64_t posit
     }
     trp_letter_queue_at(queue, position)->message = NULL;
     queue->holes_len++;
-    queue->holes_size +=
-        queue_size_before(queue, position + 1) - queue_size_before(queue, position);
+    queue->holes_size += queue_size_before(queue, position + 1) - queue_size_before(queue, position);
     while (head < queue->tail && trp_letter_queue_at(queue, head)->message == NULL) {
         head++;
     }
@@ -134,8 +131,7 @@ trp_message_t *trp_letter_queue_remove(trp_letter_queue_t *queue, uint64_t posit
     return found;
 }
 
-uint32_t trp_letter_queue_remove_all(trp_letter_queue_t *queue, trp_message_t **ret_first,
-                                     trp_message_t **ret_last)
+uint32_t trp_letter_queue_remove_all(trp_letter_queue_t *queue, trp_message_t **ret_first, trp_message_t **ret_last)
 {
     uint64_t first = 0;
     queue_close_holes(queue);

@@ -37,7 +37,7 @@ typedef struct trp_letter_queue {
     uint64_t tail;
     uint64_t size_total; /* The bodies and headers of all pushed messages. */
     uint64_t removed;    /* Positions before `head` that no reader has taken. */
-    uint64_t skew; /* A message's position minus this stays the same, until the holes are closed. */
+    uint64_t skew;       /* A message's position minus this stays the same, until the holes are closed. */
     uint64_t holes_from; /* The holes from this position on are not in `removed` yet. */
     uint64_t holes_len, holes_size;
     uint64_t counted;         /* Taken messages that the balance knows of. */
@@ -47,10 +47,9 @@ typedef struct trp_letter_queue {
     _Atomic uint64_t dropped;
     /* The mutex passes the messages, and this decides who owns one. */
     TRP_ALIGNED(TRP_CACHE_LINE) _Atomic uint64_t head;
-    uint64_t lent;          /* Letters that were made of its messages. */
-    _Atomic uint64_t freed; /* See trp_letters_count_freed. */
-    _Atomic uint64_t
-        kept; /* Letters that are not freed yet, and are no work: troupe_letter_keep. */
+    uint64_t lent;            /* Letters that were made of its messages. */
+    _Atomic uint64_t freed;   /* See trp_letters_count_freed. */
+    _Atomic uint64_t kept;    /* Letters that are not freed yet, and are no work: troupe_letter_keep. */
     _Atomic size_t held_size; /* The bodies of the letters that are not freed yet. */
     struct trp_handle *owner; /* Its last reference frees the queue. */
 } trp_letter_queue_t;
@@ -61,8 +60,7 @@ static inline void trp_letter_prefetch(const trp_message_t *message)
     __builtin_prefetch((const void *)((uintptr_t)message + TRP_CACHE_LINE));
 }
 
-static inline trp_letter_slot_t *trp_letter_queue_at(const trp_letter_queue_t *queue,
-                                                     uint64_t position)
+static inline trp_letter_slot_t *trp_letter_queue_at(const trp_letter_queue_t *queue, uint64_t position)
 {
     return &queue->slots[position & (queue->capacity - 1)];
 }
@@ -73,11 +71,10 @@ static inline uint64_t trp_letter_queue_head(const trp_letter_queue_t *queue)
 }
 
 /* Takes the `len` messages from `position` on. False: they are not at the head any more. Needs no mutex. */
-static inline bool trp_letter_queue_claim(trp_letter_queue_t *queue, uint64_t position,
-                                          uint32_t len)
+static inline bool trp_letter_queue_claim(trp_letter_queue_t *queue, uint64_t position, uint32_t len)
 {
-    return atomic_compare_exchange_strong_explicit(&queue->head, &position, position + len,
-                                                   memory_order_acquire, memory_order_relaxed);
+    return atomic_compare_exchange_strong_explicit(&queue->head, &position, position + len, memory_order_acquire,
+                                                   memory_order_relaxed);
 }
 
 /* Takes up to `len_max` messages. Returns their number, and the position of the first. */
@@ -101,7 +98,6 @@ uint64_t trp_letter_queue_lock(trp_letter_queue_t *queue);
 /* After trp_letter_queue_lock. Returns NULL for a hole. Otherwise, the other messages may get new positions. */
 trp_message_t *trp_letter_queue_remove(trp_letter_queue_t *queue, uint64_t position);
 /* Takes out all messages, as a list from `*ret_first` to `*ret_last`. Returns their number. */
-uint32_t trp_letter_queue_remove_all(trp_letter_queue_t *queue, trp_message_t **ret_first,
-                                     trp_message_t **ret_last);
+uint32_t trp_letter_queue_remove_all(trp_letter_queue_t *queue, trp_message_t **ret_first, trp_message_t **ret_last);
 
 #endif

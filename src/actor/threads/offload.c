@@ -95,8 +95,7 @@ static void job_finish(trp_offload_t *offload, offload_job_t *job)
     if (job->result == TROUPE_OK) {
         job->result = job_work(offload, job);
     }
-    trp_balance_add_shared(&trp_runtime_core(offload->runtime)->external, TRP_SYSTEM,
-                           TRP_SHARED_MADE, 1);
+    trp_balance_add_shared(&trp_runtime_core(offload->runtime)->external, TRP_SYSTEM, TRP_SHARED_MADE, 1);
     trp_runtime_inject(offload->runtime, job->message);
 }
 
@@ -169,8 +168,8 @@ static void worker_log_awaited(offload_worker_t *worker)
     const troupe_behavior_t *behavior = worker->busy_for;
     pthread_mutex_unlock(&offload->mutex);
     if (behavior != NULL) {
-        TRP_LOG(offload->runtime->log, TROUPE_LOG_ACTOR, TROUPE_LOG_WARN, "offload.awaited",
-                "behavior=%s", behavior->name != NULL ? behavior->name : "");
+        TRP_LOG(offload->runtime->log, TROUPE_LOG_ACTOR, TROUPE_LOG_WARN, "offload.awaited", "behavior=%s",
+                behavior->name != NULL ? behavior->name : "");
     }
 }
 
@@ -278,8 +277,7 @@ static offload_job_t *job_new(trp_dispatcher_t *d, troupe_actor_t *self)
     return job;
 }
 
-troupe_err_t trp_offload_job(troupe_actor_t *cell, troupe_work_fn work, troupe_done_fn done,
-                             void *context, size_t size)
+troupe_err_t trp_offload_job(troupe_actor_t *cell, troupe_work_fn work, troupe_done_fn done, void *context, size_t size)
 {
     trp_dispatcher_t *d = cell->dispatcher;
     trp_extra_t *extra = trp_extra_get(cell);
@@ -311,14 +309,12 @@ troupe_err_t trp_offload_job(troupe_actor_t *cell, troupe_work_fn work, troupe_d
     return TROUPE_OK;
 }
 
-troupe_err_t trp_offload(troupe_actor_t *cell, troupe_work_fn work, troupe_done_fn done,
-                         void *context)
+troupe_err_t trp_offload(troupe_actor_t *cell, troupe_work_fn work, troupe_done_fn done, void *context)
 {
     return trp_offload_job(cell, work, done, context, 0);
 }
 
-troupe_err_t troupe_offload(troupe_actor_t *self, troupe_work_fn work, troupe_done_fn done,
-                            void *context)
+troupe_err_t troupe_offload(troupe_actor_t *self, troupe_work_fn work, troupe_done_fn done, void *context)
 {
     return trp_is_here(self) ? trp_offload(self, work, done, context) : trp_here_error(self);
 }

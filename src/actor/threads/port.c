@@ -56,9 +56,8 @@ void troupe_port_close(troupe_port_t **port_p)
     trp_runtime_unref(runtime);
 }
 
-troupe_err_t troupe_port_tell(troupe_port_t *port, troupe_ref_t to, troupe_ref_t from,
-                              troupe_type_t type, const void *body, size_t size,
-                              uint32_t timeout_ms)
+troupe_err_t troupe_port_tell(troupe_port_t *port, troupe_ref_t to, troupe_ref_t from, troupe_type_t type,
+                              const void *body, size_t size, uint32_t timeout_ms)
 {
     TRP_REFUSE_NULL(NULL, port);
     trp_external_tell_t tell = {port->runtime, {to, from, type, body, size, 0, NULL}, false};

@@ -36,8 +36,7 @@ trp_message_t *trp_post_block(trp_runtime_t *runtime, uint32_t words, size_t siz
 
 static troupe_err_t post_task(trp_runtime_t *runtime, uint32_t target_index, const trp_task_t *task)
 {
-    if (!atomic_load_explicit(&runtime->is_running, memory_order_seq_cst) ||
-        trp_runtime_is_inherited(runtime)) {
+    if (!atomic_load_explicit(&runtime->is_running, memory_order_seq_cst) || trp_runtime_is_inherited(runtime)) {
         return TROUPE_ESTOPPED;
     }
     trp_message_t *message = trp_post_block(runtime, TRP_TASK_WORDS, task->size, true);
@@ -52,8 +51,7 @@ static troupe_err_t post_task(trp_runtime_t *runtime, uint32_t target_index, con
 
 /* trp_runtime_stop waits until `posting` is 0, so each accepted task is either run or abandoned. The accesses are
  * sequentially consistent, like its store of is_running: one of the two threads sees the other. */
-troupe_err_t trp_runtime_post_task(trp_runtime_t *runtime, uint32_t target_index,
-                                   const trp_task_t *task)
+troupe_err_t trp_runtime_post_task(trp_runtime_t *runtime, uint32_t target_index, const trp_task_t *task)
 {
     TRP_ASSERT(task->size <= TRP_TASK_SIZE_MAX && target_index < runtime->len);
     atomic_fetch_add_explicit(&trp_runtime_core(runtime)->posting, 1, memory_order_seq_cst);
@@ -62,8 +60,8 @@ troupe_err_t trp_runtime_post_task(trp_runtime_t *runtime, uint32_t target_index
     return err;
 }
 
-troupe_err_t trp_runtime_post(trp_runtime_t *runtime, uint32_t target_index, trp_task_fn fn,
-                              const void *payload, size_t size)
+troupe_err_t trp_runtime_post(trp_runtime_t *runtime, uint32_t target_index, trp_task_fn fn, const void *payload,
+                              size_t size)
 {
     trp_task_t task = {fn, NULL, payload, size};
     return trp_runtime_post_task(runtime, target_index, &task);

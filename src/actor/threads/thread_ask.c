@@ -22,8 +22,8 @@ typedef struct ask_wait {
     troupe_err_t err;
     trp_latch_t latch;
     uint64_t ask_id;
-    troupe_ref_t reader;        /* The inbox that the thread has read last. */
-    trp_link_wait_t *link_wait; /* Not NULL: the thread may sleep there, and not at the latch. */
+    troupe_ref_t reader;              /* The inbox that the thread has read last. */
+    trp_link_wait_t *link_wait;       /* Not NULL: the thread may sleep there, and not at the latch. */
     const trp_trace_context_t *trace; /* The thread's, valid as long as `ask`; may be NULL. */
 } ask_wait_t;
 
@@ -54,8 +54,7 @@ static void asker_settle(ask_wait_t *asker, troupe_err_t err)
 }
 
 /* Makes a letter of the answer being handled. With the mutex held. */
-static troupe_err_t asker_take(ask_wait_t *asker, troupe_actor_t *self,
-                               const troupe_message_t *view)
+static troupe_err_t asker_take(ask_wait_t *asker, troupe_actor_t *self, const troupe_message_t *view)
 {
     trp_dispatcher_t *d = self->dispatcher;
     trp_thread_ask_t *ask = asker->ask;
@@ -80,8 +79,7 @@ static void asker_take_refusal(ask_wait_t *asker, trp_dispatcher_t *d, const tro
         ask->replies[0] != (void *)ask->replies) {
         return;
     }
-    const trp_incoming_t in = {
-        .data = reply->message.body, .size = reply->message.size, .type = TROUPE_TYPE_TEXT.id};
+    const trp_incoming_t in = {.data = reply->message.body, .size = reply->message.size, .type = TROUPE_TYPE_TEXT.id};
     trp_message_t *text = trp_incoming_block(d, &in, false);
     troupe_letter_t *letter = text != NULL ? trp_pool_take(&d->pool, 0, true) : NULL;
     if (letter != NULL) {
@@ -94,8 +92,7 @@ static void asker_take_refusal(ask_wait_t *asker, trp_dispatcher_t *d, const tro
     asker->err = reply->error;
 }
 
-static troupe_err_t asker_on_reply(troupe_actor_t *self, void *state, const troupe_reply_t *reply,
-                                   void *context)
+static troupe_err_t asker_on_reply(troupe_actor_t *self, void *state, const troupe_reply_t *reply, void *context)
 {
     (void)state;
     ask_wait_t *asker = context;
@@ -140,17 +137,16 @@ static void asker_start(troupe_actor_t *self, void *context)
     }
     uint64_t left_ms = (ask->deadline_ns - now + TRP_NS_PER_MS - 1) / TRP_NS_PER_MS;
     left_ms = trp_min(left_ms, TROUPE_ASK_TIMEOUT_MAX_MS);
-    start->err = ask->replies_max == 0 ? TROUPE_OK
-                                       : trp_ask_open(self, ask->node, (uint32_t)left_ms,
-                                                      asker_on_reply, asker, &asker->ask_id);
+    start->err = ask->replies_max == 0
+                     ? TROUPE_OK
+                     : trp_ask_open(self, ask->node, (uint32_t)left_ms, asker_on_reply, asker, &asker->ask_id);
     if (start->err != TROUPE_OK) {
         return;
     }
     if (asker->ask_id != 0) {
         (void)trp_ask_on_abandon(self, asker_on_abandon);
         if (asker->reader.id != 0 && asker->reader.id != self->id) {
-            trp_ask_table_set_waiter(&trp_core(self->dispatcher)->asks, asker->ask_id,
-                                     asker->reader);
+            trp_ask_table_set_waiter(&trp_core(self->dispatcher)->asks, asker->ask_id, asker->reader);
         }
     }
     const trp_handler_t *before = self->dispatcher->handler;
@@ -175,8 +171,7 @@ static void asker_on_task(trp_dispatcher_t *d, void *payload, size_t size)
         start.err = TROUPE_ESTOPPED;
     }
     bool is_done = start.err != TROUPE_OK || asker->ask_id == 0;
-    if (is_done &&
-        asker->ask != NULL) { /* At once: a timeout must not hide what `start` has done. */
+    if (is_done && asker->ask != NULL) { /* At once: a timeout must not hide what `start` has done. */
         asker->ask = NULL;
         asker->err = start.err;
     }
@@ -195,8 +190,7 @@ static void asker_on_task_abandon(trp_dispatcher_t *d, void *payload, size_t siz
 /* ---- the thread ------------------------------------------------------------------------------ */
 
 /* Waits on the link only briefly, since most answers come soon. asker_wait does the rest. */
-static void asker_wait_on_link(trp_runtime_t *runtime, ask_wait_t *asker,
-                               const trp_thread_ask_t *ask)
+static void asker_wait_on_link(trp_runtime_t *runtime, ask_wait_t *asker, const trp_thread_ask_t *ask)
 {
     TRP_DEFER_CANCEL();
     const uint64_t end_ns = trp_min(trp_clock_now() + TRP_HANDLE_CHECK_NS, ask->deadline_ns);
@@ -205,16 +199,14 @@ static void asker_wait_on_link(trp_runtime_t *runtime, ask_wait_t *asker,
         if (trp_latch_is_set(&asker->latch) || trp_clock_now() + TRP_NS_PER_MS >= end_ns) {
             return;
         }
-        trp_link_wait_sleep(runtime, ask->handle, ask->actor,
-                            (int)trp_max(trp_clock_left_ms(end_ns), 1) - 1);
+        trp_link_wait_sleep(runtime, ask->handle, ask->actor, (int)trp_max(trp_clock_left_ms(end_ns), 1) - 1);
     }
 }
 
 /* Returns the error for an ask that is not settled by then. */
 static troupe_err_t asker_wait(ask_wait_t *asker, const trp_thread_ask_t *ask)
 {
-    while (!ask->handle->sleeps_through &&
-           trp_clock_now() + TRP_HANDLE_CHECK_NS < ask->deadline_ns &&
+    while (!ask->handle->sleeps_through && trp_clock_now() + TRP_HANDLE_CHECK_NS < ask->deadline_ns &&
            !trp_latch_wait(&asker->latch, trp_clock_now() + TRP_HANDLE_CHECK_NS)) {
         if (trp_handle_is_closed(ask->handle)) {
             return TROUPE_ESTOPPED;
@@ -251,8 +243,7 @@ troupe_err_t trp_thread_ask(trp_runtime_t *runtime, trp_thread_ask_t *ask)
     trp_link_wait_t *link_wait = &trp_runtime_core(runtime)->link_wait;
     const bool is_remote = ask->replies_max > 0 && trp_link_wait_begin(runtime, ask->handle);
     asker->link_wait = is_remote ? link_wait : NULL;
-    trp_dispatcher_t *d =
-        is_remote ? trp_dispatcher_borrow_to_send(runtime, trp_id_dispatcher(ask->actor)) : NULL;
+    trp_dispatcher_t *d = is_remote ? trp_dispatcher_borrow_to_send(runtime, trp_id_dispatcher(ask->actor)) : NULL;
     troupe_err_t err = TROUPE_OK;
     trp_handle_ref(ask->handle);
     if (d != NULL) {
@@ -294,15 +285,13 @@ typedef struct thread_ask_spawn {
     troupe_ref_t child;
 } thread_ask_spawn_t;
 
-static troupe_err_t thread_ask_spawn(troupe_actor_t *self, uint64_t ask_id TRP_UNUSED,
-                                     void *context)
+static troupe_err_t thread_ask_spawn(troupe_actor_t *self, uint64_t ask_id TRP_UNUSED, void *context)
 {
     thread_ask_spawn_t *spawn = context;
     return spawn->fn(self, spawn->args, &spawn->child);
 }
 
-troupe_err_t trp_inbox_spawn(troupe_inbox_t *inbox, trp_inbox_spawn_fn spawn, const void *args,
-                             troupe_ref_t *ret_child)
+troupe_err_t trp_inbox_spawn(troupe_inbox_t *inbox, trp_inbox_spawn_fn spawn, const void *args, troupe_ref_t *ret_child)
 {
     thread_ask_spawn_t call = {.fn = spawn, .args = args};
     trp_thread_ask_t ask = {.actor = troupe_inbox_ref(inbox).id,

@@ -16,12 +16,10 @@ static void guest_news_send(trp_cluster_core_t *core)
     for (size_t i = 0; i < core->members.len; i++) {
         const trp_member_t *member = core->members.items[i];
         if (trp_member_is_guest(member) && trp_member_is_live(member) &&
-            (is_for_all || member->state == TROUPE_MEMBER_JOINING) &&
-            trp_view_is_connected(core, member->uid)) {
-            (void)trp_gossip_send(
-                core, member->uid,
-                &(trp_wire_t){.type = TRP_WIRE_GOSSIP, .uid = core->guests.doubted},
-                &core->guests.news);
+            (is_for_all || member->state == TROUPE_MEMBER_JOINING) && trp_view_is_connected(core, member->uid)) {
+            (void)trp_gossip_send(core, member->uid,
+                                  &(trp_wire_t){.type = TRP_WIRE_GOSSIP, .uid = core->guests.doubted},
+                                  &core->guests.news);
         }
     }
     trp_items_clear(&core->guests.news);
@@ -40,6 +38,5 @@ void trp_guest_news_tick(trp_cluster_core_t *core)
 
 uint64_t trp_guest_news_wakeup(const trp_cluster_core_t *core)
 {
-    return core->guests.news.len > 0 || core->guests.doubted != 0 ? core->guests.news_at
-                                                                  : TRP_CLOCK_NEVER;
+    return core->guests.news.len > 0 || core->guests.doubted != 0 ? core->guests.news_at : TRP_CLOCK_NEVER;
 }

@@ -29,10 +29,9 @@ typedef struct trp_last_member {
 typedef struct trp_last_view {
     trp_last_member_t members[TRP_LAST_VIEW_MAX]; /* The oldest first. */
     uint32_t len;                                 /* 0: nothing is remembered. */
-    uint32_t unlisted;     /* Further members, which always count as out of reach. */
-    trp_promise_t promise; /* Given since the split, and still binding. */
-    bool
-        has_wrong_store; /* The members have refused this node's database. It is not saved in a file. */
+    uint32_t unlisted;                            /* Further members, which always count as out of reach. */
+    trp_promise_t promise;                        /* Given since the split, and still binding. */
+    bool has_wrong_store; /* The members have refused this node's database. It is not saved in a file. */
 } trp_last_view_t;
 
 #endif

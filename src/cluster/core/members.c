@@ -71,15 +71,13 @@ trp_member_t *trp_members_find(const trp_members_t *members, uint64_t uid)
     return members_look_up(&members->by_uid, uid);
 }
 
-trp_member_t *trp_members_find_address(const trp_members_t *members, const char *address,
-                                       uint64_t except)
+trp_member_t *trp_members_find_address(const trp_members_t *members, const char *address, uint64_t except)
 {
     trp_member_t *found = NULL;
     trp_member_t *member = members_look_up(&members->by_address, members_address_key(address));
     for (; member != NULL; member = member->next_at_address) {
         if (member->uid != except && member->state < TROUPE_MEMBER_DOWN &&
-            (found == NULL || member->uid < found->uid) &&
-            strcmp(member->identity->address, address) == 0) {
+            (found == NULL || member->uid < found->uid) && strcmp(member->identity->address, address) == 0) {
             found = member;
         }
     }
@@ -108,16 +106,13 @@ static troupe_err_t members_reserve(trp_members_t *members)
     if (members->len == members->len_max) {
         return TROUPE_EFULL;
     }
-    if (trp_map_reserve(&members->by_uid) != TROUPE_OK ||
-        trp_map_reserve(&members->by_address) != TROUPE_OK) {
+    if (trp_map_reserve(&members->by_uid) != TROUPE_OK || trp_map_reserve(&members->by_address) != TROUPE_OK) {
         return TROUPE_ENOMEM;
     }
-    return TRP_ARRAY_RESERVE(members->items, members->capacity, members->len + 1,
-                             MEMBERS_CAPACITY_MIN);
+    return TRP_ARRAY_RESERVE(members->items, members->capacity, members->len + 1, MEMBERS_CAPACITY_MIN);
 }
 
-troupe_err_t trp_members_add(trp_members_t *members, trp_identity_t **identity_p,
-                             trp_member_t **ret_member)
+troupe_err_t trp_members_add(trp_members_t *members, trp_identity_t **identity_p, trp_member_t **ret_member)
 {
     uint64_t uid = (*identity_p)->uid;
     TROUPE_TRY(members_reserve(members));
@@ -170,11 +165,9 @@ const char *troupe_member_state_name(troupe_member_state_t state)
 const char *troupe_member_event_name(troupe_member_event_kind_t kind)
 {
     static const char *const names[] = {
-        "unknown",          "member_joined",  "member_weakly_up",
-        "member_up",        "member_leaving", "member_exited",
-        "member_down",      "member_removed", "member_unreachable",
-        "member_reachable", "leader_changed", "oldest_changed",
-        "self_removed",
+        "unknown",        "member_joined",  "member_weakly_up", "member_up",          "member_leaving",
+        "member_exited",  "member_down",    "member_removed",   "member_unreachable", "member_reachable",
+        "leader_changed", "oldest_changed", "self_removed",
     };
     size_t index = (size_t)kind;
     return index < TRP_ARRAY_LEN(names) ? names[index] : names[0];

@@ -59,9 +59,8 @@ static bool outputs_grow(trp_outputs_t *outputs)
 
 static bool outputs_may_be_lost(const trp_output_t *output)
 {
-    return output->kind == TRP_OUTPUT_SEND || output->kind == TRP_OUTPUT_CONNECT ||
-           output->kind == TRP_OUTPUT_HANGUP || output->kind == TRP_OUTPUT_NOTE ||
-           output->kind == TRP_OUTPUT_DISCONNECT;
+    return output->kind == TRP_OUTPUT_SEND || output->kind == TRP_OUTPUT_CONNECT || output->kind == TRP_OUTPUT_HANGUP ||
+           output->kind == TRP_OUTPUT_NOTE || output->kind == TRP_OUTPUT_DISCONNECT;
 }
 
 void trp_outputs_push(trp_outputs_t *outputs, trp_output_t *output)
@@ -99,10 +98,9 @@ bool trp_outputs_pop(trp_outputs_t *outputs, trp_output_t *ret_output)
 const char *trp_note_name(trp_cluster_note_t note)
 {
     static const char *const names[] = {
-        "unknown",     "starved",        "indirect_only",     "probes_fail", "suspect",
-        "refuted",     "blocked",        "other_cluster",     "spoofed",     "waiting_seed",
-        "replaced",    "seed_is_self",   "member_table_full", "unlinked",    "refounded",
-        "two_members", "asked_to_leave", "asked_to_down",
+        "unknown",           "starved",       "indirect_only", "probes_fail",  "suspect",        "refuted",
+        "blocked",           "other_cluster", "spoofed",       "waiting_seed", "replaced",       "seed_is_self",
+        "member_table_full", "unlinked",      "refounded",     "two_members",  "asked_to_leave", "asked_to_down",
     };
     size_t index = (size_t)note;
     return index < TRP_ARRAY_LEN(names) ? names[index] : names[0];
@@ -110,8 +108,7 @@ const char *trp_note_name(trp_cluster_note_t note)
 
 const char *trp_stop_reason_name(trp_stop_reason_t reason)
 {
-    static const char *const names[] = {"unknown", "left",      "downed",
-                                        "split",   "join_lost", "yielded"};
+    static const char *const names[] = {"unknown", "left", "downed", "split", "join_lost", "yielded"};
     size_t index = (size_t)reason;
     return index < TRP_ARRAY_LEN(names) ? names[index] : names[0];
 }

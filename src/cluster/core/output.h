@@ -15,22 +15,22 @@
 #include "cluster/core/identity.h"
 
 typedef enum trp_output_kind {
-    TRP_OUTPUT_SEND = 1, /* `data` to the connected node `uid`, on its control lane. */
-    TRP_OUTPUT_CONNECT,  /* Dial `address`, unless that is in progress or done; `uid` is the member
+    TRP_OUTPUT_SEND = 1,     /* `data` to the connected node `uid`, on its control lane. */
+    TRP_OUTPUT_CONNECT,      /* Dial `address`, unless that is in progress or done; `uid` is the member
                               that is there, or 0 for any node. `who` may be that member. */
-    TRP_OUTPUT_RECHECK,  /* Dial `address` again, to see which node answers now. */
-    TRP_OUTPUT_LINK,     /* The trp_member_link_t of `who` is now `count`. */
-    TRP_OUTPUT_HANGUP,   /* Stop dialling `address`. */
-    TRP_OUTPUT_DISCONNECT, /* `uid` is gone for good: close its link and stop dialling. Repeated
+    TRP_OUTPUT_RECHECK,      /* Dial `address` again, to see which node answers now. */
+    TRP_OUTPUT_LINK,         /* The trp_member_link_t of `who` is now `count`. */
+    TRP_OUTPUT_HANGUP,       /* Stop dialling `address`. */
+    TRP_OUTPUT_DISCONNECT,   /* `uid` is gone for good: close its link and stop dialling. Repeated
                               when it is removed. */
-    TRP_OUTPUT_EVENT,      /* `event` about `who`, whose fields are as they were at that moment. */
-    TRP_OUTPUT_DOWNED,     /* The split-brain strategy has decided that `who` is down. */
-    TRP_OUTPUT_STOP_SELF,  /* This incarnation has ended, see `stop`. Nothing follows. */
-    TRP_OUTPUT_NOTE,       /* For the log: `note`, about `uid` or `who` where there is one. */
-    TRP_OUTPUT_LOST,       /* Events were lost for lack of memory. */
-    TRP_OUTPUT_PROMISE,    /* The promise has changed: save the last view, and then call
+    TRP_OUTPUT_EVENT,        /* `event` about `who`, whose fields are as they were at that moment. */
+    TRP_OUTPUT_DOWNED,       /* The split-brain strategy has decided that `who` is down. */
+    TRP_OUTPUT_STOP_SELF,    /* This incarnation has ended, see `stop`. Nothing follows. */
+    TRP_OUTPUT_NOTE,         /* For the log: `note`, about `uid` or `who` where there is one. */
+    TRP_OUTPUT_LOST,         /* Events were lost for lack of memory. */
+    TRP_OUTPUT_PROMISE,      /* The promise has changed: save the last view, and then call
                               trp_cluster_core_promise_saved. Only with `saves_promise`. */
-    TRP_OUTPUT_DOUBT, /* The server `uid` is suspected, so this guest should not relay through it. */
+    TRP_OUTPUT_DOUBT,        /* The server `uid` is suspected, so this guest should not relay through it. */
     TRP_OUTPUT_SERVERS_LOST, /* This guest must finish its work, and then leave. */
 } trp_output_kind_t;
 

@@ -13,8 +13,7 @@
 
 /* ---- sending ---------------------------------------------------------------------------------- */
 
-bool trp_gossip_send(trp_cluster_core_t *core, uint64_t to, const trp_wire_t *wire,
-                     const trp_items_t *items)
+bool trp_gossip_send(trp_cluster_core_t *core, uint64_t to, const trp_wire_t *wire, const trp_items_t *items)
 {
     TRP_ASSERT(to != core->self->uid);
     if (!trp_view_is_connected(core, to)) {
@@ -40,8 +39,7 @@ bool trp_gossip_send(trp_cluster_core_t *core, uint64_t to, const trp_wire_t *wi
     return true;
 }
 
-static bool gossip_send_member(trp_cluster_core_t *core, uint64_t to, const trp_wire_t *wire,
-                               const trp_member_t *about)
+static bool gossip_send_member(trp_cluster_core_t *core, uint64_t to, const trp_wire_t *wire, const trp_member_t *about)
 {
     trp_item_t item;
     trp_gossip_member_item(about, &item);
@@ -56,8 +54,7 @@ bool trp_gossip_send_self(trp_cluster_core_t *core, uint64_t to, const trp_wire_
     return gossip_send_member(core, to, wire, core->self);
 }
 
-void trp_gossip_send_record(trp_cluster_core_t *core, const trp_member_t *to,
-                            const trp_member_t *about)
+void trp_gossip_send_record(trp_cluster_core_t *core, const trp_member_t *to, const trp_member_t *about)
 {
     if (to != NULL && to->state < TROUPE_MEMBER_DOWN && trp_view_is_connected(core, to->uid)) {
         (void)gossip_send_member(core, to->uid, &(trp_wire_t){.type = TRP_WIRE_GOSSIP}, about);
@@ -74,8 +71,8 @@ static void gossip_send_each(trp_cluster_core_t *core, trp_wire_type_t type, boo
 {
     for (size_t i = 0; i < core->members.len; i++) {
         const trp_member_t *member = core->members.items[i];
-        if (trp_member_is_guest(member) == is_guest && member != core->self &&
-            member->state < TROUPE_MEMBER_DOWN && trp_view_is_connected(core, member->uid)) {
+        if (trp_member_is_guest(member) == is_guest && member != core->self && member->state < TROUPE_MEMBER_DOWN &&
+            trp_view_is_connected(core, member->uid)) {
             (void)trp_gossip_send_plain(core, member->uid, type);
         }
     }
@@ -111,8 +108,7 @@ void trp_gossip_note_command(trp_cluster_core_t *core, uint64_t from, const trp_
 
 void trp_gossip_send_verdict(trp_cluster_core_t *core, trp_member_t *member)
 {
-    trp_output_t output = {
-        .kind = TRP_OUTPUT_DOWNED, .uid = member->uid, .who = trp_identity_ref(member->identity)};
+    trp_output_t output = {.kind = TRP_OUTPUT_DOWNED, .uid = member->uid, .who = trp_identity_ref(member->identity)};
     trp_outputs_push(&core->outputs, &output);
     trp_view_set_state(core, member, TROUPE_MEMBER_DOWN);
     /* If it is only paused, it reads this first when it resumes. */
@@ -137,8 +133,7 @@ void trp_gossip_removed_item(uint64_t uid, trp_item_t *ret_item)
     ret_item->state = TROUPE_MEMBER_REMOVED;
 }
 
-static bool gossip_send_suspect_item(const trp_rumor_t *rumor, const trp_member_t *member,
-                                     trp_item_t *item)
+static bool gossip_send_suspect_item(const trp_rumor_t *rumor, const trp_member_t *member, trp_item_t *item)
 {
     if (member == NULL || member->incarnation > rumor->incarnation) {
         return false;
@@ -151,8 +146,7 @@ static bool gossip_send_suspect_item(const trp_rumor_t *rumor, const trp_member_
     return true;
 }
 
-static bool gossip_send_change_item(const trp_cluster_core_t *core, const trp_rumor_t *rumor,
-                                    trp_item_t *item)
+static bool gossip_send_change_item(const trp_cluster_core_t *core, const trp_rumor_t *rumor, trp_item_t *item)
 {
     memset(item, 0, sizeof(*item));
     item->uid = rumor->uid;
@@ -167,8 +161,7 @@ static bool gossip_send_change_item(const trp_cluster_core_t *core, const trp_ru
 }
 
 /* Builds the rumor's item from the current state. Returns false if the rumor is obsolete. */
-static bool gossip_send_rumor_item(const trp_cluster_core_t *core, const trp_rumor_t *rumor,
-                                   trp_item_t *item)
+static bool gossip_send_rumor_item(const trp_cluster_core_t *core, const trp_rumor_t *rumor, trp_item_t *item)
 {
     const trp_member_t *member = trp_members_find(&core->members, rumor->uid);
     switch (rumor->kind) {
@@ -205,12 +198,10 @@ static trp_rumor_fate_t gossip_send_put(void *context, const trp_rumor_t *rumor)
     if (!gossip_send_rumor_item(fill->core, rumor, &item)) {
         return TRP_RUMOR_OBSOLETE;
     }
-    return trp_items_add(&fill->core->items, &item, fill->size_max) ? TRP_RUMOR_SENT
-                                                                    : TRP_RUMOR_NO_SPACE;
+    return trp_items_add(&fill->core->items, &item, fill->size_max) ? TRP_RUMOR_SENT : TRP_RUMOR_NO_SPACE;
 }
 
-bool trp_gossip_send_rumors(trp_cluster_core_t *core, uint64_t to, const trp_wire_t *wire,
-                            size_t rumors_size)
+bool trp_gossip_send_rumors(trp_cluster_core_t *core, uint64_t to, const trp_wire_t *wire, size_t rumors_size)
 {
     trp_wire_t full = *wire;
     full.digest = trp_view_digest(core);
@@ -225,23 +216,20 @@ bool trp_gossip_send_rumors(trp_cluster_core_t *core, uint64_t to, const trp_wir
 
 /* ---- gossip ----------------------------------------------------------------------------------- */
 
-static bool gossip_send_may_hear(const trp_cluster_core_t *core, const trp_member_t *member,
-                                 uint64_t except, bool is_guest)
+static bool gossip_send_may_hear(const trp_cluster_core_t *core, const trp_member_t *member, uint64_t except,
+                                 bool is_guest)
 {
-    return trp_member_is_guest(member) == is_guest && member != core->self &&
-           member->uid != except && trp_member_is_live(member) &&
-           member->reach != TRP_UNREACHABLE && trp_view_is_connected(core, member->uid) &&
+    return trp_member_is_guest(member) == is_guest && member != core->self && member->uid != except &&
+           trp_member_is_live(member) && member->reach != TRP_UNREACHABLE && trp_view_is_connected(core, member->uid) &&
            !trp_uids_has(&core->standby, member->uid);
 }
 
 /* Draws members at random. False if that did not soon give `len` different ones that qualify. */
-static bool gossip_send_draw(trp_cluster_core_t *core, uint64_t except, bool is_guest,
-                             uint64_t *ret_uids, size_t len)
+static bool gossip_send_draw(trp_cluster_core_t *core, uint64_t except, bool is_guest, uint64_t *ret_uids, size_t len)
 {
     size_t found = 0;
     for (size_t draw = 0; draw < len * GOSSIP_SEND_DRAWS && found < len; draw++) {
-        const trp_member_t *member =
-            core->members.items[trp_random_below(&core->random, core->members.len)];
+        const trp_member_t *member = core->members.items[trp_random_below(&core->random, core->members.len)];
         bool qualifies = gossip_send_may_hear(core, member, except, is_guest);
         for (size_t i = 0; i < found; i++) {
             qualifies = qualifies && ret_uids[i] != member->uid;
@@ -255,11 +243,10 @@ static bool gossip_send_draw(trp_cluster_core_t *core, uint64_t except, bool is_
 }
 
 /* Chooses either guests or servers. */
-static size_t gossip_send_choose(trp_cluster_core_t *core, uint64_t except, bool is_guest,
-                                 uint64_t *ret_uids, size_t len)
+static size_t gossip_send_choose(trp_cluster_core_t *core, uint64_t except, bool is_guest, uint64_t *ret_uids,
+                                 size_t len)
 {
-    if (core->members.len > len * GOSSIP_SEND_DRAWS &&
-        gossip_send_draw(core, except, is_guest, ret_uids, len)) {
+    if (core->members.len > len * GOSSIP_SEND_DRAWS && gossip_send_draw(core, except, is_guest, ret_uids, len)) {
         return len;
     }
     size_t seen = 0;
@@ -319,7 +306,6 @@ void trp_gossip_tick(trp_cluster_core_t *core)
     if (core->members.len == 1) { /* No rumors are needed: a joining node gets the whole view. */
         core->rumors.len = 0;
     }
-    core->gossip_at = core->rumors.len == 0 || !goes_on
-                          ? TRP_CLOCK_NEVER
-                          : core->time.now + core->timings.gossip_interval;
+    core->gossip_at =
+        core->rumors.len == 0 || !goes_on ? TRP_CLOCK_NEVER : core->time.now + core->timings.gossip_interval;
 }

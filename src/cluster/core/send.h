@@ -10,19 +10,16 @@
 
 /* Sends a message if there is a connection to `to`; else asks for one if `to` is a member. True when
  * it was sent. The cluster's id is filled in; `items` may be NULL. */
-bool trp_gossip_send(trp_cluster_core_t *core, uint64_t to, const trp_wire_t *wire,
-                     const trp_items_t *items);
+bool trp_gossip_send(trp_cluster_core_t *core, uint64_t to, const trp_wire_t *wire, const trp_items_t *items);
 
 /* The same with the digest, the epoch and as many rumors as fit `rumors_size`. */
-bool trp_gossip_send_rumors(trp_cluster_core_t *core, uint64_t to, const trp_wire_t *wire,
-                            size_t rumors_size);
+bool trp_gossip_send_rumors(trp_cluster_core_t *core, uint64_t to, const trp_wire_t *wire, size_t rumors_size);
 
 /* A message with this node's own record as its item. */
 bool trp_gossip_send_self(trp_cluster_core_t *core, uint64_t to, const trp_wire_t *wire);
 
 /* Sends one record at once, if `to` is connected. Gossip would take several rounds. `to` may be NULL. */
-void trp_gossip_send_record(trp_cluster_core_t *core, const trp_member_t *to,
-                            const trp_member_t *about);
+void trp_gossip_send_record(trp_cluster_core_t *core, const trp_member_t *to, const trp_member_t *about);
 
 /* Sends a message without fields or items. */
 bool trp_gossip_send_plain(trp_cluster_core_t *core, uint64_t to, trp_wire_type_t type);
@@ -32,8 +29,7 @@ void trp_gossip_send_all(trp_cluster_core_t *core, trp_wire_type_t type);
 
 /* Gossip does not say who has changed a member's state. So the node that orders `target` to be down or to leave tells the
  * servers and the target, for their logs. */
-void trp_gossip_send_command(trp_cluster_core_t *core, uint64_t target,
-                             troupe_member_state_t state);
+void trp_gossip_send_command(trp_cluster_core_t *core, uint64_t target, troupe_member_state_t state);
 void trp_gossip_note_command(trp_cluster_core_t *core, uint64_t from, const trp_wire_t *gossip);
 
 /* Sends BYE to all members, and ends this incarnation. */

@@ -40,8 +40,7 @@ troupe_err_t trp_uids_add(trp_uids_t *uids, uint64_t uid)
         return TROUPE_OK;
     }
     TROUPE_TRY(TRP_ARRAY_RESERVE(uids->items, uids->capacity, uids->len + 1, UIDS_CAPACITY_MIN));
-    memmove(uids->items + position + 1, uids->items + position,
-            (uids->len - position) * sizeof(*uids->items));
+    memmove(uids->items + position + 1, uids->items + position, (uids->len - position) * sizeof(*uids->items));
     uids->items[position] = uid;
     uids->len++;
     return TROUPE_OK;
@@ -54,8 +53,7 @@ void trp_uids_remove(trp_uids_t *uids, uint64_t uid)
         return;
     }
     uids->len--;
-    memmove(uids->items + position, uids->items + position + 1,
-            (uids->len - position) * sizeof(*uids->items));
+    memmove(uids->items + position, uids->items + position + 1, (uids->len - position) * sizeof(*uids->items));
 }
 
 troupe_err_t trp_uids_copy(trp_uids_t *uids, const trp_uids_t *other)

@@ -19,8 +19,7 @@ void trp_view_dial(trp_cluster_core_t *core, trp_member_t *member);
 
 void trp_view_note(trp_cluster_core_t *core, trp_cluster_note_t note, uint64_t uid, uint64_t count);
 
-void trp_view_gossip(trp_cluster_core_t *core, trp_rumor_kind_t kind, uint64_t uid, uint64_t by,
-                     uint32_t incarnation);
+void trp_view_gossip(trp_cluster_core_t *core, trp_rumor_kind_t kind, uint64_t uid, uint64_t by, uint32_t incarnation);
 
 /* Makes this node a member, and announces it. */
 void trp_view_enter(trp_cluster_core_t *core);
@@ -29,8 +28,7 @@ void trp_view_enter(trp_cluster_core_t *core);
 trp_member_t *trp_view_add(trp_cluster_core_t *core, const trp_identity_view_t *identity);
 
 /* Advances a member's state, and ignores earlier states. For REMOVED, use trp_view_remove. */
-void trp_view_set_state(trp_cluster_core_t *core, trp_member_t *member,
-                        troupe_member_state_t state);
+void trp_view_set_state(trp_cluster_core_t *core, trp_member_t *member, troupe_member_state_t state);
 
 void trp_view_set_reach(trp_cluster_core_t *core, trp_member_t *member, trp_member_reach_t reach);
 

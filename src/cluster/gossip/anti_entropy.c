@@ -14,8 +14,7 @@
 
 void trp_anti_entropy_begin(trp_cluster_core_t *core, uint64_t with)
 {
-    trp_wire_t wire = {
-        .type = TRP_WIRE_SYNC, .digest = trp_view_digest(core), .epoch = core->settle.epoch};
+    trp_wire_t wire = {.type = TRP_WIRE_SYNC, .digest = trp_view_digest(core), .epoch = core->settle.epoch};
     trp_items_clear(&core->items);
     for (size_t i = 0; i < TRP_RANGES; i++) {
         trp_item_t item = {.kind = TRP_ITEM_RANGE, .uid = i, .hash = core->totals.ranges[i]};
@@ -27,8 +26,7 @@ void trp_anti_entropy_begin(trp_cluster_core_t *core, uint64_t with)
     (void)trp_gossip_send(core, with, &wire, &core->items);
 }
 
-void trp_anti_entropy_compare(trp_cluster_core_t *core, uint64_t with, uint64_t digest,
-                              uint64_t epoch)
+void trp_anti_entropy_compare(trp_cluster_core_t *core, uint64_t with, uint64_t digest, uint64_t epoch)
 {
     uint64_t now = core->time.now;
     if (digest == trp_view_digest(core) || now < core->sync_at) {
@@ -56,11 +54,9 @@ static uint64_t anti_entropy_range_last(size_t range)
 
 /* One message with the versions of the members from `first` on, at most up to `last`. Returns the uid
  * to go on with, or 0 when the range is done. */
-static uint64_t anti_entropy_send_vector(trp_cluster_core_t *core, uint64_t to, uint64_t first,
-                                         uint64_t last)
+static uint64_t anti_entropy_send_vector(trp_cluster_core_t *core, uint64_t to, uint64_t first, uint64_t last)
 {
-    trp_wire_t wire = {
-        .type = TRP_WIRE_VECTOR, .epoch = core->settle.epoch, .from = first, .to = last};
+    trp_wire_t wire = {.type = TRP_WIRE_VECTOR, .epoch = core->settle.epoch, .from = first, .to = last};
     uint64_t next = 0;
     trp_items_clear(&core->items);
     for (size_t i = trp_members_position(&core->members, first); i < core->members.len; i++) {
@@ -73,8 +69,7 @@ static uint64_t anti_entropy_send_vector(trp_cluster_core_t *core, uint64_t to, 
             wire.to = member->uid - 1;
             break;
         }
-        trp_item_t item = {
-            .kind = TRP_ITEM_VERSION, .uid = member->uid, .hash = trp_view_hash(member)};
+        trp_item_t item = {.kind = TRP_ITEM_VERSION, .uid = member->uid, .hash = trp_view_hash(member)};
         bool fits = trp_items_add(&core->items, &item, TRP_ITEMS_SIZE_MAX);
         TRP_ASSERT(fits);
     }
@@ -90,8 +85,7 @@ static void anti_entropy_send_range(trp_cluster_core_t *core, uint64_t to, size_
     } while (first != 0);
 }
 
-void trp_anti_entropy_on_sync(trp_cluster_core_t *core, uint64_t from, const trp_wire_t *wire,
-                              trp_unpack_t items)
+void trp_anti_entropy_on_sync(trp_cluster_core_t *core, uint64_t from, const trp_wire_t *wire, trp_unpack_t items)
 {
     trp_item_t item;
     if (wire->epoch < core->settle.epoch) {
@@ -137,8 +131,7 @@ static void anti_entropy_flush(trp_cluster_core_t *core, uint64_t to)
     trp_items_clear(&core->items);
 }
 
-static void anti_entropy_put_record(trp_cluster_core_t *core, uint64_t to,
-                                    const trp_member_t *member)
+static void anti_entropy_put_record(trp_cluster_core_t *core, uint64_t to, const trp_member_t *member)
 {
     trp_item_t item;
     trp_gossip_member_item(member, &item);
@@ -146,8 +139,7 @@ static void anti_entropy_put_record(trp_cluster_core_t *core, uint64_t to,
 }
 
 /* Answers one entry of the peer's vector. If the versions differ, sends our record and asks for the peer's. */
-static void anti_entropy_answer_version(trp_cluster_core_t *core, uint64_t to,
-                                        const trp_item_t *version)
+static void anti_entropy_answer_version(trp_cluster_core_t *core, uint64_t to, const trp_item_t *version)
 {
     const trp_member_t *member = trp_members_find(&core->members, version->uid);
     trp_item_t item = {.kind = TRP_ITEM_UID, .uid = version->uid};
@@ -165,8 +157,7 @@ static void anti_entropy_answer_version(trp_cluster_core_t *core, uint64_t to,
     anti_entropy_put(core, to, &item);
 }
 
-void trp_anti_entropy_on_vector(trp_cluster_core_t *core, uint64_t from, const trp_wire_t *wire,
-                                trp_unpack_t items)
+void trp_anti_entropy_on_vector(trp_cluster_core_t *core, uint64_t from, const trp_wire_t *wire, trp_unpack_t items)
 {
     trp_uids_t seen = {0};
     trp_item_t item;
@@ -236,8 +227,7 @@ void trp_first_sync_begin(trp_cluster_core_t *core, uint64_t with)
     trp_anti_entropy_begin(core, with);
     core->first_sync = (trp_first_sync_t){0};
     if ((core->self->flags & TRP_FLAG_READY) == 0) { /* Otherwise nothing waits for the end. */
-        core->first_sync =
-            (trp_first_sync_t){.is_open = true, .with = with, .pings_left = FIRST_SYNC_PINGS};
+        core->first_sync = (trp_first_sync_t){.is_open = true, .with = with, .pings_left = FIRST_SYNC_PINGS};
         first_sync_ping(core);
     }
 }

@@ -22,8 +22,7 @@ void trp_rumors_fini(trp_rumors_t *rumors)
     memset(rumors, 0, sizeof(*rumors));
 }
 
-static trp_rumor_t *rumors_find(const trp_rumors_t *rumors, trp_rumor_kind_t kind, uint64_t uid,
-                                uint64_t by)
+static trp_rumor_t *rumors_find(const trp_rumors_t *rumors, trp_rumor_kind_t kind, uint64_t uid, uint64_t by)
 {
     for (size_t i = 0; i < rumors->len; i++) {
         trp_rumor_t *rumor = &rumors->items[i];
@@ -83,16 +82,15 @@ static void rumors_restore(trp_rumors_t *rumors, size_t heap_len)
 static trp_rumor_t *rumors_append(trp_rumors_t *rumors)
 {
     if (rumors->len == TRP_RUMORS_MAX ||
-        TRP_ARRAY_RESERVE(rumors->items, rumors->capacity, rumors->len + 1, RUMORS_CAPACITY_MIN) !=
-            TROUPE_OK) {
+        TRP_ARRAY_RESERVE(rumors->items, rumors->capacity, rumors->len + 1, RUMORS_CAPACITY_MIN) != TROUPE_OK) {
         return NULL;
     }
     rumors->items[rumors->len].left = 0;
     return &rumors->items[rumors->len++];
 }
 
-void trp_rumors_add(trp_rumors_t *rumors, trp_rumor_kind_t kind, uint64_t uid, uint64_t by,
-                    uint32_t incarnation, uint32_t count)
+void trp_rumors_add(trp_rumors_t *rumors, trp_rumor_kind_t kind, uint64_t uid, uint64_t by, uint32_t incarnation,
+                    uint32_t count)
 {
     TRP_ASSERT(count > 0);
     trp_rumor_t *rumor = rumors_find(rumors, kind, uid, by);

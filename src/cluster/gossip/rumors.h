@@ -41,8 +41,8 @@ typedef struct trp_rumors {
 void trp_rumors_fini(trp_rumors_t *rumors);
 
 /* Adds a rumor. If one with the same `kind`, `uid` and `by` exists, renews its count instead. */
-void trp_rumors_add(trp_rumors_t *rumors, trp_rumor_kind_t kind, uint64_t uid, uint64_t by,
-                    uint32_t incarnation, uint32_t count);
+void trp_rumors_add(trp_rumors_t *rumors, trp_rumor_kind_t kind, uint64_t uid, uint64_t by, uint32_t incarnation,
+                    uint32_t count);
 
 bool trp_rumors_has(const trp_rumors_t *rumors, trp_rumor_kind_t kind, uint64_t uid);
 

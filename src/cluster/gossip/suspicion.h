@@ -18,8 +18,8 @@ bool trp_suspicion_is_watcher(const trp_cluster_core_t *core, const trp_member_t
 
 /* Records that `by` suspects that incarnation of `member`, and gossips it if `tell` is set. A node that hears no
  * member should not gossip it, because it is probably cut off itself. */
-void trp_suspicion_confirm(trp_cluster_core_t *core, trp_member_t *member, uint32_t incarnation,
-                           uint64_t by, bool tell);
+void trp_suspicion_confirm(trp_cluster_core_t *core, trp_member_t *member, uint32_t incarnation, uint64_t by,
+                           bool tell);
 
 /* Makes a suspect that is very likely dead unreachable at once, so that nothing waits for it. Applies only where
  * that decides no split: to a guest, and to any member while this node joins with keep-all. */
@@ -30,8 +30,7 @@ void trp_suspicion_tick(trp_cluster_core_t *core);
 
 /* How long a suspicion lasts with `confirmed_len` confirmations among `live_len` live members, of which
  * `reachable_len` besides this node could still confirm it. */
-uint64_t trp_suspicion_time(uint64_t base, size_t live_len, size_t reachable_len,
-                            size_t confirmed_len);
+uint64_t trp_suspicion_time(uint64_t base, size_t live_len, size_t reachable_len, size_t confirmed_len);
 
 /* ---- missing links --------------------------------------------------------------------------- */
 

@@ -39,8 +39,7 @@ static void tombstones_drop_first(trp_tombstones_t *tombstones, size_t len)
         trp_identity_unref(&tombstones->items[i].identity);
     }
     tombstones->len -= len;
-    memmove(tombstones->items, tombstones->items + len,
-            tombstones->len * sizeof(*tombstones->items));
+    memmove(tombstones->items, tombstones->items + len, tombstones->len * sizeof(*tombstones->items));
 }
 
 static troupe_err_t tombstones_reserve(trp_tombstones_t *tombstones)
@@ -48,12 +47,10 @@ static troupe_err_t tombstones_reserve(trp_tombstones_t *tombstones)
     if (tombstones->len == TRP_TOMBSTONES_MAX) {
         tombstones_drop_first(tombstones, 1);
     }
-    return TRP_ARRAY_RESERVE(tombstones->items, tombstones->capacity, tombstones->len + 1,
-                             TOMBSTONES_CAPACITY_MIN);
+    return TRP_ARRAY_RESERVE(tombstones->items, tombstones->capacity, tombstones->len + 1, TOMBSTONES_CAPACITY_MIN);
 }
 
-troupe_err_t trp_tombstones_add(trp_tombstones_t *tombstones, uint64_t uid,
-                                trp_identity_t *identity, uint64_t until)
+troupe_err_t trp_tombstones_add(trp_tombstones_t *tombstones, uint64_t uid, trp_identity_t *identity, uint64_t until)
 {
     TRP_ASSERT(uid != 0);
     if (trp_tombstones_find(tombstones, uid) != NULL) {

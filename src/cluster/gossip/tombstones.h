@@ -34,8 +34,7 @@ void trp_tombstones_fini(trp_tombstones_t *tombstones);
 const trp_tombstone_t *trp_tombstones_find(const trp_tombstones_t *tombstones, uint64_t uid);
 
 /* `identity` is borrowed and may be NULL. Ignores a duplicate uid. ENOMEM. */
-troupe_err_t trp_tombstones_add(trp_tombstones_t *tombstones, uint64_t uid,
-                                trp_identity_t *identity, uint64_t until);
+troupe_err_t trp_tombstones_add(trp_tombstones_t *tombstones, uint64_t uid, trp_identity_t *identity, uint64_t until);
 
 void trp_tombstones_expire(trp_tombstones_t *tombstones, uint64_t now);
 

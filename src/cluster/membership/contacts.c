@@ -37,8 +37,7 @@ trp_contact_t *trp_contacts_find_uid(trp_cluster_core_t *core, uint64_t uid)
     return NULL;
 }
 
-void trp_contacts_set_result(trp_cluster_core_t *core, const char *address, troupe_err_t error,
-                             const char *problem)
+void trp_contacts_set_result(trp_cluster_core_t *core, const char *address, troupe_err_t error, const char *problem)
 {
     trp_contact_t *contact = trp_contacts_find(core, address);
     if (contact != NULL) {
@@ -83,8 +82,7 @@ bool trp_contact_is_seed(const trp_contact_t *contact)
 
 bool trp_contact_is_silent(const trp_cluster_core_t *core, const trp_contact_t *contact)
 {
-    uint64_t heard_at =
-        contact->since > contact->answered_at ? contact->since : contact->answered_at;
+    uint64_t heard_at = contact->since > contact->answered_at ? contact->since : contact->answered_at;
     return core->time.now - heard_at >= core->timings.seed_timeout;
 }
 
@@ -147,8 +145,7 @@ void trp_contacts_fini(trp_cluster_core_t *core)
 
 /* ---- adding ----------------------------------------------------------------------------------- */
 
-static troupe_err_t contacts_append(trp_cluster_core_t *core, const char *address,
-                                    trp_contact_origin_t origin)
+static troupe_err_t contacts_append(trp_cluster_core_t *core, const char *address, trp_contact_origin_t origin)
 {
     trp_join_t *join = &core->join;
     char *copy = trp_strdup(address);
@@ -169,8 +166,7 @@ static troupe_err_t contacts_append(trp_cluster_core_t *core, const char *addres
     return TROUPE_OK;
 }
 
-troupe_err_t trp_contacts_add(trp_cluster_core_t *core, const char *address,
-                              trp_contact_origin_t origin)
+troupe_err_t trp_contacts_add(trp_cluster_core_t *core, const char *address, trp_contact_origin_t origin)
 {
     trp_contact_t *contact = trp_contacts_find(core, address);
     if (contact != NULL) {
@@ -179,8 +175,7 @@ troupe_err_t trp_contacts_add(trp_cluster_core_t *core, const char *address,
         }
         return TROUPE_OK;
     }
-    if (address[0] == '\0' ||
-        (core->join.contacts_len == TRP_CONTACTS_MAX && !contacts_evict(core))) {
+    if (address[0] == '\0' || (core->join.contacts_len == TRP_CONTACTS_MAX && !contacts_evict(core))) {
         return TROUPE_OK;
     }
     return contacts_append(core, address, origin);

@@ -19,8 +19,7 @@ troupe_err_t trp_contacts_list(trp_cluster_core_t *core, const char *const *addr
 
 /* Adds a contact. For an existing one it updates the origin, but never to TRP_CONTACT_MET. Does nothing if the table
  * is full. ENOMEM. */
-troupe_err_t trp_contacts_add(trp_cluster_core_t *core, const char *address,
-                              trp_contact_origin_t origin);
+troupe_err_t trp_contacts_add(trp_cluster_core_t *core, const char *address, trp_contact_origin_t origin);
 void trp_contacts_fini(trp_cluster_core_t *core);
 
 /* NULL: there is none. */
@@ -28,8 +27,7 @@ trp_contact_t *trp_contacts_find(trp_cluster_core_t *core, const char *address);
 trp_contact_t *trp_contacts_find_uid(trp_cluster_core_t *core, uint64_t uid);
 
 /* Records how a dial of the address ended. TROUPE_OK and NULL: it succeeded. */
-void trp_contacts_set_result(trp_cluster_core_t *core, const char *address, troupe_err_t error,
-                             const char *problem);
+void trp_contacts_set_result(trp_cluster_core_t *core, const char *address, troupe_err_t error, const char *problem);
 
 void trp_contacts_mark_guest(trp_cluster_core_t *core, uint64_t uid);
 

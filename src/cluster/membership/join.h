@@ -30,19 +30,16 @@ void trp_join_on_connected(trp_cluster_core_t *core, uint64_t uid, const char *a
 void trp_join_on_alias(trp_cluster_core_t *core, uint64_t uid, const char *address);
 void trp_join_on_disconnected(trp_cluster_core_t *core, uint64_t uid);
 /* See trp_cluster_core_member_seen. */
-void trp_join_on_member_seen(trp_cluster_core_t *core, uint64_t uid, uint64_t cluster,
-                             const char *address);
+void trp_join_on_member_seen(trp_cluster_core_t *core, uint64_t uid, uint64_t cluster, const char *address);
 /* The contact at `address` is this node under another name. */
 void trp_join_on_self(trp_cluster_core_t *core, const char *address);
 
-void trp_join_on_seek(trp_cluster_core_t *core, uint64_t from, const trp_wire_t *wire,
-                      trp_unpack_t items);
+void trp_join_on_seek(trp_cluster_core_t *core, uint64_t from, const trp_wire_t *wire, trp_unpack_t items);
 /* Sends the promise that was held back, if `uid` still has it. */
 void trp_join_on_promise_saved(trp_cluster_core_t *core, uint64_t uid);
 void trp_join_on_answer(trp_cluster_core_t *core, uint64_t from, const trp_wire_t *wire);
 void trp_join_on_announce(trp_cluster_core_t *core, uint64_t from, trp_unpack_t items);
-void trp_join_on_welcome(trp_cluster_core_t *core, uint64_t from, const trp_wire_t *wire,
-                         trp_unpack_t items);
+void trp_join_on_welcome(trp_cluster_core_t *core, uint64_t from, const trp_wire_t *wire, trp_unpack_t items);
 
 /* ---- two clusters meet ----------------------------------------------------------------------- */
 
@@ -54,8 +51,7 @@ void trp_join_on_welcome(trp_cluster_core_t *core, uint64_t from, const trp_wire
 void trp_cluster_merge_announce(trp_cluster_core_t *core, uint64_t to);
 
 /* A member of another cluster has announced it. */
-void trp_cluster_merge_on_announce(trp_cluster_core_t *core, uint64_t from, const trp_wire_t *wire,
-                                   trp_unpack_t items);
+void trp_cluster_merge_on_announce(trp_cluster_core_t *core, uint64_t from, const trp_wire_t *wire, trp_unpack_t items);
 
 /* The same for an ANNOUNCE with this node's own cluster id. With the lease, the database decides instead. */
 void trp_cluster_merge_on_same_id(trp_cluster_core_t *core, uint64_t from, const trp_wire_t *wire);

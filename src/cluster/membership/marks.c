@@ -10,16 +10,14 @@
 
 uint64_t trp_marks_own(const trp_cluster_core_t *core)
 {
-    return core->strategy == TRP_QUORUM_KEEP_ALL && core->cluster != 0 ? core->self->uid
-                                                                       : core->cluster;
+    return core->strategy == TRP_QUORUM_KEEP_ALL && core->cluster != 0 ? core->self->uid : core->cluster;
 }
 
 static bool marks_is_seed(const trp_cluster_core_t *core, uint64_t uid)
 {
     for (size_t i = 0; i < core->join.contacts_len; i++) {
         const trp_contact_t *contact = &core->join.contacts[i];
-        if (contact->origin != TRP_CONTACT_MET &&
-            (contact->uid == uid || contact->alias_of == uid)) {
+        if (contact->origin != TRP_CONTACT_MET && (contact->uid == uid || contact->alias_of == uid)) {
             return true;
         }
     }
@@ -60,13 +58,11 @@ static bool marks_is_shared(const trp_cluster_core_t *core, uint64_t mark)
         return mark != 0;
     }
     for (size_t i = 0; i < core->join.contacts_len; i++) {
-        if (core->join.contacts[i].mark == mark &&
-            core->join.contacts[i].origin != TRP_CONTACT_MET) {
+        if (core->join.contacts[i].mark == mark && core->join.contacts[i].origin != TRP_CONTACT_MET) {
             return true;
         }
     }
-    return trp_members_find(&core->members, mark) != NULL ||
-           trp_tombstones_find(&core->tombstones, mark) != NULL;
+    return trp_members_find(&core->members, mark) != NULL || trp_tombstones_find(&core->tombstones, mark) != NULL;
 }
 
 bool trp_marks_are_foreign(const trp_cluster_core_t *core, uint64_t from, trp_unpack_t items)
@@ -79,6 +75,5 @@ bool trp_marks_are_foreign(const trp_cluster_core_t *core, uint64_t from, trp_un
         }
         has_marks = has_marks || item.kind == TRP_ITEM_UID;
     }
-    return has_marks && !marks_is_seed(core, from) &&
-           trp_members_find(&core->members, from) == NULL;
+    return has_marks && !marks_is_seed(core, from) && trp_members_find(&core->members, from) == NULL;
 }

@@ -64,8 +64,7 @@ static bool quorum_oldest(const trp_quorum_voter_t *voters, size_t len, size_t s
     return len >= 3 && side_len == len - 1;
 }
 
-bool trp_quorum_wins(trp_quorum_strategy_t strategy, uint32_t quorum_len,
-                     const trp_quorum_voter_t *voters, size_t len)
+bool trp_quorum_wins(trp_quorum_strategy_t strategy, uint32_t quorum_len, const trp_quorum_voter_t *voters, size_t len)
 {
     size_t side_len = quorum_side_len(voters, len);
     TRP_ASSERT(side_len <= len);

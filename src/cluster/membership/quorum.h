@@ -23,8 +23,7 @@ typedef enum trp_quorum_strategy {
                                 but of two members the oldest stays. */
     TRP_QUORUM_DOWN_ALL = 4, /* Every side stops. */
     TRP_QUORUM_KEEP_ALL = 5, /* Every side survives: see split_brain.h. */
-    TRP_QUORUM_LEASE =
-        6, /* See split_lease.h. Beside other strategies, it counts as the majority. */
+    TRP_QUORUM_LEASE = 6,    /* See split_lease.h. Beside other strategies, it counts as the majority. */
 } trp_quorum_strategy_t;
 
 /* One member of the set. */
@@ -36,7 +35,6 @@ typedef struct trp_quorum_voter {
 } trp_quorum_voter_t;
 
 /* No side wins in an empty set. */
-bool trp_quorum_wins(trp_quorum_strategy_t strategy, uint32_t quorum_len,
-                     const trp_quorum_voter_t *voters, size_t len);
+bool trp_quorum_wins(trp_quorum_strategy_t strategy, uint32_t quorum_len, const trp_quorum_voter_t *voters, size_t len);
 
 #endif

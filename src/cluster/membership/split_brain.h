@@ -24,8 +24,7 @@ void trp_split_brain_fini(trp_cluster_core_t *core);
 void trp_split_brain_tick(trp_cluster_core_t *core);
 uint64_t trp_split_brain_wakeup(const trp_cluster_core_t *core);
 
-void trp_split_brain_on_poll(trp_cluster_core_t *core, uint64_t from, const trp_wire_t *wire,
-                             trp_unpack_t items);
+void trp_split_brain_on_poll(trp_cluster_core_t *core, uint64_t from, const trp_wire_t *wire, trp_unpack_t items);
 void trp_split_brain_on_vote(trp_cluster_core_t *core, uint64_t from, const trp_wire_t *wire);
 
 /* A seeker has called. Returns whether it may be admitted now. If not, this node may have stopped, unless the

@@ -24,8 +24,7 @@ void trp_voters_init(trp_cluster_core_t *core)
 bool trp_voters_has(const trp_cluster_core_t *core, uint64_t uid)
 {
     const trp_voters_t *settle = &core->settle;
-    return trp_uids_has(&settle->settled, uid) ||
-           (settle->has_proposal && trp_uids_has(&settle->proposed, uid));
+    return trp_uids_has(&settle->settled, uid) || (settle->has_proposal && trp_uids_has(&settle->proposed, uid));
 }
 
 bool trp_voters_is_out(const trp_cluster_core_t *core, uint64_t uid, uint64_t up_number)
@@ -56,8 +55,7 @@ bool trp_voters_are_known(const trp_cluster_core_t *core)
 {
     for (size_t i = 0; i < core->settle.settled.len; i++) {
         const uint64_t uid = core->settle.settled.items[i];
-        if (trp_members_find(&core->members, uid) == NULL &&
-            trp_tombstones_find(&core->tombstones, uid) == NULL) {
+        if (trp_members_find(&core->members, uid) == NULL && trp_tombstones_find(&core->tombstones, uid) == NULL) {
             return false;
         }
     }
@@ -119,8 +117,8 @@ static void voters_adopt(trp_cluster_core_t *core, trp_uids_t *next, uint64_t ep
 }
 
 /* The set that `change` leads to from the settled one. ENOMEM; EPROTOCOL: its hash doesn't fit. */
-static troupe_err_t voters_compute(const trp_cluster_core_t *core,
-                                   const trp_member_change_t *change, trp_uids_t *ret_set)
+static troupe_err_t voters_compute(const trp_cluster_core_t *core, const trp_member_change_t *change,
+                                   trp_uids_t *ret_set)
 {
     troupe_err_t err = trp_uids_copy(ret_set, &core->settle.settled);
     for (size_t i = 0; i < change->added_len && err == TROUPE_OK; i++) {
@@ -187,8 +185,7 @@ static bool voters_fits(trp_cluster_core_t *core, uint64_t from, const trp_membe
     return change->epoch == settle->epoch + 1 && change->base == core->settled_hash;
 }
 
-void trp_voters_on_settled(trp_cluster_core_t *core, uint64_t from,
-                           const trp_member_change_t *change)
+void trp_voters_on_settled(trp_cluster_core_t *core, uint64_t from, const trp_member_change_t *change)
 {
     if (!voters_fits(core, from, change)) {
         return;
@@ -242,8 +239,7 @@ static void voters_accept(trp_cluster_core_t *core, bool is_relayed)
 
 /* Adopts and accepts a proposal that is higher than the current one. `is_relayed`: it did not come from its
  * proposer. Errors as above. */
-static troupe_err_t voters_hold(trp_cluster_core_t *core, const trp_member_change_t *change,
-                                bool is_relayed)
+static troupe_err_t voters_hold(trp_cluster_core_t *core, const trp_member_change_t *change, bool is_relayed)
 {
     trp_voters_t *settle = &core->settle;
     trp_uids_t next = {0};
@@ -273,8 +269,7 @@ static void voters_hear_again(trp_cluster_core_t *core, bool is_relayed)
     }
 }
 
-void trp_voters_on_proposed(trp_cluster_core_t *core, uint64_t from,
-                            const trp_member_change_t *change)
+void trp_voters_on_proposed(trp_cluster_core_t *core, uint64_t from, const trp_member_change_t *change)
 {
     const trp_voters_t *settle = &core->settle;
     if (!voters_fits(core, from, change)) {
@@ -302,8 +297,8 @@ void trp_voters_on_proposed(trp_cluster_core_t *core, uint64_t from,
     }
 }
 
-void trp_voters_on_accepted(trp_cluster_core_t *core, uint64_t uid,
-                            const trp_member_change_t *change, uint64_t gossiper)
+void trp_voters_on_accepted(trp_cluster_core_t *core, uint64_t uid, const trp_member_change_t *change,
+                            uint64_t gossiper)
 {
     const trp_voters_t *settle = &core->settle;
     trp_member_t *member = trp_members_find(&core->members, uid);
@@ -337,10 +332,8 @@ void trp_voters_send_proposal(trp_cluster_core_t *core, uint64_t to)
 void trp_voters_send_set(trp_cluster_core_t *core, uint64_t to)
 {
     const trp_uids_t *settled = &core->settle.settled;
-    trp_wire_t wire = {.type = TRP_WIRE_SET,
-                       .epoch = core->settle.epoch,
-                       .digest = core->settled_hash,
-                       .to = settled->len};
+    trp_wire_t wire = {
+        .type = TRP_WIRE_SET, .epoch = core->settle.epoch, .digest = core->settled_hash, .to = settled->len};
     for (size_t start = 0; start < settled->len; start += TRP_SET_PART_LEN) {
         trp_items_clear(&core->items);
         for (size_t i = start; i < settled->len && i < start + TRP_SET_PART_LEN; i++) {
@@ -383,13 +376,11 @@ void trp_voters_on_set(trp_cluster_core_t *core, const trp_wire_t *wire, trp_unp
         return;
     }
     while (trp_wire_next(&items, &item) == TROUPE_OK && settle->partial.len < wire->to) {
-        if (item.kind != TRP_ITEM_UID || item.uid == 0 ||
-            trp_uids_add(&settle->partial, item.uid) != TROUPE_OK) {
+        if (item.kind != TRP_ITEM_UID || item.uid == 0 || trp_uids_add(&settle->partial, item.uid) != TROUPE_OK) {
             return;
         }
     }
-    if (settle->partial.len < wire->to || settle->partial.len == 0 ||
-        trp_uids_hash(&settle->partial) != wire->digest) {
+    if (settle->partial.len < wire->to || settle->partial.len == 0 || trp_uids_hash(&settle->partial) != wire->digest) {
         return;
     }
     voters_adopt(core, &settle->partial, wire->epoch);
@@ -493,8 +484,7 @@ static void propose_send_open(trp_cluster_core_t *core)
     core->settle.resend_at = core->time.now + core->timings.settle_resend;
     for (size_t i = 0; i < core->settle.settled.len; i++) {
         trp_member_t *member = trp_members_find(&core->members, core->settle.settled.items[i]);
-        if (member != NULL && member != core->self && !member->acked &&
-            member->state < TROUPE_MEMBER_DOWN) {
+        if (member != NULL && member != core->self && !member->acked && member->state < TROUPE_MEMBER_DOWN) {
             trp_voters_send_proposal(core, member->uid);
         }
     }
@@ -505,8 +495,7 @@ static void propose_change(trp_cluster_core_t *core, trp_member_change_t *change
     change->epoch = core->settle.epoch + 1;
     change->ballot = core->settle.ballot_seen + 1;
     change->proposer = core->self->uid;
-    if (propose_fill_hashes(core, change) != TROUPE_OK ||
-        voters_hold(core, change, false) != TROUPE_OK) {
+    if (propose_fill_hashes(core, change) != TROUPE_OK || voters_hold(core, change, false) != TROUPE_OK) {
         core->stats.out_of_memory++;
         return;
     }
@@ -620,8 +609,7 @@ static void propose_push_on(trp_cluster_core_t *core)
  * will if the member was removed while a proposal that added it was held elsewhere, and was settled later. */
 static bool propose_is_unknown(const trp_cluster_core_t *core, uint64_t uid)
 {
-    return trp_members_find(&core->members, uid) == NULL &&
-           trp_tombstones_find(&core->tombstones, uid) == NULL;
+    return trp_members_find(&core->members, uid) == NULL && trp_tombstones_find(&core->tombstones, uid) == NULL;
 }
 
 /* Asks a random member for their records. After a long time, treats them as removed instead, because a living member
@@ -674,8 +662,7 @@ static void propose_resolve_unknown(trp_cluster_core_t *core)
     }
     if (core->time.now >= settle->unknown_ask_at) {
         settle->unknown_ask_at = core->time.now + core->timings.settle_resend;
-        propose_ask_about_unknown(core, core->time.now - settle->unknown_since >=
-                                            core->timings.leave_timeout);
+        propose_ask_about_unknown(core, core->time.now - settle->unknown_since >= core->timings.leave_timeout);
     }
 }
 
@@ -686,8 +673,7 @@ static uint64_t propose_blocker(const trp_cluster_core_t *core)
 {
     for (size_t i = 0; core->totals.unreachable_len > 0 && i < core->members.len; i++) {
         const trp_member_t *member = core->members.items[i];
-        if (member->reach == TRP_UNREACHABLE && member->state < TROUPE_MEMBER_DOWN &&
-            member->is_settled) {
+        if (member->reach == TRP_UNREACHABLE && member->state < TROUPE_MEMBER_DOWN && member->is_settled) {
             return member->uid;
         }
     }
@@ -710,10 +696,8 @@ static void propose_wait(trp_cluster_core_t *core, uint64_t blocker)
 static bool propose_stands_in(const trp_cluster_core_t *core)
 {
     for (size_t i = 0; i < core->settle.settled.len; i++) {
-        const trp_member_t *member =
-            trp_members_find(&core->members, core->settle.settled.items[i]);
-        if (member != NULL && member->state < TROUPE_MEMBER_DOWN &&
-            member->reach != TRP_UNREACHABLE &&
+        const trp_member_t *member = trp_members_find(&core->members, core->settle.settled.items[i]);
+        if (member != NULL && member->state < TROUPE_MEMBER_DOWN && member->reach != TRP_UNREACHABLE &&
             trp_identity_compare(member->identity, core->self->identity) < 0) {
             return false;
         }
@@ -745,16 +729,14 @@ static void propose_follow(trp_cluster_core_t *core)
 }
 
 /* If the last voters left now, a newcomer that is not yet ready would have to start again. */
-static bool propose_strands_newcomer(const trp_cluster_core_t *core,
-                                     const trp_member_change_t *change)
+static bool propose_strands_newcomer(const trp_cluster_core_t *core, const trp_member_change_t *change)
 {
     if (change->added_len > 0 || change->removed_len < core->settle.settled.len) {
         return false;
     }
     for (size_t i = 0; i < core->members.len; i++) {
         const trp_member_t *member = core->members.items[i];
-        if (member->state < TROUPE_MEMBER_UP && member->reach != TRP_UNREACHABLE &&
-            !trp_member_is_guest(member)) {
+        if (member->state < TROUPE_MEMBER_UP && member->reach != TRP_UNREACHABLE && !trp_member_is_guest(member)) {
             return true;
         }
     }
@@ -777,8 +759,7 @@ static void propose_lead(trp_cluster_core_t *core)
         return;
     }
     propose_fill_batch(core, &change);
-    if (core->self->state < TROUPE_MEMBER_UP &&
-        core->settle.settled.len + change.added_len < core->members_min) {
+    if (core->self->state < TROUPE_MEMBER_UP && core->settle.settled.len + change.added_len < core->members_min) {
         return;
     }
     if (change.added_len + change.removed_len > 0 && !propose_strands_newcomer(core, &change)) {
@@ -818,8 +799,7 @@ static uint64_t propose_exit_wakeup(const trp_cluster_core_t *core)
     uint64_t next = TRP_CLOCK_NEVER;
     for (size_t i = 0; core->totals.ending_len > 0 && i < core->members.len; i++) {
         const trp_member_t *member = core->members.items[i];
-        if (member != core->self && member->state >= TROUPE_MEMBER_EXITING &&
-            member->exit_at < next) {
+        if (member != core->self && member->state >= TROUPE_MEMBER_EXITING && member->exit_at < next) {
             next = member->exit_at;
         }
     }

@@ -32,14 +32,12 @@ troupe_err_t trp_voters_form(trp_cluster_core_t *core);
 bool trp_voters_are_known(const trp_cluster_core_t *core);
 
 /* `from` is the proposer, or has relayed the change. */
-void trp_voters_on_proposed(trp_cluster_core_t *core, uint64_t from,
-                            const trp_member_change_t *change);
-void trp_voters_on_settled(trp_cluster_core_t *core, uint64_t from,
-                           const trp_member_change_t *change);
+void trp_voters_on_proposed(trp_cluster_core_t *core, uint64_t from, const trp_member_change_t *change);
+void trp_voters_on_settled(trp_cluster_core_t *core, uint64_t from, const trp_member_change_t *change);
 
 /* `uid` has accepted the proposal. `gossiper` is the sender of the rumor, or 0 for a direct ACCEPT. */
-void trp_voters_on_accepted(trp_cluster_core_t *core, uint64_t uid,
-                            const trp_member_change_t *change, uint64_t gossiper);
+void trp_voters_on_accepted(trp_cluster_core_t *core, uint64_t uid, const trp_member_change_t *change,
+                            uint64_t gossiper);
 
 /* Sends the whole settled set to a member that is behind. */
 void trp_voters_send_set(trp_cluster_core_t *core, uint64_t to);

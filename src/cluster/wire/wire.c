@@ -10,8 +10,7 @@
 
 #define WIRE_PARTS 5
 
-size_t trp_wire_encode(const trp_wire_t *wire, const trp_items_t *items,
-                       uint8_t out[TRP_MESSAGE_SIZE_MAX])
+size_t trp_wire_encode(const trp_wire_t *wire, const trp_items_t *items, uint8_t out[TRP_MESSAGE_SIZE_MAX])
 {
     const uint64_t start[] = {TRP_WIRE_VERSION, (uint64_t)wire->type, wire->cluster};
     const uint64_t head[] = {wire->seq,   wire->uid,  wire->incarnation, wire->digest,
@@ -48,8 +47,7 @@ troupe_err_t trp_wire_decode(trp_unpack_zone_t **zone_p, trp_view_t message, trp
                              trp_unpack_t *ret_items)
 {
     trp_unpack_t outer;
-    TROUPE_TRY(message.size > TRP_MESSAGE_SIZE_MAX ? TROUPE_EPROTOCOL
-                                                   : trp_unpack_open(zone_p, &message, &outer));
+    TROUPE_TRY(message.size > TRP_MESSAGE_SIZE_MAX ? TROUPE_EPROTOCOL : trp_unpack_open(zone_p, &message, &outer));
     trp_unpack_t parts = trp_unpack_array(&outer);
     if (trp_unpack_u64(&parts) != TRP_WIRE_VERSION) {
         return parts.is_bad || parts.len < 2 ? TROUPE_EPROTOCOL : TROUPE_EVERSION;
@@ -99,8 +97,7 @@ static void item_put_member(trp_pack_t *pack, const trp_item_t *item)
     }
 }
 
-static void item_put_numbers(trp_pack_t *pack, const trp_item_t *item, const uint64_t *numbers,
-                             size_t len)
+static void item_put_numbers(trp_pack_t *pack, const trp_item_t *item, const uint64_t *numbers, size_t len)
 {
     trp_pack_array(pack, 1 + len);
     trp_pack_u64(pack, (uint64_t)item->kind);
@@ -148,9 +145,7 @@ static void item_put(trp_pack_t *pack, const trp_item_t *item)
         break;
     case TRP_ITEM_ACKED:
         item_put_numbers(pack, item,
-                         (uint64_t[]){item->uid, change->epoch, change->ballot, change->proposer,
-                                      change->result},
-                         5);
+                         (uint64_t[]){item->uid, change->epoch, change->ballot, change->proposer, change->result}, 5);
         break;
     case TRP_ITEM_VERSION:
     case TRP_ITEM_RANGE:

@@ -32,33 +32,31 @@
 #define TRP_WIRE_VERSION 1
 
 typedef enum trp_wire_type {
-    TRP_WIRE_PING = 1,     /* seq, uid: the target, incarnation: suspected, or 0. Rumors. */
-    TRP_WIRE_ACK = 2,      /* seq, incarnation: the sender's. Rumors. */
-    TRP_WIRE_PING_REQ = 3, /* seq, uid: the target, incarnation: suspected, or 0. */
-    TRP_WIRE_RELAYED = 4,  /* seq, incarnation: the target's, which has answered. */
-    TRP_WIRE_NACK = 5,     /* seq: the target has not answered the helper. */
-    TRP_WIRE_GOSSIP = 6,   /* Rumors. To a guest, uid: a server that is suspected, or 0. */
-    TRP_WIRE_SYNC = 7,     /* RANGE items: hashes of the sender's table. */
-    TRP_WIRE_VECTOR = 8, /* from, to: first and last uid; VERSION items: all there is in between. */
-    TRP_WIRE_RECORDS = 9, /* MEMBER and STATUS items that the other lacks, UID items: wanted. */
-    TRP_WIRE_SET = 10,    /* The settled set: epoch, digest: its hash, from: offset, to: length. */
-    TRP_WIRE_SEEK =
-        11, /* One MEMBER item: the seeker; UID items: marks. code: 1 when it asks for a promise,
+    TRP_WIRE_PING = 1,      /* seq, uid: the target, incarnation: suspected, or 0. Rumors. */
+    TRP_WIRE_ACK = 2,       /* seq, incarnation: the sender's. Rumors. */
+    TRP_WIRE_PING_REQ = 3,  /* seq, uid: the target, incarnation: suspected, or 0. */
+    TRP_WIRE_RELAYED = 4,   /* seq, incarnation: the target's, which has answered. */
+    TRP_WIRE_NACK = 5,      /* seq: the target has not answered the helper. */
+    TRP_WIRE_GOSSIP = 6,    /* Rumors. To a guest, uid: a server that is suspected, or 0. */
+    TRP_WIRE_SYNC = 7,      /* RANGE items: hashes of the sender's table. */
+    TRP_WIRE_VECTOR = 8,    /* from, to: first and last uid; VERSION items: all there is in between. */
+    TRP_WIRE_RECORDS = 9,   /* MEMBER and STATUS items that the other lacks, UID items: wanted. */
+    TRP_WIRE_SET = 10,      /* The settled set: epoch, digest: its hash, from: offset, to: length. */
+    TRP_WIRE_SEEK = 11,     /* One MEMBER item: the seeker; UID items: marks. code: 1 when it asks for a promise,
                              to: 1 when last views do not count, from: 1 when no operator said so,
                              epoch: the size of the cluster that it remembers. */
-    TRP_WIRE_ANSWER =
-        12, /* code: 1 promises not to form a cluster. to: a guest calls again in so many ms. */
+    TRP_WIRE_ANSWER = 12,   /* code: 1 promises not to form a cluster. to: a guest calls again in so many ms. */
     TRP_WIRE_ANNOUNCE = 13, /* One MEMBER item: the sender. There is a cluster here: seek again.
                                to: its strength, code: TRP_WIRE_ANNOUNCE_... UID items: marks. */
     TRP_WIRE_WELCOME = 14,  /* One MEMBER item: the welcomer. to: the members that it knows. */
     TRP_WIRE_FENCED = 15,   /* The receiver is no longer a member. */
     TRP_WIRE_BYE = 16,      /* The sender stops now. */
     TRP_WIRE_CHANGE = 17,   /* A PROPOSED or SETTLED item. */
-    TRP_WIRE_ACCEPT = 18, /* epoch, seq: ballot, uid: proposer, digest: hash of the proposed set. */
-    TRP_WIRE_POLL = 19,   /* seq, epoch, digest: hash of the set, from: ballot, to: proposer;
+    TRP_WIRE_ACCEPT = 18,   /* epoch, seq: ballot, uid: proposer, digest: hash of the proposed set. */
+    TRP_WIRE_POLL = 19,     /* seq, epoch, digest: hash of the set, from: ballot, to: proposer;
                                SUSPECT items: the members to down. */
-    TRP_WIRE_VOTE = 20,   /* seq, code: 1 when granted. */
-    TRP_WIRE_YIELD = 21,  /* This cluster gives way to another one of the same name. */
+    TRP_WIRE_VOTE = 20,     /* seq, code: 1 when granted. */
+    TRP_WIRE_YIELD = 21,    /* This cluster gives way to another one of the same name. */
 } trp_wire_type_t;
 
 /* The code of a PING that also stands for the receiver's next probe of the sender. */
@@ -145,8 +143,7 @@ bool trp_items_add(trp_items_t *items, const trp_item_t *item, size_t size_max);
 void trp_item_copy_address(const trp_item_t *item, char out[TROUPE_MEMBER_ADDRESS_SIZE]);
 
 /* Encodes a message; `items` may be NULL. Returns its size; it always fits. */
-size_t trp_wire_encode(const trp_wire_t *wire, const trp_items_t *items,
-                       uint8_t out[TRP_MESSAGE_SIZE_MAX]);
+size_t trp_wire_encode(const trp_wire_t *wire, const trp_items_t *items, uint8_t out[TRP_MESSAGE_SIZE_MAX]);
 
 /* Decodes the head, and leaves the items in ret_items for trp_wire_next. They live in the zone, which
  * the caller destroys, also after an error. EPROTOCOL: malformed; EVERSION: of another version;

@@ -78,8 +78,7 @@ bool trp_durable_take_new_entry(trp_view_t *in, trp_durable_new_entry_t *ret_ent
 
 /* ---- wrappers -------------------------------------------------------------------------------- */
 
-troupe_err_t trp_durable_wrap(trp_buf_t *out, const trp_durable_extras_t *extras,
-                              trp_durable_entry_t *entry)
+troupe_err_t trp_durable_wrap(trp_buf_t *out, const trp_durable_extras_t *extras, trp_durable_entry_t *entry)
 {
     trp_buf_clear(out);
     troupe_err_t err = trp_buf_append_block(out, extras->id.data, extras->id.size);
@@ -89,8 +88,7 @@ troupe_err_t trp_durable_wrap(trp_buf_t *out, const trp_durable_extras_t *extras
     if (err == TROUPE_OK) {
         err = trp_durable_put_entry(out, entry);
     }
-    *entry = (trp_durable_entry_t){.type = trp_view_from_string(TRP_DURABLE_WRAPPER),
-                                   .body = trp_buf_view(out)};
+    *entry = (trp_durable_entry_t){.type = trp_view_from_string(TRP_DURABLE_WRAPPER), .body = trp_buf_view(out)};
     return err == TROUPE_OK && out->size > TRP_DURABLE_WRAPPED_SIZE_MAX ? TROUPE_ETOOBIG : err;
 }
 
@@ -101,8 +99,7 @@ trp_durable_extras_t trp_durable_unwrap(trp_durable_entry_t *entry)
     trp_view_t in = entry->body;
     if (!trp_view_equal_string(entry->type, TRP_DURABLE_WRAPPER) ||
         trp_view_take_block(&in, TROUPE_ENTRY_ID_SIZE_MAX, &extras.id) != TROUPE_OK ||
-        trp_view_take_block(&in, 2 * (size_t)TROUPE_ENTRY_HEADERS_SIZE_MAX, &extras.headers) !=
-            TROUPE_OK ||
+        trp_view_take_block(&in, 2 * (size_t)TROUPE_ENTRY_HEADERS_SIZE_MAX, &extras.headers) != TROUPE_OK ||
         !trp_durable_take_entry(&in, &inner) || inner.body.size > TROUPE_DURABLE_BODY_SIZE_MAX) {
         return (trp_durable_extras_t){0};
     }

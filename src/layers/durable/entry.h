@@ -60,13 +60,11 @@ bool trp_durable_take_new_entry(trp_view_t *in, trp_durable_new_entry_t *ret_ent
 /* Leaves out the delay. */
 static inline trp_durable_entry_t trp_durable_entry_of(const trp_durable_new_entry_t *entry)
 {
-    return (trp_durable_entry_t){
-        .version = entry->version, .type = entry->type, .body = entry->body};
+    return (trp_durable_entry_t){.version = entry->version, .type = entry->type, .body = entry->body};
 }
 
 /* Writes the entry and its extras into `out`, and makes the entry their wrapper. ETOOBIG, ENOMEM. */
-troupe_err_t trp_durable_wrap(trp_buf_t *out, const trp_durable_extras_t *extras,
-                              trp_durable_entry_t *entry);
+troupe_err_t trp_durable_wrap(trp_buf_t *out, const trp_durable_extras_t *extras, trp_durable_entry_t *entry);
 /* If the entry is a wrapper, makes it the entry inside, and returns the extras. Otherwise these are empty. */
 trp_durable_extras_t trp_durable_unwrap(trp_durable_entry_t *entry);
 

@@ -33,8 +33,7 @@ typedef struct follower {
 static troupe_err_t follower_type(troupe_node_t *node, troupe_type_t *ret_type)
 {
     return troupe_type_register(
-        node, TROUPE_WITH(type, .name = "troupe.followed", .size_max = TRP_DURABLE_FRAME_SIZE_MAX),
-        ret_type);
+        node, TROUPE_WITH(type, .name = "troupe.followed", .size_max = TRP_DURABLE_FRAME_SIZE_MAX), ret_type);
 }
 
 /* ---- feeding --------------------------------------------------------------------------------- */
@@ -49,10 +48,8 @@ static troupe_err_t follower_send_marker(troupe_actor_t *self, follower_t *follo
         (trp_max(position->next_seq, next.seq) <= follower->end_seq && !follower->has_all)) {
         return TROUPE_OK;
     }
-    const uint64_t missed =
-        follower->end_seq + 1 - trp_min(position->next_seq, follower->end_seq + 1);
-    TROUPE_TRY(trp_feed_send_caught_up(self, &follower->feed,
-                                       trp_view_from_string(follower->client.topic),
+    const uint64_t missed = follower->end_seq + 1 - trp_min(position->next_seq, follower->end_seq + 1);
+    TROUPE_TRY(trp_feed_send_caught_up(self, &follower->feed, trp_view_from_string(follower->client.topic),
                                        follower->end_seq, missed));
     position->may_wait = true;
     if (missed > 0) {
@@ -72,8 +69,7 @@ static troupe_err_t follower_send_page(troupe_actor_t *self, follower_t *followe
     for (trp_view_t rest = follower->rest; trp_durable_take_entry(&rest, &entry);) {
         entry.missed = entry.seq - trp_min(entry.seq, position->next_seq);
         trp_buf_clear(&out);
-        TROUPE_TRY(
-            trp_buf_append(&out, follower->client.topic, strlen(follower->client.topic) + 1));
+        TROUPE_TRY(trp_buf_append(&out, follower->client.topic, strlen(follower->client.topic) + 1));
         TROUPE_TRY(trp_durable_put_entry(&out, &entry));
         TROUPE_TRY(trp_feed_send(self, &follower->feed, type, trp_buf_view(&out)));
         follower->rest = rest;
@@ -86,8 +82,7 @@ static troupe_err_t follower_send_page(troupe_actor_t *self, follower_t *followe
 
 /* ---- asking ---------------------------------------------------------------------------------- */
 
-static troupe_err_t follower_on_answer(troupe_actor_t *self, void *state,
-                                       const troupe_reply_t *reply, void *context);
+static troupe_err_t follower_on_answer(troupe_actor_t *self, void *state, const troupe_reply_t *reply, void *context);
 
 /* Once the node stops, new entries must not keep it busy. */
 static troupe_err_t follower_go_on(troupe_actor_t *self, follower_t *follower)
@@ -114,18 +109,17 @@ static void follower_move(follower_t *follower, const trp_durable_followed_t *an
     char text[TRP_LOG_TEXT_SIZE_MAX / 2];
     trp_durable_follow_t *position = &follower->position;
     const char *topic = follower->client.topic;
-    TRP_LOG(position->next_seq != 0 ? trp_node_runtime(follower->client.node)->log : NULL,
-            TROUPE_LOG_ENTITY, TROUPE_LOG_WARN, "follower.went_back",
-            "topic=%s had_seq=%llu last_seq=%llu",
-            trp_text_escape(text, sizeof(text), topic, strlen(topic)),
-            (unsigned long long)position->next_seq - 1, (unsigned long long)answer->last_seq);
+    TRP_LOG(position->next_seq != 0 ? trp_node_runtime(follower->client.node)->log : NULL, TROUPE_LOG_ENTITY,
+            TROUPE_LOG_WARN, "follower.went_back", "topic=%s had_seq=%llu last_seq=%llu",
+            trp_text_escape(text, sizeof(text), topic, strlen(topic)), (unsigned long long)position->next_seq - 1,
+            (unsigned long long)answer->last_seq);
     position->next_seq = answer->next_seq;
     position->seen_ms = 0;
     follower->end_seq = answer->last_seq;
 }
 
-static troupe_err_t follower_on_answer(troupe_actor_t *self, void *state,
-                                       const troupe_reply_t *reply, void *context TRP_UNUSED)
+static troupe_err_t follower_on_answer(troupe_actor_t *self, void *state, const troupe_reply_t *reply,
+                                       void *context TRP_UNUSED)
 {
     follower_t *follower = state;
     trp_durable_frame_t frame;
@@ -133,10 +127,8 @@ static troupe_err_t follower_on_answer(troupe_actor_t *self, void *state,
     trp_durable_client_note(&follower->client, true, reply->error);
     trp_buf_init(&follower->page, TRP_DURABLE_FRAME_SIZE_MAX);
     if (reply->error != TROUPE_OK ||
-        trp_durable_client_read(&follower->client, &reply->message, TRP_DURABLE_FOLLOW, &frame) !=
-            TROUPE_OK ||
-        trp_buf_append(&follower->page, frame.followed.entries.data, frame.followed.entries.size) !=
-            TROUPE_OK) {
+        trp_durable_client_read(&follower->client, &reply->message, TRP_DURABLE_FOLLOW, &frame) != TROUPE_OK ||
+        trp_buf_append(&follower->page, frame.followed.entries.data, frame.followed.entries.size) != TROUPE_OK) {
         return trp_durable_client_pause(self, &follower->client);
     }
     if (frame.followed.next_seq != follower->position.next_seq) {
@@ -161,8 +153,7 @@ static troupe_err_t follower_init(troupe_actor_t *self, void *state, const void 
 }
 
 /* Its only mail comes from its timers. */
-static troupe_err_t follower_receive(troupe_actor_t *self, void *state,
-                                     const troupe_message_t *message TRP_UNUSED)
+static troupe_err_t follower_receive(troupe_actor_t *self, void *state, const troupe_message_t *message TRP_UNUSED)
 {
     return follower_go_on(self, state);
 }
@@ -194,18 +185,15 @@ troupe_err_t troupe_durable_follow(troupe_actor_t *self, const troupe_follow_opt
     TRP_REFUSE_IF(self, options->first_seq > INT64_MAX, "first_seq is no entry's number");
     follower_t follower = {.position = {.next_seq = options->first_seq, .last_len = options->last}};
     TROUPE_TRY(trp_durable_client_init(&follower.client, troupe_actor_node(self), options->topic));
-    return trp_feed_spawn(self, &follower_behavior, trp_view_make(&follower, sizeof(follower)),
-                          ret_follower);
+    return trp_feed_spawn(self, &follower_behavior, trp_view_make(&follower, sizeof(follower)), ret_follower);
 }
 
-static troupe_err_t follower_spawn(troupe_actor_t *self, const void *options,
-                                   troupe_ref_t *ret_child)
+static troupe_err_t follower_spawn(troupe_actor_t *self, const void *options, troupe_ref_t *ret_child)
 {
     return troupe_durable_follow(self, options, ret_child);
 }
 
-troupe_err_t troupe_inbox_durable_follow(troupe_inbox_t *inbox,
-                                         const troupe_follow_options_t *options,
+troupe_err_t troupe_inbox_durable_follow(troupe_inbox_t *inbox, const troupe_follow_options_t *options,
                                          troupe_ref_t *ret_follower)
 {
     TRP_REFUSE_NULL(NULL, inbox);
@@ -213,8 +201,8 @@ troupe_err_t troupe_inbox_durable_follow(troupe_inbox_t *inbox,
     return trp_inbox_spawn(inbox, follower_spawn, options, ret_follower);
 }
 
-troupe_err_t troupe_follower_receive(troupe_node_t *node, const troupe_message_t *message,
-                                     troupe_entry_fn fn, void *context)
+troupe_err_t troupe_follower_receive(troupe_node_t *node, const troupe_message_t *message, troupe_entry_fn fn,
+                                     void *context)
 {
     TRP_REFUSE_UNUSABLE(node);
     TRP_REFUSE_NULL(node, message);

@@ -18,21 +18,18 @@ typedef struct lease_verdict {
 
 /* The frame points into the worker, which must be zeroed before the call, and finished after it. */
 static troupe_err_t lease_prepare_verdict(trp_worker_t *worker, troupe_node_t *node,
-                                          const troupe_consumer_options_t *options,
-                                          const lease_verdict_t *given,
+                                          const troupe_consumer_options_t *options, const lease_verdict_t *given,
                                           trp_durable_frame_t *ret_frame)
 {
     const trp_caller_t caller = TRP_CALLER_AS("troupe_consumer_*", node);
     TRP_REFUSE_IF(caller, given->lease.id == 0, "the lease is empty");
-    TRP_REFUSE_IF(caller,
-                  given->verdict < TROUPE_LEASE_DONE || given->verdict > TROUPE_LEASE_WORKING,
+    TRP_REFUSE_IF(caller, given->verdict < TROUPE_LEASE_DONE || given->verdict > TROUPE_LEASE_WORKING,
                   "verdict is unknown");
     TROUPE_TRY(trp_worker_init(worker, node, options));
     trp_durable_settlement_t settlement = {.lease = given->lease, .verdict = given->verdict};
     if (given->value != NULL) {
         worker->attempt.lease = given->lease;
-        const troupe_err_t err =
-            trp_durable_try_set_result(&worker->attempt, node, given->headers, given->value);
+        const troupe_err_t err = trp_durable_try_set_result(&worker->attempt, node, given->headers, given->value);
         if (err == TROUPE_EPERM || err == TROUPE_ENOMEM) {
             return err;
         }
@@ -74,8 +71,7 @@ static troupe_err_t lease_tell(troupe_actor_t *self, const troupe_consumer_optio
     if (!trp_is_here(self)) {
         return trp_here_error(self);
     }
-    troupe_err_t err =
-        lease_prepare_verdict(&worker, troupe_actor_node(self), options, given, &frame);
+    troupe_err_t err = lease_prepare_verdict(&worker, troupe_actor_node(self), options, given, &frame);
     if (err == TROUPE_OK) {
         err = trp_durable_client_send(self, &worker.client, &frame, NULL);
     }
@@ -83,34 +79,28 @@ static troupe_err_t lease_tell(troupe_actor_t *self, const troupe_consumer_optio
     return err;
 }
 
-troupe_err_t troupe_consumer_settle(troupe_node_t *node, const troupe_consumer_options_t *options,
-                                    troupe_lease_t lease, troupe_lease_verdict_t verdict,
-                                    uint32_t timeout_ms)
+troupe_err_t troupe_consumer_settle(troupe_node_t *node, const troupe_consumer_options_t *options, troupe_lease_t lease,
+                                    troupe_lease_verdict_t verdict, uint32_t timeout_ms)
 {
-    return lease_settle(node, options, &(lease_verdict_t){lease, verdict, .value = NULL},
-                        timeout_ms);
+    return lease_settle(node, options, &(lease_verdict_t){lease, verdict, .value = NULL}, timeout_ms);
 }
 
-troupe_err_t troupe_consumer_settle_with(troupe_node_t *node,
-                                         const troupe_consumer_options_t *options,
+troupe_err_t troupe_consumer_settle_with(troupe_node_t *node, const troupe_consumer_options_t *options,
                                          troupe_lease_t lease, troupe_header_list_t headers,
                                          const troupe_message_t *value, uint32_t timeout_ms)
 {
     TRP_REFUSE_NULL(node, value);
-    return lease_settle(node, options, &(lease_verdict_t){lease, TROUPE_LEASE_DONE, headers, value},
-                        timeout_ms);
+    return lease_settle(node, options, &(lease_verdict_t){lease, TROUPE_LEASE_DONE, headers, value}, timeout_ms);
 }
 
-troupe_err_t troupe_consumer_tell(troupe_actor_t *self, const troupe_consumer_options_t *options,
-                                  troupe_lease_t lease, troupe_lease_verdict_t verdict)
+troupe_err_t troupe_consumer_tell(troupe_actor_t *self, const troupe_consumer_options_t *options, troupe_lease_t lease,
+                                  troupe_lease_verdict_t verdict)
 {
     return lease_tell(self, options, &(lease_verdict_t){lease, verdict, .value = NULL});
 }
 
-troupe_err_t troupe_consumer_tell_with(troupe_actor_t *self,
-                                       const troupe_consumer_options_t *options,
-                                       troupe_lease_t lease, troupe_type_t type, const void *body,
-                                       size_t size)
+troupe_err_t troupe_consumer_tell_with(troupe_actor_t *self, const troupe_consumer_options_t *options,
+                                       troupe_lease_t lease, troupe_type_t type, const void *body, size_t size)
 {
     const troupe_message_t value = {.type = type, .body = body, .size = size};
     return lease_tell(self, options, &(lease_verdict_t){lease, TROUPE_LEASE_DONE, .value = &value});

@@ -12,8 +12,7 @@
 #include "entity/mail/envelope.h"
 
 /* Explains TROUPE_EEXIST to a client. */
-#define TRP_DURABLE_ID_IN_USE_TEXT                                                                 \
-    "a different entry has had this id in the last hour, so this one is not stored"
+#define TRP_DURABLE_ID_IN_USE_TEXT "a different entry has had this id in the last hour, so this one is not stored"
 
 struct troupe_producer {
     trp_durable_client_t client;
@@ -36,12 +35,12 @@ struct troupe_producer {
 };
 
 /* As troupe_producer_open. With `ends_if_full`, a full store stops the producer with EFULL. */
-troupe_err_t trp_producer_open(troupe_node_t *node, const char *topic, uint32_t window,
-                               bool ends_if_full, troupe_producer_t **ret_producer);
+troupe_err_t trp_producer_open(troupe_node_t *node, const char *topic, uint32_t window, bool ends_if_full,
+                               troupe_producer_t **ret_producer);
 
 /* Appends a new entry to `out`. `options` and `traceparent` may be NULL. The errors of a publish. Any thread. */
 troupe_err_t trp_producer_encode(troupe_node_t *node, const troupe_entry_options_t *options,
-                                 const trp_typed_body_t *body, const char *traceparent,
-                                 trp_buf_t *scratch, trp_buf_t *out);
+                                 const trp_typed_body_t *body, const char *traceparent, trp_buf_t *scratch,
+                                 trp_buf_t *out);
 
 #endif

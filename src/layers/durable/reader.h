@@ -18,8 +18,7 @@ typedef struct trp_reader {
 } trp_reader_t;
 
 /* Call trp_reader_close even after an error. */
-troupe_err_t trp_reader_open(trp_reader_t *reader, troupe_node_t *node, const char *topic,
-                             uint32_t timeout_ms);
+troupe_err_t trp_reader_open(trp_reader_t *reader, troupe_node_t *node, const char *topic, uint32_t timeout_ms);
 void trp_reader_close(trp_reader_t *reader);
 /* Asks until the topic answers, and replaces `answer`. */
 troupe_err_t trp_reader_call(trp_reader_t *reader, const trp_durable_frame_t *frame);

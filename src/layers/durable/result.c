@@ -14,15 +14,13 @@
 #include "durable/producer.h"
 #include "durable/reader.h"
 
-#define RESULT_WAIT_MS                                                                             \
-    2000u /* Of one request. A crash of the owner can go unnoticed for this long. */
-#define RESULT_GRACE_MS                                                                            \
-    5000u /* After the caller's time, the topic has this long to name the state. */
+#define RESULT_WAIT_MS 2000u  /* Of one request. A crash of the owner can go unnoticed for this long. */
+#define RESULT_GRACE_MS 5000u /* After the caller's time, the topic has this long to name the state. */
 
 /* ---- giving ---------------------------------------------------------------------------------- */
 
-troupe_err_t trp_durable_try_set_result(trp_durable_try_t *attempt, troupe_node_t *node,
-                                        troupe_header_list_t headers, const troupe_message_t *value)
+troupe_err_t trp_durable_try_set_result(trp_durable_try_t *attempt, troupe_node_t *node, troupe_header_list_t headers,
+                                        const troupe_message_t *value)
 {
     if (attempt == NULL || attempt->lacks_results) {
         return TROUPE_EPERM;
@@ -31,19 +29,16 @@ troupe_err_t trp_durable_try_set_result(trp_durable_try_t *attempt, troupe_node_
     const troupe_entry_options_t options = {
         .size = sizeof(options), .headers = headers.items, .headers_len = headers.len};
     trp_buf_clear(&attempt->result);
-    attempt->result.limit =
-        3 * (size_t)TRP_DURABLE_RESULT_SIZE_MAX; /* A wrapper is written twice. */
+    attempt->result.limit = 3 * (size_t)TRP_DURABLE_RESULT_SIZE_MAX; /* A wrapper is written twice. */
     const troupe_err_t err = trp_producer_encode(
-        node, &options, &(trp_typed_body_t){value->type, value->body, value->size}, NULL, &scratch,
-        &attempt->result);
+        node, &options, &(trp_typed_body_t){value->type, value->body, value->size}, NULL, &scratch, &attempt->result);
     attempt->result_error = err;
     if (err == TROUPE_ETOOBIG) {
-        (void)trp_text_copy(
-            attempt->text, sizeof(attempt->text),
-            "the result is too large: it may have 1 MiB, and no more than its type allows");
+        (void)trp_text_copy(attempt->text, sizeof(attempt->text),
+                            "the result is too large: it may have 1 MiB, and no more than its type allows");
     } else if (err != TROUPE_OK) {
-        (void)trp_text_format(attempt->text, sizeof(attempt->text),
-                              "the result cannot be stored: %s", troupe_err_text(err));
+        (void)trp_text_format(attempt->text, sizeof(attempt->text), "the result cannot be stored: %s",
+                              troupe_err_text(err));
     }
     return err;
 }
@@ -57,12 +52,10 @@ troupe_err_t troupe_entry_set_result_with(const troupe_entry_t *entry, troupe_he
     return trp_durable_try_set_result(delivery->attempt, delivery->node, headers, value);
 }
 
-troupe_err_t troupe_entry_set_result(const troupe_entry_t *entry, troupe_type_t type,
-                                     const void *body, size_t size)
+troupe_err_t troupe_entry_set_result(const troupe_entry_t *entry, troupe_type_t type, const void *body, size_t size)
 {
-    return troupe_entry_set_result_with(
-        entry, (troupe_header_list_t){0},
-        &(troupe_message_t){.type = type, .body = body, .size = size});
+    return troupe_entry_set_result_with(entry, (troupe_header_list_t){0},
+                                        &(troupe_message_t){.type = type, .body = body, .size = size});
 }
 
 /* ---- reading an answer ----------------------------------------------------------------------- */
@@ -70,9 +63,8 @@ troupe_err_t troupe_entry_set_result(const troupe_entry_t *entry, troupe_type_t 
 const char *troupe_job_state_name(troupe_job_state_t state)
 {
     static const char names[][12] = {
-        [TROUPE_JOB_UNKNOWN] = "unknown",  [TROUPE_JOB_DONE] = "done",
-        [TROUPE_JOB_DEAD] = "dead",        [TROUPE_JOB_NO_CONSUMER] = "no_consumer",
-        [TROUPE_JOB_WAITING] = "waiting",  [TROUPE_JOB_RUNNING] = "running",
+        [TROUPE_JOB_UNKNOWN] = "unknown",         [TROUPE_JOB_DONE] = "done",       [TROUPE_JOB_DEAD] = "dead",
+        [TROUPE_JOB_NO_CONSUMER] = "no_consumer", [TROUPE_JOB_WAITING] = "waiting", [TROUPE_JOB_RUNNING] = "running",
         [TROUPE_JOB_RETRYING] = "retrying"};
     return names[(size_t)state < TRP_ARRAY_LEN(names) ? state : TROUPE_JOB_UNKNOWN];
 }
@@ -102,18 +94,18 @@ static troupe_err_t result_give(const troupe_entry_t *value, void *context)
     }
 }
 
-troupe_err_t troupe_job_read(troupe_node_t *node, const troupe_message_t *answer,
-                             troupe_job_result_fn fn, void *context)
+troupe_err_t troupe_job_read(troupe_node_t *node, const troupe_message_t *answer, troupe_job_result_fn fn,
+                             void *context)
 {
     TRP_REFUSE_UNUSABLE(node);
     TRP_REFUSE_NULL(node, answer);
     trp_durable_client_t client = {.type = troupe_type_resolve(node, trp_durable_type)};
     trp_durable_frame_t frame;
     TROUPE_TRY(trp_durable_client_read(&client, answer, TRP_DURABLE_RESULT, &frame));
-    result_call_t call = {{.state = (troupe_job_state_t)frame.outcome.state,
-                           .error = trp_durable_text(frame.outcome.error)},
-                          fn,
-                          context};
+    result_call_t call = {
+        {.state = (troupe_job_state_t)frame.outcome.state, .error = trp_durable_text(frame.outcome.error)},
+        fn,
+        context};
     if (frame.outcome.value.type.size == 0) {
         return result_give(NULL, &call);
     }
@@ -145,8 +137,8 @@ static bool result_is_final(const trp_durable_frame_t *answer, uint64_t until_ns
     return answer->outcome.state < TROUPE_JOB_NO_CONSUMER || trp_clock_now() >= until_ns;
 }
 
-troupe_err_t troupe_job_wait(troupe_node_t *node, const troupe_job_t *job, uint32_t timeout_ms,
-                             troupe_job_result_fn fn, void *context)
+troupe_err_t troupe_job_wait(troupe_node_t *node, const troupe_job_t *job, uint32_t timeout_ms, troupe_job_result_fn fn,
+                             void *context)
 {
     TRP_DEFER_CANCEL();
     TRP_REFUSE_UNUSABLE(node);
@@ -157,14 +149,13 @@ troupe_err_t troupe_job_wait(troupe_node_t *node, const troupe_job_t *job, uint3
     do {
         const trp_durable_frame_t frame = result_frame(job->consumer, job->seq, until_ns);
         TROUPE_TRY(trp_durable_client_call(&reader.client, reader.inbox, &frame,
-                                           until_ns + trp_clock_from_ms(RESULT_GRACE_MS),
-                                           &reader.answer));
+                                           until_ns + trp_clock_from_ms(RESULT_GRACE_MS), &reader.answer));
     } while (!result_is_final(&reader.answer.frame, until_ns));
     return troupe_job_read(node, troupe_letter_message(reader.answer.letter), fn, context);
 }
 
-troupe_err_t troupe_inbox_job_ask_begin(troupe_inbox_t *inbox, const troupe_job_t *job,
-                                        uint32_t wait_ms, const troupe_ask_options_t *ask)
+troupe_err_t troupe_inbox_job_ask_begin(troupe_inbox_t *inbox, const troupe_job_t *job, uint32_t wait_ms,
+                                        const troupe_ask_options_t *ask)
 {
     TRP_REFUSE_NULL(NULL, inbox);
     troupe_node_t *node = trp_inbox_runtime(inbox)->node;
@@ -175,8 +166,8 @@ troupe_err_t troupe_inbox_job_ask_begin(troupe_inbox_t *inbox, const troupe_job_
     const trp_durable_frame_t frame =
         result_frame(job->consumer, job->seq, trp_clock_now() + trp_clock_from_ms(wait_ms));
     TROUPE_TRY(trp_durable_put_frame(&out, &frame));
-    return troupe_inbox_entity_ask_begin(inbox, troupe_entity(client.kind, client.topic), ask,
-                                         client.type, out.data, out.size);
+    return troupe_inbox_entity_ask_begin(inbox, troupe_entity(client.kind, client.topic), ask, client.type, out.data,
+                                         out.size);
 }
 
 /* ---- the child that waits for an actor ------------------------------------------------------- */
@@ -189,8 +180,7 @@ typedef struct result_waiter {
     troupe_ref_t asker;
 } result_waiter_t;
 
-static troupe_err_t result_on_answer(troupe_actor_t *self, void *state, const troupe_reply_t *reply,
-                                     void *context);
+static troupe_err_t result_on_answer(troupe_actor_t *self, void *state, const troupe_reply_t *reply, void *context);
 
 /* After its parent's ask has timed out, the child only ends. */
 static troupe_err_t result_ask_topic(troupe_actor_t *self, result_waiter_t *waiter)
@@ -235,8 +225,7 @@ static troupe_err_t result_on_answer(troupe_actor_t *self, void *state, const tr
 }
 
 /* Its mail is its parent's ask, and then the ends of its pauses. */
-static troupe_err_t result_receive(troupe_actor_t *self, void *state,
-                                   const troupe_message_t *message)
+static troupe_err_t result_receive(troupe_actor_t *self, void *state, const troupe_message_t *message)
 {
     result_waiter_t *waiter = state;
     if (troupe_ref_is_none(waiter->asker)) {
@@ -267,16 +256,15 @@ troupe_err_t troupe_job_ask(troupe_actor_t *self, const troupe_job_t *job, uint3
     }
     TROUPE_TRY(result_check(troupe_actor_node(self), job));
     timeout_ms = (uint32_t)trp_min(timeout_ms, TROUPE_ASK_TIMEOUT_MAX_MS - RESULT_GRACE_MS);
-    result_waiter_t waiter = {.seq = job->seq,
-                              .until_ns = trp_clock_now() + trp_clock_from_ms(timeout_ms)};
+    result_waiter_t waiter = {.seq = job->seq, .until_ns = trp_clock_now() + trp_clock_from_ms(timeout_ms)};
     troupe_spawn_options_t spawn = TRP_SPAWN_WITH(waiter);
     troupe_ref_t child;
     spawn.place = TROUPE_PLACE_SAME;
     (void)trp_text_copy(waiter.consumer, sizeof(waiter.consumer), job->consumer);
     TROUPE_TRY(trp_durable_client_init(&waiter.client, troupe_actor_node(self), job->topic));
     TROUPE_TRY(troupe_spawn(self, &result_behavior, &spawn, &child));
-    const troupe_err_t err = troupe_ask(self, child, waiter.client.type, NULL, 0,
-                                        timeout_ms + RESULT_GRACE_MS, on_reply, context);
+    const troupe_err_t err =
+        troupe_ask(self, child, waiter.client.type, NULL, 0, timeout_ms + RESULT_GRACE_MS, on_reply, context);
     if (err != TROUPE_OK) {
         troupe_kill(self, child);
     }

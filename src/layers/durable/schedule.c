@@ -22,8 +22,7 @@ static trp_view_t schedule_view(const char *text)
 }
 
 /* NULL: the options are good, as far as that shows without parsing. */
-static const char *schedule_find_fault(const troupe_schedule_options_t *options,
-                                       const trp_durable_schedule_t *form)
+static const char *schedule_find_fault(const troupe_schedule_options_t *options, const trp_durable_schedule_t *form)
 {
     const size_t topic_size = schedule_view(options->topic).size;
     if (topic_size == 0 || form->name.size == 0) {
@@ -42,14 +41,12 @@ static const char *schedule_find_fault(const troupe_schedule_options_t *options,
     if (trp_max(form->delay_ms, form->every_ms) > TROUPE_ENTRY_DELAY_MAX_MS) {
         return "a schedule's delay or period is at most 366 days";
     }
-    return form->at_ms > TRP_DURABLE_TIME_MAX_MS ? "a schedule's time is after the year 9999"
-                                                 : NULL;
+    return form->at_ms > TRP_DURABLE_TIME_MAX_MS ? "a schedule's time is after the year 9999" : NULL;
 }
 
 /* Also loads the zone's rules. */
-static troupe_err_t schedule_check(const troupe_schedule_options_t *options,
-                                   const trp_durable_schedule_t *form, trp_buf_t *rules,
-                                   troupe_problem_t *problem)
+static troupe_err_t schedule_check(const troupe_schedule_options_t *options, const trp_durable_schedule_t *form,
+                                   trp_buf_t *rules, troupe_problem_t *problem)
 {
     char shown[64];
     const char *fault = schedule_find_fault(options, form);
@@ -61,9 +58,7 @@ static troupe_err_t schedule_check(const troupe_schedule_options_t *options,
         TROUPE_TRY(trp_cron_parse(form->cron, &(trp_cron_t){0}, problem));
     }
     const troupe_err_t err =
-        form->zone.size > 0
-            ? trp_zone_load(options->zone, (int64_t)(trp_clock_wall_ms() / 1000), rules)
-            : TROUPE_OK;
+        form->zone.size > 0 ? trp_zone_load(options->zone, (int64_t)(trp_clock_wall_ms() / 1000), rules) : TROUPE_OK;
     if (err != TROUPE_ENOENT) {
         return err;
     }
@@ -75,24 +70,21 @@ static troupe_err_t schedule_check(const troupe_schedule_options_t *options,
 }
 
 /* The entry points into `out`. It has no trace, because the caller's would end long before. */
-static troupe_err_t schedule_encode(troupe_node_t *node, const troupe_schedule_options_t *options,
-                                    trp_buf_t *out, trp_durable_entry_t *ret_entry)
+static troupe_err_t schedule_encode(troupe_node_t *node, const troupe_schedule_options_t *options, trp_buf_t *out,
+                                    trp_durable_entry_t *ret_entry)
 {
     TRP_CLEANUP(trp_buf_fini) trp_buf_t scratch = {.limit = TRP_DURABLE_FRAME_SIZE_MAX};
-    const troupe_entry_options_t extras = {.size = sizeof(extras),
-                                           .headers = options->headers,
-                                           .headers_len = options->headers_len,
-                                           .key = options->key};
-    const trp_typed_body_t body = {options->type.id != 0 ? options->type : TROUPE_TYPE_BYTES,
-                                   options->body, options->body_size};
+    const troupe_entry_options_t extras = {
+        .size = sizeof(extras), .headers = options->headers, .headers_len = options->headers_len, .key = options->key};
+    const trp_typed_body_t body = {options->type.id != 0 ? options->type : TROUPE_TYPE_BYTES, options->body,
+                                   options->body_size};
     TROUPE_TRY(trp_producer_encode(node, &extras, &body, NULL, &scratch, out));
     trp_view_t bytes = trp_buf_view(out);
     return trp_durable_take_entry(&bytes, ret_entry) ? TROUPE_OK : TROUPE_ETOOBIG;
 }
 
-static troupe_err_t schedule_set(troupe_node_t *node, const troupe_schedule_options_t *options,
-                                 uint32_t timeout_ms, uint64_t *ret_next_ms,
-                                 troupe_problem_t *problem)
+static troupe_err_t schedule_set(troupe_node_t *node, const troupe_schedule_options_t *options, uint32_t timeout_ms,
+                                 uint64_t *ret_next_ms, troupe_problem_t *problem)
 {
     TRP_CLEANUP(trp_buf_fini) trp_buf_t rules = {.limit = TRP_ZONE_RULES_SIZE_MAX};
     TRP_CLEANUP(trp_buf_fini) trp_buf_t entry = {.limit = 2 * (size_t)TRP_DURABLE_FRAME_SIZE_MAX};
@@ -116,9 +108,8 @@ static troupe_err_t schedule_set(troupe_node_t *node, const troupe_schedule_opti
     return TROUPE_OK;
 }
 
-troupe_err_t troupe_schedule_set(troupe_node_t *node, const troupe_schedule_options_t *options,
-                                 uint32_t timeout_ms, uint64_t *ret_next_ms,
-                                 troupe_problem_t *ret_problem)
+troupe_err_t troupe_schedule_set(troupe_node_t *node, const troupe_schedule_options_t *options, uint32_t timeout_ms,
+                                 uint64_t *ret_next_ms, troupe_problem_t *ret_problem)
 {
     TRP_DEFER_CANCEL();
     troupe_problem_t problem = {""};
@@ -128,23 +119,21 @@ troupe_err_t troupe_schedule_set(troupe_node_t *node, const troupe_schedule_opti
     if (ret_problem != NULL) {
         *ret_problem = problem;
     } else if (problem.text[0] != '\0') {
-        TRP_LOG(trp_node_runtime(node)->log, TROUPE_LOG_ENTITY, TROUPE_LOG_WARN, "schedule.refused",
-                "problem=%s", problem.text);
+        TRP_LOG(trp_node_runtime(node)->log, TROUPE_LOG_ENTITY, TROUPE_LOG_WARN, "schedule.refused", "problem=%s",
+                problem.text);
     }
     return err;
 }
 
 /* ---- cancelling and listing ------------------------------------------------------------------ */
 
-troupe_err_t troupe_schedule_cancel(troupe_node_t *node, const char *topic, const char *name,
-                                    uint32_t timeout_ms)
+troupe_err_t troupe_schedule_cancel(troupe_node_t *node, const char *topic, const char *name, uint32_t timeout_ms)
 {
     TRP_DEFER_CANCEL();
     TRP_CLEANUP(trp_reader_close) trp_reader_t reader = {0};
     TROUPE_TRY(trp_durable_check_name(TRP_CALLER(node), name));
     TROUPE_TRY(trp_reader_open(&reader, node, topic, timeout_ms));
-    const trp_durable_frame_t frame = {.op = TRP_DURABLE_CANCEL,
-                                       .named.name = trp_view_from_string(name)};
+    const trp_durable_frame_t frame = {.op = TRP_DURABLE_CANCEL, .named.name = trp_view_from_string(name)};
     TROUPE_TRY(trp_reader_call(&reader, &frame));
     return reader.answer.frame.deleted.has_existed ? TROUPE_OK : TROUPE_ENOENT;
 }
@@ -171,8 +160,8 @@ static troupe_err_t schedule_give(const troupe_entry_t *entry, void *context)
     return listing->fn(&schedule, listing->context);
 }
 
-troupe_err_t troupe_schedule_list(troupe_node_t *node, const char *topic, uint32_t timeout_ms,
-                                  troupe_schedule_fn fn, void *context)
+troupe_err_t troupe_schedule_list(troupe_node_t *node, const char *topic, uint32_t timeout_ms, troupe_schedule_fn fn,
+                                  void *context)
 {
     TRP_DEFER_CANCEL();
     TRP_REFUSE_NULL(node, fn);
@@ -184,8 +173,7 @@ troupe_err_t troupe_schedule_list(troupe_node_t *node, const char *topic, uint32
     TROUPE_TRY(trp_reader_open(&reader, node, topic, timeout_ms));
     do {
         TROUPE_TRY(trp_reader_call(&reader, &frame));
-        for (trp_view_t items = reader.answer.frame.schedules;
-             trp_durable_take_schedule(&items, &listing.form);) {
+        for (trp_view_t items = reader.answer.frame.schedules; trp_durable_take_schedule(&items, &listing.form);) {
             troupe_err_t err = TROUPE_OK;
             TROUPE_TRY(trp_durable_deliver(node, &listing.form.entry, &delivery, &err));
             TROUPE_TRY(err);

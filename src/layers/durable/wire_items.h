@@ -31,8 +31,7 @@ typedef struct trp_durable_settlement {
 
 #define TRP_DURABLE_SETTLEMENT_HEAD_SIZE 30u
 /* Without a result. */
-#define TRP_DURABLE_SETTLEMENT_SIZE_MAX                                                            \
-    (TRP_DURABLE_SETTLEMENT_HEAD_SIZE + TROUPE_ENTRY_ERROR_SIZE_MAX)
+#define TRP_DURABLE_SETTLEMENT_SIZE_MAX (TRP_DURABLE_SETTLEMENT_HEAD_SIZE + TROUPE_ENTRY_ERROR_SIZE_MAX)
 
 /* In the last two cases, an earlier entry has the same id, and nothing is stored. */
 enum { TRP_DURABLE_STORED, TRP_DURABLE_DUPLICATE, TRP_DURABLE_ID_IN_USE };
@@ -46,8 +45,7 @@ typedef struct trp_durable_receipt {
 /* The reply to a program's publish is a receipt: the number in 8 bytes, and the outcome. */
 #define TRP_DURABLE_REPLY_SIZE 9u
 
-static inline void trp_durable_write_reply(const trp_durable_receipt_t *receipt,
-                                           uint8_t bytes[TRP_DURABLE_REPLY_SIZE])
+static inline void trp_durable_write_reply(const trp_durable_receipt_t *receipt, uint8_t bytes[TRP_DURABLE_REPLY_SIZE])
 {
     trp_store_le64(bytes, receipt->seq);
     bytes[sizeof(uint64_t)] = (uint8_t)receipt->outcome;

@@ -35,8 +35,7 @@ typedef struct trp_inspect_position {
 
 trp_inspect_position_t trp_inspect_position(troupe_text_t text, uint64_t seq);
 /* The position of a row that an inspection has given. */
-trp_inspect_position_t trp_inspect_position_of(trp_inspect_subject_t subject,
-                                               const troupe_store_row_t *row);
+trp_inspect_position_t trp_inspect_position_of(trp_inspect_subject_t subject, const troupe_store_row_t *row);
 
 /* `from` may be NULL. The errors are those of troupe_entity_list. */
 troupe_err_t trp_inspect(const trp_inspection_t *inspection, const trp_inspect_position_t *from);

@@ -99,8 +99,7 @@ const trp_offer_t *trp_kind_wanted_by(const troupe_kind_t *kind, uint32_t shard)
     uint64_t best_rank = 0;
     for (size_t i = 0; i < len; i++) {
         uint64_t rank = kind_rank(&offers[i], shard);
-        if (rank > best_rank ||
-            (rank == best_rank && best != NULL && offers[i].node < best->node)) {
+        if (rank > best_rank || (rank == best_rank && best != NULL && offers[i].node < best->node)) {
             best = &offers[i];
             best_rank = rank;
         }
@@ -110,9 +109,8 @@ const trp_offer_t *trp_kind_wanted_by(const troupe_kind_t *kind, uint32_t shard)
 
 static troupe_ref_t kind_target(const trp_offer_t *offer, uint32_t shard)
 {
-    return (troupe_ref_t){
-        offer->node,
-        trp_ticket_make(offer->stripe_first + shard % offer->stripe_len, offer->index, 0)};
+    return (troupe_ref_t){offer->node,
+                          trp_ticket_make(offer->stripe_first + shard % offer->stripe_len, offer->index, 0)};
 }
 
 troupe_ref_t trp_kind_locate(troupe_kind_t *kind, uint32_t shard)
@@ -124,8 +122,7 @@ troupe_ref_t trp_kind_locate(troupe_kind_t *kind, uint32_t shard)
     return target;
 }
 
-size_t trp_kind_locate_previous(troupe_kind_t *kind, uint32_t shard, troupe_ref_t *ret_targets,
-                                size_t capacity)
+size_t trp_kind_locate_previous(troupe_kind_t *kind, uint32_t shard, troupe_ref_t *ret_targets, size_t capacity)
 {
     size_t len = 0;
     size_t found = 0;
@@ -200,8 +197,8 @@ void trp_entities_poke(trp_entities_t *entities)
     const uint8_t nothing = 0;
     trp_runtime_t *runtime = entities->runtime;
     if (!atomic_exchange(&entities->is_poked, true) &&
-        trp_runtime_post(runtime, trp_runtime_system_index(runtime), entities->step_fn, &nothing,
-                         sizeof(nothing)) != TROUPE_OK) {
+        trp_runtime_post(runtime, trp_runtime_system_index(runtime), entities->step_fn, &nothing, sizeof(nothing)) !=
+            TROUPE_OK) {
         /* The next periodic step does the work instead. */
         atomic_store(&entities->is_poked, false);
     }

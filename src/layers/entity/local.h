@@ -89,15 +89,13 @@ struct trp_kind_stripe {
     trp_table_t failures;   /* The keys whose entities have failed lately (stripe/instance.h). */
     uint32_t number;        /* It has the shards s with s % len == number. */
     uint32_t len;
-    uint16_t places
-        [TROUPE_KIND_SHARDS]; /* Index in `shards` + 1, or 0. Saves each message a division. */
+    uint16_t places[TROUPE_KIND_SHARDS]; /* Index in `shards` + 1, or 0. Saves each message a division. */
     trp_shard_t shards[];
 };
 
 static inline bool trp_stripe_is_running(const trp_kind_stripe_t *stripe)
 {
-    return stripe->host != NULL &&
-           (stripe->host->flags & (TRP_CELL_STOPPING | TRP_CELL_RESTARTING)) == 0;
+    return stripe->host != NULL && (stripe->host->flags & (TRP_CELL_STOPPING | TRP_CELL_RESTARTING)) == 0;
 }
 
 static inline trp_shard_t *trp_stripe_shard(trp_kind_stripe_t *stripe, uint32_t number)
@@ -121,17 +119,16 @@ typedef struct trp_entity_extra {
     bool awaits_mail;
     bool keeps_idle_time; /* It has replaced a failed entity without mail. */
     bool holds_up_move;   /* It begins no more work of its own (stripe/move.h). */
-    bool
-        must_restart; /* It had work of its own when its move began, so its next owner starts it. */
-    bool is_consumer; /* It has spawned a worker of a durable topic. */
-    bool is_starting; /* The handler of `start` is open. Set only if timers may have been loaded. */
-    uint8_t guard;    /* trp_guard_state_t */
+    bool must_restart;    /* It had work of its own when its move began, so its next owner starts it. */
+    bool is_consumer;     /* It has spawned a worker of a durable topic. */
+    bool is_starting;     /* The handler of `start` is open. Set only if timers may have been loaded. */
+    uint8_t guard;        /* trp_guard_state_t */
     /* Parts that a newer program has stored, and this one cannot read (stored.h). */
     bool would_erase;
     uint16_t unknown_type;
     trp_buf_t unknown;        /* The last state, if it has such parts. */
     trp_buf_t unknown_events; /* Later events with such parts. */
-    trp_ref_map_t askers; /* Those that it has yet to answer, with their deadlines (askers.h). */
+    trp_ref_map_t askers;     /* Those that it has yet to answer, with their deadlines (askers.h). */
     uint32_t askers_until_prune;
     trp_alarm_t alarm;
 } trp_entity_extra_t;
@@ -174,9 +171,9 @@ static inline trp_destination_t trp_entity_destination(const troupe_entity_t *to
 /* The time after which an entity is idle. The last eighth of the limit takes new keys while the sweeps catch up. */
 static inline uint32_t trp_kind_idle_ms(const trp_kind_config_t *config)
 {
-    const bool is_crowded = config->extension.evicts_idle &&
-                            atomic_load(&config->kind->entities_len) >
-                                config->options.entities_max - config->options.entities_max / 8;
+    const bool is_crowded =
+        config->extension.evicts_idle &&
+        atomic_load(&config->kind->entities_len) > config->options.entities_max - config->options.entities_max / 8;
     return is_crowded ? TRP_CROWDED_IDLE_MS : config->options.idle_ms;
 }
 
@@ -186,8 +183,7 @@ static inline troupe_text_t trp_entity_key(const trp_entity_t *entity)
 }
 
 /* A second key in the entity's shard. It is longer than any entity's key. */
-static inline troupe_text_t trp_entity_side_key(const trp_entity_t *entity,
-                                                char out[TROUPE_ENTITY_KEY_SIZE_MAX + 1])
+static inline troupe_text_t trp_entity_side_key(const trp_entity_t *entity, char out[TROUPE_ENTITY_KEY_SIZE_MAX + 1])
 {
     memset(out, 0, TROUPE_ENTITY_KEY_SIZE_MAX + 1);
     memcpy(out, trp_entity_key(entity).data, entity->key_size);

@@ -70,8 +70,7 @@ static inline uint32_t trp_shard_set_len(const trp_shard_set_t *set)
     return len;
 }
 
-static inline trp_shard_set_t trp_shard_set_minus(const trp_shard_set_t *set,
-                                                  const trp_shard_set_t *other)
+static inline trp_shard_set_t trp_shard_set_minus(const trp_shard_set_t *set, const trp_shard_set_t *other)
 {
     trp_shard_set_t rest;
     for (uint32_t i = 0; i < TRP_SHARD_SET_WORDS; i++) {
@@ -99,8 +98,8 @@ static inline uint32_t trp_shard_set_next(const trp_shard_set_t *set, uint32_t s
     return TROUPE_KIND_SHARDS;
 }
 
-#define TRP_SHARD_SET_FOREACH(shard, set)                                                          \
-    for (uint32_t shard = trp_shard_set_next(set, 0); shard < TROUPE_KIND_SHARDS;                  \
+#define TRP_SHARD_SET_FOREACH(shard, set)                                                                              \
+    for (uint32_t shard = trp_shard_set_next(set, 0); shard < TROUPE_KIND_SHARDS;                                      \
          shard = trp_shard_set_next(set, shard + 1))
 
 #endif

@@ -96,8 +96,8 @@ bool trp_control_take_offer(trp_view_t *offers, trp_wire_offer_t *ret_offer)
     trp_view_t name;
     if (trp_view_take(&rest, WIRE_OFFER_SIZE, &head) != TROUPE_OK ||
         trp_view_take_view(&rest, head[5], &name) != TROUPE_OK || name.size == 0 ||
-        memchr(name.data, '\0', name.size) != NULL || trp_load_le16(head) >= TRP_KINDS_MAX ||
-        head[4] == 0 || head[3] + head[4] >= UINT8_MAX) {
+        memchr(name.data, '\0', name.size) != NULL || trp_load_le16(head) >= TRP_KINDS_MAX || head[4] == 0 ||
+        head[3] + head[4] >= UINT8_MAX) {
         return false;
     }
     *ret_offer = (trp_wire_offer_t){name, trp_load_le16(head), head[2], head[3], head[4]};

@@ -42,8 +42,7 @@ enum {
     /* The body is a saved state that moves. With MARKER: the origin has such states. With LAST: no more follow. */
     TRP_MAIL_STATE = 1 << 1,
     TRP_MAIL_LAST = 1 << 2,
-    TRP_MAIL_START =
-        1 << 5, /* It only starts its entity, which had work of its own before a move. */
+    TRP_MAIL_START = 1 << 5, /* It only starts its entity, which had work of its own before a move. */
     /* These never cross a link. */
     TRP_MAIL_CALL = 1 << 3,     /* A service's request. */
     TRP_MAIL_NO_START = 1 << 4, /* The message does not start its entity. */
@@ -73,13 +72,8 @@ static inline void trp_trailer_put(uint8_t out[TRP_TRAILER_SIZE], const trp_trai
 
 static inline trp_trailer_t trp_trailer_get(const uint8_t in[TRP_TRAILER_SIZE])
 {
-    return (trp_trailer_t){trp_load_le64(in),
-                           trp_load_le16(in + 8),
-                           trp_load_le16(in + 10),
-                           in[12],
-                           in[13],
-                           in[14],
-                           in[15]};
+    return (trp_trailer_t){
+        trp_load_le64(in), trp_load_le16(in + 8), trp_load_le16(in + 10), in[12], in[13], in[14], in[15]};
 }
 
 /* Whether another node may have sent this envelope. */

@@ -51,8 +51,7 @@ static uint64_t session_handled(const trp_gateway_session_t *session)
 static bool session_has_more(const trp_gateway_session_t *session)
 {
     /* The backlog might outlast the drain. Not every client resends it, so it gets half of the time first. */
-    if (session->tells_drain && session->is_paused && session->ahead == 0 &&
-        drain_is_late(session->source)) {
+    if (session->tells_drain && session->is_paused && session->ahead == 0 && drain_is_late(session->source)) {
         return false;
     }
     return session_is_stream(session) && session_handled(session) < session->drain_limit &&
@@ -68,11 +67,9 @@ static bool session_has_more(const trp_gateway_session_t *session)
 static bool session_is_busy(const trp_gateway_session_t *session)
 {
     const troupe_actor_t *cell = session->cell;
-    const bool needs_time_to_hear =
-        session->is_forwarded && session->tells_drain && !drain_is_late(session->source);
+    const bool needs_time_to_hear = session->is_forwarded && session->tells_drain && !drain_is_late(session->source);
     return trp_cell_has_asks(cell) || session->is_owing ||
-           ((cell->head != NULL || needs_time_to_hear) &&
-            session->shard->d->now < session->drain_limit);
+           ((cell->head != NULL || needs_time_to_hear) && session->shard->d->now < session->drain_limit);
 }
 
 static void session_stop_reading(trp_gateway_session_t *session)
@@ -147,10 +144,8 @@ static void session_step(trp_gateway_session_t *session, void *context)
     if (!trp_session_origin_is_draining(session->source)) {
         return;
     }
-    if (session->state.phase == TRP_SESSION_HANDSHAKE &&
-        !trp_session_origin_has_handshake(session->source)) {
-        session->deadline.fn(session->shard->d,
-                             &session->deadline); /* Stop waiting for its first bytes. */
+    if (session->state.phase == TRP_SESSION_HANDSHAKE && !trp_session_origin_has_handshake(session->source)) {
+        session->deadline.fn(session->shard->d, &session->deadline); /* Stop waiting for its first bytes. */
     } else if (session->state.phase == TRP_SESSION_HANDSHAKE) {
         trp_counter_add_shared(&session->source->refused, 1);
         trp_gateway_session_free(session);
@@ -243,16 +238,14 @@ static troupe_err_t drain_post(trp_drain_gate_t *drain_gate, bool is_listener)
 static bool drain_is_over(const trp_drain_gate_t *drain_gate, const void *what)
 {
     const trp_session_origin_t *source = what;
-    const _Atomic uint64_t *connections =
-        source != NULL ? &source->connections : &drain_gate->connections;
+    const _Atomic uint64_t *connections = source != NULL ? &source->connections : &drain_gate->connections;
     return drain_gate->steps == 0 && atomic_load_explicit(connections, memory_order_seq_cst) == 0;
 }
 
 static bool drain_is_closed(const trp_drain_gate_t *drain_gate, const void *source)
 {
     (void)drain_gate;
-    return atomic_load_explicit(&((const trp_session_origin_t *)source)->is_closed,
-                                memory_order_relaxed);
+    return atomic_load_explicit(&((const trp_session_origin_t *)source)->is_closed, memory_order_relaxed);
 }
 
 troupe_err_t trp_drain_wait_closed(trp_session_origin_t *source, uint64_t deadline_ns)
@@ -269,24 +262,19 @@ static void drain_cut(trp_drain_gate_t *drain_gate, const trp_session_origin_t *
     }
 }
 
-troupe_err_t trp_drain(trp_drain_gate_t *drain_gate, trp_session_origin_t *source,
-                       uint64_t deadline_ns)
+troupe_err_t trp_drain(trp_drain_gate_t *drain_gate, trp_session_origin_t *source, uint64_t deadline_ns)
 {
-    atomic_store_explicit(source != NULL ? &source->is_draining : &drain_gate->is_closed, true,
-                          memory_order_seq_cst);
+    atomic_store_explicit(source != NULL ? &source->is_draining : &drain_gate->is_closed, true, memory_order_seq_cst);
     troupe_err_t err = drain_post(drain_gate, source != NULL);
     if (err == TROUPE_OK) {
-        err = trp_drain_gate_wait(drain_gate, drain_is_over, source,
-                                  trp_clock_now() / 2 + deadline_ns / 2);
+        err = trp_drain_gate_wait(drain_gate, drain_is_over, source, trp_clock_now() / 2 + deadline_ns / 2);
     }
     if (err == TROUPE_ETIMEOUT) {
-        atomic_store_explicit(source != NULL ? &source->is_late : &drain_gate->is_late, true,
-                              memory_order_relaxed);
+        atomic_store_explicit(source != NULL ? &source->is_late : &drain_gate->is_late, true, memory_order_relaxed);
         err = trp_drain_gate_wait(drain_gate, drain_is_over, source, deadline_ns);
     }
     if (err == TROUPE_ETIMEOUT) {
-        atomic_store_explicit(source != NULL ? &source->is_cut : &drain_gate->is_cut, true,
-                              memory_order_relaxed);
+        atomic_store_explicit(source != NULL ? &source->is_cut : &drain_gate->is_cut, true, memory_order_relaxed);
         drain_cut(drain_gate, source);
     }
     return err;

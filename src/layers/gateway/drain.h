@@ -16,8 +16,7 @@
 
 /* Drains one origin. NULL drains all, and prevents new ones. ETIMEOUT: sessions remained at the deadline, and were
  * aborted and counted as `cut`. ESTOPPED: the node ended. Any thread but a dispatcher's. */
-troupe_err_t trp_drain(trp_drain_gate_t *drain_gate, trp_session_origin_t *source,
-                       uint64_t deadline_ns);
+troupe_err_t trp_drain(trp_drain_gate_t *drain_gate, trp_session_origin_t *source, uint64_t deadline_ns);
 /* Waits until the source's actor has ended. ETIMEOUT. */
 troupe_err_t trp_drain_wait_closed(trp_session_origin_t *source, uint64_t deadline_ns);
 

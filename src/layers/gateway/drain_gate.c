@@ -34,13 +34,11 @@ void trp_drain_gate_notify(trp_drain_gate_t *drain_gate)
 }
 
 troupe_err_t trp_drain_gate_wait(trp_drain_gate_t *drain_gate,
-                                 bool (*is_over)(const trp_drain_gate_t *drain_gate,
-                                                 const void *what),
+                                 bool (*is_over)(const trp_drain_gate_t *drain_gate, const void *what),
                                  const void *what, uint64_t deadline_ns)
 {
     pthread_mutex_lock(&drain_gate->mutex);
-    while (!is_over(drain_gate, what) &&
-           trp_cond_wait(&drain_gate->changed, &drain_gate->mutex, deadline_ns)) {
+    while (!is_over(drain_gate, what) && trp_cond_wait(&drain_gate->changed, &drain_gate->mutex, deadline_ns)) {
     }
     troupe_err_t err = is_over(drain_gate, what) ? TROUPE_OK : TROUPE_ETIMEOUT;
     pthread_mutex_unlock(&drain_gate->mutex);

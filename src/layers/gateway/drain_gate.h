@@ -34,8 +34,7 @@ void trp_drain_gate_step(trp_drain_gate_t *drain_gate, int32_t more);
 void trp_drain_gate_notify(trp_drain_gate_t *drain_gate);
 /* Waits until `is_over`, which runs under the mutex, returns true. ETIMEOUT. */
 troupe_err_t trp_drain_gate_wait(trp_drain_gate_t *drain_gate,
-                                 bool (*is_over)(const trp_drain_gate_t *drain_gate,
-                                                 const void *what),
+                                 bool (*is_over)(const trp_drain_gate_t *drain_gate, const void *what),
                                  const void *what, uint64_t deadline_ns);
 
 #endif

@@ -52,12 +52,10 @@ troupe_err_t trp_gateway_drain(trp_gateway_t *gateway, uint64_t deadline_ns);
 
 /* Listens below /system. The sessions run on the system dispatcher, and pass `drain_gate` instead of the gateway's, so
  * they outlast a hung dispatcher and the node's drain. The gate outlives the runtime. Any thread but a dispatcher's. */
-troupe_err_t trp_gateway_listen_system(trp_runtime_t *runtime,
-                                       const troupe_listener_options_t *options,
+troupe_err_t trp_gateway_listen_system(trp_runtime_t *runtime, const troupe_listener_options_t *options,
                                        trp_drain_gate_t *drain_gate, troupe_ref_t *ret_listener);
 /* The same for a connector. */
-troupe_err_t trp_gateway_connect_system(trp_runtime_t *runtime,
-                                        const troupe_connect_options_t *options,
+troupe_err_t trp_gateway_connect_system(trp_runtime_t *runtime, const troupe_connect_options_t *options,
                                         trp_drain_gate_t *drain_gate, troupe_ref_t *ret_connector);
 
 /* Registers and unregisters a listener. Any thread. */

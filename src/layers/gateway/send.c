@@ -33,8 +33,7 @@ troupe_err_t troupe_session_send_shared(troupe_actor_t *self, troupe_body_t *bod
 /* ---- parts ----------------------------------------------------------------------------------- */
 
 /* Concatenates the parts first. A datagram needs that, and a delimiter or UTF-8 character could span two parts. */
-static troupe_err_t send_gathered(trp_gateway_session_t *session, const trp_view_t *views,
-                                  size_t len, size_t size)
+static troupe_err_t send_gathered(trp_gateway_session_t *session, const trp_view_t *views, size_t len, size_t size)
 {
     trp_body_t *body = trp_body_new(session->shard->d->pool.depot, size, false);
     if (body == NULL) {
@@ -51,8 +50,7 @@ static troupe_err_t send_gathered(trp_gateway_session_t *session, const trp_view
 }
 
 /* Returns false if a part's data is NULL or the total size is too large. */
-static bool parts_view(const troupe_part_t *parts, size_t len, trp_view_t *ret_views,
-                       size_t *ret_size)
+static bool parts_view(const troupe_part_t *parts, size_t len, trp_view_t *ret_views, size_t *ret_size)
 {
     size_t size = 0;
     for (size_t i = 0; i < len; i++) {
@@ -77,8 +75,7 @@ troupe_err_t troupe_session_send_parts(troupe_actor_t *self, const troupe_part_t
     TRP_REFUSE_IF(self, session == NULL, "the actor is no session");
     TRP_REFUSE_IF(self, parts == NULL && len > 0, "parts is NULL");
     TRP_REFUSE_IF(self, len > TROUPE_PARTS_MAX, "len exceeds 64");
-    TRP_REFUSE_IF(self, !parts_view(parts, len, views, &size),
-                  "a part's data is NULL, or its size is absurd");
+    TRP_REFUSE_IF(self, !parts_view(parts, len, views, &size), "a part's data is NULL, or its size is absurd");
     const trp_framer_t *framer = &session->source->framer;
     if (size > framer->frame_size_max) { /* Check before allocating. */
         session->frames_refused++;
@@ -92,8 +89,7 @@ troupe_err_t troupe_session_send_parts(troupe_actor_t *self, const troupe_part_t
 
 /* ---- conflation ------------------------------------------------------------------------------ */
 
-troupe_err_t troupe_session_send_latest(troupe_actor_t *self, uint64_t key, const void *body,
-                                        size_t size)
+troupe_err_t troupe_session_send_latest(troupe_actor_t *self, uint64_t key, const void *body, size_t size)
 {
     if (!trp_is_here(self)) {
         return trp_here_error(self);
@@ -104,6 +100,5 @@ troupe_err_t troupe_session_send_latest(troupe_actor_t *self, uint64_t key, cons
     if (session->transport->put_latest != NULL) {
         return session->transport->put_latest(session, key, trp_view_make(body, size));
     }
-    return trp_writer_schedule(session,
-                               trp_writer_put_latest(session, key, trp_view_make(body, size)));
+    return trp_writer_schedule(session, trp_writer_put_latest(session, key, trp_view_make(body, size)));
 }

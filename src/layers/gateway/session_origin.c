@@ -17,8 +17,7 @@
 /* 0 also disables the timeout. */
 static uint64_t option_ns(uint32_t option_ms)
 {
-    return option_ms != 0 && option_ms != TROUPE_FRAME_FOREVER ? trp_clock_from_ms(option_ms)
-                                                               : TRP_CLOCK_NEVER;
+    return option_ms != 0 && option_ms != TROUPE_FRAME_FOREVER ? trp_clock_from_ms(option_ms) : TRP_CLOCK_NEVER;
 }
 
 /* Returns an error text if an option does not apply to datagrams, or NULL. */
@@ -31,13 +30,11 @@ static const char *origin_datagram_validate(const troupe_session_options_t *opti
         {options->slow_client == TROUPE_SLOW_CLIENT_CLOSE,
          "slow_client cannot close a datagram session; choose another policy"},
         {options->frame_ms != 0, "frame_ms applies only to streams; leave it 0 for datagrams"},
-        {options->first_frame_ms != 0,
-         "first_frame_ms applies only to streams; leave it 0 for datagrams"},
+        {options->first_frame_ms != 0, "first_frame_ms applies only to streams; leave it 0 for datagrams"},
         {options->stall_ms != 0, "stall_ms applies only to TCP; leave it 0 for datagrams"},
         {options->keepalive_ms != 0, "keepalive_ms applies only to TCP; leave it 0 for datagrams"},
         {options->handshake_ms != 0, "handshake_ms applies only to TLS; leave it 0 for datagrams"},
-        {options->half_closed_ms != 0,
-         "half_closed_ms applies only to streams; leave it 0 for datagrams"},
+        {options->half_closed_ms != 0, "half_closed_ms applies only to streams; leave it 0 for datagrams"},
     };
     for (size_t i = 0; i < TRP_ARRAY_LEN(wrong); i++) {
         if (wrong[i].is_set) {
@@ -52,8 +49,7 @@ static const char *origin_transport_validate(const troupe_session_options_t *opt
     if ((unsigned)options->transport > TROUPE_TRANSPORT_DATAGRAM) {
         return "transport must be one of the TROUPE_TRANSPORT_ values";
     }
-    return options->transport == TROUPE_TRANSPORT_DATAGRAM ? origin_datagram_validate(options)
-                                                           : NULL;
+    return options->transport == TROUPE_TRANSPORT_DATAGRAM ? origin_datagram_validate(options) : NULL;
 }
 
 /* Checks the options that do not depend on the framing. Returns an error text, or NULL. */
@@ -62,12 +58,10 @@ static const char *origin_options_validate(const troupe_session_options_t *optio
     if (!TRP_SIZED_IS_CURRENT(options)) {
         return "session.size is wrong; start from TROUPE_SESSION_OPTIONS_INIT";
     }
-    if (options->behavior == NULL || !TRP_SIZED_IS_CURRENT(options->behavior) ||
-        options->behavior->receive == NULL) {
+    if (options->behavior == NULL || !TRP_SIZED_IS_CURRENT(options->behavior) || options->behavior->receive == NULL) {
         return "behavior is missing or invalid; give one with its size and a receive function";
     }
-    if (options->args_size > TROUPE_SESSION_ARGS_SIZE_MAX ||
-        (options->args == NULL && options->args_size > 0)) {
+    if (options->args_size > TROUPE_SESSION_ARGS_SIZE_MAX || (options->args == NULL && options->args_size > 0)) {
         return "args are too large, or missing";
     }
     if ((unsigned)options->slow_client > TROUPE_SLOW_CLIENT_DROP_OLDEST) {
@@ -82,8 +76,7 @@ static const char *origin_options_validate(const troupe_session_options_t *optio
 }
 
 /* A heartbeat must be a valid frame. Returns an error text, or NULL. */
-static const char *heartbeat_validate(const troupe_session_options_t *options,
-                                      const trp_framer_t *framer)
+static const char *heartbeat_validate(const troupe_session_options_t *options, const trp_framer_t *framer)
 {
     const troupe_heartbeat_t *heartbeat = &options->heartbeat;
     const bool is_datagram = options->transport == TROUPE_TRANSPORT_DATAGRAM;
@@ -91,11 +84,9 @@ static const char *heartbeat_validate(const troupe_session_options_t *options,
     size_t head_size = 0;
     trp_view_t tail;
     if (heartbeat->after_ms == 0) {
-        return heartbeat->answer_ms != 0 || heartbeat->size != 0 ? "heartbeat has no after_ms"
-                                                                 : NULL;
+        return heartbeat->answer_ms != 0 || heartbeat->size != 0 ? "heartbeat has no after_ms" : NULL;
     }
-    if (heartbeat->size > TROUPE_HEARTBEAT_SIZE_MAX ||
-        (heartbeat->body == NULL && heartbeat->size > 0)) {
+    if (heartbeat->size > TROUPE_HEARTBEAT_SIZE_MAX || (heartbeat->body == NULL && heartbeat->size > 0)) {
         return "heartbeat is too large, or missing";
     }
     const trp_view_t body = trp_view_make(heartbeat->body, heartbeat->size);
@@ -109,10 +100,8 @@ static const char *heartbeat_validate(const troupe_session_options_t *options,
 /* Datagrams can be lost, so by default a UDP heartbeat needs no answer, and idle_ms detects a dead client. */
 static void rules_set_heartbeat(const troupe_heartbeat_t *heartbeat, trp_session_rules_t *rules)
 {
-    const uint32_t answer_ms =
-        heartbeat->answer_ms != 0 ? heartbeat->answer_ms : heartbeat->after_ms;
-    const bool is_awaited =
-        heartbeat->answer_ms != 0 || rules->transport != TROUPE_TRANSPORT_DATAGRAM;
+    const uint32_t answer_ms = heartbeat->answer_ms != 0 ? heartbeat->answer_ms : heartbeat->after_ms;
+    const bool is_awaited = heartbeat->answer_ms != 0 || rules->transport != TROUPE_TRANSPORT_DATAGRAM;
     rules->timeouts.beat_ns = TRP_CLOCK_NEVER;
     if (heartbeat->after_ms == 0) {
         return;
@@ -138,23 +127,21 @@ static void rules_set_mail(const troupe_session_options_t *options, trp_session_
 
 static void rules_set_limits(const troupe_session_options_t *options, trp_session_rules_t *rules)
 {
-    rules->send_size_max =
-        options->send_size_max != 0 ? options->send_size_max : TRP_GATEWAY_SEND_SIZE;
+    rules->send_size_max = options->send_size_max != 0 ? options->send_size_max : TRP_GATEWAY_SEND_SIZE;
     rules->socket_buffer_size = options->socket_buffer_size;
     rules->handshake_ms = trp_or(options->handshake_ms, TRP_GATEWAY_HANDSHAKE_MS);
     rules->stall_ms = trp_or(options->stall_ms, TRP_GATEWAY_STALL_MS);
     rules->keepalive_ms = trp_or(options->keepalive_ms, rules->stall_ms / 2);
     rules->slow_client = options->slow_client;
     rules->half_closed_ms = options->half_closed_ms;
-    rules->frames =
-        (trp_token_bucket_t){options->frames_per_second_max, options->frames_per_second_max};
+    rules->frames = (trp_token_bucket_t){options->frames_per_second_max, options->frames_per_second_max};
     rules->timeouts.idle_ns = option_ns(options->idle_ms);
     rules->timeouts.frame_ns = option_ns(trp_or(options->frame_ms, TRP_GATEWAY_FRAME_MS));
     rules->timeouts.first_ns = option_ns(options->first_frame_ms);
 }
 
-troupe_err_t trp_session_rules_init(const troupe_session_options_t *options,
-                                    trp_session_rules_t *ret_rules, const char **ret_text)
+troupe_err_t trp_session_rules_init(const troupe_session_options_t *options, trp_session_rules_t *ret_rules,
+                                    const char **ret_text)
 {
     trp_framer_t framer;
     *ret_text = origin_options_validate(options);
@@ -202,16 +189,13 @@ void trp_session_origin_unref(trp_session_origin_t *source)
 
 /* ---- connections ----------------------------------------------------------------------------- */
 
-bool trp_session_origin_has_space(const trp_session_origin_t *source, uint32_t connections_max,
-                                  bool is_counted)
+bool trp_session_origin_has_space(const trp_session_origin_t *source, uint32_t connections_max, bool is_counted)
 {
     const trp_drain_gate_t *drain_gate = source->drain_gate;
     const uint64_t more = is_counted ? 0 : 1;
-    return atomic_load_explicit(&source->connections, memory_order_relaxed) + more <=
-               connections_max &&
+    return atomic_load_explicit(&source->connections, memory_order_relaxed) + more <= connections_max &&
            (drain_gate->connections_max == 0 ||
-            atomic_load_explicit(&drain_gate->connections, memory_order_relaxed) + more <=
-                drain_gate->connections_max);
+            atomic_load_explicit(&drain_gate->connections, memory_order_relaxed) + more <= drain_gate->connections_max);
 }
 
 void trp_session_origin_enter(trp_session_origin_t *source)
@@ -258,8 +242,7 @@ void trp_session_origin_add_totals(trp_session_origin_t *source, const troupe_tr
     }
 }
 
-void trp_session_origin_get_totals(const trp_session_origin_t *source,
-                                   troupe_traffic_t *ret_traffic)
+void trp_session_origin_get_totals(const trp_session_origin_t *source, troupe_traffic_t *ret_traffic)
 {
     const trp_session_origin_past_t *past = &source->past;
     *ret_traffic = (troupe_traffic_t){

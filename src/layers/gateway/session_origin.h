@@ -53,8 +53,8 @@ typedef struct trp_session_rules {
 } trp_session_rules_t;
 
 /* EINVAL: `ret_text` says what is wrong. */
-troupe_err_t trp_session_rules_init(const troupe_session_options_t *options,
-                                    trp_session_rules_t *ret_rules, const char **ret_text);
+troupe_err_t trp_session_rules_init(const troupe_session_options_t *options, trp_session_rules_t *ret_rules,
+                                    const char **ret_text);
 
 /* As troupe_datagram_drops_t. */
 typedef struct trp_gateway_drops {
@@ -142,8 +142,7 @@ void trp_session_origin_unref(trp_session_origin_t *source);
 
 /* Whether a connection fits the origin's and the gateway's limits. `is_counted`: the counts already include it. Any
  * thread. */
-bool trp_session_origin_has_space(const trp_session_origin_t *source, uint32_t connections_max,
-                                  bool is_counted);
+bool trp_session_origin_has_space(const trp_session_origin_t *source, uint32_t connections_max, bool is_counted);
 /* Count a connection in and out. Any thread. */
 void trp_session_origin_enter(trp_session_origin_t *source);
 void trp_session_origin_leave(trp_session_origin_t *source);
@@ -152,8 +151,7 @@ void trp_session_origin_leave(trp_session_origin_t *source);
 void trp_session_origin_add_totals(trp_session_origin_t *source, const troupe_traffic_t *traffic,
                                    troupe_session_end_t end);
 /* Reads the totals of ended sessions. */
-void trp_session_origin_get_totals(const trp_session_origin_t *source,
-                                   troupe_traffic_t *ret_traffic);
+void trp_session_origin_get_totals(const trp_session_origin_t *source, troupe_traffic_t *ret_traffic);
 
 /* Records that the origin's actor has ended, and wakes draining threads. */
 void trp_session_origin_close(trp_session_origin_t *source);

@@ -9,8 +9,7 @@
 #include "gateway/output/writer.h"
 #include "gateway/session/reader.h"
 
-troupe_err_t trp_gateway_shard_create(trp_gateway_t *gateway, trp_dispatcher_t *d,
-                                      trp_gateway_shard_t **ret_shard)
+troupe_err_t trp_gateway_shard_create(trp_gateway_t *gateway, trp_dispatcher_t *d, trp_gateway_shard_t **ret_shard)
 {
     trp_gateway_shard_t *shard = trp_calloc(1, sizeof(*shard));
     if (shard == NULL) {
@@ -219,8 +218,7 @@ void trp_gateway_shard_resume_soon(trp_gateway_session_t *session)
     shard_post(session->shard);
 }
 
-static void shard_add(trp_gateway_shard_t *shard, trp_list_t *outboxes,
-                      trp_gateway_outbox_t *outbox)
+static void shard_add(trp_gateway_shard_t *shard, trp_list_t *outboxes, trp_gateway_outbox_t *outbox)
 {
     if (!trp_list_is_linked(&outbox->link)) {
         trp_list_push_back(outboxes, &outbox->link);
@@ -233,8 +231,7 @@ void trp_gateway_shard_send_soon(trp_gateway_shard_t *shard, trp_gateway_outbox_
     shard_add(shard, &shard->outboxes, outbox);
 }
 
-void trp_gateway_shard_gather(trp_gateway_shard_t *shard, trp_gateway_outbox_t *outbox,
-                              uint64_t write_ns)
+void trp_gateway_shard_gather(trp_gateway_shard_t *shard, trp_gateway_outbox_t *outbox, uint64_t write_ns)
 {
     if (write_ns > shard->write_ns) {
         shard->write_ns = write_ns < shard->gather_ns_max ? write_ns : shard->gather_ns_max;

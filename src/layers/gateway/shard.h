@@ -24,8 +24,7 @@ typedef void (*trp_session_fn)(trp_gateway_session_t *session, void *context);
 typedef struct trp_gateway_outbox {
     trp_node_link_t link; /* In the shard's list. */
     void (*send)(struct trp_gateway_outbox *outbox);
-    void (*drop)(struct trp_gateway_outbox
-                     *outbox); /* Replaces `send` if the shard ends first. May be NULL. */
+    void (*drop)(struct trp_gateway_outbox *outbox); /* Replaces `send` if the shard ends first. May be NULL. */
 } trp_gateway_outbox_t;
 
 /* The handle through which a drain reaches an acceptor or connector. Embedded in its owner. */
@@ -57,8 +56,8 @@ struct trp_gateway_shard {
     trp_datagram_buffers_t *buffers; /* NULL: no datagrams so far. */
     trp_alarm_t retry;               /* Used if the task cannot be allocated. */
     bool has_task;                   /* The task that processes the lists is posted. */
-    bool is_late;     /* The task ran while `current` was set, and must be reposted. */
-    trp_alarm_t step; /* Runs drain steps: see drain.c. */
+    bool is_late;                    /* The task ran while `current` was set, and must be reposted. */
+    trp_alarm_t step;                /* Runs drain steps: see drain.c. */
     uint32_t steps;
     trp_tls_idle_buffers_t idle_buffers;
     trp_output_memory_t memory;      /* Accounts for all queued output. */
@@ -71,8 +70,7 @@ struct trp_gateway_shard {
     trp_ws_buffers_t websockets;
 };
 
-troupe_err_t trp_gateway_shard_create(trp_gateway_t *gateway, trp_dispatcher_t *d,
-                                      trp_gateway_shard_t **ret_shard);
+troupe_err_t trp_gateway_shard_create(trp_gateway_t *gateway, trp_dispatcher_t *d, trp_gateway_shard_t **ret_shard);
 /* Closes the connections that are left. */
 void trp_gateway_shard_destroy(trp_gateway_shard_t **shard);
 
@@ -100,8 +98,7 @@ void trp_gateway_shard_resume_soon(trp_gateway_session_t *session);
 void trp_gateway_shard_send_soon(trp_gateway_shard_t *shard, trp_gateway_outbox_t *outbox);
 /* Schedules `send` with the sessions' batched output. `write_ns` is how long other dispatchers take to write its
  * data. */
-void trp_gateway_shard_gather(trp_gateway_shard_t *shard, trp_gateway_outbox_t *outbox,
-                              uint64_t write_ns);
+void trp_gateway_shard_gather(trp_gateway_shard_t *shard, trp_gateway_outbox_t *outbox, uint64_t write_ns);
 
 /* Visits all sessions. `fn` may free its session. */
 void trp_gateway_shard_visit(trp_gateway_shard_t *shard, trp_session_fn fn, void *context);

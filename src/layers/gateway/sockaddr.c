@@ -129,12 +129,10 @@ static void sockaddr_format_6(const struct sockaddr_in6 *in, char *ret_text, siz
             (void)trp_text_format(zone, sizeof(zone), "%%%u", (unsigned)in->sin6_scope_id);
         }
     }
-    (void)trp_text_format(ret_text, capacity, "[%s%s]:%u", host, zone,
-                          (unsigned)ntohs(in->sin6_port));
+    (void)trp_text_format(ret_text, capacity, "[%s%s]:%u", host, zone, (unsigned)ntohs(in->sin6_port));
 }
 
-void trp_sockaddr_format(const struct sockaddr *address, socklen_t size, char *ret_text,
-                         size_t capacity)
+void trp_sockaddr_format(const struct sockaddr *address, socklen_t size, char *ret_text, size_t capacity)
 {
     if (address->sa_family == AF_INET) {
         char host[INET_ADDRSTRLEN] = "?";
@@ -207,8 +205,8 @@ static void sockaddr_clear_unix(const trp_sockaddr_t *endpoint)
     if (fd < 0) {
         return;
     }
-    bool is_dead = connect(fd, (const struct sockaddr *)&endpoint->address, endpoint->size) != 0 &&
-                   errno == ECONNREFUSED;
+    bool is_dead =
+        connect(fd, (const struct sockaddr *)&endpoint->address, endpoint->size) != 0 && errno == ECONNREFUSED;
     (void)close(fd);
     if (is_dead) {
         (void)unlink(un->sun_path);
@@ -249,8 +247,7 @@ void trp_sockaddr_set_buffers(int fd, uint32_t size)
     }
 }
 
-static void sockaddr_set_options(const trp_sockaddr_t *endpoint, const trp_gateway_listening_t *how,
-                                 int fd)
+static void sockaddr_set_options(const trp_sockaddr_t *endpoint, const trp_gateway_listening_t *how, int fd)
 {
     int on = 1;
     int only = endpoint->is_dual ? 0 : 1;
@@ -270,8 +267,7 @@ static void sockaddr_set_options(const trp_sockaddr_t *endpoint, const trp_gatew
     }
 }
 
-troupe_err_t trp_sockaddr_listen(trp_sockaddr_t *endpoint, const trp_gateway_listening_t *how,
-                                 int *ret_fd)
+troupe_err_t trp_sockaddr_listen(trp_sockaddr_t *endpoint, const trp_gateway_listening_t *how, int *ret_fd)
 {
     int type = SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK;
     int fd = socket(endpoint->address.ss_family, type, 0);
@@ -284,8 +280,7 @@ troupe_err_t trp_sockaddr_listen(trp_sockaddr_t *endpoint, const trp_gateway_lis
     sockaddr_set_options(endpoint, how, fd);
     socklen_t size = sizeof(endpoint->address);
     if (bind(fd, (const struct sockaddr *)&endpoint->address, endpoint->size) != 0 ||
-        listen(fd, (int)how->backlog) != 0 ||
-        getsockname(fd, (struct sockaddr *)&endpoint->address, &size) != 0) {
+        listen(fd, (int)how->backlog) != 0 || getsockname(fd, (struct sockaddr *)&endpoint->address, &size) != 0) {
         troupe_err_t err = trp_sockaddr_error();
         (void)close(fd);
         return err;
@@ -295,8 +290,7 @@ troupe_err_t trp_sockaddr_listen(trp_sockaddr_t *endpoint, const trp_gateway_lis
     return TROUPE_OK;
 }
 
-int trp_sockaddr_connect(const trp_sockaddr_t *endpoint, uint32_t stall_ms, uint32_t keepalive_ms,
-                         uint32_t buffer_size)
+int trp_sockaddr_connect(const trp_sockaddr_t *endpoint, uint32_t stall_ms, uint32_t keepalive_ms, uint32_t buffer_size)
 {
     int on = 1;
     int fd = socket(endpoint->address.ss_family, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
@@ -308,8 +302,7 @@ int trp_sockaddr_connect(const trp_sockaddr_t *endpoint, uint32_t stall_ms, uint
         sockaddr_set_timeouts(stall_ms, keepalive_ms, fd);
     }
     trp_sockaddr_set_buffers(fd, buffer_size);
-    if (connect(fd, (const struct sockaddr *)&endpoint->address, endpoint->size) == 0 ||
-        errno == EINPROGRESS) {
+    if (connect(fd, (const struct sockaddr *)&endpoint->address, endpoint->size) == 0 || errno == EINPROGRESS) {
         return fd;
     }
     int error = errno;

@@ -41,8 +41,7 @@ static inline socklen_t trp_sockaddr_client_size(const struct sockaddr *address)
 }
 
 /* Truncates the text to fit. */
-void trp_sockaddr_format(const struct sockaddr *address, socklen_t size, char *ret_text,
-                         size_t capacity);
+void trp_sockaddr_format(const struct sockaddr *address, socklen_t size, char *ret_text, size_t capacity);
 
 /* Formats a socket's local address, or "" on failure. A non-NULL `host` (an in_addr or in6_addr, by family) replaces
  * the bound host, for wildcard sockets. */
@@ -59,8 +58,7 @@ typedef struct trp_gateway_listening {
 
 /* Opens a listening socket, and replaces port 0 in the address with the bound port. Removes a stale Unix socket
  * file. EADDRINUSE, EPERM, EINVAL (not a local address), ESYSTEM. */
-troupe_err_t trp_sockaddr_listen(trp_sockaddr_t *endpoint, const trp_gateway_listening_t *how,
-                                 int *ret_fd);
+troupe_err_t trp_sockaddr_listen(trp_sockaddr_t *endpoint, const trp_gateway_listening_t *how, int *ret_fd);
 
 /* Starts to connect. The socket becomes writable when that completes. -1: see errno. */
 int trp_sockaddr_connect(const trp_sockaddr_t *endpoint, uint32_t stall_ms, uint32_t keepalive_ms,

@@ -39,8 +39,8 @@ static troupe_hub_limits_t limits_complete(const troupe_hub_limits_t *given)
 
 static void options_complete(troupe_hub_options_t *options)
 {
-    static const char *const error_names[TROUPE_HUB_ERROR_LEN] = {
-        "invalid-action", "invalid-request", "authorization-required", "request-failed", "busy"};
+    static const char *const error_names[TROUPE_HUB_ERROR_LEN] = {"invalid-action", "invalid-request",
+                                                                  "authorization-required", "request-failed", "busy"};
     options->name = text_or(options->name, "hub");
     options->token_parameter = text_or(options->token_parameter, "token");
     options->error_prefix = text_or(options->error_prefix, "troupe");
@@ -69,8 +69,7 @@ static bool is_plain(const char *name)
     return name[0] != '@' && strchr(name, ':') == NULL;
 }
 
-static const char *action_validate(const troupe_hub_handler_t *handler,
-                                   const troupe_hub_action_t *action)
+static const char *action_validate(const troupe_hub_handler_t *handler, const troupe_hub_action_t *action)
 {
     if (!make_name(handler->name, ":", action->name)) {
         return "a name is missing or not UTF-8, or the two are longer than 254 bytes";
@@ -81,11 +80,9 @@ static const char *action_validate(const troupe_hub_handler_t *handler,
     return action->run == NULL ? "it has no `run`" : NULL;
 }
 
-static bool handler_check(const troupe_hub_handler_t *handler, size_t index,
-                          troupe_problem_t *ret_problem)
+static bool handler_check(const troupe_hub_handler_t *handler, size_t index, troupe_problem_t *ret_problem)
 {
-    if (handler->actions == NULL || handler->action_len == 0 ||
-        !is_array(handler->filters, handler->filter_len)) {
+    if (handler->actions == NULL || handler->action_len == 0 || !is_array(handler->filters, handler->filter_len)) {
         (void)trp_text_format(ret_problem->text, sizeof(ret_problem->text),
                               "handlers[%zu]: actions or filters are missing", index);
         return false;
@@ -93,8 +90,8 @@ static bool handler_check(const troupe_hub_handler_t *handler, size_t index,
     for (size_t i = 0; i < handler->action_len; i++) {
         const char *text = action_validate(handler, &handler->actions[i]);
         if (text != NULL) {
-            (void)trp_text_format(ret_problem->text, sizeof(ret_problem->text),
-                                  "handlers[%zu].actions[%zu]: %s", index, i, text);
+            (void)trp_text_format(ret_problem->text, sizeof(ret_problem->text), "handlers[%zu].actions[%zu]: %s", index,
+                                  i, text);
             return false;
         }
     }
@@ -104,8 +101,7 @@ static bool handler_check(const troupe_hub_handler_t *handler, size_t index,
 static const char *words_validate(const troupe_hub_options_t *options)
 {
     const size_t size = strlen(options->name);
-    if (size == 0 || size > OPTIONS_NAME_SIZE_MAX ||
-        strspn(options->name, OPTIONS_NAME_LETTERS) != size) {
+    if (size == 0 || size > OPTIONS_NAME_SIZE_MAX || strspn(options->name, OPTIONS_NAME_LETTERS) != size) {
         return "name is not 1 to 64 letters, digits, - and _";
     }
     for (size_t i = 0; i < TROUPE_HUB_ERROR_LEN; i++) {
@@ -124,15 +120,14 @@ static const char *words_validate(const troupe_hub_options_t *options)
 
 static bool backplane_check(const troupe_backplane_t *backplane)
 {
-    return TRP_SIZED_IS_CURRENT(backplane) && backplane->start != NULL &&
-           backplane->publish != NULL && backplane->stop != NULL && backplane->destroy != NULL &&
+    return TRP_SIZED_IS_CURRENT(backplane) && backplane->start != NULL && backplane->publish != NULL &&
+           backplane->stop != NULL && backplane->destroy != NULL &&
            trp_or(backplane->policy.envelope_size_max, UINT32_MAX) >= OPTIONS_ENVELOPE_SIZE_MIN;
 }
 
 static const char *options_validate(const troupe_hub_options_t *options)
 {
-    if (!is_array(options->handlers, options->handler_len) ||
-        !is_array(options->filters, options->filter_len) ||
+    if (!is_array(options->handlers, options->handler_len) || !is_array(options->filters, options->filter_len) ||
         !is_array(options->group_rules, options->group_rule_len)) {
         return "handlers, filters or group_rules are missing";
     }
@@ -142,13 +137,11 @@ static const char *options_validate(const troupe_hub_options_t *options)
     if (options->state_size > OPTIONS_STATE_SIZE_MAX) {
         return "state_size is more than 4,096";
     }
-    return options->limits.message_size_max > OPTIONS_MESSAGE_SIZE_MAX
-               ? "limits.message_size_max is more than 16 MiB"
-               : words_validate(options);
+    return options->limits.message_size_max > OPTIONS_MESSAGE_SIZE_MAX ? "limits.message_size_max is more than 16 MiB"
+                                                                       : words_validate(options);
 }
 
-troupe_err_t trp_hub_options_complete(const troupe_hub_options_t *given,
-                                      troupe_hub_options_t *ret_options,
+troupe_err_t trp_hub_options_complete(const troupe_hub_options_t *given, troupe_hub_options_t *ret_options,
                                       troupe_problem_t *ret_problem)
 {
     const char *text = "size is wrong; start from TROUPE_HUB_OPTIONS_INIT";
@@ -176,14 +169,12 @@ size_t trp_hub_options_send_size(const troupe_hub_limits_t *limits)
     return (size_t)trp_min(trp_max(size, (uint64_t)TRP_GATEWAY_SEND_SIZE), (uint64_t)SIZE_MAX / 2);
 }
 
-const troupe_hub_group_rule_t *trp_hub_options_rule(const troupe_hub_options_t *options,
-                                                    troupe_text_t group)
+const troupe_hub_group_rule_t *trp_hub_options_rule(const troupe_hub_options_t *options, troupe_text_t group)
 {
     static const troupe_hub_group_rule_t nothing = {"", false, 0, 0};
     for (size_t i = 0; i < options->group_rule_len; i++) {
         const troupe_text_t prefix = troupe_text_from(options->group_rules[i].prefix);
-        if (prefix.size <= group.size &&
-            troupe_text_equal(prefix, (troupe_text_t){group.data, prefix.size})) {
+        if (prefix.size <= group.size && troupe_text_equal(prefix, (troupe_text_t){group.data, prefix.size})) {
             return &options->group_rules[i];
         }
     }

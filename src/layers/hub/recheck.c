@@ -17,9 +17,8 @@
 
 static trp_hub_cast_t recheck_make_order(troupe_text_t action)
 {
-    return (trp_hub_cast_t){
-        .to = {.kind = TROUPE_HUB_CONNECTION, .id = TROUPE_TEXT(TRP_HUB_ORDER_TARGET)},
-        .action = action};
+    return (trp_hub_cast_t){.to = {.kind = TROUPE_HUB_CONNECTION, .id = TROUPE_TEXT(TRP_HUB_ORDER_TARGET)},
+                            .action = action};
 }
 
 /* ---- rechecking ------------------------------------------------------------------------------ */
@@ -34,8 +33,8 @@ static void recheck_on_alarm(trp_dispatcher_t *d, trp_alarm_t *alarm)
     trp_hub_shard_t *shard = TRP_CONTAINER_OF(alarm, trp_hub_shard_t, recheck_alarm);
     shard->rechecks++;
     shard->recheck_ns = d->now + trp_clock_from_ms(TRP_HUB_RECHECK_MS);
-    trp_hub_target_sets_walk(shard, TRP_HUB_OWNER, &(troupe_hub_target_t){.kind = TROUPE_HUB_ALL},
-                             recheck_connection, NULL);
+    trp_hub_target_sets_walk(shard, TRP_HUB_OWNER, &(troupe_hub_target_t){.kind = TROUPE_HUB_ALL}, recheck_connection,
+                             NULL);
 }
 
 /* Each node sends a notice after an outage, and an overloaded one sends two a second. The wait spares the authenticator. */
@@ -78,17 +77,15 @@ static troupe_err_t prober_publish(troupe_actor_t *self, troupe_hub_t *hub)
     trp_buf_t *packed = trp_hub_buffer(trp_hub_shard_of(hub, self), TRP_HUB_BUFFER_CAST);
     TRP_CLEANUP(troupe_body_unref) troupe_body_t *body = NULL;
     TROUPE_TRY(trp_hub_cast_pack(&probe, packed));
-    TROUPE_TRY(
-        troupe_body_create(self, hub->types[TRP_HUB_MAIL_CAST], packed->data, packed->size, &body));
-    return troupe_publish_confirmed(self, hub->topic, TROUPE_WITH(confirm, .wants_report = true),
-                                    body);
+    TROUPE_TRY(troupe_body_create(self, hub->types[TRP_HUB_MAIL_CAST], packed->data, packed->size, &body));
+    return troupe_publish_confirmed(self, hub->topic, TROUPE_WITH(confirm, .wants_report = true), body);
 }
 
 static void prober_try_later(troupe_actor_t *self, troupe_hub_t *hub, trp_hub_prober_t *prober)
 {
     prober->has_missed = true;
-    const troupe_err_t err = troupe_timer_once(self, PROBER_TIMER_KEY, PROBER_PERIOD_MS,
-                                               hub->types[TRP_HUB_MAIL_WAKE], NULL, 0);
+    const troupe_err_t err =
+        troupe_timer_once(self, PROBER_TIMER_KEY, PROBER_PERIOD_MS, hub->types[TRP_HUB_MAIL_WAKE], NULL, 0);
     if (err != TROUPE_OK) {
         trp_hub_drop(trp_hub_shard_of(hub, self), err);
     }
@@ -106,8 +103,7 @@ static void prober_send(troupe_actor_t *self, troupe_hub_t *hub, trp_hub_prober_
     }
 }
 
-void trp_hub_prober_follow(troupe_actor_t *self, troupe_hub_t *hub, trp_hub_prober_t *prober,
-                           troupe_err_t sent)
+void trp_hub_prober_follow(troupe_actor_t *self, troupe_hub_t *hub, trp_hub_prober_t *prober, troupe_err_t sent)
 {
     prober->has_missed |= sent != TROUPE_OK;
     prober_send(self, hub, prober);
@@ -131,8 +127,7 @@ static void prober_on_report(troupe_actor_t *self, troupe_hub_t *hub, trp_hub_pr
 bool trp_hub_prober_take(troupe_actor_t *self, troupe_hub_t *hub, trp_hub_prober_t *prober,
                          const troupe_message_t *message)
 {
-    if (message->type.id == TROUPE_TYPE_PUBLISHED.id &&
-        message->size == sizeof(troupe_publish_report_t)) {
+    if (message->type.id == TROUPE_TYPE_PUBLISHED.id && message->size == sizeof(troupe_publish_report_t)) {
         prober_on_report(self, hub, prober, message->body);
         return true;
     }

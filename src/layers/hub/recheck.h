@@ -34,8 +34,7 @@ typedef struct trp_hub_prober {
 } trp_hub_prober_t;
 
 /* Call this after sending an order over the cluster, with the result of sending it. */
-void trp_hub_prober_follow(troupe_actor_t *self, troupe_hub_t *hub, trp_hub_prober_t *prober,
-                           troupe_err_t sent);
+void trp_hub_prober_follow(troupe_actor_t *self, troupe_hub_t *hub, trp_hub_prober_t *prober, troupe_err_t sent);
 /* False: the message is not for the prober. */
 bool trp_hub_prober_take(troupe_actor_t *self, troupe_hub_t *hub, trp_hub_prober_t *prober,
                          const troupe_message_t *message);

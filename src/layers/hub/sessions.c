@@ -57,8 +57,8 @@ static void hub_search(troupe_hub_t *hub, const troupe_hub_target_t *target, fou
     }
 }
 
-troupe_err_t troupe_hub_find(troupe_hub_t *hub, const troupe_hub_target_t *target,
-                             troupe_ref_t *ret_connections, size_t capacity, size_t *ret_len)
+troupe_err_t troupe_hub_find(troupe_hub_t *hub, const troupe_hub_target_t *target, troupe_ref_t *ret_connections,
+                             size_t capacity, size_t *ret_len)
 {
     TRP_HUB_ENTER(hub);
     TRP_REFUSE_NULL(hub->runtime, target);
@@ -72,11 +72,9 @@ troupe_err_t troupe_hub_find(troupe_hub_t *hub, const troupe_hub_target_t *targe
 }
 
 /* Grows `found->refs` until all matches fit. The caller frees it. */
-static troupe_err_t hub_search_all(troupe_hub_t *hub, const troupe_hub_target_t *target,
-                                   found_t *found)
+static troupe_err_t hub_search_all(troupe_hub_t *hub, const troupe_hub_target_t *target, found_t *found)
 {
-    for (hub_search(hub, target, found); found->len > found->capacity;
-         hub_search(hub, target, found)) {
+    for (hub_search(hub, target, found); found->len > found->capacity; hub_search(hub, target, found)) {
         trp_free(found->refs);
         found->capacity = 2 * found->len;
         found->refs = trp_calloc(found->capacity, sizeof(*found->refs));
@@ -105,12 +103,10 @@ static void refresh_arrive(trp_dispatcher_t *d, void *payload, size_t size)
     }
 }
 
-troupe_err_t troupe_hub_refresh(troupe_hub_t *hub, troupe_text_t session,
-                                const troupe_text_t *groups, size_t group_len)
+troupe_err_t troupe_hub_refresh(troupe_hub_t *hub, troupe_text_t session, const troupe_text_t *groups, size_t group_len)
 {
     TRP_HUB_ENTER(hub);
-    TRP_REFUSE_IF(hub->runtime, !trp_hub_is_name(session),
-                  "session must be 1 to 255 bytes of UTF-8");
+    TRP_REFUSE_IF(hub->runtime, !trp_hub_is_name(session), "session must be 1 to 255 bytes of UTF-8");
     TRP_REFUSE_IF(hub->runtime, !trp_hub_groups_check(groups, group_len),
                   "groups must be at most 256 names, each 1 to 255 bytes of UTF-8");
     const troupe_hub_session_t refresh = {session, session, groups, group_len};
@@ -118,13 +114,11 @@ troupe_err_t troupe_hub_refresh(troupe_hub_t *hub, troupe_text_t session,
     for (uint32_t i = 0; i < hub->shards_len; i++) {
         trp_hub_logins_note(&hub->shards[i], &refresh, false);
     }
-    troupe_err_t err = hub_search_all(
-        hub, &(troupe_hub_target_t){.kind = TROUPE_HUB_SESSION, .id = session}, &found);
+    troupe_err_t err = hub_search_all(hub, &(troupe_hub_target_t){.kind = TROUPE_HUB_SESSION, .id = session}, &found);
     /* Continues after a failure, so that the other connections still leave the revoked groups. */
     for (size_t i = 0; found.refs != NULL && i < found.len; i++) {
         const uint64_t id = found.refs[i].id;
-        troupe_err_t post_err =
-            trp_runtime_post(hub->runtime, trp_id_dispatcher(id), refresh_arrive, &id, sizeof(id));
+        troupe_err_t post_err = trp_runtime_post(hub->runtime, trp_id_dispatcher(id), refresh_arrive, &id, sizeof(id));
         if (err == TROUPE_OK) {
             err = post_err;
         }
@@ -152,15 +146,14 @@ static troupe_err_t order_post(troupe_hub_t *hub, troupe_text_t action, troupe_t
         }
     }
     TROUPE_TRY(err);
-    const trp_hub_cast_t cast = {
-        .to = {.kind = TROUPE_HUB_CONNECTION, .id = TROUPE_TEXT(TRP_HUB_ORDER_TARGET)},
-        .action = action,
-        .data = trp_hub_text(trp_buf_view(&data))};
+    const trp_hub_cast_t cast = {.to = {.kind = TROUPE_HUB_CONNECTION, .id = TROUPE_TEXT(TRP_HUB_ORDER_TARGET)},
+                                 .action = action,
+                                 .data = trp_hub_text(trp_buf_view(&data))};
     return trp_hub_cast_fits(hub, &cast) ? trp_hub_post(hub, &cast, ORDER_MS) : TROUPE_ETOOBIG;
 }
 
-troupe_err_t troupe_hub_refresh_all(troupe_hub_t *hub, troupe_text_t session,
-                                    const troupe_text_t *groups, size_t group_len)
+troupe_err_t troupe_hub_refresh_all(troupe_hub_t *hub, troupe_text_t session, const troupe_text_t *groups,
+                                    size_t group_len)
 {
     return order_post(hub, TRP_HUB_TEXT(ORDER_REFRESH), session, groups, group_len);
 }
@@ -171,8 +164,7 @@ troupe_err_t troupe_hub_disconnect(troupe_hub_t *hub, troupe_text_t session)
 }
 
 /* Unescapes the names into `texts`, which is as large as `data`. Returns their number, or 0 if one is invalid. */
-static size_t order_read(troupe_text_t data, char *texts,
-                         troupe_text_t ret_names[1 + TROUPE_HUB_GROUPS_MAX])
+static size_t order_read(troupe_text_t data, char *texts, troupe_text_t ret_names[1 + TROUPE_HUB_GROUPS_MAX])
 {
     trp_json_reader_t json = {data.data, data.data + data.size};
     trp_json_string_t string;
@@ -191,8 +183,7 @@ static size_t order_read(troupe_text_t data, char *texts,
 static void order_disconnect(trp_hub_connection_t *connection, void *context)
 {
     (void)context;
-    trp_hub_output_abort(connection, TROUPE_SESSION_REVOKED,
-                         troupe_session_end_name(TROUPE_SESSION_REVOKED));
+    trp_hub_output_abort(connection, TROUPE_SESSION_REVOKED, troupe_session_end_name(TROUPE_SESSION_REVOKED));
 }
 
 /* Every shard actor gets the order. The first one refreshes the whole node. */

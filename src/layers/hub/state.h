@@ -132,12 +132,12 @@ troupe_hub_t *trp_hub_enter(const troupe_hub_t *hub);
 void trp_hub_leave(troupe_hub_t *const *hub_p);
 
 /* Begins a public function that any thread may call. It returns from that function if the hub cannot be used. */
-#define TRP_HUB_ENTER(hub)                                                                         \
-    TRP_REFUSE_NULL(NULL, hub);                                                                    \
-    TRP_CLEANUP(trp_hub_leave) troupe_hub_t *const entered = trp_hub_enter(hub);                   \
-    if (entered == NULL) {                                                                         \
-        return TROUPE_ESTOPPED;                                                                    \
-    }                                                                                              \
+#define TRP_HUB_ENTER(hub)                                                                                             \
+    TRP_REFUSE_NULL(NULL, hub);                                                                                        \
+    TRP_CLEANUP(trp_hub_leave) troupe_hub_t *const entered = trp_hub_enter(hub);                                       \
+    if (entered == NULL) {                                                                                             \
+        return TROUPE_ESTOPPED;                                                                                        \
+    }                                                                                                                  \
     TRP_REFUSE_FORKED(entered->runtime)
 
 static inline trp_hub_shard_t *trp_hub_shard_of(troupe_hub_t *hub, const troupe_actor_t *self)
@@ -145,8 +145,7 @@ static inline trp_hub_shard_t *trp_hub_shard_of(troupe_hub_t *hub, const troupe_
     return &hub->shards[self->dispatcher->index];
 }
 
-static inline bool trp_hub_is_mail(const troupe_hub_t *hub, const troupe_message_t *message,
-                                   trp_hub_mail_t mail)
+static inline bool trp_hub_is_mail(const troupe_hub_t *hub, const troupe_message_t *message, trp_hub_mail_t mail)
 {
     return message->type.id == hub->types[mail].id;
 }
@@ -170,15 +169,13 @@ static inline trp_buf_t *trp_hub_buffer(trp_hub_shard_t *shard, trp_hub_buffer_t
 static inline void trp_hub_count(trp_hub_shard_t *shard, unsigned counter, uint64_t more)
 {
     _Atomic uint64_t *count = &shard->counters[counter];
-    atomic_store_explicit(count, atomic_load_explicit(count, memory_order_relaxed) + more,
-                          memory_order_relaxed);
+    atomic_store_explicit(count, atomic_load_explicit(count, memory_order_relaxed) + more, memory_order_relaxed);
 }
 
 /* Limited to once a second for each shard, because clients can trigger most of these events. */
-#define TRP_HUB_LOG(shard, level, event, format, ...)                                              \
-    TRP_LOG_LIMITED((shard)->hub->runtime->log, &(shard)->log_limit, (shard)->d->now,              \
-                    TROUPE_LOG_HUB, level, event, "hub=%s " format, (shard)->hub->options.name,    \
-                    __VA_ARGS__)
+#define TRP_HUB_LOG(shard, level, event, format, ...)                                                                  \
+    TRP_LOG_LIMITED((shard)->hub->runtime->log, &(shard)->log_limit, (shard)->d->now, TROUPE_LOG_HUB, level, event,    \
+                    "hub=%s " format, (shard)->hub->options.name, __VA_ARGS__)
 
 /* Counts and logs a dropped broadcast. */
 static inline void trp_hub_drop(trp_hub_shard_t *shard, troupe_err_t reason)

@@ -78,9 +78,7 @@ static bool probe_on_frames(trp_hub_sink_t *sink, trp_view_t frames, uint32_t le
     troupe_hub_probe_t *probe = TRP_CONTAINER_OF(sink, troupe_hub_probe_t, sink);
     (void)pthread_mutex_lock(&probe->mutex);
     for (uint32_t i = 0; i < len && !probe->is_cut; i++) {
-        item_t *item = probe->size < PROBE_SIZE_MAX
-                           ? item_create(trp_hub_text(trp_hub_frame_take(&frames)))
-                           : NULL;
+        item_t *item = probe->size < PROBE_SIZE_MAX ? item_create(trp_hub_text(trp_hub_frame_take(&frames))) : NULL;
         probe->is_cut = item == NULL;
         if (item != NULL) {
             probe->size += item->size;
@@ -158,10 +156,8 @@ troupe_err_t troupe_hub_probe_open(troupe_hub_t *hub, const troupe_hub_session_t
     (void)pthread_mutex_init(&probe->mutex, NULL);
     trp_list_init(&probe->items);
     const trp_hub_connection_args_t args = {hub, &probe->sink, session};
-    const troupe_spawn_options_t options = {
-        .size = sizeof(options), .args = &args, .args_size = sizeof(args)};
-    troupe_err_t err =
-        troupe_node_spawn(hub->runtime->node, &hub->behavior, &options, &probe->connection);
+    const troupe_spawn_options_t options = {.size = sizeof(options), .args = &args, .args_size = sizeof(args)};
+    troupe_err_t err = troupe_node_spawn(hub->runtime->node, &hub->behavior, &options, &probe->connection);
     if (err != TROUPE_OK) {
         probe_destroy(probe);
         return err;
@@ -196,8 +192,8 @@ static troupe_err_t probe_send(const troupe_hub_probe_t *probe, trp_view_t text)
     if (text.size > hub->options.limits.message_size_max) {
         return TROUPE_ETOOBIG;
     }
-    return troupe_port_tell(hub->port, probe->connection, troupe_ref_none(),
-                            hub->types[TRP_HUB_MAIL_TEXT], text.data, text.size, PROBE_SEND_MS);
+    return troupe_port_tell(hub->port, probe->connection, troupe_ref_none(), hub->types[TRP_HUB_MAIL_TEXT], text.data,
+                            text.size, PROBE_SEND_MS);
 }
 
 troupe_err_t troupe_hub_probe_send(troupe_hub_probe_t *probe, const char *text)
@@ -207,8 +203,7 @@ troupe_err_t troupe_hub_probe_send(troupe_hub_probe_t *probe, const char *text)
     return probe_send(probe, trp_view_from_string(text));
 }
 
-troupe_err_t troupe_hub_probe_next(troupe_hub_probe_t *probe, uint32_t timeout_ms,
-                                   troupe_hub_heard_t *ret_heard)
+troupe_err_t troupe_hub_probe_next(troupe_hub_probe_t *probe, uint32_t timeout_ms, troupe_hub_heard_t *ret_heard)
 {
     TRP_REFUSE_NULL(NULL, probe);
     TRP_REFUSE_FORKED(probe->hub->runtime);
@@ -216,8 +211,8 @@ troupe_err_t troupe_hub_probe_next(troupe_hub_probe_t *probe, uint32_t timeout_m
     return probe_wait(probe, NULL, timeout_ms, ret_heard);
 }
 
-troupe_err_t troupe_hub_probe_call(troupe_hub_probe_t *probe, const char *action, const char *data,
-                                   uint32_t timeout_ms, troupe_hub_heard_t *ret_answer)
+troupe_err_t troupe_hub_probe_call(troupe_hub_probe_t *probe, const char *action, const char *data, uint32_t timeout_ms,
+                                   troupe_hub_heard_t *ret_answer)
 {
     TRP_REFUSE_NULL(NULL, probe);
     TRP_REFUSE_NULL(probe->hub->runtime, ret_answer);

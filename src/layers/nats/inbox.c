@@ -58,8 +58,7 @@ trp_view_t trp_nats_inbox_write(const trp_nats_inbox_t *inbox, uint8_t room[TRP_
 
 bool trp_nats_inbox_read(trp_view_t subject, trp_nats_inbox_t *ret_inbox)
 {
-    if (subject.size != TRP_NATS_INBOX_SIZE ||
-        !trp_nats_has_prefix(subject, TRP_NATS_TEXT(TRP_NATS_INBOX))) {
+    if (subject.size != TRP_NATS_INBOX_SIZE || !trp_nats_has_prefix(subject, TRP_NATS_TEXT(TRP_NATS_INBOX))) {
         return false;
     }
     const char *digits = (const char *)subject.data + strlen(TRP_NATS_INBOX);

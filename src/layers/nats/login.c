@@ -28,8 +28,7 @@ static trp_nats_users_t *login_users(trp_nats_t *nats)
 }
 
 /* Without a user, ends the connection. */
-static void login_set_user(trp_nats_client_t *client, trp_nats_users_t *users,
-                           const trp_nats_user_t *user)
+static void login_set_user(trp_nats_client_t *client, trp_nats_users_t *users, const trp_nats_user_t *user)
 {
     if (user == NULL) {
         trp_nats_fail(client, TRP_NATS_ERROR_AUTH);
@@ -41,8 +40,7 @@ static void login_set_user(trp_nats_client_t *client, trp_nats_users_t *users,
 }
 
 /* Workloads may share a subject. So the user with the certificate's principal, if there is one, replaces `user`. */
-static const trp_nats_user_t *login_prefer_principal(const trp_nats_client_t *client,
-                                                     const trp_nats_users_t *users,
+static const trp_nats_user_t *login_prefer_principal(const trp_nats_client_t *client, const trp_nats_users_t *users,
                                                      const trp_nats_user_t *user)
 {
     char principal[TROUPE_TLS_SUBJECT_SIZE];
@@ -72,8 +70,7 @@ void trp_nats_login_renew(trp_nats_client_t *client)
     trp_nats_users_t *users = login_users(client->nats);
     if (client->user != NULL && users != client->users) {
         const trp_nats_user_t *user = trp_nats_users_find_same(users, client->user);
-        if (user != NULL && user->kind == TRP_NATS_CERTIFICATE &&
-            user != login_prefer_principal(client, users, user)) {
+        if (user != NULL && user->kind == TRP_NATS_CERTIFICATE && user != login_prefer_principal(client, users, user)) {
             user = NULL;
         }
         if (user != NULL) {
@@ -91,12 +88,10 @@ void trp_nats_login_renew(trp_nats_client_t *client)
 static troupe_err_t login_hash(void *context)
 {
     login_t *login = context;
-    return trp_nats_users_log_in(login->users, login->connect.user, login->connect.password,
-                                 &login->user);
+    return trp_nats_users_log_in(login->users, login->connect.user, login->connect.password, &login->user);
 }
 
-static troupe_err_t login_hashed(troupe_actor_t *self, void *state, troupe_err_t result,
-                                 void *context)
+static troupe_err_t login_hashed(troupe_actor_t *self, void *state, troupe_err_t result, void *context)
 {
     login_t *login = context;
     if (self != NULL) {
@@ -118,9 +113,8 @@ static troupe_err_t login_hashed(troupe_actor_t *self, void *state, troupe_err_t
 
 static bool login_begin_hash(trp_nats_client_t *client, const login_t *wish)
 {
-    login_t *login = atomic_fetch_add(&wish->nats->logins, 1) < LOGIN_HASHES_MAX
-                         ? trp_memdup(wish, sizeof(*wish))
-                         : NULL;
+    login_t *login =
+        atomic_fetch_add(&wish->nats->logins, 1) < LOGIN_HASHES_MAX ? trp_memdup(wish, sizeof(*wish)) : NULL;
     if (login == NULL) {
         atomic_fetch_sub(&wish->nats->logins, 1);
         return false;
@@ -138,13 +132,11 @@ static bool login_is_abandoned(const trp_nats_client_t *client)
 {
     const trp_input_t *input = &client->input;
     trp_nats_op_t op;
-    if (trp_session_takes_input(&client->session->state) || !client->session->is_duplex ||
-        input->size == 0) {
+    if (trp_session_takes_input(&client->session->state) || !client->session->is_duplex || input->size == 0) {
         return false;
     }
     for (size_t at = client->parsed_size;; at += op.size) {
-        const trp_nats_op_kind_t kind =
-            trp_nats_parse(trp_view_make(input->data + at, input->size - at), &op);
+        const trp_nats_op_kind_t kind = trp_nats_parse(trp_view_make(input->data + at, input->size - at), &op);
         if (kind == TRP_NATS_OP_PUB || kind == TRP_NATS_OP_PARTIAL || kind == TRP_NATS_OP_BAD) {
             return kind != TRP_NATS_OP_PUB;
         }
@@ -162,8 +154,7 @@ static void login_identify(trp_nats_client_t *client, const login_t *login)
     } else if (login->connect.password[0] != '\0') {
         user = trp_nats_users_recall(login->users, login->connect.user, login->connect.password);
         if (user == NULL && !client->is_stopping) {
-            (void)!troupe_hold(client->self,
-                               login_begin_hash(client, login) ? 0 : TRP_NATS_RETRY_MS);
+            (void)!troupe_hold(client->self, login_begin_hash(client, login) ? 0 : TRP_NATS_RETRY_MS);
         }
         if (user == NULL) {
             return;

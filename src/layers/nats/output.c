@@ -18,14 +18,11 @@
 #define OUTPUT_WATCH_NS (100 * TRP_NS_PER_MS)
 #define OUTPUT_LINE_EXTRA 32u /* A MSG line's name, blanks, two numbers and line end. */
 
-void trp_nats_note(const trp_nats_t *nats, trp_dispatcher_t *d, uint64_t actor,
-                   trp_nats_note_t note)
+void trp_nats_note(const trp_nats_t *nats, trp_dispatcher_t *d, uint64_t actor, trp_nats_note_t note)
 {
     if (trp_cell_find(d, actor) != NULL) {
-        trp_deliver_user(d, &(trp_incoming_t){.target = actor,
-                                              .data = &note,
-                                              .size = sizeof(note),
-                                              .type = nats->note_type.id});
+        trp_deliver_user(
+            d, &(trp_incoming_t){.target = actor, .data = &note, .size = sizeof(note), .type = nats->note_type.id});
     }
 }
 
@@ -33,8 +30,7 @@ void trp_nats_resume(trp_nats_client_t *client)
 {
     if (!client->is_resuming) {
         client->is_resuming = true;
-        trp_nats_note(client->nats, client->self->dispatcher, client->self->id,
-                      TRP_NATS_NOTE_RESUME);
+        trp_nats_note(client->nats, client->self->dispatcher, client->self->id, TRP_NATS_NOTE_RESUME);
     }
 }
 
@@ -43,8 +39,7 @@ void trp_nats_pass_named(trp_nats_client_t *client, uint32_t index)
     const uint64_t bit = UINT64_C(1) << index % 64;
     if ((client->named_due[index / 64] & bit) != 0) {
         client->named_due[index / 64] &= ~bit;
-        trp_nats_note(client->nats, client->self->dispatcher, client->self->id,
-                      TRP_NATS_NOTE_FLUSHED);
+        trp_nats_note(client->nats, client->self->dispatcher, client->self->id, TRP_NATS_NOTE_FLUSHED);
     }
 }
 
@@ -80,8 +75,8 @@ static void output_pace(trp_nats_client_t *client)
 {
     static const trp_output_hooks_t behind = {output_ignore, output_on_sent, output_ignore};
     trp_gateway_session_t *session = client->session;
-    if (TRP_LIKELY(session->output.size <= TRP_NATS_BEHIND_SIZE) || client->is_closed ||
-        client->is_stopping || !trp_is_here(client->self)) {
+    if (TRP_LIKELY(session->output.size <= TRP_NATS_BEHIND_SIZE) || client->is_closed || client->is_stopping ||
+        !trp_is_here(client->self)) {
         return;
     }
     if (session->output_hooks == NULL) {
@@ -100,8 +95,7 @@ static bool output_is_stuck(trp_nats_client_t *client, uint64_t now)
         client->taken_size = taken;
         client->taken_ns = now;
     }
-    return now - client->taken_ns >=
-           trp_clock_from_ms(client->nats->options.settings->nats_stall_ms);
+    return now - client->taken_ns >= trp_clock_from_ms(client->nats->options.settings->nats_stall_ms);
 }
 
 /* The bound of a mailbox does not apply to replies, so a client could fill the node's memory with them. */
@@ -130,12 +124,10 @@ static void output_on_alarm(trp_dispatcher_t *d, trp_alarm_t *alarm)
     if (session->output_hooks != NULL) {
         output_on_sent(session); /* A broken connection has lost its output without a write. */
     }
-    if ((client->self->flags & TRP_CELL_BLOCKED) != 0 ||
-        (client->is_waiting && trp_cell_has_asks(client->self))) {
+    if ((client->self->flags & TRP_CELL_BLOCKED) != 0 || (client->is_waiting && trp_cell_has_asks(client->self))) {
         client->parsed_ns = d->now; /* The client has not caused this delay. */
     }
-    if (session->output_hooks != NULL &&
-        (output_is_stuck(client, d->now) || output_is_overrun(client))) {
+    if (session->output_hooks != NULL && (output_is_stuck(client, d->now) || output_is_overrun(client))) {
         trp_nats_fail(client, TRP_NATS_ERROR_SLOW);
     } else if (!client->is_admitted && d->now - session->since_ns >= OUTPUT_CONNECT_NS) {
         const bool is_up = atomic_load(client->nats->options.state) == TROUPE_NODE_UP;
@@ -177,8 +169,7 @@ void trp_nats_refuse(trp_nats_client_t *client, trp_nats_error_t error, trp_view
     trp_nats_refuse_with(client, error, subject, trp_nats_error_remark(error));
 }
 
-void trp_nats_refuse_with(trp_nats_client_t *client, trp_nats_error_t error, trp_view_t subject,
-                          const char *remark)
+void trp_nats_refuse_with(trp_nats_client_t *client, trp_nats_error_t error, trp_view_t subject, const char *remark)
 {
     char line[TRP_NATS_LINE_SIZE_MAX];
     char address[TROUPE_CLIENT_ADDRESS_SIZE];
@@ -186,22 +177,19 @@ void trp_nats_refuse_with(trp_nats_client_t *client, trp_nats_error_t error, trp
     const char *text = trp_nats_error_text(error);
     const int shown = (int)trp_min(subject.size, TROUPE_TOPIC_SIZE_MAX);
     if (text != NULL) {
-        const size_t size = shown > 0
-                                ? trp_text_format(line, sizeof(line), "-ERR '%s \"%.*s\"%s'\r\n",
-                                                  text, shown, (const char *)subject.data, remark)
-                                : trp_text_format(line, sizeof(line), "-ERR '%s'\r\n", text);
+        const size_t size = shown > 0 ? trp_text_format(line, sizeof(line), "-ERR '%s \"%.*s\"%s'\r\n", text, shown,
+                                                        (const char *)subject.data, remark)
+                                      : trp_text_format(line, sizeof(line), "-ERR '%s'\r\n", text);
         trp_nats_send(client, trp_view_make(line, size));
     }
     trp_nats_count(client, error, 1);
-    trp_sockaddr_format(&client->session->client.any, client->session->client_size, address,
-                        sizeof(address));
-    TRP_LOG_LIMITED(
-        client->nats->runtime->log, &client->shard->log_limit, client->self->dispatcher->now,
-        TROUPE_LOG_GATEWAY, TROUPE_LOG_INFO, "nats.refused",
-        "client=%s user=%s reason=%s subject=%s name=%s", address,
-        client->user != NULL ? client->user->name : "", trp_nats_error_label(error),
-        trp_text_escape(line, TROUPE_NAME_SIZE_MAX, subject.data, subject.size),
-        trp_text_printable(name, sizeof(name), client->name != NULL ? client->name : ""));
+    trp_sockaddr_format(&client->session->client.any, client->session->client_size, address, sizeof(address));
+    TRP_LOG_LIMITED(client->nats->runtime->log, &client->shard->log_limit, client->self->dispatcher->now,
+                    TROUPE_LOG_GATEWAY, TROUPE_LOG_INFO, "nats.refused",
+                    "client=%s user=%s reason=%s subject=%s name=%s", address,
+                    client->user != NULL ? client->user->name : "", trp_nats_error_label(error),
+                    trp_text_escape(line, TROUPE_NAME_SIZE_MAX, subject.data, subject.size),
+                    trp_text_printable(name, sizeof(name), client->name != NULL ? client->name : ""));
 }
 
 static troupe_session_end_t output_end_of(trp_nats_error_t error)
@@ -234,10 +222,8 @@ void trp_nats_fail(trp_nats_client_t *client, trp_nats_error_t error)
     client->is_closed = true;
     output_release(client->session);
     const bool is_revoked = error == TRP_NATS_ERROR_AUTH && client->is_admitted;
-    trp_gateway_session_end(client->session,
-                            is_revoked ? TROUPE_SESSION_REVOKED : output_end_of(error));
-    if (is_revoked && (trp_gateway_session_lags(client->session) ||
-                       (client->self->flags & TRP_CELL_BLOCKED) != 0)) {
+    trp_gateway_session_end(client->session, is_revoked ? TROUPE_SESSION_REVOKED : output_end_of(error));
+    if (is_revoked && (trp_gateway_session_lags(client->session) || (client->self->flags & TRP_CELL_BLOCKED) != 0)) {
         trp_writer_push(client->session); /* A removed user does not get the rest of its backlog. */
         trp_gateway_session_abort(client->session, TROUPE_SESSION_REVOKED);
     }
@@ -264,8 +250,7 @@ static TRP_ALWAYS_INLINE uint8_t *output_number(uint8_t *at, uint32_t number)
     return end;
 }
 
-static TRP_ALWAYS_INLINE uint8_t *output_line(uint8_t *at, trp_view_t sid,
-                                              const trp_nats_message_t *message)
+static TRP_ALWAYS_INLINE uint8_t *output_line(uint8_t *at, trp_view_t sid, const trp_nats_message_t *message)
 {
     if (message->headers.size > 0) {
         *at++ = 'H';
@@ -281,20 +266,17 @@ static TRP_ALWAYS_INLINE uint8_t *output_line(uint8_t *at, trp_view_t sid,
     return trp_nats_put(at, TRP_NATS_TEXT("\r\n"));
 }
 
-static TRP_NOINLINE bool output_in_parts(trp_nats_client_t *client, trp_view_t sid,
-                                         const trp_nats_message_t *message)
+static TRP_NOINLINE bool output_in_parts(trp_nats_client_t *client, trp_view_t sid, const trp_nats_message_t *message)
 {
     uint8_t line[TRP_NATS_LINE_SIZE_MAX + 2 * TROUPE_TOPIC_SIZE_MAX + OUTPUT_LINE_EXTRA];
     const troupe_part_t parts[] = {{line, (size_t)(output_line(line, sid, message) - line)},
                                    {message->headers.data, message->headers.size},
                                    {message->body.data, message->body.size},
                                    {"\r\n", 2}};
-    const trp_view_t views[] = {
-        {line, parts[0].size}, message->headers, message->body, TRP_NATS_TEXT("\r\n")};
+    const trp_view_t views[] = {{line, parts[0].size}, message->headers, message->body, TRP_NATS_TEXT("\r\n")};
     const troupe_err_t err =
         client->transport == TRP_NATS_TCP
-            ? trp_writer_schedule(client->session, trp_writer_put_views(client->session, views,
-                                                                        TRP_ARRAY_LEN(views)))
+            ? trp_writer_schedule(client->session, trp_writer_put_views(client->session, views, TRP_ARRAY_LEN(views)))
             : troupe_session_send_parts(client->self, parts, TRP_ARRAY_LEN(parts));
     const bool is_sent = err == TROUPE_OK;
     trp_nats_count(client, TRP_NATS_SENT, is_sent);
@@ -304,12 +286,11 @@ static TRP_NOINLINE bool output_in_parts(trp_nats_client_t *client, trp_view_t s
 }
 
 /* Most messages fit behind the last one in the output, and are written there. */
-bool trp_nats_send_message(trp_nats_client_t *client, trp_view_t sid,
-                           const trp_nats_message_t *message)
+bool trp_nats_send_message(trp_nats_client_t *client, trp_view_t sid, const trp_nats_message_t *message)
 {
     trp_gateway_session_t *session = client->session;
-    const size_t size_max = OUTPUT_LINE_EXTRA + message->subject.size + sid.size +
-                            message->reply.size + message->headers.size + message->body.size;
+    const size_t size_max = OUTPUT_LINE_EXTRA + message->subject.size + sid.size + message->reply.size +
+                            message->headers.size + message->body.size;
     if (client->transport != TRP_NATS_TCP || !trp_writer_has_space(session, size_max)) {
         return output_in_parts(client, sid, message);
     }

@@ -43,16 +43,14 @@ static trp_view_t protocol_cut(trp_view_t *rest, char separator)
 {
     const uint8_t *end = memchr(rest->data, separator, rest->size);
     const trp_view_t piece = {rest->data, end != NULL ? (size_t)(end - rest->data) : rest->size};
-    *rest =
-        end != NULL ? trp_view_make(end + 1, rest->size - piece.size - 1) : trp_view_make(NULL, 0);
+    *rest = end != NULL ? trp_view_make(end + 1, rest->size - piece.size - 1) : trp_view_make(NULL, 0);
     return piece;
 }
 
 /* ---- operations ------------------------------------------------------------------------------ */
 
 /* The first byte below `bound`, which is at most 128, or `end`. Looks at eight bytes at a time. */
-static inline const uint8_t *protocol_find_below(const uint8_t *at, const uint8_t *end,
-                                                 uint8_t bound)
+static inline const uint8_t *protocol_find_below(const uint8_t *at, const uint8_t *end, uint8_t bound)
 {
     const uint64_t ones = UINT64_C(0x0101010101010101);
     for (; end - at >= 8; at += 8) {
@@ -69,8 +67,7 @@ static inline const uint8_t *protocol_find_below(const uint8_t *at, const uint8_
 }
 
 /* Splits the first line into words. Returns its line feed, or NULL. */
-static const uint8_t *protocol_split(const uint8_t *start, size_t size, trp_view_t *words,
-                                     size_t *ret_len)
+static const uint8_t *protocol_split(const uint8_t *start, size_t size, trp_view_t *words, size_t *ret_len)
 {
     const uint8_t *end = start + size;
     size_t len = 0;
@@ -122,8 +119,7 @@ static trp_nats_op_kind_t protocol_bad(trp_nats_op_t *op, trp_nats_error_t error
 }
 
 /*     PUB subject [reply] size          HPUB subject [reply] size-of-headers size */
-static trp_nats_op_kind_t protocol_publish(trp_view_t input, const trp_view_t *words, size_t len,
-                                           trp_nats_op_t *op)
+static trp_nats_op_kind_t protocol_publish(trp_view_t input, const trp_view_t *words, size_t len, trp_nats_op_t *op)
 {
     const bool has_headers = words[0].size == strlen("HPUB");
     const size_t len_min = has_headers ? 4 : 3;
@@ -151,8 +147,7 @@ static trp_nats_op_kind_t protocol_publish(trp_view_t input, const trp_view_t *w
     return TRP_NATS_OP_PUB;
 }
 
-static trp_nats_op_kind_t protocol_other(const trp_view_t *words, size_t len, const uint8_t *end,
-                                         trp_nats_op_t *op)
+static trp_nats_op_kind_t protocol_other(const trp_view_t *words, size_t len, const uint8_t *end, trp_nats_op_t *op)
 {
     if (protocol_is(words[0], "SUB")) {
         if (len != 3 && len != 4) {
@@ -175,15 +170,13 @@ static trp_nats_op_kind_t protocol_other(const trp_view_t *words, size_t len, co
     }
     const trp_view_t start = {words[0].data, trp_min(words[0].size, strlen("CONNECT"))};
     if (protocol_is(start, "CONNECT")) {
-        op->message.body =
-            trp_view_make(start.data + start.size, (size_t)(end - start.data) - start.size);
+        op->message.body = trp_view_make(start.data + start.size, (size_t)(end - start.data) - start.size);
         return TRP_NATS_OP_CONNECT;
     }
     if (protocol_is(words[0], "PING")) {
         return TRP_NATS_OP_PING;
     }
-    return protocol_is(words[0], "PONG") ? TRP_NATS_OP_PONG
-                                         : protocol_bad(op, TRP_NATS_ERROR_OPERATION);
+    return protocol_is(words[0], "PONG") ? TRP_NATS_OP_PONG : protocol_bad(op, TRP_NATS_ERROR_OPERATION);
 }
 
 trp_nats_op_kind_t trp_nats_parse(trp_view_t input, trp_nats_op_t *ret_op)
@@ -191,20 +184,16 @@ trp_nats_op_kind_t trp_nats_parse(trp_view_t input, trp_nats_op_t *ret_op)
     trp_view_t words[PROTOCOL_WORDS_MAX];
     size_t len = 0;
     const uint8_t *end =
-        input.size > 0
-            ? protocol_split(input.data, trp_min(input.size, TRP_NATS_LINE_SIZE_MAX), words, &len)
-            : NULL;
+        input.size > 0 ? protocol_split(input.data, trp_min(input.size, TRP_NATS_LINE_SIZE_MAX), words, &len) : NULL;
     if (end == NULL) {
-        return input.size < TRP_NATS_LINE_SIZE_MAX ? TRP_NATS_OP_PARTIAL
-                                                   : protocol_bad(ret_op, TRP_NATS_ERROR_LINE);
+        return input.size < TRP_NATS_LINE_SIZE_MAX ? TRP_NATS_OP_PARTIAL : protocol_bad(ret_op, TRP_NATS_ERROR_LINE);
     }
     ret_op->size = (size_t)(end - input.data) + 1;
     if (len == 0) {
         return protocol_bad(ret_op, TRP_NATS_ERROR_OPERATION);
     }
-    return protocol_is(words[0], "PUB") || protocol_is(words[0], "HPUB")
-               ? protocol_publish(input, words, len, ret_op)
-               : protocol_other(words, len, end, ret_op);
+    return protocol_is(words[0], "PUB") || protocol_is(words[0], "HPUB") ? protocol_publish(input, words, len, ret_op)
+                                                                         : protocol_other(words, len, end, ret_op);
 }
 
 /* ---- CONNECT --------------------------------------------------------------------------------- */
@@ -216,8 +205,7 @@ static bool protocol_credential(trp_json_reader_t *json, char *out)
     if (!trp_json_take_string(json, &string)) {
         return false;
     }
-    const size_t size =
-        string.raw.size < TRP_NATS_CREDENTIAL_SIZE ? trp_json_unescape(&string, out) : 0;
+    const size_t size = string.raw.size < TRP_NATS_CREDENTIAL_SIZE ? trp_json_unescape(&string, out) : 0;
     if (size != strlen(out)) { /* A zero byte would hide the rest of the text. */
         memset(out, 0, TRP_NATS_CREDENTIAL_SIZE);
     }
@@ -265,8 +253,7 @@ bool trp_nats_parse_connect(trp_view_t text, trp_nats_connect_t *ret_connect)
     if (!trp_text_is_utf8(text.data, text.size) || !trp_json_take(&json, '{')) {
         return false;
     }
-    for (bool has_more = trp_json_peek(&json) != '}'; has_more;
-         has_more = trp_json_take(&json, ',')) {
+    for (bool has_more = trp_json_peek(&json) != '}'; has_more; has_more = trp_json_take(&json, ',')) {
         trp_json_string_t key;
         if (!trp_json_take_string(&json, &key) || !trp_json_take(&json, ':') ||
             !protocol_option(&json, trp_view_make(key.raw.data, key.raw.size), ret_connect)) {
@@ -290,8 +277,8 @@ static bool protocol_is_one_line(trp_view_t text)
 
 static bool protocol_is_name(trp_view_t name)
 {
-    return name.size > 0 && protocol_is_one_line(name) && !protocol_has(name, ':') &&
-           !protocol_has(name, ' ') && !protocol_has(name, '\t');
+    return name.size > 0 && protocol_is_one_line(name) && !protocol_has(name, ':') && !protocol_has(name, ' ') &&
+           !protocol_has(name, '\t');
 }
 
 bool trp_nats_header_is_valid(trp_view_t name, trp_view_t value)
@@ -340,8 +327,7 @@ bool trp_nats_headers_read(trp_buf_t *out, trp_view_t text)
         if (line.size > 0 && line.data[0] == ' ') {
             line = trp_view_make(line.data + 1, line.size - 1);
         }
-        if (line.data == NULL || !protocol_is_name(name) ||
-            !trp_nats_headers_add(out, name, line)) {
+        if (line.data == NULL || !protocol_is_name(name) || !trp_nats_headers_add(out, name, line)) {
             return false;
         }
     }
@@ -350,19 +336,16 @@ bool trp_nats_headers_read(trp_buf_t *out, trp_view_t text)
 
 static bool protocol_is_block(trp_view_t text)
 {
-    return trp_nats_has_prefix(text, PROTOCOL_VERSION) &&
-           memcmp(text.data + text.size - 4, "\r\n\r\n", 4) == 0;
+    return trp_nats_has_prefix(text, PROTOCOL_VERSION) && memcmp(text.data + text.size - 4, "\r\n\r\n", 4) == 0;
 }
 
 bool trp_nats_headers_keep(trp_buf_t *out, trp_view_t text)
 {
     trp_buf_clear(out);
-    return protocol_is_block(text) &&
-           trp_nats_headers_add(out, TRP_NATS_TEXT(TRP_NATS_RAW_HEADER), text);
+    return protocol_is_block(text) && trp_nats_headers_add(out, TRP_NATS_TEXT(TRP_NATS_RAW_HEADER), text);
 }
 
-bool trp_nats_headers_write(trp_view_t headers, uint8_t room[TRP_NATS_HEADERS_SIZE_MAX],
-                            trp_nats_message_t *message)
+bool trp_nats_headers_write(trp_view_t headers, uint8_t room[TRP_NATS_HEADERS_SIZE_MAX], trp_nats_message_t *message)
 {
     uint8_t *at = room;
     trp_view_t raw = {room, 0};
@@ -400,8 +383,7 @@ bool trp_nats_headers_write(trp_view_t headers, uint8_t room[TRP_NATS_HEADERS_SI
         at = trp_nats_put(at, TRP_NATS_TEXT("\r\n\r\n"));
     }
     message->headers = at != room ? trp_view_make(room, (size_t)(at - room)) : raw;
-    return message->reply.size == 0 ||
-           trp_nats_subject_kind(message->reply) != TRP_NATS_SUBJECT_INVALID;
+    return message->reply.size == 0 || trp_nats_subject_kind(message->reply) != TRP_NATS_SUBJECT_INVALID;
 }
 
 /* ---- subjects -------------------------------------------------------------------------------- */
@@ -471,8 +453,7 @@ bool trp_nats_subject_covers(trp_view_t pattern, trp_view_t other)
         if (protocol_token_is(wanted, '>')) {
             return true;
         }
-        if (protocol_token_is(token, '>') ||
-            !(protocol_token_is(wanted, '*') || trp_view_equal(wanted, token))) {
+        if (protocol_token_is(token, '>') || !(protocol_token_is(wanted, '*') || trp_view_equal(wanted, token))) {
             return false;
         }
     }

@@ -28,26 +28,25 @@
 
 /* X(name, label of its counter, text of -ERR or NULL for none, remark behind the subject). Client libraries close for
  * good on a text that they do not know. So a limit that nats-server lacks is a permissions error, or a silent close. */
-#define TRP_NATS_ERROR_TABLE(X)                                                                    \
-    X(OPERATION, "unknown operation", "Unknown Protocol Operation", "")                            \
-    X(PARSER, "malformed", NULL, "")                                                               \
-    X(LINE, "line too long", "Maximum Control Line Exceeded", "")                                  \
-    X(PAYLOAD, "payload too large", "Maximum Payload Violation", "")                               \
-    X(HEADERS, "bad headers", TRP_NATS_NO_PUBLISH, ": the headers are malformed or exceed 8 KiB")  \
-    X(AUTH, "not authorized", "Authorization Violation", "")                                       \
-    X(AUTH_TIMEOUT, "no connect", "Authentication Timeout", "")                                    \
-    X(STALE, "stale", "Stale Connection", "")                                                      \
-    X(SLOW, "slow consumer", NULL, "")                                                             \
-    X(OVERLOAD, "overload", NULL, "")                                                              \
-    X(JOINING, "node not up", NULL, "")                                                            \
-    X(SUBJECT, "invalid subscription", "Invalid Subject", "")                                      \
-    X(UNSUPPORTED, "unsupported subscription", TRP_NATS_NO_SUBSCRIPTION, ": not supported")        \
-    X(PUBLISH_SUBJECT, "invalid publish", "Invalid Publish Subject", "")                           \
-    X(LONG_SUBJECT, "subject too long", TRP_NATS_NO_PUBLISH, ": the subject is too long")          \
-    X(SUBSCRIPTIONS, "too many subscriptions", TRP_NATS_NO_SUBSCRIPTION,                           \
-      ": too many subscriptions")                                                                  \
-    X(PUBLISH, "publish denied", TRP_NATS_NO_PUBLISH, "")                                          \
-    X(REPLY, "reply subject denied", "Permissions Violation for Publish with Reply of", "")        \
+#define TRP_NATS_ERROR_TABLE(X)                                                                                        \
+    X(OPERATION, "unknown operation", "Unknown Protocol Operation", "")                                                \
+    X(PARSER, "malformed", NULL, "")                                                                                   \
+    X(LINE, "line too long", "Maximum Control Line Exceeded", "")                                                      \
+    X(PAYLOAD, "payload too large", "Maximum Payload Violation", "")                                                   \
+    X(HEADERS, "bad headers", TRP_NATS_NO_PUBLISH, ": the headers are malformed or exceed 8 KiB")                      \
+    X(AUTH, "not authorized", "Authorization Violation", "")                                                           \
+    X(AUTH_TIMEOUT, "no connect", "Authentication Timeout", "")                                                        \
+    X(STALE, "stale", "Stale Connection", "")                                                                          \
+    X(SLOW, "slow consumer", NULL, "")                                                                                 \
+    X(OVERLOAD, "overload", NULL, "")                                                                                  \
+    X(JOINING, "node not up", NULL, "")                                                                                \
+    X(SUBJECT, "invalid subscription", "Invalid Subject", "")                                                          \
+    X(UNSUPPORTED, "unsupported subscription", TRP_NATS_NO_SUBSCRIPTION, ": not supported")                            \
+    X(PUBLISH_SUBJECT, "invalid publish", "Invalid Publish Subject", "")                                               \
+    X(LONG_SUBJECT, "subject too long", TRP_NATS_NO_PUBLISH, ": the subject is too long")                              \
+    X(SUBSCRIPTIONS, "too many subscriptions", TRP_NATS_NO_SUBSCRIPTION, ": too many subscriptions")                   \
+    X(PUBLISH, "publish denied", TRP_NATS_NO_PUBLISH, "")                                                              \
+    X(REPLY, "reply subject denied", "Permissions Violation for Publish with Reply of", "")                            \
     X(SUBSCRIBE, "subscription denied", TRP_NATS_NO_SUBSCRIPTION, "")
 
 typedef enum trp_nats_error {
@@ -105,8 +104,7 @@ typedef struct trp_nats_modes {
 } trp_nats_modes_t;
 
 /* The modes of a client whose CONNECT has no options. */
-#define TRP_NATS_MODES_INIT                                                                        \
-    ((trp_nats_modes_t){.is_verbose = true, .is_pedantic = true, .has_echo = true})
+#define TRP_NATS_MODES_INIT ((trp_nats_modes_t){.is_verbose = true, .is_pedantic = true, .has_echo = true})
 
 typedef struct trp_nats_connect {
     trp_nats_modes_t modes;
@@ -132,8 +130,7 @@ bool trp_nats_headers_keep(trp_buf_t *out, trp_view_t text);
 
 /* Decodes headers. Sets the message's `reply`, and its `headers`, which lie in `room` unless they are raw. False: a header
  * would break the protocol. */
-bool trp_nats_headers_write(trp_view_t headers, uint8_t room[TRP_NATS_HEADERS_SIZE_MAX],
-                            trp_nats_message_t *message);
+bool trp_nats_headers_write(trp_view_t headers, uint8_t room[TRP_NATS_HEADERS_SIZE_MAX], trp_nats_message_t *message);
 
 /* ---- subjects -------------------------------------------------------------------------------- */
 
@@ -168,8 +165,7 @@ static inline bool trp_nats_subject_is_jetstream(trp_view_t subject)
 /* Whether the listener can answer the subject itself. */
 static inline bool trp_nats_subject_is_reserved(trp_view_t subject)
 {
-    return trp_nats_has_prefix(subject, TRP_NATS_TEXT("troupe.")) ||
-           trp_nats_subject_is_jetstream(subject);
+    return trp_nats_has_prefix(subject, TRP_NATS_TEXT("troupe.")) || trp_nats_subject_is_jetstream(subject);
 }
 
 /* Returns the end of the copy. */

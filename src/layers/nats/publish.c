@@ -33,10 +33,8 @@ typedef struct publish {
 static trp_route_cache_topic_t *publish_resolve(trp_nats_client_t *client, trp_view_t subject)
 {
     trp_route_cache_t *cache = &trp_pubsub_shard_of(client->self->dispatcher)->cache;
-    trp_route_cache_topic_t *topic =
-        trp_route_cache_at(cache, client->topic_id, client->topic_generation);
-    if (topic != NULL && !trp_route_cache_is_stale(cache) &&
-        trp_view_equal(trp_atom_view(topic->name), subject)) {
+    trp_route_cache_topic_t *topic = trp_route_cache_at(cache, client->topic_id, client->topic_generation);
+    if (topic != NULL && !trp_route_cache_is_stale(cache) && trp_view_equal(trp_atom_view(topic->name), subject)) {
         return topic;
     }
     if (trp_route_cache_resolve(cache, TRP_SPACE_TOPIC, subject, &topic) != TROUPE_OK) {
@@ -59,8 +57,7 @@ static void publish_drop(trp_dispatcher_t *d, const publish_t *publish, troupe_d
                  trp_nats_type_of(publish->body).id);
 }
 
-static void publish_to_topic(trp_nats_client_t *client, const publish_t *publish,
-                             trp_publication_t *what)
+static void publish_to_topic(trp_nats_client_t *client, const publish_t *publish, trp_publication_t *what)
 {
     static const trp_choice_t choice = {.routing = TROUPE_ROUTING_RANDOM};
     trp_dispatcher_t *d = client->self->dispatcher;
@@ -101,8 +98,7 @@ static void publish_send(trp_nats_client_t *client, const publish_t *publish)
         publish_drop(d, publish, TROUPE_DROP_OVERLOAD);
         return;
     }
-    if (!publish->is_first_reply ||
-        !trp_once_publish(trp_pubsub_shard_of(d), publish->subject, &what)) {
+    if (!publish->is_first_reply || !trp_once_publish(trp_pubsub_shard_of(d), publish->subject, &what)) {
         publish_to_topic(client, publish, &what);
     }
     if (what.shared != NULL) {
@@ -112,8 +108,8 @@ static void publish_send(trp_nats_client_t *client, const publish_t *publish)
 
 static void publish_tell_asker(trp_dispatcher_t *d, troupe_ref_t asker, const publish_t *publish)
 {
-    trp_body_t *body = trp_body_with_headers(d->runtime->depot, trp_nats_type_of(publish->body).id,
-                                             publish->body, publish->headers);
+    trp_body_t *body =
+        trp_body_with_headers(d->runtime->depot, trp_nats_type_of(publish->body).id, publish->body, publish->headers);
     if (body == NULL || trp_send_shared(d, asker, publish->sender, body) != TROUPE_OK) {
         publish_drop(d, publish, TROUPE_DROP_OVERLOAD);
     }
@@ -126,14 +122,13 @@ static TRP_NOINLINE void publish_privately(trp_nats_client_t *client, const publ
 {
     uint8_t headers[TRP_NATS_HEADERS_SIZE_MAX];
     trp_nats_message_t out = {.subject = publish->subject, .body = publish->body};
-    const bool is_fit = trp_nats_headers_write(publish->headers, headers, &out) &&
-                        !trp_nats_subject_is_jetstream(out.reply);
+    const bool is_fit =
+        trp_nats_headers_write(publish->headers, headers, &out) && !trp_nats_subject_is_jetstream(out.reply);
     if (!client->modes.has_headers) {
         out.headers.size = 0;
     }
     if (!is_fit || !trp_nats_deliver_reply(client, &out)) {
-        publish_drop(client->self->dispatcher, publish,
-                     is_fit ? TROUPE_DROP_NO_SUBSCRIBER : TROUPE_DROP_BAD_BODY);
+        publish_drop(client->self->dispatcher, publish, is_fit ? TROUPE_DROP_NO_SUBSCRIBER : TROUPE_DROP_BAD_BODY);
     }
 }
 
@@ -171,26 +166,22 @@ const char *trp_nats_status_of(troupe_err_t error)
     }
 }
 
-void trp_nats_answer(trp_nats_client_t *client, trp_view_t reply, troupe_err_t error,
-                     const char *text, trp_view_t body)
+void trp_nats_answer(trp_nats_client_t *client, trp_view_t reply, troupe_err_t error, const char *text, trp_view_t body)
 {
     char shown[PUBLISH_TEXT_SIZE];
     uint8_t room[2 * PUBLISH_TEXT_SIZE];
     trp_buf_t headers = trp_buf_fixed(room, sizeof(room));
     if (error != TROUPE_OK) {
-        (void)trp_text_printable(shown, sizeof(shown),
-                                 text != NULL && text[0] != '\0' ? text : troupe_err_text(error));
-        (void)trp_nats_headers_add(&headers, TRP_NATS_TEXT("Nats-Service-Error"),
-                                   trp_view_from_string(shown));
+        (void)trp_text_printable(shown, sizeof(shown), text != NULL && text[0] != '\0' ? text : troupe_err_text(error));
+        (void)trp_nats_headers_add(&headers, TRP_NATS_TEXT("Nats-Service-Error"), trp_view_from_string(shown));
         (void)trp_nats_headers_add(&headers, TRP_NATS_TEXT("Nats-Service-Error-Code"),
                                    trp_view_from_string(trp_nats_status_of(error)));
         (void)trp_nats_headers_add(&headers, TRP_NATS_TEXT("Troupe-Error"),
                                    trp_view_from_string(troupe_err_name(error)));
     }
-    publish_answer(client, &(publish_t){.subject = reply,
-                                        .headers = trp_buf_view(&headers),
-                                        .body = body,
-                                        .is_first_reply = true});
+    publish_answer(
+        client,
+        &(publish_t){.subject = reply, .headers = trp_buf_view(&headers), .body = body, .is_first_reply = true});
 }
 
 bool trp_nats_answer_elsewhere(trp_nats_client_t *client, trp_view_t reply, const char *status)
@@ -202,14 +193,12 @@ bool trp_nats_answer_elsewhere(trp_nats_client_t *client, trp_view_t reply, cons
         return false;
     }
     (void)trp_nats_headers_add(&headers, TRP_NATS_TEXT(":status"), trp_view_from_string(status));
-    publish_answer(client, &(publish_t){.subject = reply,
-                                        .headers = trp_buf_view(&headers),
-                                        .body = TRP_NATS_TEXT("")});
+    publish_answer(client,
+                   &(publish_t){.subject = reply, .headers = trp_buf_view(&headers), .body = TRP_NATS_TEXT("")});
     return true;
 }
 
-static void publish_pass_reply(trp_nats_client_t *client, trp_view_t subject,
-                               const troupe_message_t *message)
+static void publish_pass_reply(trp_nats_client_t *client, trp_view_t subject, const troupe_message_t *message)
 {
     trp_message_t *cell = client->self->dispatcher->message;
     publish_t publish = {.subject = subject, .is_first_reply = true};
@@ -220,8 +209,7 @@ static void publish_pass_reply(trp_nats_client_t *client, trp_view_t subject,
     } else {
         trp_nats_count(client, TRP_NATS_WITHHELD, 1);
         trp_drop_taken(client->self, message, TROUPE_DROP_UNKNOWN_TYPE);
-        trp_nats_answer(client, subject, TROUPE_ETYPE,
-                        "the reply is neither bytes nor a message of a contract",
+        trp_nats_answer(client, subject, TROUPE_ETYPE, "the reply is neither bytes nor a message of a contract",
                         TRP_NATS_TEXT(""));
     }
     trp_buf_fini(&json);
@@ -234,8 +222,7 @@ static void publish_forget_oldest(trp_nats_client_t *client)
     trp_nats_requests_remove(&client->asked, oldest);
 }
 
-static troupe_err_t publish_on_reply(troupe_actor_t *self, void *state, const troupe_reply_t *reply,
-                                     void *context)
+static troupe_err_t publish_on_reply(troupe_actor_t *self, void *state, const troupe_reply_t *reply, void *context)
 {
     trp_nats_client_t *client = state;
     trp_nats_request_t *request = context;
@@ -252,9 +239,8 @@ static troupe_err_t publish_on_reply(troupe_actor_t *self, void *state, const tr
         }
     } else if (!request->is_answered && reply->error == TROUPE_ENOSUBSCRIBER) {
         trp_nats_deliver_no_responders(client, subject);
-    } else if (!request->is_answered &&
-               trp_dispatcher_now(self->dispatcher) - request->since_ns <
-                   trp_clock_from_ms(TRP_NATS_REQUEST_MS - TRP_NATS_RETRY_MS)) {
+    } else if (!request->is_answered && trp_dispatcher_now(self->dispatcher) - request->since_ns <
+                                            trp_clock_from_ms(TRP_NATS_REQUEST_MS - TRP_NATS_RETRY_MS)) {
         trp_nats_answer(client, subject, reply->error, NULL, TRP_NATS_TEXT(""));
     }
     trp_nats_requests_remove(&client->asked, request);
@@ -268,16 +254,15 @@ static uint64_t publish_open_ask(trp_nats_client_t *client, trp_view_t reply, bo
 {
     trp_dispatcher_t *d = client->self->dispatcher;
     while (client->asked.size >= TRP_NATS_REQUESTS_SIZE_MAX ||
-           (client->asked.len >= PUBLISH_CROWDED_LEN_MAX &&
-            client->shard->asked_len >= PUBLISH_SHARD_ASKS)) {
+           (client->asked.len >= PUBLISH_CROWDED_LEN_MAX && client->shard->asked_len >= PUBLISH_SHARD_ASKS)) {
         publish_forget_oldest(client);
     }
     trp_nats_request_t *request = trp_nats_requests_add(&client->asked, reply, d->now);
     if (request == NULL) {
         return client->self->id;
     }
-    if (trp_ask_open(client->self, 0, TRP_NATS_REQUEST_MS, publish_on_reply, request,
-                     &request->asker.id) != TROUPE_OK) {
+    if (trp_ask_open(client->self, 0, TRP_NATS_REQUEST_MS, publish_on_reply, request, &request->asker.id) !=
+        TROUPE_OK) {
         trp_nats_requests_remove(&client->asked, request);
         return client->self->id;
     }
@@ -288,8 +273,7 @@ static uint64_t publish_open_ask(trp_nats_client_t *client, trp_view_t reply, bo
 
 bool trp_nats_check_reply(trp_nats_client_t *client, trp_view_t reply)
 {
-    if (trp_nats_subject_kind(reply) == TRP_NATS_SUBJECT_INVALID ||
-        !trp_nats_may(client, TRP_NATS_SUBSCRIBE, reply)) {
+    if (trp_nats_subject_kind(reply) == TRP_NATS_SUBJECT_INVALID || !trp_nats_may(client, TRP_NATS_SUBSCRIBE, reply)) {
         trp_nats_refuse(client, TRP_NATS_ERROR_REPLY, reply);
         return false;
     }
@@ -299,8 +283,7 @@ bool trp_nats_check_reply(trp_nats_client_t *client, trp_view_t reply)
 bool trp_nats_may_request(trp_nats_client_t *client, trp_view_t reply)
 {
     client->has_requested = true;
-    if (client->phase < TRP_NATS_AWAITING || client->is_stopping ||
-        trp_nats_reply_is_private(client, reply)) {
+    if (client->phase < TRP_NATS_AWAITING || client->is_stopping || trp_nats_reply_is_private(client, reply)) {
         return true;
     }
     if (client->phase == TRP_NATS_AWAITING) {
@@ -313,14 +296,12 @@ bool trp_nats_may_request(trp_nats_client_t *client, trp_view_t reply)
 }
 
 /* `answered` is the request that the message replies to, and `asker` the ask that its subject names. Both may be NULL. */
-static TRP_NOINLINE void publish_convert(trp_nats_client_t *client,
-                                         const trp_nats_message_t *message,
+static TRP_NOINLINE void publish_convert(trp_nats_client_t *client, const trp_nats_message_t *message,
                                          trp_nats_request_t *answered, const troupe_ref_t *asker)
 {
     uint8_t room[TROUPE_PUBLISH_HEADERS_SIZE_MAX];
     trp_buf_t headers = trp_buf_fixed(room, sizeof(room));
-    const bool is_private =
-        message->reply.size > 0 && trp_nats_reply_is_private(client, message->reply);
+    const bool is_private = message->reply.size > 0 && trp_nats_reply_is_private(client, message->reply);
     if ((message->headers.size > 0 && !trp_nats_headers_read(&headers, message->headers) &&
          !trp_nats_headers_keep(&headers, message->headers)) ||
         (message->reply.size > 0 && !is_private &&
@@ -328,12 +309,11 @@ static TRP_NOINLINE void publish_convert(trp_nats_client_t *client,
         trp_nats_refuse(client, TRP_NATS_ERROR_HEADERS, message->subject);
         return;
     }
-    publish_t publish = {
-        message->subject, trp_buf_view(&headers), message->body, client->self->id, 0, false,
-        is_private};
+    publish_t publish = {message->subject, trp_buf_view(&headers), message->body, client->self->id, 0, false,
+                         is_private};
     if (answered != NULL) {
-        publish.is_first_reply = !answered->is_answered && message->reply.size == 0 &&
-                                 answered->asker.node == client->nats->options.uid;
+        publish.is_first_reply =
+            !answered->is_answered && message->reply.size == 0 && answered->asker.node == client->nats->options.uid;
         answered->is_answered = true;
         publish.requester = answered->asker.node;
     }
@@ -355,25 +335,19 @@ static TRP_NOINLINE void publish_convert(trp_nats_client_t *client,
 bool trp_nats_publish(trp_nats_client_t *client, const trp_nats_message_t *message)
 {
     const trp_view_t subject = message->subject;
-    trp_nats_request_t *answered =
-        client->given.len > 0 ? trp_nats_requests_find(&client->given, subject) : NULL;
+    trp_nats_request_t *answered = client->given.len > 0 ? trp_nats_requests_find(&client->given, subject) : NULL;
     troupe_ref_t asker;
-    const bool is_invented =
-        subject.size == TRP_NATS_INBOX_SIZE && trp_nats_find_asker(client->nats, subject, &asker);
+    const bool is_invented = subject.size == TRP_NATS_INBOX_SIZE && trp_nats_find_asker(client->nats, subject, &asker);
     const bool is_reply = answered != NULL || is_invented;
     if (subject.size > TROUPE_TOPIC_SIZE_MAX) {
         trp_nats_refuse(client, TRP_NATS_ERROR_LONG_SUBJECT, subject);
-    } else if (client->modes.is_pedantic &&
-               trp_nats_subject_kind(subject) != TRP_NATS_SUBJECT_LITERAL) {
+    } else if (client->modes.is_pedantic && trp_nats_subject_kind(subject) != TRP_NATS_SUBJECT_LITERAL) {
         trp_nats_refuse(client, TRP_NATS_ERROR_PUBLISH_SUBJECT, TRP_NATS_TEXT(""));
-    } else if (client->user != NULL &&
-               (is_reply ? trp_nats_user_is_denied(client->user, TRP_NATS_PUBLISH, subject)
-                         : !trp_nats_user_may(client->user, TRP_NATS_PUBLISH, subject))) {
+    } else if (client->user != NULL && (is_reply ? trp_nats_user_is_denied(client->user, TRP_NATS_PUBLISH, subject)
+                                                 : !trp_nats_user_may(client->user, TRP_NATS_PUBLISH, subject))) {
         trp_nats_refuse(client, TRP_NATS_ERROR_PUBLISH, subject);
     } else if (!is_reply && message->reply.size + message->headers.size == 0) {
-        publish_send(
-            client,
-            &(publish_t){.subject = subject, .body = message->body, .sender = client->self->id});
+        publish_send(client, &(publish_t){.subject = subject, .body = message->body, .sender = client->self->id});
     } else if (message->reply.size > 0 && !trp_nats_may_request(client, message->reply)) {
         return false;
     } else if (message->reply.size == 0 || trp_nats_check_reply(client, message->reply)) {

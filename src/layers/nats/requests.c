@@ -38,21 +38,17 @@ void trp_nats_requests_fini(trp_nats_requests_t *requests)
     trp_map_fini(&requests->by_reply);
 }
 
-trp_nats_request_t *trp_nats_requests_add(trp_nats_requests_t *requests, trp_view_t reply,
-                                          uint64_t now)
+trp_nats_request_t *trp_nats_requests_add(trp_nats_requests_t *requests, trp_view_t reply, uint64_t now)
 {
     const uint64_t hash = requests_hash(requests, reply);
     const size_t subjects = requests->by_reply.len;
     trp_nats_request_t *request = trp_alloc(sizeof(*request) + reply.size);
-    if (request == NULL ||
-        trp_map_put(&requests->by_reply, hash, (uintptr_t)request) != TROUPE_OK) {
+    if (request == NULL || trp_map_put(&requests->by_reply, hash, (uintptr_t)request) != TROUPE_OK) {
         trp_free(request);
         return NULL;
     }
-    *request = (trp_nats_request_t){.hash = hash,
-                                    .since_ns = now,
-                                    .size = (uint16_t)reply.size,
-                                    .is_shared = requests->by_reply.len == subjects};
+    *request = (trp_nats_request_t){
+        .hash = hash, .since_ns = now, .size = (uint16_t)reply.size, .is_shared = requests->by_reply.len == subjects};
     memcpy(request->reply, reply.data, reply.size);
     trp_list_push_back(&requests->by_age, &request->link);
     requests_count(requests, 1);
@@ -84,15 +80,12 @@ void trp_nats_requests_keep(trp_nats_requests_t *requests, trp_nats_request_t *r
 trp_nats_request_t *trp_nats_requests_find(const trp_nats_requests_t *requests, trp_view_t reply)
 {
     trp_nats_request_t *request = trp_map_get(&requests->by_reply, requests_hash(requests, reply));
-    return request != NULL && trp_view_equal(trp_view_make(request->reply, request->size), reply)
-               ? request
-               : NULL;
+    return request != NULL && trp_view_equal(trp_view_make(request->reply, request->size), reply) ? request : NULL;
 }
 
 trp_nats_request_t *trp_nats_requests_oldest(trp_nats_requests_t *requests)
 {
-    trp_node_link_t *link =
-        trp_list_first(requests->kept_len > 0 ? &requests->kept : &requests->by_age);
+    trp_node_link_t *link = trp_list_first(requests->kept_len > 0 ? &requests->kept : &requests->by_age);
     return TRP_CONTAINER_OR_NULL(link, trp_nats_request_t, link);
 }
 

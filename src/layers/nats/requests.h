@@ -37,8 +37,7 @@ typedef struct trp_nats_request {
 typedef struct trp_nats_requests {
     trp_map_t by_reply;
     trp_list_t by_age;
-    trp_list_t
-        kept; /* Answered requests that take more answers, by their last answer. Not in `by_age`. */
+    trp_list_t kept; /* Answered requests that take more answers, by their last answer. Not in `by_age`. */
     uint32_t kept_len;
     uint64_t seed;
     uint32_t *total; /* The sum of `len` over several tables; NULL: none. */
@@ -49,8 +48,7 @@ typedef struct trp_nats_requests {
 void trp_nats_requests_init(trp_nats_requests_t *requests, uint64_t seed, uint32_t *total);
 void trp_nats_requests_fini(trp_nats_requests_t *requests);
 /* NULL: no memory. */
-trp_nats_request_t *trp_nats_requests_add(trp_nats_requests_t *requests, trp_view_t reply,
-                                          uint64_t now);
+trp_nats_request_t *trp_nats_requests_add(trp_nats_requests_t *requests, trp_view_t reply, uint64_t now);
 void trp_nats_requests_remove(trp_nats_requests_t *requests, trp_nats_request_t *request);
 /* Moves the request to the end of `kept`. */
 void trp_nats_requests_keep(trp_nats_requests_t *requests, trp_nats_request_t *request);

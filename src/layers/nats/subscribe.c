@@ -63,8 +63,7 @@ static bool subscribe_next_prefix(const trp_nats_client_t *client, subscribe_wal
         walk->key = client->nats->seed | 1;
         return true;
     }
-    if (walk->at >= subject.size || subject.data[walk->at] == '*' ||
-        subject.data[walk->at] == '>') {
+    if (walk->at >= subject.size || subject.data[walk->at] == '*' || subject.data[walk->at] == '>') {
         return false;
     }
     const uint8_t *token = subject.data + walk->at;
@@ -87,8 +86,7 @@ static uint64_t subscribe_prefix_key(const trp_nats_client_t *client, trp_view_t
 static subscription_t *subscribe_next_match(const trp_nats_client_t *client, subscribe_walk_t *walk)
 {
     while (walk->next != NULL || subscribe_next_prefix(client, walk)) {
-        subscription_t *found =
-            walk->next != NULL ? walk->next : subscribe_at(&client->by_prefix, walk->key);
+        subscription_t *found = walk->next != NULL ? walk->next : subscribe_at(&client->by_prefix, walk->key);
         walk->next = found != NULL ? found->older : NULL;
         if (found != NULL && found->delivered < found->deliveries_max &&
             trp_nats_subject_covers(found->subject, walk->subject)) {
@@ -158,8 +156,7 @@ static troupe_err_t subscribe_check_limits(trp_nats_client_t *client)
     }
     trp_intern_t *names = &trp_pubsub_shard_of(client->self->dispatcher)->pubsub->names;
     const uint32_t own = atomic_load_explicit(client->user_count, memory_order_relaxed);
-    const bool has_room = client->subscription_len < SUBSCRIBE_LEN_MAX &&
-                          own <= names->len_max - trp_intern_len(names);
+    const bool has_room = client->subscription_len < SUBSCRIBE_LEN_MAX && own <= names->len_max - trp_intern_len(names);
     return has_room ? TROUPE_OK : TROUPE_EFULL;
 }
 
@@ -173,8 +170,7 @@ static void subscribe_count(trp_nats_client_t *client, int more)
 
 /* ---- subscribing ----------------------------------------------------------------------------- */
 
-static troupe_err_t subscribe_change(trp_nats_client_t *client, const subscription_t *subscription,
-                                     bool is_cluster)
+static troupe_err_t subscribe_change(trp_nats_client_t *client, const subscription_t *subscription, bool is_cluster)
 {
     const trp_view_t subject = subscription->subject;
     troupe_subscribe_options_t options = TROUPE_SUBSCRIBE_OPTIONS_INIT;
@@ -187,15 +183,13 @@ static troupe_err_t subscribe_change(trp_nats_client_t *client, const subscripti
     options.with_topic = true;
     options.no_echo = !client->modes.has_echo;
     if (subscription->is_pattern) {
-        return (subscription->is_ending ? troupe_unsubscribe_pattern : troupe_subscribe_pattern)(
-            client->self, subject.data, subject.size, &options);
+        return (subscription->is_ending ? troupe_unsubscribe_pattern
+                                        : troupe_subscribe_pattern)(client->self, subject.data, subject.size, &options);
     }
     troupe_topic_t topic;
-    troupe_err_t err =
-        troupe_topic_open(client->nats->options.node, subject.data, subject.size, NULL, &topic);
+    troupe_err_t err = troupe_topic_open(client->nats->options.node, subject.data, subject.size, NULL, &topic);
     if (err == TROUPE_OK) {
-        err = (subscription->is_ending ? troupe_unsubscribe : troupe_subscribe)(client->self, topic,
-                                                                                &options);
+        err = (subscription->is_ending ? troupe_unsubscribe : troupe_subscribe)(client->self, topic, &options);
         troupe_topic_close(client->nats->options.node, &topic);
     }
     return err;
@@ -231,8 +225,7 @@ static void subscribe_remove(trp_nats_client_t *client, subscription_t *subscrip
     subscribe_count(client, -1);
 }
 
-static troupe_err_t subscribe_add(trp_nats_client_t *client, const trp_nats_op_t *op,
-                                  bool is_pattern)
+static troupe_err_t subscribe_add(trp_nats_client_t *client, const trp_nats_op_t *op, bool is_pattern)
 {
     const trp_view_t prefix = trp_view_from_string(op->queue.size > 0 ? TROUPE_QUEUE_GROUP : "");
     subscription_t *added = trp_alloc(sizeof(*added) + op->size + prefix.size);
@@ -242,8 +235,7 @@ static troupe_err_t subscribe_add(trp_nats_client_t *client, const trp_nats_op_t
     do {
         client->last_id++;
     } while (client->last_id == 0 || subscribe_find(client, client->last_id) != NULL);
-    *added = (subscription_t){
-        .deliveries_max = UINT64_MAX, .id = client->last_id, .is_pattern = is_pattern};
+    *added = (subscription_t){.deliveries_max = UINT64_MAX, .id = client->last_id, .is_pattern = is_pattern};
     uint8_t *subject = trp_nats_put(added->bytes, op->sid);
     uint8_t *group = trp_nats_put(subject, op->message.subject);
     (void)trp_nats_put(trp_nats_put(group, prefix), op->queue);
@@ -253,8 +245,7 @@ static troupe_err_t subscribe_add(trp_nats_client_t *client, const trp_nats_op_t
     subscribe_count(client, 1);
     troupe_err_t err = trp_map_put(&client->subscriptions, added->id, (uintptr_t)added);
     if (err == TROUPE_OK) {
-        err = trp_map_put(&client->subscriptions, subscribe_sid_key(client, op->sid),
-                          (uintptr_t)added);
+        err = trp_map_put(&client->subscriptions, subscribe_sid_key(client, op->sid), (uintptr_t)added);
     }
     if (err == TROUPE_OK) {
         err = subscribe_index(client, added);
@@ -269,14 +260,12 @@ static troupe_err_t subscribe_add(trp_nats_client_t *client, const trp_nats_op_t
     }
     if (client->transport == TRP_NATS_TCP) { /* An actor's first subscription is its newest. */
         added->sink.take = subscribe_take;
-        trp_subscription_first(&trp_pubsub_shard_of(client->self->dispatcher)->cache,
-                               client->self->id)
-            ->sink = &added->sink;
+        trp_subscription_first(&trp_pubsub_shard_of(client->self->dispatcher)->cache, client->self->id)->sink =
+            &added->sink;
     }
     client->acks_due++;
     /* Subscribing again only asks for an acknowledgement, so messages arrive meanwhile. */
-    if (client->nats->options.link != NULL &&
-        client->self->dispatcher->now >= client->shard->local_acks_until_ns &&
+    if (client->nats->options.link != NULL && client->self->dispatcher->now >= client->shard->local_acks_until_ns &&
         subscribe_change(client, added, true) == TROUPE_OK) {
         added->is_awaited = true;
         client->acks_due++;
@@ -285,13 +274,11 @@ static troupe_err_t subscribe_add(trp_nats_client_t *client, const trp_nats_op_t
 }
 
 /* A member of a group cannot skip a subject, because the group would lose that job. */
-static bool subscribe_is_allowed(const trp_nats_client_t *client, trp_view_t subject,
-                                 trp_view_t queue)
+static bool subscribe_is_allowed(const trp_nats_client_t *client, trp_view_t subject, trp_view_t queue)
 {
     return trp_nats_may(client, TRP_NATS_SUBSCRIBE, subject) &&
            (queue.size == 0 || client->user == NULL ||
-            (trp_nats_user_may_join(client->user, queue) &&
-             !trp_nats_user_must_skip(client->user, subject)));
+            (trp_nats_user_may_join(client->user, queue) && !trp_nats_user_must_skip(client->user, subject)));
 }
 
 void trp_nats_subscribe(trp_nats_client_t *client, const trp_nats_op_t *op)
@@ -312,9 +299,7 @@ void trp_nats_subscribe(trp_nats_client_t *client, const trp_nats_op_t *op)
     if (err != TROUPE_OK && trp_nats_subject_is_malformed(op->message.subject)) {
         trp_nats_refuse(client, TRP_NATS_ERROR_SUBJECT, TRP_NATS_TEXT(""));
     } else if (err != TROUPE_OK) {
-        trp_nats_refuse(client,
-                        err == TROUPE_EINVAL ? TRP_NATS_ERROR_UNSUPPORTED
-                                             : TRP_NATS_ERROR_SUBSCRIPTIONS,
+        trp_nats_refuse(client, err == TROUPE_EINVAL ? TRP_NATS_ERROR_UNSUPPORTED : TRP_NATS_ERROR_SUBSCRIPTIONS,
                         op->message.subject);
     }
 }
@@ -344,8 +329,7 @@ void trp_nats_unsubscribe(trp_nats_client_t *client, const trp_nats_op_t *op)
     }
 }
 
-trp_nats_subscription_t *trp_nats_subscriptions_acked(trp_nats_client_t *client,
-                                                      const troupe_pubsub_ack_t *ack)
+trp_nats_subscription_t *trp_nats_subscriptions_acked(trp_nats_client_t *client, const troupe_pubsub_ack_t *ack)
 {
     subscription_t *subscription = subscribe_find(client, (uint32_t)ack->tag);
     if ((ack->tag & SUBSCRIBE_CLUSTER_TAG) != 0) {
@@ -355,8 +339,7 @@ trp_nats_subscription_t *trp_nats_subscriptions_acked(trp_nats_client_t *client,
         }
         return NULL;
     }
-    if (subscription == NULL ||
-        (ack->answer == TROUPE_PUBSUB_UNSUBSCRIBED && !subscription->is_ending)) {
+    if (subscription == NULL || (ack->answer == TROUPE_PUBSUB_UNSUBSCRIBED && !subscription->is_ending)) {
         return NULL;
     }
     if (ack->answer == TROUPE_PUBSUB_UNSUBSCRIBED) {
@@ -373,14 +356,11 @@ trp_nats_subscription_t *trp_nats_subscriptions_acked(trp_nats_client_t *client,
 
 void trp_nats_subscriptions_review(trp_nats_client_t *client)
 {
-    TRP_MAP_FOREACH(entry, &client->subscriptions)
-    {
+    TRP_MAP_FOREACH (entry, &client->subscriptions) {
         subscription_t *subscription = (subscription_t *)(uintptr_t)entry->value;
         const size_t skipped = subscription->group.size > 0 ? strlen(TROUPE_QUEUE_GROUP) : 0;
-        const trp_view_t queue = {subscription->group.data + skipped,
-                                  subscription->group.size - skipped};
-        if (subscription->deliveries_max > 0 &&
-            !subscribe_is_allowed(client, subscription->subject, queue)) {
+        const trp_view_t queue = {subscription->group.data + skipped, subscription->group.size - skipped};
+        if (subscription->deliveries_max > 0 && !subscribe_is_allowed(client, subscription->subject, queue)) {
             trp_nats_refuse(client, TRP_NATS_ERROR_SUBSCRIBE, subscription->subject);
             subscription->deliveries_max = 0;
             subscribe_end(client, subscription);
@@ -392,8 +372,7 @@ void trp_nats_subscriptions_review(trp_nats_client_t *client)
 
 void trp_nats_subscriptions_fini(trp_nats_client_t *client)
 {
-    TRP_MAP_FOREACH(entry, &client->subscriptions)
-    {
+    TRP_MAP_FOREACH (entry, &client->subscriptions) {
         trp_free(entry->key < SUBSCRIBE_SID_BIT ? (void *)(uintptr_t)entry->value : NULL);
     }
     trp_map_fini(&client->subscriptions);
@@ -407,12 +386,11 @@ void trp_nats_subscriptions_fini(trp_nats_client_t *client)
 
 static bool subscribe_is_bytes(troupe_type_t type)
 {
-    return type.id == TROUPE_TYPE_BYTES.id || type.id == TROUPE_TYPE_TEXT.id ||
-           type.id == TROUPE_TYPE_BLOB.id;
+    return type.id == TROUPE_TYPE_BYTES.id || type.id == TROUPE_TYPE_TEXT.id || type.id == TROUPE_TYPE_BLOB.id;
 }
 
-bool trp_nats_body_of(const trp_nats_client_t *client, const troupe_message_t *message,
-                      trp_buf_t *json, trp_view_t *ret_body)
+bool trp_nats_body_of(const trp_nats_client_t *client, const troupe_message_t *message, trp_buf_t *json,
+                      trp_view_t *ret_body)
 {
     *json = (trp_buf_t){.limit = TRP_NATS_PAYLOAD_SIZE_MAX};
     if (subscribe_is_bytes(message->type) ||
@@ -427,10 +405,9 @@ bool trp_nats_body_of(const trp_nats_client_t *client, const troupe_message_t *m
     /* A node that uses the message only from C++ keeps it packed. */
     const bool is_packed = type->encode == NULL && type->fixed_size != type->layout->size;
     void *copy = NULL;
-    troupe_err_t err = is_packed
-                           ? troupe_layout_unpack_copy(type->layout, message->body, message->size,
-                                                       TROUPE_MESSAGE_MEMORY_MAX, &copy, NULL)
-                           : TROUPE_OK;
+    troupe_err_t err = is_packed ? troupe_layout_unpack_copy(type->layout, message->body, message->size,
+                                                             TROUPE_MESSAGE_MEMORY_MAX, &copy, NULL)
+                                 : TROUPE_OK;
     if (err == TROUPE_OK) {
         err = trp_layout_write_json(type->layout, is_packed ? copy : message->body, json);
     }
@@ -477,10 +454,9 @@ static bool subscribe_remember(trp_nats_client_t *client, trp_view_t reply, trou
 }
 
 /* Converts a message that may have headers, want a reply, or have a type other than bytes. */
-static TRP_NOINLINE troupe_drop_t subscribe_convert(trp_nats_client_t *client,
-                                                    subscription_t *subscription,
-                                                    const troupe_message_t *message,
-                                                    trp_view_t subject, trp_view_t encoded_headers)
+static TRP_NOINLINE troupe_drop_t subscribe_convert(trp_nats_client_t *client, subscription_t *subscription,
+                                                    const troupe_message_t *message, trp_view_t subject,
+                                                    trp_view_t encoded_headers)
 {
     trp_dispatcher_t *d = client->self->dispatcher;
     trp_nats_message_t out = {.subject = subject};
@@ -488,8 +464,7 @@ static TRP_NOINLINE troupe_drop_t subscribe_convert(trp_nats_client_t *client,
     uint8_t invented[TRP_NATS_INBOX_SIZE];
     /* A node that knows no store admits a reply subject with which an answer would acknowledge an entry here. */
     if (!trp_nats_headers_write(encoded_headers, headers, &out) ||
-        (trp_nats_subject_is_jetstream(out.reply) &&
-         !trp_nats_is_left_to_clients(client, out.reply))) {
+        (trp_nats_subject_is_jetstream(out.reply) && !trp_nats_is_left_to_clients(client, out.reply))) {
         return TROUPE_DROP_BAD_BODY;
     }
     if (!client->modes.has_headers) {
@@ -497,8 +472,7 @@ static TRP_NOINLINE troupe_drop_t subscribe_convert(trp_nats_client_t *client,
     }
     if (out.reply.size == 0 && trp_id_is_ask(message->sender.id)) {
         /* The client may answer through another node. */
-        const troupe_ref_t asker = {trp_uid_outward(d->runtime, message->sender.node),
-                                    message->sender.id};
+        const troupe_ref_t asker = {trp_uid_outward(d->runtime, message->sender.node), message->sender.id};
         const trp_nats_inbox_t inbox = {trp_runtime_member_uid(d->runtime), asker,
                                         trp_nats_inbox_sign(client->nats->own.key, asker)};
         out.reply = trp_nats_inbox_write(&inbox, invented);
@@ -507,9 +481,8 @@ static TRP_NOINLINE troupe_drop_t subscribe_convert(trp_nats_client_t *client,
     troupe_drop_t reason = TROUPE_DROP_NO_MEMORY;
     if (!trp_nats_body_of(client, message, &json, &out.body)) {
         char text[TROUPE_EVENT_TEXT_SIZE];
-        TRP_LOG_LIMITED(d->runtime->log, &client->shard->log_limit, d->now, TROUPE_LOG_GATEWAY,
-                        TROUPE_LOG_WARN, "nats.no_json", "type=%s subject=%s",
-                        trp_types_at(d->types, message->type.id)->name,
+        TRP_LOG_LIMITED(d->runtime->log, &client->shard->log_limit, d->now, TROUPE_LOG_GATEWAY, TROUPE_LOG_WARN,
+                        "nats.no_json", "type=%s subject=%s", trp_types_at(d->types, message->type.id)->name,
                         trp_text_escape(text, sizeof(text), subject.data, subject.size));
         reason = TROUPE_DROP_UNKNOWN_TYPE;
     } else if (out.reply.size == 0 || subscribe_remember(client, out.reply, message->sender)) {
@@ -529,8 +502,7 @@ static void subscribe_give_back(trp_nats_client_t *client, subscription_t *subsc
     trp_message_t *message = trp_message_detach(d);
     if (!trp_group_unread_fn(NULL, d, client->self->id, message)) {
         trp_drop(d, message,
-                 client->session->end == TROUPE_SESSION_SLOW ? TROUPE_DROP_SLOW_SUBSCRIBER
-                                                             : TROUPE_DROP_NO_SUBSCRIBER);
+                 client->session->end == TROUPE_SESSION_SLOW ? TROUPE_DROP_SLOW_SUBSCRIBER : TROUPE_DROP_NO_SUBSCRIBER);
     }
 }
 
@@ -538,19 +510,16 @@ static void subscribe_give_back(trp_nats_client_t *client, subscription_t *subsc
  * module publishes for an ask that has ended has no sender. */
 static inline void subscribe_end_ask(trp_nats_client_t *client, trp_view_t subject, uint64_t sender)
 {
-    trp_nats_request_t *request = client->asked.len > 0 && sender != 0
-                                      ? trp_nats_requests_find(&client->asked, subject)
-                                      : NULL;
+    trp_nats_request_t *request =
+        client->asked.len > 0 && sender != 0 ? trp_nats_requests_find(&client->asked, subject) : NULL;
     if (request != NULL && !request->is_shared && !request->is_private) {
         trp_ask_cancel(client->self->dispatcher, request->asker.id);
         trp_nats_requests_remove(&client->asked, request);
     }
 }
 
-static TRP_ALWAYS_INLINE troupe_drop_t subscribe_pass(trp_nats_client_t *client,
-                                                      subscription_t *subscription,
-                                                      const troupe_message_t *message,
-                                                      trp_view_t subject,
+static TRP_ALWAYS_INLINE troupe_drop_t subscribe_pass(trp_nats_client_t *client, subscription_t *subscription,
+                                                      const troupe_message_t *message, trp_view_t subject,
                                                       trp_view_t encoded_headers)
 {
     if (subscription->is_pattern && !trp_nats_may(client, TRP_NATS_SUBSCRIBE, subject)) {
@@ -559,12 +528,10 @@ static TRP_ALWAYS_INLINE troupe_drop_t subscribe_pass(trp_nats_client_t *client,
     if (subscription->is_pattern && trp_nats_subject_kind(subject) == TRP_NATS_SUBJECT_INVALID) {
         return TROUPE_DROP_BAD_BODY;
     }
-    if (encoded_headers.size > 0 || trp_id_is_ask(message->sender.id) ||
-        !subscribe_is_bytes(message->type)) {
+    if (encoded_headers.size > 0 || trp_id_is_ask(message->sender.id) || !subscribe_is_bytes(message->type)) {
         return subscribe_convert(client, subscription, message, subject, encoded_headers);
     }
-    const trp_nats_message_t plain = {
-        subject, {NULL, 0}, {NULL, 0}, {message->body, message->size}};
+    const trp_nats_message_t plain = {subject, {NULL, 0}, {NULL, 0}, {message->body, message->size}};
     return subscribe_send(client, subscription, &plain);
 }
 
@@ -575,9 +542,8 @@ static bool subscribe_take(trp_subscription_sink_t *sink, troupe_actor_t *cell, 
     subscription_t *subscription = TRP_CONTAINER_OF(sink, subscription_t, sink);
     trp_nats_client_t *client = (void *)cell->state;
     const trp_gateway_session_t *session = client->session;
-    if (subscription->delivered + 1 >= subscription->deliveries_max ||
-        !trp_session_takes_input(&session->state) || !trp_session_takes_output(&session->state) ||
-        session->output.size > TRP_NATS_BEHIND_SIZE ||
+    if (subscription->delivered + 1 >= subscription->deliveries_max || !trp_session_takes_input(&session->state) ||
+        !trp_session_takes_output(&session->state) || session->output.size > TRP_NATS_BEHIND_SIZE ||
         !subscribe_is_bytes((troupe_type_t){what->type})) {
         return false;
     }
@@ -588,8 +554,7 @@ static bool subscribe_take(trp_subscription_sink_t *sink, troupe_actor_t *cell, 
         {what->type},
         false};
     subscribe_end_ask(client, subject, what->sender);
-    return subscribe_pass(client, subscription, &message, subject, trp_publication_headers(what)) ==
-           TROUPE_DROP_LEN;
+    return subscribe_pass(client, subscription, &message, subject, trp_publication_headers(what)) == TROUPE_DROP_LEN;
 }
 
 void trp_nats_deliver(trp_nats_client_t *client, const troupe_message_t *message)
@@ -601,10 +566,9 @@ void trp_nats_deliver(trp_nats_client_t *client, const troupe_message_t *message
     subscription_t *subscription = subscribe_find(client, trp_published_id(subject));
     troupe_drop_t reason = TROUPE_DROP_NO_SUBSCRIBER;
     subscribe_end_ask(client, subject, message->sender.id);
-    if (subscription != NULL &&
-        (subscription->delivered >= subscription->deliveries_max || client->is_closed ||
-         !trp_session_takes_output(&session->state) ||
-         (!trp_session_takes_input(&session->state) && subscription->group.size > 0))) {
+    if (subscription != NULL && (subscription->delivered >= subscription->deliveries_max || client->is_closed ||
+                                 !trp_session_takes_output(&session->state) ||
+                                 (!trp_session_takes_input(&session->state) && subscription->group.size > 0))) {
         subscribe_give_back(client, subscription);
         return;
     }
@@ -625,10 +589,8 @@ trp_nats_subscription_t *trp_nats_subscription_for(trp_nats_client_t *client, tr
 static bool subscribe_send_reply(trp_nats_client_t *client, subscription_t *subscription,
                                  const trp_nats_message_t *message)
 {
-    return subscription != NULL && !client->is_closed &&
-           trp_nats_may(client, TRP_NATS_SUBSCRIBE, message->subject) &&
-           (message->reply.size == 0 ||
-            subscribe_remember(client, message->reply, troupe_ref_none())) &&
+    return subscription != NULL && !client->is_closed && trp_nats_may(client, TRP_NATS_SUBSCRIBE, message->subject) &&
+           (message->reply.size == 0 || subscribe_remember(client, message->reply, troupe_ref_none())) &&
            subscribe_send(client, subscription, message) == TROUPE_DROP_LEN;
 }
 
@@ -640,8 +602,8 @@ bool trp_nats_deliver_reply(trp_nats_client_t *client, const trp_nats_message_t 
     bool is_sent = false;
     for (subscription_t *match; (match = subscribe_next_match(client, &walk)) != NULL;) {
         const uint64_t key = match->group.size > 0 ? subscribe_sid_key(client, match->group) : 0;
-        if (key == 0 || (subscribe_at(&served, key) == NULL &&
-                         trp_map_put(&served, key, (uintptr_t)match) == TROUPE_OK)) {
+        if (key == 0 ||
+            (subscribe_at(&served, key) == NULL && trp_map_put(&served, key, (uintptr_t)match) == TROUPE_OK)) {
             is_sent |= subscribe_send_reply(client, match, message);
         }
     }
@@ -651,8 +613,7 @@ bool trp_nats_deliver_reply(trp_nats_client_t *client, const trp_nats_message_t 
 
 void trp_nats_deliver_no_responders(trp_nats_client_t *client, trp_view_t reply)
 {
-    const trp_nats_message_t status = {.subject = reply,
-                                       .headers = TRP_NATS_TEXT("NATS/1.0 503\r\n\r\n")};
+    const trp_nats_message_t status = {.subject = reply, .headers = TRP_NATS_TEXT("NATS/1.0 503\r\n\r\n")};
     if (client->modes.has_no_responders && client->modes.has_headers) {
         (void)subscribe_send_reply(client, trp_nats_subscription_for(client, reply), &status);
     }

@@ -46,42 +46,37 @@ typedef struct trp_nats_user {
 typedef struct trp_nats_users trp_nats_users_t;
 
 /* ECONFIG: the file's `line` and `ret_problem`, which is static, say why. ENOMEM. */
-troupe_err_t trp_nats_users_parse(trp_text_file_t *file, bool has_authority,
-                                  const char **ret_problem, trp_nats_users_t **ret_users);
+troupe_err_t trp_nats_users_parse(trp_text_file_t *file, bool has_authority, const char **ret_problem,
+                                  trp_nats_users_t **ret_users);
 /* The same from a path. Blocks on the disk. */
-troupe_err_t trp_nats_users_read(const char *path, bool has_authority, char *ret_problem,
-                                 size_t capacity, trp_nats_users_t **ret_users);
+troupe_err_t trp_nats_users_read(const char *path, bool has_authority, char *ret_problem, size_t capacity,
+                                 trp_nats_users_t **ret_users);
 trp_nats_users_t *trp_nats_users_ref(trp_nats_users_t *users);
 void trp_nats_users_unref(trp_nats_users_t **users_p);
 
 /* Calls `warn` for each rule that is valid, but may not mean what its author wanted. */
-void trp_nats_users_warn(const trp_nats_users_t *users,
-                         void (*warn)(void *context, uint32_t line, const char *text),
+void trp_nats_users_warn(const trp_nats_users_t *users, void (*warn)(void *context, uint32_t line, const char *text),
                          void *context);
 
 /* Each of these four returns NULL if there is no such user. */
 
 /* By a token or a certificate's subject. */
-const trp_nats_user_t *trp_nats_users_find(const trp_nats_users_t *users,
-                                           trp_nats_credential_t kind, const char *credential);
+const trp_nats_user_t *trp_nats_users_find(const trp_nats_users_t *users, trp_nats_credential_t kind,
+                                           const char *credential);
 /* Computes a hash, which is slow by design, also for an unknown name. EAUTH; ENOMEM: it could not check. */
 troupe_err_t trp_nats_users_log_in(trp_nats_users_t *users, const char *name, const char *password,
                                    const trp_nats_user_t **ret_user);
 /* By a password that trp_nats_users_log_in has accepted before, without a hash. Another password erases that memory, so
  * a stranger gains at most one guess for each real login. */
-const trp_nats_user_t *trp_nats_users_recall(trp_nats_users_t *users, const char *name,
-                                             const char *password);
+const trp_nats_user_t *trp_nats_users_recall(trp_nats_users_t *users, const char *name, const char *password);
 /* By the name and the credential of a user of an older file. */
-const trp_nats_user_t *trp_nats_users_find_same(const trp_nats_users_t *users,
-                                                const trp_nats_user_t *old);
+const trp_nats_user_t *trp_nats_users_find_same(const trp_nats_users_t *users, const trp_nats_user_t *old);
 
 /* Whether a rule allows all of `subject`, which may be a pattern, and no rule denies all of it. */
 bool trp_nats_user_may(const trp_nats_user_t *user, trp_nats_action_t action, trp_view_t subject);
 /* Whether a rule allows a part of `pattern`, and no rule denies all of it. */
-bool trp_nats_user_may_some(const trp_nats_user_t *user, trp_nats_action_t action,
-                            trp_view_t pattern);
-bool trp_nats_user_is_denied(const trp_nats_user_t *user, trp_nats_action_t action,
-                             trp_view_t subject);
+bool trp_nats_user_may_some(const trp_nats_user_t *user, trp_nats_action_t action, trp_view_t pattern);
+bool trp_nats_user_is_denied(const trp_nats_user_t *user, trp_nats_action_t action, trp_view_t subject);
 /* If no rule allows a queue group, all are allowed that no rule denies. */
 bool trp_nats_user_may_join(const trp_nats_user_t *user, trp_view_t queue);
 /* Whether a subscription to `pattern` would have to skip some subjects. */

@@ -24,8 +24,7 @@ static bool builder_options_check_key(const troupe_protocol_options_t *options)
     if ((unsigned)options->key_kind > TROUPE_KEY_MEMBER_NUMBER) {
         return false;
     }
-    return options->key_size == 0 || options->key_size == 1 || options->key_size == 2 ||
-           options->key_size == 4;
+    return options->key_size == 0 || options->key_size == 1 || options->key_size == 2 || options->key_size == 4;
 }
 
 /* The member's name is written into frames without escaping. */
@@ -40,11 +39,9 @@ static bool builder_options_check_member(const char *member)
     return size > 0 && size <= TRP_PROTOCOL_MEMBER_SIZE_MAX;
 }
 
-static bool builder_options_check_policy(const troupe_protocol_options_t *options,
-                                         troupe_policy_t policy)
+static bool builder_options_check_policy(const troupe_protocol_options_t *options, troupe_policy_t policy)
 {
-    return (unsigned)policy <= TROUPE_POLICY_CALL &&
-           (policy != TROUPE_POLICY_ANSWER || options->has_error_key) &&
+    return (unsigned)policy <= TROUPE_POLICY_CALL && (policy != TROUPE_POLICY_ANSWER || options->has_error_key) &&
            (policy != TROUPE_POLICY_CALL || options->refuse != NULL);
 }
 
@@ -52,8 +49,7 @@ static bool builder_options_check(const troupe_protocol_options_t *options)
 {
     return builder_options_check_key(options) &&
            (options->key_member == NULL || builder_options_check_member(options->key_member)) &&
-           options->depth_max <= TROUPE_BODY_DEPTH_MAX &&
-           options->values_max <= TROUPE_BODY_VALUES_MAX &&
+           options->depth_max <= TROUPE_BODY_DEPTH_MAX && options->values_max <= TROUPE_BODY_VALUES_MAX &&
            builder_options_check_policy(options, options->on_unknown) &&
            builder_options_check_policy(options, options->on_malformed) &&
            builder_options_check_policy(options, options->on_forbidden) &&
@@ -92,25 +88,21 @@ static void builder_options_policies(const troupe_protocol_options_t *options,
         ret_policies[i] = TROUPE_POLICY_IGNORE;
     }
     ret_policies[TROUPE_OUTCOME_UNKNOWN] = builder_options_policy(options->on_unknown, tell);
-    ret_policies[TROUPE_OUTCOME_MALFORMED] =
-        builder_options_policy(options->on_malformed, TROUPE_POLICY_CLOSE);
+    ret_policies[TROUPE_OUTCOME_MALFORMED] = builder_options_policy(options->on_malformed, TROUPE_POLICY_CLOSE);
     ret_policies[TROUPE_OUTCOME_FORBIDDEN] = builder_options_policy(options->on_forbidden, tell);
     ret_policies[TROUPE_OUTCOME_LIMITED] = builder_options_policy(options->on_limited, tell);
-    ret_policies[TROUPE_OUTCOME_FAILED] =
-        builder_options_policy(options->on_failed, TROUPE_POLICY_FAIL);
+    ret_policies[TROUPE_OUTCOME_FAILED] = builder_options_policy(options->on_failed, TROUPE_POLICY_FAIL);
 }
 
 /* ---- building -------------------------------------------------------------------------------- */
 
 #define BUILDER_CAPACITY 16u
 
-troupe_err_t troupe_protocol_create(const troupe_protocol_options_t *options,
-                                    troupe_protocol_t **ret_protocol)
+troupe_err_t troupe_protocol_create(const troupe_protocol_options_t *options, troupe_protocol_t **ret_protocol)
 {
     troupe_protocol_options_t taken;
     const char *text = NULL;
-    if (ret_protocol == NULL ||
-        builder_options_take(TRP_SIZED_READ(options), &taken) != TROUPE_OK) {
+    if (ret_protocol == NULL || builder_options_take(TRP_SIZED_READ(options), &taken) != TROUPE_OK) {
         return TROUPE_EINVAL;
     }
     troupe_protocol_t *protocol = trp_calloc(1, sizeof(*protocol));
@@ -144,8 +136,7 @@ void troupe_protocol_destroy(troupe_protocol_t **protocol)
     trp_free(gone);
 }
 
-troupe_err_t trp_protocol_fail(troupe_protocol_t *protocol, troupe_err_t err, const char *format,
-                               ...)
+troupe_err_t trp_protocol_fail(troupe_protocol_t *protocol, troupe_err_t err, const char *format, ...)
 {
     if (protocol->error == TROUPE_OK) {
         va_list arguments;
@@ -175,8 +166,7 @@ static bool builder_is_plain(const char *name)
     return true;
 }
 
-bool trp_protocol_can_say(const troupe_protocol_t *protocol, troupe_key_t key,
-                          const char **ret_text)
+bool trp_protocol_can_say(const troupe_protocol_t *protocol, troupe_key_t key, const char **ret_text)
 {
     if (trp_protocol_is_numbered(protocol)) {
         *ret_text = "its number is larger than keys can say";
@@ -198,8 +188,7 @@ static const char *builder_check_fields(const troupe_handler_t *handler)
         (handler->codec == TROUPE_CODEC_RAW || handler->kinds != 0 || handler->fields != NULL)) {
         return "a message of a contract is JSON or MessagePack, and has no kinds and fields here";
     }
-    if ((handler->fields == NULL) != (handler->field_len == 0) ||
-        handler->field_len > TROUPE_FIELDS_MAX) {
+    if ((handler->fields == NULL) != (handler->field_len == 0) || handler->field_len > TROUPE_FIELDS_MAX) {
         return "its fields and their number don't fit";
     }
     if (handler->codec == TROUPE_CODEC_RAW && (handler->field_len > 0 || handler->kinds != 0)) {
@@ -213,8 +202,7 @@ static const char *builder_check_fields(const troupe_handler_t *handler)
     return NULL;
 }
 
-static const char *builder_check_middleware(const troupe_protocol_t *protocol,
-                                            const troupe_handler_t *handler)
+static const char *builder_check_middleware(const troupe_protocol_t *protocol, const troupe_handler_t *handler)
 {
     if ((handler->middleware == NULL) != (handler->middleware_len == 0) ||
         handler->middleware_len > TROUPE_MIDDLEWARE_MAX - protocol->use_len) {
@@ -229,8 +217,7 @@ static const char *builder_check_middleware(const troupe_protocol_t *protocol,
 }
 
 /* Validates one handler apart from the others. Returns the problem, or NULL. */
-static const char *builder_check_handler(const troupe_protocol_t *protocol,
-                                         const troupe_handler_t *handler)
+static const char *builder_check_handler(const troupe_protocol_t *protocol, const troupe_handler_t *handler)
 {
     const char *text = NULL;
     troupe_key_t key = {handler->number, handler->name};
@@ -267,15 +254,14 @@ troupe_err_t troupe_protocol_add(troupe_protocol_t *protocol, const troupe_handl
     const char *name = handler->name != NULL ? handler->name : "";
     const char *text = builder_check_handler(protocol, handler);
     if (text != NULL) {
-        return trp_protocol_fail(protocol, TROUPE_EINVAL, "handler %" PRIu32 " \"%.64s\": %s",
-                                 handler->number, name, text);
+        return trp_protocol_fail(protocol, TROUPE_EINVAL, "handler %" PRIu32 " \"%.64s\": %s", handler->number, name,
+                                 text);
     }
     if (protocol->len == TROUPE_HANDLERS_MAX) {
         return trp_protocol_fail(protocol, TROUPE_EFULL, "there are too many handlers");
     }
     /* The last row is kept for frames that no handler takes. */
-    if (TRP_ARRAY_RESERVE(protocol->rows, protocol->capacity, protocol->len + 2,
-                          BUILDER_CAPACITY) != TROUPE_OK) {
+    if (TRP_ARRAY_RESERVE(protocol->rows, protocol->capacity, protocol->len + 2, BUILDER_CAPACITY) != TROUPE_OK) {
         return trp_protocol_fail(protocol, TROUPE_ENOMEM, "out of memory");
     }
     trp_protocol_row_t row = {*handler, trp_view_from_string(name), NULL, 0, 0};
@@ -304,8 +290,7 @@ troupe_err_t troupe_protocol_use(troupe_protocol_t *protocol, const troupe_middl
     if (protocol == NULL || middleware == NULL || !TRP_SIZED_IS_CURRENT(middleware)) {
         return TROUPE_EINVAL;
     }
-    trp_step_t step = {middleware->begin, middleware->end, middleware->context,
-                       middleware->is_early};
+    trp_step_t step = {middleware->begin, middleware->end, middleware->context, middleware->is_early};
     return trp_protocol_add_step(protocol, &step);
 }
 
@@ -331,8 +316,7 @@ static troupe_err_t compile_numbers(troupe_protocol_t *protocol)
     for (uint32_t i = 0; i < protocol->len && err == TROUPE_OK; i++) {
         uint32_t number = protocol->rows[i].handler.number;
         if (trp_key_numbers_find(&protocol->numbers, number) != TRP_ROW_NONE) {
-            return trp_protocol_fail(protocol, TROUPE_EEXIST,
-                                     "two handlers have the number %" PRIu32, number);
+            return trp_protocol_fail(protocol, TROUPE_EEXIST, "two handlers have the number %" PRIu32, number);
         }
         trp_key_numbers_add(&protocol->numbers, number, i);
     }
@@ -349,8 +333,8 @@ static troupe_err_t compile_names(troupe_protocol_t *protocol)
             continue;
         }
         if (trp_key_names_find(&protocol->names, name) != TRP_ROW_NONE) {
-            return trp_protocol_fail(protocol, TROUPE_EEXIST, "two handlers have the name \"%.*s\"",
-                                     (int)name.size, (const char *)name.data);
+            return trp_protocol_fail(protocol, TROUPE_EEXIST, "two handlers have the name \"%.*s\"", (int)name.size,
+                                     (const char *)name.data);
         }
         trp_key_names_add(&protocol->names, name, i);
     }
@@ -359,8 +343,8 @@ static troupe_err_t compile_names(troupe_protocol_t *protocol)
 
 /* ---- chains ---------------------------------------------------------------------------------- */
 
-static trp_step_t *compile_chain_part(const troupe_protocol_t *protocol,
-                                      const trp_protocol_row_t *row, bool is_early, trp_step_t *out)
+static trp_step_t *compile_chain_part(const troupe_protocol_t *protocol, const trp_protocol_row_t *row, bool is_early,
+                                      trp_step_t *out)
 {
     for (uint32_t i = 0; i < protocol->use_len; i++) {
         if (protocol->uses[i].is_early == is_early) {
@@ -377,8 +361,7 @@ static trp_step_t *compile_chain_part(const troupe_protocol_t *protocol,
 }
 
 /* Returns where the next chain begins. */
-static trp_step_t *compile_chain(const troupe_protocol_t *protocol, trp_protocol_row_t *row,
-                                 trp_step_t *out)
+static trp_step_t *compile_chain(const troupe_protocol_t *protocol, trp_protocol_row_t *row, trp_step_t *out)
 {
     trp_step_t *middle = compile_chain_part(protocol, row, true, out);
     trp_step_t *end = middle;
@@ -394,13 +377,11 @@ static trp_step_t *compile_chain(const troupe_protocol_t *protocol, trp_protocol
 static troupe_err_t compile_check_row(troupe_protocol_t *protocol, const trp_protocol_row_t *row)
 {
     if (protocol->use_len + row->handler.middleware_len > TROUPE_MIDDLEWARE_MAX) {
-        return trp_protocol_fail(protocol, TROUPE_EFULL,
-                                 "handler %" PRIu32 " \"%.64s\": there are too many middleware",
+        return trp_protocol_fail(protocol, TROUPE_EFULL, "handler %" PRIu32 " \"%.64s\": there are too many middleware",
                                  row->handler.number, (const char *)row->name.data);
     }
     if (protocol->rate.per_s != 0 && row->handler.cost > protocol->rate.burst) {
-        return trp_protocol_fail(protocol, TROUPE_EINVAL,
-                                 "handler %" PRIu32 " \"%.64s\": it costs more than a burst",
+        return trp_protocol_fail(protocol, TROUPE_EINVAL, "handler %" PRIu32 " \"%.64s\": it costs more than a burst",
                                  row->handler.number, (const char *)row->name.data);
     }
     return TROUPE_OK;
@@ -409,8 +390,7 @@ static troupe_err_t compile_check_row(troupe_protocol_t *protocol, const trp_pro
 static troupe_err_t compile_chains(troupe_protocol_t *protocol)
 {
     size_t step_len = 0;
-    protocol->rows[protocol->len] =
-        (trp_protocol_row_t){compile_no_handler, trp_view_from_string(""), NULL, 0, 0};
+    protocol->rows[protocol->len] = (trp_protocol_row_t){compile_no_handler, trp_view_from_string(""), NULL, 0, 0};
     for (uint32_t i = 0; i <= protocol->len; i++) {
         TROUPE_TRY(compile_check_row(protocol, &protocol->rows[i]));
         step_len += protocol->use_len + protocol->rows[i].handler.middleware_len;

@@ -35,8 +35,7 @@ static inline trp_run_t *trp_run_of(troupe_incoming_t *in)
 static inline trp_protocol_stats_row_t *trp_run_counts(const trp_run_t *run)
 {
     const troupe_protocol_t *protocol = run->in.protocol;
-    return trp_protocol_stats_at(&protocol->counts, run->site.dispatcher,
-                                 (uint32_t)(run->row - protocol->rows));
+    return trp_protocol_stats_at(&protocol->counts, run->site.dispatcher, (uint32_t)(run->row - protocol->rows));
 }
 
 #endif

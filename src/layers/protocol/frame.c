@@ -32,8 +32,7 @@ static trp_view_t frame_trim(trp_view_t text)
 /* ---- keys that are members ------------------------------------------------------------------- */
 
 /* Writes the opening brace and the key's member. The builder has checked that names need no escaping. */
-static troupe_err_t frame_put_member(const troupe_protocol_t *protocol, troupe_key_t key,
-                                     trp_buf_t *out)
+static troupe_err_t frame_put_member(const troupe_protocol_t *protocol, troupe_key_t key, trp_buf_t *out)
 {
     const char *member = protocol->options.key_member;
     if (protocol->options.key_kind == TROUPE_KEY_MEMBER) {
@@ -43,8 +42,8 @@ static troupe_err_t frame_put_member(const troupe_protocol_t *protocol, troupe_k
 }
 
 /* The object's own members follow, if it has any. */
-static troupe_err_t frame_put_object(const troupe_protocol_t *protocol, troupe_key_t key,
-                                     trp_view_t body, trp_buf_t *out)
+static troupe_err_t frame_put_object(const troupe_protocol_t *protocol, troupe_key_t key, trp_view_t body,
+                                     trp_buf_t *out)
 {
     trp_view_t text = frame_trim(body);
     TRP_REFUSE_IF(TRP_CALLER_AS("troupe_protocol_*", NULL),
@@ -67,8 +66,7 @@ static troupe_err_t frame_put_text(trp_buf_t *out, const char *name, trp_view_t 
     return trp_json_append_quoted(out, text, 0);
 }
 
-static troupe_err_t frame_put_about(const troupe_protocol_t *protocol, trp_view_t about,
-                                    trp_buf_t *out)
+static troupe_err_t frame_put_about(const troupe_protocol_t *protocol, trp_view_t about, trp_buf_t *out)
 {
     uint32_t number = 0;
     if (about.size == 0) {
@@ -81,8 +79,8 @@ static troupe_err_t frame_put_about(const troupe_protocol_t *protocol, trp_view_
     return trp_buf_append_format(out, ",\"about\":%" PRIu32, number);
 }
 
-static troupe_err_t frame_put_error_object(const troupe_protocol_t *protocol, uint32_t code,
-                                           trp_view_t about, trp_view_t text, trp_buf_t *out)
+static troupe_err_t frame_put_error_object(const troupe_protocol_t *protocol, uint32_t code, trp_view_t about,
+                                           trp_view_t text, trp_buf_t *out)
 {
     TROUPE_TRY(frame_put_member(protocol, protocol->options.error_key, out));
     TROUPE_TRY(trp_buf_append_format(out, ",\"code\":%" PRIu32, code));
@@ -93,8 +91,7 @@ static troupe_err_t frame_put_error_object(const troupe_protocol_t *protocol, ui
 
 /* ---- keys before bodies ---------------------------------------------------------------------- */
 
-troupe_err_t trp_frame_put(const troupe_protocol_t *protocol, troupe_key_t key, trp_view_t body,
-                           trp_buf_t *out)
+troupe_err_t trp_frame_put(const troupe_protocol_t *protocol, troupe_key_t key, trp_view_t body, trp_buf_t *out)
 {
     uint8_t data[TRP_KEY_SIZE_MAX];
     if (trp_protocol_is_member(protocol)) {
@@ -104,8 +101,8 @@ troupe_err_t trp_frame_put(const troupe_protocol_t *protocol, troupe_key_t key, 
     return trp_buf_append(out, body.data, body.size);
 }
 
-troupe_err_t trp_frame_put_error(const troupe_protocol_t *protocol, uint32_t code, trp_view_t about,
-                                 trp_view_t text, trp_buf_t *out)
+troupe_err_t trp_frame_put_error(const troupe_protocol_t *protocol, uint32_t code, trp_view_t about, trp_view_t text,
+                                 trp_buf_t *out)
 {
     uint8_t head[3];
     if (trp_protocol_is_member(protocol)) {
@@ -117,8 +114,7 @@ troupe_err_t trp_frame_put_error(const troupe_protocol_t *protocol, uint32_t cod
         trp_store_le16(head, (uint16_t)code);
     }
     head[2] = (uint8_t)about.size;
-    TROUPE_TRY(trp_frame_put(protocol, protocol->options.error_key,
-                             trp_view_make(head, sizeof(head)), out));
+    TROUPE_TRY(trp_frame_put(protocol, protocol->options.error_key, trp_view_make(head, sizeof(head)), out));
     TROUPE_TRY(trp_buf_append(out, about.data, about.size));
     return trp_buf_append(out, text.data, text.size);
 }
@@ -173,16 +169,14 @@ static troupe_outcome_t key_find_number(trp_run_t *run, trp_view_t frame)
         return key_bad(run, "the key is cut off");
     }
     key_split(run, trp_view_make(data, protocol->options.key_size), frame);
-    return key_enter(run,
-                     trp_key_numbers_find(&protocol->numbers, key_load(&protocol->options, data)));
+    return key_enter(run, trp_key_numbers_find(&protocol->numbers, key_load(&protocol->options, data)));
 }
 
 static troupe_outcome_t key_find_name(trp_run_t *run, trp_view_t frame)
 {
     const uint8_t *data = NULL;
     uint8_t size = 0;
-    if (trp_view_take_u8(&frame, &size) != TROUPE_OK ||
-        trp_view_take(&frame, size, &data) != TROUPE_OK) {
+    if (trp_view_take_u8(&frame, &size) != TROUPE_OK || trp_view_take(&frame, size, &data) != TROUPE_OK) {
         return key_bad(run, "the key is cut off");
     }
     key_split(run, trp_view_make(data, size), frame);
@@ -244,8 +238,7 @@ troupe_outcome_t trp_key_find(trp_run_t *run)
 
 /* ---- writing --------------------------------------------------------------------------------- */
 
-static size_t key_put_number(const troupe_protocol_options_t *options, uint32_t number,
-                             uint8_t *data)
+static size_t key_put_number(const troupe_protocol_options_t *options, uint32_t number, uint8_t *data)
 {
     for (uint32_t i = 0; i < options->key_size; i++) {
         uint32_t at = options->is_big_endian ? options->key_size - 1 - i : i;
@@ -254,8 +247,7 @@ static size_t key_put_number(const troupe_protocol_options_t *options, uint32_t 
     return options->key_size;
 }
 
-size_t trp_key_put(const troupe_protocol_t *protocol, troupe_key_t key,
-                   uint8_t ret_data[TRP_KEY_SIZE_MAX])
+size_t trp_key_put(const troupe_protocol_t *protocol, troupe_key_t key, uint8_t ret_data[TRP_KEY_SIZE_MAX])
 {
     if (protocol->options.key_kind == TROUPE_KEY_NUMBER) {
         return key_put_number(&protocol->options, key.number, ret_data);

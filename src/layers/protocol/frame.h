@@ -12,12 +12,11 @@
 
 /* Both append to `out`. The key must fit the protocol's key format. ETOOBIG, ENOMEM; EINVAL: keys are members, and
  * the body is not an object. */
-troupe_err_t trp_frame_put(const troupe_protocol_t *protocol, troupe_key_t key, trp_view_t body,
-                           trp_buf_t *out);
+troupe_err_t trp_frame_put(const troupe_protocol_t *protocol, troupe_key_t key, trp_view_t body, trp_buf_t *out);
 
 /* Writes an error that quotes the offending frame's key. With MEMBER_NUMBER, the key is a native uint32_t. */
-troupe_err_t trp_frame_put_error(const troupe_protocol_t *protocol, uint32_t code, trp_view_t about,
-                                 trp_view_t text, trp_buf_t *out);
+troupe_err_t trp_frame_put_error(const troupe_protocol_t *protocol, uint32_t code, trp_view_t about, trp_view_t text,
+                                 trp_buf_t *out);
 
 /* ---- key ------------------------------------------------------------------------------------- */
 
@@ -30,7 +29,6 @@ troupe_err_t trp_frame_put_error(const troupe_protocol_t *protocol, uint32_t cod
 troupe_outcome_t trp_key_find(trp_run_t *run);
 
 /* Writes a key that precedes the body, and returns its size. The key must fit the protocol's key format. */
-size_t trp_key_put(const troupe_protocol_t *protocol, troupe_key_t key,
-                   uint8_t ret_data[TRP_KEY_SIZE_MAX]);
+size_t trp_key_put(const troupe_protocol_t *protocol, troupe_key_t key, uint8_t ret_data[TRP_KEY_SIZE_MAX]);
 
 #endif

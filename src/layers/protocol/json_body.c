@@ -32,9 +32,8 @@ static bool json_scan_value(json_scan_t *scan, uint32_t depth);
 
 static bool json_bad(const json_scan_t *scan, const char *text)
 {
-    return trp_trouble_set(
-        scan->trouble,
-        trp_json_is_at_comment(scan->json) ? "a comment, which JSON does not allow" : text, NULL);
+    return trp_trouble_set(scan->trouble,
+                           trp_json_is_at_comment(scan->json) ? "a comment, which JSON does not allow" : text, NULL);
 }
 
 /* Whether \u0000 is among the well-formed escapes from `at` to `end`. */
@@ -67,8 +66,7 @@ static bool json_scan_number(json_scan_t *scan)
     if (!trp_json_pass_number(&scan->json)) {
         return json_bad(scan, "no JSON value");
     }
-    return (size_t)(scan->json.at - from) <= JSON_NUMBER_SIZE_MAX ||
-           json_bad(scan, "a number with too many digits");
+    return (size_t)(scan->json.at - from) <= JSON_NUMBER_SIZE_MAX || json_bad(scan, "a number with too many digits");
 }
 
 /* A name and its colon. */
@@ -77,8 +75,7 @@ static bool json_scan_name(json_scan_t *scan)
     if (trp_json_peek(&scan->json) != '"') {
         return json_bad(scan, "no name in an object");
     }
-    return json_scan_string(scan) &&
-           (trp_json_take(&scan->json, ':') || json_bad(scan, "no colon behind a name"));
+    return json_scan_string(scan) && (trp_json_take(&scan->json, ':') || json_bad(scan, "no colon behind a name"));
 }
 
 /* The opening bracket has been read. */
@@ -92,8 +89,7 @@ static bool json_scan_members(json_scan_t *scan, uint32_t depth, char close)
             return false;
         }
     } while (trp_json_take(&scan->json, ','));
-    return trp_json_take(&scan->json, close) ||
-           json_bad(scan, "an array or object that does not end");
+    return trp_json_take(&scan->json, close) || json_bad(scan, "an array or object that does not end");
 }
 
 static bool json_scan_value(json_scan_t *scan, uint32_t depth)
@@ -137,8 +133,8 @@ bool trp_json_scan(trp_view_t text, const trp_scan_limits_t *limits, trp_trouble
 
 /* ---- trees ----------------------------------------------------------------------------------- */
 
-troupe_err_t trp_json_decode(trp_view_t body, const trp_scan_limits_t *limits,
-                             trp_trouble_t *ret_trouble, struct cJSON **ret_json)
+troupe_err_t trp_json_decode(trp_view_t body, const trp_scan_limits_t *limits, trp_trouble_t *ret_trouble,
+                             struct cJSON **ret_json)
 {
     if (!trp_json_scan(body, limits, ret_trouble)) {
         return TROUPE_EPROTOCOL;
@@ -168,8 +164,7 @@ static uint32_t json_kind_of_number(double value)
     if (!isfinite(value)) {
         return 0;
     }
-    bool is_integer =
-        value >= -JSON_INTEGER_MAX && value <= JSON_INTEGER_MAX && (double)(int64_t)value == value;
+    bool is_integer = value >= -JSON_INTEGER_MAX && value <= JSON_INTEGER_MAX && (double)(int64_t)value == value;
     return is_integer ? TROUPE_KIND_INTEGER : TROUPE_KIND_REAL;
 }
 
@@ -190,8 +185,7 @@ static trp_shaped_t json_shaped(const cJSON *json)
     return (trp_shaped_t){cJSON_IsBool(json) ? TROUPE_KIND_BOOL : TROUPE_KIND_NIL, 0};
 }
 
-bool trp_json_check_shape(const troupe_handler_t *handler, const struct cJSON *json,
-                          trp_trouble_t *ret_trouble)
+bool trp_json_check_shape(const troupe_handler_t *handler, const struct cJSON *json, trp_trouble_t *ret_trouble)
 {
     bool is_good = trp_schema_check_body(handler, json_shaped(json), ret_trouble);
     for (size_t i = 0; i < handler->field_len && is_good; i++) {

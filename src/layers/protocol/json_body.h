@@ -19,13 +19,12 @@ struct cJSON;
 bool trp_json_scan(trp_view_t text, const trp_scan_limits_t *limits, trp_trouble_t *ret_trouble);
 
 /* EPROTOCOL: the trouble says why; ENOMEM. The caller frees the value with trp_json_free. */
-troupe_err_t trp_json_decode(trp_view_t body, const trp_scan_limits_t *limits,
-                             trp_trouble_t *ret_trouble, struct cJSON **ret_json);
+troupe_err_t trp_json_decode(trp_view_t body, const trp_scan_limits_t *limits, trp_trouble_t *ret_trouble,
+                             struct cJSON **ret_json);
 /* NULL is allowed. */
 void trp_json_free(struct cJSON *json);
 
-bool trp_json_check_shape(const troupe_handler_t *handler, const struct cJSON *json,
-                          trp_trouble_t *ret_trouble);
+bool trp_json_check_shape(const troupe_handler_t *handler, const struct cJSON *json, trp_trouble_t *ret_trouble);
 
 /* ---- keys that are members ------------------------------------------------------------------- */
 

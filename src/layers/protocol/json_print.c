@@ -27,8 +27,7 @@ static troupe_err_t print_number(double value, trp_buf_t *out)
     if (!isfinite(value)) {
         return trp_buf_append_string(out, "null");
     }
-    if (value >= -PRINT_INTEGER_MAX && value <= PRINT_INTEGER_MAX &&
-        (double)(long long)value == value) {
+    if (value >= -PRINT_INTEGER_MAX && value <= PRINT_INTEGER_MAX && (double)(long long)value == value) {
         return trp_buf_append_format(out, "%lld", (long long)value);
     }
     return trp_buf_append(out, text, trp_float_text_format(value, false, text));
@@ -39,8 +38,7 @@ static troupe_err_t print_members(const cJSON *json, uint32_t depth, trp_buf_t *
     const bool is_object = cJSON_IsObject(json);
     troupe_err_t err = depth < CJSON_NESTING_LIMIT
                            ? trp_buf_append_u8(out, is_object ? '{' : '[')
-                           : TRP_REFUSAL(TRP_CALLER_AS("troupe_protocol_send_json", NULL),
-                                         "json has too many levels");
+                           : TRP_REFUSAL(TRP_CALLER_AS("troupe_protocol_send_json", NULL), "json has too many levels");
     for (const cJSON *item = json->child; item != NULL && err == TROUPE_OK; item = item->next) {
         err = item != json->child ? trp_buf_append_u8(out, ',') : TROUPE_OK;
         if (err == TROUPE_OK && is_object) {
@@ -71,16 +69,14 @@ static troupe_err_t print_value(const cJSON *json, uint32_t depth, trp_buf_t *ou
     case cJSON_String:
         return print_string(json->valuestring, out);
     case cJSON_Raw:
-        return json->valuestring != NULL
-                   ? trp_buf_append_string(out, json->valuestring)
-                   : TRP_REFUSAL(TRP_CALLER_AS("troupe_protocol_send_json", NULL),
-                                 "json has a raw item without a text");
+        return json->valuestring != NULL ? trp_buf_append_string(out, json->valuestring)
+                                         : TRP_REFUSAL(TRP_CALLER_AS("troupe_protocol_send_json", NULL),
+                                                       "json has a raw item without a text");
     case cJSON_Array:
     case cJSON_Object:
         return print_members(json, depth, out);
     default:
-        return TRP_REFUSAL(TRP_CALLER_AS("troupe_protocol_send_json", NULL),
-                           "json has an item of no valid type");
+        return TRP_REFUSAL(TRP_CALLER_AS("troupe_protocol_send_json", NULL), "json has an item of no valid type");
     }
 }
 

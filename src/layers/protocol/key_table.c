@@ -38,8 +38,7 @@ void trp_key_numbers_add(trp_key_numbers_t *numbers, uint32_t number, uint32_t r
         TRP_ASSERT(number < numbers->place_len);
         numbers->places[number] = row + 1;
     } else {
-        trp_key_slot_t *slot =
-            trp_hash_table_add(&numbers->sparse, &trp_key_slot_kind, trp_hash_u64(number));
+        trp_key_slot_t *slot = trp_hash_table_add(&numbers->sparse, &trp_key_slot_kind, trp_hash_u64(number));
         *slot = (trp_key_slot_t){row + 1, number};
     }
 }
@@ -53,13 +52,11 @@ typedef struct key_table_name {
     trp_view_t name;
 } key_table_name_t;
 
-static const trp_hash_kind_t key_table_kind = {sizeof(key_table_name_t), sizeof(uint32_t), NULL,
-                                               false};
+static const trp_hash_kind_t key_table_kind = {sizeof(key_table_name_t), sizeof(uint32_t), NULL, false};
 
 static key_table_name_t key_table_name(trp_view_t name, uint32_t place)
 {
-    return (key_table_name_t){place, (uint32_t)trp_hash_bytes(name.data, name.size, KEY_TABLE_SEED),
-                              name};
+    return (key_table_name_t){place, (uint32_t)trp_hash_bytes(name.data, name.size, KEY_TABLE_SEED), name};
 }
 
 static bool key_table_matches(const void *slot, const void *key)
@@ -87,7 +84,6 @@ uint32_t trp_key_names_find(const trp_key_names_t *names, trp_view_t name)
         return TRP_ROW_NONE;
     }
     const key_table_name_t key = key_table_name(name, 0);
-    const key_table_name_t *slot =
-        trp_hash_table_probe(names, &key_table_kind, key.hash, key_table_matches, &key);
+    const key_table_name_t *slot = trp_hash_table_probe(names, &key_table_kind, key.hash, key_table_matches, &key);
     return slot->place - 1u;
 }

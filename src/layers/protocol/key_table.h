@@ -23,8 +23,7 @@ typedef struct trp_key_slot {
     uint32_t number;
 } trp_key_slot_t;
 
-static const trp_hash_kind_t trp_key_slot_kind = {sizeof(trp_key_slot_t), sizeof(uint32_t), NULL,
-                                                  false};
+static const trp_hash_kind_t trp_key_slot_kind = {sizeof(trp_key_slot_t), sizeof(uint32_t), NULL, false};
 
 static inline bool trp_key_slot_matches(const void *slot, const void *number)
 {
@@ -55,8 +54,8 @@ static inline uint32_t trp_key_numbers_find(const trp_key_numbers_t *numbers, ui
     if (numbers->sparse.slots == NULL) {
         return TRP_ROW_NONE;
     }
-    const trp_key_slot_t *slot = trp_hash_table_probe(
-        &numbers->sparse, &trp_key_slot_kind, trp_hash_u64(number), trp_key_slot_matches, &number);
+    const trp_key_slot_t *slot =
+        trp_hash_table_probe(&numbers->sparse, &trp_key_slot_kind, trp_hash_u64(number), trp_key_slot_matches, &number);
     return slot->place - 1u;
 }
 

@@ -45,9 +45,8 @@ static troupe_verdict_t rate_begin(troupe_incoming_t *in, void *context, uint64_
     const troupe_protocol_t *protocol = context;
     uint32_t cost = in->handler->cost != 0 ? in->handler->cost : 1;
     (void)memo;
-    return trp_rate_take(&protocol->rate, in->session, cost, trp_run_of(in)->site.now_ns)
-               ? TROUPE_VERDICT_PASS
-               : TROUPE_VERDICT_LIMITED;
+    return trp_rate_take(&protocol->rate, in->session, cost, trp_run_of(in)->site.now_ns) ? TROUPE_VERDICT_PASS
+                                                                                          : TROUPE_VERDICT_LIMITED;
 }
 
 static bool rate_is_valid(uint32_t number)
@@ -60,10 +59,8 @@ troupe_err_t troupe_protocol_use_rate(troupe_protocol_t *protocol, uint32_t rate
     if (protocol == NULL) {
         return TROUPE_EINVAL;
     }
-    if (middleware_may_add(protocol) &&
-        (!rate_is_valid(rate) || !rate_is_valid(burst) || protocol->rate.per_s != 0)) {
-        return trp_protocol_fail(protocol, TROUPE_EINVAL,
-                                 "the rate is out of bounds, or there is one already");
+    if (middleware_may_add(protocol) && (!rate_is_valid(rate) || !rate_is_valid(burst) || protocol->rate.per_s != 0)) {
+        return trp_protocol_fail(protocol, TROUPE_EINVAL, "the rate is out of bounds, or there is one already");
     }
     trp_step_t step = {rate_begin, NULL, protocol, true};
     TROUPE_TRY(trp_protocol_add_step(protocol, &step));
@@ -73,17 +70,14 @@ troupe_err_t troupe_protocol_use_rate(troupe_protocol_t *protocol, uint32_t rate
 
 /* ---- log ------------------------------------------------------------------------------------- */
 
-static void log_refused(troupe_incoming_t *in, troupe_protocol_t *protocol, const char *name,
-                        troupe_outcome_t outcome)
+static void log_refused(troupe_incoming_t *in, troupe_protocol_t *protocol, const char *name, troupe_outcome_t outcome)
 {
     const trp_run_t *run = trp_run_of(in);
     const char *text = run->trouble.text != NULL ? run->trouble.text : "";
     const char *field = run->trouble.field != NULL ? run->trouble.field : "";
-    TRP_LOG_LIMITED(&protocol->log, &protocol->log_limit, run->site.now_ns, TROUPE_LOG_GATEWAY,
-                    TROUPE_LOG_WARN, "protocol.refused",
-                    "outcome=%s name=%s number=%u error=%s text=%s field=%s",
-                    troupe_outcome_name(outcome), name, in->handler->number,
-                    troupe_err_name(in->error), text, field);
+    TRP_LOG_LIMITED(&protocol->log, &protocol->log_limit, run->site.now_ns, TROUPE_LOG_GATEWAY, TROUPE_LOG_WARN,
+                    "protocol.refused", "outcome=%s name=%s number=%u error=%s text=%s field=%s",
+                    troupe_outcome_name(outcome), name, in->handler->number, troupe_err_name(in->error), text, field);
 }
 
 static void log_end(troupe_incoming_t *in, void *context, uint64_t memo, troupe_outcome_t outcome)
@@ -93,8 +87,7 @@ static void log_end(troupe_incoming_t *in, void *context, uint64_t memo, troupe_
     char name[MIDDLEWARE_NAME_SIZE];
     bool is_refused = outcome >= TROUPE_OUTCOME_UNKNOWN;
     (void)memo;
-    if (!trp_log_is_on(&protocol->log, TROUPE_LOG_GATEWAY,
-                       is_refused ? TROUPE_LOG_WARN : TROUPE_LOG_DEBUG)) {
+    if (!trp_log_is_on(&protocol->log, TROUPE_LOG_GATEWAY, is_refused ? TROUPE_LOG_WARN : TROUPE_LOG_DEBUG)) {
         return;
     }
     (void)trp_text_escape(name, sizeof(name), own.data, own.size);
@@ -102,9 +95,8 @@ static void log_end(troupe_incoming_t *in, void *context, uint64_t memo, troupe_
         log_refused(in, protocol, name, outcome);
         return;
     }
-    TRP_LOG(&protocol->log, TROUPE_LOG_GATEWAY, TROUPE_LOG_DEBUG, "protocol.handled",
-            "outcome=%s name=%s number=%u", troupe_outcome_name(outcome), name,
-            in->handler->number);
+    TRP_LOG(&protocol->log, TROUPE_LOG_GATEWAY, TROUPE_LOG_DEBUG, "protocol.handled", "outcome=%s name=%s number=%u",
+            troupe_outcome_name(outcome), name, in->handler->number);
 }
 
 troupe_err_t troupe_protocol_use_log(troupe_protocol_t *protocol, troupe_log_fn sink, void *user,
@@ -114,8 +106,7 @@ troupe_err_t troupe_protocol_use_log(troupe_protocol_t *protocol, troupe_log_fn 
         return TROUPE_EINVAL;
     }
     if (middleware_may_add(protocol) && (sink == NULL || protocol->log.sink != NULL)) {
-        return trp_protocol_fail(protocol, TROUPE_EINVAL,
-                                 "the log has no sink, or there is one already");
+        return trp_protocol_fail(protocol, TROUPE_EINVAL, "the log has no sink, or there is one already");
     }
     trp_step_t step = {NULL, log_end, protocol, true};
     TROUPE_TRY(trp_protocol_add_step(protocol, &step));
@@ -133,8 +124,7 @@ static troupe_verdict_t metrics_begin(troupe_incoming_t *in, void *context, uint
     return TROUPE_VERDICT_PASS;
 }
 
-static void metrics_end(troupe_incoming_t *in, void *context, uint64_t memo,
-                        troupe_outcome_t outcome)
+static void metrics_end(troupe_incoming_t *in, void *context, uint64_t memo, troupe_outcome_t outcome)
 {
     (void)context;
     (void)outcome;

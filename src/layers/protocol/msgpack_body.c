@@ -15,15 +15,13 @@
 
 static_assert(TROUPE_BODY_DEPTH_MAX <= TRP_UNPACK_DEPTH_MAX, "msgpack-c reads the deepest body");
 
-troupe_err_t trp_msgpack_decode(trp_unpack_zone_t **zone_p, trp_view_t body,
-                                const trp_scan_limits_t *limits, trp_trouble_t *ret_trouble,
-                                const struct msgpack_object **ret_object)
+troupe_err_t trp_msgpack_decode(trp_unpack_zone_t **zone_p, trp_view_t body, const trp_scan_limits_t *limits,
+                                trp_trouble_t *ret_trouble, const struct msgpack_object **ret_object)
 {
     trp_view_t rest = body;
     const char *wrong = trp_unpack_scan(&rest, limits->depth_max, limits->values_max);
     if (wrong != NULL || rest.size > 0) {
-        (void)trp_trouble_set(ret_trouble, wrong != NULL ? wrong : "something behind the value",
-                              NULL);
+        (void)trp_trouble_set(ret_trouble, wrong != NULL ? wrong : "something behind the value", NULL);
         return TROUPE_EPROTOCOL;
     }
     return trp_unpack_tree(zone_p, TRP_PROTOCOL_ZONE_SIZE, body, ret_object);
@@ -62,8 +60,7 @@ static const msgpack_object *msgpack_find(const msgpack_object *map, const char 
     size_t size = strlen(name);
     for (uint32_t i = 0; i < map->via.map.size; i++) {
         const msgpack_object *key = &map->via.map.ptr[i].key;
-        if (key->type == MSGPACK_OBJECT_STR && key->via.str.size == size &&
-            memcmp(key->via.str.ptr, name, size) == 0) {
+        if (key->type == MSGPACK_OBJECT_STR && key->via.str.size == size && memcmp(key->via.str.ptr, name, size) == 0) {
             return &map->via.map.ptr[i].val;
         }
     }

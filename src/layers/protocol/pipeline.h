@@ -10,7 +10,6 @@
 
 /* As troupe_protocol_dispatch, for a protocol that was built. */
 troupe_err_t trp_pipeline_run(const troupe_protocol_t *protocol, const trp_run_site_t *site,
-                              troupe_protocol_session_t *session, void *state,
-                              const troupe_message_t *message);
+                              troupe_protocol_session_t *session, void *state, const troupe_message_t *message);
 
 #endif

@@ -61,35 +61,30 @@ struct troupe_protocol {
 };
 
 /* Keeps the first error with its text; returns it. */
-troupe_err_t trp_protocol_fail(troupe_protocol_t *protocol, troupe_err_t err, const char *format,
-                               ...) TRP_PRINTF(3, 4);
+troupe_err_t trp_protocol_fail(troupe_protocol_t *protocol, troupe_err_t err, const char *format, ...) TRP_PRINTF(3, 4);
 
 /* Adds middleware around all handlers. EFULL, EBUSY, or the protocol's first error. */
 troupe_err_t trp_protocol_add_step(troupe_protocol_t *protocol, const trp_step_t *step);
 
 static inline bool trp_protocol_is_member(const troupe_protocol_t *protocol)
 {
-    return protocol->options.key_kind == TROUPE_KEY_MEMBER ||
-           protocol->options.key_kind == TROUPE_KEY_MEMBER_NUMBER;
+    return protocol->options.key_kind == TROUPE_KEY_MEMBER || protocol->options.key_kind == TROUPE_KEY_MEMBER_NUMBER;
 }
 
 static inline bool trp_protocol_is_numbered(const troupe_protocol_t *protocol)
 {
-    return protocol->options.key_kind == TROUPE_KEY_NUMBER ||
-           protocol->options.key_kind == TROUPE_KEY_MEMBER_NUMBER;
+    return protocol->options.key_kind == TROUPE_KEY_NUMBER || protocol->options.key_kind == TROUPE_KEY_MEMBER_NUMBER;
 }
 
 /* The largest number that the key format can encode. */
 static inline uint32_t trp_protocol_number_max(const troupe_protocol_t *protocol)
 {
     uint32_t size = protocol->options.key_size;
-    return protocol->options.key_kind != TROUPE_KEY_NUMBER || size == sizeof(uint32_t)
-               ? UINT32_MAX
-               : (1u << (8 * size)) - 1;
+    return protocol->options.key_kind != TROUPE_KEY_NUMBER || size == sizeof(uint32_t) ? UINT32_MAX
+                                                                                       : (1u << (8 * size)) - 1;
 }
 
 /* Whether the key format can encode the key. If not, `ret_text` has the reason. */
-bool trp_protocol_can_say(const troupe_protocol_t *protocol, troupe_key_t key,
-                          const char **ret_text);
+bool trp_protocol_can_say(const troupe_protocol_t *protocol, troupe_key_t key, const char **ret_text);
 
 #endif

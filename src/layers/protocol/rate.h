@@ -12,8 +12,8 @@
 #include "base/token_bucket.h"
 
 /* Takes tokens for `cost` messages. False: too few are left, and none was taken. */
-static inline bool trp_rate_take(const trp_token_bucket_t *rate, troupe_protocol_session_t *session,
-                                 uint32_t cost, uint64_t now_ns)
+static inline bool trp_rate_take(const trp_token_bucket_t *rate, troupe_protocol_session_t *session, uint32_t cost,
+                                 uint64_t now_ns)
 {
     trp_token_bucket_fill_t fill = {session->tokens, session->metered_ns, session->is_metered != 0};
     bool is_enough = trp_token_bucket_take(rate, &fill, cost, now_ns);

@@ -41,11 +41,9 @@ static inline bool trp_schema_is_kind(uint32_t kinds, trp_shaped_t value)
 }
 
 /* Checks the kind of the whole body. */
-static inline bool trp_schema_check_body(const troupe_handler_t *handler, trp_shaped_t body,
-                                         trp_trouble_t *trouble)
+static inline bool trp_schema_check_body(const troupe_handler_t *handler, trp_shaped_t body, trp_trouble_t *trouble)
 {
-    if (!trp_schema_is_kind(handler->kinds, body) ||
-        (handler->field_len > 0 && body.kind != TROUPE_KIND_MAP)) {
+    if (!trp_schema_is_kind(handler->kinds, body) || (handler->field_len > 0 && body.kind != TROUPE_KIND_MAP)) {
         return trp_trouble_set(trouble, "the body is of another kind", NULL);
     }
     return true;

@@ -47,8 +47,7 @@ static _Atomic(trp_scratch_t *) *scratch_place(const trp_scratch_pool_t *pool, u
 trp_scratch_t *trp_scratch_take(const trp_scratch_pool_t *pool, uint32_t dispatcher)
 {
     /* Acquire: pairs with the exchange in trp_scratch_give, for the contents. */
-    trp_scratch_t *scratch =
-        atomic_exchange_explicit(scratch_place(pool, dispatcher), NULL, memory_order_acquire);
+    trp_scratch_t *scratch = atomic_exchange_explicit(scratch_place(pool, dispatcher), NULL, memory_order_acquire);
     trp_tsan_take(scratch_place(pool, dispatcher));
     if (scratch == NULL) {
         scratch = trp_calloc(1, sizeof(*scratch));

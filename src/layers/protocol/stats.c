@@ -48,8 +48,8 @@ void trp_protocol_stats_time(trp_protocol_stats_row_t *row, uint64_t ns)
     uint64_t max = atomic_load_explicit(&row->ns_max, memory_order_relaxed);
     atomic_fetch_add_explicit(&row->timed, 1, memory_order_relaxed);
     atomic_fetch_add_explicit(&row->ns_total, ns, memory_order_relaxed);
-    while (ns > max && !atomic_compare_exchange_weak_explicit(
-                           &row->ns_max, &max, ns, memory_order_relaxed, memory_order_relaxed)) {
+    while (ns > max &&
+           !atomic_compare_exchange_weak_explicit(&row->ns_max, &max, ns, memory_order_relaxed, memory_order_relaxed)) {
         /* A failed exchange has reloaded `max`. */
     }
 }
@@ -65,8 +65,8 @@ static void protocol_stats_add(const trp_protocol_stats_row_t *row, troupe_handl
     info->ns_max = trp_max(info->ns_max, max);
 }
 
-void trp_protocol_stats_sum(const trp_protocol_stats_t *counts, uint32_t row,
-                            troupe_handler_info_t *ret_info, uint64_t *ret_lost)
+void trp_protocol_stats_sum(const trp_protocol_stats_t *counts, uint32_t row, troupe_handler_info_t *ret_info,
+                            uint64_t *ret_lost)
 {
     TRP_ASSERT(row < counts->row_len);
     memset(ret_info, 0, sizeof(*ret_info));

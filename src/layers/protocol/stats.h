@@ -37,8 +37,8 @@ troupe_err_t trp_protocol_stats_init(trp_protocol_stats_t *counts, uint32_t row_
 void trp_protocol_stats_fini(trp_protocol_stats_t *counts);
 
 /* The row of the dispatcher with that index. */
-static inline trp_protocol_stats_row_t *trp_protocol_stats_at(const trp_protocol_stats_t *counts,
-                                                              uint32_t dispatcher, uint32_t row)
+static inline trp_protocol_stats_row_t *trp_protocol_stats_at(const trp_protocol_stats_t *counts, uint32_t dispatcher,
+                                                              uint32_t row)
 {
     return &counts->shards[dispatcher % TRP_PROTOCOL_SHARDS][row];
 }
@@ -51,8 +51,8 @@ static inline void trp_protocol_stats_add(trp_protocol_stats_row_t *row, troupe_
 void trp_protocol_stats_time(trp_protocol_stats_row_t *row, uint64_t ns);
 
 /* Adds up one row of all shards; the lost answers go to ret_lost. */
-void trp_protocol_stats_sum(const trp_protocol_stats_t *counts, uint32_t row,
-                            troupe_handler_info_t *ret_info, uint64_t *ret_lost);
+void trp_protocol_stats_sum(const trp_protocol_stats_t *counts, uint32_t row, troupe_handler_info_t *ret_info,
+                            uint64_t *ret_lost);
 /* Counts the messages that were not frames. */
 uint64_t trp_protocol_stats_not_frames(const trp_protocol_stats_t *counts);
 

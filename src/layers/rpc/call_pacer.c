@@ -20,8 +20,7 @@ static trp_call_queue_t *key_find(const trp_call_pacer_t *pacer, uint64_t key)
 /* If the sampled keys have been quick, the window begins as large as they have allowed. NULL without memory. */
 static trp_call_queue_t *key_create(trp_call_pacer_t *pacer, uint64_t key)
 {
-    trp_call_queue_t *queue =
-        trp_multimap_reserve(&pacer->by_key, 1) ? trp_calloc(1, sizeof(*queue)) : NULL;
+    trp_call_queue_t *queue = trp_multimap_reserve(&pacer->by_key, 1) ? trp_calloc(1, sizeof(*queue)) : NULL;
     if (queue == NULL) {
         return NULL;
     }
@@ -59,8 +58,7 @@ static void key_settle(trp_call_queue_t *queue)
 
 static bool key_holds_calls(const trp_call_queue_t *queue)
 {
-    return queue != NULL &&
-           (!trp_list_is_empty(&queue->calls) || !trp_call_window_is_open(&queue->window));
+    return queue != NULL && (!trp_list_is_empty(&queue->calls) || !trp_call_window_is_open(&queue->window));
 }
 
 bool trp_call_pacer_holds_key(const trp_call_pacer_t *pacer, uint64_t key)
@@ -123,10 +121,8 @@ trp_paced_call_t *trp_call_pacer_pop(trp_call_pacer_t *pacer, bool is_paced)
         return NULL;
     }
     while (!trp_list_is_empty(&pacer->ready)) {
-        trp_call_queue_t *queue =
-            TRP_CONTAINER_OF(trp_list_first(&pacer->ready), trp_call_queue_t, link);
-        if (!trp_list_is_empty(&queue->calls) &&
-            (!is_paced || trp_call_window_is_open(&queue->window))) {
+        trp_call_queue_t *queue = TRP_CONTAINER_OF(trp_list_first(&pacer->ready), trp_call_queue_t, link);
+        if (!trp_list_is_empty(&queue->calls) && (!is_paced || trp_call_window_is_open(&queue->window))) {
             return queue_pop(queue);
         }
         key_settle(queue);
@@ -144,8 +140,7 @@ trp_paced_call_t *trp_call_pacer_pop(trp_call_pacer_t *pacer, bool is_paced)
 static void queue_send_probe(trp_call_queue_t *queue, const trp_sent_call_t *call, bool has_headers)
 {
     uint8_t probe[TRP_PROBE_SIZE_MAX];
-    trp_request_t head = {
-        .kind = TRP_REQUEST_CALL, .method = TRP_METHOD_DESCRIBE, .contract = TRP_CONTRACT_PROBE};
+    trp_request_t head = {.kind = TRP_REQUEST_CALL, .method = TRP_METHOD_DESCRIBE, .contract = TRP_CONTRACT_PROBE};
     if (has_headers) {
         head.headers_size = trp_load_le32(call->frame.data + TRP_REQUEST_HEADERS_OFFSET);
         memcpy(probe + TRP_REQUEST_SIZE, call->frame.data + TRP_REQUEST_SIZE, head.headers_size);
@@ -187,8 +182,7 @@ static void key_count(trp_call_pacer_t *pacer, trp_dispatcher_t *d, const trp_se
 
 /* A client's own session is its only instance, so the servant's window measures that. Two-way calls need no window for
  * their key, because their number is bounded. */
-void trp_call_pacer_send_probes(trp_call_pacer_t *pacer, trp_dispatcher_t *d,
-                                const trp_sent_call_t *call)
+void trp_call_pacer_send_probes(trp_call_pacer_t *pacer, trp_dispatcher_t *d, const trp_sent_call_t *call)
 {
     const uint8_t flags = call->frame.data[TRP_REQUEST_FLAGS_OFFSET];
     const bool has_own_key = (flags & TRP_REQUEST_OWN_KEY) != 0;

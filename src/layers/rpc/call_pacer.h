@@ -57,12 +57,10 @@
 #define TRP_CALL_WINDOW_BATCH_NEAR 64u
 #define TRP_CALL_WINDOW_BATCH_MAX 1024u
 #define TRP_CALL_WINDOW_CALL_NS (40 * TRP_NS_PER_US)
-#define TRP_CALL_WINDOW_UNIT_SIZE 4096u              /* So many bytes weigh as much as one call. */
-#define TRP_CALL_WINDOW_DELAY_NS (2 * TRP_NS_PER_MS) /* The queueing that a client may cause. */
-#define TRP_CALL_WINDOW_DECAY_NS                                                                   \
-    (100 * TRP_NS_PER_MS) /* Without probes, the batch halves this often. */
-#define TRP_CALL_WINDOW_ANSWERS_SIZE                                                               \
-    ((size_t)4 * 1024 * 1024) /* A batch with larger answers halves too. */
+#define TRP_CALL_WINDOW_UNIT_SIZE 4096u                        /* So many bytes weigh as much as one call. */
+#define TRP_CALL_WINDOW_DELAY_NS (2 * TRP_NS_PER_MS)           /* The queueing that a client may cause. */
+#define TRP_CALL_WINDOW_DECAY_NS (100 * TRP_NS_PER_MS)         /* Without probes, the batch halves this often. */
+#define TRP_CALL_WINDOW_ANSWERS_SIZE ((size_t)4 * 1024 * 1024) /* A batch with larger answers halves too. */
 
 typedef struct trp_call_window {
     uint32_t doublings;
@@ -87,13 +85,10 @@ static inline bool trp_call_window_is_open(const trp_call_window_t *window)
 }
 
 /* Counts a request of `size` bytes that is being sent. */
-static inline trp_call_charge_t trp_call_window_on_call(trp_call_window_t *window, size_t size,
-                                                        uint64_t now_ns)
+static inline trp_call_charge_t trp_call_window_on_call(trp_call_window_t *window, size_t size, uint64_t now_ns)
 {
-    const trp_call_charge_t charge = {window->batch,
-                                      1 + (uint32_t)(size / TRP_CALL_WINDOW_UNIT_SIZE)};
-    while (window->doublings > 0 && window->probes == 0 &&
-           window->sized_ns + TRP_CALL_WINDOW_DECAY_NS < now_ns) {
+    const trp_call_charge_t charge = {window->batch, 1 + (uint32_t)(size / TRP_CALL_WINDOW_UNIT_SIZE)};
+    while (window->doublings > 0 && window->probes == 0 && window->sized_ns + TRP_CALL_WINDOW_DECAY_NS < now_ns) {
         window->doublings--;
         window->sized_ns += TRP_CALL_WINDOW_DECAY_NS;
     }
@@ -102,8 +97,7 @@ static inline trp_call_charge_t trp_call_window_on_call(trp_call_window_t *windo
 }
 
 /* Counts an answer from the servant. A call that is cancelled or times out may still be queued, and stays charged. */
-static inline void trp_call_window_on_answer(trp_call_window_t *window, trp_call_charge_t charge,
-                                             size_t size)
+static inline void trp_call_window_on_answer(trp_call_window_t *window, trp_call_charge_t charge, size_t size)
 {
     window->weight -= charge.batch == window->batch ? charge.weight : 0;
     window->answers_size += size;
@@ -127,8 +121,8 @@ static inline void trp_call_window_on_probe_sent(trp_call_window_t *window)
 }
 
 /* Adapts the batch to the time that a probe has taken. */
-static inline void trp_call_window_resize(trp_call_window_t *window, bool is_answered,
-                                          uint64_t sent_ns, uint64_t now_ns)
+static inline void trp_call_window_resize(trp_call_window_t *window, bool is_answered, uint64_t sent_ns,
+                                          uint64_t now_ns)
 {
     uint64_t took_ns = now_ns - sent_ns + 1;
     if (is_answered && (window->best_ns == 0 || took_ns < window->best_ns)) {
@@ -136,8 +130,7 @@ static inline void trp_call_window_resize(trp_call_window_t *window, bool is_ans
     }
     const uint64_t target_ns = window->best_ns + window->best_ns / 2 + TRP_CALL_WINDOW_DELAY_NS;
     const uint64_t len = trp_call_window_batch_len(window);
-    if (!is_answered || took_ns > target_ns ||
-        window->answers_size > TRP_CALL_WINDOW_ANSWERS_SIZE) {
+    if (!is_answered || took_ns > target_ns || window->answers_size > TRP_CALL_WINDOW_ANSWERS_SIZE) {
         do {
             window->doublings -= window->doublings > 0 ? 1 : 0;
             took_ns /= 2;
@@ -151,8 +144,8 @@ static inline void trp_call_window_resize(trp_call_window_t *window, bool is_ans
     window->sized_ns = now_ns;
 }
 
-static inline void trp_call_window_on_probe_ended(trp_call_window_t *window, bool is_answered,
-                                                  uint64_t sent_ns, uint64_t now_ns)
+static inline void trp_call_window_on_probe_ended(trp_call_window_t *window, bool is_answered, uint64_t sent_ns,
+                                                  uint64_t now_ns)
 {
     trp_call_window_resize(window, is_answered, sent_ns, now_ns);
     window->probes--;
@@ -199,8 +192,7 @@ typedef struct trp_call_pacer {
 } trp_call_pacer_t;
 
 /* Asks the servant `probe`. If it returns true, the owner must later call trp_call_pacer_end_probe with `queue`. */
-typedef bool (*trp_probe_send_fn)(void *context, trp_call_queue_t *queue, uint8_t *probe,
-                                  size_t size);
+typedef bool (*trp_probe_send_fn)(void *context, trp_call_queue_t *queue, uint8_t *probe, size_t size);
 
 /* A call that has just been sent. */
 typedef struct trp_sent_call {
@@ -218,8 +210,7 @@ bool trp_call_pacer_holds_key(const trp_call_pacer_t *pacer, uint64_t key);
 
 static inline bool trp_call_pacer_has_room(const trp_call_pacer_t *pacer)
 {
-    return trp_call_window_is_open(&pacer->servant.window) &&
-           pacer->probed_size < TRP_CALL_PACER_SIZE_MAX;
+    return trp_call_window_is_open(&pacer->servant.window) && pacer->probed_size < TRP_CALL_PACER_SIZE_MAX;
 }
 
 /* Whether a new call may be sent at once. Otherwise it must be pushed. */
@@ -233,8 +224,7 @@ void trp_call_pacer_push(trp_call_pacer_t *pacer, trp_paced_call_t *call);
 /* Takes the next call that may be sent, or returns NULL. Without `is_paced`, any call may. */
 trp_paced_call_t *trp_call_pacer_pop(trp_call_pacer_t *pacer, bool is_paced);
 
-void trp_call_pacer_send_probes(trp_call_pacer_t *pacer, trp_dispatcher_t *d,
-                                const trp_sent_call_t *call);
+void trp_call_pacer_send_probes(trp_call_pacer_t *pacer, trp_dispatcher_t *d, const trp_sent_call_t *call);
 
 /* Counts a call, and sends the probes that must follow it. If one cannot be sent, a later call tries again. */
 static inline trp_call_charge_t trp_call_pacer_count(trp_call_pacer_t *pacer, trp_dispatcher_t *d,

@@ -35,12 +35,10 @@ size_t trp_cancel_put(trp_rpc_t *rpc, const trp_cancel_t *cancel, uint8_t out[TR
 void trp_cancel_sessions(troupe_actor_t *self, troupe_ref_t host, uint64_t own_key)
 {
     uint8_t frame[TRP_REQUEST_SIZE];
-    const trp_request_t head = {
-        .kind = TRP_REQUEST_CANCEL, .flags = TRP_REQUEST_OWN_KEY, .contract = own_key};
+    const trp_request_t head = {.kind = TRP_REQUEST_CANCEL, .flags = TRP_REQUEST_OWN_KEY, .contract = own_key};
     if (!troupe_ref_is_none(host)) {
-        const trp_letter_spec_t letter = {host, self->id,
-                                          trp_rpc_shard_of(self->dispatcher)->rpc->request_type,
-                                          frame, sizeof(frame)};
+        const trp_letter_spec_t letter = {host, self->id, trp_rpc_shard_of(self->dispatcher)->rpc->request_type, frame,
+                                          sizeof(frame)};
         trp_request_put(frame, &head);
         (void)!(trp_session_is_paced(self) ? trp_session_window_send(self, &letter, 0, NULL)
                                            : trp_send(self->dispatcher, &letter));

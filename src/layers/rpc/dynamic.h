@@ -29,23 +29,20 @@ typedef struct trp_dynamic_service {
 void trp_dynamic_service_fini(trp_dynamic_service_t *service);
 
 /* Fetches a servant's description and loads it. May return any error of a call. */
-troupe_err_t trp_dynamic_service_ask(trp_dynamic_service_t *service, troupe_node_t *node,
-                                     troupe_ref_t servant, uint64_t deadline_ns,
-                                     char ret_text[TRP_DYNAMIC_TEXT_SIZE]);
+troupe_err_t trp_dynamic_service_ask(trp_dynamic_service_t *service, troupe_node_t *node, troupe_ref_t servant,
+                                     uint64_t deadline_ns, char ret_text[TRP_DYNAMIC_TEXT_SIZE]);
 
 /* As above, for the service `name` behind the endpoint in `where`. EUNREACHABLE, EAUTH. */
-troupe_err_t trp_dynamic_service_fetch(trp_dynamic_service_t *service,
-                                       const troupe_proxy_options_t *where, const char *name,
-                                       uint32_t timeout_ms, char ret_text[TRP_DYNAMIC_TEXT_SIZE]);
+troupe_err_t trp_dynamic_service_fetch(trp_dynamic_service_t *service, const troupe_proxy_options_t *where,
+                                       const char *name, uint32_t timeout_ms, char ret_text[TRP_DYNAMIC_TEXT_SIZE]);
 
 /* Lists the services behind an endpoint, with only their name, hash and instance mode. Errors as above. */
-troupe_err_t trp_dynamic_list(const troupe_proxy_options_t *where, uint32_t timeout_ms,
-                              troupe_service_fn fn, void *user,
-                              char ret_text[TRP_DYNAMIC_TEXT_SIZE]);
+troupe_err_t trp_dynamic_list(const troupe_proxy_options_t *where, uint32_t timeout_ms, troupe_service_fn fn,
+                              void *user, char ret_text[TRP_DYNAMIC_TEXT_SIZE]);
 
 /* Whether the node has found the served version `hash` compatible. With a deadline of 0, a dispatcher may ask too. */
-bool trp_dynamic_service_accepts(const trp_dynamic_service_t *service, troupe_node_t *node,
-                                 uint64_t hash, uint64_t deadline_ns);
+bool trp_dynamic_service_accepts(const trp_dynamic_service_t *service, troupe_node_t *node, uint64_t hash,
+                                 uint64_t deadline_ns);
 
 /* Prints the contract as IDL. ENOMEM, ETOOBIG. */
 troupe_err_t trp_dynamic_service_write(const trp_dynamic_service_t *service, trp_buf_t *out);
@@ -73,20 +70,19 @@ typedef struct trp_dynamic_call {
 /* The outcome of a call. */
 typedef struct trp_dynamic_end {
     troupe_err_t error;
-    bool is_begun;      /* False: the request was never sent. */
-    const char *raised; /* The declared error's name, owned by the contract; or NULL. */
-    trp_buf_t data;     /* Its data, as JSON. */
+    bool is_begun;                    /* False: the request was never sent. */
+    const char *raised;               /* The declared error's name, owned by the contract; or NULL. */
+    trp_buf_t data;                   /* Its data, as JSON. */
     char text[TRP_DYNAMIC_TEXT_SIZE]; /* The error text; "" on success. */
 } trp_dynamic_end_t;
 
 /* Splits "bank.teller.open" into service and method. False: there is no dot, or the name is too long. */
-bool trp_dynamic_split(const char *target, char ret_service[TRP_DYNAMIC_NAME_SIZE],
-                       const char **ret_method);
+bool trp_dynamic_split(const char *target, char ret_service[TRP_DYNAMIC_NAME_SIZE], const char **ret_method);
 
 /* For a caller that sends the request itself, on any thread. Sets the method and message, which lies in `memory` and
  * in the call's body. After an error, the text of `ret_end` says why. EINVAL, ENOMEM. */
-troupe_err_t trp_dynamic_prepare(const trp_dynamic_call_t *call, troupe_memory_t *memory,
-                                 troupe_request_t *ret_request, trp_dynamic_end_t *ret_end);
+troupe_err_t trp_dynamic_prepare(const trp_dynamic_call_t *call, troupe_memory_t *memory, troupe_request_t *ret_request,
+                                 trp_dynamic_end_t *ret_end);
 
 /* Makes the call and waits for its end. Release `ret_end` with trp_dynamic_end_fini. */
 void trp_dynamic_call(const trp_dynamic_call_t *call, trp_dynamic_end_t *ret_end);

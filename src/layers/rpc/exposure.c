@@ -21,8 +21,7 @@ static size_t exposure_count_words(const char *list, const char *word)
 
 bool trp_exposure_has_method(const trp_exposure_t *exposure, const troupe_method_t *method)
 {
-    return exposure->methods == NULL ||
-           (method != NULL && exposure_count_words(exposure->methods, method->name) > 0);
+    return exposure->methods == NULL || (method != NULL && exposure_count_words(exposure->methods, method->name) > 0);
 }
 
 const char *trp_exposure_validate(const trp_exposure_t *exposure)

@@ -12,8 +12,7 @@
 /* ---- heads ----------------------------------------------------------------------------------- */
 
 /* Splits the bytes after the head into headers and body. */
-static troupe_err_t frame_split(trp_view_t rest, uint32_t headers_size, trp_view_t *ret_headers,
-                                trp_view_t *ret_body)
+static troupe_err_t frame_split(trp_view_t rest, uint32_t headers_size, trp_view_t *ret_headers, trp_view_t *ret_body)
 {
     if (headers_size > TROUPE_HEADERS_SIZE_MAX || headers_size > rest.size) {
         return TROUPE_EPROTOCOL;
@@ -45,8 +44,7 @@ troupe_err_t trp_request_get(trp_view_t frame, trp_request_t *ret_request, trp_v
     return TROUPE_OK;
 }
 
-troupe_err_t trp_answer_get(trp_view_t frame, trp_answer_t *ret_answer, trp_view_t *ret_headers,
-                            trp_view_t *ret_body)
+troupe_err_t trp_answer_get(trp_view_t frame, trp_answer_t *ret_answer, trp_view_t *ret_headers, trp_view_t *ret_body)
 {
     const uint8_t *head = NULL;
     if (trp_view_take(&frame, TRP_ANSWER_SIZE, &head) != TROUPE_OK || head[0] != 1) {
@@ -66,8 +64,7 @@ troupe_err_t trp_answer_get(trp_view_t frame, trp_answer_t *ret_answer, trp_view
 
 /* ---- headers --------------------------------------------------------------------------------- */
 
-TRP_NOINLINE troupe_err_t trp_headers_add(trp_headers_t *headers, troupe_text_t name,
-                                          troupe_text_t value)
+TRP_NOINLINE troupe_err_t trp_headers_add(trp_headers_t *headers, troupe_text_t name, troupe_text_t value)
 {
     TRP_ASSERT(headers->size <= headers->capacity);
     if (name.size == 0 || name.size > TRP_HEADER_NAME_SIZE_MAX) {

@@ -17,22 +17,19 @@ troupe_text_t troupe_exchange_header(const troupe_exchange_t *exchange, const ch
         return none;
     }
     const trp_exchange_t *own = (const trp_exchange_t *)exchange; /* Its first member. */
-    trp_view_t added = own->added != NULL ? trp_view_make(own->added->data, own->added->size)
-                                          : trp_view_make(NULL, 0);
+    trp_view_t added = own->added != NULL ? trp_view_make(own->added->data, own->added->size) : trp_view_make(NULL, 0);
     troupe_text_t value = trp_headers_find(added, name);
     return value.size > 0 ? value : trp_headers_find(own->headers, name);
 }
 
-static troupe_err_t interceptors_add_header(trp_headers_t *headers, const char *name,
-                                            troupe_text_t value)
+static troupe_err_t interceptors_add_header(trp_headers_t *headers, const char *name, troupe_text_t value)
 {
     const troupe_err_t err = trp_headers_add(headers, troupe_text_from(name), value);
     TRP_REFUSE_IF(TRP_CALLER_AS("troupe_*_header", NULL), err == TROUPE_EINVAL, TRP_HEADER_RULE);
     return err;
 }
 
-troupe_err_t troupe_exchange_set_header(troupe_exchange_t *exchange, const char *name,
-                                        troupe_text_t value)
+troupe_err_t troupe_exchange_set_header(troupe_exchange_t *exchange, const char *name, troupe_text_t value)
 {
     TRP_REFUSE_NULL(NULL, exchange);
     TRP_REFUSE_NULL(NULL, name);
@@ -44,14 +41,12 @@ troupe_err_t troupe_exchange_set_header(troupe_exchange_t *exchange, const char 
 troupe_err_t troupe_exchange_set_attempts_max(troupe_exchange_t *exchange, uint32_t attempts_max)
 {
     TRP_REFUSE_NULL(NULL, exchange);
-    TRP_REFUSE_IF(NULL, attempts_max == 0 || attempts_max > TROUPE_ATTEMPTS_MAX,
-                  "attempts_max must be 1 to 9");
+    TRP_REFUSE_IF(NULL, attempts_max == 0 || attempts_max > TROUPE_ATTEMPTS_MAX, "attempts_max must be 1 to 9");
     if (exchange->is_servant) {
         return TROUPE_EBUSY;
     }
     const char digit = (char)('0' + attempts_max);
-    return troupe_exchange_set_header(exchange, TRP_HEADER_ATTEMPTS_MAX,
-                                      (troupe_text_t){&digit, 1});
+    return troupe_exchange_set_header(exchange, TRP_HEADER_ATTEMPTS_MAX, (troupe_text_t){&digit, 1});
 }
 
 troupe_text_t troupe_exchange_answer_header(const troupe_exchange_t *exchange, const char *name)
@@ -61,8 +56,7 @@ troupe_text_t troupe_exchange_answer_header(const troupe_exchange_t *exchange, c
     return own != NULL && name != NULL ? trp_headers_find(own->answer, name) : none;
 }
 
-troupe_err_t troupe_exchange_set_answer_header(troupe_exchange_t *exchange, const char *name,
-                                               troupe_text_t value)
+troupe_err_t troupe_exchange_set_answer_header(troupe_exchange_t *exchange, const char *name, troupe_text_t value)
 {
     TRP_REFUSE_NULL(NULL, exchange);
     TRP_REFUSE_NULL(NULL, name);
@@ -89,9 +83,8 @@ TRP_NOINLINE troupe_err_t trp_interceptors_begin(const troupe_interceptor_t *cha
     memos->len = 0;
     for (uint32_t i = 0; i < len; i++) {
         memos->items[i] = 0;
-        troupe_err_t err = chain[i].begin != NULL
-                               ? chain[i].begin(chain[i].context, &exchange->seen, &memos->items[i])
-                               : TROUPE_OK;
+        troupe_err_t err =
+            chain[i].begin != NULL ? chain[i].begin(chain[i].context, &exchange->seen, &memos->items[i]) : TROUPE_OK;
         if (err != TROUPE_OK) {
             exchange->seen.error = err;
             trp_interceptors_end(chain, memos, exchange);
@@ -102,8 +95,7 @@ TRP_NOINLINE troupe_err_t trp_interceptors_begin(const troupe_interceptor_t *cha
     return TROUPE_OK;
 }
 
-void trp_interceptors_end(const troupe_interceptor_t *chain, trp_memos_t *memos,
-                          const trp_exchange_t *exchange)
+void trp_interceptors_end(const troupe_interceptor_t *chain, trp_memos_t *memos, const trp_exchange_t *exchange)
 {
     while (memos->len > 0) {
         uint32_t i = --memos->len;
@@ -113,8 +105,7 @@ void trp_interceptors_end(const troupe_interceptor_t *chain, trp_memos_t *memos,
     }
 }
 
-troupe_err_t trp_interceptors_copy(trp_caller_t caller, const troupe_interceptor_t *chain,
-                                   size_t len,
+troupe_err_t trp_interceptors_copy(trp_caller_t caller, const troupe_interceptor_t *chain, size_t len,
                                    troupe_interceptor_t ret_chain[TROUPE_INTERCEPTORS_MAX])
 {
     TRP_REFUSE_IF(caller, len > TROUPE_INTERCEPTORS_MAX, "options.interceptor_len exceeds 8");

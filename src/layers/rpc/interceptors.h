@@ -33,15 +33,13 @@ typedef struct trp_memos {
 troupe_err_t trp_answer_headers_add(trp_headers_t *out, const char *name, troupe_text_t value);
 
 /* Calls each `begin`. After an error, the interceptors that had begun have been ended. */
-troupe_err_t trp_interceptors_begin(const troupe_interceptor_t *chain, uint32_t len,
-                                    trp_exchange_t *exchange, trp_memos_t *memos);
+troupe_err_t trp_interceptors_begin(const troupe_interceptor_t *chain, uint32_t len, trp_exchange_t *exchange,
+                                    trp_memos_t *memos);
 /* Ends the interceptors that have begun, in reverse order. */
-void trp_interceptors_end(const troupe_interceptor_t *chain, trp_memos_t *memos,
-                          const trp_exchange_t *exchange);
+void trp_interceptors_end(const troupe_interceptor_t *chain, trp_memos_t *memos, const trp_exchange_t *exchange);
 
 /* Validates and copies the program's array. EINVAL. */
-troupe_err_t trp_interceptors_copy(trp_caller_t caller, const troupe_interceptor_t *chain,
-                                   size_t len,
+troupe_err_t trp_interceptors_copy(trp_caller_t caller, const troupe_interceptor_t *chain, size_t len,
                                    troupe_interceptor_t ret_chain[TROUPE_INTERCEPTORS_MAX]);
 
 #endif

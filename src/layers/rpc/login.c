@@ -44,7 +44,6 @@ bool trp_login_schedule(uint64_t expires_ms, trp_login_times_t *ret_times)
     }
     const uint64_t left_ns = trp_clock_from_ms(expires_ms - now_ms);
     const uint64_t end_ns = trp_clock_add(trp_clock_now(), left_ns);
-    *ret_times =
-        (trp_login_times_t){end_ns - trp_min(left_ns / 2, LOGIN_RENEW_NS), end_ns, expires_ms};
+    *ret_times = (trp_login_times_t){end_ns - trp_min(left_ns / 2, LOGIN_RENEW_NS), end_ns, expires_ms};
     return true;
 }

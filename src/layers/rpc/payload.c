@@ -35,8 +35,8 @@ static bool payload_write_object(trp_payload_t *payload, trp_payload_buffer_t *b
     size_t size = 0;
     uint8_t *out = has_space ? buffer->frame + at : NULL;
     TRP_ASSERT((uintptr_t)buffer->frame % TRP_FLAT_ALIGN == 0);
-    if (!trp_layout_image_checked(payload->layout, payload->message, out,
-                                  has_space ? buffer->capacity - at : 0, &size) ||
+    if (!trp_layout_image_checked(payload->layout, payload->message, out, has_space ? buffer->capacity - at : 0,
+                                  &size) ||
         size > TRP_OBJECT_SIZE_MAX) {
         return false;
     }
@@ -56,18 +56,16 @@ TRP_NOINLINE troupe_err_t trp_payload_write(trp_payload_t *payload, trp_payload_
         return TROUPE_OK;
     }
     size_t size = 0;
-    troupe_err_t err =
-        troupe_layout_pack(payload->layout, payload->message, buffer->frame + buffer->size,
-                           buffer->capacity - buffer->size, &size, payload->problem);
+    troupe_err_t err = troupe_layout_pack(payload->layout, payload->message, buffer->frame + buffer->size,
+                                          buffer->capacity - buffer->size, &size, payload->problem);
     if (TRP_UNLIKELY(err == TROUPE_EBODY) && payload->is_answer) {
         err = trp_pack_answer(payload->layout, payload->message, buffer->frame + buffer->size,
                               buffer->capacity - buffer->size, &size, payload->problem);
     }
     if (err == TROUPE_OK && size > TROUPE_BULK_SIZE_MAX - buffer->size) {
         if (payload->problem != NULL) {
-            trp_text_format(payload->problem->text, sizeof(payload->problem->text),
-                            "%zu bytes packed, at most %zu", size,
-                            TROUPE_BULK_SIZE_MAX - buffer->size);
+            trp_text_format(payload->problem->text, sizeof(payload->problem->text), "%zu bytes packed, at most %zu",
+                            size, TROUPE_BULK_SIZE_MAX - buffer->size);
         }
         return TROUPE_ETOOBIG;
     }
@@ -98,8 +96,7 @@ void *trp_object_open(const troupe_layout_t *layout, const void *object)
     return message;
 }
 
-troupe_err_t trp_request_pack(const troupe_layout_t *layout, trp_view_t request,
-                              trp_rpc_buffer_t *ret_request)
+troupe_err_t trp_request_pack(const troupe_layout_t *layout, trp_view_t request, trp_rpc_buffer_t *ret_request)
 {
     size_t at = TRP_REQUEST_SIZE + trp_load_le32(request.data + TRP_REQUEST_HEADERS_OFFSET);
     trp_view_t object = trp_object_find(trp_view_make(request.data + at, request.size - at));
@@ -111,8 +108,7 @@ troupe_err_t trp_request_pack(const troupe_layout_t *layout, trp_view_t request,
         return TROUPE_ENOMEM;
     }
     memcpy(ret_request->data, request.data, at);
-    ret_request->data[TRP_REQUEST_FLAGS_OFFSET] &=
-        (uint8_t) ~(TRP_REQUEST_LOCAL | TRP_REQUEST_OBJECT);
+    ret_request->data[TRP_REQUEST_FLAGS_OFFSET] &= (uint8_t) ~(TRP_REQUEST_LOCAL | TRP_REQUEST_OBJECT);
     err = troupe_layout_pack(layout, message, ret_request->data + at, size, &size, NULL);
     ret_request->size = (uint32_t)(at + size);
     return err;

@@ -53,7 +53,6 @@ trp_view_t trp_object_find(trp_view_t body);
 void *trp_object_open(const troupe_layout_t *layout, const void *object);
 
 /* Copies a request that holds an object, with the message packed instead. ENOMEM. */
-troupe_err_t trp_request_pack(const troupe_layout_t *layout, trp_view_t request,
-                              trp_rpc_buffer_t *ret_request);
+troupe_err_t trp_request_pack(const troupe_layout_t *layout, trp_view_t request, trp_rpc_buffer_t *ret_request);
 
 #endif

@@ -24,9 +24,8 @@ troupe_err_t trp_rpc_post(const trp_rpc_t *rpc, troupe_ref_t servant, uint64_t i
         };
         return trp_external_outboxes_send(rpc->outboxes, &message, space_deadline_ns, is_last);
     }
-    const trp_external_letter_t letter = {servant,    caller,     trp_rpc_type_of(rpc, frame.data),
-                                          frame.data, frame.size, space_deadline_ns,
-                                          NULL};
+    const trp_external_letter_t letter = {
+        servant, caller, trp_rpc_type_of(rpc, frame.data), frame.data, frame.size, space_deadline_ns, NULL};
     return trp_external_send(rpc->runtime, &letter);
 }
 
@@ -46,8 +45,8 @@ void trp_rpc_watch_deadline(trp_rpc_t *rpc, uint64_t deadline_ns)
         if (!atomic_compare_exchange_weak(&rpc->sweep_ns, &at, deadline_ns)) {
             continue;
         }
-        if (trp_runtime_post(rpc->runtime, trp_runtime_system_index(rpc->runtime), sweep_task, &rpc,
-                             sizeof(rpc)) != TROUPE_OK) {
+        if (trp_runtime_post(rpc->runtime, trp_runtime_system_index(rpc->runtime), sweep_task, &rpc, sizeof(rpc)) !=
+            TROUPE_OK) {
             atomic_store(&rpc->sweep_ns, TRP_CLOCK_NEVER); /* The next call tries again. */
         }
         return;

@@ -42,6 +42,5 @@ trp_retry_t trp_retry_decide(trp_attempt_t *attempt, troupe_err_t error)
     /* A session holds state, so it leaves only a host that is lost. A key moves only when the directory changes. */
     const bool is_host_lost = has_ended || error == TROUPE_EUNREACHABLE || error == TROUPE_ENODE;
     const bool is_session = (head.flags & TRP_REQUEST_OWN_KEY) != 0;
-    return attempt->key_hash == 0 || (is_session && is_host_lost) ? TRP_RETRY_ELSEWHERE
-                                                                  : TRP_RETRY_IF_MOVED;
+    return attempt->key_hash == 0 || (is_session && is_host_lost) ? TRP_RETRY_ELSEWHERE : TRP_RETRY_IF_MOVED;
 }

@@ -42,11 +42,10 @@ typedef enum trp_retry {
 trp_retry_t trp_retry_decide(trp_attempt_t *attempt, troupe_err_t error);
 
 /* Why the attempt failed, given its error or its answer. OK: the answer is final. */
-static inline troupe_err_t trp_attempt_error(const trp_attempt_t *attempt, troupe_err_t error,
-                                             const void *answer, size_t size)
+static inline troupe_err_t trp_attempt_error(const trp_attempt_t *attempt, troupe_err_t error, const void *answer,
+                                             size_t size)
 {
-    const bool is_lost =
-        error == TROUPE_OK && attempt->may_repeat && trp_answer_is_lost(answer, size);
+    const bool is_lost = error == TROUPE_OK && attempt->may_repeat && trp_answer_is_lost(answer, size);
     return is_lost ? TROUPE_ESTOPPED : error;
 }
 

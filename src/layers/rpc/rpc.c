@@ -93,8 +93,7 @@ static void sweep_on_alarm(trp_dispatcher_t *d, trp_alarm_t *alarm)
     uint64_t next = trp_pending_table_sweep(rpc->pending, now);
     next = trp_max(next, now + trp_min(SWEEP_SHARE * (trp_clock_now() - now), SWEEP_PAUSE_MAX_NS));
     uint64_t at = TRP_CLOCK_NEVER;
-    if (next != TRP_CLOCK_NEVER &&
-        (atomic_compare_exchange_strong(&rpc->sweep_ns, &at, next) || next < at)) {
+    if (next != TRP_CLOCK_NEVER && (atomic_compare_exchange_strong(&rpc->sweep_ns, &at, next) || next < at)) {
         trp_alarm_set(d, &rpc->sweep, next);
     }
 }
@@ -163,8 +162,8 @@ static troupe_err_t rpc_register_types(trp_rpc_t *rpc)
     if (err == TROUPE_OK) {
         rpc->runtime->types.types[rpc->leave_type.id]->is_poison = true;
         rpc->runtime->types.types[rpc->request_type.id]->is_housekeeping = rpc_is_no_call;
-        err = trp_types_register_local(&rpc->runtime->types, LOCAL_REQUEST_TYPE,
-                                       TROUPE_BULK_SIZE_MAX, &rpc->local_request_type);
+        err = trp_types_register_local(&rpc->runtime->types, LOCAL_REQUEST_TYPE, TROUPE_BULK_SIZE_MAX,
+                                       &rpc->local_request_type);
     }
     TROUPE_TRY(err);
     return trp_types_register_local(&rpc->runtime->types, LOCAL_ANSWER_TYPE, TROUPE_BULK_SIZE_MAX,
@@ -177,16 +176,14 @@ static troupe_err_t rpc_hook_link(trp_rpc_t *rpc)
     if (rpc->link == NULL) {
         return TROUPE_OK;
     }
-    troupe_err_t err =
-        trp_link_service_register(rpc->link, TRP_SERVICE_RPC, system, trp_announce_on_service, rpc);
+    troupe_err_t err = trp_link_service_register(rpc->link, TRP_SERVICE_RPC, system, trp_announce_on_service, rpc);
     if (err == TROUPE_OK) {
         err = trp_link_listen(rpc->link, system, trp_announce_on_event, rpc);
     }
     if (err == TROUPE_OK) {
         err = trp_external_outboxes_create(rpc->link, &rpc->outboxes);
     }
-    const trp_deadline_hook_t timed = {rpc->request_type.id, TRP_REQUEST_CANCEL, rpc_on_cancel,
-                                       rpc};
+    const trp_deadline_hook_t timed = {rpc->request_type.id, TRP_REQUEST_CANCEL, rpc_on_cancel, rpc};
     trp_link_set_deadline_hook(rpc->link, &timed);
     return err;
 }
@@ -204,8 +201,7 @@ static void rpc_wait(void *context, trp_latch_t *latch, uint64_t deadline_ns)
 static troupe_err_t rpc_hook(trp_rpc_t *rpc)
 {
     const trp_runtime_hook_t hook = {rpc, shard_attach, shard_detach};
-    const trp_pending_table_hooks_t pending_hooks = {
-        .context = rpc, .retry = trp_slot_retry, .wait = rpc_wait};
+    const trp_pending_table_hooks_t pending_hooks = {.context = rpc, .retry = trp_slot_retry, .wait = rpc_wait};
     TROUPE_TRY(trp_pending_table_create(&pending_hooks, &rpc->pending));
     TROUPE_TRY(rpc_register_types(rpc));
     TROUPE_TRY(rpc_hook_link(rpc));

@@ -21,8 +21,8 @@ troupe_err_t trp_engine_refuse(troupe_store_t *store)
     return trp_engine_fail(store, TROUPE_EREFUSED, "the writer has another turn, or was ended");
 }
 
-troupe_err_t trp_engine_check_meta(troupe_store_t *store, trp_engine_meta_t *meta,
-                                   uint64_t known_id, uint64_t version_max)
+troupe_err_t trp_engine_check_meta(troupe_store_t *store, trp_engine_meta_t *meta, uint64_t known_id,
+                                   uint64_t version_max)
 {
     if (meta->version > version_max) {
         trp_text_format(store->problem, sizeof(store->problem),

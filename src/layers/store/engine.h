@@ -25,8 +25,8 @@ troupe_err_t trp_engine_refuse(troupe_store_t *store);
 /* Checks a database that was just connected to. `known_id` is the id of the earlier connections, or 0. If the database
  * has no schema yet, `meta` gets a random id for it. EVERSION: the schema is newer than `version_max`; EBODY: this is
  * not the known database; ESYSTEM. */
-troupe_err_t trp_engine_check_meta(troupe_store_t *store, trp_engine_meta_t *meta,
-                                   uint64_t known_id, uint64_t version_max);
+troupe_err_t trp_engine_check_meta(troupe_store_t *store, trp_engine_meta_t *meta, uint64_t known_id,
+                                   uint64_t version_max);
 
 /* The last id of a range, for SQL's signed numbers. It is below `first` if the range is empty. */
 static inline uint64_t trp_engine_last_id(uint64_t first, uint64_t len)

@@ -36,8 +36,7 @@ static inline uint64_t trp_store_outbox_clock(const troupe_store_row_t *cell)
 /* Never 0. */
 static inline uint64_t trp_store_outbox_source(const troupe_store_row_t *cell)
 {
-    return cell->name.size == TRP_STORE_OUTBOX_NAME_SIZE ? trp_load_be64(cell->name.data + 8) | 1u
-                                                         : 1u;
+    return cell->name.size == TRP_STORE_OUTBOX_NAME_SIZE ? trp_load_be64(cell->name.data + 8) | 1u : 1u;
 }
 
 static inline bool trp_store_row_fills_outbox(const troupe_store_row_t *row)
@@ -66,8 +65,7 @@ static inline bool trp_store_rows_grow(const troupe_store_row_t *rows, size_t le
     bool has_state = false;
     bool has_trim = false;
     for (const troupe_store_row_t *row = rows; len > 0; row++, len--) {
-        if ((row->op == TROUPE_STORE_APPEND && row->name.size == 0) ||
-            trp_store_row_fills_outbox(row) ||
+        if ((row->op == TROUPE_STORE_APPEND && row->name.size == 0) || trp_store_row_fills_outbox(row) ||
             (row->op == TROUPE_STORE_PUT && row->shard == TRP_STORE_DELAYED_SHARD) ||
             (row->shard == TRP_STORE_RESULTS_SHARD && row->type.size > 0)) {
             return true;

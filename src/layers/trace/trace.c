@@ -13,9 +13,8 @@
 #include "base/text.h"
 #include "pubsub/publish/headers.h"
 
-#define TRACE_HELD_SECONDS                                                                         \
-    4u                      /* A tracer queues the ended spans of this long at the highest rate. */
-#define TRACE_NEW_SHARE 10u /* See trace_has_room. */
+#define TRACE_HELD_SECONDS 4u /* A tracer queues the ended spans of this long at the highest rate. */
+#define TRACE_NEW_SHARE 10u   /* See trace_has_room. */
 #define TRACE_STATE_MEMBERS_MAX 32u
 #define TRACE_ZEROS "00000000000000000000000000000000"
 #define TRACE_EACH_BYTE(byte) (UINT64_C(0x0101010101010101) * (byte))
@@ -47,8 +46,7 @@ static bool trace_has_ids(const uint8_t *text)
 
 static bool trace_is_later_version(const uint8_t *text, size_t size)
 {
-    return trace_is_hex(text[0]) && trace_is_hex(text[1]) && text[2] == '-' &&
-           memcmp(text, "ff", 2) != 0 &&
+    return trace_is_hex(text[0]) && trace_is_hex(text[1]) && text[2] == '-' && memcmp(text, "ff", 2) != 0 &&
            (size == TRP_TRACE_TEXT_SIZE || text[TRP_TRACE_TEXT_SIZE] == '-');
 }
 
@@ -59,18 +57,15 @@ bool trp_trace_parse(const void *value, size_t size, trp_trace_context_t *ret_co
     if (size < TRP_TRACE_TEXT_SIZE || text[TRP_SPAN_ID_AT - 1] != '-' || !trace_has_ids(text)) {
         return false;
     }
-    if (memcmp(text, "00-", 3) == 0 ? size != TRP_TRACE_TEXT_SIZE
-                                    : !trace_is_later_version(text, size)) {
+    if (memcmp(text, "00-", 3) == 0 ? size != TRP_TRACE_TEXT_SIZE : !trace_is_later_version(text, size)) {
         return false;
     }
     int flags = 0;
     if (memcmp(text + flags_at - 1, "-00", 3) != 0) {
-        if (text[flags_at - 1] != '-' || !trace_is_hex(text[flags_at]) ||
-            !trace_is_hex(text[flags_at + 1])) {
+        if (text[flags_at - 1] != '-' || !trace_is_hex(text[flags_at]) || !trace_is_hex(text[flags_at + 1])) {
             return false;
         }
-        flags =
-            trp_text_hex_digit((char)text[flags_at + 1]) & (TRP_TRACE_SAMPLED | TRP_TRACE_RANDOM);
+        flags = trp_text_hex_digit((char)text[flags_at + 1]) & (TRP_TRACE_SAMPLED | TRP_TRACE_RANDOM);
     }
     memcpy(ret_context->text, text, flags_at);
     memcpy(ret_context->text, "00", 2);
@@ -86,8 +81,7 @@ static bool trace_is_member(const char *text, size_t size)
     size_t letters = 0;
     size_t signs = 0;
     for (size_t i = 0; i < size; i++) {
-        if ((text[i] < ' ' && text[i] != '\t') || text[i] > '~' ||
-            (text[i] == '=' && letters == 0)) {
+        if ((text[i] < ' ' && text[i] != '\t') || text[i] > '~' || (text[i] == '=' && letters == 0)) {
             return false;
         }
         letters += text[i] > ' ';
@@ -162,8 +156,7 @@ static TRP_ALWAYS_INLINE uint64_t trace_draw(trp_tracer_t *tracer)
         return trp_random_next(&self->dispatcher->random);
     }
     /* Relaxed: the numbers only have to differ. */
-    return trp_hash_u64(tracer->seed +
-                        atomic_fetch_add_explicit(&tracer->draws, 1, memory_order_relaxed));
+    return trp_hash_u64(tracer->seed + atomic_fetch_add_explicit(&tracer->draws, 1, memory_order_relaxed));
 }
 
 /* Writes 16 digits, eight at a time, and never all zeros. A random id may have them in any order. */
@@ -199,23 +192,18 @@ void trp_trace_start(trp_tracer_t *tracer, trp_trace_context_t *context)
 
 /* Once the roots' bucket is half empty, each kind gets only half of its rate. So a flood of one kind, such as topic
  * requests, leaves room for the others. */
-static bool trace_take_root(trp_tracer_t *tracer, uint64_t now_ns, trp_span_kind_t kind,
-                            uint32_t share)
+static bool trace_take_root(trp_tracer_t *tracer, uint64_t now_ns, trp_span_kind_t kind, uint32_t share)
 {
     const trp_token_bucket_t roots = {share, share};
     const trp_token_bucket_t half = {(share + 1) / 2, (share + 1) / 2};
-    const uint64_t left =
-        trp_token_bucket_level(&roots, &tracer->roots_fill, now_ns) / TRP_NS_PER_S;
-    return left > 0 &&
-           (left > half.burst ||
-            trp_token_bucket_take(&half, &tracer->kind_fills[kind], 1, now_ns)) &&
+    const uint64_t left = trp_token_bucket_level(&roots, &tracer->roots_fill, now_ns) / TRP_NS_PER_S;
+    return left > 0 && (left > half.burst || trp_token_bucket_take(&half, &tracer->kind_fills[kind], 1, now_ns)) &&
            trp_token_bucket_take(&roots, &tracer->roots_fill, 1, now_ns);
 }
 
 /* A busy node refuses the first span of a trace rather than a later one. A first span leaves a tenth of the bucket to
  * the traces in flight. Roots also get only a tenth of the rate, so that other nodes have room for their children. */
-static bool trace_has_room(trp_tracer_t *tracer, uint64_t now_ns, trp_span_kind_t kind,
-                           bool is_root, bool is_foreign)
+static bool trace_has_room(trp_tracer_t *tracer, uint64_t now_ns, trp_span_kind_t kind, bool is_root, bool is_foreign)
 {
     const uint32_t share = tracer->rate.per_s / TRACE_NEW_SHARE + 1;
     /* Another thread may have read a later time, and taken the lock first. */
@@ -245,8 +233,7 @@ static trp_span_t *trace_admit(trp_tracer_t *tracer, uint64_t now_ns, trp_span_k
     return span;
 }
 
-trp_span_t *trp_span_record(trp_tracer_t *tracer, trp_span_kind_t kind,
-                            trp_trace_context_t *context, bool is_root)
+trp_span_t *trp_span_record(trp_tracer_t *tracer, trp_span_kind_t kind, trp_trace_context_t *context, bool is_root)
 {
     const uint64_t now_ns = trp_clock_now();
     trp_span_t *span = trace_admit(tracer, now_ns, kind, context, is_root);
@@ -301,8 +288,7 @@ void trp_span_end(trp_span_t **span_p, troupe_err_t error)
 
 /* ---- the tracer ------------------------------------------------------------------------------ */
 
-troupe_err_t trp_tracer_create(uint32_t sample_one_in, uint32_t spans_per_second_max,
-                               trp_tracer_t **ret_tracer)
+troupe_err_t trp_tracer_create(uint32_t sample_one_in, uint32_t spans_per_second_max, trp_tracer_t **ret_tracer)
 {
     uint64_t seed = 0;
     TROUPE_TRY(trp_random_system(&seed, sizeof(seed)));
@@ -391,8 +377,7 @@ trp_trace_counts_t trp_tracer_counts(trp_tracer_t *tracer)
 
 /* The hooks by which the core's asks and requests carry a trace in their headers. */
 
-#define ASKS_IN_A_ROW_MAX                                                                          \
-    100u /* Or an actor that asks again after each reply would make one endless trace. */
+#define ASKS_IN_A_ROW_MAX 100u /* Or an actor that asks again after each reply would make one endless trace. */
 
 /* If only a tracestate is found, it replaces that of `ret_context`. */
 static bool asks_read(trp_view_t headers, trp_trace_context_t *ret_context)
@@ -403,8 +388,7 @@ static bool asks_read(trp_view_t headers, trp_trace_context_t *ret_context)
     while (trp_publish_headers_next(&headers, &header)) {
         if (!is_found && trp_trace_is_header(header.name.data, header.name.size)) {
             is_found = trp_trace_parse(header.value.data, header.value.size, ret_context);
-        } else if (state.size == 0 &&
-                   trp_trace_is_state_header(header.name.data, header.name.size)) {
+        } else if (state.size == 0 && trp_trace_is_state_header(header.name.data, header.name.size)) {
             state = header.value;
         }
     }
@@ -417,13 +401,11 @@ static bool asks_read(trp_view_t headers, trp_trace_context_t *ret_context)
 /* Appends the context, if it fits. Returns the new size. */
 static size_t asks_append(uint8_t *buffer, size_t size, const trp_trace_context_t *context)
 {
-    const troupe_header_t headers[] = {
-        {TROUPE_TEXT(TRP_TRACE_HEADER), {context->text, TRP_TRACE_TEXT_SIZE}},
-        {TROUPE_TEXT(TRP_TRACE_STATE_HEADER), trp_trace_state(context)}};
+    const troupe_header_t headers[] = {{TROUPE_TEXT(TRP_TRACE_HEADER), {context->text, TRP_TRACE_TEXT_SIZE}},
+                                       {TROUPE_TEXT(TRP_TRACE_STATE_HEADER), trp_trace_state(context)}};
     uint8_t bytes[TROUPE_PUBLISH_HEADERS_SIZE_MAX];
     trp_view_t added;
-    if (trp_publish_headers_encode(headers, context->state_size > 0 ? 2 : 1, bytes, &added) !=
-            TROUPE_OK ||
+    if (trp_publish_headers_encode(headers, context->state_size > 0 ? 2 : 1, bytes, &added) != TROUPE_OK ||
         size + added.size > sizeof(bytes)) {
         return size;
     }
@@ -437,8 +419,7 @@ static size_t asks_rewrite(uint8_t *out, trp_view_t headers, const trp_trace_con
     troupe_header_t header;
     trp_trace_context_t own;
     size_t size = 0;
-    for (const uint8_t *at = headers.data; trp_publish_headers_next(&headers, &header);
-         at = headers.data) {
+    for (const uint8_t *at = headers.data; trp_publish_headers_next(&headers, &header); at = headers.data) {
         const bool is_parent = trp_trace_is_header(header.name.data, header.name.size) &&
                                trp_trace_parse(header.value.data, header.value.size, &own);
         if (!is_parent && !trp_trace_is_state_header(header.name.data, header.name.size)) {
@@ -456,20 +437,18 @@ static troupe_text_t asks_subject(trp_dispatcher_t *d, const trp_traced_question
     if (question->topic.size > 0) {
         return (troupe_text_t){(const char *)question->topic.data, question->topic.size};
     }
-    if (type == NULL || strcmp(type->name, "troupe.durable") == 0 ||
-        strcmp(type->name, "troupe.lookup") == 0) {
+    if (type == NULL || strcmp(type->name, "troupe.durable") == 0 || strcmp(type->name, "troupe.lookup") == 0) {
         return troupe_text_from("");
     }
-    if (strcmp(type->name, "troupe.entity.local") ==
-        0) { /* A thread's ask is in an envelope already. */
+    if (strcmp(type->name, "troupe.entity.local") == 0) { /* A thread's ask is in an envelope already. */
         return troupe_text_from("entity");
     }
     return troupe_text_from(question->kind != NULL ? question->kind : type->name);
 }
 
 /* `parent` is not set for a root. Like a call that begins a trace, a root leaves its callback only the id, for the log. */
-static trp_ask_trace_t *asks_keep(const trp_trace_context_t *parent,
-                                  const trp_trace_context_t *inner, trp_view_t own_headers)
+static trp_ask_trace_t *asks_keep(const trp_trace_context_t *parent, const trp_trace_context_t *inner,
+                                  trp_view_t own_headers)
 {
     uint8_t headers[TROUPE_PUBLISH_HEADERS_SIZE_MAX];
     const size_t size = asks_rewrite(headers, own_headers, inner);
@@ -512,8 +491,7 @@ static trp_ask_trace_t *asks_begin(trp_dispatcher_t *d, const trp_traced_questio
         parent.replies++; /* An open handler needs no bound, because it ends by itself. */
     }
     trp_trace_context_t inner = parent;
-    trp_span_t *span =
-        trp_span_begin(d->runtime->tracer, is_request ? TRP_SPAN_REQUEST : TRP_SPAN_ASK, &inner);
+    trp_span_t *span = trp_span_begin(d->runtime->tracer, is_request ? TRP_SPAN_REQUEST : TRP_SPAN_ASK, &inner);
     if (span != NULL) {
         trp_span_name(span, subject, troupe_text_from(is_request ? "request" : "ask"));
     }

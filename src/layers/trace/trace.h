@@ -85,8 +85,7 @@ typedef struct trp_tracer {
 } trp_tracer_t;
 
 /* ENOMEM, ESYSTEM. */
-troupe_err_t trp_tracer_create(uint32_t sample_one_in, uint32_t spans_per_second_max,
-                               trp_tracer_t **ret_tracer);
+troupe_err_t trp_tracer_create(uint32_t sample_one_in, uint32_t spans_per_second_max, trp_tracer_t **ret_tracer);
 void trp_tracer_destroy(trp_tracer_t **tracer_p);
 /* Takes a list of the oldest ended spans. They count as queued until trp_tracer_release. */
 trp_span_t *trp_tracer_take(trp_tracer_t *tracer, size_t len_max);
@@ -100,14 +99,13 @@ trp_trace_counts_t trp_tracer_counts(trp_tracer_t *tracer);
 /* NATS clients may capitalize the name. */
 static inline bool trp_trace_is_header(const void *name, size_t size)
 {
-    return size == TRP_TRACE_HEADER_SIZE && (memcmp(name, TRP_TRACE_HEADER, size) == 0 ||
-                                             trp_ascii_ncasecmp(name, TRP_TRACE_HEADER, size) == 0);
+    return size == TRP_TRACE_HEADER_SIZE &&
+           (memcmp(name, TRP_TRACE_HEADER, size) == 0 || trp_ascii_ncasecmp(name, TRP_TRACE_HEADER, size) == 0);
 }
 
 static inline bool trp_trace_is_state_header(const void *name, size_t size)
 {
-    return size == TRP_TRACE_STATE_HEADER_SIZE &&
-           trp_ascii_ncasecmp(name, TRP_TRACE_STATE_HEADER, size) == 0;
+    return size == TRP_TRACE_STATE_HEADER_SIZE && trp_ascii_ncasecmp(name, TRP_TRACE_STATE_HEADER, size) == 0;
 }
 
 static inline void trp_trace_clear(trp_trace_context_t *context)
@@ -166,13 +164,11 @@ void trp_trace_leave(trp_trace_scope_t *scope);
 
 /* The two parts of trp_span_begin. */
 void trp_trace_start(trp_tracer_t *tracer, trp_trace_context_t *context);
-trp_span_t *trp_span_record(trp_tracer_t *tracer, trp_span_kind_t kind,
-                            trp_trace_context_t *context, bool is_root);
+trp_span_t *trp_span_record(trp_tracer_t *tracer, trp_span_kind_t kind, trp_trace_context_t *context, bool is_root);
 
 /* Begins a span below `context`, or a new trace if that is not set, and makes `context` that of the span's children.
  * NULL: the span is not recorded. Otherwise the caller names it, and must end it. */
-static inline trp_span_t *trp_span_begin(trp_tracer_t *tracer, trp_span_kind_t kind,
-                                         trp_trace_context_t *context)
+static inline trp_span_t *trp_span_begin(trp_tracer_t *tracer, trp_span_kind_t kind, trp_trace_context_t *context)
 {
     const bool is_root = !trp_trace_is_set(context);
     if (is_root) {

@@ -18,8 +18,7 @@ bool trp_loop_take(trp_link_t *link);
 void trp_link_end(trp_link_t *link);
 
 /* Waits for the link thread to count the messages in flight. ETIMEOUT; ENOMEM. Any thread. */
-troupe_err_t trp_link_in_flight(trp_link_t *link, uint64_t deadline_ns, uint64_t *ret_user,
-                                uint64_t *ret_system);
+troupe_err_t trp_link_in_flight(trp_link_t *link, uint64_t deadline_ns, uint64_t *ret_user, uint64_t *ret_system);
 
 /* Counts messages queued for peers. Skips the work queue, so call trp_loop_take first. Runs on the link thread, or
  * while there is none. */

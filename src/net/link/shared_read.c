@@ -72,10 +72,9 @@ static bool read_round(trp_link_t *link)
     trp_shared_read_choose(link);
     (void)trp_transmit_run(link);
     (void)trp_outbound_read_sent(link);
-    if (trp_channel_set_flush(&link->channel_set) || has_more || read->must_poll ||
-        link->task_retry.len > 0 || !trp_list_is_empty(&link->transmit) ||
-        !trp_list_is_empty(&link->unread) || !trp_list_is_empty(&link->closed_conns) ||
-        trp_dialler_is_due(link) || !link->is_router_drained ||
+    if (trp_channel_set_flush(&link->channel_set) || has_more || read->must_poll || link->task_retry.len > 0 ||
+        !trp_list_is_empty(&link->transmit) || !trp_list_is_empty(&link->unread) ||
+        !trp_list_is_empty(&link->closed_conns) || trp_dialler_is_due(link) || !link->is_router_drained ||
         trp_clock_add(trp_wheel_next(&link->wheel), READ_SLACK_NS) < read->sleeps_until) {
         read->sleeps_until = 0;
         return true;

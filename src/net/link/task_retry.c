@@ -17,8 +17,7 @@ void trp_task_retry_init(trp_task_retry_t *task_retry, trp_channel_set_t *channe
 }
 
 /* Posts the task to the dispatchers in the mask, clearing their bits. Returns false if memory runs out. */
-static bool task_retry_give(trp_channel_set_t *channel_set, uint64_t mask[TRP_LINK_MASK_WORDS],
-                            const trp_task_t *task)
+static bool task_retry_give(trp_channel_set_t *channel_set, uint64_t mask[TRP_LINK_MASK_WORDS], const trp_task_t *task)
 {
     for (uint32_t word = 0; word < TRP_LINK_MASK_WORDS; word++) {
         for (; mask[word] != 0; mask[word] &= mask[word] - 1) {
@@ -45,8 +44,8 @@ static void task_retry_pop(trp_task_retry_t *task_retry)
     task_retry->len--;
 }
 
-troupe_err_t trp_task_retry_post(trp_task_retry_t *task_retry,
-                                 const uint64_t mask[TRP_LINK_MASK_WORDS], const trp_task_t *task)
+troupe_err_t trp_task_retry_post(trp_task_retry_t *task_retry, const uint64_t mask[TRP_LINK_MASK_WORDS],
+                                 const trp_task_t *task)
 {
     uint64_t left[TRP_LINK_MASK_WORDS];
     TRP_ASSERT(task->size <= TRP_TASK_RETRY_SIZE_MAX);
@@ -57,8 +56,7 @@ troupe_err_t trp_task_retry_post(trp_task_retry_t *task_retry,
     if (task_retry->len == TRP_TASK_RETRY_LEN_MAX) {
         return TROUPE_EFULL;
     }
-    trp_task_retry_task_t *last =
-        &task_retry->ring[(task_retry->first + task_retry->len) % TRP_TASK_RETRY_LEN_MAX];
+    trp_task_retry_task_t *last = &task_retry->ring[(task_retry->first + task_retry->len) % TRP_TASK_RETRY_LEN_MAX];
     task_retry->len++;
     last->task = *task;
     last->task.payload = last->payload;
@@ -69,9 +67,8 @@ troupe_err_t trp_task_retry_post(trp_task_retry_t *task_retry,
 
 bool trp_task_retry_run(trp_task_retry_t *task_retry)
 {
-    while (task_retry->len > 0 &&
-           task_retry_give(task_retry->channel_set, task_retry_first(task_retry)->mask,
-                           &task_retry_first(task_retry)->task)) {
+    while (task_retry->len > 0 && task_retry_give(task_retry->channel_set, task_retry_first(task_retry)->mask,
+                                                  &task_retry_first(task_retry)->task)) {
         task_retry_pop(task_retry);
     }
     return task_retry->len == 0;

@@ -40,8 +40,8 @@ void trp_task_retry_init(trp_task_retry_t *task_retry, trp_channel_set_t *channe
 
 /* Posts the task to each dispatcher in the mask, behind any pending retries. EFULL: too many are pending, and
  * nothing was posted. */
-troupe_err_t trp_task_retry_post(trp_task_retry_t *task_retry,
-                                 const uint64_t mask[TRP_LINK_MASK_WORDS], const trp_task_t *task);
+troupe_err_t trp_task_retry_post(trp_task_retry_t *task_retry, const uint64_t mask[TRP_LINK_MASK_WORDS],
+                                 const trp_task_t *task);
 
 /* Retries pending tasks. True: none is left. Call every TRP_TASK_RETRY_MS. */
 bool trp_task_retry_run(trp_task_retry_t *task_retry);

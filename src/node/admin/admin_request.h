@@ -24,40 +24,40 @@
 #include "base/view.h"
 
 /* X(OP, name, fields that must be there) */
-#define TRP_ADMIN_OP_TABLE(X)                                                                      \
-    X(INFO, "info", 0)                                                                             \
-    X(PING, "ping", 0)                                                                             \
-    X(MEMBERS, "members", 0)                                                                       \
-    X(LINKS, "links", 0)                                                                           \
-    X(TOPICS, "topics", 0)                                                                         \
-    X(SUBSCRIBERS, "subscribers", 0)                                                               \
-    X(STATS, "stats", 0)                                                                           \
-    X(TREE, "tree", 0)                                                                             \
-    X(SESSIONS, "sessions", 0)                                                                     \
-    X(PUB, "pub", TRP_ADMIN_HAS_TOPIC)                                                             \
-    X(SUB, "sub", TRP_ADMIN_HAS_TOPIC)                                                             \
-    X(TELL, "tell", TRP_ADMIN_HAS_TARGET)                                                          \
-    X(ASK, "ask", TRP_ADMIN_HAS_TARGET)                                                            \
-    X(LEAVE, "leave", 0)                                                                           \
-    X(DOWN, "down", TRP_ADMIN_HAS_NODE)                                                            \
-    X(LOG, "log", TRP_ADMIN_HAS_LEVEL)                                                             \
-    X(SERVICES, "services", 0)                                                                     \
-    X(CONTRACT, "contract", TRP_ADMIN_HAS_TARGET)                                                  \
-    X(CALL, "call", TRP_ADMIN_HAS_TARGET)                                                          \
-    X(ENTITIES, "entities", 0)                                                                     \
-    X(ENTITY_KEYS, "entity_keys", TRP_ADMIN_HAS_TARGET)                                            \
-    X(ENTITY_ROWS, "entity_rows", TRP_ADMIN_HAS_TARGET)                                            \
-    X(ENTITY_DELETE, "entity_delete", TRP_ADMIN_HAS_TARGET)                                        \
-    X(BACKUP, "backup", TRP_ADMIN_HAS_TARGET)                                                      \
-    X(RESUME, "resume", TRP_ADMIN_HAS_TARGET)                                                      \
-    X(DURABLE, "durable", 0)                                                                       \
-    X(DUMP, "dump", 0)                                                                             \
-    X(FOUND, "found", 0)                                                                           \
-    X(TOP, "top", 0)                                                                               \
-    X(REQUEST, "request", TRP_ADMIN_HAS_TOPIC)                                                     \
-    X(REPLY, "reply", TRP_ADMIN_HAS_TOPIC)                                                         \
-    X(READY, "ready", 0)                                                                           \
-    X(ENTITY_STATES, "entity_states", TRP_ADMIN_HAS_TARGET)                                        \
+#define TRP_ADMIN_OP_TABLE(X)                                                                                          \
+    X(INFO, "info", 0)                                                                                                 \
+    X(PING, "ping", 0)                                                                                                 \
+    X(MEMBERS, "members", 0)                                                                                           \
+    X(LINKS, "links", 0)                                                                                               \
+    X(TOPICS, "topics", 0)                                                                                             \
+    X(SUBSCRIBERS, "subscribers", 0)                                                                                   \
+    X(STATS, "stats", 0)                                                                                               \
+    X(TREE, "tree", 0)                                                                                                 \
+    X(SESSIONS, "sessions", 0)                                                                                         \
+    X(PUB, "pub", TRP_ADMIN_HAS_TOPIC)                                                                                 \
+    X(SUB, "sub", TRP_ADMIN_HAS_TOPIC)                                                                                 \
+    X(TELL, "tell", TRP_ADMIN_HAS_TARGET)                                                                              \
+    X(ASK, "ask", TRP_ADMIN_HAS_TARGET)                                                                                \
+    X(LEAVE, "leave", 0)                                                                                               \
+    X(DOWN, "down", TRP_ADMIN_HAS_NODE)                                                                                \
+    X(LOG, "log", TRP_ADMIN_HAS_LEVEL)                                                                                 \
+    X(SERVICES, "services", 0)                                                                                         \
+    X(CONTRACT, "contract", TRP_ADMIN_HAS_TARGET)                                                                      \
+    X(CALL, "call", TRP_ADMIN_HAS_TARGET)                                                                              \
+    X(ENTITIES, "entities", 0)                                                                                         \
+    X(ENTITY_KEYS, "entity_keys", TRP_ADMIN_HAS_TARGET)                                                                \
+    X(ENTITY_ROWS, "entity_rows", TRP_ADMIN_HAS_TARGET)                                                                \
+    X(ENTITY_DELETE, "entity_delete", TRP_ADMIN_HAS_TARGET)                                                            \
+    X(BACKUP, "backup", TRP_ADMIN_HAS_TARGET)                                                                          \
+    X(RESUME, "resume", TRP_ADMIN_HAS_TARGET)                                                                          \
+    X(DURABLE, "durable", 0)                                                                                           \
+    X(DUMP, "dump", 0)                                                                                                 \
+    X(FOUND, "found", 0)                                                                                               \
+    X(TOP, "top", 0)                                                                                                   \
+    X(REQUEST, "request", TRP_ADMIN_HAS_TOPIC)                                                                         \
+    X(REPLY, "reply", TRP_ADMIN_HAS_TOPIC)                                                                             \
+    X(READY, "ready", 0)                                                                                               \
+    X(ENTITY_STATES, "entity_states", TRP_ADMIN_HAS_TARGET)                                                            \
     X(PRESENCE, "presence", TRP_ADMIN_HAS_TOPIC)
 
 typedef enum trp_admin_op {
@@ -135,8 +135,7 @@ const char *trp_admin_op_name(trp_admin_op_t op);
 
 /* EPROTOCOL: `ret_problem` says why; ENOMEM. */
 troupe_err_t trp_admin_request_parse(const void *data, size_t size, trp_arena_t *arena,
-                                     trp_admin_request_t *ret_request,
-                                     char ret_problem[TRP_ADMIN_PROBLEM_SIZE]);
+                                     trp_admin_request_t *ret_request, char ret_problem[TRP_ADMIN_PROBLEM_SIZE]);
 
 /* Parses "name=value" texts into at most TRP_ADMIN_HEADERS_MAX headers, which point into the texts. False: a name
  * is missing, or there are too many. */

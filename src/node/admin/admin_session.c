@@ -37,8 +37,7 @@ void trp_admin_reply_begin(trp_admin_session_t *session)
     trp_json_bool(&session->json, "ok", true);
 }
 
-static troupe_err_t admin_write_all(int fd, int stop_fd, uint64_t deadline_ns, const uint8_t *data,
-                                    size_t size);
+static troupe_err_t admin_write_all(int fd, int stop_fd, uint64_t deadline_ns, const uint8_t *data, size_t size);
 
 static uint64_t session_write_deadline(const trp_admin_session_t *session)
 {
@@ -51,8 +50,8 @@ troupe_err_t trp_admin_flush(trp_admin_session_t *session)
     if (held->size == 0) {
         return TROUPE_OK;
     }
-    const troupe_err_t err = admin_write_all(
-        session->fd, session->stop_fd, session_write_deadline(session), held->data, held->size);
+    const troupe_err_t err =
+        admin_write_all(session->fd, session->stop_fd, session_write_deadline(session), held->data, held->size);
     trp_buf_clear(held);
     return err;
 }
@@ -62,11 +61,10 @@ static troupe_err_t session_write(trp_admin_session_t *session, bool may_wait)
 {
     const trp_buf_t *out = &session->out;
     trp_buf_t *held = &session->held;
-    if (out->size >= TRP_ADMIN_PAGE_SIZE ||
-        trp_buf_reserve(held, sizeof(uint32_t) + out->size) != TROUPE_OK) {
+    if (out->size >= TRP_ADMIN_PAGE_SIZE || trp_buf_reserve(held, sizeof(uint32_t) + out->size) != TROUPE_OK) {
         TROUPE_TRY(trp_admin_flush(session));
-        return trp_admin_frame_write(session->fd, session->stop_fd, session_write_deadline(session),
-                                     out->data, out->size);
+        return trp_admin_frame_write(session->fd, session->stop_fd, session_write_deadline(session), out->data,
+                                     out->size);
     }
     trp_store_le32(held->data + held->size, (uint32_t)out->size);
     memcpy(held->data + held->size + sizeof(uint32_t), out->data, out->size);
@@ -91,8 +89,7 @@ static troupe_err_t session_reply(trp_admin_session_t *session, bool has_more, b
     }
     session_end_answer(session);
     troupe_err_t err = trp_json_finish(&session->json);
-    return err == TROUPE_OK ? session_write(session, may_wait)
-                            : trp_admin_refuse(session, err, NULL);
+    return err == TROUPE_OK ? session_write(session, may_wait) : trp_admin_refuse(session, err, NULL);
 }
 
 troupe_err_t trp_admin_reply_send(trp_admin_session_t *session, bool has_more)
@@ -129,16 +126,15 @@ troupe_err_t trp_admin_reply_caught_up(trp_admin_session_t *session, uint64_t mi
     return trp_admin_reply_send(session, true);
 }
 
-troupe_err_t trp_admin_run_module(trp_admin_session_t *session, const trp_admin_request_t *request,
-                                  trp_admin_op_t op, const char *command)
+troupe_err_t trp_admin_run_module(trp_admin_session_t *session, const trp_admin_request_t *request, trp_admin_op_t op,
+                                  const char *command)
 {
     const trp_modules_t *modules = session->node->settings.modules;
     char text[TRP_ADMIN_PROBLEM_SIZE];
     TRP_MODULES_FOREACH (module, modules, admin_ops[op]) {
         return module->admin_ops[op](session, request);
     }
-    (void)trp_text_format(text, sizeof(text), "the node lacks `%s`: %s", command,
-                          modules->why_missing);
+    (void)trp_text_format(text, sizeof(text), "the node lacks `%s`: %s", command, modules->why_missing);
     return trp_admin_refuse(session, TROUPE_ECONFIG, text);
 }
 
@@ -150,8 +146,7 @@ void trp_admin_rows_begin(trp_admin_session_t *session, const char *key)
 
 troupe_err_t trp_admin_rows_next(trp_admin_session_t *session, const char *key)
 {
-    return session->out.size < TRP_ADMIN_PAGE_SIZE ? session->json.error
-                                                   : trp_admin_rows_send(session, key);
+    return session->out.size < TRP_ADMIN_PAGE_SIZE ? session->json.error : trp_admin_rows_send(session, key);
 }
 
 troupe_err_t trp_admin_rows_send(trp_admin_session_t *session, const char *key)
@@ -174,8 +169,7 @@ troupe_err_t trp_admin_rows_end(trp_admin_session_t *session, bool is_cut)
 /* ---- messages -------------------------------------------------------------------------------- */
 
 /* Answers to tells are ignored, since nobody waits for them. */
-static troupe_err_t session_ignore(troupe_actor_t *self, void *state,
-                                   const troupe_message_t *message)
+static troupe_err_t session_ignore(troupe_actor_t *self, void *state, const troupe_message_t *message)
 {
     (void)self;
     (void)state;
@@ -189,9 +183,8 @@ static troupe_err_t session_send(troupe_actor_t *self, uint64_t ask_id, void *co
     trp_dispatcher_t *d = self->dispatcher;
     const trp_view_t body = mail->body;
     if (ask_id == 0) {
-        return mail->pattern != NULL
-                   ? troupe_tell_selection(self, mail->pattern, mail->type, body.data, body.size)
-                   : troupe_tell(self, mail->to, mail->type, body.data, body.size);
+        return mail->pattern != NULL ? troupe_tell_selection(self, mail->pattern, mail->type, body.data, body.size)
+                                     : troupe_tell(self, mail->to, mail->type, body.data, body.size);
     }
     if (troupe_ref_is_none(mail->to)) {
         return TROUPE_EINVAL;
@@ -203,17 +196,16 @@ static troupe_err_t session_send(troupe_actor_t *self, uint64_t ask_id, void *co
 }
 
 /* All senders are on the system dispatcher, which keeps the order of consecutive clients. */
-troupe_err_t trp_admin_send(trp_admin_session_t *session, trp_admin_mail_t *mail,
-                            uint32_t timeout_ms, troupe_letter_t **ret_reply)
+troupe_err_t trp_admin_send(trp_admin_session_t *session, trp_admin_mail_t *mail, uint32_t timeout_ms,
+                            troupe_letter_t **ret_reply)
 {
     static const troupe_behavior_t behavior = {
         .size = sizeof(behavior), .name = "troupe.admin", .receive = session_ignore};
     static const troupe_spawn_options_t options = TROUPE_SPAWN_OPTIONS_INIT;
     trp_runtime_t *runtime = session->node->base.runtime;
-    troupe_err_t err =
-        mail->body.size <= TRP_ADMIN_BODY_SIZE_MAX || mail->body.size == TROUPE_SIZE_OBJECT
-            ? TROUPE_OK
-            : TROUPE_ETOOBIG;
+    troupe_err_t err = mail->body.size <= TRP_ADMIN_BODY_SIZE_MAX || mail->body.size == TROUPE_SIZE_OBJECT
+                           ? TROUPE_OK
+                           : TROUPE_ETOOBIG;
     if (err == TROUPE_OK && troupe_ref_is_none(session->sender)) {
         err = trp_runtime_spawn_system(runtime, &behavior, &options, &session->sender);
     }
@@ -240,8 +232,7 @@ void trp_admin_stop_sender(trp_admin_session_t *session)
     }
 }
 
-bool trp_admin_encode(trp_admin_session_t *session, const troupe_message_t *message,
-                      trp_view_t *ret_body)
+bool trp_admin_encode(trp_admin_session_t *session, const troupe_message_t *message, trp_view_t *ret_body)
 {
     const trp_type_t *type = trp_types_at(&session->node->base.runtime->types, message->type.id);
     trp_buf_t *buffer = &session->parts;
@@ -261,16 +252,14 @@ bool trp_admin_encode(trp_admin_session_t *session, const troupe_message_t *mess
     return type->encode == NULL;
 }
 
-troupe_err_t trp_admin_poll(const trp_admin_session_t *session, const troupe_inbox_t *inbox,
-                            uint64_t deadline_ns)
+troupe_err_t trp_admin_poll(const trp_admin_session_t *session, const troupe_inbox_t *inbox, uint64_t deadline_ns)
 {
     for (;;) {
         uint64_t now = trp_clock_now();
         uint64_t left = deadline_ns > now ? deadline_ns - now : 0;
         struct timespec wait = {(time_t)(left / TRP_NS_PER_S), (long)(left % TRP_NS_PER_S)};
-        struct pollfd fds[3] = {{troupe_inbox_fd(inbox), POLLIN, 0},
-                                {session->fd, POLLRDHUP, 0},
-                                {session->stop_fd, POLLIN, 0}};
+        struct pollfd fds[3] = {
+            {troupe_inbox_fd(inbox), POLLIN, 0}, {session->fd, POLLRDHUP, 0}, {session->stop_fd, POLLIN, 0}};
         int len = ppoll(fds, 3, deadline_ns == TRP_CLOCK_NEVER ? NULL : &wait, NULL);
         if (len < 0 && errno != EINTR) {
             return TROUPE_ESYSTEM;
@@ -297,8 +286,7 @@ bool trp_admin_is_over(troupe_err_t err)
     return err == TROUPE_ECANCELED;
 }
 
-troupe_err_t trp_admin_receive(trp_admin_session_t *session, troupe_inbox_t *inbox,
-                               troupe_letter_t **ret_letter)
+troupe_err_t trp_admin_receive(trp_admin_session_t *session, troupe_inbox_t *inbox, troupe_letter_t **ret_letter)
 {
     troupe_err_t err = troupe_inbox_receive(inbox, 0, ret_letter);
     while (err == TROUPE_EAGAIN) {
@@ -309,8 +297,8 @@ troupe_err_t trp_admin_receive(trp_admin_session_t *session, troupe_inbox_t *inb
     return err;
 }
 
-troupe_err_t trp_admin_resolve(trp_admin_session_t *session, const char *target,
-                               uint32_t timeout_ms, troupe_ref_t *ret_ref)
+troupe_err_t trp_admin_resolve(trp_admin_session_t *session, const char *target, uint32_t timeout_ms,
+                               troupe_ref_t *ret_ref)
 {
     if (target[0] == '#') {
         return troupe_ref_parse(target, ret_ref);
@@ -318,12 +306,10 @@ troupe_err_t trp_admin_resolve(trp_admin_session_t *session, const char *target,
     if (target[0] == '/') {
         return troupe_node_lookup(&session->node->base, target, ret_ref);
     }
-    trp_admin_mail_t mail = {session->node->lookup, NULL, session->node->lookup_type,
-                             trp_view_from_string(target)};
+    trp_admin_mail_t mail = {session->node->lookup, NULL, session->node->lookup_type, trp_view_from_string(target)};
     troupe_letter_t *reply = NULL;
-    troupe_err_t err = mail.body.size < TROUPE_ADDRESS_SIZE_MAX
-                           ? trp_admin_send(session, &mail, timeout_ms, &reply)
-                           : TROUPE_EINVAL;
+    troupe_err_t err =
+        mail.body.size < TROUPE_ADDRESS_SIZE_MAX ? trp_admin_send(session, &mail, timeout_ms, &reply) : TROUPE_EINVAL;
     if (err == TROUPE_OK && troupe_letter_message(reply)->size != sizeof(*ret_ref)) {
         err = TROUPE_EPROTOCOL; /* Any node may answer any question. */
     } else if (err == TROUPE_OK) {
@@ -368,8 +354,7 @@ static troupe_err_t admin_io_error(int fd, short events, int stop_fd, uint64_t d
     return errno == EPIPE || errno == ECONNRESET ? TROUPE_ESTOPPED : TROUPE_ESYSTEM;
 }
 
-static troupe_err_t admin_read_exact(int fd, int stop_fd, uint64_t deadline_ns, uint8_t *out,
-                                     size_t size)
+static troupe_err_t admin_read_exact(int fd, int stop_fd, uint64_t deadline_ns, uint8_t *out, size_t size)
 {
     size_t done = 0;
     while (done < size) {
@@ -386,8 +371,7 @@ static troupe_err_t admin_read_exact(int fd, int stop_fd, uint64_t deadline_ns, 
     return TROUPE_OK;
 }
 
-static troupe_err_t admin_write_all(int fd, int stop_fd, uint64_t deadline_ns, const uint8_t *data,
-                                    size_t size)
+static troupe_err_t admin_write_all(int fd, int stop_fd, uint64_t deadline_ns, const uint8_t *data, size_t size)
 {
     size_t done = 0;
     while (done < size) {
@@ -417,8 +401,7 @@ troupe_err_t trp_admin_frame_read(int fd, int stop_fd, uint64_t deadline_ns, trp
     return TROUPE_OK;
 }
 
-troupe_err_t trp_admin_frame_write(int fd, int stop_fd, uint64_t deadline_ns, const void *data,
-                                   size_t size)
+troupe_err_t trp_admin_frame_write(int fd, int stop_fd, uint64_t deadline_ns, const void *data, size_t size)
 {
     TRP_ASSERT(data != NULL);
     TRP_ASSERT(size > 0 && size <= UINT32_MAX);
@@ -427,6 +410,5 @@ troupe_err_t trp_admin_frame_write(int fd, int stop_fd, uint64_t deadline_ns, co
     trp_store_le32(head, (uint32_t)size);
     memcpy(head + sizeof(uint32_t), data, first_size);
     TROUPE_TRY(admin_write_all(fd, stop_fd, deadline_ns, head, sizeof(uint32_t) + first_size));
-    return admin_write_all(fd, stop_fd, deadline_ns, (const uint8_t *)data + first_size,
-                           size - first_size);
+    return admin_write_all(fd, stop_fd, deadline_ns, (const uint8_t *)data + first_size, size - first_size);
 }

@@ -20,13 +20,12 @@
 #include "node/admin/admin_request.h"
 #include "node/node_private.h"
 
-#define TRP_ADMIN_IDLE_MS 60000u /* A client that is idle for this long is disconnected. */
-#define TRP_ADMIN_WRITE_MS 5000u /* So is a client that reads nothing for this long. */
+#define TRP_ADMIN_IDLE_MS 60000u              /* A client that is idle for this long is disconnected. */
+#define TRP_ADMIN_WRITE_MS 5000u              /* So is a client that reads nothing for this long. */
 #define TRP_ADMIN_BODY_SIZE_MAX (64u * 1024u) /* Bytes of a body that a client sends or is shown. */
-#define TRP_ADMIN_PAGE_SIZE 65536u /* A page of rows is sent when it reaches this size. */
+#define TRP_ADMIN_PAGE_SIZE 65536u            /* A page of rows is sent when it reaches this size. */
 
-#define TRP_ADMIN_NO_TYPE_TEXT                                                                     \
-    "no such message type is registered on the node, or the body doesn't fit it"
+#define TRP_ADMIN_NO_TYPE_TEXT "no such message type is registered on the node, or the body doesn't fit it"
 
 typedef struct trp_admin_session {
     trp_node_t *node;
@@ -36,21 +35,20 @@ typedef struct trp_admin_session {
     trp_buf_t out;
     trp_buf_t held; /* Frames that wait to share a write. */
     trp_json_t json;
-    troupe_ref_t sender; /* The actor in whose name it tells and asks. Spawned when first needed. */
-    troupe_port_t *port; /* Made when first needed. */
-    trp_buf_t parts;     /* The body that `pub` is receiving, or that `sub` has encoded. */
-    const troupe_message_t
-        *entry; /* While `pub`, `tell` or `ask` runs a module. `pub` leaves its body unread. */
-    trp_map_t fetched;  /* Hashes of the types that the session has asked the members for. */
-    const char *notice; /* For the next answer. Static, or NULL. */
+    troupe_ref_t sender;           /* The actor in whose name it tells and asks. Spawned when first needed. */
+    troupe_port_t *port;           /* Made when first needed. */
+    trp_buf_t parts;               /* The body that `pub` is receiving, or that `sub` has encoded. */
+    const troupe_message_t *entry; /* While `pub`, `tell` or `ask` runs a module. `pub` leaves its body unread. */
+    trp_map_t fetched;             /* Hashes of the types that the session has asked the members for. */
+    const char *notice;            /* For the next answer. Static, or NULL. */
     bool has_sent_notice;
     bool nests_json; /* A message's `json` is written as a value, and not as a string. */
     bool is_patient; /* The client may take any time to read. */
 } trp_admin_session_t;
 
 /* Lets the module that has `op` answer. If this build has none, the refusal names `command`. */
-troupe_err_t trp_admin_run_module(trp_admin_session_t *session, const trp_admin_request_t *request,
-                                  trp_admin_op_t op, const char *command);
+troupe_err_t trp_admin_run_module(trp_admin_session_t *session, const trp_admin_request_t *request, trp_admin_op_t op,
+                                  const char *command);
 
 /* ---- answering: all return OK, or the error that ends the session ------------------------------ */
 
@@ -88,24 +86,21 @@ typedef struct trp_admin_mail {
 } trp_admin_mail_t;
 
 /* Asks, or tells if `ret_reply` is NULL. Errors as troupe_ask; ECANCELED: the node stops, or the client has gone. */
-troupe_err_t trp_admin_send(trp_admin_session_t *session, trp_admin_mail_t *mail,
-                            uint32_t timeout_ms, troupe_letter_t **ret_reply);
+troupe_err_t trp_admin_send(trp_admin_session_t *session, trp_admin_mail_t *mail, uint32_t timeout_ms,
+                            troupe_letter_t **ret_reply);
 void trp_admin_stop_sender(trp_admin_session_t *session);
 /* The body as bytes. An object is encoded into the session's `parts`. False: that has failed. */
-bool trp_admin_encode(trp_admin_session_t *session, const troupe_message_t *message,
-                      trp_view_t *ret_body);
+bool trp_admin_encode(trp_admin_session_t *session, const troupe_message_t *message, trp_view_t *ret_body);
 
 /* Resolves a local path, a member's address with a path, or a reference as text ("#uid.id"). ENOENT; ENODE;
  * ETIMEOUT; EINVAL: the text is none of these; the errors of trp_admin_send. */
-troupe_err_t trp_admin_resolve(trp_admin_session_t *session, const char *target,
-                               uint32_t timeout_ms, troupe_ref_t *ret_ref);
+troupe_err_t trp_admin_resolve(trp_admin_session_t *session, const char *target, uint32_t timeout_ms,
+                               troupe_ref_t *ret_ref);
 
 /* Waits until the inbox has something. ETIMEOUT; ECANCELED: the node stops, or the client has gone. */
-troupe_err_t trp_admin_poll(const trp_admin_session_t *session, const troupe_inbox_t *inbox,
-                            uint64_t deadline_ns);
+troupe_err_t trp_admin_poll(const trp_admin_session_t *session, const troupe_inbox_t *inbox, uint64_t deadline_ns);
 /* Takes the inbox's next letter, however long that takes, and flushes before it waits. ECANCELED as above; ESTOPPED. */
-troupe_err_t trp_admin_receive(trp_admin_session_t *session, troupe_inbox_t *inbox,
-                               troupe_letter_t **ret_letter);
+troupe_err_t trp_admin_receive(trp_admin_session_t *session, troupe_inbox_t *inbox, troupe_letter_t **ret_letter);
 /* Whether the client has gone, or the node stops. It has the signature of trp_wait_cancel_t. */
 bool trp_admin_is_deserted(const void *session);
 /* True when the error ends the session, rather than the operation. */
@@ -126,8 +121,7 @@ bool trp_admin_is_over(troupe_err_t err);
 troupe_err_t trp_admin_frame_read(int fd, int stop_fd, uint64_t deadline_ns, trp_buf_t *out);
 
 /* Writes one frame. As above. Raises no SIGPIPE. */
-troupe_err_t trp_admin_frame_write(int fd, int stop_fd, uint64_t deadline_ns, const void *data,
-                                   size_t size);
+troupe_err_t trp_admin_frame_write(int fd, int stop_fd, uint64_t deadline_ns, const void *data, size_t size);
 
 /* Waits until `fd` is ready for `events` (of poll) or has hung up. ETIMEOUT, ECANCELED, ESYSTEM. */
 troupe_err_t trp_admin_wait(int fd, short events, int stop_fd, uint64_t deadline_ns);

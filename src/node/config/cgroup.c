@@ -24,8 +24,7 @@ typedef struct cgroup_reader {
 } cgroup_reader_t;
 
 /* NULL if the file cannot be read. For trp_free. */
-static char *cgroup_read(cgroup_reader_t *reader, const char *folder, const char *name,
-                         size_t size_max)
+static char *cgroup_read(cgroup_reader_t *reader, const char *folder, const char *name, size_t size_max)
 {
     char path[PATH_MAX];
     char *text = NULL;
@@ -37,8 +36,7 @@ static char *cgroup_read(cgroup_reader_t *reader, const char *folder, const char
 }
 
 /* The first or second number of a file. 0 if there is none, as for "max" and "-1". */
-static uint64_t cgroup_number(cgroup_reader_t *reader, const char *folder, const char *name,
-                              bool is_second)
+static uint64_t cgroup_number(cgroup_reader_t *reader, const char *folder, const char *name, bool is_second)
 {
     char *text = cgroup_read(reader, folder, name, CGROUP_VALUE_SIZE_MAX);
     const char *at = text != NULL && is_second ? strchr(text, ' ') : text;
@@ -60,12 +58,10 @@ static void cgroup_apply(cgroup_reader_t *reader, const char *folder, bool is_v2
     uint64_t period = cgroup_number(reader, folder, is_v2 ? "cpu.max" : "cpu.cfs_period_us", is_v2);
     cgroup_lower(&reader->limits.processors, period != 0 ? (quota + period - 1) / period : 0);
     cgroup_lower(&reader->limits.millicores, period != 0 ? quota * 1000 / period : 0);
-    cgroup_lower(
-        &reader->limits.memory_size,
-        cgroup_number(reader, folder, is_v2 ? "memory.max" : "memory.limit_in_bytes", false));
+    cgroup_lower(&reader->limits.memory_size,
+                 cgroup_number(reader, folder, is_v2 ? "memory.max" : "memory.limit_in_bytes", false));
     if (is_v2) { /* Above this limit, the kernel all but stops the process. */
-        cgroup_lower(&reader->limits.memory_size,
-                     cgroup_number(reader, folder, "memory.high", false));
+        cgroup_lower(&reader->limits.memory_size, cgroup_number(reader, folder, "memory.high", false));
     }
 }
 
@@ -88,8 +84,7 @@ static bool cgroup_find(const char *groups, const char *controller, char ret_pat
         const char *list = memchr(line, ':', (size_t)(end - line));
         const char *path = list != NULL ? memchr(list + 1, ':', (size_t)(end - list - 1)) : NULL;
         size_t size = path != NULL ? (size_t)(path - list - 1) : 0;
-        if (path != NULL &&
-            (controller == NULL ? size == 0 : cgroup_has(list + 1, size, controller))) {
+        if (path != NULL && (controller == NULL ? size == 0 : cgroup_has(list + 1, size, controller))) {
             trp_text_format(ret_path, PATH_MAX, "%.*s", (int)(end - path - 1), path + 1);
             return true;
         }
@@ -127,8 +122,7 @@ static bool cgroup_parse_mount(char *line, cgroup_mount_t *ret_mount)
 }
 
 /* Applies the limits of the process's group, and of its ancestors as far as they are mounted. */
-static void cgroup_walk(cgroup_reader_t *reader, const cgroup_mount_t *mount,
-                        const char *controller)
+static void cgroup_walk(cgroup_reader_t *reader, const cgroup_mount_t *mount, const char *controller)
 {
     char group[PATH_MAX];
     char folder[PATH_MAX];
@@ -164,9 +158,8 @@ troupe_err_t trp_cgroup_limits(const char *root, trp_cgroup_limits_t *ret_limits
 {
     cgroup_reader_t reader = {.root = root, .limits = {UINT64_MAX, UINT64_MAX, UINT64_MAX}};
     reader.groups = cgroup_read(&reader, "/proc/self", "cgroup", CGROUP_TABLE_SIZE_MAX);
-    char *mounts = reader.groups != NULL
-                       ? cgroup_read(&reader, "/proc/self", "mountinfo", CGROUP_TABLE_SIZE_MAX)
-                       : NULL;
+    char *mounts =
+        reader.groups != NULL ? cgroup_read(&reader, "/proc/self", "mountinfo", CGROUP_TABLE_SIZE_MAX) : NULL;
     for (char *rest = mounts; rest != NULL;) {
         cgroup_mount_t mount;
         if (cgroup_parse_mount(strsep(&rest, "\n"), &mount)) {

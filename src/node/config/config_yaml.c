@@ -25,17 +25,14 @@ static trp_config_place_t config_place(const config_reader_t *reader, const trp_
 
 /* ---- values ----------------------------------------------------------------------------------- */
 
-static troupe_err_t config_check_scalar(config_reader_t *reader, const char *key,
-                                        const trp_yaml_node_t *node)
+static troupe_err_t config_check_scalar(config_reader_t *reader, const char *key, const trp_yaml_node_t *node)
 {
     const trp_config_place_t place = config_place(reader, node);
     if (node->kind > TRP_YAML_SCALAR) {
-        return trp_config_complain(reader->config, &place, "%s: its elements must be plain values",
-                                   key);
+        return trp_config_complain(reader->config, &place, "%s: its elements must be plain values", key);
     }
     if (node->size > TROUPE_CONFIG_TEXT_SIZE_MAX || strlen(node->text) != node->size) {
-        return trp_config_complain(reader->config, &place,
-                                   "%s: longer than %u bytes, or with a zero byte in it", key,
+        return trp_config_complain(reader->config, &place, "%s: longer than %u bytes, or with a zero byte in it", key,
                                    TROUPE_CONFIG_TEXT_SIZE_MAX);
     }
     if (node->tag != NULL) {
@@ -47,8 +44,8 @@ static troupe_err_t config_check_scalar(config_reader_t *reader, const char *key
 }
 
 /* One element of a sequence, or "name=value" of a mapping. */
-static troupe_err_t config_read_element(config_reader_t *reader, const char *key,
-                                        const trp_yaml_item_t *item, const char **ret_text)
+static troupe_err_t config_read_element(config_reader_t *reader, const char *key, const trp_yaml_item_t *item,
+                                        const char **ret_text)
 {
     troupe_err_t err = config_check_scalar(reader, key, item->value);
     *ret_text = item->value->text;
@@ -68,8 +65,7 @@ static bool config_is_joined(const trp_option_t *option)
     return strcmp(option->about.key, "nats.websocket_origins") == 0;
 }
 
-static troupe_err_t config_read_list(config_reader_t *reader, const trp_option_t *option,
-                                     const trp_yaml_node_t *list)
+static troupe_err_t config_read_list(config_reader_t *reader, const trp_option_t *option, const trp_yaml_node_t *list)
 {
     const trp_config_place_t place = config_place(reader, list);
     const char *items[TROUPE_CONFIG_LIST_LEN_MAX];
@@ -79,8 +75,8 @@ static troupe_err_t config_read_list(config_reader_t *reader, const trp_option_t
             continue;
         }
         if (len == TROUPE_CONFIG_LIST_LEN_MAX) {
-            return trp_config_complain(reader->config, &place, "%s: more than %u elements",
-                                       option->about.key, TROUPE_CONFIG_LIST_LEN_MAX);
+            return trp_config_complain(reader->config, &place, "%s: more than %u elements", option->about.key,
+                                       TROUPE_CONFIG_LIST_LEN_MAX);
         }
         TROUPE_TRY(config_read_element(reader, option->about.key, item, &items[len++]));
     }
@@ -89,23 +85,20 @@ static troupe_err_t config_read_list(config_reader_t *reader, const trp_option_t
     }
     char text[TROUPE_CONFIG_TEXT_SIZE_MAX + 2] = ""; /* A text that is cut off is too long. */
     for (size_t i = 0, size = 0; i < len; i++) {
-        size +=
-            trp_text_format(text + size, sizeof(text) - size, "%s%s", i > 0 ? "," : "", items[i]);
+        size += trp_text_format(text + size, sizeof(text) - size, "%s%s", i > 0 ? "," : "", items[i]);
     }
     return trp_config_assign_text(reader->config, &place, option, text);
 }
 
-static troupe_err_t config_read_value(config_reader_t *reader, const trp_option_t *option,
-                                      const trp_yaml_item_t *item)
+static troupe_err_t config_read_value(config_reader_t *reader, const trp_option_t *option, const trp_yaml_item_t *item)
 {
     const trp_yaml_node_t *value = item->value;
     const trp_config_place_t place = config_place(reader, value->size > 0 ? value : item->key);
     const char *key = option->about.key;
     const bool is_map = option->kind == TRP_OPTION_MAP;
     if (value->kind <= TRP_YAML_SCALAR && value->size == 0) {
-        trp_config_warn(
-            reader->config, &place, "%s: has no value, and counts as not set%s", key,
-            option->kind == TRP_OPTION_SECRET ? "; quote a value that begins with !, & or #" : "");
+        trp_config_warn(reader->config, &place, "%s: has no value, and counts as not set%s", key,
+                        option->kind == TRP_OPTION_SECRET ? "; quote a value that begins with !, & or #" : "");
         return TROUPE_OK;
     }
     if (value->kind == TRP_YAML_NULL) {
@@ -114,17 +107,14 @@ static troupe_err_t config_read_value(config_reader_t *reader, const trp_option_
     if (value->kind == TRP_YAML_SCALAR) {
         troupe_err_t err = config_check_scalar(reader, key, value);
         /* Only the program knows whether the blanks around its own text have a meaning. */
-        if (err == TROUPE_OK && value->is_quoted && option->variable != NULL &&
-            option->kind <= TRP_OPTION_SECRET &&
-            (strchr(" \t\r\n", value->text[0]) != NULL ||
-             strchr(" \t\r\n", value->text[value->size - 1]) != NULL)) {
+        if (err == TROUPE_OK && value->is_quoted && option->variable != NULL && option->kind <= TRP_OPTION_SECRET &&
+            (strchr(" \t\r\n", value->text[0]) != NULL || strchr(" \t\r\n", value->text[value->size - 1]) != NULL)) {
             return trp_config_assign_verbatim(reader->config, &place, option, &value->text, 1);
         }
         TROUPE_TRY(err);
         return trp_config_assign_text(reader->config, &place, option, value->text);
     }
-    if ((trp_option_is_list(option) || config_is_joined(option)) &&
-        (value->kind == TRP_YAML_MAPPING) == is_map) {
+    if ((trp_option_is_list(option) || config_is_joined(option)) && (value->kind == TRP_YAML_MAPPING) == is_map) {
         return config_read_list(reader, option, value);
     }
     const char *shape = trp_option_is_list(option) ? "a list, such as [a, b]" : "one plain value";
@@ -134,12 +124,10 @@ static troupe_err_t config_read_value(config_reader_t *reader, const trp_option_
 
 /* ---- sections --------------------------------------------------------------------------------- */
 
-static troupe_err_t config_read_mapping(config_reader_t *reader, const char *section,
-                                        const trp_yaml_node_t *mapping);
+static troupe_err_t config_read_mapping(config_reader_t *reader, const char *section, const trp_yaml_node_t *mapping);
 
 /* Whether the key is a known one but for a typo in its section, as in clustr.seeds. */
-static bool config_has_misspelt_section(const troupe_config_t *config, const char *section,
-                                        const char *name)
+static bool config_has_misspelt_section(const troupe_config_t *config, const char *section, const char *name)
 {
     char key[TRP_OPTION_KEY_SIZE_MAX * 2];
     char known[TRP_OPTION_KEY_SIZE_MAX];
@@ -151,8 +139,7 @@ static bool config_has_misspelt_section(const troupe_config_t *config, const cha
         }
         trp_text_format(known, sizeof(known), "%.*s", (int)strcspn(option, "."), option);
         trp_text_format(key, sizeof(key), "%s.%s", known, name);
-        if (strcmp(key, option) == 0 &&
-            trp_text_suggest(section, (const char *const[]){known}, 1) != NULL) {
+        if (strcmp(key, option) == 0 && trp_text_suggest(section, (const char *const[]){known}, 1) != NULL) {
             return true;
         }
     }
@@ -169,18 +156,16 @@ static bool config_is_foreign(const troupe_config_t *config, const char *section
     if (name != NULL) {
         return !config_has_misspelt_section(config, section, name);
     }
-    for (const trp_yaml_item_t *item = value->kind == TRP_YAML_MAPPING ? value->items : NULL;
-         item != NULL; item = item->next) {
-        if (item->key->kind == TRP_YAML_SCALAR &&
-            config_has_misspelt_section(config, section, item->key->text)) {
+    for (const trp_yaml_item_t *item = value->kind == TRP_YAML_MAPPING ? value->items : NULL; item != NULL;
+         item = item->next) {
+        if (item->key->kind == TRP_YAML_SCALAR && config_has_misspelt_section(config, section, item->key->text)) {
             return false;
         }
     }
     return value->kind == TRP_YAML_MAPPING;
 }
 
-static troupe_err_t config_skip_section(troupe_config_t *config, const trp_config_place_t *place,
-                                        const char *section)
+static troupe_err_t config_skip_section(troupe_config_t *config, const trp_config_place_t *place, const char *section)
 {
     trp_config_skipped_t **last = &config->skipped;
     for (; *last != NULL; last = &(*last)->next) {
@@ -199,8 +184,8 @@ static troupe_err_t config_skip_section(troupe_config_t *config, const trp_confi
 }
 
 /* A guest may read the file of a server, whose program has settings of its own. */
-static troupe_err_t config_read_unknown(troupe_config_t *config, const trp_config_place_t *place,
-                                        const char *key, const trp_yaml_node_t *value)
+static troupe_err_t config_read_unknown(troupe_config_t *config, const trp_config_place_t *place, const char *key,
+                                        const trp_yaml_node_t *value)
 {
     char section[TRP_OPTION_KEY_SIZE_MAX * 2];
     const char *dot = strchr(key, '.');
@@ -217,21 +202,17 @@ static troupe_err_t config_read_unknown(troupe_config_t *config, const trp_confi
         const bool is_section = dot != NULL || value->kind == TRP_YAML_MAPPING;
         return is_section ? config_skip_section(config, place, section) : TROUPE_OK;
     }
-    if (config->values.node.guest &&
-        config_is_foreign(config, section, dot != NULL ? dot + 1 : NULL, value)) {
+    if (config->values.node.guest && config_is_foreign(config, section, dot != NULL ? dot + 1 : NULL, value)) {
         return config_skip_section(config, place, section);
     }
     /* A lone word may be a secret that a comma has cut off. */
-    if (value->kind == TRP_YAML_NULL && strchr(key, ':') == NULL &&
-        trp_config_suggest(config, key) == NULL) {
-        return trp_config_complain(config, place,
-                                   "unknown key without a value; quote a value that has a comma");
+    if (value->kind == TRP_YAML_NULL && strchr(key, ':') == NULL && trp_config_suggest(config, key) == NULL) {
+        return trp_config_complain(config, place, "unknown key without a value; quote a value that has a comma");
     }
     return trp_config_complain_key(config, place, key);
 }
 
-static troupe_err_t config_read_entry(config_reader_t *reader, const char *section,
-                                      const trp_yaml_item_t *item)
+static troupe_err_t config_read_entry(config_reader_t *reader, const char *section, const trp_yaml_item_t *item)
 {
     troupe_config_t *config = reader->config;
     const trp_config_place_t place = config_place(reader, item->key);
@@ -240,8 +221,7 @@ static troupe_err_t config_read_entry(config_reader_t *reader, const char *secti
         return trp_config_complain(config, &place, "%s: a key must be a plain word",
                                    section[0] != '\0' ? section : "top level");
     }
-    trp_text_format(key, sizeof(key), "%s%s%s", section, section[0] != '\0' ? "." : "",
-                    item->key->text);
+    trp_text_format(key, sizeof(key), "%s%s%s", section, section[0] != '\0' ? "." : "", item->key->text);
     const trp_option_t *option = trp_config_find(config, key);
     if (option != NULL) {
         trp_config_mark_t *mark = trp_config_mark_of(config, option);
@@ -257,21 +237,17 @@ static troupe_err_t config_read_entry(config_reader_t *reader, const char *secti
     if (item->value->kind == TRP_YAML_MAPPING) {
         return config_read_mapping(reader, key, item->value);
     }
-    if (item->value->kind == TRP_YAML_NULL ||
-        (item->value->kind == TRP_YAML_SCALAR && item->value->size == 0)) {
+    if (item->value->kind == TRP_YAML_NULL || (item->value->kind == TRP_YAML_SCALAR && item->value->size == 0)) {
         return TROUPE_OK;
     }
-    return trp_config_complain(config, &place,
-                               "%s: is a section; write its keys below it, indented", key);
+    return trp_config_complain(config, &place, "%s: is a section; write its keys below it, indented", key);
 }
 
 /* Goes on after a complaint, so that all errors are reported at once. */
-static troupe_err_t config_read_mapping(config_reader_t *reader, const char *section,
-                                        const trp_yaml_node_t *mapping)
+static troupe_err_t config_read_mapping(config_reader_t *reader, const char *section, const trp_yaml_node_t *mapping)
 {
     for (const trp_yaml_item_t *item = mapping->items;
-         item != NULL && reader->config->problems_len <= TRP_CONFIG_PROBLEMS_MAX;
-         item = item->next) {
+         item != NULL && reader->config->problems_len <= TRP_CONFIG_PROBLEMS_MAX; item = item->next) {
         troupe_err_t err = config_read_entry(reader, section, item);
         if (err != TROUPE_OK && err != TROUPE_ECONFIG) {
             return err;
@@ -331,8 +307,7 @@ static troupe_err_t config_read_document(config_reader_t *reader, const trp_text
 {
     const trp_yaml_node_t *root = NULL;
     trp_yaml_problem_t problem;
-    trp_config_place_t place = {TROUPE_CONFIG_FILE, reader->origin,
-                                config_find_bad_line(file->text)};
+    trp_config_place_t place = {TROUPE_CONFIG_FILE, reader->origin, config_find_bad_line(file->text)};
     if (place.line > 0) {
         return trp_config_complain(reader->config, &place, "has bytes that are not valid UTF-8");
     }
@@ -352,13 +327,12 @@ static troupe_err_t config_read_document(config_reader_t *reader, const trp_text
 }
 
 /* `err` is the result of reading the file. */
-static troupe_err_t config_load(troupe_config_t *config, const char *origin,
-                                const trp_text_file_t *file, troupe_err_t err)
+static troupe_err_t config_load(troupe_config_t *config, const char *origin, const trp_text_file_t *file,
+                                troupe_err_t err)
 {
     trp_config_begin(config);
     config->reading += 1;
-    config_reader_t reader = {config, TRP_ARENA_INIT,
-                              trp_arena_keep(&config->arena, origin, strlen(origin))};
+    config_reader_t reader = {config, TRP_ARENA_INIT, trp_arena_keep(&config->arena, origin, strlen(origin))};
     if (reader.origin == NULL || err == TROUPE_ENOMEM) {
         return TROUPE_ENOMEM;
     }
@@ -374,8 +348,7 @@ static troupe_err_t config_load(troupe_config_t *config, const char *origin,
     return err;
 }
 
-troupe_err_t troupe_config_load_text(troupe_config_t *config, const char *origin, const char *text,
-                                     size_t size)
+troupe_err_t troupe_config_load_text(troupe_config_t *config, const char *origin, const char *text, size_t size)
 {
     if (config == NULL || origin == NULL || (text == NULL && size > 0)) {
         return TROUPE_EINVAL;
@@ -383,8 +356,7 @@ troupe_err_t troupe_config_load_text(troupe_config_t *config, const char *origin
     if (size > TROUPE_CONFIG_FILE_SIZE_MAX) {
         const trp_config_place_t place = {TROUPE_CONFIG_FILE, origin, 0};
         trp_config_begin(config);
-        return trp_config_complain(config, &place, "is larger than %u bytes",
-                                   TROUPE_CONFIG_FILE_SIZE_MAX);
+        return trp_config_complain(config, &place, "is larger than %u bytes", TROUPE_CONFIG_FILE_SIZE_MAX);
     }
     TRP_CLEANUP(trp_text_file_fini) trp_text_file_t file;
     troupe_err_t err = trp_text_file_decode(&file, text, size);

@@ -30,10 +30,10 @@
 #define OPTION_KIND_TEXT_MAP "map"
 
 static const trp_option_t option_table[] = {
-#define OPTION_ROW(key, kind, field, fallback, min, max, choices, help)                            \
-    {{(key), OPTION_KIND_TEXT_##kind, (fallback), (choices), (help), (min), (max)},                \
-     TRP_OPTION_##kind,                                                                            \
-     offsetof(trp_option_values_t, field),                                                         \
+#define OPTION_ROW(key, kind, field, fallback, min, max, choices, help)                                                \
+    {{(key), OPTION_KIND_TEXT_##kind, (fallback), (choices), (help), (min), (max)},                                    \
+     TRP_OPTION_##kind,                                                                                                \
+     offsetof(trp_option_values_t, field),                                                                             \
      NULL},
     TRP_OPTION_TABLE(OPTION_ROW)
 #undef OPTION_ROW
@@ -104,8 +104,7 @@ const char *trp_option_suggest(const char *key)
         }
     }
     const char *near = trp_text_suggest(key, keys, TRP_ARRAY_LEN(option_table));
-    const char *part =
-        near == NULL ? trp_text_suggest(word, parts, TRP_ARRAY_LEN(option_table)) : NULL;
+    const char *part = near == NULL ? trp_text_suggest(word, parts, TRP_ARRAY_LEN(option_table)) : NULL;
     for (size_t i = 0; part != NULL && i < TRP_ARRAY_LEN(option_table); i++) {
         if (parts[i] == part) {
             return keys[i];
@@ -125,22 +124,19 @@ const char *trp_option_show_key(char *out, size_t capacity, const char *key)
             size = end; /* A shorter rest is a typing mistake. */
         }
     }
-    (void)trp_text_format(out, capacity, "%.*s%s", (int)size, key,
-                          key[size] != '\0' && key[size] != '=' ? "..." : "");
+    (void)trp_text_format(out, capacity, "%.*s%s", (int)size, key, key[size] != '\0' && key[size] != '=' ? "..." : "");
     return out;
 }
 
 bool trp_option_is_secret_file(const char *key)
 {
-    return strstr(key, "key_file") != NULL || strstr(key, "token_file") != NULL ||
-           strstr(key, "url_file") != NULL;
+    return strstr(key, "key_file") != NULL || strstr(key, "token_file") != NULL || strstr(key, "url_file") != NULL;
 }
 
 bool trp_option_is_list(const trp_option_t *option)
 {
     TRP_ASSERT(option != NULL);
-    return option->kind == TRP_OPTION_LIST || option->kind == TRP_OPTION_ADDRESSES ||
-           option->kind == TRP_OPTION_MAP;
+    return option->kind == TRP_OPTION_LIST || option->kind == TRP_OPTION_ADDRESSES || option->kind == TRP_OPTION_MAP;
 }
 
 const troupe_config_option_t *troupe_config_option(size_t index)
@@ -200,8 +196,7 @@ static bool option_is_unset(const trp_option_t *option, const trp_option_values_
 /* ---- showing ---------------------------------------------------------------------------------- */
 
 /* Writes the choice of that number, counted from 1; "" when there is none. */
-static void option_choice(const trp_option_t *option, uint32_t number,
-                          char ret_text[TRP_OPTION_KEY_SIZE_MAX])
+static void option_choice(const trp_option_t *option, uint32_t number, char ret_text[TRP_OPTION_KEY_SIZE_MAX])
 {
     TRP_ASSERT(option->kind == TRP_OPTION_ENUM);
     const char *from = option->about.choices;
@@ -228,8 +223,8 @@ static troupe_err_t option_show_list(const troupe_string_list_t *list, char *out
     return TROUPE_OK;
 }
 
-troupe_err_t trp_option_show(const trp_option_t *option, const trp_option_values_t *values,
-                             char *ret_text, size_t capacity)
+troupe_err_t trp_option_show(const trp_option_t *option, const trp_option_values_t *values, char *ret_text,
+                             size_t capacity)
 {
     TRP_ASSERT(option != NULL);
     TRP_ASSERT(values != NULL);
@@ -333,17 +328,14 @@ static troupe_err_t option_set_number(const option_job_t *job, const char *value
     }
     if (!is_size && trp_text_parse_setting(about->key, value, UINT64_MAX, &number) != TROUPE_OK) {
         bool is_time = trp_text_parse_setting(about->key, "1s", UINT64_MAX, &number) == TROUPE_OK;
-        return option_fail(
-            job, value,
-            is_time
-                ? "is not a duration; give a whole number, or one with a unit, such as 1500ms or 5s"
-                : "is no whole number; give digits only");
+        return option_fail(job, value,
+                           is_time ? "is not a duration; give a whole number, or one with a unit, such as 1500ms or 5s"
+                                   : "is no whole number; give digits only");
     }
     if (number < about->min || number > about->max) {
         char advice[128];
-        trp_text_format(advice, sizeof(advice),
-                        "is out of range; give a number from %" PRIu64 " to %" PRIu64, about->min,
-                        about->max);
+        trp_text_format(advice, sizeof(advice), "is out of range; give a number from %" PRIu64 " to %" PRIu64,
+                        about->min, about->max);
         return option_fail(job, value, advice);
     }
     if (is_size) {
@@ -388,8 +380,7 @@ static troupe_err_t option_set_choice(const option_job_t *job, const char *value
     char advice[160];
     const char *near = trp_text_suggest(value, choices, len);
     trp_text_format(advice, sizeof(advice), "is none of %s%s%s%s", job->option->about.choices,
-                    near != NULL ? "; did you mean " : "", near != NULL ? near : "",
-                    near != NULL ? "?" : "");
+                    near != NULL ? "; did you mean " : "", near != NULL ? near : "", near != NULL ? "?" : "");
     return option_fail(job, value, advice);
 }
 
@@ -406,8 +397,7 @@ static troupe_err_t option_check_address(const option_job_t *job, const char *va
 
 static troupe_err_t option_set_text(const option_job_t *job, const char *value)
 {
-    if (job->option->kind == TRP_OPTION_ADDRESS && value[0] != '\0' &&
-        option_check_address(job, value) != TROUPE_OK) {
+    if (job->option->kind == TRP_OPTION_ADDRESS && value[0] != '\0' && option_check_address(job, value) != TROUPE_OK) {
         return TROUPE_ECONFIG;
     }
     char *kept = trp_arena_keep(job->arena, value, strlen(value));
@@ -457,9 +447,8 @@ static troupe_err_t option_set_list(const option_job_t *job, const char *const *
 
 /* ---- all kinds -------------------------------------------------------------------------------- */
 
-troupe_err_t trp_option_assign(const trp_option_t *option, trp_option_values_t *values,
-                               trp_arena_t *arena, const char *const *items, size_t len,
-                               char ret_problem[TRP_OPTION_PROBLEM_SIZE])
+troupe_err_t trp_option_assign(const trp_option_t *option, trp_option_values_t *values, trp_arena_t *arena,
+                               const char *const *items, size_t len, char ret_problem[TRP_OPTION_PROBLEM_SIZE])
 {
     TRP_ASSERT(option != NULL);
     TRP_ASSERT(trp_option_is_list(option) || len == 1);
@@ -489,8 +478,7 @@ troupe_err_t trp_option_assign(const trp_option_t *option, trp_option_values_t *
 
 /* Numbers go through their text, so that the same rules hold as in a file. */
 static troupe_err_t option_adopt_scalar(const trp_option_t *option, const trp_option_values_t *from,
-                                        trp_option_values_t *to, trp_arena_t *arena,
-                                        char *ret_problem)
+                                        trp_option_values_t *to, trp_arena_t *arena, char *ret_problem)
 {
     char shown[TRP_OPTION_KEY_SIZE_MAX];
     const char *text = shown;
@@ -503,9 +491,8 @@ static troupe_err_t option_adopt_scalar(const trp_option_t *option, const trp_op
     return trp_option_assign(option, to, arena, &text, 1, ret_problem);
 }
 
-troupe_err_t trp_option_adopt(const trp_option_t *option, const trp_option_values_t *from,
-                              trp_option_values_t *to, trp_arena_t *arena,
-                              char ret_problem[TRP_OPTION_PROBLEM_SIZE])
+troupe_err_t trp_option_adopt(const trp_option_t *option, const trp_option_values_t *from, trp_option_values_t *to,
+                              trp_arena_t *arena, char ret_problem[TRP_OPTION_PROBLEM_SIZE])
 {
     TRP_ASSERT(option != NULL);
     TRP_ASSERT(from != to);
@@ -536,17 +523,14 @@ const char *trp_option_split(const char *pair, char *ret_name, size_t capacity)
     return equals + 1;
 }
 
-troupe_err_t trp_option_read_secret(const trp_option_secret_t *kind, const char *path,
-                                    trp_arena_t *arena, const char **ret_line,
-                                    char ret_problem[TRP_OPTION_PROBLEM_SIZE])
+troupe_err_t trp_option_read_secret(const trp_option_secret_t *kind, const char *path, trp_arena_t *arena,
+                                    const char **ret_line, char ret_problem[TRP_OPTION_PROBLEM_SIZE])
 {
     TRP_CLEANUP(trp_text_file_fini) trp_text_file_t file;
     troupe_err_t err = trp_text_file_read_secret(&file, path, OPTION_SECRET_FILE_SIZE_MAX);
     const char *line = trp_text_file_next_line(&file);
-    if (line == NULL || !kind->is_good(line) ||
-        (kind->is_alone && trp_text_file_next_line(&file) != NULL)) {
-        trp_text_file_explain(&file, path, err == TROUPE_OK ? kind->rule : NULL, ret_problem,
-                              TRP_OPTION_PROBLEM_SIZE);
+    if (line == NULL || !kind->is_good(line) || (kind->is_alone && trp_text_file_next_line(&file) != NULL)) {
+        trp_text_file_explain(&file, path, err == TROUPE_OK ? kind->rule : NULL, ret_problem, TRP_OPTION_PROBLEM_SIZE);
         return err == TROUPE_ENOMEM ? err : TROUPE_ECONFIG;
     }
     *ret_line = trp_arena_keep(arena, line, strlen(line));
@@ -562,7 +546,6 @@ troupe_err_t trp_option_problem(char *out, troupe_err_t err, const char *key, co
 bool trp_option_is_default(const trp_option_t *option, const trp_option_values_t *values)
 {
     char text[TRP_OPTION_KEY_SIZE_MAX];
-    return option_is_unset(option, values) ||
-           (trp_option_show(option, values, text, sizeof(text)) == TROUPE_OK &&
-            strcmp(text, option->about.default_text) == 0);
+    return option_is_unset(option, values) || (trp_option_show(option, values, text, sizeof(text)) == TROUPE_OK &&
+                                               strcmp(text, option->about.default_text) == 0);
 }

@@ -80,19 +80,17 @@ bool trp_option_is_list(const trp_option_t *option);
 
 /* Sets the option from `len` elements (one, unless it is a list). ECONFIG: `ret_problem` says why, in
  * words for people; ENOMEM. The value is unchanged on error. */
-troupe_err_t trp_option_assign(const trp_option_t *option, trp_option_values_t *values,
-                               trp_arena_t *arena, const char *const *items, size_t len,
-                               char ret_problem[TRP_OPTION_PROBLEM_SIZE]);
+troupe_err_t trp_option_assign(const trp_option_t *option, trp_option_values_t *values, trp_arena_t *arena,
+                               const char *const *items, size_t len, char ret_problem[TRP_OPTION_PROBLEM_SIZE]);
 
 /* Writes the value as text, elements separated by commas. ETOOBIG. */
-troupe_err_t trp_option_show(const trp_option_t *option, const trp_option_values_t *values,
-                             char *ret_text, size_t capacity);
+troupe_err_t trp_option_show(const trp_option_t *option, const trp_option_values_t *values, char *ret_text,
+                             size_t capacity);
 
 /* Copies the option from `from` to `to`, with the default of the table where it is unset, by the same
  * rules as trp_option_assign. `to` begins zeroed. */
-troupe_err_t trp_option_adopt(const trp_option_t *option, const trp_option_values_t *from,
-                              trp_option_values_t *to, trp_arena_t *arena,
-                              char ret_problem[TRP_OPTION_PROBLEM_SIZE]);
+troupe_err_t trp_option_adopt(const trp_option_t *option, const trp_option_values_t *from, trp_option_values_t *to,
+                              trp_arena_t *arena, char ret_problem[TRP_OPTION_PROBLEM_SIZE]);
 
 /* Whether the option is unset, or shows as the text of its default. */
 bool trp_option_is_default(const trp_option_t *option, const trp_option_values_t *values);
@@ -113,8 +111,7 @@ typedef struct trp_option_secret {
     bool is_alone;
     const char *rule;
 } trp_option_secret_t;
-troupe_err_t trp_option_read_secret(const trp_option_secret_t *kind, const char *path,
-                                    trp_arena_t *arena, const char **ret_line,
-                                    char ret_problem[TRP_OPTION_PROBLEM_SIZE]);
+troupe_err_t trp_option_read_secret(const trp_option_secret_t *kind, const char *path, trp_arena_t *arena,
+                                    const char **ret_line, char ret_problem[TRP_OPTION_PROBLEM_SIZE]);
 
 #endif

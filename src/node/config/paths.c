@@ -28,8 +28,8 @@ static bool paths_resolve_one(const paths_resolver_t *paths, const char **text, 
     if (text == &node->peers_file || text == &node->seeds_file) { /* These may appear later. */
         trp_file_path_absolute(resolved, sizeof(resolved), paths->folder, *text);
     } else {
-        (void)trp_file_path_existing(resolved + prefix_size, sizeof(resolved) - prefix_size,
-                                     paths->folder, *text + prefix_size);
+        (void)trp_file_path_existing(resolved + prefix_size, sizeof(resolved) - prefix_size, paths->folder,
+                                     *text + prefix_size);
     }
     *text = trp_arena_keep(paths->arena, resolved, strlen(resolved));
     return *text != NULL;
@@ -49,8 +49,8 @@ static bool paths_resolve_services(const paths_resolver_t *paths)
     return true;
 }
 
-troupe_err_t trp_paths_resolve(trp_option_values_t *values, trp_arena_t *arena,
-                               const char *inherited, const char **ret_folder)
+troupe_err_t trp_paths_resolve(trp_option_values_t *values, trp_arena_t *arena, const char *inherited,
+                               const char **ret_folder)
 {
     troupe_node_options_t *node = &values->node;
     char working[PATH_MAX];
@@ -60,8 +60,8 @@ troupe_err_t trp_paths_resolve(trp_option_values_t *values, trp_arena_t *arena,
     }
     *ret_folder = trp_arena_keep(arena, folder, strlen(folder));
     const paths_resolver_t *paths = &(paths_resolver_t){node, arena, *ret_folder};
-    bool has_memory = paths->folder != NULL && paths_resolve_services(paths) &&
-                      paths_resolve_one(paths, &node->store_url_file, 0);
+    bool has_memory =
+        paths->folder != NULL && paths_resolve_services(paths) && paths_resolve_one(paths, &node->store_url_file, 0);
     /* A first incarnation creates its SQLite file and its admin socket in the working directory of its start. */
     if (has_memory && inherited != NULL) {
         has_memory = paths_resolve_one(paths, &node->store_url, 0);
@@ -79,8 +79,7 @@ troupe_err_t trp_paths_resolve(trp_option_values_t *values, trp_arena_t *arena,
 void trp_paths_follow(trp_arena_t *arena, const char **folder)
 {
     char working[PATH_MAX];
-    if (getcwd(working, sizeof(working)) != NULL &&
-        (*folder == NULL || strcmp(*folder, working) != 0)) {
+    if (getcwd(working, sizeof(working)) != NULL && (*folder == NULL || strcmp(*folder, working) != 0)) {
         *folder = trp_arena_keep(arena, working, strlen(working));
     }
 }

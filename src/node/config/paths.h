@@ -12,8 +12,8 @@
 
 /* `inherited` is the folder of the node's last incarnation, or NULL. `ret_folder` gets the folder that was used, unless
  * the working directory is unknown. All texts are in the arena. ENOMEM. */
-troupe_err_t trp_paths_resolve(trp_option_values_t *values, trp_arena_t *arena,
-                               const char *inherited, const char **ret_folder);
+troupe_err_t trp_paths_resolve(trp_option_values_t *values, trp_arena_t *arena, const char *inherited,
+                               const char **ret_folder);
 
 /* Sets `folder` to the working directory, in which a start creates files that the next incarnation must find. */
 void trp_paths_follow(trp_arena_t *arena, const char **folder);

@@ -26,15 +26,13 @@ static bool shared_applies(const trp_shared_settings_t *shared, size_t index)
 {
     enum { KEYS_OF_VOTES = 4 };
     const troupe_node_options_t *node = &shared->settings->values.node;
-    return !node->guest || index >= KEYS_OF_VOTES ||
-           (index == 0 && node->split_policy == TROUPE_SPLIT_KEEP_ALL);
+    return !node->guest || index >= KEYS_OF_VOTES || (index == 0 && node->split_policy == TROUPE_SPLIT_KEEP_ALL);
 }
 
-static trp_view_t shared_value(const trp_shared_settings_t *shared, size_t index,
-                               char text[SHARED_VALUE_SIZE])
+static trp_view_t shared_value(const trp_shared_settings_t *shared, size_t index, char text[SHARED_VALUE_SIZE])
 {
-    troupe_err_t err = trp_option_show(trp_option_find(shared_keys[index]),
-                                       &shared->settings->values, text, SHARED_VALUE_SIZE);
+    troupe_err_t err =
+        trp_option_show(trp_option_find(shared_keys[index]), &shared->settings->values, text, SHARED_VALUE_SIZE);
     if (err != TROUPE_OK) {
         text[0] = '\0';
     }
@@ -55,8 +53,7 @@ static troupe_err_t shared_get(void *context, trp_buf_t *out)
     return pack.err;
 }
 
-static void shared_compare(trp_shared_settings_t *shared, size_t index, trp_view_t peer,
-                           trp_view_t theirs)
+static void shared_compare(trp_shared_settings_t *shared, size_t index, trp_view_t peer, trp_view_t theirs)
 {
     char own[SHARED_VALUE_SIZE];
     char peer_text[SHARED_VALUE_SIZE];
@@ -64,15 +61,14 @@ static void shared_compare(trp_shared_settings_t *shared, size_t index, trp_view
     uint64_t suppressed = 0;
     (void)shared_value(shared, index, own);
     if (!shared_applies(shared, index) || trp_view_equal_string(theirs, own) ||
-        !trp_log_limit_pass(&shared->limits[index], trp_clock_now(),
-                            trp_clock_from_ms(SHARED_LOG_INTERVAL_MS), &suppressed)) {
+        !trp_log_limit_pass(&shared->limits[index], trp_clock_now(), trp_clock_from_ms(SHARED_LOG_INTERVAL_MS),
+                            &suppressed)) {
         return;
     }
     TRP_LOG(shared->log, TROUPE_LOG_CLUSTER, TROUPE_LOG_WARN, "cluster.setting_differs",
             "key=%s here=%s there=%s peer=%s suppressed=%llu", shared_keys[index], own,
             trp_text_escape(their_text, sizeof(their_text), theirs.data, theirs.size),
-            trp_text_escape(peer_text, sizeof(peer_text), peer.data, peer.size),
-            (unsigned long long)suppressed);
+            trp_text_escape(peer_text, sizeof(peer_text), peer.data, peer.size), (unsigned long long)suppressed);
 }
 
 /* Logs the differences. True if the peer has keep-all. Unknown keys are skipped. */
@@ -93,8 +89,7 @@ static bool shared_read(trp_shared_settings_t *shared, trp_unpack_t fields)
     return keeps_all;
 }
 
-static troupe_err_t shared_check(void *context, uint64_t uid, trp_view_t section, char *text,
-                                 size_t text_size)
+static troupe_err_t shared_check(void *context, uint64_t uid, trp_view_t section, char *text, size_t text_size)
 {
     trp_shared_settings_t *shared = context;
     trp_unpack_zone_t *zone = NULL;
@@ -112,13 +107,13 @@ static troupe_err_t shared_check(void *context, uint64_t uid, trp_view_t section
     }
     char own[SHARED_VALUE_SIZE];
     (void)shared_value(shared, 0, own);
-    trp_text_format(text, text_size, "this cluster has cluster.split_brain %s, and yours is %s",
-                    own, peer_keeps_all ? "keep-all" : "another");
+    trp_text_format(text, text_size, "this cluster has cluster.split_brain %s, and yours is %s", own,
+                    peer_keeps_all ? "keep-all" : "another");
     return TROUPE_ECLUSTER;
 }
 
-troupe_err_t trp_shared_settings_init(trp_shared_settings_t *shared, const trp_settings_t *settings,
-                                      trp_log_t *log, trp_link_t *link)
+troupe_err_t trp_shared_settings_init(trp_shared_settings_t *shared, const trp_settings_t *settings, trp_log_t *log,
+                                      trp_link_t *link)
 {
     shared->settings = settings;
     shared->log = log;

@@ -22,8 +22,8 @@ bool trp_yaml_is_null(const char *word)
 
 #ifdef TRP_WITHOUT_YAML
 
-troupe_err_t trp_yaml_parse(trp_arena_t *arena, const char *text, size_t size,
-                            const trp_yaml_node_t **ret_root, trp_yaml_problem_t *ret_problem)
+troupe_err_t trp_yaml_parse(trp_arena_t *arena, const char *text, size_t size, const trp_yaml_node_t **ret_root,
+                            trp_yaml_problem_t *ret_problem)
 {
     (void)arena;
     (void)text;
@@ -92,12 +92,10 @@ static void yaml_take_diagnostic(struct fy_diag *diag, void *user, const char *t
         return;
     }
     const char *message = found + sizeof(mark) - 1;
-    (void)trp_text_format(reader->syntax, sizeof(reader->syntax), "%.*s",
-                          (int)(text + size - message), message);
+    (void)trp_text_format(reader->syntax, sizeof(reader->syntax), "%.*s", (int)(text + size - message), message);
     reader->syntax[strcspn(reader->syntax, "\n")] = '\0';
     const char *source_end = memrchr(text, '>', (size_t)(found - text));
-    unsigned long line =
-        source_end != NULL && source_end[1] == ':' ? strtoul(source_end + 2, NULL, 10) : 0;
+    unsigned long line = source_end != NULL && source_end[1] == ':' ? strtoul(source_end + 2, NULL, 10) : 0;
     if (line > 0 && line <= UINT32_MAX) {
         reader->problem->line = (uint32_t)line;
     }
@@ -122,8 +120,7 @@ static void yaml_next(yaml_reader_t *reader)
         reader->problem->line = (uint32_t)mark->line + 1;
     }
     if (reader->event == NULL && fy_parser_get_stream_error(reader->parser)) {
-        yaml_fail(reader, "is not well-formed YAML: %s",
-                  reader->syntax[0] != '\0' ? reader->syntax : "unreadable");
+        yaml_fail(reader, "is not well-formed YAML: %s", reader->syntax[0] != '\0' ? reader->syntax : "unreadable");
     }
 }
 
@@ -175,11 +172,9 @@ static void yaml_merge(yaml_reader_t *reader, trp_yaml_node_t *mapping, const tr
     if (from->kind != TRP_YAML_MAPPING) {
         yaml_fail(reader, "<< takes a mapping, or a list of mappings");
     }
-    for (const trp_yaml_item_t *item = from->items; item != NULL && reader->err == TROUPE_OK;
-         item = item->next) {
+    for (const trp_yaml_item_t *item = from->items; item != NULL && reader->err == TROUPE_OK; item = item->next) {
         trp_yaml_item_t **link = &mapping->items;
-        for (size_t len = 1; *link != NULL && strcmp((*link)->key->text, item->key->text) != 0;
-             link = &(*link)->next) {
+        for (size_t len = 1; *link != NULL && strcmp((*link)->key->text, item->key->text) != 0; link = &(*link)->next) {
             if (++len > YAML_MERGED_MAX) {
                 yaml_fail(reader, "a mapping with << has more than %u keys", YAML_MERGED_MAX);
                 return;
@@ -192,8 +187,7 @@ static void yaml_merge(yaml_reader_t *reader, trp_yaml_node_t *mapping, const tr
 }
 
 /* The mapping's own keys win, and then the earlier of the merged mappings. */
-static void yaml_merge_all(yaml_reader_t *reader, trp_yaml_node_t *mapping,
-                           const trp_yaml_item_t *merges)
+static void yaml_merge_all(yaml_reader_t *reader, trp_yaml_node_t *mapping, const trp_yaml_item_t *merges)
 {
     for (; merges != NULL; merges = merges->next) {
         if (merges->value->kind != TRP_YAML_SEQUENCE) {
@@ -210,8 +204,7 @@ static void yaml_merge_all(yaml_reader_t *reader, trp_yaml_node_t *mapping,
 
 static const trp_yaml_node_t *yaml_read_node(yaml_reader_t *reader, uint32_t depth);
 
-static const trp_yaml_node_t *yaml_read_child(yaml_reader_t *reader, trp_yaml_node_t *parent,
-                                              uint32_t depth)
+static const trp_yaml_node_t *yaml_read_child(yaml_reader_t *reader, trp_yaml_node_t *parent, uint32_t depth)
 {
     const trp_yaml_node_t *child = yaml_read_node(reader, depth + 1);
     if (child != NULL) {
@@ -232,8 +225,7 @@ static void yaml_read_items(yaml_reader_t *reader, trp_yaml_node_t *node, uint32
         yaml_fail(reader, "nested deeper than %u levels", TROUPE_CONFIG_DEPTH_MAX);
     }
     yaml_next(reader);
-    while (reader->err == TROUPE_OK &&
-           yaml_event(reader) != (is_mapping ? FYET_MAPPING_END : FYET_SEQUENCE_END)) {
+    while (reader->err == TROUPE_OK && yaml_event(reader) != (is_mapping ? FYET_MAPPING_END : FYET_SEQUENCE_END)) {
         const trp_yaml_node_t *key = is_mapping ? yaml_read_child(reader, node, depth) : NULL;
         const trp_yaml_node_t *value = yaml_read_child(reader, node, depth);
         trp_yaml_item_t *item = yaml_take(reader, sizeof(*item));
@@ -262,9 +254,7 @@ static const char *yaml_begin_node(yaml_reader_t *reader, trp_yaml_node_t *node)
             event->scalar.value != NULL ? fy_token_scalar_style(event->scalar.value) : FYSS_PLAIN;
         const bool is_plain = tag == NULL && style == FYSS_PLAIN;
         node->is_quoted = style == FYSS_SINGLE_QUOTED || style == FYSS_DOUBLE_QUOTED;
-        node->kind = is_plain && (node->size == 0 || trp_yaml_is_null(node->text))
-                         ? TRP_YAML_NULL
-                         : TRP_YAML_SCALAR;
+        node->kind = is_plain && (node->size == 0 || trp_yaml_is_null(node->text)) ? TRP_YAML_NULL : TRP_YAML_SCALAR;
     } else if (event->type == FYET_MAPPING_START) {
         anchor = event->mapping_start.anchor;
         node->kind = TRP_YAML_MAPPING;
@@ -323,8 +313,8 @@ static const trp_yaml_node_t *yaml_read_document(yaml_reader_t *reader)
     return root;
 }
 
-troupe_err_t trp_yaml_parse(trp_arena_t *arena, const char *text, size_t size,
-                            const trp_yaml_node_t **ret_root, trp_yaml_problem_t *ret_problem)
+troupe_err_t trp_yaml_parse(trp_arena_t *arena, const char *text, size_t size, const trp_yaml_node_t **ret_root,
+                            trp_yaml_problem_t *ret_problem)
 {
     *ret_root = NULL;
     *ret_problem = (trp_yaml_problem_t){.line = 1};
@@ -332,10 +322,8 @@ troupe_err_t trp_yaml_parse(trp_arena_t *arena, const char *text, size_t size,
         return TROUPE_OK;
     }
     yaml_reader_t reader = {.arena = arena, .problem = ret_problem};
-    const struct fy_diag_cfg diag_cfg = {.output_fn = yaml_take_diagnostic,
-                                         .user = &reader,
-                                         .level = FYET_ERROR,
-                                         .module_mask = UINT_MAX};
+    const struct fy_diag_cfg diag_cfg = {
+        .output_fn = yaml_take_diagnostic, .user = &reader, .level = FYET_ERROR, .module_mask = UINT_MAX};
     const struct fy_parse_cfg cfg = {NULL, FYPCF_JSON_NONE, NULL, fy_diag_create(&diag_cfg)};
     if (cfg.diag == NULL) {
         return TROUPE_ENOMEM;

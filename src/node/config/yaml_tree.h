@@ -37,8 +37,7 @@ typedef struct trp_yaml_node {
     bool is_quoted;
     const char *text; /* As written, for a scalar or null; otherwise "". */
     size_t size;
-    const char
-        *tag; /* A local tag such as !vault, which another program was meant to resolve; or NULL. */
+    const char *tag; /* A local tag such as !vault, which another program was meant to resolve; or NULL. */
     trp_yaml_item_t *items;
     uint32_t weight; /* This node and all below it. */
 } trp_yaml_node_t;
@@ -52,7 +51,7 @@ typedef struct trp_yaml_problem {
 bool trp_yaml_is_null(const char *word);
 
 /* `*ret_root` is NULL if there is no document. ECONFIG with a problem; ENOMEM. */
-troupe_err_t trp_yaml_parse(trp_arena_t *arena, const char *text, size_t size,
-                            const trp_yaml_node_t **ret_root, trp_yaml_problem_t *ret_problem);
+troupe_err_t trp_yaml_parse(trp_arena_t *arena, const char *text, size_t size, const trp_yaml_node_t **ret_root,
+                            trp_yaml_problem_t *ret_problem);
 
 #endif

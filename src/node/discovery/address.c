@@ -14,8 +14,7 @@
 static bool address_is_host(const char *host, bool has_brackets)
 {
     struct in6_addr v6;
-    return has_brackets ? inet_pton(AF_INET6, host, &v6) == 1
-                        : strcmp(host, "*") == 0 || trp_address_is_name(host);
+    return has_brackets ? inet_pton(AF_INET6, host, &v6) == 1 : strcmp(host, "*") == 0 || trp_address_is_name(host);
 }
 
 troupe_err_t trp_node_address_parse(const char *text, trp_node_address_t *ret_address)

@@ -68,8 +68,8 @@ troupe_err_t trp_known_peers_write(const trp_known_peers_t *peers, const char *p
 
 /* Spawns the actor that writes the list when it has changed. After each write, even a failed one, it
  * reports the list's promise to the cluster as saved. Not on a dispatcher. */
-troupe_err_t trp_known_peers_keep(trp_node_t *node, trp_cluster_t *cluster,
-                                  trp_known_peers_t *peers, troupe_ref_t *ret_saver);
+troupe_err_t trp_known_peers_keep(trp_node_t *node, trp_cluster_t *cluster, trp_known_peers_t *peers,
+                                  troupe_ref_t *ret_saver);
 
 /* Has that actor write a changed list without waiting for its timer. On the system dispatcher. */
 void trp_known_peers_write_soon(trp_dispatcher_t *d, troupe_ref_t saver);

@@ -29,8 +29,7 @@ typedef struct trp_node trp_node_t;
 
 /* The seeds of the options and then of the file, each once and as written. What cannot be read or
  * is no address is left out, and `ret_problem` names the first such place, or is empty. Any thread; blocks on the disk. ENOMEM. */
-troupe_err_t trp_seeds_gather(const trp_settings_t *settings, trp_arena_t *arena,
-                              troupe_string_list_t *ret_seeds,
+troupe_err_t trp_seeds_gather(const trp_settings_t *settings, trp_arena_t *arena, troupe_string_list_t *ret_seeds,
                               char ret_problem[TRP_OPTION_PROBLEM_SIZE]);
 
 /* True if there is a file to read or a name to look up. Any thread. */
@@ -38,8 +37,7 @@ bool trp_seeds_may_change(const trp_settings_t *settings);
 
 /* Takes the list as it is now, which has at least one seed. `unnamed` has a bit for each seed whose name does not
  * exist. On a thread of the offload pool. */
-typedef troupe_err_t (*trp_seeds_fn)(trp_node_t *node, const troupe_string_list_t *seeds,
-                                     uint64_t unnamed);
+typedef troupe_err_t (*trp_seeds_fn)(trp_node_t *node, const troupe_string_list_t *seeds, uint64_t unnamed);
 
 /* Spawns the actor that refreshes the list. Not on a dispatcher. */
 troupe_err_t trp_seeds_seek(trp_node_t *node, trp_seeds_fn take);

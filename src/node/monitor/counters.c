@@ -12,34 +12,27 @@ static const char *counters_drop(size_t reason)
 
 #define RECORD trp_node_record_t
 const trp_field_t trp_node_counters[] = {
-    TRP_SUM(started_ns, NULL, "start_time_seconds",
-            "When this incarnation of the node started, in Unix time."),
+    TRP_SUM(started_ns, NULL, "start_time_seconds", "When this incarnation of the node started, in Unix time."),
     TRP_SUM(is_up, NULL, "node_up", "1 if the node is a working member of its cluster."),
     TRP_SUM(is_away, NULL, "node_away", "1 while a guest has no server."),
     TRP_SUM(reconnects, NULL, "node_reconnects_total", "Times that this guest has joined again."),
     TRP_SUM(message_bytes, "memory_bytes", "message_memory_bytes", "Memory that messages take."),
-    TRP_SUM(memory_limit, "memory_limit", "message_memory_limit_bytes",
-            "The option limits.memory."),
-    TRP_SUM(process_bytes, "process_bytes", "process_memory_bytes",
-            "Resident memory of the process."),
+    TRP_SUM(memory_limit, "memory_limit", "message_memory_limit_bytes", "The option limits.memory."),
+    TRP_SUM(process_bytes, "process_bytes", "process_memory_bytes", "Resident memory of the process."),
     TRP_KEY(link_bytes),
     TRP_KEY_AS(totals.actor_bytes, "actor_bytes"),
     TRP_KEY(other_bytes),
     TRP_KEY_AS(totals.actors, "actors"),
-    TRP_SUM(totals.subscriptions, "subscriptions", "subscriptions",
-            "Subscriptions of this node's actors and inboxes."),
+    TRP_SUM(totals.subscriptions, "subscriptions", "subscriptions", "Subscriptions of this node's actors and inboxes."),
     TRP_KEY_AS(totals.waiting, "waiting_senders"),
     TRP_SUM(totals.spawned, NULL, "actors_spawned_total", "Actors that were started."),
-    TRP_SUM(incidents.totals[TRP_INCIDENT_MEMBER_LOST], NULL, "members_lost_total",
-            "Members that were declared down."),
+    TRP_SUM(incidents.totals[TRP_INCIDENT_MEMBER_LOST], NULL, "members_lost_total", "Members that were declared down."),
     TRP_SUM(incidents.totals[TRP_INCIDENT_ACTOR_STOPPED], NULL, "actors_stopped_by_failure_total",
             "Failed actors that were not restarted."),
     TRP_SUM(incidents.totals[TRP_INCIDENT_ACTOR_FAILED], NULL, "actor_failures_total",
             "Callbacks that returned an error."),
-    TRP_SUM(incidents.totals[TRP_INCIDENT_ACTOR_RESTARTED], NULL, "actor_restarts_total",
-            "Restarts by supervisors."),
-    TRP_TIMES(request_times, "request_seconds",
-              "Time from a request over a topic to its reply or failure."),
+    TRP_SUM(incidents.totals[TRP_INCIDENT_ACTOR_RESTARTED], NULL, "actor_restarts_total", "Restarts by supervisors."),
+    TRP_TIMES(request_times, "request_seconds", "Time from a request over a topic to its reply or failure."),
     TRP_SUM(pubsub.topics, NULL, "topics", "Topics that the node keeps a record of."),
     TRP_SUM(pubsub.names, NULL, "topic_names", "Names of topics, groups and patterns in use."),
     TRP_SUM(names_max, NULL, "topic_names_limit", "The option pubsub.names_max."),
@@ -49,31 +42,19 @@ const trp_field_t trp_node_counters[] = {
 
 #define RECORD troupe_stats_t
 const trp_field_t trp_runtime_counters[] = {
-    TRP_KEY(actors),
-    TRP_KEY(spawned),
-    TRP_KEY(asks),
-    TRP_KEY(timers),
-    TRP_KEY(parked),
-    TRP_KEY(pool_bytes),
-    TRP_KEY(pool_kept_bytes),
-    TRP_KEY(wakeups),
-    TRP_KEY(dispatchers),
-    {0},
+    TRP_KEY(actors),     TRP_KEY(spawned),         TRP_KEY(asks),    TRP_KEY(timers),      TRP_KEY(parked),
+    TRP_KEY(pool_bytes), TRP_KEY(pool_kept_bytes), TRP_KEY(wakeups), TRP_KEY(dispatchers), {0},
 };
 #undef RECORD
 
 #define RECORD troupe_flow_t
 const trp_field_t trp_message_counters[] = {
-    TRP_SUM(made, "made", "messages_made_total",
-            "Messages made on this node, one for each receiver."),
+    TRP_SUM(made, "made", "messages_made_total", "Messages made on this node, one for each receiver."),
     TRP_SUM(received, "received", "messages_received_total", "Messages from other nodes."),
-    TRP_SUM(taken, "taken", "messages_taken_total",
-            "Messages that actors of this node have handled."),
-    TRP_SUM(handed_over, "handed_over", "messages_handed_over_total",
-            "Messages that other nodes have acknowledged."),
+    TRP_SUM(taken, "taken", "messages_taken_total", "Messages that actors of this node have handled."),
+    TRP_SUM(handed_over, "handed_over", "messages_handed_over_total", "Messages that other nodes have acknowledged."),
     TRP_KEY(in_flight),
-    TRP_ARRAY(dropped, counters_drop, "dropped", "messages_dropped_total",
-              "Messages that were not delivered."),
+    TRP_ARRAY(dropped, counters_drop, "dropped", "messages_dropped_total", "Messages that were not delivered."),
     {0},
 };
 #undef RECORD
@@ -81,15 +62,12 @@ const trp_field_t trp_message_counters[] = {
 #define RECORD trp_snapshot_behavior_t
 const trp_field_t trp_behavior_counters[] = {
     TRP_SUM(actors, NULL, "actors", "Actors that are alive."),
-    TRP_SUM(size, NULL, "actor_memory_bytes",
-            "Actors and their states, without what they allocate."),
+    TRP_SUM(size, NULL, "actor_memory_bytes", "Actors and their states, without what they allocate."),
     TRP_SUM(mail, NULL, "mailbox_messages", "Messages in mailboxes."),
-    TRP_SUM(mail_size, NULL, "mailbox_bytes",
-            "Bytes of the bodies of large messages in mailboxes."),
+    TRP_SUM(mail_size, NULL, "mailbox_bytes", "Bytes of the bodies of large messages in mailboxes."),
     TRP_SUM(stash_size, NULL, "stash_bytes", "Bytes of stashed bodies."),
     TRP_MAXIMUM(mail_max, NULL, "mailbox_fullest_messages", "Messages in the fullest mailbox."),
-    TRP_SUM(waiting, NULL, "parked_senders",
-            "Actors that wait until a receiver or a link has room."),
+    TRP_SUM(waiting, NULL, "parked_senders", "Actors that wait until a receiver or a link has room."),
     TRP_SUM(slow, NULL, "slow_receivers", "Actors that do not keep up with their mail."),
     {0},
 };
@@ -103,8 +81,7 @@ const trp_field_t trp_topic_counters[] = {
 
 #define RECORD trp_link_peer_info_t
 const trp_field_t trp_link_counters[] = {
-    TRP_MAXIMUM(is_stalled, "is_stalled", "link_stalled",
-                "1 if the peer accepts none of its queued messages."),
+    TRP_MAXIMUM(is_stalled, "is_stalled", "link_stalled", "1 if the peer accepts none of its queued messages."),
     TRP_MAXIMUM(rtt_ns, NULL, "link_round_trip_seconds", "Of the last ping."),
     TRP_SUM(messages_out, "messages_out", "link_sent_messages_total", "Messages to the peer."),
     TRP_SUM(bytes_out, "bytes_out", "link_sent_bytes_total", "Bytes to the peer."),
@@ -114,8 +91,7 @@ const trp_field_t trp_link_counters[] = {
     TRP_SUM(messages_in, "messages_in", "link_received_messages_total", "Messages from the peer."),
     TRP_SUM(bytes_in, "bytes_in", "link_received_bytes_total", "Bytes from the peer."),
     TRP_KEY(frames_in),
-    TRP_SUM(queue_bytes, "queue_bytes", "link_queue_bytes",
-            "Accepted for the peer, and not yet acknowledged."),
+    TRP_SUM(queue_bytes, "queue_bytes", "link_queue_bytes", "Accepted for the peer, and not yet acknowledged."),
     TRP_KEY(credit_bytes),
     TRP_SUM(sessions, "sessions", "link_sessions_total", "Sessions that were established."),
     TRP_MAXIMUM(is_direct, NULL, "link_direct", "1 if messages to the peer use a direct lane."),
@@ -164,8 +140,7 @@ void trp_counters_write(trp_json_t *json, const trp_field_t *table, const void *
     }
 }
 
-void trp_counters_write_object(trp_json_t *json, const char *key, const trp_field_t *table,
-                               const void *record)
+void trp_counters_write_object(trp_json_t *json, const char *key, const trp_field_t *table, const void *record)
 {
     trp_json_object_begin(json, key);
     trp_counters_write(json, table, record);

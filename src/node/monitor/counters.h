@@ -31,13 +31,12 @@ typedef struct trp_field {
 } trp_field_t;
 
 /* The rows of a table, for the struct that the macro RECORD names. */
-#define TRP_FIELD(kind, field, reason, ...)                                                        \
-    {                                                                                              \
-        kind, __VA_ARGS__, offsetof(RECORD, field), sizeof(typeof(((RECORD *)0)->field)), reason   \
+#define TRP_FIELD(kind, field, reason, ...)                                                                            \
+    {                                                                                                                  \
+        kind, __VA_ARGS__, offsetof(RECORD, field), sizeof(typeof(((RECORD *)0)->field)), reason                       \
     }
 #define TRP_SUM(field, key, metric, help) TRP_FIELD(TRP_FIELD_SUM, field, NULL, key, metric, help)
-#define TRP_MAXIMUM(field, key, metric, help)                                                      \
-    TRP_FIELD(TRP_FIELD_MAXIMUM, field, NULL, key, metric, help)
+#define TRP_MAXIMUM(field, key, metric, help) TRP_FIELD(TRP_FIELD_MAXIMUM, field, NULL, key, metric, help)
 #define TRP_TIMES(field, metric, help) TRP_FIELD(TRP_FIELD_TIMES, field, NULL, NULL, metric, help)
 #define TRP_ARRAY(field, reason, ...) TRP_FIELD(TRP_FIELD_SUM, field, reason, __VA_ARGS__)
 #define TRP_KEY_AS(field, key) TRP_SUM(field, key, NULL, NULL)
@@ -53,7 +52,6 @@ extern const trp_field_t trp_link_counters[];     /* trp_link_peer_info_t */
 /* `index` is 0, unless the field has reasons. */
 uint64_t trp_counters_read(const trp_field_t *field, const void *record, size_t index);
 void trp_counters_write(trp_json_t *json, const trp_field_t *table, const void *record);
-void trp_counters_write_object(trp_json_t *json, const char *key, const trp_field_t *table,
-                               const void *record);
+void trp_counters_write_object(trp_json_t *json, const char *key, const trp_field_t *table, const void *record);
 
 #endif

@@ -25,15 +25,12 @@ static trp_incident_subject_t lost_subject(const trp_node_t *node, const troupe_
     } else {
         subject.place = trp_hash_bytes(member->address, strlen(member->address), 0) | 1;
     }
-    (void)trp_text_format(name, sizeof(name), "%s%s%s", program, program[0] != '\0' ? "@" : "",
-                          member->address);
-    (void)trp_label_of_name(subject.label,
-                            trp_view_from_string(member->name[0] != '\0' ? member->name : name));
+    (void)trp_text_format(name, sizeof(name), "%s%s%s", program, program[0] != '\0' ? "@" : "", member->address);
+    (void)trp_label_of_name(subject.label, trp_view_from_string(member->name[0] != '\0' ? member->name : name));
     return subject;
 }
 
-static void lost_record(const trp_node_t *node, trp_incident_kind_t kind,
-                        const troupe_member_t *member)
+static void lost_record(const trp_node_t *node, trp_incident_kind_t kind, const troupe_member_t *member)
 {
     const trp_incident_subject_t subject = lost_subject(node, member);
     trp_events_add_incident(node->base.runtime, kind, &subject, TROUPE_EUNREACHABLE);
@@ -45,8 +42,8 @@ void trp_lost_members_on_up(const trp_node_t *node, const troupe_member_t *membe
     trp_events_end_incident(node->base.runtime, TRP_INCIDENT_MEMBER_LOST, &subject);
 }
 
-void trp_lost_members_on_down(const trp_node_t *node, const troupe_member_t *member,
-                              const troupe_member_t *members, size_t len)
+void trp_lost_members_on_down(const trp_node_t *node, const troupe_member_t *member, const troupe_member_t *members,
+                              size_t len)
 {
     if (lost_is_guest(member)) {
         /* Only servers are sure to have had a link to the guest, and so to know its program. */
@@ -69,8 +66,7 @@ void trp_lost_members_on_down(const trp_node_t *node, const troupe_member_t *mem
 void trp_lost_members_on_stop(const trp_node_t *node, const troupe_member_t *members, size_t len)
 {
     for (size_t i = 0; i < len; i++) {
-        if (members[i].is_unreachable && members[i].state < TROUPE_MEMBER_EXITING &&
-            !lost_is_guest(&members[i])) {
+        if (members[i].is_unreachable && members[i].state < TROUPE_MEMBER_EXITING && !lost_is_guest(&members[i])) {
             lost_record(node, TRP_INCIDENT_MEMBER_LOST, &members[i]);
         }
     }

@@ -14,8 +14,8 @@
 #include "node/node_private.h"
 
 /* `members` is the node's view. */
-void trp_lost_members_on_down(const trp_node_t *node, const troupe_member_t *member,
-                              const troupe_member_t *members, size_t len);
+void trp_lost_members_on_down(const trp_node_t *node, const troupe_member_t *member, const troupe_member_t *members,
+                              size_t len);
 void trp_lost_members_on_up(const trp_node_t *node, const troupe_member_t *member);
 
 /* A node without a majority downs nobody, but ends its own membership. It has then lost the servers that it cannot reach. */

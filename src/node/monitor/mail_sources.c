@@ -23,8 +23,7 @@ static const trp_subscription_t *sources_first_subscription(const troupe_actor_t
 /* ---- estimating ------------------------------------------------------------------------------ */
 
 /* The messages that one subscriber has got since the samples were reset. Samples count a delivery to each subscriber. */
-static uint64_t sources_count_delivered(trp_pubsub_shard_t *shard,
-                                        const trp_subscription_t *subscription)
+static uint64_t sources_count_delivered(trp_pubsub_shard_t *shard, const trp_subscription_t *subscription)
 {
     const trp_atom_t *name = subscription->name;
     uint64_t len = 0;
@@ -33,15 +32,12 @@ static uint64_t sources_count_delivered(trp_pubsub_shard_t *shard,
         const trp_route_cache_topic_t *topic =
             trp_route_cache_at(&shard->cache, (uint32_t)item->key, (uint32_t)(item->key >> 32));
         if (topic != NULL &&
-            (topic->name == name ||
-             (name->space == TRP_SPACE_PATTERN &&
-              trp_pattern_matches(trp_atom_view(name), trp_atom_view(topic->name))))) {
+            (topic->name == name || (name->space == TRP_SPACE_PATTERN &&
+                                     trp_pattern_matches(trp_atom_view(name), trp_atom_view(topic->name))))) {
             len += item->weight;
         }
     }
-    return len > 0
-               ? len / trp_max(trp_subscription_count(&shard->cache, name, subscription->group), 1u)
-               : 0;
+    return len > 0 ? len / trp_max(trp_subscription_count(&shard->cache, name, subscription->group), 1u) : 0;
 }
 
 /* Adds to a subscription's messages. If there is no room, the smallest source is left out. */
@@ -49,8 +45,7 @@ static void sources_add(trp_mail_sources_t *sources, uint32_t subscription, uint
 {
     trp_mail_source_t *items = sources->items;
     size_t at = 0;
-    while (at < TRP_MAIL_SOURCES_LEN - 1 && items[at].len > 0 &&
-           items[at].subscription != subscription) {
+    while (at < TRP_MAIL_SOURCES_LEN - 1 && items[at].len > 0 && items[at].subscription != subscription) {
         at++;
     }
     if (items[at].subscription == subscription) {
@@ -77,14 +72,12 @@ static uint64_t sources_limit(trp_mail_sources_t *sources, uint64_t len_max)
     return trp_min(len, len_max);
 }
 
-trp_mail_sources_t trp_mail_sources_estimate(const troupe_actor_t *cell,
-                                             const trp_mail_sources_t *last, bool is_recent)
+trp_mail_sources_t trp_mail_sources_estimate(const troupe_actor_t *cell, const trp_mail_sources_t *last, bool is_recent)
 {
     trp_mail_sources_t sources = {.actor = cell->id, .backlog = trp_mailbox_backlog(cell)};
     const trp_subscription_t *next = sources_first_subscription(cell);
     for (size_t i = 0; next != NULL && i < SOURCES_SUBSCRIPTIONS_MAX; i++) {
-        sources_add(&sources, next->number,
-                    sources_count_delivered(trp_pubsub_shard_of(cell->dispatcher), next));
+        sources_add(&sources, next->number, sources_count_delivered(trp_pubsub_shard_of(cell->dispatcher), next));
         next = next->actor_next;
     }
     /* The samples of a long time do not say which of several topics came last. */
@@ -118,22 +111,20 @@ static void sources_list_add(sources_list_t *list, const trp_subscription_t *sub
     char label[TRP_LABEL_SIZE];
     const char *comma = list->size > 0 ? ", " : "";
     if (list->left_out > 0 ||
-        list->size + strlen(comma) +
-                strlen(trp_label_of_name(label, trp_atom_view(subscription->name))) >=
+        list->size + strlen(comma) + strlen(trp_label_of_name(label, trp_atom_view(subscription->name))) >=
             TRP_LABEL_SIZE) {
         list->left_out++;
         return;
     }
-    list->size +=
-        trp_text_format(list->text + list->size, TRP_LABEL_SIZE - list->size, "%s%s", comma, label);
+    list->size += trp_text_format(list->text + list->size, TRP_LABEL_SIZE - list->size, "%s%s", comma, label);
 }
 
 static void sources_list_end(const sources_list_t *list)
 {
     list->text[list->size] = '\0';
     if (list->left_out > 0) {
-        (void)trp_text_format(list->text + list->size, TRP_MAIL_TOPICS_SIZE - list->size,
-                              " and %u more", list->left_out);
+        (void)trp_text_format(list->text + list->size, TRP_MAIL_TOPICS_SIZE - list->size, " and %u more",
+                              list->left_out);
     }
 }
 
@@ -151,8 +142,7 @@ void trp_mail_sources_write(const troupe_actor_t *cell, const trp_mail_sources_t
                             char out[TRP_MAIL_TOPICS_SIZE])
 {
     sources_list_t list = {.text = out};
-    for (const trp_subscription_t *next = sources_first_subscription(cell); next != NULL;
-         next = next->actor_next) {
+    for (const trp_subscription_t *next = sources_first_subscription(cell); next != NULL; next = next->actor_next) {
         if (next->is_slow_told || sources_is_named(sources, next->number)) {
             sources_list_add(&list, next);
         }
@@ -164,8 +154,7 @@ bool trp_mail_sources_write_all(const troupe_actor_t *cell, char out[TRP_MAIL_TO
 {
     sources_list_t list = {.text = out};
     bool is_dropping = false;
-    for (const trp_subscription_t *next = sources_first_subscription(cell); next != NULL;
-         next = next->actor_next) {
+    for (const trp_subscription_t *next = sources_first_subscription(cell); next != NULL; next = next->actor_next) {
         sources_list_add(&list, next);
         is_dropping = is_dropping || next->is_slow_told;
     }

@@ -33,8 +33,8 @@ typedef struct trp_mail_sources {
 
 /* Call before the dispatcher's samples are reset. `last` is the estimate of the last snapshot, or NULL. `is_recent` says
  * that this snapshot was a moment ago. */
-trp_mail_sources_t trp_mail_sources_estimate(const troupe_actor_t *cell,
-                                             const trp_mail_sources_t *last, bool is_recent);
+trp_mail_sources_t trp_mail_sources_estimate(const troupe_actor_t *cell, const trp_mail_sources_t *last,
+                                             bool is_recent);
 
 /* Lists the subscriptions that have brought a tenth of the backlog or more, and those that drop messages. */
 void trp_mail_sources_write(const troupe_actor_t *cell, const trp_mail_sources_t *sources,

@@ -89,16 +89,15 @@ const char *troupe_monitor_address(const troupe_node_t *node)
 
 static bool text_is_good(const char *text, size_t size_max)
 {
-    return text != NULL && text[0] != '\0' && strlen(text) <= size_max &&
-           trp_text_is_utf8(text, strlen(text));
+    return text != NULL && text[0] != '\0' && strlen(text) <= size_max && trp_text_is_utf8(text, strlen(text));
 }
 
 /* Prometheus reserves the names that begin with two underscores. */
 static bool name_is_good(const char *name)
 {
     static const char letters[] = "0123456789_abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ";
-    return text_is_good(name, TROUPE_MONITOR_NAME_SIZE_MAX) &&
-           name[strspn(name, letters)] == '\0' && name[0] > '9' && strncmp(name, "__", 2) != 0;
+    return text_is_good(name, TROUPE_MONITOR_NAME_SIZE_MAX) && name[strspn(name, letters)] == '\0' && name[0] > '9' &&
+           strncmp(name, "__", 2) != 0;
 }
 
 static bool meter_is_alike(const troupe_meter_t *a, const troupe_meter_t *b)
@@ -106,15 +105,13 @@ static bool meter_is_alike(const troupe_meter_t *a, const troupe_meter_t *b)
     if (a == NULL || b == NULL) {
         return a == b;
     }
-    return a->bound_len == b->bound_len &&
-           memcmp(a->bounds, b->bounds, a->bound_len * sizeof(double)) == 0;
+    return a->bound_len == b->bound_len && memcmp(a->bounds, b->bounds, a->bound_len * sizeof(double)) == 0;
 }
 
 /* The link at which the addition belongs: behind its family, or at the end. If its meter exists already, the result is
  * EEXIST, and that meter replaces `*meter`. */
 static troupe_err_t addition_place(trp_monitor_t *monitor, const trp_monitor_addition_t *addition,
-                                   trp_monitor_addition_t *_Atomic **ret_link,
-                                   troupe_meter_t **meter)
+                                   trp_monitor_addition_t *_Atomic **ret_link, troupe_meter_t **meter)
 {
     trp_monitor_addition_t *_Atomic *end = &monitor->additions;
     trp_monitor_addition_t *_Atomic *family_end = NULL;
@@ -122,15 +119,13 @@ static troupe_err_t addition_place(trp_monitor_t *monitor, const trp_monitor_add
     for (trp_monitor_addition_t *other = *end; other != NULL; other = *end) {
         end = &other->next;
         len++;
-        if ((other->check == NULL) != (addition->check == NULL) ||
-            strcmp(other->name, addition->name) != 0) {
+        if ((other->check == NULL) != (addition->check == NULL) || strcmp(other->name, addition->name) != 0) {
             continue;
         }
         if (!meter_is_alike(other->meter, *meter)) {
             return TROUPE_EEXIST;
         }
-        if (*meter != NULL &&
-            memcmp(other->meter->labels, (*meter)->labels, sizeof((*meter)->labels)) == 0) {
+        if (*meter != NULL && memcmp(other->meter->labels, (*meter)->labels, sizeof((*meter)->labels)) == 0) {
             *meter = other->meter;
             return TROUPE_EEXIST;
         }
@@ -144,8 +139,8 @@ static troupe_err_t addition_place(trp_monitor_t *monitor, const trp_monitor_add
     return len < TROUPE_MONITOR_ADDITIONS_MAX ? TROUPE_OK : TROUPE_EFULL;
 }
 
-static troupe_err_t addition_add(troupe_node_t *node, const troupe_metric_t *metric,
-                                 troupe_ready_fn check, troupe_meter_t **meter)
+static troupe_err_t addition_add(troupe_node_t *node, const troupe_metric_t *metric, troupe_ready_fn check,
+                                 troupe_meter_t **meter)
 {
     trp_monitor_t *monitor = trp_node_of(node)->monitor;
     trp_monitor_addition_t *_Atomic *link = NULL;
@@ -162,8 +157,7 @@ static troupe_err_t addition_add(troupe_node_t *node, const troupe_metric_t *met
     (void)trp_text_copy(addition->name, sizeof(addition->name), metric->name);
     if (metric->label != NULL) {
         (void)trp_text_copy(addition->label, sizeof(addition->label), metric->label);
-        (void)trp_text_copy(addition->label_value, sizeof(addition->label_value),
-                            metric->label_value);
+        (void)trp_text_copy(addition->label_value, sizeof(addition->label_value), metric->label_value);
     }
     pthread_mutex_lock(&monitor->mutex);
     troupe_err_t err = addition_place(monitor, addition, &link, meter);
@@ -179,25 +173,22 @@ static troupe_err_t addition_add(troupe_node_t *node, const troupe_metric_t *met
     return err;
 }
 
-troupe_err_t troupe_monitor_add_check(troupe_node_t *node, const char *name, troupe_ready_fn check,
-                                      void *user)
+troupe_err_t troupe_monitor_add_check(troupe_node_t *node, const char *name, troupe_ready_fn check, void *user)
 {
     TRP_REFUSE_UNUSABLE(node);
     TRP_REFUSE_NULL(node, check);
-    TRP_REFUSE_IF(node, !text_is_good(name, TROUPE_MONITOR_NAME_SIZE_MAX),
-                  "name must be 1 to 127 bytes of UTF-8");
+    TRP_REFUSE_IF(node, !text_is_good(name, TROUPE_MONITOR_NAME_SIZE_MAX), "name must be 1 to 127 bytes of UTF-8");
     return addition_add(node, &(troupe_metric_t){.name = name, .help = "", .user = user}, check,
                         &(troupe_meter_t *){NULL});
 }
 
-#define MONITOR_FAMILY_RULE                                                                        \
-    "name must be a Prometheus name that does not begin with troupe_, and help must be UTF-8 and " \
+#define MONITOR_FAMILY_RULE                                                                                            \
+    "name must be a Prometheus name that does not begin with troupe_, and help must be UTF-8 and "                     \
     "not empty"
 
 static bool family_is_good(const char *name, const char *help)
 {
-    return name_is_good(name) && strncmp(name, "troupe_", strlen("troupe_")) != 0 &&
-           text_is_good(help, SIZE_MAX);
+    return name_is_good(name) && strncmp(name, "troupe_", strlen("troupe_")) != 0 && text_is_good(help, SIZE_MAX);
 }
 
 troupe_err_t troupe_monitor_add_metric(troupe_node_t *node, const troupe_metric_t *metric)
@@ -208,9 +199,8 @@ troupe_err_t troupe_monitor_add_metric(troupe_node_t *node, const troupe_metric_
     TRP_REFUSE_IF(node, metric->read == NULL, "metric.read is NULL");
     TRP_REFUSE_IF(node, !family_is_good(metric->name, metric->help), MONITOR_FAMILY_RULE);
     TRP_REFUSE_IF(node,
-                  metric->label != NULL &&
-                      (!name_is_good(metric->label) ||
-                       !text_is_good(metric->label_value, TROUPE_MONITOR_NAME_SIZE_MAX)),
+                  metric->label != NULL && (!name_is_good(metric->label) ||
+                                            !text_is_good(metric->label_value, TROUPE_MONITOR_NAME_SIZE_MAX)),
                   "label must be a Prometheus name, and label_value 1 to "
                   "127 bytes of UTF-8");
     return addition_add(node, metric, NULL, &(troupe_meter_t *){NULL});
@@ -248,8 +238,7 @@ static bool meter_init(troupe_meter_t *meter, const troupe_meter_options_t *opti
     return is_good;
 }
 
-troupe_err_t troupe_meter_open(troupe_node_t *node, const troupe_meter_options_t *options,
-                               troupe_meter_t **ret_meter)
+troupe_err_t troupe_meter_open(troupe_node_t *node, const troupe_meter_options_t *options, troupe_meter_t **ret_meter)
 {
     options = TRP_SIZED_READ(options);
     TRP_REFUSE_UNUSABLE(node);
@@ -279,8 +268,8 @@ troupe_err_t troupe_meter_open(troupe_node_t *node, const troupe_meter_options_t
 void troupe_meter_add(troupe_meter_t *meter, double value)
 {
     double sum = troupe_meter_value(meter);
-    while (!atomic_compare_exchange_weak_explicit(&meter->value, &sum, sum + value,
-                                                  memory_order_relaxed, memory_order_relaxed)) {
+    while (!atomic_compare_exchange_weak_explicit(&meter->value, &sum, sum + value, memory_order_relaxed,
+                                                  memory_order_relaxed)) {
     }
     size_t at = meter->bound_len;
     if (at > 0) {

@@ -48,8 +48,7 @@ static void put_escaped(trp_prometheus_t *writer, const char *text, const char *
 }
 
 /* `labels` are names and values in turn, ended by an empty name. */
-static void put_series(trp_prometheus_t *writer, const char *name, const char *const *labels,
-                       const char *number)
+static void put_series(trp_prometheus_t *writer, const char *name, const char *const *labels, const char *number)
 {
     put(writer, name);
     for (size_t i = 0; labels[i][0] != '\0'; i += 2) {
@@ -64,8 +63,7 @@ static void put_series(trp_prometheus_t *writer, const char *name, const char *c
     put(writer, "\n");
 }
 
-static void put_family(trp_prometheus_t *writer, const char *name, const char *help,
-                       const char *type)
+static void put_family(trp_prometheus_t *writer, const char *name, const char *help, const char *type)
 {
     put(writer, "# HELP ");
     put(writer, name);
@@ -79,8 +77,7 @@ static void put_family(trp_prometheus_t *writer, const char *name, const char *h
 void trp_prometheus_family(trp_prometheus_t *writer, const char *name, const char *help)
 {
     const char *suffix = strrchr(name, '_');
-    put_family(writer, name, help,
-               suffix != NULL && strcmp(suffix, "_total") == 0 ? " counter\n" : " gauge\n");
+    put_family(writer, name, help, suffix != NULL && strcmp(suffix, "_total") == 0 ? " counter\n" : " gauge\n");
 }
 
 static const char *format_double(char out[32], double value, int digits)
@@ -93,24 +90,21 @@ static const char *format_double(char out[32], double value, int digits)
     return isnan(value) ? "NaN" : out;
 }
 
-void trp_prometheus_series(trp_prometheus_t *writer, const char *name, const char *label,
-                           const char *label_value, double value)
+void trp_prometheus_series(trp_prometheus_t *writer, const char *name, const char *label, const char *label_value,
+                           double value)
 {
     char number[32];
-    put_series(writer, name, (const char *const[]){label, label_value, ""},
-               format_double(number, value, 17));
+    put_series(writer, name, (const char *const[]){label, label_value, ""}, format_double(number, value, 17));
 }
 
-void trp_prometheus_labelled(trp_prometheus_t *writer, const char *name, const char *const *labels,
-                             uint64_t value)
+void trp_prometheus_labelled(trp_prometheus_t *writer, const char *name, const char *const *labels, uint64_t value)
 {
     char number[32];
     (void)trp_text_format(number, sizeof(number), "%llu", (unsigned long long)value);
     put_series(writer, name, labels, number);
 }
 
-void trp_prometheus_meter(trp_prometheus_t *writer, const char *name, const char *help,
-                          const troupe_meter_t *meter)
+void trp_prometheus_meter(trp_prometheus_t *writer, const char *name, const char *help, const troupe_meter_t *meter)
 {
     const char *labels[2 * TROUPE_METER_LABELS_MAX + 3];
     const char **last = labels;
@@ -161,9 +155,8 @@ static uint64_t field_read(const trp_field_t *field, const void *record, size_t 
         return trp_counters_read(field, record, index);
     }
     memcpy(&times, (const char *)record + field->offset, sizeof(void *));
-    return index > BUCKETS
-               ? trp_counter_get(&times->sum_ns)
-               : trp_histogram_count(times, index < BUCKETS ? BUCKET_FIRST + (uint32_t)index : 64);
+    return index > BUCKETS ? trp_counter_get(&times->sum_ns)
+                           : trp_histogram_count(times, index < BUCKETS ? BUCKET_FIRST + (uint32_t)index : 64);
 }
 
 /* NULL: no memory. */
@@ -188,8 +181,8 @@ static row_t *table_find(trp_prometheus_t *writer, trp_prometheus_table_t *table
     return writer->error == TROUPE_OK ? (row_t *)(void *)table->rows.data + len : NULL;
 }
 
-void trp_prometheus_add(trp_prometheus_t *writer, const trp_field_t *fields, const char *label,
-                        const char *key, const void *record)
+void trp_prometheus_add(trp_prometheus_t *writer, const trp_field_t *fields, const char *label, const char *key,
+                        const void *record)
 {
     trp_prometheus_table_t *table = writer->tables;
     while (table->fields != NULL && table->fields != fields) {
@@ -205,8 +198,8 @@ void trp_prometheus_add(trp_prometheus_t *writer, const trp_field_t *fields, con
         for (size_t i = 0; i < field_width(fields); i++, at++) {
             const uint64_t value = field_read(fields, record, i);
             TRP_ASSERT(at < VALUES_MAX);
-            row->values[at] = fields->kind == TRP_FIELD_MAXIMUM ? trp_max(row->values[at], value)
-                                                                : row->values[at] + value;
+            row->values[at] =
+                fields->kind == TRP_FIELD_MAXIMUM ? trp_max(row->values[at], value) : row->values[at] + value;
         }
     }
 }
@@ -220,8 +213,8 @@ static const char *format_number(char out[32], uint64_t value, bool is_ns)
     return out;
 }
 
-static void table_put_row(trp_prometheus_t *writer, const trp_field_t *field, const char *label,
-                          const char *key, const uint64_t *values)
+static void table_put_row(trp_prometheus_t *writer, const trp_field_t *field, const char *label, const char *key,
+                          const uint64_t *values)
 {
     const bool is_times = field->kind == TRP_FIELD_TIMES;
     char name[96];
@@ -234,8 +227,7 @@ static void table_put_row(trp_prometheus_t *writer, const trp_field_t *field, co
         if (is_times && i <= BUCKETS) {
             suffix = "_bucket";
             labels[2] = "le";
-            labels[3] = i < BUCKETS ? format_number(bound, UINT64_C(1) << (BUCKET_FIRST + i), true)
-                                    : "+Inf";
+            labels[3] = i < BUCKETS ? format_number(bound, UINT64_C(1) << (BUCKET_FIRST + i), true) : "+Inf";
         } else if (field->reason != NULL) {
             labels[2] = "reason";
             labels[3] = field->reason(i);
@@ -249,8 +241,8 @@ static void table_put_row(trp_prometheus_t *writer, const trp_field_t *field, co
     }
 }
 
-static void table_put_field(trp_prometheus_t *writer, const trp_prometheus_table_t *table,
-                            const trp_field_t *field, size_t column)
+static void table_put_field(trp_prometheus_t *writer, const trp_prometheus_table_t *table, const trp_field_t *field,
+                            size_t column)
 {
     const row_t *rows = (void *)table->rows.data;
     char name[96];

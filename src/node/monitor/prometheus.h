@@ -34,28 +34,26 @@ typedef struct trp_prometheus {
 
 /* A family and its series, one by one. `label` is "" for none. */
 void trp_prometheus_family(trp_prometheus_t *writer, const char *name, const char *help);
-void trp_prometheus_series(trp_prometheus_t *writer, const char *name, const char *label,
-                           const char *label_value, double value);
+void trp_prometheus_series(trp_prometheus_t *writer, const char *name, const char *label, const char *label_value,
+                           double value);
 /* `labels` are names and values in turn, ended by an empty name. */
-void trp_prometheus_labelled(trp_prometheus_t *writer, const char *name, const char *const *labels,
-                             uint64_t value);
+void trp_prometheus_labelled(trp_prometheus_t *writer, const char *name, const char *const *labels, uint64_t value);
 
 /* Writes a meter's series. With `help`, it begins their family. */
-void trp_prometheus_meter(trp_prometheus_t *writer, const char *name, const char *help,
-                          const troupe_meter_t *meter);
+void trp_prometheus_meter(trp_prometheus_t *writer, const char *name, const char *help, const troupe_meter_t *meter);
 
 /* Adds a record to the row of that table in which `label` has the value `key`. Both are "" for no label. */
-void trp_prometheus_add(trp_prometheus_t *writer, const trp_field_t *fields, const char *label,
-                        const char *key, const void *record);
+void trp_prometheus_add(trp_prometheus_t *writer, const trp_field_t *fields, const char *label, const char *key,
+                        const void *record);
 /* Writes the tables by family, as the format demands, and frees them. */
 void trp_prometheus_finish(trp_prometheus_t *writer);
 
 /* Adds a computed value, which is in no table of counters, to `writer`. */
-#define TRP_METRIC(kind, metric, label, key, value, help)                                          \
-    do {                                                                                           \
-        static const trp_field_t fields[2] = {{TRP_FIELD_##kind, NULL, metric, help, .size = 8}};  \
-        const uint64_t metric_value = (value);                                                     \
-        trp_prometheus_add(writer, fields, label, key, &metric_value);                             \
+#define TRP_METRIC(kind, metric, label, key, value, help)                                                              \
+    do {                                                                                                               \
+        static const trp_field_t fields[2] = {{TRP_FIELD_##kind, NULL, metric, help, .size = 8}};                      \
+        const uint64_t metric_value = (value);                                                                         \
+        trp_prometheus_add(writer, fields, label, key, &metric_value);                                                 \
     } while (0)
 
 #endif

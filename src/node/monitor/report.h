@@ -13,8 +13,7 @@
 #define TRP_REPORT_SIZE_MAX ((size_t)512 * 1024)
 
 /* Takes a snapshot, as trp_snapshot_take does, and adds the node's own figures. */
-void trp_report_collect(trp_monitor_t *monitor, const trp_top_keys_t *running,
-                        trp_node_record_t *ret);
+void trp_report_collect(trp_monitor_t *monitor, const trp_top_keys_t *running, trp_node_record_t *ret);
 
 /* Renews the monitor's `report`, unless that is fresh: any number of viewers cost the node as much as one. ENOMEM. */
 troupe_err_t trp_report_renew(trp_monitor_t *monitor);

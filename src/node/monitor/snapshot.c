@@ -17,8 +17,7 @@ static uint32_t wait_sampler_find(trp_wait_sampler_t *sampler, const char *behav
 
 #define SNAPSHOT_WAIT_MS 500u
 #define SNAPSHOT_TOPIC_SAMPLES 4u /* Fewer samples of a topic say nothing of its rate. */
-#define SNAPSHOT_ROWS_MAX                                                                          \
-    (4 * TRP_SNAPSHOT_TOP_LEN + TRP_SNAPSHOT_TREE_LEN + TRP_SNAPSHOT_BEHAVIORS_MAX)
+#define SNAPSHOT_ROWS_MAX (4 * TRP_SNAPSHOT_TOP_LEN + TRP_SNAPSHOT_TREE_LEN + TRP_SNAPSHOT_BEHAVIORS_MAX)
 #define SNAPSHOT_WAITING (TRP_CELL_PARKED | TRP_CELL_PAUSED)
 
 typedef struct snapshot_order {
@@ -122,8 +121,7 @@ static void walk_cell(snapshot_walk_t *walk, const troupe_actor_t *cell)
 
 /* ---- details --------------------------------------------------------------------------------- */
 
-static trp_snapshot_row_t *part_add_row(trp_snapshot_part_t *part, trp_snapshot_list_t list,
-                                        uint64_t weight)
+static trp_snapshot_row_t *part_add_row(trp_snapshot_part_t *part, trp_snapshot_list_t list, uint64_t weight)
 {
     trp_snapshot_row_t *row = &part->rows[part->rows_len++];
     part->lens[list]++;
@@ -136,12 +134,10 @@ static void row_set_actor(trp_snapshot_row_t *row, const troupe_actor_t *cell)
 {
     char path[TROUPE_PATH_SIZE_MAX];
     (void)trp_cell_entity_name(cell, row->entity);
-    (void)trp_label_of_path(row->name,
-                            troupe_path(cell, path, sizeof(path)) == TROUPE_OK ? path : "...");
+    (void)trp_label_of_path(row->name, troupe_path(cell, path, sizeof(path)) == TROUPE_OK ? path : "...");
     copy_behavior_name(row->behavior, cell->behavior);
     row->children = trp_cell_children(cell);
-    const bool is_dropping =
-        trp_mail_sources_write_all(cell, row->topics) || (cell->flags & TRP_CELL_FULL) != 0;
+    const bool is_dropping = trp_mail_sources_write_all(cell, row->topics) || (cell->flags & TRP_CELL_FULL) != 0;
     if ((cell->flags & SNAPSHOT_WAITING) != 0) {
         row->state = "waiting";
     } else if (is_dropping) {
@@ -151,14 +147,13 @@ static void row_set_actor(trp_snapshot_row_t *row, const troupe_actor_t *cell)
     }
 }
 
-static void part_add_actor(trp_snapshot_part_t *part, trp_snapshot_list_t list,
-                           const troupe_actor_t *cell, uint64_t weight)
+static void part_add_actor(trp_snapshot_part_t *part, trp_snapshot_list_t list, const troupe_actor_t *cell,
+                           uint64_t weight)
 {
     row_set_actor(part_add_row(part, list, weight), cell);
 }
 
-static void handlers_add(trp_snapshot_handlers_t *list, const troupe_actor_t *cell,
-                         const trp_handler_report_t *report)
+static void handlers_add(trp_snapshot_handlers_t *list, const troupe_actor_t *cell, const trp_handler_report_t *report)
 {
     trp_snapshot_handler_t *handler = &list->items[list->len++];
     handler->report = *report;
@@ -167,8 +162,7 @@ static void handlers_add(trp_snapshot_handlers_t *list, const troupe_actor_t *ce
     row_set_actor(&handler->actor, cell);
 }
 
-static void part_add_handlers(trp_snapshot_part_t *part, const snapshot_top_t *oldest,
-                              trp_dispatcher_t *d)
+static void part_add_handlers(trp_snapshot_part_t *part, const snapshot_top_t *oldest, trp_dispatcher_t *d)
 {
     const trp_caller_port_t *callers = &d->runtime->callers;
     trp_deferred_call_t calls[TRP_SNAPSHOT_TOP_LEN];
@@ -178,8 +172,7 @@ static void part_add_handlers(trp_snapshot_part_t *part, const snapshot_top_t *o
             handlers_add(&part->handlers, oldest->cells[i], &report);
         }
     }
-    const uint32_t len =
-        callers->context != NULL ? callers->list_deferred(d, calls, TRP_SNAPSHOT_TOP_LEN) : 0;
+    const uint32_t len = callers->context != NULL ? callers->list_deferred(d, calls, TRP_SNAPSHOT_TOP_LEN) : 0;
     for (uint32_t i = 0; i < len; i++) {
         trp_handler_report_deferred(&calls[i], &report);
         handlers_add(&part->deferred, calls[i].cell, &report);
@@ -207,10 +200,8 @@ static void part_add_blocking(trp_snapshot_part_t *part, const trp_dispatcher_t 
 {
     const trp_group_t *group = &d->runtime->groups[0];
     char path[TROUPE_PATH_SIZE_MAX];
-    for (uint32_t i = 0; i < group->len && part->lens[TRP_SNAPSHOT_BLOCKING] < TRP_SNAPSHOT_TOP_LEN;
-         i++) {
-        const uint64_t held_ms =
-            trp_watchdog_held_ns(d->runtime, group->first + i, path) / TRP_NS_PER_MS;
+    for (uint32_t i = 0; i < group->len && part->lens[TRP_SNAPSHOT_BLOCKING] < TRP_SNAPSHOT_TOP_LEN; i++) {
+        const uint64_t held_ms = trp_watchdog_held_ns(d->runtime, group->first + i, path) / TRP_NS_PER_MS;
         if (held_ms >= SNAPSHOT_WAIT_MS) {
             trp_snapshot_row_t *row = part_add_row(part, TRP_SNAPSHOT_BLOCKING, held_ms);
             (void)trp_label_of_path(row->name, path);
@@ -220,12 +211,12 @@ static void part_add_blocking(trp_snapshot_part_t *part, const trp_dispatcher_t 
 }
 
 /* The first list of a part. */
-static void part_add_mailboxes(trp_snapshot_part_t *part, const snapshot_top_t *fullest,
-                               snapshot_order_t *order, uint64_t now)
+static void part_add_mailboxes(trp_snapshot_part_t *part, const snapshot_top_t *fullest, snapshot_order_t *order,
+                               uint64_t now)
 {
     trp_mail_sources_t sources[TRP_SNAPSHOT_TOP_LEN] = {0};
-    const bool is_recent = order->sources_ns != 0 &&
-                           now - order->sources_ns <= trp_clock_from_ms(TRP_SNAPSHOT_WATCHED_MS);
+    const bool is_recent =
+        order->sources_ns != 0 && now - order->sources_ns <= trp_clock_from_ms(TRP_SNAPSHOT_WATCHED_MS);
     for (uint32_t i = 0; i < fullest->len; i++) {
         const troupe_actor_t *cell = fullest->cells[i];
         const trp_mail_sources_t *last = NULL;
@@ -243,8 +234,7 @@ static void part_add_mailboxes(trp_snapshot_part_t *part, const snapshot_top_t *
     order->sources_ns = now;
 }
 
-static void part_add_details(const snapshot_walk_t *walk, snapshot_order_t *order,
-                             trp_dispatcher_t *d)
+static void part_add_details(const snapshot_walk_t *walk, snapshot_order_t *order, trp_dispatcher_t *d)
 {
     trp_snapshot_part_t *part = walk->part;
     part_add_mailboxes(part, &walk->fullest, order, d->now);
@@ -259,8 +249,7 @@ static void part_add_details(const snapshot_walk_t *walk, snapshot_order_t *orde
         part_add_topics(part, trp_pubsub_shard_of(d));
     }
     for (uint32_t i = 0; i < walk->tree_len; i++) {
-        part_add_actor(part, TRP_SNAPSHOT_TREE, walk->tree[i],
-                       trp_mailbox_backlog(walk->tree[i]).len);
+        part_add_actor(part, TRP_SNAPSHOT_TREE, walk->tree[i], trp_mailbox_backlog(walk->tree[i]).len);
     }
     if (d->index == trp_runtime_system_index(d->runtime)) {
         part_add_blocking(part, d);
@@ -287,8 +276,7 @@ static trp_snapshot_part_t *part_make(trp_dispatcher_t *d, snapshot_order_t *ord
         return NULL;
     }
     part->spawned = trp_dispatcher_stats(d).spawned;
-    part->subscriptions =
-        trp_pubsub_shard_of(d) != NULL ? trp_pubsub_shard_of(d)->cache.subscription_len : 0;
+    part->subscriptions = trp_pubsub_shard_of(d) != NULL ? trp_pubsub_shard_of(d)->cache.subscription_len : 0;
     troupe_actor_t *cell = NULL;
     for (uint32_t slot = 0; (cell = trp_cell_next(d, &slot)) != NULL;) {
         walk_cell(&walk, cell);
@@ -334,8 +322,7 @@ static void snapshot_fini(trp_scatter_gather_t *base)
 
 troupe_err_t trp_snapshot_init(trp_monitor_t *monitor)
 {
-    monitor->gather =
-        trp_scatter_gather_new(sizeof(snapshot_gather_t), snapshot_visit, snapshot_fini);
+    monitor->gather = trp_scatter_gather_new(sizeof(snapshot_gather_t), snapshot_visit, snapshot_fini);
     if (monitor->gather == NULL) {
         return TROUPE_ENOMEM;
     }
@@ -370,8 +357,7 @@ static void totals_add_part(trp_snapshot_totals_t *totals, const trp_snapshot_pa
     }
 }
 
-void trp_snapshot_take(trp_monitor_t *monitor, const trp_top_keys_t *running,
-                       trp_snapshot_totals_t *ret_totals)
+void trp_snapshot_take(trp_monitor_t *monitor, const trp_top_keys_t *running, trp_snapshot_totals_t *ret_totals)
 {
     trp_runtime_t *runtime = monitor->node->base.runtime;
     const uint32_t len = runtime->len;
@@ -387,8 +373,7 @@ void trp_snapshot_take(trp_monitor_t *monitor, const trp_top_keys_t *running,
     }
     (void)!trp_scatter_gather_take(monitor->gather, runtime, deadline);
     for (uint32_t i = 0; i < len; i++) {
-        ret_totals->is_late[i] =
-            atomic_load(&monitor->gather->is_pending[i]) || orders[i].part == NULL;
+        ret_totals->is_late[i] = atomic_load(&monitor->gather->is_pending[i]) || orders[i].part == NULL;
         if (!ret_totals->is_late[i]) {
             trp_tsan_take(monitor->gather);
             trp_free(monitor->parts[i]);
@@ -417,8 +402,7 @@ void trp_snapshot_write_handler(trp_json_t *json, const trp_handler_report_t *ha
     }
 }
 
-const char *trp_snapshot_dispatcher_name(const trp_runtime_t *runtime, uint32_t index,
-                                         char out[TRP_SNAPSHOT_TEXT_SIZE])
+const char *trp_snapshot_dispatcher_name(const trp_runtime_t *runtime, uint32_t index, char out[TRP_SNAPSHOT_TEXT_SIZE])
 {
     const trp_group_t *group = trp_runtime_group_of(runtime, index);
     (void)trp_text_format(out, TRP_SNAPSHOT_TEXT_SIZE, "%s-%u", group->name, index - group->first);
@@ -439,8 +423,7 @@ static uint32_t wait_sampler_find(trp_wait_sampler_t *sampler, const char *behav
     char name[sizeof(sampler->waits[0].behavior)];
     const uint32_t last = TRP_WAIT_BEHAVIORS_MAX - 1;
     uint32_t at = 0;
-    (void)trp_label_of_name(
-        name, trp_view_from_string(behavior != NULL && behavior[0] != '\0' ? behavior : "unnamed"));
+    (void)trp_label_of_name(name, trp_view_from_string(behavior != NULL && behavior[0] != '\0' ? behavior : "unnamed"));
     while (at < sampler->waits_len && at < last && strcmp(sampler->waits[at].behavior, name) != 0) {
         at++;
     }
@@ -471,8 +454,7 @@ static uint64_t wait_sampler_add(trp_wait_sampler_t *sampler, const troupe_actor
     return 0;
 }
 
-static void sampler_check(trp_wait_sampler_t *sampler, trp_wait_sample_t *sample,
-                          troupe_actor_t *cell, uint64_t now)
+static void sampler_check(trp_wait_sampler_t *sampler, trp_wait_sample_t *sample, troupe_actor_t *cell, uint64_t now)
 {
     const trp_backlog_t backlog = trp_mailbox_backlog(cell);
     const uint64_t age_ns = now - sample->since_ns;
@@ -481,8 +463,7 @@ static void sampler_check(trp_wait_sampler_t *sampler, trp_wait_sample_t *sample
     sample->ahead.taken = backlog.taken;
     if (sample->ahead.len == 0 || age_ns >= SAMPLER_WAIT_MAX_NS) {
         const bool is_behind = backlog.len > 0 && age_ns >= SAMPLER_PICK_NS;
-        trp_histogram_add(&sampler->waits[wait_sampler_find(sampler, cell->behavior->name)].times,
-                          age_ns);
+        trp_histogram_add(&sampler->waits[wait_sampler_find(sampler, cell->behavior->name)].times, age_ns);
         *sample = (trp_wait_sample_t){is_behind ? cell->id : 0, now, age_ns, backlog};
     } else if (age_ns >= SAMPLER_COUNT_NS) {
         trp_cell_count_taken(cell);

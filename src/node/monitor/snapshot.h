@@ -154,8 +154,7 @@ typedef struct trp_node_record {
 troupe_err_t trp_snapshot_init(trp_monitor_t *monitor);
 
 /* Renews the monitor's `parts` and `busy_ns`. With `running`, the parts have details, and name those actors. */
-void trp_snapshot_take(trp_monitor_t *monitor, const trp_top_keys_t *running,
-                       trp_snapshot_totals_t *ret_totals);
+void trp_snapshot_take(trp_monitor_t *monitor, const trp_top_keys_t *running, trp_snapshot_totals_t *ret_totals);
 
 /* Adds the members that describe an open handler to the open object. */
 void trp_snapshot_write_handler(trp_json_t *json, const trp_handler_report_t *handler);

@@ -68,8 +68,7 @@ troupe_err_t trp_monitor_submit(trp_monitor_t *monitor, trp_monitor_job_fn run, 
 {
     pthread_mutex_lock(&monitor->mutex);
     uint32_t at = 0;
-    while (at < monitor->jobs_len &&
-           (monitor->jobs[at].run != run || monitor->jobs[at].argument != argument)) {
+    while (at < monitor->jobs_len && (monitor->jobs[at].run != run || monitor->jobs[at].argument != argument)) {
         at++;
     }
     troupe_err_t err = at < TRP_MONITOR_JOBS_MAX ? worker_wake(monitor) : TROUPE_EFULL;
@@ -80,8 +79,7 @@ troupe_err_t trp_monitor_submit(trp_monitor_t *monitor, trp_monitor_job_fn run, 
     return err;
 }
 
-uint64_t trp_monitor_take_samples(trp_monitor_t *monitor, uint64_t until_ns,
-                                  trp_top_keys_t *ret_running)
+uint64_t trp_monitor_take_samples(trp_monitor_t *monitor, uint64_t until_ns, trp_top_keys_t *ret_running)
 {
     pthread_mutex_lock(&monitor->mutex);
     const uint64_t samples = monitor->samples;

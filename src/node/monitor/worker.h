@@ -16,7 +16,6 @@ troupe_err_t trp_monitor_submit(trp_monitor_t *monitor, trp_monitor_job_fn run, 
 
 /* Takes the running actors that were sampled since the last call, and goes on sampling until `until_ns`. Returns the
  * number of samples of each dispatcher. */
-uint64_t trp_monitor_take_samples(trp_monitor_t *monitor, uint64_t until_ns,
-                                  trp_top_keys_t *ret_running);
+uint64_t trp_monitor_take_samples(trp_monitor_t *monitor, uint64_t until_ns, trp_top_keys_t *ret_running);
 
 #endif

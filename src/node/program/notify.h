@@ -23,13 +23,13 @@ typedef struct trp_notify {
     int fd; /* -1: there is no service manager. */
     struct sockaddr_un address;
     socklen_t address_size;
-    uint64_t period_ns;       /* Between two probes of the dispatchers. 0: there is no watchdog. */
-    uint64_t probe_ns;        /* When the next probe is due. */
-    _Atomic uint32_t pending; /* Dispatchers that have not answered the last probe. */
-    uint32_t late_periods;    /* For how long they have not. */
-    bool is_probe_sent;       /* The last probe went to every dispatcher. */
-    bool is_ready;            /* The manager was sent READY. */
-    bool is_stopping;         /* The manager was sent STOPPING. */
+    uint64_t period_ns;                  /* Between two probes of the dispatchers. 0: there is no watchdog. */
+    uint64_t probe_ns;                   /* When the next probe is due. */
+    _Atomic uint32_t pending;            /* Dispatchers that have not answered the last probe. */
+    uint32_t late_periods;               /* For how long they have not. */
+    bool is_probe_sent;                  /* The last probe went to every dispatcher. */
+    bool is_ready;                       /* The manager was sent READY. */
+    bool is_stopping;                    /* The manager was sent STOPPING. */
     char status[TRP_NOTIFY_STATUS_SIZE]; /* The last one that was sent. */
 } trp_notify_t;
 

@@ -68,11 +68,9 @@ bool trp_ports_check(const char *name, const troupe_node_options_t *options)
     for (const ports_listener_t *a = list; a < list + len; a++) {
         for (const ports_listener_t *b = a + 1; b < list + len; b++) {
             if (a->address.port != 0 && a->address.port == b->address.port &&
-                (ports_covers(a->address.host, b->address.host) ||
-                 ports_covers(b->address.host, a->address.host))) {
-                trp_program_complain(name,
-                                     "%s and %s both use port %u; give each a port of its own",
-                                     a->key, b->key, a->address.port);
+                (ports_covers(a->address.host, b->address.host) || ports_covers(b->address.host, a->address.host))) {
+                trp_program_complain(name, "%s and %s both use port %u; give each a port of its own", a->key, b->key,
+                                     a->address.port);
                 is_good = false;
             }
         }
@@ -93,8 +91,8 @@ static bool ports_is_missing(const char *host)
     if (fd < 0) {
         return errno == EAFNOSUPPORT;
     }
-    const int result = is_v4 ? bind(fd, (struct sockaddr *)&v4, sizeof(v4))
-                             : bind(fd, (struct sockaddr *)&v6, sizeof(v6));
+    const int result =
+        is_v4 ? bind(fd, (struct sockaddr *)&v4, sizeof(v4)) : bind(fd, (struct sockaddr *)&v6, sizeof(v6));
     const bool is_missing = result != 0 && errno == EADDRNOTAVAIL;
     (void)close(fd);
     return is_missing;
@@ -107,11 +105,9 @@ bool trp_ports_are_local(const char *name, const char *prefix, const troupe_node
     const size_t len = ports_list(options, list);
     for (size_t i = 0; i < len; i++) {
         /* The direct port has the host of node.bind. */
-        if (strcmp(list[i].key, "link.direct_port") != 0 &&
-            ports_is_missing(list[i].address.host)) {
-            trp_program_complain(
-                name, "%s%s: %s is no address of this machine, so the node cannot start here",
-                prefix, list[i].key, list[i].address.host);
+        if (strcmp(list[i].key, "link.direct_port") != 0 && ports_is_missing(list[i].address.host)) {
+            trp_program_complain(name, "%s%s: %s is no address of this machine, so the node cannot start here", prefix,
+                                 list[i].key, list[i].address.host);
             are_local = false;
         }
     }

@@ -15,7 +15,6 @@ bool trp_ports_check(const char *name, const troupe_node_options_t *options);
 
 /* False: this machine lacks an IP address. The node may start on another machine, or get its address later. Each finding
  * begins with `prefix`. */
-bool trp_ports_are_local(const char *name, const char *prefix,
-                         const troupe_node_options_t *options);
+bool trp_ports_are_local(const char *name, const char *prefix, const troupe_node_options_t *options);
 
 #endif

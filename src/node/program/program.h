@@ -21,8 +21,7 @@ typedef enum trp_exit {
 } trp_exit_t;
 
 /* Runs a node until it is told to stop. `name` begins each message on standard error. */
-trp_exit_t trp_program_run(const char *name, troupe_config_t *config,
-                           const troupe_main_options_t *hooks);
+trp_exit_t trp_program_run(const char *name, troupe_config_t *config, const troupe_main_options_t *hooks);
 
 /* Opens the files of a checked configuration, and reports problems on standard error, and success on standard
  * output. USAGE: the node would not start. */

@@ -24,11 +24,11 @@ troupe_err_t trp_program_config_create(const char *name, const troupe_main_optio
 
 /* Loads and checks all sources, and writes what is wrong to standard error. A flag is "key=value", or "key" and then
  * its value. `path` may be NULL. ECONFIG. */
-troupe_err_t trp_program_config_load(const char *name, const char *path, const char *const *flags,
-                                     size_t flags_len, troupe_config_t *config);
+troupe_err_t trp_program_config_load(const char *name, const char *path, const char *const *flags, size_t flags_len,
+                                     troupe_config_t *config);
 /* The same without the check. Returns whether all sources are good. */
-bool trp_program_config_read(const char *name, const char *path, const char *const *flags,
-                             size_t flags_len, troupe_config_t *config);
+bool trp_program_config_read(const char *name, const char *path, const char *const *flags, size_t flags_len,
+                             troupe_config_t *config);
 
 /* Whether the option or setting is true or false, so that its flag needs no value. `program` may be NULL. */
 bool trp_program_is_switch(const troupe_main_options_t *program, const char *key);
@@ -37,8 +37,7 @@ bool trp_program_is_switch(const troupe_main_options_t *program, const char *key
 void trp_program_config_help(const troupe_config_t *config);
 
 /* The value of an option as text, "" when there is none; into the caller's memory. */
-const char *trp_program_config_text(const troupe_config_t *config, const char *key, char *out,
-                                    size_t capacity);
+const char *trp_program_config_text(const troupe_config_t *config, const char *key, char *out, size_t capacity);
 uint32_t trp_program_config_number(const troupe_config_t *config, const char *key);
 bool trp_program_config_is_on(const troupe_config_t *config, const char *key);
 

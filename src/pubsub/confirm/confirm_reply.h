@@ -17,21 +17,14 @@
 #define TRP_CONFIRM_REPLY_MARK 0xc1u
 #define TRP_CONFIRM_REPLY_SIZE 17u
 #define TRP_CONFIRM_DECLINE_SIZE 25u
-enum {
-    TRP_CONFIRM_AT_KEY = 1,
-    TRP_CONFIRM_AT_TAKEN = 5,
-    TRP_CONFIRM_AT_MISSED = 9,
-    TRP_CONFIRM_AT_PARTS = 13
-};
+enum { TRP_CONFIRM_AT_KEY = 1, TRP_CONFIRM_AT_TAKEN = 5, TRP_CONFIRM_AT_MISSED = 9, TRP_CONFIRM_AT_PARTS = 13 };
 
 #define TRP_WAITING_MAX 1000u /* Confirmed publishes that wait, or are held, at one topic here. */
 
 /* Tells the publisher how many subscribers the publish has reached here. */
-void trp_confirm_reply(trp_pubsub_shard_t *shard, const trp_routing_words_t *words,
-                       trp_publish_reach_t reach);
+void trp_confirm_reply(trp_pubsub_shard_t *shard, const trp_routing_words_t *words, trp_publish_reach_t reach);
 /* Tells a local publisher that another node will answer instead. */
-void trp_confirm_reply_by(trp_pubsub_shard_t *shard, const trp_routing_words_t *words,
-                          uint64_t node);
+void trp_confirm_reply_by(trp_pubsub_shard_t *shard, const trp_routing_words_t *words, uint64_t node);
 
 /* Tells the publisher that the group has no member here. A remote publisher then tries another node. */
 void trp_confirm_reply_decline(trp_pubsub_shard_t *shard, const trp_routing_words_t *words);
@@ -55,8 +48,8 @@ void trp_waiting_put(trp_route_cache_topic_t *topic);
 
 /* Keeps a publication until the topic's subscriptions here, or its targets, change. Jobs have the bounds of a mailbox.
  * False: too many are held, and the publication is still the caller's. */
-bool trp_confirm_reply_hold(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *topic,
-                            const trp_publication_t *what, const trp_routing_words_t *words);
+bool trp_confirm_reply_hold(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *topic, const trp_publication_t *what,
+                            const trp_routing_words_t *words);
 /* Drops what a topic holds, as its dispatcher ends. */
 void trp_confirm_reply_drop_held(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *topic);
 

@@ -20,8 +20,7 @@ troupe_err_t trp_pending_acks_begin(trp_pending_acks_t *awaited, uint32_t others
 
 troupe_err_t trp_pending_acks_grow(trp_pending_acks_t *awaited)
 {
-    trp_pending_acks_node_t *nodes =
-        trp_realloc(awaited->nodes, ((size_t)awaited->capacity + 2) * sizeof(*nodes));
+    trp_pending_acks_node_t *nodes = trp_realloc(awaited->nodes, ((size_t)awaited->capacity + 2) * sizeof(*nodes));
     if (nodes == NULL) {
         return TROUPE_ENOMEM;
     }

@@ -74,8 +74,7 @@ typedef struct trp_intern {
 /* Copies of names by id, for a sender that would otherwise lock for each message. They hold no reference, so they delay
  * no eviction. Zeroed memory is an empty cache. It belongs to one thread at a time. */
 typedef struct trp_intern_cache {
-    trp_map_t
-        copies; /* Id -> trp_atom_t, whose `refs` holds its count in `drops` at the time of the copy. */
+    trp_map_t copies; /* Id -> trp_atom_t, whose `refs` holds its count in `drops` at the time of the copy. */
     size_t size;
     /* The last name that found no space. */
     alignas(trp_atom_t) uint8_t uncached[sizeof(trp_atom_t) + TRP_ATOM_SIZE_MAX];
@@ -94,17 +93,14 @@ uint64_t trp_intern_hash(const trp_intern_t *names, trp_space_t space, trp_view_
 uint64_t trp_intern_wire_hash(trp_view_t bytes);
 
 /* Finds or creates the name, and adds a reference. EINVAL: 0 or more than TRP_ATOM_SIZE_MAX bytes; EFULL; ENOMEM. */
-troupe_err_t trp_intern_add(trp_intern_t *names, trp_space_t space, trp_view_t bytes,
-                            const trp_atom_t **ret_name);
+troupe_err_t trp_intern_add(trp_intern_t *names, trp_space_t space, trp_view_t bytes, const trp_atom_t **ret_name);
 
 /* As above, but TROUPE_ENOENT when there is none. */
-troupe_err_t trp_intern_find(trp_intern_t *names, trp_space_t space, trp_view_t bytes,
-                             const trp_atom_t **ret_name);
+troupe_err_t trp_intern_find(trp_intern_t *names, trp_space_t space, trp_view_t bytes, const trp_atom_t **ret_name);
 
 /* The name of that id and generation (0: whichever has the id) with one more reference; TROUPE_ENOENT
  * when it is gone. */
-troupe_err_t trp_intern_get(trp_intern_t *names, uint32_t id, uint32_t generation,
-                            const trp_atom_t **ret_name);
+troupe_err_t trp_intern_get(trp_intern_t *names, uint32_t id, uint32_t generation, const trp_atom_t **ret_name);
 
 /* As trp_intern_get, but returns a copy that is valid until the cache's next use, or NULL. */
 const trp_atom_t *trp_intern_cache_get(trp_intern_cache_t *cache, trp_intern_t *names, uint32_t id,

@@ -73,9 +73,8 @@ static void presence_fill(trp_directory_t *directory, trp_scan_t *scan, presence
 {
     size_t size = 0;
     slice->len = 0;
-    for (uint32_t i = 0; i < PRESENCE_SLICE_LEN && !trp_scan_is_over(scan) &&
-                         sizeof(slice->names) - size > TRP_ATOM_SIZE_MAX;
-         i++) {
+    for (uint32_t i = 0;
+         i < PRESENCE_SLICE_LEN && !trp_scan_is_over(scan) && sizeof(slice->names) - size > TRP_ATOM_SIZE_MAX; i++) {
         const trp_topic_t *topic = trp_scan_topic(directory, scan);
         const uint64_t count = presence_count(directory, topic);
         if (count > 0) {
@@ -88,8 +87,7 @@ static void presence_fill(trp_directory_t *directory, trp_scan_t *scan, presence
     }
 }
 
-void trp_presence_list(trp_directory_t *directory, trp_view_t pattern, troupe_presence_fn fn,
-                       void *context)
+void trp_presence_list(trp_directory_t *directory, trp_view_t pattern, troupe_presence_fn fn, void *context)
 {
     presence_slice_t slice;
     trp_scan_t scan;
@@ -132,15 +130,13 @@ static void *presence_put_new(trp_map_t *map, uint64_t key, size_t size)
     return block;
 }
 
-static presence_name_t *presence_add(trp_directory_t *directory, trp_presence_watch_t *watch,
-                                     const trp_atom_t *atom)
+static presence_name_t *presence_add(trp_directory_t *directory, trp_presence_watch_t *watch, const trp_atom_t *atom)
 {
     presence_page_t *page = trp_map_get(&watch->pages, presence_page_key(atom));
     if (page == NULL) {
         page = presence_put_new(&watch->pages, presence_page_key(atom), sizeof(*page));
     }
-    presence_name_t *name =
-        page != NULL ? presence_put_new(&page->names, atom->id, sizeof(*name)) : NULL;
+    presence_name_t *name = page != NULL ? presence_put_new(&page->names, atom->id, sizeof(*name)) : NULL;
     if (name != NULL) {
         name->atom = trp_intern_ref(directory->names, atom);
     }
@@ -155,16 +151,14 @@ static void presence_free_name(trp_directory_t *directory, presence_name_t *name
 
 static void presence_free_page(trp_directory_t *directory, presence_page_t *page)
 {
-    TRP_MAP_FOREACH(entry, &page->names)
-    {
+    TRP_MAP_FOREACH (entry, &page->names) {
         presence_free_name(directory, (presence_name_t *)(uintptr_t)entry->value);
     }
     trp_map_fini(&page->names);
     trp_free(page);
 }
 
-static void presence_forget(trp_directory_t *directory, trp_presence_watch_t *watch,
-                            presence_name_t *name)
+static void presence_forget(trp_directory_t *directory, trp_presence_watch_t *watch, presence_name_t *name)
 {
     const uint64_t key = presence_page_key(name->atom);
     presence_page_t *page = trp_map_get(&watch->pages, key);
@@ -194,8 +188,8 @@ void trp_presence_free_closed(trp_directory_t *directory, int64_t *budget)
 /* ---- noting changes -------------------------------------------------------------------------- */
 
 /* Queues the topic if its count differs from the one that was told. False: there is no memory. */
-static bool presence_compare(trp_directory_t *directory, trp_presence_watch_t *watch,
-                             const trp_atom_t *atom, uint64_t count)
+static bool presence_compare(trp_directory_t *directory, trp_presence_watch_t *watch, const trp_atom_t *atom,
+                             uint64_t count)
 {
     presence_name_t *name = presence_find(watch, atom);
     if (name == NULL && count == 0) {
@@ -230,8 +224,7 @@ static void presence_note_pattern(void *context, void *value)
     presence_pattern_t *pattern = value;
     TRP_LIST_FOREACH (link, &pattern->watches) {
         trp_presence_watch_t *watch = TRP_CONTAINER_OF(link, trp_presence_watch_t, link);
-        if (change->atom == NULL ||
-            !presence_compare(change->directory, watch, change->atom, change->count)) {
+        if (change->atom == NULL || !presence_compare(change->directory, watch, change->atom, change->count)) {
             watch->needs_scan = true;
         }
         if (!watch->is_awake && (watch->needs_scan || !trp_list_is_empty(&watch->changed))) {
@@ -245,8 +238,7 @@ void trp_presence_note(trp_directory_t *directory, const trp_topic_t *topic)
 {
     if (topic->name->space == TRP_SPACE_TOPIC) {
         presence_change_t change = {directory, topic->name, presence_count(directory, topic)};
-        trp_trie_match(&directory->watched, trp_atom_view(topic->name), presence_note_pattern,
-                       &change);
+        trp_trie_match(&directory->watched, trp_atom_view(topic->name), presence_note_pattern, &change);
     }
 }
 
@@ -261,8 +253,7 @@ troupe_err_t trp_presence_set_absent(trp_directory_t *directory, uint64_t node, 
         (void)trp_map_remove(&directory->absent, node, NULL);
     }
     if (directory->absent.len != len) {
-        trp_trie_visit(&directory->watched, presence_note_pattern,
-                       &(presence_change_t){.directory = directory});
+        trp_trie_visit(&directory->watched, presence_note_pattern, &(presence_change_t){.directory = directory});
     }
     pthread_mutex_unlock(&directory->lock);
     return err;
@@ -272,8 +263,7 @@ uint64_t trp_presence_take_woken(trp_directory_t *directory)
 {
     pthread_mutex_lock(&directory->lock);
     trp_node_link_t *link = trp_list_pop_front(&directory->woken);
-    const uint64_t actor =
-        link != NULL ? TRP_CONTAINER_OF(link, trp_presence_watch_t, woken_link)->actor : 0;
+    const uint64_t actor = link != NULL ? TRP_CONTAINER_OF(link, trp_presence_watch_t, woken_link)->actor : 0;
     pthread_mutex_unlock(&directory->lock);
     return actor;
 }
@@ -285,14 +275,12 @@ trp_view_t trp_presence_pattern(const trp_presence_watch_t *watch)
     return trp_view_make(watch->pattern->bytes, watch->pattern->size);
 }
 
-static troupe_err_t presence_enter(trp_directory_t *directory, trp_presence_watch_t *watch,
-                                   trp_view_t bytes)
+static troupe_err_t presence_enter(trp_directory_t *directory, trp_presence_watch_t *watch, trp_view_t bytes)
 {
     presence_pattern_t *pattern = trp_trie_find(&directory->watched, bytes);
     if (pattern == NULL) {
         pattern = trp_alloc(sizeof(*pattern) + bytes.size);
-        const troupe_err_t err =
-            pattern != NULL ? trp_trie_add(&directory->watched, bytes, pattern) : TROUPE_ENOMEM;
+        const troupe_err_t err = pattern != NULL ? trp_trie_add(&directory->watched, bytes, pattern) : TROUPE_ENOMEM;
         if (err != TROUPE_OK) {
             trp_free(pattern);
             return err;
@@ -339,8 +327,7 @@ void trp_presence_close(trp_directory_t *directory, trp_presence_watch_t **watch
     if (trp_list_is_empty(&watch->pattern->watches)) {
         trp_free(trp_trie_remove(&directory->watched, trp_presence_pattern(watch)));
     }
-    TRP_MAP_FOREACH(entry, &watch->pages)
-    {
+    TRP_MAP_FOREACH (entry, &watch->pages) {
         presence_page_t *page = (presence_page_t *)(uintptr_t)entry->value;
         trp_list_push_back(&directory->closed_pages, &page->link);
     }
@@ -390,8 +377,7 @@ static trp_presence_news_t presence_take(trp_directory_t *directory, trp_presenc
     }
     presence_name_t *name = TRP_CONTAINER_OF(link, presence_name_t, link);
     name->told = presence_count(directory, trp_directory_find_topic(directory, name->atom->id, 0));
-    const trp_presence_news_t news = {TRP_PRESENCE_CHANGED,
-                                      trp_intern_ref(directory->names, name->atom), name->told};
+    const trp_presence_news_t news = {TRP_PRESENCE_CHANGED, trp_intern_ref(directory->names, name->atom), name->told};
     if (name->told == 0) {
         presence_forget(directory, watch, name);
     }

@@ -21,8 +21,7 @@
 typedef struct trp_presence_watch trp_presence_watch_t;
 
 /* As troupe_presence_list, for a well-formed pattern. */
-void trp_presence_list(trp_directory_t *directory, trp_view_t pattern, troupe_presence_fn fn,
-                       void *context);
+void trp_presence_list(trp_directory_t *directory, trp_view_t pattern, troupe_presence_fn fn, void *context);
 
 /* The watch begins awake. ENOMEM, EFULL. */
 troupe_err_t trp_presence_open(trp_directory_t *directory, trp_view_t pattern, uint64_t actor,

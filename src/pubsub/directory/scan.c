@@ -12,10 +12,8 @@
 static bool scan_index(trp_directory_t *directory, trp_topic_t *topic)
 {
     uint64_t keys[TRP_PATTERN_KEYS_MAX];
-    const uint32_t len =
-        trp_pattern_keys(trp_atom_view(topic->name), false, directory->trie.seed, keys);
-    trp_topic_key_t *own =
-        trp_multimap_reserve(&directory->by_key, len) ? trp_alloc(len * sizeof(*own)) : NULL;
+    const uint32_t len = trp_pattern_keys(trp_atom_view(topic->name), false, directory->trie.seed, keys);
+    trp_topic_key_t *own = trp_multimap_reserve(&directory->by_key, len) ? trp_alloc(len * sizeof(*own)) : NULL;
     if (own == NULL) {
         return false;
     }

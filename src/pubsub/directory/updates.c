@@ -29,8 +29,7 @@ static troupe_err_t updates_apply(trp_pattern_t *update, trp_topic_t *topic)
     }
     for (uint32_t i = 0; i < topic->pattern_len; i++) {
         if (topic->patterns[i] == update) {
-            topic->patterns[i] =
-                update->places.len > 0 ? update : topic->patterns[--topic->pattern_len];
+            topic->patterns[i] = update->places.len > 0 ? update : topic->patterns[--topic->pattern_len];
             return TROUPE_OK;
         }
     }
@@ -60,13 +59,11 @@ static uint32_t updates_visit(trp_directory_t *directory, trp_topic_change_t *re
 
 static uint32_t updates_begin(trp_directory_t *directory, trp_topic_change_t *ret_change)
 {
-    directory->update =
-        TRP_CONTAINER_OF(trp_list_pop_front(&directory->updates), trp_pattern_t, update_link);
+    directory->update = TRP_CONTAINER_OF(trp_list_pop_front(&directory->updates), trp_pattern_t, update_link);
     const trp_atom_t *name = directory->update->name;
     if (name == NULL || name->space == TRP_SPACE_PATTERN) {
         /* Topics that are newer than the scan have found the pattern in the trie. */
-        trp_scan_begin(directory, &directory->scan,
-                       name != NULL ? trp_atom_view(name) : trp_view_make(NULL, 0));
+        trp_scan_begin(directory, &directory->scan, name != NULL ? trp_atom_view(name) : trp_view_make(NULL, 0));
         return 1;
     }
     trp_topic_t *topic = trp_directory_find_topic(directory, name->id, name->generation);
@@ -91,8 +88,7 @@ static void updates_end(trp_directory_t *directory)
     directory->updates_done++;
 }
 
-void trp_directory_update(trp_directory_t *directory, int64_t *budget, trp_change_fn on_change,
-                          void *context)
+void trp_directory_update(trp_directory_t *directory, int64_t *budget, trp_change_fn on_change, void *context)
 {
     while (*budget > 0 && trp_directory_has_updates(directory)) {
         trp_topic_change_t change = {0};
@@ -159,8 +155,7 @@ static void unused_keep(trp_directory_t *directory, trp_topic_t *topic)
 void trp_unused_created(trp_directory_t *directory, trp_topic_t *topic)
 {
     if (directory->fingerprints != NULL &&
-        directory->fingerprints[topic->name->hash % UNUSED_FINGERPRINTS] ==
-            unused_fingerprint(topic->name) &&
+        directory->fingerprints[topic->name->hash % UNUSED_FINGERPRINTS] == unused_fingerprint(topic->name) &&
         directory->kept_len < directory->names->len_max / UNUSED_SHARE) {
         unused_keep(directory, topic);
     }
@@ -168,8 +163,7 @@ void trp_unused_created(trp_directory_t *directory, trp_topic_t *topic)
 
 bool trp_unused_add(trp_directory_t *directory, trp_topic_t *topic)
 {
-    if (!unused_is_evictable(topic) || topic->is_evicting ||
-        trp_list_is_linked(&topic->unused_link)) {
+    if (!unused_is_evictable(topic) || topic->is_evicting || trp_list_is_linked(&topic->unused_link)) {
         return false;
     }
     trp_list_push_back(&directory->unused, &topic->unused_link);
@@ -212,10 +206,8 @@ void trp_directory_evict_begin(trp_directory_t *directory, trp_evicted_t *ret_ba
     if (directory->fingerprints == NULL) {
         directory->fingerprints = trp_calloc(UNUSED_FINGERPRINTS, sizeof(uint16_t));
     }
-    while (ret_batch->len < TRP_EVICTED_MAX &&
-           directory->unused_len > unused_len_max(directory) / 2) {
-        trp_topic_t *topic =
-            TRP_CONTAINER_OF(trp_list_first(&directory->unused), trp_topic_t, unused_link);
+    while (ret_batch->len < TRP_EVICTED_MAX && directory->unused_len > unused_len_max(directory) / 2) {
+        trp_topic_t *topic = TRP_CONTAINER_OF(trp_list_first(&directory->unused), trp_topic_t, unused_link);
         trp_unused_remove(directory, topic);
         if (!unused_is_evictable(topic)) {
             continue;
@@ -235,8 +227,7 @@ void trp_directory_evict_end(trp_directory_t *directory, const trp_evicted_t *ba
 {
     pthread_mutex_lock(&directory->lock);
     for (uint32_t i = 0; i < batch->len; i++) {
-        trp_topic_t *topic =
-            trp_directory_find_topic(directory, batch->names[i].id, batch->names[i].generation);
+        trp_topic_t *topic = trp_directory_find_topic(directory, batch->names[i].id, batch->names[i].generation);
         if (topic == NULL) {
             continue;
         }
@@ -246,8 +237,7 @@ void trp_directory_evict_end(trp_directory_t *directory, const trp_evicted_t *ba
             continue;
         }
         if (directory->fingerprints != NULL) {
-            directory->fingerprints[topic->name->hash % UNUSED_FINGERPRINTS] =
-                unused_fingerprint(topic->name);
+            directory->fingerprints[topic->name->hash % UNUSED_FINGERPRINTS] = unused_fingerprint(topic->name);
         }
         trp_directory_drop_topic(directory, topic);
     }

@@ -16,8 +16,8 @@
 troupe_err_t trp_history_check(const troupe_actor_t *self, troupe_text_t topic);
 
 /* The note as a body, with the excerpt's position and entries unless that is NULL. EOVERLOAD. */
-troupe_err_t trp_history_pack(const troupe_actor_t *self, const trp_history_note_t *note,
-                              const trp_excerpt_t *excerpt, troupe_body_t **ret_body);
+troupe_err_t trp_history_pack(const troupe_actor_t *self, const trp_history_note_t *note, const trp_excerpt_t *excerpt,
+                              troupe_body_t **ret_body);
 /* ETYPE: it is another message; EPROTOCOL. */
 troupe_err_t trp_history_unpack(const troupe_actor_t *self, const troupe_message_t *message,
                                 trp_history_note_t *ret_note);
@@ -28,11 +28,10 @@ troupe_err_t trp_history_tell(troupe_actor_t *self, troupe_ref_t to, const trp_h
 
 /* Asks for a replay by `tag`, `after` and `last`. The answer is one REPLAY, in order with the
  * entries that the history owner publishes. Either may be lost: ask again. Errors as troupe_tell. */
-troupe_err_t trp_history_ask(troupe_actor_t *self, trp_view_t topic,
-                             const troupe_history_options_t *options);
+troupe_err_t trp_history_ask(troupe_actor_t *self, trp_view_t topic, const troupe_history_options_t *options);
 
 /* troupe_history_read, on any thread. Writes `ret_decoded` if the event's body is an object, which the caller must free. */
-bool trp_history_read(const trp_pubsub_t *pubsub, const troupe_message_t *message,
-                      troupe_history_event_t *ret_event, trp_decoded_t *ret_decoded);
+bool trp_history_read(const trp_pubsub_t *pubsub, const troupe_message_t *message, troupe_history_event_t *ret_event,
+                      trp_decoded_t *ret_decoded);
 
 #endif

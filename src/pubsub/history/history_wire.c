@@ -29,8 +29,7 @@ static size_t wire_put(uint8_t *out, size_t at, trp_view_t bytes)
 
 size_t trp_history_entry_size(const trp_history_entry_t *entry)
 {
-    return wire_padded(WIRE_ENTRY_HEAD_SIZE + entry->type_name.size) +
-           wire_padded(entry->body.size);
+    return wire_padded(WIRE_ENTRY_HEAD_SIZE + entry->type_name.size) + wire_padded(entry->body.size);
 }
 
 uint8_t *trp_history_entry_write(const trp_history_entry_t *entry, uint8_t *out)

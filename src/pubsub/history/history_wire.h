@@ -72,21 +72,18 @@ bool trp_history_entry_take(trp_view_t *entries, trp_history_entry_t *ret_entry)
  *
  * Thread rule: pure functions. */
 
-static inline bool trp_cursor_has_seen(troupe_history_position_t cursor,
-                                       troupe_history_position_t entry)
+static inline bool trp_cursor_has_seen(troupe_history_position_t cursor, troupe_history_position_t entry)
 {
     return entry.epoch == cursor.epoch && entry.seq <= cursor.seq;
 }
 
-static inline bool trp_cursor_is_next(troupe_history_position_t cursor,
-                                      troupe_history_position_t entry)
+static inline bool trp_cursor_is_next(troupe_history_position_t cursor, troupe_history_position_t entry)
 {
     return entry.epoch == cursor.epoch && entry.seq == cursor.seq + 1;
 }
 
 /* How many entries a reader misses whose replay begins behind `start`; 0: there is no gap. */
-static inline uint64_t trp_cursor_missed(troupe_history_position_t cursor,
-                                         troupe_history_position_t start)
+static inline uint64_t trp_cursor_missed(troupe_history_position_t cursor, troupe_history_position_t start)
 {
     if (cursor.epoch == 0) {
         return 0;

@@ -16,8 +16,7 @@
 typedef struct trp_history_owner trp_history_owner_t;
 
 /* Call it before the runtime starts. ENOMEM, ESYSTEM. */
-troupe_err_t trp_history_owner_create(trp_pubsub_t *pubsub, uint64_t size_max,
-                                      uint32_t histories_max, bool is_guest,
+troupe_err_t trp_history_owner_create(trp_pubsub_t *pubsub, uint64_t size_max, uint32_t histories_max, bool is_guest,
                                       trp_history_owner_t **ret_history_owner);
 /* After the dispatchers have ended. */
 void trp_history_owner_destroy(trp_history_owner_t **history_owner_p);

@@ -64,14 +64,13 @@ struct trp_history_owner {
 };
 
 /* Reports an error. The history owner must not fail, because its histories would be lost. */
-static inline void trp_history_owner_report(trp_history_owner_t *history_owner, const char *step,
-                                            troupe_err_t err)
+static inline void trp_history_owner_report(trp_history_owner_t *history_owner, const char *step, troupe_err_t err)
 {
     if (err != TROUPE_OK) {
         trp_counter_add_shared(&history_owner->counts.dropped, 1);
-        TRP_LOG_LIMITED(history_owner->pubsub->options.log, &history_owner->log_limit,
-                        troupe_now(history_owner->self), TROUPE_LOG_PUBSUB, TROUPE_LOG_WARN,
-                        "history.dropped", "step=%s error=%s", step, troupe_err_name(err));
+        TRP_LOG_LIMITED(history_owner->pubsub->options.log, &history_owner->log_limit, troupe_now(history_owner->self),
+                        TROUPE_LOG_PUBSUB, TROUPE_LOG_WARN, "history.dropped", "step=%s error=%s", step,
+                        troupe_err_name(err));
     }
 }
 

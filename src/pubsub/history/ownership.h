@@ -18,16 +18,13 @@
 #include "pubsub/history/owner_state.h"
 
 /* Makes this node's claim, or takes it back. */
-troupe_err_t trp_ownership_set(trp_history_owner_t *history_owner, trp_view_t topic,
-                               bool is_claimed);
+troupe_err_t trp_ownership_set(trp_history_owner_t *history_owner, trp_view_t topic, bool is_claimed);
 
 /* The other nodes that have a history owner. Valid until the callback returns. */
-troupe_err_t trp_ownership_owners(trp_history_owner_t *history_owner,
-                                  const trp_snapshot_t **ret_owners);
+troupe_err_t trp_ownership_owners(trp_history_owner_t *history_owner, const trp_snapshot_t **ret_owners);
 
 /* The same for guests. */
-troupe_err_t trp_ownership_guests(trp_history_owner_t *history_owner,
-                                  const trp_snapshot_t **ret_guests);
+troupe_err_t trp_ownership_guests(trp_history_owner_t *history_owner, const trp_snapshot_t **ret_guests);
 
 typedef struct trp_candidate {
     uint64_t node; /* 0: nobody. */
@@ -37,15 +34,13 @@ typedef struct trp_candidate {
 } trp_candidate_t;
 
 /* This node as a candidate. */
-trp_candidate_t trp_ownership_own(const trp_history_owner_t *history_owner, trp_view_t topic,
-                                  bool has_claim);
+trp_candidate_t trp_ownership_own(const trp_history_owner_t *history_owner, trp_view_t topic, bool has_claim);
 /* The best of the other nodes that are not leaving. */
-troupe_err_t trp_ownership_best(trp_history_owner_t *history_owner, trp_view_t topic,
-                                trp_candidate_t *ret_best);
+troupe_err_t trp_ownership_best(trp_history_owner_t *history_owner, trp_view_t topic, trp_candidate_t *ret_best);
 bool trp_candidate_beats(const trp_candidate_t *one, const trp_candidate_t *other);
 
 /* Sends to another node's history owner, as trp_history_tell does. EUNREACHABLE: the link has refused. */
-troupe_err_t trp_ownership_send(trp_history_owner_t *history_owner, uint64_t node,
-                                const trp_history_note_t *note, const trp_excerpt_t *excerpt);
+troupe_err_t trp_ownership_send(trp_history_owner_t *history_owner, uint64_t node, const trp_history_note_t *note,
+                                const trp_excerpt_t *excerpt);
 
 #endif

@@ -30,8 +30,8 @@ static uint32_t kept_age_ms(const kept_t *kept, uint64_t now)
     return age_ms < UINT32_MAX ? (uint32_t)age_ms : UINT32_MAX;
 }
 
-static bool store_push(trp_history_store_t *store, trp_history_t *history,
-                       const trp_history_entry_t *entry, uint64_t now)
+static bool store_push(trp_history_store_t *store, trp_history_t *history, const trp_history_entry_t *entry,
+                       uint64_t now)
 {
     size_t size = trp_history_entry_size(entry);
     kept_t *kept = trp_alloc(sizeof(*kept) + size);
@@ -167,16 +167,14 @@ trp_history_t *trp_history_store_any(const trp_history_store_t *store)
     return history_at(trp_table_first(&store->histories));
 }
 
-troupe_err_t trp_history_store_add(trp_history_store_t *store, trp_view_t topic,
-                                   trp_history_t **ret_history)
+troupe_err_t trp_history_store_add(trp_history_store_t *store, trp_view_t topic, trp_history_t **ret_history)
 {
     trp_history_t *history = trp_calloc(1, sizeof(*history) + topic.size);
     if (history == NULL) {
         return TROUPE_ENOMEM;
     }
     history->topic = trp_view_make(memcpy(history + 1, topic.data, topic.size), topic.size);
-    troupe_err_t err =
-        trp_table_add(&store->histories, &history->by_topic, history->topic.data, topic.size);
+    troupe_err_t err = trp_table_add(&store->histories, &history->by_topic, history->topic.data, topic.size);
     if (err != TROUPE_OK) {
         trp_free(history);
         return err;
@@ -201,8 +199,8 @@ void trp_history_store_renew(trp_history_store_t *store, trp_history_t *history)
     history->head.seq = 0;
 }
 
-void trp_history_store_append(trp_history_store_t *store, trp_history_t *history,
-                              const trp_history_note_t *note, uint64_t now)
+void trp_history_store_append(trp_history_store_t *store, trp_history_t *history, const trp_history_note_t *note,
+                              uint64_t now)
 {
     trp_view_t entries = note->entries;
     trp_history_entry_t entry;
@@ -226,8 +224,7 @@ static uint64_t history_len_after(const trp_history_t *history, troupe_history_p
 }
 
 trp_excerpt_t trp_history_store_excerpt(trp_history_store_t *store, trp_history_t *history,
-                                        troupe_history_position_t after, uint64_t last,
-                                        uint64_t now)
+                                        troupe_history_position_t after, uint64_t last, uint64_t now)
 {
     store_touch(store, history, now);
     uint64_t wanted = after.epoch != 0 ? history_len_after(history, after) : last;

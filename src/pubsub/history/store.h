@@ -77,22 +77,20 @@ trp_history_t *trp_history_store_find(const trp_history_store_t *store, trp_view
 trp_history_t *trp_history_store_any(const trp_history_store_t *store);
 
 /* A blank history in a new epoch, for a topic that has none. ENOMEM. */
-troupe_err_t trp_history_store_add(trp_history_store_t *store, trp_view_t topic,
-                                   trp_history_t **ret_history);
+troupe_err_t trp_history_store_add(trp_history_store_t *store, trp_view_t topic, trp_history_t **ret_history);
 void trp_history_store_remove(trp_history_store_t *store, trp_history_t *history);
 /* Empties it, and begins a new epoch. */
 void trp_history_store_renew(trp_history_store_t *store, trp_history_t *history);
 
 /* Numbers the note's entries, and stores them under its retention. Without memory, an entry still gets its number,
  * and is evicted with all earlier ones. */
-void trp_history_store_append(trp_history_store_t *store, trp_history_t *history,
-                              const trp_history_note_t *note, uint64_t now);
+void trp_history_store_append(trp_history_store_t *store, trp_history_t *history, const trp_history_note_t *note,
+                              uint64_t now);
 
 /* Selects the entries after the position, or all if the position is of another epoch. Without a position, it selects
  * the `last` newest. */
 trp_excerpt_t trp_history_store_excerpt(trp_history_store_t *store, trp_history_t *history,
-                                        troupe_history_position_t after, uint64_t last,
-                                        uint64_t now);
+                                        troupe_history_position_t after, uint64_t last, uint64_t now);
 /* Packs its entries, with the ages that they have now. */
 void trp_excerpt_write(const trp_excerpt_t *excerpt, uint64_t now, uint8_t *out);
 

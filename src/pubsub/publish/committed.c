@@ -19,8 +19,7 @@ typedef struct committed_publish {
 static void committed_release(trp_dispatcher_t *d, const trp_effect_t *effect, troupe_err_t loss)
 {
     const committed_publish_t *publish = (const committed_publish_t *)effect;
-    const trp_view_t name =
-        trp_view_make(publish->topic, effect->size - offsetof(committed_publish_t, topic));
+    const trp_view_t name = trp_view_make(publish->topic, effect->size - offsetof(committed_publish_t, topic));
     const trp_publication_t what = {.sender = publish->sender,
                                     .shared = publish->body,
                                     .size = (uint32_t)publish->body->size,
@@ -32,8 +31,8 @@ static void committed_release(trp_dispatcher_t *d, const trp_effect_t *effect, t
         trp_route_cache_resolve(&shard->cache, publish->space, name, &topic) == TROUPE_OK) {
         publish->form.send(shard, topic, &what, &publish->form);
     } else {
-        trp_drop_new(d, TRP_MADE, loss == TROUPE_OK ? TROUPE_DROP_NO_MEMORY : TROUPE_DROP_STOPPED,
-                     troupe_ref_none(), trp_dispatcher_ref(d, what.sender), what.type);
+        trp_drop_new(d, TRP_MADE, loss == TROUPE_OK ? TROUPE_DROP_NO_MEMORY : TROUPE_DROP_STOPPED, troupe_ref_none(),
+                     trp_dispatcher_ref(d, what.sender), what.type);
         if (shard != NULL && publish->form.abandon != NULL) {
             publish->form.abandon(shard, &publish->form);
         }
@@ -55,8 +54,7 @@ troupe_err_t trp_committed_defer(trp_pubsub_shard_t *shard, const trp_route_cach
     committed_publish_t publish; /* An initializer would also clear the long name. */
     const trp_view_t name = trp_atom_view(topic->name);
     TRP_ASSERT(name.size <= sizeof(publish.topic));
-    publish.effect = (trp_effect_t){committed_release,
-                                    (uint32_t)(offsetof(committed_publish_t, topic) + name.size),
+    publish.effect = (trp_effect_t){committed_release, (uint32_t)(offsetof(committed_publish_t, topic) + name.size),
                                     trp_body_weight(copy.shared)};
     publish.form = *form;
     publish.sender = copy.sender;

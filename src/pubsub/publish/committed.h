@@ -13,8 +13,8 @@
 
 /* How a form of publish sends a publication that it has accepted. Only its two functions read the other fields. */
 typedef struct trp_publish_form {
-    void (*send)(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *topic,
-                 const trp_publication_t *what, const struct trp_publish_form *form);
+    void (*send)(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *topic, const trp_publication_t *what,
+                 const struct trp_publish_form *form);
     /* Called instead if the publication is dropped. May be NULL. */
     void (*abandon)(trp_pubsub_shard_t *shard, const struct trp_publish_form *form);
     trp_choice_t choice;
@@ -27,10 +27,8 @@ troupe_err_t trp_committed_defer(trp_pubsub_shard_t *shard, const trp_route_cach
                                  const trp_publication_t *what, const trp_publish_form_t *form);
 
 /* Sends the running actor's publication now, or after the commit. EOVERLOAD. */
-static TRP_ALWAYS_INLINE troupe_err_t trp_committed_send(trp_pubsub_shard_t *shard,
-                                                         trp_route_cache_topic_t *topic,
-                                                         const trp_publication_t *what,
-                                                         const trp_publish_form_t *form)
+static TRP_ALWAYS_INLINE troupe_err_t trp_committed_send(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *topic,
+                                                         const trp_publication_t *what, const trp_publish_form_t *form)
 {
     if (TRP_UNLIKELY(trp_cell_is_stateful(shard->d->current))) {
         return trp_committed_defer(shard, topic, what, form);

@@ -13,21 +13,18 @@
 #define HEADER_FIXED_SIZE 3u
 
 troupe_err_t trp_publish_headers_encode(const troupe_header_t *headers, size_t len,
-                                        uint8_t buffer[TROUPE_PUBLISH_HEADERS_SIZE_MAX],
-                                        trp_view_t *ret_encoded)
+                                        uint8_t buffer[TROUPE_PUBLISH_HEADERS_SIZE_MAX], trp_view_t *ret_encoded)
 {
     size_t size = 0;
     for (size_t i = 0; i < len; i++) {
         if (headers == NULL || headers[i].name.data == NULL || headers[i].name.size == 0 ||
-            headers[i].name.size > UINT8_MAX ||
-            (headers[i].value.data == NULL && headers[i].value.size > 0)) {
+            headers[i].name.size > UINT8_MAX || (headers[i].value.data == NULL && headers[i].value.size > 0)) {
             return TROUPE_EINVAL;
         }
         const troupe_header_t header = headers[i];
         uint8_t *at = buffer + size;
         size += HEADER_FIXED_SIZE + header.name.size + header.value.size;
-        if (header.value.size > TROUPE_PUBLISH_HEADERS_SIZE_MAX ||
-            size > TROUPE_PUBLISH_HEADERS_SIZE_MAX) {
+        if (header.value.size > TROUPE_PUBLISH_HEADERS_SIZE_MAX || size > TROUPE_PUBLISH_HEADERS_SIZE_MAX) {
             return TROUPE_ETOOBIG;
         }
         at[0] = (uint8_t)header.name.size;
@@ -40,8 +37,7 @@ troupe_err_t trp_publish_headers_encode(const troupe_header_t *headers, size_t l
 }
 
 troupe_err_t trp_publish_headers_body_new(trp_runtime_t *runtime, uint16_t type, trp_view_t bytes,
-                                          const troupe_header_t *headers, size_t len,
-                                          trp_body_t **ret_body)
+                                          const troupe_header_t *headers, size_t len, trp_body_t **ret_body)
 {
     uint8_t buffer[TROUPE_PUBLISH_HEADERS_SIZE_MAX];
     trp_view_t encoded;
@@ -52,9 +48,7 @@ troupe_err_t trp_publish_headers_body_new(trp_runtime_t *runtime, uint16_t type,
     }
     if (trp_types_means_object(&runtime->types, (troupe_type_t){type}, bytes.size)) {
         err = trp_object_copy(runtime, (troupe_type_t){type}, bytes.data, encoded, ret_body);
-        return err == TROUPE_OK ? err
-                                : trp_refusal_of_body(caller, err, (troupe_type_t){type},
-                                                      bytes.data, bytes.size);
+        return err == TROUPE_OK ? err : trp_refusal_of_body(caller, err, (troupe_type_t){type}, bytes.data, bytes.size);
     }
     *ret_body = trp_body_with_headers(runtime->depot, type, bytes, encoded);
     return *ret_body != NULL ? TROUPE_OK : TROUPE_EOVERLOAD;
@@ -77,15 +71,13 @@ bool trp_publish_headers_next(trp_view_t *rest, troupe_header_t *ret_header)
     return true;
 }
 
-bool trp_publish_headers_find(trp_message_t *message, const char *name, size_t index,
-                              troupe_header_t *ret_header)
+bool trp_publish_headers_find(trp_message_t *message, const char *name, size_t index, troupe_header_t *ret_header)
 {
     trp_view_t rest = message != NULL ? trp_message_headers(message) : trp_view_make(NULL, 0);
     troupe_header_t header;
     for (size_t i = 0; trp_publish_headers_next(&rest, &header); i++) {
-        if (name != NULL
-                ? trp_view_equal_string(trp_view_make(header.name.data, header.name.size), name)
-                : i == index) {
+        if (name != NULL ? trp_view_equal_string(trp_view_make(header.name.data, header.name.size), name)
+                         : i == index) {
             *ret_header = header;
             return true;
         }
@@ -110,9 +102,8 @@ bool troupe_message_header_at(const troupe_actor_t *self, size_t index, troupe_h
            trp_publish_headers_find(self->dispatcher->message, NULL, index, ret_header);
 }
 
-troupe_err_t troupe_tell_with_headers(troupe_actor_t *self, troupe_ref_t to,
-                                      troupe_header_list_t headers, troupe_type_t type,
-                                      const void *body, size_t size)
+troupe_err_t troupe_tell_with_headers(troupe_actor_t *self, troupe_ref_t to, troupe_header_list_t headers,
+                                      troupe_type_t type, const void *body, size_t size)
 {
     if (!trp_is_here(self) || headers.len == 0 || (body == NULL && size > 0) ||
         (!trp_types_fits(self->dispatcher->types, type, size) &&
@@ -121,8 +112,8 @@ troupe_err_t troupe_tell_with_headers(troupe_actor_t *self, troupe_ref_t to,
     }
     trp_dispatcher_t *d = self->dispatcher;
     trp_body_t *shared = NULL;
-    troupe_err_t err = trp_publish_headers_body_new(d->runtime, type.id, trp_view_make(body, size),
-                                                    headers.items, headers.len, &shared);
+    troupe_err_t err = trp_publish_headers_body_new(d->runtime, type.id, trp_view_make(body, size), headers.items,
+                                                    headers.len, &shared);
     if (err == TROUPE_EOVERLOAD) {
         trp_events_overload(d);
     }

@@ -16,23 +16,19 @@
 #include "actor/api/runtime.h"
 #include "base/view.h"
 
-#define TRP_PUBLISH_HEADERS_RULE                                                                   \
-    "a header needs a name of 1 to 255 bytes, and its texts must not be NULL"
+#define TRP_PUBLISH_HEADERS_RULE "a header needs a name of 1 to 255 bytes, and its texts must not be NULL"
 
 /* Encodes a program's headers into `buffer`. EINVAL, ETOOBIG. */
 troupe_err_t trp_publish_headers_encode(const troupe_header_t *headers, size_t len,
-                                        uint8_t buffer[TROUPE_PUBLISH_HEADERS_SIZE_MAX],
-                                        trp_view_t *ret_encoded);
+                                        uint8_t buffer[TROUPE_PUBLISH_HEADERS_SIZE_MAX], trp_view_t *ret_encoded);
 /* A shared body with copies of the bytes and of a program's headers. EINVAL, ETOOBIG, EOVERLOAD. */
 troupe_err_t trp_publish_headers_body_new(trp_runtime_t *runtime, uint16_t type, trp_view_t body,
-                                          const troupe_header_t *headers, size_t len,
-                                          trp_body_t **ret_body);
+                                          const troupe_header_t *headers, size_t len, trp_body_t **ret_body);
 
 /* Takes the first header off `rest`, which may be a peer's bytes. False: there is none. */
 bool trp_publish_headers_next(trp_view_t *rest, troupe_header_t *ret_header);
 
 /* The header with that name, or else at that index. The bytes may be a peer's. `message` may be NULL. */
-bool trp_publish_headers_find(trp_message_t *message, const char *name, size_t index,
-                              troupe_header_t *ret_header);
+bool trp_publish_headers_find(trp_message_t *message, const char *name, size_t index, troupe_header_t *ret_header);
 
 #endif

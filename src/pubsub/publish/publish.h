@@ -19,11 +19,10 @@ typedef enum trp_scope {
     TRP_SCOPE_ALL = TRP_SCOPE_PLAIN | TRP_SCOPE_GROUPS,
 } trp_scope_t;
 /* To all subscribers in the scope; where there are none it is dropped. */
-void trp_publish_all(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *topic,
-                     const trp_publication_t *what, trp_scope_t scope);
+void trp_publish_all(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *topic, const trp_publication_t *what,
+                     trp_scope_t scope);
 /* The same in all scopes, for a shared body that is not sent again. So an object's encoding need not be kept. */
-void trp_publish_body_once(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *topic,
-                           trp_publication_t what);
+void trp_publish_body_once(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *topic, trp_publication_t what);
 
 /* ---- once ------------------------------------------------------------------------------------ */
 

@@ -60,8 +60,7 @@ void trp_slow_subscriber_over(trp_pubsub_shard_t *shard, trp_subscription_t *sub
 /* ---- whose a message is ---------------------------------------------------------------------- */
 
 /* It names the dispatcher too, because a message may be forwarded to another one. */
-static uint64_t slow_subscriber_key(const trp_dispatcher_t *d,
-                                    const trp_subscription_t *subscription)
+static uint64_t slow_subscriber_key(const trp_dispatcher_t *d, const trp_subscription_t *subscription)
 {
     return TRP_MAIL_KEY | (uint64_t)d->index << 32 | subscription->number;
 }
@@ -73,8 +72,7 @@ static uint64_t slow_subscriber_topic_key(uint64_t key, uint64_t name_hash)
 }
 
 void trp_slow_subscriber_mark(const trp_pubsub_shard_t *shard, const trp_route_cache_topic_t *topic,
-                              const trp_subscription_t *subscription, bool is_lossy,
-                              trp_message_t *message)
+                              const trp_subscription_t *subscription, bool is_lossy, trp_message_t *message)
 {
     uint64_t *end = trp_message_payload(message);
     trp_published_mark(message, (uint64_t)topic->generation << 32 | topic->id, topic->name->space,
@@ -84,8 +82,7 @@ void trp_slow_subscriber_mark(const trp_pubsub_shard_t *shard, const trp_route_c
     }
 }
 
-static bool slow_subscriber_keys_of(trp_dispatcher_t *d, trp_message_t *message,
-                                    uint64_t ret_keys[2])
+static bool slow_subscriber_keys_of(trp_dispatcher_t *d, trp_message_t *message, uint64_t ret_keys[2])
 {
     const uint32_t first = (message->flags & TRP_MESSAGE_FOREIGN) != 0 ? 1 : 0;
     if ((message->flags & TRP_MESSAGE_PUBLISHED) == 0 ||
@@ -95,8 +92,8 @@ static bool slow_subscriber_keys_of(trp_dispatcher_t *d, trp_message_t *message,
     trp_space_t space = TRP_SPACE_TOPIC;
     const trp_view_t name = trp_published_name(message, &space);
     ret_keys[0] = ((const uint64_t *)trp_message_payload(message))[-2];
-    ret_keys[1] = slow_subscriber_topic_key(
-        ret_keys[0], trp_intern_hash(&trp_pubsub_shard_of(d)->pubsub->names, space, name));
+    ret_keys[1] =
+        slow_subscriber_topic_key(ret_keys[0], trp_intern_hash(&trp_pubsub_shard_of(d)->pubsub->names, space, name));
     return (ret_keys[0] & TRP_MAIL_KEY) != 0;
 }
 
@@ -109,8 +106,8 @@ static bool slow_subscriber_drop_oldest(trp_dispatcher_t *d, const trp_route_cac
 {
     const uint64_t key = slow_subscriber_key(d, subscription);
     const trp_atom_t *name = topic->name;
-    trp_message_t *victim = trp_mailbox_take_keyed(cell, slow_subscriber_keys_of,
-                                                   slow_subscriber_topic_key(key, name->hash));
+    trp_message_t *victim =
+        trp_mailbox_take_keyed(cell, slow_subscriber_keys_of, slow_subscriber_topic_key(key, name->hash));
     if (victim == NULL && subscription->name != name &&
         (subscription->slow == TROUPE_SLOW_DROP_OLDEST ||
          (subscription->slow == TROUPE_SLOW_MAILBOX && trp_mailbox_is_full(cell)))) {
@@ -161,8 +158,7 @@ bool trp_slow_subscriber_make_room(trp_pubsub_shard_t *shard, const trp_route_ca
     /* A smaller bound of the subscriber's own would drop the newest. */
     bool has_dropped = false;
     while (subscription->slow == TROUPE_SLOW_DROP_OLDEST && trp_mailbox_is_full(cell) &&
-           !trp_budget_spares_lossy(cell) &&
-           slow_subscriber_drop_oldest(d, topic, subscription, cell)) {
+           !trp_budget_spares_lossy(cell) && slow_subscriber_drop_oldest(d, topic, subscription, cell)) {
         has_dropped = true;
     }
     const uint32_t len = trp_mailbox_backlog(cell).len;
@@ -175,15 +171,13 @@ bool trp_slow_subscriber_make_room(trp_pubsub_shard_t *shard, const trp_route_ca
         return true;
     }
     if (subscription->slow == TROUPE_SLOW_DROP_OLDEST &&
-        (slow_subscriber_drop_oldest(d, topic, subscription, cell) ||
-         len < subscription->queue_len_max)) {
+        (slow_subscriber_drop_oldest(d, topic, subscription, cell) || len < subscription->queue_len_max)) {
         if (is_over_share) { /* The backlog must shrink. */
             (void)slow_subscriber_drop_oldest(d, topic, subscription, cell);
         }
         return true;
     }
-    const slow_subscriber_loss_t loss = {topic->name, trp_publication_sender(shard, what),
-                                         what->type};
+    const slow_subscriber_loss_t loss = {topic->name, trp_publication_sender(shard, what), what->type};
     trp_balance_enter(d, TRP_USER, TRP_MADE);
     slow_subscriber_dropped(d, subscription, &loss);
     return false;

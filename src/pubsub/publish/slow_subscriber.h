@@ -26,8 +26,7 @@ static inline uint32_t trp_slow_subscriber_words(bool is_lossy)
 
 /* Writes these words, and the topic's name and the subscription's id behind the body. */
 void trp_slow_subscriber_mark(const trp_pubsub_shard_t *shard, const trp_route_cache_topic_t *topic,
-                              const trp_subscription_t *subscription, bool is_lossy,
-                              trp_message_t *message);
+                              const trp_subscription_t *subscription, bool is_lossy, trp_message_t *message);
 
 /* Frees space for one message by the subscription's policy, or for a publish that never waits. The actor must be
  * alive. False: the new message was dropped instead. */

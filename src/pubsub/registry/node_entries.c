@@ -33,8 +33,7 @@ static void node_entries_free_entry(trp_node_entries_t *bucket, trp_registry_ent
 
 void trp_node_entries_fini(trp_node_entries_t *bucket)
 {
-    TRP_MAP_FOREACH(item, &bucket->map)
-    {
+    TRP_MAP_FOREACH (item, &bucket->map) {
         node_entries_free_entry(bucket, trp_node_entries_entry(item));
     }
     trp_map_fini(&bucket->map);
@@ -42,21 +41,20 @@ void trp_node_entries_fini(trp_node_entries_t *bucket)
     trp_node_entries_init(bucket, bucket->names);
 }
 
-trp_registry_entry_t *trp_node_entries_find(const trp_node_entries_t *bucket,
-                                            const trp_atom_t *name, const trp_atom_t *group)
+trp_registry_entry_t *trp_node_entries_find(const trp_node_entries_t *bucket, const trp_atom_t *name,
+                                            const trp_atom_t *group)
 {
     return trp_map_get(&bucket->map, trp_node_entries_key(name, group));
 }
 
-static troupe_err_t node_entries_make(trp_node_entries_t *bucket, const trp_atom_t *name,
-                                      const trp_atom_t *group, trp_registry_entry_t **ret_entry)
+static troupe_err_t node_entries_make(trp_node_entries_t *bucket, const trp_atom_t *name, const trp_atom_t *group,
+                                      trp_registry_entry_t **ret_entry)
 {
     trp_registry_entry_t *entry = trp_calloc(1, sizeof(*entry));
     if (entry == NULL) {
         return TROUPE_ENOMEM;
     }
-    troupe_err_t err =
-        trp_map_put(&bucket->map, trp_node_entries_key(name, group), (uint64_t)(uintptr_t)entry);
+    troupe_err_t err = trp_map_put(&bucket->map, trp_node_entries_key(name, group), (uint64_t)(uintptr_t)entry);
     if (err != TROUPE_OK) {
         trp_free(entry);
         return err;
@@ -69,8 +67,7 @@ static troupe_err_t node_entries_make(trp_node_entries_t *bucket, const trp_atom
 
 static void node_entries_forget(trp_node_entries_t *bucket, trp_registry_entry_t *entry)
 {
-    bool was_there =
-        trp_map_remove(&bucket->map, trp_node_entries_key(entry->name, entry->group), NULL);
+    bool was_there = trp_map_remove(&bucket->map, trp_node_entries_key(entry->name, entry->group), NULL);
     TRP_ASSERT(was_there);
     node_entries_free_entry(bucket, entry);
 }
@@ -123,16 +120,15 @@ size_t trp_node_entries_after(const trp_node_entries_t *bucket, uint64_t version
 
 /* ---- the owner ------------------------------------------------------------------------------- */
 
-troupe_err_t trp_node_entries_write(trp_node_entries_t *bucket, const trp_atom_t *name,
-                                    const trp_atom_t *group, uint32_t weight, uint64_t now)
+troupe_err_t trp_node_entries_write(trp_node_entries_t *bucket, const trp_atom_t *name, const trp_atom_t *group,
+                                    uint32_t weight, uint64_t now)
 {
     trp_registry_entry_t *entry = trp_node_entries_find(bucket, name, group);
     if (entry == NULL ? weight == 0 : entry->weight == weight) {
         return TROUPE_OK;
     }
     node_entries_log_compact(bucket);
-    troupe_err_t err = TRP_ARRAY_RESERVE(bucket->log, bucket->log_capacity, bucket->log_len + 1,
-                                         NODE_ENTRIES_LOG_MIN);
+    troupe_err_t err = TRP_ARRAY_RESERVE(bucket->log, bucket->log_capacity, bucket->log_len + 1, NODE_ENTRIES_LOG_MIN);
     if (err == TROUPE_OK && entry == NULL) {
         err = node_entries_make(bucket, name, group, &entry);
     }
@@ -153,15 +149,13 @@ troupe_err_t trp_node_entries_write(trp_node_entries_t *bucket, const trp_atom_t
     return TROUPE_OK;
 }
 
-bool trp_node_entries_prune(trp_node_entries_t *bucket, uint64_t version, uint64_t now,
-                            uint64_t ttl_ns, size_t tomb_max)
+bool trp_node_entries_prune(trp_node_entries_t *bucket, uint64_t version, uint64_t now, uint64_t ttl_ns,
+                            size_t tomb_max)
 {
     uint32_t left = NODE_ENTRIES_PRUNE_MAX;
     for (; left > 0 && !trp_list_is_empty(&bucket->tombs); left--) {
-        trp_registry_entry_t *entry =
-            TRP_CONTAINER_OF(trp_list_first(&bucket->tombs), trp_registry_entry_t, tomb);
-        if (entry->version > version && now - entry->removed_at < ttl_ns &&
-            bucket->tomb_len <= tomb_max) {
+        trp_registry_entry_t *entry = TRP_CONTAINER_OF(trp_list_first(&bucket->tombs), trp_registry_entry_t, tomb);
+        if (entry->version > version && now - entry->removed_at < ttl_ns && bucket->tomb_len <= tomb_max) {
             break;
         }
         TRP_ASSERT(entry->weight == 0);
@@ -176,8 +170,8 @@ bool trp_node_entries_prune(trp_node_entries_t *bucket, uint64_t version, uint64
 
 /* ---- copies ---------------------------------------------------------------------------------- */
 
-troupe_err_t trp_node_entries_copy(trp_node_entries_t *bucket, const trp_atom_t *name,
-                                   const trp_atom_t *group, uint32_t weight, uint64_t version)
+troupe_err_t trp_node_entries_copy(trp_node_entries_t *bucket, const trp_atom_t *name, const trp_atom_t *group,
+                                   uint32_t weight, uint64_t version)
 {
     TRP_ASSERT(bucket->log == NULL);
     trp_registry_entry_t *entry = trp_node_entries_find(bucket, name, group);

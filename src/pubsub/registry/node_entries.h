@@ -48,9 +48,8 @@ typedef struct trp_node_entries {
     size_t live_len;
     size_t tomb_len;
     trp_list_t tombs;
-    trp_list_t told,
-        stale; /* For a copy. A stale entry is dropped unless the full transfer repeats it. */
-    trp_log_item_t *log; /* NULL in a copy. */
+    trp_list_t told, stale; /* For a copy. A stale entry is dropped unless the full transfer repeats it. */
+    trp_log_item_t *log;    /* NULL in a copy. */
     size_t log_len;
     size_t log_capacity;
     size_t log_holes;
@@ -59,25 +58,25 @@ typedef struct trp_node_entries {
 void trp_node_entries_init(trp_node_entries_t *bucket, trp_intern_t *names);
 void trp_node_entries_fini(trp_node_entries_t *bucket);
 
-trp_registry_entry_t *trp_node_entries_find(const trp_node_entries_t *bucket,
-                                            const trp_atom_t *name, const trp_atom_t *group);
+trp_registry_entry_t *trp_node_entries_find(const trp_node_entries_t *bucket, const trp_atom_t *name,
+                                            const trp_atom_t *group);
 
 /* The owner sets a weight: the entry gets the next version; weight 0 leaves a tombstone. Setting what
  * is there already, or removing what is not, changes nothing. TROUPE_ENOMEM. */
-troupe_err_t trp_node_entries_write(trp_node_entries_t *bucket, const trp_atom_t *name,
-                                    const trp_atom_t *group, uint32_t weight, uint64_t now);
+troupe_err_t trp_node_entries_write(trp_node_entries_t *bucket, const trp_atom_t *name, const trp_atom_t *group,
+                                    uint32_t weight, uint64_t now);
 
 /* Where in the log the first version above `version` is; log_len when there is none. */
 size_t trp_node_entries_after(const trp_node_entries_t *bucket, uint64_t version);
 
 /* Drops the tombstones that are not newer than `version`, or older than `ttl_ns`, or more than
  * `tomb_max`. Returns true if it has left some for the next call. */
-bool trp_node_entries_prune(trp_node_entries_t *bucket, uint64_t version, uint64_t now,
-                            uint64_t ttl_ns, size_t tomb_max);
+bool trp_node_entries_prune(trp_node_entries_t *bucket, uint64_t version, uint64_t now, uint64_t ttl_ns,
+                            size_t tomb_max);
 
 /* Applies one element to a copy. Weight 0 removes the entry. The bucket's version does not change. ENOMEM. */
-troupe_err_t trp_node_entries_copy(trp_node_entries_t *bucket, const trp_atom_t *name,
-                                   const trp_atom_t *group, uint32_t weight, uint64_t version);
+troupe_err_t trp_node_entries_copy(trp_node_entries_t *bucket, const trp_atom_t *name, const trp_atom_t *group,
+                                   uint32_t weight, uint64_t version);
 
 /* Takes an entry of a copy out and frees it. */
 void trp_node_entries_drop(trp_node_entries_t *bucket, trp_registry_entry_t *entry);

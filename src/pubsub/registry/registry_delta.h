@@ -25,8 +25,7 @@ void trp_registry_probe(trp_registry_t *registry, trp_registry_peer_t *peer, uin
 /* Drops stale entries of a copy, each for one of `*budget`. Returns true if none is left. */
 bool trp_registry_sweep(trp_registry_t *registry, trp_registry_peer_t *peer, int64_t *budget);
 
-void trp_registry_on_want(trp_registry_t *registry, trp_registry_peer_t *peer,
-                          const trp_registry_message_t *want);
+void trp_registry_on_want(trp_registry_t *registry, trp_registry_peer_t *peer, const trp_registry_message_t *want);
 troupe_err_t trp_registry_on_delta(trp_registry_t *registry, trp_registry_peer_t *peer,
                                    const trp_registry_message_t *delta, uint64_t now);
 

@@ -75,8 +75,8 @@ static bool acks_try_cluster(trp_acks_t *acks, const trp_ack_wish_t *wish, uint6
     trp_subscribe_ack_t ack;
     memset(&ack, 0, sizeof(ack));
     ack.wish = *wish;
-    ack.nodes = acks->sink.count(acks->sink.context, wish->version, ack.missing,
-                                 TROUPE_PUBSUB_MISSING_MAX, &ack.missing_len);
+    ack.nodes =
+        acks->sink.count(acks->sink.context, wish->version, ack.missing, TROUPE_PUBSUB_MISSING_MAX, &ack.missing_len);
     if (ack.missing_len > 0 && now < wish->deadline) {
         return false;
     }
@@ -162,8 +162,7 @@ void trp_acks_check(trp_acks_t *acks, uint64_t now)
     bool is_behind = false;
     TRP_LIST_FOREACH_SAFE (link, &acks->cluster) {
         acks_entry_t *entry = acks_entry(link);
-        if ((!is_behind || now >= entry->wish.deadline) &&
-            acks_try_cluster(acks, &entry->wish, now)) {
+        if ((!is_behind || now >= entry->wish.deadline) && acks_try_cluster(acks, &entry->wish, now)) {
             trp_list_remove(&entry->link);
             acks->len--;
             trp_free(entry);

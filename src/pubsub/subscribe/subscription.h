@@ -84,9 +84,8 @@ typedef struct trp_subscribing {
 troupe_err_t trp_subscription_add(trp_route_cache_t *cache, const trp_subscribing_t *subscribing,
                                   trp_subscription_t **ret_subscription);
 
-trp_subscription_t *trp_subscription_find(const trp_route_cache_t *cache, uint64_t actor,
-                                          const trp_atom_t *name, const trp_atom_t *group,
-                                          uint32_t id);
+trp_subscription_t *trp_subscription_find(const trp_route_cache_t *cache, uint64_t actor, const trp_atom_t *name,
+                                          const trp_atom_t *group, uint32_t id);
 
 /* The actor's first subscription, or NULL. `actor_next` leads to the others. */
 trp_subscription_t *trp_subscription_first(const trp_route_cache_t *cache, uint64_t actor);
@@ -95,13 +94,11 @@ trp_subscription_t *trp_subscription_first(const trp_route_cache_t *cache, uint6
 void trp_subscription_activate(trp_route_cache_t *cache, trp_subscription_t *subscription);
 
 /* Sets or clears a reason to avoid it. Returns whether that changes trp_subscription_is_busy. */
-bool trp_subscription_avoid(trp_route_cache_t *cache, trp_subscription_t *subscription,
-                            uint8_t reason, bool is_on);
+bool trp_subscription_avoid(trp_route_cache_t *cache, trp_subscription_t *subscription, uint8_t reason, bool is_on);
 /* Whether the name has plain subscribers on this dispatcher, and all are viewers. */
 bool trp_subscription_are_viewers(const trp_route_cache_t *cache, const trp_atom_t *name);
 /* Whether the group has members on this dispatcher, and avoids them all. */
-bool trp_subscription_is_busy(const trp_route_cache_t *cache, const trp_atom_t *name,
-                              const trp_atom_t *group);
+bool trp_subscription_is_busy(const trp_route_cache_t *cache, const trp_atom_t *name, const trp_atom_t *group);
 
 /* Takes it out and frees it. */
 void trp_subscription_remove(trp_route_cache_t *cache, trp_subscription_t *subscription);
@@ -114,7 +111,6 @@ trp_subscribers_t *trp_subscription_list(const trp_route_cache_t *cache, const t
                                          const trp_atom_t *group);
 
 /* Subscribers on this dispatcher, pending ones too. */
-uint32_t trp_subscription_count(const trp_route_cache_t *cache, const trp_atom_t *name,
-                                const trp_atom_t *group);
+uint32_t trp_subscription_count(const trp_route_cache_t *cache, const trp_atom_t *name, const trp_atom_t *group);
 
 #endif

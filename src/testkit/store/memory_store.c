@@ -80,8 +80,7 @@ static int memory_compare(const memory_node_t *node, const troupe_store_row_t *r
 }
 
 /* The first node above the row, or else the equal one if `takes_equal` is set. */
-static memory_node_t *memory_seek(memory_node_t *node, const troupe_store_row_t *row,
-                                  bool takes_equal)
+static memory_node_t *memory_seek(memory_node_t *node, const troupe_store_row_t *row, bool takes_equal)
 {
     memory_node_t *above = NULL;
     while (node != NULL) {
@@ -97,8 +96,7 @@ static memory_node_t *memory_seek(memory_node_t *node, const troupe_store_row_t 
     return above;
 }
 
-static memory_node_t *memory_find(const memory_store_t *self, memory_table_t table,
-                                  const troupe_store_row_t *row)
+static memory_node_t *memory_find(const memory_store_t *self, memory_table_t table, const troupe_store_row_t *row)
 {
     memory_node_t *node = memory_seek(self->roots[table], row, true);
     return node != NULL && memory_compare(node, row) == 0 ? node : NULL;
@@ -199,8 +197,7 @@ static void memory_remove(memory_store_t *self, memory_node_t *node)
 /* Adds a copy of the row, in place of an equal one. */
 static troupe_err_t memory_put(memory_store_t *self, memory_table_t table, troupe_store_row_t row)
 {
-    memory_node_t *node =
-        trp_alloc(sizeof(*node) + row.key.size + row.name.size + row.type.size + row.body.size);
+    memory_node_t *node = trp_alloc(sizeof(*node) + row.key.size + row.name.size + row.type.size + row.body.size);
     if (node == NULL) {
         return TROUPE_ENOMEM;
     }
@@ -232,22 +229,19 @@ static memory_node_t *memory_find_id(const memory_store_t *self, memory_table_t 
     return memory_find(self, table, &(troupe_store_row_t){.shard = id});
 }
 
-static troupe_err_t memory_put_id(memory_store_t *self, memory_table_t table, uint64_t id,
-                                  uint64_t seq, uint64_t version)
+static troupe_err_t memory_put_id(memory_store_t *self, memory_table_t table, uint64_t id, uint64_t seq,
+                                  uint64_t version)
 {
-    return memory_put(self, table,
-                      (troupe_store_row_t){.shard = id, .seq = seq, .version = version});
+    return memory_put(self, table, (troupe_store_row_t){.shard = id, .seq = seq, .version = version});
 }
 
 static troupe_err_t memory_refuse(memory_store_t *self)
 {
-    trp_text_copy(self->base.problem, sizeof(self->base.problem),
-                  "the writer has another turn, or was ended");
+    trp_text_copy(self->base.problem, sizeof(self->base.problem), "the writer has another turn, or was ended");
     return TROUPE_EREFUSED;
 }
 
-static troupe_err_t memory_open(troupe_store_t *store, uint64_t writer, uint64_t node,
-                                uint64_t *ret_id)
+static troupe_err_t memory_open(troupe_store_t *store, uint64_t writer, uint64_t node, uint64_t *ret_id)
 {
     memory_store_t *self = (memory_store_t *)store;
     memory_begin(self);
@@ -315,15 +309,13 @@ static troupe_err_t memory_change_cell(memory_store_t *self, troupe_store_row_t 
     return err == TROUPE_OK && row.time_ms != 0 ? memory_put(self, MEMORY_DUE, row) : err;
 }
 
-static troupe_err_t memory_change_shard(memory_store_t *self, uint64_t writer,
-                                        const troupe_store_row_t *row)
+static troupe_err_t memory_change_shard(memory_store_t *self, uint64_t writer, const troupe_store_row_t *row)
 {
     const memory_node_t *shard = memory_find_id(self, MEMORY_SHARDS, row->shard);
     const uint64_t owner = shard != NULL ? shard->row.version : 0;
     const uint64_t epoch = shard != NULL ? shard->row.seq : 0;
     if (row->op == TROUPE_STORE_FREE) {
-        return owner == writer ? memory_put_id(self, MEMORY_SHARDS, row->shard, epoch, 0)
-                               : TROUPE_OK;
+        return owner == writer ? memory_put_id(self, MEMORY_SHARDS, row->shard, epoch, 0) : TROUPE_OK;
     }
     bool wins = epoch == row->seq && memory_find_id(self, MEMORY_WRITERS, owner) == NULL;
     const uint64_t next = row->time_ms > epoch ? row->time_ms : epoch + 1;
@@ -333,12 +325,10 @@ static troupe_err_t memory_change_shard(memory_store_t *self, uint64_t writer,
 static troupe_err_t memory_append(memory_store_t *self, troupe_store_row_t row)
 {
     row.name = troupe_text_from("");
-    return memory_find(self, MEMORY_LOG, &row) != NULL ? TROUPE_EBODY
-                                                       : memory_put(self, MEMORY_LOG, row);
+    return memory_find(self, MEMORY_LOG, &row) != NULL ? TROUPE_EBODY : memory_put(self, MEMORY_LOG, row);
 }
 
-static troupe_err_t memory_change(memory_store_t *self, uint64_t writer,
-                                  const troupe_store_row_t *row)
+static troupe_err_t memory_change(memory_store_t *self, uint64_t writer, const troupe_store_row_t *row)
 {
     switch (row->op) {
     case TROUPE_STORE_APPEND:
@@ -358,8 +348,8 @@ static troupe_err_t memory_change(memory_store_t *self, uint64_t writer,
 static void memory_trim(memory_store_t *self, const troupe_store_row_t *row)
 {
     const troupe_store_row_t start = {.shard = row->shard, .key = row->key};
-    for (memory_node_t *node; (node = memory_seek(self->roots[MEMORY_LOG], &start, true)) != NULL &&
-                              memory_compare(node, row) <= 0;) {
+    for (memory_node_t *node;
+         (node = memory_seek(self->roots[MEMORY_LOG], &start, true)) != NULL && memory_compare(node, row) <= 0;) {
         memory_remove(self, node);
     }
 }
@@ -367,16 +357,14 @@ static void memory_trim(memory_store_t *self, const troupe_store_row_t *row)
 static bool memory_lacks_outbox_cell(const memory_store_t *self, const troupe_store_batch_t *batch)
 {
     for (size_t i = 0; i < batch->len; i++) {
-        if (trp_store_row_drains_outbox(&batch->rows[i]) &&
-            memory_find(self, MEMORY_CELLS, &batch->rows[i]) == NULL) {
+        if (trp_store_row_drains_outbox(&batch->rows[i]) && memory_find(self, MEMORY_CELLS, &batch->rows[i]) == NULL) {
             return true;
         }
     }
     return false;
 }
 
-static troupe_err_t memory_commit(troupe_store_t *store, const troupe_store_batch_t *batch,
-                                  uint64_t *ret_turn)
+static troupe_err_t memory_commit(troupe_store_t *store, const troupe_store_batch_t *batch, uint64_t *ret_turn)
 {
     memory_store_t *self = (memory_store_t *)store;
     const memory_node_t *writer = memory_find_id(self, MEMORY_WRITERS, batch->writer);
@@ -385,8 +373,7 @@ static troupe_err_t memory_commit(troupe_store_t *store, const troupe_store_batc
         return memory_refuse(self);
     }
     memory_begin(self);
-    troupe_err_t err =
-        memory_put_id(self, MEMORY_WRITERS, batch->writer, batch->turn + 1, writer->row.version);
+    troupe_err_t err = memory_put_id(self, MEMORY_WRITERS, batch->writer, batch->turn + 1, writer->row.version);
     for (size_t i = 0; i < batch->len && err == TROUPE_OK; i++) {
         err = memory_change(self, batch->writer, &batch->rows[i]);
     }
@@ -403,22 +390,19 @@ static troupe_err_t memory_swap(troupe_store_t *store, const troupe_store_row_t 
     memory_store_t *self = (memory_store_t *)store;
     const memory_node_t *old = memory_find(self, MEMORY_CELLS, cell);
     memory_begin(self);
-    return memory_finish(self, (old != NULL ? old->row.seq : 0) == seq
-                                   ? memory_change_cell(self, *cell)
-                                   : TROUPE_EREFUSED);
+    return memory_finish(self,
+                         (old != NULL ? old->row.seq : 0) == seq ? memory_change_cell(self, *cell) : TROUPE_EREFUSED);
 }
 
 /* ---- read ------------------------------------------------------------------------------------ */
 
 /* The first row of the log or the cells that has this key or, with `is_after`, a later one. NULL: there is none. */
-static const troupe_store_row_t *memory_next_key(const memory_store_t *self,
-                                                 troupe_store_row_t from, bool is_after)
+static const troupe_store_row_t *memory_next_key(const memory_store_t *self, troupe_store_row_t from, bool is_after)
 {
     const memory_node_t *first = NULL;
     for (memory_table_t table = MEMORY_LOG; table <= MEMORY_CELLS; table++) {
         const memory_node_t *at = memory_seek(self->roots[table], &from, true);
-        while (is_after && at != NULL && at->row.shard == from.shard &&
-               troupe_text_equal(at->row.key, from.key)) {
+        while (is_after && at != NULL && at->row.shard == from.shard && troupe_text_equal(at->row.key, from.key)) {
             at = memory_seek(self->roots[table], &at->row, false);
         }
         if (at != NULL && (first == NULL || memory_compare(first, &at->row) > 0)) {
@@ -430,21 +414,18 @@ static const troupe_store_row_t *memory_next_key(const memory_store_t *self,
 
 static bool memory_has_prefix(troupe_text_t key, troupe_text_t prefix)
 {
-    return key.size >= prefix.size &&
-           troupe_text_equal((troupe_text_t){key.data, prefix.size}, prefix);
+    return key.size >= prefix.size && troupe_text_equal((troupe_text_t){key.data, prefix.size}, prefix);
 }
 
-static void memory_read_all(const memory_store_t *self, const troupe_store_query_t *query,
-                            size_t index, troupe_store_row_fn fn, void *context)
+static void memory_read_all(const memory_store_t *self, const troupe_store_query_t *query, size_t index,
+                            troupe_store_row_fn fn, void *context)
 {
-    memory_node_t *root =
-        self->roots[query->range == TROUPE_STORE_ALL_CELLS ? MEMORY_CELLS : MEMORY_LOG];
+    memory_node_t *root = self->roots[query->range == TROUPE_STORE_ALL_CELLS ? MEMORY_CELLS : MEMORY_LOG];
     const troupe_store_row_t from = {.shard = query->from.shard, .key = query->from.key};
     const memory_node_t *at = memory_seek(root, &from, true);
     size_t rows = 0;
     size_t size = 0;
-    while (rows < query->len_max && size < query->size_max && at != NULL &&
-           at->row.shard <= query->from.seq) {
+    while (rows < query->len_max && size < query->size_max && at != NULL && at->row.shard <= query->from.seq) {
         if (memory_has_prefix(at->row.key, query->from.name)) {
             fn(context, index, &at->row);
             size += at->row.body.size;
@@ -454,8 +435,8 @@ static void memory_read_all(const memory_store_t *self, const troupe_store_query
     }
 }
 
-static void memory_read_keys(const memory_store_t *self, const troupe_store_query_t *query,
-                             size_t index, troupe_store_row_fn fn, void *context)
+static void memory_read_keys(const memory_store_t *self, const troupe_store_query_t *query, size_t index,
+                             troupe_store_row_fn fn, void *context)
 {
     const troupe_text_t prefix = query->from.name;
     troupe_store_row_t row = {.shard = query->from.shard, .key = query->from.key};
@@ -470,25 +451,23 @@ static void memory_read_keys(const memory_store_t *self, const troupe_store_quer
     }
 }
 
-static troupe_err_t memory_read(troupe_store_t *store, const troupe_store_query_t *queries,
-                                size_t len, troupe_store_row_fn fn, void *context)
+static troupe_err_t memory_read(troupe_store_t *store, const troupe_store_query_t *queries, size_t len,
+                                troupe_store_row_fn fn, void *context)
 {
-    static const memory_table_t tables[] = {[TROUPE_STORE_CELLS] = MEMORY_CELLS,
-                                            [TROUPE_STORE_LOG] = MEMORY_LOG,
-                                            [TROUPE_STORE_DUE] = MEMORY_DUE};
+    static const memory_table_t tables[] = {
+        [TROUPE_STORE_CELLS] = MEMORY_CELLS, [TROUPE_STORE_LOG] = MEMORY_LOG, [TROUPE_STORE_DUE] = MEMORY_DUE};
     for (size_t i = 0; i < len; i++) {
         const troupe_store_query_t *query = &queries[i];
         if (query->range >= TROUPE_STORE_KEYS) {
-            (query->range == TROUPE_STORE_KEYS ? memory_read_keys : memory_read_all)(
-                (memory_store_t *)store, query, i, fn, context);
+            (query->range == TROUPE_STORE_KEYS ? memory_read_keys : memory_read_all)((memory_store_t *)store, query, i,
+                                                                                     fn, context);
             continue;
         }
         memory_node_t *root = ((memory_store_t *)store)->roots[tables[query->range]];
         const memory_node_t *at = memory_seek(root, &query->from, true);
         for (size_t rows = 0, size = 0; rows < query->len_max && size < query->size_max; rows++) {
             if (at == NULL || at->row.shard != query->from.shard ||
-                (at->table != MEMORY_DUE &&
-                 memory_compare_texts(at->row.key, query->from.key) != 0)) {
+                (at->table != MEMORY_DUE && memory_compare_texts(at->row.key, query->from.key) != 0)) {
                 break;
             }
             fn(context, i, &at->row);

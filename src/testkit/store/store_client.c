@@ -75,13 +75,11 @@ static troupe_store_t *client_database(void)
 }
 
 /* A full database checks the fence first, as a real one does. */
-static troupe_err_t client_apply(const trp_world_host_t *host, const troupe_store_batch_t *batch,
-                                 uint64_t *ret_turn)
+static troupe_err_t client_apply(const trp_world_host_t *host, const troupe_store_batch_t *batch, uint64_t *ret_turn)
 {
     troupe_store_t *database = client_database_of(host);
     troupe_err_t err = database->commit(database, batch, ret_turn);
-    if (err == TROUPE_OK && trp_world.store_is_full &&
-        trp_store_rows_grow(batch->rows, batch->len)) {
+    if (err == TROUPE_OK && trp_world.store_is_full && trp_store_rows_grow(batch->rows, batch->len)) {
         trp_memory_store_roll_back(database);
         trp_text_copy(database->problem, sizeof(database->problem), "the simulated disk is full");
         err = TROUPE_EFULL;
@@ -114,9 +112,8 @@ static troupe_store_row_t client_copy(trp_arena_t *arena, troupe_store_row_t row
 {
     troupe_text_t *texts[] = {&row.key, &row.name, &row.type, &row.body};
     for (size_t i = 0; i < TRP_ARRAY_LEN(texts); i++) {
-        texts[i]->data = texts[i]->size > 0
-                             ? client_check(trp_arena_keep(arena, texts[i]->data, texts[i]->size))
-                             : NULL;
+        texts[i]->data =
+            texts[i]->size > 0 ? client_check(trp_arena_keep(arena, texts[i]->data, texts[i]->size)) : NULL;
     }
     return row;
 }
@@ -133,8 +130,7 @@ static void client_keep_row(void *context, size_t index, const troupe_store_row_
 static client_visit_t *client_add_visit(client_call_t *call)
 {
     if (call->visits_len == call->visits_capacity &&
-        TRP_ARRAY_RESERVE(call->visits, call->visits_capacity, call->visits_len + 1,
-                          CLIENT_VISITS_MIN) != TROUPE_OK) {
+        TRP_ARRAY_RESERVE(call->visits, call->visits_capacity, call->visits_len + 1, CLIENT_VISITS_MIN) != TROUPE_OK) {
         trp_world_abort("out of memory");
     }
     return &call->visits[call->visits_len++];
@@ -199,8 +195,7 @@ static void client_wait(uint64_t from_ns, uint64_t to_ns)
 }
 
 /* Begins a call. EUNREACHABLE: it has not reached the database. `batch` is NULL except in a commit. */
-static troupe_err_t client_send(client_call_t *call, troupe_store_t *client,
-                                const troupe_store_batch_t *batch)
+static troupe_err_t client_send(client_call_t *call, troupe_store_t *client, const troupe_store_batch_t *batch)
 {
     trp_random_t *random = &trp_world.random;
     *call = (client_call_t){.client = client, .items_end = &call->items};
@@ -228,8 +223,7 @@ static troupe_err_t client_receive(const client_call_t *call, troupe_err_t err)
         trp_text_copy(problem, TROUPE_STORE_PROBLEM_SIZE, client_database()->problem);
     }
     client_wait(call->applied_ns, call->answered_ns);
-    if (err == TROUPE_EUNREACHABLE || call->answered_ns > CLIENT_TIMEOUT_NS ||
-        client_is_cut_off()) {
+    if (err == TROUPE_EUNREACHABLE || call->answered_ns > CLIENT_TIMEOUT_NS || client_is_cut_off()) {
         trp_text_copy(problem, TROUPE_STORE_PROBLEM_SIZE, "the simulated server does not answer");
         return TROUPE_EUNREACHABLE;
     }
@@ -238,8 +232,7 @@ static troupe_err_t client_receive(const client_call_t *call, troupe_err_t err)
 
 /* ---- calls ----------------------------------------------------------------------------------- */
 
-static troupe_err_t client_open(troupe_store_t *client, uint64_t writer, uint64_t node,
-                                uint64_t *ret_id)
+static troupe_err_t client_open(troupe_store_t *client, uint64_t writer, uint64_t node, uint64_t *ret_id)
 {
     client_call_t call;
     uint64_t id = 0;
@@ -254,8 +247,7 @@ static troupe_err_t client_open(troupe_store_t *client, uint64_t writer, uint64_
     return err;
 }
 
-static troupe_err_t client_commit(troupe_store_t *client, const troupe_store_batch_t *batch,
-                                  uint64_t *ret_turn)
+static troupe_err_t client_commit(troupe_store_t *client, const troupe_store_batch_t *batch, uint64_t *ret_turn)
 {
     client_call_t call;
     uint64_t turn = 0;
@@ -274,9 +266,8 @@ static troupe_err_t client_commit(troupe_store_t *client, const troupe_store_bat
     return err;
 }
 
-static troupe_err_t client_read_some(troupe_store_t *store, const troupe_store_query_t *queries,
-                                     size_t *len, size_t size, troupe_store_row_fn fn,
-                                     void *context)
+static troupe_err_t client_read_some(troupe_store_t *store, const troupe_store_query_t *queries, size_t *len,
+                                     size_t size, troupe_store_row_fn fn, void *context)
 {
     client_call_t call;
     trp_store_meter_t meter = {fn, context, 0};
@@ -285,8 +276,7 @@ static troupe_err_t client_read_some(troupe_store_t *store, const troupe_store_q
         err = client_database()->read(client_database(), queries, *len, client_keep_row, &call);
     }
     err = client_receive(&call, err);
-    for (const client_item_t *at = call.items; at != NULL && at->index < *len && err == TROUPE_OK;
-         at = at->next) {
+    for (const client_item_t *at = call.items; at != NULL && at->index < *len && err == TROUPE_OK; at = at->next) {
         trp_store_meter_row(&meter, at->index, &at->row);
         if (meter.size >= size) {
             *len = at->index + 1;
@@ -296,8 +286,8 @@ static troupe_err_t client_read_some(troupe_store_t *store, const troupe_store_q
     return err;
 }
 
-static troupe_err_t client_read(troupe_store_t *store, const troupe_store_query_t *queries,
-                                size_t len, troupe_store_row_fn fn, void *context)
+static troupe_err_t client_read(troupe_store_t *store, const troupe_store_query_t *queries, size_t len,
+                                troupe_store_row_fn fn, void *context)
 {
     return client_read_some(store, queries, &len, SIZE_MAX, fn, context);
 }
@@ -331,8 +321,7 @@ static troupe_err_t client_end(troupe_store_t *client, uint64_t writer, uint64_t
     return client_receive(&call, err);
 }
 
-static troupe_err_t client_swap(troupe_store_t *client, const troupe_store_row_t *cell,
-                                uint64_t seq)
+static troupe_err_t client_swap(troupe_store_t *client, const troupe_store_row_t *cell, uint64_t seq)
 {
     client_call_t call;
     troupe_err_t err = client_send(&call, client, NULL);

@@ -29,8 +29,7 @@ static troupe_err_t clock_set(const troupe_entry_t *entry, void *self)
     return troupe_entity_publish(self, "traced", NULL, TROUPE_TYPE_TEXT, "set", 3);
 }
 
-static troupe_err_t clock_receive(troupe_actor_t *self, void *state,
-                                  const troupe_message_t *message)
+static troupe_err_t clock_receive(troupe_actor_t *self, void *state, const troupe_message_t *message)
 {
     (void)state;
     if (!troupe_consumer_receive(self, message, clock_set, self)) {
@@ -41,14 +40,12 @@ static troupe_err_t clock_receive(troupe_actor_t *self, void *state,
 
 static troupe_err_t clock_start(troupe_actor_t *self, void *state)
 {
-    const troupe_consumer_options_t options = {
-        .size = sizeof(options), .topic = "alarms", .name = "clock"};
+    const troupe_consumer_options_t options = {.size = sizeof(options), .topic = "alarms", .name = "clock"};
     troupe_ref_t consumer;
     (void)state;
     /* NOLINTNEXTLINE(concurrency-mt-unsafe): nothing sets a variable. */
     if (getenv("SHOW_TRACED") != NULL) {
-        const troupe_consumer_options_t traced = {
-            .size = sizeof(traced), .topic = "traced", .name = "clock"};
+        const troupe_consumer_options_t traced = {.size = sizeof(traced), .topic = "traced", .name = "clock"};
         EXPECT_OK(troupe_consumer_spawn(self, &traced, &consumer));
     }
     return troupe_consumer_spawn(self, &options, &consumer);

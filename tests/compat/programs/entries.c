@@ -17,13 +17,12 @@
 
 #define SHOWN_SIZE_MAX 30
 #define TEXT(text) TROUPE_TYPE_TEXT, text, strlen(text)
-#define CONSUMER(topic_name, ...)                                                                  \
-    (&(troupe_consumer_options_t){                                                                 \
-        .size = sizeof(troupe_consumer_options_t), .topic = topic_name, .name = __VA_ARGS__})
-#define WITH(entry_id, len)                                                                        \
-    (&(troupe_entry_options_t){.size = sizeof(troupe_entry_options_t),                             \
-                               .id = troupe_text_from(entry_id),                                   \
-                               .headers = headers,                                                 \
+#define CONSUMER(topic_name, ...)                                                                                      \
+    (&(troupe_consumer_options_t){.size = sizeof(troupe_consumer_options_t), .topic = topic_name, .name = __VA_ARGS__})
+#define WITH(entry_id, len)                                                                                            \
+    (&(troupe_entry_options_t){.size = sizeof(troupe_entry_options_t),                                                 \
+                               .id = troupe_text_from(entry_id),                                                       \
+                               .headers = headers,                                                                     \
                                .headers_len = (len)})
 
 static const troupe_header_t headers[] = {
@@ -68,8 +67,7 @@ static troupe_err_t receive(troupe_actor_t *self, void *state, const troupe_mess
         EXPECT_OK(troupe_entity_publish(self, "held", WITH("pay", 3), TEXT("paid")));
     } else if (step == '2') {
         EXPECT_OK(troupe_entity_publish(self, "held", WITH("pay", 0), TEXT("a repeat")));
-        EXPECT_OK(
-            troupe_entity_publish(self, "held", NULL, TROUPE_TYPE_BLOB, large, sizeof(large)));
+        EXPECT_OK(troupe_entity_publish(self, "held", NULL, TROUPE_TYPE_BLOB, large, sizeof(large)));
     } else if (step == '3') {
         EXPECT_OK(troupe_entity_publish(self, "held", WITH("early", 0), TEXT("a repeat")));
         EXPECT_OK(troupe_entity_publish(self, "held", NULL, TEXT("closed")));
@@ -86,15 +84,14 @@ static void take_steps(const char *steps)
     EXPECT_OK(troupe_inbox_open(node, NULL, &inbox));
     for (; *steps != '\0'; steps++) {
         troupe_letter_t *reply = NULL;
-        EXPECT_OK(troupe_inbox_entity_ask(inbox, troupe_entity(orders, "7"), TROUPE_TYPE_TEXT,
-                                          steps, 1, WAIT_MS, &reply));
+        EXPECT_OK(
+            troupe_inbox_entity_ask(inbox, troupe_entity(orders, "7"), TROUPE_TYPE_TEXT, steps, 1, WAIT_MS, &reply));
         troupe_letter_free(&reply);
     }
     troupe_inbox_close(&inbox);
 }
 
-static uint64_t publish(const char *topic, const troupe_entry_options_t *with, const char *body,
-                        int count)
+static uint64_t publish(const char *topic, const troupe_entry_options_t *with, const char *body, int count)
 {
     troupe_producer_t *producer = NULL;
     uint64_t seq = 0;
@@ -126,16 +123,15 @@ static troupe_err_t fail_two(const troupe_entry_t *entry, void *context)
 
 static void write_all(void)
 {
-    const troupe_consumer_options_t *billing = CONSUMER(
-        "mail", "billing", .window = 7, .ack_timeout_ms = 45000, .tries_max = 9, .backoff_ms = 250);
-    const troupe_consumer_options_t *sparse = CONSUMER(
-        "jobs", "sparse", .tries_max = TROUPE_CONSUMER_TRIES_UNLIMITED, .backoff_ms = 600000);
+    const troupe_consumer_options_t *billing =
+        CONSUMER("mail", "billing", .window = 7, .ack_timeout_ms = 45000, .tries_max = 9, .backoff_ms = 250);
+    const troupe_consumer_options_t *sparse =
+        CONSUMER("jobs", "sparse", .tries_max = TROUPE_CONSUMER_TRIES_UNLIMITED, .backoff_ms = 600000);
     publish("mail", WITH("a", 3), "one", 1);
     publish("mail", WITH("", 1), "two", 1);
     publish("mail", WITH(long_id, 0), "three", 1);
     publish("mail", NULL, "four", 1);
-    EXPECT_OK(
-        troupe_consumer_run(node, CONSUMER("mail", "audit"), WAIT_MS, give_one_up, &(uint64_t){1}));
+    EXPECT_OK(troupe_consumer_run(node, CONSUMER("mail", "audit"), WAIT_MS, give_one_up, &(uint64_t){1}));
     EXPECT_OK(troupe_durable_resend(node, "mail", "audit", WAIT_MS));
     EXPECT_OK(troupe_consumer_run(node, billing, WAIT_MS, give_one_up, &(uint64_t){2}));
     publish("jobs", NULL, "job", 2001);
@@ -196,9 +192,8 @@ static troupe_err_t show_one(const troupe_entry_t *entry, void *label)
 static void show_consumer(const troupe_consumer_info_t *info, void *context)
 {
     (void)context;
-    printf("%s: next %" PRIu64 ", lag %" PRIu64 ", window %u, timeout %u, tries %u, back-off %u\n",
-           info->name, info->next_seq, info->lag, info->window, info->ack_timeout_ms,
-           info->tries_max, info->backoff_ms);
+    printf("%s: next %" PRIu64 ", lag %" PRIu64 ", window %u, timeout %u, tries %u, back-off %u\n", info->name,
+           info->next_seq, info->lag, info->window, info->ack_timeout_ms, info->tries_max, info->backoff_ms);
 }
 
 static void await_held(uint64_t seq)
@@ -225,13 +220,10 @@ static void check_all(void)
     EXPECT(publish("mail", WITH("a", 0), "again", 1) == 1);
     EXPECT(publish("mail", WITH(long_id, 0), "again", 1) == 3);
     EXPECT(publish("mail", WITH("b", 0), "six", 1) == 6);
-    EXPECT_OK(
-        troupe_consumer_run(node, CONSUMER("mail", "audit"), WAIT_MS, show_one, (char[]){"audit"}));
-    EXPECT_OK(troupe_consumer_run(node, CONSUMER("mail", "billing"), WAIT_MS, show_one,
-                                  (char[]){"billing"}));
+    EXPECT_OK(troupe_consumer_run(node, CONSUMER("mail", "audit"), WAIT_MS, show_one, (char[]){"audit"}));
+    EXPECT_OK(troupe_consumer_run(node, CONSUMER("mail", "billing"), WAIT_MS, show_one, (char[]){"billing"}));
     for (int i = 0; i < 3; i++) {
-        EXPECT_OK(troupe_consumer_run(node, CONSUMER("jobs", "sparse"), WAIT_MS, show_one,
-                                      (char[]){"sparse"}));
+        EXPECT_OK(troupe_consumer_run(node, CONSUMER("jobs", "sparse"), WAIT_MS, show_one, (char[]){"sparse"}));
     }
     EXPECT_OK(troupe_durable_read(node, "purged", 0, WAIT_MS, show, (char[]){"purged"}));
     EXPECT(troupe_durable_info(node, "gone", WAIT_MS, NULL, NULL, &info) == TROUPE_ENOENT);
@@ -249,11 +241,8 @@ int main(int argc, char **argv)
                                            .dispatchers = 2,
                                            .store_url = argv[2],
                                            .cluster_name = is_stranger ? "other" : "shop"};
-    const troupe_kind_options_t kind = {.size = sizeof(kind),
-                                        .name = "order",
-                                        .behavior = &behavior,
-                                        .is_durable = true,
-                                        .restore = restore};
+    const troupe_kind_options_t kind = {
+        .size = sizeof(kind), .name = "order", .behavior = &behavior, .is_durable = true, .restore = restore};
     for (size_t i = 0; i < sizeof(large); i++) {
         large[i] = (unsigned char)(i * i >> 3);
     }

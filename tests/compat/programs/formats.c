@@ -60,8 +60,7 @@ static troupe_err_t clerk_load(troupe_actor_t *self, void *state, const troupe_m
     return TROUPE_OK;
 }
 
-static troupe_err_t clerk_receive(troupe_actor_t *self, void *state,
-                                  const troupe_message_t *message)
+static troupe_err_t clerk_receive(troupe_actor_t *self, void *state, const troupe_message_t *message)
 {
     (void)state;
     (void)troupe_consumer_receive(self, message, clerk_on_entry, self);
@@ -70,9 +69,8 @@ static troupe_err_t clerk_receive(troupe_actor_t *self, void *state,
 
 static troupe_err_t clerk_start(troupe_actor_t *self, void *state)
 {
-    const troupe_consumer_options_t options = {.size = sizeof(options),
-                                               .topic = strcmp(mode, "write") == 0 ? "go" : "kept",
-                                               .name = "clerk"};
+    const troupe_consumer_options_t options = {
+        .size = sizeof(options), .topic = strcmp(mode, "write") == 0 ? "go" : "kept", .name = "clerk"};
     (void)state;
     return troupe_consumer_spawn(self, &options, NULL);
 }
@@ -83,8 +81,7 @@ static troupe_err_t listener_init(troupe_actor_t *self, void *state, const void 
     return troupe_subscribe_pattern(self, "fleet", 5, NULL);
 }
 
-static troupe_err_t listener_receive(troupe_actor_t *self, void *state,
-                                     const troupe_message_t *message)
+static troupe_err_t listener_receive(troupe_actor_t *self, void *state, const troupe_message_t *message)
 {
     troupe_header_t header;
     (void)state;
@@ -104,8 +101,7 @@ static troupe_err_t setup(troupe_node_t *node, troupe_config_t *config, void *us
 {
     static const troupe_behavior_t listener = {
         .size = sizeof(listener), .init = listener_init, .receive = listener_receive};
-    static const troupe_behavior_t clerk = {
-        .size = sizeof(clerk), .state_size = 8, .receive = clerk_receive};
+    static const troupe_behavior_t clerk = {.size = sizeof(clerk), .state_size = 8, .receive = clerk_receive};
     const troupe_kind_options_t kind = {.size = sizeof(kind),
                                         .name = "clerk",
                                         .behavior = &clerk,
@@ -130,8 +126,7 @@ static void repack_order(const troupe_layout_t *loaded, const char *json)
     size_t size = 0;
     shop_order_t order;
     EXPECT(loaded->hash == shop_order_layout.hash);
-    EXPECT(troupe_layout_unpack_json(loaded, too_long, strlen(too_long), &memory, object, NULL) !=
-           TROUPE_OK);
+    EXPECT(troupe_layout_unpack_json(loaded, too_long, strlen(too_long), &memory, object, NULL) != TROUPE_OK);
     EXPECT_OK(troupe_layout_unpack_json(loaded, json, strlen(json), &memory, object, NULL));
     EXPECT_OK(troupe_layout_pack(loaded, object, packed, sizeof(packed), &size, NULL));
     EXPECT_OK(troupe_layout_unpack(&shop_order_layout, packed, size, &memory, &order, NULL));

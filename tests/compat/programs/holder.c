@@ -51,11 +51,10 @@ static void *holder_main(void *context)
 
 static troupe_err_t setup(troupe_node_t *node, troupe_config_t *config, void *user)
 {
-    static holder_t holders[] = {
-        {.topic = "alone", .take = holder_work},
-        {.topic = "kept", .take = holder_keep, .batch_len = 1, .last_seq = 1},
-        {.topic = "run", .take = holder_keep, .batch_len = 8, .last_seq = 8},
-        {.topic = "many", .take = holder_keep, .batch_len = 1, .last_seq = 80}};
+    static holder_t holders[] = {{.topic = "alone", .take = holder_work},
+                                 {.topic = "kept", .take = holder_keep, .batch_len = 1, .last_seq = 1},
+                                 {.topic = "run", .take = holder_keep, .batch_len = 8, .last_seq = 8},
+                                 {.topic = "many", .take = holder_keep, .batch_len = 1, .last_seq = 80}};
     (void)config;
     (void)user;
     for (size_t i = 0; i < sizeof(holders) / sizeof(holders[0]); i++) {

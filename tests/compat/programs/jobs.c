@@ -43,11 +43,8 @@ static troupe_err_t worker_stay(const troupe_entry_t *entry, void *context)
 static void *worker_main(void *context)
 {
     const worker_t *worker = context;
-    const troupe_consumer_options_t options = {.size = sizeof(options),
-                                               .topic = worker->topic,
-                                               .name = "work",
-                                               .batch_len = 8,
-                                               .ack_timeout_ms = HOUR_MS};
+    const troupe_consumer_options_t options = {
+        .size = sizeof(options), .topic = worker->topic, .name = "work", .batch_len = 8, .ack_timeout_ms = HOUR_MS};
     EXPECT_OK(troupe_consumer_run(worker->node, &options, HOUR_MS, worker->take, NULL));
     return NULL;
 }
@@ -64,19 +61,16 @@ static void workers_start(troupe_node_t *node)
     }
 }
 
-static troupe_err_t clerk_receive(troupe_actor_t *self, void *state,
-                                  const troupe_message_t *message)
+static troupe_err_t clerk_receive(troupe_actor_t *self, void *state, const troupe_message_t *message)
 {
-    const troupe_entry_options_t delayed = {.size = sizeof(delayed),
-                                            .delay_ms = TROUPE_ENTRY_DELAY_MAX_MS};
+    const troupe_entry_options_t delayed = {.size = sizeof(delayed), .delay_ms = TROUPE_ENTRY_DELAY_MAX_MS};
     (void)state;
     (void)message;
     TROUPE_TRY(troupe_entity_publish(self, "held", &delayed, TROUPE_TYPE_TEXT, "next year", 9));
     return troupe_entity_publish(self, "held", NULL, TROUPE_TYPE_TEXT, "now", 3);
 }
 
-static troupe_err_t clerk_restore(troupe_actor_t *self, void *state,
-                                  const troupe_message_t *message)
+static troupe_err_t clerk_restore(troupe_actor_t *self, void *state, const troupe_message_t *message)
 {
     (void)self;
     (void)state;
@@ -86,19 +80,14 @@ static troupe_err_t clerk_restore(troupe_actor_t *self, void *state,
 
 static void clerk_start(troupe_node_t *node)
 {
-    static const troupe_behavior_t behavior = {
-        .size = sizeof(behavior), .name = "clerk", .receive = clerk_receive};
-    const troupe_kind_options_t options = {.size = sizeof(options),
-                                           .name = "clerk",
-                                           .behavior = &behavior,
-                                           .is_durable = true,
-                                           .restore = clerk_restore};
+    static const troupe_behavior_t behavior = {.size = sizeof(behavior), .name = "clerk", .receive = clerk_receive};
+    const troupe_kind_options_t options = {
+        .size = sizeof(options), .name = "clerk", .behavior = &behavior, .is_durable = true, .restore = clerk_restore};
     troupe_kind_t *clerks = NULL;
     troupe_inbox_t *inbox = NULL;
     EXPECT_OK(troupe_kind_offer(node, &options, &clerks));
     EXPECT_OK(troupe_inbox_open(node, NULL, &inbox));
-    EXPECT_OK(troupe_inbox_entity_tell(inbox, troupe_entity(clerks, "ann"), TROUPE_TYPE_TEXT, "go",
-                                       2, WAIT_MS));
+    EXPECT_OK(troupe_inbox_entity_tell(inbox, troupe_entity(clerks, "ann"), TROUPE_TYPE_TEXT, "go", 2, WAIT_MS));
 }
 
 static troupe_err_t setup(troupe_node_t *node, troupe_config_t *config, void *user)

@@ -72,8 +72,7 @@ static void make_samples(void)
     samples[PARCEL].body = &parcel;
     const troupe_type_options_t fixed = {
         .size = sizeof(fixed), .name = "fixed", .version = UINT64_MAX, .fixed_size = 4};
-    const troupe_type_options_t wide = {
-        .size = sizeof(wide), .name = "large", .size_max = sizeof(large)};
+    const troupe_type_options_t wide = {.size = sizeof(wide), .name = "large", .size_max = sizeof(large)};
     EXPECT_OK(troupe_type_register(node, &fixed, &samples[FIXED].type));
     EXPECT_OK(troupe_type_register(node, &wide, &samples[LARGE].type));
     EXPECT_OK(stored_parcel_type(node, &samples[PARCEL].type));
@@ -84,8 +83,7 @@ static int sample_of(const troupe_message_t *message)
 {
     if (message->type.id == samples[PARCEL].type.id) {
         const stored_parcel_t *got = message->body;
-        EXPECT(got->grams == parcel.grams && got->has_label &&
-               troupe_text_equal(got->label, parcel.label));
+        EXPECT(got->grams == parcel.grams && got->has_label && troupe_text_equal(got->label, parcel.label));
         EXPECT(got->stops_len == 2 && memcmp(got->stops, parcel.stops, 2 * sizeof(uint32_t)) == 0);
         return PARCEL;
     }
@@ -137,8 +135,7 @@ static troupe_err_t step(troupe_actor_t *self, char verb, troupe_message_t with)
     case 'c':
         return troupe_entity_compact(self, with.type, with.body, with.size);
     case 'f':
-        return troupe_entity_timer_once(self, UINT64_MAX, CENTURY_MS, with.type, with.body,
-                                        with.size);
+        return troupe_entity_timer_once(self, UINT64_MAX, CENTURY_MS, with.type, with.body, with.size);
     case 'o':
         return troupe_entity_timer_once(self, 1, 200, with.type, with.body, with.size);
     case 'p':
@@ -160,8 +157,7 @@ static troupe_err_t receive(troupe_actor_t *self, void *state, const troupe_mess
     EXPECT(message->size == 2);
     last_epoch = troupe_entity_epoch(self);
     EXPECT_OK(step(self, command[0], samples[command[1] - '0']));
-    (void)snprintf(trace, sizeof(trace), "%s seq=%d%s", (const char *)state,
-                   (int)troupe_entity_seq(self),
+    (void)snprintf(trace, sizeof(trace), "%s seq=%d%s", (const char *)state, (int)troupe_entity_seq(self),
                    troupe_entity_timer_is_active(self, UINT64_MAX) ? " timer" : "");
     return troupe_reply(self, TROUPE_TYPE_BYTES, trace, strlen(trace) + 1);
 }
@@ -170,8 +166,7 @@ static void ask(troupe_entity_t entity, const char *steps)
 {
     for (; steps[0] != '\0'; steps += 2) {
         troupe_letter_t *reply = NULL;
-        EXPECT_OK(
-            troupe_inbox_entity_ask(inbox, entity, TROUPE_TYPE_TEXT, steps, 2, WAIT_MS, &reply));
+        EXPECT_OK(troupe_inbox_entity_ask(inbox, entity, TROUPE_TYPE_TEXT, steps, 2, WAIT_MS, &reply));
         (void)snprintf(seen, sizeof(seen), "%s", (const char *)troupe_letter_message(reply)->body);
         troupe_letter_free(&reply);
     }
@@ -200,8 +195,7 @@ static troupe_err_t on_entry(const troupe_entry_t *entry, void *context)
     for (size_t i = 0; i < 3; i++) {
         EXPECT_OK(extras[i] != 0 ? note(seen, labels[i], (int)extras[i]) : TROUPE_OK);
     }
-    EXPECT(entry->origin_seq == 0 ||
-           troupe_text_equal(entry->consumer, troupe_text_from("strict")));
+    EXPECT(entry->origin_seq == 0 || troupe_text_equal(entry->consumer, troupe_text_from("strict")));
     time_sum += entry->time_ms;
     if (entry->seq == seqs[0]) {
         return TROUPE_EINVAL;
@@ -255,8 +249,7 @@ static void write_all(void)
     await_log("bounded", " 5:0 6:0");
     read_log("all");
     const uint64_t facts[] = {last_epoch, time_sum};
-    publish("facts",
-            (troupe_message_t){.type = TROUPE_TYPE_BYTES, .body = facts, .size = sizeof(facts)});
+    publish("facts", (troupe_message_t){.type = TROUPE_TYPE_BYTES, .body = facts, .size = sizeof(facts)});
 }
 
 static troupe_err_t copy_facts(const troupe_entry_t *entry, void *facts)
@@ -300,11 +293,9 @@ static void check_all(void)
 
 int main(int argc, char **argv)
 {
-    static const troupe_behavior_t behavior = {
-        .size = sizeof(behavior), .state_size = TRACE_SIZE, .receive = receive};
+    static const troupe_behavior_t behavior = {.size = sizeof(behavior), .state_size = TRACE_SIZE, .receive = receive};
     EXPECT(argc == 3);
-    const troupe_node_options_t options = {
-        .size = sizeof(options), .dispatchers = 2, .store_url = argv[2]};
+    const troupe_node_options_t options = {.size = sizeof(options), .dispatchers = 2, .store_url = argv[2]};
     troupe_kind_options_t offer = {.size = sizeof(offer),
                                    .name = "many",
                                    .behavior = &behavior,

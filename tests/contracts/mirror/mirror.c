@@ -21,8 +21,8 @@ static const char *hub_address;
 
 /* ---- the node -------------------------------------------------------------------------------- */
 
-static troupe_err_t echo(troupe_actor_t *self, troupe_call_t *call, const char *name,
-                         troupe_type_t type, const void *message)
+static troupe_err_t echo(troupe_actor_t *self, troupe_call_t *call, const char *name, troupe_type_t type,
+                         const void *message)
 {
     troupe_topic_t topic;
     EXPECT_OK(troupe_topic_open(troupe_actor_node(self), name, strlen(name), NULL, &topic));
@@ -30,14 +30,14 @@ static troupe_err_t echo(troupe_actor_t *self, troupe_call_t *call, const char *
     return err == TROUPE_OK ? troupe_call_reply(call, message) : err;
 }
 
-#define ECHO(contract, name)                                                                       \
-    static troupe_err_t on_##name(troupe_actor_t *self, void *state, troupe_call_t *call,          \
-                                  const contract##_##name##_t *message)                            \
-    {                                                                                              \
-        troupe_type_t type;                                                                        \
-        (void)state;                                                                               \
-        EXPECT_OK(contract##_##name##_type(troupe_actor_node(self), &type));                       \
-        return echo(self, call, "echo." #name, type, message);                                     \
+#define ECHO(contract, name)                                                                                           \
+    static troupe_err_t on_##name(troupe_actor_t *self, void *state, troupe_call_t *call,                              \
+                                  const contract##_##name##_t *message)                                                \
+    {                                                                                                                  \
+        troupe_type_t type;                                                                                            \
+        (void)state;                                                                                                   \
+        EXPECT_OK(contract##_##name##_type(troupe_actor_node(self), &type));                                           \
+        return echo(self, call, "echo." #name, type, message);                                                         \
     }
 
 ECHO(kinds, scalars)
@@ -50,15 +50,13 @@ ECHO(kinds, nothing)
 ECHO(mirror, omit)
 ECHO(mirror, a1)
 
-static troupe_err_t on_refuse(troupe_actor_t *self, void *state, troupe_call_t *call,
-                              const kinds_point_t *point)
+static troupe_err_t on_refuse(troupe_actor_t *self, void *state, troupe_call_t *call, const kinds_point_t *point)
 {
     (void)self, (void)state;
     return mirror_refused_raise(call, &(mirror_refused_t){*point});
 }
 
-static troupe_err_t on_note(troupe_actor_t *self, void *state, troupe_call_t *call,
-                            const kinds_point_t *point)
+static troupe_err_t on_note(troupe_actor_t *self, void *state, troupe_call_t *call, const kinds_point_t *point)
 {
     (void)self, (void)state, (void)call, (void)point;
     return TROUPE_OK;
@@ -79,14 +77,12 @@ static troupe_err_t on_touch(troupe_actor_t *self, void *state, troupe_call_t *c
 static void serve(troupe_node_t *node)
 {
     static const troupe_behavior_t behavior = {.size = sizeof(behavior), .name = "mirror"};
-    static const mirror_echo_methods_t methods = {on_scalars, on_defaults, on_optionals, on_lists,
-                                                  on_maps,    on_tree,     on_nothing,   on_omit,
-                                                  on_refuse,  on_note,     on_where};
+    static const mirror_echo_methods_t methods = {on_scalars, on_defaults, on_optionals, on_lists, on_maps, on_tree,
+                                                  on_nothing, on_omit,     on_refuse,    on_note,  on_where};
     static const mirror_keyed_methods_t keyed_methods = {on_a1, on_touch};
     const troupe_servant_t single = mirror_echo_servant(&methods, &behavior);
     const troupe_servant_t keyed = mirror_keyed_servant(&keyed_methods, &behavior);
-    const troupe_serve_options_t by_key = {.size = sizeof(by_key),
-                                           .instances = TROUPE_INSTANCE_KEY};
+    const troupe_serve_options_t by_key = {.size = sizeof(by_key), .instances = TROUPE_INSTANCE_KEY};
     troupe_ref_t ref;
     EXPECT_OK(troupe_serve(node, &single, NULL, &ref));
     EXPECT_OK(troupe_serve(node, &keyed, &by_key, &ref));
@@ -125,8 +121,7 @@ typedef struct connection {
 static void connection_note(connection_t *connection, size_t number, const mirror_name_t *name)
 {
     if (!troupe_text_equal(name->text, troupe_text_from(connection->place))) {
-        (void)snprintf(connection->place, sizeof(connection->place), "%.*s", (int)name->text.size,
-                       name->text.data);
+        (void)snprintf(connection->place, sizeof(connection->place), "%.*s", (int)name->text.size, name->text.data);
         (void)dprintf(STDOUT_FILENO, "%zu %s\n", number, connection->place);
     }
 }
@@ -140,8 +135,7 @@ static void connection_call(connection_t *connection, size_t number)
         troupe_result_free(&result);
         return;
     }
-    const troupe_hub_call_t call = {.action = "mirror.echo:where",
-                                    .reply_layout = &mirror_name_layout};
+    const troupe_hub_call_t call = {.action = "mirror.echo:where", .reply_layout = &mirror_name_layout};
     troupe_hub_reply_t reply;
     EXPECT_OK(troupe_hub_client_call(connection->hub_client, &call, &reply));
     connection_note(connection, number, reply.message);
@@ -152,8 +146,7 @@ static int keep_calling(const char *url)
 {
     const troupe_node_options_t small = {.size = sizeof(small), .dispatchers = 1};
     const troupe_hub_client_options_t hub = {.size = sizeof(hub), .url = url};
-    const troupe_proxy_options_t endpoint = {
-        .size = sizeof(endpoint), .service = &mirror_echo_service, .address = url};
+    const troupe_proxy_options_t endpoint = {.size = sizeof(endpoint), .service = &mirror_echo_service, .address = url};
     static connection_t connections[CONNECTION_LEN];
     troupe_node_t *node = NULL;
     EXPECT_OK(troupe_node_create(&small, &node));

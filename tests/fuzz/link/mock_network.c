@@ -76,8 +76,8 @@ size_t mock_count_sockets(void)
 
 /* NOLINTBEGIN(readability-inconsistent-declaration-parameter-name) */
 
-int getaddrinfo(const char *host TRP_UNUSED, const char *service TRP_UNUSED,
-                const struct addrinfo *hints TRP_UNUSED, struct addrinfo **ret_info TRP_UNUSED)
+int getaddrinfo(const char *host TRP_UNUSED, const char *service TRP_UNUSED, const struct addrinfo *hints TRP_UNUSED,
+                struct addrinfo **ret_info TRP_UNUSED)
 {
     return EAI_NONAME;
 }
@@ -88,8 +88,8 @@ void *zmq_socket(void *context TRP_UNUSED, int type)
 {
     mock_socket_t *socket = malloc(sizeof(*socket));
     TRP_ASSERT(socket != NULL);
-    *socket = (mock_socket_t){
-        .signal_fd = eventfd(0, EFD_CLOEXEC), .connection_fd = -1, .is_router = type == ZMQ_ROUTER};
+    *socket =
+        (mock_socket_t){.signal_fd = eventfd(0, EFD_CLOEXEC), .connection_fd = -1, .is_router = type == ZMQ_ROUTER};
     TRP_ASSERT(socket->signal_fd >= 0);
     trp_list_init(&socket->parts);
     sockets_len++;

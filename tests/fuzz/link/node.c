@@ -43,20 +43,19 @@ static troupe_err_t node_receive(troupe_actor_t *self TRP_UNUSED, void *state TR
     return TROUPE_OK;
 }
 
-static uint32_t node_define(void *context TRP_UNUSED, uint64_t uid TRP_UNUSED,
-                            uint8_t space TRP_UNUSED, trp_view_t name)
+static uint32_t node_define(void *context TRP_UNUSED, uint64_t uid TRP_UNUSED, uint8_t space TRP_UNUSED,
+                            trp_view_t name)
 {
     return (uint32_t)name.size;
 }
 
-static void node_mask(void *context TRP_UNUSED, uint32_t topic, uint32_t group TRP_UNUSED,
-                      uint8_t route TRP_UNUSED, uint64_t ret_mask[TRP_LINK_MASK_WORDS])
+static void node_mask(void *context TRP_UNUSED, uint32_t topic, uint32_t group TRP_UNUSED, uint8_t route TRP_UNUSED,
+                      uint64_t ret_mask[TRP_LINK_MASK_WORDS])
 {
     ret_mask[0] = topic & 3u;
 }
 
-static bool node_deliver(void *context TRP_UNUSED, trp_dispatcher_t *d,
-                         const trp_link_topic_in_t *in)
+static bool node_deliver(void *context TRP_UNUSED, trp_dispatcher_t *d, const trp_link_topic_in_t *in)
 {
     if (in->is_first) {
         trp_balance_enter(d, TRP_USER, TRP_RECEIVED);
@@ -65,8 +64,8 @@ static bool node_deliver(void *context TRP_UNUSED, trp_dispatcher_t *d,
     return true;
 }
 
-static void node_on_service(void *context TRP_UNUSED, trp_dispatcher_t *d TRP_UNUSED,
-                            uint64_t uid TRP_UNUSED, trp_view_t data TRP_UNUSED)
+static void node_on_service(void *context TRP_UNUSED, trp_dispatcher_t *d TRP_UNUSED, uint64_t uid TRP_UNUSED,
+                            trp_view_t data TRP_UNUSED)
 {
 }
 
@@ -75,8 +74,7 @@ static void node_on_service(void *context TRP_UNUSED, trp_dispatcher_t *d TRP_UN
 static trp_link_t *node_create_link(trp_runtime_t *runtime, const node_options_t *options)
 {
     static const trp_link_key_t allow = {MOCK_KEY};
-    static const trp_link_topic_hooks_t hooks = {
-        .define = node_define, .mask = node_mask, .deliver = node_deliver};
+    static const trp_link_topic_hooks_t hooks = {.define = node_define, .mask = node_mask, .deliver = node_deliver};
     const trp_link_key_t *key = options->has_keys ? &allow : NULL;
     const trp_link_options_t link_options = {.runtime = runtime,
                                              .uid = NODE_UID,
@@ -93,8 +91,7 @@ static trp_link_t *node_create_link(trp_runtime_t *runtime, const node_options_t
     trp_link_t *link = NULL;
     TRP_ASSERT(trp_link_create(&link_options, &link) == TROUPE_OK);
     trp_link_set_topic_hooks(link, &hooks);
-    TRP_ASSERT(trp_link_service_register(link, TRP_SERVICE_TEST, 0, node_on_service, NULL) ==
-               TROUPE_OK);
+    TRP_ASSERT(trp_link_service_register(link, TRP_SERVICE_TEST, 0, node_on_service, NULL) == TROUPE_OK);
     return link;
 }
 
@@ -127,8 +124,7 @@ trp_link_t *node_start(const node_options_t *options)
     trp_thread_lock_begin(&link->thread_lock);
     TRP_ASSERT(trp_runtime_start(runtime) == TROUPE_OK);
     node_open_link(link);
-    TRP_ASSERT(trp_runtime_spawn(runtime, runtime->guardian_user, &behavior, &spawn, &actor) ==
-               TROUPE_OK);
+    TRP_ASSERT(trp_runtime_spawn(runtime, runtime->guardian_user, &behavior, &spawn, &actor) == TROUPE_OK);
     node_now_ns = link->now;
     node_sockets_len = mock_count_sockets();
     node_reset(link);

@@ -19,16 +19,14 @@ typedef struct remote {
     const char *address;
     bool is_guest;
     /* The rest describes its latest HELLO. */
-    trp_way_t
-        way; /* PLAIN: it sends to the node's ROUTER; DUPLEX: on the node's DEALERs; or TUNNEL. */
+    trp_way_t way;            /* PLAIN: it sends to the node's ROUTER; DUPLEX: on the node's DEALERs; or TUNNEL. */
     const struct remote *via; /* The server of the tunnel. */
     trp_hello_pair_t pair;
 } remote_t;
 
 typedef struct remote_hello {
-    bool is_answer; /* It answers the node's dial if there is one, and on that dial's way. */
-    bool
-        takes_detour; /* An answer comes on the node's DEALER, and any other HELLO through a tunnel. */
+    bool is_answer;      /* It answers the node's dial if there is one, and on that dial's way. */
+    bool takes_detour;   /* An answer comes on the node's DEALER, and any other HELLO through a tunnel. */
     const remote_t *via; /* The server of that tunnel. */
     uint64_t flipped;    /* Capabilities that differ from the usual ones. */
     uint64_t next_ordinary, next_control, tables;
@@ -40,8 +38,7 @@ void remote_init_all(remote_t ret_remotes[REMOTE_LEN]);
 trp_outbound_t *remote_find_conn(trp_link_t *link, const remote_t *remote);
 
 /* Sends a HELLO on a new connection. `remote` is an element of `remotes`. */
-void remote_hello(trp_link_t *link, const remote_t *remotes, remote_t *remote,
-                  const remote_hello_t *how);
+void remote_hello(trp_link_t *link, const remote_t *remotes, remote_t *remote, const remote_hello_t *how);
 /* If the node has paired that connection, sends a WELCOME on each lane. */
 void remote_welcome(trp_link_t *link, remote_t *remote);
 /* Sends any bytes on a lane of that connection. */

@@ -29,14 +29,13 @@ static uint64_t script_byte(const script_step_t *step, size_t at)
 
 static void script_hello(trp_link_t *link, const script_step_t *step)
 {
-    const remote_hello_t how = {
-        .is_answer = (step->flags & SCRIPT_A) != 0,
-        .takes_detour = (step->flags & SCRIPT_B) != 0,
-        .via = &remotes[step->lane],
-        .next_ordinary = script_byte(step, 0),
-        .next_control = script_byte(step, 1),
-        .tables = script_byte(step, 2) + 1,
-        .flipped = step->bytes.size >= 7 ? trp_load_le32(step->bytes.data + 3) : 0};
+    const remote_hello_t how = {.is_answer = (step->flags & SCRIPT_A) != 0,
+                                .takes_detour = (step->flags & SCRIPT_B) != 0,
+                                .via = &remotes[step->lane],
+                                .next_ordinary = script_byte(step, 0),
+                                .next_control = script_byte(step, 1),
+                                .tables = script_byte(step, 2) + 1,
+                                .flipped = step->bytes.size >= 7 ? trp_load_le32(step->bytes.data + 3) : 0};
     remote_hello(link, remotes, step->remote, &how);
     if ((step->flags & SCRIPT_HURRY) == 0) {
         node_run(link);
@@ -91,8 +90,7 @@ static void script_dial(trp_link_t *link, const script_step_t *step)
         trp_link_forget(link, remote->uid);
         return;
     }
-    (void)!(remote->is_guest ? trp_link_dial_guest : trp_link_dial_with_key)(link, address,
-                                                                             remote->uid, MOCK_KEY);
+    (void)!(remote->is_guest ? trp_link_dial_guest : trp_link_dial_with_key)(link, address, remote->uid, MOCK_KEY);
 }
 
 static void script_take(trp_link_t *link, const script_step_t *step, script_step_fn take_own)
@@ -141,10 +139,8 @@ static void script_resolve(trp_link_t *link, uint8_t *word, size_t size)
     }
     if (memcmp(word, "nonce:", strlen("nonce:")) == 0) {
         trp_store_le64(word, conn->nonce);
-    } else if (memcmp(word, "offer:", strlen("offer:")) == 0 && conn->is_session &&
-               size >= TRP_LINK_DIRECT_KEY_SIZE) {
-        memcpy(word, trp_direct_of(conn->peer, conn->peer->session.offered)->key,
-               TRP_LINK_DIRECT_KEY_SIZE);
+    } else if (memcmp(word, "offer:", strlen("offer:")) == 0 && conn->is_session && size >= TRP_LINK_DIRECT_KEY_SIZE) {
+        memcpy(word, trp_direct_of(conn->peer, conn->peer->session.offered)->key, TRP_LINK_DIRECT_KEY_SIZE);
     }
 }
 
@@ -161,8 +157,8 @@ static trp_view_t script_complete(trp_link_t *link, const script_step_t *step)
     }
     if (step->kind == SCRIPT_FRAME && (step->flags & SCRIPT_A) != 0 && step->peer != NULL &&
         size >= TRP_WIRE_FRAME_SIZE) {
-        trp_store_le64(bytes + 8, step->lane == TRP_LANE_CONTROL ? step->peer->next_control
-                                                                 : step->peer->next_ordinary);
+        trp_store_le64(bytes + 8,
+                       step->lane == TRP_LANE_CONTROL ? step->peer->next_control : step->peer->next_ordinary);
     }
     return trp_view_make(bytes, size);
 }
@@ -179,8 +175,7 @@ void script_run(trp_link_t *link, trp_view_t input, script_step_fn take_own)
                               .flags = head[1],
                               .lane = (uint8_t)((head[1] >> 2 & 3u) % TRP_LANE_LEN),
                               .remote = &remotes[head[1] % REMOTE_LEN]};
-        (void)!trp_view_take_view(&input, trp_min(trp_load_le16(head + 2), input.size),
-                                  &step.bytes);
+        (void)!trp_view_take_view(&input, trp_min(trp_load_le16(head + 2), input.size), &step.bytes);
         step.peer = trp_link_peer_table_find(&link->registry, step.remote->uid);
         step.bytes = script_complete(link, &step);
         script_take(link, &step, take_own);

@@ -26,9 +26,9 @@ enum {
     SCRIPT_CUT,     /* The DEALER loses its connection. A: it makes its connection instead. */
     SCRIPT_SEND,    /* The node sends a message of 256 times the first byte. A: a large body. */
     SCRIPT_SERVICE, /* The node sends the bytes as a service's message. A: reliably. */
-    SCRIPT_DIAL, /* The node dials. A: at its own address. B: it forgets the remote node instead. */
-    SCRIPT_WAIT, /* Time passes: the square of the first byte, in ms. */
-    SCRIPT_OWN,  /* This kind and the following ones are a single fuzzer's. */
+    SCRIPT_DIAL,    /* The node dials. A: at its own address. B: it forgets the remote node instead. */
+    SCRIPT_WAIT,    /* Time passes: the square of the first byte, in ms. */
+    SCRIPT_OWN,     /* This kind and the following ones are a single fuzzer's. */
     SCRIPT_KIND_LEN = 16,
 };
 

@@ -41,8 +41,7 @@ static void call_hub(uint32_t ms)
 {
     char json[32];
     (void)snprintf(json, sizeof(json), "{\"text\":\"wait %u\"}", ms);
-    const troupe_hub_call_t call = {.action = "shop:call",
-                                    .data = troupe_hub_json(troupe_text_from(json))};
+    const troupe_hub_call_t call = {.action = "shop:call", .data = troupe_hub_json(troupe_text_from(json))};
     troupe_hub_reply_t reply;
     const troupe_err_t err = troupe_hub_client_call(hub_client, &call, &reply);
     check(err, reply.problem.text);

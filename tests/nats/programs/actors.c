@@ -35,27 +35,23 @@ static troupe_err_t actor_init(troupe_actor_t *self, void *state, const void *ar
     actor_t *actor = state;
     (void)args;
     troupe_err_t err = desk_note_type(troupe_actor_node(self), &actor->note);
-    err = err == TROUPE_OK ? troupe_type_register(troupe_actor_node(self), &opaque, &actor->opaque)
-                           : err;
+    err = err == TROUPE_OK ? troupe_type_register(troupe_actor_node(self), &opaque, &actor->opaque) : err;
     for (; options.id < TOPICS && err == TROUPE_OK; options.id++) {
-        err = troupe_subscribe_pattern(self, topics[options.id], strlen(topics[options.id]),
-                                       &options);
+        err = troupe_subscribe_pattern(self, topics[options.id], strlen(topics[options.id]), &options);
     }
     return err;
 }
 
-static troupe_err_t actor_on_reply(troupe_actor_t *self, void *state, const troupe_reply_t *reply,
-                                   void *context)
+static troupe_err_t actor_on_reply(troupe_actor_t *self, void *state, const troupe_reply_t *reply, void *context)
 {
     const actor_t *actor = state;
     (void)context;
-    return reply->error != TROUPE_OK ? troupe_ask_fail(self, actor->asker, reply->error)
-                                     : troupe_tell(self, actor->asker, reply->message.type,
-                                                   reply->message.body, reply->message.size);
+    return reply->error != TROUPE_OK
+               ? troupe_ask_fail(self, actor->asker, reply->error)
+               : troupe_tell(self, actor->asker, reply->message.type, reply->message.body, reply->message.size);
 }
 
-static troupe_err_t actor_on_stored(troupe_actor_t *self, void *state, const troupe_reply_t *reply,
-                                    void *context)
+static troupe_err_t actor_on_stored(troupe_actor_t *self, void *state, const troupe_reply_t *reply, void *context)
 {
     (void)self;
     (void)state;
@@ -67,17 +63,15 @@ static troupe_err_t actor_on_stored(troupe_actor_t *self, void *state, const tro
 static troupe_err_t actor_store(troupe_actor_t *self, const actor_t *actor, const char *topic)
 {
     const troupe_header_t header = {TROUPE_TEXT("two"), TROUPE_TEXT("a\r\nb")};
-    const troupe_entry_options_t options = {
-        .size = sizeof(options), .headers = &header, .headers_len = 1};
+    const troupe_entry_options_t options = {.size = sizeof(options), .headers = &header, .headers_len = 1};
     const desk_note_t note = {TROUPE_TEXT("tea")};
     troupe_ref_t producer;
     troupe_err_t err = troupe_producer_spawn(self, topic, &producer);
-    err = err == TROUPE_OK ? troupe_producer_ask(self, producer, actor->note, &note, 0, 20000,
-                                                 actor_on_stored, NULL)
+    err = err == TROUPE_OK ? troupe_producer_ask(self, producer, actor->note, &note, 0, 20000, actor_on_stored, NULL)
                            : err;
-    return err == TROUPE_OK ? troupe_producer_ask_with(self, producer, &options, actor->opaque, "x",
-                                                       1, 20000, actor_on_stored, NULL)
-                            : err;
+    return err == TROUPE_OK
+               ? troupe_producer_ask_with(self, producer, &options, actor->opaque, "x", 1, 20000, actor_on_stored, NULL)
+               : err;
 }
 
 static troupe_err_t flood_work(void *node)
@@ -92,8 +86,7 @@ static troupe_err_t flood_work(void *node)
     return err;
 }
 
-static troupe_err_t flood_done(troupe_actor_t *self, void *state, troupe_err_t result,
-                               void *context)
+static troupe_err_t flood_done(troupe_actor_t *self, void *state, troupe_err_t result, void *context)
 {
     (void)self;
     (void)state;
@@ -101,8 +94,7 @@ static troupe_err_t flood_done(troupe_actor_t *self, void *state, troupe_err_t r
     return result;
 }
 
-static troupe_err_t actor_receive(troupe_actor_t *self, void *state,
-                                  const troupe_message_t *message)
+static troupe_err_t actor_receive(troupe_actor_t *self, void *state, const troupe_message_t *message)
 {
     actor_t *actor = state;
     troupe_header_t trace = {.name = TROUPE_TEXT("trace")};
@@ -114,8 +106,7 @@ static troupe_err_t actor_receive(troupe_actor_t *self, void *state,
     switch (id) {
     case ECHO:
         return troupe_tell_with_headers(
-            self, message->sender,
-            (troupe_header_list_t){&trace, troupe_message_header(self, "trace", &trace.value)},
+            self, message->sender, (troupe_header_list_t){&trace, troupe_message_header(self, "trace", &trace.value)},
             message->type, message->body, message->size);
     case TYPED:
         return desk_note_tell(self, message->sender, actor->note, &(desk_note_t){own});
@@ -123,15 +114,13 @@ static troupe_err_t actor_receive(troupe_actor_t *self, void *state,
         return troupe_reply(self, actor->opaque, "x", 1);
     case ASK:
         actor->asker = message->sender;
-        return troupe_request(self, topic, NULL, TROUPE_TYPE_TEXT, "from C", 6, 10000,
-                              actor_on_reply, NULL);
+        return troupe_request(self, topic, NULL, TROUPE_TYPE_TEXT, "from C", 6, 10000, actor_on_reply, NULL);
     case STORE:
         return actor_store(self, actor, topic);
     case FLOOD:
         return troupe_offload(self, flood_work, flood_done, troupe_actor_node(self));
     case PUBLISH:
-        return troupe_publish_name(self, message->body, message->size, TROUPE_TYPE_TEXT, "from C",
-                                   6);
+        return troupe_publish_name(self, message->body, message->size, TROUPE_TYPE_TEXT, "from C", 6);
     default:
         return troupe_reply_error(self, TROUPE_EPERM);
     }
@@ -155,8 +144,7 @@ static troupe_err_t who(troupe_actor_t *self, void *state, troupe_call_t *call)
     return desk_front_who_reply(call, &(desk_note_t){{words, size}});
 }
 
-static troupe_err_t repeat(troupe_actor_t *self, void *state, troupe_call_t *call,
-                           const desk_note_t *note)
+static troupe_err_t repeat(troupe_actor_t *self, void *state, troupe_call_t *call, const desk_note_t *note)
 {
     (void)self;
     (void)state;
@@ -172,13 +160,11 @@ static troupe_err_t knock(troupe_actor_t *self, void *state, troupe_call_t *call
     return desk_closed_raise(call, &(desk_closed_t){3});
 }
 
-static troupe_err_t shout(troupe_actor_t *self, void *state, troupe_call_t *call,
-                          const desk_note_t *note)
+static troupe_err_t shout(troupe_actor_t *self, void *state, troupe_call_t *call, const desk_note_t *note)
 {
     (void)state;
     (void)call;
-    return troupe_publish_name(self, "shouts", 6, TROUPE_TYPE_TEXT, note->words.data,
-                               note->words.size);
+    return troupe_publish_name(self, "shouts", 6, TROUPE_TYPE_TEXT, note->words.data, note->words.size);
 }
 
 static troupe_err_t watch(troupe_actor_t *self, void *state, troupe_call_t *call)
@@ -190,8 +176,7 @@ static troupe_err_t watch(troupe_actor_t *self, void *state, troupe_call_t *call
     return err == TROUPE_OK ? troupe_call_defer(call, &due) : err;
 }
 
-static troupe_err_t wake(troupe_actor_t *self, void *state, const troupe_reply_t *reply,
-                         void *context)
+static troupe_err_t wake(troupe_actor_t *self, void *state, const troupe_reply_t *reply, void *context)
 {
     (void)state;
     (void)reply;
@@ -204,8 +189,7 @@ static troupe_err_t nap(troupe_actor_t *self, void *state, troupe_call_t *call)
 {
     (void)state;
     (void)call;
-    const troupe_err_t err =
-        troupe_request(self, "wake", NULL, TROUPE_TYPE_TEXT, "?", 1, 20000, wake, NULL);
+    const troupe_err_t err = troupe_request(self, "wake", NULL, TROUPE_TYPE_TEXT, "?", 1, 20000, wake, NULL);
     return err == TROUPE_OK ? troupe_hold(self, 0) : err;
 }
 
@@ -216,13 +200,8 @@ static troupe_err_t setup(troupe_node_t *node, troupe_config_t *config, void *us
                                             .state_size = sizeof(actor_t),
                                             .init = actor_init,
                                             .receive = actor_receive};
-    static const desk_front_methods_t methods = {.who = who,
-                                                 .repeat = repeat,
-                                                 .knock = knock,
-                                                 .shout = shout,
-                                                 .audit = knock,
-                                                 .watch = watch,
-                                                 .nap = nap};
+    static const desk_front_methods_t methods = {
+        .who = who, .repeat = repeat, .knock = knock, .shout = shout, .audit = knock, .watch = watch, .nap = nap};
     const troupe_servant_t servant = desk_front_servant(&methods, NULL);
     troupe_ref_t ref;
     (void)config;

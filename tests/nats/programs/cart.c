@@ -8,8 +8,7 @@
 #include "cart.troupe.h"
 
 /* Repeats the request, with the session's total as its count. */
-static troupe_err_t add(troupe_actor_t *self, void *state, troupe_call_t *call,
-                        const cart_items_t *items)
+static troupe_err_t add(troupe_actor_t *self, void *state, troupe_call_t *call, const cart_items_t *items)
 {
     uint32_t *total = state;
     cart_items_t reply = *items;
@@ -21,12 +20,10 @@ static troupe_err_t add(troupe_actor_t *self, void *state, troupe_call_t *call,
 
 static troupe_err_t setup(troupe_node_t *node, troupe_config_t *config, void *user)
 {
-    static const troupe_behavior_t basket = {
-        .size = sizeof(basket), .name = "basket", .state_size = sizeof(uint32_t)};
+    static const troupe_behavior_t basket = {.size = sizeof(basket), .name = "basket", .state_size = sizeof(uint32_t)};
     static const cart_basket_methods_t methods = {.add = add};
     const troupe_servant_t servant = cart_basket_servant(&methods, &basket);
-    const troupe_serve_options_t options = {.size = sizeof(options),
-                                            .instances = TROUPE_INSTANCE_CALLER};
+    const troupe_serve_options_t options = {.size = sizeof(options), .instances = TROUPE_INSTANCE_CALLER};
     troupe_ref_t ref;
     (void)config;
     (void)user;

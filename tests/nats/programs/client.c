@@ -37,8 +37,7 @@ static int watch(natsOptions *options)
         must(natsConnection_Connect(&connection, options));
         puts("ready");
         (void)getchar();
-        while (natsConnection_FlushTimeout(connection, 200) != NATS_OK &&
-               !natsConnection_IsClosed(connection)) {
+        while (natsConnection_FlushTimeout(connection, 200) != NATS_OK && !natsConnection_IsClosed(connection)) {
             nats_Sleep(1);
         }
         puts(natsConnection_IsClosed(connection) ? "closed" : "open");
@@ -55,8 +54,8 @@ static natsMsg *next_entry(natsSubscription *consumer)
     must(natsSubscription_Fetch(&list, consumer, 1, WAIT_MS, NULL));
     natsMsg *entry = list.Msgs[0];
     must(natsMsg_GetMetaData(&about, entry));
-    printf("%s %s %s %d %d\n", about->Stream, about->Consumer, natsMsg_GetData(entry),
-           (int)about->Sequence.Stream, (int)about->NumDelivered);
+    printf("%s %s %s %d %d\n", about->Stream, about->Consumer, natsMsg_GetData(entry), (int)about->Sequence.Stream,
+           (int)about->NumDelivered);
     jsMsgMetaData_Destroy(about);
     return entry;
 }
@@ -77,10 +76,8 @@ static void pull(jsCtx *js)
     must(js_AddStream(&info, js, &stream, NULL, NULL));
     for (const char *body = "aab"; *body != '\0'; body++) {
         jsPubAck *receipt = NULL;
-        must(js_Publish(&receipt, js, subject, body, 1,
-                        &(jsPubOptions){.MsgId = (char[]){*body, 0}}, NULL));
-        printf("%s %d %s\n", receipt->Stream, (int)receipt->Sequence,
-               receipt->Duplicate ? "true" : "false");
+        must(js_Publish(&receipt, js, subject, body, 1, &(jsPubOptions){.MsgId = (char[]){*body, 0}}, NULL));
+        printf("%s %d %s\n", receipt->Stream, (int)receipt->Sequence, receipt->Duplicate ? "true" : "false");
     }
     for (int i = 0; i < 2; i++) { /* The second time, the library compares the settings. */
         jsSubOptions options;
@@ -143,8 +140,7 @@ int main(int argc, char **argv)
     must(natsConnection_SubscribeSync(&questions, connection, "questions"));
     must(natsConnection_RequestString(&message, connection, "c.echo", "hello", WAIT_MS));
     print(message);
-    puts(natsConnection_RequestString(&message, connection, "nobody", "", WAIT_MS) ==
-                 NATS_NO_RESPONDERS
+    puts(natsConnection_RequestString(&message, connection, "nobody", "", WAIT_MS) == NATS_NO_RESPONDERS
              ? "no responders"
              : "?");
     must(natsSubscription_NextMsg(&message, questions, WAIT_MS));

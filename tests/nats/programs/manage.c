@@ -37,8 +37,7 @@ int main(int argc, char **argv)
     must(js_StreamNames(&names, js, NULL, NULL));
     printf("name %s\n", names->List[0]);
     must(js_Streams(&streams, js, NULL, NULL));
-    printf("listed %s %" PRIu64 "\n", streams->List[0]->Config->Name,
-           streams->List[0]->State.LastSeq);
+    printf("listed %s %" PRIu64 "\n", streams->List[0]->Config->Name, streams->List[0]->State.LastSeq);
     must(natsSubscription_Unsubscribe(subscription));
     if (js_DeleteConsumer(js, "c", "c", NULL, NULL) == NATS_NOT_FOUND) {
         puts("deleted");

@@ -31,26 +31,23 @@ static troupe_err_t counter_receive(troupe_actor_t *self, void *state, const tro
         return troupe_hold(self, 2);
     }
     if (troupe_text_equal(word, troupe_text_from("get"))) {
-        return troupe_reply(self, m->type, text,
-                            (size_t)snprintf(text, sizeof(text), "%ld", *count));
+        return troupe_reply(self, m->type, text, (size_t)snprintf(text, sizeof(text), "%ld", *count));
     }
     if (troupe_text_equal(word, troupe_text_from("refuse"))) {
         return troupe_ask_refuse(self, m->sender, TROUPE_EREFUSED, "out of stock");
     }
     if (troupe_text_equal(word, troupe_text_from("money"))) {
-        return troupe_publish_name(self, "money", 5, money_type, &(bank_money_t){42},
-                                   TROUPE_SIZE_OBJECT);
+        return troupe_publish_name(self, "money", 5, money_type, &(bank_money_t){42}, TROUPE_SIZE_OBJECT);
     }
     while (len < 4 && troupe_message_header_at(self, len, &headers[len])) {
         len++;
     }
     const bool is_object = troupe_type_layout(troupe_actor_node(self), m->type) != NULL;
-    return troupe_tell_with_headers(self, m->sender, (troupe_header_list_t){headers, len}, m->type,
-                                    m->body, is_object ? TROUPE_SIZE_OBJECT : m->size);
+    return troupe_tell_with_headers(self, m->sender, (troupe_header_list_t){headers, len}, m->type, m->body,
+                                    is_object ? TROUPE_SIZE_OBJECT : m->size);
 }
 
-static troupe_err_t donate(troupe_actor_t *self, void *state, troupe_call_t *call,
-                           const bank_money_t *money)
+static troupe_err_t donate(troupe_actor_t *self, void *state, troupe_call_t *call, const bank_money_t *money)
 {
     (void)self;
     (void)call;
@@ -58,22 +55,19 @@ static troupe_err_t donate(troupe_actor_t *self, void *state, troupe_call_t *cal
     return TROUPE_OK;
 }
 
-static troupe_err_t deposit(troupe_actor_t *self, void *state, troupe_call_t *call,
-                            const bank_money_t *money)
+static troupe_err_t deposit(troupe_actor_t *self, void *state, troupe_call_t *call, const bank_money_t *money)
 {
     (void)!donate(self, state, call, money);
     return bank_teller_deposit_reply(call, &(bank_money_t){*(long *)state});
 }
 
-static troupe_err_t withdraw(troupe_actor_t *self, void *state, troupe_call_t *call,
-                             const bank_money_t *money)
+static troupe_err_t withdraw(troupe_actor_t *self, void *state, troupe_call_t *call, const bank_money_t *money)
 {
     (void)self;
     return bank_no_funds_raise(call, &(bank_no_funds_t){money->cents - *(long *)state});
 }
 
-static troupe_err_t echo(troupe_actor_t *self, void *state, troupe_call_t *call,
-                         const bank_all_t *all)
+static troupe_err_t echo(troupe_actor_t *self, void *state, troupe_call_t *call, const bank_all_t *all)
 {
     (void)self;
     (void)state;
@@ -82,25 +76,20 @@ static troupe_err_t echo(troupe_actor_t *self, void *state, troupe_call_t *call,
 
 static troupe_err_t setup(troupe_node_t *node, troupe_config_t *config, void *user)
 {
-    static const troupe_behavior_t counter = {.size = sizeof(counter),
-                                              .name = "counter",
-                                              .state_size = sizeof(long),
-                                              .receive = counter_receive};
+    static const troupe_behavior_t counter = {
+        .size = sizeof(counter), .name = "counter", .state_size = sizeof(long), .receive = counter_receive};
     static const bank_teller_methods_t methods = {
         .deposit = deposit, .withdraw = withdraw, .donate = donate, .echo = echo};
     const troupe_servant_t servant = bank_teller_servant(&methods, &counter);
-    const troupe_type_options_t point = {
-        .size = sizeof(point), .name = "demo.point", .fixed_size = 16};
+    const troupe_type_options_t point = {.size = sizeof(point), .name = "demo.point", .fixed_size = 16};
     const troupe_spawn_options_t spawn = {.size = sizeof(spawn), .name = "counter"};
     const troupe_kind_options_t cart = {.size = sizeof(cart), .name = "cart", .behavior = &counter};
     troupe_type_t type;
     troupe_ref_t ref;
     (void)config;
     (void)user;
-    if (troupe_type_register(node, &point, &type) != TROUPE_OK ||
-        bank_all_type(node, &type) != TROUPE_OK ||
-        bank_money_type(node, &money_type) != TROUPE_OK ||
-        troupe_serve(node, &servant, NULL, &ref) != TROUPE_OK ||
+    if (troupe_type_register(node, &point, &type) != TROUPE_OK || bank_all_type(node, &type) != TROUPE_OK ||
+        bank_money_type(node, &money_type) != TROUPE_OK || troupe_serve(node, &servant, NULL, &ref) != TROUPE_OK ||
         troupe_node_spawn(node, &counter, &spawn, &ref) != TROUPE_OK ||
         troupe_kind_offer(node, &cart, NULL) != TROUPE_OK) {
         return TROUPE_EFAILED;

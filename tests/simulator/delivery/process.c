@@ -28,8 +28,7 @@ static const char *process_seeds(void)
 }
 
 /* Guests behind NAT have the same port too, so that only their uids tell them apart. */
-static void process_format_address(const cell_process_t *process,
-                                   char ret_address[PROCESS_ADDRESS_SIZE])
+static void process_format_address(const cell_process_t *process, char ret_address[PROCESS_ADDRESS_SIZE])
 {
     if (process->process.host->is_behind_nat) {
         (void)trp_text_copy(ret_address, PROCESS_ADDRESS_SIZE, "172.17.0.2:7000");
@@ -60,8 +59,7 @@ static void process_log(const troupe_log_record_t *record, void *user)
     if (cell_run.is_verbose) {
         char line[1024];
         (void)troupe_log_format_text(record, line, sizeof(line));
-        printf("%7llu host %u%s\n", (unsigned long long)cell_now_ms(), process->host,
-               strchr(line, ' '));
+        printf("%7llu host %u%s\n", (unsigned long long)cell_now_ms(), process->host, strchr(line, ' '));
     }
     if (life == NULL || life->node == NULL || strcmp(record->event, "node.state") != 0) {
         return;
@@ -94,8 +92,7 @@ static cell_life_t *life_begin(cell_process_t *process, const troupe_joined_t *m
 {
     TRP_ASSERT(cell_run.lives_len < CELL_LIVES_MAX);
     cell_life_t *life = &cell_run.lives[cell_run.lives_len++];
-    *life = (cell_life_t){
-        .process = process, .node = member->node, .port = member->port, .inbox = member->inbox};
+    *life = (cell_life_t){.process = process, .node = member->node, .port = member->port, .inbox = member->inbox};
     process->life = life;
     process->lives_len++;
     cell_note_error(&cell_run.setup_error, life_start_work(life));
@@ -141,12 +138,11 @@ static void life_run(cell_life_t *life)
 static troupe_err_t process_run_server(cell_process_t *process)
 {
     troupe_joined_t member = {0};
-    TROUPE_TRY(troupe_node_create(
-        TROUPE_WITH(node, .bind = seeds[process->host], .seeds = {seeds, cell_run.servers},
-                    .insecure = true, .store_url = "sim://store",
-                    .store_create = trp_store_client_create, .log = process_log,
-                    .log_user = process, .log_level = TROUPE_LOG_INFO),
-        &member.node));
+    TROUPE_TRY(troupe_node_create(TROUPE_WITH(node, .bind = seeds[process->host], .seeds = {seeds, cell_run.servers},
+                                              .insecure = true, .store_url = "sim://store",
+                                              .store_create = trp_store_client_create, .log = process_log,
+                                              .log_user = process, .log_level = TROUPE_LOG_INFO),
+                                  &member.node));
     TROUPE_TRY(troupe_node_start(member.node));
     TROUPE_TRY(troupe_port_open(member.node, &member.port));
     TROUPE_TRY(troupe_inbox_open(member.node, NULL, &member.inbox));
@@ -165,14 +161,13 @@ static troupe_err_t process_run_joined(cell_process_t *process)
     char address[PROCESS_ADDRESS_SIZE];
     troupe_joined_t *member = NULL;
     process_format_address(process, address);
-    (void)trp_text_format(
-        defaults, sizeof(defaults),
-        "{node.bind: '%s', node.advertise: '%s', cluster.guest: true, security.insecure: true, "
-        "admin.socket: none, log.level: info}",
-        process_bind(address), address);
-    TROUPE_TRY(troupe_join(TROUPE_WITH(join, .seeds = process_seeds(), .defaults = defaults,
-                                       .log = process_log, .log_user = process),
-                           &member));
+    (void)trp_text_format(defaults, sizeof(defaults),
+                          "{node.bind: '%s', node.advertise: '%s', cluster.guest: true, security.insecure: true, "
+                          "admin.socket: none, log.level: info}",
+                          process_bind(address), address);
+    TROUPE_TRY(troupe_join(
+        TROUPE_WITH(join, .seeds = process_seeds(), .defaults = defaults, .log = process_log, .log_user = process),
+        &member));
     cell_life_t *life = life_begin(process, member);
     life_run(life);
     life->stop_error = troupe_leave(&member);
@@ -190,8 +185,7 @@ int process_sigtimedwait(const sigset_t *signals, siginfo_t *info,
 int process_sigaction(void) __asm__("__wrap_sigaction");
 int process_pthread_kill(void) __asm__("__wrap_pthread_kill");
 
-int process_sigtimedwait(const sigset_t *signals, siginfo_t *info TRP_UNUSED,
-                         const struct timespec *timeout TRP_UNUSED)
+int process_sigtimedwait(const sigset_t *signals, siginfo_t *info TRP_UNUSED, const struct timespec *timeout TRP_UNUSED)
 {
     cell_sleep(PROCESS_POLL_MS);
     if (is_signal_taken || sigismember(signals, SIGTERM) != 1 ||
@@ -241,14 +235,9 @@ static void main_after_stop(troupe_node_t *node, void *user)
 
 static troupe_err_t process_run_main(cell_process_t *process)
 {
-    char words[][80] = {"worker",
-                        "",
-                        "",
-                        "",
-                        "--cluster.guest=true",
-                        "--security.insecure=true",
-                        "--admin.socket=none",
-                        "--log.level=off"};
+    char words[][80] = {
+        "worker",         "", "", "", "--cluster.guest=true", "--security.insecure=true", "--admin.socket=none",
+        "--log.level=off"};
     char *argv[TRP_ARRAY_LEN(words)];
     char address[PROCESS_ADDRESS_SIZE];
     process_format_address(process, address);
@@ -259,18 +248,14 @@ static troupe_err_t process_run_main(cell_process_t *process)
         argv[i] = words[i];
     }
     is_signal_taken = false;
-    const int code =
-        troupe_main_with((int)TRP_ARRAY_LEN(argv), argv,
-                         TROUPE_WITH(main, .setup = main_setup, .before_stop = main_before_stop,
-                                     .after_stop = main_after_stop, .user = process));
+    const int code = troupe_main_with((int)TRP_ARRAY_LEN(argv), argv,
+                                      TROUPE_WITH(main, .setup = main_setup, .before_stop = main_before_stop,
+                                                  .after_stop = main_after_stop, .user = process));
     if (code == 0 && process->life != NULL && cell_run.cell.when >= WHEN_RELAY_RESTARTS) {
-        process->life->stop_error =
-            TROUPE_OK; /* A supervisor sees only the code, so no loss may hide behind it. */
+        process->life->stop_error = TROUPE_OK; /* A supervisor sees only the code, so no loss may hide behind it. */
     }
-    const bool has_timed_out =
-        process->life != NULL && process->life->stop_error == TROUPE_ETIMEOUT;
-    return code == 0 || (code == PROCESS_EXIT_TIMEOUT && has_timed_out) ? TROUPE_OK
-                                                                        : TROUPE_EFAILED;
+    const bool has_timed_out = process->life != NULL && process->life->stop_error == TROUPE_ETIMEOUT;
+    return code == 0 || (code == PROCESS_EXIT_TIMEOUT && has_timed_out) ? TROUPE_OK : TROUPE_EFAILED;
 }
 
 /* ---- processes ------------------------------------------------------------------------------- */

@@ -11,8 +11,7 @@
 #define RECEIVER_WORK_MS 20u
 #define RECEIVER_POLL_MS 500u
 
-static const troupe_consumer_options_t consumer = {
-    .size = sizeof(consumer), .topic = "items", .name = "workers"};
+static const troupe_consumer_options_t consumer = {.size = sizeof(consumer), .topic = "items", .name = "workers"};
 
 static void receiver_take(const desk_item_t *item)
 {
@@ -53,8 +52,7 @@ static troupe_err_t thread_take_letter(const cell_life_t *life)
     const troupe_message_t *message = troupe_letter_message(letter);
     receiver_take(TROUPE_BODY_OF(life->node, desk_item, message));
     if (troupe_ref_is_ask(message->sender)) { /* The asker notes a failure. */
-        (void)!troupe_inbox_reply(life->inbox, message->sender, TROUPE_TYPE_TEXT, "", 0,
-                                  RECEIVER_POLL_MS);
+        (void)!troupe_inbox_reply(life->inbox, message->sender, TROUPE_TYPE_TEXT, "", 0, RECEIVER_POLL_MS);
     }
     return TROUPE_OK;
 }
@@ -65,11 +63,9 @@ static void *thread_main(void *argument)
     troupe_err_t err = TROUPE_OK;
     /* Any other thread reads until its inbox returns ESTOPPED. */
     const bool ends_itself = life->process->closes_first || cell_run.cell.what == WHAT_ENTRY;
-    while (!(ends_itself && life->threads_must_end) &&
-           (err == TROUPE_OK || err == TROUPE_ETIMEOUT)) {
+    while (!(ends_itself && life->threads_must_end) && (err == TROUPE_OK || err == TROUPE_ETIMEOUT)) {
         err = cell_run.cell.what == WHAT_ENTRY
-                  ? troupe_consumer_run(life->node, &consumer, RECEIVER_POLL_MS, thread_take_entry,
-                                        life)
+                  ? troupe_consumer_run(life->node, &consumer, RECEIVER_POLL_MS, thread_take_entry, life)
                   : thread_take_letter(life);
     }
     return NULL;
@@ -77,8 +73,7 @@ static void *thread_main(void *argument)
 
 /* ---- actors, servants and entities ----------------------------------------------------------- */
 
-static troupe_err_t actor_init(troupe_actor_t *self, void *state TRP_UNUSED,
-                               const void *args TRP_UNUSED)
+static troupe_err_t actor_init(troupe_actor_t *self, void *state TRP_UNUSED, const void *args TRP_UNUSED)
 {
     const troupe_subscribe_options_t options = receiver_options();
     if (cell_run.cell.what == WHAT_ENTRY) {
@@ -93,15 +88,13 @@ static troupe_err_t actor_take_entry(const troupe_entry_t *entry, void *self)
     return TROUPE_OK;
 }
 
-static troupe_err_t actor_receive(troupe_actor_t *self, void *state TRP_UNUSED,
-                                  const troupe_message_t *message)
+static troupe_err_t actor_receive(troupe_actor_t *self, void *state TRP_UNUSED, const troupe_message_t *message)
 {
     if (troupe_consumer_receive(self, message, actor_take_entry, self)) {
         return TROUPE_OK;
     }
     receiver_take(TROUPE_BODY_OF(self, desk_item, message));
-    return troupe_ref_is_ask(message->sender) ? troupe_reply(self, TROUPE_TYPE_TEXT, "", 0)
-                                              : TROUPE_OK;
+    return troupe_ref_is_ask(message->sender) ? troupe_reply(self, TROUPE_TYPE_TEXT, "", 0) : TROUPE_OK;
 }
 
 static troupe_err_t servant_drop(troupe_actor_t *self TRP_UNUSED, void *state TRP_UNUSED,
@@ -111,15 +104,14 @@ static troupe_err_t servant_drop(troupe_actor_t *self TRP_UNUSED, void *state TR
     return TROUPE_OK;
 }
 
-static troupe_err_t servant_take(troupe_actor_t *self TRP_UNUSED, void *state TRP_UNUSED,
-                                 troupe_call_t *call, const desk_item_t *item)
+static troupe_err_t servant_take(troupe_actor_t *self TRP_UNUSED, void *state TRP_UNUSED, troupe_call_t *call,
+                                 const desk_item_t *item)
 {
     receiver_take(item);
     return desk_clerk_take_reply(call, item);
 }
 
-static troupe_err_t entity_receive(troupe_actor_t *self, void *state,
-                                   const troupe_message_t *message)
+static troupe_err_t entity_receive(troupe_actor_t *self, void *state, const troupe_message_t *message)
 {
     TROUPE_TRY(troupe_entity_save(self, TROUPE_TYPE_TEXT, "used", sizeof("used")));
     return actor_receive(self, state, message);
@@ -133,16 +125,14 @@ static troupe_err_t ignore_message(troupe_actor_t *self TRP_UNUSED, void *state 
 
 troupe_err_t cell_receiver_start(cell_life_t *life)
 {
-    static const troupe_behavior_t behavior = {
-        .size = sizeof(behavior), .init = actor_init, .receive = actor_receive};
+    static const troupe_behavior_t behavior = {.size = sizeof(behavior), .init = actor_init, .receive = actor_receive};
     static const desk_clerk_methods_t methods = {servant_take, servant_drop};
     const troupe_servant_t servant = desk_clerk_servant(&methods, NULL);
     const troupe_subscribe_options_t options = receiver_options();
     if (cell_is_for_a_service(&cell_run.cell)) {
         TROUPE_TRY(troupe_serve(life->node, &servant, NULL, &life->actor));
     } else if (life->process->uses_thread) {
-        TROUPE_TRY(receiver_subscribes() ? troupe_inbox_subscribe(life->inbox, "items", &options)
-                                         : TROUPE_OK);
+        TROUPE_TRY(receiver_subscribes() ? troupe_inbox_subscribe(life->inbox, "items", &options) : TROUPE_OK);
         life->actor = troupe_inbox_ref(life->inbox);
         life->threads[0] = trp_fiber_start(trp_fiber_process(), thread_main, life);
     } else {
@@ -155,8 +145,7 @@ troupe_err_t cell_receiver_start(cell_life_t *life)
     return TROUPE_OK;
 }
 
-static troupe_err_t listener_init(troupe_actor_t *self, void *state TRP_UNUSED,
-                                  const void *args TRP_UNUSED)
+static troupe_err_t listener_init(troupe_actor_t *self, void *state TRP_UNUSED, const void *args TRP_UNUSED)
 {
     return troupe_topic_subscribe(self, "other", NULL);
 }
@@ -167,12 +156,11 @@ troupe_err_t cell_server_start(cell_life_t *life)
     static const troupe_behavior_t listener = {
         .size = sizeof(listener), .init = listener_init, .receive = ignore_message};
     if (cell_is_for_entities(&cell_run.cell)) {
-        TROUPE_TRY(troupe_kind_offer(life->node,
-                                     TROUPE_WITH(kind, .name = "shelf", .behavior = &shelf,
-                                                 .restore = ignore_message, .is_durable = true),
-                                     NULL));
+        TROUPE_TRY(troupe_kind_offer(
+            life->node,
+            TROUPE_WITH(kind, .name = "shelf", .behavior = &shelf, .restore = ignore_message, .is_durable = true),
+            NULL));
     }
-    const bool hears_bystander =
-        life->process->host == cell_run.first_server && cell_run.servers > 1;
+    const bool hears_bystander = life->process->host == cell_run.first_server && cell_run.servers > 1;
     return hears_bystander ? troupe_node_spawn(life->node, &listener, NULL, NULL) : TROUPE_OK;
 }

@@ -66,20 +66,16 @@ static troupe_err_t thread_send(const cell_life_t *life, const desk_item_t *item
     case WHAT_CONFIRMED:
         return troupe_port_publish_confirmed(life->port, life->topic, NULL, type, item, size, NULL);
     case WHAT_REQUEST:
-        return troupe_inbox_request(life->inbox, "items", NULL, type, item, size, SENDER_WAIT_MS,
-                                    &reply, &(size_t){1});
+        return troupe_inbox_request(life->inbox, "items", NULL, type, item, size, SENDER_WAIT_MS, &reply, &(size_t){1});
     case WHAT_TELL:
-        return troupe_inbox_tell(life->inbox, cell_run.receiver_ref, type, item, size,
-                                 SENDER_WAIT_MS);
+        return troupe_inbox_tell(life->inbox, cell_run.receiver_ref, type, item, size, SENDER_WAIT_MS);
     case WHAT_ASK:
-        return troupe_inbox_ask(life->inbox, cell_run.receiver_ref, type, item, size,
-                                SENDER_WAIT_MS, &reply);
+        return troupe_inbox_ask(life->inbox, cell_run.receiver_ref, type, item, size, SENDER_WAIT_MS, &reply);
     case WHAT_ENTITY_TELL:
-        return troupe_inbox_entity_tell(life->inbox, sender_entity(life, item), type, item, size,
-                                        SENDER_WAIT_MS);
+        return troupe_inbox_entity_tell(life->inbox, sender_entity(life, item), type, item, size, SENDER_WAIT_MS);
     case WHAT_ENTITY_ASK:
-        return troupe_inbox_entity_ask(life->inbox, sender_entity(life, item), type, item, size,
-                                       SENDER_WAIT_MS, &reply);
+        return troupe_inbox_entity_ask(life->inbox, sender_entity(life, item), type, item, size, SENDER_WAIT_MS,
+                                       &reply);
     case WHAT_CALL:
         return thread_call(life, item);
     case WHAT_ONE_WAY_CALL:
@@ -87,9 +83,8 @@ static troupe_err_t thread_send(const cell_life_t *life, const desk_item_t *item
     case WHAT_ENTRY:
         return troupe_producer_publish(life->producer, type, item, size, SENDER_WAIT_MS, NULL);
     default:
-        return troupe_port_publish_with(life->port, life->topic,
-                                        TROUPE_WITH(publish, .to = sender_audience()), type, item,
-                                        size, SENDER_WAIT_MS);
+        return troupe_port_publish_with(life->port, life->topic, TROUPE_WITH(publish, .to = sender_audience()), type,
+                                        item, size, SENDER_WAIT_MS);
     }
 }
 
@@ -116,8 +111,8 @@ typedef struct sender {
     troupe_ref_t producer;
 } sender_t;
 
-static troupe_err_t actor_on_reply(troupe_actor_t *self TRP_UNUSED, void *state TRP_UNUSED,
-                                   const troupe_reply_t *reply, void *message)
+static troupe_err_t actor_on_reply(troupe_actor_t *self TRP_UNUSED, void *state TRP_UNUSED, const troupe_reply_t *reply,
+                                   void *message)
 {
     return sender_note(message, reply->error);
 }
@@ -128,18 +123,15 @@ static troupe_err_t actor_on_result(troupe_actor_t *self TRP_UNUSED, void *state
     return sender_note(message, result->error);
 }
 
-static troupe_err_t actor_publish_confirmed(troupe_actor_t *self, const cell_life_t *life,
-                                            const desk_item_t *item)
+static troupe_err_t actor_publish_confirmed(troupe_actor_t *self, const cell_life_t *life, const desk_item_t *item)
 {
     TRP_CLEANUP(troupe_body_unref) troupe_body_t *body = NULL;
     TROUPE_TRY(desk_item_body(self, TROUPE_TYPE_OF(self, desk_item), item, &body));
-    return troupe_publish_confirmed(self, life->topic, TROUPE_WITH(confirm, .tag = item->number),
-                                    body);
+    return troupe_publish_confirmed(self, life->topic, TROUPE_WITH(confirm, .tag = item->number), body);
 }
 
 /* After OK, the result is noted already, or an answer will bring it. */
-static troupe_err_t actor_send(troupe_actor_t *self, const sender_t *sender,
-                               const desk_item_t *item)
+static troupe_err_t actor_send(troupe_actor_t *self, const sender_t *sender, const desk_item_t *item)
 {
     const cell_life_t *life = sender->life;
     cell_message_t *message = &cell_run.messages[item->number];
@@ -149,31 +141,25 @@ static troupe_err_t actor_send(troupe_actor_t *self, const sender_t *sender,
     case WHAT_CONFIRMED:
         return actor_publish_confirmed(self, life, item);
     case WHAT_REQUEST:
-        return troupe_request(self, "items", NULL, type, item, size, SENDER_WAIT_MS, actor_on_reply,
-                              message);
+        return troupe_request(self, "items", NULL, type, item, size, SENDER_WAIT_MS, actor_on_reply, message);
     case WHAT_TELL:
         return sender_note(message, troupe_tell(self, cell_run.receiver_ref, type, item, size));
     case WHAT_ASK:
-        return troupe_ask(self, cell_run.receiver_ref, type, item, size, SENDER_WAIT_MS,
-                          actor_on_reply, message);
+        return troupe_ask(self, cell_run.receiver_ref, type, item, size, SENDER_WAIT_MS, actor_on_reply, message);
     case WHAT_ENTITY_TELL:
-        return sender_note(message,
-                           troupe_entity_tell(self, sender_entity(life, item), type, item, size));
+        return sender_note(message, troupe_entity_tell(self, sender_entity(life, item), type, item, size));
     case WHAT_ENTITY_ASK:
-        return troupe_entity_ask(self, sender_entity(life, item), type, item, size, SENDER_WAIT_MS,
-                                 actor_on_reply, message);
+        return troupe_entity_ask(self, sender_entity(life, item), type, item, size, SENDER_WAIT_MS, actor_on_reply,
+                                 message);
     case WHAT_CALL:
         return desk_clerk_take_ask(self, life->proxy, item, NULL, actor_on_result, message);
     case WHAT_ONE_WAY_CALL:
         return sender_note(message, desk_clerk_drop(life->proxy, item, NULL));
     case WHAT_ENTRY:
-        return troupe_producer_ask(self, sender->producer, type, item, size, SENDER_WAIT_MS,
-                                   actor_on_reply, message);
+        return troupe_producer_ask(self, sender->producer, type, item, size, SENDER_WAIT_MS, actor_on_reply, message);
     default:
-        return sender_note(message,
-                           troupe_topic_publish(self, "items",
-                                                TROUPE_WITH(publish, .to = sender_audience()), type,
-                                                item, size));
+        return sender_note(message, troupe_topic_publish(self, "items", TROUPE_WITH(publish, .to = sender_audience()),
+                                                         type, item, size));
     }
 }
 
@@ -188,8 +174,7 @@ static troupe_err_t actor_init(troupe_actor_t *self, void *state, const void *ar
     return troupe_timer_every(self, 1, SENDER_PERIOD_MS, TROUPE_TYPE_TEXT, "", 0);
 }
 
-static troupe_err_t actor_receive(troupe_actor_t *self, void *state,
-                                  const troupe_message_t *message)
+static troupe_err_t actor_receive(troupe_actor_t *self, void *state, const troupe_message_t *message)
 {
     const sender_t *sender = state;
     if (message->type.id == TROUPE_TYPE_PUBLISHED.id) {
@@ -209,23 +194,19 @@ static troupe_err_t actor_receive(troupe_actor_t *self, void *state,
 
 troupe_err_t cell_sender_start(cell_life_t *life)
 {
-    static const troupe_behavior_t behavior = {.size = sizeof(behavior),
-                                               .state_size = sizeof(sender_t),
-                                               .init = actor_init,
-                                               .receive = actor_receive};
+    static const troupe_behavior_t behavior = {
+        .size = sizeof(behavior), .state_size = sizeof(sender_t), .init = actor_init, .receive = actor_receive};
     const sender_t sender = {.life = life};
     TROUPE_TRY(troupe_topic_open(life->node, "items", sizeof("items") - 1, NULL, &life->topic));
     if (cell_is_for_entities(&cell_run.cell)) {
         TROUPE_TRY(troupe_kind_open(life->node, "shelf", &life->kind));
     }
     if (cell_is_for_a_service(&cell_run.cell)) {
-        TROUPE_TRY(troupe_proxy_open(life->node, TROUPE_WITH(proxy, .service = &desk_clerk_service),
-                                     &life->proxy));
+        TROUPE_TRY(troupe_proxy_open(life->node, TROUPE_WITH(proxy, .service = &desk_clerk_service), &life->proxy));
     }
     if (!life->process->uses_thread) {
         return troupe_node_spawn(life->node, &behavior,
-                                 TROUPE_WITH(spawn, .args = &sender, .args_size = sizeof(sender)),
-                                 &life->actor);
+                                 TROUPE_WITH(spawn, .args = &sender, .args_size = sizeof(sender)), &life->actor);
     }
     if (cell_run.cell.what == WHAT_ENTRY) {
         TROUPE_TRY(troupe_producer_open(life->node, "items", 0, &life->producer));
@@ -239,8 +220,7 @@ troupe_err_t cell_sender_start(cell_life_t *life)
 static troupe_err_t bystander_try(const cell_life_t *life)
 {
     const troupe_subscribe_options_t *everywhere = TROUPE_WITH(subscribe, .cluster = true);
-    TROUPE_TRY(troupe_port_publish_confirmed(life->port, life->topic, NULL, TROUPE_TYPE_TEXT, "", 0,
-                                             NULL));
+    TROUPE_TRY(troupe_port_publish_confirmed(life->port, life->topic, NULL, TROUPE_TYPE_TEXT, "", 0, NULL));
     TROUPE_TRY(troupe_inbox_subscribe(life->inbox, "silence", everywhere));
     return troupe_inbox_unsubscribe(life->inbox, "silence", everywhere);
 }

@@ -25,14 +25,13 @@
 #define TABLE_POLL_MS 20u
 #define TABLE_RETURN_MS 10000u /* For a guest to finish its mail, and to join again. */
 #define TABLE_PATIENCE_MS 120000u
-#define TABLE_LATE_MAIL_MS                                                                         \
-    40000u /* Longer than mail waits for an entity's owner, or an entry for its worker. */
+#define TABLE_LATE_MAIL_MS 40000u /* Longer than mail waits for an entity's owner, or an entry for its worker. */
 
 cell_run_t cell_run;
 
-static const char *const what_names[WHAT_LEN] = {
-    "publish", "confirmed",   "job",        "sole-job", "request",      "tell",
-    "ask",     "entity-tell", "entity-ask", "call",     "one-way-call", "entry"};
+static const char *const what_names[WHAT_LEN] = {"publish",    "confirmed", "job",          "sole-job",
+                                                 "request",    "tell",      "ask",          "entity-tell",
+                                                 "entity-ask", "call",      "one-way-call", "entry"};
 static const char *const when_names[WHEN_LEN] = {"nothing",
                                                  "joins",
                                                  "leaves",
@@ -68,8 +67,7 @@ static cell_t table_cell(uint32_t index)
 static bool table_has(const cell_t *cell)
 {
     const bool is_for_entities = cell_is_for_entities(cell);
-    const bool receiver_is_guest =
-        cell->subject_sends ? cell->partner_is_guest : cell->subject_is_guest;
+    const bool receiver_is_guest = cell->subject_sends ? cell->partner_is_guest : cell->subject_is_guest;
     const bool receiver_is_thread = !cell->subject_sends && cell->subject_is_thread;
     if ((is_for_entities && receiver_is_guest) ||
         ((is_for_entities || cell_is_for_a_service(cell)) && receiver_is_thread)) {
@@ -133,8 +131,7 @@ static cell_process_t *table_assign_roles(const cell_t *cell, uint64_t seed)
     subject->uses_main = !cell->subject_is_thread;
     subject->closes_first = cell->when == WHEN_CLOSES_FIRST;
     bystander->is_bystander = cell_run.servers > 1;
-    bystander->receives =
-        bystander->is_bystander && (cell->what == WHAT_JOB || cell->what == WHAT_ENTRY);
+    bystander->receives = bystander->is_bystander && (cell->what == WHAT_JOB || cell->what == WHAT_ENTRY);
     return subject;
 }
 
@@ -147,12 +144,11 @@ static void table_hide_guests(const cell_t *cell, uint64_t seed)
             continue;
         }
         const troupe_sim_firewall_t rule = choice == 2 ? TROUPE_SIM_DROP : TROUPE_SIM_REJECT;
-        cell_note_error(&cell_run.setup_error,
-                        choice < 2 ? troupe_sim_nat(cell_run.sim, host, true)
-                                   : troupe_sim_firewall(cell_run.sim, TROUPE_SIM_ALL, host, rule));
+        cell_note_error(&cell_run.setup_error, choice < 2
+                                                   ? troupe_sim_nat(cell_run.sim, host, true)
+                                                   : troupe_sim_firewall(cell_run.sim, TROUPE_SIM_ALL, host, rule));
         if (cell_run.is_verbose) {
-            static const char *const names[] = {"NAT", "NAT", "a firewall that drops",
-                                                "a firewall that rejects"};
+            static const char *const names[] = {"NAT", "NAT", "a firewall that drops", "a firewall that rejects"};
             printf("host %u is behind %s\n", host, names[choice]);
         }
     }
@@ -163,8 +159,7 @@ static void table_close_servers(const cell_process_t *subject)
 {
     for (uint32_t role = 0; role + 1 < cell_run.servers; role++) {
         cell_note_error(&cell_run.setup_error,
-                        troupe_sim_firewall(cell_run.sim, subject->host, table_server(role)->host,
-                                            TROUPE_SIM_DROP));
+                        troupe_sim_firewall(cell_run.sim, subject->host, table_server(role)->host, TROUPE_SIM_DROP));
     }
 }
 
@@ -211,8 +206,7 @@ static void table_cause_guest_event(cell_process_t *subject, cell_process_t *las
 
 static void table_set_outage(bool is_out)
 {
-    cell_note_error(&cell_run.setup_error,
-                    troupe_sim_store_outage(cell_run.sim, TROUPE_SIM_ALL, is_out));
+    cell_note_error(&cell_run.setup_error, troupe_sim_store_outage(cell_run.sim, TROUPE_SIM_ALL, is_out));
 }
 
 static void table_cause_event(cell_process_t *subject)
@@ -254,8 +248,7 @@ static void table_cause_event(cell_process_t *subject)
 
 static bool table_awaits_mail(void)
 {
-    const bool may_be_late = cell_is_for_entities(&cell_run.cell) ||
-                             cell_run.cell.what == WHAT_ENTRY ||
+    const bool may_be_late = cell_is_for_entities(&cell_run.cell) || cell_run.cell.what == WHAT_ENTRY ||
                              cell_run.cell.when == WHEN_RELAY_RESTARTS;
     for (uint32_t i = 0; may_be_late && i < cell_run.messages_len; i++) {
         if (cell_run.messages[i].result == TROUPE_OK && cell_run.messages[i].arrivals == 0) {
@@ -268,10 +261,9 @@ static bool table_awaits_mail(void)
 static void table_run(const cell_t *cell, uint64_t seed)
 {
     cell_process_t *subject = table_assign_roles(cell, seed);
-    if (troupe_sim_create(TROUPE_WITH(sim, .seed = seed, .nodes = CELL_HOSTS, .has_store = true),
-                          &cell_run.sim) != TROUPE_OK ||
-        troupe_sim_delay(cell_run.sim, TROUPE_SIM_ALL, TROUPE_SIM_ALL, seed >> 32 & 1 ? 10 : 0) !=
-            TROUPE_OK) {
+    if (troupe_sim_create(TROUPE_WITH(sim, .seed = seed, .nodes = CELL_HOSTS, .has_store = true), &cell_run.sim) !=
+            TROUPE_OK ||
+        troupe_sim_delay(cell_run.sim, TROUPE_SIM_ALL, TROUPE_SIM_ALL, seed >> 32 & 1 ? 10 : 0) != TROUPE_OK) {
         trp_world_abort("the simulation cannot be created");
     }
     table_hide_guests(cell, seed);
@@ -283,8 +275,7 @@ static void table_run(const cell_t *cell, uint64_t seed)
     }
     for (uint32_t host = 0; host < CELL_HOSTS; host++) {
         cell_process_t *process = &cell_run.processes[host];
-        const bool has_role =
-            host < cell_run.servers || process->sends || process->receives || process->is_bystander;
+        const bool has_role = host < cell_run.servers || process->sends || process->receives || process->is_bystander;
         if (has_role && (process != subject || cell->when != WHEN_JOINS)) {
             cell_process_start(process);
         }
@@ -318,14 +309,12 @@ int main(int argc, char **argv)
     uint32_t excused = 0;
     for (uint32_t i = 0; i < TABLE_CELLS; i++) {
         const cell_t cell = table_cell(i);
-        (void)snprintf(
-            cell_name, sizeof(cell_name), "%s-%s.%s.%s.%s.%s%s",
-            cell.subject_is_guest ? "guest" : "server", cell.subject_is_thread ? "thread" : "actor",
-            cell.subject_sends ? "to" : "from", cell.partner_is_guest ? "guest" : "server",
-            what_names[cell.what], when_names[cell.when], reach_suffixes[cell.reach]);
+        (void)snprintf(cell_name, sizeof(cell_name), "%s-%s.%s.%s.%s.%s%s", cell.subject_is_guest ? "guest" : "server",
+                       cell.subject_is_thread ? "thread" : "actor", cell.subject_sends ? "to" : "from",
+                       cell.partner_is_guest ? "guest" : "server", what_names[cell.what], when_names[cell.when],
+                       reach_suffixes[cell.reach]);
         const uint64_t seed = trp_hash_stable(cell_name, strlen(cell_name), base_seed);
-        if (!table_has(&cell) || fnmatch(pattern, cell_name, 0) != 0 ||
-            (seed >> 40) % one_in != 0) {
+        if (!table_has(&cell) || fnmatch(pattern, cell_name, 0) != 0 || (seed >> 40) % one_in != 0) {
             continue;
         }
         const char *excuse = NULL;

@@ -15,11 +15,9 @@
 
 #include "cell.h"
 
-#define VERDICT_FLIGHT_MS                                                                          \
-    100u /* The longest way of a message, with the rest of its sender's callback. */
+#define VERDICT_FLIGHT_MS 100u  /* The longest way of a message, with the rest of its sender's callback. */
 #define VERDICT_BACKLOG_MS 400u /* The same, with its wait in the receiver's mailbox. */
-#define VERDICT_DIAL_MS                                                                            \
-    250u /* A dial to a hidden guest delays the first messages, and so the rest. */
+#define VERDICT_DIAL_MS 250u    /* A dial to a hidden guest delays the first messages, and so the rest. */
 
 static char problem[160];
 
@@ -33,8 +31,7 @@ static bool has_fault(void)
 {
     const cell_t *cell = &cell_run.cell;
     const bool needs_database = cell_is_for_entities(cell) || cell->what == WHAT_ENTRY;
-    const bool lacks_database =
-        cell->when == WHEN_DATABASE_IS_AWAY || cell->when == WHEN_LEAVES_WITHOUT_DATABASE;
+    const bool lacks_database = cell->when == WHEN_DATABASE_IS_AWAY || cell->when == WHEN_LEAVES_WITHOUT_DATABASE;
     return cell->when == WHEN_ONLY_SERVER_RESTARTS || cell->when >= WHEN_RELAY_RESTARTS ||
            (lacks_database && needs_database);
 }
@@ -43,8 +40,7 @@ static bool has_fault(void)
 static bool lacks_receiver(void)
 {
     const cell_t *cell = &cell_run.cell;
-    const bool has_second =
-        cell->what == WHAT_JOB || cell->what == WHAT_ENTRY || cell_is_for_entities(cell);
+    const bool has_second = cell->what == WHAT_JOB || cell->what == WHAT_ENTRY || cell_is_for_entities(cell);
     return !cell->subject_sends && !has_second && (cell->when == WHEN_JOINS || subject_leaves());
 }
 
@@ -62,13 +58,10 @@ static const char *verdict_excuse(const cell_message_t *message)
     /* Another worker takes a job or an entry. If none does, troupe_leave says so. */
     const cell_process_t *process = receiver->process;
     const bool calls_leave = process->uses_thread && process->host >= CELL_SERVERS;
-    const bool is_only_for_it = what == WHAT_PUBLISH || what == WHAT_CONFIRMED ||
-                                what == WHAT_TELL || what == WHAT_ONE_WAY_CALL ||
-                                (what == WHAT_SOLE_JOB && !calls_leave);
-    const uint64_t backlog_ms =
-        VERDICT_BACKLOG_MS + (cell_run.cell.reach != REACH_OPEN ? VERDICT_DIAL_MS : 0);
-    if (process->closes_first && is_only_for_it &&
-        message->sent_ms + backlog_ms >= receiver->ended_ms) {
+    const bool is_only_for_it = what == WHAT_PUBLISH || what == WHAT_CONFIRMED || what == WHAT_TELL ||
+                                what == WHAT_ONE_WAY_CALL || (what == WHAT_SOLE_JOB && !calls_leave);
+    const uint64_t backlog_ms = VERDICT_BACKLOG_MS + (cell_run.cell.reach != REACH_OPEN ? VERDICT_DIAL_MS : 0);
+    if (process->closes_first && is_only_for_it && message->sent_ms + backlog_ms >= receiver->ended_ms) {
         return "a program that closes its inbox, or ends its actor, declines the mail that only it "
                "could take";
     }
@@ -94,8 +87,7 @@ static const char *verdict_on_losses(const cell_life_t *sender, const char **ret
     const bool is_publish = what == WHAT_PUBLISH || what == WHAT_JOB || what == WHAT_SOLE_JOB;
     uint64_t exempt = is_publish ? sender->dropped[TROUPE_DROP_NO_SUBSCRIBER] : 0;
     if (is_receiver_removed() && (is_publish || what == WHAT_TELL || what == WHAT_ONE_WAY_CALL)) {
-        exempt += sender->dropped[TROUPE_DROP_LINK_LOST] +
-                  sender->dropped[TROUPE_DROP_NODE_UNREACHABLE] +
+        exempt += sender->dropped[TROUPE_DROP_LINK_LOST] + sender->dropped[TROUPE_DROP_NODE_UNREACHABLE] +
                   sender->dropped[TROUPE_DROP_STALE] + sender->dropped[TROUPE_DROP_UNKNOWN_NODE];
     }
     uint64_t lost = 0;
@@ -125,11 +117,10 @@ static const char *verdict_on_calls(void)
 {
     for (uint32_t i = 0; i < cell_run.messages_len; i++) {
         const cell_message_t *message = &cell_run.messages[i];
-        const bool is_own_stop =
-            message->result == TROUPE_ESTOPPED && cell_run.cell.subject_sends && subject_leaves();
+        const bool is_own_stop = message->result == TROUPE_ESTOPPED && cell_run.cell.subject_sends && subject_leaves();
         if (message->result != TROUPE_OK && !is_own_stop) {
-            (void)snprintf(problem, sizeof(problem), "a call fails: %s, at %llu ms",
-                           troupe_err_name(message->result), (unsigned long long)message->sent_ms);
+            (void)snprintf(problem, sizeof(problem), "a call fails: %s, at %llu ms", troupe_err_name(message->result),
+                           (unsigned long long)message->sent_ms);
             return problem;
         }
     }
@@ -142,33 +133,29 @@ static bool verdict_allows_drop(troupe_drop_t reason)
     if (reason == TROUPE_DROP_NO_SUBSCRIBER) {
         return lacks_receiver();
     }
-    return reason == TROUPE_DROP_NO_ACTOR || reason == TROUPE_DROP_STALE ||
-           reason == TROUPE_DROP_STOPPED || reason == TROUPE_DROP_LATE_REPLY ||
-           reason == TROUPE_DROP_TIMER_CANCELLED;
+    return reason == TROUPE_DROP_NO_ACTOR || reason == TROUPE_DROP_STALE || reason == TROUPE_DROP_STOPPED ||
+           reason == TROUPE_DROP_LATE_REPLY || reason == TROUPE_DROP_TIMER_CANCELLED;
 }
 
 static const char *verdict_on_life(const cell_life_t *life)
 {
     const cell_t *cell = &cell_run.cell;
     const uint32_t host = life->process->host;
-    const bool is_last_worker =
-        cell->what == WHAT_SOLE_JOB && life->process->receives && life->process->closes_first;
+    const bool is_last_worker = cell->what == WHAT_SOLE_JOB && life->process->receives && life->process->closes_first;
     const bool lacks_database = cell->when == WHEN_LEAVES_WITHOUT_DATABASE && host == 1;
     if (life->stop_error != TROUPE_OK && !is_last_worker && !lacks_database) {
-        (void)snprintf(problem, sizeof(problem), "a stop fails: %s, on host %u",
-                       troupe_err_name(life->stop_error), host);
+        (void)snprintf(problem, sizeof(problem), "a stop fails: %s, on host %u", troupe_err_name(life->stop_error),
+                       host);
         return problem;
     }
     /* Such a sender goes on using a reference to a node that has left. */
-    if (lacks_receiver() && life->process->sends &&
-        (cell->what == WHAT_TELL || cell->what == WHAT_ASK)) {
+    if (lacks_receiver() && life->process->sends && (cell->what == WHAT_TELL || cell->what == WHAT_ASK)) {
         return NULL;
     }
     for (troupe_drop_t reason = 0; reason < TROUPE_DROP_LEN; reason++) {
         if (life->dropped[reason] > 0 && !verdict_allows_drop(reason)) {
             (void)snprintf(problem, sizeof(problem), "a drop is counted: %s, %llu times on host %u",
-                           troupe_drop_text(reason), (unsigned long long)life->dropped[reason],
-                           host);
+                           troupe_drop_text(reason), (unsigned long long)life->dropped[reason], host);
             return problem;
         }
     }
@@ -183,8 +170,7 @@ static const char *verdict_on_flow(void)
     }
     if (cell_run.setup_error != TROUPE_OK || cell_run.bystander_error != TROUPE_OK) {
         (void)snprintf(problem, sizeof(problem), "other calls fail: setup %s, bystander %s",
-                       troupe_err_name(cell_run.setup_error),
-                       troupe_err_name(cell_run.bystander_error));
+                       troupe_err_name(cell_run.setup_error), troupe_err_name(cell_run.bystander_error));
         return problem;
     }
     return NULL;

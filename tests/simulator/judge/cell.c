@@ -61,8 +61,7 @@ bool cell_kills(uint32_t node)
     return trial.cell.trouble >= TROUBLE_CRASH && cell_troubles(node);
 }
 
-troupe_ref_t cell_spawn(uint32_t node, uint32_t dispatcher, const troupe_behavior_t *behavior,
-                        void *context)
+troupe_ref_t cell_spawn(uint32_t node, uint32_t dispatcher, const troupe_behavior_t *behavior, void *context)
 {
     troupe_spawn_options_t options = TROUPE_SPAWN_OPTIONS_INIT;
     if (dispatcher == OWN_GROUP) {
@@ -80,13 +79,11 @@ troupe_ref_t cell_spawn(uint32_t node, uint32_t dispatcher, const troupe_behavio
 /* ---- bystanders ------------------------------------------------------------------------------ */
 
 /* Like the manual's examples, the server fails if a publish does. */
-static troupe_err_t bystander_serve(troupe_actor_t *self, void *state,
-                                    const troupe_message_t *message)
+static troupe_err_t bystander_serve(troupe_actor_t *self, void *state, const troupe_message_t *message)
 {
     (void)state;
     (void)message;
-    const troupe_err_t err =
-        troupe_publish_name(self, "status", strlen("status"), TROUPE_TYPE_TEXT, "ok", 2);
+    const troupe_err_t err = troupe_publish_name(self, "status", strlen("status"), TROUPE_TYPE_TEXT, "ok", 2);
     return err == TROUPE_OK ? troupe_reply(self, TROUPE_TYPE_BYTES, "", 0) : err;
 }
 
@@ -120,8 +117,8 @@ static void bystander_thread(troupe_node_t *node, void *user)
     for (;;) {
         troupe_letter_t *reply = NULL;
         bystander_begin(bystander);
-        bystander_end(bystander, troupe_inbox_ask(inbox, bystander->server, TROUPE_TYPE_BYTES, "",
-                                                  0, RUN_MS_MAX, &reply));
+        bystander_end(bystander,
+                      troupe_inbox_ask(inbox, bystander->server, TROUPE_TYPE_BYTES, "", 0, RUN_MS_MAX, &reply));
         troupe_letter_free(&reply);
         troupe_sim_sleep(trial.sim, BYSTANDER_REST_MS);
     }
@@ -138,29 +135,25 @@ static troupe_err_t bystander_init(troupe_actor_t *self, void *state, const void
     return bystander_rest(self);
 }
 
-static troupe_err_t bystander_on_reply(troupe_actor_t *self, void *state,
-                                       const troupe_reply_t *reply, void *context)
+static troupe_err_t bystander_on_reply(troupe_actor_t *self, void *state, const troupe_reply_t *reply, void *context)
 {
     (void)context;
     bystander_end(*(bystander_t **)state, reply->error);
     return bystander_rest(self);
 }
 
-static troupe_err_t bystander_on_timer(troupe_actor_t *self, void *state,
-                                       const troupe_message_t *message)
+static troupe_err_t bystander_on_timer(troupe_actor_t *self, void *state, const troupe_message_t *message)
 {
     (void)message;
     bystander_t *bystander = *(bystander_t **)state;
     bystander_begin(bystander);
-    return troupe_ask(self, bystander->server, TROUPE_TYPE_BYTES, "", 0, RUN_MS_MAX,
-                      bystander_on_reply, NULL);
+    return troupe_ask(self, bystander->server, TROUPE_TYPE_BYTES, "", 0, RUN_MS_MAX, bystander_on_reply, NULL);
 }
 
 /* A node in trouble has no bystander, since the wait would only measure the trouble. */
 static void bystanders_start(void)
 {
-    static const troupe_behavior_t server = {
-        .size = sizeof(server), .name = "idle", .receive = bystander_serve};
+    static const troupe_behavior_t server = {.size = sizeof(server), .name = "idle", .receive = bystander_serve};
     static const troupe_behavior_t actor = {.size = sizeof(actor),
                                             .name = "bystander",
                                             .state_size = sizeof(bystander_t *),
@@ -244,8 +237,7 @@ static void cell_log(const troupe_log_record_t *record, void *user)
 {
     char text[512];
     (void)troupe_log_format_text(record, text, sizeof(text));
-    (void)fprintf(stderr, "%6" PRIu64 " ms, node %u: %s\n", cell_now_ms(),
-                  (unsigned)(uintptr_t)user, text);
+    (void)fprintf(stderr, "%6" PRIu64 " ms, node %u: %s\n", cell_now_ms(), (unsigned)(uintptr_t)user, text);
 }
 
 static void cell_configure(uint32_t index, troupe_node_options_t *options, void *user)
@@ -258,8 +250,7 @@ static void cell_configure(uint32_t index, troupe_node_options_t *options, void 
             options->groups = (troupe_string_list_t){&group, 1};
         }
     }
-    options->memory_size_max =
-        (uint64_t)(trial.cell.has_small_memory ? SMALL_MEMORY_MIB : DEFAULT_MEMORY_MIB) << 20;
+    options->memory_size_max = (uint64_t)(trial.cell.has_small_memory ? SMALL_MEMORY_MIB : DEFAULT_MEMORY_MIB) << 20;
     if (trial.cell.program->never_drops) {
         options->flow_stall_ms = STALL_MS_MAX;
         options->link_stall_ms = STALL_MS_MAX;
@@ -293,10 +284,9 @@ void cell_run(const cell_t *cell)
     for (uint32_t node = 0; node < BYSTANDERS_MAX; node++) {
         bystander_note_wait(&bystanders[node]);
     }
-    (void)printf("accepted=%" PRIu64 " lost=%" PRIu64 " refused=%" PRIu64 " duration=%" PRIu64
-                 " wait=%" PRIu64 " gap=%" PRIu64 " backlog=%" PRIu64 " cut_short=%d",
-                 trial.accepted, stages_missing(), trial.refused,
-                 stages_are_idle() ? trial.progress_ms : RUN_MS_MAX, longest_wait_ms, trial.gap_ms,
-                 trial.backlog_max, is_stop_cut_short);
+    (void)printf("accepted=%" PRIu64 " lost=%" PRIu64 " refused=%" PRIu64 " duration=%" PRIu64 " wait=%" PRIu64
+                 " gap=%" PRIu64 " backlog=%" PRIu64 " cut_short=%d",
+                 trial.accepted, stages_missing(), trial.refused, stages_are_idle() ? trial.progress_ms : RUN_MS_MAX,
+                 longest_wait_ms, trial.gap_ms, trial.backlog_max, is_stop_cut_short);
     (void)printf(" stall_lost=%" PRIu64 "\n", stages_await_stalled());
 }

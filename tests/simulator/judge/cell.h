@@ -67,8 +67,7 @@ uint64_t cell_now_ms(void);
 bool cell_troubles(uint32_t node);
 bool cell_kills(uint32_t node);
 /* The actor's arguments are the pointer `context`. */
-troupe_ref_t cell_spawn(uint32_t node, uint32_t dispatcher, const troupe_behavior_t *behavior,
-                        void *context);
+troupe_ref_t cell_spawn(uint32_t node, uint32_t dispatcher, const troupe_behavior_t *behavior, void *context);
 
 /* Runs the cell, and prints its figures. The nodes are not destroyed, so the process must end next. */
 void cell_run(const cell_t *cell);

@@ -37,8 +37,7 @@ static bool table_has(const cell_t *cell)
         has_kind = has_kind || stages[i].kind == KIND_OF_CELL;
         uses_links = uses_links || stages[i].node % cell->nodes != stages[0].node % cell->nodes;
     }
-    return has_kind && cell->program->len[cell->has_large_bodies] > 0 &&
-           (uses_links || cell->trouble < TROUBLE_PAUSE);
+    return has_kind && cell->program->len[cell->has_large_bodies] > 0 && (uses_links || cell->trouble < TROUBLE_PAUSE);
 }
 
 static void table_name(const cell_t *cell, char ret_name[NAME_SIZE])
@@ -47,8 +46,8 @@ static void table_name(const cell_t *cell, char ret_name[NAME_SIZE])
                                                        "cut",  "slow-link",  "crash", "power-loss"};
     (void)snprintf(ret_name, NAME_SIZE, "%s/%s/%u/%s/%s/%s", cell->program->name,
                    cell->kind == KIND_ACTOR ? "actors" : "threads", cell->nodes,
-                   cell->has_large_bodies ? "large" : "small",
-                   cell->has_small_memory ? "64M" : "1G", troubles[cell->trouble]);
+                   cell->has_large_bodies ? "large" : "small", cell->has_small_memory ? "64M" : "1G",
+                   troubles[cell->trouble]);
 }
 
 int main(int argc, char **argv)

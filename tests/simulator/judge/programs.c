@@ -13,10 +13,10 @@
 #define SLOW(each_ms, for_ms) .slow_ms = (each_ms), .slow_for_ms = (for_ms)
 #define AWAY(ms) SLOW(ms, ms)
 #define BLOCKS(ms) .node = 1, ACTOR, .has_own_group = true, AWAY(ms)
-#define ORDERS                                                                                     \
-    {.to = "orders", .len = 260, .size = 100, .work_ms = 26000},                                   \
-    {                                                                                              \
-        .from = "orders", .node = 1, .is_watched = true                                            \
+#define ORDERS                                                                                                         \
+    {.to = "orders", .len = 260, .size = 100, .work_ms = 26000},                                                       \
+    {                                                                                                                  \
+        .from = "orders", .node = 1, .is_watched = true                                                                \
     }
 #define LOSSY .policy = TROUPE_SLOW_DROP_OLDEST
 

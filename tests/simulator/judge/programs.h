@@ -38,7 +38,7 @@ typedef enum habit {
     HABIT_STASHES_UNTIL_READY,   /* The source's last message means "ready". */
     HABIT_STASHES_WHILE_WRITING, /* After every 50 messages, for 5 ms. */
     HABIT_STASHES_UNTIL_TICK,    /* A rate limiter: 4,000 messages for each tick of a second. */
-    HABIT_ASKS_AT_TICKS, /* A source ticks without an end, and a later stage asks for each tick. */
+    HABIT_ASKS_AT_TICKS,         /* A source ticks without an end, and a later stage asks for each tick. */
 } habit_t;
 
 /* For each message, a stage can put a question to the stage that sent it, and wait for the answer. */

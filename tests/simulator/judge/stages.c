@@ -63,8 +63,8 @@ static crew_t crews[STAGES_MAX];
 static const stage_t *watched;
 static const stage_t *slowed; /* By the trouble "slow stage". */
 
-#define STAGES_FOREACH(s)                                                                          \
-    for (const stage_t *s = trial.cell.program->stages;                                            \
+#define STAGES_FOREACH(s)                                                                                              \
+    for (const stage_t *s = trial.cell.program->stages;                                                                \
          s < trial.cell.program->stages + STAGES_MAX && (s->from != NULL || s->to != NULL); s++)
 
 static uint32_t or_default(uint32_t value, uint32_t usual)
@@ -115,8 +115,7 @@ static troupe_topic_t stage_topic(const stage_t *stage, uint32_t copy, troupe_no
 {
     char name[TOPIC_SIZE];
     troupe_topic_t topic;
-    (void)snprintf(name, sizeof(name), "%s.%u", stage->from,
-                   stage->route == ROUTE_OWN_TOPICS ? copy : 0);
+    (void)snprintf(name, sizeof(name), "%s.%u", stage->from, stage->route == ROUTE_OWN_TOPICS ? copy : 0);
     MUST(troupe_topic_open(node, name, strlen(name), NULL, &topic));
     return topic;
 }
@@ -139,8 +138,7 @@ static bool count_is_owed(const stage_t *sender, const stage_t *receiver)
 {
     const uint32_t from = stage_node(sender);
     const uint32_t to = stage_node(receiver);
-    return !cell_kills(from) && !cell_kills(to) &&
-           !(trial.is_stopping && cell_troubles(to) && from != to);
+    return !cell_kills(from) && !cell_kills(to) && !(trial.is_stopping && cell_troubles(to) && from != to);
 }
 
 static uint64_t count_backlog(const crew_t *crew)
@@ -163,8 +161,7 @@ static void count_progress(const stage_t *stage)
 /* An error is the right answer once the receiver's node is gone, or to a source during a stop. */
 static void count_refusal(const stage_t *stage)
 {
-    if (!cell_kills(stage_node(crew_of(stage)->next)) &&
-        !(trial.is_stopping && stage->from == NULL)) {
+    if (!cell_kills(stage_node(crew_of(stage)->next)) && !(trial.is_stopping && stage->from == NULL)) {
         trial.refused++;
     }
 }
@@ -200,8 +197,7 @@ uint64_t stages_await_stalled(void)
             continue;
         }
         uint64_t handled = UINT64_MAX;
-        while (count_backlog(crew) > 0 &&
-               (handled != crew->handled || cell_now_ms() < crew->back_ms + SETTLE_MS)) {
+        while (count_backlog(crew) > 0 && (handled != crew->handled || cell_now_ms() < crew->back_ms + SETTLE_MS)) {
             handled = crew->handled;
             troupe_sim_sleep(trial.sim, SETTLE_MS);
         }
@@ -216,8 +212,7 @@ static bool stage_is_busy(const stage_t *stage)
     for (uint32_t i = 0; i < or_default(stage->copies, 1); i++) {
         is_busy = is_busy || crew_of(stage)->workers[i].is_busy;
     }
-    return is_busy && !stage->may_lose && !cell_kills(stage_node(stage)) &&
-           !(trial.is_stopping && stage->from == NULL);
+    return is_busy && !stage->may_lose && !cell_kills(stage_node(stage)) && !(trial.is_stopping && stage->from == NULL);
 }
 
 static bool stages_have_busy_source(void)
@@ -250,31 +245,28 @@ static troupe_err_t worker_try_send(worker_t *worker)
     const uint32_t timeout_ms = or_default(trial.cell.program->timeout_ms, SEND_TIMEOUT_MS);
     if (worker->stage->asks) {
         troupe_letter_t *reply = NULL;
-        troupe_err_t err = troupe_inbox_ask(worker->inbox, to, TROUPE_TYPE_BLOB, worker->body, size,
-                                            timeout_ms, &reply);
+        troupe_err_t err =
+            troupe_inbox_ask(worker->inbox, to, TROUPE_TYPE_BLOB, worker->body, size, timeout_ms, &reply);
         troupe_letter_free(&reply);
         return err;
     }
     if (next->route == ROUTE_ONE_WAY_CALL) {
         troupe_call_options_t call = TROUPE_CALL_OPTIONS_INIT;
         call.key = troupe_text_from("today");
-        return journal_writer_append(worker->proxy, &(journal_line_t){.number = worker->sent},
-                                     &call);
+        return journal_writer_append(worker->proxy, &(journal_line_t){.number = worker->sent}, &call);
     }
     if (next->route == ROUTE_TELL) {
-        return worker->actor != NULL
-                   ? troupe_tell(worker->actor, to, TROUPE_TYPE_BLOB, worker->body, size)
-                   : troupe_port_tell(worker->port, to, (troupe_ref_t){0}, TROUPE_TYPE_BLOB,
-                                      worker->body, size, timeout_ms);
+        return worker->actor != NULL ? troupe_tell(worker->actor, to, TROUPE_TYPE_BLOB, worker->body, size)
+                                     : troupe_port_tell(worker->port, to, (troupe_ref_t){0}, TROUPE_TYPE_BLOB,
+                                                        worker->body, size, timeout_ms);
     }
     const troupe_topic_t topic = worker->topics[worker->sent % or_default(next->copies, 1)];
     troupe_publish_options_t options = TROUPE_PUBLISH_OPTIONS_INIT;
     options.to = next->route == ROUTE_GROUP ? TROUPE_TO_GROUPS : TROUPE_TO_SUBSCRIBERS;
     return worker->actor != NULL
-               ? troupe_publish_with(worker->actor, topic, &options, TROUPE_TYPE_BLOB, worker->body,
-                                     size)
-               : troupe_port_publish_with(worker->port, topic, &options, TROUPE_TYPE_BLOB,
-                                          worker->body, size, timeout_ms);
+               ? troupe_publish_with(worker->actor, topic, &options, TROUPE_TYPE_BLOB, worker->body, size)
+               : troupe_port_publish_with(worker->port, topic, &options, TROUPE_TYPE_BLOB, worker->body, size,
+                                          timeout_ms);
 }
 
 /* A refused message is not sent again. */
@@ -382,8 +374,7 @@ static troupe_err_t actor_init(troupe_actor_t *self, void *state, const void *ar
     return TROUPE_OK;
 }
 
-static troupe_err_t actor_on_fetched(troupe_actor_t *self, void *state, const troupe_reply_t *reply,
-                                     void *context)
+static troupe_err_t actor_on_fetched(troupe_actor_t *self, void *state, const troupe_reply_t *reply, void *context)
 {
     (void)state;
     (void)context;
@@ -395,11 +386,10 @@ static troupe_err_t actor_on_fetched(troupe_actor_t *self, void *state, const tr
 static troupe_err_t actor_fetch(worker_t *worker)
 {
     troupe_actor_t *self = worker->actor;
-    const troupe_err_t err = worker->stage->fetch == FETCH_BY_REQUEST
-                                 ? troupe_request(self, "lookup", NULL, TROUPE_TYPE_BYTES, "", 0,
-                                                  FETCH_TIMEOUT_MS, actor_on_fetched, NULL)
-                                 : troupe_ask(self, worker->fetch_from, TROUPE_TYPE_BYTES, "", 0,
-                                              FETCH_TIMEOUT_MS, actor_on_fetched, NULL);
+    const troupe_err_t err =
+        worker->stage->fetch == FETCH_BY_REQUEST
+            ? troupe_request(self, "lookup", NULL, TROUPE_TYPE_BYTES, "", 0, FETCH_TIMEOUT_MS, actor_on_fetched, NULL)
+            : troupe_ask(self, worker->fetch_from, TROUPE_TYPE_BYTES, "", 0, FETCH_TIMEOUT_MS, actor_on_fetched, NULL);
     return err == TROUPE_OK ? troupe_hold(self, 0) : err;
 }
 
@@ -424,8 +414,7 @@ static troupe_err_t actor_on_item(worker_t *worker, item_t item)
     return stage->fetch != FETCH_NOTHING ? actor_fetch(worker) : TROUPE_OK;
 }
 
-static troupe_err_t actor_on_polled(troupe_actor_t *self, void *state, const troupe_reply_t *reply,
-                                    void *context)
+static troupe_err_t actor_on_polled(troupe_actor_t *self, void *state, const troupe_reply_t *reply, void *context)
 {
     (void)self;
     (void)state;
@@ -441,8 +430,7 @@ static troupe_err_t actor_on_timer(worker_t *worker)
         if (worker->stage->from == NULL) {
             return troupe_tell(worker->actor, next, TROUPE_TYPE_BYTES, "", 0);
         }
-        (void)!troupe_ask(worker->actor, next, TROUPE_TYPE_BYTES, "", 0, POLL_TIMEOUT_MS,
-                          actor_on_polled, NULL);
+        (void)!troupe_ask(worker->actor, next, TROUPE_TYPE_BYTES, "", 0, POLL_TIMEOUT_MS, actor_on_polled, NULL);
         return TROUPE_OK;
     }
     if (worker->stage->from != NULL) {
@@ -451,12 +439,10 @@ static troupe_err_t actor_on_timer(worker_t *worker)
         return TROUPE_OK;
     }
     const uint64_t rest_ms = worker_produce(worker);
-    return rest_ms > 0 ? troupe_timer_once(worker->actor, 1, rest_ms, TROUPE_TYPE_BYTES, "", 0)
-                       : TROUPE_OK;
+    return rest_ms > 0 ? troupe_timer_once(worker->actor, 1, rest_ms, TROUPE_TYPE_BYTES, "", 0) : TROUPE_OK;
 }
 
-static troupe_err_t actor_receive(troupe_actor_t *self, void *state,
-                                  const troupe_message_t *message)
+static troupe_err_t actor_receive(troupe_actor_t *self, void *state, const troupe_message_t *message)
 {
     worker_t *worker = *(worker_t **)state;
     if (message->size > 0) {
@@ -477,15 +463,13 @@ static troupe_err_t front_init(troupe_actor_t *self, void *state, const void *ar
     return TROUPE_OK;
 }
 
-static troupe_err_t front_receive(troupe_actor_t *self, void *state,
-                                  const troupe_message_t *message)
+static troupe_err_t front_receive(troupe_actor_t *self, void *state, const troupe_message_t *message)
 {
     (void)message;
     return troupe_forward(self, *(troupe_ref_t *)state);
 }
 
-static troupe_err_t service_append(troupe_actor_t *self, void *state, troupe_call_t *call,
-                                   const journal_line_t *line)
+static troupe_err_t service_append(troupe_actor_t *self, void *state, troupe_call_t *call, const journal_line_t *line)
 {
     (void)state;
     (void)call;
@@ -501,10 +485,9 @@ static void thread_fetch(worker_t *worker)
     troupe_letter_t *reply = NULL;
     const troupe_err_t err =
         worker->stage->fetch == FETCH_BY_REQUEST
-            ? troupe_inbox_request(worker->inbox, "lookup", NULL, TROUPE_TYPE_BYTES, "", 0,
-                                   FETCH_TIMEOUT_MS, &reply, &(size_t){1})
-            : troupe_inbox_ask(worker->inbox, worker->fetch_from, TROUPE_TYPE_BYTES, "", 0,
-                               FETCH_TIMEOUT_MS, &reply);
+            ? troupe_inbox_request(worker->inbox, "lookup", NULL, TROUPE_TYPE_BYTES, "", 0, FETCH_TIMEOUT_MS, &reply,
+                                   &(size_t){1})
+            : troupe_inbox_ask(worker->inbox, worker->fetch_from, TROUPE_TYPE_BYTES, "", 0, FETCH_TIMEOUT_MS, &reply);
     trial.refused += err != TROUPE_OK;
     troupe_letter_free(&reply);
 }
@@ -544,8 +527,7 @@ static void thread_produce(troupe_node_t *node, void *user)
         MUST(troupe_proxy_open(node, &options, &worker->proxy));
         MUST(troupe_proxy_wait(worker->proxy, 5000));
     }
-    for (uint64_t rest_ms = worker->stage->after_ms + 1; rest_ms > 0;
-         rest_ms = worker_produce(worker)) {
+    for (uint64_t rest_ms = worker->stage->after_ms + 1; rest_ms > 0; rest_ms = worker_produce(worker)) {
         troupe_sim_sleep(trial.sim, rest_ms);
     }
 }
@@ -573,8 +555,7 @@ static void start_thread(worker_t *worker)
     worker->ref = troupe_inbox_ref(worker->inbox);
     if (stage->from != NULL && stage->route != ROUTE_TELL) {
         const troupe_subscribe_options_t options = stage_subscription(stage);
-        MUST(troupe_inbox_subscribe_topic(
-            worker->inbox, stage_topic(stage, worker->copy, worker->node), &options));
+        MUST(troupe_inbox_subscribe_topic(worker->inbox, stage_topic(stage, worker->copy, worker->node), &options));
     }
     MUST(troupe_sim_thread(trial.sim, stage_copy_node(stage, worker->copy),
                            stage->from != NULL ? thread_read : thread_produce, worker));
@@ -591,10 +572,9 @@ static void start_actor(worker_t *worker)
                                            .state_size = sizeof(worker_t *),
                                            .init = actor_init,
                                            .receive = actor_receive};
-    worker->ref =
-        cell_spawn(stage_copy_node(stage, worker->copy),
-                   stage->has_own_group ? OWN_GROUP : (index + worker->copy) % STAGE_DISPATCHERS,
-                   &behaviors[index], worker);
+    worker->ref = cell_spawn(stage_copy_node(stage, worker->copy),
+                             stage->has_own_group ? OWN_GROUP : (index + worker->copy) % STAGE_DISPATCHERS,
+                             &behaviors[index], worker);
 }
 
 static void start_service(worker_t *worker)
@@ -614,9 +594,7 @@ static troupe_ref_t start_fetching(const stage_t *stage)
                                             .init = front_init,
                                             .receive = front_receive};
     troupe_ref_t *publisher = &crew_of(stage - 1)->workers[0].ref;
-    return stage->fetch == FETCH_BY_FORWARD
-               ? cell_spawn(stage_node(stage - 1), 0, &front, publisher)
-               : *publisher;
+    return stage->fetch == FETCH_BY_FORWARD ? cell_spawn(stage_node(stage - 1), 0, &front, publisher) : *publisher;
 }
 
 static void start_worker(const stage_t *stage, uint32_t copy)

@@ -62,11 +62,9 @@ static uint32_t availability_count_missing_links(void)
         for (uint32_t b = 0; b < a; b++) {
             bool has_detour = false;
             for (uint32_t via = 0; via < record.plan->nodes; via++) {
-                has_detour |= availability_is_up(via) && !availability_is_cut(a, via) &&
-                              !availability_is_cut(via, b);
+                has_detour |= availability_is_up(via) && !availability_is_cut(a, via) && !availability_is_cut(via, b);
             }
-            len += has_detour && availability_is_up(a) && availability_is_up(b) &&
-                   availability_is_cut(a, b);
+            len += has_detour && availability_is_up(a) && availability_is_up(b) && availability_is_cut(a, b);
         }
     }
     return len;
@@ -95,14 +93,12 @@ void availability_on_result(const life_t *life, const char *kind, troupe_err_t e
         lingering[life->index].until_ms = now + AVAILABILITY_LINGER_MS;
     }
     excuse = excuse_if(now < lingering[life->index].until_ms, lingering[life->index].excuse);
-    if (!has_fault || life->up_ms == 0 || life->has_ended || life->is_given_up ||
-        record_was_away(life, now) ||
+    if (!has_fault || life->up_ms == 0 || life->has_ended || life->is_given_up || record_was_away(life, now) ||
         now < changed_ms + AVAILABILITY_SETTLE_MS + (missing_len > 0 ? AVAILABILITY_ASK_MS : 0)) {
         return;
     }
     if (record_check("availability", err != TROUPE_OK && err != TROUPE_EFAILED, excuse)) {
-        record_fail("availability",
-                    "an ask of node %u to a %s ends with %s, %u ms after the last change",
-                    life->host, kind, troupe_err_name(err), (unsigned)(now - changed_ms));
+        record_fail("availability", "an ask of node %u to a %s ends with %s, %u ms after the last change", life->host,
+                    kind, troupe_err_name(err), (unsigned)(now - changed_ms));
     }
 }

@@ -54,18 +54,17 @@ static bool is_poison(const change_t *change)
     return change->value % CHANGES_POISON == 0;
 }
 
-static void read_log(troupe_store_t *store, bool is_dead, uint64_t seq, uint32_t len,
-                     troupe_store_row_fn fn, void *context)
+static void read_log(troupe_store_t *store, bool is_dead, uint64_t seq, uint32_t len, troupe_store_row_fn fn,
+                     void *context)
 {
     static const char key[TROUPE_ENTITY_KEY_SIZE_MAX + 1] = CHANGES_TOPIC;
-    const troupe_store_query_t query = {
-        TROUPE_STORE_LOG,
-        {.shard = trp_shard_first_id(TROUPE_DURABLE_KIND, strlen(TROUPE_DURABLE_KIND)) +
-                  trp_shard_of_key(troupe_text_from(key)),
-         .key = {key, is_dead ? sizeof(key) : strlen(key)},
-         .seq = seq},
-        len,
-        UINT32_MAX};
+    const troupe_store_query_t query = {TROUPE_STORE_LOG,
+                                        {.shard = trp_shard_first_id(TROUPE_DURABLE_KIND, strlen(TROUPE_DURABLE_KIND)) +
+                                                  trp_shard_of_key(troupe_text_from(key)),
+                                         .key = {key, is_dead ? sizeof(key) : strlen(key)},
+                                         .seq = seq},
+                                        len,
+                                        UINT32_MAX};
     MUST(store->read(store, &query, 1, fn, context));
 }
 
@@ -81,8 +80,8 @@ static change_t unwrap(trp_durable_entry_t entry)
 static void copy_change(void *context, size_t index, const troupe_store_row_t *row)
 {
     (void)index;
-    *(change_t *)context = unwrap((trp_durable_entry_t){.type = trp_durable_view(row->type),
-                                                        .body = trp_durable_view(row->body)});
+    *(change_t *)context =
+        unwrap((trp_durable_entry_t){.type = trp_durable_view(row->type), .body = trp_durable_view(row->body)});
 }
 
 typedef struct numbered {
@@ -99,13 +98,11 @@ static bool has_entry(troupe_store_t *store, const void *context)
 }
 
 /* Returns whether the original database has the entry now. */
-static bool check_stored(const char *invariant, const char *what, uint64_t seq,
-                         const change_t *change)
+static bool check_stored(const char *invariant, const char *what, uint64_t seq, const change_t *change)
 {
     const numbered_t entry = {seq, change};
     const bool is_stored = has_entry(troupe_sim_store(record.sim), &entry);
-    if (record_check(invariant, !is_stored && !database_any(UINT32_MAX, 0, has_entry, &entry),
-                     EXCUSE_NONE)) {
+    if (record_check(invariant, !is_stored && !database_any(UINT32_MAX, 0, has_entry, &entry), EXCUSE_NONE)) {
         record_fail(invariant, "entry %" PRIu64 " is %s, but is not in the store", seq, what);
     }
     return is_stored;
@@ -116,8 +113,7 @@ static bool check_stored(const char *invariant, const char *what, uint64_t seq,
 void changes_publish(troupe_actor_t *self, uint32_t book, uint64_t seq, uint64_t value)
 {
     const change_t change = {book, (uint32_t)seq, value};
-    MUST(troupe_entity_publish(self, CHANGES_TOPIC, NULL, TROUPE_TYPE_BYTES, &change,
-                               sizeof(change)));
+    MUST(troupe_entity_publish(self, CHANGES_TOPIC, NULL, TROUPE_TYPE_BYTES, &change, sizeof(change)));
 }
 
 static troupe_err_t member_on_entry(const troupe_entry_t *entry, void *context)
@@ -132,16 +128,14 @@ static troupe_err_t member_on_entry(const troupe_entry_t *entry, void *context)
     return TROUPE_OK;
 }
 
-static troupe_err_t member_on_receipt(troupe_actor_t *self, void *state,
-                                      const troupe_reply_t *reply, void *context)
+static troupe_err_t member_on_receipt(troupe_actor_t *self, void *state, const troupe_reply_t *reply, void *context)
 {
     fate_t *fate = context;
     const change_t change = {CHANGES_BOOKS, 0, (uint64_t)(fate - fates[1])};
     (void)self;
     (void)state;
     if (reply->error == TROUPE_OK) {
-        fate->is_confirmed |=
-            check_stored("outbox", "confirmed", troupe_producer_seq(reply), &change);
+        fate->is_confirmed |= check_stored("outbox", "confirmed", troupe_producer_seq(reply), &change);
     }
     return TROUPE_OK;
 }
@@ -149,20 +143,17 @@ static troupe_err_t member_on_receipt(troupe_actor_t *self, void *state,
 static troupe_err_t member_produce(troupe_actor_t *self, const member_t *member, uint64_t value)
 {
     const change_t change = {CHANGES_BOOKS, 0, value};
-    const troupe_entry_options_t options = {sizeof(options),
-                                            .id = {(const char *)&value, sizeof(value)}};
-    return troupe_producer_ask_with(self, member->producer, &options, TROUPE_TYPE_BYTES, &change,
-                                    sizeof(change), CHANGES_TIMEOUT_MS, member_on_receipt,
-                                    &fates[1][value]);
+    const troupe_entry_options_t options = {sizeof(options), .id = {(const char *)&value, sizeof(value)}};
+    return troupe_producer_ask_with(self, member->producer, &options, TROUPE_TYPE_BYTES, &change, sizeof(change),
+                                    CHANGES_TIMEOUT_MS, member_on_receipt, &fates[1][value]);
 }
 
 /* A tick publishes a new value, and the last one again, which is often another node's. */
-static troupe_err_t member_receive(troupe_actor_t *self, void *state,
-                                   const troupe_message_t *message)
+static troupe_err_t member_receive(troupe_actor_t *self, void *state, const troupe_message_t *message)
 {
     const member_t *member = state;
-    if (troupe_consumer_receive(self, message, member_on_entry, NULL) || record.is_quiet ||
-        record.is_over || !record_may_send(member->life)) {
+    if (troupe_consumer_receive(self, message, member_on_entry, NULL) || record.is_quiet || record.is_over ||
+        !record_may_send(member->life)) {
         return TROUPE_OK;
     }
     MUST(++produced < CHANGES_MAX ? member_produce(self, member, produced - 1) : TROUPE_EFULL);
@@ -183,9 +174,7 @@ static troupe_err_t member_init(troupe_actor_t *self, void *state, const void *a
     *member = *(const member_t *)args;
     troupe_err_t err = troupe_producer_spawn(self, CHANGES_TOPIC, &member->producer);
     err = err == TROUPE_OK ? troupe_consumer_spawn(self, &options, NULL) : err;
-    return err == TROUPE_OK
-               ? troupe_timer_every(self, 1, CHANGES_TICK_MS, TROUPE_TYPE_BYTES, NULL, 0)
-               : err;
+    return err == TROUPE_OK ? troupe_timer_every(self, 1, CHANGES_TICK_MS, TROUPE_TYPE_BYTES, NULL, 0) : err;
 }
 
 void changes_start(life_t *life, troupe_node_t *node)
@@ -196,8 +185,7 @@ void changes_start(life_t *life, troupe_node_t *node)
                                                .init = member_init,
                                                .receive = member_receive};
     const member_t member = {.life = life};
-    const troupe_spawn_options_t spawn = {
-        .size = sizeof(spawn), .args = &member, .args_size = sizeof(member)};
+    const troupe_spawn_options_t spawn = {.size = sizeof(spawn), .args = &member, .args_size = sizeof(member)};
     troupe_ref_t ref;
     record_must_start(life, troupe_node_spawn(node, &behavior, &spawn, &ref));
 }
@@ -210,12 +198,8 @@ static void note_entry(void *context, size_t index, const troupe_store_row_t *ro
     (void)context;
     copy_change(change, index, row);
     const bool has_failed = change->book < CHANGES_BOOKS && change->seq == 0;
-    if (record_check("outbox",
-                     row->seq != entries_len || has_failed || ++fate_of(change)->stored > 1,
-                     EXCUSE_NONE)) {
-        record_fail("outbox",
-                    "entry %" PRIu64
-                    " follows a gap, is a duplicate, or is from a callback that failed",
+    if (record_check("outbox", row->seq != entries_len || has_failed || ++fate_of(change)->stored > 1, EXCUSE_NONE)) {
+        record_fail("outbox", "entry %" PRIu64 " follows a gap, is a duplicate, or is from a callback that failed",
                     row->seq);
     }
 }
@@ -230,11 +214,9 @@ static void note_letter(void *context, size_t index, const troupe_store_row_t *r
     MUST(trp_durable_take_entry(&body, &letter) ? TROUPE_OK : TROUPE_EBODY);
     const change_t change = unwrap(letter);
     if (record_check("consumer",
-                     ++fate_of(&change)->dead > 1 ||
-                         (!is_poison(&change) && letter.failures < CHANGES_TRIES),
+                     ++fate_of(&change)->dead > 1 || (!is_poison(&change) && letter.failures < CHANGES_TRIES),
                      EXCUSE_NONE)) {
-        record_fail("consumer", "entry %" PRIu64 " is a dead letter twice, or too early",
-                    letter.origin_seq);
+        record_fail("consumer", "entry %" PRIu64 " is a dead letter twice, or too early", letter.origin_seq);
     }
 }
 
@@ -275,10 +257,8 @@ void changes_expect(uint32_t book, uint64_t seq, uint64_t value)
 {
     const change_t *change = take_next(book);
     missing += change == NULL;
-    if (record_check("outbox", change != NULL && (change->seq != seq || change->value != value),
-                     EXCUSE_NONE)) {
-        record_fail("outbox", "the topic has event %u of book %u in place of %" PRIu64, change->seq,
-                    book, seq);
+    if (record_check("outbox", change != NULL && (change->seq != seq || change->value != value), EXCUSE_NONE)) {
+        record_fail("outbox", "the topic has event %u of book %u in place of %" PRIu64, change->seq, book, seq);
     }
 }
 
@@ -290,10 +270,8 @@ const char *changes_divergence(void)
         }
     }
     for (uint64_t value = 0; value <= produced; value++) {
-        if (record_check("outbox", fates[1][value].is_confirmed && fates[1][value].stored == 0,
-                         EXCUSE_NONE)) {
-            record_fail("outbox", "value %" PRIu64 " was confirmed, but is not in the topic",
-                        value);
+        if (record_check("outbox", fates[1][value].is_confirmed && fates[1][value].stored == 0, EXCUSE_NONE)) {
+            record_fail("outbox", "value %" PRIu64 " was confirmed, but is not in the topic", value);
         }
     }
     for (uint32_t i = 0; i < entries_len; i++) {

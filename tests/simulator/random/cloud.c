@@ -23,8 +23,7 @@ static void cloud_add_lag(trp_random_t *random, plan_t *plan)
 {
     const trp_fault_t change = plan->faults.items[plan->faults.len - 1];
     const bool is_stale = trp_plan_one_in(random, 2);
-    trp_fault_t *lag =
-        cloud_add(random, plan, is_stale ? TRP_FAULT_DNS_STALE : TRP_FAULT_DNS_MISSING);
+    trp_fault_t *lag = cloud_add(random, plan, is_stale ? TRP_FAULT_DNS_STALE : TRP_FAULT_DNS_MISSING);
     lag->at_ms = change.at_ms - (change.at_ms > 0);
     lag->duration_ms += change.duration_ms;
     lag->to = is_stale ? 0 : change.from;
@@ -36,8 +35,7 @@ static void cloud_draw_fault(trp_random_t *random, plan_t *plan, trp_fault_kind_
     const bool has_names = plan->names == PLAN_NAMES_HOSTS || plan->names == PLAN_NAMES_SEEDS_DNS;
     const bool has_fixed_seeds = !has_names && plan->names != PLAN_NAMES_BALANCER;
     trp_fault_t *fault = cloud_add(random, plan, kind);
-    if (kind == TRP_FAULT_PARTITION &&
-        trp_plan_one_in(random, 2)) { /* A missing rule of a firewall. */
+    if (kind == TRP_FAULT_PARTITION && trp_plan_one_in(random, 2)) { /* A missing rule of a firewall. */
         const uint32_t a = trp_plan_between(random, 0, plan->nodes - 1);
         fault->from = 1u << a;
         fault->to = 1u << (a + trp_plan_between(random, 1, plan->nodes - 1)) % plan->nodes;
@@ -53,8 +51,7 @@ static void cloud_draw_fault(trp_random_t *random, plan_t *plan, trp_fault_kind_
     if (kind == TRP_FAULT_REPLACE || kind == TRP_FAULT_SCALE || kind == TRP_FAULT_LOSS) {
         fault->from &= has_fixed_seeds ? ~((1u << plan->seeds) - 1) : UINT32_MAX;
     }
-    if (kind == TRP_FAULT_SWAP &&
-        has_fixed_seeds) { /* A seed's address stays with the machines that stay. */
+    if (kind == TRP_FAULT_SWAP && has_fixed_seeds) { /* A seed's address stays with the machines that stay. */
         const uint32_t seeds = (1u << plan->seeds) - 1;
         fault->from &= trp_plan_one_in(random, 2) ? seeds : ~seeds;
     }
@@ -66,10 +63,9 @@ static void cloud_draw_fault(trp_random_t *random, plan_t *plan, trp_fault_kind_
 static void cloud_draw_with(trp_random_t *random, plan_t *plan, uint32_t names)
 {
     static const trp_fault_kind_t kinds[] = {
-        TRP_FAULT_REPLACE,   TRP_FAULT_REPLACE, TRP_FAULT_REPLACE,  TRP_FAULT_SCALE,
-        TRP_FAULT_SCALE,     TRP_FAULT_SWAP,    TRP_FAULT_LOSS,     TRP_FAULT_PARTITION,
-        TRP_FAULT_PARTITION, TRP_FAULT_STOP,    TRP_FAULT_BLACKOUT, TRP_FAULT_SLOW_CPU,
-        TRP_FAULT_CRASH};
+        TRP_FAULT_REPLACE,  TRP_FAULT_REPLACE,  TRP_FAULT_REPLACE,   TRP_FAULT_SCALE,     TRP_FAULT_SCALE,
+        TRP_FAULT_SWAP,     TRP_FAULT_LOSS,     TRP_FAULT_PARTITION, TRP_FAULT_PARTITION, TRP_FAULT_STOP,
+        TRP_FAULT_BLACKOUT, TRP_FAULT_SLOW_CPU, TRP_FAULT_CRASH};
     plan->names = names;
     plan->seeds = plan->names == PLAN_NAMES_SEEDS_DNS  ? plan->nodes
                   : plan->names == PLAN_NAMES_BALANCER ? 1
@@ -94,8 +90,7 @@ void cloud_draw(trp_random_t *random, plan_t *plan)
 void cloud_draw_lost_majority(trp_random_t *random, plan_t *plan)
 {
     cloud_draw_with(random, plan, trp_plan_between(random, PLAN_NAMES_HOSTS, PLAN_NAMES_BALANCER));
-    plan->strategy =
-        plan->strategy == TROUPE_SPLIT_KEEP_ALL ? TROUPE_SPLIT_KEEP_MAJORITY : plan->strategy;
+    plan->strategy = plan->strategy == TROUPE_SPLIT_KEEP_ALL ? TROUPE_SPLIT_KEEP_MAJORITY : plan->strategy;
     uint32_t survivors = 1u << trp_plan_between(random, 0, plan->nodes - 1);
     survivors |= plan->nodes > 4 ? 1u << trp_plan_between(random, 0, plan->nodes - 1) : 0;
     plan->faults.len = plan->faults.items[0].kind == TRP_FAULT_PARTITION ? 1 : 0;
@@ -138,8 +133,7 @@ static bool cloud_has_stranded_node(void)
         if (!host->is_lost && (i < record.plan->seeds || record.plan->names != PLAN_NAMES_HOSTS)) {
             return false;
         }
-        is_stranded =
-            is_stranded || (!host->is_lost && !host->has_been_member && !host->knows_peers);
+        is_stranded = is_stranded || (!host->is_lost && !host->has_been_member && !host->knows_peers);
     }
     return is_stranded;
 }
@@ -164,8 +158,7 @@ bool cloud_must_wait(void)
         if (!record.hosts[i].is_lost && troupe_node_is_up(troupe_sim_node(record.sim, i))) {
             return cloud_has_stranded_node();
         }
-        is_remembered =
-            is_remembered || (!record.hosts[i].is_lost && record.hosts[i].remembers_split);
+        is_remembered = is_remembered || (!record.hosts[i].is_lost && record.hosts[i].remembers_split);
     }
     for (uint32_t i = 0; i < plan->seeds; i++) {
         const trp_world_host_t *host = trp_world_host_at(NULL, TRP_WORLD_FIRST_IP + i);
@@ -173,13 +166,12 @@ bool cloud_must_wait(void)
             seeds += !record.hosts[i].is_lost; /* The name of a lost host does not exist. */
         } else {
             seeds++;
-            is_seed_dead = is_seed_dead || (plan->names != PLAN_NAMES_BALANCER &&
-                                            (host == NULL || record.hosts[host->index].is_lost));
+            is_seed_dead = is_seed_dead ||
+                           (plan->names != PLAN_NAMES_BALANCER && (host == NULL || record.hosts[host->index].is_lost));
         }
     }
     /* Without an old cluster to count, a lone seed founds only if it is the first. */
-    const bool is_lone =
-        seeds == 1 && plan->names == PLAN_NAMES_HOSTS && record.hosts[0].is_lost && !is_remembered;
+    const bool is_lone = seeds == 1 && plan->names == PLAN_NAMES_HOSTS && record.hosts[0].is_lost && !is_remembered;
     return is_seed_dead || is_lone || seeds == 0 ||
            ((seeds < 3 || is_remembered) && 2 * living <= plan_servers(plan)) ||
            (plan->names == PLAN_NAMES_SEEDS_DNS && seeds < plan->form_quorum);

@@ -17,8 +17,7 @@
 static uint64_t noticed_ms[RECORD_LIVES_MAX];
 /* A node that has lost its lease needs seconds to write again, after the outage has ended. */
 static bool is_available[RECORD_LIVES_MAX];
-static uint64_t unwitnessed_ms
-    [RECORD_LIVES_MAX]; /* When no member could last have shown it that it has a copy. */
+static uint64_t unwitnessed_ms[RECORD_LIVES_MAX]; /* When no member could last have shown it that it has a copy. */
 static bool has_given_up[RECORD_LIVES_MAX];
 /* Until when each fault is active. A start that waits for a slow store can make a fault outlast its plan. */
 static uint64_t active_ms[TRP_PLAN_FAULTS_MAX];
@@ -58,8 +57,7 @@ void database_draw(trp_random_t *random, plan_t *plan)
     if (choice == 0) {
         database_draw_clone(random, plan);
     } else if (choice == 1) {
-        database_add(random, plan, TRP_FAULT_STORE_COPY)->from =
-            1u << trp_plan_between(random, 0, plan->nodes - 1);
+        database_add(random, plan, TRP_FAULT_STORE_COPY)->from = 1u << trp_plan_between(random, 0, plan->nodes - 1);
     } else if (choice < 5) {
         database_add(random, plan, TRP_FAULT_STORE_RESTORE);
     }
@@ -99,8 +97,7 @@ void database_on_begin(const trp_fault_t *fault)
 {
     for (uint32_t i = 0; i < record.lives_len && fault->kind == TRP_FAULT_STORE_COPY; i++) {
         const life_t *life = record.lives[i];
-        record.is_copy_harmful |= (fault->from >> life->host & 1) != 0 &&
-                                  life->began_ms <= fault->at_ms &&
+        record.is_copy_harmful |= (fault->from >> life->host & 1) != 0 && life->began_ms <= fault->at_ms &&
                                   life->state != TROUPE_NODE_STOPPED;
     }
 }
@@ -110,8 +107,7 @@ static bool database_is_known_stale(const trp_fault_t *copy, uint32_t host)
 {
     for (uint32_t i = 0; i < record.lives_len; i++) {
         const life_t *member = record.lives[i];
-        if ((copy->from >> member->host & 1) == 0 && !member->has_ended &&
-            member->wrote_ms > copy->at_ms &&
+        if ((copy->from >> member->host & 1) == 0 && !member->has_ended && member->wrote_ms > copy->at_ms &&
             record_now() >= record.hosts[host].hindered_until_ms[member->host]) {
             return true;
         }
@@ -145,16 +141,12 @@ bool database_was_hindered(const life_t *life, uint64_t since_ms)
 {
     for (uint32_t i = 0; i < record.plan->faults.len; i++) {
         const trp_fault_t *fault = &record.plan->faults.items[i];
-        const uint64_t end_ms =
-            trp_max((uint64_t)fault->at_ms + fault->duration_ms, active_ms[i]) + DATABASE_LEASE_MS;
-        const bool is_own = fault->kind == TRP_FAULT_PAUSE ||
-                            fault->kind == TRP_FAULT_STORE_DELAY ||
+        const uint64_t end_ms = trp_max((uint64_t)fault->at_ms + fault->duration_ms, active_ms[i]) + DATABASE_LEASE_MS;
+        const bool is_own = fault->kind == TRP_FAULT_PAUSE || fault->kind == TRP_FAULT_STORE_DELAY ||
                             fault->kind == TRP_FAULT_STORE_OUTAGE;
-        const bool hits =
-            is_own ? (fault->from >> life->host & 1) != 0
-                   : fault->kind >= TRP_FAULT_STORE_FULL && fault->kind <= TRP_FAULT_STORE_RESTORE;
-        if (hits && fault->at_ms <= record_now() && end_ms >= since_ms &&
-            end_ms >= life->began_ms) {
+        const bool hits = is_own ? (fault->from >> life->host & 1) != 0
+                                 : fault->kind >= TRP_FAULT_STORE_FULL && fault->kind <= TRP_FAULT_STORE_RESTORE;
+        if (hits && fault->at_ms <= record_now() && end_ms >= since_ms && end_ms >= life->began_ms) {
             return true;
         }
     }
@@ -164,8 +156,7 @@ bool database_was_hindered(const life_t *life, uint64_t since_ms)
 /* A fault that all nodes have had since before the blackout makes none of them look dead. */
 static bool database_hides_nodes(const trp_fault_t *fault, const trp_fault_t *blackout)
 {
-    const bool is_shared =
-        fault->from == (1u << record.plan->nodes) - 1 && fault->at_ms < blackout->at_ms;
+    const bool is_shared = fault->from == (1u << record.plan->nodes) - 1 && fault->at_ms < blackout->at_ms;
     return (fault->kind == TRP_FAULT_STORE_OUTAGE || fault->kind == TRP_FAULT_STORE_DELAY ||
             fault->kind == TRP_FAULT_STORE_COPY) &&
            fault->from != 0 && !is_shared && fault->at_ms <= record_now() &&
@@ -205,8 +196,7 @@ void database_keep(const trp_plan_player_t *player)
         if (fault->kind == TRP_FAULT_STORE_RESTORE) {
             trp_store_clients_copy(&before_restore, trp_world.store);
         }
-        for (uint32_t host = 0; host < record.plan->nodes && fault->kind == TRP_FAULT_STORE_COPY;
-             host++) {
+        for (uint32_t host = 0; host < record.plan->nodes && fault->kind == TRP_FAULT_STORE_COPY; host++) {
             trp_store_clients_copy(&ended_copies[host], trp_world.hosts[host].store_copy);
         }
     }
@@ -220,19 +210,17 @@ void database_clean_up(void)
     }
 }
 
-bool database_any(uint32_t hosts, uint64_t since_ms,
-                  bool (*test)(troupe_store_t *store, const void *context), const void *context)
+bool database_any(uint32_t hosts, uint64_t since_ms, bool (*test)(troupe_store_t *store, const void *context),
+                  const void *context)
 {
     for (uint32_t i = 0; i < record.plan->nodes && record.is_copy_harmful; i++) {
-        troupe_store_t *copy =
-            ended_copies[i] != NULL ? ended_copies[i] : trp_world.hosts[i].store_copy;
+        troupe_store_t *copy = ended_copies[i] != NULL ? ended_copies[i] : trp_world.hosts[i].store_copy;
         if ((hosts >> i & 1) != 0 && copy != NULL && test(copy, context)) {
             return true;
         }
     }
     return test(trp_world.store, context) ||
-           (before_restore != NULL && since_ms <= record.restored_ms &&
-            test(before_restore, context));
+           (before_restore != NULL && since_ms <= record.restored_ms && test(before_restore, context));
 }
 
 /* ---- the operator ---------------------------------------------------------------------------- */
@@ -242,18 +230,15 @@ static bool database_has_witness(const life_t *life)
 {
     const life_t *oldest = life;
     for (uint32_t i = 0; i < record.lives_len; i++) {
-        if (life->opinions[i].is_up && !life->opinions[i].is_down &&
-            record.lives[i]->up_number < oldest->up_number) {
+        if (life->opinions[i].is_up && !life->opinions[i].is_down && record.lives[i]->up_number < oldest->up_number) {
             oldest = record.lives[i];
         }
     }
     const trp_world_host_t *own = &trp_world.hosts[life->host];
     const trp_world_host_t *other = &trp_world.hosts[oldest->host];
-    return oldest != life && !oldest->has_ended && !has_given_up[oldest->index] &&
-           is_available[oldest->index] &&
-           record_now() >= record.hosts[life->host].hindered_until_ms[oldest->host] &&
-           !own->store_is_out && !other->store_is_out &&
-           own->store_delay_ns + other->store_delay_ns == 0;
+    return oldest != life && !oldest->has_ended && !has_given_up[oldest->index] && is_available[oldest->index] &&
+           record_now() >= record.hosts[life->host].hindered_until_ms[oldest->host] && !own->store_is_out &&
+           !other->store_is_out && own->store_delay_ns + other->store_delay_ns == 0;
 }
 
 /* The oldest member's database counts as the original, so the younger members give theirs up. */
@@ -271,12 +256,9 @@ static bool database_has_elder_on_copy(const life_t *life)
 static void database_check_kind(void *user, const troupe_kind_info_t *info)
 {
     const life_t *life = user;
-    const bool must_know =
-        !record.is_copy_harmful || record_now() > unwitnessed_ms[life->index] + DATABASE_NOTICE_MS;
-    if (record_check("durable", must_know && info->is_durable && info->shards_wanted > 0,
-                     EXCUSE_NONE)) {
-        record_fail("durable", "node %u has a copy of the store, and offers %s", life->host,
-                    info->name);
+    const bool must_know = !record.is_copy_harmful || record_now() > unwitnessed_ms[life->index] + DATABASE_NOTICE_MS;
+    if (record_check("durable", must_know && info->is_durable && info->shards_wanted > 0, EXCUSE_NONE)) {
+        record_fail("durable", "node %u has a copy of the store, and offers %s", life->host, info->name);
     }
 }
 
@@ -287,11 +269,10 @@ static void database_resume(troupe_node_t *node)
         troupe_node_t *other = troupe_sim_node(record.sim, i);
         troupe_store_info_t info = {.size = sizeof(info)};
         const life_t *life = record.hosts[i].life;
-        const bool is_stopping = other == NULL && life != NULL && !life->has_failed &&
-                                 life->was_up && life->state != TROUPE_NODE_STOPPED;
-        if (is_stopping || (other != NULL &&
-                            (record.hosts[i].is_paused ||
-                             (troupe_store_info(other, &info) == TROUPE_OK && info.losses > 0)))) {
+        const bool is_stopping =
+            other == NULL && life != NULL && !life->has_failed && life->was_up && life->state != TROUPE_NODE_STOPPED;
+        if (is_stopping || (other != NULL && (record.hosts[i].is_paused ||
+                                              (troupe_store_info(other, &info) == TROUPE_OK && info.losses > 0)))) {
             return;
         }
     }
@@ -333,8 +314,7 @@ bool database_must_restart(const trp_plan_player_t *player, uint32_t index)
     const trp_fault_t *copy = database_fault(TRP_FAULT_STORE_COPY);
     const bool must_give_up =
         life->began_ms < record.restored_ms ||
-        (info.losses == 0 && strstr(info.problem, "older member") != NULL &&
-         database_has_elder_on_copy(life)) ||
+        (info.losses == 0 && strstr(info.problem, "older member") != NULL && database_has_elder_on_copy(life)) ||
         (database_has_copy(index) && life->began_ms <= copy->at_ms + copy->duration_ms);
     if (record_check("refused", has_given_up[life->index] && !must_give_up, database_may_lose())) {
         record_fail("refused", "node %u has given its store up: %s", index, info.problem);

@@ -29,8 +29,8 @@ void database_clean_up(void);
 
 /* Whether `test` holds for a database that one of the `hosts` can have written to at `since_ms` or later: the original,
  * the original as a restore found it, or a copy that no older member could expose in time. */
-bool database_any(uint32_t hosts, uint64_t since_ms,
-                  bool (*test)(troupe_store_t *store, const void *context), const void *context);
+bool database_any(uint32_t hosts, uint64_t since_ms, bool (*test)(troupe_store_t *store, const void *context),
+                  const void *context);
 /* Whether a fault can have kept that life from committing, at `since_ms` or later. */
 bool database_was_hindered(const life_t *life, uint64_t since_ms);
 

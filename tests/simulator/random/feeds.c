@@ -54,8 +54,7 @@ static uint32_t feeds_name_of(const troupe_presence_t *presence)
 static void feeds_note_value(uint64_t seq, uint64_t value)
 {
     MUST(seq < FEEDS_ENTRIES_MAX ? TROUPE_OK : TROUPE_EFULL);
-    if (record_check("follow", feeds_values[seq] != 0 && feeds_values[seq] != value,
-                     feeds_excuse())) {
+    if (record_check("follow", feeds_values[seq] != 0 && feeds_values[seq] != value, feeds_excuse())) {
         record_fail("follow", "entry %" PRIu64 " has two values", seq);
     }
     feeds_values[seq] = value;
@@ -66,12 +65,10 @@ static void feeds_note_value(uint64_t seq, uint64_t value)
 static troupe_err_t feeds_on_entry(const troupe_entry_t *entry, void *context)
 {
     feeds_member_t *member = context;
-    const bool may_begin =
-        member->seq == 0 && member->markers[1] == 0 && member->life->index % 2 != 0;
-    if (record_check("follow", (entry->seq != member->seq + 1 && !may_begin) || entry->missed > 0,
-                     feeds_excuse())) {
-        record_fail("follow", "node %u gets entry %" PRIu64 " after %" PRIu64, member->life->host,
-                    entry->seq, member->seq);
+    const bool may_begin = member->seq == 0 && member->markers[1] == 0 && member->life->index % 2 != 0;
+    if (record_check("follow", (entry->seq != member->seq + 1 && !may_begin) || entry->missed > 0, feeds_excuse())) {
+        record_fail("follow", "node %u gets entry %" PRIu64 " after %" PRIu64, member->life->host, entry->seq,
+                    member->seq);
     }
     member->seq = entry->seq;
     feeds_note_value(entry->seq, *(const uint64_t *)entry->message.body);
@@ -103,17 +100,15 @@ static void feeds_tick(troupe_actor_t *self, feeds_member_t *member)
     const uint64_t name = trp_hash_u64(member->life->uid + ++member->ticks) % FEEDS_NAMES;
     (void)snprintf(topic, sizeof(topic), "online.%" PRIu64, name);
     member->is_subscribed[name] = !member->is_subscribed[name];
-    MUST((member->is_subscribed[name] ? troupe_topic_subscribe
-                                      : troupe_topic_unsubscribe)(self, topic, NULL));
+    MUST((member->is_subscribed[name] ? troupe_topic_subscribe : troupe_topic_unsubscribe)(self, topic, NULL));
     if (record.plan->store != 0 && member->ticks % 3 == 0 && record_may_send(member->life)) {
         const uint64_t value = ++feeds_values_len;
-        MUST(troupe_producer_ask(self, member->producer, TROUPE_TYPE_BYTES, &value, sizeof(value),
-                                 FEEDS_TIMEOUT_MS, feeds_on_receipt, (void *)(uintptr_t)value));
+        MUST(troupe_producer_ask(self, member->producer, TROUPE_TYPE_BYTES, &value, sizeof(value), FEEDS_TIMEOUT_MS,
+                                 feeds_on_receipt, (void *)(uintptr_t)value));
     }
 }
 
-static troupe_err_t feeds_receive(troupe_actor_t *self, void *state,
-                                  const troupe_message_t *message)
+static troupe_err_t feeds_receive(troupe_actor_t *self, void *state, const troupe_message_t *message)
 {
     feeds_member_t *member = *(feeds_member_t **)state;
     troupe_node_t *node = troupe_actor_node(self);
@@ -127,8 +122,7 @@ static troupe_err_t feeds_receive(troupe_actor_t *self, void *state,
         *count = presence.subscribers;
     } else if (troupe_caught_up_read(node, message, &marker)) {
         feeds_on_marker(member, &marker);
-    } else if (message->size == 0 && !record.is_quiet && !record.is_over &&
-               !member->life->has_ended) {
+    } else if (message->size == 0 && !record.is_quiet && !record.is_over && !member->life->has_ended) {
         feeds_tick(self, member);
     }
     return troupe_follower_receive(node, message, feeds_on_entry, member);
@@ -141,8 +135,7 @@ static troupe_err_t feeds_init(troupe_actor_t *self, void *state, const void *ar
     TROUPE_TRY(troupe_presence_watch(self, "online.*", NULL));
     if (record.plan->store != 0) {
         TROUPE_TRY(troupe_producer_spawn(self, FEEDS_TOPIC, &member->producer));
-        TROUPE_TRY(troupe_durable_follow(
-            self, TROUPE_WITH(follow, .topic = FEEDS_TOPIC, .last = last), NULL));
+        TROUPE_TRY(troupe_durable_follow(self, TROUPE_WITH(follow, .topic = FEEDS_TOPIC, .last = last), NULL));
     }
     return troupe_timer_every(self, 1, FEEDS_TICK_MS, TROUPE_TYPE_BYTES, NULL, 0);
 }
@@ -157,11 +150,9 @@ void feeds_start(life_t *life, troupe_node_t *node)
     feeds_member_t *member = &feeds_members[life->index];
     if (record.plan->feeds) {
         member->life = life;
-        record_must_start(life,
-                          troupe_node_spawn(node, &behavior,
-                                            TROUPE_WITH(spawn, .args = &member,
-                                                        .args_size = sizeof(feeds_member_t *)),
-                                            NULL));
+        record_must_start(
+            life, troupe_node_spawn(node, &behavior,
+                                    TROUPE_WITH(spawn, .args = &member, .args_size = sizeof(feeds_member_t *)), NULL));
     }
 }
 
@@ -199,8 +190,7 @@ const char *feeds_divergence(void)
             continue;
         }
         const feeds_member_t *member = &feeds_members[record.hosts[i].life->index];
-        MUST(troupe_presence_list(troupe_sim_node(record.sim, i), "online.*", feeds_on_listed,
-                                  listed));
+        MUST(troupe_presence_list(troupe_sim_node(record.sim, i), "online.*", feeds_on_listed, listed));
         if (member->markers[0] == 0 || memcmp(listed, member->view, sizeof(listed)) != 0) {
             return "a watcher's view differs from its node's list";
         }
@@ -208,8 +198,7 @@ const char *feeds_divergence(void)
             return "a list of present topics is not true";
         }
         if (record.plan->store != 0 &&
-            (member->markers[1] == 0 ||
-             (member->seq != feeds_last_seq && feeds_excuse() == EXCUSE_NONE))) {
+            (member->markers[1] == 0 || (member->seq != feeds_last_seq && feeds_excuse() == EXCUSE_NONE))) {
             return "a follower lacks the last entry";
         }
     }

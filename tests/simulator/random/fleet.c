@@ -39,12 +39,12 @@ static void fleet_on_log(const troupe_log_record_t *line, void *user)
 {
     char text[1024];
     (void)troupe_log_format_text(line, text, sizeof(text));
-    printf("%8.3f node%u %s\n", (double)troupe_sim_now_ms(fleet.sim) / 1000,
-           ((const trp_world_host_t *)user)->index, text);
+    printf("%8.3f node%u %s\n", (double)troupe_sim_now_ms(fleet.sim) / 1000, ((const trp_world_host_t *)user)->index,
+           text);
 }
 
-static void fleet_on_state(troupe_node_t *node TRP_UNUSED, troupe_node_state_t state,
-                           troupe_err_t reason TRP_UNUSED, void *user TRP_UNUSED)
+static void fleet_on_state(troupe_node_t *node TRP_UNUSED, troupe_node_state_t state, troupe_err_t reason TRP_UNUSED,
+                           void *user TRP_UNUSED)
 {
     fleet.downs += state == TROUPE_NODE_DOWN || state == TROUPE_NODE_REFUSED;
 }
@@ -73,8 +73,7 @@ static troupe_err_t fleet_init(troupe_actor_t *self, void *state, const void *ar
     return troupe_subscribe(self, topic, TROUPE_WITH(subscribe, .no_ack = true));
 }
 
-static troupe_err_t fleet_receive(troupe_actor_t *self TRP_UNUSED, void *state,
-                                  const troupe_message_t *message)
+static troupe_err_t fleet_receive(troupe_actor_t *self TRP_UNUSED, void *state, const troupe_message_t *message)
 {
     fleet.heard[*(uint32_t *)state] += message->type.id == TROUPE_TYPE_TEXT.id;
     return TROUPE_OK;
@@ -87,8 +86,7 @@ static troupe_err_t fleet_on_start(uint32_t index, troupe_node_t *node, void *us
                                                .state_size = sizeof(uint32_t),
                                                .init = fleet_init,
                                                .receive = fleet_receive};
-    return troupe_node_spawn(node, &behavior,
-                             TROUPE_WITH(spawn, .args = &index, .args_size = sizeof(index)), NULL);
+    return troupe_node_spawn(node, &behavior, TROUPE_WITH(spawn, .args = &index, .args_size = sizeof(index)), NULL);
 }
 
 /* ---- what a step waits for ------------------------------------------------------------------- */
@@ -102,9 +100,9 @@ static bool fleet_sees_all(uint32_t index)
 {
     static troupe_member_t members[TROUPE_SIM_NODES_MAX];
     size_t len = 0;
-    bool is_whole = troupe_cluster_members(troupe_sim_node(fleet.sim, index), members,
-                                           TRP_ARRAY_LEN(members), &len) == TROUPE_OK &&
-                    len == fleet.living;
+    bool is_whole =
+        troupe_cluster_members(troupe_sim_node(fleet.sim, index), members, TRP_ARRAY_LEN(members), &len) == TROUPE_OK &&
+        len == fleet.living;
     for (size_t i = 0; is_whole && i < len; i++) {
         is_whole = !members[i].is_unreachable && !members[i].is_unlinked;
     }
@@ -116,8 +114,7 @@ static bool fleet_knows_subscribers(uint32_t index)
     troupe_node_t *node = troupe_sim_node(fleet.sim, index);
     troupe_topic_t topic;
     troupe_topic_info_t info;
-    return fleet_open_topic(node, &topic) == TROUPE_OK &&
-           troupe_topic_count(node, topic, &info) == TROUPE_OK &&
+    return fleet_open_topic(node, &topic) == TROUPE_OK && troupe_topic_count(node, topic, &info) == TROUPE_OK &&
            info.subscribers_others == fleet.living - 1;
 }
 
@@ -195,8 +192,7 @@ static bool fleet_publish(uint32_t from)
     }
     troupe_port_close(&port);
     return fleet_check("a publish", err) &&
-           fleet_await(from < FLEET_SERVERS ? "a server's publish reaches all"
-                                            : "a guest's publish reaches all",
+           fleet_await(from < FLEET_SERVERS ? "a server's publish reaches all" : "a guest's publish reaches all",
                        fleet_has_heard);
 }
 
@@ -215,11 +211,9 @@ bool fleet_run(uint32_t guests, uint64_t seed, bool is_verbose)
     fleet.nodes = fleet.living = FLEET_SERVERS + guests;
     fleet.is_verbose = is_verbose;
     printf("replay: scripts/sim --scale %u --guests --seed %" PRIu64 "\n", guests, seed);
-    const troupe_err_t err =
-        troupe_sim_create(TROUPE_WITH(sim, .seed = seed, .nodes = fleet.nodes,
-                                      .configure = fleet_configure, .on_start = fleet_on_start),
-                          &fleet.sim);
-    return fleet_check("the simulation's size", err) && fleet_start() && fleet_rest() &&
-           fleet_publish(server) && fleet_publish(guest) && fleet_crash(victim) &&
-           fleet_publish(server) && fleet_publish(guest) && fleet_rest();
+    const troupe_err_t err = troupe_sim_create(
+        TROUPE_WITH(sim, .seed = seed, .nodes = fleet.nodes, .configure = fleet_configure, .on_start = fleet_on_start),
+        &fleet.sim);
+    return fleet_check("the simulation's size", err) && fleet_start() && fleet_rest() && fleet_publish(server) &&
+           fleet_publish(guest) && fleet_crash(victim) && fleet_publish(server) && fleet_publish(guest) && fleet_rest();
 }

@@ -32,8 +32,7 @@ static bool flood_is_calm_since(uint64_t since_ms)
 {
     for (uint32_t i = 0; i < record.plan->faults.len; i++) {
         const trp_fault_t *fault = &record.plan->faults.items[i];
-        if (fault->at_ms <= record_now() &&
-            fault->at_ms + fault->duration_ms + FLOOD_CALM_MS >= since_ms) {
+        if (fault->at_ms <= record_now() && fault->at_ms + fault->duration_ms + FLOOD_CALM_MS >= since_ms) {
             return false;
         }
     }
@@ -60,12 +59,10 @@ static troupe_err_t flood_publish(troupe_actor_t *self, const flooder_t *flooder
     return troupe_tell(self, troupe_self(self), TROUPE_TYPE_TEXT, NULL, 0);
 }
 
-static troupe_err_t flood_receive(troupe_actor_t *self, void *state,
-                                  const troupe_message_t *message)
+static troupe_err_t flood_receive(troupe_actor_t *self, void *state, const troupe_message_t *message)
 {
     flooder_t *flooder = state;
-    if (record.is_over || !record_may_send(flooder->life) ||
-        message->type.id == TROUPE_TYPE_PUBSUB_ACK.id) {
+    if (record.is_over || !record_may_send(flooder->life) || message->type.id == TROUPE_TYPE_PUBSUB_ACK.id) {
         return TROUPE_OK;
     }
     if (message->type.id == TROUPE_TYPE_TEXT.id) {
@@ -73,13 +70,10 @@ static troupe_err_t flood_receive(troupe_actor_t *self, void *state,
     }
     const flood_head_t *head = message->body;
     if (flooder->received > 0 &&
-        record_check("flow",
-                     head->number != flooder->received + 1 ||
-                         flood_sent - head->number > FLOOD_AHEAD_MAX,
+        record_check("flow", head->number != flooder->received + 1 || flood_sent - head->number > FLOOD_AHEAD_MAX,
                      excuse_if(!flood_is_calm_since(head->previous_ms), EXCUSE_RECENT_FAULT))) {
-        record_fail("flow",
-                    "the slow subscriber gets message %" PRIu64 " after %" PRIu64 ", of %" PRIu64,
-                    head->number, flooder->received, flood_sent);
+        record_fail("flow", "the slow subscriber gets message %" PRIu64 " after %" PRIu64 ", of %" PRIu64, head->number,
+                    flooder->received, flood_sent);
     }
     flooder->received = head->number;
     return troupe_hold(self, FLOOD_WORK_MS);
@@ -90,8 +84,7 @@ static troupe_err_t flood_init(troupe_actor_t *self, void *state, const void *ar
     flooder_t *flooder = state;
     *flooder = *(const flooder_t *)args;
     MUST(troupe_topic_open(troupe_actor_node(self), "flood", 5, NULL, &flooder->topic));
-    return flooder->life->host == 0 ? flood_publish(self, flooder)
-                                    : troupe_subscribe(self, flooder->topic, NULL);
+    return flooder->life->host == 0 ? flood_publish(self, flooder) : troupe_subscribe(self, flooder->topic, NULL);
 }
 
 void flood_start(life_t *life, troupe_node_t *node)
@@ -102,8 +95,7 @@ void flood_start(life_t *life, troupe_node_t *node)
                                                .init = flood_init,
                                                .receive = flood_receive};
     const flooder_t flooder = {.life = life};
-    const troupe_spawn_options_t spawn = {
-        .size = sizeof(spawn), .args = &flooder, .args_size = sizeof(flooder)};
+    const troupe_spawn_options_t spawn = {.size = sizeof(spawn), .args = &flooder, .args_size = sizeof(flooder)};
     const uint64_t place = record.plan->seed % FLOOD_SEEDS;
     if (place < FLOOD_SEED_FIRST || place > FLOOD_SEED_LAST) {
         record_check("flow", false, EXCUSE_NOT_SAMPLED);

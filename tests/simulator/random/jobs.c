@@ -69,8 +69,7 @@ static uint64_t jobs_burst_len(void)
 
 static uint64_t job_work_ms(uint64_t number)
 {
-    return trp_hash_u64(number) %
-           (number <= jobs_burst_len() ? JOBS_BURST_WORK_MAX_MS : JOBS_WORK_MAX_MS);
+    return trp_hash_u64(number) % (number <= jobs_burst_len() ? JOBS_BURST_WORK_MAX_MS : JOBS_WORK_MAX_MS);
 }
 
 static uint64_t job_delay_ms(uint64_t number)
@@ -100,8 +99,7 @@ static excuse_t jobs_store_excuse(void)
 static excuse_t jobs_order_excuse(void)
 {
     const excuse_t worker = excuse_either(record.may_down, record.guests_may_down);
-    return excuse_either(jobs_store_excuse(),
-                         excuse_either(worker, jobs_excuse_of(TRP_FAULT_PAUSE, EXCUSE_PAUSE)));
+    return excuse_either(jobs_store_excuse(), excuse_either(worker, jobs_excuse_of(TRP_FAULT_PAUSE, EXCUSE_PAUSE)));
 }
 
 /* ---- on the nodes ---------------------------------------------------------------------------- */
@@ -109,8 +107,7 @@ static excuse_t jobs_order_excuse(void)
 static void jobs_check_delivery(const troupe_entry_t *entry, uint64_t number)
 {
     job_t *job = &jobs[number];
-    if (record_check("jobs", (job->seq != 0 && job->seq != entry->seq) || entry->missed > 0,
-                     jobs_store_excuse())) {
+    if (record_check("jobs", (job->seq != 0 && job->seq != entry->seq) || entry->missed > 0, jobs_store_excuse())) {
         record_fail("jobs", "job %" PRIu64 " is stored twice, or follows removed ones", number);
     }
     if (record_check("jobs", record_now() < job->sent_ms + job_delay_ms(number),
@@ -128,8 +125,8 @@ static void jobs_check_key(const life_t *life, const troupe_entry_t *entry, uint
     }
     const bool is_busy = key->running != 0 && key->running != number && !key->worker->has_ended;
     if (record_check("jobs", entry->seq < key->last_seq || is_busy, jobs_order_excuse())) {
-        record_fail("jobs", "entry %" PRIu64 " begins after or beside entry %" PRIu64 " of its key",
-                    entry->seq, key->last_seq);
+        record_fail("jobs", "entry %" PRIu64 " begins after or beside entry %" PRIu64 " of its key", entry->seq,
+                    key->last_seq);
     }
     *key = (job_key_t){entry->seq, number, life};
 }
@@ -143,13 +140,11 @@ static troupe_err_t jobs_begin(const troupe_entry_t *entry, void *context)
 {
     const jobs_worker_t *worker = context;
     const uint64_t number = *(const uint64_t *)entry->message.body;
-    jobs_end_t end = {.number = number,
-                      .fails = number % 41 == 0 || (number % 7 == 0 && entry->failures == 0)};
+    jobs_end_t end = {.number = number, .fails = number % 41 == 0 || (number % 7 == 0 && entry->failures == 0)};
     jobs_check_delivery(entry, number);
     jobs_check_key(worker->life, entry, number);
     MUST(troupe_entry_keep(entry, &end.lease));
-    return troupe_timer_once(worker->self, number + 1, job_work_ms(number), TROUPE_TYPE_BYTES, &end,
-                             sizeof(end));
+    return troupe_timer_once(worker->self, number + 1, job_work_ms(number), TROUPE_TYPE_BYTES, &end, sizeof(end));
 }
 
 static void jobs_finish(troupe_actor_t *self, const jobs_end_t *end)
@@ -159,8 +154,7 @@ static void jobs_finish(troupe_actor_t *self, const jobs_end_t *end)
         key->running = 0;
     }
     jobs[end->number].has_ended |= !end->fails;
-    (void)!troupe_consumer_tell(self, &jobs_consumer, end->lease,
-                                end->fails ? TROUPE_LEASE_RETRY : TROUPE_LEASE_DONE);
+    (void)!troupe_consumer_tell(self, &jobs_consumer, end->lease, end->fails ? TROUPE_LEASE_RETRY : TROUPE_LEASE_DONE);
 }
 
 static troupe_err_t jobs_on_receipt(troupe_actor_t *self TRP_UNUSED, void *state TRP_UNUSED,
@@ -174,19 +168,16 @@ static troupe_err_t jobs_append(troupe_actor_t *self, const jobs_member_t *membe
 {
     const job_key_t *key = job_key_of(number);
     const char name = (char)('a' + (key != NULL ? key - job_keys : 0));
-    const troupe_entry_options_t options = {
-        sizeof(options), .id = {(const char *)&number, sizeof(number)}, .key = {&name, key != NULL},
-        .delay_ms = job_delay_ms(number)};
-    return troupe_producer_ask_with(self, member->producer, &options, TROUPE_TYPE_BYTES, &number,
-                                    sizeof(number), JOBS_TIMEOUT_MS, jobs_on_receipt,
-                                    &jobs[number].is_confirmed);
+    const troupe_entry_options_t options = {sizeof(options), .id = {(const char *)&number, sizeof(number)},
+                                            .key = {&name, key != NULL}, .delay_ms = job_delay_ms(number)};
+    return troupe_producer_ask_with(self, member->producer, &options, TROUPE_TYPE_BYTES, &number, sizeof(number),
+                                    JOBS_TIMEOUT_MS, jobs_on_receipt, &jobs[number].is_confirmed);
 }
 
 /* The public call blocks, so an actor sends its frame. */
 static void jobs_ask_for_removal(troupe_actor_t *self)
 {
-    const trp_durable_frame_t frame = {.op = TRP_DURABLE_REMOVE_FINISHED,
-                                       .remove_finished.is_on = true};
+    const trp_durable_frame_t frame = {.op = TRP_DURABLE_REMOVE_FINISHED, .remove_finished.is_on = true};
     trp_durable_client_t client;
     MUST(trp_durable_client_init(&client, troupe_actor_node(self), JOBS_TOPIC));
     (void)!trp_durable_client_ask(self, &client, &frame, jobs_on_receipt, &is_removing);
@@ -237,8 +228,7 @@ void jobs_start(life_t *life, troupe_node_t *node)
                                                .init = jobs_init,
                                                .receive = jobs_receive};
     const jobs_member_t member = {.life = life};
-    const troupe_spawn_options_t spawn = {
-        .size = sizeof(spawn), .args = &member, .args_size = sizeof(member)};
+    const troupe_spawn_options_t spawn = {.size = sizeof(spawn), .args = &member, .args_size = sizeof(member)};
     if (record.plan->jobs) {
         jobs_consumer.window = jobs_burst_len() > 0 ? 0 : 64;
         record_must_start(life, troupe_node_spawn(node, &behavior, &spawn, NULL));
@@ -247,8 +237,7 @@ void jobs_start(life_t *life, troupe_node_t *node)
 
 /* ---- the store ------------------------------------------------------------------------------- */
 
-static void jobs_note_letter(void *context TRP_UNUSED, size_t index TRP_UNUSED,
-                             const troupe_store_row_t *row)
+static void jobs_note_letter(void *context TRP_UNUSED, size_t index TRP_UNUSED, const troupe_store_row_t *row)
 {
     trp_view_t body = trp_durable_view(row->body);
     trp_durable_entry_t letter;
@@ -259,14 +248,12 @@ static void jobs_note_letter(void *context TRP_UNUSED, size_t index TRP_UNUSED,
     jobs[number].has_ended = true;
 }
 
-static void jobs_count_row(void *len, size_t index TRP_UNUSED,
-                           const troupe_store_row_t *row TRP_UNUSED)
+static void jobs_count_row(void *len, size_t index TRP_UNUSED, const troupe_store_row_t *row TRP_UNUSED)
 {
     ++*(uint64_t *)len;
 }
 
-static void jobs_read(troupe_store_range_t range, troupe_store_row_t from, troupe_store_row_fn fn,
-                      void *context)
+static void jobs_read(troupe_store_range_t range, troupe_store_row_t from, troupe_store_row_fn fn, void *context)
 {
     const troupe_store_query_t query = {range, from, JOBS_MAX, UINT32_MAX};
     troupe_store_t *store = troupe_sim_store(record.sim);
@@ -277,18 +264,15 @@ const char *jobs_divergence(void)
 {
     static const char side[TROUPE_ENTITY_KEY_SIZE_MAX + 1] = JOBS_TOPIC;
     const troupe_text_t key = troupe_text_from(JOBS_TOPIC);
-    const uint64_t shard = trp_shard_first_id(TROUPE_DURABLE_KIND, strlen(TROUPE_DURABLE_KIND)) +
-                           trp_shard_of_key(key);
+    const uint64_t shard = trp_shard_first_id(TROUPE_DURABLE_KIND, strlen(TROUPE_DURABLE_KIND)) + trp_shard_of_key(key);
     uint64_t delayed = 0;
     uint64_t entries = 0;
     (void)record_check("jobs", false, excuse_if(!record.plan->jobs, EXCUSE_NOT_SAMPLED));
-    jobs_read(TROUPE_STORE_CELLS,
-              (troupe_store_row_t){.shard = TRP_STORE_DELAYED_SHARD, .key = key}, jobs_count_row,
+    jobs_read(TROUPE_STORE_CELLS, (troupe_store_row_t){.shard = TRP_STORE_DELAYED_SHARD, .key = key}, jobs_count_row,
               &delayed);
-    jobs_read(TROUPE_STORE_LOG, (troupe_store_row_t){.shard = shard, .key = key}, jobs_count_row,
-              &entries);
-    jobs_read(TROUPE_STORE_LOG, (troupe_store_row_t){.shard = shard, .key = {side, sizeof(side)}},
-              jobs_note_letter, NULL);
+    jobs_read(TROUPE_STORE_LOG, (troupe_store_row_t){.shard = shard, .key = key}, jobs_count_row, &entries);
+    jobs_read(TROUPE_STORE_LOG, (troupe_store_row_t){.shard = shard, .key = {side, sizeof(side)}}, jobs_note_letter,
+              NULL);
     if (delayed > 0) {
         return "a delayed job still waits";
     }

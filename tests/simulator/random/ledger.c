@@ -124,8 +124,7 @@ static excuse_t may_overlap(const account_t *account, const life_t *life)
         const trp_fault_t *fault = &record.plan->faults.items[i];
         drift += fault->kind == TRP_FAULT_DRIFT ? abs(fault->value) : 0;
     }
-    const bool needs_store =
-        account_is_durable(account) || record.plan->strategy == TROUPE_SPLIT_LEASE;
+    const bool needs_store = account_is_durable(account) || record.plan->strategy == TROUPE_SPLIT_LEASE;
     if (needs_store && database_may_lose() != EXCUSE_NONE &&
         (record.is_copy_harmful || record_now() < record.restored_ms + LEDGER_LEASE_MS)) {
         return database_may_lose(); /* The database does not know of the other owner. */
@@ -135,12 +134,11 @@ static excuse_t may_overlap(const account_t *account, const life_t *life)
          plan_has(TRP_FAULT_PAUSE, TRP_FAULT_PAUSE, 1u << life->host))) {
         return EXCUSE_RESTORE; /* It can undo the takeover of a node that was cut off since the backup. */
     }
-    if (needs_store && !account_is_durable(account) && life->began_ms < record.restored_ms &&
-        account->owner != NULL && account->owner->opinions[life->index].is_down) {
+    if (needs_store && !account_is_durable(account) && life->began_ms < record.restored_ms && account->owner != NULL &&
+        account->owner->opinions[life->index].is_down) {
         return EXCUSE_RESTORE; /* It can undo a verdict that its target has not read yet. */
     }
-    if (!account_is_durable(account) && account->owner != NULL &&
-        !membership_are_one_cluster(life, account->owner)) {
+    if (!account_is_durable(account) && account->owner != NULL && !membership_are_one_cluster(life, account->owner)) {
         const excuse_t why_apart = membership_why_apart(life, account->owner);
         if (!needs_store || why_apart == EXCUSE_LEASE_EXPIRED) {
             return why_apart;
@@ -175,16 +173,14 @@ static uint32_t may_drop(void)
 /* ---- reading the store ----------------------------------------------------------------------- */
 
 /* A book's events, or a room's state. */
-static void store_read(troupe_store_t *store, const account_t *account, uint64_t seq,
-                       uint32_t len_max, troupe_store_row_fn fn, void *context)
+static void store_read(troupe_store_t *store, const account_t *account, uint64_t seq, uint32_t len_max,
+                       troupe_store_row_fn fn, void *context)
 {
     const troupe_text_t key = troupe_text_from(account->key);
     const char *name = kind_names[account->kind];
     const troupe_store_query_t query = {
         account->kind == LEDGER_BOOK ? TROUPE_STORE_LOG : TROUPE_STORE_CELLS,
-        {.shard = trp_shard_first_id(name, strlen(name)) + trp_shard_of_key(key),
-         .key = key,
-         .seq = seq},
+        {.shard = trp_shard_first_id(name, strlen(name)) + trp_shard_of_key(key), .key = key, .seq = seq},
         len_max,
         UINT32_MAX};
     MUST(store->read(store, &query, 1, fn, context));
@@ -214,17 +210,15 @@ static void entity_check_owner(troupe_actor_t *self, const entity_t *entity)
 {
     account_t *account = entity->account;
     uint64_t epoch = troupe_entity_epoch(self);
-    const bool is_owner =
-        epoch > account->epoch || (epoch == account->epoch && entity->life == account->owner);
+    const bool is_owner = epoch > account->epoch || (epoch == account->epoch && entity->life == account->owner);
     if (is_owner) {
         account->epoch = epoch;
         account->owner = entity->life;
     }
     if (record_check("one-owner", !is_owner, may_overlap(account, entity->life))) {
-        record_fail("one-owner",
-                    "%s/%s runs on node %u in epoch %" PRIu64 ", after node %u in %" PRIu64,
-                    kind_names[account->kind], account->key, entity->life->host, epoch,
-                    account->owner->host, account->epoch);
+        record_fail("one-owner", "%s/%s runs on node %u in epoch %" PRIu64 ", after node %u in %" PRIu64,
+                    kind_names[account->kind], account->key, entity->life->host, epoch, account->owner->host,
+                    account->epoch);
     }
 }
 
@@ -235,8 +229,7 @@ static troupe_err_t entity_init(troupe_actor_t *self, void *state, const void *a
     const troupe_text_t key = troupe_entity_self(self).key;
     entity->life = own->life;
     entity->began_ms = record_now();
-    entity->account =
-        &accounts[own->kind * LEDGER_KEYS + (key.size > 0 ? (uint32_t)(key.data[0] - 'a') : 0)];
+    entity->account = &accounts[own->kind * LEDGER_KEYS + (key.size > 0 ? (uint32_t)(key.data[0] - 'a') : 0)];
     entity_check_owner(self, entity);
     return troupe_timer_every(self, 1, LEDGER_ALIVE_MS, TROUPE_TYPE_TEXT, NULL, 0);
 }
@@ -268,13 +261,11 @@ static void entity_check_load(const entity_t *entity)
     const life_t *before = account->handler;
     const bool is_whole =
         entity->count == account->count ||
-        (before != NULL &&
-         (before->has_failed || database_was_hindered(before, account->handled_ms)) &&
+        (before != NULL && (before->has_failed || database_was_hindered(before, account->handled_ms)) &&
          database_any(1u << entity->life->host, entity->began_ms, store_has_count, entity));
     if (record_check("entity-no-loss", !is_whole, may_overlap(account, entity->life))) {
-        record_fail("entity-no-loss", "%s/%s on node %u counts %" PRIu64 " of %" PRIu64,
-                    kind_names[account->kind], account->key, entity->life->host, entity->count,
-                    account->count);
+        record_fail("entity-no-loss", "%s/%s on node %u counts %" PRIu64 " of %" PRIu64, kind_names[account->kind],
+                    account->key, entity->life->host, entity->count, account->count);
     }
 }
 
@@ -294,8 +285,7 @@ static void entity_check_item(entity_t *entity, const item_t *item)
     account_t *account = entity->account;
     uint64_t *heard = &account->heard[item->sender];
     if (record_check("entity-order", item->stamp <= *heard, may_overlap(account, entity->life))) {
-        record_fail("entity-order",
-                    "%s/%s on node %u gets message %" PRIu64 " of node %u after %" PRIu64,
+        record_fail("entity-order", "%s/%s on node %u gets message %" PRIu64 " of node %u after %" PRIu64,
                     kind_names[account->kind], account->key, entity->life->host, item->stamp,
                     record.lives[item->sender]->host, *heard);
     }
@@ -311,8 +301,7 @@ static void entity_check_item(entity_t *entity, const item_t *item)
     record.outcome->messages++;
 }
 
-static troupe_err_t entity_receive(troupe_actor_t *self, void *state,
-                                   const troupe_message_t *message)
+static troupe_err_t entity_receive(troupe_actor_t *self, void *state, const troupe_message_t *message)
 {
     entity_t *entity = state;
     item_t item;
@@ -355,17 +344,16 @@ static void store_check_item(void *context, size_t index, const troupe_store_row
 {
     item_t item;
     store_copy_item(&item, index, row);
-    if (record_check(
-            "durable",
-            ++stored[item.value] > 1 || item.count != row->seq ||
-                (confirmed[item.value].count != 0 && confirmed[item.value].count != row->seq),
-            EXCUSE_NONE)) {
-        record_fail("durable", "event %" PRIu64 " of book/%s is a duplicate, or is misplaced",
-                    row->seq, (const char *)context);
+    if (record_check("durable",
+                     ++stored[item.value] > 1 || item.count != row->seq ||
+                         (confirmed[item.value].count != 0 && confirmed[item.value].count != row->seq),
+                     EXCUSE_NONE)) {
+        record_fail("durable", "event %" PRIu64 " of book/%s is a duplicate, or is misplaced", row->seq,
+                    (const char *)context);
     }
     if (record_check("fence", item.epoch < stored_epoch, EXCUSE_NONE)) {
-        record_fail("fence", "event %" PRIu64 " of book/%s has epoch %" PRIu64 ", after %" PRIu64,
-                    row->seq, (const char *)context, item.epoch, stored_epoch);
+        record_fail("fence", "event %" PRIu64 " of book/%s has epoch %" PRIu64 ", after %" PRIu64, row->seq,
+                    (const char *)context, item.epoch, stored_epoch);
     }
     stored_epoch = item.epoch;
 }
@@ -381,11 +369,10 @@ static void store_note_item(void *context, size_t index, const troupe_store_row_
 static void store_note_loss(const item_t *item)
 {
     const uint32_t host = 1u << record.lives[item->handler]->host;
-    const bool may_be_ended = plan_has(TRP_FAULT_PAUSE, TRP_FAULT_PAUSE, host) ||
-                              plan_has(TRP_FAULT_STORE_DELAY, TRP_FAULT_STORE_LOSS, host);
+    const bool may_be_ended =
+        plan_has(TRP_FAULT_PAUSE, TRP_FAULT_PAUSE, host) || plan_has(TRP_FAULT_STORE_DELAY, TRP_FAULT_STORE_LOSS, host);
     has_lost_commits[item->handler] |=
-        !may_be_ended ||
-        item->handled_ms > database_fault(TRP_FAULT_STORE_RESTORE)->at_ms + LEDGER_LEASE_MS;
+        !may_be_ended || item->handled_ms > database_fault(TRP_FAULT_STORE_RESTORE)->at_ms + LEDGER_LEASE_MS;
 }
 
 void ledger_on_restore(void)
@@ -394,8 +381,7 @@ void ledger_on_restore(void)
     memset(is_kept, 0, sizeof(is_kept));
     changes_on_restore();
     for (uint32_t i = 0; i < LEDGER_KEYS && accounts[i].key != NULL; i++) {
-        store_read(troupe_sim_store(record.sim), &accounts[i], 1, UINT32_MAX, store_note_item,
-                   is_kept);
+        store_read(troupe_sim_store(record.sim), &accounts[i], 1, UINT32_MAX, store_note_item, is_kept);
     }
     for (uint64_t value = 0; value < values_len; value++) {
         if (confirmed[value].count != 0 && !is_kept[value]) {
@@ -425,18 +411,14 @@ static void store_check_reply(const account_t *account, const item_t *item)
     const bool is_before_restore = item->handled_ms <= record.restored_ms;
     const bool is_stored = store_has_event(troupe_sim_store(record.sim), &event);
     if (record_check("durable",
-                     !is_stored && !database_any(1u << handler->host, item->handled_ms,
-                                                 store_has_event, &event),
+                     !is_stored && !database_any(1u << handler->host, item->handled_ms, store_has_event, &event),
                      EXCUSE_NONE)) {
-        record_fail("durable", "event %" PRIu64 " of book/%s is confirmed, but is not in the store",
-                    item->count, account->key);
+        record_fail("durable", "event %" PRIu64 " of book/%s is confirmed, but is not in the store", item->count,
+                    account->key);
     }
-    if (record_check("durable",
-                     !is_before_restore && has_lost_commits[item->handler] && !handler->is_resumed,
+    if (record_check("durable", !is_before_restore && has_lost_commits[item->handler] && !handler->is_resumed,
                      EXCUSE_NONE)) {
-        record_fail("durable",
-                    "node %u confirms a write after a restore has removed an earlier one",
-                    handler->host);
+        record_fail("durable", "node %u confirms a write after a restore has removed an earlier one", handler->host);
     }
     if (is_stored) {
         confirmed[item->value] = *item;
@@ -452,25 +434,21 @@ void ledger_audit(void)
                    (void *)(uintptr_t)accounts[i].key);
     }
     for (uint64_t value = 0; value < values_len; value++) {
-        if (record_check("durable", confirmed[value].count != 0 && stored[value] == 0,
-                         EXCUSE_NONE)) {
-            record_fail("durable", "value %" PRIu64 " was confirmed, but is not in the store",
-                        value);
+        if (record_check("durable", confirmed[value].count != 0 && stored[value] == 0, EXCUSE_NONE)) {
+            record_fail("durable", "value %" PRIu64 " was confirmed, but is not in the store", value);
         }
     }
 }
 
 /* ---- clients --------------------------------------------------------------------------------- */
 
-static troupe_err_t client_on_reply(troupe_actor_t *self, void *state, const troupe_reply_t *reply,
-                                    void *context)
+static troupe_err_t client_on_reply(troupe_actor_t *self, void *state, const troupe_reply_t *reply, void *context)
 {
     const life_t *life = ((client_t *)state)->life;
     account_t *account = context;
     item_t item;
     (void)self;
-    account->has_answered[life->index] |=
-        account->is_asked[life->index] && reply->error == TROUPE_OK;
+    account->has_answered[life->index] |= account->is_asked[life->index] && reply->error == TROUPE_OK;
     account->is_asked[life->index] = false;
     availability_on_result(life, kind_names[account->kind], reply->error);
     if (reply->error != TROUPE_OK || account->kind != LEDGER_BOOK || record.is_over) {
@@ -481,8 +459,7 @@ static troupe_err_t client_on_reply(troupe_actor_t *self, void *state, const tro
     return TROUPE_OK;
 }
 
-static void client_send(troupe_actor_t *self, const client_t *client, account_t *account,
-                        bool is_ask)
+static void client_send(troupe_actor_t *self, const client_t *client, account_t *account, bool is_ask)
 {
     const uint32_t index = client->life->index;
     const troupe_entity_t to = troupe_entity(client->kinds[account->kind], account->key);
@@ -492,13 +469,11 @@ static void client_send(troupe_actor_t *self, const client_t *client, account_t 
     const uint64_t tag = tracking_begin(client->life, stream);
     tracking_set_timeout(tag, is_ask ? LEDGER_TIMEOUT_MS : 0);
     const item_t item = {tag, index, is_ask, values_len++, .stamp = ++account->sent[index]};
-    MUST(is_ask ? troupe_entity_ask(self, to, type, &item, sizeof(item), LEDGER_TIMEOUT_MS,
-                                    client_on_reply, account)
+    MUST(is_ask ? troupe_entity_ask(self, to, type, &item, sizeof(item), LEDGER_TIMEOUT_MS, client_on_reply, account)
                 : troupe_entity_tell(self, to, type, &item, sizeof(item)));
 }
 
-static troupe_err_t client_receive(troupe_actor_t *self, void *state,
-                                   const troupe_message_t *message)
+static troupe_err_t client_receive(troupe_actor_t *self, void *state, const troupe_message_t *message)
 {
     client_t *client = state;
     const uint32_t index = client->life->index;
@@ -510,13 +485,12 @@ static troupe_err_t client_receive(troupe_actor_t *self, void *state,
         account_t *account = &accounts[trp_random_below(&client->random, TRP_ARRAY_LEN(accounts))];
         client_send(self, client, account, false);
         if (account->kind == LEDGER_BOOK && trp_random_below(&client->random, LEDGER_POISON) == 0) {
-            MUST(troupe_entity_tell(self, troupe_entity(client->kinds[LEDGER_BOOK], account->key),
-                                    TROUPE_TYPE_TEXT, "!", 1));
+            MUST(troupe_entity_tell(self, troupe_entity(client->kinds[LEDGER_BOOK], account->key), TROUPE_TYPE_TEXT,
+                                    "!", 1));
         }
         client_send(self, client, account, true);
     }
-    for (account_t *account = accounts;
-         record.is_quiet && account < accounts + TRP_ARRAY_LEN(accounts); account++) {
+    for (account_t *account = accounts; record.is_quiet && account < accounts + TRP_ARRAY_LEN(accounts); account++) {
         if (!account->has_answered[index] && !account->is_asked[index]) {
             account->is_asked[index] = true;
             client_send(self, client, account, true);
@@ -541,13 +515,11 @@ static troupe_err_t ledger_offer(troupe_node_t *node, client_t *client, ledger_k
                                                .init = entity_init,
                                                .receive = entity_receive};
     const entity_args_t args = {client->life, kind};
-    const troupe_spawn_options_t spawn = {
-        .size = sizeof(spawn), .args = &args, .args_size = sizeof(args)};
+    const troupe_spawn_options_t spawn = {.size = sizeof(spawn), .args = &args, .args_size = sizeof(args)};
     const troupe_kind_options_t options = {.size = sizeof(options),
                                            .name = kind_names[kind],
                                            .behavior = &behavior,
-                                           .is_durable =
-                                               account_is_durable(&accounts[kind * LEDGER_KEYS]),
+                                           .is_durable = account_is_durable(&accounts[kind * LEDGER_KEYS]),
                                            .is_singleton = kind == LEDGER_CLOCK,
                                            .idle_ms = LEDGER_IDLE_MS,
                                            .restore = kind != LEDGER_CLOCK ? entity_restore : NULL,
@@ -565,14 +537,12 @@ void ledger_start(life_t *life, troupe_node_t *node)
                                                .init = client_init,
                                                .receive = client_receive};
     client_t client = {.life = life};
-    const troupe_spawn_options_t spawn = {
-        .size = sizeof(spawn), .args = &client, .args_size = sizeof(client)};
+    const troupe_spawn_options_t spawn = {.size = sizeof(spawn), .args = &client, .args_size = sizeof(client)};
     troupe_ref_t ref;
     troupe_err_t err = TROUPE_OK;
     if (!record.plan->store) {
-        static const char *const invariants[] = {"one-owner", "entity-order", "entity-no-loss",
-                                                 "durable",   "fence",        "outbox",
-                                                 "consumer",  "jobs"};
+        static const char *const invariants[] = {"one-owner", "entity-order", "entity-no-loss", "durable",
+                                                 "fence",     "outbox",       "consumer",       "jobs"};
         for (size_t i = 0; i < TRP_ARRAY_LEN(invariants); i++) {
             record_check(invariants[i], false, EXCUSE_NO_STORE);
         }
@@ -603,8 +573,7 @@ static const char *ledger_compare_changes(void)
 {
     changes_read();
     for (uint32_t i = 0; i < LEDGER_KEYS; i++) {
-        store_read(troupe_sim_store(record.sim), &accounts[i], 1, UINT32_MAX, ledger_expect_change,
-                   &i);
+        store_read(troupe_sim_store(record.sim), &accounts[i], 1, UINT32_MAX, ledger_expect_change, &i);
     }
     const char *problem = changes_divergence();
     return problem != NULL ? problem : jobs_divergence();
@@ -620,11 +589,10 @@ const char *ledger_divergence(void)
             (void)snprintf(text, sizeof(text), "node %u has not noticed the restore", life->host);
             return text;
         }
-        for (const account_t *account = accounts; account < accounts + TRP_ARRAY_LEN(accounts);
-             account++) {
+        for (const account_t *account = accounts; account < accounts + TRP_ARRAY_LEN(accounts); account++) {
             if (is_alive && !account->has_answered[i]) {
-                (void)snprintf(text, sizeof(text), "%s/%s does not answer node %u",
-                               kind_names[account->kind], account->key, life->host);
+                (void)snprintf(text, sizeof(text), "%s/%s does not answer node %u", kind_names[account->kind],
+                               account->key, life->host);
                 return text;
             }
         }

@@ -128,12 +128,10 @@ static outcome_t judge(const plan_t *plan, bool is_verbose)
     }
     outcome_t second = run_in_child(plan, false, 0x5a);
     tally_note(&second.tally, "determinism", false, EXCUSE_NONE);
-    if (second.invariant[0] == '\0' &&
-        memcmp(&first.stats, &second.stats, sizeof(first.stats)) != 0) {
+    if (second.invariant[0] == '\0' && memcmp(&first.stats, &second.stats, sizeof(first.stats)) != 0) {
         (void)snprintf(second.invariant, sizeof(second.invariant), "determinism");
         (void)snprintf(second.detail, sizeof(second.detail), "another heap gives %s",
-                       first.stats.trace_hash != second.stats.trace_hash ? "another trace"
-                                                                         : "other bytes");
+                       first.stats.trace_hash != second.stats.trace_hash ? "another trace" : "other bytes");
     }
     return second;
 }
@@ -173,8 +171,7 @@ static void report(const plan_t *plan, const outcome_t *outcome)
            (double)outcome->virtual_ms / 1000, outcome->detail);
     if (options.plan == NULL && options.plans_file == NULL) {
         static const char *const flags[] = {"", "--lease ", "--no-lease "};
-        printf("replay: scripts/sim %s%s--seed %" PRIu64 "\n",
-               options.needs_guests ? "--guests " : "",
+        printf("replay: scripts/sim %s%s--seed %" PRIu64 "\n", options.needs_guests ? "--guests " : "",
                plan->program ? "--programs " : flags[options.lease], plan->seed);
     }
     printf("shrunk from %u to %u faults: scripts/sim --plan '", plan->faults.len, small.faults.len);
@@ -200,8 +197,7 @@ static void try_plan(const plan_t *plan)
         report(plan, &outcome);
     } else if (options.is_one) {
         printf("trace=%016" PRIx64 " bytes=%016" PRIx64 " switches=%" PRIu64 " sent=%" PRIu64 "\n",
-               outcome.stats.trace_hash, outcome.stats.bytes_hash, outcome.stats.switches,
-               outcome.stats.bytes_sent);
+               outcome.stats.trace_hash, outcome.stats.bytes_hash, outcome.stats.switches, outcome.stats.bytes_sent);
     }
 }
 
@@ -248,9 +244,8 @@ static void work(time_t end)
             return;
         }
         const uint64_t seed = options.first_seed + index;
-        const plan_t plan = options.draws_programs
-                                ? plan_draw_program(seed)
-                                : plan_draw(seed, options.lease, options.needs_guests);
+        const plan_t plan =
+            options.draws_programs ? plan_draw_program(seed) : plan_draw(seed, options.lease, options.needs_guests);
         try_plan(&plan);
     }
 }
@@ -281,8 +276,7 @@ static bool parse_number(const char *text, uint64_t min, uint64_t max, uint64_t 
 {
     char *end = NULL;
     *ret_number = strtoull(text, &end, 10);
-    return text[0] >= '0' && text[0] <= '9' && *end == '\0' && *ret_number >= min &&
-           *ret_number <= max;
+    return text[0] >= '0' && text[0] <= '9' && *end == '\0' && *ret_number >= min && *ret_number <= max;
 }
 
 static bool parse_option(int letter, const char *value)
@@ -332,12 +326,10 @@ static bool parse_option(int letter, const char *value)
 static bool parse_options(int argc, char **argv)
 {
     static const struct option known[] = {
-        {"seed", 1, NULL, 's'},     {"from", 1, NULL, 'f'},     {"count", 1, NULL, 'c'},
-        {"minutes", 1, NULL, 'm'},  {"jobs", 1, NULL, 'j'},     {"failures", 1, NULL, 'x'},
-        {"plan", 1, NULL, 'p'},     {"plans", 1, NULL, 'P'},    {"log", 0, NULL, 'l'},
-        {"programs", 0, NULL, 'g'}, {"scale", 1, NULL, 'n'},    {"strict", 1, NULL, 'S'},
-        {"lease", 0, NULL, 'L'},    {"no-lease", 0, NULL, 'N'}, {"guests", 0, NULL, 'G'},
-        {NULL, 0, NULL, 0}};
+        {"seed", 1, NULL, 's'},  {"from", 1, NULL, 'f'},     {"count", 1, NULL, 'c'},  {"minutes", 1, NULL, 'm'},
+        {"jobs", 1, NULL, 'j'},  {"failures", 1, NULL, 'x'}, {"plan", 1, NULL, 'p'},   {"plans", 1, NULL, 'P'},
+        {"log", 0, NULL, 'l'},   {"programs", 0, NULL, 'g'}, {"scale", 1, NULL, 'n'},  {"strict", 1, NULL, 'S'},
+        {"lease", 0, NULL, 'L'}, {"no-lease", 0, NULL, 'N'}, {"guests", 0, NULL, 'G'}, {NULL, 0, NULL, 0}};
     if (getrandom(&options.first_seed, sizeof(options.first_seed), 0) < 0) {
         return false;
     }
@@ -378,10 +370,8 @@ int main(int argc, char **argv)
     (void)getrusage(RUSAGE_CHILDREN, &usage);
     const double cpu_s = (double)(usage.ru_utime.tv_sec + usage.ru_stime.tv_sec) +
                          (double)(usage.ru_utime.tv_usec + usage.ru_stime.tv_usec) / 1e6;
-    printf("%" PRIu64 " incarnations, %" PRIu64
-           " messages, %.0f s of virtual time, %.1f s of CPU\n",
+    printf("%" PRIu64 " incarnations, %" PRIu64 " messages, %.0f s of virtual time, %.1f s of CPU\n",
            totals->incarnations, totals->messages, (double)totals->virtual_ms / 1000, cpu_s);
-    printf("%" PRIu64 " passed, %" PRIu64 " failed\n", totals->runs - totals->failures,
-           totals->failures);
+    printf("%" PRIu64 " passed, %" PRIu64 " failed\n", totals->runs - totals->failures, totals->failures);
     return !is_good ? MAIN_USAGE : totals->failures != 0;
 }

@@ -21,8 +21,8 @@
 #define MEMBERSHIP_VERDICT_MS 1500u    /* For the votes to come in, or for a verdict to spread. */
 #define MEMBERSHIP_SPLIT_MS 3000u      /* A shorter split is no reason for a verdict. */
 #define MEMBERSHIP_AFTERMATH_MS 45000u /* After a fault, for a node that waits out a blackout. */
-#define MEMBERSHIP_RENEW_MS 4000u    /* For a call that times out, and the pause before the next. */
-#define MEMBERSHIP_WAITING_MS 12000u /* Until a seeker logs why it waits. */
+#define MEMBERSHIP_RENEW_MS 4000u      /* For a call that times out, and the pause before the next. */
+#define MEMBERSHIP_WAITING_MS 12000u   /* Until a seeker logs why it waits. */
 #define MEMBERSHIP_HANDSHAKE_MS 3000u
 #define MEMBERSHIP_HEAD_START_MS 2000u /* Clusters that are founded within it are of one age. */
 
@@ -89,8 +89,7 @@ static bool has_safe_quorum(void)
  * count against it. Without a safe quorum, a lone seed does not even wait for a minority to stop. */
 static bool may_keep_entities(const life_t *life)
 {
-    return is_well_or_leaving(life) && life->was_up &&
-           (lead_of(life, is_well_or_leaving) >= 0 || !has_safe_quorum());
+    return is_well_or_leaving(life) && life->was_up && (lead_of(life, is_well_or_leaving) >= 0 || !has_safe_quorum());
 }
 
 /* With the lease, one member is enough. */
@@ -103,11 +102,9 @@ static bool is_seed(const life_t *founder, const life_t *other)
 {
     const plan_t *plan = record.plan;
     for (uint32_t i = 0; i < plan->seeds && plan->names != PLAN_NAMES_BALANCER; i++) {
-        const bool is_named =
-            plan->names == PLAN_NAMES_HOSTS || plan->names == PLAN_NAMES_SEEDS_DNS;
+        const bool is_named = plan->names == PLAN_NAMES_HOSTS || plan->names == PLAN_NAMES_SEEDS_DNS;
         const trp_world_host_t *host = trp_world_host_at(
-            NULL, is_named ? trp_world_listed_ip(&trp_world.hosts[founder->host], i)
-                           : TRP_WORLD_FIRST_IP + i);
+            NULL, is_named ? trp_world_listed_ip(&trp_world.hosts[founder->host], i) : TRP_WORLD_FIRST_IP + i);
         if (host != NULL && record.hosts[host->index].life == other) {
             return true;
         }
@@ -157,18 +154,17 @@ static bool may_not_know(const life_t *founder, const life_t *other)
     bool has_uninformed = founder->is_uninformed;
     for (uint32_t i = 0; i < record.lives_len; i++) {
         const life_t *life = record.lives[i];
-        has_uninformed =
-            has_uninformed || (life->is_uninformed && !life->has_ended &&
-                               (!life->was_up || cluster_of(life) == cluster_of(founder) ||
-                                (is_other_new && cluster_of(life) == cluster_of(other))));
+        has_uninformed = has_uninformed || (life->is_uninformed && !life->has_ended &&
+                                            (!life->was_up || cluster_of(life) == cluster_of(founder) ||
+                                             (is_other_new && cluster_of(life) == cluster_of(other))));
     }
     /* A cluster without a seed is found only if its members can call. So is one that is younger than the founder's
      * last attempt to connect. */
     const bool is_just_up = record_now() < other->up_ms + MEMBERSHIP_HANDSHAKE_MS;
-    return has_uninformed && (was_out_of_reach(founder, other) ||
-                              record.hosts[founder->host].blind_until_ms > founder->began_ms ||
-                              ((is_just_up || !has_seed(founder, other)) &&
-                               record.hosts[other->host].blind_until_ms > founder->began_ms));
+    return has_uninformed &&
+           (was_out_of_reach(founder, other) || record.hosts[founder->host].blind_until_ms > founder->began_ms ||
+            ((is_just_up || !has_seed(founder, other)) &&
+             record.hosts[other->host].blind_until_ms > founder->began_ms));
 }
 
 /* Members that stop count on no side. A minority that learns of it by gossip may win among the rest,
@@ -198,8 +194,7 @@ static bool has_waited_for_seeds(const life_t *founder, const life_t *other)
  * the lease for the whole time. */
 static bool has_lease_expired(const life_t *founder, const life_t *other)
 {
-    return record_now() >=
-           trp_max(other->could_renew_ms, founder->began_ms) + MEMBERSHIP_REFOUND_MS;
+    return record_now() >= trp_max(other->could_renew_ms, founder->began_ms) + MEMBERSHIP_REFOUND_MS;
 }
 
 /* Whether so many servers have left the life's cluster that they are a quorum by themselves. */
@@ -223,9 +218,8 @@ static excuse_t founding_excuse(const life_t *founder, const life_t *other)
     if (has_waited_for_seeds(founder, other)) {
         return EXCUSE_NO_SEED;
     }
-    return may_not_know(founder, other)
-               ? EXCUSE_UNINFORMED
-               : excuse_if(has_majority_stopped(founder), EXCUSE_MAJORITY_STOPPED);
+    return may_not_know(founder, other) ? EXCUSE_UNINFORMED
+                                        : excuse_if(has_majority_stopped(founder), EXCUSE_MAJORITY_STOPPED);
 }
 
 /* A node can hear that it is up before it hears that the founder is. It then seems to be a cluster of its own. */
@@ -247,21 +241,18 @@ static void check_founding(life_t *founder)
     record_check("second-cluster", false, excuse_if(keeps_all(), EXCUSE_KEEP_ALL));
     for (uint32_t i = 0; i < record.lives_len; i++) {
         const life_t *life = record.lives[i];
-        if (cluster_of(life) == cluster_of(founder) || keeps_all() ||
-            is_early_member(life, founder)) {
+        if (cluster_of(life) == cluster_of(founder) || keeps_all() || is_early_member(life, founder)) {
             continue;
         }
         if (!may_go_on(life) && may_keep_entities(life)) {
-            founder->founding_excuse =
-                excuse_either(founder->founding_excuse, founding_excuse(founder, life));
+            founder->founding_excuse = excuse_either(founder->founding_excuse, founding_excuse(founder, life));
         }
         if (!may_go_on(life)) {
             continue;
         }
         founder->founding_excuse = founding_excuse(founder, life);
         if (record_check("second-cluster", true, founder->founding_excuse)) {
-            record_fail("second-cluster", "node %u founds a cluster beside that of node %u",
-                        founder->host, life->host);
+            record_fail("second-cluster", "node %u founds a cluster beside that of node %u", founder->host, life->host);
         }
         record_allow_down(EXCUSE_SECOND_CLUSTER);
     }
@@ -284,8 +275,7 @@ static void follow_second_cluster(const life_t *life)
 {
     for (uint32_t i = 0; i < record.lives_len && !life->has_ended; i++) {
         const life_t *other = record.lives[i];
-        if (other->was_up && !other->has_ended &&
-            membership_why_apart(life, other) != EXCUSE_NONE) {
+        if (other->was_up && !other->has_ended && membership_why_apart(life, other) != EXCUSE_NONE) {
             record_allow_down(EXCUSE_SECOND_CLUSTER);
         }
     }
@@ -296,12 +286,10 @@ static void follow_second_cluster(const life_t *life)
 /* A member that has stopped behind a fault, unheard, is like one that has crashed. */
 static bool can_talk(const life_t *a, const life_t *b)
 {
-    const bool is_gone =
-        b->has_failed || (b->state == TROUPE_NODE_STOPPED && record_was_hindered(b));
+    const bool is_gone = b->has_failed || (b->state == TROUPE_NODE_STOPPED && record_was_hindered(b));
     return a == b ||
            (!is_gone && !record.hosts[a->host].is_paused && !record.hosts[b->host].is_paused &&
-            !trp_world.hosts[a->host].routes[b->host].is_cut &&
-            !trp_world.hosts[b->host].routes[a->host].is_cut);
+            !trp_world.hosts[a->host].routes[b->host].is_cut && !trp_world.hosts[b->host].routes[a->host].is_cut);
 }
 
 /* Applies the table of strategies in docs/operate/cluster.md to the network as it really is. */
@@ -331,8 +319,7 @@ static bool loses_among(const life_t *life, bool counts_downed)
     case TROUPE_SPLIT_STATIC_QUORUM:
         return 2 * side <= members || 2 * side <= plan_servers(record.plan);
     case TROUPE_SPLIT_KEEP_OLDEST:
-        return side == 1 ? oldest != life || members > 2
-                         : !can_talk(life, oldest) && side + 1 < members;
+        return side == 1 ? oldest != life || members > 2 : !can_talk(life, oldest) && side + 1 < members;
     default:
         return !keeps_all();
     }
@@ -349,8 +336,7 @@ static bool is_orphan(const life_t *life)
 {
     for (uint32_t i = 0; i < record.lives_len; i++) {
         const life_t *member = record.lives[i];
-        if (life->opinions[i].is_up && !member->has_ended && !member->is_given_up &&
-            can_talk(life, member)) {
+        if (life->opinions[i].is_up && !member->has_ended && !member->is_given_up && can_talk(life, member)) {
             return false;
         }
     }
@@ -361,8 +347,7 @@ static void follow_side(life_t *life, uint64_t elapsed_ms)
 {
     bool is_split = false;
     for (uint32_t i = 0; i < record.lives_len; i++) {
-        is_split |= life->opinions[i].is_up && !life->opinions[i].is_removed &&
-                    !can_talk(life, record.lives[i]);
+        is_split |= life->opinions[i].is_up && !life->opinions[i].is_removed && !can_talk(life, record.lives[i]);
     }
     life->split_for_ms = is_split ? life->split_for_ms + elapsed_ms : 0;
     if (life->split_for_ms >= MEMBERSHIP_SPLIT_MS && (is_on_losing_side(life) || is_orphan(life))) {
@@ -374,8 +359,7 @@ static void follow_store(life_t *life, uint64_t elapsed_ms)
 {
     const trp_world_host_t *host = &trp_world.hosts[life->host];
     const uint64_t delay_ms = host->store_delay_ns / TRP_NS_PER_MS;
-    const bool has_store =
-        !record.hosts[life->host].is_paused && !host->store_is_out && delay_ms < 2990;
+    const bool has_store = !record.hosts[life->host].is_paused && !host->store_is_out && delay_ms < 2990;
     life->store_for_ms = has_store ? life->store_for_ms + elapsed_ms : 0;
     if (life->store_for_ms >= MEMBERSHIP_RENEW_MS + 2 * delay_ms) {
         life->could_renew_ms = record_now();
@@ -391,8 +375,7 @@ static void follow_seeker(life_t *life, uint64_t elapsed_ms)
         return;
     }
     life->seeking_ms += elapsed_ms < 1000 ? elapsed_ms : 0;
-    if (life->seeking_ms > MEMBERSHIP_WAITING_MS &&
-        record_check("waiting", !life->has_told_of_wait, EXCUSE_NONE)) {
+    if (life->seeking_ms > MEMBERSHIP_WAITING_MS && record_check("waiting", !life->has_told_of_wait, EXCUSE_NONE)) {
         record_fail("waiting", "node %u finds no cluster, and does not log why", life->host);
     }
 }
@@ -414,8 +397,7 @@ static excuse_t side_may_not_serve(const life_t *life)
             cut_off += !can_talk(life, other); /* It came up just before the cut. */
         }
     }
-    if (life->is_guest &&
-        (cut_off > 0 || side == 0)) { /* No shard moves for a guest's missing link. */
+    if (life->is_guest && (cut_off > 0 || side == 0)) { /* No shard moves for a guest's missing link. */
         return EXCUSE_PARTITION;
     }
     if (keeps_all()) {
@@ -424,8 +406,7 @@ static excuse_t side_may_not_serve(const life_t *life)
     if (has_lease()) {
         return excuse_if(cut_off > 0 && side <= cut_off + dead, EXCUSE_LOSING_SIDE);
     }
-    return excuse_if(is_on_losing_side(life) || (side == 1 && dead + cut_off > 0),
-                     EXCUSE_LOSING_SIDE);
+    return excuse_if(is_on_losing_side(life) || (side == 1 && dead + cut_off > 0), EXCUSE_LOSING_SIDE);
 }
 
 /* A guest that reaches both sides of a split depends on the servers of both. */
@@ -486,9 +467,8 @@ static void check_down(const life_t *life)
     const bool is_recent = record_now() <= record.may_down_ms + MEMBERSHIP_AFTERMATH_MS;
     const excuse_t excuse = excuse_if(is_recent, down_excuse());
     const bool must_lose =
-        excuse != EXCUSE_NONE &&
-        (must_yield(life) || is_orphan(life) ||
-         (life->must_lose_ms != 0 && record_now() <= life->must_lose_ms + RECORD_RECOVERY_MS));
+        excuse != EXCUSE_NONE && (must_yield(life) || is_orphan(life) ||
+                                  (life->must_lose_ms != 0 && record_now() <= life->must_lose_ms + RECORD_RECOVERY_MS));
     if (record_check("needless-down", !must_lose,
                      excuse == EXCUSE_NONE && has_lease() ? lease_limit_excuse(life) : excuse)) {
         record_fail("needless-down", "node %u is down, and no fault explains it", life->host);
@@ -515,8 +495,7 @@ void membership_audit(void)
     record_check("needless-down", false, down_excuse());
 }
 
-void membership_on_state(troupe_node_t *node, troupe_node_state_t state, troupe_err_t reason,
-                         void *user)
+void membership_on_state(troupe_node_t *node, troupe_node_state_t state, troupe_err_t reason, void *user)
 {
     life_t *life = user;
     if (state == TROUPE_NODE_JOINING && life->state == TROUPE_NODE_UP) {
@@ -576,8 +555,7 @@ void membership_on_log(const troupe_log_record_t *line, void *user)
         life->opinions[member->index].is_own_verdict = true;
     }
     /* The link drops a downed member's bulk bodies before a subscriber hears of the event. */
-    if (strcmp(line->event, "cluster.event") == 0 &&
-        strcmp(line->fields[0].value, "member_down") == 0) {
+    if (strcmp(line->event, "cluster.event") == 0 && strcmp(line->fields[0].value, "member_down") == 0) {
         const uint64_t uid = strtoull(line->fields[2].value, NULL, 16);
         life_t *member = record_find_life(uid);
         const bool is_verdict = is_present(member, uid) && cluster_of(member) == cluster_of(life);
@@ -591,8 +569,8 @@ void membership_on_log(const troupe_log_record_t *line, void *user)
     life->is_resumed |= strcmp(line->event, "store.resumed") == 0;
     life->has_lost_servers |= strcmp(line->event, "node.servers_lost") == 0;
     life->has_joined |= strcmp(line->event, "cluster.event") == 0;
-    life->doubts_store |= strcmp(line->event, "cluster.waiting") == 0 &&
-                          strstr(line->fields[1].value, "store.url") != NULL;
+    life->doubts_store |=
+        strcmp(line->event, "cluster.waiting") == 0 && strstr(line->fields[1].value, "store.url") != NULL;
     life->has_told_of_wait |= strcmp(line->event, "cluster.waiting") == 0;
     if (strcmp(line->event, "cluster.stopped") != 0) {
         return;
@@ -613,8 +591,7 @@ static bool has_fault_beginning_now(void)
 {
     for (uint32_t i = 0; i < record.plan->faults.len; i++) {
         uint64_t at_ms = record.plan->faults.items[i].at_ms;
-        if (at_ms + MEMBERSHIP_VERDICT_MS >= record_now() &&
-            at_ms <= record_now() + MEMBERSHIP_VERDICT_MS) {
+        if (at_ms + MEMBERSHIP_VERDICT_MS >= record_now() && at_ms <= record_now() + MEMBERSHIP_VERDICT_MS) {
             return true;
         }
     }
@@ -626,8 +603,7 @@ static bool repeats_lost_verdict(const life_t *life, const life_t *member)
 {
     for (uint32_t i = 0; i < record.lives_len; i++) {
         const opinion_t *verdict = &record.lives[i]->opinions[member->index];
-        if (verdict->is_own_verdict &&
-            (i == life->index || !verdict->may_be_lost || !member->opinions[i].is_down)) {
+        if (verdict->is_own_verdict && (i == life->index || !verdict->may_be_lost || !member->opinions[i].is_down)) {
             return false;
         }
     }
@@ -642,21 +618,15 @@ static void on_member_down(life_t *life, life_t *member)
     const opinion_t *other = &member->opinions[life->index];
     opinion->may_be_lost = opinion->is_down ? opinion->may_be_lost : has_fault_beginning_now();
     opinion->is_down = true;
-    const bool is_verdict =
-        is_present(member, opinion->uid) && cluster_of(member) == cluster_of(life);
+    const bool is_verdict = is_present(member, opinion->uid) && cluster_of(member) == cluster_of(life);
     member->is_given_up |= is_verdict;
     /* A node that is still joining reads the winners' verdicts in the lease, but is no side of the split. */
-    const bool are_sides =
-        !life->is_guest && !member->is_guest && (!has_lease() || (life->was_up && member->was_up));
-    const bool do_both_go_on =
-        are_sides && other->is_down && !member->has_ended && !life->has_ended;
-    const bool was_cut = other->may_be_lost || repeats_lost_verdict(life, member) ||
-                         repeats_lost_verdict(member, life);
-    if (member != life &&
-        record_check("split-brain", do_both_go_on,
-                     has_lease() ? database_may_lose() : excuse_if(was_cut, EXCUSE_VERDICT_CUT))) {
-        record_fail("split-brain", "nodes %u and %u have downed each other, and both go on",
-                    life->host, member->host);
+    const bool are_sides = !life->is_guest && !member->is_guest && (!has_lease() || (life->was_up && member->was_up));
+    const bool do_both_go_on = are_sides && other->is_down && !member->has_ended && !life->has_ended;
+    const bool was_cut = other->may_be_lost || repeats_lost_verdict(life, member) || repeats_lost_verdict(member, life);
+    if (member != life && record_check("split-brain", do_both_go_on,
+                                       has_lease() ? database_may_lose() : excuse_if(was_cut, EXCUSE_VERDICT_CUT))) {
+        record_fail("split-brain", "nodes %u and %u have downed each other, and both go on", life->host, member->host);
     }
 }
 
@@ -681,8 +651,8 @@ void membership_on_event(life_t *life, const troupe_member_event_t *event)
         return; /* Gossip has brought the news of a guest's earlier membership last. */
     }
     if (opinion->uid != event->member.uid) {
-        *opinion = (opinion_t){.uid = event->member.uid,
-                               .is_own_verdict = opinion->uid == 0 && opinion->is_own_verdict};
+        *opinion =
+            (opinion_t){.uid = event->member.uid, .is_own_verdict = opinion->uid == 0 && opinion->is_own_verdict};
     }
     if (event->kind >= TROUPE_MEMBER_EVENT_DOWN) {
         opinion->is_removed = event->kind == TROUPE_MEMBER_EVENT_REMOVED;
@@ -690,8 +660,7 @@ void membership_on_event(life_t *life, const troupe_member_event_t *event)
         return;
     }
     if (record_check("membership", opinion->is_down, EXCUSE_NONE)) {
-        record_fail("membership", "node %u takes node %u back after it was down", life->host,
-                    member->host);
+        record_fail("membership", "node %u takes node %u back after it was down", life->host, member->host);
     }
     if (event->kind == TROUPE_MEMBER_EVENT_UP) { /* A joining node may not hear its welcome. */
         record.lives[cluster_of(life)]->cluster = cluster_of(member);
@@ -699,8 +668,8 @@ void membership_on_event(life_t *life, const troupe_member_event_t *event)
     }
     opinion->is_member = true;
     opinion->up_ms = opinion->is_up ? opinion->up_ms : record_now();
-    opinion->is_up = event->kind == TROUPE_MEMBER_EVENT_UP ||
-                     (event->kind == TROUPE_MEMBER_EVENT_LEAVING && !member->is_guest);
+    opinion->is_up =
+        event->kind == TROUPE_MEMBER_EVENT_UP || (event->kind == TROUPE_MEMBER_EVENT_LEAVING && !member->is_guest);
     if (record_check("membership", opinion->is_up && member->is_guest, EXCUSE_NONE)) {
         record_fail("membership", "guest %u has become a voter", member->host);
     }
@@ -749,8 +718,7 @@ static excuse_t loser_excuse(const life_t *life)
     if (has_lease() && awaits_failover(life)) {
         return EXCUSE_STORE;
     }
-    return excuse_if(!is_down_for_a_running_node(life),
-                     has_lease() ? database_may_lose() : EXCUSE_VERDICT_GONE);
+    return excuse_if(!is_down_for_a_running_node(life), has_lease() ? database_may_lose() : EXCUSE_VERDICT_GONE);
 }
 
 void membership_check(uint64_t elapsed_ms)
@@ -773,8 +741,7 @@ void membership_check(uint64_t elapsed_ms)
         life->given_up_excuse = excuse_either(life->given_up_excuse, excuse);
         record_check("split-brain", life->given_up_ms > MEMBERSHIP_LOSER_MS, life->given_up_excuse);
         if (life->given_up_running_ms > MEMBERSHIP_LOSER_MS) {
-            record_fail("split-brain", "node %u was downed %u s ago, and still goes on", i,
-                        MEMBERSHIP_LOSER_MS / 1000);
+            record_fail("split-brain", "node %u was downed %u s ago, and still goes on", i, MEMBERSHIP_LOSER_MS / 1000);
         }
     }
 }
@@ -794,8 +761,7 @@ static const char *view_divergence(uint32_t index, uint32_t running)
 {
     static troupe_member_t members[RECORD_LIVES_MAX];
     size_t len = 0;
-    MUST(troupe_cluster_members(troupe_sim_node(record.sim, index), members, TRP_ARRAY_LEN(members),
-                                &len));
+    MUST(troupe_cluster_members(troupe_sim_node(record.sim, index), members, TRP_ARRAY_LEN(members), &len));
     uint32_t living = 0;
     for (size_t i = 0; i < len && i < TRP_ARRAY_LEN(members); i++) {
         const life_t *life = record_find_life(members[i].uid);

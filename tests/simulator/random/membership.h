@@ -9,8 +9,7 @@
 #include "simulator/random/record.h"
 
 /* Called with everything that a node reports. `user` is its life. */
-void membership_on_state(troupe_node_t *node, troupe_node_state_t state, troupe_err_t reason,
-                         void *user);
+void membership_on_state(troupe_node_t *node, troupe_node_state_t state, troupe_err_t reason, void *user);
 void membership_on_log(const troupe_log_record_t *line, void *user);
 void membership_on_event(life_t *life, const troupe_member_event_t *event);
 

@@ -19,8 +19,7 @@
 #include "simulator/random/program/program.h"
 #include "simulator/random/restarts.h"
 
-static const char *const step_names[] = {"reader", "sender", "quit",  "watcher",
-                                         "client", "feeder", "crowd", NULL};
+static const char *const step_names[] = {"reader", "sender", "quit", "watcher", "client", "feeder", "crowd", NULL};
 
 static const struct {
     const char *name;
@@ -48,8 +47,7 @@ static const struct {
 
 /* ---- reach ----------------------------------------------------------------------------------- */
 
-troupe_err_t plan_set_reach(troupe_sim_t *sim, uint32_t index, uint32_t servers, uint32_t nodes,
-                            plan_reach_t reach)
+troupe_err_t plan_set_reach(troupe_sim_t *sim, uint32_t index, uint32_t servers, uint32_t nodes, plan_reach_t reach)
 {
     const bool drops = reach == PLAN_REACH_DROPS_ALL || reach == PLAN_REACH_DROPS_GUESTS;
     const troupe_sim_firewall_t rule = drops ? TROUPE_SIM_DROP : TROUPE_SIM_REJECT;
@@ -85,8 +83,7 @@ static uint32_t draw_direct(uint64_t seed)
     if (trp_plan_one_in(&random, 2)) {
         return 0;
     }
-    return trp_plan_one_in(&random, 4) ? trp_plan_between(&random, 1, PLAN_DIRECT_ALL)
-                                       : PLAN_DIRECT_ALL;
+    return trp_plan_one_in(&random, 4) ? trp_plan_between(&random, 1, PLAN_DIRECT_ALL) : PLAN_DIRECT_ALL;
 }
 
 /* The seeds must be able to found a cluster again, so at most one node is lost, of three seeds or more. */
@@ -114,10 +111,8 @@ static void draw_isolation(trp_random_t *random, plan_t *plan)
                          .from = one,
                          .value = (int32_t)trp_plan_between(random, 1000, 2900)};
     plan->faults.items[plan->faults.len++] = fault;
-    fault = (trp_fault_t){.kind = TRP_FAULT_STORE_OUTAGE,
-                          .at_ms = slow_at_ms + slow_ms,
-                          .duration_ms = cut_ms,
-                          .from = one};
+    fault = (trp_fault_t){
+        .kind = TRP_FAULT_STORE_OUTAGE, .at_ms = slow_at_ms + slow_ms, .duration_ms = cut_ms, .from = one};
     plan->faults.items[plan->faults.len++] = fault;
     fault.kind = TRP_FAULT_PARTITION;
     fault.to = others;
@@ -138,13 +133,13 @@ static void draw_moved_address(trp_random_t *random, plan_t *plan)
     plan->seeds = 4;
     plan->form_quorum = 1;
     plan->names = 0;
-    plan->faults = (trp_plan_t){
-        5,
-        {{TRP_FAULT_STOP, at_ms - 4000, 4000, .from = next},
-         {TRP_FAULT_PARTITION, at_ms, cut_ms, .from = old, .to = ((1u << plan->nodes) - 1) & ~old},
-         {TRP_FAULT_STORE_OUTAGE, at_ms, cut_ms, .from = old},
-         {TRP_FAULT_READDRESS, at_ms, .from = old | next},
-         {TRP_FAULT_CRASH, at_ms + cut_ms - 1, 100, .from = old}}};
+    plan->faults =
+        (trp_plan_t){5,
+                     {{TRP_FAULT_STOP, at_ms - 4000, 4000, .from = next},
+                      {TRP_FAULT_PARTITION, at_ms, cut_ms, .from = old, .to = ((1u << plan->nodes) - 1) & ~old},
+                      {TRP_FAULT_STORE_OUTAGE, at_ms, cut_ms, .from = old},
+                      {TRP_FAULT_READDRESS, at_ms, .from = old | next},
+                      {TRP_FAULT_CRASH, at_ms + cut_ms - 1, 100, .from = old}}};
 }
 
 /* A supervisor restarts a node at once, during another fault. */
@@ -159,8 +154,7 @@ static void draw_store_faults(trp_random_t *random, plan_t *plan)
     plan->store = 1;
     for (uint32_t len = trp_plan_between(random, 0, 3); len > 0; len--) {
         trp_plan_draw_fault(random, &plan->faults, plan->nodes,
-                            (trp_fault_kind_t)trp_plan_between(random, TRP_FAULT_STORE_DELAY,
-                                                               TRP_FAULT_STORE_LOSS));
+                            (trp_fault_kind_t)trp_plan_between(random, TRP_FAULT_STORE_DELAY, TRP_FAULT_STORE_LOSS));
     }
     /* Only with keep-all does such a host go on running. */
     if (trp_plan_one_in(random, plan->strategy == TROUPE_SPLIT_KEEP_ALL ? 2 : 16)) {
@@ -172,10 +166,9 @@ static void draw_store_faults(trp_random_t *random, plan_t *plan)
 static plan_t draw_servers(uint64_t seed, plan_lease_t lease)
 {
     static const troupe_split_policy_t strategies[] = {
-        TROUPE_SPLIT_KEEP_MAJORITY, TROUPE_SPLIT_KEEP_MAJORITY, TROUPE_SPLIT_KEEP_MAJORITY,
-        TROUPE_SPLIT_KEEP_MAJORITY, TROUPE_SPLIT_KEEP_MAJORITY, TROUPE_SPLIT_KEEP_ALL,
-        TROUPE_SPLIT_KEEP_ALL,      TROUPE_SPLIT_KEEP_OLDEST,   TROUPE_SPLIT_STATIC_QUORUM,
-        TROUPE_SPLIT_DOWN_ALL};
+        TROUPE_SPLIT_KEEP_MAJORITY, TROUPE_SPLIT_KEEP_MAJORITY, TROUPE_SPLIT_KEEP_MAJORITY, TROUPE_SPLIT_KEEP_MAJORITY,
+        TROUPE_SPLIT_KEEP_MAJORITY, TROUPE_SPLIT_KEEP_ALL,      TROUPE_SPLIT_KEEP_ALL,      TROUPE_SPLIT_KEEP_OLDEST,
+        TROUPE_SPLIT_STATIC_QUORUM, TROUPE_SPLIT_DOWN_ALL};
     trp_random_t random;
     trp_random_seed(&random, ~seed);
     plan_t plan = {.seed = seed,
@@ -211,8 +204,7 @@ static plan_t draw_servers(uint64_t seed, plan_lease_t lease)
     }
     for (uint32_t len = trp_plan_between(&random, 1, 8); plan.faults.len < len;) {
         trp_fault_kind_t kind = kinds[trp_plan_between(&random, 0, kinds_len - 1)];
-        trp_plan_draw_fault(&random, &plan.faults, plan.nodes,
-                            plan_allows(&plan, kind) ? kind : TRP_FAULT_PARTITION);
+        trp_plan_draw_fault(&random, &plan.faults, plan.nodes, plan_allows(&plan, kind) ? kind : TRP_FAULT_PARTITION);
     }
     if (seed % 5 < 2) {
         cloud_draw(&random, &plan);
@@ -224,8 +216,7 @@ static plan_t draw_servers(uint64_t seed, plan_lease_t lease)
         plan.faults.items[0].kind != TRP_FAULT_STOP) {
         plan.faults.items[0].duration_ms += 25000; /* Long enough to check availability. */
     }
-    if (lease == PLAN_LEASE_ALWAYS ||
-        (lease == PLAN_LEASE_SOMETIMES && trp_plan_one_in(&random, 4))) {
+    if (lease == PLAN_LEASE_ALWAYS || (lease == PLAN_LEASE_SOMETIMES && trp_plan_one_in(&random, 4))) {
         plan.strategy = TROUPE_SPLIT_LEASE;
     }
     if (seed % 10 == 3 || seed % 10 == 5) {
@@ -253,8 +244,7 @@ static uint32_t draw_reach(uint64_t seed, uint32_t guests)
     const uint32_t common = trp_plan_between(&random, PLAN_REACH_NAT, PLAN_REACH_LEN - 1);
     uint32_t reach = 0;
     for (uint32_t i = 0; i < guests && choice > 0; i++) {
-        reach =
-            10 * reach + (choice == 1 ? common : trp_plan_between(&random, 0, PLAN_REACH_LEN - 1));
+        reach = 10 * reach + (choice == 1 ? common : trp_plan_between(&random, 0, PLAN_REACH_LEN - 1));
     }
     return reach;
 }
@@ -279,8 +269,7 @@ static void draw_step(trp_random_t *random, plan_t *plan, uint32_t kind, uint32_
 {
     uint32_t digits[STEP_DIGITS];
     for (uint32_t i = 0; i < STEP_DIGITS; i++) { /* 0 is the plainest choice. */
-        digits[i] =
-            trp_plan_one_in(random, 3) ? 0 : trp_plan_between(random, 0, step_choices(kind, i) - 1);
+        digits[i] = trp_plan_one_in(random, 3) ? 0 : trp_plan_between(random, 0, step_choices(kind, i) - 1);
     }
     digits[STEP_TOPIC] = topic;
     if (kind == PLAN_SENDER && !trp_plan_one_in(random, 6)) {
@@ -300,11 +289,9 @@ static void draw_step(trp_random_t *random, plan_t *plan, uint32_t kind, uint32_
 }
 
 /* Hinders or ends one node while the last step runs. */
-static void draw_program_fault(trp_random_t *random, plan_t *plan, const trp_fault_t *step,
-                               bool is_fatal)
+static void draw_program_fault(trp_random_t *random, plan_t *plan, const trp_fault_t *step, bool is_fatal)
 {
-    static const trp_fault_kind_t mild[] = {TRP_FAULT_PARTITION, TRP_FAULT_CUT, TRP_FAULT_BREAK,
-                                            TRP_FAULT_PAUSE};
+    static const trp_fault_kind_t mild[] = {TRP_FAULT_PARTITION, TRP_FAULT_CUT, TRP_FAULT_BREAK, TRP_FAULT_PAUSE};
     trp_fault_t fault = {.kind = mild[trp_plan_between(random, 0, TRP_ARRAY_LEN(mild) - 1)]};
     fault.at_ms = step->at_ms + trp_plan_between(random, 0, step->duration_ms);
     fault.duration_ms = trp_plan_between(random, 1, PROGRAM_MILD_MS);
@@ -315,8 +302,7 @@ static void draw_program_fault(trp_random_t *random, plan_t *plan, const trp_fau
     fault.from = 1u << trp_plan_between(random, 0, plan->nodes - 1);
     fault.to = fault.kind < TRP_FAULT_PAUSE ? ((1u << plan->nodes) - 1) & ~fault.from : 0;
     if (!is_fatal && trp_plan_one_in(random, 3)) {
-        fault = (trp_fault_t){
-            .kind = TRP_FAULT_BLACKOUT, .at_ms = fault.at_ms, .from = (1u << plan->nodes) - 1};
+        fault = (trp_fault_t){.kind = TRP_FAULT_BLACKOUT, .at_ms = fault.at_ms, .from = (1u << plan->nodes) - 1};
         fault.duration_ms = trp_plan_between(random, PROGRAM_MILD_MS, PROGRAM_BLACKOUT_MS);
     }
     plan->faults.items[plan->faults.len++] = fault;
@@ -361,9 +347,8 @@ static void draw_crowds(trp_random_t *random, plan_t *plan)
     for (uint32_t len = trp_plan_between(random, 1, 3); len > 0; len--) {
         draw_step(random, plan, PLAN_CROWD, trp_plan_between(random, 0, PROGRAM_NODES));
         steps[plan->faults.len - 1].at_ms = steps[1].at_ms;
-        steps[plan->faults.len - 1].duration_ms = trp_plan_one_in(random, 8)
-                                                      ? trp_plan_between(random, 20, 100)
-                                                      : trp_plan_between(random, 1, 5);
+        steps[plan->faults.len - 1].duration_ms =
+            trp_plan_one_in(random, 8) ? trp_plan_between(random, 20, 100) : trp_plan_between(random, 1, 5);
     }
 }
 
@@ -453,13 +438,11 @@ bool plan_parse(const char *text, plan_t *ret_plan)
     bool is_good = take_setting(&text, "seed", &plan.seed);
     for (size_t i = 0; i < TRP_ARRAY_LEN(settings) && is_good; i++) {
         uint64_t value = 0;
-        is_good = (take_setting(&text, settings[i].name, &value) ||
-                   settings[i].offset >= offsetof(plan_t, store)) &&
+        is_good = (take_setting(&text, settings[i].name, &value) || settings[i].offset >= offsetof(plan_t, store)) &&
                   value >= settings[i].min && value <= settings[i].max;
         memcpy((char *)&plan + settings[i].offset, &(uint32_t){(uint32_t)value}, sizeof(uint32_t));
     }
-    is_good =
-        is_good && trp_plan_parse(text, plan.nodes, plan.program ? step_names : NULL, &plan.faults);
+    is_good = is_good && trp_plan_parse(text, plan.nodes, plan.program ? step_names : NULL, &plan.faults);
     for (uint32_t i = 0; i < plan.faults.len && plan.program; i++) {
         is_good = is_good && step_is_valid(&plan.faults.items[i]);
     }

@@ -21,15 +21,7 @@
 #define PLAN_NAMES_FOREIGN 4u   /* As 0, but another cluster gets an address that is given up. */
 
 /* The steps of a program. program/program.h explains their VALUE. */
-enum {
-    PLAN_READER = TRP_FAULT_KINDS,
-    PLAN_SENDER,
-    PLAN_QUIT,
-    PLAN_WATCHER,
-    PLAN_CLIENT,
-    PLAN_FEEDER,
-    PLAN_CROWD
-};
+enum { PLAN_READER = TRP_FAULT_KINDS, PLAN_SENDER, PLAN_QUIT, PLAN_WATCHER, PLAN_CLIENT, PLAN_FEEDER, PLAN_CROWD };
 
 #define PLAN_DIRECT_ALL ((1u << PLAN_NODES_MAX) - 1)
 
@@ -53,18 +45,15 @@ typedef struct plan {
     uint32_t dispatchers;
     uint32_t names;      /* 0, or PLAN_NAMES_... */
     uint32_t peers_file; /* Not 0: the nodes have one. */
-    uint32_t store;   /* Not 0: they have a store, and run entities. The text may leave it out. */
-    uint32_t program; /* Not 0: the faults are the steps of a program. It may be left out too. */
-    uint32_t
-        window_kib; /* A program's link.window, and a quarter of its link.queue_size; 0: the defaults. */
+    uint32_t store;      /* Not 0: they have a store, and run entities. The text may leave it out. */
+    uint32_t program;    /* Not 0: the faults are the steps of a program. It may be left out too. */
+    uint32_t window_kib; /* A program's link.window, and a quarter of its link.queue_size; 0: the defaults. */
     uint32_t memory_mib; /* A program's limits.memory; 0: the default. */
     uint32_t direct;     /* A bit for each node that has link.direct. */
     uint32_t guests;     /* The last so many nodes are guests. */
-    uint32_t
-        reach; /* A decimal digit for each guest, which is a plan_reach_t. The last is the last node's. */
-    uint32_t jobs; /* Not 0: nodes with a store also run a job queue (jobs.h). */
-    uint32_t
-        feeds; /* Not 0: the nodes also watch presence, and follow a durable topic (feeds.h). */
+    uint32_t reach;      /* A decimal digit for each guest, which is a plan_reach_t. The last is the last node's. */
+    uint32_t jobs;       /* Not 0: nodes with a store also run a job queue (jobs.h). */
+    uint32_t feeds;      /* Not 0: the nodes also watch presence, and follow a durable topic (feeds.h). */
     trp_plan_t faults;
 } plan_t;
 
@@ -86,8 +75,7 @@ static inline bool plan_is_hidden(const plan_t *plan, uint32_t host)
 }
 
 /* Sets up the network of a guest that has not started. The hosts from `servers` to before `nodes` are guests. */
-troupe_err_t plan_set_reach(troupe_sim_t *sim, uint32_t index, uint32_t servers, uint32_t nodes,
-                            plan_reach_t reach);
+troupe_err_t plan_set_reach(troupe_sim_t *sim, uint32_t index, uint32_t servers, uint32_t nodes, plan_reach_t reach);
 
 plan_t plan_draw(uint64_t seed, plan_lease_t lease, bool needs_guests);
 plan_t plan_draw_program(uint64_t seed);

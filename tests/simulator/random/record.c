@@ -66,8 +66,7 @@ bool record_check(const char *invariant, bool is_violated, excuse_t excuse)
     if (!record.is_over) {
         tally_note(&record.outcome->tally, invariant, is_violated, excuse);
     }
-    return is_violated && (excuse == EXCUSE_NONE ||
-                           (record.strict != NULL && strcmp(record.strict, invariant) == 0));
+    return is_violated && (excuse == EXCUSE_NONE || (record.strict != NULL && strcmp(record.strict, invariant) == 0));
 }
 
 void record_finish(uint32_t incarnations)
@@ -106,8 +105,7 @@ void record_must(troupe_err_t err, const char *text)
 void record_must_start(const life_t *life, troupe_err_t err)
 {
     if (record_check("error", err != TROUPE_OK, excuse_if(!record_may_send(life), EXCUSE_ENDED))) {
-        record_fail("error", "node %u cannot start its actors: %s", life->host,
-                    troupe_err_name(err));
+        record_fail("error", "node %u cannot start its actors: %s", life->host, troupe_err_name(err));
     }
 }
 

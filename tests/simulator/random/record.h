@@ -52,8 +52,8 @@ typedef struct life {
     uint64_t member_uid; /* Its present membership, or the one that it seeks. */
     /* When its last outage, with the recovery, ends. UINT64_MAX: it is away. */
     uint64_t away_until_ms;
-    bool is_forgetting; /* Its subscriber is hearing of the removals with which an outage begins. */
-    bool is_resumed;    /* The operator has let it go on with a store that has lost commits. */
+    bool is_forgetting;    /* Its subscriber is hearing of the removals with which an outage begins. */
+    bool is_resumed;       /* The operator has let it go on with a store that has lost commits. */
     bool has_lost_servers; /* It is a guest that has lost them during its stop. */
     bool has_ended;        /* It has crashed, or is down or stopping. */
     bool has_failed;       /* It has crashed or is down, so it has handed nothing over. */
@@ -126,14 +126,14 @@ typedef struct record {
     troupe_sim_t *sim;
     const char *strict; /* The invariant for which no excuse counts, or NULL. */
     bool is_verbose;
-    bool is_quiet;     /* The workload starts nothing new but publishes. */
-    bool is_over;      /* Nothing is checked any more. */
-    excuse_t may_down; /* A fault has happened that can make a strategy stop a running node. */
+    bool is_quiet;            /* The workload starts nothing new but publishes. */
+    bool is_over;             /* Nothing is checked any more. */
+    excuse_t may_down;        /* A fault has happened that can make a strategy stop a running node. */
     excuse_t guests_may_down; /* The same for guests, with the faults that hit no server. */
     uint64_t may_down_ms;     /* When such a fault was last active. */
-    uint64_t fault_ms;    /* When the latest fault began. A slow start of a node delays the plan. */
-    uint64_t restored_ms; /* When the store went back to a backup; 0: it has not. */
-    bool is_copy_harmful; /* A node may run durable kinds on a copy of the store. */
+    uint64_t fault_ms;        /* When the latest fault began. A slow start of a node delays the plan. */
+    uint64_t restored_ms;     /* When the store went back to a backup; 0: it has not. */
+    bool is_copy_harmful;     /* A node may run durable kinds on a copy of the store. */
     host_t hosts[PLAN_NODES_MAX];
     life_t *lives[RECORD_LIVES_MAX];
     uint32_t lives_len;

@@ -8,12 +8,10 @@ static uint32_t all_of(const plan_t *plan)
     return (1u << plan->nodes) - 1;
 }
 
-static void add(plan_t *plan, trp_fault_kind_t kind, uint32_t hosts, uint32_t from_ms,
-                uint32_t until_ms)
+static void add(plan_t *plan, trp_fault_kind_t kind, uint32_t hosts, uint32_t from_ms, uint32_t until_ms)
 {
     const uint32_t to = kind == TRP_FAULT_PARTITION ? all_of(plan) & ~hosts : 0;
-    plan->faults.items[plan->faults.len++] =
-        (trp_fault_t){kind, from_ms, until_ms - from_ms, .from = hosts, .to = to};
+    plan->faults.items[plan->faults.len++] = (trp_fault_t){kind, from_ms, until_ms - from_ms, .from = hosts, .to = to};
 }
 
 static uint32_t draw_host(trp_random_t *random, uint32_t hosts)
@@ -41,16 +39,13 @@ static void draw_start_in_split(trp_random_t *random, plan_t *plan)
     uint32_t start_ms = split_ms;
     for (uint32_t len = trp_plan_between(random, 1, 3); len > 0; len--) {
         start_ms += trp_plan_between(random, 0, trp_plan_one_in(random, 2) ? 1000 : 6000);
-        add_restart(random, plan,
-                    trp_plan_one_in(random, 4) ? side : draw_host(random, all_of(plan)), start_ms);
+        add_restart(random, plan, trp_plan_one_in(random, 4) ? side : draw_host(random, all_of(plan)), start_ms);
     }
-    add(plan, TRP_FAULT_PARTITION, side, split_ms,
-        start_ms + trp_plan_between(random, 1000, 22000));
+    add(plan, TRP_FAULT_PARTITION, side, split_ms, start_ms + trp_plan_between(random, 1000, 22000));
     if (trp_plan_one_in(random, 2)) {
         const uint32_t outage_ms = trp_plan_between(random, split_ms - 4000, start_ms);
         const uint32_t hosts = trp_plan_between(random, 1, all_of(plan));
-        add(plan, TRP_FAULT_STORE_OUTAGE, hosts, outage_ms,
-            start_ms + trp_plan_between(random, 1, 12000));
+        add(plan, TRP_FAULT_STORE_OUTAGE, hosts, outage_ms, start_ms + trp_plan_between(random, 1, 12000));
     }
 }
 
@@ -66,8 +61,7 @@ static void draw_woken_server(trp_random_t *random, plan_t *plan)
     add_restart(random, plan, restarted, start_ms);
     if (later != 0) {
         add(plan, TRP_FAULT_STOP, later, 4500, 9000);
-        add(plan, TRP_FAULT_PARTITION, later, start_ms - 500,
-            wake_ms + trp_plan_between(random, 1, 4000));
+        add(plan, TRP_FAULT_PARTITION, later, start_ms - 500, wake_ms + trp_plan_between(random, 1, 4000));
     }
 }
 

@@ -58,8 +58,7 @@ static void run_configure(uint32_t index, troupe_node_options_t *options, void *
         options->seeds.len = 0;
         options->store_url = NULL;
         options->store_create = NULL;
-        options->split_policy =
-            plan->strategy == TROUPE_SPLIT_KEEP_ALL ? TROUPE_SPLIT_KEEP_ALL : TROUPE_SPLIT_DEFAULT;
+        options->split_policy = plan->strategy == TROUPE_SPLIT_KEEP_ALL ? TROUPE_SPLIT_KEEP_ALL : TROUPE_SPLIT_DEFAULT;
         options->log_level = TROUPE_LOG_OFF;
         return;
     }
@@ -75,8 +74,7 @@ static void run_configure(uint32_t index, troupe_node_options_t *options, void *
         options->seeds_dns = "cluster:7000";
     }
     options->split_policy = (troupe_split_policy_t)plan->strategy;
-    options->quorum_len =
-        plan->strategy == TROUPE_SPLIT_STATIC_QUORUM ? plan_servers(plan) / 2 + 1 : 0;
+    options->quorum_len = plan->strategy == TROUPE_SPLIT_STATIC_QUORUM ? plan_servers(plan) / 2 + 1 : 0;
     options->guest = life->is_guest;
     options->form_quorum = plan->form_quorum;
     options->dispatchers = plan->dispatchers;
@@ -194,8 +192,7 @@ static bool is_anybody_stopping(void)
 {
     for (uint32_t i = 0; i < record.lives_len; i++) {
         const life_t *life = record.lives[i];
-        if (!life->is_guest && life->has_ended && !life->has_failed &&
-            life->state != TROUPE_NODE_STOPPED) {
+        if (!life->is_guest && life->has_ended && !life->has_failed && life->state != TROUPE_NODE_STOPPED) {
             return true;
         }
     }
@@ -211,8 +208,8 @@ static bool run_is_mild_blackout(const trp_fault_t *fault)
         len += record.plan->faults.items[i].kind == TRP_FAULT_BLACKOUT;
     }
     return fault->kind == TRP_FAULT_BLACKOUT && len == 1 && fault->duration_ms <= RUN_BLACKOUT_MS &&
-           fault->from == (1u << record.plan->nodes) - 1 && !is_anybody_joining() &&
-           !is_anybody_stopping() && (record.plan->guests == 0 || count_up() > 1) &&
+           fault->from == (1u << record.plan->nodes) - 1 && !is_anybody_joining() && !is_anybody_stopping() &&
+           (record.plan->guests == 0 || count_up() > 1) &&
            (record.plan->strategy != TROUPE_SPLIT_LEASE || count_up() > 2);
 }
 
@@ -227,8 +224,7 @@ static excuse_t run_severity(const trp_fault_t *fault, int32_t delay_ms)
     }
     return kind == TRP_FAULT_PAUSE
                ? EXCUSE_PAUSE
-               : excuse_if(kind == TRP_FAULT_BANDWIDTH || delay_ms > RUN_MILD_DELAY_MS,
-                           EXCUSE_SLOW);
+               : excuse_if(kind == TRP_FAULT_BANDWIDTH || delay_ms > RUN_MILD_DELAY_MS, EXCUSE_SLOW);
 }
 
 /* The balancer has no health check, so it may lead a node only to itself and to hosts without a member. */
@@ -253,9 +249,8 @@ static void run_judge_faults(void)
         const excuse_t excuse = run_severity(fault, delay_ms);
         const uint32_t to = fault->kind < TRP_FAULT_PAUSE ? fault->to : UINT32_MAX;
         run_allow_down(fault->from, to, excuse_if(!run_is_mild_blackout(fault), excuse));
-        const bool is_dns =
-            fault->kind == TRP_FAULT_DNS_SLOW || fault->kind == TRP_FAULT_DNS_FAIL ||
-            fault->kind == TRP_FAULT_DNS_STALE || fault->kind == TRP_FAULT_DNS_MISSING;
+        const bool is_dns = fault->kind == TRP_FAULT_DNS_SLOW || fault->kind == TRP_FAULT_DNS_FAIL ||
+                            fault->kind == TRP_FAULT_DNS_STALE || fault->kind == TRP_FAULT_DNS_MISSING;
         misled |= is_dns ? fault->from : 0;
         if (excuse != EXCUSE_NONE || is_dns) {
             run_hinder(fault->from, to, record_now() + RECORD_RECOVERY_MS);
@@ -275,15 +270,12 @@ static void run_judge_end(bool is_crash)
 {
     run.crashes += is_crash;
     run.stops += !is_crash;
-    bool is_survivable = record.plan->strategy == TROUPE_SPLIT_KEEP_MAJORITY && run.crashes == 1 &&
-                         run.stops == 0 && count_up() >= 3 && !is_anybody_joining();
+    bool is_survivable = record.plan->strategy == TROUPE_SPLIT_KEEP_MAJORITY && run.crashes == 1 && run.stops == 0 &&
+                         count_up() >= 3 && !is_anybody_joining();
     /* With the lease, any member outlives any crashes, if it has the database. */
-    is_survivable |= record.plan->strategy == TROUPE_SPLIT_LEASE &&
-                     database_fault(TRP_FAULT_STORE_OUTAGE) == NULL &&
-                     database_fault(TRP_FAULT_STORE_DELAY) == NULL &&
-                     database_fault(TRP_FAULT_STORE_COPY) == NULL &&
-                     database_fault(TRP_FAULT_STORE_RESTORE) == NULL &&
-                     database_fault(TRP_FAULT_BLACKOUT) == NULL;
+    is_survivable |= record.plan->strategy == TROUPE_SPLIT_LEASE && database_fault(TRP_FAULT_STORE_OUTAGE) == NULL &&
+                     database_fault(TRP_FAULT_STORE_DELAY) == NULL && database_fault(TRP_FAULT_STORE_COPY) == NULL &&
+                     database_fault(TRP_FAULT_STORE_RESTORE) == NULL && database_fault(TRP_FAULT_BLACKOUT) == NULL;
     record_allow_down(excuse_if(run.crashes > 0 && !is_survivable, EXCUSE_CRASH));
     /* A newcomer goes down if the members that it has joined all leave. */
     record_allow_down(excuse_if(is_anybody_joining(), EXCUSE_END_WHILE_JOINING));
@@ -302,8 +294,8 @@ static void run_on_ended(const trp_fault_t *fault, uint32_t index)
     host->life->has_ended = true;
     host->is_running = false;
     /* The memory of a split is certain to be in the file only after an orderly end. */
-    host->remembers_split = host->remembers_split && record.plan->peers_file &&
-                            (fault->kind == TRP_FAULT_STOP || !host->life->was_up);
+    host->remembers_split =
+        host->remembers_split && record.plan->peers_file && (fault->kind == TRP_FAULT_STOP || !host->life->was_up);
 }
 
 static void run_on_begin(const trp_fault_t *fault)
@@ -316,8 +308,7 @@ static void run_on_begin(const trp_fault_t *fault)
     record.fault_ms = record_now();
     database_on_begin(fault);
     for (uint32_t from = 0; from < record.plan->nodes; from++) {
-        if (has(fault->from, from) &&
-            (fault->kind == TRP_FAULT_REPLACE || fault->kind == TRP_FAULT_SCALE)) {
+        if (has(fault->from, from) && (fault->kind == TRP_FAULT_REPLACE || fault->kind == TRP_FAULT_SCALE)) {
             record.hosts[from].loses_files = true;
         }
         record.hosts[from].is_lost |= has(fault->from, from) && fault->kind == TRP_FAULT_LOSS;
@@ -336,8 +327,7 @@ static void run_keep_process(uint32_t index)
     if (!host->is_running && trp_plan_should_run(&run.player, index)) {
         host->has_been_member = false;
         host->knows_peers = host->knows_peers && !host->loses_files;
-        host->remembers_split =
-            host->remembers_split && record.plan->peers_file && !host->loses_files;
+        host->remembers_split = host->remembers_split && record.plan->peers_file && !host->loses_files;
         troupe_err_t err = troupe_sim_start(record.sim, index);
         host->is_running = err == TROUPE_OK;
         host->loses_files = host->loses_files && !host->is_running;
@@ -420,8 +410,7 @@ static void run_replace_lost_hosts(void)
             host->loses_files = true;
             trp_world.hosts[i].is_unlisted = false;
             trp_files_close(&trp_world.hosts[i]);
-        } else if (record_check("waiting", host->life->up_ms == 0 && !host->life->has_told_of_wait,
-                                EXCUSE_NONE)) {
+        } else if (record_check("waiting", host->life->up_ms == 0 && !host->life->has_told_of_wait, EXCUSE_NONE)) {
             record_fail("waiting", "node %u finds no cluster, and does not log why", i);
         }
     }
@@ -443,8 +432,7 @@ static void run_converge(void)
             run_replace_lost_hosts();
             begin = record_now();
         } else if (record_check("convergence", is_late, EXCUSE_NONE) && is_late) {
-            record_fail("convergence", "%u s after the last fault, %s", RUN_CONVERGE_MS / 1000,
-                        problem);
+            record_fail("convergence", "%u s after the last fault, %s", RUN_CONVERGE_MS / 1000, problem);
         }
     }
 }
@@ -453,8 +441,7 @@ void run_plan(const plan_t *plan, bool is_verbose, outcome_t *outcome)
 {
     const troupe_sim_options_t options = {.size = sizeof(options),
                                           .seed = plan->seed,
-                                          .nodes =
-                                              plan->nodes + (plan->names == PLAN_NAMES_FOREIGN),
+                                          .nodes = plan->nodes + (plan->names == PLAN_NAMES_FOREIGN),
                                           .use_names = plan->names == PLAN_NAMES_HOSTS,
                                           .rejoin = true,
                                           .configure = run_configure,
@@ -467,24 +454,20 @@ void run_plan(const plan_t *plan, bool is_verbose, outcome_t *outcome)
     record.is_verbose = is_verbose;
     uint64_t settled_ms = 0;
     for (uint32_t i = 0; i < plan->nodes; i++) {
-        (void)snprintf(run.addresses[i], sizeof(run.addresses[i]),
-                       options.use_names ? "node%u:7000" : "10.0.0.%u:7000",
+        (void)snprintf(run.addresses[i], sizeof(run.addresses[i]), options.use_names ? "node%u:7000" : "10.0.0.%u:7000",
                        options.use_names ? i : i + 1);
         run.seeds[i] = plan->names == PLAN_NAMES_BALANCER ? "10.1.0.1:7000" : run.addresses[i];
     }
     for (uint32_t i = 0; i < plan->faults.len; i++) {
         const uint64_t at = (uint64_t)plan->faults.items[i].at_ms + RUN_SETTLE_MS;
-        settled_ms =
-            plan->faults.items[i].kind == TRP_FAULT_SILENCE && at > settled_ms ? at : settled_ms;
+        settled_ms = plan->faults.items[i].kind == TRP_FAULT_SILENCE && at > settled_ms ? at : settled_ms;
     }
     MUST(troupe_sim_create(&options, &record.sim));
     for (uint32_t i = plan->nodes - 1, rest = plan->reach; rest > 0; i--, rest /= 10) {
         MUST(plan_set_reach(record.sim, i, plan_servers(plan), plan->nodes, rest % 10));
     }
-    run.player = (trp_plan_player_t){.sim = record.sim,
-                                     .plan = &plan->faults,
-                                     .on_begin = run_on_begin,
-                                     .on_ended = run_on_ended};
+    run.player = (trp_plan_player_t){
+        .sim = record.sim, .plan = &plan->faults, .on_begin = run_on_begin, .on_ended = run_on_ended};
     while (run_step() || record_now() < settled_ms) {
     }
     run_converge();

@@ -29,8 +29,8 @@ static void scale_on_log(const troupe_log_record_t *line, void *user)
 {
     char text[1024];
     (void)troupe_log_format_text(line, text, sizeof(text));
-    printf("%8.3f node%u %s\n", (double)troupe_sim_now_ms(scale.sim) / 1000,
-           ((const trp_world_host_t *)user)->index, text);
+    printf("%8.3f node%u %s\n", (double)troupe_sim_now_ms(scale.sim) / 1000, ((const trp_world_host_t *)user)->index,
+           text);
 }
 
 static void scale_configure(uint32_t index, troupe_node_options_t *options, void *user)
@@ -51,13 +51,11 @@ static bool scale_sees_all(uint32_t index)
     static troupe_member_t members[TROUPE_SIM_NODES_MAX];
     troupe_node_t *node = troupe_sim_node(scale.sim, index);
     size_t len = 0;
-    bool is_whole =
-        node != NULL && troupe_node_is_up(node) &&
-        troupe_cluster_members(node, members, TROUPE_SIM_NODES_MAX, &len) == TROUPE_OK &&
-        len == scale.nodes;
+    bool is_whole = node != NULL && troupe_node_is_up(node) &&
+                    troupe_cluster_members(node, members, TROUPE_SIM_NODES_MAX, &len) == TROUPE_OK &&
+                    len == scale.nodes;
     for (size_t i = 0; is_whole && i < len; i++) {
-        is_whole = members[i].state == TROUPE_MEMBER_UP && !members[i].is_unreachable &&
-                   !members[i].is_unlinked;
+        is_whole = members[i].state == TROUPE_MEMBER_UP && !members[i].is_unreachable && !members[i].is_unlinked;
     }
     return is_whole;
 }
@@ -84,8 +82,8 @@ static bool scale_await(const char *step, uint32_t incarnations_max)
     const bool is_good = scale_is_whole() && scale.incarnations <= incarnations_max;
     struct rusage usage;
     (void)getrusage(RUSAGE_SELF, &usage);
-    printf("%s: %s after %" PRIu64 " s, %u new incarnations; so far %ld s of CPU and %ld MiB\n",
-           step, is_good ? "one cluster" : "FAILED", waited_s, scale.incarnations,
+    printf("%s: %s after %" PRIu64 " s, %u new incarnations; so far %ld s of CPU and %ld MiB\n", step,
+           is_good ? "one cluster" : "FAILED", waited_s, scale.incarnations,
            usage.ru_utime.tv_sec + usage.ru_stime.tv_sec, usage.ru_maxrss / 1024);
     (void)fflush(stdout);
     scale.incarnations = 0;
@@ -133,9 +131,8 @@ bool scale_run(uint32_t nodes, uint64_t seed, bool is_verbose)
     scale.nodes = nodes;
     scale.is_verbose = is_verbose;
     printf("replay: scripts/sim --scale %u --seed %" PRIu64 "\n", nodes, seed);
-    return troupe_sim_create(&options, &scale.sim) == TROUPE_OK && scale_start() &&
-           scale_await("start", nodes) && scale_black_out(SCALE_SHORT_MS) &&
-           scale_await("a blackout of 20 s", 0) && scale_black_out(SCALE_LONG_MS) &&
+    return troupe_sim_create(&options, &scale.sim) == TROUPE_OK && scale_start() && scale_await("start", nodes) &&
+           scale_black_out(SCALE_SHORT_MS) && scale_await("a blackout of 20 s", 0) && scale_black_out(SCALE_LONG_MS) &&
            scale_await("a blackout of 60 s", UINT32_MAX) && scale_replace() &&
            scale_await("a third replaced", UINT32_MAX);
 }

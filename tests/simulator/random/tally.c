@@ -13,15 +13,13 @@
 static_assert(EXCUSE_LEN <= 32, "an excuse is a bit of a word");
 
 static const char *const invariants[TALLY_INVARIANTS] = {
-    "split-brain",  "second-cluster", "needless-down", "membership",   "refused",
-    "order",        "no-loss",        "delivery-time", "flow",         "one-result",
-    "at-most-once", "history",        "one-owner",     "entity-order", "entity-no-loss",
-    "durable",      "fence",          "outbox",        "consumer",     "jobs",
-    "presence",     "follow",         "balance",       "convergence",  "waiting",
-    "availability", "determinism",    "crash",         "error",        "publish-no-loss",
-    "job-no-loss",  "drops-counted",  "latest",        "gap",          "free-member",
-    "goodput",      "progress",       "watch",         "fair-client",  "memory",
-    "crowd-no-loss"};
+    "split-brain", "second-cluster", "needless-down",  "membership", "refused",      "order",
+    "no-loss",     "delivery-time",  "flow",           "one-result", "at-most-once", "history",
+    "one-owner",   "entity-order",   "entity-no-loss", "durable",    "fence",        "outbox",
+    "consumer",    "jobs",           "presence",       "follow",     "balance",      "convergence",
+    "waiting",     "availability",   "determinism",    "crash",      "error",        "publish-no-loss",
+    "job-no-loss", "drops-counted",  "latest",         "gap",        "free-member",  "goodput",
+    "progress",    "watch",          "fair-client",    "memory",     "crowd-no-loss"};
 
 static const char *const reasons[EXCUSE_LEN] = {
     [EXCUSE_PARTITION] = "a partition or a cut",
@@ -105,8 +103,8 @@ void tally_print(const tally_sum_t *sum)
         if (i >= TALLY_OF_PROGRAMS && sum->met[i][EXCUSE_NONE] == 0) {
             continue;
         }
-        printf("%-52s %8" PRIu64 " %8" PRIu64 " %8" PRIu64 "\n", invariants[i],
-               sum->met[i][EXCUSE_NONE], sum->met[i][EXCUSE_LEN], sum->violated[i][EXCUSE_LEN]);
+        printf("%-52s %8" PRIu64 " %8" PRIu64 " %8" PRIu64 "\n", invariants[i], sum->met[i][EXCUSE_NONE],
+               sum->met[i][EXCUSE_LEN], sum->violated[i][EXCUSE_LEN]);
         for (uint32_t excuse = EXCUSE_NONE + 1; excuse < EXCUSE_LEN; excuse++) {
             if (sum->met[i][excuse] > 0) {
                 printf("  %-59s %8" PRIu64 " %8" PRIu64 "\n", reasons[excuse], sum->met[i][excuse],
@@ -114,7 +112,6 @@ void tally_print(const tally_sum_t *sum)
             }
         }
     }
-    printf("%" PRIu64 " seeds with any excuse, %" PRIu64
-           " of them for split-brain, second-cluster or convergence\n",
+    printf("%" PRIu64 " seeds with any excuse, %" PRIu64 " of them for split-brain, second-cluster or convergence\n",
            (uint64_t)sum->excused, (uint64_t)sum->excused_membership);
 }

@@ -34,10 +34,9 @@ typedef struct tracked {
 typedef struct tap {
     troupe_node_t *node; /* NULL: it has stopped. */
     troupe_type_t types[TRACKING_STREAMS];
-    uint64_t drops[TRACKING_STREAMS]; /* Counted here, for a reason that holds. */
-    uint64_t
-        routed_ms[TRACKING_STREAMS];  /* When the node sent its last message that has arrived. */
-    uint64_t skips[TRACKING_STREAMS]; /* Asks that were skipped here, and that may have expired. */
+    uint64_t drops[TRACKING_STREAMS];     /* Counted here, for a reason that holds. */
+    uint64_t routed_ms[TRACKING_STREAMS]; /* When the node sent its last message that has arrived. */
+    uint64_t skips[TRACKING_STREAMS];     /* Asks that were skipped here, and that may have expired. */
     uint64_t link_drops;
     uint64_t unlogged_drops;
 } tap_t;
@@ -53,8 +52,7 @@ static trp_entity_hooks_t real_entities;
 uint64_t tracking_begin(const life_t *life, uint32_t stream)
 {
     MUST(tracked_len < TRACKING_MAX ? TROUPE_OK : TROUPE_EFULL);
-    tracked[tracked_len] =
-        (tracked_t){.sender = life, .at = life, .sent_ms = record_now(), .stream = stream};
+    tracked[tracked_len] = (tracked_t){.sender = life, .at = life, .sent_ms = record_now(), .stream = stream};
     return TRACKING_FIRST_TAG + tracked_len++;
 }
 
@@ -67,8 +65,7 @@ void tracking_end(uint64_t tag)
 {
     tracked_t *item = &tracked[tag - TRACKING_FIRST_TAG];
     if (record_check("at-most-once", item->has_arrived, EXCUSE_NONE)) {
-        record_fail("at-most-once", "mail or a state from node %u reaches two entities",
-                    item->sender->host);
+        record_fail("at-most-once", "mail or a state from node %u reaches two entities", item->sender->host);
     }
     item->has_arrived = true;
     taps[item->sender->index].routed_ms[item->stream] = item->sent_ms;
@@ -88,13 +85,11 @@ static tracked_t *tracking_move(const trp_dispatcher_t *d, const void *envelope,
     return item;
 }
 
-static trp_remote_verdict_t tracking_send(void *context, trp_dispatcher_t *d,
-                                          const trp_outgoing_t *out)
+static trp_remote_verdict_t tracking_send(void *context, trp_dispatcher_t *d, const trp_outgoing_t *out)
 {
-    tracked_t *item =
-        trp_id_slot(out->to.id) == TRP_SLOT_ENTITIES && out->data != NULL && !out->is_system
-            ? tracking_move(d, out->data, record_find_life(out->to.node))
-            : NULL;
+    tracked_t *item = trp_id_slot(out->to.id) == TRP_SLOT_ENTITIES && out->data != NULL && !out->is_system
+                          ? tracking_move(d, out->data, record_find_life(out->to.node))
+                          : NULL;
     const trp_remote_verdict_t verdict = real_remote.send(context, d, out);
     if (item != NULL && !verdict.is_sent) {
         item->is_refused = true;
@@ -119,8 +114,8 @@ static bool is_reason(const char *text, troupe_drop_t reason)
 static bool tracking_has_old_ask(const life_t *life, uint32_t stream)
 {
     for (const tracked_t *item = tracked; item < tracked + tracked_len; item++) {
-        if (item->stream == stream && item->at == life && !item->has_arrived &&
-            item->timeout_ms != 0 && record_now() >= item->sent_ms + item->timeout_ms / 6) {
+        if (item->stream == stream && item->at == life && !item->has_arrived && item->timeout_ms != 0 &&
+            record_now() >= item->sent_ms + item->timeout_ms / 6) {
             return true;
         }
     }
@@ -138,12 +133,10 @@ static bool tracking_reason_holds(const life_t *life, uint32_t stream, const cha
         return life->has_lost_servers || record_was_away(life, record_now()) ||
                record_now() >= taps[life->index].routed_ms[stream] + TRACKING_WAIT_MS;
     }
-    if (is_reason(reason,
-                  stream < TRACKING_KEYS ? TROUPE_DROP_NODE_UNREACHABLE : TROUPE_DROP_STALE)) {
+    if (is_reason(reason, stream < TRACKING_KEYS ? TROUPE_DROP_NODE_UNREACHABLE : TROUPE_DROP_STALE)) {
         return record_was_hindered(life);
     }
-    return is_reason(reason, TROUPE_DROP_STOPPED) &&
-           (record_was_hindered(life) || database_was_hindered(life, 0));
+    return is_reason(reason, TROUPE_DROP_STOPPED) && (record_was_hindered(life) || database_was_hindered(life, 0));
 }
 
 /* Unlike a subscriber, the log gets the dead letters of a node that stops. Its rate limit is lifted after each record.
@@ -154,8 +147,7 @@ void tracking_on_log(const life_t *life, const troupe_log_record_t *line)
     if (tap->node == NULL || strcmp(line->event, "dead_letter") != 0) {
         return;
     }
-    trp_log_limit_t *limit =
-        &trp_runtime_core(trp_node_runtime(tap->node))->events->dead_letter_limit;
+    trp_log_limit_t *limit = &trp_runtime_core(trp_node_runtime(tap->node))->events->dead_letter_limit;
     tap->unlogged_drops += atomic_exchange(&limit->suppressed, 0);
     atomic_store(&limit->open_ns, 0);
     const char *reason = line->fields[0].value;
@@ -170,12 +162,10 @@ void tracking_on_log(const life_t *life, const troupe_log_record_t *line)
     }
     /* If two primaries have each let one side win, both sides hand a state to a newcomer, which keeps the first. */
     const bool may_be_second = stream >= TRACKING_KEYS && is_reason(reason, TROUPE_DROP_STALE) &&
-                               record.plan->strategy == TROUPE_SPLIT_LEASE &&
-                               record.is_copy_harmful;
+                               record.plan->strategy == TROUPE_SPLIT_LEASE && record.is_copy_harmful;
     if (record_check("entity-no-loss", !tracking_reason_holds(life, stream, reason),
                      excuse_if(may_be_second, EXCUSE_COPY))) {
-        record_fail("entity-no-loss", "node %u drops %s as \"%s\" without need", life->host, type,
-                    reason);
+        record_fail("entity-no-loss", "node %u drops %s as \"%s\" without need", life->host, type, reason);
     }
     tap->drops[stream]++;
 }
@@ -212,8 +202,7 @@ static void tracking_read_link(tap_t *tap)
     if (tap->node != NULL) {
         trp_balance_sum_shared(&trp_entities_of(tap->node)->link->balance, &user, &system);
         tap->link_drops = user.dropped[TROUPE_DROP_LINK_LOST] + user.dropped[TROUPE_DROP_STALE] +
-                          user.dropped[TROUPE_DROP_NODE_UNREACHABLE] +
-                          user.dropped[TROUPE_DROP_STOPPED];
+                          user.dropped[TROUPE_DROP_NODE_UNREACHABLE] + user.dropped[TROUPE_DROP_STOPPED];
     }
 }
 
@@ -244,10 +233,9 @@ static bool tracking_explain(const tracked_t *item, tap_t *tap)
     }
     const bool is_queued = record.plan->strategy == TROUPE_SPLIT_KEEP_ALL && !item->at->has_ended &&
                            !item->at->opinions[item->to->index].is_down;
-    const bool has_lost_link = item->at->has_ended || item->to->has_ended ||
-                               record_was_away(item->at, 0) || record_was_away(item->to, 0);
-    return item->to->has_failed ||
-           (has_lost_link && (item->is_refused || is_queued || tap->link_drops-- > 0));
+    const bool has_lost_link =
+        item->at->has_ended || item->to->has_ended || record_was_away(item->at, 0) || record_was_away(item->to, 0);
+    return item->to->has_failed || (has_lost_link && (item->is_refused || is_queued || tap->link_drops-- > 0));
 }
 
 /* The latest that has not arrived, and that nothing explains. NULL: there is none. */
@@ -263,12 +251,10 @@ static const tracked_t *tracking_find_missing(uint32_t may_drop)
         const tracked_t *item = &tracked[i - 1];
         const uint32_t hosts = 1u << item->at->host | (item->to != NULL ? 1u << item->to->host : 0);
         tap_t *tap = &unspent[item->at->index];
-        uint64_t *skips =
-            tap->skips[item->stream] > 0 ? &tap->skips[item->stream] : &tap->unlogged_drops;
+        uint64_t *skips = tap->skips[item->stream] > 0 ? &tap->skips[item->stream] : &tap->unlogged_drops;
         if (!item->has_arrived && item->timeout_ms != 0 && item->to == NULL && *skips > 0) {
             --*skips;
-        } else if (!item->has_arrived &&
-                   (item->stream < TRACKING_KEYS || has_later[item->stream]) &&
+        } else if (!item->has_arrived && (item->stream < TRACKING_KEYS || has_later[item->stream]) &&
                    !((may_drop & hosts) != 0 && tracking_explain(item, tap))) {
             return item;
         }
@@ -282,12 +268,9 @@ bool tracking_is_settled(uint32_t may_drop)
     static uint64_t first_ms;
     first_ms = first_ms != 0 ? first_ms : record_now();
     const tracked_t *item = tracking_find_missing(may_drop);
-    if (record_check("entity-no-loss", item != NULL && record_now() > first_ms + TRACKING_SETTLE_MS,
-                     EXCUSE_NONE) &&
+    if (record_check("entity-no-loss", item != NULL && record_now() > first_ms + TRACKING_SETTLE_MS, EXCUSE_NONE) &&
         item != NULL) {
-        record_fail("entity-no-loss",
-                    TRACKING_TYPE "%u of node %u from %" PRIu64
-                                  " ms is lost between nodes %u and %u",
+        record_fail("entity-no-loss", TRACKING_TYPE "%u of node %u from %" PRIu64 " ms is lost between nodes %u and %u",
                     item->stream, item->sender->host, item->sent_ms, item->at->host,
                     (item->to != NULL ? item->to : item->at)->host);
     }

@@ -40,8 +40,7 @@ typedef struct note {
     uint32_t kind;
     uint32_t sender; /* Its life. */
     uint64_t stamp;  /* Counts all that the sender sends. */
-    uint64_t
-        number; /* TELL: counts the tells to this receiver. ASK: the request. An entry: 1 after the last fault. */
+    uint64_t number; /* TELL: counts the tells to this receiver. ASK: the request. An entry: 1 after the last fault. */
     uint64_t sent_ms;
 } note_t;
 
@@ -95,9 +94,8 @@ static void check_order(const worker_t *worker, const note_t *note)
     stream_t *stream = &sender->streams[worker->life->index];
     record.outcome->messages++;
     if (record_check("order", note->stamp <= stream->last_stamp, EXCUSE_NONE)) {
-        record_fail("order", "node %u gets message %" PRIu64 " (%s) of node %u after %" PRIu64,
-                    worker->life->host, note->stamp, note_names[note->kind], sender->host,
-                    stream->last_stamp);
+        record_fail("order", "node %u gets message %" PRIu64 " (%s) of node %u after %" PRIu64, worker->life->host,
+                    note->stamp, note_names[note->kind], sender->host, stream->last_stamp);
     }
     stream->last_stamp = note->stamp;
 }
@@ -123,19 +121,16 @@ static void request_close(life_t *life, request_t *request)
     life->requests_open--;
 }
 
-static troupe_err_t request_end(troupe_actor_t *self, life_t *life, request_t *request,
-                                troupe_err_t error, uint64_t number)
+static troupe_err_t request_end(troupe_actor_t *self, life_t *life, request_t *request, troupe_err_t error,
+                                uint64_t number)
 {
     request_close(life, request);
     if (record_check("one-result",
-                     error == TROUPE_OK &&
-                         (number != (uint64_t)(request - requests) || !request->is_served),
+                     error == TROUPE_OK && (number != (uint64_t)(request - requests) || !request->is_served),
                      EXCUSE_NONE)) {
         record_fail("one-result", "a request of node %u has the reply to another", life->host);
     }
-    if (record_check("one-result",
-                     error == TROUPE_ETIMEOUT && troupe_now(self) < request->deadline_ns,
-                     EXCUSE_NONE)) {
+    if (record_check("one-result", error == TROUPE_ETIMEOUT && troupe_now(self) < request->deadline_ns, EXCUSE_NONE)) {
         record_fail("one-result", "a request of node %u times out %" PRIu64 " us early", life->host,
                     (request->deadline_ns - troupe_now(self)) / 1000);
     }
@@ -144,8 +139,7 @@ static troupe_err_t request_end(troupe_actor_t *self, life_t *life, request_t *r
 
 static void request_serve(uint64_t number)
 {
-    if (record_check("at-most-once", number >= requests_len || requests[number].is_served,
-                     EXCUSE_NONE)) {
+    if (record_check("at-most-once", number >= requests_len || requests[number].is_served, EXCUSE_NONE)) {
         record_fail("at-most-once", "request %" PRIu64 " is served twice", number);
         return;
     }
@@ -156,41 +150,35 @@ static void request_serve(uint64_t number)
 static void requests_check(worker_t *worker)
 {
     while (worker->first_open < requests_len &&
-           (requests[worker->first_open].life != worker->life ||
-            requests[worker->first_open].has_result)) {
+           (requests[worker->first_open].life != worker->life || requests[worker->first_open].has_result)) {
         worker->first_open++;
     }
     if (record_check("one-result",
                      worker->first_open < requests_len &&
-                         requests[worker->first_open].deadline_ns +
-                                 WORKLOAD_LATE_MS * WORKLOAD_NS_PER_MS <
+                         requests[worker->first_open].deadline_ns + WORKLOAD_LATE_MS * WORKLOAD_NS_PER_MS <
                              worker->ticked_ns,
                      EXCUSE_NONE)) {
         record_fail("one-result", "a request of node %u has no result", worker->life->host);
     }
 }
 
-static troupe_err_t on_reply(troupe_actor_t *self, void *state, const troupe_reply_t *reply,
-                             void *context)
+static troupe_err_t on_reply(troupe_actor_t *self, void *state, const troupe_reply_t *reply, void *context)
 {
     const note_t *note = reply->error == TROUPE_OK ? reply->message.body : NULL;
     if (note != NULL) {
         check_order(state, note);
     }
-    return request_end(self, ((worker_t *)state)->life, context, reply->error,
-                       note != NULL ? note->number : 0);
+    return request_end(self, ((worker_t *)state)->life, context, reply->error, note != NULL ? note->number : 0);
 }
 
-static troupe_err_t on_result(troupe_actor_t *self, void *state, const troupe_result_t *result,
-                              void *context)
+static troupe_err_t on_result(troupe_actor_t *self, void *state, const troupe_result_t *result, void *context)
 {
     const load_number_t *number = load_mirror_echo_result(result);
     return request_end(self, ((worker_t *)state)->life, context, result->error,
                        number != NULL ? (uint64_t)number->value : 0);
 }
 
-static troupe_err_t serve_echo(troupe_actor_t *self, void *state, troupe_call_t *call,
-                               const load_number_t *number)
+static troupe_err_t serve_echo(troupe_actor_t *self, void *state, troupe_call_t *call, const load_number_t *number)
 {
     (void)self;
     (void)state;
@@ -238,16 +226,15 @@ static void worker_ask(troupe_actor_t *self, worker_t *worker, const life_t *pee
 {
     request_t *request = request_open(self, worker->life);
     note_t note = worker_note(worker, NOTE_ASK, (uint64_t)(request - requests));
-    MUST(troupe_ask(self, peer->worker, worker->note_type, &note, sizeof(note), WORKLOAD_TIMEOUT_MS,
-                    on_reply, request));
+    MUST(
+        troupe_ask(self, peer->worker, worker->note_type, &note, sizeof(note), WORKLOAD_TIMEOUT_MS, on_reply, request));
 }
 
 static void worker_call(troupe_actor_t *self, worker_t *worker)
 {
     request_t *request = request_open(self, worker->life);
     const load_number_t number = {.value = request - requests};
-    if (load_mirror_echo_ask(self, worker->life->proxy, &number, NULL, on_result, request) !=
-        TROUPE_OK) {
+    if (load_mirror_echo_ask(self, worker->life->proxy, &number, NULL, on_result, request) != TROUPE_OK) {
         request_close(worker->life, request); /* There is no call, so a result would be a second. */
     }
 }
@@ -286,8 +273,7 @@ static void worker_append(troupe_actor_t *self, worker_t *worker)
 {
     static const troupe_history_retention_t retention = {.len_max = 8};
     note_t note = worker_note(worker, NOTE_PUBLISH, record.is_quiet);
-    MUST(troupe_history_append(self, history_name, &retention, worker->note_type, &note,
-                               sizeof(note)));
+    MUST(troupe_history_append(self, history_name, &retention, worker->note_type, &note, sizeof(note)));
 }
 
 static void worker_act(troupe_actor_t *self, worker_t *worker)
@@ -350,11 +336,10 @@ static uint64_t relay_hindered_until_ms(const life_t *a, const life_t *b)
     for (uint32_t i = 0; i < plan_servers(record.plan); i++) {
         const host_t *server = &record.hosts[i];
         if (server->life != NULL && !server->life->has_ended && server->life->up_ms != 0) {
-            const uint64_t linked_ms =
-                trp_max(server->hindered_until_ms[a->host], server->hindered_until_ms[b->host]);
+            const uint64_t linked_ms = trp_max(server->hindered_until_ms[a->host], server->hindered_until_ms[b->host]);
             const bool is_new = server->life->began_ms > trp_max(a->began_ms, b->began_ms);
-            const uint64_t started_ms = trp_max(
-                server->life->up_ms, is_new ? server->life->began_ms + RECORD_RECOVERY_MS : 0);
+            const uint64_t started_ms =
+                trp_max(server->life->up_ms, is_new ? server->life->began_ms + RECORD_RECOVERY_MS : 0);
             until_ms = trp_min(until_ms, trp_max(started_ms, linked_ms));
         }
     }
@@ -367,10 +352,8 @@ static void check_delivery_time(const life_t *sender, const life_t *receiver, ui
     const uint64_t since_ms = trp_max(trp_max(sent_ms, relay_hindered_until_ms(sender, receiver)),
                                       record.hosts[sender->host].hindered_until_ms[receiver->host]);
     if (are_well(sender, receiver, sent_ms) && record_now() >= since_ms &&
-        record_check("delivery-time", record_now() > since_ms + WORKLOAD_DELIVERY_MS,
-                     EXCUSE_NONE)) {
-        record_fail("delivery-time",
-                    "a tell from node %u to node %u is under way for %" PRIu64 " ms", sender->host,
+        record_check("delivery-time", record_now() > since_ms + WORKLOAD_DELIVERY_MS, EXCUSE_NONE)) {
+        record_fail("delivery-time", "a tell from node %u to node %u is under way for %" PRIu64 " ms", sender->host,
                     receiver->host, record_now() - sent_ms);
     }
 }
@@ -388,17 +371,16 @@ void workload_check(void)
     tells_len = kept;
 }
 
-static void worker_hear(const life_t *life, const life_t *sender, stream_t *stream,
-                        const note_t *note)
+static void worker_hear(const life_t *life, const life_t *sender, stream_t *stream, const note_t *note)
 {
     const excuse_t ended = excuse_if(!are_well(life, sender, stream->heard_sent_ms), EXCUSE_ENDED);
     /* When a node is down, a bulk body that is not whole is dropped, and the tell behind it goes on. */
     const uint64_t age = stream->told - stream->heard - 1;
-    const bool skips_bulk = ended != EXCUSE_NONE && note->number == stream->heard + 2 && age < 64 &&
-                            (stream->bulk >> age & 1) != 0;
+    const bool skips_bulk =
+        ended != EXCUSE_NONE && note->number == stream->heard + 2 && age < 64 && (stream->bulk >> age & 1) != 0;
     if (record_check("no-loss", note->number != stream->heard + 1 && !skips_bulk, ended)) {
-        record_fail("no-loss", "node %u gets tell %" PRIu64 " of node %u after tell %" PRIu64,
-                    life->host, note->number, sender->host, stream->heard);
+        record_fail("no-loss", "node %u gets tell %" PRIu64 " of node %u after tell %" PRIu64, life->host, note->number,
+                    sender->host, stream->heard);
     }
     stream->heard = note->number;
     stream->heard_sent_ms = note->sent_ms;
@@ -429,17 +411,13 @@ static void worker_on_published(worker_t *worker, const troupe_publish_report_t 
     uint64_t members = 0;
     for (uint32_t i = 0; i < record.lives_len; i++) {
         const opinion_t *opinion = &life->opinions[i];
-        members += opinion->is_up && !opinion->is_down &&
-                   are_well(life, record.lives[i], worker->confirming.sent_ms) &&
+        members += opinion->is_up && !opinion->is_down && are_well(life, record.lives[i], worker->confirming.sent_ms) &&
                    opinion->up_ms + WORKLOAD_KNOWN_MS < worker->confirming.sent_ms;
     }
-    if (record_check("no-loss",
-                     published->error == TROUPE_OK &&
-                         published->subscribers + report->missed_len < members,
+    if (record_check("no-loss", published->error == TROUPE_OK && published->subscribers + report->missed_len < members,
                      EXCUSE_NONE)) {
-        record_fail("no-loss",
-                    "a publish of node %u is confirmed by %" PRIu64 " of %" PRIu64 " members",
-                    life->host, published->subscribers, members);
+        record_fail("no-loss", "a publish of node %u is confirmed by %" PRIu64 " of %" PRIu64 " members", life->host,
+                    published->subscribers, members);
     }
     worker->confirming.stamp = 0;
 }
@@ -448,8 +426,7 @@ static void check_position(troupe_history_position_t position, const note_t *not
 {
     for (uint32_t i = entries_len; i > 0; i--) {
         if (memcmp(&entries[i - 1].position, &position, sizeof(position)) == 0) {
-            if (record_check("history", memcmp(&entries[i - 1].note, note, sizeof(*note)) != 0,
-                             EXCUSE_NONE)) {
+            if (record_check("history", memcmp(&entries[i - 1].note, note, sizeof(*note)) != 0, EXCUSE_NONE)) {
                 record_fail("history", "position %" PRIu64 " names two entries", position.seq);
             }
             return;
@@ -469,8 +446,8 @@ static void worker_on_history(worker_t *worker, const troupe_history_event_t *ev
                          event->position.epoch == worker->position.epoch &&
                              event->position.seq != worker->position.seq + 1,
                          EXCUSE_NONE)) {
-            record_fail("history", "node %u gets entry %" PRIu64 " after %" PRIu64,
-                        worker->life->host, event->position.seq, worker->position.seq);
+            record_fail("history", "node %u gets entry %" PRIu64 " after %" PRIu64, worker->life->host,
+                        event->position.seq, worker->position.seq);
         }
         const note_t *note = event->body;
         check_position(event->position, note);
@@ -479,8 +456,7 @@ static void worker_on_history(worker_t *worker, const troupe_history_event_t *ev
     worker->position = event->position;
 }
 
-static troupe_err_t worker_receive(troupe_actor_t *self, void *state,
-                                   const troupe_message_t *message)
+static troupe_err_t worker_receive(troupe_actor_t *self, void *state, const troupe_message_t *message)
 {
     worker_t *worker = state;
     troupe_history_event_t event;
@@ -528,15 +504,13 @@ void workload_start(life_t *life, troupe_node_t *node)
     const troupe_proxy_options_t proxy = {
         .size = sizeof(proxy), .service = &load_mirror_service, .timeout_ms = WORKLOAD_TIMEOUT_MS};
     worker_t worker = {.life = life, .first_open = requests_len};
-    const troupe_spawn_options_t spawn = {
-        .size = sizeof(spawn), .args = &worker, .args_size = sizeof(worker)};
+    const troupe_spawn_options_t spawn = {.size = sizeof(spawn), .args = &worker, .args_size = sizeof(worker)};
     troupe_ref_t ref;
     trp_random_seed(&worker.random, life->uid);
     MUST(troupe_type_register(node, &type, &worker.note_type));
     MUST(troupe_cluster_event_type(node, &worker.event_type));
     for (uint32_t i = 0; i < RECORD_TOPICS; i++) {
-        MUST(troupe_topic_open(node, topic_names[i], strlen(topic_names[i]), NULL,
-                               &life->topics[i]));
+        MUST(troupe_topic_open(node, topic_names[i], strlen(topic_names[i]), NULL, &life->topics[i]));
     }
     MUST(troupe_proxy_open(node, &proxy, &life->proxy));
     troupe_err_t err = troupe_node_spawn(node, &behavior, &spawn, &ref);
@@ -639,13 +613,12 @@ static const char *life_divergence(const life_t *life)
             continue;
         }
         const stream_t *stream = &life->streams[record.hosts[i].life->index];
-        const bool had_outage = record_was_away(life, stream->told_ms) ||
-                                record_was_away(record.hosts[i].life, stream->told_ms);
+        const bool had_outage =
+            record_was_away(life, stream->told_ms) || record_was_away(record.hosts[i].life, stream->told_ms);
         if (stream->heard != stream->told && !had_outage) {
             return "has sent a tell that does not arrive";
         }
-        if (stream->last_stamp < converged_stamps[life->index] ||
-            stream->last_stamp < life->published_stamp) {
+        if (stream->last_stamp < converged_stamps[life->index] || stream->last_stamp < life->published_stamp) {
             return "publishes, but does not reach every subscriber";
         }
     }
@@ -657,8 +630,7 @@ const char *workload_divergence(void)
     static char text[80];
     const char *first = NULL;
     for (uint32_t i = 0; i < record.plan->nodes; i++) {
-        const char *problem =
-            record.hosts[i].is_lost ? NULL : life_divergence(record.hosts[i].life);
+        const char *problem = record.hosts[i].is_lost ? NULL : life_divergence(record.hosts[i].life);
         if (problem != NULL && first == NULL) {
             (void)snprintf(text, sizeof(text), "node %u %s", i, problem);
             first = text;

@@ -68,14 +68,12 @@ static troupe_err_t account_apply(troupe_actor_t *self, void *state, const troup
     return TROUPE_OK;
 }
 
-static troupe_err_t account_receive(troupe_actor_t *self, void *state,
-                                    const troupe_message_t *message)
+static troupe_err_t account_receive(troupe_actor_t *self, void *state, const troupe_message_t *message)
 {
     (void)usleep(BANK_BOOKING_US);
     (void)troupe_reply(self, TROUPE_TYPE_TEXT, "ok", 2); /* The worker's node may be gone. */
-    return *account_find(state, message)
-               ? TROUPE_OK
-               : troupe_entity_append(self, TROUPE_TYPE_TEXT, message->body, message->size);
+    return *account_find(state, message) ? TROUPE_OK
+                                         : troupe_entity_append(self, TROUPE_TYPE_TEXT, message->body, message->size);
 }
 
 static void worker_book(troupe_actor_t *self, transfer_t *transfer);
@@ -84,8 +82,7 @@ static void worker_book(troupe_actor_t *self, transfer_t *transfer);
 static void worker_acknowledge(troupe_actor_t *self, const troupe_lease_t *lease)
 {
     if (access(pause_file, F_OK) == 0) {
-        (void)troupe_timer_once(self, (uint32_t)lease->seq, BANK_DELAY_MS, TROUPE_TYPE_BYTES, lease,
-                                sizeof(*lease));
+        (void)troupe_timer_once(self, (uint32_t)lease->seq, BANK_DELAY_MS, TROUPE_TYPE_BYTES, lease, sizeof(*lease));
     } else {
         (void)troupe_consumer_tell(self, &consumer, *lease, TROUPE_LEASE_DONE);
     }
@@ -97,8 +94,7 @@ static void worker_retry(troupe_actor_t *self, transfer_t *transfer)
     free(transfer);
 }
 
-static troupe_err_t worker_on_booked(troupe_actor_t *self, void *state, const troupe_reply_t *reply,
-                                     void *context)
+static troupe_err_t worker_on_booked(troupe_actor_t *self, void *state, const troupe_reply_t *reply, void *context)
 {
     transfer_t *transfer = context;
     (void)state;
@@ -120,8 +116,8 @@ static void worker_book(troupe_actor_t *self, transfer_t *transfer)
     (void)snprintf(key, sizeof(key), "account-%ld", transfer->accounts[transfer->booked]);
     const int size = snprintf(booking, sizeof(booking), "%ld %ld", transfer->id,
                               transfer->booked == 0 ? -transfer->amount : transfer->amount);
-    if (troupe_entity_ask(self, troupe_entity(accounts, key), TROUPE_TYPE_TEXT, booking,
-                          (size_t)size, BANK_TIMEOUT_MS, worker_on_booked, transfer) != TROUPE_OK) {
+    if (troupe_entity_ask(self, troupe_entity(accounts, key), TROUPE_TYPE_TEXT, booking, (size_t)size, BANK_TIMEOUT_MS,
+                          worker_on_booked, transfer) != TROUPE_OK) {
         worker_retry(self, transfer);
     }
 }
@@ -133,9 +129,7 @@ static troupe_err_t worker_on_entry(const troupe_entry_t *entry, void *context)
         free(transfer);
         return TROUPE_EFAILED;
     }
-    parse(&entry->message,
-          (long *[]){&transfer->id, &transfer->accounts[0], &transfer->accounts[1],
-                     &transfer->amount},
+    parse(&entry->message, (long *[]){&transfer->id, &transfer->accounts[0], &transfer->accounts[1], &transfer->amount},
           4);
     worker_book(context, transfer);
     return TROUPE_OK;
@@ -148,8 +142,7 @@ static troupe_err_t worker_init(troupe_actor_t *self, void *state, const void *a
     return troupe_consumer_spawn(self, &consumer, NULL);
 }
 
-static troupe_err_t worker_receive(troupe_actor_t *self, void *state,
-                                   const troupe_message_t *message)
+static troupe_err_t worker_receive(troupe_actor_t *self, void *state, const troupe_message_t *message)
 {
     (void)state;
     if (!troupe_consumer_receive(self, message, worker_on_entry, self)) {
@@ -160,17 +153,12 @@ static troupe_err_t worker_receive(troupe_actor_t *self, void *state,
 
 static troupe_err_t bank_setup(troupe_node_t *node, troupe_config_t *config, void *user)
 {
-    static const troupe_behavior_t account = {.size = sizeof(account),
-                                              .name = "account",
-                                              .state_size = sizeof(account_t),
-                                              .receive = account_receive};
+    static const troupe_behavior_t account = {
+        .size = sizeof(account), .name = "account", .state_size = sizeof(account_t), .receive = account_receive};
     static const troupe_behavior_t worker = {
         .size = sizeof(worker), .name = "worker", .init = worker_init, .receive = worker_receive};
-    const troupe_kind_options_t options = {.size = sizeof(options),
-                                           .name = "account",
-                                           .behavior = &account,
-                                           .is_durable = true,
-                                           .apply = account_apply};
+    const troupe_kind_options_t options = {
+        .size = sizeof(options), .name = "account", .behavior = &account, .is_durable = true, .apply = account_apply};
     (void)config;
     (void)user;
     const troupe_err_t err = troupe_kind_offer(node, &options, &accounts);

@@ -53,8 +53,7 @@ static troupe_err_t ledger_apply(troupe_actor_t *self, void *state, const troupe
     return TROUPE_OK;
 }
 
-static troupe_err_t ledger_receive(troupe_actor_t *self, void *state,
-                                   const troupe_message_t *message)
+static troupe_err_t ledger_receive(troupe_actor_t *self, void *state, const troupe_message_t *message)
 {
     const ledger_t *ledger = state;
     const troupe_text_t key = troupe_entity_self(self).key;
@@ -79,10 +78,8 @@ static troupe_err_t ledger_receive(troupe_actor_t *self, void *state,
     if (err != TROUPE_OK) {
         return err;
     }
-    size = snprintf(reply, sizeof(reply), "%.*s %" PRIu64 " %s", (int)key.size, key.data,
-                    ledger->count, event);
-    (void)troupe_reply(self, TROUPE_TYPE_TEXT, reply,
-                       (size_t)size); /* The client's node may be gone. */
+    size = snprintf(reply, sizeof(reply), "%.*s %" PRIu64 " %s", (int)key.size, key.data, ledger->count, event);
+    (void)troupe_reply(self, TROUPE_TYPE_TEXT, reply, (size_t)size); /* The client's node may be gone. */
     return troupe_entity_publish(self, "changes", NULL, TROUPE_TYPE_TEXT, reply, (size_t)size);
 }
 
@@ -93,15 +90,13 @@ static const troupe_behavior_t ledger_behavior = {
     .receive = ledger_receive,
 };
 
-static troupe_err_t client_on_reply(troupe_actor_t *self, void *state, const troupe_reply_t *reply,
-                                    void *context)
+static troupe_err_t client_on_reply(troupe_actor_t *self, void *state, const troupe_reply_t *reply, void *context)
 {
     (void)self;
     (void)state;
     (void)printf("waited %" PRIuPTR "\n", now_ms() - (uintptr_t)context);
     if (reply->error == TROUPE_OK) {
-        (void)printf("acknowledged %.*s\n", (int)reply->message.size,
-                     (const char *)reply->message.body);
+        (void)printf("acknowledged %.*s\n", (int)reply->message.size, (const char *)reply->message.body);
     }
     return TROUPE_OK;
 }
@@ -113,8 +108,7 @@ static troupe_err_t client_init(troupe_actor_t *self, void *state, const void *a
     return troupe_timer_every(self, 1, CLIENT_PERIOD_MS, TROUPE_TYPE_TEXT, "", 0);
 }
 
-static troupe_err_t client_receive(troupe_actor_t *self, void *state,
-                                   const troupe_message_t *message)
+static troupe_err_t client_receive(troupe_actor_t *self, void *state, const troupe_message_t *message)
 {
     client_t *client = state;
     char key[LEDGER_TEXT_SIZE];
@@ -125,12 +119,11 @@ static troupe_err_t client_receive(troupe_actor_t *self, void *state,
     }
     client->sent++;
     (void)snprintf(key, sizeof(key), "key-%" PRIu64, client->sent % LEDGER_KEYS);
-    const int size =
-        snprintf(value, sizeof(value), "value-%016" PRIx64 "-%" PRIu64, node_uid, client->sent);
+    const int size = snprintf(value, sizeof(value), "value-%016" PRIx64 "-%" PRIu64, node_uid, client->sent);
     (void)printf("sent %s\n", value);
     /* A refused value is one that is never acknowledged. */
-    (void)troupe_entity_ask(self, troupe_entity(ledgers, key), TROUPE_TYPE_TEXT, value,
-                            (size_t)size, CLIENT_TIMEOUT_MS, client_on_reply, (void *)now_ms());
+    (void)troupe_entity_ask(self, troupe_entity(ledgers, key), TROUPE_TYPE_TEXT, value, (size_t)size, CLIENT_TIMEOUT_MS,
+                            client_on_reply, (void *)now_ms());
     return TROUPE_OK;
 }
 

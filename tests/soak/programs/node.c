@@ -51,8 +51,7 @@ static troupe_letter_t *receive(troupe_inbox_t *from)
 
 /* ---- churn ----------------------------------------------------------------------------------- */
 
-static troupe_err_t worker_receive(troupe_actor_t *self, void *state,
-                                   const troupe_message_t *message)
+static troupe_err_t worker_receive(troupe_actor_t *self, void *state, const troupe_message_t *message)
 {
     (void)state;
     MUST(troupe_watch(self, troupe_inbox_ref(inbox)));
@@ -160,8 +159,7 @@ static void release(size_t stride)
     }
 }
 
-static troupe_err_t reflect(troupe_actor_t *self, void *state, troupe_call_t *own,
-                            const files_file_t *file)
+static troupe_err_t reflect(troupe_actor_t *self, void *state, troupe_call_t *own, const files_file_t *file)
 {
     (void)self;
     (void)state;
@@ -174,8 +172,7 @@ static void serve(size_t size)
     (void)size;
     static const files_mirror_methods_t methods = {.reflect = reflect};
     const troupe_servant_t servant = files_mirror_servant(&methods, NULL);
-    const troupe_serve_options_t options = {.size = sizeof(options),
-                                            .instances = TROUPE_INSTANCE_CALL};
+    const troupe_serve_options_t options = {.size = sizeof(options), .instances = TROUPE_INSTANCE_CALL};
     troupe_ref_t ref;
     MUST(troupe_serve(node, &servant, &options, &ref));
 }
@@ -187,10 +184,9 @@ static troupe_err_t run(char *line)
     static const struct {
         const char *name;
         void (*run)(size_t size);
-    } commands[] = {{"actors", use_actor},   {"names", use_name}, {"topics", use_topic},
-                    {"threads", use_thread}, {"call", call},      {"subscribe", subscribe},
-                    {"publish", publish},    {"hold", hold},      {"tell", tell_and_hold},
-                    {"release", release},    {"serve", serve}};
+    } commands[] = {{"actors", use_actor},   {"names", use_name},      {"topics", use_topic}, {"threads", use_thread},
+                    {"call", call},          {"subscribe", subscribe}, {"publish", publish},  {"hold", hold},
+                    {"tell", tell_and_hold}, {"release", release},     {"serve", serve}};
     const char *name = strsep(&line, " ");
     for (size_t i = 0; line != NULL && i < sizeof(commands) / sizeof(commands[0]); i++) {
         if (strcmp(name, commands[i].name) == 0) {
@@ -207,10 +203,8 @@ static troupe_err_t setup(troupe_node_t *own_node, troupe_config_t *config, void
 {
     (void)config;
     (void)user;
-    const troupe_type_options_t type = {
-        .size = sizeof(type), .name = "blob", .size_max = BODY_SIZE_MAX};
-    const troupe_proxy_options_t options = {.size = sizeof(options),
-                                            .service = &files_mirror_service};
+    const troupe_type_options_t type = {.size = sizeof(type), .name = "blob", .size_max = BODY_SIZE_MAX};
+    const troupe_proxy_options_t options = {.size = sizeof(options), .service = &files_mirror_service};
     char line[100];
     node = own_node;
     MUST(troupe_type_register(node, &type, &blob));

@@ -19,8 +19,8 @@
 
 #define URL_SIZE 256
 #define WAIT_MS 10000
-#define STALLED                                                                                    \
-    "SELECT count(*) FROM pg_stat_activity"                                                        \
+#define STALLED                                                                                                        \
+    "SELECT count(*) FROM pg_stat_activity"                                                                            \
     " WHERE backend_xid IS NOT NULL AND wait_event = 'ClientRead'"
 
 static PGconn *admin;
@@ -74,8 +74,7 @@ static troupe_store_t *create(const char *url)
 static troupe_store_t *create_at(uint16_t first, uint16_t second)
 {
     char url[URL_SIZE];
-    size_t size =
-        trp_text_format(url, sizeof(url), "postgresql://troupe:%s@127.0.0.1:%u", password, first);
+    size_t size = trp_text_format(url, sizeof(url), "postgresql://troupe:%s@127.0.0.1:%u", password, first);
     if (second != 0) {
         size += trp_text_format(url + size, sizeof(url) - size, ",127.0.0.1:%u", second);
     }
@@ -127,8 +126,7 @@ static void a_newer_schema_is_refused_untouched(void)
     load_version_1();
     sql("UPDATE troupe_meta SET version = 1000");
     check_refusal(create(server_url), TROUPE_EVERSION, "version 1000");
-    CHECK_STR(sql("SELECT version + (SELECT count(*) FROM troupe_writers) FROM troupe_meta"),
-              "1001");
+    CHECK_STR(sql("SELECT version + (SELECT count(*) FROM troupe_writers) FROM troupe_meta"), "1001");
 }
 
 static void a_read_creates_no_table(void)
@@ -177,8 +175,7 @@ static void nodes_may_create_the_schema_at_once(void)
         writers[i] = (writer_t){.store = create(server_url), .id = i + 1};
         REQUIRE(pthread_create(&threads[i], NULL, open_in_thread, &writers[i]) == 0);
     }
-    CHECK_EVENTUALLY(strcmp(sql("SELECT count(*) >= 2 FROM pg_locks WHERE NOT granted"), "t") == 0,
-                     WAIT_MS);
+    CHECK_EVENTUALLY(strcmp(sql("SELECT count(*) >= 2 FROM pg_locks WHERE NOT granted"), "t") == 0, WAIT_MS);
     sql("ROLLBACK");
     for (size_t i = 0; i < TRP_ARRAY_LEN(writers); i++) {
         (void)pthread_join(threads[i], NULL);
@@ -218,13 +215,11 @@ static void each_refusal_has_its_error(void)
     check_refusal(create_with("password=secret"), TROUPE_EAUTH, "password authentication");
     check_refusal(create_with("password=&passfile=/nonexistent"), TROUPE_EAUTH, "no password");
     /* Where that name has two addresses, libpq's first line says that the connection was refused. */
-    check_refusal(create_with("host=localhost&password=secret"), TROUPE_EAUTH,
-                  "password authentication");
+    check_refusal(create_with("host=localhost&password=secret"), TROUPE_EAUTH, "password authentication");
     check_refusal(create_with("dbname=missing"), TROUPE_ENOENT, "missing");
     sql("CREATE ROLE guest LOGIN PASSWORD 'secret'; GRANT USAGE ON SCHEMA public TO guest");
     check_refusal(create_with("user=guest&password=secret"), TROUPE_EPERM, "permission denied");
-    check_refusal(create_with("options=-cdefault_transaction_read_only%3Don"), TROUPE_EUNREACHABLE,
-                  "read-only");
+    check_refusal(create_with("options=-cdefault_transaction_read_only%3Don"), TROUPE_EUNREACHABLE, "read-only");
     uint16_t closed_port = 0;
     const int closed = proxy_bind(false, &closed_port);
     check_refusal(create_at(closed_port, 0), TROUPE_EUNREACHABLE, "refused");
@@ -256,10 +251,9 @@ static void a_full_disk_loses_nothing(void)
 static void weaker_settings_are_overridden_and_notices_stay_unseen(void)
 {
     drop_tables();
-    writer_t writer = writer_open(
-        create_with("options=-csynchronous_commit%3Doff%20-cclient_min_messages%3Derror%20"
-                    "-cdefault_transaction_isolation%3Dserializable"),
-        1);
+    writer_t writer = writer_open(create_with("options=-csynchronous_commit%3Doff%20-cclient_min_messages%3Derror%20"
+                                              "-cdefault_transaction_isolation%3Dserializable"),
+                                  1);
     add_trigger("RAISE WARNING 'stray notice';" /* test_postgres.sh looks for this text. */
                 "ASSERT current_setting('synchronous_commit') = 'on';"
                 "ASSERT current_setting('client_min_messages') = 'warning';"
@@ -273,17 +267,16 @@ static void weaker_settings_are_overridden_and_notices_stay_unseen(void)
 /* The pages and index entries that the server reads for 50 batches, after `len` others. */
 static uint64_t cost_after(writer_t *writer, uint64_t len)
 {
-    static const char total[] =
-        "SELECT (SELECT sum(heap_blks_hit + heap_blks_read) FROM pg_statio_user_tables)"
-        " + (SELECT sum(idx_tup_read) FROM pg_stat_user_indexes)";
+    static const char total[] = "SELECT (SELECT sum(heap_blks_hit + heap_blks_read) FROM pg_statio_user_tables)"
+                                " + (SELECT sum(idx_tup_read) FROM pg_stat_user_indexes)";
     uint64_t before = 0;
     for (uint64_t i = 1; i <= len + 50; i++) {
         const uint64_t seq = writer->turn;
         (void)show_page(writer->store, QUERY(LOG, .op = TROUPE_STORE_TRIM));
         /* The trigger of the last row has its session report what it has counted. */
         const troupe_text_t type = i == len || i == len + 50 ? TEXT("report") : TEXT("");
-        REQUIRE_OK(writer_commit(writer, ROWS(ROW(APPEND, .seq = seq, .type = type),
-                                              ROW(PUT, .seq = seq), ROW(TRIM, .seq = seq - 1))));
+        REQUIRE_OK(writer_commit(
+            writer, ROWS(ROW(APPEND, .seq = seq, .type = type), ROW(PUT, .seq = seq), ROW(TRIM, .seq = seq - 1))));
         before = i == len ? strtoull(sql(total), NULL, 10) : before;
     }
     return strtoull(sql(total), NULL, 10) - before;
@@ -300,9 +293,7 @@ static void batches_scan_no_table_and_cost_no_more_beside_a_long_snapshot(void)
     PQclear(PQexec(dump, "BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT 1"));
     const uint64_t early = cost_after(&writer, 10);
     CHECK_LE_U64(cost_after(&writer, 1000), 2 * early);
-    CHECK_STR(
-        sql("SELECT sum(seq_tup_read) FROM pg_stat_user_tables WHERE relname <> 'troupe_meta'"),
-        "0");
+    CHECK_STR(sql("SELECT sum(seq_tup_read) FROM pg_stat_user_tables WHERE relname <> 'troupe_meta'"), "0");
     PQfinish(dump);
     writer.store->destroy(writer.store);
 }
@@ -346,10 +337,8 @@ static void an_interrupt_ends_the_wait_for_a_silent_host(void)
 static void nobody_waits_for_a_start_that_libpq_blocks_in(void)
 {
     char path[256];
-    trp_text_format(path, sizeof(path), "%s/services",
-                    getenv("POSTGRES_DIR")); /* NOLINT(concurrency-mt-unsafe) */
-    REQUIRE(mkfifo(path, 0600) == 0 &&
-            setenv("PGSERVICEFILE", path, 1) == 0); /* NOLINT(concurrency-mt-unsafe) */
+    trp_text_format(path, sizeof(path), "%s/services", getenv("POSTGRES_DIR")); /* NOLINT(concurrency-mt-unsafe) */
+    REQUIRE(mkfifo(path, 0600) == 0 && setenv("PGSERVICEFILE", path, 1) == 0);  /* NOLINT(concurrency-mt-unsafe) */
     troupe_store_t *store = create_with("service=shop");
     store->interrupt(store);
     check_refusal(store, TROUPE_EUNREACHABLE, "stopping");
@@ -419,8 +408,8 @@ static void a_stalled_writer_keeps_its_shards_until_it_is_ended(void)
     CHECK_OK(writer_commit(&old, ROWS(ROW(CLAIM, .shard = 5), ROW(CLAIM, .shard = 6))));
     CHECK_OK(writer_commit(&old, ROWS(ROW(FREE, .shard = 6))));
     stall(&proxy, &old, ROWS(ROW(PUT, .shard = 5, .seq = 1), ROW(CLAIM, .shard = 6, .seq = 1)));
-    const troupe_store_row_t claims[] = {ROW(CLAIM, .shard = 5, .seq = 1),
-                                         ROW(CLAIM, .shard = 6, .seq = 1), ROW(CLAIM, .shard = 7)};
+    const troupe_store_row_t claims[] = {ROW(CLAIM, .shard = 5, .seq = 1), ROW(CLAIM, .shard = 6, .seq = 1),
+                                         ROW(CLAIM, .shard = 7)};
     CHECK_OK(writer_commit(&next, claims, TRP_ARRAY_LEN(claims)));
     CHECK_STR(show_look(store, 0, 9), "w1@3 w2@2 s5:1#1 s6:0#1 s7:2#1");
     CHECK_ERR(store->end(store, 1, 2), TROUPE_EREFUSED);
@@ -438,8 +427,7 @@ static void a_stalled_writer_keeps_its_shards_until_it_is_ended(void)
 static PGconn *stall_as_blue(const char *name, const char *statements)
 {
     char url[URL_SIZE];
-    trp_text_format(url, sizeof(url), "%s?user=blue&password=secret&application_name=%s",
-                    server_url, name);
+    trp_text_format(url, sizeof(url), "%s?user=blue&password=secret&application_name=%s", server_url, name);
     PGconn *conn = PQconnectdb(url);
     PQclear(PQexec(conn, statements));
     CHECK_STR(PQerrorMessage(conn), "");
@@ -456,8 +444,8 @@ static void logins_that_assume_a_role_end_stalled_sessions(void)
         " ALTER ROLE blue SET ROLE app; ALTER ROLE green SET ROLE app");
     troupe_store_t *blue = writer_open(create_with("user=blue&password=secret"), 1).store;
     troupe_store_t *green = writer_open(create_with("user=green&password=secret"), 2).store;
-    PGconn *stalled = stall_as_blue("troupe-0000000000000002",
-                                    "BEGIN; UPDATE troupe_writers SET turn = 9 WHERE id = 2");
+    PGconn *stalled =
+        stall_as_blue("troupe-0000000000000002", "BEGIN; UPDATE troupe_writers SET turn = 9 WHERE id = 2");
     green->destroy(green);
     CHECK_OK(blue->end(blue, 2, 1));
     PQfinish(stalled);
@@ -498,10 +486,9 @@ static const char *_Atomic name_leads_to; /* The last digits of the addresses of
 static _Atomic bool name_server_is_silent;
 
 /* Replaces the resolver for one name, also in libpq. Each answer begins with another address, as in round-robin DNS. */
-int getaddrinfo(
-    const char *name, const char *service,
-    const struct addrinfo *hints, /* NOLINT(readability-inconsistent-declaration-parameter-name) */
-    struct addrinfo **ret_found)
+int getaddrinfo(const char *name, const char *service,
+                const struct addrinfo *hints, /* NOLINT(readability-inconsistent-declaration-parameter-name) */
+                struct addrinfo **ret_found)
 {
     static _Atomic size_t lookups;
     typeof(getaddrinfo) *real = NULL;
@@ -528,8 +515,7 @@ static void each_address_of_a_name_is_tried(void)
 {
     const struct sockaddr_in second = {AF_INET, htons(port), {htonl(INADDR_LOOPBACK + 1)}, {0}};
     const int silent = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
-    REQUIRE(bind(silent, (const struct sockaddr *)&second, sizeof(second)) == 0 &&
-            listen(silent, 8) == 0);
+    REQUIRE(bind(silent, (const struct sockaddr *)&second, sizeof(second)) == 0 && listen(silent, 8) == 0);
     drop_tables();
     name_leads_to = "231";
     troupe_store_t *store = create_with("host=db..invalid&connect_timeout=2");
@@ -550,10 +536,9 @@ static const char *with_ports(char out[URL_SIZE], const char *text, uint16_t oth
 {
     size_t size = 0;
     for (out[0] = '\0'; *text != '\0'; text++) {
-        size +=
-            *text == '+' || *text == '-'
-                ? trp_text_format(out + size, URL_SIZE - size, "%u", *text == '+' ? port : other)
-                : trp_text_format(out + size, URL_SIZE - size, "%c", *text);
+        size += *text == '+' || *text == '-'
+                    ? trp_text_format(out + size, URL_SIZE - size, "%u", *text == '+' ? port : other)
+                    : trp_text_format(out + size, URL_SIZE - size, "%c", *text);
     }
     return out;
 }
@@ -606,8 +591,8 @@ static void hosts_and_ports_may_come_from_any_source(void)
         (void)close(fd);
     }
     check_refusal(create_with("service=missing"), TROUPE_EUNREACHABLE, "\"missing\" not found");
-    CHECK(unsetenv("PGSERVICEFILE") == 0 && unsetenv("PGPASSWORD") == 0 &&
-          unsetenv("PGUSER") == 0 && unsetenv("PGDATABASE") == 0);
+    CHECK(unsetenv("PGSERVICEFILE") == 0 && unsetenv("PGPASSWORD") == 0 && unsetenv("PGUSER") == 0 &&
+          unsetenv("PGDATABASE") == 0);
 }
 /* NOLINTEND(concurrency-mt-unsafe) */
 

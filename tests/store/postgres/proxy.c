@@ -16,8 +16,7 @@ static const char proxy_sync[] = {'S', 0, 0, 0, 4};
 
 static struct sockaddr_in proxy_address(uint16_t port)
 {
-    return (struct sockaddr_in){
-        .sin_family = AF_INET, .sin_port = htons(port), .sin_addr = {htonl(INADDR_LOOPBACK)}};
+    return (struct sockaddr_in){.sin_family = AF_INET, .sin_port = htons(port), .sin_addr = {htonl(INADDR_LOOPBACK)}};
 }
 
 int proxy_bind(bool listens, uint16_t *ret_port)

@@ -12,7 +12,7 @@
 
 typedef enum proxy_fault {
     PROXY_NONE,
-    PROXY_STALL, /* Holds the next Sync back and drops the client. The server's side stays open. */
+    PROXY_STALL,       /* Holds the next Sync back and drops the client. The server's side stays open. */
     PROXY_LOSE_ANSWER, /* Passes the next Sync on, and drops the client when the answer comes. */
     PROXY_SILENCE,     /* Stops reading from the client. */
 } proxy_fault_t;

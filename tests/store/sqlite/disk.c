@@ -138,15 +138,14 @@ static int disk_sector_size(sqlite3_file *handle TRP_UNUSED)
 /* The WAL's index is never synced, and one region is enough for these files. */
 static char disk_shm[32768];
 
-static int disk_shm_map(sqlite3_file *handle TRP_UNUSED, int region, int size,
-                        int extends TRP_UNUSED, void volatile **ret_memory)
+static int disk_shm_map(sqlite3_file *handle TRP_UNUSED, int region, int size, int extends TRP_UNUSED,
+                        void volatile **ret_memory)
 {
     *ret_memory = disk_shm;
     return region == 0 && size == sizeof(disk_shm) ? SQLITE_OK : SQLITE_IOERR_SHMMAP;
 }
 
-static int disk_shm_lock(sqlite3_file *handle TRP_UNUSED, int at TRP_UNUSED, int len TRP_UNUSED,
-                         int flags TRP_UNUSED)
+static int disk_shm_lock(sqlite3_file *handle TRP_UNUSED, int at TRP_UNUSED, int len TRP_UNUSED, int flags TRP_UNUSED)
 {
     return SQLITE_OK;
 }
@@ -161,8 +160,7 @@ static int disk_shm_unmap(sqlite3_file *handle TRP_UNUSED, int deletes TRP_UNUSE
     return SQLITE_OK;
 }
 
-static int disk_open(sqlite3_vfs *vfs TRP_UNUSED, const char *name, sqlite3_file *handle, int flags,
-                     int *ret_flags)
+static int disk_open(sqlite3_vfs *vfs TRP_UNUSED, const char *name, sqlite3_file *handle, int flags, int *ret_flags)
 {
     static const sqlite3_io_methods methods = {.iVersion = 2,
                                                .xShmMap = disk_shm_map,
@@ -203,8 +201,7 @@ static int disk_delete(sqlite3_vfs *vfs TRP_UNUSED, const char *name, int syncs_
     return SQLITE_OK;
 }
 
-static int disk_access(sqlite3_vfs *vfs TRP_UNUSED, const char *name, int flags TRP_UNUSED,
-                       int *ret_exists)
+static int disk_access(sqlite3_vfs *vfs TRP_UNUSED, const char *name, int flags TRP_UNUSED, int *ret_exists)
 {
     *ret_exists = disk_find(name)->cached.size > 0;
     return SQLITE_OK;

@@ -9,9 +9,8 @@
 #include <stdint.h>
 
 typedef struct disk_faults {
-    uint64_t
-        changes_left; /* The power fails after so many writes, truncations, syncs and deletions. */
-    bool is_full;     /* No file can grow. */
+    uint64_t changes_left; /* The power fails after so many writes, truncations, syncs and deletions. */
+    bool is_full;          /* No file can grow. */
 } disk_faults_t;
 
 extern disk_faults_t disk_faults;

@@ -12,8 +12,7 @@
 static troupe_proxy_t *proxy;
 static char padding[TROUPE_HEADERS_SIZE_MAX];
 
-static troupe_err_t on_result(troupe_actor_t *self, void *state, const troupe_result_t *result,
-                              void *context)
+static troupe_err_t on_result(troupe_actor_t *self, void *state, const troupe_result_t *result, void *context)
 {
     troupe_call_t *call = troupe_call_due(self, (troupe_due_t){(uintptr_t)context});
     (void)state;
@@ -25,14 +24,12 @@ static troupe_err_t on_result(troupe_actor_t *self, void *state, const troupe_re
                                       : troupe_call_fail(call, result->error, result->text);
 }
 
-static troupe_err_t run(troupe_actor_t *self, void *state, troupe_call_t *call,
-                        const relay_plan_t *plan)
+static troupe_err_t run(troupe_actor_t *self, void *state, troupe_call_t *call, const relay_plan_t *plan)
 {
     (void)state;
     troupe_logf(troupe_actor_node(self), TROUPE_LOG_INFO, "relay.run", "%u", plan->hops);
     if (plan->hops == 0) {
-        const relay_seen_t seen = {troupe_call_header(call, "traceparent"),
-                                   troupe_text_from(troupe_trace_parent())};
+        const relay_seen_t seen = {troupe_call_header(call, "traceparent"), troupe_text_from(troupe_trace_parent())};
         return plan->fails ? TROUPE_EREFUSED : troupe_call_reply(call, &seen);
     }
     const troupe_header_t headers[] = {{TROUPE_TEXT("p"), {padding, plan->padding}},
@@ -45,16 +42,14 @@ static troupe_err_t run(troupe_actor_t *self, void *state, troupe_call_t *call,
     const troupe_err_t err = troupe_call_defer(call, &due);
     const troupe_request_t request = {proxy, relay_hops_service.methods, &rest, &options};
     /* NOLINTNEXTLINE(performance-no-int-to-ptr) */
-    return err == TROUPE_OK ? troupe_proxy_ask(self, &request, on_result, (void *)(uintptr_t)due.id)
-                            : err;
+    return err == TROUPE_OK ? troupe_proxy_ask(self, &request, on_result, (void *)(uintptr_t)due.id) : err;
 }
 
 static troupe_err_t on_job(const troupe_entry_t *entry, void *node)
 {
     const relay_plan_t plan = {0};
     troupe_logf(node, TROUPE_LOG_INFO, "relay.job", "%u", (unsigned)entry->seq);
-    return troupe_proxy_call(&(troupe_request_t){proxy, relay_hops_service.methods, &plan, NULL},
-                             NULL);
+    return troupe_proxy_call(&(troupe_request_t){proxy, relay_hops_service.methods, &plan, NULL}, NULL);
 }
 
 static void *work(void *node)

@@ -27,18 +27,15 @@ static trp_controller_decision_t step(model_t *model)
 {
     trp_controller_sample_t *sample = &model->sample;
     model->worked_ns += sample->tick_ns;
-    const uint32_t taken =
-        (uint32_t)trp_min(model->worked_ns / model->each_ns, sample->backlog.len);
+    const uint32_t taken = (uint32_t)trp_min(model->worked_ns / model->each_ns, sample->backlog.len);
     model->worked_ns %= model->each_ns;
     sample->now += sample->tick_ns;
     sample->backlog.taken += taken;
     sample->backlog.len -= taken;
     sample->backlog.size = sample->backlog.len * model->size;
-    const trp_controller_decision_t decision =
-        trp_controller_step(&model->controller, &model->params, sample);
+    const trp_controller_decision_t decision = trp_controller_step(&model->controller, &model->params, sample);
     sample->tick_ns = trp_controller_bound_tick(
-        trp_controller_next_tick(&model->controller, &decision, sample->tick_ns), true, 1,
-        STALL_NS);
+        trp_controller_next_tick(&model->controller, &decision, sample->tick_ns), true, 1, STALL_NS);
     if (model->has_senders) {
         model->granted += decision.credits;
         model->controller.arrived = decision.credits;
@@ -56,24 +53,15 @@ static uint64_t limit_len(const model_t *model)
 static void for_each_model(void (*check)(model_t *model))
 {
     static const trp_controller_params_t receivers[] = {
-        {.len = 4096,
-         .size = 16 * MIB,
-         .fresh_len = 4096,
-         .size_cap = 64 * MIB,
-         .follows_pace = true},
+        {.len = 4096, .size = 16 * MIB, .fresh_len = 4096, .size_cap = 64 * MIB, .follows_pace = true},
         {.len = 256, .size = MIB, .fresh_len = 4096, .size_cap = 2 * MIB, .follows_pace = true},
-        {.len = 65536,
-         .size = 64 * MIB,
-         .fresh_len = 65536,
-         .size_cap = 8 * MIB,
-         .follows_pace = true},
+        {.len = 65536, .size = 64 * MIB, .fresh_len = 65536, .size_cap = 8 * MIB, .follows_pace = true},
         {.len = 4096, .size = 16 * MIB, .fresh_len = 4096, .size_cap = SIZE_MAX},
     };
     for (size_t i = 0; i < TRP_ARRAY_LEN(receivers); i++) {
         for (uint64_t each_ns = 200; each_ns < TRP_NS_PER_S; each_ns *= 10) {
             for (uint64_t size = 8; size < MIB; size *= 8) {
-                model_t model = {
-                    .params = receivers[i], .each_ns = each_ns, .size = size, .has_senders = true};
+                model_t model = {.params = receivers[i], .each_ns = each_ns, .size = size, .has_senders = true};
                 const uint64_t len = 3 * trp_min(model.params.len, model.params.size / size);
                 model.params.stall_ns = STALL_NS;
                 model.sample = (trp_controller_sample_t){
@@ -204,14 +192,12 @@ static const trp_controller_params_t plain = {
 static trp_controller_t begin(uint32_t len)
 {
     trp_controller_t controller = {0};
-    trp_controller_start(&controller, &plain,
-                         (trp_backlog_t){.len = len, .size = (size_t)len * 100}, 0);
+    trp_controller_start(&controller, &plain, (trp_backlog_t){.len = len, .size = (size_t)len * 100}, 0);
     return controller;
 }
 
 /* In one tick, the receiver takes that many messages, and as many arrive. */
-static trp_controller_decision_t work(trp_controller_t *controller, uint32_t taken,
-                                      trp_controller_sample_t sample)
+static trp_controller_decision_t work(trp_controller_t *controller, uint32_t taken, trp_controller_sample_t sample)
 {
     sample.backlog = controller->sample;
     sample.backlog.taken += taken;
@@ -250,8 +236,7 @@ static void a_half_full_mailbox_grants_nothing_unless_it_shrinks(void)
 {
     trp_controller_t controller = begin(20000);
     CHECK_GT_U64(work(&controller, 100, (trp_controller_sample_t){0}).credits, 0);
-    CHECK_EQ_U64(work(&controller, 100, (trp_controller_sample_t){.is_half_full = true}).credits,
-                 0);
+    CHECK_EQ_U64(work(&controller, 100, (trp_controller_sample_t){.is_half_full = true}).credits, 0);
 }
 
 static void a_member_just_below_the_busy_mark_keeps_its_state(void)
@@ -264,8 +249,7 @@ static void a_member_just_below_the_busy_mark_keeps_its_state(void)
 static void a_receiver_sends_at_most_20000_notices_a_second(void)
 {
     for (uint32_t notices = 1; notices <= 10000; notices *= 10) {
-        CHECK_LE_U64(notices * TRP_NS_PER_S / trp_controller_bound_tick(0, true, notices, STALL_NS),
-                     20000);
+        CHECK_LE_U64(notices * TRP_NS_PER_S / trp_controller_bound_tick(0, true, notices, STALL_NS), 20000);
     }
 }
 
@@ -303,13 +287,10 @@ static void a_chain_of_waits_gets_new_roots_and_counts_as_a_cycle_at_255(void)
     trp_credits_init(&credits, 1, 0);
     for (uint16_t depth = 3; depth <= 255; depth++) {
         trp_wait_root_t root = {0};
-        trp_credits_update(&credits, 1, &(trp_notice_t){.kind = TRP_NOTICE_CREDIT, .depth = depth},
-                           0);
+        trp_credits_update(&credits, 1, &(trp_notice_t){.kind = TRP_NOTICE_CREDIT, .depth = depth}, 0);
         trp_credits_settle(&credits, 0);
-        CHECK_EQ_U64(trp_credits_judge(&credits, &payer, &root),
-                     depth < 255 ? TRP_CREDIT_WAIT : TRP_CREDIT_CYCLE);
-        CHECK(depth == 255 ||
-              troupe_ref_equal(root.actor, payer.ref) == ((depth & (depth + 1)) == 0));
+        CHECK_EQ_U64(trp_credits_judge(&credits, &payer, &root), depth < 255 ? TRP_CREDIT_WAIT : TRP_CREDIT_CYCLE);
+        CHECK(depth == 255 || troupe_ref_equal(root.actor, payer.ref) == ((depth & (depth + 1)) == 0));
     }
     trp_credits_fini(&credits);
 }

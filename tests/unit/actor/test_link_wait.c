@@ -20,12 +20,10 @@ static struct fixture {
 
 static void begin(bool has_two_processors)
 {
-    const trp_runtime_options_t options = {
-        .uid = 1, .dispatchers = 1, .has_two_processors = has_two_processors};
-    fixture = (struct fixture){.epoll_fd = epoll_create1(EPOLL_CLOEXEC),
-                               .answer_fd = eventfd(1, EFD_CLOEXEC)};
-    REQUIRE(epoll_ctl(fixture.epoll_fd, EPOLL_CTL_ADD, fixture.answer_fd,
-                      &(struct epoll_event){.events = EPOLLIN}) == 0);
+    const trp_runtime_options_t options = {.uid = 1, .dispatchers = 1, .has_two_processors = has_two_processors};
+    fixture = (struct fixture){.epoll_fd = epoll_create1(EPOLL_CLOEXEC), .answer_fd = eventfd(1, EFD_CLOEXEC)};
+    REQUIRE(epoll_ctl(fixture.epoll_fd, EPOLL_CTL_ADD, fixture.answer_fd, &(struct epoll_event){.events = EPOLLIN}) ==
+            0);
     REQUIRE_OK(trp_runtime_create(&options, &fixture.runtime));
     fixture.wait = &trp_runtime_core(fixture.runtime)->link_wait;
 }

@@ -43,8 +43,7 @@ static void the_filter_agrees_with_a_search_while_patterns_come_and_go(void)
         const uint32_t at = (uint32_t)trp_random_below(&random, OWNERS);
         trp_topic_index_remove(&topic_index, &owners[at]);
         if (step / 1000 % 2 == 0 || at < 8) {
-            const trp_destination_t by = {TRP_FLOW_PATTERN,
-                                          .name = random_name(&random, "abc*", name)};
+            const trp_destination_t by = {TRP_FLOW_PATTERN, .name = random_name(&random, "abc*", name)};
             trp_topic_index_add(&topic_index, &owners[at], &by);
         }
         bool is_found = false;

@@ -33,8 +33,7 @@ static void host_and_port_are_split_and_joined(void)
 
 static void what_lacks_a_part_or_does_not_fit_is_refused(void)
 {
-    static const char *const wrong[] = {"",     "h",    "h:",   ":1",    "h:65536",
-                                        "h:-1", "h: 1", "h:1 ", "[::1]", "abcd:1"};
+    static const char *const wrong[] = {"", "h", "h:", ":1", "h:65536", "h:-1", "h: 1", "h:1 ", "[::1]", "abcd:1"};
     char host[4];
     uint16_t port = 0;
     for (size_t i = 0; i < TRP_ARRAY_LEN(wrong); i++) {

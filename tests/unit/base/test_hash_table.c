@@ -112,8 +112,7 @@ static void the_map_holds_what_was_put_and_not_removed(void)
         len += truth[key] != 0 ? 1 : 0;
     }
     CHECK_EQ_U64(map.len, len);
-    TRP_MAP_FOREACH(entry, &map)
-    {
+    TRP_MAP_FOREACH (entry, &map) {
         CHECK_EQ_U64(entry->value, truth[entry->key]);
         len--;
     }

@@ -27,8 +27,8 @@ static trp_unpack_t open_array(trp_unpack_zone_t **zone, trp_view_t bytes)
 
 static void values_of_every_width_come_back(void)
 {
-    static const uint64_t numbers[] = {
-        0, 1, 127, 128, 255, 256, 65535, 65536, UINT32_MAX, UINT64_C(1) << 32, UINT64_MAX};
+    static const uint64_t numbers[] = {0,         1, 127, 128, 255, 256, 65535, 65536, UINT32_MAX, UINT64_C(1) << 32,
+                                       UINT64_MAX};
     static const size_t sizes[] = {0, 1, 31, 32, 255, 256, 65535, 65536};
     static char text[65536];
     trp_unpack_zone_t *zone = NULL;
@@ -52,8 +52,7 @@ static void values_of_every_width_come_back(void)
         CHECK_EQ_U64(trp_unpack_u64(&reader), numbers[i]);
     }
     for (size_t i = 0; i < 2 * TRP_ARRAY_LEN(sizes); i++) {
-        trp_view_t read = trp_unpack_string(
-            &reader, i % 2 == 0 ? TRP_UNPACK_TEXT : TRP_UNPACK_BYTES, sizes[i / 2]);
+        trp_view_t read = trp_unpack_string(&reader, i % 2 == 0 ? TRP_UNPACK_TEXT : TRP_UNPACK_BYTES, sizes[i / 2]);
         CHECK_EQ_BYTES(read.data, read.size, text, sizes[i / 2]);
     }
     trp_unpack_t map = trp_unpack_map(&reader);

@@ -47,16 +47,14 @@ static void encodings_and_line_ends_give_the_same_words(void)
 
 static void lists_take_comments_commas_quotes_and_dashes(void)
 {
-    CHECK_EQ_STR(words_of(BYTES("# caf\351\n#seeds\n\n  a  # one, two\n- \"b\",'c'\td,")),
-                 "4=a;5=b;5=c;5=d;");
+    CHECK_EQ_STR(words_of(BYTES("# caf\351\n#seeds\n\n  a  # one, two\n- \"b\",'c'\td,")), "4=a;5=b;5=c;5=d;");
     CHECK_EQ_STR(words_of(BYTES(KEY " # a key\n#" KEY "\n")), "1=" KEY ";");
 }
 
 static void what_is_not_text_is_refused_with_its_line(void)
 {
     CHECK_EQ_STR(words_of(BYTES("a\nb\0")), "f:2: has a zero byte; save the file as UTF-8 text");
-    CHECK_EQ_STR(words_of(BYTES("\377\376\n\0\75\330a\0")),
-                 "f:2: is not valid UTF-16; save the file as UTF-8");
+    CHECK_EQ_STR(words_of(BYTES("\377\376\n\0\75\330a\0")), "f:2: is not valid UTF-16; save the file as UTF-8");
     CHECK_EQ_STR(words_of(BYTES("\377\376a")), "f:1: is not valid UTF-16; save the file as UTF-8");
 }
 
@@ -90,8 +88,7 @@ static void a_secret_may_be_read_by_its_group_and_is_never_cut_short(void)
 static void text_for_a_terminal_has_no_controls_and_is_utf8(void)
 {
     char out[32];
-    CHECK_EQ_STR(trp_text_printable(out, sizeof(out), "a\033\302\233\303\244\377"),
-                 "a\\x1b\\xc2\\x9b\303\244\\xff");
+    CHECK_EQ_STR(trp_text_printable(out, sizeof(out), "a\033\302\233\303\244\377"), "a\\x1b\\xc2\\x9b\303\244\\xff");
     CHECK_EQ_STR(trp_text_printable(out, 3, "a\303\244"), "a");
 }
 

@@ -21,8 +21,7 @@ static void on_record(const troupe_log_record_t *record, void *user)
     size_t size = strlen(written);
     (void)user;
     CHECK_EQ_U64(record->field_count, 4); /* None was cut off. */
-    (void)snprintf(written + size, sizeof(written) - size, "%s:%s\n", record->fields[0].value,
-                   record->fields[1].value);
+    (void)snprintf(written + size, sizeof(written) - size, "%s:%s\n", record->fields[0].value, record->fields[1].value);
     atomic_fetch_add(&records, 1);
 }
 

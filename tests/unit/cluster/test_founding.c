@@ -39,8 +39,7 @@ static void drain(node_t *node)
             trp_wire_t wire;
             trp_unpack_t items;
             trp_unpack_zone_t *zone = NULL;
-            REQUIRE_OK(
-                trp_wire_decode(&zone, trp_view_make(output.data, output.size), &wire, &items));
+            REQUIRE_OK(trp_wire_decode(&zone, trp_view_make(output.data, output.size), &wire, &items));
             trp_unpack_zone_destroy(&zone);
             node->sent[wire.type] = wire;
         }
@@ -71,12 +70,11 @@ static void say(node_t *node, uint64_t from, trp_wire_t wire)
 {
     static trp_items_t items;
     uint8_t bytes[TRP_MESSAGE_SIZE_MAX];
-    trp_item_t item = {
-        .kind = TRP_ITEM_MEMBER,
-        .uid = from,
-        .state = TROUPE_MEMBER_JOINING,
-        .incarnation = 1,
-        .identity = {.uid = from, .address = trp_view_from_string(addresses[from % 10])}};
+    trp_item_t item = {.kind = TRP_ITEM_MEMBER,
+                       .uid = from,
+                       .state = TROUPE_MEMBER_JOINING,
+                       .incarnation = 1,
+                       .identity = {.uid = from, .address = trp_view_from_string(addresses[from % 10])}};
     trp_items_clear(&items);
     if (wire.type != TRP_WIRE_ANSWER) {
         REQUIRE(trp_items_add(&items, &item, TRP_ITEMS_SIZE_MAX));
@@ -119,8 +117,7 @@ static void withdraw(node_t *node, uint64_t from, uint64_t seq)
 /* Starts a node, and lets its waits for the others pass. Without a view it remembers all three. */
 static node_t start(uint64_t uid, const trp_last_view_t *view)
 {
-    trp_last_view_t all = {.members = {{.address = "a:1"}, {.address = "b:1"}, {.address = "c:1"}},
-                           .len = 3};
+    trp_last_view_t all = {.members = {{.address = "a:1"}, {.address = "b:1"}, {.address = "c:1"}}, .len = 3};
     all.members[uid % 10].is_self = true;
     const trp_cluster_options_t options = {.uid = uid,
                                            .address = addresses[uid % 10],

@@ -11,15 +11,11 @@ static const troupe_layout_enum_t color = {"color", choices, 1, 1, (const uint16
 static const troupe_layout_type_t number_type = {.value = TROUPE_VALUE_U8};
 static troupe_layout_field_t inner_fields[] = {
     {.number = 1, .name = "id", .form = TROUPE_FORM_PLAIN, .type = {.value = TROUPE_VALUE_U32}},
-    {.number = 2,
-     .form = TROUPE_FORM_PLAIN,
-     .type = {.value = TROUPE_VALUE_ENUM, .choices = &color}}};
+    {.number = 2, .form = TROUPE_FORM_PLAIN, .type = {.value = TROUPE_VALUE_ENUM, .choices = &color}}};
 static const troupe_layout_t inner = {"inner", .fields = inner_fields, .field_len = 2};
 static const troupe_layout_field_t outer_fields[] = {
     {.number = 2, .form = TROUPE_FORM_PLAIN, .type = {.value = TROUPE_VALUE_U8}},
-    {.number = 4,
-     .form = TROUPE_FORM_LIST,
-     .type = {.value = TROUPE_VALUE_MESSAGE, .message = &inner}},
+    {.number = 4, .form = TROUPE_FORM_LIST, .type = {.value = TROUPE_VALUE_MESSAGE, .message = &inner}},
     {.number = 5,
      .form = TROUPE_FORM_MAP,
      .key = &number_type,
@@ -27,8 +23,7 @@ static const troupe_layout_field_t outer_fields[] = {
 static const troupe_layout_t outer = {"outer", .fields = outer_fields, .field_len = 3,
                                       .reserved = (const uint16_t[]){6}, .reserved_len = 1};
 
-#define PACKED(...)                                                                                \
-    trp_view_make((const uint8_t[]){__VA_ARGS__}, sizeof((const uint8_t[]){__VA_ARGS__}))
+#define PACKED(...) trp_view_make((const uint8_t[]){__VA_ARGS__}, sizeof((const uint8_t[]){__VA_ARGS__}))
 
 #define NOTHING trp_view_make(NULL, 0)
 
@@ -50,11 +45,9 @@ static void unknown_fields_go_back_to_their_places(void)
 
 static void unknown_parts_are_found_at_any_depth(void)
 {
-    CHECK_EQ_U64(
-        trp_unknown_find(&outer, PACKED(0x82, 4, 0x92, 0x81, 2, 1, 0x81, 2, 2, 5, 0x81, 9, 0x80)),
-        TRP_UNKNOWN_NONE);
-    CHECK_EQ_U64(trp_unknown_find(&outer, PACKED(0x82, 4, 0x92, 0x80, 0x81, 2, 3, 7, 70)),
-                 TRP_UNKNOWN_CHOICE);
+    CHECK_EQ_U64(trp_unknown_find(&outer, PACKED(0x82, 4, 0x92, 0x81, 2, 1, 0x81, 2, 2, 5, 0x81, 9, 0x80)),
+                 TRP_UNKNOWN_NONE);
+    CHECK_EQ_U64(trp_unknown_find(&outer, PACKED(0x82, 4, 0x92, 0x80, 0x81, 2, 3, 7, 70)), TRP_UNKNOWN_CHOICE);
     CHECK_EQ_U64(trp_unknown_find(&outer, PACKED(0x81, 5, 0x81, 9, 0x81, 3, 1)), TRP_UNKNOWN_FIELD);
 }
 
@@ -69,8 +62,7 @@ static void an_element_keeps_its_fields_when_it_moves_or_changes(void)
     CHECK(merges_to(PACKED(0x81, 4, 0x93, PLAIN(4), PLAIN(3), RED(2)),
                     PACKED(0x81, 4, 0x93, NOTED(1, 10), NOTED(2, 20), NOTED(3, 30)), NOTHING,
                     PACKED(0x81, 4, 0x93, PLAIN(4), NOTED(3, 30), RED_NOTED(2, 20))));
-    CHECK(merges_to(PACKED(0x81, 5, 0x82, 7, PLAIN(1), 8, PLAIN(2)),
-                    PACKED(0x81, 5, 0x81, 8, NOTED(1, 10)), NOTHING,
+    CHECK(merges_to(PACKED(0x81, 5, 0x82, 7, PLAIN(1), 8, PLAIN(2)), PACKED(0x81, 5, 0x81, 8, NOTED(1, 10)), NOTHING,
                     PACKED(0x81, 5, 0x82, 7, PLAIN(1), 8, NOTED(2, 10))));
 }
 
@@ -110,17 +102,14 @@ static void an_event_is_kept_only_in_a_list_of_its_type(void)
     CHECK(merges_to(PACKED(0x81, 4, 0x92, PLAIN(1), PLAIN(2)), NOTHING, trp_buf_view(&events),
                     PACKED(0x81, 4, 0x92, PLAIN(1), NOTED(2, 20))));
     CHECK(merges_to(PACKED(0x80), NOTHING, trp_buf_view(&events), PACKED(0x80)));
-    const trp_view_t state =
-        PACKED(0x84, 4, 0x92, PLAIN(1), NOTED(2, 20), 5, 0x81, 8, NOTED(1, 10), 6, 60, 7, 70);
+    const trp_view_t state = PACKED(0x84, 4, 0x92, PLAIN(1), NOTED(2, 20), 5, 0x81, 8, NOTED(1, 10), 6, 60, 7, 70);
     CHECK_EQ_U64(trp_unknown_count(&outer, state, trp_buf_view(&events)), 4);
     troupe_layout_field_t lists[] = {outer_fields[1], outer_fields[1]};
     const troupe_layout_t both = {"both", .fields = lists, .field_len = 2};
     lists[1].number++;
-    CHECK_ERR(trp_unknown_merge(&both, PACKED(0x80), NOTHING, trp_buf_view(&events), &out),
-              TROUPE_EVERSION);
+    CHECK_ERR(trp_unknown_merge(&both, PACKED(0x80), NOTHING, trp_buf_view(&events), &out), TROUPE_EVERSION);
     CHECK_OK(trp_unknown_add_element(&events, &outer, PACKED(0x81, 7, 70)));
-    CHECK_ERR(trp_unknown_merge(&outer, PACKED(0x80), NOTHING, trp_buf_view(&events), &out),
-              TROUPE_EVERSION);
+    CHECK_ERR(trp_unknown_merge(&outer, PACKED(0x80), NOTHING, trp_buf_view(&events), &out), TROUPE_EVERSION);
 }
 
 static const check_case_t cases[] = {

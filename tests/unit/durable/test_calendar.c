@@ -84,10 +84,10 @@ static void a_time_that_the_clock_repeats_is_due_once(void)
 /* The years after 2037 come from a file's last line. */
 static void zones_have_the_offsets_of_the_c_library_for_fifty_years(void)
 {
-    static const char *const zones[] = {
-        "Europe/Berlin",       "Europe/Dublin",   "America/New_York", "America/Nuuk",
-        "America/Santiago",    "Asia/Kathmandu",  "Asia/Jerusalem",   "Africa/Casablanca",
-        "Australia/Lord_Howe", "Pacific/Chatham", "Etc/GMT+5"};
+    static const char *const zones[] = {"Europe/Berlin",   "Europe/Dublin",     "America/New_York",
+                                        "America/Nuuk",    "America/Santiago",  "Asia/Kathmandu",
+                                        "Asia/Jerusalem",  "Africa/Casablanca", "Australia/Lord_Howe",
+                                        "Pacific/Chatham", "Etc/GMT+5"};
     const time_t begin_s = time_of("2025-01-01 00:00");
     for (size_t i = 0; i < TRP_ARRAY_LEN(zones); i++) {
         trp_buf_t rules = {.limit = TRP_ZONE_RULES_SIZE_MAX};
@@ -98,8 +98,7 @@ static void zones_have_the_offsets_of_the_c_library_for_fifty_years(void)
             struct tm local;
             const trp_zone_span_t span = trp_zone_span(trp_buf_view(&rules), time_s);
             REQUIRE(localtime_r(&time_s, &local)->tm_gmtoff == span.offset_s);
-            time_s =
-                span.end_s - time_s > 9 * TRP_ZONE_DAY_S ? time_s + 9 * TRP_ZONE_DAY_S : span.end_s;
+            time_s = span.end_s - time_s > 9 * TRP_ZONE_DAY_S ? time_s + 9 * TRP_ZONE_DAY_S : span.end_s;
             REQUIRE(localtime_r(&(time_t){time_s - 1}, &local)->tm_gmtoff == span.offset_s);
         }
         trp_buf_fini(&rules);
@@ -125,16 +124,14 @@ static void a_malformed_line_names_its_field(void)
                                               {"* \n * * *", "hour is \"\\n\""}};
     for (size_t i = 0; i < TRP_ARRAY_LEN(examples); i++) {
         troupe_problem_t problem;
-        CHECK_ERR(trp_cron_parse(trp_view_from_string(examples[i][0]), &(trp_cron_t){0}, &problem),
-                  TROUPE_EINVAL);
+        CHECK_ERR(trp_cron_parse(trp_view_from_string(examples[i][0]), &(trp_cron_t){0}, &problem), TROUPE_EINVAL);
         CHECK(strstr(problem.text, examples[i][1]) != NULL);
     }
 }
 
 static void only_a_whole_file_in_the_folder_is_a_zone(void)
 {
-    static const char *const names[] = {"Europe/Atlantis", "Europe", "../zoneinfo/UTC",
-                                        "leapseconds"};
+    static const char *const names[] = {"Europe/Atlantis", "Europe", "../zoneinfo/UTC", "leapseconds"};
     trp_buf_t rules = {.limit = TRP_ZONE_RULES_SIZE_MAX};
     char *bytes = NULL;
     size_t size = 0;
@@ -143,8 +140,7 @@ static void only_a_whole_file_in_the_folder_is_a_zone(void)
     }
     REQUIRE_OK(trp_file_read("/usr/share/zoneinfo/Europe/Berlin", 65536, &bytes, &size));
     for (size_t cut = 0; cut < size - 32; cut++) {
-        CHECK(trp_zone_parse(trp_view_make(bytes, cut), time_of("2025-01-01 00:00"), &rules) !=
-              TROUPE_OK);
+        CHECK(trp_zone_parse(trp_view_make(bytes, cut), time_of("2025-01-01 00:00"), &rules) != TROUPE_OK);
     }
     trp_free(bytes);
     trp_buf_fini(&rules);

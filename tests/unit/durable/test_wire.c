@@ -7,17 +7,17 @@
 
 #include "support/check.h"
 
-#define VIEW(text)                                                                                 \
-    {                                                                                              \
-        (const uint8_t *)(text), sizeof(text) - 1                                                  \
+#define VIEW(text)                                                                                                     \
+    {                                                                                                                  \
+        (const uint8_t *)(text), sizeof(text) - 1                                                                      \
     }
 
 /* One item of each kind. */
 #define ENTRY "\x01\x02\x03\x04\x05\x06\x01w\x01t\x01x"
 #define LEASE "\x09\0\0\0\0\0\0\0\x08\0\0\0\0\0\0\0\x07\0\0\0\0\0\0\0"
 #define SETTLEMENT LEASE "\x05\0\0\0\x02\x01x"
-#define WITH_RESULT                                                                                \
-    LEASE "\0\0\0\0\x07\0"                                                                         \
+#define WITH_RESULT                                                                                                    \
+    LEASE "\0\0\0\0\x07\0"                                                                                             \
           "\0\0\0\0\0\x01\0\x01t\x01x"
 #define SCHEDULE "\x01n\x01\0\0\0\x02\x03\x01*\x01z\x01r" ENTRY
 #define RECEIPT "\x09\x01"
@@ -146,8 +146,7 @@ static void the_outbox_keeps_an_entrys_delay_in_the_place_of_its_time(void)
 
 static void a_settlement_is_written_as_specified_and_read_back(void)
 {
-    const trp_durable_settlement_t settlement = {
-        {9, 8, 7}, TROUPE_LEASE_RETRY, 5, .text = VIEW("x")};
+    const trp_durable_settlement_t settlement = {{9, 8, 7}, TROUPE_LEASE_RETRY, 5, .text = VIEW("x")};
     const trp_view_t specified = VIEW(SETTLEMENT);
     uint8_t bytes[2 * TRP_DURABLE_SETTLEMENT_SIZE_MAX];
     trp_buf_t out = trp_buf_fixed(bytes, sizeof(bytes));
@@ -212,10 +211,8 @@ static void a_frame_holds_a_whole_batch_of_the_largest_settlements_and_no_more(v
 {
     static const uint8_t text[TROUPE_ENTRY_ERROR_SIZE_MAX];
     const trp_durable_frame_t frame = {TRP_DURABLE_FETCH, VIEW("w"), .fetch.worker = 1};
-    const trp_durable_settlement_t settlement = {{UINT64_MAX, UINT64_MAX, UINT64_MAX},
-                                                 TROUPE_LEASE_RETRY,
-                                                 UINT32_MAX,
-                                                 .text = {text, sizeof(text)}};
+    const trp_durable_settlement_t settlement = {
+        {UINT64_MAX, UINT64_MAX, UINT64_MAX}, TROUPE_LEASE_RETRY, UINT32_MAX, .text = {text, sizeof(text)}};
     trp_buf_t out;
     trp_buf_init(&out, TRP_DURABLE_FRAME_SIZE_MAX);
     REQUIRE_OK(trp_durable_put_frame(&out, &frame));

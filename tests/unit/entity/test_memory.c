@@ -71,16 +71,14 @@ static troupe_err_t counter_apply(troupe_actor_t *self, void *state, const troup
     return TROUPE_OK;
 }
 
-static troupe_err_t counter_restore(troupe_actor_t *self, void *state,
-                                    const troupe_message_t *saved)
+static troupe_err_t counter_restore(troupe_actor_t *self, void *state, const troupe_message_t *saved)
 {
     (void)self;
     memcpy(state, saved->body, sizeof(uint64_t));
     return TROUPE_OK;
 }
 
-static troupe_err_t counter_receive(troupe_actor_t *self, void *state,
-                                    const troupe_message_t *message)
+static troupe_err_t counter_receive(troupe_actor_t *self, void *state, const troupe_message_t *message)
 {
     const char command = *(const char *)message->body;
     troupe_err_t err = command == 'f' ? TROUPE_EPERM : TROUPE_OK;
@@ -96,10 +94,8 @@ static troupe_err_t counter_receive(troupe_actor_t *self, void *state,
 
 static troupe_err_t offer(bool is_singleton)
 {
-    static const troupe_behavior_t behavior = {.size = sizeof(behavior),
-                                               .name = "counter",
-                                               .state_size = sizeof(uint64_t),
-                                               .receive = counter_receive};
+    static const troupe_behavior_t behavior = {
+        .size = sizeof(behavior), .name = "counter", .state_size = sizeof(uint64_t), .receive = counter_receive};
     const troupe_kind_options_t options = {.size = sizeof(options),
                                            .name = name,
                                            .behavior = &behavior,
@@ -115,8 +111,8 @@ static uint64_t ask(const char *key, char command, uint32_t timeout_ms)
 {
     troupe_letter_t *letter = NULL;
     uint64_t count = UINT64_MAX;
-    if (troupe_inbox_entity_ask(inbox, troupe_entity(kind, key), TROUPE_TYPE_TEXT, &command, 1,
-                                timeout_ms, &letter) == TROUPE_OK) {
+    if (troupe_inbox_entity_ask(inbox, troupe_entity(kind, key), TROUPE_TYPE_TEXT, &command, 1, timeout_ms, &letter) ==
+        TROUPE_OK) {
         memcpy(&count, troupe_letter_message(letter)->body, sizeof(count));
     }
     troupe_letter_free(&letter);
@@ -134,8 +130,8 @@ static void offer_step(void)
 static bool answers_after_offer(void)
 {
     troupe_err_t err = offer(true);
-    return (err == TROUPE_OK || err == TROUPE_EEXIST) &&
-           troupe_kind_open(node, name, &kind) == TROUPE_OK && ask("", 'g', SHORT_MS) == 0;
+    return (err == TROUPE_OK || err == TROUPE_EEXIST) && troupe_kind_open(node, name, &kind) == TROUPE_OK &&
+           ask("", 'g', SHORT_MS) == 0;
 }
 
 static void offer_check(void)
@@ -191,11 +187,8 @@ static troupe_err_t note_entry(const troupe_entry_t *entry, void *context)
 
 static troupe_err_t consume(uint32_t timeout_ms)
 {
-    const troupe_consumer_options_t options = {.size = sizeof(options),
-                                               .topic = name,
-                                               .name = "all",
-                                               .ack_timeout_ms = 200,
-                                               .backoff_ms = 1};
+    const troupe_consumer_options_t options = {
+        .size = sizeof(options), .topic = name, .name = "all", .ack_timeout_ms = 200, .backoff_ms = 1};
     return troupe_consumer_run(node, &options, timeout_ms, note_entry, &seen);
 }
 
@@ -205,8 +198,7 @@ static void topic_step(void)
     troupe_producer_t *producer = NULL;
     troupe_err_t err = troupe_producer_open(node, name, 0, &producer);
     for (uint64_t bit = 1, seq = 0; bit <= 2 && err == TROUPE_OK; bit <<= 1) {
-        err = troupe_producer_publish(producer, TROUPE_TYPE_BYTES, &bit, sizeof(bit), timeout_ms,
-                                      &seq);
+        err = troupe_producer_publish(producer, TROUPE_TYPE_BYTES, &bit, sizeof(bit), timeout_ms, &seq);
         confirmed |= err == TROUPE_OK ? bit : 0;
     }
     troupe_producer_close(&producer);
@@ -248,8 +240,7 @@ static void a_consumers_callback_may_outlast_its_node(void)
     REQUIRE_OK(troupe_producer_open(node, "t", 0, &producer));
     CHECK_OK(troupe_producer_publish(producer, TROUPE_TYPE_TEXT, "tea", 3, PATIENCE_MS, &seq));
     troupe_producer_close(&producer);
-    CHECK_ERR(troupe_consumer_run(node, &options, PATIENCE_MS, destroy_node, NULL),
-              TROUPE_ESTOPPED);
+    CHECK_ERR(troupe_consumer_run(node, &options, PATIENCE_MS, destroy_node, NULL), TROUPE_ESTOPPED);
     CHECK_EQ_I64(trp_memory_live(), live);
 }
 

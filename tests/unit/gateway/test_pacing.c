@@ -65,8 +65,8 @@ static troupe_err_t flood(uint32_t len, uint32_t timeout_ms)
     static const char body[BODY_SIZE];
     troupe_err_t err = TROUPE_OK;
     for (uint32_t i = 0; i < len && err == TROUPE_OK && atomic_load(&book.closed) == 0; i++) {
-        err = troupe_port_tell(lobby.stage.port, latest_ref(&session), troupe_ref_none(),
-                               TROUPE_TYPE_BYTES, body, sizeof(body), timeout_ms);
+        err = troupe_port_tell(lobby.stage.port, latest_ref(&session), troupe_ref_none(), TROUPE_TYPE_BYTES, body,
+                               sizeof(body), timeout_ms);
         if (i % 16 == 0) {
             (void)stage_stats(&lobby.stage);
         }
@@ -121,12 +121,10 @@ static void a_hold_does_not_outlast_a_broken_connection(void)
 }
 
 /* How long a client slows its senders, up to a minute, if it takes that many kilobytes at once every `step_ms`. */
-static uint32_t pacing_ms(trp_client_pacing_t pacing, bool is_half_full, uint64_t kb,
-                          uint32_t step_ms)
+static uint32_t pacing_ms(trp_client_pacing_t pacing, bool is_half_full, uint64_t kb, uint32_t step_ms)
 {
     uint32_t ms = 0;
-    while (ms < MINUTE_MS &&
-           trp_client_pacing_may_slow(&pacing, is_half_full, trp_clock_from_ms(ms))) {
+    while (ms < MINUTE_MS && trp_client_pacing_may_slow(&pacing, is_half_full, trp_clock_from_ms(ms))) {
         ms++;
         trp_client_pacing_add(&pacing, TRP_NS_PER_MS, ms % step_ms == 0 ? kb : 0, 1000);
     }

@@ -11,8 +11,7 @@ static void a_guess_of_another_size_is_wrong(void)
 {
     const char text[] = "0123456789abcdef0123456789abcdef";
     for (size_t size = 0; size <= sizeof(text); size++) {
-        CHECK(trp_secret_matches(trp_view_make(text, 16), trp_view_make(text, size)) ==
-              (size == 16));
+        CHECK(trp_secret_matches(trp_view_make(text, 16), trp_view_make(text, size)) == (size == 16));
     }
     CHECK(!trp_secret_matches(trp_view_make(text, 16), trp_view_make(NULL, 0)));
 }

@@ -71,8 +71,8 @@ static void each_event_in_each_state_follows_the_table(void)
         trp_session_state_t state = states[i / EVENTS_LEN];
         const trp_session_event_t event = (trp_session_event_t)(i % EVENTS_LEN);
         const transition_t *row = &transitions[event];
-        const char next[] = {row->phase[state.phase], row->input[state.input],
-                             row->output[state.output], row->drain[state.drain], '\0'};
+        const char next[] = {row->phase[state.phase], row->input[state.input], row->output[state.output],
+                             row->drain[state.drain], '\0'};
         const bool is_allowed = strchr(next, '-') == NULL;
         CHECK_EQ_U64(trp_session_state_allows(state, event), is_allowed);
         if (is_allowed) {
@@ -89,12 +89,10 @@ static void a_closing_session_takes_neither_input_nor_output(void)
 {
     const size_t len = reach_all();
     for (const trp_session_state_t *state = states; state < states + len; state++) {
-        const bool is_closing =
-            state->phase == TRP_SESSION_CLOSING || state->phase == TRP_SESSION_LINGERING;
+        const bool is_closing = state->phase == TRP_SESSION_CLOSING || state->phase == TRP_SESSION_LINGERING;
         CHECK_FALSE(is_closing && !trp_session_is_ending(state));
         CHECK_FALSE(is_closing && trp_session_takes_output(state));
-        CHECK_FALSE(state->phase == TRP_SESSION_LINGERING &&
-                    state->output < TRP_SESSION_OUTPUT_SHUT);
+        CHECK_FALSE(state->phase == TRP_SESSION_LINGERING && state->output < TRP_SESSION_OUTPUT_SHUT);
     }
 }
 
@@ -106,8 +104,7 @@ static void each_state_has_a_way_out(void)
         if (trp_session_state_allows(state, TRP_SESSION_ON_ACTOR_ENDED)) {
             trp_session_state_apply(&state, TRP_SESSION_ON_ACTOR_ENDED);
         }
-        CHECK_TRUE(state.phase == TRP_SESSION_GONE ||
-                   trp_session_state_allows(state, TRP_SESSION_ON_FREE));
+        CHECK_TRUE(state.phase == TRP_SESSION_GONE || trp_session_state_allows(state, TRP_SESSION_ON_FREE));
     }
 }
 

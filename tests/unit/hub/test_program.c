@@ -26,8 +26,7 @@ static size_t count_descriptors(void)
 }
 
 /* Like most programs, it has no use for the references of its listeners. */
-static troupe_err_t setup(troupe_node_t *node, troupe_config_t *config TRP_UNUSED,
-                          void *user TRP_UNUSED)
+static troupe_err_t setup(troupe_node_t *node, troupe_config_t *config TRP_UNUSED, void *user TRP_UNUSED)
 {
     const troupe_hub_options_t options = TROUPE_HUB_OPTIONS_INIT;
     troupe_endpoint_options_t endpoint = TROUPE_ENDPOINT_OPTIONS_INIT;

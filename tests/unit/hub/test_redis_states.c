@@ -107,11 +107,10 @@ static void point_name_at(const char *socket)
 static void start_pair(void)
 {
     start(&first, 0,
-          (const char *const[]){"--dir", papers_folder, "--unixsocket", "first",
-                                "--repl-diskless-sync-delay", "0", NULL});
+          (const char *const[]){"--dir", papers_folder, "--unixsocket", "first", "--repl-diskless-sync-delay", "0",
+                                NULL});
     start(&second, 1,
-          (const char *const[]){"--dir", papers_folder, "--unixsocket", "second", "--dbfilename",
-                                "second.rdb", NULL});
+          (const char *const[]){"--dir", papers_folder, "--unixsocket", "second", "--dbfilename", "second.rdb", NULL});
     (void)redis_server_do(&second, "CONFIG SET replica-announce-ip %s", second.host);
     (void)redis_server_do(&second, "REPLICAOF %s " REDIS_PORT_TEXT, first.host);
     SOON(says(&second, "INFO replication", "master_link_status:up") &&
@@ -154,12 +153,10 @@ static void hubs_follow_the_primary_that_a_sentinel_names(void)
     /* Keep the default info-period: a failover aborts if the replica's last INFO is three periods old. */
     CHECK(says(&sentinel, "SENTINEL DEBUG publish-period 100 tilt-trigger 60000", "OK"));
     (void)redis_server_do(&sentinel, "ACL SETUSER default >secret");
-    (void)snprintf(address, sizeof(address), "%s:1, redis://:secret@%s", sentinel.host,
-                   sentinel.address);
+    (void)snprintf(address, sizeof(address), "%s:1, redis://:secret@%s", sentinel.host, sentinel.address);
 
     a.watchword = "knows no primary";
-    open_with(&a,
-              (troupe_redis_options_t){.address = strchr(address, ' '), .sentinel_master = "x"});
+    open_with(&a, (troupe_redis_options_t){.address = strchr(address, ' '), .sentinel_master = "x"});
     b.watchword = "set sentinel_master";
     open_at(&b, strchr(address, ' '));
     SOON(a.watched == 1 && b.watched == 1);
@@ -183,8 +180,7 @@ static void expect_to_stay_in_use(void)
 {
     const uint64_t outages = outpost_info(&a).outages;
     (void)redis_server_do(&first, "CONFIG RESETSTAT");
-    SOON(says(&first, "INFO commandstats",
-              "cmdstat_ping:calls=0,usec=0,usec_per_call=0.00,rejected_calls=2"));
+    SOON(says(&first, "INFO commandstats", "cmdstat_ping:calls=0,usec=0,usec_per_call=0.00,rejected_calls=2"));
     open_at(&b, first.address);
     expect_to_cross("1");
     CHECK_EQ_U64(outpost_info(&a).outages + outpost_info(&b).outages, outages);
@@ -207,9 +203,7 @@ static void a_server_that_cannot_save_stays_in_use(void)
 static void a_replica_without_its_primary_stays_in_use_with_a_warning(void)
 {
     papers_open();
-    start(&first, 0,
-          (const char *const[]){"--replicaof", "127.0.0.1", "1", "--replica-serve-stale-data", "no",
-                                NULL});
+    start(&first, 0, (const char *const[]){"--replicaof", "127.0.0.1", "1", "--replica-serve-stale-data", "no", NULL});
     REQUIRE(says(&first, "PING", "MASTERDOWN"));
     a.watchword = "is a replica";
     open_with(&a, (troupe_redis_options_t){.address = first.address, .timeout_ms = 3000});
@@ -247,8 +241,7 @@ static void a_url_holds_the_login_and_a_user_needs_only_pubsub(void)
     char url[128];
     papers_open();
     start(&first, 0, NULL);
-    (void)redis_server_do(&first, "ACL SETUSER ann on >%s &" CHANNEL " +publish +subscribe",
-                          "secret@/:");
+    (void)redis_server_do(&first, "ACL SETUSER ann on >%s &" CHANNEL " +publish +subscribe", "secret@/:");
     (void)redis_server_do(&first, "ACL SETUSER default >secret");
     (void)snprintf(url, sizeof(url), "redis://ann:secret%%40%%2F:@%s/3\n", first.address);
     open_at(&a, url);
@@ -268,9 +261,8 @@ static void tls_carries_large_bursts_and_checks_the_server(void)
     paper_make(&authority, "authority", "authority", NULL);
     paper_make(&paper, "server", "cache", &authority);
     start(&first, 0,
-          (const char *const[]){"--tls-port", TLS_PORT, "--tls-cert-file", paper.certificate_file,
-                                "--tls-key-file", paper.key_file, "--tls-ca-cert-file",
-                                authority.certificate_file, NULL});
+          (const char *const[]){"--tls-port", TLS_PORT, "--tls-cert-file", paper.certificate_file, "--tls-key-file",
+                                paper.key_file, "--tls-ca-cert-file", authority.certificate_file, NULL});
     (void)snprintf(url, sizeof(url), "rediss://%s:" TLS_PORT, first.host);
     troupe_tls_client_options_t tls = TROUPE_TLS_CLIENT_OPTIONS_INIT;
     tls.ca_file = authority.certificate_file;

@@ -18,11 +18,8 @@ static const uint64_t order_blank;
 static const troupe_layout_field_t order_fields[] = {
     {.name = "id", .type = {.value = TROUPE_VALUE_U64}, .number = 1, .form = TROUPE_FORM_PLAIN},
 };
-static const troupe_layout_t order_layout = {.name = TYPE_NAME,
-                                             .fields = order_fields,
-                                             .field_len = 1,
-                                             .defaults = &order_blank,
-                                             .size = sizeof(order_blank)};
+static const troupe_layout_t order_layout = {
+    .name = TYPE_NAME, .fields = order_fields, .field_len = 1, .defaults = &order_blank, .size = sizeof(order_blank)};
 
 static scene_t node;
 static puppet_t puppet;
@@ -61,8 +58,7 @@ static troupe_err_t act_order(troupe_actor_t *self, probe_t *own, void *argument
 static uint64_t frame_size(size_t described)
 {
     return TRP_WIRE_FRAME_SIZE +
-           trp_wire_envelope_size(0,
-                                  TRP_WIRE_TYPE_DEFINITION_SIZE + strlen(TYPE_NAME) + described) +
+           trp_wire_envelope_size(0, TRP_WIRE_TYPE_DEFINITION_SIZE + strlen(TYPE_NAME) + described) +
            trp_wire_envelope_size(0, sizeof(uint64_t));
 }
 

@@ -232,8 +232,7 @@ static void a_connection_does_not_inherit_the_state_of_its_routing_id(void)
     CHECK_EQ_I64(zmq_recv(first, NULL, 0, 0), 0);
     (void)zmq_close(first);
     /* The failed state would expire only after TRP_LINK_UNVERIFIED_PEER_MS. */
-    CHECK_EVENTUALLY(is_told_the_key(zmq, shared.outbound.password),
-                     TRP_LINK_UNVERIFIED_PEER_MS / 2);
+    CHECK_EVENTUALLY(is_told_the_key(zmq, shared.outbound.password), TRP_LINK_UNVERIFIED_PEER_MS / 2);
     (void)zmq_ctx_term(zmq);
     end();
 }

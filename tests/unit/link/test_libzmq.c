@@ -34,15 +34,13 @@ int zmq_msg_send(zmq_msg_t *message, void *socket, int flags)
     void *found = dlsym(RTLD_NEXT, "zmq_msg_send");
     memcpy(&next, &found, sizeof(next));
     const uint8_t *bytes = zmq_msg_data(message);
-    const bool is_frame =
-        zmq_msg_size(message) >= TRP_WIRE_FRAME_SIZE && memcmp(bytes, "TRP", 3) == 0;
+    const bool is_frame = zmq_msg_size(message) >= TRP_WIRE_FRAME_SIZE && memcmp(bytes, "TRP", 3) == 0;
     was_interrupted = is_frame && atomic_load(&is_interrupting) && !was_interrupted;
     if (was_interrupted) {
         errno = EINTR;
         return -1;
     }
-    void (*hook)(void) =
-        is_frame && bytes[4] == TRP_FRAME_SERVICE ? atomic_exchange(&before_send, NULL) : NULL;
+    void (*hook)(void) = is_frame && bytes[4] == TRP_FRAME_SERVICE ? atomic_exchange(&before_send, NULL) : NULL;
     if (hook != NULL) {
         hook();
     }
@@ -92,8 +90,7 @@ static void reply(const void *data, size_t size, int flags)
 static void refuse_now(void)
 {
     const trp_frame_header_t header = {.kind = TRP_FRAME_REFUSE, .lane = TRP_LANE_CONTROL};
-    const trp_refusal_t refusal = {
-        .reason = TROUPE_EUNREACHABLE, .uid = UID_B, .text = trp_view_from_string("no")};
+    const trp_refusal_t refusal = {.reason = TROUPE_EUNREACHABLE, .uid = UID_B, .text = trp_view_from_string("no")};
     uint8_t head[TRP_WIRE_FRAME_SIZE];
     trp_buf_t frame;
     trp_buf_init(&frame, TRP_LINK_HELLO_SIZE_MAX);
@@ -297,8 +294,7 @@ static bool deny_call(uint32_t number, uint32_t allowed)
         BPF_STMT(BPF_RET, SECCOMP_RET_ALLOW),
     };
     const struct sock_fprog filter = {TRP_ARRAY_LEN(steps), steps};
-    return prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) == 0 &&
-           prctl(PR_SET_SECCOMP, SECCOMP_MODE_FILTER, &filter) == 0;
+    return prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) == 0 && prctl(PR_SET_SECCOMP, SECCOMP_MODE_FILTER, &filter) == 0;
 }
 
 static void check_start_without(uint32_t call, uint32_t allowed, troupe_err_t expected)
@@ -310,8 +306,7 @@ static void check_start_without(uint32_t call, uint32_t allowed, troupe_err_t ex
         pair_prepare(&a, UID_A);
         if (allowed == SCHED_OTHER) {
             /* glibc passes this policy on to new threads, and the kernel does not. */
-            (void)pthread_setschedparam(pthread_self(), SCHED_OTHER | SCHED_RESET_ON_FORK,
-                                        &(struct sched_param){0});
+            (void)pthread_setschedparam(pthread_self(), SCHED_OTHER | SCHED_RESET_ON_FORK, &(struct sched_param){0});
         }
         if (!deny_call(call, allowed)) {
             _exit((int)expected);
@@ -360,8 +355,7 @@ static void check_drop(int from, int zmq_fd, void *monitor)
     const uint64_t end = trp_clock_now() + trp_clock_from_ms(PAIR_WAIT_MS);
     uint8_t header[TRP_ZMTP_HEADER_SIZE_MAX];
     trp_monitor_event_t event = {0};
-    CHECK_EQ_I64(send(from, header, trp_zmtp_put_header(header, INT32_MAX), MSG_NOSIGNAL),
-                 sizeof(header));
+    CHECK_EQ_I64(send(from, header, trp_zmtp_put_header(header, INT32_MAX), MSG_NOSIGNAL), sizeof(header));
     while (fcntl(zmq_fd, F_GETFD) >= 0) {
         REQUIRE(trp_clock_now() < end);
     }
@@ -387,8 +381,7 @@ static void an_oversized_header_is_reported_before_a_close_without_shutdown(void
     REQUIRE(zmq_bind(sockets[0], "tcp://127.0.0.1:*") == 0);
     (void)zmq_getsockopt(sockets[0], ZMQ_LAST_ENDPOINT, text, &(size_t){sizeof(text)});
     REQUIRE(zmq_connect(sockets[1], text) == 0 && zmq_send(sockets[1], "x", 1, 0) == 1);
-    const int fds[] = {await_event(monitors[0], ZMQ_EVENT_ACCEPTED),
-                       await_event(monitors[1], ZMQ_EVENT_CONNECTED)};
+    const int fds[] = {await_event(monitors[0], ZMQ_EVENT_ACCEPTED), await_event(monitors[1], ZMQ_EVENT_CONNECTED)};
     const int copies[] = {dup(fds[0]), dup(fds[1])};
     REQUIRE(zmq_recv(sockets[0], text, sizeof(text), 0) > 0);
     for (size_t i = 0; i < 2; i++) {

@@ -24,16 +24,15 @@ static _Atomic uint32_t moving_to; /* The last byte of the address of "moving.te
 typedef int (*lookup_fn)(const char *, const char *, const struct addrinfo *, struct addrinfo **);
 
 /* The C library gives each element memory of its own, so answers can be joined. */
-static int lookup_two(lookup_fn next, const char *const hosts[2], const char *service,
-                      const struct addrinfo *hints, struct addrinfo **ret_found)
+static int lookup_two(lookup_fn next, const char *const hosts[2], const char *service, const struct addrinfo *hints,
+                      struct addrinfo **ret_found)
 {
     int error = next(hosts[0], service, hints, ret_found);
     return error != 0 ? error : next(hosts[1], service, hints, &(*ret_found)->ai_next);
 }
 
 /* NOLINTNEXTLINE(readability-inconsistent-declaration-parameter-name) */
-int getaddrinfo(const char *host, const char *service, const struct addrinfo *hints,
-                struct addrinfo **ret_found)
+int getaddrinfo(const char *host, const char *service, const struct addrinfo *hints, struct addrinfo **ret_found)
 {
     lookup_fn next = NULL;
     void *found = dlsym(RTLD_NEXT, "getaddrinfo");
@@ -62,11 +61,9 @@ int getaddrinfo(const char *host, const char *service, const struct addrinfo *hi
         return lookup_two(next, (const char *[]){"::1", "127.0.0.9"}, service, hints, ret_found);
     }
     if (strcmp(host, "two.test") == 0) {
-        return lookup_two(next, (const char *[]){"127.0.0.9", "127.0.0.1"}, service, hints,
-                          ret_found);
+        return lookup_two(next, (const char *[]){"127.0.0.9", "127.0.0.1"}, service, hints, ret_found);
     }
-    (void)snprintf(text, sizeof(text), "127.0.0.%u",
-                   strcmp(host, "moving.test") == 0 ? atomic_load(&moving_to) : 1u);
+    (void)snprintf(text, sizeof(text), "127.0.0.%u", strcmp(host, "moving.test") == 0 ? atomic_load(&moving_to) : 1u);
     return next(text, service, hints, ret_found);
 }
 

@@ -73,8 +73,8 @@ static bool passes(size_t size)
 {
     zmq_msg_t part;
     seal_text(&part, size, size % 2 == 1);
-    bool is_same = zmq_msg_size(&part) <= TRP_SEALED_SIZE(size) &&
-                   trp_unseal_part(server, &part, size % 2 == 1) && zmq_msg_size(&part) == size;
+    bool is_same = zmq_msg_size(&part) <= TRP_SEALED_SIZE(size) && trp_unseal_part(server, &part, size % 2 == 1) &&
+                   zmq_msg_size(&part) == size;
     for (size_t i = 0; is_same && i < size; i++) {
         is_same = ((const uint8_t *)zmq_msg_data(&part))[i] == i % 251;
     }

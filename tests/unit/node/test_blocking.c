@@ -30,11 +30,9 @@ static struct blocking_scene {
     _Atomic uint64_t archived;
 } scene;
 
-static const troupe_subscribe_options_t everywhere = {sizeof(everywhere), .cluster = true,
-                                                      .timeout_ms = WAIT_MS};
+static const troupe_subscribe_options_t everywhere = {sizeof(everywhere), .cluster = true, .timeout_ms = WAIT_MS};
 
-static troupe_err_t blocker_init(troupe_actor_t *self, void *state TRP_UNUSED,
-                                 const void *args TRP_UNUSED)
+static troupe_err_t blocker_init(troupe_actor_t *self, void *state TRP_UNUSED, const void *args TRP_UNUSED)
 {
     troupe_topic_t topic;
     CHECK_OK(troupe_topic_open(scene.here, "archive", strlen("archive"), NULL, &topic));
@@ -43,8 +41,7 @@ static troupe_err_t blocker_init(troupe_actor_t *self, void *state TRP_UNUSED,
 }
 
 /* It blocks in the acknowledgement of its subscription. */
-static troupe_err_t blocker_receive(troupe_actor_t *self, void *state TRP_UNUSED,
-                                    const troupe_message_t *message)
+static troupe_err_t blocker_receive(troupe_actor_t *self, void *state TRP_UNUSED, const troupe_message_t *message)
 {
     if (message->type.id == TROUPE_TYPE_BLOB.id) {
         scene.archived++;
@@ -73,8 +70,7 @@ static void check_mail(void)
 
 static void begin(troupe_node_options_t options)
 {
-    static const troupe_behavior_t blocker = {sizeof(blocker), .init = blocker_init,
-                                              .receive = blocker_receive};
+    static const troupe_behavior_t blocker = {sizeof(blocker), .init = blocker_init, .receive = blocker_receive};
     static const char *const group = "blocking=1";
     const troupe_spawn_options_t place = {.size = sizeof(place), .group = "blocking"};
     memset(&scene, 0, sizeof(scene));
@@ -114,10 +110,8 @@ static uint64_t feed(size_t size, uint64_t len_max, uint32_t timeout_ms)
     static const uint8_t zeros[500000];
     uint64_t len = 0;
     for (bool is_fed = true; is_fed && len < len_max; len += is_fed) {
-        is_fed = troupe_port_publish(scene.port, "archive", TROUPE_TYPE_BLOB, zeros, size,
-                                     timeout_ms) == TROUPE_OK;
-        CHECK_OK(
-            troupe_port_publish(scene.port, "orders", TROUPE_TYPE_BLOB, zeros, size / 4, WAIT_MS));
+        is_fed = troupe_port_publish(scene.port, "archive", TROUPE_TYPE_BLOB, zeros, size, timeout_ms) == TROUPE_OK;
+        CHECK_OK(troupe_port_publish(scene.port, "orders", TROUPE_TYPE_BLOB, zeros, size / 4, WAIT_MS));
         check_mail();
     }
     return len;
@@ -150,8 +144,7 @@ static void a_link_with_keys_stays_open(void)
     REQUIRE_OK(troupe_key_generate(public_key, secret_key));
     write_key(path, secret_key);
     write_key(allowed, public_key);
-    check_link((troupe_node_options_t){.secret_key_file = path, .allowed_keys_file = allowed},
-               50000);
+    check_link((troupe_node_options_t){.secret_key_file = path, .allowed_keys_file = allowed}, 50000);
     CHECK(unlink(path) == 0 && unlink(allowed) == 0);
 }
 
@@ -183,14 +176,12 @@ static void talk(const char *address, const char *text, const char *wanted)
 {
     const struct timeval timeout = {.tv_sec = WAIT_MS / 1000};
     const struct sockaddr_in to = {.sin_family = AF_INET,
-                                   .sin_port =
-                                       htons((uint16_t)strtoul(strchr(address, ':') + 1, NULL, 10)),
+                                   .sin_port = htons((uint16_t)strtoul(strchr(address, ':') + 1, NULL, 10)),
                                    .sin_addr = {htonl(INADDR_LOOPBACK)}};
     const int fd = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
     char answer[4096] = "";
     CHECK(setsockopt(fd, SOL_SOCKET, SO_RCVTIMEO, &timeout, sizeof(timeout)) == 0);
-    CHECK(connect(fd, (const struct sockaddr *)&to, sizeof(to)) == 0 &&
-          write(fd, text, strlen(text)) > 0);
+    CHECK(connect(fd, (const struct sockaddr *)&to, sizeof(to)) == 0 && write(fd, text, strlen(text)) > 0);
     for (ssize_t size = 0, got = 1; got > 0 && strstr(answer, wanted) == NULL; size += got) {
         got = read(fd, answer + size, sizeof(answer) - 1 - (size_t)size);
     }
@@ -214,13 +205,11 @@ static void probes_and_a_nats_flush_are_answered(void)
     (void)snprintf(nats, sizeof(nats), "127.0.0.1:%u", free_port());
     begin((troupe_node_options_t){.nats_address = nats, .monitor_address = "127.0.0.1:0"});
     talk(nats, "CONNECT {}\r\nPUB archive 1\r\nx\r\nPING\r\n", "PONG");
-    talk(troupe_monitor_address(scene.here), "GET /ready HTTP/1.1\r\nHost: localhost\r\n\r\n",
-         " 200");
+    talk(troupe_monitor_address(scene.here), "GET /ready HTTP/1.1\r\nHost: localhost\r\n\r\n", " 200");
     end();
 }
 
-static troupe_err_t sleeper_init(troupe_actor_t *self, void *state TRP_UNUSED,
-                                 const void *args TRP_UNUSED)
+static troupe_err_t sleeper_init(troupe_actor_t *self, void *state TRP_UNUSED, const void *args TRP_UNUSED)
 {
     return troupe_subscribe_pattern(self, "rows.*", strlen("rows.*"), &everywhere);
 }
@@ -236,16 +225,14 @@ static troupe_err_t sleeper_receive(troupe_actor_t *self TRP_UNUSED, void *state
 
 static void a_nats_flush_does_not_wait_for_a_block_that_has_just_begun(void)
 {
-    static const troupe_behavior_t sleeper = {sizeof(sleeper), .init = sleeper_init,
-                                              .receive = sleeper_receive};
+    static const troupe_behavior_t sleeper = {sizeof(sleeper), .init = sleeper_init, .receive = sleeper_receive};
     const troupe_spawn_options_t place = {.size = sizeof(place), .group = "blocking"};
     char nats[32];
     (void)snprintf(nats, sizeof(nats), "127.0.0.1:%u", free_port());
     begin((troupe_node_options_t){.nats_address = nats});
     scene.may_return = true;
     REQUIRE_OK(troupe_node_spawn(scene.here, &sleeper, &place, NULL));
-    CHECK_EVENTUALLY(scene.archived == 1 && !trp_is_any_blocked(trp_node_runtime(scene.here)),
-                     WAIT_MS);
+    CHECK_EVENTUALLY(scene.archived == 1 && !trp_is_any_blocked(trp_node_runtime(scene.here)), WAIT_MS);
     CHECK_OK(troupe_port_publish(scene.port, "rows.a", TROUPE_TYPE_BLOB, "x", 1, WAIT_MS));
     CHECK_EVENTUALLY(scene.archived == 2, WAIT_MS);
     talk(nats, "CONNECT {}\r\nPUB rows.a 0\r\n\r\nPING\r\n", "PONG");
@@ -253,8 +240,7 @@ static void a_nats_flush_does_not_wait_for_a_block_that_has_just_begun(void)
     end();
 }
 
-static bool count_session(troupe_ref_t session TRP_UNUSED,
-                          const troupe_session_info_t *info TRP_UNUSED, void *len)
+static bool count_session(troupe_ref_t session TRP_UNUSED, const troupe_session_info_t *info TRP_UNUSED, void *len)
 {
     ++*(uint32_t *)len;
     return true;
@@ -267,8 +253,7 @@ static troupe_err_t on_say(troupe_hub_request_t *request)
 
 static void a_hub_opens_serves_counts_and_drains(void)
 {
-    static const troupe_hub_action_t actions[] = {
-        {.name = "say", .run = on_say, .is_anonymous = true}};
+    static const troupe_hub_action_t actions[] = {{.name = "say", .run = on_say, .is_anonymous = true}};
     static const troupe_hub_handler_t chat = {"chat", actions, .action_len = 1};
     const troupe_hub_options_t options = {sizeof(options), .handlers = &chat, .handler_len = 1};
     troupe_listener_options_t where = TROUPE_LISTENER_OPTIONS_INIT;
@@ -287,16 +272,15 @@ static void a_hub_opens_serves_counts_and_drains(void)
     (void)snprintf(url, sizeof(url), "ws://%s/", info.address);
     REQUIRE_OK(troupe_hub_client_open(scene.peer, &to, &client));
     CHECK_OK(troupe_hub_client_call(client, &(troupe_hub_call_t){.action = "chat:say"}, NULL));
-    CHECK_OK(troupe_hub_post(
-        hub, &(troupe_hub_broadcast_t){.to.kind = TROUPE_HUB_ALL, .action = "news"}, WAIT_MS));
+    CHECK_OK(troupe_hub_post(hub, &(troupe_hub_broadcast_t){.to.kind = TROUPE_HUB_ALL, .action = "news"}, WAIT_MS));
     for (bool has_news = false; !has_news;) {
         troupe_hub_event_t *event = NULL;
         REQUIRE_OK(troupe_hub_client_next(client, WAIT_MS, &event));
         has_news = event->action != NULL && strcmp(event->action, "news") == 0;
         troupe_hub_event_free(&event);
     }
-    CHECK_OK(troupe_listener_count(scene.here, listener, WAIT_MS,
-                                   &(troupe_traffic_t){.size = sizeof(troupe_traffic_t)}));
+    CHECK_OK(
+        troupe_listener_count(scene.here, listener, WAIT_MS, &(troupe_traffic_t){.size = sizeof(troupe_traffic_t)}));
     CHECK_OK(troupe_sessions_visit(scene.here, listener, WAIT_MS, count_session, &sessions));
     CHECK_EQ_U64(sessions, 1);
     troupe_hub_client_close(&client);

@@ -25,8 +25,7 @@ static void note(const troupe_log_record_t *record, void *user TRP_UNUSED)
 static void begin(void)
 {
     records[0] = '\0';
-    REQUIRE_OK(
-        troupe_join(TROUPE_WITH(join, .defaults = "admin.socket: none", .log = note), &member));
+    REQUIRE_OK(troupe_join(TROUPE_WITH(join, .defaults = "admin.socket: none", .log = note), &member));
 }
 
 static void end_with(const char *first, const char *second)
@@ -51,8 +50,7 @@ static void a_mistyped_kind_is_named(void)
     troupe_letter_t *reply = NULL;
     begin();
     REQUIRE_OK(troupe_kind_open(member->node, "crat", &kind));
-    CHECK_ERR(troupe_inbox_entity_ask(member->inbox, troupe_entity(kind, "ann"), TROUPE_TYPE_TEXT,
-                                      "", 0, 50, &reply),
+    CHECK_ERR(troupe_inbox_entity_ask(member->inbox, troupe_entity(kind, "ann"), TROUPE_TYPE_TEXT, "", 0, 50, &reply),
               TROUPE_ETIMEOUT);
     end_with("kind.not_offered kind=crat", "no member offers this kind");
 }
@@ -61,8 +59,7 @@ static void a_missing_store_is_named(void)
 {
     troupe_letter_t *page = NULL;
     begin();
-    CHECK_ERR(troupe_inbox_states_ask(member->inbox, "cart", TROUPE_WITH(states, .timeout_ms = 50),
-                                      &page),
+    CHECK_ERR(troupe_inbox_states_ask(member->inbox, "cart", TROUPE_WITH(states, .timeout_ms = 50), &page),
               TROUPE_ETIMEOUT);
     end_with("kind.not_offered", "store.url");
 }
@@ -71,8 +68,7 @@ static void a_missing_dispatcher_group_is_named(void)
 {
     troupe_ref_t ref;
     begin();
-    CHECK_ERR(troupe_node_spawn(member->node, &idle, TROUPE_WITH(spawn, .group = "slow"), &ref),
-              TROUPE_ENOENT);
+    CHECK_ERR(troupe_node_spawn(member->node, &idle, TROUPE_WITH(spawn, .group = "slow"), &ref), TROUPE_ENOENT);
     end_with("dispatchers.groups", "given=slow");
 }
 
@@ -80,8 +76,7 @@ static void a_wrong_name_and_its_limit_are_shown(void)
 {
     troupe_ref_t ref;
     begin();
-    CHECK_ERR(troupe_node_spawn(member->node, &idle, TROUPE_WITH(spawn, .name = "$ann"), &ref),
-              TROUPE_EINVAL);
+    CHECK_ERR(troupe_node_spawn(member->node, &idle, TROUPE_WITH(spawn, .name = "$ann"), &ref), TROUPE_EINVAL);
     end_with("1 to 255 bytes", "$ann");
 }
 
@@ -89,10 +84,9 @@ static void an_address_that_cannot_be_bound_is_named(void)
 {
     troupe_ref_t listener;
     begin();
-    CHECK(troupe_node_listen(
-              member->node,
-              TROUPE_WITH(listener, .address = "unix:/proc/troupe.sock", .session.behavior = &idle),
-              &listener) != TROUPE_OK);
+    CHECK(troupe_node_listen(member->node,
+                             TROUPE_WITH(listener, .address = "unix:/proc/troupe.sock", .session.behavior = &idle),
+                             &listener) != TROUPE_OK);
     end_with("listener.failed", "unix:/proc/troupe.sock");
 }
 

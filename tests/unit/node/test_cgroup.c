@@ -83,17 +83,15 @@ static void the_lowest_limit_of_all_ancestors_counts(void)
 static void a_container_of_version_1_sees_its_own_group_mounted(void)
 {
     check_limits(
-        (const entry_t[]){
-            {"proc/self/cgroup",
-             "5:cpuset:/x\n4:memory:/docker/c\n3:cpu,cpuacct:/docker/c\n0::/\n"},
-            {"proc/self/mountinfo",
-             "1 0 0:1 / / rw - overlay overlay rw\n"
-             "2 1 0:2 /docker/c /sys/fs/cgroup/cpu,cpuacct ro - cgroup cgroup rw,cpu,cpuacct\n"
-             "3 1 0:3 /docker/c /sys/fs/cgroup/memory ro master:9 - cgroup cgroup rw,memory\n"},
-            {"sys/fs/cgroup/cpu,cpuacct/cpu.cfs_quota_us", "300000\n"},
-            {"sys/fs/cgroup/cpu,cpuacct/cpu.cfs_period_us", "100000\n"},
-            {"sys/fs/cgroup/memory/memory.limit_in_bytes", "536870912\n"},
-            {NULL, NULL}},
+        (const entry_t[]){{"proc/self/cgroup", "5:cpuset:/x\n4:memory:/docker/c\n3:cpu,cpuacct:/docker/c\n0::/\n"},
+                          {"proc/self/mountinfo",
+                           "1 0 0:1 / / rw - overlay overlay rw\n"
+                           "2 1 0:2 /docker/c /sys/fs/cgroup/cpu,cpuacct ro - cgroup cgroup rw,cpu,cpuacct\n"
+                           "3 1 0:3 /docker/c /sys/fs/cgroup/memory ro master:9 - cgroup cgroup rw,memory\n"},
+                          {"sys/fs/cgroup/cpu,cpuacct/cpu.cfs_quota_us", "300000\n"},
+                          {"sys/fs/cgroup/cpu,cpuacct/cpu.cfs_period_us", "100000\n"},
+                          {"sys/fs/cgroup/memory/memory.limit_in_bytes", "536870912\n"},
+                          {NULL, NULL}},
         3, 536870912);
 }
 

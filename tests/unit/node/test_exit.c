@@ -50,8 +50,7 @@ static void openssl_outlives_a_node_that_ends_at_exit(void)
 /* An allocator with a header, which therefore cannot free the blocks of another. */
 static void *own_realloc(void *block, size_t size, const char *file TRP_UNUSED, int line TRP_UNUSED)
 {
-    max_align_t *header =
-        realloc(block != NULL ? (max_align_t *)block - 1 : NULL, sizeof(*header) + size);
+    max_align_t *header = realloc(block != NULL ? (max_align_t *)block - 1 : NULL, sizeof(*header) + size);
     return header != NULL ? header + 1 : NULL;
 }
 
@@ -71,8 +70,7 @@ static void a_program_may_set_up_and_use_openssl_before_its_node(void)
     const pid_t child = fork();
     if (child == 0) {
         const troupe_node_options_t options = TROUPE_NODE_OPTIONS_INIT;
-        if (atexit(destroy_node) == 0 &&
-            CRYPTO_set_mem_functions(own_alloc, own_realloc, own_free) == 1 && has_tls()) {
+        if (atexit(destroy_node) == 0 && CRYPTO_set_mem_functions(own_alloc, own_realloc, own_free) == 1 && has_tls()) {
             (void)!troupe_node_create(&options, &node);
         }
         exit(EXIT_FAILURE); /* NOLINT(concurrency-mt-unsafe): the node has no threads yet. */

@@ -39,8 +39,7 @@ static void check_dispatchers(size_t host_len, const char *group, uint64_t group
     REQUIRE_OK(trp_cgroup_limits("", &limits));
     REQUIRE_OK(troupe_node_create(&options, &node));
     uint64_t room = TRP_SETTINGS_THREADS_MAX - group_len;
-    CHECK_EQ_U64(node->runtime->len,
-                 (limits.processors < room ? limits.processors : room) + group_len + 1);
+    CHECK_EQ_U64(node->runtime->len, (limits.processors < room ? limits.processors : room) + group_len + 1);
     troupe_node_destroy(&node);
 }
 

@@ -31,8 +31,7 @@ static troupe_err_t add(troupe_node_t *node, const char *name, const char *label
 
 static void what_would_spoil_a_scrape_is_refused(void)
 {
-    static const char *const wrong[] = {NULL,   "",      "1st",           "a b",
-                                        "a{b}", "__own", "troupe_actors", "\xc3\xa4"};
+    static const char *const wrong[] = {NULL, "", "1st", "a b", "a{b}", "__own", "troupe_actors", "\xc3\xa4"};
     const troupe_node_options_t options = TROUPE_NODE_OPTIONS_INIT;
     troupe_node_t *node = NULL;
     CHECK_OK(troupe_node_create(&options, &node));
@@ -48,8 +47,7 @@ static void what_would_spoil_a_scrape_is_refused(void)
     for (int i = 1; i <= TROUPE_MONITOR_ADDITIONS_MAX; i++) {
         char value[16];
         (void)snprintf(value, sizeof(value), "%d", i);
-        CHECK_ERR(add(node, "orders", "shop", value),
-                  i < TROUPE_MONITOR_ADDITIONS_MAX ? TROUPE_OK : TROUPE_EFULL);
+        CHECK_ERR(add(node, "orders", "shop", value), i < TROUPE_MONITOR_ADDITIONS_MAX ? TROUPE_OK : TROUPE_EFULL);
     }
     CHECK_ERR(add(node, "orders", "shop", "7"), TROUPE_EEXIST);
     troupe_node_destroy(&node);
@@ -106,8 +104,7 @@ static void a_taken_port_fails_the_start(void)
 
 static void a_table_has_a_bounded_number_of_series(void)
 {
-    static const trp_field_t fields[2] = {
-        {TRP_FIELD_SUM, NULL, "calls_total", "Calls.", .size = 8}};
+    static const trp_field_t fields[2] = {{TRP_FIELD_SUM, NULL, "calls_total", "Calls.", .size = 8}};
     trp_buf_t out;
     trp_prometheus_t writer = {.out = &out};
     trp_buf_init(&out, 1u << 20);
@@ -121,8 +118,7 @@ static void a_table_has_a_bounded_number_of_series(void)
     CHECK_OK(writer.error);
     CHECK_OK(trp_buf_append_u8(&out, 0));
     CHECK_NOT_NULL(strstr((const char *)out.data, "counter\ntroupe_calls_total{method=\"0\"} 5\n"));
-    CHECK_NOT_NULL(
-        strstr((const char *)out.data, "\"1022\"} 1\ntroupe_calls_total{method=\"other\"} 10\n"));
+    CHECK_NOT_NULL(strstr((const char *)out.data, "\"1022\"} 1\ntroupe_calls_total{method=\"other\"} 10\n"));
     trp_buf_fini(&out);
 }
 

@@ -65,14 +65,12 @@ static void end(void)
 
 static troupe_err_t tell(troupe_type_t type, const void *object)
 {
-    return troupe_inbox_tell(inbox, troupe_inbox_ref(inbox), type, object, TROUPE_SIZE_OBJECT,
-                             WAIT_MS);
+    return troupe_inbox_tell(inbox, troupe_inbox_ref(inbox), type, object, TROUPE_SIZE_OBJECT, WAIT_MS);
 }
 
 static void an_object_is_copied_with_its_headers(void)
 {
-    troupe_type_options_t options = {sizeof(options), "size", .encode = encode, .decode = decode,
-                                     .free_object = free};
+    troupe_type_options_t options = {sizeof(options), "size", .encode = encode, .decode = decode, .free_object = free};
     const troupe_header_t header = {troupe_text_from("a"), troupe_text_from("bc")};
     const troupe_publish_options_t with = {sizeof(with), .headers = &header, .headers_len = 1};
     troupe_type_t type;
@@ -89,8 +87,7 @@ static void an_object_is_copied_with_its_headers(void)
     for (size_t size = 1; size <= (size_t)TROUPE_BODY_SIZE_MAX; size *= 4) {
         troupe_letter_t *letter = NULL;
         troupe_text_t value;
-        CHECK_OK(
-            troupe_port_publish_with(port, topic, &with, type, &size, TROUPE_SIZE_OBJECT, WAIT_MS));
+        CHECK_OK(troupe_port_publish_with(port, topic, &with, type, &size, TROUPE_SIZE_OBJECT, WAIT_MS));
         CHECK_OK(troupe_inbox_receive(inbox, WAIT_MS, &letter));
         const size_t *copy = troupe_letter_message(letter)->body;
         CHECK(copy != &size && *copy == size);
@@ -118,8 +115,7 @@ static void a_local_object_is_released_on_every_path(void)
     CHECK_OK(troupe_local_type(node, &type));
     CHECK_ERR(tell(type, &heavy), TROUPE_EOVERLOAD);
     CHECK_OK(tell(type, &light));
-    CHECK_ERR(troupe_inbox_ask(inbox, troupe_inbox_ref(inbox), type, &light, TROUPE_SIZE_OBJECT,
-                               WAIT_MS, &reply),
+    CHECK_ERR(troupe_inbox_ask(inbox, troupe_inbox_ref(inbox), type, &light, TROUPE_SIZE_OBJECT, WAIT_MS, &reply),
               TROUPE_EREFUSED);
     CHECK(troupe_inbox_receive(inbox, 0, &reply) != TROUPE_OK);
     end();

@@ -59,9 +59,7 @@ static void the_strongest_source_sets_the_variable(void)
     char text[16];
     CHECK_OK(troupe_config_set(config, TROUPE_CONFIG_FLAG, "shop.abandon_ms", "3s"));
     CHECK_OK(troupe_config_load_environment(config, environment));
-    CHECK_OK(
-        load(config,
-             "shop: {abandon_ms: 1, cache: 1, is_open: yes, banks: [a, b], bank: {token: abc}}"));
+    CHECK_OK(load(config, "shop: {abandon_ms: 1, cache: 1, is_open: yes, banks: [a, b], bank: {token: abc}}"));
     CHECK_OK(troupe_config_check(config));
     CHECK_EQ_STR(shop.web, "127.0.0.1:80");
     CHECK_EQ_STR(shop.token, "abc");
@@ -81,10 +79,9 @@ static void a_wrong_value_is_named_with_its_line(void)
     CHECK_ERR(troupe_config_check(config), TROUPE_ECONFIG);
     CHECK_EQ_STR(troupe_config_errors(config), "configuration: shop.bank.token: is required\n");
     CHECK_ERR(load(config, "shop:\n wbe: a:1\n abandon_ms: 0\n bank: {token: a}"), TROUPE_ECONFIG);
-    CHECK_EQ_STR(
-        troupe_config_errors(config),
-        "t.yaml:2: shop.wbe: unknown key; did you mean shop.web?\n"
-        "t.yaml:3: shop.abandon_ms: \"0\" is out of range; give a number from 1 to 4294967295\n");
+    CHECK_EQ_STR(troupe_config_errors(config),
+                 "t.yaml:2: shop.wbe: unknown key; did you mean shop.web?\n"
+                 "t.yaml:3: shop.abandon_ms: \"0\" is out of range; give a number from 1 to 4294967295\n");
     CHECK_ERR(troupe_config_check(config), TROUPE_ECONFIG);
     CHECK_EQ_STR(troupe_config_errors(config), "t.yaml:4: shop.bank.token: is too short\n");
     troupe_config_destroy(&config);
@@ -102,10 +99,7 @@ static void a_wrong_declaration_is_refused(void)
         {.key = "shop.bank_token", .value = &shop.web},
         {.key = "node.program.version", .value = &shop.web},
         {.key = "shop.new"},
-        {.key = "shop.new",
-         .kind = TROUPE_SETTING_NUMBER,
-         .value = &shop.abandon_ms,
-         .max = UINT64_MAX},
+        {.key = "shop.new", .kind = TROUPE_SETTING_NUMBER, .value = &shop.abandon_ms, .max = UINT64_MAX},
     };
     troupe_config_t *config = declare();
     for (size_t i = 0; i < TRP_ARRAY_LEN(wrong); i++) {

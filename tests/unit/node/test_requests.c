@@ -17,8 +17,7 @@ static troupe_inbox_t *inbox;
 static troupe_topic_t topic;
 static troupe_ref_t client;
 
-static troupe_err_t server_init(troupe_actor_t *self, void *state TRP_UNUSED,
-                                const void *args TRP_UNUSED)
+static troupe_err_t server_init(troupe_actor_t *self, void *state TRP_UNUSED, const void *args TRP_UNUSED)
 {
     return troupe_subscribe(self, topic, NULL);
 }
@@ -29,8 +28,7 @@ static troupe_err_t report(troupe_actor_t *self, troupe_text_t text)
 }
 
 /* Answers with the value of the only header. */
-static troupe_err_t server_receive(troupe_actor_t *self, void *state TRP_UNUSED,
-                                   const troupe_message_t *message)
+static troupe_err_t server_receive(troupe_actor_t *self, void *state TRP_UNUSED, const troupe_message_t *message)
 {
     troupe_header_t found = {0};
     if (message->type.id == TROUPE_TYPE_PUBSUB_ACK.id) {
@@ -42,42 +40,37 @@ static troupe_err_t server_receive(troupe_actor_t *self, void *state TRP_UNUSED,
     return troupe_reply(self, TROUPE_TYPE_BYTES, found.value.data, found.value.size);
 }
 
-static troupe_err_t client_on_reply(troupe_actor_t *self, void *state TRP_UNUSED,
-                                    const troupe_reply_t *reply, void *context TRP_UNUSED)
+static troupe_err_t client_on_reply(troupe_actor_t *self, void *state TRP_UNUSED, const troupe_reply_t *reply,
+                                    void *context TRP_UNUSED)
 {
-    return report(self, reply->error == TROUPE_OK
-                            ? (troupe_text_t){reply->message.body, reply->message.size}
-                            : troupe_text_from(troupe_err_name(reply->error)));
+    return report(self, reply->error == TROUPE_OK ? (troupe_text_t){reply->message.body, reply->message.size}
+                                                  : troupe_text_from(troupe_err_name(reply->error)));
 }
 
-static troupe_err_t client_receive(troupe_actor_t *self, void *state TRP_UNUSED,
-                                   const troupe_message_t *message)
+static troupe_err_t client_receive(troupe_actor_t *self, void *state TRP_UNUSED, const troupe_message_t *message)
 {
     if (message->type.id == TROUPE_TYPE_BYTES.id) {
         return report(self, (troupe_text_t){message->body, message->size});
     }
     if (strcmp(message->body, "publish") == 0) {
         troupe_publish_options_t options = {.headers = &header, .headers_len = 1};
-        CHECK_ERR(troupe_publish_with(self, topic, &options, TROUPE_TYPE_TEXT, "no", 2),
-                  TROUPE_EINVAL);
+        CHECK_ERR(troupe_publish_with(self, topic, &options, TROUPE_TYPE_TEXT, "no", 2), TROUPE_EINVAL);
         options.size = sizeof(options);
         return troupe_publish_with(self, topic, &options, TROUPE_TYPE_TEXT, "news", 4);
     }
     troupe_request_options_t options = {0, strcmp(message->body, "many") == 0, &header, 1, 0, NULL};
-    CHECK_ERR(
-        troupe_request(self, "prices", &options, TROUPE_TYPE_TEXT, "", 0, 1, client_on_reply, NULL),
-        TROUPE_EINVAL);
+    CHECK_ERR(troupe_request(self, "prices", &options, TROUPE_TYPE_TEXT, "", 0, 1, client_on_reply, NULL),
+              TROUPE_EINVAL);
     options.size = sizeof(options);
-    return troupe_request(self, "prices", &options, TROUPE_TYPE_TEXT, "", 0,
-                          options.many ? WAIT_MS / 5 : WAIT_MS, client_on_reply, NULL);
+    return troupe_request(self, "prices", &options, TROUPE_TYPE_TEXT, "", 0, options.many ? WAIT_MS / 5 : WAIT_MS,
+                          client_on_reply, NULL);
 }
 
 static void expect(const char *text)
 {
     troupe_letter_t *letter = NULL;
     REQUIRE_OK(troupe_inbox_receive(inbox, WAIT_MS, &letter));
-    CHECK_EQ_BYTES(troupe_letter_message(letter)->body, troupe_letter_message(letter)->size, text,
-                   strlen(text));
+    CHECK_EQ_BYTES(troupe_letter_message(letter)->body, troupe_letter_message(letter)->size, text, strlen(text));
     troupe_letter_free(&letter);
 }
 

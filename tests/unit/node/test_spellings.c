@@ -24,8 +24,7 @@ static const char *value_of(const char *key, const char *file, const char *varia
     if (err == TROUPE_OK && variable != NULL) {
         err = troupe_config_load_environment(config, (const char *const[]){variable, NULL});
     }
-    (void)snprintf(notes, sizeof(notes), "%s%s", troupe_config_errors(config),
-                   troupe_config_warnings(config));
+    (void)snprintf(notes, sizeof(notes), "%s%s", troupe_config_errors(config), troupe_config_warnings(config));
     CHECK_OK(troupe_config_get(config, key, value, sizeof(value), NULL));
     troupe_config_destroy(&config);
     return err == TROUPE_OK ? value : "refused";
@@ -74,8 +73,7 @@ static void null_is_not_set_unless_it_is_quoted(void)
 static void leftovers_of_templates_are_warned_of(void)
 {
     CHECK_EQ_STR(value_of("log.file", "log.file: ${LOGS}/a", NULL), "${LOGS}/a");
-    CHECK_EQ_STR(notes,
-                 "t.yaml:1: log.file: \"${LOGS}/a\" has a placeholder that was not filled in\n");
+    CHECK_EQ_STR(notes, "t.yaml:1: log.file: \"${LOGS}/a\" has a placeholder that was not filled in\n");
     CHECK_EQ_STR(value_of("node.name", "", "TROUPE_NODE_NAME='a'"), "'a'");
     CHECK(strstr(notes, "begins with a quote") != NULL);
     CHECK_EQ_STR(value_of("cluster.name", "cluster:\n  name:\n", NULL), "troupe");
@@ -105,8 +103,7 @@ static void aliases_are_bounded(void)
     char file[2048] = "x-0: &n0 [a, a]\n";
     for (int i = 1; i < 40; i++) {
         size_t used = strlen(file);
-        (void)snprintf(file + used, sizeof(file) - used, "x-%d: &n%d [*n%d, *n%d]\n", i, i, i - 1,
-                       i - 1);
+        (void)snprintf(file + used, sizeof(file) - used, "x-%d: &n%d [*n%d, *n%d]\n", i, i, i - 1, i - 1);
     }
     CHECK_EQ_STR(value_of("node.name", file, NULL), "refused");
     CHECK(strstr(notes, "counting what aliases repeat") != NULL);

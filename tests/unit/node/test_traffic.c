@@ -94,8 +94,7 @@ static trp_throttles_t *throttles(void)
 
 static bool has_credit(const char *name)
 {
-    const trp_destination_t to = {TRP_FLOW_TOPIC, TROUPE_TO_ALL,
-                                  .name = trp_view_from_string(name)};
+    const trp_destination_t to = {TRP_FLOW_TOPIC, TROUPE_TO_ALL, .name = trp_view_from_string(name)};
     return trp_throttle_is_open(throttles(), &to, 0);
 }
 
@@ -124,11 +123,9 @@ static void subscribe_all(troupe_inbox_t *inbox, bool is_pattern, const char *gr
                                                     .cluster = i == topics_len - 1,
                                                     .timeout_ms = WAIT_MS,
                                                     .group = group,
-                                                    .group_size =
-                                                        group != NULL ? strlen(group) : 0};
-        REQUIRE_OK(is_pattern
-                       ? troupe_inbox_subscribe_pattern(inbox, topic_name("*", number), &options)
-                       : troupe_inbox_subscribe(inbox, topic_name("topic", number), &options));
+                                                    .group_size = group != NULL ? strlen(group) : 0};
+        REQUIRE_OK(is_pattern ? troupe_inbox_subscribe_pattern(inbox, topic_name("*", number), &options)
+                              : troupe_inbox_subscribe(inbox, topic_name("topic", number), &options));
     }
 }
 
@@ -152,8 +149,8 @@ static void check_sets(bool is_pattern, const char *group, bool is_different)
         REQUIRE_OK(troupe_topic_open(nodes[0], name, strlen(name), NULL, &topics[i]));
     }
     const uint64_t end_ns = trp_clock_now() + trp_clock_from_ms(2 * WAIT_MS);
-    for (uint32_t i = 0; troupe_port_publish_with(port, topics[i % USED_TOPICS], &options,
-                                                  TROUPE_TYPE_BYTES, bytes, 3500, 1) == TROUPE_OK ||
+    for (uint32_t i = 0; troupe_port_publish_with(port, topics[i % USED_TOPICS], &options, TROUPE_TYPE_BYTES, bytes,
+                                                  3500, 1) == TROUPE_OK ||
                          open_topics() > 0;
          i++) {
         REQUIRE(trp_clock_now() < end_ns);
@@ -196,8 +193,7 @@ static void headers_count_in_a_backlog(void)
 {
     for (size_t size = 1900; size < TROUPE_PUBLISH_HEADERS_SIZE_MAX; size *= 4) {
         const troupe_header_t header = {TROUPE_TEXT("name"), {bytes, size}};
-        const troupe_publish_options_t options = {
-            .size = sizeof(options), .headers = &header, .headers_len = 1};
+        const troupe_publish_options_t options = {.size = sizeof(options), .headers = &header, .headers_len = 1};
         start();
         const troupe_topic_t topic = subscribe(inboxes[1], "news", NULL);
         const uint64_t end_ns = trp_clock_now() + trp_clock_from_ms(WAIT_MS);
@@ -214,13 +210,10 @@ static void headers_count_in_a_backlog(void)
 static troupe_err_t flooder_send(troupe_actor_t *self, void *state, const void *args TRP_UNUSED)
 {
     CHECK_OK(troupe_tell(self, inbox_refs[1], TROUPE_TYPE_BYTES, bytes, 300));
-    return ++*(uint32_t *)state < SENDS
-               ? troupe_tell(self, troupe_self(self), TROUPE_TYPE_BYTES, "", 0)
-               : TROUPE_OK;
+    return ++*(uint32_t *)state < SENDS ? troupe_tell(self, troupe_self(self), TROUPE_TYPE_BYTES, "", 0) : TROUPE_OK;
 }
 
-static troupe_err_t flooder_receive(troupe_actor_t *self, void *state,
-                                    const troupe_message_t *message TRP_UNUSED)
+static troupe_err_t flooder_receive(troupe_actor_t *self, void *state, const troupe_message_t *message TRP_UNUSED)
 {
     return flooder_send(self, state, NULL);
 }
@@ -235,10 +228,8 @@ static void receive_and_free(uint32_t len)
 
 static void a_link_resumes_its_senders_while_the_intake_waits(void)
 {
-    static const troupe_behavior_t flooder = {.size = sizeof(flooder),
-                                              .state_size = sizeof(uint32_t),
-                                              .init = flooder_send,
-                                              .receive = flooder_receive};
+    static const troupe_behavior_t flooder = {
+        .size = sizeof(flooder), .state_size = sizeof(uint32_t), .init = flooder_send, .receive = flooder_receive};
     start();
     (void)subscribe(inboxes[1], "linked", NULL);
     trp_depot_t *depot = trp_node_runtime(nodes[0])->depot;
@@ -252,8 +243,8 @@ static void a_link_resumes_its_senders_while_the_intake_waits(void)
 static void *reply_often(void *context)
 {
     for (uint32_t i = 0; i < 40; i++) {
-        CHECK_OK(troupe_inbox_reply(inboxes[0], troupe_inbox_ref(inboxes[1]), TROUPE_TYPE_BYTES,
-                                    bytes, 60000, WAIT_MS));
+        CHECK_OK(
+            troupe_inbox_reply(inboxes[0], troupe_inbox_ref(inboxes[1]), TROUPE_TYPE_BYTES, bytes, 60000, WAIT_MS));
     }
     return context;
 }
@@ -280,8 +271,7 @@ static troupe_err_t forwarder_init(troupe_actor_t *self, void *state TRP_UNUSED,
     return troupe_subscribe(self, *(const troupe_topic_t *)topic, NULL);
 }
 
-static troupe_err_t forwarder_receive(troupe_actor_t *self, void *state TRP_UNUSED,
-                                      const troupe_message_t *message)
+static troupe_err_t forwarder_receive(troupe_actor_t *self, void *state TRP_UNUSED, const troupe_message_t *message)
 {
     return troupe_forward(self, inbox_refs[message->type.id == TROUPE_TYPE_BYTES.id]);
 }
@@ -293,16 +283,14 @@ static void check_publish(troupe_topic_t topic, size_t size, size_t value_size)
     const troupe_publish_options_t options = {
         .size = sizeof(options), .to = TROUPE_TO_ALL, .headers = &header, .headers_len = 1};
     for (uint32_t i = 0; i < 2; i++) { /* The second finds an open frame. */
-        REQUIRE_OK(troupe_port_publish_with(port, topic, &options, TROUPE_TYPE_BYTES, bytes, size,
-                                            WAIT_MS));
+        REQUIRE_OK(troupe_port_publish_with(port, topic, &options, TROUPE_TYPE_BYTES, bytes, size, WAIT_MS));
     }
     for (uint32_t i = 0; i < 8; i++) {
         troupe_letter_t *letter = receive(inboxes[i >= 2]);
         troupe_text_t value = {NULL, 0};
         CHECK(troupe_letter_header(letter, "name", &value));
         CHECK_EQ_BYTES(value.data, value.size, bytes + 1, value_size);
-        CHECK_EQ_BYTES(troupe_letter_message(letter)->body, troupe_letter_message(letter)->size,
-                       bytes, size);
+        CHECK_EQ_BYTES(troupe_letter_message(letter)->body, troupe_letter_message(letter)->size, bytes, size);
         troupe_letter_free(&letter);
     }
 }
@@ -340,16 +328,15 @@ static void a_reply_leaves_although_its_batch_never_ends(void)
     start();
     const troupe_topic_t topic = subscribe(inboxes[1], "service", NULL);
     for (uint32_t i = 0; i < REQUESTS; i++) {
-        REQUIRE_OK(troupe_port_request(port, inboxes[0], "service", NULL, TROUPE_TYPE_BYTES, "", 0,
-                                       2 * WAIT_MS));
+        REQUIRE_OK(troupe_port_request(port, inboxes[0], "service", NULL, TROUPE_TYPE_BYTES, "", 0, 2 * WAIT_MS));
     }
     REQUIRE_OK(troupe_port_publish_confirmed(port, topic, NULL, TROUPE_TYPE_BYTES, "", 0, NULL));
     size_t len = REQUESTS;
     REQUIRE_OK(troupe_inbox_receive_many(inboxes[1], WAIT_MS, letters, &len));
     for (size_t i = 0; i < len; i++) {
         trp_send_batch_begin(REQUESTS);
-        CHECK_OK(troupe_inbox_reply(inboxes[1], troupe_letter_message(letters[i])->sender,
-                                    TROUPE_TYPE_BYTES, "ok", 2, WAIT_MS));
+        CHECK_OK(troupe_inbox_reply(inboxes[1], troupe_letter_message(letters[i])->sender, TROUPE_TYPE_BYTES, "ok", 2,
+                                    WAIT_MS));
         troupe_letter_t *reply = receive(inboxes[0]);
         CHECK_EQ_U64(troupe_letter_message(reply)->size, 2);
         troupe_letter_free(&reply);

@@ -93,15 +93,14 @@ static troupe_err_t ignore(troupe_actor_t *self TRP_UNUSED, void *state TRP_UNUS
 
 /* ---- signals --------------------------------------------------------------------------------- */
 
-static troupe_err_t job_done(troupe_actor_t *self TRP_UNUSED, void *state TRP_UNUSED,
-                             troupe_err_t result, void *context TRP_UNUSED)
+static troupe_err_t job_done(troupe_actor_t *self TRP_UNUSED, void *state TRP_UNUSED, troupe_err_t result,
+                             void *context TRP_UNUSED)
 {
     is_done = true;
     return result;
 }
 
-static troupe_err_t job_begin(troupe_actor_t *self, void *state TRP_UNUSED,
-                              const void *args TRP_UNUSED)
+static troupe_err_t job_begin(troupe_actor_t *self, void *state TRP_UNUSED, const void *args TRP_UNUSED)
 {
     return troupe_offload(self, job, job_done, NULL);
 }
@@ -132,8 +131,7 @@ static troupe_err_t start_and_terminate_a_program(void *context TRP_UNUSED)
 static troupe_err_t raise_deadly_signals(void *context TRP_UNUSED)
 {
     int ends[2];
-    CHECK(pipe(ends) == 0 && close(ends[0]) == 0 && write(ends[1], "a", 1) < 0 &&
-          close(ends[1]) == 0);
+    CHECK(pipe(ends) == 0 && close(ends[0]) == 0 && write(ends[1], "a", 1) < 0 && close(ends[1]) == 0);
     CHECK_EQ_I64(kill(getpid(), SIGTERM), 0);
     return TROUPE_OK;
 }
@@ -180,8 +178,7 @@ static troupe_err_t interrupt_during_system(void *context TRP_UNUSED)
     return TROUPE_OK;
 }
 
-static troupe_err_t main_setup(troupe_node_t *own, troupe_config_t *config TRP_UNUSED,
-                               void *user TRP_UNUSED)
+static troupe_err_t main_setup(troupe_node_t *own, troupe_config_t *config TRP_UNUSED, void *user TRP_UNUSED)
 {
     run_job(own, start_and_terminate_a_program);
     run_job(own, last_job);
@@ -195,9 +192,7 @@ static void run_main(void)
     CHECK(mkdtemp(folder) != NULL);
     (void)snprintf(flag, sizeof(flag), "--admin.socket=%s/socket", folder);
     CHECK_EQ_I64(
-        troupe_main(3, (char *[]){(char[]){"test"}, (char[]){"--log.level=error"}, flag, NULL},
-                    main_setup, NULL),
-        0);
+        troupe_main(3, (char *[]){(char[]){"test"}, (char[]){"--log.level=error"}, flag, NULL}, main_setup, NULL), 0);
     (void)rmdir(folder);
 }
 
@@ -237,10 +232,9 @@ static void note_after_stop(troupe_node_t *own, void *calls)
 static void run_main_with_a_port(void)
 {
     uint32_t calls = 0;
-    const troupe_main_options_t options = {sizeof(options), open_port_and_leave, note_before_stop,
-                                           note_after_stop, .user = &calls};
-    char *words[] = {(char[]){"test"}, (char[]){"--log.level=error"},
-                     (char[]){"--admin.socket=none"}, NULL};
+    const troupe_main_options_t options = {sizeof(options), open_port_and_leave, note_before_stop, note_after_stop,
+                                           .user = &calls};
+    char *words[] = {(char[]){"test"}, (char[]){"--log.level=error"}, (char[]){"--admin.socket=none"}, NULL};
     CHECK_EQ_I64(troupe_main_with(3, words, &options), 0);
     CHECK_EQ_U64(calls, 3);
     /* A thread has found the log on, and finishes its record only now. */
@@ -259,8 +253,7 @@ static void troupe_main_tells_of_its_stop_and_keeps_the_node_for_an_open_port(vo
 
 static void run_main_with(troupe_setup_fn setup)
 {
-    char *words[] = {(char[]){"test"}, (char[]){"--log.level=warn"},
-                     (char[]){"--admin.socket=none"}, NULL};
+    char *words[] = {(char[]){"test"}, (char[]){"--log.level=warn"}, (char[]){"--admin.socket=none"}, NULL};
     CHECK_EQ_I64(troupe_main(3, words, setup, NULL), 0);
 }
 
@@ -274,8 +267,8 @@ static void *idle(void *unused)
     return unused;
 }
 
-static troupe_err_t interrupt_for_ever(troupe_node_t *own TRP_UNUSED,
-                                       troupe_config_t *config TRP_UNUSED, void *user TRP_UNUSED)
+static troupe_err_t interrupt_for_ever(troupe_node_t *own TRP_UNUSED, troupe_config_t *config TRP_UNUSED,
+                                       void *user TRP_UNUSED)
 {
     while (pthread_kill(early_thread, SIGINT) == 0) {
         (void)usleep(100000);
@@ -295,8 +288,8 @@ static void troupe_main_gets_an_early_threads_signals_and_the_second_ends_its_se
     CHECK(WIFEXITED(status) && WEXITSTATUS(status) == 1);
 }
 
-static troupe_err_t hang_up_and_terminate(troupe_node_t *own TRP_UNUSED,
-                                          troupe_config_t *config TRP_UNUSED, void *user TRP_UNUSED)
+static troupe_err_t hang_up_and_terminate(troupe_node_t *own TRP_UNUSED, troupe_config_t *config TRP_UNUSED,
+                                          void *user TRP_UNUSED)
 {
     CHECK(raise(SIGPIPE) == 0 && kill(getpid(), SIGHUP) == 0 && kill(getpid(), SIGTERM) == 0);
     return TROUPE_OK;
@@ -337,14 +330,12 @@ static void troupe_main_gives_the_signals_back(void)
 
 /* ---- the log --------------------------------------------------------------------------------- */
 
-static troupe_err_t fill_the_log(troupe_node_t *own, troupe_config_t *config TRP_UNUSED,
-                                 void *user TRP_UNUSED)
+static troupe_err_t fill_the_log(troupe_node_t *own, troupe_config_t *config TRP_UNUSED, void *user TRP_UNUSED)
 {
     const int before = dup(STDERR_FILENO);
     int ends[2];
     char text[1024] = "";
-    CHECK(pipe(ends) == 0 && fcntl(ends[0], F_SETFL, O_NONBLOCK) == 0 &&
-          dup2(ends[1], STDERR_FILENO) >= 0);
+    CHECK(pipe(ends) == 0 && fcntl(ends[0], F_SETFL, O_NONBLOCK) == 0 && dup2(ends[1], STDERR_FILENO) >= 0);
     for (int i = 0; i < 50000; i++) {
         troupe_logf(own, TROUPE_LOG_WARN, "unread", "i=%d", i);
     }
@@ -397,8 +388,7 @@ static void call_the_parents_node(void)
     CHECK_ERR(troupe_port_publish(port, "news", TROUPE_TYPE_TEXT, "a", 1, long_ms), TROUPE_EINVAL);
     CHECK_ERR(troupe_port_flush(port, long_ms), TROUPE_EINVAL);
     CHECK_ERR(troupe_inbox_receive(inbox, long_ms, &letter), TROUPE_EINVAL);
-    CHECK_ERR(troupe_inbox_ask(inbox, ref, TROUPE_TYPE_TEXT, "a", 1, long_ms, &letter),
-              TROUPE_EINVAL);
+    CHECK_ERR(troupe_inbox_ask(inbox, ref, TROUPE_TYPE_TEXT, "a", 1, long_ms, &letter), TROUPE_EINVAL);
     CHECK_ERR(troupe_inbox_subscribe(inbox, "more", NULL), TROUPE_EINVAL);
     CHECK_ERR(troupe_port_open(node, &port), TROUPE_EINVAL);
     CHECK_ERR(troupe_inbox_open(node, NULL, &inbox), TROUPE_EINVAL);
@@ -428,12 +418,10 @@ static void a_forked_child_is_refused_and_the_parent_goes_on(void)
 
 static void tell_as_the_parents_actor(void)
 {
-    CHECK_ERR(troupe_tell(actor, troupe_inbox_ref(inbox), TROUPE_TYPE_TEXT, "a", 1),
-              TROUPE_ETHREAD);
+    CHECK_ERR(troupe_tell(actor, troupe_inbox_ref(inbox), TROUPE_TYPE_TEXT, "a", 1), TROUPE_ETHREAD);
 }
 
-static troupe_err_t forker_init(troupe_actor_t *self, void *state TRP_UNUSED,
-                                const void *args TRP_UNUSED)
+static troupe_err_t forker_init(troupe_actor_t *self, void *state TRP_UNUSED, const void *args TRP_UNUSED)
 {
     actor = self;
     run_in_child(tell_as_the_parents_actor);
@@ -471,8 +459,7 @@ static int reserve_port(uint32_t *ret_port)
     socklen_t size = sizeof(at);
     const int fd = socket(AF_INET, SOCK_STREAM, 0);
     CHECK(setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &(int){1}, sizeof(int)) == 0 &&
-          bind(fd, (struct sockaddr *)&at, size) == 0 &&
-          getsockname(fd, (struct sockaddr *)&at, &size) == 0);
+          bind(fd, (struct sockaddr *)&at, size) == 0 && getsockname(fd, (struct sockaddr *)&at, &size) == 0);
     *ret_port = ntohs(at.sin_port);
     return fd;
 }
@@ -508,8 +495,8 @@ static void a_node_comes_back_while_a_forked_worker_lives(void)
     CHECK(worker > 0 && kill(worker, SIGKILL) == 0 && waitpid(worker, NULL, 0) == worker);
     finish();
     (void)snprintf(path, sizeof(path), "%s/socket.lock", folder);
-    CHECK(unlink(path) == 0 && rmdir(folder) == 0 && close(reserved[0]) == 0 &&
-          close(reserved[1]) == 0 && close(reserved[2]) == 0);
+    CHECK(unlink(path) == 0 && rmdir(folder) == 0 && close(reserved[0]) == 0 && close(reserved[1]) == 0 &&
+          close(reserved[2]) == 0);
 }
 
 /* While a thread waits for a signal, Linux shows that signal as not blocked. */
@@ -534,11 +521,9 @@ static troupe_err_t sleep_through_a_reload(void *context TRP_UNUSED)
     return TROUPE_OK;
 }
 
-static troupe_err_t begin_a_sleeping_job(troupe_node_t *own, troupe_config_t *config TRP_UNUSED,
-                                         void *user TRP_UNUSED)
+static troupe_err_t begin_a_sleeping_job(troupe_node_t *own, troupe_config_t *config TRP_UNUSED, void *user TRP_UNUSED)
 {
-    static const troupe_behavior_t sleeper = {sizeof(sleeper), "sleeper", .init = job_begin,
-                                              .receive = ignore};
+    static const troupe_behavior_t sleeper = {sizeof(sleeper), "sleeper", .init = job_begin, .receive = ignore};
     job = sleep_through_a_reload;
     return troupe_node_spawn(own, &sleeper, NULL, NULL);
 }
@@ -558,16 +543,15 @@ static void terminate_on_hang_up(int number TRP_UNUSED)
     (void)kill(getpid(), SIGTERM);
 }
 
-static troupe_err_t take_over_sighup(troupe_node_t *own TRP_UNUSED,
-                                     troupe_config_t *config TRP_UNUSED, void *user TRP_UNUSED)
+static troupe_err_t take_over_sighup(troupe_node_t *own TRP_UNUSED, troupe_config_t *config TRP_UNUSED,
+                                     void *user TRP_UNUSED)
 {
     struct sigevent event = {.sigev_notify = SIGEV_SIGNAL, .sigev_signo = SIGHUP};
     timer_t timer;
     sigset_t mask;
     (void)sigemptyset(&mask);
     (void)sigaddset(&mask, SIGHUP);
-    CHECK(signal(SIGHUP, terminate_on_hang_up) != SIG_ERR &&
-          pthread_sigmask(SIG_UNBLOCK, &mask, NULL) == 0);
+    CHECK(signal(SIGHUP, terminate_on_hang_up) != SIG_ERR && pthread_sigmask(SIG_UNBLOCK, &mask, NULL) == 0);
     CHECK(timer_create(CLOCK_MONOTONIC, &event, &timer) == 0 &&
           timer_settime(timer, 0, &(struct itimerspec){{10, 0}, {0, 200000000}}, NULL) == 0);
     return TROUPE_OK;
@@ -603,8 +587,7 @@ static void *reloader_main(void *unused)
     int number = 0;
     (void)sigemptyset(&mask);
     (void)sigaddset(&mask, SIGHUP);
-    REQUIRE(timer_create(CLOCK_MONOTONIC, &event, &timer) == 0 &&
-            timer_settime(timer, 0, &every, NULL) == 0);
+    REQUIRE(timer_create(CLOCK_MONOTONIC, &event, &timer) == 0 && timer_settime(timer, 0, &every, NULL) == 0);
     if (reloader_has_handler) {
         previous_handler = signal(SIGHUP, count_and_chain);
         CHECK(pthread_sigmask(SIG_UNBLOCK, &mask, NULL) == 0);
@@ -620,8 +603,8 @@ static void *reloader_main(void *unused)
     return unused;
 }
 
-static troupe_err_t start_reloader(troupe_node_t *own TRP_UNUSED,
-                                   troupe_config_t *config TRP_UNUSED, void *user TRP_UNUSED)
+static troupe_err_t start_reloader(troupe_node_t *own TRP_UNUSED, troupe_config_t *config TRP_UNUSED,
+                                   void *user TRP_UNUSED)
 {
     pthread_t thread;
     CHECK(pthread_create(&thread, NULL, reloader_main, NULL) == 0 && pthread_detach(thread) == 0);

@@ -111,8 +111,7 @@ static uint32_t mappings(const void *address)
         const uintptr_t first = strtoull(line, &at, 16);
         const uintptr_t end = strtoull(at + 1, &at, 16);
         const bool holds = first <= (uintptr_t)address && (uintptr_t)address < end;
-        len += strstr(line, "/memfd:troupe") != NULL &&
-               (address == NULL || (holds && strncmp(at, " r--", 4) == 0));
+        len += strstr(line, "/memfd:troupe") != NULL && (address == NULL || (holds && strncmp(at, " r--", 4) == 0));
     }
     (void)fclose(maps);
     return len;
@@ -132,10 +131,8 @@ static void finish(void)
 static void publish(uint32_t number, size_t size, size_t value_size)
 {
     const troupe_header_t header = {{"note", 4}, {long_value, value_size}};
-    const troupe_publish_options_t with = {
-        .size = sizeof(with), .headers = &header, .headers_len = value_size > 0};
-    REQUIRE_OK(troupe_port_publish_with(port, topic, &with, writer.type, pattern + number % 256,
-                                        size, WAIT_MS));
+    const troupe_publish_options_t with = {.size = sizeof(with), .headers = &header, .headers_len = value_size > 0};
+    REQUIRE_OK(troupe_port_publish_with(port, topic, &with, writer.type, pattern + number % 256, size, WAIT_MS));
 }
 
 static bool is_intact(const troupe_letter_t *letter, uint32_t number, size_t size)
@@ -198,9 +195,8 @@ static void a_body_with_headers_is_not_copied_for_them(void)
 
 static void every_size_arrives_on_both_ways_as_a_publish_and_as_a_reply(void)
 {
-    static const size_t sizes[] = {64 * KIB - 1,  64 * KIB,      64 * KIB + 1, 128 * KIB - 1,
-                                   128 * KIB,     MIB - 20,      MIB,          MIB + 1,
-                                   4 * MIB - 144, 4 * MIB + 4095};
+    static const size_t sizes[] = {64 * KIB - 1, 64 * KIB, 64 * KIB + 1, 128 * KIB - 1, 128 * KIB,
+                                   MIB - 20,     MIB,      MIB + 1,      4 * MIB - 144, 4 * MIB + 4095};
     static const size_t value_sizes[] = {0, 2, sizeof(long_value)};
     begin(true, 0);
     add_reader(&readers[0], true, 0);
@@ -214,9 +210,8 @@ static void every_size_arrives_on_both_ways_as_a_publish_and_as_a_reply(void)
         for (uint32_t i = 0; i < 2; i++) {
             const bool is_expected = i == 0 && size > 64 * KIB;
             CHECK(consume(&readers[i], n, size, value_size) == is_expected);
-            CHECK_OK(troupe_inbox_reply_with_headers(
-                writer.inbox, troupe_inbox_ref(readers[i].inbox),
-                (troupe_header_list_t){&header, value_size > 0}, &reply, WAIT_MS));
+            CHECK_OK(troupe_inbox_reply_with_headers(writer.inbox, troupe_inbox_ref(readers[i].inbox),
+                                                     (troupe_header_list_t){&header, value_size > 0}, &reply, WAIT_MS));
             CHECK(consume(&readers[i], n, size, value_size) == is_expected);
         }
     }
@@ -351,16 +346,14 @@ static troupe_err_t count_mail(troupe_actor_t *self, void *state, const troupe_m
 {
     (void)self;
     (void)state;
-    atomic_fetch_add(&entity_mail_len,
-                     message->size == 70000 && memcmp(message->body, pattern, 70000) == 0);
+    atomic_fetch_add(&entity_mail_len, message->size == 70000 && memcmp(message->body, pattern, 70000) == 0);
     return TROUPE_OK;
 }
 
 /* A node writes into the envelopes that it returns or passes on. */
 static void large_mail_follows_entities_from_a_node_that_leaves(void)
 {
-    static const troupe_behavior_t behavior = {
-        .size = sizeof(behavior), .name = "sink", .receive = count_mail};
+    static const troupe_behavior_t behavior = {.size = sizeof(behavior), .name = "sink", .receive = count_mail};
     troupe_kind_options_t options = TROUPE_KIND_OPTIONS_INIT;
     troupe_kind_t *kind = NULL;
     uint32_t sent = 0;
@@ -376,8 +369,8 @@ static void large_mail_follows_entities_from_a_node_that_leaves(void)
         for (uint32_t n = 0; n < 1000; n++, sent++) {
             char key[16];
             (void)snprintf(key, sizeof(key), "k%u", n % 50);
-            REQUIRE_OK(troupe_inbox_entity_tell(writer.inbox, troupe_entity(kind, key), writer.type,
-                                                pattern, 70000, WAIT_MS));
+            REQUIRE_OK(
+                troupe_inbox_entity_tell(writer.inbox, troupe_entity(kind, key), writer.type, pattern, 70000, WAIT_MS));
             if (n == 300) {
                 REQUIRE_OK(troupe_node_leave(readers[i].node));
             }
@@ -438,8 +431,7 @@ static void a_forked_child_that_releases_a_body_leaves_the_parents_reference(voi
 static void *publish_while_cancelled(void *has_returned)
 {
     (void)pthread_cancel(pthread_self());
-    *(bool *)has_returned =
-        troupe_port_publish(port, "frames", writer.type, pattern, MIB, 0) == TROUPE_OK;
+    *(bool *)has_returned = troupe_port_publish(port, "frames", writer.type, pattern, MIB, 0) == TROUPE_OK;
     return NULL;
 }
 

@@ -38,8 +38,7 @@ static void other_values_are_printed_as_they_came(void)
 static void a_lone_surrogate_is_replaced(void)
 {
     check_echo("\"\\ud83d\"", "\"\357\277\275\"");
-    check_echo("\"\\ude00\\ud83d\\ud83d\\ude00\\\\ud83d\"",
-               "\"\357\277\275\357\277\275\360\237\230\200\\\\ud83d\"");
+    check_echo("\"\\ude00\\ud83d\\ud83d\\ude00\\\\ud83d\"", "\"\357\277\275\357\277\275\360\237\230\200\\\\ud83d\"");
 }
 
 static const check_case_t cases[] = {

@@ -32,16 +32,14 @@ static struct scene {
     _Atomic uint64_t expires_ms;
 } scene;
 
-static troupe_err_t on_add(troupe_actor_t *self, void *state, troupe_call_t *call,
-                           const calc_pair_t *pair)
+static troupe_err_t on_add(troupe_actor_t *self, void *state, troupe_call_t *call, const calc_pair_t *pair)
 {
     (void)self;
     ((calc_sum_t *)state)->value += pair->a;
     return troupe_call_reply(call, state);
 }
 
-static troupe_err_t on_note(troupe_actor_t *self, void *state, troupe_call_t *call,
-                            const calc_pair_t *pair)
+static troupe_err_t on_note(troupe_actor_t *self, void *state, troupe_call_t *call, const calc_pair_t *pair)
 {
     (void)self, (void)call;
     ((calc_sum_t *)state)->value = ((calc_sum_t *)state)->value * 10 + pair->a;
@@ -49,16 +47,14 @@ static troupe_err_t on_note(troupe_actor_t *self, void *state, troupe_call_t *ca
     return TROUPE_OK;
 }
 
-static troupe_err_t on_echo(troupe_actor_t *self, void *state, troupe_call_t *call,
-                            const calc_line_t *line)
+static troupe_err_t on_echo(troupe_actor_t *self, void *state, troupe_call_t *call, const calc_line_t *line)
 {
     (void)self, (void)state, (void)line;
     return troupe_call_reply(call, &(calc_line_t){troupe_call_key(call)});
 }
 
 /* An endless stream. */
-static troupe_err_t on_count(troupe_actor_t *self, void *state, troupe_call_t *call,
-                             const calc_pair_t *pair)
+static troupe_err_t on_count(troupe_actor_t *self, void *state, troupe_call_t *call, const calc_pair_t *pair)
 {
     (void)self, (void)pair;
     scene.open_calls++;
@@ -68,12 +64,10 @@ static troupe_err_t on_count(troupe_actor_t *self, void *state, troupe_call_t *c
     return TROUPE_OK;
 }
 
-static troupe_err_t on_due(troupe_actor_t *self, void *state, troupe_due_t due,
-                           troupe_due_event_t event)
+static troupe_err_t on_due(troupe_actor_t *self, void *state, troupe_due_t due, troupe_due_event_t event)
 {
     scene.open_calls -= event == TROUPE_DUE_ENDED;
-    while (event == TROUPE_DUE_ROOM &&
-           troupe_call_reply(troupe_call_due(self, due), state) == TROUPE_OK) {
+    while (event == TROUPE_DUE_ROOM && troupe_call_reply(troupe_call_due(self, due), state) == TROUPE_OK) {
     }
     return TROUPE_OK;
 }
@@ -102,8 +96,7 @@ static troupe_err_t on_message(troupe_actor_t *self, void *state, const troupe_m
 
 static troupe_err_t scene_serve(troupe_serve_options_t options)
 {
-    static const calc_desk_methods_t methods = {
-        .add = on_add, .note = on_note, .echo = on_echo, .count = on_count};
+    static const calc_desk_methods_t methods = {.add = on_add, .note = on_note, .echo = on_echo, .count = on_count};
     static const troupe_behavior_t behavior = {.size = sizeof(behavior),
                                                .name = "desk",
                                                .state_size = sizeof(calc_sum_t),
@@ -159,10 +152,8 @@ static const char *call(troupe_proxy_t *proxy, int method, const char *user, con
     static const calc_pair_t one = {1, 0};
     static const calc_line_t nothing = {{"", 0}};
     const troupe_header_t token = {troupe_text_from("token"), troupe_text_from(user)};
-    const troupe_call_options_t options = {.size = sizeof(options),
-                                           .key = troupe_text_from(key),
-                                           .headers = &token,
-                                           .header_len = user != NULL};
+    const troupe_call_options_t options = {
+        .size = sizeof(options), .key = troupe_text_from(key), .headers = &token, .header_len = user != NULL};
     troupe_request_t request = calc_request(proxy, method, NULL);
     troupe_result_t result = TROUPE_RESULT_INIT;
     if (method != CALC_SECRET) {
@@ -170,8 +161,7 @@ static const char *call(troupe_proxy_t *proxy, int method, const char *user, con
     }
     request.options = &options;
     if (troupe_proxy_call(&request, &result) != TROUPE_OK) {
-        trp_text_format(text, sizeof(text), "%s",
-                        troupe_err_name(result.error) + strlen("TROUPE_"));
+        trp_text_format(text, sizeof(text), "%s", troupe_err_name(result.error) + strlen("TROUPE_"));
     } else if (method == CALC_ADD) {
         trp_text_format(text, sizeof(text), "%d", (int)((const calc_sum_t *)result.reply)->value);
     } else {
@@ -224,12 +214,10 @@ static void users_never_share_the_one_instance_of_an_unkeyed_service(void)
 static troupe_err_t ask_bare(uint16_t method, uint64_t contract, size_t *ret_body_size)
 {
     uint8_t frame[256] = {TRP_REQUEST_SIZE};
-    const struct sockaddr_in address = {
-        .sin_family = AF_INET,
-        .sin_port = htons((uint16_t)strtoul(strrchr(scene.url, ':') + 1, NULL, 10)),
-        .sin_addr = {htonl(INADDR_LOOPBACK)}};
-    const trp_request_t request = {
-        .kind = TRP_REQUEST_CALL, .method = method, .contract = contract, .id = 7};
+    const struct sockaddr_in address = {.sin_family = AF_INET,
+                                        .sin_port = htons((uint16_t)strtoul(strrchr(scene.url, ':') + 1, NULL, 10)),
+                                        .sin_addr = {htonl(INADDR_LOOPBACK)}};
+    const trp_request_t request = {.kind = TRP_REQUEST_CALL, .method = method, .contract = contract, .id = 7};
     const int fd = socket(AF_INET, SOCK_STREAM, 0);
     trp_request_put(frame + 4, &request);
     REQUIRE(fd >= 0 && connect(fd, (const struct sockaddr *)&address, sizeof(address)) == 0);
@@ -260,9 +248,8 @@ static void a_service_that_is_not_listed_is_invisible(void)
         CHECK_EQ_STR(call_once(CALC_ADD, "", ""), len == 1 ? "ENOENT" : "1");
         CHECK_OK(ask_bare(TRP_METHOD_DESCRIBE, 0, &size));
         CHECK_EQ_U64(size > 0, len == 2);
-        CHECK_ERR(
-            ask_bare(calc_desk_service.methods[CALC_SECRET].number, calc_desk_service.hash, &size),
-            len == 1 ? TROUPE_EVERSION : TROUPE_EPERM);
+        CHECK_ERR(ask_bare(calc_desk_service.methods[CALC_SECRET].number, calc_desk_service.hash, &size),
+                  len == 1 ? TROUPE_EVERSION : TROUPE_EPERM);
         node_end(&scene.node);
     }
 }
@@ -339,8 +326,7 @@ static void a_login_ends_unless_it_is_renewed(void)
 }
 
 /* A token's first three letters are the user. The token is neither the first header read, nor read from the original. */
-static troupe_err_t greet_by_prefix(void *context, const troupe_guest_t *guest,
-                                    troupe_text_t *ret_principal)
+static troupe_err_t greet_by_prefix(void *context, const troupe_guest_t *guest, troupe_text_t *ret_principal)
 {
     const troupe_guest_t copy = *guest;
     (void)troupe_guest_header(guest, "key");
@@ -376,8 +362,7 @@ static void another_token_passes_only_for_the_same_user(void)
     node_end(&scene.node);
 }
 
-static troupe_err_t greet_with_outage(void *context, const troupe_guest_t *guest,
-                                      troupe_text_t *ret_principal)
+static troupe_err_t greet_with_outage(void *context, const troupe_guest_t *guest, troupe_text_t *ret_principal)
 {
     const troupe_err_t err = greet_by_prefix(context, guest, ret_principal);
     const int greetings = *(_Atomic int *)context;
@@ -406,8 +391,7 @@ static void one_way_calls_wait_until_their_new_token_is_checked(void)
     node_end(&scene.node);
 }
 
-static troupe_err_t greet_unless_outage(void *context, const troupe_guest_t *guest,
-                                        troupe_text_t *ret_principal)
+static troupe_err_t greet_unless_outage(void *context, const troupe_guest_t *guest, troupe_text_t *ret_principal)
 {
     (void)context;
     const troupe_err_t err = greet_by_prefix(&scene.greetings, guest, ret_principal);
@@ -500,8 +484,7 @@ static void an_anonymous_client_may_change_its_token(void)
 
 /* ---- permit ---------------------------------------------------------------------------------- */
 
-static bool permit_own(void *context, troupe_text_t principal, const char *permission,
-                       troupe_text_t key)
+static bool permit_own(void *context, troupe_text_t principal, const char *permission, troupe_text_t key)
 {
     (void)context, (void)principal;
     return permission[0] == '\0' && key.size > 0 && key.data[0] == 'a';
@@ -525,9 +508,7 @@ static void a_refused_call_leaves_no_instance(void)
         CHECK_EQ_STR(call(proxy, CALC_SECRET, "", "a"), "EPERM");
         CHECK_EVENTUALLY(scene.instances == 1, PATIENCE_MS);
         CHECK_EQ_STR(call(proxy, CALC_ADD, "", "a"), "2");
-        CHECK_ERR(
-            scene_serve((troupe_serve_options_t){.permit = permit_all, .permit_key = permit_own}),
-            TROUPE_EINVAL);
+        CHECK_ERR(scene_serve((troupe_serve_options_t){.permit = permit_all, .permit_key = permit_own}), TROUPE_EINVAL);
         troupe_proxy_close(&proxy);
         node_end(&scene.node);
     }
@@ -542,8 +523,7 @@ static void only_a_permitted_call_that_expires_keeps_its_instance(void)
         scene.is_slow = true;
         troupe_proxy_t *proxy = node_proxy(scene.node);
         for (int round = 0; round < 2; round++) {
-            const troupe_call_options_t hasty = {
-                .size = sizeof(hasty), .key = {&"ab"[round], 1}, .timeout_ms = 50};
+            const troupe_call_options_t hasty = {.size = sizeof(hasty), .key = {&"ab"[round], 1}, .timeout_ms = 50};
             troupe_request_t request = calc_request(proxy, CALC_ADD, &(calc_pair_t){1, 0});
             request.options = &hasty;
             CHECK_ERR(troupe_proxy_call(&request, NULL), TROUPE_ETIMEOUT);
@@ -566,9 +546,8 @@ static void a_call_right_behind_a_refused_one_keeps_its_state(void)
         for (int round = 0; round < 200; round++) {
             char key[8];
             troupe_slot_t *slot = NULL;
-            const troupe_call_options_t options = {
-                .size = sizeof(options),
-                .key = {key, trp_text_format(key, sizeof(key), "%d", round)}};
+            const troupe_call_options_t options = {.size = sizeof(options),
+                                                   .key = {key, trp_text_format(key, sizeof(key), "%d", round)}};
             troupe_request_t secret = calc_request(proxy, CALC_SECRET, NULL);
             secret.options = &options;
             REQUIRE_OK(troupe_proxy_begin(&secret, &slot));
@@ -589,8 +568,7 @@ static void a_refused_call_stops_no_entity_that_a_message_has_changed(void)
     troupe_proxy_t *proxy = node_proxy(scene.node);
     REQUIRE_OK(troupe_kind_open(scene.node, "calc.desk", &kind));
     REQUIRE_OK(troupe_inbox_open(scene.node, NULL, &inbox));
-    CHECK_OK(troupe_inbox_entity_tell(inbox, troupe_entity(kind, "a"), TROUPE_TYPE_TEXT, "four", 4,
-                                      PATIENCE_MS));
+    CHECK_OK(troupe_inbox_entity_tell(inbox, troupe_entity(kind, "a"), TROUPE_TYPE_TEXT, "four", 4, PATIENCE_MS));
     CHECK_EVENTUALLY(scene.instances == 1, PATIENCE_MS);
     CHECK_EQ_STR(call(proxy, CALC_SECRET, "", "a"), "EPERM");
     CHECK_EQ_STR(call(proxy, CALC_ADD, "", "a"), "5");

@@ -10,8 +10,8 @@
 static troupe_proxy_t *proxy;
 static _Atomic int64_t sum;
 
-static troupe_err_t on_sum(troupe_actor_t *self TRP_UNUSED, void *state TRP_UNUSED,
-                           const troupe_result_t *result, void *context TRP_UNUSED)
+static troupe_err_t on_sum(troupe_actor_t *self TRP_UNUSED, void *state TRP_UNUSED, const troupe_result_t *result,
+                           void *context TRP_UNUSED)
 {
     CHECK_OK(result->error);
     atomic_store(&sum, ((const calc_sum_t *)result->reply)->value);
@@ -24,8 +24,7 @@ static troupe_err_t caller_start(troupe_actor_t *self TRP_UNUSED, void *state TR
 }
 
 /* An empty message makes it fail. */
-static troupe_err_t caller_receive(troupe_actor_t *self, void *state TRP_UNUSED,
-                                   const troupe_message_t *message)
+static troupe_err_t caller_receive(troupe_actor_t *self, void *state TRP_UNUSED, const troupe_message_t *message)
 {
     const calc_pair_t pair = {1, 2};
     const troupe_request_t note = calc_request(proxy, CALC_NOTE, &pair);
@@ -45,12 +44,10 @@ static void a_failed_callback_of_an_entity_calls_no_endpoint(void)
     proxy = booth_proxy(&booth);
     REQUIRE_OK(booth_add(proxy, 1, 1));
     REQUIRE_OK(troupe_kind_offer(
-        booth.node, TROUPE_WITH(kind, .name = "caller", .behavior = &caller, .start = caller_start),
-        &kind));
+        booth.node, TROUPE_WITH(kind, .name = "caller", .behavior = &caller, .start = caller_start), &kind));
     REQUIRE_OK(troupe_inbox_open(booth.node, NULL, &inbox));
     for (size_t size = 0; size < 2; size++) {
-        CHECK_OK(troupe_inbox_entity_tell(inbox, troupe_entity(kind, "a"), TROUPE_TYPE_TEXT, "x",
-                                          size, PATIENCE_MS));
+        CHECK_OK(troupe_inbox_entity_tell(inbox, troupe_entity(kind, "a"), TROUPE_TYPE_TEXT, "x", size, PATIENCE_MS));
     }
     CHECK_EVENTUALLY(atomic_load(&sum) == 3, PATIENCE_MS);
     CHECK_EQ_U64(atomic_load(&booth_counts.notes), 1);

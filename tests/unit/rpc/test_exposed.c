@@ -11,8 +11,7 @@
 
 #define PATIENCE_MS 20000
 #define METHODS "add note ping later echo secret"
-#define OPTIONS(...)                                                                               \
-    (&(troupe_hub_service_options_t){.size = sizeof(troupe_hub_service_options_t), __VA_ARGS__})
+#define OPTIONS(...) (&(troupe_hub_service_options_t){.size = sizeof(troupe_hub_service_options_t), __VA_ARGS__})
 #define EXPOSE(...) troupe_hub_expose_service(scene.hub, &calc_desk_service, OPTIONS(__VA_ARGS__))
 
 static struct scene {
@@ -25,8 +24,7 @@ static struct scene {
     _Atomic int notes;
 } scene;
 
-static troupe_err_t on_add(troupe_actor_t *self, void *state, troupe_call_t *call,
-                           const calc_pair_t *pair)
+static troupe_err_t on_add(troupe_actor_t *self, void *state, troupe_call_t *call, const calc_pair_t *pair)
 {
     calc_sum_t *total = state;
     (void)self;
@@ -37,53 +35,46 @@ static troupe_err_t on_add(troupe_actor_t *self, void *state, troupe_call_t *cal
     return troupe_call_reply(call, total);
 }
 
-static troupe_err_t on_note(troupe_actor_t *self, void *state, troupe_call_t *call,
-                            const calc_pair_t *pair)
+static troupe_err_t on_note(troupe_actor_t *self, void *state, troupe_call_t *call, const calc_pair_t *pair)
 {
     (void)self, (void)state, (void)call;
     scene.notes += (int)pair->a;
     return TROUPE_OK;
 }
 
-static troupe_err_t on_later(troupe_actor_t *self, void *state, troupe_call_t *call,
-                             const calc_pair_t *pair)
+static troupe_err_t on_later(troupe_actor_t *self, void *state, troupe_call_t *call, const calc_pair_t *pair)
 {
     (void)self, (void)state, (void)pair;
     scene.open_calls++;
     return troupe_call_defer(call, &(troupe_due_t){0});
 }
 
-static troupe_err_t on_due(troupe_actor_t *self, void *state, troupe_due_t due,
-                           troupe_due_event_t event)
+static troupe_err_t on_due(troupe_actor_t *self, void *state, troupe_due_t due, troupe_due_event_t event)
 {
     (void)self, (void)state, (void)due, (void)event;
     scene.open_calls--;
     return TROUPE_OK;
 }
 
-static troupe_err_t on_echo(troupe_actor_t *self, void *state, troupe_call_t *call,
-                            const calc_line_t *line)
+static troupe_err_t on_echo(troupe_actor_t *self, void *state, troupe_call_t *call, const calc_line_t *line)
 {
     const troupe_text_t principal = troupe_call_principal(call);
     const troupe_text_t key = troupe_call_key(call);
     char text[64];
     (void)self, (void)state, (void)line;
-    trp_text_format(text, sizeof(text), "%.*s at %.*s", (int)principal.size, principal.data,
-                    (int)key.size, key.data);
+    trp_text_format(text, sizeof(text), "%.*s at %.*s", (int)principal.size, principal.data, (int)key.size, key.data);
     return troupe_call_reply(call, &(calc_line_t){troupe_text_from(text)});
 }
 
 /* All users share one session id, so that only the user tells them apart. */
 static troupe_err_t authenticate(troupe_hub_request_t *request)
 {
-    return troupe_hub_admit(request,
-                            &(troupe_hub_session_t){.id = TROUPE_TEXT("1"), .user = request->data});
+    return troupe_hub_admit(request, &(troupe_hub_session_t){.id = TROUPE_TEXT("1"), .user = request->data});
 }
 
 static void scene_open(troupe_instances_t instances)
 {
-    static const calc_desk_methods_t methods = {
-        .add = on_add, .note = on_note, .later = on_later, .echo = on_echo};
+    static const calc_desk_methods_t methods = {.add = on_add, .note = on_note, .later = on_later, .echo = on_echo};
     static const troupe_behavior_t behavior = {
         .size = sizeof(behavior), .name = "desk", .state_size = sizeof(calc_sum_t)};
     static const troupe_text_t group = TROUPE_TEXT("sums.ann");
@@ -145,8 +136,7 @@ static void a_client_reaches_only_what_is_exposed(void)
     CHECK_EQ_STR(ask(scene.ann, "calc.desk:echo", NULL), "troupe:error:invalid-action");
     CHECK_EQ_STR(ask(scene.guest, "calc.desk:add", one), "troupe:error:authorization-required");
     CHECK_EQ_STR(ask(scene.ann, "calc.desk:add", one), "{\"value\":1}");
-    CHECK_EQ_STR(ask(scene.ann, "calc.desk:add", "{\"a\":10,\"b\":0}"),
-                 "calc.too_large{\"limit\":9}");
+    CHECK_EQ_STR(ask(scene.ann, "calc.desk:add", "{\"a\":10,\"b\":0}"), "calc.too_large{\"limit\":9}");
     CHECK_EQ_STR(ask(scene.ann, "calc.desk:add", "[]"), "troupe:error:invalid-request");
     CHECK_EQ_STR(ask(scene.ann, "calc.desk:ping", NULL), "troupe:error:request-failed");
     CHECK_EQ_STR(ask(scene.ann, "calc.desk:secret", NULL), "troupe:error:authorization-required");
@@ -210,8 +200,7 @@ static void anonymous_connections_share_no_session(void)
 
 static void a_call_ends_when_its_client_cancels_or_leaves(void)
 {
-    static const char later[] =
-        "{\"id\":\"x\",\"action\":\"desk:later\",\"data\":{\"a\":1,\"b\":0}}";
+    static const char later[] = "{\"id\":\"x\",\"action\":\"desk:later\",\"data\":{\"a\":1,\"b\":0}}";
     const uint32_t before_deadline_ms = TROUPE_CALL_TIMEOUT_MS - 2000;
     scene_open(TROUPE_INSTANCE_SINGLE);
     CHECK_OK(EXPOSE(.name = "desk", .methods = METHODS, .is_anonymous = true));
@@ -224,8 +213,7 @@ static void a_call_ends_when_its_client_cancels_or_leaves(void)
     scene_close();
 }
 
-static troupe_err_t on_echo_tracestate(troupe_actor_t *self, void *state, troupe_call_t *call,
-                                       const calc_line_t *line)
+static troupe_err_t on_echo_tracestate(troupe_actor_t *self, void *state, troupe_call_t *call, const calc_line_t *line)
 {
     (void)self, (void)state, (void)line;
     return troupe_call_reply(call, &(calc_line_t){troupe_call_header(call, "tracestate")});
@@ -273,8 +261,7 @@ static void a_topic_reaches_the_group_of_its_name(void)
 {
     static const char *const published[][2] = {
         {"other", "0"}, {"sums.ben", "1"}, {"sums.ann", "no JSON"}, {"sums.ann", "2"}};
-    const troupe_hub_topic_options_t to_all = {
-        .size = sizeof(to_all), .action = "shop:news", .is_public = true};
+    const troupe_hub_topic_options_t to_all = {.size = sizeof(to_all), .action = "shop:news", .is_public = true};
     troupe_hub_info_t info = {.size = sizeof(info)};
     troupe_port_t *port = NULL;
     scene_open(TROUPE_INSTANCE_SINGLE);
@@ -283,8 +270,8 @@ static void a_topic_reaches_the_group_of_its_name(void)
     CHECK_OK(troupe_hub_expose_topic(scene.hub, "news", &to_all));
     REQUIRE_OK(troupe_port_open(scene.back, &port));
     for (size_t i = 0; i < TRP_ARRAY_LEN(published); i++) {
-        CHECK_OK(troupe_port_publish(port, published[i][0], TROUPE_TYPE_TEXT, published[i][1],
-                                     strlen(published[i][1]), PATIENCE_MS));
+        CHECK_OK(troupe_port_publish(port, published[i][0], TROUPE_TYPE_TEXT, published[i][1], strlen(published[i][1]),
+                                     PATIENCE_MS));
     }
     CHECK_EQ_STR(hear(scene.ann), "sums.ann2");
     CHECK_OK(troupe_port_publish(port, "news", TROUPE_TYPE_TEXT, "[3]", 3, PATIENCE_MS));
@@ -296,8 +283,7 @@ static void a_topic_reaches_the_group_of_its_name(void)
     scene_close();
 }
 
-static troupe_err_t on_checked(troupe_actor_t *self, void *state, const troupe_result_t *result,
-                               void *context)
+static troupe_err_t on_checked(troupe_actor_t *self, void *state, const troupe_result_t *result, void *context)
 {
     (void)self, (void)state, (void)result, (void)context;
     return TROUPE_OK;
@@ -320,8 +306,7 @@ static void a_missing_service_rejects_no_login(void)
     troupe_proxy_t *proxy = NULL;
     scene = (struct scene){.front = node_up(NULL)};
     REQUIRE_OK(troupe_proxy_open(scene.front, &desk, &proxy));
-    const troupe_hub_options_t options = {
-        .size = sizeof(options), .authenticate = ask_nobody, .context = proxy};
+    const troupe_hub_options_t options = {.size = sizeof(options), .authenticate = ask_nobody, .context = proxy};
     REQUIRE_OK(troupe_hub_open(scene.front, &options, &scene.hub));
     REQUIRE_OK(troupe_hub_probe_open(scene.hub, NULL, &scene.guest));
     CHECK_OK(troupe_hub_probe_send(scene.guest, "auth:unknown"));

@@ -28,11 +28,9 @@
 
 static char page[PAGE_SIZE];
 static _Atomic uint64_t served;
-static _Atomic uint64_t
-    idle_at_wait; /* The number of the last wait that found the dispatcher idle. */
+static _Atomic uint64_t idle_at_wait; /* The number of the last wait that found the dispatcher idle. */
 
-static troupe_err_t desk_note(troupe_actor_t *self, void *state, troupe_call_t *call,
-                              const calc_pair_t *request)
+static troupe_err_t desk_note(troupe_actor_t *self, void *state, troupe_call_t *call, const calc_pair_t *request)
 {
     (void)self;
     (void)state;
@@ -45,17 +43,14 @@ static troupe_err_t desk_note(troupe_actor_t *self, void *state, troupe_call_t *
 }
 
 /* Answers with the number of calls that came before. */
-static troupe_err_t desk_add(troupe_actor_t *self, void *state, troupe_call_t *call,
-                             const calc_pair_t *request)
+static troupe_err_t desk_add(troupe_actor_t *self, void *state, troupe_call_t *call, const calc_pair_t *request)
 {
     (void)self;
     (void)state;
-    return troupe_call_reply(
-        call, &(calc_sum_t){(int64_t)atomic_fetch_add(&served, (uint64_t)request->b)});
+    return troupe_call_reply(call, &(calc_sum_t){(int64_t)atomic_fetch_add(&served, (uint64_t)request->b)});
 }
 
-static troupe_err_t desk_later(troupe_actor_t *self, void *state, troupe_call_t *call,
-                               const calc_pair_t *request)
+static troupe_err_t desk_later(troupe_actor_t *self, void *state, troupe_call_t *call, const calc_pair_t *request)
 {
     troupe_due_t due;
     (void)self;
@@ -65,8 +60,7 @@ static troupe_err_t desk_later(troupe_actor_t *self, void *state, troupe_call_t 
     return troupe_call_defer(call, &due);
 }
 
-static troupe_err_t desk_echo(troupe_actor_t *self, void *state, troupe_call_t *call,
-                              const calc_line_t *request)
+static troupe_err_t desk_echo(troupe_actor_t *self, void *state, troupe_call_t *call, const calc_line_t *request)
 {
     (void)self;
     (void)state;
@@ -75,8 +69,7 @@ static troupe_err_t desk_echo(troupe_actor_t *self, void *state, troupe_call_t *
     return troupe_call_reply(call, &(calc_line_t){{page, sizeof(page)}});
 }
 
-static troupe_err_t desk_on_release(troupe_actor_t *self, void *state, const troupe_reply_t *reply,
-                                    void *context)
+static troupe_err_t desk_on_release(troupe_actor_t *self, void *state, const troupe_reply_t *reply, void *context)
 {
     (void)state;
     (void)reply;
@@ -89,8 +82,7 @@ static troupe_err_t desk_on_release(troupe_actor_t *self, void *state, const tro
 static troupe_err_t desk_receive(troupe_actor_t *self, void *state, const troupe_message_t *message)
 {
     (void)state;
-    CHECK_OK(
-        troupe_ask(self, message->sender, TROUPE_TYPE_TEXT, "", 0, WAIT_MS, desk_on_release, NULL));
+    CHECK_OK(troupe_ask(self, message->sender, TROUPE_TYPE_TEXT, "", 0, WAIT_MS, desk_on_release, NULL));
     return troupe_hold(self, WAIT_MS);
 }
 
@@ -115,8 +107,7 @@ static void scene_begin(scene_t *scene, bool is_trusted)
 {
     static const calc_desk_methods_t methods = {
         .add = desk_add, .note = desk_note, .later = desk_later, .echo = desk_echo};
-    static const troupe_behavior_t behavior = {
-        .size = sizeof(behavior), .name = "desk", .receive = desk_receive};
+    static const troupe_behavior_t behavior = {.size = sizeof(behavior), .name = "desk", .receive = desk_receive};
     const troupe_servant_t servant = calc_desk_servant(&methods, &behavior);
     troupe_endpoint_options_t endpoint = TROUPE_ENDPOINT_OPTIONS_INIT;
     *scene = (scene_t){.node = node_up(NULL)};
@@ -163,13 +154,12 @@ static void scene_on_look(trp_dispatcher_t *d, void *payload, size_t size)
 static void scene_await_frames(const scene_t *scene, uint64_t len)
 {
     troupe_traffic_t traffic = {.size = sizeof(traffic)};
-    CHECK_EVENTUALLY(troupe_listener_count(scene->node, scene->listener, WAIT_MS, &traffic) ==
-                             TROUPE_OK &&
+    CHECK_EVENTUALLY(troupe_listener_count(scene->node, scene->listener, WAIT_MS, &traffic) == TROUPE_OK &&
                          traffic.frames_in > len,
                      WAIT_MS);
     const uint64_t wait = atomic_load(&idle_at_wait) + 1;
-    CHECK_EVENTUALLY(trp_runtime_post(trp_node_runtime(scene->node), 0, scene_on_look, &wait,
-                                      sizeof(wait)) == TROUPE_OK &&
+    CHECK_EVENTUALLY(trp_runtime_post(trp_node_runtime(scene->node), 0, scene_on_look, &wait, sizeof(wait)) ==
+                             TROUPE_OK &&
                          atomic_load(&idle_at_wait) == wait,
                      WAIT_MS);
 }
@@ -178,8 +168,8 @@ static void scene_hold(scene_t *scene)
 {
     troupe_port_t *port = NULL;
     REQUIRE_OK(troupe_port_open(scene->node, &port));
-    REQUIRE_OK(troupe_port_tell(port, scene->servant, troupe_inbox_ref(scene->inbox),
-                                TROUPE_TYPE_TEXT, "", 0, WAIT_MS));
+    REQUIRE_OK(
+        troupe_port_tell(port, scene->servant, troupe_inbox_ref(scene->inbox), TROUPE_TYPE_TEXT, "", 0, WAIT_MS));
     troupe_port_close(&port);
     REQUIRE_OK(troupe_inbox_receive(scene->inbox, WAIT_MS, &scene->hold));
 }
@@ -191,8 +181,7 @@ static void scene_flood(scene_t *scene, int method)
     for (uint32_t i = 0; i < FLOOD_LEN; i++) {
         const calc_pair_t pair = {i, 1};
         const troupe_request_t request = calc_request(scene->client, method, &pair);
-        REQUIRE_OK(method == CALC_NOTE ? troupe_proxy_send(&request)
-                                       : troupe_proxy_begin(&request, &scene->slots[i]));
+        REQUIRE_OK(method == CALC_NOTE ? troupe_proxy_send(&request) : troupe_proxy_begin(&request, &scene->slots[i]));
     }
     scene_await_frames(scene, FLOOD_LEN);
 }
@@ -206,8 +195,8 @@ static uint64_t scene_release(scene_t *scene)
     troupe_result_t result = TROUPE_RESULT_INIT;
     troupe_slot_t *slot = NULL;
     REQUIRE_OK(troupe_proxy_begin(&request, &slot));
-    REQUIRE_OK(troupe_inbox_reply(scene->inbox, troupe_letter_message(scene->hold)->sender,
-                                  TROUPE_TYPE_TEXT, "", 0, WAIT_MS));
+    REQUIRE_OK(
+        troupe_inbox_reply(scene->inbox, troupe_letter_message(scene->hold)->sender, TROUPE_TYPE_TEXT, "", 0, WAIT_MS));
     troupe_letter_free(&scene->hold);
     REQUIRE_OK(troupe_slot_take(&slot, &result));
     const int64_t before = ((const calc_sum_t *)result.reply)->value;
@@ -332,10 +321,9 @@ static troupe_err_t front_init(troupe_actor_t *self, void *state, const void *ar
 static int scene_connect(const scene_t *scene)
 {
     const troupe_listener_info_t info = scene_info(scene);
-    const struct sockaddr_in address = {
-        .sin_family = AF_INET,
-        .sin_port = htons((uint16_t)strtoul(strchr(info.address, ':') + 1, NULL, 10)),
-        .sin_addr = {htonl(INADDR_LOOPBACK)}};
+    const struct sockaddr_in address = {.sin_family = AF_INET,
+                                        .sin_port = htons((uint16_t)strtoul(strchr(info.address, ':') + 1, NULL, 10)),
+                                        .sin_addr = {htonl(INADDR_LOOPBACK)}};
     const int fd = socket(AF_INET, SOCK_STREAM, 0);
     REQUIRE(connect(fd, (const struct sockaddr *)&address, sizeof(address)) == 0);
     return fd;
@@ -353,8 +341,8 @@ static void call_write(int fd, int method, uint16_t a)
                                 .contract = calc_desk_service.hash,
                                 .id = a + 1u};
     trp_request_put(frame + 4, &head);
-    REQUIRE_OK(troupe_layout_pack(&calc_pair_layout, &(calc_pair_t){a, 0},
-                                  frame + 4 + TRP_REQUEST_SIZE, 32, &size, NULL));
+    REQUIRE_OK(
+        troupe_layout_pack(&calc_pair_layout, &(calc_pair_t){a, 0}, frame + 4 + TRP_REQUEST_SIZE, 32, &size, NULL));
     size += TRP_REQUEST_SIZE;
     trp_store_le32(frame, (uint32_t)size);
     REQUIRE(send(fd, frame, 4 + size, MSG_NOSIGNAL) == (ssize_t)(4 + size));
@@ -419,8 +407,7 @@ static void calls_keep_their_order_when_their_session_is_trusted(void)
 static _Atomic int burst_result;
 static const troupe_call_options_t keyed = {.size = sizeof(keyed), .key = {"k", 1}};
 
-static troupe_err_t burst_on_result(troupe_actor_t *self, void *state,
-                                    const troupe_result_t *result, void *context)
+static troupe_err_t burst_on_result(troupe_actor_t *self, void *state, const troupe_result_t *result, void *context)
 {
     (void)self;
     (void)state;
@@ -461,8 +448,7 @@ static void only_one_way_calls_exceed_the_default_queue(void)
     for (size_t i = 0; i < TRP_ARRAY_LEN(options); i++) {
         troupe_node_t *node = node_up(NULL);
         troupe_proxy_t *proxy = node_proxy(node);
-        const troupe_spawn_options_t spawn = {
-            .size = sizeof(spawn), .args = &proxy, .args_size = sizeof(proxy)};
+        const troupe_spawn_options_t spawn = {.size = sizeof(spawn), .args = &proxy, .args_size = sizeof(proxy)};
         troupe_ref_t ref;
         atomic_store(&served, 0);
         atomic_store(&burst_result, TROUPE_OK);
@@ -529,8 +515,7 @@ static void a_closed_proxy_that_gives_up_logs_its_unsent_bytes(void)
     }
     static const troupe_behavior_t closer = {
         .size = sizeof(closer), .name = "closer", .init = closer_init, .receive = desk_receive};
-    const troupe_node_options_t options = {
-        .size = sizeof(options), .dispatchers = 1, .log = log_unsent};
+    const troupe_node_options_t options = {.size = sizeof(options), .dispatchers = 1, .log = log_unsent};
     troupe_node_t *node = NULL;
     troupe_ref_t ref;
     scene_t scene;
@@ -562,8 +547,7 @@ static uint32_t window_batch(trp_call_window_t *window, uint64_t now_ms, uint64_
         (void)trp_call_window_on_call(window, 100, trp_clock_from_ms(now_ms));
     }
     trp_call_window_on_probe_sent(window);
-    trp_call_window_on_probe_ended(window, true, trp_clock_from_ms(now_ms),
-                                   trp_clock_from_ms(now_ms + took_ms));
+    trp_call_window_on_probe_ended(window, true, trp_clock_from_ms(now_ms), trp_clock_from_ms(now_ms + took_ms));
     return len;
 }
 

@@ -33,8 +33,7 @@ typedef struct scene {
 
 static scene_t scene;
 
-static bool on_probe(void *context, trp_call_queue_t *queue, uint8_t *probe TRP_UNUSED,
-                     size_t size TRP_UNUSED)
+static bool on_probe(void *context, trp_call_queue_t *queue, uint8_t *probe TRP_UNUSED, size_t size TRP_UNUSED)
 {
     (void)context;
     REQUIRE(scene.probes_len < TRP_ARRAY_LEN(scene.probes));
@@ -46,8 +45,8 @@ static void send_call(const call_t *call, bool is_paced)
 {
     uint8_t frame[TRP_REQUEST_SIZE];
     trp_request_put(frame, &(trp_request_t){.kind = TRP_REQUEST_CALL, .flags = TRP_REQUEST_ONEWAY});
-    const trp_sent_call_t sent = {trp_view_make(frame, scene.call_size), call->paced.key,
-                                  is_paced ? on_probe : NULL, NULL};
+    const trp_sent_call_t sent = {trp_view_make(frame, scene.call_size), call->paced.key, is_paced ? on_probe : NULL,
+                                  NULL};
     CHECK_EQ_U64(call->number, scene.sent[call->paced.key]++);
     (void)trp_call_pacer_count(&scene.pacer, &scene.d, &sent);
 }

@@ -234,8 +234,8 @@ static void a_thread_that_is_preempted_in_a_call_holds_up_no_dispatcher(void)
     trp_port_publisher_t *publisher = scene.port->publisher;
     const uint64_t actor = trp_port_actor(publisher);
     pthread_mutex_lock(&publisher->mutex);
-    CHECK_OK(trp_runtime_post(publisher->runtime, trp_id_dispatcher(actor), trp_port_on_records,
-                              &actor, sizeof(actor)));
+    CHECK_OK(
+        trp_runtime_post(publisher->runtime, trp_id_dispatcher(actor), trp_port_on_records, &actor, sizeof(actor)));
     step_ask();
     pthread_mutex_unlock(&publisher->mutex);
     pthread_mutex_unlock(&queue->mutex);

@@ -22,10 +22,7 @@ typedef struct enter {
 
 static const enter_t enter_defaults;
 static const troupe_layout_field_t enter_field = {
-    .name = "nickname",
-    .type = {.value = TROUPE_VALUE_TEXT, .size_max = 8},
-    .number = 1,
-    .form = TROUPE_FORM_PLAIN};
+    .name = "nickname", .type = {.value = TROUPE_VALUE_TEXT, .size_max = 8}, .number = 1, .form = TROUPE_FORM_PLAIN};
 troupe_err_t enter_type(troupe_node_t *node, troupe_type_t *ret_type);
 const troupe_layout_t enter_layout = {.name = "lobby.enter",
                                       .fields = &enter_field,
@@ -58,9 +55,8 @@ static void on_log(const troupe_log_record_t *record, void *user TRP_UNUSED)
 static void scene_open(void)
 {
     scene = (struct scene){0};
-    REQUIRE_OK(troupe_node_create(
-        TROUPE_WITH(node, .dispatchers = 1, .log = on_log, .log_level = TROUPE_LOG_WARN),
-        &scene.node));
+    REQUIRE_OK(troupe_node_create(TROUPE_WITH(node, .dispatchers = 1, .log = on_log, .log_level = TROUPE_LOG_WARN),
+                                  &scene.node));
     REQUIRE_OK(troupe_node_start(scene.node));
     REQUIRE_OK(troupe_inbox_open(scene.node, NULL, &scene.inbox));
     REQUIRE_OK(troupe_port_open(scene.node, &scene.port));
@@ -75,8 +71,7 @@ static void scene_close(void)
 
 #define CHECK_TOLD(call, error, text) check_told(CHECK_HERE, call, error, text)
 
-static void check_told(check_place_t place, troupe_err_t result, troupe_err_t error,
-                       const char *text)
+static void check_told(check_place_t place, troupe_err_t result, troupe_err_t error, const char *text)
 {
     check_err(place, result, error, text);
     pthread_mutex_lock(&log_mutex);
@@ -124,30 +119,24 @@ static void ordinary_mistakes_name_the_call_and_the_rule(void)
     scene_open();
     CHECK_TOLD(troupe_port_publish(scene.port, "", TROUPE_TYPE_TEXT, "", 0, 0), TROUPE_EINVAL,
                "api.refused call=troupe_port_publish text=\"topic must have 1 to");
-    CHECK_TOLD(troupe_port_publish(scene.port, "a", TROUPE_TYPE_OF(scene.node, enter), &too_long,
-                                   sizeof(too_long), 0),
+    CHECK_TOLD(troupe_port_publish(scene.port, "a", TROUPE_TYPE_OF(scene.node, enter), &too_long, sizeof(too_long), 0),
                TROUPE_EINVAL, "the type is an object");
-    CHECK_TOLD(troupe_port_publish(scene.port, "a", TROUPE_TYPE_EVENT, "x", 1, 0), TROUPE_EINVAL,
-               "fixed_size");
-    CHECK_TOLD(troupe_inbox_subscribe_pattern(scene.inbox, "orders.>.eu", NULL), TROUPE_EINVAL,
-               "> is the last");
-    CHECK_TOLD(troupe_inbox_ask(scene.inbox, troupe_inbox_ref(scene.inbox), TROUPE_TYPE_TEXT, "", 0,
-                                0, &reply),
+    CHECK_TOLD(troupe_port_publish(scene.port, "a", TROUPE_TYPE_EVENT, "x", 1, 0), TROUPE_EINVAL, "fixed_size");
+    CHECK_TOLD(troupe_inbox_subscribe_pattern(scene.inbox, "orders.>.eu", NULL), TROUPE_EINVAL, "> is the last");
+    CHECK_TOLD(troupe_inbox_ask(scene.inbox, troupe_inbox_ref(scene.inbox), TROUPE_TYPE_TEXT, "", 0, 0, &reply),
                TROUPE_EINVAL, "call=troupe_inbox_ask text=\"timeout_ms must be");
     CHECK_TOLD(troupe_node_lookup(scene.node, "shop", &ref), TROUPE_EINVAL, "a path begins with /");
-    CHECK_TOLD(troupe_node_spawn(scene.node, &deaf, NULL, &ref), TROUPE_EINVAL,
-               "behavior.receive is NULL");
+    CHECK_TOLD(troupe_node_spawn(scene.node, &deaf, NULL, &ref), TROUPE_EINVAL, "behavior.receive is NULL");
     CHECK_TOLD(troupe_node_stats(scene.node, 0, &(troupe_stats_t){0}), TROUPE_EINVAL,
                "ret_stats is NULL or has a wrong `size`");
     scene_close();
 }
 
-static troupe_err_t on_echo(troupe_actor_t *self TRP_UNUSED, void *state TRP_UNUSED,
-                            troupe_call_t *call, const calc_line_t *line)
+static troupe_err_t on_echo(troupe_actor_t *self TRP_UNUSED, void *state TRP_UNUSED, troupe_call_t *call,
+                            const calc_line_t *line)
 {
     const calc_line_t missing = {{NULL, 1}};
-    CHECK_TOLD(troupe_call_reply(call, &missing), TROUPE_EBODY,
-               "reply\" type=calc.line text=\"text: ");
+    CHECK_TOLD(troupe_call_reply(call, &missing), TROUPE_EBODY, "reply\" type=calc.line text=\"text: ");
     return troupe_call_reply(call, line);
 }
 
@@ -161,13 +150,11 @@ static void requests_and_replies_name_their_field(void)
         troupe_result_t result = TROUPE_RESULT_INIT;
         scene_open();
         REQUIRE_OK(troupe_serve(scene.node, &servant, NULL, &(troupe_ref_t){0}));
-        REQUIRE_OK(troupe_proxy_open(scene.node, TROUPE_WITH(proxy, .service = &calc_desk_service),
-                                     &proxy));
+        REQUIRE_OK(troupe_proxy_open(scene.node, TROUPE_WITH(proxy, .service = &calc_desk_service), &proxy));
         REQUIRE_OK(troupe_proxy_wait(proxy, PATIENCE_MS));
         const troupe_request_t request = calc_request(proxy, CALC_ECHO, lines[i]);
         if (lines[i] == &garbled) {
-            CHECK_TOLD(troupe_proxy_call(&request, &result), TROUPE_EBODY,
-                       "type=calc.line text=\"text: ");
+            CHECK_TOLD(troupe_proxy_call(&request, &result), TROUPE_EBODY, "type=calc.line text=\"text: ");
         } else {
             CHECK_OK(troupe_proxy_call(&request, &result));
         }
@@ -184,22 +171,19 @@ static troupe_err_t on_enter(troupe_hub_request_t *request TRP_UNUSED)
 
 static void a_hub_names_the_field_of_an_invalid_request(void)
 {
-    static const troupe_hub_action_t action = {
-        .name = "enter", .run = on_enter, .layout = &enter_layout};
+    static const troupe_hub_action_t action = {.name = "enter", .run = on_enter, .layout = &enter_layout};
     static const troupe_hub_handler_t handler = {
         .name = "lobby", .actions = &action, .action_len = 1, .is_anonymous = true};
     troupe_hub_t *hub = NULL;
     troupe_hub_probe_t *page = NULL;
     troupe_hub_heard_t heard;
     scene_open();
-    REQUIRE_OK(troupe_hub_open(scene.node, TROUPE_WITH(hub, .handlers = &handler, .handler_len = 1),
-                               &hub));
-    REQUIRE_OK(troupe_hub_expose_service(hub, &calc_desk_service,
-                                         TROUPE_WITH(hub_service, .name = "desk", .methods = "ping",
-                                                     .key_member = "table", .is_anonymous = true)));
+    REQUIRE_OK(troupe_hub_open(scene.node, TROUPE_WITH(hub, .handlers = &handler, .handler_len = 1), &hub));
+    REQUIRE_OK(troupe_hub_expose_service(
+        hub, &calc_desk_service,
+        TROUPE_WITH(hub_service, .name = "desk", .methods = "ping", .key_member = "table", .is_anonymous = true)));
     REQUIRE_OK(troupe_hub_probe_open(hub, NULL, &page));
-    CHECK_TOLD(troupe_hub_probe_call(page, "lobby:enter", "{\"nickname\":\"Bartholomew\"}",
-                                     PATIENCE_MS, &heard),
+    CHECK_TOLD(troupe_hub_probe_call(page, "lobby:enter", "{\"nickname\":\"Bartholomew\"}", PATIENCE_MS, &heard),
                TROUPE_OK, "text=\"nickname: ");
     CHECK_EQ_STR(heard.error, "troupe:error:invalid-request");
     CHECK_NULL(strstr(heard.text, "nickname")); /* A handler's messages are private. */
@@ -207,8 +191,7 @@ static void a_hub_names_the_field_of_an_invalid_request(void)
     CHECK_NOT_NULL(strstr(heard.text, "\"problem\":\"table: "));
     const troupe_hub_broadcast_t broadcast = {.action = "entered",
                                               .data = troupe_hub_message(&enter_layout, &too_long)};
-    CHECK_TOLD(troupe_hub_post(hub, &broadcast, 0), TROUPE_EBODY,
-               "type=lobby.enter text=\"nickname: ");
+    CHECK_TOLD(troupe_hub_post(hub, &broadcast, 0), TROUPE_EBODY, "type=lobby.enter text=\"nickname: ");
     troupe_hub_probe_close(&page);
     scene_close();
 }

@@ -40,8 +40,7 @@ static troupe_err_t job_init(troupe_actor_t *self, void *state, const void *args
     return TROUPE_OK;
 }
 
-static troupe_err_t job_run(troupe_actor_t *self, void *state, troupe_call_t *call,
-                            const void *request)
+static troupe_err_t job_run(troupe_actor_t *self, void *state, troupe_call_t *call, const void *request)
 {
     troupe_due_t due;
     (void)state;
@@ -54,8 +53,7 @@ static troupe_err_t job_run(troupe_actor_t *self, void *state, troupe_call_t *ca
     return troupe_call_defer(call, &due);
 }
 
-static troupe_err_t asker_on_result(troupe_actor_t *self, void *state,
-                                    const troupe_result_t *result, void *context)
+static troupe_err_t asker_on_result(troupe_actor_t *self, void *state, const troupe_result_t *result, void *context)
 {
     (void)self;
     (void)state;
@@ -70,8 +68,7 @@ static troupe_err_t asker_init(troupe_actor_t *self, void *state, const void *ar
     return troupe_proxy_ask(self, args, asker_on_result, NULL);
 }
 
-static troupe_err_t asker_receive(troupe_actor_t *self, void *state,
-                                  const troupe_message_t *message)
+static troupe_err_t asker_receive(troupe_actor_t *self, void *state, const troupe_message_t *message)
 {
     (void)self;
     (void)state;
@@ -83,8 +80,7 @@ static troupe_err_t call_from_actor(troupe_node_t *node, const troupe_request_t 
 {
     static const troupe_behavior_t asker = {
         .size = sizeof(asker), .name = "asker", .init = asker_init, .receive = asker_receive};
-    const troupe_spawn_options_t spawn = {
-        .size = sizeof(spawn), .args = request, .args_size = sizeof(*request)};
+    const troupe_spawn_options_t spawn = {.size = sizeof(spawn), .args = request, .args_size = sizeof(*request)};
     troupe_ref_t ref;
     atomic_store(&actor_error, -1);
     REQUIRE_OK(troupe_node_spawn(node, &asker, &spawn, &ref));
@@ -96,10 +92,8 @@ static troupe_err_t call_from_actor(troupe_node_t *node, const troupe_request_t 
 static troupe_proxy_t *job_open(troupe_node_t *node, caller_t caller)
 {
     static const troupe_method_fn functions[] = {job_run, job_run};
-    static const troupe_behavior_t behavior = {
-        .size = sizeof(behavior), .name = "job", .init = job_init};
-    const troupe_servant_t servant = {sizeof(servant), &job_service, functions, NULL,
-                                      &behavior,       NULL};
+    static const troupe_behavior_t behavior = {.size = sizeof(behavior), .name = "job", .init = job_init};
+    const troupe_servant_t servant = {sizeof(servant), &job_service, functions, NULL, &behavior, NULL};
     troupe_serve_options_t serve = {.size = sizeof(serve), .instances = TROUPE_INSTANCE_CALL};
     troupe_ref_t ref;
     REQUIRE_OK(troupe_serve(node, &servant, &serve, &ref));
@@ -124,8 +118,7 @@ static void check_call(troupe_node_t *node, caller_t caller, const troupe_reques
         atomic_store(&failure, next);
         atomic_store(&instances, 0);
         atomic_store(&started, 0);
-        CHECK_ERR(caller == CALLER_ACTOR ? call_from_actor(node, request)
-                                         : troupe_proxy_call(request, NULL),
+        CHECK_ERR(caller == CALLER_ACTOR ? call_from_actor(node, request) : troupe_proxy_call(request, NULL),
                   failure == FAILS_BEFORE_START || is_idempotent ? TROUPE_OK : TROUPE_ESTOPPED);
         CHECK_EQ_U64(atomic_load(&started), failure == FAILS_AFTER_START && is_idempotent ? 2 : 1);
     }

@@ -18,8 +18,7 @@
 
 static _Atomic int32_t sessions_alive;
 
-static troupe_err_t till_add(troupe_actor_t *self, void *state, troupe_call_t *call,
-                             const calc_pair_t *request)
+static troupe_err_t till_add(troupe_actor_t *self, void *state, troupe_call_t *call, const calc_pair_t *request)
 {
     calc_sum_t *balance = state;
     if (request->a == LONG_POLL) {
@@ -64,8 +63,7 @@ static troupe_node_t *till_up(troupe_serve_options_t options)
     return node;
 }
 
-static troupe_err_t greet_by_token(void *context, const troupe_guest_t *guest,
-                                   troupe_text_t *ret_principal)
+static troupe_err_t greet_by_token(void *context, const troupe_guest_t *guest, troupe_text_t *ret_principal)
 {
     (void)context;
     *ret_principal = troupe_guest_header(guest, "token");
@@ -143,15 +141,13 @@ static troupe_err_t authenticate(void *context, troupe_exchange_t *exchange, uin
 {
     (void)context;
     *memo = 0;
-    return troupe_exchange_set_header(exchange, TROUPE_HEADER_PRINCIPAL,
-                                      troupe_exchange_header(exchange, "token"));
+    return troupe_exchange_set_header(exchange, TROUPE_HEADER_PRINCIPAL, troupe_exchange_header(exchange, "token"));
 }
 
 static void a_principal_from_an_interceptor_owns_its_session(void)
 {
     const troupe_interceptor_t interceptor = {.begin = authenticate};
-    troupe_node_t *till =
-        till_up((troupe_serve_options_t){.interceptors = &interceptor, .interceptor_len = 1});
+    troupe_node_t *till = till_up((troupe_serve_options_t){.interceptors = &interceptor, .interceptor_len = 1});
     troupe_proxy_t *proxy = node_proxy(till);
     CHECK_EQ_I64(pay(proxy, "ann", "main", 500), 500);
     CHECK_EQ_I64(pay(proxy, "bob", "main", 1), -TROUPE_EPERM);
@@ -194,8 +190,7 @@ static troupe_err_t closer_init(troupe_actor_t *self, void *state, const void *a
     return TROUPE_OK;
 }
 
-static troupe_err_t closer_receive(troupe_actor_t *self, void *state,
-                                   const troupe_message_t *message)
+static troupe_err_t closer_receive(troupe_actor_t *self, void *state, const troupe_message_t *message)
 {
     (void)self;
     (void)state;
@@ -209,8 +204,7 @@ static void a_session_ends_when_an_actor_closes_its_proxy(void)
         .size = sizeof(closer), .name = "closer", .init = closer_init, .receive = closer_receive};
     troupe_node_t *till = till_up((troupe_serve_options_t){0});
     troupe_proxy_t *proxy = node_proxy(till);
-    const troupe_spawn_options_t spawn = {
-        .size = sizeof(spawn), .args = &proxy, .args_size = sizeof(troupe_proxy_t *)};
+    const troupe_spawn_options_t spawn = {.size = sizeof(spawn), .args = &proxy, .args_size = sizeof(troupe_proxy_t *)};
     troupe_ref_t ref;
     CHECK_EQ_I64(pay(proxy, "", "", 1), 1);
     REQUIRE_OK(troupe_node_spawn(till, &closer, &spawn, &ref));

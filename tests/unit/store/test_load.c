@@ -83,8 +83,7 @@ static void beyond_loopback_a_url_needs_an_sslmode(void)
     };
     for (size_t i = 0; i < TRP_ARRAY_LEN(refused); i++) {
         CHECK_ERR(load(refused[i], NULL), TROUPE_EINVAL);
-        CHECK(strstr(problem, "add sslmode=verify-full") != NULL &&
-              strstr(problem, "secret") == NULL);
+        CHECK(strstr(problem, "add sslmode=verify-full") != NULL && strstr(problem, "secret") == NULL);
     }
     for (size_t i = 0; i < TRP_ARRAY_LEN(taken); i++) {
         CHECK_OK(load(taken[i], NULL));
@@ -101,8 +100,7 @@ static void a_new_url_needs_an_sslmode_too(void)
     store->destroy(store);
 }
 
-static troupe_err_t create_nothing(const char *url TRP_UNUSED,
-                                   troupe_store_t **ret_store TRP_UNUSED)
+static troupe_err_t create_nothing(const char *url TRP_UNUSED, troupe_store_t **ret_store TRP_UNUSED)
 {
     return TROUPE_ECANCELED;
 }

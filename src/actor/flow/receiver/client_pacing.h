@@ -34,8 +34,7 @@ typedef struct trp_client_pacing {
 
 /* Adds a sample in which the client has delayed its session for `ns`, and the session has taken `taken` messages. The
  * lag can exceed its limit, so that a client does not regain its senders with each read. */
-static inline void trp_client_pacing_add(trp_client_pacing_t *pacing, uint64_t ns, uint64_t taken,
-                                         uint64_t mean_size)
+static inline void trp_client_pacing_add(trp_client_pacing_t *pacing, uint64_t ns, uint64_t taken, uint64_t mean_size)
 {
     const uint64_t earned_ns = taken * (TRP_CLIENT_MESSAGE_NS + mean_size * TRP_CLIENT_BYTE_NS);
     const uint64_t lag_ns = pacing->lag_ns + ns;
@@ -47,8 +46,7 @@ static inline bool trp_client_pacing_is_spent(const trp_client_pacing_t *pacing)
     return pacing->lag_ns >= TRP_CLIENT_LAG_MAX_NS;
 }
 
-static inline bool trp_client_pacing_may_slow(const trp_client_pacing_t *pacing, bool is_half_full,
-                                              uint64_t now)
+static inline bool trp_client_pacing_may_slow(const trp_client_pacing_t *pacing, bool is_half_full, uint64_t now)
 {
     const bool gets_long_lag = is_half_full && now >= pacing->penalty_until;
     return pacing->lag_ns < (gets_long_lag ? TRP_CLIENT_LAG_MAX_NS : TRP_CLIENT_LAG_NS);

@@ -32,8 +32,7 @@ typedef struct sets_walk {
 static uint16_t sets_place(trp_topic_sets_t *sets, uint32_t members)
 {
     uint16_t index = 0;
-    while (index < trp_min(sets->len, TRP_TOPIC_SETS_MAX - 1) &&
-           sets->items[index].members != members) {
+    while (index < trp_min(sets->len, TRP_TOPIC_SETS_MAX - 1) && sets->items[index].members != members) {
         index++;
     }
     if (index == sets->len) {
@@ -47,13 +46,11 @@ static bool sets_visit(void *context, const trp_paced_subscription_t *subscripti
     sets_walk_t *walk = context;
     trp_topic_sets_t *sets = &walk->sets;
     const trp_destination_t *by = &subscription->by;
-    if (by->space == TRP_FLOW_PATH ||
-        by->name.size > TRP_NOTICE_TEXT_SIZE_MAX - SET_NAME_HEAD_SIZE) {
+    if (by->space == TRP_FLOW_PATH || by->name.size > TRP_NOTICE_TEXT_SIZE_MAX - SET_NAME_HEAD_SIZE) {
         return true;
     }
     const set_entry_t entry = {trp_subscription_key(by), (uint32_t)sets->names.size,
-                               (uint16_t)(SET_NAME_HEAD_SIZE + by->name.size),
-                               sets_place(sets, subscription->members)};
+                               (uint16_t)(SET_NAME_HEAD_SIZE + by->name.size), sets_place(sets, subscription->members)};
     if (sets->entries == NULL) {
         const trp_view_t group = subscription->group;
         trp_topic_set_t *set = &sets->items[entry.set];
@@ -86,8 +83,7 @@ void trp_topic_sets_free(trp_topic_sets_t **sets_p)
     }
 }
 
-bool trp_topic_sets_update(trp_dispatcher_t *d, trp_topic_sets_t **sets_p, uint64_t receiver,
-                           size_t len_max)
+bool trp_topic_sets_update(trp_dispatcher_t *d, trp_topic_sets_t **sets_p, uint64_t receiver, size_t len_max)
 {
     const trp_topic_hooks_t *topics = &d->runtime->topics;
     sets_walk_t walk = {.sets.len = 1, .len_max = len_max};
@@ -99,8 +95,7 @@ bool trp_topic_sets_update(trp_dispatcher_t *d, trp_topic_sets_t **sets_p, uint6
         set->id -= set->id % TRP_TOPIC_SET_PAGE_LEN;
         set->id += trp_min(set->size / TRP_NOTICE_TEXT_SIZE_MAX, TRP_TOPIC_SET_PAGE_LEN - 1);
     }
-    if (*sets_p != NULL ? memcmp(sets->items, (*sets_p)->items, sizeof(sets->items)) == 0
-                        : sets->entries_len == 0) {
+    if (*sets_p != NULL ? memcmp(sets->items, (*sets_p)->items, sizeof(sets->items)) == 0 : sets->entries_len == 0) {
         return false;
     }
     trp_buf_init(&sets->names, UINT32_MAX);
@@ -118,8 +113,7 @@ bool trp_topic_sets_update(trp_dispatcher_t *d, trp_topic_sets_t **sets_p, uint6
     return true;
 }
 
-const trp_topic_set_t *trp_topic_sets_find(const trp_topic_sets_t *sets,
-                                           const trp_arrival_t *arrival)
+const trp_topic_set_t *trp_topic_sets_find(const trp_topic_sets_t *sets, const trp_arrival_t *arrival)
 {
     if (arrival->by.space != TRP_FLOW_TOPIC) {
         return NULL;
@@ -163,8 +157,7 @@ bool trp_topic_set_next(trp_view_t *text, trp_destination_t *ret_by)
 {
     const uint8_t *head = NULL;
     if (trp_view_take(text, SET_NAME_HEAD_SIZE, &head) != TROUPE_OK ||
-        (head[0] != TRP_FLOW_TOPIC && head[0] != TRP_FLOW_PATTERN) ||
-        head[1] > TROUPE_TO_SUBSCRIBERS) {
+        (head[0] != TRP_FLOW_TOPIC && head[0] != TRP_FLOW_PATTERN) || head[1] > TROUPE_TO_SUBSCRIBERS) {
         return false;
     }
     *ret_by = (trp_destination_t){.space = head[0], .to = head[1]};

@@ -10,8 +10,7 @@
 #define WAITS_ROOT_NS (300 * TRP_NS_PER_MS) /* How long a reader's wait stays valid. */
 
 /* Whether a reader of the inbox has had to wait since the last sample, and still would. */
-static bool waits_has_waiting_reader(trp_dispatcher_t *d, troupe_actor_t *cell,
-                                     trp_wait_root_t *ret_root)
+static bool waits_has_waiting_reader(trp_dispatcher_t *d, troupe_actor_t *cell, trp_wait_root_t *ret_root)
 {
     trp_throttles_t *throttles = &trp_runtime_core(d->runtime)->throttles;
     const trp_payer_t inbox = {trp_dispatcher_ref(d, cell->id), d->now, true, true};
@@ -26,8 +25,7 @@ static bool waits_has_waiting_reader(trp_dispatcher_t *d, troupe_actor_t *cell,
 
 uint64_t trp_waits_pass_credit(trp_dispatcher_t *d, trp_congestion_t *congestion, uint64_t taken)
 {
-    const int64_t left =
-        trp_throttle_peek(&trp_runtime_core(d->runtime)->throttles, congestion->owed_key);
+    const int64_t left = trp_throttle_peek(&trp_runtime_core(d->runtime)->throttles, congestion->owed_key);
     const int64_t len = congestion->controller.sample.len;
     if (left == INT64_MAX) {
         congestion->owed_key = 0;
@@ -51,9 +49,8 @@ bool trp_waits_check(trp_dispatcher_t *d, trp_congestion_t *congestion, bool has
         if (!has_progress) {
             (void)trp_ask_probe_mail(d, cell, root);
         }
-    } else if (trp_congestion_is_inbox(cell)
-                   ? has_progress || d->now > congestion->root_at + WAITS_ROOT_NS
-                   : (cell->flags & TRP_CELL_PAUSED) == 0) {
+    } else if (trp_congestion_is_inbox(cell) ? has_progress || d->now > congestion->root_at + WAITS_ROOT_NS
+                                             : (cell->flags & TRP_CELL_PAUSED) == 0) {
         root = (trp_wait_root_t){0};
     }
     trp_congestion_set_root(d, cell, root);
@@ -75,8 +72,7 @@ static void waits_expire_question(trp_congestion_t *congestion)
 trp_wait_root_t trp_waits_root(trp_dispatcher_t *d, trp_congestion_t *congestion)
 {
     const trp_payer_t self = {trp_dispatcher_ref(d, congestion->cell->id), .now = d->now};
-    const uint64_t key =
-        congestion->owed_key != 0 ? congestion->owed_key : congestion->overdrawn_key;
+    const uint64_t key = congestion->owed_key != 0 ? congestion->owed_key : congestion->overdrawn_key;
     trp_wait_root_t root = {self.ref, .depth = 0};
     waits_expire_question(congestion);
     if (congestion->root.depth > 0) {
@@ -85,8 +81,7 @@ trp_wait_root_t trp_waits_root(trp_dispatcher_t *d, trp_congestion_t *congestion
     if (congestion->question.root.depth > 0) {
         return congestion->question.root;
     }
-    if (key != 0 && trp_throttle_judge(&trp_runtime_core(d->runtime)->throttles, key, &self,
-                                       &root) == TRP_CREDIT_GO) {
+    if (key != 0 && trp_throttle_judge(&trp_runtime_core(d->runtime)->throttles, key, &self, &root) == TRP_CREDIT_GO) {
         congestion->overdrawn_key = 0;
     }
     return root;
@@ -95,9 +90,8 @@ trp_wait_root_t trp_waits_root(trp_dispatcher_t *d, trp_congestion_t *congestion
 void trp_congestion_set_root(trp_dispatcher_t *d, troupe_actor_t *cell, trp_wait_root_t root)
 {
     trp_congestion_t *congestion = trp_congestion_of(cell);
-    if (congestion == NULL ||
-        (root.depth == congestion->root.depth && root.is_asked == congestion->root.is_asked &&
-         troupe_ref_equal(root.actor, congestion->root.actor))) {
+    if (congestion == NULL || (root.depth == congestion->root.depth && root.is_asked == congestion->root.is_asked &&
+                               troupe_ref_equal(root.actor, congestion->root.actor))) {
         return;
     }
     congestion->root = root;
@@ -109,8 +103,7 @@ void trp_congestion_set_root(trp_dispatcher_t *d, troupe_actor_t *cell, trp_wait
 
 /* The asked actor is the root at first, which finds most cycles at once. If its own chain of waits turns out to be
  * longer, that chain has another question in it, and its root is passed on. */
-void trp_congestion_await(trp_dispatcher_t *d, troupe_actor_t *cell, troupe_ref_t asked,
-                          trp_wait_root_t root)
+void trp_congestion_await(trp_dispatcher_t *d, troupe_actor_t *cell, troupe_ref_t asked, trp_wait_root_t root)
 {
     trp_congestion_t *congestion = trp_congestion_of(cell);
     /* A receiver that keeps its pace has asked without waiting. The probe is repeated. */
@@ -131,8 +124,7 @@ void trp_congestion_await(trp_dispatcher_t *d, troupe_actor_t *cell, troupe_ref_
     }
 }
 
-void trp_congestion_overdraw(trp_dispatcher_t *d, troupe_actor_t *cell, uint64_t key,
-                             trp_credit_verdict_t verdict)
+void trp_congestion_overdraw(trp_dispatcher_t *d, troupe_actor_t *cell, uint64_t key, trp_credit_verdict_t verdict)
 {
     trp_congestion_t *congestion = trp_congestion_measure(d, cell);
     if (congestion == NULL) {

@@ -39,7 +39,7 @@ typedef struct trp_payer {
 typedef enum trp_credit_verdict {
     TRP_CREDIT_GO,
     TRP_CREDIT_WAIT,
-    TRP_CREDIT_CYCLE, /* It goes on, because a receiver waits for its credit. */
+    TRP_CREDIT_CYCLE,    /* It goes on, because a receiver waits for its credit. */
     TRP_CREDIT_OVERDRAW, /* It goes on, but passes the limit on to its senders. See trp_congestion_overdraw. */
 } trp_credit_verdict_t;
 
@@ -48,8 +48,7 @@ void trp_credits_fini(trp_credits_t *credits);
 
 /* Notes a grant or a lift, which counts from the next settlement. Without memory the senders go on,
  * and the bound of the mailbox takes over. */
-void trp_credits_update(trp_credits_t *credits, uint64_t node, const trp_notice_t *notice,
-                        uint64_t now);
+void trp_credits_update(trp_credits_t *credits, uint64_t node, const trp_notice_t *notice, uint64_t now);
 
 /* Forgets the receivers whose lease has ended, or whose node has not been connected for a moment. */
 void trp_credits_expire(trp_credits_t *credits, trp_dispatcher_t *d);
@@ -63,7 +62,6 @@ static inline int64_t trp_credits_left(const trp_credits_t *credits)
 }
 
 /* Whether the payer must wait, and for which actor. It never waits for a receiver that waits for it in turn. */
-trp_credit_verdict_t trp_credits_judge(trp_credits_t *credits, const trp_payer_t *payer,
-                                       trp_wait_root_t *ret_root);
+trp_credit_verdict_t trp_credits_judge(trp_credits_t *credits, const trp_payer_t *payer, trp_wait_root_t *ret_root);
 
 #endif

@@ -59,8 +59,7 @@ static void pause_leave(trp_dispatcher_t *d, troupe_actor_t *cell)
 /* The count of taken messages, with those of the running activation. */
 static uint32_t pause_taken(trp_dispatcher_t *d, const troupe_actor_t *cell)
 {
-    const uint64_t running =
-        d->current == cell ? trp_balance_of(d, TRP_USER)->taken - d->turn_base : 0;
+    const uint64_t running = d->current == cell ? trp_balance_of(d, TRP_USER)->taken - d->turn_base : 0;
     return cell->extra->taken + (uint32_t)running;
 }
 
@@ -80,15 +79,13 @@ static bool pause_is_asked(trp_dispatcher_t *d, const troupe_actor_t *cell)
 /* An outside client's frames need no credit, so nothing would limit a session that overdraws for questions. */
 static trp_payer_t pause_payer(trp_dispatcher_t *d, const troupe_actor_t *cell)
 {
-    return (trp_payer_t){trp_dispatcher_ref(d, cell->id), trp_dispatcher_now(d),
-                         trp_congestion_limits_senders(cell),
+    return (trp_payer_t){trp_dispatcher_ref(d, cell->id), trp_dispatcher_now(d), trp_congestion_limits_senders(cell),
                          pause_is_asked(d, cell) && (cell->flags & TRP_CELL_CLIENT) == 0};
 }
 
 /* Sends in a row to one destination are charged in batches: in advance, or afterwards if the actor is deep in debt and
  * paused anyway. Returns false if this send must be charged now. */
-static bool pause_is_batched(trp_dispatcher_t *d, const troupe_actor_t *cell,
-                             const trp_destination_t *to)
+static bool pause_is_batched(trp_dispatcher_t *d, const troupe_actor_t *cell, const trp_destination_t *to)
 {
     trp_flow_control_t *flow = &trp_core(d)->flow;
     const uint64_t key = trp_destination_key(to) + to->to;
@@ -97,9 +94,7 @@ static bool pause_is_batched(trp_dispatcher_t *d, const troupe_actor_t *cell,
         flow->prepaid = 0;
         flow->owed = 0;
     } else if ((cell->flags & TRP_CELL_PAUSED) != 0) {
-        const bool may_owe =
-            flow->owed <
-            trp_min((uint64_t)cell->extra->pause.debt / PAUSE_OWED_MAX, PAUSE_OWED_MAX);
+        const bool may_owe = flow->owed < trp_min((uint64_t)cell->extra->pause.debt / PAUSE_OWED_MAX, PAUSE_OWED_MAX);
         flow->owed += may_owe ? 1 : 0;
         return may_owe;
     } else if (flow->prepaid == 0) {
@@ -110,16 +105,14 @@ static bool pause_is_batched(trp_dispatcher_t *d, const troupe_actor_t *cell,
 
 /* Guardians and system actors serve the whole node, and are never paused. If several throttles apply, an actor waits
  * for the one with the largest debt. Without memory it keeps running, and only the mailbox's bound applies. */
-static void pause_spend(trp_dispatcher_t *d, troupe_actor_t *cell, const trp_destination_t *to,
-                        bool is_reply)
+static void pause_spend(trp_dispatcher_t *d, troupe_actor_t *cell, const trp_destination_t *to, bool is_reply)
 {
     if ((cell->flags & TRP_CELL_UNPAUSABLE) != 0 || cell->parent == 0 ||
         d->index == trp_runtime_system_index(d->runtime) || pause_is_batched(d, cell, to) ||
         !trp_throttle_may_apply(d->runtime, to, cell->id)) {
         return;
     }
-    trp_spending_t spending = {
-        .payer = pause_payer(d, cell), .is_reply = is_reply, .owed = trp_core(d)->flow.owed};
+    trp_spending_t spending = {.payer = pause_payer(d, cell), .is_reply = is_reply, .owed = trp_core(d)->flow.owed};
     trp_core(d)->flow.owed = 0;
     if (cell->extra != NULL) {
         spending.sent_at = cell->extra->pause.sent_at;
@@ -171,8 +164,7 @@ static void pause_on_charge(trp_dispatcher_t *d, void *payload, size_t size)
     const pause_charge_t charge = TRP_PAYLOAD(pause_charge_t, payload, size);
     troupe_actor_t *cell = trp_cell_find(d, charge.actor);
     if (cell != NULL) {
-        pause_spend(d, cell, &(trp_destination_t){.space = TRP_FLOW_KEY, .ref.id = charge.key},
-                    false);
+        pause_spend(d, cell, &(trp_destination_t){.space = TRP_FLOW_KEY, .ref.id = charge.key}, false);
     }
 }
 
@@ -180,8 +172,7 @@ void trp_pause_charge(trp_dispatcher_t *d, uint64_t actor, uint64_t key)
 {
     const pause_charge_t charge = {actor, key};
     if (actor != 0 && trp_id_dispatcher(actor) < d->runtime->len) {
-        (void)!trp_runtime_post(d->runtime, trp_id_dispatcher(actor), pause_on_charge, &charge,
-                                sizeof(charge));
+        (void)!trp_runtime_post(d->runtime, trp_id_dispatcher(actor), pause_on_charge, &charge, sizeof(charge));
     }
 }
 
@@ -198,8 +189,7 @@ static bool pause_must_wait(trp_dispatcher_t *d, troupe_actor_t *cell, trp_wait_
 {
     const trp_payer_t payer = pause_payer(d, cell);
     const uint64_t key = cell->extra->pause.wait_key;
-    const trp_credit_verdict_t verdict =
-        trp_throttle_judge(pause_throttles(d), key, &payer, ret_root);
+    const trp_credit_verdict_t verdict = trp_throttle_judge(pause_throttles(d), key, &payer, ret_root);
     if (verdict == TRP_CREDIT_WAIT) {
         trp_congestion_set_root(d, cell, *ret_root);
     } else if (verdict != TRP_CREDIT_GO) {
@@ -280,8 +270,7 @@ static void pause_settle(trp_dispatcher_t *d, void *payload, size_t size)
         }
         for (uint32_t i = 0; i < d->runtime->len; i++) {
             if ((waiters.dispatchers[i / 64] >> i % 64 & 1) != 0) {
-                (void)!trp_runtime_post(d->runtime, i, pause_on_credit, &waiters.key,
-                                        sizeof(waiters.key));
+                (void)!trp_runtime_post(d->runtime, i, pause_on_credit, &waiters.key, sizeof(waiters.key));
             }
         }
     }
@@ -309,13 +298,11 @@ static void pause_begin_sweeps(trp_dispatcher_t *d, void *payload, size_t size)
 }
 
 /* One settlement serves all notices of a round, since it walks all receivers. */
-void trp_pause_take_notice(trp_dispatcher_t *d, uint64_t node, const trp_notice_t *notice,
-                           trp_view_t name)
+void trp_pause_take_notice(trp_dispatcher_t *d, uint64_t node, const trp_notice_t *notice, trp_view_t name)
 {
     trp_flow_control_t *flow = &trp_core(d)->flow;
     if (trp_throttles_update(pause_throttles(d), d, node, notice, name) &&
-        trp_runtime_post(d->runtime, trp_runtime_system_index(d->runtime), pause_begin_sweeps, NULL,
-                         0) != TROUPE_OK) {
+        trp_runtime_post(d->runtime, trp_runtime_system_index(d->runtime), pause_begin_sweeps, NULL, 0) != TROUPE_OK) {
         trp_throttles_miss_sweep(pause_throttles(d));
     }
     flow->is_settling = flow->is_settling || trp_dispatcher_defer(d, pause_settle) == TROUPE_OK;
@@ -334,8 +321,7 @@ void trp_pause_end(trp_dispatcher_t *d, troupe_actor_t *cell)
 
 void trp_pause_fini(trp_dispatcher_t *d)
 {
-    TRP_MAP_FOREACH(at, &trp_core(d)->flow.paused)
-    {
+    TRP_MAP_FOREACH (at, &trp_core(d)->flow.paused) {
         trp_free((trp_list_t *)(uintptr_t)at->value);
     }
     trp_map_fini(&trp_core(d)->flow.paused);

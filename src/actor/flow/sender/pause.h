@@ -15,8 +15,7 @@
 void trp_pause_charge(trp_dispatcher_t *d, uint64_t actor, uint64_t key);
 
 /* Handles a grant, a lift or the names of a set, from a receiver on that node. Runs no callback. */
-void trp_pause_take_notice(trp_dispatcher_t *d, uint64_t node, const trp_notice_t *notice,
-                           trp_view_t name);
+void trp_pause_take_notice(trp_dispatcher_t *d, uint64_t node, const trp_notice_t *notice, trp_view_t name);
 
 /* The actor ends. */
 void trp_pause_end(trp_dispatcher_t *d, troupe_actor_t *cell);

@@ -48,8 +48,8 @@ void trp_throttles_fini(trp_throttles_t *throttles);
 
 /* Applies a notice from a receiver on that node. Returns true if the caller must start the sweeps, or call
  * trp_throttles_miss_sweep if it cannot. */
-bool trp_throttles_update(trp_throttles_t *throttles, trp_dispatcher_t *d, uint64_t node,
-                          const trp_notice_t *notice, trp_view_t text);
+bool trp_throttles_update(trp_throttles_t *throttles, trp_dispatcher_t *d, uint64_t node, const trp_notice_t *notice,
+                          trp_view_t text);
 void trp_throttles_miss_sweep(trp_throttles_t *throttles);
 /* Expires leases, and marks all throttles unsettled. Returns false if there are no throttles, which ends the sweeps. */
 bool trp_throttles_sweep(trp_throttles_t *throttles, trp_dispatcher_t *d);
@@ -60,8 +60,8 @@ typedef struct trp_throttle_waiters {
 } trp_throttle_waiters_t;
 
 /* Settles one throttle, and wakes its threads. The caller sends `ret_fetch` unless its node is 0. False: none was left. */
-bool trp_throttles_settle(trp_throttles_t *throttles, uint64_t now,
-                          trp_throttle_waiters_t *ret_waiters, trp_notice_request_t *ret_fetch);
+bool trp_throttles_settle(trp_throttles_t *throttles, uint64_t now, trp_throttle_waiters_t *ret_waiters,
+                          trp_notice_request_t *ret_fetch);
 
 /* A send of an actor. */
 typedef struct trp_spending {
@@ -76,26 +76,24 @@ typedef struct trp_spending {
     trp_wait_root_t root;
     uint64_t overdrawn_key;       /* A throttle that is ignored because of a cycle, or 0. */
     trp_credit_verdict_t verdict; /* That throttle's. */
-    bool must_tell; /* The receiver is an inbox, and must learn that replies fill it. */
+    bool must_tell;               /* The receiver is an inbox, and must learn that replies fill it. */
 } trp_spending_t;
 
 /* False if trp_throttle_spend has nothing to do. Takes no lock. */
-bool trp_throttle_may_apply(const trp_runtime_t *runtime, const trp_destination_t *to,
-                            uint64_t sender);
-void trp_throttle_spend(trp_throttles_t *throttles, const trp_destination_t *to,
-                        trp_spending_t *spending);
+bool trp_throttle_may_apply(const trp_runtime_t *runtime, const trp_destination_t *to, uint64_t sender);
+void trp_throttle_spend(trp_throttles_t *throttles, const trp_destination_t *to, trp_spending_t *spending);
 
 /* The sends that a throttle allows now. If it has no receiver left, returns INT64_MAX and stops notifying that
  * dispatcher. */
 int64_t trp_throttle_left(trp_throttles_t *throttles, uint64_t key, uint32_t dispatcher);
 /* The same for a caller that has no paused actors. */
 int64_t trp_throttle_peek(trp_throttles_t *throttles, uint64_t key);
-trp_credit_verdict_t trp_throttle_judge(trp_throttles_t *throttles, uint64_t key,
-                                        const trp_payer_t *payer, trp_wait_root_t *ret_root);
+trp_credit_verdict_t trp_throttle_judge(trp_throttles_t *throttles, uint64_t key, const trp_payer_t *payer,
+                                        trp_wait_root_t *ret_root);
 
 /* As trp_external_pace. `ret_is_new` is always set: whether trp_throttle_take_reader has news for the thread's inbox. */
-troupe_err_t trp_throttle_wait(trp_throttles_t *throttles, const trp_destination_t *to,
-                               uint64_t sender, uint64_t deadline_ns, bool *ret_is_new);
+troupe_err_t trp_throttle_wait(trp_throttles_t *throttles, const trp_destination_t *to, uint64_t sender,
+                               uint64_t deadline_ns, bool *ret_is_new);
 /* Charges a thread's reply. True: the receiver is an inbox, and must learn that replies fill it. */
 bool trp_throttle_charge_reply(trp_throttles_t *throttles, const trp_destination_t *to);
 /* Whether even those sends of a thread must fail that need no credit. See TRP_NOTICE_REFUSE. */

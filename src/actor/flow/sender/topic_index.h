@@ -61,8 +61,7 @@ typedef struct trp_topic_entries {
 } trp_topic_entries_t;
 
 /* `by` is a topic or a pattern. Without memory nothing is added, and its publishers go on. */
-void trp_topic_index_add(trp_topic_index_t *index, trp_topic_entries_t *owner,
-                         const trp_destination_t *by);
+void trp_topic_index_add(trp_topic_index_t *index, trp_topic_entries_t *owner, const trp_destination_t *by);
 /* The index frees its memory when the last entry is removed. */
 void trp_topic_index_remove(trp_topic_index_t *index, trp_topic_entries_t *owner);
 

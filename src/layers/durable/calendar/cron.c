@@ -38,8 +38,7 @@ static const cron_field_t cron_fields[TRP_CRON_FIELDS] = {
 static bool cron_skip(trp_view_t *in, char wanted)
 {
     const uint8_t *taken = NULL;
-    return in->size > 0 && in->data[0] == (uint8_t)wanted &&
-           trp_view_take(in, 1, &taken) == TROUPE_OK;
+    return in->size > 0 && in->data[0] == (uint8_t)wanted && trp_view_take(in, 1, &taken) == TROUPE_OK;
 }
 
 /* A third digit stays, and makes the field wrong. */
@@ -57,8 +56,7 @@ static bool cron_take_value(trp_view_t *in, const cron_field_t *field, unsigned 
 {
     *ret_value = field->min;
     for (const char *name = field->names; *name != '\0'; name += CRON_NAME_SIZE, ++*ret_value) {
-        if (in->size >= CRON_NAME_SIZE &&
-            trp_ascii_ncasecmp((const char *)in->data, name, CRON_NAME_SIZE) == 0) {
+        if (in->size >= CRON_NAME_SIZE && trp_ascii_ncasecmp((const char *)in->data, name, CRON_NAME_SIZE) == 0) {
             return trp_view_take_view(in, CRON_NAME_SIZE, &(trp_view_t){0}) == TROUPE_OK;
         }
     }
@@ -86,8 +84,7 @@ static bool cron_take_range(trp_view_t *in, const cron_field_t *field, uint64_t 
     if (field == &cron_fields[TRP_CRON_WEEKDAY] && last == 0 && first > 0) {
         last = field->max; /* As in sat-sun. */
     }
-    if (cron_skip(in, '/') &&
-        (!cron_take_number(in, &step) || step == 0 || step > field->max + 1)) {
+    if (cron_skip(in, '/') && (!cron_take_number(in, &step) || step == 0 || step > field->max + 1)) {
         return false;
     }
     for (unsigned value = first; value <= last; value += step) {
@@ -120,10 +117,9 @@ static trp_view_t cron_take_word(trp_view_t *in)
 
 static trp_view_t cron_expand(trp_view_t line)
 {
-    static const char words[][2][10] = {{"@hourly", "0 * * * *"},   {"@daily", "0 0 * * *"},
-                                        {"@midnight", "0 0 * * *"}, {"@weekly", "0 0 * * 0"},
-                                        {"@monthly", "0 0 1 * *"},  {"@yearly", "0 0 1 1 *"},
-                                        {"@annually", "0 0 1 1 *"}};
+    static const char words[][2][10] = {
+        {"@hourly", "0 * * * *"},  {"@daily", "0 0 * * *"},  {"@midnight", "0 0 * * *"}, {"@weekly", "0 0 * * 0"},
+        {"@monthly", "0 0 1 * *"}, {"@yearly", "0 0 1 1 *"}, {"@annually", "0 0 1 1 *"}};
     for (size_t i = 0; i < TRP_ARRAY_LEN(words); i++) {
         if (trp_view_equal_string(line, words[i][0])) {
             return trp_view_from_string(words[i][1]);
@@ -142,31 +138,26 @@ troupe_err_t trp_cron_parse(trp_view_t line, trp_cron_t *ret_cron, troupe_proble
         const cron_field_t *field = &cron_fields[i];
         const trp_view_t word = cron_take_word(&line);
         if (word.size == 0) {
-            (void)trp_text_format(text, TROUPE_PROBLEM_SIZE, "the cron line lacks its %s",
-                                  field->title);
+            (void)trp_text_format(text, TROUPE_PROBLEM_SIZE, "the cron line lacks its %s", field->title);
             return TROUPE_EINVAL;
         }
         if (!cron_parse_field(word, field, &cron.values[i])) {
-            (void)trp_text_format(
-                text, TROUPE_PROBLEM_SIZE,
-                "the cron line's %s is \"%s\", but takes %u to %u%s, as in *, 1,3 or 1-5/2",
-                field->title, trp_text_escape(shown, sizeof(shown), word.data, word.size),
-                field->min, field->max,
-                field->names[0] != '\0' ? " or names of three letters" : "");
+            (void)trp_text_format(text, TROUPE_PROBLEM_SIZE,
+                                  "the cron line's %s is \"%s\", but takes %u to %u%s, as in *, 1,3 or 1-5/2",
+                                  field->title, trp_text_escape(shown, sizeof(shown), word.data, word.size), field->min,
+                                  field->max, field->names[0] != '\0' ? " or names of three letters" : "");
             return TROUPE_EINVAL;
         }
         cron.has_star[i] = word.data[0] == '*';
     }
     if (cron_take_word(&line).size > 0) {
-        (void)trp_text_copy(
-            text, TROUPE_PROBLEM_SIZE,
-            "the cron line goes on after its day of week, but has only five fields");
+        (void)trp_text_copy(text, TROUPE_PROBLEM_SIZE,
+                            "the cron line goes on after its day of week, but has only five fields");
         return TROUPE_EINVAL;
     }
     cron.values[TRP_CRON_WEEKDAY] |= cron.values[TRP_CRON_WEEKDAY] >> 7; /* 7 is Sunday too. */
     if (trp_cron_next(&cron, trp_view_make(NULL, 0), 0) == 0) {
-        (void)trp_text_copy(text, TROUPE_PROBLEM_SIZE,
-                            "the cron line's day of month is in none of its months");
+        (void)trp_text_copy(text, TROUPE_PROBLEM_SIZE, "the cron line's day of month is in none of its months");
         return TROUPE_EINVAL;
     }
     *ret_cron = cron;
@@ -189,23 +180,20 @@ static bool cron_has_date(const trp_cron_t *cron, time_t local_s)
     }
     const bool has_day = cron_has(cron, TRP_CRON_DAY, date.tm_mday);
     const bool has_weekday = cron_has(cron, TRP_CRON_WEEKDAY, date.tm_wday);
-    return cron->has_star[TRP_CRON_DAY] || cron->has_star[TRP_CRON_WEEKDAY]
-               ? has_day && has_weekday
-               : has_day || has_weekday;
+    return cron->has_star[TRP_CRON_DAY] || cron->has_star[TRP_CRON_WEEKDAY] ? has_day && has_weekday
+                                                                            : has_day || has_weekday;
 }
 
 /* The first local time of the line from `from_s` on. If none comes before `end_s`, the result is not below that. */
 static int64_t cron_find_local(const trp_cron_t *cron, int64_t from_s, int64_t end_s)
 {
     int64_t minute = (from_s % TRP_ZONE_DAY_S + 59) / 60;
-    for (int64_t day_s = from_s - from_s % TRP_ZONE_DAY_S; day_s < end_s;
-         day_s += TRP_ZONE_DAY_S, minute = 0) {
+    for (int64_t day_s = from_s - from_s % TRP_ZONE_DAY_S; day_s < end_s; day_s += TRP_ZONE_DAY_S, minute = 0) {
         if (!cron_has_date(cron, day_s)) {
             continue;
         }
         for (; minute < CRON_DAY_MINUTES; minute++) {
-            if (cron_has(cron, TRP_CRON_HOUR, minute / 60) &&
-                cron_has(cron, TRP_CRON_MINUTE, minute % 60)) {
+            if (cron_has(cron, TRP_CRON_HOUR, minute / 60) && cron_has(cron, TRP_CRON_MINUTE, minute % 60)) {
                 return day_s + 60 * minute;
             }
         }

@@ -12,14 +12,7 @@
 
 #include "base/view.h"
 
-enum {
-    TRP_CRON_MINUTE,
-    TRP_CRON_HOUR,
-    TRP_CRON_DAY,
-    TRP_CRON_MONTH,
-    TRP_CRON_WEEKDAY,
-    TRP_CRON_FIELDS
-};
+enum { TRP_CRON_MINUTE, TRP_CRON_HOUR, TRP_CRON_DAY, TRP_CRON_MONTH, TRP_CRON_WEEKDAY, TRP_CRON_FIELDS };
 
 typedef struct trp_cron {
     uint64_t values[TRP_CRON_FIELDS]; /* A bit for each. Sunday is 0. */

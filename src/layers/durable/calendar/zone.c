@@ -123,8 +123,7 @@ static int64_t zone_take_change(const char **at, int year)
 }
 
 /* `offsets_s` are those of standard time and of daylight saving time. */
-static troupe_err_t zone_add_year(const zone_writer_t *writer, const char *at, int year,
-                                  const int64_t offsets_s[2])
+static troupe_err_t zone_add_year(const zone_writer_t *writer, const char *at, int year, const int64_t offsets_s[2])
 {
     int64_t starts_s[2];
     for (size_t i = 0; i < 2; i++) {
@@ -201,8 +200,7 @@ troupe_err_t trp_zone_parse(trp_view_t file, int64_t now_s, trp_buf_t *rules)
             return TROUPE_EPROTOCOL;
         }
         writer.listed_s = (int64_t)trp_load_be64(block.times.data + i * sizeof(int64_t));
-        TROUPE_TRY(
-            zone_add(&writer, writer.listed_s, (int32_t)trp_load_be32(block.types.data + type_at)));
+        TROUPE_TRY(zone_add(&writer, writer.listed_s, (int32_t)trp_load_be32(block.types.data + type_at)));
     }
     if (file.size < 2 || file.size > sizeof(line)) {
         return TROUPE_EPROTOCOL;
@@ -224,8 +222,8 @@ troupe_err_t trp_zone_load(const char *name, int64_t now_s, trp_buf_t *rules)
     if (name[strspn(name, ZONE_LETTERS "0123456789/_+-")] != '\0') {
         return TROUPE_ENOENT;
     }
-    (void)trp_text_format(path, sizeof(path), "%s/%s",
-                          folder != NULL && folder[0] != '\0' ? folder : ZONE_FOLDER, name);
+    (void)trp_text_format(path, sizeof(path), "%s/%s", folder != NULL && folder[0] != '\0' ? folder : ZONE_FOLDER,
+                          name);
     troupe_err_t err = trp_file_read(path, ZONE_FILE_SIZE_MAX, &bytes, &size);
     if (err == TROUPE_OK) {
         err = trp_zone_parse(trp_view_make(bytes, size), now_s, rules);

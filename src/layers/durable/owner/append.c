@@ -14,8 +14,8 @@
 #include "entity/state/journal.h"
 
 /* The receipt for an entry whose id an earlier one has. */
-static trp_durable_receipt_t append_judge(const trp_durable_new_entry_t *entry,
-                                          const trp_ids_record_t *id, const trp_ids_record_t *first)
+static trp_durable_receipt_t append_judge(const trp_durable_new_entry_t *entry, const trp_ids_record_t *id,
+                                          const trp_ids_record_t *first)
 {
     const bool is_same = first->content == 0 || first->content == id->content;
     const bool is_delayed = entry->delay_ms > 0 || (first->seq & TRP_IDS_DELAYED) != 0;
@@ -30,14 +30,13 @@ static void append_log_id(trp_durable_topic_t *topic, const char *event, trp_dur
     const trp_dispatcher_t *d = topic->self->dispatcher;
     const trp_view_t name = topic->gauge.topic;
     const trp_view_t id = trp_durable_unwrap(&entry).id;
-    TRP_LOG_LIMITED(d->runtime->log, &topic->id_log_limit, d->now, TROUPE_LOG_ENTITY,
-                    TROUPE_LOG_WARN, event, "topic=%s id=%s",
-                    trp_text_escape(texts[0], sizeof(texts[0]), name.data, name.size),
+    TRP_LOG_LIMITED(d->runtime->log, &topic->id_log_limit, d->now, TROUPE_LOG_ENTITY, TROUPE_LOG_WARN, event,
+                    "topic=%s id=%s", trp_text_escape(texts[0], sizeof(texts[0]), name.data, name.size),
                     trp_text_escape(texts[1], sizeof(texts[1]), id.data, id.size));
 }
 
-static troupe_err_t append_to_log(trp_durable_topic_t *topic, trp_durable_entry_t entry,
-                                  const trp_ids_record_t *id, uint64_t now_ms, bool is_moved)
+static troupe_err_t append_to_log(trp_durable_topic_t *topic, trp_durable_entry_t entry, const trp_ids_record_t *id,
+                                  uint64_t now_ms, bool is_moved)
 {
     const uint64_t before_ms = topic->last_ms;
     TROUPE_TRY(trp_durable_log_append(topic, now_ms, is_moved, &entry));
@@ -46,8 +45,8 @@ static troupe_err_t append_to_log(trp_durable_topic_t *topic, trp_durable_entry_
     return trp_durable_cursors_offer(topic, &entry);
 }
 
-troupe_err_t trp_durable_append(trp_durable_topic_t *topic, const trp_durable_new_entry_t *entry,
-                                uint64_t now_ms, trp_durable_receipt_t *ret_receipt)
+troupe_err_t trp_durable_append(trp_durable_topic_t *topic, const trp_durable_new_entry_t *entry, uint64_t now_ms,
+                                trp_durable_receipt_t *ret_receipt)
 {
     const trp_ids_record_t id = trp_ids_describe(entry);
     const trp_ids_record_t *first = trp_ids_find(topic, &id);
@@ -69,8 +68,7 @@ troupe_err_t trp_durable_append(trp_durable_topic_t *topic, const trp_durable_ne
 
 /* Equal entries that were published hours apart for the same time are duplicates too. Stores of 0.9 have such an
  * entry's record under its plain id. */
-troupe_err_t trp_durable_append_due(trp_durable_topic_t *topic, trp_durable_new_entry_t entry,
-                                    uint64_t now_ms)
+troupe_err_t trp_durable_append_due(trp_durable_topic_t *topic, trp_durable_new_entry_t entry, uint64_t now_ms)
 {
     entry.delay_ms = 1;
     const trp_ids_record_t id = trp_ids_describe(&entry);
@@ -83,8 +81,7 @@ troupe_err_t trp_durable_append_due(trp_durable_topic_t *topic, trp_durable_new_
     return append_to_log(topic, trp_durable_entry_of(&entry), &due, now_ms, true);
 }
 
-trp_durable_receipt_t trp_durable_append_recall(const trp_durable_topic_t *topic,
-                                                const trp_durable_new_entry_t *entry,
+trp_durable_receipt_t trp_durable_append_recall(const trp_durable_topic_t *topic, const trp_durable_new_entry_t *entry,
                                                 trp_durable_next_t *next)
 {
     const bool is_delayed = entry->delay_ms > 0;

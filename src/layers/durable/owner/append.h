@@ -12,11 +12,10 @@
 
 /* Appends the entry, or makes it wait for its delay, unless its id is in use. Follow the last one with
  * trp_durable_append_finish. */
-troupe_err_t trp_durable_append(trp_durable_topic_t *topic, const trp_durable_new_entry_t *entry,
-                                uint64_t now_ms, trp_durable_receipt_t *ret_receipt);
+troupe_err_t trp_durable_append(trp_durable_topic_t *topic, const trp_durable_new_entry_t *entry, uint64_t now_ms,
+                                trp_durable_receipt_t *ret_receipt);
 /* The same for a delayed entry that is due, and whose cell is deleted. */
-troupe_err_t trp_durable_append_due(trp_durable_topic_t *topic, trp_durable_new_entry_t entry,
-                                    uint64_t now_ms);
+troupe_err_t trp_durable_append_due(trp_durable_topic_t *topic, trp_durable_new_entry_t entry, uint64_t now_ms);
 
 /* The numbers that the next entry and the next delayed one get. */
 typedef struct trp_durable_next {
@@ -26,8 +25,7 @@ typedef struct trp_durable_next {
 
 /* Finds the receipt that the entry has got, for a batch that is sent again. `next` is as before the entry, and is
  * advanced. */
-trp_durable_receipt_t trp_durable_append_recall(const trp_durable_topic_t *topic,
-                                                const trp_durable_new_entry_t *entry,
+trp_durable_receipt_t trp_durable_append_recall(const trp_durable_topic_t *topic, const trp_durable_new_entry_t *entry,
                                                 trp_durable_next_t *next);
 /* Writes the topic's cells, and serves its consumers and followers. */
 troupe_err_t trp_durable_append_finish(trp_durable_topic_t *topic);

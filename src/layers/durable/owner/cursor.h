@@ -19,11 +19,9 @@ troupe_err_t trp_durable_cursor_restore(trp_durable_topic_t *topic, const troupe
 void trp_durable_cursors_fini(trp_durable_topic_t *topic);
 
 /* Handles a request that names a consumer, other than a RESEND. */
-troupe_err_t trp_durable_cursor_receive(trp_durable_topic_t *topic,
-                                        const trp_durable_frame_t *frame);
+troupe_err_t trp_durable_cursor_receive(trp_durable_topic_t *topic, const trp_durable_frame_t *frame);
 /* Gives a new entry to the consumers that have caught up. Follow it with trp_durable_cursors_serve. */
-troupe_err_t trp_durable_cursors_offer(trp_durable_topic_t *topic,
-                                       const trp_durable_entry_t *entry);
+troupe_err_t trp_durable_cursors_offer(trp_durable_topic_t *topic, const trp_durable_entry_t *entry);
 /* Delivers what is due to the waiting workers of all consumers. */
 troupe_err_t trp_durable_cursors_serve(trp_durable_topic_t *topic);
 

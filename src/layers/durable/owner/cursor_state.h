@@ -115,11 +115,10 @@ troupe_err_t trp_cursor_delete(trp_durable_topic_t *topic, trp_cursor_t *cursor)
 /* Counts a failure, and takes the entry from its worker. If `is_blamed` is false, another entry of its batch may be the
  * cause, so the entry gets at least one more try, alone. A pulled entry has no back-off, nor has one
  * whose node is lost. */
-void trp_cursor_fail(const trp_durable_topic_t *topic, trp_cursor_t *cursor,
-                     trp_window_slot_t *slot, trp_window_cause_t cause, bool is_blamed);
+void trp_cursor_fail(const trp_durable_topic_t *topic, trp_cursor_t *cursor, trp_window_slot_t *slot,
+                     trp_window_cause_t cause, bool is_blamed);
 /* The time at which an entry that is delivered now times out. */
-uint64_t trp_cursor_deadline(const trp_durable_topic_t *topic, const trp_cursor_t *cursor,
-                             bool is_pulled);
+uint64_t trp_cursor_deadline(const trp_durable_topic_t *topic, const trp_cursor_t *cursor, bool is_pulled);
 /* Handles timeouts and dead letters, delivers to the waiting workers, and saves the window. */
 troupe_err_t trp_cursor_serve(trp_durable_topic_t *topic, trp_cursor_t *cursor);
 /* Tells the monitor how long the workers may now be silent. A busy worker may be so until its entry times out. */
@@ -131,18 +130,14 @@ uint64_t trp_cursor_lag(const trp_durable_topic_t *topic, const trp_cursor_t *cu
 /* Finds the entries that wait for their key, and returns the first slot whose key must be read for that, or NULL. */
 const trp_window_slot_t *trp_cursor_block(const trp_durable_topic_t *topic, trp_cursor_t *cursor);
 /* Starts to read `len` entries from `first` on, unless another page is being read. */
-troupe_err_t trp_cursor_read(trp_durable_topic_t *topic, trp_cursor_t *cursor, uint64_t first,
-                             uint64_t len);
+troupe_err_t trp_cursor_read(trp_durable_topic_t *topic, trp_cursor_t *cursor, uint64_t first, uint64_t len);
 /* Starts to read the entries that are delivered next, unless they are in memory. */
 troupe_err_t trp_cursor_fill(trp_durable_topic_t *topic, trp_cursor_t *cursor);
 /* Marks a held entry as kept. If memory is short, drops the copy, so that kept entries can fill the whole window. */
-void trp_cursor_keep(const trp_durable_topic_t *topic, trp_cursor_t *cursor,
-                     trp_window_slot_t *slot);
+void trp_cursor_keep(const trp_durable_topic_t *topic, trp_cursor_t *cursor, trp_window_slot_t *slot);
 /* The worker has begun that entry. Unless it ends soon, it is stored as a lease, and so outlasts this node. */
-troupe_err_t trp_cursor_lease(trp_durable_topic_t *topic, trp_cursor_t *cursor, uint64_t worker,
-                              uint64_t seq);
+troupe_err_t trp_cursor_lease(trp_durable_topic_t *topic, trp_cursor_t *cursor, uint64_t worker, uint64_t seq);
 /* Takes the entry from its worker without a failure. It is due at once. */
-void trp_cursor_give_back(const trp_durable_topic_t *topic, trp_cursor_t *cursor,
-                          trp_window_slot_t *slot);
+void trp_cursor_give_back(const trp_durable_topic_t *topic, trp_cursor_t *cursor, trp_window_slot_t *slot);
 
 #endif

@@ -18,8 +18,7 @@
 #include "durable/owner/log.h"
 
 /* Follow it with trp_durable_queue_save. */
-troupe_err_t trp_durable_delayed_add(trp_durable_topic_t *topic,
-                                     const trp_durable_new_entry_t *entry, uint64_t now_ms);
+troupe_err_t trp_durable_delayed_add(trp_durable_topic_t *topic, const trp_durable_new_entry_t *entry, uint64_t now_ms);
 /* Starts to move the due entries to the log, or else to drop those of earlier eras. */
 troupe_err_t trp_durable_delayed_release(trp_durable_topic_t *topic);
 

@@ -25,8 +25,7 @@ static uint64_t followers_start(const trp_durable_topic_t *topic, uint64_t last_
 }
 
 /* The entries in memory from this number on. It must be one of theirs, or the next. */
-static trp_view_t followers_newest(const trp_durable_topic_t *topic, uint64_t first,
-                                   uint64_t *ret_before_ms)
+static trp_view_t followers_newest(const trp_durable_topic_t *topic, uint64_t first, uint64_t *ret_before_ms)
 {
     const trp_durable_followers_t *followers = &topic->followers;
     if (first > topic->entries.last) {
@@ -47,21 +46,19 @@ static bool followers_needs_store(const trp_durable_topic_t *topic, uint64_t fir
     return first < topic->entries.last + 1 - topic->followers.newest_len;
 }
 
-static troupe_err_t followers_answer(trp_durable_topic_t *topic, troupe_ref_t asker,
-                                     trp_durable_follow_t follow);
+static troupe_err_t followers_answer(trp_durable_topic_t *topic, troupe_ref_t asker, trp_durable_follow_t follow);
 
 /* With `seen_ms`, the page begins with the follower's last entry. */
-static troupe_err_t followers_on_page(trp_durable_topic_t *topic,
-                                      const trp_durable_pending_read_t *read, trp_view_t rows)
+static troupe_err_t followers_on_page(trp_durable_topic_t *topic, const trp_durable_pending_read_t *read,
+                                      trp_view_t rows)
 {
     trp_durable_follow_t follow = read->frame.follow;
     trp_view_t rest = rows;
     trp_durable_entry_t seen;
     if (follow.seen_ms != 0 && trp_durable_log_take(&rest, &seen) && seen.seq < follow.next_seq) {
         if (seen.time_ms != follow.seen_ms) {
-            return followers_answer(
-                topic, read->asker,
-                (trp_durable_follow_t){.next_seq = followers_start(topic, follow.last_len)});
+            return followers_answer(topic, read->asker,
+                                    (trp_durable_follow_t){.next_seq = followers_start(topic, follow.last_len)});
         }
         if (rest.size == 0) { /* That entry has filled the page. */
             follow.seen_ms = 0;
@@ -69,21 +66,19 @@ static troupe_err_t followers_on_page(trp_durable_topic_t *topic,
         }
         rows = rest;
     }
-    const trp_durable_frame_t answer = {.op = TRP_DURABLE_FOLLOWED,
-                                        .followed = {follow.next_seq, read->last}};
+    const trp_durable_frame_t answer = {.op = TRP_DURABLE_FOLLOWED, .followed = {follow.next_seq, read->last}};
     return trp_durable_log_send_page(topic, read, follow.next_seq, &answer, rows);
 }
 
-static troupe_err_t followers_answer(trp_durable_topic_t *topic, troupe_ref_t asker,
-                                     trp_durable_follow_t follow)
+static troupe_err_t followers_answer(trp_durable_topic_t *topic, troupe_ref_t asker, trp_durable_follow_t follow)
 {
     const trp_durable_log_t *log = &topic->entries;
     const uint64_t first = trp_max(follow.next_seq, log->expired + 1);
     if (followers_needs_store(topic, first)) {
         const trp_durable_frame_t frame = {.op = TRP_DURABLE_FOLLOW, .follow = follow};
         const bool can_compare = follow.seen_ms != 0 && first > log->expired + 1;
-        return trp_durable_log_ask(topic, asker, &frame, can_compare ? first - 1 : first,
-                                   TRP_DURABLE_BATCH_LEN, followers_on_page);
+        return trp_durable_log_ask(topic, asker, &frame, can_compare ? first - 1 : first, TRP_DURABLE_BATCH_LEN,
+                                   followers_on_page);
     }
     uint64_t before_ms = 0;
     const trp_durable_frame_t answer = {
@@ -94,8 +89,7 @@ static troupe_err_t followers_answer(trp_durable_topic_t *topic, troupe_ref_t as
 
 /* A follower that is ahead of the log, or has had another entry under its last number, has seen commits that the database
  * has lost. If only the store has that entry, followers_on_page compares it. */
-static bool followers_has_lost_place(const trp_durable_topic_t *topic,
-                                     const trp_durable_follow_t *follow)
+static bool followers_has_lost_place(const trp_durable_topic_t *topic, const trp_durable_follow_t *follow)
 {
     uint64_t before_ms = 0;
     if (follow->next_seq > topic->entries.last + 1) {
@@ -109,14 +103,12 @@ static bool followers_has_lost_place(const trp_durable_topic_t *topic,
 }
 
 /* All waits end together, so that one timer is enough. */
-static troupe_err_t followers_wait(trp_durable_topic_t *topic, troupe_ref_t asker,
-                                   uint64_t next_seq)
+static troupe_err_t followers_wait(trp_durable_topic_t *topic, troupe_ref_t asker, uint64_t next_seq)
 {
     trp_durable_followers_t *followers = &topic->followers;
     uint8_t bytes[TRP_DURABLE_SIGNAL_SIZE_MAX];
     if (followers->len == FOLLOWERS_WAITING_MAX ||
-        TRP_ARRAY_RESERVE(followers->waiting, followers->capacity, followers->len + 1, 4) !=
-            TROUPE_OK) {
+        TRP_ARRAY_RESERVE(followers->waiting, followers->capacity, followers->len + 1, 4) != TROUPE_OK) {
         trp_durable_refuse(topic, asker, TROUPE_EBUSY);
         return TROUPE_OK;
     }
@@ -124,11 +116,9 @@ static troupe_err_t followers_wait(trp_durable_topic_t *topic, troupe_ref_t aske
     if (followers->len > 1) {
         return TROUPE_OK;
     }
-    const trp_view_t wake =
-        trp_durable_signal(&(trp_durable_frame_t){.op = TRP_DURABLE_WAKE}, bytes);
+    const trp_view_t wake = trp_durable_signal(&(trp_durable_frame_t){.op = TRP_DURABLE_WAKE}, bytes);
     followers->until_ns = troupe_now(topic->self) + trp_clock_from_ms(TRP_DURABLE_WAIT_MAX_MS);
-    return troupe_timer_once(topic->self, FOLLOWERS_TIMER, TRP_DURABLE_WAIT_MAX_MS, topic->type,
-                             wake.data, wake.size);
+    return troupe_timer_once(topic->self, FOLLOWERS_TIMER, TRP_DURABLE_WAIT_MAX_MS, topic->type, wake.data, wake.size);
 }
 
 static bool followers_is_at_end(const trp_durable_topic_t *topic, uint64_t next_seq)
@@ -141,9 +131,8 @@ troupe_err_t trp_followers_receive(trp_durable_topic_t *topic, const trp_durable
     const troupe_ref_t asker = troupe_sender(topic->self);
     topic->followers.are_known = true;
     if (follow->next_seq == 0 || followers_has_lost_place(topic, follow)) {
-        return followers_answer(
-            topic, asker,
-            (trp_durable_follow_t){.next_seq = followers_start(topic, follow->last_len)});
+        return followers_answer(topic, asker,
+                                (trp_durable_follow_t){.next_seq = followers_start(topic, follow->last_len)});
     }
     return follow->may_wait && followers_is_at_end(topic, follow->next_seq)
                ? followers_wait(topic, asker, follow->next_seq)
@@ -151,8 +140,7 @@ troupe_err_t trp_followers_receive(trp_durable_topic_t *topic, const trp_durable
 }
 
 /* The newest entries always fit one answer. Without memory, the followers get them from the store. */
-void trp_followers_offer(trp_durable_topic_t *topic, const trp_durable_entry_t *entry,
-                         uint64_t before_ms)
+void trp_followers_offer(trp_durable_topic_t *topic, const trp_durable_entry_t *entry, uint64_t before_ms)
 {
     trp_durable_followers_t *followers = &topic->followers;
     if (!followers->are_known) {
@@ -171,14 +159,13 @@ void trp_followers_offer(trp_durable_topic_t *topic, const trp_durable_entry_t *
 troupe_err_t trp_followers_serve(trp_durable_topic_t *topic)
 {
     trp_durable_followers_t *followers = &topic->followers;
-    if (followers->len == 0 || (followers_is_at_end(topic, followers->waiting[0].next_seq) &&
-                                troupe_now(topic->self) < followers->until_ns)) {
+    if (followers->len == 0 ||
+        (followers_is_at_end(topic, followers->waiting[0].next_seq) && troupe_now(topic->self) < followers->until_ns)) {
         return TROUPE_OK;
     }
     while (followers->len > 0) {
         const trp_durable_waiting_follower_t *follower = &followers->waiting[--followers->len];
-        TROUPE_TRY(followers_answer(topic, follower->asker,
-                                    (trp_durable_follow_t){.next_seq = follower->next_seq}));
+        TROUPE_TRY(followers_answer(topic, follower->asker, (trp_durable_follow_t){.next_seq = follower->next_seq}));
     }
     return TROUPE_OK;
 }

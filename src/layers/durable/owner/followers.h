@@ -17,8 +17,7 @@
 /* Answers the FOLLOW that is being handled, or lets it wait. */
 troupe_err_t trp_followers_receive(trp_durable_topic_t *topic, const trp_durable_follow_t *follow);
 /* Call it for each entry that is appended. `before_ms` is the time of the entry before it. */
-void trp_followers_offer(trp_durable_topic_t *topic, const trp_durable_entry_t *entry,
-                         uint64_t before_ms);
+void trp_followers_offer(trp_durable_topic_t *topic, const trp_durable_entry_t *entry, uint64_t before_ms);
 /* Answers those that wait, if there are new entries or their time is over. */
 troupe_err_t trp_followers_serve(trp_durable_topic_t *topic);
 /* Fails those that wait, so that they ask the next owner. */

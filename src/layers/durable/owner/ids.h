@@ -49,17 +49,15 @@ troupe_err_t trp_ids_sweep(trp_durable_topic_t *topic);
 
 typedef struct trp_ids_lookup trp_ids_lookup_t;
 /* Handles the request. During the call, trp_ids_find also finds what the lookup has read. */
-typedef troupe_err_t (*trp_ids_request_fn)(trp_durable_topic_t *topic, troupe_ref_t asker,
-                                           trp_view_t request);
+typedef troupe_err_t (*trp_ids_request_fn)(trp_durable_topic_t *topic, troupe_ref_t asker, trp_view_t request);
 
 /* Whether memory may lack some ids of the last hour. */
 bool trp_ids_need_lookup(const trp_durable_topic_t *topic);
 /* Whether so many requests wait for their lookups that further ones must be refused. */
 bool trp_ids_are_busy(const trp_durable_topic_t *topic);
 /* Copies the request. The topic owns the lookup. ENOMEM. */
-troupe_err_t trp_ids_lookup_begin(trp_durable_topic_t *topic, troupe_ref_t asker,
-                                  trp_view_t request, trp_ids_request_fn fn,
-                                  trp_ids_lookup_t **ret_lookup);
+troupe_err_t trp_ids_lookup_begin(trp_durable_topic_t *topic, troupe_ref_t asker, trp_view_t request,
+                                  trp_ids_request_fn fn, trp_ids_lookup_t **ret_lookup);
 troupe_err_t trp_ids_lookup_add(trp_durable_topic_t *topic, trp_ids_lookup_t *lookup,
                                 const trp_durable_new_entry_t *entry);
 /* Calls `fn` when all ids are read, which may be now. */

@@ -49,9 +49,8 @@ const trp_window_slot_t *trp_keys_block(trp_window_t *window, uint64_t expired, 
         if (!trp_keys_has_key(slot)) {
             continue;
         }
-        const bool must_wait =
-            keys_add(seen, slot->key) || unknown != NULL ||
-            (has_parked && trp_parked_blocks(&window->parked, slot->seq, slot->key));
+        const bool must_wait = keys_add(seen, slot->key) || unknown != NULL ||
+                               (has_parked && trp_parked_blocks(&window->parked, slot->seq, slot->key));
         blocking = unknown;
         slot->is_blocked = must_wait && slot->state == TRP_WINDOW_DUE;
         window->blocked_len += slot->is_blocked;

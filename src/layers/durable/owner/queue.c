@@ -13,24 +13,21 @@ troupe_err_t trp_durable_queue_save(trp_durable_topic_t *topic)
     if (!queue->is_changed) {
         return TROUPE_OK;
     }
-    const uint64_t numbers[] = {topic->deleted_last, queue->serial,    queue->era,
-                                queue->delayed_len,  queue->has_stale, queue->removes_finished,
-                                queue->handled,      queue->skipped};
+    const uint64_t numbers[] = {topic->deleted_last, queue->serial,           queue->era,     queue->delayed_len,
+                                queue->has_stale,    queue->removes_finished, queue->handled, queue->skipped};
     queue->is_changed = false;
     atomic_store(&topic->gauge.waiting, queue->delayed_len);
-    return trp_durable_log_put(topic, trp_durable_view(TRP_DURABLE_QUEUE_CELL), numbers,
-                               TRP_ARRAY_LEN(numbers), trp_view_make(NULL, 0));
+    return trp_durable_log_put(topic, trp_durable_view(TRP_DURABLE_QUEUE_CELL), numbers, TRP_ARRAY_LEN(numbers),
+                               trp_view_make(NULL, 0));
 }
 
 troupe_err_t trp_durable_queue_restore(trp_durable_topic_t *topic, trp_view_t body)
 {
     trp_durable_queue_t *queue = &topic->queue;
     uint64_t deleted_last = 0;
-    uint64_t *const numbers[] = {&deleted_last,       &queue->serial,    &queue->era,
-                                 &queue->delayed_len, &queue->has_stale, &queue->removes_finished,
-                                 &queue->handled,     &queue->skipped};
-    if (!trp_durable_take_numbers(&body, numbers, TRP_ARRAY_LEN(numbers)) ||
-        queue->era > queue->serial) {
+    uint64_t *const numbers[] = {&deleted_last,     &queue->serial,           &queue->era,     &queue->delayed_len,
+                                 &queue->has_stale, &queue->removes_finished, &queue->handled, &queue->skipped};
+    if (!trp_durable_take_numbers(&body, numbers, TRP_ARRAY_LEN(numbers)) || queue->era > queue->serial) {
         return TROUPE_EBODY;
     }
     /* A release before 0.9 leaves this cell behind when it deletes the topic. */
@@ -44,11 +41,10 @@ troupe_err_t trp_durable_queue_restore(trp_durable_topic_t *topic, trp_view_t bo
 void trp_durable_queue_reset(trp_durable_topic_t *topic)
 {
     const trp_durable_queue_t old = topic->queue;
-    topic->queue =
-        (trp_durable_queue_t){.serial = old.serial,
-                              .era = old.serial,
-                              .has_stale = old.serial > 0,
-                              .is_changed = (old.serial | old.removes_finished | old.skipped) != 0};
+    topic->queue = (trp_durable_queue_t){.serial = old.serial,
+                                         .era = old.serial,
+                                         .has_stale = old.serial > 0,
+                                         .is_changed = (old.serial | old.removes_finished | old.skipped) != 0};
 }
 
 /* ---- finished entries ------------------------------------------------------------------------ */
@@ -63,8 +59,7 @@ uint64_t trp_durable_queue_skipped_len(const trp_durable_topic_t *topic)
     return topic->queue.skipped - trp_min(topic->queue.skipped, queue_handled(topic));
 }
 
-troupe_err_t trp_durable_queue_note_start(trp_durable_topic_t *topic, uint64_t highest,
-                                          uint64_t start)
+troupe_err_t trp_durable_queue_note_start(trp_durable_topic_t *topic, uint64_t highest, uint64_t start)
 {
     trp_durable_queue_t *queue = &topic->queue;
     /* Without skipped entries, a worker has had every entry that any consumer calls finished. */
@@ -78,8 +73,7 @@ troupe_err_t trp_durable_queue_note_start(trp_durable_topic_t *topic, uint64_t h
     return trp_durable_queue_save(topic);
 }
 
-troupe_err_t trp_durable_queue_note_progress(trp_durable_topic_t *topic, uint64_t before,
-                                             uint64_t after)
+troupe_err_t trp_durable_queue_note_progress(trp_durable_topic_t *topic, uint64_t before, uint64_t after)
 {
     const uint64_t handled = queue_handled(topic);
     if (trp_durable_queue_skipped_len(topic) > 0 && before <= handled && after > handled) {
@@ -93,7 +87,6 @@ troupe_err_t trp_durable_queue_trim(trp_durable_topic_t *topic, uint64_t finishe
 {
     const bool has_skipped = trp_durable_queue_skipped_len(topic) > 0;
     topic->queue.removable = has_skipped ? trp_min(finished, queue_handled(topic)) : finished;
-    return topic->queue.removable > topic->entries.expired
-               ? trp_durable_log_trim_soon(topic, &topic->entries)
-               : TROUPE_OK;
+    return topic->queue.removable > topic->entries.expired ? trp_durable_log_trim_soon(topic, &topic->entries)
+                                                           : TROUPE_OK;
 }

@@ -28,11 +28,9 @@ troupe_err_t trp_durable_queue_restore(trp_durable_topic_t *topic, trp_view_t bo
 void trp_durable_queue_reset(trp_durable_topic_t *topic);
 
 /* A new consumer starts after the entry `start`. The furthest of the others has finished the entries up to `highest`. */
-troupe_err_t trp_durable_queue_note_start(trp_durable_topic_t *topic, uint64_t highest,
-                                          uint64_t start);
+troupe_err_t trp_durable_queue_note_start(trp_durable_topic_t *topic, uint64_t highest, uint64_t start);
 /* A consumer's last finished entry has moved from `before` to `after`. */
-troupe_err_t trp_durable_queue_note_progress(trp_durable_topic_t *topic, uint64_t before,
-                                             uint64_t after);
+troupe_err_t trp_durable_queue_note_progress(trp_durable_topic_t *topic, uint64_t before, uint64_t after);
 /* The length of the range above. */
 uint64_t trp_durable_queue_skipped_len(const trp_durable_topic_t *topic);
 /* Has retention remove the entries up to `finished` soon, except from that range on. It replaces the last such number. */

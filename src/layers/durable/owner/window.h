@@ -58,17 +58,17 @@ typedef struct trp_window_slot {
     uint64_t spent;  /* The last lease whose worker has reported a failure. */
     uint64_t key;    /* A hash of the entry's key (keys.h). */
     uint32_t failures;
-    uint8_t losses;   /* The failures in which the worker's node was lost. */
-    uint8_t state;    /* A trp_window_state_t. */
-    uint8_t cause;    /* A trp_window_cause_t, for the last failure. */
-    bool is_archived; /* The archive has its present record. */
-    bool is_alone;    /* It was the only entry of its batch. */
-    bool is_blocked;  /* An earlier slot has its key, or may have it. */
-    bool is_acked;   /* An earlier worker has finished it, but its key waits for the present one. */
-    bool is_renewed; /* Its worker renews it, and its timeout has had no grace time since. */
+    uint8_t losses;             /* The failures in which the worker's node was lost. */
+    uint8_t state;              /* A trp_window_state_t. */
+    uint8_t cause;              /* A trp_window_cause_t, for the last failure. */
+    bool is_archived;           /* The archive has its present record. */
+    bool is_alone;              /* It was the only entry of its batch. */
+    bool is_blocked;            /* An earlier slot has its key, or may have it. */
+    bool is_acked;              /* An earlier worker has finished it, but its key waits for the present one. */
+    bool is_renewed;            /* Its worker renews it, and its timeout has had no grace time since. */
     bool is_on_guest;           /* The worker can outlive the cluster. */
     trp_durable_entry_t *entry; /* A copy, in one allocation; NULL: it is only in the store. */
-    char *error; /* The worker's text for the failure of this try, or NULL. It is not stored. */
+    char *error;                /* The worker's text for the failure of this try, or NULL. It is not stored. */
 } trp_window_slot_t;
 
 typedef struct trp_window_options {
@@ -103,8 +103,8 @@ typedef struct trp_window {
     bool has_archive;     /* That cell may exist. */
 } trp_window_t;
 
-#define TRP_WINDOW_FOREACH(slot, window)                                                           \
-    for (trp_window_slot_t *slot = (void *)(window)->slots.data, *slot##_first = slot;             \
+#define TRP_WINDOW_FOREACH(slot, window)                                                                               \
+    for (trp_window_slot_t *slot = (void *)(window)->slots.data, *slot##_first = slot;                                 \
          slot != NULL && slot < slot##_first + trp_window_len(window); slot++)
 
 static inline size_t trp_window_len(const trp_window_t *window)
@@ -185,8 +185,7 @@ troupe_err_t trp_window_insert(trp_window_t *window, const trp_window_slot_t *sl
 troupe_err_t trp_window_reach(trp_window_t *window, uint64_t seq);
 
 /* Copies the entry into its slot. ENOMEM. */
-troupe_err_t trp_window_load(trp_window_t *window, trp_window_slot_t *slot,
-                             const trp_durable_entry_t *entry);
+troupe_err_t trp_window_load(trp_window_t *window, trp_window_slot_t *slot, const trp_durable_entry_t *entry);
 void trp_window_unload(trp_window_t *window, trp_window_slot_t *slot);
 /* An empty text removes the error. So does a lack of memory. */
 void trp_window_set_error(trp_window_slot_t *slot, trp_view_t text);
@@ -198,15 +197,14 @@ void trp_window_compact(trp_window_t *window);
 void trp_window_skip(trp_window_t *window, uint64_t expired);
 
 /* Writes the cells if the window has changed. `name` is the consumer's. `is_stopping`: the topic stops in order. */
-troupe_err_t trp_window_save(trp_durable_topic_t *topic, trp_window_t *window, trp_view_t name,
-                             bool is_stopping);
+troupe_err_t trp_window_save(trp_durable_topic_t *topic, trp_window_t *window, trp_view_t name, bool is_stopping);
 troupe_err_t trp_window_remove(trp_durable_topic_t *topic, trp_view_t name);
 /* These take the first cell, and then the second. EBODY, ENOMEM. */
 troupe_err_t trp_window_restore(trp_window_t *window, trp_view_t body);
 troupe_err_t trp_window_merge(trp_window_t *window, trp_view_t body);
 
 /* Takes the records, after both cells, and leaves out any that is malformed. ENOMEM. */
-troupe_err_t trp_window_restore_records(const trp_durable_topic_t *topic, trp_window_t *window,
-                                        trp_view_t recent, trp_view_t archive);
+troupe_err_t trp_window_restore_records(const trp_durable_topic_t *topic, trp_window_t *window, trp_view_t recent,
+                                        trp_view_t archive);
 
 #endif

@@ -14,8 +14,7 @@
  * entries. */
 #define JOBS_RENEW_NS (TRP_DURABLE_ACK_TIMEOUT_MS / 3 * TRP_NS_PER_MS)
 #define JOBS_CONFIRM_NS (10 * TRP_NS_PER_S) /* A stop waits so long for a topic that is away. */
-#define JOBS_WARN_NS                                                                               \
-    (60 * TRP_NS_PER_S) /* Further warnings come whenever a job's age has doubled. */
+#define JOBS_WARN_NS (60 * TRP_NS_PER_S)    /* Further warnings come whenever a job's age has doubled. */
 
 static_assert(TRP_DURABLE_BATCH_PART > 3, "see JOBS_RENEW_NS");
 
@@ -42,8 +41,7 @@ static bool jobs_take_lease(trp_job_t *job, uint64_t now, jobs_due_t *ret_due)
     job->leased_ns = now;
     job->leased_seq = seq;
     *ret_due =
-        (jobs_due_t){.worker = job->worker,
-                     .frame = {.op = TRP_DURABLE_PROGRESS, .progress = {job->worker.id, seq}}};
+        (jobs_due_t){.worker = job->worker, .frame = {.op = TRP_DURABLE_PROGRESS, .progress = {job->worker.id, seq}}};
     return true;
 }
 
@@ -51,17 +49,14 @@ static bool jobs_take_lease(trp_job_t *job, uint64_t now, jobs_due_t *ret_due)
 static bool jobs_take_renewal(trp_job_t *job, uint64_t now, jobs_due_t *ret_due)
 {
     const uint64_t begun_ns = atomic_load(&job->begun_ns);
-    if (!job->is_renewed || begun_ns == 0 ||
-        now < trp_max(begun_ns, job->renewed_ns) + JOBS_RENEW_NS) {
+    if (!job->is_renewed || begun_ns == 0 || now < trp_max(begun_ns, job->renewed_ns) + JOBS_RENEW_NS) {
         return false;
     }
-    const trp_durable_renew_t renew = {job->worker.id, atomic_load(&job->serial),
-                                       atomic_load(&job->seq)};
+    const trp_durable_renew_t renew = {job->worker.id, atomic_load(&job->serial), atomic_load(&job->seq)};
     if (atomic_load(&job->begun_ns) != begun_ns) {
         return false; /* The numbers may belong to the next batch. */
     }
-    *ret_due =
-        (jobs_due_t){.worker = job->worker, .frame = {.op = TRP_DURABLE_RENEW, .renew = renew}};
+    *ret_due = (jobs_due_t){.worker = job->worker, .frame = {.op = TRP_DURABLE_RENEW, .renew = renew}};
     job->renewed_ns = now;
     const uint64_t warned_age_ns = trp_max(job->warned_ns, begun_ns) - begun_ns;
     if (now - begun_ns >= trp_max(JOBS_WARN_NS, 2 * warned_age_ns)) {
@@ -84,14 +79,12 @@ static void jobs_send(trp_dispatcher_t *d, const jobs_due_t *due)
 
     char names[2][TRP_LOG_TEXT_SIZE_MAX / 4];
     const uint64_t seq = frame.renew.running_seq;
-    TRP_LOG(
-        due->warning_s != 0 ? d->runtime->log : NULL, TROUPE_LOG_ENTITY, TROUPE_LOG_WARN,
-        "consumer.long_job", "topic=%s consumer=%s seq=%llu seconds=%llu advice=%s",
-        trp_text_escape(names[0], sizeof(names[0]), worker->topic, strlen(worker->topic)),
-        trp_text_escape(names[1], sizeof(names[1]), worker->consumer, strlen(worker->consumer)),
-        (unsigned long long)(seq != TROUPE_DURABLE_END ? seq : 0),
-        (unsigned long long)due->warning_s,
-        "the job keeps its entry until it ends; choose a timeout to have hung jobs tried again");
+    TRP_LOG(due->warning_s != 0 ? d->runtime->log : NULL, TROUPE_LOG_ENTITY, TROUPE_LOG_WARN, "consumer.long_job",
+            "topic=%s consumer=%s seq=%llu seconds=%llu advice=%s",
+            trp_text_escape(names[0], sizeof(names[0]), worker->topic, strlen(worker->topic)),
+            trp_text_escape(names[1], sizeof(names[1]), worker->consumer, strlen(worker->consumer)),
+            (unsigned long long)(seq != TROUPE_DURABLE_END ? seq : 0), (unsigned long long)due->warning_s,
+            "the job keeps its entry until it ends; choose a timeout to have hung jobs tried again");
 }
 
 /* Renews the jobs that are due. Returns false if the node has no more workers. */
@@ -102,8 +95,7 @@ static bool jobs_renew_all(trp_dispatcher_t *d, trp_jobs_t *jobs)
     pthread_mutex_lock(&jobs->mutex);
     TRP_LIST_FOREACH (link, &jobs->workers) {
         jobs_due_t due;
-        if (jobs_take_renewal(JOB_OF(link), d->now, &due) ||
-            jobs_take_lease(JOB_OF(link), d->now, &due)) {
+        if (jobs_take_renewal(JOB_OF(link), d->now, &due) || jobs_take_lease(JOB_OF(link), d->now, &due)) {
             (void)!trp_buf_append(&list, &due, sizeof(due)); /* A job can miss two renewals. */
         }
     }
@@ -171,15 +163,13 @@ size_t trp_jobs_count(trp_jobs_t *jobs)
 
 /* ---- one worker ------------------------------------------------------------------------------ */
 
-troupe_err_t trp_job_create(trp_jobs_t *jobs, const trp_job_worker_t *worker, bool is_renewed,
-                            trp_job_t **ret_job)
+troupe_err_t trp_job_create(trp_jobs_t *jobs, const trp_job_worker_t *worker, bool is_renewed, trp_job_t **ret_job)
 {
     trp_job_t *job = trp_alloc(sizeof(*job));
     if (job == NULL) {
         return TROUPE_ENOMEM;
     }
-    *job = (trp_job_t){
-        .jobs = jobs, .worker = *worker, .is_renewed = is_renewed, .thread = pthread_self()};
+    *job = (trp_job_t){.jobs = jobs, .worker = *worker, .is_renewed = is_renewed, .thread = pthread_self()};
     trp_runtime_t *runtime = trp_node_runtime(worker->node);
     trp_alarm_t *alarm = &jobs->alarm;
     troupe_err_t err = TROUPE_OK;
@@ -187,8 +177,8 @@ troupe_err_t trp_job_create(trp_jobs_t *jobs, const trp_job_worker_t *worker, bo
     trp_list_push_back(&jobs->workers, &job->link);
     if (!jobs->is_ticking) { /* Under the mutex, so that no other worker relies on a task that fails. */
         atomic_store(&jobs->tick_ns, trp_clock_boot());
-        err = trp_runtime_post(runtime, trp_runtime_system_index(runtime), jobs_start_alarm,
-                               (const void *)&alarm, sizeof(void *));
+        err = trp_runtime_post(runtime, trp_runtime_system_index(runtime), jobs_start_alarm, (const void *)&alarm,
+                               sizeof(void *));
         jobs->is_ticking = err == TROUPE_OK;
     }
     pthread_mutex_unlock(&jobs->mutex);
@@ -222,8 +212,7 @@ void trp_job_begin(trp_job_t *job, uint64_t serial, uint64_t timeout_ms)
 
 void trp_job_extend(trp_job_t *job, uint64_t timeout_ms)
 {
-    atomic_store(&job->until_ns, job->is_renewed ? TRP_CLOCK_NEVER
-                                                 : trp_clock_now() + trp_clock_from_ms(timeout_ms));
+    atomic_store(&job->until_ns, job->is_renewed ? TRP_CLOCK_NEVER : trp_clock_now() + trp_clock_from_ms(timeout_ms));
 }
 
 void trp_job_end(trp_job_t *job)

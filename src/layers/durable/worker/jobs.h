@@ -68,13 +68,11 @@ size_t trp_jobs_count(trp_jobs_t *jobs);
  * times are by trp_clock_boot. A woken worker can run before the alarm does, so a missing tick counts too. */
 static inline bool trp_jobs_have_paused(const trp_jobs_t *jobs, uint64_t since_ns, uint64_t now_ns)
 {
-    return now_ns >= atomic_load(&jobs->tick_ns) + jobs->down_ns ||
-           atomic_load(&jobs->woken_ns) > since_ns;
+    return now_ns >= atomic_load(&jobs->tick_ns) + jobs->down_ns || atomic_load(&jobs->woken_ns) > since_ns;
 }
 
 /* Adds a worker that runs on the calling thread. ENOMEM, ESTOPPED. */
-troupe_err_t trp_job_create(trp_jobs_t *jobs, const trp_job_worker_t *worker, bool is_renewed,
-                            trp_job_t **ret_job);
+troupe_err_t trp_job_create(trp_jobs_t *jobs, const trp_job_worker_t *worker, bool is_renewed, trp_job_t **ret_job);
 void trp_job_destroy(trp_job_t **job_p);
 
 /* A batch begins. Unless the job is renewed, a stop waits for it for `timeout_ms`. */

@@ -20,8 +20,8 @@ typedef struct repeater {
     trp_job_t *job;  /* Lets a stop wait for the verdicts; NULL: there are none. */
 } repeater_t;
 
-static troupe_err_t repeater_on_reply(troupe_actor_t *self, void *state,
-                                      const troupe_reply_t *reply, void *context TRP_UNUSED)
+static troupe_err_t repeater_on_reply(troupe_actor_t *self, void *state, const troupe_reply_t *reply,
+                                      void *context TRP_UNUSED)
 {
     repeater_t *repeater = state;
     trp_durable_client_note(&repeater->client, false, reply->error);
@@ -35,8 +35,7 @@ static troupe_err_t repeater_on_reply(troupe_actor_t *self, void *state,
 }
 
 /* Its only mail is the end of a pause. */
-static troupe_err_t repeater_receive(troupe_actor_t *self, void *state,
-                                     const troupe_message_t *message TRP_UNUSED)
+static troupe_err_t repeater_receive(troupe_actor_t *self, void *state, const troupe_message_t *message TRP_UNUSED)
 {
     repeater_t *repeater = state;
     trp_durable_frame_t frame;
@@ -44,8 +43,7 @@ static troupe_err_t repeater_receive(troupe_actor_t *self, void *state,
     if (repeater->job != NULL) {
         trp_job_note_miss(repeater->job);
     }
-    if (err == TROUPE_OK && frame.fetch.settlements.size == 0 &&
-        repeater->client.misses > REPEATER_MISSES_MAX) {
+    if (err == TROUPE_OK && frame.fetch.settlements.size == 0 && repeater->client.misses > REPEATER_MISSES_MAX) {
         err = TROUPE_ECANCELED;
     }
     if (err == TROUPE_OK) {
@@ -53,8 +51,7 @@ static troupe_err_t repeater_receive(troupe_actor_t *self, void *state,
     }
     if (err == TROUPE_OK) {
         trp_ask_set_poll(self);
-    } else if (!trp_durable_may_retry(err) ||
-               trp_durable_client_pause(self, &repeater->client) != TROUPE_OK) {
+    } else if (!trp_durable_may_retry(err) || trp_durable_client_pause(self, &repeater->client) != TROUPE_OK) {
         troupe_stop(self);
     }
     return TROUPE_OK;
@@ -78,8 +75,7 @@ static troupe_err_t repeater_init(troupe_actor_t *self, void *state, const void 
     return TROUPE_OK;
 }
 
-static void repeater_stop(troupe_actor_t *self TRP_UNUSED, void *state,
-                          troupe_err_t reason TRP_UNUSED)
+static void repeater_stop(troupe_actor_t *self TRP_UNUSED, void *state, troupe_err_t reason TRP_UNUSED)
 {
     repeater_t *repeater = state;
     trp_durable_frame_t frame;
@@ -99,8 +95,7 @@ static const troupe_behavior_t repeater_behavior = {
     .stop = repeater_stop,
 };
 
-void trp_durable_repeat(const trp_durable_client_t *client, troupe_inbox_t *inbox,
-                        const trp_durable_frame_t *frame)
+void trp_durable_repeat(const trp_durable_client_t *client, troupe_inbox_t *inbox, const trp_durable_frame_t *frame)
 {
     TRP_DEFER_CANCEL();
     trp_runtime_t *runtime = trp_inbox_runtime(inbox);
@@ -118,8 +113,7 @@ void trp_durable_repeat(const trp_durable_client_t *client, troupe_inbox_t *inbo
         spawn.args = args.data;
         spawn.args_size = args.size;
         spawn.place = TROUPE_PLACE(trp_id_dispatcher(troupe_inbox_ref(inbox).id));
-        err =
-            trp_runtime_spawn(runtime, runtime->guardian_system, &repeater_behavior, &spawn, NULL);
+        err = trp_runtime_spawn(runtime, runtime->guardian_system, &repeater_behavior, &spawn, NULL);
     }
     if (err != TROUPE_OK) {
         trp_durable_client_report_verdicts(client, frame);

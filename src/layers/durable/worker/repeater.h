@@ -12,7 +12,6 @@
 
 /* Spawns an actor beside the inbox, which sends the frame until the topic answers or refuses it. A stop does not
  * wait for that actor. If it cannot start or finish, the log may warn of the lost verdicts. */
-void trp_durable_repeat(const trp_durable_client_t *client, troupe_inbox_t *inbox,
-                        const trp_durable_frame_t *frame);
+void trp_durable_repeat(const trp_durable_client_t *client, troupe_inbox_t *inbox, const trp_durable_frame_t *frame);
 
 #endif

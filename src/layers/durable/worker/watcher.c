@@ -26,10 +26,10 @@ struct trp_durable_watcher {
     trp_durable_client_t client; /* These two never change. */
     char name[TROUPE_DURABLE_NAME_SIZE_MAX + 1];
     pthread_mutex_t mutex; /* Guards the rest. */
-    uint32_t refs; /* The thread, and each actor. One may still be stopping when the next begins. */
-    bool is_awake; /* An actor will look at the batch again. */
-    bool is_cut;   /* The actor has given the rest back. */
-    uint64_t until_ns; /* It does that then. */
+    uint32_t refs;         /* The thread, and each actor. One may still be stopping when the next begins. */
+    bool is_awake;         /* An actor will look at the batch again. */
+    bool is_cut;           /* The actor has given the rest back. */
+    uint64_t until_ns;     /* It does that then. */
     watcher_batch_t batch;
 };
 
@@ -48,19 +48,15 @@ static void watcher_unref(trp_durable_watcher_t *watcher)
 /* ---- the actor ------------------------------------------------------------------------------- */
 
 /* If these messages are lost, the thread's next FETCH does the same. */
-static void watcher_cut(troupe_actor_t *self, const trp_durable_watcher_t *watcher,
-                        watcher_batch_t *batch)
+static void watcher_cut(troupe_actor_t *self, const trp_durable_watcher_t *watcher, watcher_batch_t *batch)
 {
     for (size_t i = batch->running + 1; i < batch->len; i++) {
-        const trp_durable_settlement_t back = {.lease = batch->leases[i],
-                                               .verdict = TRP_DURABLE_GIVE_BACK};
+        const trp_durable_settlement_t back = {.lease = batch->leases[i], .verdict = TRP_DURABLE_GIVE_BACK};
         (void)!trp_durable_put_settlement(&batch->verdicts, &back);
     }
     const trp_view_t name = trp_view_from_string(watcher->name);
     const trp_durable_frame_t frames[] = {
-        {.op = TRP_DURABLE_SETTLE_MANY,
-         .consumer = name,
-         .settle.settlements = trp_buf_view(&batch->verdicts)},
+        {.op = TRP_DURABLE_SETTLE_MANY, .consumer = name, .settle.settlements = trp_buf_view(&batch->verdicts)},
         {.op = TRP_DURABLE_PROGRESS,
          .consumer = name,
          .progress = {watcher->client.id, batch->leases[batch->running].seq}}};
@@ -70,16 +66,13 @@ static void watcher_cut(troupe_actor_t *self, const trp_durable_watcher_t *watch
     trp_buf_fini(&batch->verdicts);
 }
 
-static troupe_err_t watcher_sleep(troupe_actor_t *self, const trp_durable_watcher_t *watcher,
-                                  uint64_t until_ns)
+static troupe_err_t watcher_sleep(troupe_actor_t *self, const trp_durable_watcher_t *watcher, uint64_t until_ns)
 {
-    return troupe_timer_once(self, WATCHER_TIMER, trp_clock_left_ms(until_ns), watcher->client.type,
-                             NULL, 0);
+    return troupe_timer_once(self, WATCHER_TIMER, trp_clock_left_ms(until_ns), watcher->client.type, NULL, 0);
 }
 
 /* Its only mail is its timer. It ends when it finds no batch to watch, so an idle worker costs nothing. */
-static troupe_err_t watcher_receive(troupe_actor_t *self, void *state,
-                                    const troupe_message_t *message TRP_UNUSED)
+static troupe_err_t watcher_receive(troupe_actor_t *self, void *state, const troupe_message_t *message TRP_UNUSED)
 {
     trp_durable_watcher_t *watcher = *(trp_durable_watcher_t **)state;
     pthread_mutex_lock(&watcher->mutex);
@@ -87,8 +80,7 @@ static troupe_err_t watcher_receive(troupe_actor_t *self, void *state,
     const uint64_t until_ns = watcher->until_ns;
     const bool is_running = batch.running < batch.len && !watcher->is_cut;
     const bool is_late = is_running && trp_clock_now() >= until_ns;
-    const bool goes_on =
-        is_running && !is_late && watcher_sleep(self, watcher, until_ns) == TROUPE_OK;
+    const bool goes_on = is_running && !is_late && watcher_sleep(self, watcher, until_ns) == TROUPE_OK;
     if (is_late) { /* The copy takes the verdicts over. */
         watcher->is_cut = true;
         trp_buf_init(&watcher->batch.verdicts, TRP_DURABLE_VERDICTS_SIZE_MAX);
@@ -118,8 +110,7 @@ static troupe_err_t watcher_init(troupe_actor_t *self, void *state, const void *
     return err;
 }
 
-static void watcher_stop(troupe_actor_t *self TRP_UNUSED, void *state,
-                         troupe_err_t reason TRP_UNUSED)
+static void watcher_stop(troupe_actor_t *self TRP_UNUSED, void *state, troupe_err_t reason TRP_UNUSED)
 {
     trp_durable_watcher_t *watcher = *(trp_durable_watcher_t **)state;
     if (watcher != NULL) {
@@ -151,8 +142,7 @@ static trp_durable_watcher_t *watcher_create(const trp_durable_client_t *client,
     return watcher;
 }
 
-void trp_durable_watcher_begin(trp_durable_watcher_t **watcher_p,
-                               const trp_durable_client_t *client, trp_view_t name,
+void trp_durable_watcher_begin(trp_durable_watcher_t **watcher_p, const trp_durable_client_t *client, trp_view_t name,
                                const trp_durable_batch_t *batch, uint64_t time_ns)
 {
     TRP_DEFER_CANCEL();
@@ -167,21 +157,18 @@ void trp_durable_watcher_begin(trp_durable_watcher_t **watcher_p,
     trp_durable_entry_t entry;
     pthread_mutex_lock(&watcher->mutex);
     while (watcher->batch.len < TRP_DURABLE_WATCHER_LEN && trp_durable_take_entry(&items, &entry)) {
-        watcher->batch.leases[watcher->batch.len++] =
-            (troupe_lease_t){entry.seq, batch->lease_id, batch->generation};
+        watcher->batch.leases[watcher->batch.len++] = (troupe_lease_t){entry.seq, batch->lease_id, batch->generation};
     }
     watcher->until_ns = trp_clock_now() + time_ns;
     const bool is_awake = watcher->is_awake;
     pthread_mutex_unlock(&watcher->mutex);
     if (!is_awake) { /* The spawn waits for the actor's init, so the thread's reference covers that. */
         const troupe_spawn_options_t spawn = TRP_SPAWN_WITH(watcher);
-        (void)!trp_runtime_spawn_system(trp_node_runtime(client->node), &watcher_behavior, &spawn,
-                                        NULL);
+        (void)!trp_runtime_spawn_system(trp_node_runtime(client->node), &watcher_behavior, &spawn, NULL);
     }
 }
 
-bool trp_durable_watcher_next(trp_durable_watcher_t *watcher,
-                              const trp_durable_settlement_t *verdict)
+bool trp_durable_watcher_next(trp_durable_watcher_t *watcher, const trp_durable_settlement_t *verdict)
 {
     if (watcher == NULL) {
         return true;

@@ -16,12 +16,10 @@
 typedef struct trp_durable_watcher trp_durable_watcher_t;
 
 /* Creates the watcher at its first use. Without memory, the batch is not watched. */
-void trp_durable_watcher_begin(trp_durable_watcher_t **watcher_p,
-                               const trp_durable_client_t *client, trp_view_t name,
+void trp_durable_watcher_begin(trp_durable_watcher_t **watcher_p, const trp_durable_client_t *client, trp_view_t name,
                                const trp_durable_batch_t *batch, uint64_t time_ns);
 /* Notes the verdict on the running entry. False: no further entry may begin. */
-bool trp_durable_watcher_next(trp_durable_watcher_t *watcher,
-                              const trp_durable_settlement_t *verdict);
+bool trp_durable_watcher_next(trp_durable_watcher_t *watcher, const trp_durable_settlement_t *verdict);
 void trp_durable_watcher_end(trp_durable_watcher_t *watcher);
 void trp_durable_watcher_destroy(trp_durable_watcher_t **watcher_p);
 

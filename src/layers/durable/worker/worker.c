@@ -15,17 +15,14 @@
 /* The largest batch with `confirm`, which has no watcher. A socket must have room for so many confirmations. */
 #define WORKER_CONFIRMED_LEN 200u
 
-troupe_err_t trp_worker_init(trp_worker_t *worker, troupe_node_t *node,
-                             const troupe_consumer_options_t *options)
+troupe_err_t trp_worker_init(trp_worker_t *worker, troupe_node_t *node, const troupe_consumer_options_t *options)
 {
     options = TRP_SIZED_READ(options);
     const trp_caller_t caller = TRP_CALLER_AS("troupe_consumer_*", node);
     TRP_REFUSE_IF(caller, options == NULL, TRP_RULE_SIZED(options));
-    TRP_REFUSE_IF(caller, options->window > TROUPE_CONSUMER_WINDOW_MAX,
-                  "options.window exceeds 1,024");
+    TRP_REFUSE_IF(caller, options->window > TROUPE_CONSUMER_WINDOW_MAX, "options.window exceeds 1,024");
     TRP_REFUSE_IF(caller,
-                  options->tries_max > TRP_DURABLE_TRIES_MAX &&
-                      options->tries_max != TROUPE_CONSUMER_TRIES_UNLIMITED,
+                  options->tries_max > TRP_DURABLE_TRIES_MAX && options->tries_max != TROUPE_CONSUMER_TRIES_UNLIMITED,
                   "options.tries_max must be at most 254, or TROUPE_CONSUMER_TRIES_UNLIMITED");
     TRP_REFUSE_IF(caller, options->result_age_ms != 0 && !options->results,
                   "options.result_age_ms needs options.results");
@@ -35,14 +32,13 @@ troupe_err_t trp_worker_init(trp_worker_t *worker, troupe_node_t *node,
     memcpy(worker->name, options->name, strlen(options->name) + 1);
     trp_buf_init(&worker->verdicts, TRP_DURABLE_VERDICTS_SIZE_MAX);
     trp_buf_init(&worker->batch, UINT32_MAX);
-    worker->fetch =
-        (trp_durable_fetch_t){.worker = worker->client.id,
-                              .len = trp_min(trp_or(options->batch_len, 1), TRP_DURABLE_BATCH_LEN),
-                              .start_seq = options->start_seq,
-                              .options = {options->window, options->ack_timeout_ms,
-                                          options->tries_max, options->backoff_ms},
-                              .is_by_speed = options->batch_len == 0,
-                              .is_on_guest = trp_entities_of(node)->self.is_guest};
+    worker->fetch = (trp_durable_fetch_t){
+        .worker = worker->client.id,
+        .len = trp_min(trp_or(options->batch_len, 1), TRP_DURABLE_BATCH_LEN),
+        .start_seq = options->start_seq,
+        .options = {options->window, options->ack_timeout_ms, options->tries_max, options->backoff_ms},
+        .is_by_speed = options->batch_len == 0,
+        .is_on_guest = trp_entities_of(node)->self.is_guest};
     if (options->results) {
         worker->fetch.result_age_ms = trp_or(options->result_age_ms, TRP_DURABLE_RESULT_AGE_MS);
     }
@@ -101,8 +97,7 @@ void trp_worker_note_answer(trp_worker_t *worker, trp_durable_batch_t *batch)
     worker->has_batch = batch->entries.size > 0;
 }
 
-bool trp_worker_make_receipt(const trp_worker_t *worker, trp_view_t entries,
-                             trp_durable_frame_t *ret_frame)
+bool trp_worker_make_receipt(const trp_worker_t *worker, trp_view_t entries, trp_durable_frame_t *ret_frame)
 {
     trp_durable_entry_t entry;
     if (!trp_durable_take_entry(&entries, &entry) || entries.size > 0) {
@@ -138,17 +133,15 @@ void trp_worker_size_next_batch(trp_worker_t *worker)
         len++;
     }
     const uint64_t by_speed = len * trp_worker_batch_ns(worker) / (worker->busy_ns + 1);
-    const uint64_t len_max =
-        trp_min(trp_max(2 * len, worker->fetch.len),
-                worker->confirm != NULL ? WORKER_CONFIRMED_LEN : TRP_DURABLE_WATCHER_LEN);
+    const uint64_t len_max = trp_min(trp_max(2 * len, worker->fetch.len),
+                                     worker->confirm != NULL ? WORKER_CONFIRMED_LEN : TRP_DURABLE_WATCHER_LEN);
     worker->fetch.len = trp_max(trp_min(by_speed, len_max), 1);
 }
 
 uint64_t trp_worker_went_back(troupe_node_t *node)
 {
     trp_entities_t *entities = trp_entities_of(node);
-    return trp_max(atomic_load(&entities->store.went_back),
-                   atomic_load(&entities->heard_went_back));
+    return trp_max(atomic_load(&entities->store.went_back), atomic_load(&entities->heard_went_back));
 }
 
 bool trp_worker_is_node_stopping(const trp_worker_t *worker)
@@ -160,11 +153,9 @@ trp_durable_settlement_t trp_worker_failure(const trp_durable_try_t *attempt, tr
 {
     const bool has_text = attempt->text[0] != '\0' || error == TROUPE_EFAILED;
     const char *text = has_text ? attempt->text : troupe_err_name(error);
-    const bool is_hopeless =
-        attempt->result_error != TROUPE_OK && attempt->result_error != TROUPE_ENOMEM;
+    const bool is_hopeless = attempt->result_error != TROUPE_OK && attempt->result_error != TROUPE_ENOMEM;
     return (trp_durable_settlement_t){.lease = attempt->lease,
-                                      .verdict =
-                                          is_hopeless ? TROUPE_LEASE_GIVE_UP : TROUPE_LEASE_RETRY,
+                                      .verdict = is_hopeless ? TROUPE_LEASE_GIVE_UP : TROUPE_LEASE_RETRY,
                                       .delay_ms = attempt->delay_ms,
                                       .text = trp_view_from_string(text)};
 }
@@ -174,18 +165,16 @@ trp_durable_settlement_t trp_worker_success(const trp_durable_try_t *attempt)
     if (attempt->result_error != TROUPE_OK) {
         return trp_worker_failure(attempt, attempt->result_error);
     }
-    return (trp_durable_settlement_t){.lease = attempt->lease,
-                                      .verdict = TROUPE_LEASE_DONE,
-                                      .result = trp_buf_view(&attempt->result)};
+    return (trp_durable_settlement_t){
+        .lease = attempt->lease, .verdict = TROUPE_LEASE_DONE, .result = trp_buf_view(&attempt->result)};
 }
 
-static trp_durable_settlement_t worker_verdict(const trp_durable_delivery_t *delivery,
-                                               troupe_err_t result)
+static trp_durable_settlement_t worker_verdict(const trp_durable_delivery_t *delivery, troupe_err_t result)
 {
     if (result == TROUPE_OK || result == TROUPE_EEND) {
-        return delivery->is_kept ? (trp_durable_settlement_t){.lease = delivery->attempt->lease,
-                                                              .verdict = TRP_DURABLE_KEEP}
-                                 : trp_worker_success(delivery->attempt);
+        return delivery->is_kept
+                   ? (trp_durable_settlement_t){.lease = delivery->attempt->lease, .verdict = TRP_DURABLE_KEEP}
+                   : trp_worker_success(delivery->attempt);
     }
     trp_durable_settlement_t failure = trp_worker_failure(delivery->attempt, result);
     if (delivery->is_given_up) {
@@ -231,8 +220,7 @@ static bool worker_begin_entry(trp_worker_round_t *round, trp_durable_entry_t *r
 {
     const trp_worker_t *worker = round->worker;
     const trp_durable_batch_t *batch = round->delivery->batch;
-    if (trp_worker_went_back(round->node) != round->went_back ||
-        !trp_durable_take_entry(&round->items, ret_entry)) {
+    if (trp_worker_went_back(round->node) != round->went_back || !trp_durable_take_entry(&round->items, ret_entry)) {
         return worker_end_round(round, TRP_WORKER_GOES_ON);
     }
     if (worker != NULL) {
@@ -244,8 +232,7 @@ static bool worker_begin_entry(trp_worker_round_t *round, trp_durable_entry_t *r
         }
         trp_job_set_entry(worker->job, ret_entry->seq);
     }
-    worker_begin_try(round->delivery->attempt,
-                     (troupe_lease_t){ret_entry->seq, batch->lease_id, batch->generation});
+    worker_begin_try(round->delivery->attempt, (troupe_lease_t){ret_entry->seq, batch->lease_id, batch->generation});
     /* An entry whose verdict would find no room must not run, or it would run twice. */
     if (trp_buf_reserve(round->verdicts, TRP_DURABLE_SETTLEMENT_SIZE_MAX) != TROUPE_OK) {
         return worker_end_round(round, TRP_WORKER_LACKS_MEMORY);
@@ -266,34 +253,30 @@ static bool worker_end_entry(trp_worker_round_t *round, troupe_err_t result)
     if (trp_durable_put_settlement(round->verdicts, &verdict) != TROUPE_OK) { /* For its result. */
         return worker_end_round(round, TRP_WORKER_LACKS_MEMORY);
     }
-    const bool is_cut =
-        round->worker != NULL && !trp_durable_watcher_next(round->worker->watcher, &verdict);
+    const bool is_cut = round->worker != NULL && !trp_durable_watcher_next(round->worker->watcher, &verdict);
     round->now_ns = trp_clock_boot();
     if (result == TROUPE_EEND) {
         return worker_end_round(round, TRP_WORKER_ENDS);
     }
-    if (is_cut || round->now_ns >= round->until_ns ||
-        round->verdicts->size >= (size_t)TRP_DURABLE_BATCH_SIZE) {
+    if (is_cut || round->now_ns >= round->until_ns || round->verdicts->size >= (size_t)TRP_DURABLE_BATCH_SIZE) {
         return worker_end_round(round, TRP_WORKER_GOES_ON);
     }
     return true;
 }
 
-trp_worker_outcome_t trp_worker_handle(troupe_node_t *node, const trp_durable_batch_t *batch,
-                                       trp_worker_t *worker, trp_durable_delivery_t *delivery,
-                                       trp_buf_t *verdicts)
+trp_worker_outcome_t trp_worker_handle(troupe_node_t *node, const trp_durable_batch_t *batch, trp_worker_t *worker,
+                                       trp_durable_delivery_t *delivery, trp_buf_t *verdicts)
 {
     const uint64_t part_ns = trp_clock_from_ms(batch->ack_timeout_ms) / TRP_DURABLE_BATCH_PART;
     const uint64_t now_ns = trp_clock_boot();
-    trp_worker_round_t round = {
-        .node = node,
-        .worker = worker,
-        .delivery = delivery,
-        .verdicts = verdicts,
-        .items = batch->entries,
-        .went_back = worker != NULL ? worker->went_back : trp_worker_went_back(node),
-        .now_ns = now_ns,
-        .until_ns = now_ns + trp_min(trp_worker_time_left(worker), part_ns)};
+    trp_worker_round_t round = {.node = node,
+                                .worker = worker,
+                                .delivery = delivery,
+                                .verdicts = verdicts,
+                                .items = batch->entries,
+                                .went_back = worker != NULL ? worker->went_back : trp_worker_went_back(node),
+                                .now_ns = now_ns,
+                                .until_ns = now_ns + trp_min(trp_worker_time_left(worker), part_ns)};
     trp_durable_entry_t entry;
     delivery->batch = batch;
     delivery->tracer = trp_node_runtime(node)->tracer;

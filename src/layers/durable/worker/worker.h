@@ -27,32 +27,31 @@ typedef struct trp_worker {
     trp_job_t *job; /* NULL until trp_worker_start. */
 
     uint64_t went_back; /* The result of trp_worker_went_back before the last FETCH. */
-    uint64_t busy_ns; /* The handlers' time for this batch. A slow store must not shrink batches. */
+    uint64_t busy_ns;   /* The handlers' time for this batch. A slow store must not shrink batches. */
     uint64_t busy_since_ns;
     uint64_t fetched_ns; /* When the last FETCH was sent, by trp_clock_boot. */
     uint64_t fetch_ns;   /* The shortest time of a FETCH with verdicts; 0: not known yet. */
     bool has_batch;      /* The last answer had entries. */
     bool is_ending;
-    bool is_retired; /* The node stops, or the parent moves. The child takes no more entries. */
+    bool is_retired;               /* The node stops, or the parent moves. The child takes no more entries. */
     troupe_inbox_t *inbox;         /* Only a thread uses these five fields. */
     troupe_inbox_t *own_inbox;     /* The same, unless the program has lent it. */
     trp_worker_confirm_fn confirm; /* NULL: a verdict counts once the callback has returned. */
     uint64_t progress_ns;
     trp_durable_watcher_t *watcher;
-    trp_buf_t batch;         /* These three are a child's: the frame that its parent is handling, */
-    size_t settled_size;     /* the verdicts from earlier parts of that batch, */
-    uint64_t batch_until_ns; /* and when it gives the rest back. */
-    bool is_unread;          /* The parent has not begun that batch. */
-    bool is_checking;        /* A timer will look whether that is still so. */
-    uint64_t ask;            /* The ask that has brought the batch to the parent, */
-    uint64_t asked_ns;       /* and its time. */
-    bool is_stuck;           /* A handler of the parent has outlasted `timeout_ms`. */
-    uint32_t timeout_ms;     /* The consumer's time for an entry; 0: not known yet. */
+    trp_buf_t batch;                  /* These three are a child's: the frame that its parent is handling, */
+    size_t settled_size;              /* the verdicts from earlier parts of that batch, */
+    uint64_t batch_until_ns;          /* and when it gives the rest back. */
+    bool is_unread;                   /* The parent has not begun that batch. */
+    bool is_checking;                 /* A timer will look whether that is still so. */
+    uint64_t ask;                     /* The ask that has brought the batch to the parent, */
+    uint64_t asked_ns;                /* and its time. */
+    bool is_stuck;                    /* A handler of the parent has outlasted `timeout_ms`. */
+    uint32_t timeout_ms;              /* The consumer's time for an entry; 0: not known yet. */
     struct trp_worker_commit *commit; /* NULL: no verdicts wait for the parent's commit. */
 } trp_worker_t;
 
-troupe_err_t trp_worker_init(trp_worker_t *worker, troupe_node_t *node,
-                             const troupe_consumer_options_t *options);
+troupe_err_t trp_worker_init(trp_worker_t *worker, troupe_node_t *node, const troupe_consumer_options_t *options);
 /* On the worker's thread or dispatcher, before its first FETCH. ENOMEM, ESTOPPED. */
 troupe_err_t trp_worker_start(trp_worker_t *worker);
 void trp_worker_fini(trp_worker_t *worker);
@@ -61,8 +60,8 @@ void trp_worker_fini(trp_worker_t *worker);
  * With `confirm`, `fn` only passes the entries of a batch on, and their verdicts count once they are confirmed. If
  * `confirm` fails, the others are given back, and the worker ends. */
 troupe_err_t trp_worker_run_as_stored(troupe_node_t *node, const troupe_consumer_options_t *options,
-                                      uint32_t timeout_ms, troupe_entry_fn fn,
-                                      trp_worker_confirm_fn confirm, void *context);
+                                      uint32_t timeout_ms, troupe_entry_fn fn, trp_worker_confirm_fn confirm,
+                                      void *context);
 
 /* The worker's next FETCH, which points into the worker. If the worker is ending, it asks for no entries. */
 trp_durable_frame_t trp_worker_frame(const trp_worker_t *worker, uint64_t wait_ms);
@@ -75,8 +74,7 @@ void trp_worker_note_answer(trp_worker_t *worker, trp_durable_batch_t *batch);
 
 /* A single entry may be a slow job, so the worker asks for a lease on it. The topic cannot make one by itself, because its
  * answer may never arrive. False: the answer does not have exactly one entry. */
-bool trp_worker_make_receipt(const trp_worker_t *worker, trp_view_t entries,
-                             trp_durable_frame_t *ret_frame);
+bool trp_worker_make_receipt(const trp_worker_t *worker, trp_view_t entries, trp_durable_frame_t *ret_frame);
 
 uint64_t trp_worker_batch_ns(const trp_worker_t *worker);
 /* How much longer the handlers may take before the rest of the batch goes back. `worker` may be NULL. */
@@ -109,8 +107,7 @@ typedef enum trp_worker_outcome {
 /* Calls `fn` for the entries, and appends the verdicts. An entry without a verdict is delivered again. A slow worker
  * leaves the rest of its batch, so that its verdicts arrive in time. `worker` is NULL for a batch that was forwarded to
  * another dispatcher. */
-trp_worker_outcome_t trp_worker_handle(troupe_node_t *node, const trp_durable_batch_t *batch,
-                                       trp_worker_t *worker, trp_durable_delivery_t *delivery,
-                                       trp_buf_t *verdicts);
+trp_worker_outcome_t trp_worker_handle(troupe_node_t *node, const trp_durable_batch_t *batch, trp_worker_t *worker,
+                                       trp_durable_delivery_t *delivery, trp_buf_t *verdicts);
 
 #endif

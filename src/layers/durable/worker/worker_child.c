@@ -15,15 +15,13 @@
 #define WORKER_PAUSE_TIMER 2u
 #define WORKER_UNREAD_TIMER 3u
 
-static troupe_err_t worker_on_entries(troupe_actor_t *self, void *state,
-                                      const troupe_reply_t *reply, void *context);
+static troupe_err_t worker_on_entries(troupe_actor_t *self, void *state, const troupe_reply_t *reply, void *context);
 
 /* A stop or a move would have to cut the last of an endless row of handlers short. */
 static bool worker_must_retire(troupe_actor_t *self, const trp_worker_t *worker)
 {
     const troupe_actor_t *parent = trp_cell_find(self->dispatcher, self->parent);
-    if (parent != NULL && (parent->flags & TRP_CELL_ENTITY) != 0 &&
-        trp_entity_holds_up_move(trp_entity_of(parent))) {
+    if (parent != NULL && (parent->flags & TRP_CELL_ENTITY) != 0 && trp_entity_holds_up_move(trp_entity_of(parent))) {
         return true;
     }
     return trp_worker_is_node_stopping(worker);
@@ -34,8 +32,7 @@ static bool worker_is_parent_stuck(troupe_actor_t *self, const trp_worker_t *wor
 {
     const troupe_actor_t *parent = trp_cell_find(self->dispatcher, self->parent);
     return parent != NULL && worker->timeout_ms != 0 &&
-           trp_clock_add(trp_handler_since(parent), trp_clock_from_ms(worker->timeout_ms)) <=
-               troupe_now(self);
+           trp_clock_add(trp_handler_since(parent), trp_clock_from_ms(worker->timeout_ms)) <= troupe_now(self);
 }
 
 void trp_worker_set_verdicts(trp_worker_t *worker, trp_view_t verdicts)
@@ -50,8 +47,8 @@ void trp_worker_amend_failures(trp_worker_t *worker, trp_view_t verdicts)
     if (!worker->fetch.blames_all || worker->verdicts.size == worker->settled_size) {
         return;
     }
-    trp_view_t prepared = trp_view_make(worker->verdicts.data + worker->settled_size,
-                                        worker->verdicts.size - worker->settled_size);
+    trp_view_t prepared =
+        trp_view_make(worker->verdicts.data + worker->settled_size, worker->verdicts.size - worker->settled_size);
     trp_durable_settlement_t failure;
     trp_durable_settlement_t verdict;
     trp_buf_t amended;
@@ -99,8 +96,7 @@ static troupe_err_t worker_fetch(troupe_actor_t *self, trp_worker_t *worker)
     return TROUPE_OK;
 }
 
-static troupe_err_t worker_on_verdicts(troupe_actor_t *self, void *state,
-                                       const troupe_reply_t *reply, void *context);
+static troupe_err_t worker_on_verdicts(troupe_actor_t *self, void *state, const troupe_reply_t *reply, void *context);
 
 /* Prepares failures as the verdicts. They stand if the parent fails or is late. */
 static void worker_blame_batch(trp_worker_t *worker, trp_durable_batch_t batch)
@@ -108,8 +104,8 @@ static void worker_blame_batch(trp_worker_t *worker, trp_durable_batch_t batch)
     trp_durable_entry_t entry;
     worker->fetch.blames_all = true;
     while (trp_durable_take_entry(&batch.entries, &entry)) {
-        const trp_durable_settlement_t failure = {
-            .lease = {entry.seq, batch.lease_id, batch.generation}, .verdict = TROUPE_LEASE_RETRY};
+        const trp_durable_settlement_t failure = {.lease = {entry.seq, batch.lease_id, batch.generation},
+                                                  .verdict = TROUPE_LEASE_RETRY};
         (void)!trp_durable_put_settlement(&worker->verdicts, &failure);
     }
 }
@@ -123,22 +119,21 @@ static uint64_t worker_batch_timeout_ms(const trp_worker_t *worker)
 /* The timer's message has one byte, unlike that of a pause. */
 static void worker_check_later(troupe_actor_t *self, trp_worker_t *worker, uint64_t delay_ms)
 {
-    worker->is_checking = troupe_timer_once(self, WORKER_UNREAD_TIMER, delay_ms,
-                                            worker->client.type, "", 1) == TROUPE_OK;
+    worker->is_checking =
+        troupe_timer_once(self, WORKER_UNREAD_TIMER, delay_ms, worker->client.type, "", 1) == TROUPE_OK;
 }
 
-static troupe_err_t worker_ask_parent(troupe_actor_t *self, trp_worker_t *worker,
-                                      trp_durable_frame_t frame)
+static troupe_err_t worker_ask_parent(troupe_actor_t *self, trp_worker_t *worker, trp_durable_frame_t frame)
 {
-    const uint64_t timeout_ms = worker->job->is_renewed ? TROUPE_ASK_TIMEOUT_MAX_MS
-                                                        : trp_min(worker_batch_timeout_ms(worker),
-                                                                  TROUPE_ASK_TIMEOUT_MAX_MS);
+    const uint64_t timeout_ms = worker->job->is_renewed
+                                    ? TROUPE_ASK_TIMEOUT_MAX_MS
+                                    : trp_min(worker_batch_timeout_ms(worker), TROUPE_ASK_TIMEOUT_MAX_MS);
     trp_buf_t before = worker->batch; /* The frame may point into it. */
     trp_buf_init(&worker->batch, UINT32_MAX);
     troupe_err_t err = trp_durable_put_frame(&worker->batch, &frame);
     if (err == TROUPE_OK) {
-        err = troupe_ask(self, troupe_parent(self), worker->client.type, worker->batch.data,
-                         worker->batch.size, (uint32_t)timeout_ms, worker_on_verdicts, NULL);
+        err = troupe_ask(self, troupe_parent(self), worker->client.type, worker->batch.data, worker->batch.size,
+                         (uint32_t)timeout_ms, worker_on_verdicts, NULL);
     }
     worker->settled_size = worker->verdicts.size;
     worker->is_unread = err == TROUPE_OK;
@@ -168,14 +163,12 @@ static bool worker_find_rest(const trp_worker_t *worker, trp_durable_frame_t *re
     }
     while (trp_durable_take_settlement(&verdicts, &last)) {
     }
-    while (trp_durable_take_entry(&ret_frame->batch.entries, &entry) &&
-           entry.seq != last.lease.seq) {
+    while (trp_durable_take_entry(&ret_frame->batch.entries, &entry) && entry.seq != last.lease.seq) {
     }
     return ret_frame->batch.entries.size > 0;
 }
 
-static troupe_err_t worker_on_verdicts(troupe_actor_t *self, void *state,
-                                       const troupe_reply_t *reply, void *context)
+static troupe_err_t worker_on_verdicts(troupe_actor_t *self, void *state, const troupe_reply_t *reply, void *context)
 {
     trp_worker_t *worker = state;
     trp_view_t verdicts = trp_view_make(reply->message.body, reply->message.size);
@@ -198,8 +191,7 @@ static troupe_err_t worker_on_verdicts(troupe_actor_t *self, void *state,
         worker->commit = NULL;
     }
     trp_durable_frame_t rest;
-    if (outcome == TRP_WORKER_HELD && !worker_must_retire(self, worker) &&
-        worker_find_rest(worker, &rest)) {
+    if (outcome == TRP_WORKER_HELD && !worker_must_retire(self, worker) && worker_find_rest(worker, &rest)) {
         return worker_ask_parent(self, worker, rest);
     }
     trp_buf_fini(&worker->batch);
@@ -208,16 +200,14 @@ static troupe_err_t worker_on_verdicts(troupe_actor_t *self, void *state,
                                               : worker_fetch(self, worker);
 }
 
-static troupe_err_t worker_on_entries(troupe_actor_t *self, void *state,
-                                      const troupe_reply_t *reply, void *context)
+static troupe_err_t worker_on_entries(troupe_actor_t *self, void *state, const troupe_reply_t *reply, void *context)
 {
     trp_worker_t *worker = state;
     trp_durable_frame_t frame;
     (void)context;
     trp_durable_client_note(&worker->client, true, reply->error);
     if (reply->error != TROUPE_OK ||
-        trp_durable_client_read(&worker->client, &reply->message, TRP_DURABLE_FETCH, &frame) !=
-            TROUPE_OK) {
+        trp_durable_client_read(&worker->client, &reply->message, TRP_DURABLE_FETCH, &frame) != TROUPE_OK) {
         if (worker->verdicts.size > 0) {
             trp_job_note_miss(worker->job);
         }
@@ -230,12 +220,10 @@ static troupe_err_t worker_on_entries(troupe_actor_t *self, void *state,
         return TROUPE_OK;
     }
     if (worker_must_retire(self, worker)) {
-        return worker->is_retired && frame.batch.entries.size == 0 ? TROUPE_OK
-                                                                   : worker_fetch(self, worker);
+        return worker->is_retired && frame.batch.entries.size == 0 ? TROUPE_OK : worker_fetch(self, worker);
     }
     if (worker->is_stuck) {
-        const uint64_t pause_ms =
-            trp_min(frame.batch.ack_timeout_ms / TRP_DURABLE_BATCH_PART + 1, WORKER_PAUSE_MAX_MS);
+        const uint64_t pause_ms = trp_min(frame.batch.ack_timeout_ms / TRP_DURABLE_BATCH_PART + 1, WORKER_PAUSE_MAX_MS);
         return troupe_timer_once(self, WORKER_PAUSE_TIMER, pause_ms, worker->client.type, NULL, 0);
     }
     trp_durable_frame_t receipt;
@@ -244,10 +232,8 @@ static troupe_err_t worker_on_entries(troupe_actor_t *self, void *state,
     }
     worker->timeout_ms = (uint32_t)frame.batch.ack_timeout_ms;
     worker->batch_until_ns =
-        trp_clock_now() +
-        trp_clock_from_ms((uint32_t)frame.batch.ack_timeout_ms) / TRP_DURABLE_BATCH_PART;
-    return frame.batch.entries.size > 0 ? worker_ask_parent(self, worker, frame)
-                                        : worker_fetch(self, worker);
+        trp_clock_now() + trp_clock_from_ms((uint32_t)frame.batch.ack_timeout_ms) / TRP_DURABLE_BATCH_PART;
+    return frame.batch.entries.size > 0 ? worker_ask_parent(self, worker, frame) : worker_fetch(self, worker);
 }
 
 static troupe_err_t worker_start(troupe_actor_t *self, void *state, const void *args)
@@ -275,8 +261,7 @@ static troupe_err_t worker_check_unread(troupe_actor_t *self, trp_worker_t *work
 }
 
 /* Its only mail comes from its timers. */
-static troupe_err_t worker_receive(troupe_actor_t *self, void *state,
-                                   const troupe_message_t *message)
+static troupe_err_t worker_receive(troupe_actor_t *self, void *state, const troupe_message_t *message)
 {
     trp_worker_t *worker = state;
     if (message->type.id != worker->client.type.id) {
@@ -316,16 +301,13 @@ static const troupe_behavior_t worker_behavior = {
 
 bool trp_worker_is_near(const trp_dispatcher_t *d, troupe_ref_t asker)
 {
-    return asker.node == d->uid && trp_id_is_ask(asker.id) &&
-           trp_id_dispatcher(asker.id) == d->index;
+    return asker.node == d->uid && trp_id_is_ask(asker.id) && trp_id_dispatcher(asker.id) == d->index;
 }
 
 trp_worker_t *trp_worker_find(trp_dispatcher_t *d, troupe_ref_t asker)
 {
     const troupe_actor_t *owner = trp_worker_is_near(d, asker) ? trp_ask_owner(d, asker.id) : NULL;
-    return owner != NULL && owner->behavior == &worker_behavior
-               ? (void *)trp_cell_find(d, owner->id)->state
-               : NULL;
+    return owner != NULL && owner->behavior == &worker_behavior ? (void *)trp_cell_find(d, owner->id)->state : NULL;
 }
 
 troupe_err_t troupe_consumer_spawn(troupe_actor_t *self, const troupe_consumer_options_t *options,
@@ -335,9 +317,8 @@ troupe_err_t troupe_consumer_spawn(troupe_actor_t *self, const troupe_consumer_o
     troupe_ref_t child;
     troupe_spawn_options_t spawn = TRP_SPAWN_WITH(worker);
     spawn.place = TROUPE_PLACE_SAME;
-    troupe_err_t err = trp_is_here(self)
-                           ? trp_worker_init(&worker, troupe_actor_node(self), options)
-                           : trp_here_error(self);
+    troupe_err_t err =
+        trp_is_here(self) ? trp_worker_init(&worker, troupe_actor_node(self), options) : trp_here_error(self);
     if (err == TROUPE_OK && (self->flags & TRP_CELL_ENTITY) != 0) {
         trp_entity_extra_t *extra = trp_entity_extra(trp_entity_of(self));
         if (extra == NULL) {

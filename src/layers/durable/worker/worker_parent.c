@@ -18,7 +18,7 @@ typedef struct worker_parent {
     trp_durable_try_t forwarded; /* For a batch whose child is on another dispatcher. */
     trp_span_t *open_span;       /* The span of the entry whose handler goes on, or NULL. */
     bool has_failures;           /* Some entry has failed. */
-    bool has_failed; /* The actor fails, and may have discarded the work for earlier entries. */
+    bool has_failed;             /* The actor fails, and may have discarded the work for earlier entries. */
 } worker_parent_t;
 
 /* The reply to the child, which lacks the verdict on the open entry. */
@@ -83,8 +83,7 @@ static void worker_record(troupe_actor_t *self, troupe_ref_t asker, trp_view_t v
     }
     const worker_effect_t later = {{worker_on_commit, sizeof(later), 0},
                                    trp_alloc(sizeof(trp_worker_commit_t) + verdicts.size)};
-    if (later.commit == NULL ||
-        trp_transaction_defer_effect(self->dispatcher, &later.effect) != TROUPE_OK) {
+    if (later.commit == NULL || trp_transaction_defer_effect(self->dispatcher, &later.effect) != TROUPE_OK) {
         trp_free(later.commit);
         return;
     }
@@ -100,9 +99,8 @@ static void worker_on_abort(troupe_actor_t *self, troupe_err_t error, const char
 static trp_worker_t *worker_find_running(troupe_actor_t *self)
 {
     const trp_handler_t *handler = trp_handler_current(self);
-    return handler != NULL && handler->on_abort == worker_on_abort
-               ? trp_worker_find(self->dispatcher, handler->asker)
-               : NULL;
+    return handler != NULL && handler->on_abort == worker_on_abort ? trp_worker_find(self->dispatcher, handler->asker)
+                                                                   : NULL;
 }
 
 /* Gives the prepared failure of the running entry its delay and its text. */
@@ -144,8 +142,7 @@ troupe_err_t troupe_consumer_retry(troupe_actor_t *self, uint32_t delay_ms)
     return TROUPE_OK;
 }
 
-troupe_err_t troupe_consumer_set_result(troupe_actor_t *self, troupe_type_t type, const void *body,
-                                        size_t size)
+troupe_err_t troupe_consumer_set_result(troupe_actor_t *self, troupe_type_t type, const void *body, size_t size)
 {
     if (!trp_is_here(self)) {
         return trp_here_error(self);
@@ -154,9 +151,8 @@ troupe_err_t troupe_consumer_set_result(troupe_actor_t *self, troupe_type_t type
     if (worker == NULL) {
         return TROUPE_EPERM;
     }
-    return trp_durable_try_set_result(
-        &worker->attempt, worker->client.node, (troupe_header_list_t){0},
-        &(troupe_message_t){.type = type, .body = body, .size = size});
+    return trp_durable_try_set_result(&worker->attempt, worker->client.node, (troupe_header_list_t){0},
+                                      &(troupe_message_t){.type = type, .body = body, .size = size});
 }
 
 /* As for any callback, ECANCELED ends the worker, and leaves this entry without a verdict. */
@@ -185,8 +181,7 @@ static troupe_err_t worker_call_parent(const troupe_entry_t *entry, void *contex
 }
 
 /* A handler that a stop has cut short did not choose to fail, so its delay and its text do not apply. */
-static trp_durable_settlement_t worker_open_verdict(const trp_durable_try_t *attempt,
-                                                    troupe_err_t error)
+static trp_durable_settlement_t worker_open_verdict(const trp_durable_try_t *attempt, troupe_err_t error)
 {
     if (error == TROUPE_OK) {
         return trp_worker_success(attempt);
@@ -225,8 +220,7 @@ static void worker_on_handled(troupe_actor_t *self, void *context, troupe_err_t 
 
 /* Has the end of the open entry's handler send the reply. `begun` is that reply so far, and is taken over. False: no
  * memory. */
-static bool worker_reply_later(worker_parent_t *parent, const troupe_message_t *message,
-                               trp_buf_t *begun)
+static bool worker_reply_later(worker_parent_t *parent, const troupe_message_t *message, trp_buf_t *begun)
 {
     const trp_durable_try_t *attempt = parent->delivery.attempt;
     worker_reply_t *reply = trp_alloc(sizeof(*reply));
@@ -245,8 +239,7 @@ static bool worker_reply_later(worker_parent_t *parent, const troupe_message_t *
 }
 
 /* Sends the reply, now or when the open entry's handler ends. */
-static void worker_end_batch(worker_parent_t *parent, const troupe_message_t *message,
-                             trp_buf_t *reply)
+static void worker_end_batch(worker_parent_t *parent, const troupe_message_t *message, trp_buf_t *reply)
 {
     if (parent->has_failed) {
         (void)!troupe_reply_error(parent->self, TROUPE_EFAILED);
@@ -263,8 +256,7 @@ static void worker_end_batch(worker_parent_t *parent, const troupe_message_t *me
     (void)!troupe_reply(parent->self, message->type, reply->data, reply->size);
 }
 
-bool troupe_consumer_receive(troupe_actor_t *self, const troupe_message_t *message,
-                             troupe_entry_fn fn, void *context)
+bool troupe_consumer_receive(troupe_actor_t *self, const troupe_message_t *message, troupe_entry_fn fn, void *context)
 {
     trp_durable_frame_t frame;
     trp_buf_t out; /* The reply: the outcome, and then the verdicts. */
@@ -292,8 +284,7 @@ bool troupe_consumer_receive(troupe_actor_t *self, const troupe_message_t *messa
         (void)!troupe_reply(self, message->type, &(uint8_t){TRP_WORKER_LACKS_MEMORY}, 1);
         return true;
     }
-    worker_parent_t parent = {self, fn, context,
-                              .delivery = {.fn = worker_call_parent, .context = &parent}};
+    worker_parent_t parent = {self, fn, context, .delivery = {.fn = worker_call_parent, .context = &parent}};
     parent.delivery.attempt = worker != NULL ? &worker->attempt : &parent.forwarded;
     (void)trp_handler_take_aborted(self);
     const trp_handler_t *handler_before = self->dispatcher->handler;
@@ -305,8 +296,7 @@ bool troupe_consumer_receive(troupe_actor_t *self, const troupe_message_t *messa
     parent.delivery.topic = handler.subject;
     parent.delivery.consumer = handler.action;
     self->dispatcher->handler = &handler;
-    const trp_worker_outcome_t outcome =
-        trp_worker_handle(node, &frame.batch, worker, &parent.delivery, &out);
+    const trp_worker_outcome_t outcome = trp_worker_handle(node, &frame.batch, worker, &parent.delivery, &out);
     self->dispatcher->handler = handler_before;
     out.data[0] = (uint8_t)outcome;
     if (worker != NULL && parent.has_failures) {

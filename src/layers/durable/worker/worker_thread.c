@@ -71,8 +71,7 @@ static bool worker_await_confirmation(trp_worker_t *worker, void *context)
 }
 
 /* A stop waits for the batch. If the worker then ends, the stop also waits until the verdicts are committed. */
-static trp_worker_outcome_t worker_handle_in_thread(trp_worker_t *worker,
-                                                    const trp_durable_batch_t *batch,
+static trp_worker_outcome_t worker_handle_in_thread(trp_worker_t *worker, const trp_durable_batch_t *batch,
                                                     trp_durable_delivery_t *delivery)
 {
     trp_durable_frame_t receipt;
@@ -81,13 +80,11 @@ static trp_worker_outcome_t worker_handle_in_thread(trp_worker_t *worker,
     if (trp_worker_make_receipt(worker, batch->entries, &receipt)) {
         (void)!trp_durable_client_tell(&worker->client, worker->inbox, &receipt);
     } else if (worker->fetch.is_by_speed && worker->confirm == NULL) {
-        trp_durable_watcher_begin(&worker->watcher, &worker->client,
-                                  trp_view_from_string(worker->name), batch,
+        trp_durable_watcher_begin(&worker->watcher, &worker->client, trp_view_from_string(worker->name), batch,
                                   2 * trp_worker_batch_ns(worker));
     }
     worker->busy_since_ns = trp_clock_now();
-    trp_worker_outcome_t outcome =
-        trp_worker_handle(worker->client.node, batch, worker, delivery, &worker->verdicts);
+    trp_worker_outcome_t outcome = trp_worker_handle(worker->client.node, batch, worker, delivery, &worker->verdicts);
     trp_durable_watcher_end(worker->watcher);
     if (worker->confirm != NULL && !worker_await_confirmation(worker, delivery->context)) {
         outcome = TRP_WORKER_ENDS;
@@ -121,8 +118,8 @@ static void worker_on_cancel(void *context)
     troupe_inbox_close(&thread->worker->own_inbox);
 }
 
-static troupe_err_t worker_run(trp_worker_t *worker, troupe_inbox_t *inbox, uint32_t timeout_ms,
-                               troupe_entry_fn fn, void *context)
+static troupe_err_t worker_run(trp_worker_t *worker, troupe_inbox_t *inbox, uint32_t timeout_ms, troupe_entry_fn fn,
+                               void *context)
 {
     trp_durable_answer_t answer = {0};
     trp_durable_delivery_t delivery = {.progress = worker_progress,
@@ -143,8 +140,7 @@ static troupe_err_t worker_run(trp_worker_t *worker, troupe_inbox_t *inbox, uint
     while (err == TROUPE_OK) {
         pthread_testcancel();
         worker->went_back = trp_worker_went_back(worker->client.node);
-        const trp_durable_frame_t frame =
-            trp_worker_next_request(worker, trp_clock_left_ms(deadline_ns));
+        const trp_durable_frame_t frame = trp_worker_next_request(worker, trp_clock_left_ms(deadline_ns));
         err = trp_durable_client_call(&worker->client, inbox, &frame, deadline_ns, &answer);
         if (err != TROUPE_OK) {
             worker->client.is_unanswered |= worker->is_ending; /* Its FETCH waits for no entries. */
@@ -172,8 +168,7 @@ static troupe_err_t worker_run(trp_worker_t *worker, troupe_inbox_t *inbox, uint
     return outcome == TRP_WORKER_LACKS_MEMORY ? TROUPE_ENOMEM : err;
 }
 
-static troupe_err_t worker_open_and_run(trp_worker_t *worker, uint32_t timeout_ms,
-                                        troupe_entry_fn fn, void *context)
+static troupe_err_t worker_open_and_run(trp_worker_t *worker, uint32_t timeout_ms, troupe_entry_fn fn, void *context)
 {
     if (worker->inbox == NULL) {
         TROUPE_TRY(trp_durable_client_open(&worker->client, &worker->own_inbox));
@@ -194,8 +189,8 @@ static troupe_err_t worker_open_and_run(trp_worker_t *worker, uint32_t timeout_m
     return err;
 }
 
-troupe_err_t troupe_consumer_run(troupe_node_t *node, const troupe_consumer_options_t *options,
-                                 uint32_t timeout_ms, troupe_entry_fn fn, void *context)
+troupe_err_t troupe_consumer_run(troupe_node_t *node, const troupe_consumer_options_t *options, uint32_t timeout_ms,
+                                 troupe_entry_fn fn, void *context)
 {
     trp_worker_t worker;
     TRP_REFUSE_NULL(node, fn);
@@ -203,8 +198,8 @@ troupe_err_t troupe_consumer_run(troupe_node_t *node, const troupe_consumer_opti
     return worker_open_and_run(&worker, timeout_ms, fn, context);
 }
 
-troupe_err_t troupe_inbox_consume(troupe_inbox_t *inbox, const troupe_consumer_options_t *options,
-                                  uint32_t timeout_ms, troupe_entry_fn fn, void *context)
+troupe_err_t troupe_inbox_consume(troupe_inbox_t *inbox, const troupe_consumer_options_t *options, uint32_t timeout_ms,
+                                  troupe_entry_fn fn, void *context)
 {
     trp_worker_t worker;
     TRP_REFUSE_NULL(NULL, inbox);
@@ -219,8 +214,8 @@ troupe_err_t troupe_inbox_consume(troupe_inbox_t *inbox, const troupe_consumer_o
 }
 
 troupe_err_t trp_worker_run_as_stored(troupe_node_t *node, const troupe_consumer_options_t *options,
-                                      uint32_t timeout_ms, troupe_entry_fn fn,
-                                      trp_worker_confirm_fn confirm, void *context)
+                                      uint32_t timeout_ms, troupe_entry_fn fn, trp_worker_confirm_fn confirm,
+                                      void *context)
 {
     trp_worker_t worker;
     TROUPE_TRY(trp_worker_init(&worker, node, options));

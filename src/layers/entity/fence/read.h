@@ -34,8 +34,7 @@ struct trp_read {
     void (*fn)(void);
     void *context;
     /* The result. */
-    troupe_err_t
-        error; /* EBODY: the database is corrupt; EVERSION: the engine lacks the range; ENOMEM. */
+    troupe_err_t error; /* EBODY: the database is corrupt; EVERSION: the engine lacks the range; ENOMEM. */
     trp_buf_t rows;
     bool is_full; /* More rows may follow. */
     uint64_t generation;

@@ -24,14 +24,13 @@ static troupe_store_row_t records_mark_row(const trp_writer_mark_t *mark, uint8_
 {
     trp_store_be16(bytes, (uint16_t)(mark->writer / 2 % RECORDS_MARKS_LEN));
     trp_store_be64(bytes + RECORDS_NAME_SIZE, mark->time_ms);
-    return (troupe_store_row_t){
-        .op = TROUPE_STORE_PUT,
-        .shard = TRP_STORE_OWN_SHARD,
-        .key = troupe_text_from("writer"),
-        .name = {(const char *)bytes, RECORDS_NAME_SIZE},
-        .seq = mark->turn,
-        .version = mark->writer,
-        .body = {(const char *)bytes + RECORDS_NAME_SIZE, sizeof(uint64_t)}};
+    return (troupe_store_row_t){.op = TROUPE_STORE_PUT,
+                                .shard = TRP_STORE_OWN_SHARD,
+                                .key = troupe_text_from("writer"),
+                                .name = {(const char *)bytes, RECORDS_NAME_SIZE},
+                                .seq = mark->turn,
+                                .version = mark->writer,
+                                .body = {(const char *)bytes + RECORDS_NAME_SIZE, sizeof(uint64_t)}};
 }
 
 static void records_on_row(void *context, size_t index, const troupe_store_row_t *row)
@@ -40,8 +39,7 @@ static void records_on_row(void *context, size_t index, const troupe_store_row_t
     if (index == 0) {
         found->has_cluster = true;
         found->is_ours = troupe_text_equal(row->body, troupe_text_from(found->own));
-        (void)trp_text_escape(found->cluster, sizeof(found->cluster), row->body.data,
-                              row->body.size);
+        (void)trp_text_escape(found->cluster, sizeof(found->cluster), row->body.data, row->body.size);
     } else if (row->body.size == sizeof(uint64_t) && row->name.size == RECORDS_NAME_SIZE &&
                trp_load_be16(row->name.data) == found->mark.writer / 2 % RECORDS_MARKS_LEN) {
         found->mark = (trp_writer_mark_t){row->version, row->seq, trp_load_be64(row->body.data)};
@@ -52,20 +50,17 @@ static void records_on_row(void *context, size_t index, const troupe_store_row_t
  * older mark of another writer counts as a restore, because a needless stop does less harm than unnoticed loss. */
 static bool records_went_back(const trp_writer_mark_t *own, const trp_writer_mark_t *found)
 {
-    return found->writer == own->writer ? found->turn < own->turn
-                                        : found->time_ms + RECORDS_SKEW_MS < own->time_ms;
+    return found->writer == own->writer ? found->turn < own->turn : found->time_ms + RECORDS_SKEW_MS < own->time_ms;
 }
 
 troupe_err_t trp_records_check(trp_writer_t *writer, trp_records_verdict_t *ret_verdict)
 {
     trp_writer_records_t *records = &writer->records;
     uint8_t bytes[sizeof(records->mark_bytes)];
-    const troupe_store_query_t queries[] = {
-        {TROUPE_STORE_CELLS, trp_store_cluster_row(""), 1, 1},
-        {TROUPE_STORE_CELLS, records_mark_row(&records->mark, bytes), 1, 1}};
+    const troupe_store_query_t queries[] = {{TROUPE_STORE_CELLS, trp_store_cluster_row(""), 1, 1},
+                                            {TROUPE_STORE_CELLS, records_mark_row(&records->mark, bytes), 1, 1}};
     records_found_t found = {.own = writer->options.cluster, .mark.writer = records->mark.writer};
-    TROUPE_TRY(writer->store->read(writer->store, queries, TRP_ARRAY_LEN(queries), records_on_row,
-                                   &found));
+    TROUPE_TRY(writer->store->read(writer->store, queries, TRP_ARRAY_LEN(queries), records_on_row, &found));
     records->is_recorded = found.has_cluster;
     *ret_verdict = TRP_RECORDS_GOOD;
     if (records_went_back(&records->mark, &found.mark)) {
@@ -86,13 +81,11 @@ static void records_on_mark(void *context, size_t index, const troupe_store_row_
     *(trp_writer_mark_t *)context = (trp_writer_mark_t){.writer = row->version, .turn = row->seq};
 }
 
-troupe_err_t trp_records_find_mark(trp_writer_t *writer, const trp_last_write_t *write,
-                                   bool *ret_is_found)
+troupe_err_t trp_records_find_mark(trp_writer_t *writer, const trp_last_write_t *write, bool *ret_is_found)
 {
     uint8_t bytes[sizeof(writer->records.mark_bytes)];
-    const troupe_store_query_t query = {
-        TROUPE_STORE_CELLS, records_mark_row(&(trp_writer_mark_t){.writer = write->writer}, bytes),
-        1, 1};
+    const troupe_store_query_t query = {TROUPE_STORE_CELLS,
+                                        records_mark_row(&(trp_writer_mark_t){.writer = write->writer}, bytes), 1, 1};
     trp_writer_mark_t found = {0};
     TROUPE_TRY(writer->store->read(writer->store, &query, 1, records_on_mark, &found));
     *ret_is_found = found.writer == write->writer && found.turn >= write->mark_turn;
@@ -110,8 +103,7 @@ troupe_err_t trp_records_add(trp_writer_t *writer)
         batch->has_cluster = true;
         err = trp_buf_append(&batch->rows, &row, sizeof(row));
     }
-    if (err == TROUPE_OK && (records->is_unmarked || batch->appends > 0) &&
-        trp_clock_now() >= records->mark_at) {
+    if (err == TROUPE_OK && (records->is_unmarked || batch->appends > 0) && trp_clock_now() >= records->mark_at) {
         batch->mark = (trp_writer_mark_t){writer->id, writer->turn, trp_clock_wall_ms()};
         const troupe_store_row_t row = records_mark_row(&batch->mark, records->mark_bytes);
         err = trp_buf_append(&batch->rows, &row, sizeof(row));

@@ -24,8 +24,7 @@ troupe_err_t trp_rejects_add_trial(trp_writer_t *writer)
         return TROUPE_OK;
     }
     troupe_err_t err = TROUPE_OK;
-    while (err == TROUPE_OK &&
-           rejects->trial.size < trp_max(rejects->trial_size, REJECTS_TRIAL_SIZE_MIN)) {
+    while (err == TROUPE_OK && rejects->trial.size < trp_max(rejects->trial_size, REJECTS_TRIAL_SIZE_MIN)) {
         err = trp_buf_append_u64(&rejects->trial, trp_hash_u64(rejects->trial.size));
     }
     const troupe_text_t key = {(const char *)&writer->id, sizeof(writer->id)};
@@ -45,8 +44,8 @@ uint32_t trp_rejects_limit(const trp_writer_rejects_t *rejects, const trp_commit
                                                   : UINT32_MAX;
 }
 
-static troupe_err_t rejects_add(trp_writer_t *writer, const trp_append_head_t *head,
-                                const troupe_store_row_t *row, troupe_err_t reason)
+static troupe_err_t rejects_add(trp_writer_t *writer, const trp_append_head_t *head, const troupe_store_row_t *row,
+                                troupe_err_t reason)
 {
     const uint64_t rejection = trp_rejection_make(writer->batch.position, reason);
     trp_map_t *rejections = &writer->rejections[head->dispatcher];
@@ -60,12 +59,10 @@ static troupe_err_t rejects_add(trp_writer_t *writer, const trp_append_head_t *h
     }
     atomic_fetch_add(&writer->options.status->rejecting, err == TROUPE_OK && is_first);
     pthread_mutex_unlock(&writer->mutex);
-    TRP_LOG_LIMITED(writer->options.runtime->log, &writer->rejects.log_limit, trp_clock_now(),
-                    TROUPE_LOG_ENTITY, TROUPE_LOG_ERROR, "store.rejected",
-                    "key=%s shard=%llu error=%s problem=%s",
-                    trp_text_escape(key, sizeof(key), row->key.data, row->key.size),
-                    (unsigned long long)row->shard, troupe_err_name(reason),
-                    writer->rejects.suspicion_text);
+    TRP_LOG_LIMITED(writer->options.runtime->log, &writer->rejects.log_limit, trp_clock_now(), TROUPE_LOG_ENTITY,
+                    TROUPE_LOG_ERROR, "store.rejected", "key=%s shard=%llu error=%s problem=%s",
+                    trp_text_escape(key, sizeof(key), row->key.data, row->key.size), (unsigned long long)row->shard,
+                    troupe_err_name(reason), writer->rejects.suspicion_text);
     TROUPE_TRY(err);
     return trp_map_put(&writer->rejects.rejected, head->owner, rejection);
 }
@@ -76,14 +73,12 @@ troupe_err_t trp_rejects_judge(trp_writer_t *writer, const trp_append_head_t *he
     const troupe_store_row_t *rows = (troupe_store_row_t *)(void *)batch->rows.data + first;
     const size_t len = batch->rows.size / sizeof(*rows) - first;
     const uint64_t no_room_until = atomic_load(&writer->options.status->no_room_until);
-    const uint64_t *earlier =
-        head->owner != 0 ? trp_map_find(&writer->rejects.rejected, head->owner) : NULL;
+    const uint64_t *earlier = head->owner != 0 ? trp_map_find(&writer->rejects.rejected, head->owner) : NULL;
     troupe_err_t err = TROUPE_OK;
     if (earlier == NULL || !trp_rejection_covers(*earlier, batch->position)) {
         const bool is_blamed = batch->position == writer->rejects.blamed;
-        if (head->owner == 0 ||
-            (!is_blamed && (no_room_until == 0 || trp_clock_now() >= no_room_until ||
-                            !trp_store_rows_grow(rows, len)))) {
+        if (head->owner == 0 || (!is_blamed && (no_room_until == 0 || trp_clock_now() >= no_room_until ||
+                                                !trp_store_rows_grow(rows, len)))) {
             batch->appends++;
             batch->last_at = head->owner != 0 ? batch->position : 0;
             return TROUPE_OK;
@@ -102,14 +97,12 @@ bool trp_rejects_narrow(trp_writer_t *writer, troupe_err_t err)
     TRP_ASSERT(batch->is_open && !batch->is_in_doubt);
     /* Trials shrink, so that one large write does not keep small ones out. */
     if (batch->is_trial) {
-        atomic_store(&writer->options.status->no_room_until,
-                     err == TROUPE_EFULL ? now + REJECTS_PAUSE_NS : 0);
+        atomic_store(&writer->options.status->no_room_until, err == TROUPE_EFULL ? now + REJECTS_PAUSE_NS : 0);
         rejects->trial_size /= 2;
         batch->is_open = false;
         return true;
     }
-    const bool lacks_room = err == TROUPE_EFULL &&
-                            trp_store_rows_grow((void *)batch->rows.data, batch->len) &&
+    const bool lacks_room = err == TROUPE_EFULL && trp_store_rows_grow((void *)batch->rows.data, batch->len) &&
                             now >= atomic_load(&writer->options.status->no_room_until);
     const bool has_extras = batch->has_step || batch->has_cluster || batch->mark.writer != 0;
     if (has_extras && !lacks_room) {
@@ -128,8 +121,7 @@ bool trp_rejects_narrow(trp_writer_t *writer, troupe_err_t err)
     }
     rejects->trial_size = trp_min(2 * batch->size, TROUPE_STORE_BODY_SIZE_MAX);
     rejects->suspicion = err;
-    trp_text_copy(rejects->suspicion_text, sizeof(rejects->suspicion_text),
-                  trp_writer_problem(writer, err));
+    trp_text_copy(rejects->suspicion_text, sizeof(rejects->suspicion_text), trp_writer_problem(writer, err));
     rejects->suspects = lacks_room ? 0 : batch->appends;
     rejects->is_probing = rejects->suspects <= 1;
     rejects->suspect_at = batch->last_at;
@@ -145,8 +137,7 @@ void trp_rejects_landed(trp_writer_t *writer)
         rejects->blamed = rejects->suspect_at;
     } else if (rejects->is_probing) {
         atomic_store(&status->no_room_until, trp_clock_now() + REJECTS_PAUSE_NS);
-    } else if (atomic_load(&status->no_room_until) != 0 &&
-               trp_store_rows_grow((void *)batch->rows.data, batch->len)) {
+    } else if (atomic_load(&status->no_room_until) != 0 && trp_store_rows_grow((void *)batch->rows.data, batch->len)) {
         atomic_store(&status->no_room_until, 0);
     }
     const bool goes_on = batch->appends > 0 && batch->appends < rejects->suspects;

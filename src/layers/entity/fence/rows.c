@@ -59,8 +59,8 @@ bool trp_rows_take(trp_view_t *rows, troupe_store_row_t *ret_row)
 }
 
 /* `slots` is an open-addressed set of the cells so far, each as the index of its row plus one. */
-static uint32_t *rows_find_cell(const troupe_store_row_t *rows, const troupe_store_row_t *row,
-                                uint32_t *slots, size_t mask)
+static uint32_t *rows_find_cell(const troupe_store_row_t *rows, const troupe_store_row_t *row, uint32_t *slots,
+                                size_t mask)
 {
     uint64_t hash = trp_hash_bytes(row->key.data, row->key.size, row->shard);
     size_t at = (size_t)trp_hash_bytes(row->name.data, row->name.size, hash) & mask;

@@ -21,7 +21,6 @@ bool trp_rows_take(trp_view_t *rows, troupe_store_row_t *ret_row);
 
 /* Removes each PUT or DELETE that a later one of the same cell replaces, and returns the new length. `slots` is
  * scratch space. ENOMEM. */
-troupe_err_t trp_rows_merge(troupe_store_row_t *rows, size_t len, trp_buf_t *slots,
-                            size_t *ret_len);
+troupe_err_t trp_rows_merge(troupe_store_row_t *rows, size_t len, trp_buf_t *slots, size_t *ret_len);
 
 #endif

@@ -55,9 +55,9 @@ typedef struct trp_commit_batch {
 
 /* The search for the append that makes the store refuse a batch (rejects.h). The writer's thread owns it. */
 typedef struct trp_writer_rejects {
-    trp_map_t rejected; /* By owner: its rejection. */
-    uint32_t suspects;  /* The failing append is one of the next `suspects` appends. */
-    bool is_probing; /* The next batch is empty, to find out whether the store accepts any batch. */
+    trp_map_t rejected;     /* By owner: its rejection. */
+    uint32_t suspects;      /* The failing append is one of the next `suspects` appends. */
+    bool is_probing;        /* The next batch is empty, to find out whether the store accepts any batch. */
     uint64_t suspect_at;    /* The position of the last suspect, */
     uint64_t blamed;        /* and of the append that was found to fail. */
     troupe_err_t suspicion; /* The error of the last batch that failed, and the engine's text. */
@@ -163,9 +163,9 @@ struct trp_writer {
     uint64_t shown_id;                       /* `id` and `turn`, for other threads. */
     uint64_t shown_turn;
     trp_last_write_t last_write;
-    trp_buf_t members_writes; /* Holds trp_last_write_t: the answers of `answered_round`. */
+    trp_buf_t members_writes;                  /* Holds trp_last_write_t: the answers of `answered_round`. */
     trp_map_t rejections[TRP_DISPATCHERS_MAX]; /* By owner, until its dispatcher takes them. */
-    uint64_t rejected_until; /* Owners whose rejection was taken have no later append. */
+    uint64_t rejected_until;                   /* Owners whose rejection was taken have no later append. */
 
     uint64_t id; /* 0: the store must be opened. */
     uint64_t turn;
@@ -176,8 +176,7 @@ struct trp_writer {
     uint64_t url_hash;         /* Identifies the engine's current URL. */
     trp_buf_t backlog;         /* Appends that the thread has taken from `queue`. */
     size_t backlog_at;         /* The bytes of `backlog` that are stored. */
-    uint64_t
-        landed; /* The position up to which the store has the appends, but may still lose them. */
+    uint64_t landed;           /* The position up to which the store has the appends, but may still lose them. */
     trp_commit_batch_t batch;
     uint64_t commit_at;    /* When to commit although nothing waits. */
     uint32_t single_reads; /* This many reads run one by one, to find the one that fails. */
@@ -202,8 +201,7 @@ struct trp_writer {
 static inline bool trp_writer_post(const trp_writer_t *writer, uint32_t dispatcher, trp_task_fn fn)
 {
     const uint8_t nothing = 0;
-    return trp_runtime_post(writer->options.runtime, dispatcher, fn, &nothing, sizeof(nothing)) ==
-           TROUPE_OK;
+    return trp_runtime_post(writer->options.runtime, dispatcher, fn, &nothing, sizeof(nothing)) == TROUPE_OK;
 }
 
 static inline const char *trp_writer_problem(const trp_writer_t *writer, troupe_err_t err)
@@ -218,8 +216,7 @@ static inline troupe_err_t trp_writer_register(trp_writer_t *writer, uint64_t *r
     troupe_err_t err = trp_random_system(&id, sizeof(id));
     id = id >> 1 | 1u;
     if (err == TROUPE_OK) {
-        err =
-            writer->store->open(writer->store, id, writer->options.runtime->uid, &writer->store_id);
+        err = writer->store->open(writer->store, id, writer->options.runtime->uid, &writer->store_id);
     }
     if (err == TROUPE_OK) {
         *ret_id = id;
@@ -245,8 +242,7 @@ static inline bool trp_writer_advance_check(trp_writer_t *writer, uint32_t stage
 }
 
 /* For a look at the writers alone. */
-static inline void trp_writer_skip_shard(void *context, uint64_t id, uint64_t writer,
-                                         uint64_t epoch)
+static inline void trp_writer_skip_shard(void *context, uint64_t id, uint64_t writer, uint64_t epoch)
 {
     (void)context;
     (void)id;
@@ -256,8 +252,7 @@ static inline void trp_writer_skip_shard(void *context, uint64_t id, uint64_t wr
 
 static inline void trp_writer_tell_change(const trp_writer_t *writer)
 {
-    (void)trp_writer_post(writer, trp_runtime_system_index(writer->options.runtime),
-                          writer->options.on_change);
+    (void)trp_writer_post(writer, trp_runtime_system_index(writer->options.runtime), writer->options.on_change);
 }
 
 #endif

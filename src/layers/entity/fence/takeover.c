@@ -29,8 +29,7 @@ static void takeover_on_writer(void *context, uint64_t id, uint64_t node, uint64
     }
 }
 
-static uint64_t takeover_since(const trp_writer_t *writer, const takeover_other_t *other,
-                               uint64_t now)
+static uint64_t takeover_since(const trp_writer_t *writer, const takeover_other_t *other, uint64_t now)
 {
     const takeover_other_t *before = (void *)writer->others.data;
     for (size_t i = 0; i < writer->others.size / sizeof(*before); i++) {
@@ -58,8 +57,8 @@ static troupe_err_t takeover_end(trp_writer_t *writer, const takeover_other_t *o
 {
     troupe_err_t err = writer->store->end(writer->store, other->id, other->turn);
     if (err == TROUPE_OK) {
-        TRP_LOG(writer->options.runtime->log, TROUPE_LOG_ENTITY, TROUPE_LOG_INFO, "store.takeover",
-                "node=%016llx", (unsigned long long)other->node);
+        TRP_LOG(writer->options.runtime->log, TROUPE_LOG_ENTITY, TROUPE_LOG_INFO, "store.takeover", "node=%016llx",
+                (unsigned long long)other->node);
         trp_writer_tell_change(writer);
     }
     return err == TROUPE_EREFUSED ? TROUPE_OK : err;
@@ -69,22 +68,19 @@ static troupe_err_t takeover_end(trp_writer_t *writer, const takeover_other_t *o
  * look is no predecessor, whatever its uid says. */
 static bool takeover_is_predecessor(const trp_writer_t *writer, const takeover_other_t *other)
 {
-    return other->since_ns == writer->first_look_ns &&
-           trp_place_is_shared(other->node, writer->options.runtime->uid);
+    return other->since_ns == writer->first_look_ns && trp_place_is_shared(other->node, writer->options.runtime->uid);
 }
 
 /* This node need not wait out its own earlier lease, once the entities that ran on it have stopped. */
-static uint64_t takeover_end_at(const trp_writer_t *writer, const takeover_other_t *other,
-                                uint64_t now)
+static uint64_t takeover_end_at(const trp_writer_t *writer, const takeover_other_t *other, uint64_t now)
 {
     const trp_writer_status_t *status = writer->options.status;
     const uint64_t end_at = other->since_ns + TRP_LEASE_WAIT_NS;
     if (other->node != writer->options.runtime->uid) {
         return takeover_is_predecessor(writer, other) ? now : end_at;
     }
-    return atomic_load(&status->released) == trp_writer_generation(status)
-               ? now
-               : trp_min(end_at, now + TAKEOVER_OWN_NS);
+    return atomic_load(&status->released) == trp_writer_generation(status) ? now
+                                                                           : trp_min(end_at, now + TAKEOVER_OWN_NS);
 }
 
 troupe_err_t trp_takeover_look(trp_writer_t *writer)

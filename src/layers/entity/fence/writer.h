@@ -32,8 +32,8 @@ void trp_writer_destroy(trp_writer_t **writer_p);
 
 /* Queues rows (rows.h) that must be stored together, unless the generation has ended. `owner` is the id of the
  * entity's actor, or 0. ENOMEM, ETOOBIG. */
-troupe_err_t trp_writer_append(trp_writer_t *writer, uint32_t dispatcher, uint64_t owner,
-                               uint64_t generation, trp_view_t rows, uint64_t *ret_position);
+troupe_err_t trp_writer_append(trp_writer_t *writer, uint32_t dispatcher, uint64_t owner, uint64_t generation,
+                               trp_view_t rows, uint64_t *ret_position);
 /* Gives the dispatcher the rejections (status.h) of its entities, by owner. It must fail those entities at once, and
  * before it acts on a position that was confirmed earlier. */
 trp_map_t trp_writer_take_rejections(trp_writer_t *writer, uint32_t dispatcher);
@@ -56,9 +56,8 @@ troupe_err_t trp_writer_spare(trp_writer_t *writer, const uint64_t *nodes, size_
 
 /* Blocks the caller, which gets an engine of its own. The errors of troupe_store_backup, whose reason is in `problem`;
  * ECANCELED. `writer` may be NULL. */
-troupe_err_t trp_writer_backup(const trp_writer_t *writer, const char *path,
-                               troupe_store_cancel_fn is_cancelled, void *context,
-                               char problem[TROUPE_STORE_PROBLEM_SIZE]);
+troupe_err_t trp_writer_backup(const trp_writer_t *writer, const char *path, troupe_store_cancel_fn is_cancelled,
+                               void *context, char problem[TROUPE_STORE_PROBLEM_SIZE]);
 
 /* Makes another engine follow the writer's choice of server, if both can. On that engine's thread, and before the
  * writer's stop. */

@@ -46,8 +46,7 @@ static troupe_err_t lister_on_row(void *user, const troupe_store_row_t *row)
     return trp_page_write_row(&job->page, row);
 }
 
-static troupe_err_t lister_on_any_key(void *user TRP_UNUSED,
-                                      const troupe_store_row_t *row TRP_UNUSED)
+static troupe_err_t lister_on_any_key(void *user TRP_UNUSED, const troupe_store_row_t *row TRP_UNUSED)
 {
     return TROUPE_EEND;
 }
@@ -56,8 +55,7 @@ static troupe_err_t lister_on_any_key(void *user TRP_UNUSED,
 static troupe_err_t lister_check_kind(lister_job_t *job, troupe_kind_t *stored)
 {
     troupe_kind_t *known = trp_kind_find(job->entities, stored->id);
-    const troupe_kind_info_t info =
-        known != NULL ? trp_kind_describe(known) : (troupe_kind_info_t){0};
+    const troupe_kind_info_t info = known != NULL ? trp_kind_describe(known) : (troupe_kind_info_t){0};
     if (info.nodes > 0 && !info.is_durable) {
         job->problem = "the kind is not durable, so the store has none of its states";
         return TROUPE_EPERM;
@@ -65,8 +63,7 @@ static troupe_err_t lister_check_kind(lister_job_t *job, troupe_kind_t *stored)
     if (info.nodes > 0) {
         return TROUPE_OK;
     }
-    const troupe_err_t err =
-        troupe_entity_list(troupe_entity(stored, NULL), LISTER_READ_MS, lister_on_any_key, NULL);
+    const troupe_err_t err = troupe_entity_list(troupe_entity(stored, NULL), LISTER_READ_MS, lister_on_any_key, NULL);
     if (err == TROUPE_OK) {
         job->problem = "no member offers the kind, and the store has none of its keys";
         return TROUPE_ENOENT;
@@ -81,12 +78,11 @@ static troupe_err_t lister_read(void *context)
     /* Reading needs only the id, so a mistyped name takes no place in the table of kinds. */
     troupe_kind_t stored = {.entities = job->entities,
                             .id = trp_shard_first_id(request->kind.data, request->kind.size)};
-    const trp_inspection_t inspection = {
-        request->subject,
-        {&stored, {(const char *)request->key.data, request->key.size}},
-        LISTER_READ_MS,
-        lister_on_row,
-        job};
+    const trp_inspection_t inspection = {request->subject,
+                                         {&stored, {(const char *)request->key.data, request->key.size}},
+                                         LISTER_READ_MS,
+                                         lister_on_row,
+                                         job};
     TROUPE_TRY(lister_check_kind(job, &stored));
     const troupe_err_t err = trp_inspect(&inspection, &request->from);
     if (err != TROUPE_OK && err != TROUPE_EEND) {
@@ -103,15 +99,13 @@ static void lister_job_destroy(lister_job_t *job)
     trp_free(job);
 }
 
-static troupe_err_t lister_answer(troupe_actor_t *self, void *state TRP_UNUSED, troupe_err_t result,
-                                  void *context)
+static troupe_err_t lister_answer(troupe_actor_t *self, void *state TRP_UNUSED, troupe_err_t result, void *context)
 {
     lister_job_t *job = context;
     if (self != NULL) {
         troupe_release(self);
         if (result == TROUPE_OK) {
-            result = troupe_tell(self, job->asker, job->entities->page_type, job->page.data,
-                                 job->page.size);
+            result = troupe_tell(self, job->asker, job->entities->page_type, job->page.data, job->page.size);
         }
         if (result != TROUPE_OK) {
             (void)!troupe_ask_refuse(self, job->asker, result, job->problem);
@@ -131,8 +125,7 @@ static troupe_err_t lister_begin(troupe_actor_t *self, const troupe_message_t *m
     job->asker = message->sender;
     trp_buf_init(&job->page, TROUPE_BULK_SIZE_MAX);
     memcpy(job->bytes, message->body, message->size);
-    troupe_err_t err =
-        trp_page_read_request(trp_view_make(job->bytes, message->size), &job->request);
+    troupe_err_t err = trp_page_read_request(trp_view_make(job->bytes, message->size), &job->request);
     if (err == TROUPE_OK) {
         err = troupe_offload(self, lister_read, lister_answer, job);
     }
@@ -144,8 +137,7 @@ static troupe_err_t lister_begin(troupe_actor_t *self, const troupe_message_t *m
     return TROUPE_OK;
 }
 
-static troupe_err_t lister_receive(troupe_actor_t *self, void *state TRP_UNUSED,
-                                   const troupe_message_t *message)
+static troupe_err_t lister_receive(troupe_actor_t *self, void *state TRP_UNUSED, const troupe_message_t *message)
 {
     const troupe_err_t err = message->size > 0 ? lister_begin(self, message) : TROUPE_EPROTOCOL;
     if (err != TROUPE_OK) {
@@ -160,8 +152,8 @@ troupe_err_t trp_lister_start(trp_entities_t *entities)
         .size = sizeof(behavior), .name = "troupe.lister", .receive = lister_receive};
     trp_runtime_t *runtime = entities->runtime;
     troupe_ref_t lister;
-    TROUPE_TRY(trp_runtime_spawn(runtime, runtime->guardian_system, &behavior,
-                                 TROUPE_WITH(spawn, .name = "lister"), &lister));
+    TROUPE_TRY(
+        trp_runtime_spawn(runtime, runtime->guardian_system, &behavior, TROUPE_WITH(spawn, .name = "lister"), &lister));
     atomic_store(&entities->lister, lister.id);
     return TROUPE_OK;
 }

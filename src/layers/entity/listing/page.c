@@ -36,8 +36,7 @@ static bool page_take_position(trp_view_t *in, trp_inspect_position_t *ret_posit
 {
     troupe_text_t text;
     uint64_t seq = 0;
-    if (trp_view_take_u64(in, &seq) != TROUPE_OK ||
-        !page_take_text(in, sizeof(ret_position->text), &text)) {
+    if (trp_view_take_u64(in, &seq) != TROUPE_OK || !page_take_text(in, sizeof(ret_position->text), &text)) {
         return false;
     }
     *ret_position = trp_inspect_position(text, seq);
@@ -57,12 +56,10 @@ troupe_err_t trp_page_read_request(trp_view_t data, trp_page_request_t *ret_requ
 {
     uint8_t subject = 0;
     trp_page_request_t request;
-    if (trp_view_take_u8(&data, &subject) != TROUPE_OK || subject < TRP_INSPECT_KEYS ||
-        subject > TRP_INSPECT_STATES || trp_view_take_varint(&data, &request.len) != TROUPE_OK ||
-        request.len == 0 || request.len > TROUPE_STATES_LEN_MAX ||
-        !page_take_view(&data, TROUPE_KIND_NAME_SIZE_MAX, &request.kind) ||
-        request.kind.size == 0 ||
-        !page_take_view(&data, TROUPE_ENTITY_KEY_SIZE_MAX, &request.key) ||
+    if (trp_view_take_u8(&data, &subject) != TROUPE_OK || subject < TRP_INSPECT_KEYS || subject > TRP_INSPECT_STATES ||
+        trp_view_take_varint(&data, &request.len) != TROUPE_OK || request.len == 0 ||
+        request.len > TROUPE_STATES_LEN_MAX || !page_take_view(&data, TROUPE_KIND_NAME_SIZE_MAX, &request.kind) ||
+        request.kind.size == 0 || !page_take_view(&data, TROUPE_ENTITY_KEY_SIZE_MAX, &request.key) ||
         !page_take_position(&data, &request.from)) {
         return TROUPE_EPROTOCOL;
     }
@@ -90,14 +87,12 @@ bool trp_page_take_row(trp_view_t *rows, troupe_store_row_t *ret_row)
     troupe_store_row_t row = {0};
     uint8_t tag = 0;
     uint8_t op = 0;
-    if (trp_view_take_u8(&in, &tag) != TROUPE_OK || tag != PAGE_ROW ||
-        trp_view_take_u8(&in, &op) != TROUPE_OK || op > TROUPE_STORE_PUT ||
-        trp_view_take_u64(&in, &row.seq) != TROUPE_OK ||
-        trp_view_take_u64(&in, &row.time_ms) != TROUPE_OK ||
-        trp_view_take_u64(&in, &row.version) != TROUPE_OK ||
+    if (trp_view_take_u8(&in, &tag) != TROUPE_OK || tag != PAGE_ROW || trp_view_take_u8(&in, &op) != TROUPE_OK ||
+        op > TROUPE_STORE_PUT || trp_view_take_u64(&in, &row.seq) != TROUPE_OK ||
+        trp_view_take_u64(&in, &row.time_ms) != TROUPE_OK || trp_view_take_u64(&in, &row.version) != TROUPE_OK ||
         !page_take_text(&in, TROUPE_STORE_KEY_SIZE_MAX, &row.key) ||
-        !page_take_text(&in, TROUPE_STORE_KEY_SIZE_MAX, &row.name) ||
-        !page_take_text(&in, in.size, &row.type) || !page_take_text(&in, in.size, &row.body)) {
+        !page_take_text(&in, TROUPE_STORE_KEY_SIZE_MAX, &row.name) || !page_take_text(&in, in.size, &row.type) ||
+        !page_take_text(&in, in.size, &row.body)) {
         return false;
     }
     row.op = (troupe_store_op_t)op;

@@ -39,21 +39,18 @@ static void states_question_fini(states_question_t *question)
 
 /* ---- cursors: a position's number and its text, in hexadecimal ------------------------------- */
 
-static void states_write_cursor(const trp_inspect_position_t *position,
-                                char out[TROUPE_STATES_CURSOR_SIZE])
+static void states_write_cursor(const trp_inspect_position_t *position, char out[TROUPE_STATES_CURSOR_SIZE])
 {
     size_t size = trp_text_format(out, TROUPE_STATES_CURSOR_SIZE, "%016" PRIx64, position->seq);
     for (size_t i = 0; i < position->size; i++) {
-        size += trp_text_format(out + size, TROUPE_STATES_CURSOR_SIZE - size, "%02x",
-                                (unsigned char)position->text[i]);
+        size += trp_text_format(out + size, TROUPE_STATES_CURSOR_SIZE - size, "%02x", (unsigned char)position->text[i]);
     }
 }
 
 static bool states_read_cursor(const char *cursor, trp_inspect_position_t *position)
 {
     const size_t size = strnlen(cursor, TROUPE_STATES_CURSOR_SIZE);
-    if (size < STATES_SEQ_DIGITS || size % 2 != 0 ||
-        size > STATES_SEQ_DIGITS + 2 * TROUPE_ENTITY_KEY_SIZE_MAX ||
+    if (size < STATES_SEQ_DIGITS || size % 2 != 0 || size > STATES_SEQ_DIGITS + 2 * TROUPE_ENTITY_KEY_SIZE_MAX ||
         !trp_text_parse_hex(cursor, STATES_SEQ_DIGITS, &position->seq)) {
         return false;
     }
@@ -77,27 +74,23 @@ static troupe_err_t states_address(trp_entities_t *entities, const trp_page_requ
     question->type = entities->page_type;
     question->to.key = (troupe_text_t){"", 0};
     trp_buf_init(&question->body, (size_t)TROUPE_BODY_SIZE_MAX);
-    TROUPE_TRY(
-        trp_kind_open(entities, trp_view_from_string(TROUPE_DURABLE_KIND), &question->to.kind));
+    TROUPE_TRY(trp_kind_open(entities, trp_view_from_string(TROUPE_DURABLE_KIND), &question->to.kind));
     return trp_page_write_request(&question->body, request);
 }
 
-static troupe_err_t states_prepare(trp_runtime_t *runtime, const char *kind,
-                                   const troupe_states_options_t *options,
+static troupe_err_t states_prepare(trp_runtime_t *runtime, const char *kind, const troupe_states_options_t *options,
                                    states_question_t *question)
 {
     const trp_caller_t caller = {"troupe_*states_ask*", runtime};
     options = TRP_SIZED_READ_OPTIONAL(options);
     TRP_REFUSE_IF(caller, options == NULL, TRP_RULE_SIZED(options));
-    TRP_REFUSE_IF(caller,
-                  kind == NULL || kind[0] == '\0' || strlen(kind) > TROUPE_KIND_NAME_SIZE_MAX,
+    TRP_REFUSE_IF(caller, kind == NULL || kind[0] == '\0' || strlen(kind) > TROUPE_KIND_NAME_SIZE_MAX,
                   "kind must have 1 to 255 bytes");
     TRP_REFUSE_IF(caller, options->len > TROUPE_STATES_LEN_MAX, "len must be at most 4096");
-    trp_page_request_t request = {
-        .kind = trp_view_from_string(kind),
-        .key = trp_view_from_string(options->prefix != NULL ? options->prefix : ""),
-        .subject = TRP_INSPECT_STATES,
-        .len = options->len != 0 ? options->len : STATES_LEN};
+    trp_page_request_t request = {.kind = trp_view_from_string(kind),
+                                  .key = trp_view_from_string(options->prefix != NULL ? options->prefix : ""),
+                                  .subject = TRP_INSPECT_STATES,
+                                  .len = options->len != 0 ? options->len : STATES_LEN};
     TRP_REFUSE_IF(caller,
                   options->after != NULL && options->after[0] != '\0' &&
                       !states_read_cursor(options->after, &request.from),
@@ -109,34 +102,31 @@ static troupe_err_t states_prepare(trp_runtime_t *runtime, const char *kind,
     return states_address(runtime->entities.context, &request, question);
 }
 
-troupe_err_t troupe_states_ask(troupe_actor_t *self, const char *kind,
-                               const troupe_states_options_t *options, troupe_reply_fn on_reply,
-                               void *context)
+troupe_err_t troupe_states_ask(troupe_actor_t *self, const char *kind, const troupe_states_options_t *options,
+                               troupe_reply_fn on_reply, void *context)
 {
     if (!trp_is_here(self)) {
         return trp_here_error(self);
     }
     TRP_CLEANUP(states_question_fini) states_question_t question = {0};
     TROUPE_TRY(states_prepare(self->dispatcher->runtime, kind, options, &question));
-    return troupe_entity_ask(self, question.to, question.type, question.body.data,
-                             question.body.size, question.timeout_ms, on_reply, context);
+    return troupe_entity_ask(self, question.to, question.type, question.body.data, question.body.size,
+                             question.timeout_ms, on_reply, context);
 }
 
-troupe_err_t troupe_inbox_states_ask(troupe_inbox_t *inbox, const char *kind,
-                                     const troupe_states_options_t *options,
+troupe_err_t troupe_inbox_states_ask(troupe_inbox_t *inbox, const char *kind, const troupe_states_options_t *options,
                                      troupe_letter_t **ret_page)
 {
     TRP_DEFER_CANCEL();
     TRP_REFUSE_NULL(NULL, inbox);
     TRP_CLEANUP(states_question_fini) states_question_t question = {0};
     TROUPE_TRY(states_prepare(trp_inbox_runtime(inbox), kind, options, &question));
-    return troupe_inbox_entity_ask(inbox, question.to, question.type, question.body.data,
-                                   question.body.size, question.timeout_ms, ret_page);
+    return troupe_inbox_entity_ask(inbox, question.to, question.type, question.body.data, question.body.size,
+                                   question.timeout_ms, ret_page);
 }
 
 troupe_err_t troupe_inbox_states_ask_begin(troupe_inbox_t *inbox, const char *kind,
-                                           const troupe_states_options_t *options,
-                                           const troupe_ask_options_t *ask)
+                                           const troupe_states_options_t *options, const troupe_ask_options_t *ask)
 {
     TRP_REFUSE_NULL(NULL, inbox);
     ask = TRP_SIZED_READ_OPTIONAL(ask);
@@ -149,8 +139,8 @@ troupe_err_t troupe_inbox_states_ask_begin(troupe_inbox_t *inbox, const char *ki
 
 /* ---- reading --------------------------------------------------------------------------------- */
 
-static troupe_err_t states_open_page(const trp_entities_t *entities,
-                                     const troupe_message_t *message, trp_page_t *ret_page)
+static troupe_err_t states_open_page(const trp_entities_t *entities, const troupe_message_t *message,
+                                     trp_page_t *ret_page)
 {
     if (message->type.id != entities->page_type.id) {
         return TROUPE_ETYPE;
@@ -158,8 +148,8 @@ static troupe_err_t states_open_page(const trp_entities_t *entities,
     return trp_page_read(trp_view_make(message->body, message->size), ret_page);
 }
 
-static troupe_err_t states_give(trp_types_t *types, const troupe_store_row_t *stored,
-                                troupe_state_row_fn fn, void *context)
+static troupe_err_t states_give(trp_types_t *types, const troupe_store_row_t *stored, troupe_state_row_fn fn,
+                                void *context)
 {
     troupe_state_row_t row = {.key = stored->key,
                               .seq = stored->seq,
@@ -178,9 +168,8 @@ static troupe_err_t states_give(trp_types_t *types, const troupe_store_row_t *st
     return err;
 }
 
-troupe_err_t troupe_states_read(troupe_node_t *node, const troupe_message_t *page,
-                                troupe_state_row_fn fn, void *context,
-                                char ret_next[TROUPE_STATES_CURSOR_SIZE])
+troupe_err_t troupe_states_read(troupe_node_t *node, const troupe_message_t *page, troupe_state_row_fn fn,
+                                void *context, char ret_next[TROUPE_STATES_CURSOR_SIZE])
 {
     TRP_DEFER_CANCEL();
     TRP_REFUSE_UNUSABLE(node);
@@ -202,20 +191,18 @@ troupe_err_t troupe_states_read(troupe_node_t *node, const troupe_message_t *pag
 
 /* ---- for the commands ------------------------------------------------------------------------ */
 
-static troupe_err_t states_inspect_page(troupe_inbox_t *inbox, const trp_inspection_t *inspection,
-                                        trp_page_t *page)
+static troupe_err_t states_inspect_page(troupe_inbox_t *inbox, const trp_inspection_t *inspection, trp_page_t *page)
 {
     const troupe_kind_t *kind = inspection->entity.kind;
-    const trp_page_request_t request = {
-        trp_view_from_string(kind->name),
-        trp_view_make(inspection->entity.key.data, inspection->entity.key.size),
-        inspection->subject, TROUPE_STATES_LEN_MAX, page->next};
+    const trp_page_request_t request = {trp_view_from_string(kind->name),
+                                        trp_view_make(inspection->entity.key.data, inspection->entity.key.size),
+                                        inspection->subject, TROUPE_STATES_LEN_MAX, page->next};
     TRP_CLEANUP(states_question_fini) states_question_t question = {0};
     TRP_CLEANUP(troupe_letter_free) troupe_letter_t *answer = NULL;
     troupe_store_row_t row;
     TROUPE_TRY(states_address(kind->entities, &request, &question));
-    TROUPE_TRY(troupe_inbox_entity_ask(inbox, question.to, question.type, question.body.data,
-                                       question.body.size, inspection->timeout_ms, &answer));
+    TROUPE_TRY(troupe_inbox_entity_ask(inbox, question.to, question.type, question.body.data, question.body.size,
+                                       inspection->timeout_ms, &answer));
     TROUPE_TRY(states_open_page(kind->entities, troupe_letter_message(answer), page));
     while (trp_page_take_row(&page->rows, &row)) {
         TROUPE_TRY(inspection->fn(inspection->user, &row));

@@ -11,16 +11,15 @@
 #define ENVELOPE_OBJECT_SIZE 256u /* The first guess at an object's encoded size. */
 
 /* An object needs no size here. */
-static TRP_COLD troupe_err_t envelope_refuse(const trp_types_t *types, troupe_err_t err,
-                                             const trp_typed_body_t *body, size_t size)
+static TRP_COLD troupe_err_t envelope_refuse(const trp_types_t *types, troupe_err_t err, const trp_typed_body_t *body,
+                                             size_t size)
 {
-    return trp_refusal_of_body(
-        TRP_CALLER_AS("a send or a save, for an entity or a durable topic", types->node), err,
-        body->type, body->data, size);
+    return trp_refusal_of_body(TRP_CALLER_AS("a send or a save, for an entity or a durable topic", types->node), err,
+                               body->type, body->data, size);
 }
 
-troupe_err_t trp_typed_body_encode(trp_types_t *types, const trp_typed_body_t *body,
-                                   trp_buf_t *scratch, trp_view_t *ret_bytes)
+troupe_err_t trp_typed_body_encode(trp_types_t *types, const trp_typed_body_t *body, trp_buf_t *scratch,
+                                   trp_view_t *ret_bytes)
 {
     const trp_type_t *type = trp_types_at(types, body->type.id);
     if (type == NULL || type->encode == NULL) {
@@ -42,8 +41,7 @@ troupe_err_t trp_typed_body_encode(trp_types_t *types, const trp_typed_body_t *b
             err = type->encode(body->data, scratch->data, scratch->capacity, &size);
         }
         if (err != TROUPE_OK || size > type->size_max) {
-            return err != TROUPE_OK ? envelope_refuse(types, err, body, TROUPE_SIZE_OBJECT)
-                                    : TROUPE_ETOOBIG;
+            return err != TROUPE_OK ? envelope_refuse(types, err, body, TROUPE_SIZE_OBJECT) : TROUPE_ETOOBIG;
         }
     } while (size > scratch->capacity);
     *ret_bytes = trp_view_make(scratch->data, size);
@@ -52,11 +50,9 @@ troupe_err_t trp_typed_body_encode(trp_types_t *types, const trp_typed_body_t *b
 
 trp_message_t *trp_envelope_take_large(trp_local_t *local, uint32_t words, size_t size)
 {
-    trp_body_t *body =
-        size <= ENVELOPE_SIZE_MAX ? trp_body_new_shareable(local->d->runtime->depot, size) : NULL;
+    trp_body_t *body = size <= ENVELOPE_SIZE_MAX ? trp_body_new_shareable(local->d->runtime->depot, size) : NULL;
     trp_message_t *message =
-        body != NULL ? trp_message_take(&local->d->pool, words,
-                                        sizeof(trp_body_t *) + sizeof(trp_deadline_t), false)
+        body != NULL ? trp_message_take(&local->d->pool, words, sizeof(trp_body_t *) + sizeof(trp_deadline_t), false)
                      : NULL;
     if (message == NULL) {
         troupe_body_unref(&body);
@@ -71,9 +67,8 @@ trp_message_t *trp_envelope_take_large(trp_local_t *local, uint32_t words, size_
 
 void trp_envelope_set_headers(trp_local_t *local, trp_message_t *message, trp_view_t headers)
 {
-    trp_body_t *body =
-        trp_body_with_headers(local->d->runtime->depot, message->type,
-                              trp_view_make(trp_envelope_bytes(message), message->size), headers);
+    trp_body_t *body = trp_body_with_headers(local->d->runtime->depot, message->type,
+                                             trp_view_make(trp_envelope_bytes(message), message->size), headers);
     if (body == NULL) {
         return;
     }
@@ -95,8 +90,8 @@ bool trp_envelope_make_writable(trp_message_t *message)
     if (!trp_body_is_mapped(mapped) && !is_slice) {
         return true;
     }
-    trp_body_t *copy = trp_body_with_headers(
-        mapped->depot, mapped->type, trp_view_make(trp_body_bytes(mapped), mapped->size), headers);
+    trp_body_t *copy = trp_body_with_headers(mapped->depot, mapped->type,
+                                             trp_view_make(trp_body_bytes(mapped), mapped->size), headers);
     if (copy == NULL) {
         return false;
     }
@@ -120,8 +115,7 @@ static TRP_NOINLINE void envelope_learn_types(trp_local_t *local)
     for (size_t id = local->tags.size / sizeof(uint64_t); id < TROUPE_TYPES_MAX; id++) {
         const trp_type_t *type = trp_types_at(local->d->types, (uint16_t)id);
         uint64_t tag = type != NULL && !type->is_local ? envelope_tag(type) : 0;
-        if ((type == NULL && id > 0) ||
-            (tag != 0 && trp_map_put(&local->ids, tag, id) != TROUPE_OK) ||
+        if ((type == NULL && id > 0) || (tag != 0 && trp_map_put(&local->ids, tag, id) != TROUPE_OK) ||
             trp_buf_append_u64(&local->tags, tag) != TROUPE_OK) {
             return;
         }
@@ -166,20 +160,18 @@ void trp_envelope_import(trp_local_t *local, trp_envelope_view_t *envelope)
 
 /* ---- opening --------------------------------------------------------------------------------- */
 
-void trp_envelope_drop(trp_local_t *local, const trp_envelope_view_t *envelope,
-                       troupe_drop_t reason)
+void trp_envelope_drop(trp_local_t *local, const trp_envelope_view_t *envelope, troupe_drop_t reason)
 {
     char key[TROUPE_EVENT_TEXT_SIZE];
     trp_dispatcher_t *d = local->d;
     trp_message_t *message = envelope->message;
-    trp_dispatcher_drop(d, reason, troupe_ref_none(), trp_message_sender(d, message),
-                        (uint16_t)envelope->trailer.type,
+    trp_dispatcher_drop(d, reason, troupe_ref_none(), trp_message_sender(d, message), (uint16_t)envelope->trailer.type,
                         trp_text_escape(key, sizeof(key), envelope->key.data, envelope->key.size));
     trp_message_free(&d->pool, message);
 }
 
-static TRP_ALWAYS_INLINE troupe_drop_t envelope_decode(trp_dispatcher_t *d, const trp_type_t *type,
-                                                       trp_view_t bytes, trp_body_t **ret_body)
+static TRP_ALWAYS_INLINE troupe_drop_t envelope_decode(trp_dispatcher_t *d, const trp_type_t *type, trp_view_t bytes,
+                                                       trp_body_t **ret_body)
 {
     void *object = NULL;
     *ret_body = trp_flat_body_decode(d->runtime->depot, type, bytes, trp_view_make(NULL, 0));
@@ -190,8 +182,7 @@ static TRP_ALWAYS_INLINE troupe_drop_t envelope_decode(trp_dispatcher_t *d, cons
         return TROUPE_DROP_BAD_BODY;
     }
     trp_body_t *body = trp_body_new(d->runtime->depot, 0, false);
-    if (body == NULL ||
-        !trp_body_set_object(body, object, trp_type_weigh(type, object, bytes.size))) {
+    if (body == NULL || !trp_body_set_object(body, object, trp_type_weigh(type, object, bytes.size))) {
         troupe_body_unref(&body);
         type->free_object(object);
         return TROUPE_DROP_OVERLOAD;
@@ -203,16 +194,14 @@ static TRP_ALWAYS_INLINE troupe_drop_t envelope_decode(trp_dispatcher_t *d, cons
 }
 
 static troupe_drop_t envelope_keep_headers(trp_dispatcher_t *d, const trp_type_t *type,
-                                           const trp_envelope_view_t *envelope,
-                                           trp_body_t **ret_body)
+                                           const trp_envelope_view_t *envelope, trp_body_t **ret_body)
 {
-    *ret_body = trp_body_with_headers(d->runtime->depot, type->id, envelope->body,
-                                      trp_message_headers(envelope->message));
+    *ret_body =
+        trp_body_with_headers(d->runtime->depot, type->id, envelope->body, trp_message_headers(envelope->message));
     if (*ret_body == NULL) {
         return TROUPE_DROP_OVERLOAD;
     }
-    const troupe_err_t err =
-        type->decode != NULL ? trp_object_from_bytes(d->runtime, ret_body) : TROUPE_OK;
+    const troupe_err_t err = type->decode != NULL ? trp_object_from_bytes(d->runtime, ret_body) : TROUPE_OK;
     if (err != TROUPE_OK) {
         return err == TROUPE_EOVERLOAD ? TROUPE_DROP_OVERLOAD : TROUPE_DROP_BAD_BODY;
     }
@@ -220,8 +209,8 @@ static troupe_drop_t envelope_keep_headers(trp_dispatcher_t *d, const trp_type_t
 }
 
 /* An object, or a large body, needs a message of its own. */
-static TRP_ALWAYS_INLINE trp_message_t *
-envelope_open_anew(trp_local_t *local, const trp_envelope_view_t *envelope, bool has_headers)
+static TRP_ALWAYS_INLINE trp_message_t *envelope_open_anew(trp_local_t *local, const trp_envelope_view_t *envelope,
+                                                           bool has_headers)
 {
     trp_dispatcher_t *d = local->d;
     trp_incoming_t in = {.sender = trp_message_sender(d, envelope->message),
@@ -243,23 +232,20 @@ envelope_open_anew(trp_local_t *local, const trp_envelope_view_t *envelope, bool
     trp_message_t *message = reason == TROUPE_DROP_LEN ? trp_incoming_block(d, &in, false) : NULL;
     troupe_body_unref(&in.shared);
     if (message == NULL) {
-        trp_envelope_drop(local, envelope,
-                          reason == TROUPE_DROP_LEN ? TROUPE_DROP_OVERLOAD : reason);
+        trp_envelope_drop(local, envelope, reason == TROUPE_DROP_LEN ? TROUPE_DROP_OVERLOAD : reason);
     } else {
         trp_message_free(&d->pool, envelope->message);
     }
     return message;
 }
 
-static TRP_NOINLINE trp_message_t *envelope_open_shared(trp_local_t *local,
-                                                        const trp_envelope_view_t *envelope)
+static TRP_NOINLINE trp_message_t *envelope_open_shared(trp_local_t *local, const trp_envelope_view_t *envelope)
 {
     return envelope_open_anew(local, envelope, trp_message_headers(envelope->message).size > 0);
 }
 
 /* Only a shared body has headers, so a small object's tell tests none. */
-static TRP_NOINLINE trp_message_t *envelope_open_slowly(trp_local_t *local,
-                                                        const trp_envelope_view_t *envelope)
+static TRP_NOINLINE trp_message_t *envelope_open_slowly(trp_local_t *local, const trp_envelope_view_t *envelope)
 {
     return envelope_open_anew(local, envelope, false);
 }

@@ -20,12 +20,11 @@ typedef struct trp_typed_body {
 
 /* Checks a body, and gives its bytes. Those of an object lie in `scratch`. EINVAL, ETYPE, ETOOBIG, EBODY, ENOMEM. Any
  * thread. */
-troupe_err_t trp_typed_body_encode(trp_types_t *types, const trp_typed_body_t *body,
-                                   trp_buf_t *scratch, trp_view_t *ret_bytes);
+troupe_err_t trp_typed_body_encode(trp_types_t *types, const trp_typed_body_t *body, trp_buf_t *scratch,
+                                   trp_view_t *ret_bytes);
 
 /* Writes `body`, `key` and the trailer. `out` has room for them. Any thread. */
-static inline void trp_envelope_write(uint8_t *out, trp_view_t body, troupe_text_t key,
-                                      const trp_trailer_t *trailer)
+static inline void trp_envelope_write(uint8_t *out, trp_view_t body, troupe_text_t key, const trp_trailer_t *trailer)
 {
     trp_copy(out, body.data, body.size);
     trp_copy(out + body.size, key.data, key.size);
@@ -46,15 +45,14 @@ trp_message_t *trp_envelope_take_large(trp_local_t *local, uint32_t words, size_
 
 /* A local envelope without a sender or a target, with `words` words of extension. A question's deadline lies in the
  * envelope's block, as in any message, and a link carries it. Counts nothing. NULL: no memory. */
-static TRP_ALWAYS_INLINE trp_message_t *
-trp_envelope_make_question(trp_local_t *local, uint32_t words, trp_view_t body, troupe_text_t key,
-                           const trp_trailer_t *trailer, trp_deadline_t deadline)
+static TRP_ALWAYS_INLINE trp_message_t *trp_envelope_make_question(trp_local_t *local, uint32_t words, trp_view_t body,
+                                                                   troupe_text_t key, const trp_trailer_t *trailer,
+                                                                   trp_deadline_t deadline)
 {
     size_t size = body.size + key.size + TRP_TRAILER_SIZE;
-    trp_message_t *message =
-        TRP_LIKELY(size + words * sizeof(uint64_t) <= TRP_INLINE_SIZE_MAX)
-            ? trp_message_take(&local->d->pool, words, size + trp_deadline_size(deadline), false)
-            : trp_envelope_take_large(local, words, size);
+    trp_message_t *message = TRP_LIKELY(size + words * sizeof(uint64_t) <= TRP_INLINE_SIZE_MAX)
+                                 ? trp_message_take(&local->d->pool, words, size + trp_deadline_size(deadline), false)
+                                 : trp_envelope_take_large(local, words, size);
     if (TRP_LIKELY(message != NULL)) {
         if (deadline != 0) {
             message->size = (uint32_t)size;
@@ -66,9 +64,8 @@ trp_envelope_make_question(trp_local_t *local, uint32_t words, trp_view_t body, 
     return message;
 }
 
-static TRP_ALWAYS_INLINE trp_message_t *trp_envelope_make(trp_local_t *local, uint32_t words,
-                                                          trp_view_t body, troupe_text_t key,
-                                                          const trp_trailer_t *trailer)
+static TRP_ALWAYS_INLINE trp_message_t *trp_envelope_make(trp_local_t *local, uint32_t words, trp_view_t body,
+                                                          troupe_text_t key, const trp_trailer_t *trailer)
 {
     return trp_envelope_make_question(local, words, body, key, trailer, 0);
 }
@@ -88,11 +85,8 @@ static inline trp_envelope_view_t trp_envelope_view(trp_message_t *message)
     uint8_t *trailer_at = bytes + message->size - TRP_TRAILER_SIZE;
     const trp_trailer_t trailer = trp_trailer_get(trailer_at);
     size_t size = message->size - TRP_TRAILER_SIZE - trailer.key_size;
-    return (trp_envelope_view_t){message,
-                                 {bytes, size},
-                                 {(const char *)bytes + size, trailer.key_size},
-                                 trailer_at,
-                                 trailer};
+    return (trp_envelope_view_t){
+        message, {bytes, size}, {(const char *)bytes + size, trailer.key_size}, trailer_at, trailer};
 }
 
 /* Makes a local envelope one for another node. False: it was dropped. */
@@ -111,7 +105,6 @@ void trp_envelope_import(trp_local_t *local, trp_envelope_view_t *envelope);
 trp_message_t *trp_envelope_open(trp_local_t *local, const trp_envelope_view_t *envelope);
 
 /* Counts, reports and frees it. A dead letter names the inner type and the key. */
-void trp_envelope_drop(trp_local_t *local, const trp_envelope_view_t *envelope,
-                       troupe_drop_t reason);
+void trp_envelope_drop(trp_local_t *local, const trp_envelope_view_t *envelope, troupe_drop_t reason);
 
 #endif

@@ -28,8 +28,7 @@ typedef struct trp_call_forward {
     /* ENOTREADY: the versions of the contract are being compared. ENOENT: that front is not announced. */
     troupe_err_t (*check)(const void *context, troupe_ref_t front);
     /* Takes over a request, which is a message with its caller as the sender. */
-    void (*send)(trp_dispatcher_t *d, const void *context, trp_message_t *request,
-                 troupe_ref_t front);
+    void (*send)(trp_dispatcher_t *d, const void *context, trp_message_t *request, troupe_ref_t front);
 } trp_call_forward_t;
 
 /* The ticket with which a shard's mail leaves at once, or none. */
@@ -42,12 +41,11 @@ void trp_router_send(trp_local_t *local, trp_envelope_view_t *envelope);
 void trp_router_take_back(trp_local_t *local, trp_envelope_view_t *envelope);
 
 /* Says what happens to a kind's envelopes with TRP_MAIL_CALL whose owner is another node. ENOMEM. */
-troupe_err_t trp_router_set_forward(trp_local_t *local, uint32_t kind,
-                                    const trp_call_forward_t *forward, const void *context);
+troupe_err_t trp_router_set_forward(trp_local_t *local, uint32_t kind, const trp_call_forward_t *forward,
+                                    const void *context);
 
 /* Sends the saved state of an entity that has stopped here to its next owner, ahead of other mail. */
-void trp_router_send_state(trp_local_t *local, const trp_entity_t *entity,
-                           const troupe_store_row_t *state);
+void trp_router_send_state(trp_local_t *local, const trp_entity_t *entity, const troupe_store_row_t *state);
 
 /* Has the next owner start an entity that has stopped here. */
 void trp_router_send_start(trp_local_t *local, const trp_entity_t *entity);

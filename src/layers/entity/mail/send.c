@@ -11,13 +11,11 @@
 #include "entity/state/transaction.h"
 #include "entity/stripe/shard.h"
 
-static TRP_ALWAYS_INLINE troupe_err_t send_check(const trp_runtime_t *runtime,
-                                                 const troupe_entity_t *to)
+static TRP_ALWAYS_INLINE troupe_err_t send_check(const trp_runtime_t *runtime, const troupe_entity_t *to)
 {
     const trp_caller_t caller = {"troupe_*entity_*", runtime};
     TRP_REFUSE_IF(caller, to->kind == NULL, "the entity's kind is NULL");
-    TRP_REFUSE_IF(caller, to->kind->entities->runtime != runtime,
-                  "the entity's kind belongs to another node");
+    TRP_REFUSE_IF(caller, to->kind->entities->runtime != runtime, "the entity's kind belongs to another node");
     TRP_REFUSE_IF(caller, to->key.data == NULL && to->key.size > 0, "the entity's key is NULL");
     return to->key.size <= TROUPE_ENTITY_KEY_SIZE_MAX ? TROUPE_OK : TROUPE_ETOOBIG;
 }
@@ -34,8 +32,7 @@ static trp_trailer_t send_trailer(const troupe_entity_t *to, troupe_type_t type)
 /* ---- from actors ----------------------------------------------------------------------------- */
 
 /* As with troupe_tell, a message that cannot be made is counted as made and dropped. */
-static TRP_NOINLINE troupe_err_t send_refuse(trp_dispatcher_t *d, troupe_type_t type,
-                                             troupe_err_t err)
+static TRP_NOINLINE troupe_err_t send_refuse(trp_dispatcher_t *d, troupe_type_t type, troupe_err_t err)
 {
     troupe_drop_t reason = err == TROUPE_ETOOBIG     ? TROUPE_DROP_OVERSIZE
                            : err == TROUPE_ETYPE     ? TROUPE_DROP_UNKNOWN_TYPE
@@ -50,31 +47,27 @@ static TRP_NOINLINE troupe_err_t send_refuse(trp_dispatcher_t *d, troupe_type_t 
 
 /* An asker learns of a drop anyway. An entity's handler would lose its writes by passing the error on, so its tell is
  * accepted, and fails the stop instead. */
-static TRP_NOINLINE bool send_is_too_late(const troupe_actor_t *self, uint64_t sender,
-                                          troupe_kind_t *kind)
+static TRP_NOINLINE bool send_is_too_late(const troupe_actor_t *self, uint64_t sender, troupe_kind_t *kind)
 {
     const bool may_write = trp_cell_is_stateful(self) && (self->flags & TRP_CELL_STOPPING) == 0;
     return !trp_id_is_ask(sender) && !may_write && trp_kind_is_over(kind);
 }
 
 /* Inline bytes for a running entity of this dispatcher need no envelope. False: nothing was sent. */
-static TRP_ALWAYS_INLINE bool send_directly(trp_local_t *local, uint64_t sender,
-                                            const troupe_entity_t *to, uint32_t shard,
-                                            const trp_typed_body_t *body, trp_deadline_t deadline)
+static TRP_ALWAYS_INLINE bool send_directly(trp_local_t *local, uint64_t sender, const troupe_entity_t *to,
+                                            uint32_t shard, const trp_typed_body_t *body, trp_deadline_t deadline)
 {
     trp_dispatcher_t *d = local->d;
     const troupe_ref_t ticket = trp_router_ticket(local, to->kind->index, shard);
-    if (ticket.node != d->uid || trp_id_dispatcher(ticket.id) != d->index ||
-        trp_is_throttled(d->runtime) || body->type.id == local->entities->delete_type.id ||
-        body->size > TRP_INLINE_SIZE_MAX || !trp_types_fits(d->types, body->type, body->size)) {
+    if (ticket.node != d->uid || trp_id_dispatcher(ticket.id) != d->index || trp_is_throttled(d->runtime) ||
+        body->type.id == local->entities->delete_type.id || body->size > TRP_INLINE_SIZE_MAX ||
+        !trp_types_fits(d->types, body->type, body->size)) {
         return false;
     }
     troupe_actor_t *cell = trp_shard_find(local, ticket.id, shard, to->key);
     /* This must refill the pool. An envelope takes a larger block, so the slow path never would. */
     trp_message_t *message =
-        cell != NULL
-            ? trp_message_take(&d->pool, 0, body->size + trp_deadline_size(deadline), false)
-            : NULL;
+        cell != NULL ? trp_message_take(&d->pool, 0, body->size + trp_deadline_size(deadline), false) : NULL;
     if (message == NULL) {
         return false;
     }
@@ -93,17 +86,14 @@ static TRP_ALWAYS_INLINE bool send_directly(trp_local_t *local, uint64_t sender,
 }
 
 /* Inlined, so that a tell tests no headers and no deadline. */
-static TRP_ALWAYS_INLINE troupe_err_t send_as(troupe_actor_t *self, uint64_t sender,
-                                              const troupe_entity_t *to,
-                                              const trp_typed_body_t *body, trp_view_t headers,
-                                              trp_deadline_t deadline)
+static TRP_ALWAYS_INLINE troupe_err_t send_as(troupe_actor_t *self, uint64_t sender, const troupe_entity_t *to,
+                                              const trp_typed_body_t *body, trp_view_t headers, trp_deadline_t deadline)
 {
     trp_dispatcher_t *d = self->dispatcher;
     trp_local_t *local = trp_local_of(d);
     trp_view_t bytes = trp_view_make(body->data, body->size);
     troupe_err_t err = send_check(d->runtime, to);
-    if (err == TROUPE_OK &&
-        TRP_UNLIKELY(!trp_types_fits(d->types, body->type, body->size) || body->data == NULL)) {
+    if (err == TROUPE_OK && TRP_UNLIKELY(!trp_types_fits(d->types, body->type, body->size) || body->data == NULL)) {
         err = trp_typed_body_encode(d->types, body, &local->scratch, &bytes);
     }
     if (TRP_UNLIKELY(err != TROUPE_OK)) {
@@ -111,15 +101,14 @@ static TRP_ALWAYS_INLINE troupe_err_t send_as(troupe_actor_t *self, uint64_t sen
     }
     const trp_trailer_t trailer = send_trailer(to, body->type);
     bool is_deferred = trp_cell_is_stateful(self);
-    if (!is_deferred && headers.size == 0 &&
-        send_directly(local, sender, to, trailer.shard, body, deadline)) {
+    if (!is_deferred && headers.size == 0 && send_directly(local, sender, to, trailer.shard, body, deadline)) {
         return TROUPE_OK;
     }
     if (TRP_UNLIKELY(trp_kind_is_withdrawn(to->kind)) && send_is_too_late(self, sender, to->kind)) {
         return TROUPE_ESTOPPED;
     }
-    trp_message_t *message = trp_envelope_make_question(local, is_deferred ? TRP_DEFERRED_WORDS : 0,
-                                                        bytes, to->key, &trailer, deadline);
+    trp_message_t *message =
+        trp_envelope_make_question(local, is_deferred ? TRP_DEFERRED_WORDS : 0, bytes, to->key, &trailer, deadline);
     if (TRP_UNLIKELY(message == NULL)) {
         return send_refuse(d, body->type, TROUPE_EOVERLOAD);
     }
@@ -135,8 +124,7 @@ static TRP_ALWAYS_INLINE troupe_err_t send_as(troupe_actor_t *self, uint64_t sen
     }
     if (is_deferred) {
         local->tells += !trp_id_is_ask(sender);
-        trp_transaction_send(local, message,
-                             trp_dispatcher_ref(d, trp_ticket_make(d->index, 0, 0)));
+        trp_transaction_send(local, message, trp_dispatcher_ref(d, trp_ticket_make(d->index, 0, 0)));
     } else {
         trp_envelope_view_t envelope = trp_envelope_view(message);
         trp_router_send(local, &envelope);
@@ -144,18 +132,15 @@ static TRP_ALWAYS_INLINE troupe_err_t send_as(troupe_actor_t *self, uint64_t sen
     return TROUPE_OK;
 }
 
-troupe_err_t troupe_entity_tell(troupe_actor_t *self, troupe_entity_t to, troupe_type_t type,
-                                const void *body, size_t size)
+troupe_err_t troupe_entity_tell(troupe_actor_t *self, troupe_entity_t to, troupe_type_t type, const void *body,
+                                size_t size)
 {
-    return trp_is_here(self) ? send_as(self, self->id, &to, &(trp_typed_body_t){type, body, size},
-                                       (trp_view_t){0}, 0)
+    return trp_is_here(self) ? send_as(self, self->id, &to, &(trp_typed_body_t){type, body, size}, (trp_view_t){0}, 0)
                              : trp_here_error(self);
 }
 
-static TRP_ALWAYS_INLINE troupe_err_t send_question(troupe_actor_t *self, uint64_t ask,
-                                                    const troupe_entity_t *to,
-                                                    const trp_typed_body_t *body,
-                                                    trp_deadline_t deadline)
+static TRP_ALWAYS_INLINE troupe_err_t send_question(troupe_actor_t *self, uint64_t ask, const troupe_entity_t *to,
+                                                    const trp_typed_body_t *body, trp_deadline_t deadline)
 {
     trp_view_t headers = {0};
     if (TRP_UNLIKELY(self->dispatcher->runtime->tracer != NULL) && to->kind != NULL) {
@@ -171,30 +156,24 @@ static TRP_ALWAYS_INLINE troupe_err_t send_question(troupe_actor_t *self, uint64
     return err;
 }
 
-troupe_err_t troupe_entity_ask(troupe_actor_t *self, troupe_entity_t to, troupe_type_t type,
-                               const void *body, size_t size, uint32_t timeout_ms,
-                               troupe_reply_fn on_reply, void *context)
+troupe_err_t troupe_entity_ask(troupe_actor_t *self, troupe_entity_t to, troupe_type_t type, const void *body,
+                               size_t size, uint32_t timeout_ms, troupe_reply_fn on_reply, void *context)
 {
     uint64_t ask = 0;
-    TROUPE_TRY(trp_is_here(self) ? trp_ask_open(self, 0, timeout_ms, on_reply, context, &ask)
-                                 : trp_here_error(self));
+    TROUPE_TRY(trp_is_here(self) ? trp_ask_open(self, 0, timeout_ms, on_reply, context, &ask) : trp_here_error(self));
     const uint64_t end_ns = self->dispatcher->now + timeout_ms * TRP_NS_PER_MS;
-    return send_question(self, ask, &to, &(trp_typed_body_t){type, body, size},
-                         trp_deadline_make(end_ns, timeout_ms));
+    return send_question(self, ask, &to, &(trp_typed_body_t){type, body, size}, trp_deadline_make(end_ns, timeout_ms));
 }
 
-troupe_err_t trp_entity_ask_without_deadline(troupe_actor_t *self, troupe_entity_t to,
-                                             const trp_typed_body_t *body, uint32_t timeout_ms,
-                                             troupe_reply_fn on_reply, void *context)
+troupe_err_t trp_entity_ask_without_deadline(troupe_actor_t *self, troupe_entity_t to, const trp_typed_body_t *body,
+                                             uint32_t timeout_ms, troupe_reply_fn on_reply, void *context)
 {
     uint64_t ask = 0;
-    TROUPE_TRY(trp_is_here(self) ? trp_ask_open(self, 0, timeout_ms, on_reply, context, &ask)
-                                 : trp_here_error(self));
+    TROUPE_TRY(trp_is_here(self) ? trp_ask_open(self, 0, timeout_ms, on_reply, context, &ask) : trp_here_error(self));
     return send_question(self, ask, &to, body, 0);
 }
 
-troupe_err_t trp_entity_pass_call(troupe_actor_t *self, const troupe_message_t *request,
-                                  const trp_entity_call_t *call)
+troupe_err_t trp_entity_pass_call(troupe_actor_t *self, const troupe_message_t *request, const trp_entity_call_t *call)
 {
     trp_dispatcher_t *d = self->dispatcher;
     trp_local_t *local = trp_local_of(d);
@@ -202,8 +181,8 @@ troupe_err_t trp_entity_pass_call(troupe_actor_t *self, const troupe_message_t *
     trailer.flags = TRP_MAIL_CALL | (call->may_start ? 0 : TRP_MAIL_NO_START);
     TROUPE_TRY(trp_router_set_forward(local, trailer.origin_kind, call->forward, call->context));
     bool is_foreign = request->sender.node != 0 && request->sender.node != d->uid;
-    trp_message_t *message = trp_envelope_make(
-        local, is_foreign, trp_view_make(request->body, request->size), call->to.key, &trailer);
+    trp_message_t *message =
+        trp_envelope_make(local, is_foreign, trp_view_make(request->body, request->size), call->to.key, &trailer);
     if (message == NULL) {
         return TROUPE_EOVERLOAD;
     }
@@ -218,8 +197,7 @@ troupe_err_t trp_entity_pass_call(troupe_actor_t *self, const troupe_message_t *
     return TROUPE_OK;
 }
 
-void trp_entity_notify(trp_dispatcher_t *d, const troupe_entity_t *to, troupe_type_t type,
-                       trp_view_t body)
+void trp_entity_notify(trp_dispatcher_t *d, const troupe_entity_t *to, troupe_type_t type, trp_view_t body)
 {
     const trp_trailer_t trailer = send_trailer(to, type);
     trp_message_t *message = trp_envelope_make(trp_local_of(d), 0, body, to->key, &trailer);
@@ -237,8 +215,7 @@ void trp_entity_notify(trp_dispatcher_t *d, const troupe_entity_t *to, troupe_ty
 
 /* A thread cannot be parked, so its mail passes a *delegate*: an actor beside its inbox, one for each kind. If the delegate is
  * parked, its mailbox fills, and that makes the thread wait. */
-static troupe_err_t delegate_receive(troupe_actor_t *self, void *state,
-                                     const troupe_message_t *message)
+static troupe_err_t delegate_receive(troupe_actor_t *self, void *state, const troupe_message_t *message)
 {
     trp_dispatcher_t *d = self->dispatcher;
     trp_local_t *local = trp_local_of(d);
@@ -255,8 +232,7 @@ static troupe_err_t delegate_receive(troupe_actor_t *self, void *state,
 static const troupe_behavior_t delegate_behavior = {
     .size = sizeof(troupe_behavior_t), .name = "troupe.relay", .receive = delegate_receive};
 
-static troupe_err_t delegate_find(troupe_kind_t *kind, uint32_t dispatcher,
-                                  troupe_ref_t *ret_delegate)
+static troupe_err_t delegate_find(troupe_kind_t *kind, uint32_t dispatcher, troupe_ref_t *ret_delegate)
 {
     trp_entities_t *entities = kind->entities;
     trp_runtime_t *runtime = entities->runtime;
@@ -264,13 +240,11 @@ static troupe_err_t delegate_find(troupe_kind_t *kind, uint32_t dispatcher,
     troupe_err_t err = TROUPE_OK;
     if (delegate.id == 0) {
         troupe_spawn_options_t spawn = TROUPE_SPAWN_OPTIONS_INIT;
-        spawn.place =
-            TROUPE_PLACE(dispatcher); /* Inboxes are in the default group, which comes first. */
+        spawn.place = TROUPE_PLACE(dispatcher); /* Inboxes are in the default group, which comes first. */
         pthread_mutex_lock(&entities->delegate_mutex);
         delegate.id = atomic_load(&kind->delegates[dispatcher]);
         if (delegate.id == 0) {
-            err = trp_runtime_spawn(runtime, runtime->guardian_system, &delegate_behavior, &spawn,
-                                    &delegate);
+            err = trp_runtime_spawn(runtime, runtime->guardian_system, &delegate_behavior, &spawn, &delegate);
             atomic_store(&kind->delegates[dispatcher], err == TROUPE_OK ? delegate.id : 0);
         }
         pthread_mutex_unlock(&entities->delegate_mutex);
@@ -280,9 +254,8 @@ static troupe_err_t delegate_find(troupe_kind_t *kind, uint32_t dispatcher,
 }
 
 /* Writes the envelope into `out`, and the message for the delegate into `ret_letter`. */
-static troupe_err_t send_prepare(troupe_inbox_t *inbox, const troupe_entity_t *to,
-                                 const trp_typed_body_t *body, trp_buf_t *out,
-                                 trp_letter_spec_t *ret_letter)
+static troupe_err_t send_prepare(troupe_inbox_t *inbox, const troupe_entity_t *to, const trp_typed_body_t *body,
+                                 trp_buf_t *out, trp_letter_spec_t *ret_letter)
 {
     trp_runtime_t *runtime = inbox != NULL ? trp_inbox_runtime(inbox) : NULL;
     trp_view_t bytes;
@@ -304,47 +277,39 @@ static troupe_err_t send_prepare(troupe_inbox_t *inbox, const troupe_entity_t *t
     TROUPE_TRY(err);
     TROUPE_TRY(trp_buf_reserve(out, end_size));
     trp_envelope_write(out->data + out->size, trp_view_make("", 0), to->key, &trailer);
-    *ret_letter = (trp_letter_spec_t){
-        .type = entities->local_type, .body = out->data, .size = out->size + end_size};
+    *ret_letter = (trp_letter_spec_t){.type = entities->local_type, .body = out->data, .size = out->size + end_size};
     return delegate_find(to->kind, trp_id_dispatcher(troupe_inbox_ref(inbox).id), &ret_letter->to);
 }
 
-static troupe_err_t send_with_headers(troupe_inbox_t *inbox, const trp_letter_spec_t *letter,
-                                      trp_view_t headers, uint32_t timeout_ms)
+static troupe_err_t send_with_headers(troupe_inbox_t *inbox, const trp_letter_spec_t *letter, trp_view_t headers,
+                                      uint32_t timeout_ms)
 {
     trp_runtime_t *runtime = trp_inbox_runtime(inbox);
-    if (trp_runtime_is_inherited(runtime) ||
-        trp_handle_is_closed(trp_inbox_handle(inbox))) { /* For its error. */
-        return troupe_inbox_tell(inbox, letter->to, letter->type, letter->body, letter->size,
-                                 timeout_ms);
+    if (trp_runtime_is_inherited(runtime) || trp_handle_is_closed(trp_inbox_handle(inbox))) { /* For its error. */
+        return troupe_inbox_tell(inbox, letter->to, letter->type, letter->body, letter->size, timeout_ms);
     }
-    trp_body_t *body = trp_body_with_headers(runtime->depot, letter->type.id,
-                                             trp_view_make(letter->body, letter->size), headers);
-    const troupe_err_t err = body != NULL
-                                 ? trp_inbox_send_shared(inbox, letter->to, body, false, timeout_ms)
-                                 : TROUPE_EOVERLOAD;
+    trp_body_t *body =
+        trp_body_with_headers(runtime->depot, letter->type.id, trp_view_make(letter->body, letter->size), headers);
+    const troupe_err_t err =
+        body != NULL ? trp_inbox_send_shared(inbox, letter->to, body, false, timeout_ms) : TROUPE_EOVERLOAD;
     trp_body_unref(body);
     return err;
 }
 
-troupe_err_t trp_inbox_entity_tell(troupe_inbox_t *inbox, troupe_entity_t to,
-                                   const trp_typed_body_t *body, trp_view_t headers,
-                                   uint32_t timeout_ms)
+troupe_err_t trp_inbox_entity_tell(troupe_inbox_t *inbox, troupe_entity_t to, const trp_typed_body_t *body,
+                                   trp_view_t headers, uint32_t timeout_ms)
 {
     trp_buf_t out;
     trp_letter_spec_t letter;
     trp_buf_init(&out, TROUPE_BULK_SIZE_MAX);
     troupe_err_t err = send_prepare(inbox, &to, body, &out, &letter);
-    if (err == TROUPE_OK && TRP_UNLIKELY(trp_kind_is_withdrawn(to.kind)) &&
-        trp_kind_is_over(to.kind)) {
+    if (err == TROUPE_OK && TRP_UNLIKELY(trp_kind_is_withdrawn(to.kind)) && trp_kind_is_over(to.kind)) {
         err = TROUPE_ESTOPPED;
     }
     /* The delegate would keep the tell only for a while. A durable topic's worker must not wait for its notices. */
-    if (err == TROUPE_OK && trp_runtime_is_away(trp_inbox_runtime(inbox)) &&
-        !trp_kind_has_topics(to.kind)) {
+    if (err == TROUPE_OK && trp_runtime_is_away(trp_inbox_runtime(inbox)) && !trp_kind_has_topics(to.kind)) {
         const uint64_t deadline_ns = trp_clock_now() + trp_clock_from_ms(timeout_ms);
-        err = trp_handle_try(trp_inbox_handle(inbox), timeout_ms, trp_runtime_await_server,
-                             trp_inbox_runtime(inbox));
+        err = trp_handle_try(trp_inbox_handle(inbox), timeout_ms, trp_runtime_await_server, trp_inbox_runtime(inbox));
         timeout_ms = trp_clock_left_ms(deadline_ns);
     }
     if (err == TROUPE_OK && trp_is_throttled(trp_inbox_runtime(inbox))) {
@@ -355,48 +320,42 @@ troupe_err_t trp_inbox_entity_tell(troupe_inbox_t *inbox, troupe_entity_t to,
     if (err == TROUPE_OK && headers.size > 0) {
         err = send_with_headers(inbox, &letter, headers, timeout_ms);
     } else if (err == TROUPE_OK) {
-        err =
-            troupe_inbox_tell(inbox, letter.to, letter.type, letter.body, letter.size, timeout_ms);
+        err = troupe_inbox_tell(inbox, letter.to, letter.type, letter.body, letter.size, timeout_ms);
     }
     trp_buf_fini(&out);
     return err;
 }
 
-troupe_err_t troupe_inbox_entity_tell(troupe_inbox_t *inbox, troupe_entity_t to, troupe_type_t type,
-                                      const void *body, size_t size, uint32_t timeout_ms)
+troupe_err_t troupe_inbox_entity_tell(troupe_inbox_t *inbox, troupe_entity_t to, troupe_type_t type, const void *body,
+                                      size_t size, uint32_t timeout_ms)
 {
-    return trp_inbox_entity_tell(inbox, to, &(trp_typed_body_t){type, body, size},
-                                 trp_view_make(NULL, 0), timeout_ms);
+    return trp_inbox_entity_tell(inbox, to, &(trp_typed_body_t){type, body, size}, trp_view_make(NULL, 0), timeout_ms);
 }
 
-troupe_err_t troupe_inbox_entity_ask(troupe_inbox_t *inbox, troupe_entity_t to, troupe_type_t type,
-                                     const void *body, size_t size, uint32_t timeout_ms,
-                                     troupe_letter_t **ret_reply)
+troupe_err_t troupe_inbox_entity_ask(troupe_inbox_t *inbox, troupe_entity_t to, troupe_type_t type, const void *body,
+                                     size_t size, uint32_t timeout_ms, troupe_letter_t **ret_reply)
 {
     trp_buf_t out;
     trp_letter_spec_t letter;
     trp_buf_init(&out, TROUPE_BULK_SIZE_MAX);
-    troupe_err_t err =
-        send_prepare(inbox, &to, &(trp_typed_body_t){type, body, size}, &out, &letter);
+    troupe_err_t err = send_prepare(inbox, &to, &(trp_typed_body_t){type, body, size}, &out, &letter);
     if (err == TROUPE_OK) {
-        err = troupe_inbox_ask(inbox, letter.to, letter.type, letter.body, letter.size, timeout_ms,
-                               ret_reply);
+        err = troupe_inbox_ask(inbox, letter.to, letter.type, letter.body, letter.size, timeout_ms, ret_reply);
     }
     trp_buf_fini(&out);
     return err;
 }
 
-troupe_err_t trp_inbox_entity_ask_begin(troupe_inbox_t *inbox, troupe_entity_t to,
-                                        const trp_typed_body_t *body, trp_view_t headers,
-                                        const troupe_ask_options_t *options)
+troupe_err_t trp_inbox_entity_ask_begin(troupe_inbox_t *inbox, troupe_entity_t to, const trp_typed_body_t *body,
+                                        trp_view_t headers, const troupe_ask_options_t *options)
 {
     trp_buf_t out;
     trp_letter_spec_t letter;
     trp_buf_init(&out, TROUPE_BULK_SIZE_MAX);
     troupe_err_t err = send_prepare(inbox, &to, body, &out, &letter);
     if (err == TROUPE_OK) {
-        err = trp_inbox_ask_begin(inbox, letter.to, options, letter.type,
-                                  trp_view_make(letter.body, letter.size), headers);
+        err = trp_inbox_ask_begin(inbox, letter.to, options, letter.type, trp_view_make(letter.body, letter.size),
+                                  headers);
     }
     trp_buf_fini(&out);
     return err;

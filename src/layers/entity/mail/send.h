@@ -22,24 +22,19 @@ typedef struct trp_entity_call {
 } trp_entity_call_t;
 
 /* Sends a copy of the message that `self` is handling, in its sender's name. EOVERLOAD, ENOMEM. */
-troupe_err_t trp_entity_pass_call(troupe_actor_t *self, const troupe_message_t *request,
-                                  const trp_entity_call_t *call);
+troupe_err_t trp_entity_pass_call(troupe_actor_t *self, const troupe_message_t *request, const trp_entity_call_t *call);
 
 /* As troupe_entity_ask, for a question that is worth handling even if its answer comes too late. */
-troupe_err_t trp_entity_ask_without_deadline(troupe_actor_t *self, troupe_entity_t to,
-                                             const trp_typed_body_t *body, uint32_t timeout_ms,
-                                             troupe_reply_fn on_reply, void *context);
+troupe_err_t trp_entity_ask_without_deadline(troupe_actor_t *self, troupe_entity_t to, const trp_typed_body_t *body,
+                                             uint32_t timeout_ms, troupe_reply_fn on_reply, void *context);
 
 /* Tells an entity from a task. A failure is counted as a drop. */
-void trp_entity_notify(trp_dispatcher_t *d, const troupe_entity_t *to, troupe_type_t type,
-                       trp_view_t body);
+void trp_entity_notify(trp_dispatcher_t *d, const troupe_entity_t *to, troupe_type_t type, trp_view_t body);
 
 /* The functions of <troupe/async.h>, with encoded headers. Any thread but a dispatcher. */
-troupe_err_t trp_inbox_entity_tell(troupe_inbox_t *inbox, troupe_entity_t to,
-                                   const trp_typed_body_t *body, trp_view_t headers,
-                                   uint32_t timeout_ms);
-troupe_err_t trp_inbox_entity_ask_begin(troupe_inbox_t *inbox, troupe_entity_t to,
-                                        const trp_typed_body_t *body, trp_view_t headers,
-                                        const troupe_ask_options_t *options);
+troupe_err_t trp_inbox_entity_tell(troupe_inbox_t *inbox, troupe_entity_t to, const trp_typed_body_t *body,
+                                   trp_view_t headers, uint32_t timeout_ms);
+troupe_err_t trp_inbox_entity_ask_begin(troupe_inbox_t *inbox, troupe_entity_t to, const trp_typed_body_t *body,
+                                        trp_view_t headers, const troupe_ask_options_t *options);
 
 #endif

@@ -19,10 +19,8 @@ uint64_t trp_claim_step(troupe_kind_t *kind, uint64_t now);
 /* Frees shards in the store, behind all that their entities have written. ENOMEM. */
 troupe_err_t trp_claim_release(troupe_kind_t *kind, const trp_shard_set_t *shards);
 
-void trp_claim_on_claim(trp_entities_t *entities, const trp_entity_peer_t *peer,
-                        const trp_control_t *claim);
-void trp_claim_on_grant(trp_entities_t *entities, const trp_entity_peer_t *peer,
-                        const trp_control_t *grant);
+void trp_claim_on_claim(trp_entities_t *entities, const trp_entity_peer_t *peer, const trp_control_t *claim);
+void trp_claim_on_grant(trp_entities_t *entities, const trp_entity_peer_t *peer, const trp_control_t *grant);
 
 /* ---- proof ----------------------------------------------------------------------------------- */
 
@@ -43,9 +41,7 @@ void trp_claim_on_grant(trp_entities_t *entities, const trp_entity_peer_t *peer,
 /* Returns when to look again. */
 uint64_t trp_proof_step(trp_entities_t *entities, uint64_t now);
 
-void trp_proof_on_challenge(trp_entities_t *entities, trp_entity_peer_t *peer,
-                            const trp_control_t *challenge);
-void trp_proof_on_proof(trp_entities_t *entities, const trp_entity_peer_t *peer,
-                        const trp_control_t *answer);
+void trp_proof_on_challenge(trp_entities_t *entities, trp_entity_peer_t *peer, const trp_control_t *challenge);
+void trp_proof_on_proof(trp_entities_t *entities, const trp_entity_peer_t *peer, const trp_control_t *answer);
 
 #endif

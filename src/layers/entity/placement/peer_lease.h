@@ -24,11 +24,9 @@ void trp_peer_lease_on_pong(trp_entities_t *entities, trp_entity_peer_t *peer, u
 uint64_t trp_peer_lease_vacant_until(const trp_entities_t *entities);
 
 /* Begins that wait. With the strategy `lease`, a minority can down members that have renewed each other's leases until now. */
-void trp_peer_lease_on_down(trp_entities_t *entities, const trp_entity_peer_t *downed,
-                            uint64_t now);
+void trp_peer_lease_on_down(trp_entities_t *entities, const trp_entity_peer_t *downed, uint64_t now);
 /* A server that leaves may have been the only one to renew a lease, so this node keeps its promises for it. */
-void trp_peer_lease_inherit(trp_entities_t *entities, const trp_entity_peer_t *leaver,
-                            uint64_t now);
+void trp_peer_lease_inherit(trp_entities_t *entities, const trp_entity_peer_t *leaver, uint64_t now);
 /* Whether only the database can tell if this node has lost a split. It then gives no pong and no shard, or else newcomers
  * would run its entities. */
 bool trp_peer_lease_may_have_lost(trp_entities_t *entities);

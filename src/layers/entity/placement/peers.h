@@ -10,10 +10,10 @@
 
 #include "entity/state.h"
 
-#define TRP_PEERS_FOREACH(peer, entities)                                                          \
-    TRP_TABLE_FOREACH (peer##_entry, &(entities)->peers)                                           \
-        for (trp_entity_peer_t *peer = TRP_CONTAINER_OF(peer##_entry, trp_entity_peer_t, entry);   \
-             peer != NULL; peer = NULL)
+#define TRP_PEERS_FOREACH(peer, entities)                                                                              \
+    TRP_TABLE_FOREACH (peer##_entry, &(entities)->peers)                                                               \
+        for (trp_entity_peer_t *peer = TRP_CONTAINER_OF(peer##_entry, trp_entity_peer_t, entry); peer != NULL;         \
+             peer = NULL)
 
 /* NULL: it is unknown. */
 trp_entity_peer_t *trp_peers_find(trp_entities_t *entities, uint64_t uid);
@@ -37,13 +37,11 @@ static inline bool trp_peer_counts(const trp_entities_t *entities, const trp_ent
 static inline bool trp_peer_is_older(const trp_entity_peer_t *peer, const trp_entity_peer_t *other)
 {
     /* Up number 0 becomes the highest. */
-    return peer->up_number != other->up_number ? peer->up_number - 1 < other->up_number - 1
-                                               : peer->uid < other->uid;
+    return peer->up_number != other->up_number ? peer->up_number - 1 < other->up_number - 1 : peer->uid < other->uid;
 }
 
 /* Replaces a node's offers with those of its status, which may be this node's own. ENOMEM, EFULL: some are missing. */
-troupe_err_t trp_peers_take_status(trp_entities_t *entities, trp_entity_peer_t *peer,
-                                   const trp_control_t *status);
+troupe_err_t trp_peers_take_status(trp_entities_t *entities, trp_entity_peer_t *peer, const trp_control_t *status);
 
 /* Finds the members that others reach, but this node does not. No node forwards mail, so both ends of such a missing
  * link leave their shards to the other members. Returns when to call it again. */

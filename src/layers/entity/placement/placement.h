@@ -22,7 +22,6 @@ void trp_placement_on_resume(trp_dispatcher_t *d, void *payload, size_t size);
 void trp_placement_on_link(void *context, trp_dispatcher_t *d, const trp_link_event_t *event);
 void trp_placement_on_control(void *context, trp_dispatcher_t *d, uint64_t uid, trp_view_t data);
 
-void trp_placement_on_member(trp_entities_t *entities, trp_dispatcher_t *d,
-                             const troupe_member_event_t *event);
+void trp_placement_on_member(trp_entities_t *entities, trp_dispatcher_t *d, const troupe_member_event_t *event);
 
 #endif

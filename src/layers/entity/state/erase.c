@@ -46,14 +46,12 @@ static troupe_err_t erase_take_rows(trp_entity_t *entity, const trp_read_t *read
     const bool has_cells = read->query.range == TROUPE_STORE_CELLS;
     troupe_store_row_t row = {0};
     troupe_err_t err = read->error;
-    for (trp_view_t rows = trp_buf_view(&read->rows);
-         err == TROUPE_OK && trp_rows_take(&rows, &row);) {
+    for (trp_view_t rows = trp_buf_view(&read->rows); err == TROUPE_OK && trp_rows_take(&rows, &row);) {
         if (row.name.size == 0) {
             entity->seq = trp_max(entity->seq, row.seq);
         } else {
             err = trp_transaction_write(
-                entity,
-                &(troupe_store_row_t){.op = TROUPE_STORE_DELETE, .key = row.key, .name = row.name});
+                entity, &(troupe_store_row_t){.op = TROUPE_STORE_DELETE, .key = row.key, .name = row.name});
         }
     }
     TROUPE_TRY(err);
@@ -74,8 +72,7 @@ static void erase_take_page(troupe_actor_t *self, void *context)
 {
     const trp_read_t *read = context;
     trp_entity_t *entity = trp_entity_of(self);
-    const troupe_err_t err =
-        entity->has_started ? erase_finish(self, read->asker) : erase_take_rows(entity, read);
+    const troupe_err_t err = entity->has_started ? erase_finish(self, read->asker) : erase_take_rows(entity, read);
     if (err != TROUPE_OK) {
         trp_stored_report(entity, "delete", entity->seq, err);
         trp_ask_reply_fail(self->dispatcher, read->asker, err);
@@ -85,8 +82,7 @@ static void erase_take_page(troupe_actor_t *self, void *context)
 
 static bool erase_is_ending(const troupe_actor_t *cell)
 {
-    return cell == NULL || (cell->flags & TRP_CELL_STOPPING) != 0 ||
-           trp_entity_of(cell)->has_failed;
+    return cell == NULL || (cell->flags & TRP_CELL_STOPPING) != 0 || trp_entity_of(cell)->has_failed;
 }
 
 static void erase_on_page(trp_dispatcher_t *d, trp_read_t *read)

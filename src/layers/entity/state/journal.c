@@ -22,9 +22,8 @@ static const trp_entity_t *journal_entity(const troupe_actor_t *self)
 troupe_entity_t troupe_entity_self(const troupe_actor_t *self)
 {
     const trp_entity_t *entity = journal_entity(self);
-    return entity != NULL
-               ? (troupe_entity_t){trp_entity_config(entity)->kind, trp_entity_key(entity)}
-               : (troupe_entity_t){NULL, {"", 0}};
+    return entity != NULL ? (troupe_entity_t){trp_entity_config(entity)->kind, trp_entity_key(entity)}
+                          : (troupe_entity_t){NULL, {"", 0}};
 }
 
 uint64_t troupe_entity_epoch(const troupe_actor_t *self)
@@ -46,8 +45,7 @@ troupe_err_t trp_journal_write(troupe_actor_t *self, troupe_store_row_t *row)
     trp_entity_t *entity = NULL;
     troupe_err_t err = trp_transaction_enter(self, true, &entity);
     /* An entity may publish after it has deleted itself. */
-    if (err == TROUPE_ESTOPPED && trp_store_row_fills_outbox(row) &&
-        !trp_entity_of(self)->has_failed) {
+    if (err == TROUPE_ESTOPPED && trp_store_row_fills_outbox(row) && !trp_entity_of(self)->has_failed) {
         return trp_transaction_write(trp_entity_of(self), row);
     }
     TROUPE_TRY(err);
@@ -95,8 +93,7 @@ troupe_member_t trp_journal_find_member(const troupe_actor_t *self, uint64_t nod
     return member;
 }
 
-troupe_err_t troupe_entity_save(troupe_actor_t *self, troupe_type_t type, const void *body,
-                                size_t size)
+troupe_err_t troupe_entity_save(troupe_actor_t *self, troupe_type_t type, const void *body, size_t size)
 {
     trp_entity_t *entity = NULL;
     troupe_store_row_t row;
@@ -110,17 +107,15 @@ troupe_err_t troupe_entity_save(troupe_actor_t *self, troupe_type_t type, const 
     return trp_transaction_write(entity, &row);
 }
 
-troupe_err_t troupe_entity_append(troupe_actor_t *self, troupe_type_t type, const void *body,
-                                  size_t size)
+troupe_err_t troupe_entity_append(troupe_actor_t *self, troupe_type_t type, const void *body, size_t size)
 {
     trp_entity_t *entity = NULL;
     troupe_store_row_t row;
     troupe_err_t err = trp_transaction_enter(self, true, &entity);
     troupe_receive_fn apply = err == TROUPE_OK ? trp_entity_config(entity)->options.apply : NULL;
     if (err == TROUPE_OK) {
-        err = apply != NULL
-                  ? trp_transaction_encode(entity, &(trp_typed_body_t){type, body, size}, &row)
-                  : TROUPE_EPERM;
+        err =
+            apply != NULL ? trp_transaction_encode(entity, &(trp_typed_body_t){type, body, size}, &row) : TROUPE_EPERM;
     }
     if (err == TROUPE_OK) {
         row.op = TROUPE_STORE_APPEND;
@@ -141,13 +136,11 @@ troupe_err_t troupe_entity_append(troupe_actor_t *self, troupe_type_t type, cons
 
 static troupe_err_t journal_trim(trp_entity_t *entity)
 {
-    troupe_store_row_t row = {
-        .op = TROUPE_STORE_TRIM, .key = trp_entity_key(entity), .seq = entity->seq};
+    troupe_store_row_t row = {.op = TROUPE_STORE_TRIM, .key = trp_entity_key(entity), .seq = entity->seq};
     return entity->seq > 0 ? trp_transaction_write(entity, &row) : TROUPE_OK;
 }
 
-troupe_err_t troupe_entity_compact(troupe_actor_t *self, troupe_type_t type, const void *body,
-                                   size_t size)
+troupe_err_t troupe_entity_compact(troupe_actor_t *self, troupe_type_t type, const void *body, size_t size)
 {
     TROUPE_TRY(troupe_entity_save(self, type, body, size));
     return journal_trim(trp_entity_of(self));
@@ -212,8 +205,8 @@ static void journal_on_part(trp_dispatcher_t *d, trp_read_t *read)
     journal_on_page(d, read);
 }
 
-static troupe_err_t journal_read(troupe_actor_t *self, const troupe_store_query_t *query,
-                                 bool may_end_early, trp_journal_page_fn fn, void *context)
+static troupe_err_t journal_read(troupe_actor_t *self, const troupe_store_query_t *query, bool may_end_early,
+                                 trp_journal_page_fn fn, void *context)
 {
     const trp_entity_t *entity = trp_entity_of(self);
     troupe_kind_t *kind = trp_entity_config(entity)->kind;
@@ -233,14 +226,14 @@ static troupe_err_t journal_read(troupe_actor_t *self, const troupe_store_query_
     return TROUPE_OK;
 }
 
-troupe_err_t trp_journal_read(troupe_actor_t *self, const troupe_store_query_t *query,
-                              trp_journal_page_fn fn, void *context)
+troupe_err_t trp_journal_read(troupe_actor_t *self, const troupe_store_query_t *query, trp_journal_page_fn fn,
+                              void *context)
 {
     return journal_read(self, query, false, fn, context);
 }
 
-troupe_err_t trp_journal_read_partly(troupe_actor_t *self, const troupe_store_query_t *query,
-                                     trp_journal_page_fn fn, void *context)
+troupe_err_t trp_journal_read_partly(troupe_actor_t *self, const troupe_store_query_t *query, trp_journal_page_fn fn,
+                                     void *context)
 {
     return journal_read(self, query, true, fn, context);
 }

@@ -42,8 +42,7 @@ static inline bool trp_lease_held(trp_local_t *local, const trp_shard_t *shard)
         return trp_lease_held_from_peers(local);
     }
     /* In this order: a lease of the next generation must not count for this one. */
-    return trp_lease_now(local) < atomic_load(&local->entities->store.lease_until) &&
-           !trp_shard_is_lost(local, shard);
+    return trp_lease_now(local) < atomic_load(&local->entities->store.lease_until) && !trp_shard_is_lost(local, shard);
 }
 
 /* For a durable kind, it reads the clock again, and is also false while too much waits for commits. */

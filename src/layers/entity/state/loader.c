@@ -31,15 +31,13 @@ static trp_read_t *loader_read(troupe_store_range_t range, const troupe_store_ro
 
 trp_read_t *trp_loader_prepare(const trp_shard_t *shard, troupe_text_t key)
 {
-    const troupe_store_row_t from = {.shard = shard->stripe->config->kind->id + shard->number,
-                                     .key = key};
+    const troupe_store_row_t from = {.shard = shard->stripe->config->kind->id + shard->number, .key = key};
     return loader_read(TROUPE_STORE_CELLS, &from);
 }
 
 /* ---- in the entity --------------------------------------------------------------------------- */
 
-static troupe_err_t loader_take_cell(troupe_actor_t *self, const troupe_store_row_t *row,
-                                     loader_page_t *page)
+static troupe_err_t loader_take_cell(troupe_actor_t *self, const troupe_store_row_t *row, loader_page_t *page)
 {
     trp_entity_t *entity = trp_entity_of(self);
     const trp_kind_config_t *config = trp_entity_config(entity);
@@ -50,9 +48,8 @@ static troupe_err_t loader_take_cell(troupe_actor_t *self, const troupe_store_ro
         if (row->type.size == 0) { /* It was deleted. */
             return TROUPE_OK;
         }
-        TROUPE_TRY(config->options.restore != NULL
-                       ? trp_stored_deliver(self, config->options.restore, row)
-                       : TROUPE_ETYPE);
+        TROUPE_TRY(config->options.restore != NULL ? trp_stored_deliver(self, config->options.restore, row)
+                                                   : TROUPE_ETYPE);
         return trp_stored_note_unknown(entity, row, true);
     }
     if (trp_cell_is_guard(row)) {
@@ -61,12 +58,10 @@ static troupe_err_t loader_take_cell(troupe_actor_t *self, const troupe_store_ro
     if (trp_cell_is_timer(row)) {
         return trp_entity_timers_load(entity, row);
     }
-    return config->extension.on_cell != NULL ? config->extension.on_cell(self, self->state, row)
-                                             : TROUPE_EBODY;
+    return config->extension.on_cell != NULL ? config->extension.on_cell(self, self->state, row) : TROUPE_EBODY;
 }
 
-static troupe_err_t loader_take_event(troupe_actor_t *self, const troupe_store_row_t *row,
-                                      loader_page_t *page)
+static troupe_err_t loader_take_event(troupe_actor_t *self, const troupe_store_row_t *row, loader_page_t *page)
 {
     trp_entity_t *entity = trp_entity_of(self);
     page->what = "event";
@@ -80,8 +75,7 @@ static troupe_err_t loader_take_event(troupe_actor_t *self, const troupe_store_r
 }
 
 /* Sets the next page, if there is one. `last` is this page's last row. */
-static troupe_err_t loader_plan(const trp_entity_t *entity, const troupe_store_row_t *last,
-                                loader_page_t *page)
+static troupe_err_t loader_plan(const trp_entity_t *entity, const troupe_store_row_t *last, loader_page_t *page)
 {
     const trp_read_t *read = page->read;
     const trp_kind_config_t *config = trp_entity_config(entity);
@@ -99,8 +93,7 @@ static troupe_err_t loader_plan(const trp_entity_t *entity, const troupe_store_r
     } else if (config->extension.has_side_key && from.key.size == entity->key_size) {
         from.key = trp_entity_side_key(entity, name);
         page->next = loader_read(TROUPE_STORE_CELLS, &from);
-    } else if (options->is_durable && config->extension.on_cell == NULL &&
-               (has_cells || read->is_full)) {
+    } else if (options->is_durable && config->extension.on_cell == NULL && (has_cells || read->is_full)) {
         from.seq =
             /* Events are read even without `apply`, because another version of the program may have stored some. */
             entity->seq + 1;
@@ -134,8 +127,7 @@ static void loader_fail(troupe_actor_t *self, const loader_page_t *page, troupe_
     trp_stored_report(trp_entity_of(self), page->what, page->seq, error);
     trp_fail(d, self, error);
     for (uint32_t left = self->mail_len; left > 0 && self->head != NULL; left--) {
-        trp_drop(d, trp_mailbox_pop(d, self),
-                 error == TROUPE_ENOMEM ? TROUPE_DROP_NO_MEMORY : TROUPE_DROP_BAD_BODY);
+        trp_drop(d, trp_mailbox_pop(d, self), error == TROUPE_ENOMEM ? TROUPE_DROP_NO_MEMORY : TROUPE_DROP_BAD_BODY);
     }
 }
 
@@ -151,8 +143,8 @@ static void loader_note_failed_start(trp_entity_t *entity)
 /* A singleton needs no mail. In a move, the entity must end to pass its state on. */
 static bool loader_awaits_mail(const trp_entity_t *entity)
 {
-    return entity->extra != NULL && entity->extra->awaits_mail &&
-           !trp_cell_has_mail(entity->cell) && entity->shard->state != TRP_SHARD_CLOSING &&
+    return entity->extra != NULL && entity->extra->awaits_mail && !trp_cell_has_mail(entity->cell) &&
+           entity->shard->state != TRP_SHARD_CLOSING &&
            (!trp_entity_config(entity)->options.is_singleton ||
             entity->cell->dispatcher->now < entity->shard->until_ns);
 }
@@ -167,8 +159,7 @@ static void loader_set_starting(const trp_entity_t *entity, bool is_starting)
 static void loader_on_started(troupe_actor_t *self, void *context, troupe_err_t error)
 {
     trp_entity_t *entity = trp_entity_of(self);
-    const bool is_ending =
-        entity->has_failed || trp_local_of(self->dispatcher)->aborted != TROUPE_OK;
+    const bool is_ending = entity->has_failed || trp_local_of(self->dispatcher)->aborted != TROUPE_OK;
     (void)context;
     loader_set_starting(entity, false);
     if (error != TROUPE_OK && is_ending) {
@@ -184,8 +175,7 @@ static void loader_start(troupe_actor_t *self)
     trp_cell_set_loading(self, false);
     atomic_fetch_sub(&config->kind->loading, 1);
     loader_set_starting(entity, true);
-    troupe_err_t err =
-        config->options.start != NULL ? config->options.start(self, self->state) : TROUPE_OK;
+    troupe_err_t err = config->options.start != NULL ? config->options.start(self, self->state) : TROUPE_OK;
     if (err == TROUPE_OK) {
         err = trp_local_of(self->dispatcher)->aborted;
     }
@@ -251,10 +241,8 @@ static bool loader_try_page(trp_local_t *local, trp_read_t *read)
 {
     troupe_actor_t *cell = trp_cell_find(local->d, read->owner);
     loader_page_t page = {.read = read, .what = "store", .error = read->error};
-    if (cell != NULL && (cell->flags & TRP_CELL_STOPPING) == 0 &&
-        !trp_entity_of(cell)->is_deleted) {
-        if (loader_awaits_mail(trp_entity_of(cell)) ||
-            !trp_lease_holds(local, trp_entity_of(cell)->shard)) {
+    if (cell != NULL && (cell->flags & TRP_CELL_STOPPING) == 0 && !trp_entity_of(cell)->is_deleted) {
+        if (loader_awaits_mail(trp_entity_of(cell)) || !trp_lease_holds(local, trp_entity_of(cell)->shard)) {
             return false;
         }
         troupe_err_t verdict = trp_guard_check(trp_entity_of(cell), read);
@@ -328,8 +316,7 @@ static void loader_on_retry(trp_dispatcher_t *d, trp_alarm_t *alarm)
     trp_local_t *local = trp_local_of(d);
     (void)alarm;
     while (!trp_list_is_empty(&local->retries)) {
-        loader_queue(local,
-                     TRP_CONTAINER_OF(trp_list_pop_front(&local->retries), trp_read_t, link));
+        loader_queue(local, TRP_CONTAINER_OF(trp_list_pop_front(&local->retries), trp_read_t, link));
     }
 }
 

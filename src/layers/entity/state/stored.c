@@ -20,8 +20,7 @@ trp_entity_extra_t *trp_entity_extra(trp_entity_t *entity)
     return entity->extra;
 }
 
-troupe_err_t trp_stored_decode(trp_types_t *types, const troupe_store_row_t *row,
-                               troupe_message_t *ret_message)
+troupe_err_t trp_stored_decode(trp_types_t *types, const troupe_store_row_t *row, troupe_message_t *ret_message)
 {
     troupe_message_t message = {.size = row->body.size};
     if (trp_types_find(types, row->type.data, row->type.size, &message.type) != TROUPE_OK) {
@@ -39,8 +38,7 @@ troupe_err_t trp_stored_decode(trp_types_t *types, const troupe_store_row_t *row
         message.size = 0;
     } else if (!trp_types_fits(types, message.type, message.size)) {
         return TROUPE_EBODY;
-    } else if ((body = trp_memdup(row->body.data, row->body.size)) ==
-               NULL) { /* A row is not aligned. */
+    } else if ((body = trp_memdup(row->body.data, row->body.size)) == NULL) { /* A row is not aligned. */
         return TROUPE_ENOMEM;
     }
     message.body = body;
@@ -54,8 +52,7 @@ void trp_stored_free(trp_types_t *types, const troupe_message_t *message)
     (type->decode != NULL ? type->free_object : trp_free)((void *)(uintptr_t)message->body);
 }
 
-troupe_err_t trp_stored_deliver(troupe_actor_t *self, troupe_receive_fn fn,
-                                const troupe_store_row_t *row)
+troupe_err_t trp_stored_deliver(troupe_actor_t *self, troupe_receive_fn fn, const troupe_store_row_t *row)
 {
     troupe_message_t message;
     TROUPE_TRY(trp_stored_decode(self->dispatcher->types, row, &message));
@@ -64,18 +61,15 @@ troupe_err_t trp_stored_deliver(troupe_actor_t *self, troupe_receive_fn fn,
     return err;
 }
 
-troupe_err_t trp_stored_note_unknown(trp_entity_t *entity, const troupe_store_row_t *row,
-                                     bool is_state)
+troupe_err_t trp_stored_note_unknown(trp_entity_t *entity, const troupe_store_row_t *row, bool is_state)
 {
     trp_types_t *types = entity->cell->dispatcher->types;
     const trp_view_t body = trp_view_make(row->body.data, row->body.size);
     troupe_type_t id;
-    const troupe_layout_t *layout =
-        trp_types_find(types, row->type.data, row->type.size, &id) == TROUPE_OK
-            ? trp_types_at(types, id.id)->layout
-            : NULL;
-    const trp_unknown_t unknown =
-        layout != NULL ? trp_unknown_find(layout, body) : TRP_UNKNOWN_NONE;
+    const troupe_layout_t *layout = trp_types_find(types, row->type.data, row->type.size, &id) == TROUPE_OK
+                                        ? trp_types_at(types, id.id)->layout
+                                        : NULL;
+    const trp_unknown_t unknown = layout != NULL ? trp_unknown_find(layout, body) : TRP_UNKNOWN_NONE;
     if (unknown == TRP_UNKNOWN_NONE) {
         return TROUPE_OK;
     }
@@ -95,8 +89,7 @@ troupe_err_t trp_stored_note_unknown(trp_entity_t *entity, const troupe_store_ro
 }
 
 /* The state that is being saved becomes the one that the next save inherits from. */
-static troupe_err_t stored_replace_unknown(trp_entity_extra_t *extra, const troupe_layout_t *layout,
-                                           trp_view_t state)
+static troupe_err_t stored_replace_unknown(trp_entity_extra_t *extra, const troupe_layout_t *layout, trp_view_t state)
 {
     const size_t size = extra->unknown.size;
     trp_buf_clear(&extra->unknown);
@@ -111,23 +104,20 @@ static troupe_err_t stored_replace_unknown(trp_entity_extra_t *extra, const trou
 }
 
 /* A removed message counts too: the program may have moved or changed it, and a save does not show that. */
-static void stored_report_dropped(const trp_entity_t *entity, const troupe_layout_t *layout,
-                                  trp_view_t state)
+static void stored_report_dropped(const trp_entity_t *entity, const troupe_layout_t *layout, trp_view_t state)
 {
-    const size_t stored = trp_unknown_count(layout, trp_buf_view(&entity->extra->unknown),
-                                            trp_buf_view(&entity->extra->unknown_events));
+    const size_t stored =
+        trp_unknown_count(layout, trp_buf_view(&entity->extra->unknown), trp_buf_view(&entity->extra->unknown_events));
     const size_t kept = trp_unknown_count(layout, state, trp_view_make("", 0));
     if (kept < stored) {
         atomic_fetch_add(&trp_entity_config(entity)->kind->fields_dropped, stored - kept);
-        trp_stored_log(
-            entity, TROUPE_LOG_ERROR, "entity.fields_dropped",
-            "the save drops fields of a newer contract, because their message was removed, "
-            "moved, or changed without an id");
+        trp_stored_log(entity, TROUPE_LOG_ERROR, "entity.fields_dropped",
+                       "the save drops fields of a newer contract, because their message was removed, "
+                       "moved, or changed without an id");
     }
 }
 
-troupe_err_t trp_stored_keep_unknown(const trp_entity_t *entity, troupe_type_t type,
-                                     troupe_store_row_t *row)
+troupe_err_t trp_stored_keep_unknown(const trp_entity_t *entity, troupe_type_t type, troupe_store_row_t *row)
 {
     trp_entity_extra_t *extra = entity->extra;
     if (extra == NULL || extra->unknown.size + extra->unknown_events.size == 0) {
@@ -138,17 +128,14 @@ troupe_err_t trp_stored_keep_unknown(const trp_entity_t *entity, troupe_type_t t
     const uint16_t id = trp_types_first_id(entity->cell->dispatcher->types, type.id);
     troupe_err_t err = TROUPE_EVERSION;
     trp_buf_clear(out);
-    if (layout != NULL && !extra->would_erase &&
-        (extra->unknown.size == 0 || extra->unknown_type == id)) {
-        err = trp_unknown_merge(layout, trp_view_make(row->body.data, row->body.size),
-                                trp_buf_view(&extra->unknown), trp_buf_view(&extra->unknown_events),
-                                out);
+    if (layout != NULL && !extra->would_erase && (extra->unknown.size == 0 || extra->unknown_type == id)) {
+        err = trp_unknown_merge(layout, trp_view_make(row->body.data, row->body.size), trp_buf_view(&extra->unknown),
+                                trp_buf_view(&extra->unknown_events), out);
     }
     if (err == TROUPE_EVERSION) {
-        trp_stored_log(
-            entity, TROUPE_LOG_ERROR, "entity.save_refused",
-            "the save would erase what a newer contract has stored; upgrade this program, or "
-            "reserve the numbers that it has removed");
+        trp_stored_log(entity, TROUPE_LOG_ERROR, "entity.save_refused",
+                       "the save would erase what a newer contract has stored; upgrade this program, or "
+                       "reserve the numbers that it has removed");
     }
     TROUPE_TRY(err);
     if (out->size > trp_or(layout->size_max, TROUPE_ENTITY_BODY_SIZE_MAX)) {
@@ -160,30 +147,27 @@ troupe_err_t trp_stored_keep_unknown(const trp_entity_t *entity, troupe_type_t t
     return stored_replace_unknown(extra, layout, trp_buf_view(out));
 }
 
-void trp_stored_log(const trp_entity_t *entity, troupe_log_level_t level, const char *event,
-                    const char *text)
+void trp_stored_log(const trp_entity_t *entity, troupe_log_level_t level, const char *event, const char *text)
 {
     char escaped[TRP_LOG_TEXT_SIZE_MAX / 2];
     trp_dispatcher_t *d = entity->cell->dispatcher;
     trp_local_t *local = trp_local_of(d);
     const troupe_text_t key = trp_entity_key(entity);
-    TRP_LOG_LIMITED(local->entities->log, &local->notice_limit, d->now, TROUPE_LOG_ENTITY, level,
-                    event, "kind=%s key=%s text=%s", trp_entity_config(entity)->kind->name,
+    TRP_LOG_LIMITED(local->entities->log, &local->notice_limit, d->now, TROUPE_LOG_ENTITY, level, event,
+                    "kind=%s key=%s text=%s", trp_entity_config(entity)->kind->name,
                     trp_text_escape(escaped, sizeof(escaped), key.data, key.size), text);
 }
 
-void trp_stored_report(const trp_entity_t *entity, const char *what, uint64_t seq,
-                       troupe_err_t error)
+void trp_stored_report(const trp_entity_t *entity, const char *what, uint64_t seq, troupe_err_t error)
 {
     char text[TRP_LOG_TEXT_SIZE_MAX / 2];
     trp_dispatcher_t *d = entity->cell->dispatcher;
     trp_local_t *local = trp_local_of(d);
     const troupe_text_t key = trp_entity_key(entity);
-    TRP_LOG_LIMITED(local->entities->log, &local->log_limit, d->now, TROUPE_LOG_ENTITY,
-                    TROUPE_LOG_ERROR, "entity.failed", "kind=%s key=%s in=%s seq=%llu error=%s",
-                    trp_entity_config(entity)->kind->name,
-                    trp_text_escape(text, sizeof(text), key.data, key.size), what,
-                    (unsigned long long)seq, troupe_err_name(error));
+    TRP_LOG_LIMITED(local->entities->log, &local->log_limit, d->now, TROUPE_LOG_ENTITY, TROUPE_LOG_ERROR,
+                    "entity.failed", "kind=%s key=%s in=%s seq=%llu error=%s", trp_entity_config(entity)->kind->name,
+                    trp_text_escape(text, sizeof(text), key.data, key.size), what, (unsigned long long)seq,
+                    troupe_err_name(error));
 }
 
 void trp_stored_report_handler(const trp_entity_t *entity, troupe_err_t error, const char *text)
@@ -195,10 +179,8 @@ void trp_stored_report_handler(const trp_entity_t *entity, troupe_err_t error, c
     if (text == NULL) {
         text = troupe_err_text(error);
     }
-    TRP_LOG_LIMITED(local->entities->log, &local->handler_limit, d->now, TROUPE_LOG_ENTITY,
-                    TROUPE_LOG_WARN, "entity.handler_failed", "kind=%s key=%s error=%s text=%s",
-                    trp_entity_config(entity)->kind->name,
-                    trp_text_escape(escaped[0], sizeof(escaped[0]), key.data, key.size),
-                    troupe_err_name(error),
+    TRP_LOG_LIMITED(local->entities->log, &local->handler_limit, d->now, TROUPE_LOG_ENTITY, TROUPE_LOG_WARN,
+                    "entity.handler_failed", "kind=%s key=%s error=%s text=%s", trp_entity_config(entity)->kind->name,
+                    trp_text_escape(escaped[0], sizeof(escaped[0]), key.data, key.size), troupe_err_name(error),
                     trp_text_escape(escaped[1], sizeof(escaped[1]), text, strlen(text)));
 }

@@ -41,8 +41,7 @@ uint64_t trp_wall_deadline(trp_dispatcher_t *d, uint64_t due_ms)
         local->rescan_until_ns = d->now + 3 * trp_clock_from_ms(TIMERS_WAIT_MAX_MS);
     }
     local->wall_ms = now_ms;
-    return trp_dispatcher_now_exact(d) +
-           trp_clock_from_ms(wait_ms < TIMERS_WAIT_MAX_MS ? wait_ms : TIMERS_WAIT_MAX_MS);
+    return trp_dispatcher_now_exact(d) + trp_clock_from_ms(wait_ms < TIMERS_WAIT_MAX_MS ? wait_ms : TIMERS_WAIT_MAX_MS);
 }
 
 /* ---- failures -------------------------------------------------------------------------------- */
@@ -51,14 +50,12 @@ uint64_t trp_wall_deadline(trp_dispatcher_t *d, uint64_t due_ms)
  * The stored timer stays as it is, and keeps its period. */
 static uint64_t timers_failure_key(const trp_entity_t *entity, const troupe_store_row_t *row)
 {
-    const uint64_t seed =
-        trp_hash_bytes(row->name.data, row->name.size, entity->shard->stripe->seed + row->time_ms);
+    const uint64_t seed = trp_hash_bytes(row->name.data, row->name.size, entity->shard->stripe->seed + row->time_ms);
     return trp_hash_bytes(row->key.data, row->key.size, seed) | 1u;
 }
 
 /* Without memory, the timer is only tried earlier. */
-static void timers_note_result(const trp_entity_t *entity, const troupe_store_row_t *row,
-                               bool has_failed)
+static void timers_note_result(const trp_entity_t *entity, const troupe_store_row_t *row, bool has_failed)
 {
     trp_map_t *failures = &trp_local_of(entity->cell->dispatcher)->timer_failures;
     uint64_t failure = 0;
@@ -71,8 +68,7 @@ static void timers_note_result(const trp_entity_t *entity, const troupe_store_ro
     if (has_failed) {
         const uint64_t doublings = trp_min(failure & UINT8_MAX, TIMERS_DOUBLINGS_MAX);
         const uint64_t retry_ms = trp_clock_wall_ms() + (TIMERS_RETRY_MS << doublings);
-        (void)!trp_map_put(failures, timers_failure_key(entity, row),
-                           retry_ms << 8 | (doublings + 1));
+        (void)!trp_map_put(failures, timers_failure_key(entity, row), retry_ms << 8 | (doublings + 1));
     }
 }
 
@@ -96,9 +92,8 @@ static entity_timer_t *timers_first(const trp_entity_t *entity)
 /* Timers of two entities may have one hash, but then they have different keys. */
 static entity_timer_t *timers_find(const trp_entity_t *entity, uint64_t key)
 {
-    for (trp_multimap_ring_t ring =
-             trp_multimap_find(timers_index(entity), timers_hash(entity, key));
-         ring.len-- > 0; ring.first = ring.first->next) {
+    for (trp_multimap_ring_t ring = trp_multimap_find(timers_index(entity), timers_hash(entity, key)); ring.len-- > 0;
+         ring.first = ring.first->next) {
         entity_timer_t *timer = TRP_CONTAINER_OF(ring.first, entity_timer_t, link);
         if (trp_load_be64(timer->row.name.data + 1) == key) {
             return timer;
@@ -137,9 +132,9 @@ static entity_timer_t *timers_make(trp_entity_t *entity, const troupe_store_row_
 {
     size_t size = sizeof(entity_timer_t) + TRP_TIMER_NAME_SIZE + row->type.size + row->body.size;
     trp_entity_extra_t *extra = trp_entity_extra(entity);
-    const bool has_space = extra != NULL && trp_multimap_reserve(timers_index(entity), 1) &&
-                           TRP_ARRAY_RESERVE(extra->timers, extra->timers_capacity,
-                                             extra->timers_len + 1, 2) == TROUPE_OK;
+    const bool has_space =
+        extra != NULL && trp_multimap_reserve(timers_index(entity), 1) &&
+        TRP_ARRAY_RESERVE(extra->timers, extra->timers_capacity, extra->timers_len + 1, 2) == TROUPE_OK;
     entity_timer_t *timer = has_space ? trp_calloc(1, size) : NULL;
     if (timer == NULL) {
         return NULL;
@@ -175,8 +170,7 @@ static void timers_arm(const trp_entity_t *entity)
 static void timers_insert(const trp_entity_t *entity, entity_timer_t *timer)
 {
     timer->number = trp_local_of(entity->cell->dispatcher)->timers_made++;
-    trp_multimap_add(timers_index(entity), &timer->link,
-                     timers_hash(entity, trp_load_be64(timer->row.name.data + 1)));
+    trp_multimap_add(timers_index(entity), &timer->link, timers_hash(entity, trp_load_be64(timer->row.name.data + 1)));
     timers_settle(entity->extra, timer, entity->extra->timers_len++);
     timers_arm(entity);
 }
@@ -209,8 +203,8 @@ troupe_err_t trp_entity_timers_load(trp_entity_t *entity, const troupe_store_row
     if (timer == NULL) {
         return TROUPE_ENOMEM;
     }
-    const uint64_t *failure = trp_map_find(&trp_local_of(entity->cell->dispatcher)->timer_failures,
-                                           timers_failure_key(entity, &timer->row));
+    const uint64_t *failure =
+        trp_map_find(&trp_local_of(entity->cell->dispatcher)->timer_failures, timers_failure_key(entity, &timer->row));
     timer->due_ms = timers_correct_due(row, timer->due_ms, trp_clock_wall_ms());
     timer->due_ms = trp_max(timer->due_ms, failure != NULL ? *failure >> 8 : 0);
     timer->due_ms = timers_correct_due(row, timer->due_ms, trp_clock_wall_ms());
@@ -246,9 +240,8 @@ uint64_t trp_entity_timers_fini(trp_entity_t *entity)
 static troupe_err_t timers_write(trp_entity_t *entity, troupe_store_row_t *row)
 {
     const entity_timer_t *firing = entity->extra->firing;
-    return firing != NULL && troupe_text_equal(firing->row.name, row->name)
-               ? TROUPE_OK
-               : trp_transaction_write(entity, row);
+    return firing != NULL && troupe_text_equal(firing->row.name, row->name) ? TROUPE_OK
+                                                                            : trp_transaction_write(entity, row);
 }
 
 /* A timer starts its entity. If `start` then set a new time for it, that timer would never fire. */
@@ -308,8 +301,7 @@ static troupe_err_t timers_put(trp_entity_t *entity, const troupe_store_row_t *r
 
 static troupe_err_t timers_write_removal(trp_entity_t *entity, const entity_timer_t *timer)
 {
-    troupe_store_row_t row = {
-        .op = TROUPE_STORE_DELETE, .key = timer->row.key, .name = timer->row.name};
+    troupe_store_row_t row = {.op = TROUPE_STORE_DELETE, .key = timer->row.key, .name = timer->row.name};
     return timers_write(entity, &row);
 }
 
@@ -331,8 +323,7 @@ troupe_err_t trp_entity_timers_cancel_all(trp_entity_t *entity)
 }
 
 /* Removes the context that is stored for a timer, and gives it if it belongs to that time. */
-static void timers_take_trace(trp_entity_t *entity, uint64_t key, uint64_t time_ms,
-                              trp_trace_context_t *ret_context)
+static void timers_take_trace(trp_entity_t *entity, uint64_t key, uint64_t time_ms, trp_trace_context_t *ret_context)
 {
     entity_timer_t *stored = timers_find(entity, key ^ TIMERS_TRACE_KEY);
     trp_trace_clear(ret_context);
@@ -352,20 +343,19 @@ static void timers_put_trace(trp_entity_t *entity, uint64_t key, uint64_t time_m
     char name[TRP_TIMER_NAME_SIZE] = "t";
     trp_trace_context_t before;
     timers_take_trace(entity, key, 0, &before);
-    if (trp_trace_is_set(current) && trp_trace_is_sampled(current) &&
-        entity->extra->firing == NULL && timers_find(entity, key ^ TIMERS_TRACE_KEY) == NULL) {
+    if (trp_trace_is_set(current) && trp_trace_is_sampled(current) && entity->extra->firing == NULL &&
+        timers_find(entity, key ^ TIMERS_TRACE_KEY) == NULL) {
         trp_store_be64(name + 1, key ^ TIMERS_TRACE_KEY);
-        (void)!timers_put(entity,
-                          &(troupe_store_row_t){.name = {name, sizeof(name)},
-                                                .time_ms = time_ms + TIMERS_DELAY_MAX_MS,
-                                                .type = TROUPE_TEXT(TIMERS_TRACE_TYPE),
-                                                .version = time_ms,
-                                                .body = {current->text, TRP_TRACE_TEXT_SIZE}});
+        (void)!timers_put(entity, &(troupe_store_row_t){.name = {name, sizeof(name)},
+                                                        .time_ms = time_ms + TIMERS_DELAY_MAX_MS,
+                                                        .type = TROUPE_TEXT(TIMERS_TRACE_TYPE),
+                                                        .version = time_ms,
+                                                        .body = {current->text, TRP_TRACE_TEXT_SIZE}});
     }
 }
 
-static troupe_err_t timers_start(troupe_actor_t *self, uint64_t key, uint64_t delay_ms,
-                                 uint64_t period_ms, const trp_typed_body_t *body)
+static troupe_err_t timers_start(troupe_actor_t *self, uint64_t key, uint64_t delay_ms, uint64_t period_ms,
+                                 const trp_typed_body_t *body)
 {
     char name[TRP_TIMER_NAME_SIZE] = "t";
     trp_entity_t *entity = NULL;
@@ -373,13 +363,11 @@ static troupe_err_t timers_start(troupe_actor_t *self, uint64_t key, uint64_t de
     TROUPE_TRY(trp_transaction_enter(self, true, &entity));
     TROUPE_TRY(delay_ms <= TIMERS_DELAY_MAX_MS
                    ? trp_transaction_encode(entity, body, &row)
-                   : TRP_REFUSAL(TRP_CALLER_AS("troupe_entity_timer_*", NULL),
-                                 "the delay exceeds 2^48 ms"));
+                   : TRP_REFUSAL(TRP_CALLER_AS("troupe_entity_timer_*", NULL), "the delay exceeds 2^48 ms"));
     trp_store_be64(name + 1, key);
     row.name = (troupe_text_t){name, sizeof(name)};
     row.seq = period_ms;
-    row.time_ms = trp_clock_wall_ms() + delay_ms +
-                  1; /* The clock is rounded down, and no timer fires early. */
+    row.time_ms = trp_clock_wall_ms() + delay_ms + 1; /* The clock is rounded down, and no timer fires early. */
     troupe_err_t err = timers_put(entity, &row);
     if (err == TROUPE_OK && timers_find(entity, key)->row.time_ms == row.time_ms) {
         timers_put_trace(entity, key, row.time_ms);
@@ -387,18 +375,17 @@ static troupe_err_t timers_start(troupe_actor_t *self, uint64_t key, uint64_t de
     return err;
 }
 
-troupe_err_t troupe_entity_timer_once(troupe_actor_t *self, uint64_t key, uint64_t delay_ms,
-                                      troupe_type_t type, const void *body, size_t size)
+troupe_err_t troupe_entity_timer_once(troupe_actor_t *self, uint64_t key, uint64_t delay_ms, troupe_type_t type,
+                                      const void *body, size_t size)
 {
     return timers_start(self, key, delay_ms, 0, &(trp_typed_body_t){type, body, size});
 }
 
-troupe_err_t troupe_entity_timer_every(troupe_actor_t *self, uint64_t key, uint64_t period_ms,
-                                       troupe_type_t type, const void *body, size_t size)
+troupe_err_t troupe_entity_timer_every(troupe_actor_t *self, uint64_t key, uint64_t period_ms, troupe_type_t type,
+                                       const void *body, size_t size)
 {
     return period_ms == 0 ? TRP_REFUSAL(self, "period_ms is 0")
-                          : timers_start(self, key, period_ms, period_ms,
-                                         &(trp_typed_body_t){type, body, size});
+                          : timers_start(self, key, period_ms, period_ms, &(trp_typed_body_t){type, body, size});
 }
 
 troupe_err_t troupe_entity_timer_cancel(troupe_actor_t *self, uint64_t key)
@@ -413,8 +400,7 @@ troupe_err_t troupe_entity_timer_cancel(troupe_actor_t *self, uint64_t key)
 
 bool troupe_entity_timer_is_active(const troupe_actor_t *self, uint64_t key)
 {
-    return trp_is_here(self) && trp_cell_is_stateful(self) &&
-           timers_find(trp_entity_of(self), key) != NULL;
+    return trp_is_here(self) && trp_cell_is_stateful(self) && timers_find(trp_entity_of(self), key) != NULL;
 }
 
 /* ---- firing ---------------------------------------------------------------------------------- */
@@ -438,8 +424,7 @@ static void timers_on_handled(troupe_actor_t *self, void *context, troupe_err_t 
     if (error == TROUPE_OK && !entity->has_failed) {
         entity_timer_t *next = timers_find(entity, trp_load_be64(timer->row.name.data + 1));
         entity->extra->firing = NULL;
-        error =
-            next != NULL ? timers_write(entity, &next->row) : timers_write_removal(entity, timer);
+        error = next != NULL ? timers_write(entity, &next->row) : timers_write_removal(entity, timer);
         if (error != TROUPE_OK) {
             trp_fail(self->dispatcher, self, error);
         }
@@ -462,8 +447,7 @@ static const trp_trace_context_t *timers_begin_span(trp_entity_t *entity, entity
     }
     timer->span = trp_span_begin(tracer, TRP_SPAN_TIMER, context);
     if (timer->span != NULL) {
-        trp_span_name(timer->span, troupe_text_from(trp_entity_config(entity)->kind->name),
-                      timer->row.type);
+        trp_span_name(timer->span, troupe_text_from(trp_entity_config(entity)->kind->name), timer->row.type);
     }
     return context;
 }
@@ -485,8 +469,7 @@ static void timers_fire(troupe_actor_t *self, void *context)
     entity->extra->firing = timer;
     troupe_err_t err = period_ms != 0 ? timers_put(entity, &next) : TROUPE_OK;
     trp_trace_context_t trace;
-    const trp_handler_t handler = {.action = "timer",
-                                   .trace = timers_begin_span(entity, timer, &trace)};
+    const trp_handler_t handler = {.action = "timer", .trace = timers_begin_span(entity, timer, &trace)};
     self->dispatcher->handler = &handler;
     if (err == TROUPE_OK) {
         err = trp_stored_deliver(self, self->receive, &timer->row);
@@ -508,8 +491,8 @@ static void timers_fire(troupe_actor_t *self, void *context)
 
 static bool timers_may_fire(const trp_entity_t *entity)
 {
-    return (entity->cell->flags & TRP_CELL_BLOCKED) == 0 &&
-           entity->shard->state == TRP_SHARD_OPEN && !trp_entity_is_winding_down(entity) &&
+    return (entity->cell->flags & TRP_CELL_BLOCKED) == 0 && entity->shard->state == TRP_SHARD_OPEN &&
+           !trp_entity_is_winding_down(entity) &&
            trp_lease_holds(trp_local_of(entity->cell->dispatcher), entity->shard);
 }
 
@@ -524,8 +507,8 @@ static entity_timer_t *timers_next_overdue(const trp_entity_t *entity)
     return timers_may_fire(entity) ? first : NULL;
 }
 
-static troupe_err_t timers_on_turn(troupe_actor_t *self, void *state TRP_UNUSED,
-                                   const troupe_reply_t *reply TRP_UNUSED, void *context TRP_UNUSED)
+static troupe_err_t timers_on_turn(troupe_actor_t *self, void *state TRP_UNUSED, const troupe_reply_t *reply TRP_UNUSED,
+                                   void *context TRP_UNUSED)
 {
     const trp_entity_t *entity = trp_entity_of(self);
     entity_timer_t *timer = timers_next_overdue(entity);
@@ -548,8 +531,7 @@ void trp_entity_timers_overtake(trp_entity_t *entity)
     }
     entity->extra->is_timer_queued = true;
     (void)!troupe_hold(cell, 0);
-    trp_ask_reply_fail(cell->dispatcher, trp_dispatcher_ref(cell->dispatcher, ask),
-                       TROUPE_ETIMEOUT);
+    trp_ask_reply_fail(cell->dispatcher, trp_dispatcher_ref(cell->dispatcher, ask), TROUPE_ETIMEOUT);
     troupe_release(cell);
     trp_handler_end(cell, TROUPE_OK);
 }
@@ -560,8 +542,7 @@ static void timers_on_alarm(trp_dispatcher_t *d, trp_alarm_t *alarm)
     entity_timer_t *timer = timers_first(entity);
     const uint64_t now_ms = trp_clock_wall_ms();
     if (timer->due_ms > now_ms) {
-        const uint32_t len =
-            timer->due_ms > now_ms + TIMERS_STEP_MS ? entity->extra->timers_len : 0;
+        const uint32_t len = timer->due_ms > now_ms + TIMERS_STEP_MS ? entity->extra->timers_len : 0;
         for (uint32_t i = 0; i < len; i++) {
             entity_timer_t *other = entity->extra->timers[i];
             other->due_ms = timers_correct_due(&other->row, other->due_ms, now_ms);

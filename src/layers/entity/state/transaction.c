@@ -33,15 +33,13 @@ bool trp_transaction_is_open(const trp_local_t *local, const trp_entity_t *entit
 
 /* ---- writing --------------------------------------------------------------------------------- */
 
-troupe_err_t trp_transaction_enter(troupe_actor_t *self, bool must_be_durable,
-                                   trp_entity_t **ret_entity)
+troupe_err_t trp_transaction_enter(troupe_actor_t *self, bool must_be_durable, trp_entity_t **ret_entity)
 {
     if (!trp_is_here(self)) {
         return trp_here_error(self);
     }
     trp_entity_t *entity = trp_entity_of(self);
-    if (!trp_cell_is_stateful(self) ||
-        (must_be_durable && !trp_entity_config(entity)->options.is_durable)) {
+    if (!trp_cell_is_stateful(self) || (must_be_durable && !trp_entity_config(entity)->options.is_durable)) {
         return TROUPE_EPERM;
     }
     if (entity->has_failed || entity->is_deleted) {
@@ -122,8 +120,7 @@ static void transaction_drop(trp_dispatcher_t *d, trp_message_t *message, troupe
     }
     if (message->type != 0) {
         trp_balance_keep(d, -1);
-        trp_dispatcher_drop(d, TROUPE_DROP_STOPPED, to, trp_message_sender(d, message),
-                            message->type, NULL);
+        trp_dispatcher_drop(d, TROUPE_DROP_STOPPED, to, trp_message_sender(d, message), message->type, NULL);
     } else {
         transaction_run_effect(d, message, error);
     }
@@ -146,12 +143,10 @@ static void transaction_release_as_sender(trp_dispatcher_t *d, trp_message_t *me
     }
 }
 
-static void transaction_flush(trp_local_t *local,
-                              void (*release)(trp_dispatcher_t *d, trp_message_t *message))
+static void transaction_flush(trp_local_t *local, void (*release)(trp_dispatcher_t *d, trp_message_t *message))
 {
     while (local->deferred.first != NULL) {
-        transaction_outcome_t outcome =
-            transaction_outcome(local, trp_message_extension(local->deferred.first)[1]);
+        transaction_outcome_t outcome = transaction_outcome(local, trp_message_extension(local->deferred.first)[1]);
         if (outcome == TRANSACTION_OPEN) {
             return;
         }
@@ -176,16 +171,14 @@ static troupe_err_t transaction_reason(const trp_local_t *local, uint64_t owner,
 {
     const troupe_actor_t *cell = trp_cell_find(local->d, owner);
     const troupe_err_t err = trp_rejection_error(rejection);
-    const bool hides_full =
-        cell != NULL && trp_entity_config(trp_entity_of(cell))->extension.hides_full;
+    const bool hides_full = cell != NULL && trp_entity_config(trp_entity_of(cell))->extension.hides_full;
     return err == TROUPE_EFULL && hides_full ? TROUPE_EFAILED : err;
 }
 
 /* The store has refused writes. Their askers get the reason, and those of the entity's later callbacks get EFAILED. */
 static void transaction_reject(trp_local_t *local)
 {
-    trp_map_t rejections =
-        trp_writer_take_rejections(atomic_load(&local->entities->writer), local->d->index);
+    trp_map_t rejections = trp_writer_take_rejections(atomic_load(&local->entities->writer), local->d->index);
     trp_mail_queue_t deferred = local->deferred;
     trp_message_t *message = NULL;
     local->deferred.first = NULL;
@@ -202,8 +195,7 @@ static void transaction_reject(trp_local_t *local)
                              ? TROUPE_EFAILED
                              : transaction_reason(local, words[2], *rejection));
     }
-    TRP_MAP_FOREACH(entry, &rejections)
-    {
+    TRP_MAP_FOREACH (entry, &rejections) {
         troupe_actor_t *cell = trp_cell_find(local->d, entry->key);
         if (cell == NULL) {
             continue;
@@ -276,8 +268,7 @@ bool trp_transaction_must_defer(trp_dispatcher_t *d, uint64_t sender)
     if (transaction_is_running(d, sender)) {
         return true;
     }
-    if (d->current != NULL || sender == 0 || trp_id_is_ask(sender) ||
-        trp_id_dispatcher(sender) != d->index) {
+    if (d->current != NULL || sender == 0 || trp_id_is_ask(sender) || trp_id_dispatcher(sender) != d->index) {
         return false;
     }
     const troupe_actor_t *cell = trp_cell_find(d, sender);
@@ -293,8 +284,7 @@ void trp_transaction_send(trp_local_t *local, trp_message_t *message, troupe_ref
     trp_balance_keep(d, message->type != 0);
     if (transaction_is_running(d, message->sender)) {
         trp_message_extension(message)[2] = d->current->id;
-        if (to.id == d->current->id &&
-            trp_entity_config(trp_entity_of(d->current))->options.is_durable &&
+        if (to.id == d->current->id && trp_entity_config(trp_entity_of(d->current))->options.is_durable &&
             trp_entity_extra(trp_entity_of(d->current)) != NULL) {
             trp_entity_of(d->current)->extra->has_told_itself = true;
         }
@@ -304,8 +294,7 @@ void trp_transaction_send(trp_local_t *local, trp_message_t *message, troupe_ref
     }
     troupe_actor_t *cell = trp_cell_find(d, message->sender);
     transaction_send_at(local, message,
-                        cell != NULL ? transaction_position(local, trp_entity_of(cell))
-                                     : local->position);
+                        cell != NULL ? transaction_position(local, trp_entity_of(cell)) : local->position);
 }
 
 uint32_t trp_transaction_redirect(const trp_entity_t *entity, const troupe_actor_t *receiver)
@@ -329,8 +318,7 @@ uint32_t trp_transaction_redirect(const trp_entity_t *entity, const troupe_actor
 bool trp_transaction_holds_tell(const trp_local_t *local)
 {
     const trp_message_t *at = local->deferred.first;
-    while (at != NULL &&
-           (at->type != local->entities->local_type.id || trp_id_is_ask(at->sender))) {
+    while (at != NULL && (at->type != local->entities->local_type.id || trp_id_is_ask(at->sender))) {
         at = at->next;
     }
     return at != NULL;
@@ -348,14 +336,11 @@ static trp_body_t *transaction_share(trp_dispatcher_t *d, const trp_outgoing_t *
 troupe_err_t trp_transaction_defer(trp_dispatcher_t *d, const trp_outgoing_t *out)
 {
     const size_t spare = trp_deadline_size(out->deadline);
-    bool is_shared =
-        out->shared != NULL || out->size + spare > TRP_INLINE_SIZE_MAX - sizeof(uint64_t);
+    bool is_shared = out->shared != NULL || out->size + spare > TRP_INLINE_SIZE_MAX - sizeof(uint64_t);
     trp_body_t *body = is_shared ? transaction_share(d, out) : NULL;
     size_t size = is_shared ? sizeof(trp_body_t *) : out->size;
     trp_message_t *message =
-        is_shared && body == NULL
-            ? NULL
-            : trp_message_take(&d->pool, TRP_DEFERRED_WORDS, size + spare, false);
+        is_shared && body == NULL ? NULL : trp_message_take(&d->pool, TRP_DEFERRED_WORDS, size + spare, false);
     if (message == NULL) {
         troupe_body_unref(&body);
         return TROUPE_EOVERLOAD;
@@ -416,18 +401,15 @@ void trp_transaction_failed(trp_dispatcher_t *d, troupe_actor_t *cell, troupe_er
 }
 
 /* A write has changed the entity's memory too, and so has a firing timer. Only a new load undoes that. */
-bool trp_transaction_aborted(troupe_actor_t *cell, troupe_abort_t how, troupe_err_t error,
-                             const char *text)
+bool trp_transaction_aborted(troupe_actor_t *cell, troupe_abort_t how, troupe_err_t error, const char *text)
 {
     trp_local_t *local = trp_local_of(cell->dispatcher);
     const trp_entity_t *entity = trp_entity_of(cell);
-    const bool has_changed =
-        local->rows.size > 0 || (entity->extra != NULL && entity->extra->firing != NULL);
+    const bool has_changed = local->rows.size > 0 || (entity->extra != NULL && entity->extra->firing != NULL);
     if (how != TROUPE_ABORT_REFUSAL) {
         trp_stored_report_handler(entity, error, text);
     }
-    if (trp_cell_is_stateful(cell) && local->aborted == TROUPE_OK &&
-        (how != TROUPE_ABORT_REFUSAL || has_changed)) {
+    if (trp_cell_is_stateful(cell) && local->aborted == TROUPE_OK && (how != TROUPE_ABORT_REFUSAL || has_changed)) {
         transaction_discard(local);
         local->aborted = error;
         trp_activation_request_settle(local->d);
@@ -460,9 +442,8 @@ static troupe_err_t transaction_commit(trp_local_t *local, trp_entity_t *entity)
     if (!trp_entity_config(entity)->options.is_durable) {
         return transaction_keep(entity, trp_buf_view(&local->rows));
     }
-    troupe_err_t err =
-        trp_writer_append(atomic_load(&local->entities->writer), local->d->index, entity->cell->id,
-                          entity->shard->generation, trp_buf_view(&local->rows), &entity->position);
+    troupe_err_t err = trp_writer_append(atomic_load(&local->entities->writer), local->d->index, entity->cell->id,
+                                         entity->shard->generation, trp_buf_view(&local->rows), &entity->position);
     local->position = trp_max(local->position, entity->position);
     return err;
 }
@@ -490,8 +471,7 @@ void trp_transaction_settle(trp_dispatcher_t *d, troupe_actor_t *cell)
     while ((message = trp_mail_queue_pop(&sent)) != NULL) {
         transaction_send_at(local, message, transaction_position(local, entity));
     }
-    if (TRP_UNLIKELY(local->aborted !=
-                     TROUPE_OK)) { /* The entity fails only now, after its answer has left. */
+    if (TRP_UNLIKELY(local->aborted != TROUPE_OK)) { /* The entity fails only now, after its answer has left. */
         trp_fail(d, cell, local->aborted);
         local->aborted = TROUPE_OK;
     }
@@ -548,9 +528,8 @@ static troupe_err_t guard_write(const trp_entity_t *entity, uint64_t tries)
                                     .version = trp_clock_wall_ms()};
     uint64_t position = 0;
     TROUPE_TRY(trp_rows_add(&rows, &row));
-    return trp_writer_append(atomic_load(&kind->entities->writer), entity->cell->dispatcher->index,
-                             entity->cell->id, entity->shard->generation, trp_buf_view(&rows),
-                             &position);
+    return trp_writer_append(atomic_load(&kind->entities->writer), entity->cell->dispatcher->index, entity->cell->id,
+                             entity->shard->generation, trp_buf_view(&rows), &position);
 }
 
 static troupe_err_t guard_suspect(trp_entity_t *entity, const troupe_store_row_t *guard)
@@ -561,10 +540,9 @@ static troupe_err_t guard_suspect(trp_entity_t *entity, const troupe_store_row_t
     const uint64_t now_ms = trp_clock_wall_ms();
     if (guard->seq >= GUARD_TRIES_MAX && now_ms - guard->version < GUARD_PAUSE_MS &&
         (guard->version >= resumed_ms || resumed_ms > now_ms)) {
-        trp_stored_log(
-            entity, TROUPE_LOG_ERROR, "entity.quarantined",
-            "its last starts have crashed the process; it gets a new try after 15 minutes, "
-            "or after `troupe resume entities`");
+        trp_stored_log(entity, TROUPE_LOG_ERROR, "entity.quarantined",
+                       "its last starts have crashed the process; it gets a new try after 15 minutes, "
+                       "or after `troupe resume entities`");
         return TROUPE_EFAILED;
     }
     if (trp_entity_extra(entity) == NULL) {
@@ -574,8 +552,7 @@ static troupe_err_t guard_suspect(trp_entity_t *entity, const troupe_store_row_t
         return TROUPE_EBUSY;
     }
     entity->extra->guard = TRP_GUARD_SUSPECT;
-    trp_stored_log(entity, TROUPE_LOG_WARN, "entity.suspect",
-                   "a process has ended while it started this entity");
+    trp_stored_log(entity, TROUPE_LOG_WARN, "entity.suspect", "a process has ended while it started this entity");
     return TROUPE_OK;
 }
 
@@ -586,8 +563,8 @@ troupe_err_t trp_guard_check(trp_entity_t *entity, const trp_read_t *read)
     troupe_store_row_t row = {0};
     bool is_found = false;
     troupe_err_t err = TROUPE_OK;
-    if (state > TRP_GUARD_WANTED || read->error != TROUPE_OK ||
-        read->query.range != TROUPE_STORE_CELLS || !guard_applies(entity)) {
+    if (state > TRP_GUARD_WANTED || read->error != TROUPE_OK || read->query.range != TROUPE_STORE_CELLS ||
+        !guard_applies(entity)) {
         return TROUPE_OK;
     }
     while (!is_found && trp_rows_take(&rows, &row)) {

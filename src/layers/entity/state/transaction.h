@@ -19,8 +19,7 @@
 
 /* Gives the entity that may write now. ETHREAD, EINVAL; EPERM: `self` is not stateful, or is not durable although it
  * must be; EAGAIN: it is loading; ESTOPPED: it has failed. */
-troupe_err_t trp_transaction_enter(troupe_actor_t *self, bool must_be_durable,
-                                   trp_entity_t **ret_entity);
+troupe_err_t trp_transaction_enter(troupe_actor_t *self, bool must_be_durable, trp_entity_t **ret_entity);
 
 /* A row of the entity's key, with the body and its type. The bytes of an object lie in the dispatcher's scratch
  * buffer. */
@@ -43,8 +42,7 @@ uint32_t trp_transaction_redirect(const trp_entity_t *entity, const troupe_actor
 bool trp_transaction_holds_tell(const trp_local_t *local);
 
 /* The hooks of these names, and the writer's task. */
-bool trp_transaction_aborted(troupe_actor_t *cell, troupe_abort_t how, troupe_err_t error,
-                             const char *text);
+bool trp_transaction_aborted(troupe_actor_t *cell, troupe_abort_t how, troupe_err_t error, const char *text);
 void trp_transaction_failed(trp_dispatcher_t *d, troupe_actor_t *cell, troupe_err_t error);
 void trp_transaction_settle(trp_dispatcher_t *d, troupe_actor_t *cell);
 bool trp_transaction_must_defer(trp_dispatcher_t *d, uint64_t sender);
@@ -78,8 +76,7 @@ typedef enum trp_guard_state {
 
 static inline bool trp_cell_is_guard(const troupe_store_row_t *row)
 {
-    return troupe_text_equal(row->name,
-                             (troupe_text_t){TRP_GUARD_NAME, sizeof(TRP_GUARD_NAME) - 1});
+    return troupe_text_equal(row->name, (troupe_text_t){TRP_GUARD_NAME, sizeof(TRP_GUARD_NAME) - 1});
 }
 
 /* Asks for a guard for an entity that has not begun to load. */

@@ -48,11 +48,10 @@ static troupe_err_t host_init(troupe_actor_t *self, void *state, const void *arg
     trp_dispatcher_t *d = self->dispatcher;
     troupe_kind_t *kind = own->config->kind;
     uint32_t shards_len = stripe_shards_len(own->number, own->len);
-    trp_kind_stripe_t *stripe =
-        trp_calloc(1, sizeof(*stripe) + shards_len * sizeof(stripe->shards[0]));
+    trp_kind_stripe_t *stripe = trp_calloc(1, sizeof(*stripe) + shards_len * sizeof(stripe->shards[0]));
     if (stripe == NULL) { /* Without this stripe, the offer would never count. */
-        TRP_LOG(kind->entities->log, TROUPE_LOG_ENTITY, TROUPE_LOG_ERROR, "kind.refused",
-                "kind=%s reason=%s", kind->name, troupe_err_text(TROUPE_ENOMEM));
+        TRP_LOG(kind->entities->log, TROUPE_LOG_ENTITY, TROUPE_LOG_ERROR, "kind.refused", "kind=%s reason=%s",
+                kind->name, troupe_err_text(TROUPE_ENOMEM));
         troupe_kill(self, troupe_parent(self));
         return TROUPE_ENOMEM;
     }
@@ -127,13 +126,12 @@ void trp_host_fini(trp_local_t *local)
 
 static uint8_t host_mode(const troupe_kind_options_t *options)
 {
-    return (options->is_durable ? TRP_OFFER_DURABLE : 0) |
-           (options->is_singleton ? TRP_OFFER_SINGLETON : 0);
+    return (options->is_durable ? TRP_OFFER_DURABLE : 0) | (options->is_singleton ? TRP_OFFER_SINGLETON : 0);
 }
 
 /* The stripes are the whole group, or one dispatcher for a singleton or a given place. `ret_place` is the first one's. */
-static troupe_err_t host_choose_stripes(trp_dispatcher_t *d, const trp_kind_config_t *config,
-                                        uint32_t *ret_first, uint32_t *ret_len, uint32_t *ret_place)
+static troupe_err_t host_choose_stripes(trp_dispatcher_t *d, const trp_kind_config_t *config, uint32_t *ret_first,
+                                        uint32_t *ret_len, uint32_t *ret_place)
 {
     uint32_t index = 0;
     TROUPE_TRY(trp_spawn_choose(d, &config->spawn, &index));
@@ -152,8 +150,7 @@ static troupe_err_t host_enter(troupe_kind_t *kind, const trp_kind_config_t *con
         (kind->epochs != NULL && kind->mode != host_mode(&config->options))) {
         return TROUPE_EEXIST;
     }
-    if (kind->epochs == NULL &&
-        (kind->epochs = trp_calloc(TROUPE_KIND_SHARDS, sizeof(uint64_t))) == NULL) {
+    if (kind->epochs == NULL && (kind->epochs = trp_calloc(TROUPE_KIND_SHARDS, sizeof(uint64_t))) == NULL) {
         return TROUPE_ENOMEM;
     }
     kind->config = config;
@@ -167,8 +164,7 @@ troupe_err_t trp_host_offer(troupe_actor_t *front, const trp_kind_config_t *conf
     host_args_t args = {.config = config};
     troupe_spawn_options_t spawn = TROUPE_SPAWN_OPTIONS_INIT;
     uint32_t first = 0;
-    troupe_err_t err =
-        host_choose_stripes(front->dispatcher, config, &first, &args.len, &spawn.place);
+    troupe_err_t err = host_choose_stripes(front->dispatcher, config, &first, &args.len, &spawn.place);
     pthread_mutex_lock(&kind->entities->mutex);
     if (err == TROUPE_OK) {
         err = host_enter(kind, config);
@@ -210,25 +206,21 @@ static bool host_options_are_good(const troupe_kind_options_t *options)
 {
     const troupe_behavior_t *behavior = options->behavior;
     const troupe_spawn_options_t *spawn = TRP_SIZED_READ_OPTIONAL(options->spawn);
-    return options->name != NULL && options->name[0] != '\0' &&
-           strlen(options->name) <= TROUPE_KIND_NAME_SIZE_MAX && behavior != NULL &&
-           TRP_SIZED_IS_CURRENT(behavior) && behavior->receive != NULL && spawn != NULL &&
-           spawn->args_size <= HOST_ARGS_SIZE_MAX &&
-           (spawn->args != NULL || spawn->args_size == 0) &&
+    return options->name != NULL && options->name[0] != '\0' && strlen(options->name) <= TROUPE_KIND_NAME_SIZE_MAX &&
+           behavior != NULL && TRP_SIZED_IS_CURRENT(behavior) && behavior->receive != NULL && spawn != NULL &&
+           spawn->args_size <= HOST_ARGS_SIZE_MAX && (spawn->args != NULL || spawn->args_size == 0) &&
            (spawn->group == NULL || strlen(spawn->group) <= TRP_GROUP_NAME_SIZE_MAX);
 }
 
 /* NULL: this node can run the kind. */
-static const char *host_refusal(const trp_entities_t *entities,
-                                const troupe_kind_options_t *options)
+static const char *host_refusal(const trp_entities_t *entities, const troupe_kind_options_t *options)
 {
     if (entities->self.is_guest) {
         return "a guest hosts no entities; use troupe_kind_open to call those of the servers, or "
                "unset cluster.guest";
     }
     if (options->is_durable) {
-        return atomic_load(&entities->writer) == NULL ? "a durable kind needs the option store.url"
-                                                      : NULL;
+        return atomic_load(&entities->writer) == NULL ? "a durable kind needs the option store.url" : NULL;
     }
     return entities->link != NULL && entities->strategy == TRP_QUORUM_KEEP_ALL
                ? "with cluster.split_brain keep-all, each side of a split would run its own entity "
@@ -252,8 +244,7 @@ static void host_fill_config(trp_kind_config_t *config, const troupe_kind_option
         own->entities_max = HOST_ENTITIES_MAX;
     }
     own->spawn = &config->spawn;
-    config->is_stateful =
-        own->is_durable || own->restore != NULL || own->apply != NULL || own->start != NULL;
+    config->is_stateful = own->is_durable || own->restore != NULL || own->apply != NULL || own->start != NULL;
     config->spawn = *TRP_SIZED_READ_OPTIONAL(options->spawn);
     trp_copy(config->args, config->spawn.args, config->spawn.args_size);
     config->spawn.args = config->args;
@@ -265,8 +256,7 @@ static void host_fill_config(trp_kind_config_t *config, const troupe_kind_option
 }
 
 troupe_err_t trp_host_configure(trp_entities_t *entities, const troupe_kind_options_t *options,
-                                const trp_kind_extension_t *extension,
-                                const trp_kind_config_t **ret_config)
+                                const trp_kind_extension_t *extension, const trp_kind_config_t **ret_config)
 {
     options = TRP_SIZED_READ(options);
     const trp_caller_t caller = {"troupe_kind_offer", entities->runtime};
@@ -276,15 +266,14 @@ troupe_err_t trp_host_configure(trp_entities_t *entities, const troupe_kind_opti
                   "its `size` and receive, and valid spawn options");
     const char *refusal = host_refusal(entities, options);
     if (refusal != NULL) {
-        TRP_LOG(entities->log, TROUPE_LOG_ENTITY, TROUPE_LOG_ERROR, "kind.refused",
-                "kind=%s reason=%s", options->name, refusal);
+        TRP_LOG(entities->log, TROUPE_LOG_ENTITY, TROUPE_LOG_ERROR, "kind.refused", "kind=%s reason=%s", options->name,
+                refusal);
         return TROUPE_ECONFIG;
     }
     troupe_kind_t *kind = NULL;
     troupe_err_t err = trp_kind_open(entities, trp_view_from_string(options->name), &kind);
     size_t args_size = TRP_SIZED_READ_OPTIONAL(options->spawn)->args_size;
-    trp_kind_config_t *config =
-        err == TROUPE_OK ? trp_calloc(1, sizeof(*config) + args_size) : NULL;
+    trp_kind_config_t *config = err == TROUPE_OK ? trp_calloc(1, sizeof(*config) + args_size) : NULL;
     if (config == NULL) {
         TROUPE_TRY(err);
         return TROUPE_ENOMEM;
@@ -348,8 +337,7 @@ troupe_err_t trp_host_spawn_front(troupe_node_t *node, const troupe_kind_options
     return err;
 }
 
-troupe_err_t troupe_kind_offer(troupe_node_t *node, const troupe_kind_options_t *options,
-                               troupe_kind_t **ret_kind)
+troupe_err_t troupe_kind_offer(troupe_node_t *node, const troupe_kind_options_t *options, troupe_kind_t **ret_kind)
 {
     return trp_host_spawn_front(node, options, NULL, ret_kind);
 }

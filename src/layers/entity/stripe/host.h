@@ -16,8 +16,7 @@
 
 /* Checks and copies the options. `extension` may be NULL. The errors of troupe_kind_offer. Any thread. */
 troupe_err_t trp_host_configure(trp_entities_t *entities, const troupe_kind_options_t *options,
-                                const trp_kind_extension_t *extension,
-                                const trp_kind_config_t **ret_config);
+                                const trp_kind_extension_t *extension, const trp_kind_config_t **ret_config);
 
 /* Makes the calling actor the kind's front. EEXIST: it has one; the errors of troupe_spawn. */
 troupe_err_t trp_host_offer(troupe_actor_t *front, const trp_kind_config_t *config);

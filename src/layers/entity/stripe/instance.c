@@ -27,8 +27,8 @@
 /* ---- starting -------------------------------------------------------------------------------- */
 
 /* The record and the key lie behind the program's args, where a restart leaves them alone. */
-static troupe_err_t instance_spawn(trp_local_t *local, const trp_kind_stripe_t *stripe,
-                                   troupe_text_t key, troupe_actor_t **ret_cell)
+static troupe_err_t instance_spawn(trp_local_t *local, const trp_kind_stripe_t *stripe, troupe_text_t key,
+                                   troupe_actor_t **ret_cell)
 {
     trp_dispatcher_t *d = local->d;
     troupe_spawn_options_t options = stripe->config->spawn;
@@ -56,8 +56,7 @@ static troupe_err_t instance_spawn(trp_local_t *local, const trp_kind_stripe_t *
     return err;
 }
 
-static trp_entity_t *instance_enter(trp_local_t *local, trp_shard_t *shard, troupe_text_t key,
-                                    troupe_actor_t *cell)
+static trp_entity_t *instance_enter(trp_local_t *local, trp_shard_t *shard, troupe_text_t key, troupe_actor_t *cell)
 {
     trp_kind_stripe_t *stripe = shard->stripe;
     const trp_kind_config_t *config = stripe->config;
@@ -72,16 +71,14 @@ static trp_entity_t *instance_enter(trp_local_t *local, trp_shard_t *shard, trou
     trp_entity_slot_t *slot = trp_hash_table_add(&stripe->table, &trp_entity_slot_kind, hash);
     *slot = (trp_entity_slot_t){entity, hash, cell->cell_size - (uint32_t)sizeof(*entity)};
     trp_list_push_back(&shard->entities, &entity->link);
-    trp_shard_wake(local->d, shard,
-                   local->d->now +
-                       trp_clock_from_ms(trp_kind_idle_ms(config) / TRP_SHARD_SWEEPS + 1));
+    trp_shard_wake(local->d, shard, local->d->now + trp_clock_from_ms(trp_kind_idle_ms(config) / TRP_SHARD_SWEEPS + 1));
     atomic_fetch_add(&config->kind->entities_len, 1);
     atomic_fetch_add(&config->kind->started, 1);
     return entity;
 }
 
-static troupe_err_t instance_start(trp_local_t *local, trp_shard_t *shard, troupe_text_t key,
-                                   bool is_retry, trp_entity_t **ret_entity)
+static troupe_err_t instance_start(trp_local_t *local, trp_shard_t *shard, troupe_text_t key, bool is_retry,
+                                   trp_entity_t **ret_entity)
 {
     trp_kind_stripe_t *stripe = shard->stripe;
     if (!trp_stripe_is_running(stripe)) {
@@ -90,9 +87,9 @@ static troupe_err_t instance_start(trp_local_t *local, trp_shard_t *shard, troup
     TRP_ASSERT(shard->state != TRP_SHARD_ABSENT && trp_instance_find(stripe, key) == NULL);
     trp_read_t *read = trp_loader_prepare(shard, key);
     troupe_actor_t *cell = NULL;
-    troupe_err_t err = read != NULL ? trp_hash_table_reserve(&stripe->table, &trp_entity_slot_kind,
-                                                             stripe->table.len + 1, NULL)
-                                    : TROUPE_ENOMEM;
+    troupe_err_t err = read != NULL
+                           ? trp_hash_table_reserve(&stripe->table, &trp_entity_slot_kind, stripe->table.len + 1, NULL)
+                           : TROUPE_ENOMEM;
     if (err == TROUPE_OK) {
         err = instance_spawn(local, stripe, key, &cell);
     }
@@ -105,8 +102,7 @@ static troupe_err_t instance_start(trp_local_t *local, trp_shard_t *shard, troup
     return TROUPE_OK;
 }
 
-troupe_err_t trp_instance_start(trp_local_t *local, trp_shard_t *shard, troupe_text_t key,
-                                trp_entity_t **ret_entity)
+troupe_err_t trp_instance_start(trp_local_t *local, trp_shard_t *shard, troupe_text_t key, trp_entity_t **ret_entity)
 {
     const trp_kind_config_t *config = shard->stripe->config;
     return atomic_load(&config->kind->entities_len) < config->options.entities_max
@@ -134,8 +130,7 @@ bool trp_instance_is_quiet(const trp_local_t *local, const trp_entity_t *entity)
            (extension->is_busy == NULL || !extension->is_busy(cell));
 }
 
-static bool instance_end_walk(void *context TRP_UNUSED,
-                              const trp_paced_subscription_t *subscription TRP_UNUSED)
+static bool instance_end_walk(void *context TRP_UNUSED, const trp_paced_subscription_t *subscription TRP_UNUSED)
 {
     return false;
 }
@@ -222,22 +217,19 @@ static void instance_succeed(trp_local_t *local, trp_entity_t *entity, troupe_er
 {
     trp_shard_t *shard = entity->shard;
     troupe_actor_t *cell = entity->cell;
-    trp_view_t saved =
-        entity->extra != NULL ? trp_buf_view(&entity->extra->saved) : trp_view_make(NULL, 0);
+    trp_view_t saved = entity->extra != NULL ? trp_buf_view(&entity->extra->saved) : trp_view_make(NULL, 0);
     bool is_closing = shard->state == TRP_SHARD_CLOSING;
     bool keeps_state = saved.size > 0 && entity->extra->awaits_mail && !is_closing;
     bool has_own_mail = entity->has_failed && trp_transaction_redirect(entity, cell) > 0;
-    bool has_work = has_own_mail || instance_has_mail(cell) ||
-                    (saved.size > 0 && entity->has_failed && !is_closing);
-    bool may_follow = (entity->has_started || keeps_state) &&
-                      (reason == TROUPE_OK || entity->has_failed) &&
+    bool has_work = has_own_mail || instance_has_mail(cell) || (saved.size > 0 && entity->has_failed && !is_closing);
+    bool may_follow = (entity->has_started || keeps_state) && (reason == TROUPE_OK || entity->has_failed) &&
                       (cell->flags & TRP_CELL_KILLED) == 0 && !trp_shard_is_lost(local, shard) &&
                       (!is_closing || local->d->now < shard->until_ns);
     trp_entity_t *successor = NULL;
     troupe_store_row_t state;
-    troupe_err_t err = has_work && may_follow ? instance_start(local, shard, trp_entity_key(entity),
-                                                               entity->has_failed, &successor)
-                                              : TROUPE_ESTOPPED;
+    troupe_err_t err = has_work && may_follow
+                           ? instance_start(local, shard, trp_entity_key(entity), entity->has_failed, &successor)
+                           : TROUPE_ESTOPPED;
     if (err == TROUPE_OK) {
         if (entity->has_started) {
             instance_pass_mail(local->d, cell, successor->cell);
@@ -253,8 +245,8 @@ static void instance_succeed(trp_local_t *local, trp_entity_t *entity, troupe_er
     } else if (is_closing && trp_rows_take(&saved, &state)) {
         shard->reopenings_left = 0; /* The key would start here again without its state. */
         trp_router_send_state(local, entity, &state);
-    } else if (is_closing && entity->extra != NULL && entity->extra->must_restart &&
-               !entity->is_deleted && !trp_kind_is_over(trp_entity_config(entity)->kind)) {
+    } else if (is_closing && entity->extra != NULL && entity->extra->must_restart && !entity->is_deleted &&
+               !trp_kind_is_over(trp_entity_config(entity)->kind)) {
         trp_router_send_start(local, entity);
     } else if (err != TROUPE_ESTOPPED) {
         trp_stored_report(entity, "successor", entity->seq, err);
@@ -280,8 +272,7 @@ static void instance_note_losses(trp_local_t *local, const trp_entity_t *entity)
 {
     for (const trp_message_t *at = entity->cell->head; at != NULL; at = at->next) {
         if (instance_passes_on(at)) {
-            trp_runtime_note_loss(local->d->runtime,
-                                  &(trp_remote_mail_t){.sender = at->sender, .len = 1});
+            trp_runtime_note_loss(local->d->runtime, &(trp_remote_mail_t){.sender = at->sender, .len = 1});
         }
     }
     if (trp_transaction_is_open(local, entity)) {
@@ -316,8 +307,7 @@ static void instance_ended(trp_dispatcher_t *d, troupe_actor_t *cell, troupe_err
         trp_free(entity->extra);
     }
     if (trp_entity_config(entity)->options.is_singleton && shard->state == TRP_SHARD_OPEN) {
-        shard->until_ns =
-            d->now + trp_clock_from_ms(has_failed ? INSTANCE_RETRY_MS : INSTANCE_RESTART_MS);
+        shard->until_ns = d->now + trp_clock_from_ms(has_failed ? INSTANCE_RETRY_MS : INSTANCE_RESTART_MS);
         trp_shard_wake(d, shard, shard->until_ns);
     }
     trp_cell_end_entity(cell);
@@ -378,8 +368,7 @@ static void replace_forget(trp_dispatcher_t *d, replace_record_t *record)
 
 static void replace_wait(trp_dispatcher_t *d, replace_record_t *record, uint32_t delay_max_ms)
 {
-    record->delay_ms =
-        (uint32_t)trp_min(trp_or(2 * record->delay_ms, REPLACE_DELAY_MIN_MS), delay_max_ms);
+    record->delay_ms = (uint32_t)trp_min(trp_or(2 * record->delay_ms, REPLACE_DELAY_MIN_MS), delay_max_ms);
     record->is_waiting = true;
     trp_alarm_set(d, &record->alarm, d->now + trp_clock_from_ms(record->delay_ms));
 }
@@ -423,8 +412,7 @@ static replace_record_t *replace_add(const trp_entity_t *entity)
         record->shard = entity->shard;
         record->key_size = entity->key_size;
         memcpy(record->key, trp_entity_key(entity).data, entity->key_size);
-        err = trp_table_add(&entity->shard->stripe->failures, &record->entry, record->key,
-                            record->key_size);
+        err = trp_table_add(&entity->shard->stripe->failures, &record->entry, record->key, record->key_size);
     }
     if (err != TROUPE_OK) {
         trp_stored_report(entity, "successor", entity->seq, err);
@@ -443,8 +431,7 @@ static void replace_plan(trp_dispatcher_t *d, trp_entity_t *entity)
         entity->used_ms = record->used_ms;
     }
     /* The shard itself starts a singleton again. A state in memory passes to a successor at once. */
-    if (!entity->has_failed || (extra != NULL && extra->saved.size > 0) ||
-        (!entity->has_started && record == NULL) ||
+    if (!entity->has_failed || (extra != NULL && extra->saved.size > 0) || (!entity->has_started && record == NULL) ||
         trp_entity_config(entity)->options.is_singleton || entity->shard->state != TRP_SHARD_OPEN ||
         trp_entity_is_unused(d, entity)) {
         replace_forget(d, record);
@@ -458,15 +445,13 @@ static void replace_plan(trp_dispatcher_t *d, trp_entity_t *entity)
     record->used_ms = trp_or(entity->used_ms, trp_entity_now_ms(d));
     if (!record->is_waiting) {
         replace_wait(d, record,
-                     extra != NULL && extra->is_consumer ? REPLACE_CONSUMER_DELAY_MAX_MS
-                                                         : REPLACE_DELAY_MAX_MS);
+                     extra != NULL && extra->is_consumer ? REPLACE_CONSUMER_DELAY_MAX_MS : REPLACE_DELAY_MAX_MS);
     }
 }
 
 static bool replace_is_from_others(const troupe_actor_t *cell, const trp_message_t *mail)
 {
-    const bool is_notice = (mail->flags & TRP_MESSAGE_SYSTEM) != 0 ||
-                           mail->type == TROUPE_TYPE_PUBSUB_ACK.id ||
+    const bool is_notice = (mail->flags & TRP_MESSAGE_SYSTEM) != 0 || mail->type == TROUPE_TYPE_PUBSUB_ACK.id ||
                            mail->type == TROUPE_TYPE_PUBLISHED.id;
     return !is_notice && (mail->sender != cell->id || (mail->flags & TRP_MESSAGE_FOREIGN) != 0);
 }
@@ -496,8 +481,8 @@ static void replace_note_mail(trp_dispatcher_t *d, trp_entity_t *entity, replace
     if (is_first) {
         run->first_mail_ns = d->now;
     }
-    const bool counts = d->now >= run->first_mail_ns + REPLACE_BURST_NS ||
-                        (!run->is_answer && replace_is_fed(d, entity));
+    const bool counts =
+        d->now >= run->first_mail_ns + REPLACE_BURST_NS || (!run->is_answer && replace_is_fed(d, entity));
     run->is_working = counts && !is_first;
     if (counts && !run->is_answer) {
         record->used_ms = trp_entity_now_ms(d); /* The key is in use, even if the handler fails. */
@@ -524,9 +509,8 @@ static TRP_NOINLINE bool replace_may_run_unproven(trp_dispatcher_t *d, troupe_ac
 
 bool trp_replace_may_run(trp_dispatcher_t *d, troupe_actor_t *cell)
 {
-    return TRP_UNLIKELY(replace_is_unproven(trp_entity_of(cell)))
-               ? replace_may_run_unproven(d, cell)
-               : trp_lease_may_run(d, cell);
+    return TRP_UNLIKELY(replace_is_unproven(trp_entity_of(cell))) ? replace_may_run_unproven(d, cell)
+                                                                  : trp_lease_may_run(d, cell);
 }
 
 void trp_replace_settle(trp_dispatcher_t *d, troupe_actor_t *cell)
@@ -534,8 +518,7 @@ void trp_replace_settle(trp_dispatcher_t *d, troupe_actor_t *cell)
     const trp_entity_t *entity = trp_entity_of(cell);
     instance_settle(d, cell);
     replace_record_t *record = replace_is_unproven(entity) ? replace_find(entity) : NULL;
-    if (record == NULL || !record->run.is_working || entity->has_failed ||
-        trp_handler_since(cell) != TRP_CLOCK_NEVER) {
+    if (record == NULL || !record->run.is_working || entity->has_failed || trp_handler_since(cell) != TRP_CLOCK_NEVER) {
         return;
     }
     record->run.is_working = false;

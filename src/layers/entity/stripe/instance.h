@@ -24,8 +24,8 @@ static inline uint64_t trp_entity_slot_hash(const void *slot, const void *contex
     return ((const trp_entity_slot_t *)slot)->hash;
 }
 
-static const trp_hash_kind_t trp_entity_slot_kind = {
-    sizeof(trp_entity_slot_t), sizeof(trp_entity_t *), trp_entity_slot_hash, true};
+static const trp_hash_kind_t trp_entity_slot_kind = {sizeof(trp_entity_slot_t), sizeof(trp_entity_t *),
+                                                     trp_entity_slot_hash, true};
 
 typedef struct trp_entity_probe {
     uint32_t hash;
@@ -44,18 +44,14 @@ static inline bool trp_entity_slot_matches(const void *slot, const void *key)
 }
 
 /* NULL: no entity of that key runs. Users of the program choose the keys, so the hash has a secret seed. */
-static inline trp_entity_slot_t *trp_instance_find(const trp_kind_stripe_t *stripe,
-                                                   troupe_text_t key)
+static inline trp_entity_slot_t *trp_instance_find(const trp_kind_stripe_t *stripe, troupe_text_t key)
 {
-    const trp_entity_probe_t probe = {(uint32_t)trp_hash_bytes(key.data, key.size, stripe->seed),
-                                      key};
-    return trp_hash_table_find(&stripe->table, &trp_entity_slot_kind, probe.hash,
-                               trp_entity_slot_matches, &probe);
+    const trp_entity_probe_t probe = {(uint32_t)trp_hash_bytes(key.data, key.size, stripe->seed), key};
+    return trp_hash_table_find(&stripe->table, &trp_entity_slot_kind, probe.hash, trp_entity_slot_matches, &probe);
 }
 
 /* Spawns the entity of a key that has none. EFULL, ENOMEM; ESTOPPED: the stripe is ending. */
-troupe_err_t trp_instance_start(trp_local_t *local, trp_shard_t *shard, troupe_text_t key,
-                                trp_entity_t **ret_entity);
+troupe_err_t trp_instance_start(trp_local_t *local, trp_shard_t *shard, troupe_text_t key, trp_entity_t **ret_entity);
 
 /* Whether stopping the entity now would lose nothing. */
 bool trp_instance_is_quiet(const trp_local_t *local, const trp_entity_t *entity);

@@ -73,8 +73,7 @@ static bool move_may_need_own_work(const trp_entity_t *entity)
     const trp_kind_extension_t *extension = &shard->stripe->config->extension;
     troupe_actor_t *cell = entity->cell;
     return trp_mailbox_has_stash(cell) ||
-           (extension->deferred_since != NULL &&
-            extension->deferred_since(cell) != TRP_CLOCK_NEVER) ||
+           (extension->deferred_since != NULL && extension->deferred_since(cell) != TRP_CLOCK_NEVER) ||
            (extension->is_busy != NULL && extension->is_busy(cell) &&
             cell->dispatcher->now + MOVE_CLOSE_NS - MOVE_WAIT_NS < shard->until_ns);
 }
@@ -86,8 +85,7 @@ bool trp_move_stops_timers(const troupe_actor_t *cell)
            !move_may_need_own_work(entity);
 }
 
-static bool move_is_held_up_by(const trp_local_t *local, const trp_entity_t *entity,
-                               bool has_handlers)
+static bool move_is_held_up_by(const trp_local_t *local, const trp_entity_t *entity, bool has_handlers)
 {
     if (!has_handlers) {
         return !trp_instance_is_quiet(local, entity);
@@ -111,8 +109,8 @@ static void move_note_own_work(const trp_local_t *local, trp_entity_t *entity)
 {
     const trp_kind_config_t *config = trp_entity_config(entity);
     troupe_actor_t *cell = entity->cell;
-    const bool has_own_work = trp_cell_has_timers(cell) || trp_cell_children(cell) > 0 ||
-                              trp_instance_is_subscribed(local->d, entity);
+    const bool has_own_work =
+        trp_cell_has_timers(cell) || trp_cell_children(cell) > 0 || trp_instance_is_subscribed(local->d, entity);
     if (has_own_work && !config->options.is_singleton && !trp_kind_has_topics(config->kind) &&
         !trp_entity_is_unused(local->d, entity) && trp_entity_extra(entity) != NULL) {
         entity->extra->must_restart = true;
@@ -151,8 +149,7 @@ static bool move_entity_is_done(const trp_local_t *local, trp_entity_t *entity)
         return false;
     }
     trp_stored_log(entity, TROUPE_LOG_WARN, "entity.move_forced",
-                   has_work ? "it has not worked off its mail in 10 s"
-                            : "it has waited too long for an answer");
+                   has_work ? "it has not worked off its mail in 10 s" : "it has waited too long for an answer");
     return true;
 }
 
@@ -215,8 +212,7 @@ void trp_move_step(trp_local_t *local, trp_shard_t *shard)
         move_stop_entities(local, shard);
         return;
     }
-    if (shard->reopenings_left > 0 &&
-        now >= trp_max(oldest_ns, shard->until_ns - MOVE_CLOSE_NS) + MOVE_SLOW_NS) {
+    if (shard->reopenings_left > 0 && now >= trp_max(oldest_ns, shard->until_ns - MOVE_CLOSE_NS) + MOVE_SLOW_NS) {
         shard->reopenings_left--;
         shard->state = TRP_SHARD_OPEN;
         shard->reopened_ns = now;

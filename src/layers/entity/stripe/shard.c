@@ -44,8 +44,8 @@ static void wake_on_page(trp_dispatcher_t *d, trp_read_t *read);
 static void wake_ask(trp_local_t *local, trp_shard_t *shard, const troupe_store_row_t *from)
 {
     troupe_kind_t *kind = shard->stripe->config->kind;
-    troupe_store_query_t query = {TROUPE_STORE_DUE, *from,
-                                  from->name.size > 0 ? WAKE_PAGE_LEN : WAKE_FIRST_PAGE_LEN, 1};
+    troupe_store_query_t query = {TROUPE_STORE_DUE, *from, from->name.size > 0 ? WAKE_PAGE_LEN : WAKE_FIRST_PAGE_LEN,
+                                  1};
     query.from.shard = kind->id + shard->number;
     trp_read_t *read = trp_read_create(&query);
     shard->is_scanning = read != NULL;
@@ -64,8 +64,7 @@ static void wake_take_page(trp_local_t *local, trp_shard_t *shard, const trp_rea
 {
     trp_view_t rows = trp_buf_view(&read->rows);
     uint64_t now_ms = trp_clock_wall_ms();
-    const uint64_t early_until_ms =
-        trp_min(shard->opened_ms, now_ms) + shard->stripe->config->extension.early_ms;
+    const uint64_t early_until_ms = trp_min(shard->opened_ms, now_ms) + shard->stripe->config->extension.early_ms;
     troupe_store_row_t row = {0};
     troupe_err_t err = read->error;
     shard->is_scanning = false;
@@ -80,8 +79,7 @@ static void wake_take_page(trp_local_t *local, trp_shard_t *shard, const trp_rea
                 return;
             }
         }
-        if (row.key.size <= TROUPE_ENTITY_KEY_SIZE_MAX &&
-            trp_instance_find(shard->stripe, row.key) == NULL) {
+        if (row.key.size <= TROUPE_ENTITY_KEY_SIZE_MAX && trp_instance_find(shard->stripe, row.key) == NULL) {
             err = trp_instance_start(local, shard, row.key, &entity);
             local->due_len += err == TROUPE_OK;
         }
@@ -99,9 +97,7 @@ static void wake_take_page(trp_local_t *local, trp_shard_t *shard, const trp_rea
 static void wake_use_page(trp_local_t *local, trp_read_t *read)
 {
     trp_kind_stripe_t *stripe = local->kinds[((troupe_kind_t *)read->context)->index].stripe;
-    trp_shard_t *shard = stripe != NULL
-                             ? trp_stripe_shard(stripe, read->query.from.shard % TROUPE_KIND_SHARDS)
-                             : NULL;
+    trp_shard_t *shard = stripe != NULL ? trp_stripe_shard(stripe, read->query.from.shard % TROUPE_KIND_SHARDS) : NULL;
     if (shard != NULL && shard->state == TRP_SHARD_OPEN && shard->epoch == read->owner) {
         wake_take_page(local, shard, read);
         wake_due(local, shard);
@@ -114,8 +110,7 @@ static void wake_use_pages(trp_dispatcher_t *d, trp_alarm_t *alarm)
     trp_local_t *local = trp_local_of(d);
     (void)alarm;
     while (local->loads_done >= local->due_after && !trp_list_is_empty(&local->due_pages)) {
-        wake_use_page(local,
-                      TRP_CONTAINER_OF(trp_list_pop_front(&local->due_pages), trp_read_t, link));
+        wake_use_page(local, TRP_CONTAINER_OF(trp_list_pop_front(&local->due_pages), trp_read_t, link));
         if (local->due_len >= WAKE_LOADS_LEN) {
             local->due_len = 0;
             local->due_after = local->loads_begun - WAKE_LOADS_LEN;
@@ -138,8 +133,7 @@ static void wake_due(trp_local_t *local, trp_shard_t *shard)
         return;
     }
     /* After the clock was set back, stranded timers may lie behind any others. */
-    shard->is_rescanning =
-        local->d->now < local->rescan_until_ns && local->d->now >= shard->rescan_at_ns;
+    shard->is_rescanning = local->d->now < local->rescan_until_ns && local->d->now >= shard->rescan_at_ns;
     if (shard->is_rescanning) {
         shard->rescan_at_ns = local->d->now + WAKE_RESCAN_NS;
         shard->opened_ms = trp_min(shard->opened_ms, trp_clock_wall_ms());
@@ -192,10 +186,9 @@ static void shard_tend_open(trp_local_t *local, trp_shard_t *shard)
     }
     trp_instance_stop_each(local, shard, shard_entity_is_idle);
     if (!trp_list_is_empty(&shard->entities)) {
-        trp_shard_wake(
-            local->d, shard,
-            local->d->now +
-                trp_clock_from_ms(trp_kind_idle_ms(shard->stripe->config) / TRP_SHARD_SWEEPS + 1));
+        trp_shard_wake(local->d, shard,
+                       local->d->now +
+                           trp_clock_from_ms(trp_kind_idle_ms(shard->stripe->config) / TRP_SHARD_SWEEPS + 1));
     }
     wake_due(local, shard);
 }
@@ -220,8 +213,7 @@ static void shard_on_alarm(trp_dispatcher_t *d, trp_alarm_t *alarm)
 
 void trp_shard_init(trp_shard_t *shard, trp_kind_stripe_t *stripe, uint32_t number)
 {
-    *shard =
-        (trp_shard_t){.stripe = stripe, .number = (uint16_t)number, .alarm.fn = shard_on_alarm};
+    *shard = (trp_shard_t){.stripe = stripe, .number = (uint16_t)number, .alarm.fn = shard_on_alarm};
     trp_list_init(&shard->entities);
 }
 
@@ -279,16 +271,15 @@ static TRP_NOINLINE void shard_return(trp_local_t *local, trp_envelope_view_t *e
     trp_message_t *message = envelope->message;
     trp_trailer_t trailer = trp_trailer_get(envelope->trailer_at);
     bool is_local = message->type == local->entities->local_type.id;
-    const troupe_ref_t origin = {is_local ? d->uid : trp_message_sender(d, message).node,
-                                 trp_ticket_make(trailer.origin_dispatcher, trailer.origin_kind,
-                                                 trp_ticket_tenure(message->target))};
+    const troupe_ref_t origin = {
+        is_local ? d->uid : trp_message_sender(d, message).node,
+        trp_ticket_make(trailer.origin_dispatcher, trailer.origin_kind, trp_ticket_tenure(message->target))};
     trailer.op = TRP_OP_RETURN;
     trp_trailer_put(envelope->trailer_at, &trailer);
     trp_send_on(d, message, origin);
 }
 
-static void shard_answer_marker(trp_local_t *local, trp_shard_t *shard,
-                                trp_envelope_view_t *envelope)
+static void shard_answer_marker(trp_local_t *local, trp_shard_t *shard, trp_envelope_view_t *envelope)
 {
     uint8_t *body = trp_envelope_bytes(envelope->message);
     bool is_for_states = (envelope->trailer.flags & TRP_MAIL_STATE) != 0;
@@ -296,14 +287,11 @@ static void shard_answer_marker(trp_local_t *local, trp_shard_t *shard,
         shard->until_ns = local->d->now + SHARD_RESTORE_NS;
     }
     if (shard != NULL && envelope->key.size > 0 && shard->reopened_ns != 0 &&
-        (envelope->message->type == local->entities->local_type.id ||
-         trp_move_is_waiting(local, shard))) {
+        (envelope->message->type == local->entities->local_type.id || trp_move_is_waiting(local, shard))) {
         trp_store_le64(body, trp_load_le64(body) | TRP_MARKER_REOPENED);
     }
     if (shard != NULL && (shard->state == TRP_SHARD_OPEN || is_for_states)) {
-        trp_store_le64(
-            body + 8,
-            trp_ticket_make(local->d->index, shard->stripe->config->kind->index, shard->tenure));
+        trp_store_le64(body + 8, trp_ticket_make(local->d->index, shard->stripe->config->kind->index, shard->tenure));
         trp_store_le64(body + 16, shard->stripe->front);
     }
     shard_return(local, envelope);
@@ -314,8 +302,7 @@ static void shard_pass_to_lister(trp_local_t *local, const trp_envelope_view_t *
 {
     trp_message_t *request = trp_envelope_open(local, envelope);
     if (request != NULL) {
-        trp_send_on(local->d, request,
-                    (troupe_ref_t){local->d->uid, atomic_load(&local->entities->lister)});
+        trp_send_on(local->d, request, (troupe_ref_t){local->d->uid, atomic_load(&local->entities->lister)});
     }
 }
 
@@ -343,8 +330,7 @@ static TRP_NOINLINE trp_entity_t *shard_start(trp_local_t *local, trp_shard_t *s
 }
 
 /* A state that comes after its entity has started here is dropped. */
-static void shard_take_state(trp_local_t *local, trp_shard_t *shard,
-                             const trp_envelope_view_t *envelope)
+static void shard_take_state(trp_local_t *local, trp_shard_t *shard, const trp_envelope_view_t *envelope)
 {
     const trp_type_t *type = trp_types_at(local->d->types, (uint16_t)envelope->trailer.type);
     if ((envelope->trailer.flags & TRP_MAIL_LAST) != 0) {
@@ -353,23 +339,19 @@ static void shard_take_state(trp_local_t *local, trp_shard_t *shard,
             shard->until_ns = 0;
             trp_shard_wake(local->d, shard, 0);
         }
-    } else if (type == NULL || shard->stripe->config->options.is_durable ||
-               !shard->stripe->config->is_stateful ||
+    } else if (type == NULL || shard->stripe->config->options.is_durable || !shard->stripe->config->is_stateful ||
                trp_instance_find(shard->stripe, envelope->key) != NULL) {
-        trp_envelope_drop(local, envelope,
-                          type == NULL ? TROUPE_DROP_UNKNOWN_TYPE : TROUPE_DROP_STALE);
+        trp_envelope_drop(local, envelope, type == NULL ? TROUPE_DROP_UNKNOWN_TYPE : TROUPE_DROP_STALE);
         return;
     } else {
-        const troupe_store_row_t row = {
-            .type = troupe_text_from(type->name),
-            .version = type->version,
-            .body = {(const char *)envelope->body.data, envelope->body.size}};
+        const troupe_store_row_t row = {.type = troupe_text_from(type->name),
+                                        .version = type->version,
+                                        .body = {(const char *)envelope->body.data, envelope->body.size}};
         trp_entity_t *entity = shard_start(local, shard, envelope);
         if (entity == NULL) {
             return;
         }
-        if (trp_entity_extra(entity) == NULL ||
-            trp_rows_add(&entity->extra->saved, &row) != TROUPE_OK) {
+        if (trp_entity_extra(entity) == NULL || trp_rows_add(&entity->extra->saved, &row) != TROUPE_OK) {
             trp_envelope_drop(local, envelope, TROUPE_DROP_NO_MEMORY);
             return;
         }
@@ -378,23 +360,19 @@ static void shard_take_state(trp_local_t *local, trp_shard_t *shard,
     trp_message_free(&local->d->pool, envelope->message);
 }
 
-static void shard_take_start(trp_local_t *local, trp_shard_t *shard,
-                             const trp_envelope_view_t *envelope)
+static void shard_take_start(trp_local_t *local, trp_shard_t *shard, const trp_envelope_view_t *envelope)
 {
-    if (trp_instance_find(shard->stripe, envelope->key) != NULL ||
-        shard_start(local, shard, envelope) != NULL) {
+    if (trp_instance_find(shard->stripe, envelope->key) != NULL || shard_start(local, shard, envelope) != NULL) {
         trp_balance_take(local->d, TRP_USER);
         trp_message_free(&local->d->pool, envelope->message);
     }
 }
 
-static void shard_deliver(trp_local_t *local, trp_shard_t *shard,
-                          const trp_envelope_view_t *envelope)
+static void shard_deliver(trp_local_t *local, trp_shard_t *shard, const trp_envelope_view_t *envelope)
 {
     trp_dispatcher_t *d = local->d;
     const trp_entity_slot_t *slot = trp_instance_find(shard->stripe, envelope->key);
-    trp_entity_t *entity =
-        TRP_LIKELY(slot != NULL) ? slot->entity : shard_start(local, shard, envelope);
+    trp_entity_t *entity = TRP_LIKELY(slot != NULL) ? slot->entity : shard_start(local, shard, envelope);
     trp_message_t *message = TRP_LIKELY(entity != NULL) ? trp_envelope_open(local, envelope) : NULL;
     if (TRP_UNLIKELY(message == NULL)) {
         return;
@@ -425,20 +403,17 @@ static void shard_deliver(trp_local_t *local, trp_shard_t *shard,
 /* NULL: this dispatcher takes no mail for that shard. */
 static inline trp_shard_t *shard_of(trp_kind_stripe_t *stripe, uint32_t number)
 {
-    trp_shard_t *shard = TRP_LIKELY(stripe != NULL && trp_stripe_is_running(stripe))
-                             ? trp_stripe_shard(stripe, number)
-                             : NULL;
+    trp_shard_t *shard =
+        TRP_LIKELY(stripe != NULL && trp_stripe_is_running(stripe)) ? trp_stripe_shard(stripe, number) : NULL;
     return shard != NULL && shard->tenure != 0 ? shard : NULL;
 }
 
-troupe_actor_t *trp_shard_find(trp_local_t *local, uint64_t ticket, uint32_t number,
-                               troupe_text_t key)
+troupe_actor_t *trp_shard_find(trp_local_t *local, uint64_t ticket, uint32_t number, troupe_text_t key)
 {
     trp_kind_stripe_t *stripe = local->kinds[trp_ticket_kind(ticket)].stripe;
     const trp_shard_t *shard = shard_of(stripe, number);
     const trp_entity_slot_t *slot = shard != NULL ? trp_instance_find(stripe, key) : NULL;
-    if (slot == NULL || shard->tenure != trp_ticket_tenure(ticket) ||
-        !trp_lease_held(local, shard)) {
+    if (slot == NULL || shard->tenure != trp_ticket_tenure(ticket) || !trp_lease_held(local, shard)) {
         return NULL;
     }
     return trp_mailbox_is_plain(slot->entity->cell) ? slot->entity->cell : NULL;
@@ -456,13 +431,10 @@ void trp_shard_prefetch(trp_dispatcher_t *d, trp_message_t *const *messages, uin
     }
     for (uint32_t i = 0; i < len; i++) {
         trp_kind_stripe_t *stripe = local->kinds[trp_ticket_kind(messages[i]->target)].stripe;
-        if (messages[i]->type == local->entities->local_type.id && stripe != NULL &&
-            stripe->table.len > 0) {
+        if (messages[i]->type == local->entities->local_type.id && stripe != NULL && stripe->table.len > 0) {
             const trp_envelope_view_t envelope = trp_envelope_view(messages[i]);
-            const uint32_t hash =
-                (uint32_t)trp_hash_bytes(envelope.key.data, envelope.key.size, stripe->seed);
-            slots[slots_len] =
-                trp_hash_table_at(&stripe->table, &trp_entity_slot_kind, hash & stripe->table.mask);
+            const uint32_t hash = (uint32_t)trp_hash_bytes(envelope.key.data, envelope.key.size, stripe->seed);
+            slots[slots_len] = trp_hash_table_at(&stripe->table, &trp_entity_slot_kind, hash & stripe->table.mask);
             __builtin_prefetch(slots[slots_len++]);
             trp_prefetch_some(trp_stripe_shard(stripe, envelope.trailer.shard));
         }
@@ -477,8 +449,7 @@ void trp_shard_prefetch(trp_dispatcher_t *d, trp_message_t *const *messages, uin
 
 /* Without a lease, mail waits at its senders, in case another node takes over. So do saved states, and the shard must
  * go on waiting for them. */
-static TRP_NOINLINE void shard_refuse_mail(trp_local_t *local, trp_shard_t *shard,
-                                           const trp_envelope_view_t *envelope)
+static TRP_NOINLINE void shard_refuse_mail(trp_local_t *local, trp_shard_t *shard, const trp_envelope_view_t *envelope)
 {
     trp_shard_begin_tenure(local, shard);
     if (shard->state == TRP_SHARD_RESTORING && (envelope->trailer.flags & TRP_MAIL_STATE) != 0) {
@@ -489,8 +460,7 @@ static TRP_NOINLINE void shard_refuse_mail(trp_local_t *local, trp_shard_t *shar
 void trp_shard_take(trp_local_t *local, trp_envelope_view_t *envelope)
 {
     uint64_t ticket = envelope->message->target;
-    trp_shard_t *shard =
-        shard_of(local->kinds[trp_ticket_kind(ticket)].stripe, envelope->trailer.shard);
+    trp_shard_t *shard = shard_of(local->kinds[trp_ticket_kind(ticket)].stripe, envelope->trailer.shard);
     if (shard != NULL && TRP_UNLIKELY(!trp_lease_held(local, shard))) {
         shard_refuse_mail(local, shard, envelope);
         shard = NULL;

@@ -18,8 +18,7 @@ void trp_shard_init(trp_shard_t *shard, trp_kind_stripe_t *stripe, uint32_t numb
 void trp_shards_follow(trp_dispatcher_t *d, void *payload, size_t size);
 
 /* The running entity of a key, if the ticket is valid and its mailbox is plain. NULL: the mail needs trp_shard_take. */
-troupe_actor_t *trp_shard_find(trp_local_t *local, uint64_t ticket, uint32_t number,
-                               troupe_text_t key);
+troupe_actor_t *trp_shard_find(trp_local_t *local, uint64_t ticket, uint32_t number, troupe_text_t key);
 
 /* The hook `prefetch`. */
 void trp_shard_prefetch(trp_dispatcher_t *d, trp_message_t *const *messages, uint32_t len);

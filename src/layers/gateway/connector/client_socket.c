@@ -18,7 +18,7 @@
 #include "base/text.h"
 #include "gateway/tls/tls.h"
 
-#define CLIENT_SOCKET_SLICE_MS 50u /* The longest single wait, so that threads can be cancelled. */
+#define CLIENT_SOCKET_SLICE_MS 50u    /* The longest single wait, so that threads can be cancelled. */
 #define CLIENT_SOCKET_STALL_MS 30000u /* TCP_USER_TIMEOUT. */
 #define CLIENT_SOCKET_KEEPALIVE_MS 15000u
 
@@ -71,12 +71,10 @@ static void tls_clear_errors(bool is_good)
 
 static troupe_err_t socket_tls_explain(const SSL *ssl, char ret_text[TRP_CLIENT_SOCKET_TEXT_SIZE])
 {
-    long verdict =
-        SSL_get_verify_mode(ssl) != SSL_VERIFY_NONE ? SSL_get_verify_result(ssl) : X509_V_OK;
-    const char *reason = verdict != X509_V_OK ? X509_verify_cert_error_string(verdict)
-                                              : ERR_reason_error_string(ERR_peek_error());
-    trp_text_format(ret_text, TRP_CLIENT_SOCKET_TEXT_SIZE, "TLS: %s",
-                    reason != NULL ? reason : "the server has gone");
+    long verdict = SSL_get_verify_mode(ssl) != SSL_VERIFY_NONE ? SSL_get_verify_result(ssl) : X509_V_OK;
+    const char *reason =
+        verdict != X509_V_OK ? X509_verify_cert_error_string(verdict) : ERR_reason_error_string(ERR_peek_error());
+    trp_text_format(ret_text, TRP_CLIENT_SOCKET_TEXT_SIZE, "TLS: %s", reason != NULL ? reason : "the server has gone");
     if (verdict != X509_V_OK) {
         return TROUPE_EAUTH;
     }
@@ -108,8 +106,8 @@ static troupe_err_t tls_handshake(const trp_client_socket_t *sock, uint64_t dead
     }
 }
 
-static troupe_err_t tls_start(trp_client_socket_t *sock, trp_tls_client_t *tls,
-                              uint64_t deadline_ns, char ret_text[TRP_CLIENT_SOCKET_TEXT_SIZE])
+static troupe_err_t tls_start(trp_client_socket_t *sock, trp_tls_client_t *tls, uint64_t deadline_ns,
+                              char ret_text[TRP_CLIENT_SOCKET_TEXT_SIZE])
 {
     char files[TRP_TLS_TEXT_SIZE] = "";
     troupe_err_t stale = trp_tls_client_renew(tls, files);
@@ -124,15 +122,14 @@ static troupe_err_t tls_start(trp_client_socket_t *sock, trp_tls_client_t *tls,
     troupe_err_t err = tls_handshake(sock, deadline_ns, ret_text);
     if (err != TROUPE_OK && stale != TROUPE_OK) {
         size_t size = strlen(ret_text);
-        trp_text_format(ret_text + size, TRP_CLIENT_SOCKET_TEXT_SIZE - size, "; changed files: %s",
-                        files);
+        trp_text_format(ret_text + size, TRP_CLIENT_SOCKET_TEXT_SIZE - size, "; changed files: %s", files);
     }
     return err;
 }
 
 /* Reads without blocking. After EAGAIN, poll for `ret_events`. */
-static troupe_err_t socket_tls_read(trp_client_socket_t *sock, void *data, size_t capacity,
-                                    size_t *ret_size, short *ret_events)
+static troupe_err_t socket_tls_read(trp_client_socket_t *sock, void *data, size_t capacity, size_t *ret_size,
+                                    short *ret_events)
 {
     (void)pthread_mutex_lock(&sock->mutex);
     ERR_clear_error();
@@ -187,13 +184,11 @@ static bool client_socket_set_blocking(int fd)
 }
 
 static troupe_err_t client_socket_connect(trp_client_socket_t *sock, const trp_sockaddr_t *endpoint,
-                                          uint64_t deadline_ns,
-                                          char ret_text[TRP_CLIENT_SOCKET_TEXT_SIZE])
+                                          uint64_t deadline_ns, char ret_text[TRP_CLIENT_SOCKET_TEXT_SIZE])
 {
     int error = 0;
     socklen_t size = sizeof(error);
-    sock->fd =
-        trp_sockaddr_connect(endpoint, CLIENT_SOCKET_STALL_MS, CLIENT_SOCKET_KEEPALIVE_MS, 0);
+    sock->fd = trp_sockaddr_connect(endpoint, CLIENT_SOCKET_STALL_MS, CLIENT_SOCKET_KEEPALIVE_MS, 0);
     if (sock->fd < 0) {
         error = errno;
     } else if (!client_socket_wait(sock, POLLOUT, deadline_ns)) {
@@ -209,9 +204,8 @@ static troupe_err_t client_socket_connect(trp_client_socket_t *sock, const trp_s
     return error == ETIMEDOUT ? TROUPE_ETIMEOUT : TROUPE_EUNREACHABLE;
 }
 
-troupe_err_t trp_client_socket_open(trp_client_socket_t *sock, const trp_sockaddr_t *endpoint,
-                                    trp_tls_client_t *tls, uint64_t deadline_ns,
-                                    char ret_text[TRP_CLIENT_SOCKET_TEXT_SIZE])
+troupe_err_t trp_client_socket_open(trp_client_socket_t *sock, const trp_sockaddr_t *endpoint, trp_tls_client_t *tls,
+                                    uint64_t deadline_ns, char ret_text[TRP_CLIENT_SOCKET_TEXT_SIZE])
 {
     TRP_ASSERT(sock->fd < 0);
     ret_text[0] = '\0';
@@ -257,9 +251,8 @@ void trp_client_socket_cut(const trp_client_socket_t *sock)
 
 /* ---- bytes ----------------------------------------------------------------------------------- */
 
-static troupe_err_t client_socket_read_plain(const trp_client_socket_t *sock, void *data,
-                                             size_t capacity, uint64_t deadline_ns,
-                                             size_t *ret_size)
+static troupe_err_t client_socket_read_plain(const trp_client_socket_t *sock, void *data, size_t capacity,
+                                             uint64_t deadline_ns, size_t *ret_size)
 {
     /* SO_RCVTIMEO bounds the read, so poll only if the deadline is near. */
     bool is_soon = deadline_ns < trp_clock_coarse() + 2 * CLIENT_SOCKET_SLICE_MS * TRP_NS_PER_MS;
@@ -274,8 +267,8 @@ static troupe_err_t client_socket_read_plain(const trp_client_socket_t *sock, vo
     return got < 0 && (errno == EAGAIN || errno == EINTR) ? TROUPE_ETIMEOUT : TROUPE_EUNREACHABLE;
 }
 
-static troupe_err_t client_socket_read_tls(trp_client_socket_t *sock, void *data, size_t capacity,
-                                           uint64_t deadline_ns, size_t *ret_size)
+static troupe_err_t client_socket_read_tls(trp_client_socket_t *sock, void *data, size_t capacity, uint64_t deadline_ns,
+                                           size_t *ret_size)
 {
     short events = 0;
     troupe_err_t err = socket_tls_read(sock, data, capacity, ret_size, &events);
@@ -290,19 +283,17 @@ static troupe_err_t client_socket_read_tls(trp_client_socket_t *sock, void *data
     return err == TROUPE_EAGAIN ? TROUPE_ETIMEOUT : err; /* An incomplete record. */
 }
 
-troupe_err_t trp_client_socket_read(trp_client_socket_t *sock, void *data, size_t capacity,
-                                    uint64_t deadline_ns, size_t *ret_size)
+troupe_err_t trp_client_socket_read(trp_client_socket_t *sock, void *data, size_t capacity, uint64_t deadline_ns,
+                                    size_t *ret_size)
 {
-    return sock->ssl != NULL
-               ? client_socket_read_tls(sock, data, capacity, deadline_ns, ret_size)
-               : client_socket_read_plain(sock, data, capacity, deadline_ns, ret_size);
+    return sock->ssl != NULL ? client_socket_read_tls(sock, data, capacity, deadline_ns, ret_size)
+                             : client_socket_read_plain(sock, data, capacity, deadline_ns, ret_size);
 }
 
-static troupe_err_t client_socket_write_plain(const trp_client_socket_t *sock, trp_view_t head,
-                                              trp_view_t rest, size_t *ret_size)
+static troupe_err_t client_socket_write_plain(const trp_client_socket_t *sock, trp_view_t head, trp_view_t rest,
+                                              size_t *ret_size)
 {
-    struct iovec pieces[2] = {{(void *)(uintptr_t)head.data, head.size},
-                              {(void *)(uintptr_t)rest.data, rest.size}};
+    struct iovec pieces[2] = {{(void *)(uintptr_t)head.data, head.size}, {(void *)(uintptr_t)rest.data, rest.size}};
     const struct msghdr message = {.msg_iov = pieces, .msg_iovlen = rest.size > 0 ? 2 : 1};
     ssize_t sent = sendmsg(sock->fd, &message, MSG_NOSIGNAL | MSG_DONTWAIT);
     *ret_size = sent > 0 ? (size_t)sent : 0;
@@ -310,8 +301,7 @@ static troupe_err_t client_socket_write_plain(const trp_client_socket_t *sock, t
     return sent >= 0 || is_full ? TROUPE_OK : TROUPE_EUNREACHABLE;
 }
 
-troupe_err_t trp_client_socket_write(trp_client_socket_t *sock, trp_view_t head, trp_view_t rest,
-                                     size_t *ret_size)
+troupe_err_t trp_client_socket_write(trp_client_socket_t *sock, trp_view_t head, trp_view_t rest, size_t *ret_size)
 {
     if (sock->ssl == NULL) {
         return client_socket_write_plain(sock, head, rest, ret_size);

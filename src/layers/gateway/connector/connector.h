@@ -54,8 +54,7 @@ typedef struct trp_connector_config {
     uint32_t backoff_max_ms;
     uint32_t attempts_max;
     bool is_once;
-    bool
-        has_short_sessions; /* Its server may close after each answer, so that is no failure to report. */
+    bool has_short_sessions; /* Its server may close after each answer, so that is no failure to report. */
 } trp_connector_config_t;
 
 static inline trp_drain_gate_t *trp_connector_gate(const trp_connector_config_t *config)
@@ -98,15 +97,14 @@ typedef struct trp_connector {
 } trp_connector_t;
 
 /* EINVAL: `ret_text` says what is wrong with the options. */
-troupe_err_t trp_connector_configure(const troupe_connect_options_t *options,
-                                     trp_connector_args_t *ret_args, const char **ret_text);
+troupe_err_t trp_connector_configure(const troupe_connect_options_t *options, trp_connector_args_t *ret_args,
+                                     const char **ret_text);
 
 /* Reloads changed TLS files before connecting. A failure is logged, and the previous contents stay in use. */
 void trp_connector_renew_tls(trp_connector_t *connector);
 
 /* Returns one reference. Logs and returns the errors of trp_tls_client_create. */
-troupe_err_t trp_connector_create(const trp_connector_args_t *args,
-                                  const trp_session_origin_ops_t *ops,
+troupe_err_t trp_connector_create(const trp_connector_args_t *args, const trp_session_origin_ops_t *ops,
                                   trp_connector_t **ret_connector);
 static inline trp_connector_t *trp_connector_of(trp_session_origin_t *source)
 {
@@ -127,7 +125,6 @@ void trp_connector_set_state(trp_connector_t *connector, troupe_connector_state_
 void trp_connector_set_session(trp_connector_t *connector, troupe_ref_t session);
 void trp_connector_note_attempt(trp_connector_t *connector);
 /* Counts the failure, and copies the text. */
-void trp_connector_note_failure(trp_connector_t *connector, trp_connect_failure_t failure,
-                                const char *text);
+void trp_connector_note_failure(trp_connector_t *connector, trp_connect_failure_t failure, const char *text);
 
 #endif

@@ -77,19 +77,16 @@ static void connector_wait(connector_t *own);
 static void connector_report_failure(const connector_t *own, bool is_last, const char *text)
 {
     trp_gateway_shard_t *shard = connector_shard(own);
-    const trp_failure_events_item_t item = {is_last ? TROUPE_NEWS_GAVE_UP
-                                                    : TROUPE_NEWS_CONNECT_FAILED,
-                                            own->self->id, own->shared->config.address, text};
+    const trp_failure_events_item_t item = {is_last ? TROUPE_NEWS_GAVE_UP : TROUPE_NEWS_CONNECT_FAILED, own->self->id,
+                                            own->shared->config.address, text};
     trp_failure_events_raise(is_last ? NULL : &shard->attempts, shard->d, &item);
     if (is_last) { /* Not rate-limited, since it happens once per connector. */
         TRP_LOG(shard->d->runtime->log, TROUPE_LOG_GATEWAY, TROUPE_LOG_WARN, "connector.gives_up",
-                "address=%s attempts=%u text=%s", own->shared->config.address,
-                (unsigned)own->failures, text);
+                "address=%s attempts=%u text=%s", own->shared->config.address, (unsigned)own->failures, text);
         return;
     }
-    TRP_LOG_LIMITED(shard->d->runtime->log, &shard->log_limit, trp_dispatcher_now_exact(shard->d),
-                    TROUPE_LOG_GATEWAY, TROUPE_LOG_WARN, "connector.failed",
-                    "address=%s attempt=%u text=%s", own->shared->config.address,
+    TRP_LOG_LIMITED(shard->d->runtime->log, &shard->log_limit, trp_dispatcher_now_exact(shard->d), TROUPE_LOG_GATEWAY,
+                    TROUPE_LOG_WARN, "connector.failed", "address=%s attempt=%u text=%s", own->shared->config.address,
                     (unsigned)own->failures, text);
 }
 
@@ -118,9 +115,8 @@ static void connector_log_skip(const connector_t *own, const char *text)
     const trp_sockaddr_t *endpoint = &own->target.endpoints[own->next - 1];
     char peer[TROUPE_CLIENT_ADDRESS_SIZE];
     trp_sockaddr_format((const void *)&endpoint->address, endpoint->size, peer, sizeof(peer));
-    TRP_LOG(own->self->dispatcher->runtime->log, TROUPE_LOG_GATEWAY, TROUPE_LOG_DEBUG,
-            "connector.address_failed", "address=%s peer=%s text=%s", own->shared->config.address,
-            peer, text);
+    TRP_LOG(own->self->dispatcher->runtime->log, TROUPE_LOG_GATEWAY, TROUPE_LOG_DEBUG, "connector.address_failed",
+            "address=%s peer=%s text=%s", own->shared->config.address, peer, text);
 }
 
 /* Tries the next address, or fails the attempt. */
@@ -152,8 +148,7 @@ static void connector_open(connector_t *own, int fd)
     const trp_sockaddr_t *endpoint = &own->target.endpoints[own->next - 1];
     trp_gateway_client_t client = {.fd = fd, .size = endpoint->size, .address = endpoint->address};
     trp_gateway_session_t *session = NULL;
-    troupe_err_t err =
-        trp_gateway_session_open(connector_shard(own), &own->shared->source, &client, &session);
+    troupe_err_t err = trp_gateway_session_open(connector_shard(own), &own->shared->source, &client, &session);
     if (err == TROUPE_OK) {
         err = connector_begin_session(own, session);
         if (err != TROUPE_OK) {
@@ -180,8 +175,8 @@ static void connector_on_outbound(trp_connect_attempt_t *outbound, int fd, int e
 static void connector_try_stream(connector_t *own)
 {
     const trp_sockaddr_t *endpoint = &own->target.endpoints[own->next++];
-    int error = trp_connect_attempt_begin(&own->outbound, endpoint, own->next == own->target.len,
-                                          &own->shared->config.rules);
+    int error =
+        trp_connect_attempt_begin(&own->outbound, endpoint, own->next == own->target.len, &own->shared->config.rules);
     if (error != 0) {
         connector_go_on(own, trp_connect_failure_of(error), trp_text_of_errno(error));
     }
@@ -191,8 +186,7 @@ static void connector_try_stream(connector_t *own)
 static void connector_try_udp(connector_t *own)
 {
     own->since_ns = TRP_CLOCK_NEVER;
-    troupe_err_t err =
-        trp_udp_client_begin(own->shared, own->self, &own->target.endpoints[own->next++]);
+    troupe_err_t err = trp_udp_client_begin(own->shared, own->self, &own->target.endpoints[own->next++]);
     if (err != TROUPE_OK) {
         connector_fail(own, TRP_CONNECT_OTHER, troupe_err_name(err));
     }
@@ -227,8 +221,7 @@ static void connector_begin_trying(connector_t *own)
 
 /* ---- resolving ------------------------------------------------------------------------------- */
 
-static troupe_err_t connector_on_resolved(troupe_actor_t *self, void *state, troupe_err_t result,
-                                          void *context)
+static troupe_err_t connector_on_resolved(troupe_actor_t *self, void *state, troupe_err_t result, void *context)
 {
     connector_t *own = state;
     trp_resolve_t *target = context;
@@ -238,8 +231,7 @@ static troupe_err_t connector_on_resolved(troupe_actor_t *self, void *state, tro
             own->target = *target;
             connector_begin_trying(own);
         } else {
-            connector_fail(own, TRP_CONNECT_UNRESOLVED,
-                           target->text != NULL ? target->text : troupe_err_name(result));
+            connector_fail(own, TRP_CONNECT_UNRESOLVED, target->text != NULL ? target->text : troupe_err_name(result));
         }
     }
     trp_free(target);
@@ -253,8 +245,7 @@ static void connector_resolve(connector_t *own)
     troupe_err_t err = TROUPE_ENOMEM;
     if (target != NULL) {
         *target = own->shared->config.target;
-        err = trp_offload_job(own->self, trp_resolve_lookup, connector_on_resolved, target,
-                              sizeof(*target));
+        err = trp_offload_job(own->self, trp_resolve_lookup, connector_on_resolved, target, sizeof(*target));
     }
     if (err != TROUPE_OK) {
         trp_free(target);
@@ -283,8 +274,7 @@ static void connector_wait(connector_t *own)
 {
     trp_dispatcher_t *d = own->self->dispatcher;
     trp_connector_set_state(own->shared, TROUPE_CONNECTOR_WAITING);
-    trp_alarm_set(d, &own->wait,
-                  trp_dispatcher_now_exact(d) + trp_backoff_next(&own->backoff, &d->random));
+    trp_alarm_set(d, &own->wait, trp_dispatcher_now_exact(d) + trp_backoff_next(&own->backoff, &d->random));
 }
 
 /* ---- origin operations ----------------------------------------------------------------------------- */
@@ -305,8 +295,7 @@ static troupe_err_t source_encrypt(trp_session_origin_t *source, trp_gateway_ses
     return trp_tls_attach(session, trp_tls_client_connect(connector->tls), NULL);
 }
 
-static void source_failed(trp_session_origin_t *source, trp_gateway_session_t *session,
-                          const char *text)
+static void source_failed(trp_session_origin_t *source, trp_gateway_session_t *session, const char *text)
 {
     connector_t *own = trp_connector_of(source)->actor;
     if (own != NULL && own->session == session && !connector_is_stopping(own)) {
@@ -328,18 +317,15 @@ static void source_opened(trp_session_origin_t *source, trp_gateway_session_t *s
 /* A UDP session can last without a server, so only received frames show that one exists. */
 static bool connector_was_answered(const connector_t *own)
 {
-    return own->shared->config.rules.transport != TROUPE_TRANSPORT_DATAGRAM ||
-           connector_frames(own) > own->heard;
+    return own->shared->config.rules.transport != TROUPE_TRANSPORT_DATAGRAM || connector_frames(own) > own->heard;
 }
 
 /* Only a long-lived session resets the backoff, because a server may accept every client and then disconnect it. */
 static void connector_count_end(connector_t *own)
 {
     uint64_t now = trp_dispatcher_now_exact(own->self->dispatcher);
-    bool has_lasted =
-        own->since_ns != TRP_CLOCK_NEVER && now - own->since_ns >= own->backoff.max_ns;
-    own->first =
-        has_lasted && connector_was_answered(own) ? own->next - 1 : own->next % own->target.len;
+    bool has_lasted = own->since_ns != TRP_CLOCK_NEVER && now - own->since_ns >= own->backoff.max_ns;
+    own->first = has_lasted && connector_was_answered(own) ? own->next - 1 : own->next % own->target.len;
     if (has_lasted) {
         trp_backoff_reset(&own->backoff);
         own->failures = 0;
@@ -433,8 +419,7 @@ static troupe_err_t connector_init(troupe_actor_t *self, void *state, const void
     return TROUPE_OK;
 }
 
-static troupe_err_t connector_receive(troupe_actor_t *self, void *state,
-                                      const troupe_message_t *message)
+static troupe_err_t connector_receive(troupe_actor_t *self, void *state, const troupe_message_t *message)
 {
     (void)self;
     (void)state;
@@ -443,14 +428,12 @@ static troupe_err_t connector_receive(troupe_actor_t *self, void *state,
 }
 
 /* Handles the end of a UDP client actor. Stream sessions report their end through source_left. */
-static troupe_err_t connector_signal(troupe_actor_t *self, void *state,
-                                     const troupe_signal_t *signal)
+static troupe_err_t connector_signal(troupe_actor_t *self, void *state, const troupe_signal_t *signal)
 {
     (void)self;
     connector_t *own = state;
     int error = own->shared->udp_error;
-    if (signal->kind != TROUPE_SIGNAL_CHILD_ENDED ||
-        own->shared->config.rules.transport != TROUPE_TRANSPORT_DATAGRAM) {
+    if (signal->kind != TROUPE_SIGNAL_CHILD_ENDED || own->shared->config.rules.transport != TROUPE_TRANSPORT_DATAGRAM) {
         return TROUPE_OK;
     }
     if (error != 0 && !connector_is_stopping(own)) {
@@ -534,21 +517,17 @@ static void connect_attempt_on_deadline(trp_dispatcher_t *d, trp_alarm_t *alarm)
     connect_attempt_fail(TRP_CONTAINER_OF(alarm, trp_connect_attempt_t, deadline), ETIMEDOUT);
 }
 
-void trp_connect_attempt_init(trp_connect_attempt_t *outbound, trp_dispatcher_t *d,
-                              trp_connect_attempt_fn done)
+void trp_connect_attempt_init(trp_connect_attempt_t *outbound, trp_dispatcher_t *d, trp_connect_attempt_fn done)
 {
-    *outbound = (trp_connect_attempt_t){.d = d,
-                                        .done = done,
-                                        .poll = {connect_attempt_on_event, -1},
-                                        .deadline.fn = connect_attempt_on_deadline};
+    *outbound = (trp_connect_attempt_t){
+        .d = d, .done = done, .poll = {connect_attempt_on_event, -1}, .deadline.fn = connect_attempt_on_deadline};
 }
 
-int trp_connect_attempt_begin(trp_connect_attempt_t *outbound, const trp_sockaddr_t *endpoint,
-                              bool is_last, const trp_session_rules_t *rules)
+int trp_connect_attempt_begin(trp_connect_attempt_t *outbound, const trp_sockaddr_t *endpoint, bool is_last,
+                              const trp_session_rules_t *rules)
 {
     TRP_ASSERT(outbound->poll.fd < 0);
-    int fd = trp_sockaddr_connect(endpoint, rules->stall_ms, rules->keepalive_ms,
-                                  rules->socket_buffer_size);
+    int fd = trp_sockaddr_connect(endpoint, rules->stall_ms, rules->keepalive_ms, rules->socket_buffer_size);
     if (fd < 0) {
         return errno;
     }

@@ -32,8 +32,7 @@ struct trp_connect_attempt {
     uint64_t due_ns;  /* The deadline for the current address. */
 };
 
-void trp_connect_attempt_init(trp_connect_attempt_t *outbound, trp_dispatcher_t *d,
-                              trp_connect_attempt_fn done);
+void trp_connect_attempt_init(trp_connect_attempt_t *outbound, trp_dispatcher_t *d, trp_connect_attempt_fn done);
 
 /* Sets the total time for all addresses. Call before trying the first. */
 static inline void trp_connect_attempt_set_time(trp_connect_attempt_t *outbound, uint64_t ns)
@@ -42,8 +41,8 @@ static inline void trp_connect_attempt_set_time(trp_connect_attempt_t *outbound,
 }
 
 /* The attempt must be idle. Returns 0 if `done` will be called, or else an errno. */
-int trp_connect_attempt_begin(trp_connect_attempt_t *outbound, const trp_sockaddr_t *endpoint,
-                              bool is_last, const trp_session_rules_t *rules);
+int trp_connect_attempt_begin(trp_connect_attempt_t *outbound, const trp_sockaddr_t *endpoint, bool is_last,
+                              const trp_session_rules_t *rules);
 
 /* `done` won't be called. Safe on an idle attempt. */
 void trp_connect_attempt_cancel(trp_connect_attempt_t *outbound);

@@ -27,9 +27,8 @@ static trp_framer_result_t framer_more(trp_framer_state_t *state, trp_view_t byt
 /* ---- a size before the body ------------------------------------------------------------------- */
 
 /* Cuts a frame whose header and body sizes are known. */
-static trp_framer_result_t framer_cut(const trp_framer_t *framer, trp_framer_state_t *state,
-                                      trp_view_t bytes, size_t head, uint64_t size,
-                                      trp_framed_t *ret_frame)
+static trp_framer_result_t framer_cut(const trp_framer_t *framer, trp_framer_state_t *state, trp_view_t bytes,
+                                      size_t head, uint64_t size, trp_framed_t *ret_frame)
 {
     TRP_ASSERT(head <= bytes.size);
     if (size > framer->frame_size_max) {
@@ -55,8 +54,8 @@ static uint64_t length_load(const trp_framer_t *framer, const uint8_t *data)
     }
 }
 
-static trp_framer_result_t next_length(const trp_framer_t *framer, trp_framer_state_t *state,
-                                       trp_view_t bytes, trp_framed_t *ret_frame)
+static trp_framer_result_t next_length(const trp_framer_t *framer, trp_framer_state_t *state, trp_view_t bytes,
+                                       trp_framed_t *ret_frame)
 {
     size_t head = framer->length_size;
     if (bytes.size < head) {
@@ -69,20 +68,19 @@ static trp_framer_result_t next_length(const trp_framer_t *framer, trp_framer_st
     return framer_cut(framer, state, bytes, head, size - framer->counted_size, ret_frame);
 }
 
-static trp_framer_result_t next_message(const trp_framer_t *framer, trp_framer_state_t *state,
-                                        trp_view_t bytes, trp_framed_t *ret_frame)
+static trp_framer_result_t next_message(const trp_framer_t *framer, trp_framer_state_t *state, trp_view_t bytes,
+                                        trp_framed_t *ret_frame)
 {
     const size_t head = sizeof(uint32_t);
     if (bytes.size < head) {
         return framer_more(state, bytes, head);
     }
-    return framer_cut(framer, state, bytes, head, trp_load_le32(bytes.data) & ~TRP_FRAMER_TEXT,
-                      ret_frame);
+    return framer_cut(framer, state, bytes, head, trp_load_le32(bytes.data) & ~TRP_FRAMER_TEXT, ret_frame);
 }
 
 /* Each continuation byte raises the least possible value, so an oversized varint is rejected before it ends. */
-static trp_framer_result_t next_varint(const trp_framer_t *framer, trp_framer_state_t *state,
-                                       trp_view_t bytes, trp_framed_t *ret_frame)
+static trp_framer_result_t next_varint(const trp_framer_t *framer, trp_framer_state_t *state, trp_view_t bytes,
+                                       trp_framed_t *ret_frame)
 {
     uint64_t size = 0;
     for (size_t i = 0; i < bytes.size; i++) {
@@ -90,8 +88,7 @@ static trp_framer_result_t next_varint(const trp_framer_t *framer, trp_framer_st
         size |= (uint64_t)(byte & 0x7f) << (7 * i);
         if ((byte & 0x80) == 0) {
             bool is_shortest = byte != 0 || i == 0;
-            return is_shortest ? framer_cut(framer, state, bytes, i + 1, size, ret_frame)
-                               : TRP_FRAMER_BAD;
+            return is_shortest ? framer_cut(framer, state, bytes, i + 1, size, ret_frame) : TRP_FRAMER_BAD;
         }
         if ((uint64_t)1 << (7 * (i + 1)) > framer->frame_size_max) {
             return TRP_FRAMER_TOO_LARGE;
@@ -103,8 +100,8 @@ static trp_framer_result_t next_varint(const trp_framer_t *framer, trp_framer_st
 /* ---- custom framing ------------------------------------------------------------------------ */
 
 /* The custom function needs more bytes. That is an error once a frame of the maximum size is buffered. */
-static trp_framer_result_t custom_more(const trp_framer_t *framer, trp_framer_state_t *state,
-                                       trp_view_t bytes, size_t searched)
+static trp_framer_result_t custom_more(const trp_framer_t *framer, trp_framer_state_t *state, trp_view_t bytes,
+                                       size_t searched)
 {
     size_t enough = framer->frame_size_max + trp_framer_overhead(framer);
     if (searched > bytes.size) {
@@ -117,8 +114,7 @@ static trp_framer_result_t custom_more(const trp_framer_t *framer, trp_framer_st
 /* Bounds each size before adding them, to prevent overflow. */
 static trp_framer_result_t custom_check(const trp_framer_t *framer, const troupe_frame_cut_t *cut)
 {
-    if (cut->head_size > TROUPE_FRAME_HEAD_SIZE_MAX ||
-        cut->tail_size > TROUPE_FRAME_HEAD_SIZE_MAX) {
+    if (cut->head_size > TROUPE_FRAME_HEAD_SIZE_MAX || cut->tail_size > TROUPE_FRAME_HEAD_SIZE_MAX) {
         return TRP_FRAMER_FAULT;
     }
     if (cut->body_size > framer->frame_size_max) {
@@ -129,8 +125,8 @@ static trp_framer_result_t custom_check(const trp_framer_t *framer, const troupe
     return is_nothing ? TRP_FRAMER_FAULT : TRP_FRAMER_FRAME;
 }
 
-static trp_framer_result_t next_custom(const trp_framer_t *framer, trp_framer_state_t *state,
-                                       trp_view_t bytes, trp_framed_t *ret_frame)
+static trp_framer_result_t next_custom(const trp_framer_t *framer, trp_framer_state_t *state, trp_view_t bytes,
+                                       trp_framed_t *ret_frame)
 {
     troupe_frame_cut_t cut = {.searched = state->searched};
     if (bytes.size == 0) {
@@ -190,8 +186,8 @@ static bool delimited_may_end(const trp_framer_t *framer, trp_view_t bytes, size
     return false;
 }
 
-static trp_framer_result_t next_delimited(const trp_framer_t *framer, trp_framer_state_t *state,
-                                          trp_view_t bytes, trp_framed_t *ret_frame)
+static trp_framer_result_t next_delimited(const trp_framer_t *framer, trp_framer_state_t *state, trp_view_t bytes,
+                                          trp_framed_t *ret_frame)
 {
     TRP_ASSERT(state->searched <= bytes.size);
     size_t size_max = framer->frame_size_max + trp_framer_overhead(framer);
@@ -200,8 +196,8 @@ static trp_framer_result_t next_delimited(const trp_framer_t *framer, trp_framer
         return framer_more(state, bytes, framer->delimiter_size);
     }
     bytes.size = trp_min(bytes.size, size_max);
-    const uint8_t *found = memmem(bytes.data + state->searched, bytes.size - state->searched,
-                                  framer->delimiter, framer->delimiter_size);
+    const uint8_t *found =
+        memmem(bytes.data + state->searched, bytes.size - state->searched, framer->delimiter, framer->delimiter_size);
     if (found != NULL) {
         state->searched = 0;
         return delimited_found(framer, bytes, (size_t)(found - bytes.data), ret_frame);
@@ -216,8 +212,8 @@ static trp_framer_result_t next_delimited(const trp_framer_t *framer, trp_framer
 
 /* ---- all kinds ------------------------------------------------------------------------------------- */
 
-static trp_framer_result_t next_none(const trp_framer_t *framer, trp_framer_state_t *state,
-                                     trp_view_t bytes, trp_framed_t *ret_frame)
+static trp_framer_result_t next_none(const trp_framer_t *framer, trp_framer_state_t *state, trp_view_t bytes,
+                                     trp_framed_t *ret_frame)
 {
     size_t max = framer->frame_size_max;
     if (bytes.size == 0) {
@@ -228,8 +224,8 @@ static trp_framer_result_t next_none(const trp_framer_t *framer, trp_framer_stat
     return TRP_FRAMER_FRAME;
 }
 
-trp_framer_result_t trp_framer_next_other(const trp_framer_t *framer, trp_framer_state_t *state,
-                                          trp_view_t bytes, trp_framed_t *ret_frame)
+trp_framer_result_t trp_framer_next_other(const trp_framer_t *framer, trp_framer_state_t *state, trp_view_t bytes,
+                                          trp_framed_t *ret_frame)
 {
     switch (framer->kind) {
     case TROUPE_FRAMING_LENGTH:
@@ -372,8 +368,7 @@ static void init_kind(const troupe_framing_t *framing, trp_framer_t *framer)
     }
 }
 
-troupe_err_t trp_framer_init(const troupe_framing_t *framing, trp_framer_t *ret_framer,
-                             const char **ret_text)
+troupe_err_t trp_framer_init(const troupe_framing_t *framing, trp_framer_t *ret_framer, const char **ret_text)
 {
     TRP_ASSERT(framing != NULL);
     size_t max = framing->frame_size_max != 0 ? framing->frame_size_max : TROUPE_FRAME_SIZE_DEFAULT;
@@ -417,8 +412,8 @@ bool trp_framer_is_same(const trp_framer_t *one, const trp_framer_t *other)
            one->length_size == other->length_size && one->counted_size == other->counted_size &&
            one->is_big_endian == other->is_big_endian && one->fixed_size == other->fixed_size &&
            one->delimiter_size == other->delimiter_size &&
-           memcmp(one->delimiter, other->delimiter, one->delimiter_size) == 0 &&
-           one->cut == other->cut && one->head == other->head && one->context == other->context;
+           memcmp(one->delimiter, other->delimiter, one->delimiter_size) == 0 && one->cut == other->cut &&
+           one->head == other->head && one->context == other->context;
 }
 
 /* ---- headers --------------------------------------------------------------------------- */
@@ -434,8 +429,7 @@ static size_t head_length(const trp_framer_t *framer, size_t body_size, uint8_t 
     return framer->length_size;
 }
 
-static troupe_err_t head_custom(const trp_framer_t *framer, size_t body_size, uint8_t *ret_head,
-                                size_t *ret_size)
+static troupe_err_t head_custom(const trp_framer_t *framer, size_t body_size, uint8_t *ret_head, size_t *ret_size)
 {
     size_t size = 0;
     troupe_err_t err = TROUPE_OK;
@@ -443,8 +437,7 @@ static troupe_err_t head_custom(const trp_framer_t *framer, size_t body_size, ui
         err = framer->head(framer->context, body_size, ret_head, &size);
     }
     if (err == TROUPE_OK && size > TRP_FRAMER_HEAD_MAX) {
-        err =
-            TRP_REFUSAL(TRP_CALLER_AS("a send to a client", NULL), "the framing's head exceeds 32");
+        err = TRP_REFUSAL(TRP_CALLER_AS("a send to a client", NULL), "the framing's head exceeds 32");
     }
     if (err == TROUPE_OK) {
         *ret_size = size;
@@ -452,8 +445,8 @@ static troupe_err_t head_custom(const trp_framer_t *framer, size_t body_size, ui
     return err;
 }
 
-troupe_err_t trp_framer_head(const trp_framer_t *framer, size_t body_size,
-                             uint8_t ret_head[TRP_FRAMER_HEAD_MAX], size_t *ret_size)
+troupe_err_t trp_framer_head(const trp_framer_t *framer, size_t body_size, uint8_t ret_head[TRP_FRAMER_HEAD_MAX],
+                             size_t *ret_size)
 {
     const trp_caller_t caller = {"a send to a client", NULL};
     size_t size = 0;
@@ -474,8 +467,7 @@ troupe_err_t trp_framer_head(const trp_framer_t *framer, size_t body_size,
         size = trp_ws_head_put(ret_head, framer->opcode, body_size);
         break;
     case TROUPE_FRAMING_FIXED:
-        TRP_REFUSE_IF(caller, body_size != framer->fixed_size,
-                      "the size is not the framing's fixed size");
+        TRP_REFUSE_IF(caller, body_size != framer->fixed_size, "the size is not the framing's fixed size");
         break;
     case TROUPE_FRAMING_NONE:
     case TROUPE_FRAMING_DELIMITER:
@@ -490,8 +482,7 @@ troupe_err_t trp_framer_head(const trp_framer_t *framer, size_t body_size,
 
 static bool check_holds(trp_view_t bytes, const trp_framer_t *framer)
 {
-    return bytes.size > 0 &&
-           memmem(bytes.data, bytes.size, framer->delimiter, framer->delimiter_size) != NULL;
+    return bytes.size > 0 && memmem(bytes.data, bytes.size, framer->delimiter, framer->delimiter_size) != NULL;
 }
 
 /* Whether the body's end and the delimiter form an earlier match, as with body "a" and delimiter "aa". */
@@ -516,24 +507,20 @@ static troupe_err_t framer_check(const trp_framer_t *framer, trp_view_t body)
     if (framer->opcode == TRP_WS_TEXT) {
         return trp_utf8_check(body.data, body.size)
                    ? TROUPE_OK
-                   : TRP_REFUSAL(TRP_CALLER_AS("a send to a client", NULL),
-                                 "a text frame must be UTF-8");
+                   : TRP_REFUSAL(TRP_CALLER_AS("a send to a client", NULL), "a text frame must be UTF-8");
     }
     if (framer->delimiter_size == 0) {
         return TROUPE_OK;
     }
-    bool loses_cr =
-        framer->kind == TROUPE_FRAMING_LINE && body.size > 0 && body.data[body.size - 1] == '\r';
+    bool loses_cr = framer->kind == TROUPE_FRAMING_LINE && body.size > 0 && body.data[body.size - 1] == '\r';
     bool is_good = !loses_cr && !check_holds(body, framer) && !check_ends_early(framer, body);
     return is_good ? TROUPE_OK
-                   : TRP_REFUSAL(
-                         TRP_CALLER_AS("a send to a client", NULL),
-                         "the body contains the framing's delimiter, or ends with a part of it");
+                   : TRP_REFUSAL(TRP_CALLER_AS("a send to a client", NULL),
+                                 "the body contains the framing's delimiter, or ends with a part of it");
 }
 
-troupe_err_t trp_framer_wrap_other(const trp_framer_t *framer, trp_view_t body,
-                                   uint8_t ret_head[TRP_FRAMER_HEAD_MAX], size_t *ret_head_size,
-                                   trp_view_t *ret_tail)
+troupe_err_t trp_framer_wrap_other(const trp_framer_t *framer, trp_view_t body, uint8_t ret_head[TRP_FRAMER_HEAD_MAX],
+                                   size_t *ret_head_size, trp_view_t *ret_tail)
 {
     size_t size = 0;
     TROUPE_TRY(trp_framer_head(framer, body.size, ret_head, &size));

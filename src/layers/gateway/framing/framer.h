@@ -69,8 +69,7 @@ typedef enum trp_framer_result {
 } trp_framer_result_t;
 
 /* EINVAL: `ret_text` says which field is wrong and why; nothing else is written. */
-troupe_err_t trp_framer_init(const troupe_framing_t *framing, trp_framer_t *ret_framer,
-                             const char **ret_text);
+troupe_err_t trp_framer_init(const troupe_framing_t *framing, trp_framer_t *ret_framer, const char **ret_text);
 
 /* Whether both use the same framing. */
 bool trp_framer_is_same(const trp_framer_t *one, const trp_framer_t *other);
@@ -88,15 +87,14 @@ static inline uint64_t trp_framer_load_inline(const trp_framer_t *framer, const 
     return framer->is_big_endian ? trp_load_be16(data) : trp_load_le16(data);
 }
 
-trp_framer_result_t trp_framer_next_other(const trp_framer_t *framer, trp_framer_state_t *state,
-                                          trp_view_t bytes, trp_framed_t *ret_frame);
+trp_framer_result_t trp_framer_next_other(const trp_framer_t *framer, trp_framer_state_t *state, trp_view_t bytes,
+                                          trp_framed_t *ret_frame);
 
 /* Parses one frame. `bytes` must start where the last frame ended, and include all bytes of a previous incomplete
  * call. Sets `ret_frame` only with TRP_FRAMER_FRAME. Results other than that and TRP_FRAMER_MORE are fatal for the
  * stream. */
-static inline trp_framer_result_t trp_framer_next(const trp_framer_t *framer,
-                                                  trp_framer_state_t *state, trp_view_t bytes,
-                                                  trp_framed_t *ret_frame)
+static inline trp_framer_result_t trp_framer_next(const trp_framer_t *framer, trp_framer_state_t *state,
+                                                  trp_view_t bytes, trp_framed_t *ret_frame)
 {
     size_t head = sizeof(uint32_t);
     uint64_t size = 0;
@@ -118,8 +116,7 @@ static inline trp_framer_result_t trp_framer_next(const trp_framer_t *framer,
 }
 
 /* Like trp_framer_next for WebSocket messages, whose size the decoder has checked. */
-static inline trp_framer_result_t trp_framer_next_message(const trp_framer_t *framer,
-                                                          trp_framer_state_t *state,
+static inline trp_framer_result_t trp_framer_next_message(const trp_framer_t *framer, trp_framer_state_t *state,
                                                           trp_view_t bytes, trp_framed_t *ret_frame)
 {
     const size_t head = sizeof(uint32_t);
@@ -135,8 +132,8 @@ static inline trp_framer_result_t trp_framer_next_message(const trp_framer_t *fr
 
 /* Writes the header for a body. ETOOBIG: over the limit; EINVAL: not the fixed size, or the custom header is too
  * long; or the custom function's error. */
-troupe_err_t trp_framer_head(const trp_framer_t *framer, size_t body_size,
-                             uint8_t ret_head[TRP_FRAMER_HEAD_MAX], size_t *ret_size);
+troupe_err_t trp_framer_head(const trp_framer_t *framer, size_t body_size, uint8_t ret_head[TRP_FRAMER_HEAD_MAX],
+                             size_t *ret_size);
 
 /* The bytes that follow each body, borrowed from the framer. */
 static inline trp_view_t trp_framer_tail(const trp_framer_t *framer)
@@ -144,15 +141,14 @@ static inline trp_view_t trp_framer_tail(const trp_framer_t *framer)
     return trp_view_make(framer->delimiter, framer->delimiter_size);
 }
 
-troupe_err_t trp_framer_wrap_other(const trp_framer_t *framer, trp_view_t body,
-                                   uint8_t ret_head[TRP_FRAMER_HEAD_MAX], size_t *ret_head_size,
-                                   trp_view_t *ret_tail);
+troupe_err_t trp_framer_wrap_other(const trp_framer_t *framer, trp_view_t body, uint8_t ret_head[TRP_FRAMER_HEAD_MAX],
+                                   size_t *ret_head_size, trp_view_t *ret_tail);
 
 /* Validates a contiguous body, and returns its header and trailer. Errors as above, and EINVAL if the framing cannot
  * carry the body. */
 static inline troupe_err_t trp_framer_wrap(const trp_framer_t *framer, trp_view_t body,
-                                           uint8_t ret_head[TRP_FRAMER_HEAD_MAX],
-                                           size_t *ret_head_size, trp_view_t *ret_tail)
+                                           uint8_t ret_head[TRP_FRAMER_HEAD_MAX], size_t *ret_head_size,
+                                           trp_view_t *ret_tail)
 {
     uint32_t value = (uint32_t)body.size + framer->counted_size;
     if (TRP_UNLIKELY(framer->inline_size != sizeof(value) || body.size > framer->frame_size_max)) {

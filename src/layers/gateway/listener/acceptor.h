@@ -21,8 +21,8 @@ typedef struct trp_acceptor_args {
 
 /* Registers a started acceptor. If the listener is draining, the acceptor closes at once, because it may have missed
  * the drain step. */
-static inline void trp_acceptor_announce(trp_gateway_listener_t *listener, uint32_t index,
-                                         uint64_t id, trp_entrance_t *entrance)
+static inline void trp_acceptor_announce(trp_gateway_listener_t *listener, uint32_t index, uint64_t id,
+                                         trp_entrance_t *entrance)
 {
     atomic_store_explicit(&listener->acceptors[index], id, memory_order_release);
     if (trp_session_origin_is_draining(&listener->source)) {

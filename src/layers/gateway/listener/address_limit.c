@@ -54,8 +54,7 @@ static bool address_limit_key_of(const struct sockaddr *address, address_limit_k
     return true;
 }
 
-static uint64_t address_limit_hash(const trp_address_limit_t *address_limit,
-                                   const address_limit_key_t *key)
+static uint64_t address_limit_hash(const trp_address_limit_t *address_limit, const address_limit_key_t *key)
 {
     return trp_hash_bytes(key->bytes, sizeof(key->bytes), address_limit->seed ^ key->family);
 }
@@ -64,8 +63,7 @@ static bool address_limit_is(const void *peer, const void *key)
 {
     const address_limit_entry_t *entry = peer;
     const address_limit_key_t *wanted = key;
-    return entry->key.family == wanted->family &&
-           memcmp(entry->key.bytes, wanted->bytes, sizeof(wanted->bytes)) == 0;
+    return entry->key.family == wanted->family && memcmp(entry->key.bytes, wanted->bytes, sizeof(wanted->bytes)) == 0;
 }
 
 /* ---- counting -------------------------------------------------------------------------------- */
@@ -85,15 +83,14 @@ static address_limit_entry_t *address_limit_entry_new(trp_address_limit_t *addre
     return entry;
 }
 
-static void address_limit_entry_put(trp_address_limit_t *address_limit,
-                                    address_limit_entry_t *entry)
+static void address_limit_entry_put(trp_address_limit_t *address_limit, address_limit_entry_t *entry)
 {
     entry->next = address_limit->spare;
     address_limit->spare = entry;
 }
 
-static address_limit_entry_t *address_limit_add(trp_address_limit_t *address_limit,
-                                                const address_limit_key_t *key, uint64_t hash)
+static address_limit_entry_t *address_limit_add(trp_address_limit_t *address_limit, const address_limit_key_t *key,
+                                                uint64_t hash)
 {
     if (trp_peer_table_reserve(&address_limit->table) != TROUPE_OK) {
         return NULL;
@@ -108,8 +105,7 @@ static address_limit_entry_t *address_limit_add(trp_address_limit_t *address_lim
 static bool address_limit_count(trp_address_limit_t *address_limit, const address_limit_key_t *key)
 {
     uint64_t hash = address_limit_hash(address_limit, key);
-    address_limit_entry_t *entry =
-        trp_peer_table_find(&address_limit->table, hash, address_limit_is, key);
+    address_limit_entry_t *entry = trp_peer_table_find(&address_limit->table, hash, address_limit_is, key);
     if (entry == NULL) {
         entry = address_limit_add(address_limit, key, hash);
     }
@@ -140,8 +136,7 @@ void trp_address_limit_leave(trp_address_limit_t *address_limit, const struct so
     }
     uint64_t hash = address_limit_hash(address_limit, &key);
     pthread_mutex_lock(&address_limit->mutex);
-    address_limit_entry_t *entry =
-        trp_peer_table_find(&address_limit->table, hash, address_limit_is, &key);
+    address_limit_entry_t *entry = trp_peer_table_find(&address_limit->table, hash, address_limit_is, &key);
     TRP_ASSERT(entry != NULL && entry->count > 0);
     if (--entry->count == 0) {
         trp_peer_table_remove(&address_limit->table, hash, entry);

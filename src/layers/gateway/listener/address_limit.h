@@ -60,8 +60,7 @@ static inline uint64_t trp_shared_rate_wait_for(uint32_t per_s, uint64_t due_ns,
 static inline uint64_t trp_shared_rate_wait(const trp_shared_rate_t *shared_rate, uint64_t now_ns)
 {
     uint64_t due_ns = atomic_load_explicit(&shared_rate->due_ns, memory_order_relaxed);
-    return shared_rate->per_s == 0 ? 0
-                                   : trp_shared_rate_wait_for(shared_rate->per_s, due_ns, now_ns);
+    return shared_rate->per_s == 0 ? 0 : trp_shared_rate_wait_for(shared_rate->per_s, due_ns, now_ns);
 }
 
 /* Takes a token if one is available. */
@@ -77,8 +76,8 @@ static inline bool trp_shared_rate_take(trp_shared_rate_t *shared_rate, uint64_t
             return false;
         }
         next_ns = (due_ns > now_ns ? due_ns : now_ns) + TRP_NS_PER_S / shared_rate->per_s;
-    } while (!atomic_compare_exchange_weak_explicit(&shared_rate->due_ns, &due_ns, next_ns,
-                                                    memory_order_relaxed, memory_order_relaxed));
+    } while (!atomic_compare_exchange_weak_explicit(&shared_rate->due_ns, &due_ns, next_ns, memory_order_relaxed,
+                                                    memory_order_relaxed));
     return true;
 }
 
@@ -86,8 +85,7 @@ static inline bool trp_shared_rate_take(trp_shared_rate_t *shared_rate, uint64_t
 static inline void trp_shared_rate_return(trp_shared_rate_t *shared_rate)
 {
     if (shared_rate->per_s != 0) {
-        atomic_fetch_sub_explicit(&shared_rate->due_ns, TRP_NS_PER_S / shared_rate->per_s,
-                                  memory_order_relaxed);
+        atomic_fetch_sub_explicit(&shared_rate->due_ns, TRP_NS_PER_S / shared_rate->per_s, memory_order_relaxed);
     }
 }
 

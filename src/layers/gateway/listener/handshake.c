@@ -26,10 +26,8 @@ static void handshake_note(trp_gateway_session_t *session, const char *text)
     char client[TROUPE_CLIENT_ADDRESS_SIZE];
     atomic_fetch_add_explicit(&session->source->handshakes_failed, 1, memory_order_relaxed);
     trp_sockaddr_format(&session->client.any, session->client_size, client, sizeof(client));
-    TRP_LOG_LIMITED(shard->d->runtime->log, &shard->log_limit, trp_dispatcher_now(shard->d),
-                    TROUPE_LOG_GATEWAY, TROUPE_LOG_INFO,
-                    handshake_wants_tls(session) ? "tls.handshake.failed"
-                                                 : "websocket.upgrade.failed",
+    TRP_LOG_LIMITED(shard->d->runtime->log, &shard->log_limit, trp_dispatcher_now(shard->d), TROUPE_LOG_GATEWAY,
+                    TROUPE_LOG_INFO, handshake_wants_tls(session) ? "tls.handshake.failed" : "websocket.upgrade.failed",
                     "peer=%s at=%s text=%s", client, session->source->address, text);
     if (session->source->ops->failed != NULL) {
         session->source->ops->failed(session->source, session, text);
@@ -53,14 +51,12 @@ void trp_gateway_handshake_wait(trp_gateway_session_t *session)
 
 /* ---- completing --------------------------------------------------------------------------------- */
 
-void trp_gateway_handshake_complete(trp_gateway_session_t *session,
-                                    const troupe_behavior_t *behavior)
+void trp_gateway_handshake_complete(trp_gateway_session_t *session, const troupe_behavior_t *behavior)
 {
     trp_dispatcher_t *d = session->shard->d;
     trp_session_origin_t *source = session->source;
     troupe_actor_t *parent = source->ops->parent(source, d);
-    troupe_err_t err =
-        parent != NULL ? trp_gateway_session_start(session, parent, behavior) : TROUPE_ESTOPPED;
+    troupe_err_t err = parent != NULL ? trp_gateway_session_start(session, parent, behavior) : TROUPE_ESTOPPED;
     if (err != TROUPE_OK) {
         trp_session_origin_note_refusal(source, err);
         atomic_fetch_add_explicit(&source->refused, 1, memory_order_relaxed);
@@ -80,8 +76,7 @@ static bool handshake_is_health_check(const trp_gateway_session_t *session)
 static trp_upgrade_step_t handshake_step(trp_gateway_session_t *session)
 {
     trp_upgrade_step_t step = {.result = TRP_UPGRADE_DONE};
-    const trp_tls_result_t tls =
-        handshake_wants_tls(session) ? trp_tls_handshake(session, &step.text) : TRP_TLS_DONE;
+    const trp_tls_result_t tls = handshake_wants_tls(session) ? trp_tls_handshake(session, &step.text) : TRP_TLS_DONE;
     if (tls != TRP_TLS_DONE) {
         step.result = tls == TRP_TLS_WAIT                  ? TRP_UPGRADE_WAIT
                       : handshake_is_health_check(session) ? TRP_UPGRADE_SERVED
@@ -130,10 +125,8 @@ static void queue_arm(trp_gateway_handshake_queue_t *queue)
 
 static void queue_on_alarm(trp_dispatcher_t *d, trp_alarm_t *alarm)
 {
-    trp_gateway_handshake_queue_t *queue =
-        TRP_CONTAINER_OF(alarm, trp_gateway_handshake_queue_t, alarm);
-    while (!trp_list_is_empty(&queue->waiting) &&
-           trp_shared_rate_take(queue->shared_rate, trp_dispatcher_now(d))) {
+    trp_gateway_handshake_queue_t *queue = TRP_CONTAINER_OF(alarm, trp_gateway_handshake_queue_t, alarm);
+    while (!trp_list_is_empty(&queue->waiting) && trp_shared_rate_take(queue->shared_rate, trp_dispatcher_now(d))) {
         trp_node_link_t *link = trp_list_pop_front(&queue->waiting);
         trp_gateway_session_t *session = TRP_CONTAINER_OF(link, trp_gateway_session_t, resume_link);
         session->is_paused = false;
@@ -145,8 +138,7 @@ static void queue_on_alarm(trp_dispatcher_t *d, trp_alarm_t *alarm)
 void trp_gateway_handshake_queue_init(trp_gateway_handshake_queue_t *queue, trp_dispatcher_t *d,
                                       trp_shared_rate_t *shared_rate)
 {
-    *queue = (trp_gateway_handshake_queue_t){
-        .d = d, .shared_rate = shared_rate, .alarm.fn = queue_on_alarm};
+    *queue = (trp_gateway_handshake_queue_t){.d = d, .shared_rate = shared_rate, .alarm.fn = queue_on_alarm};
     trp_list_init(&queue->waiting);
 }
 
@@ -161,8 +153,8 @@ static bool handshake_is_admitted(trp_gateway_session_t *session)
 {
     trp_gateway_handshake_queue_t *queue = session->tls->queue;
     session->tls->queue = NULL;
-    if (queue == NULL || (trp_list_is_empty(&queue->waiting) &&
-                          trp_shared_rate_take(queue->shared_rate, queue->d->now))) {
+    if (queue == NULL ||
+        (trp_list_is_empty(&queue->waiting) && trp_shared_rate_take(queue->shared_rate, queue->d->now))) {
         return true;
     }
     bool is_first = trp_list_is_empty(&queue->waiting);
@@ -205,8 +197,7 @@ static void handshake_on_deadline(trp_dispatcher_t *d, trp_alarm_t *alarm)
     trp_gateway_session_free(session);
 }
 
-troupe_err_t trp_gateway_handshake_begin(trp_gateway_session_t *session,
-                                         trp_gateway_handshake_queue_t *queue)
+troupe_err_t trp_gateway_handshake_begin(trp_gateway_session_t *session, trp_gateway_handshake_queue_t *queue)
 {
     trp_dispatcher_t *d = session->shard->d;
     trp_session_origin_t *source = session->source;
@@ -226,8 +217,7 @@ troupe_err_t trp_gateway_handshake_begin(trp_gateway_session_t *session,
     session->poll.fn = handshake_on_event;
     session->deadline.fn = handshake_on_deadline;
     trp_alarm_set(d, &session->deadline,
-                  trp_dispatcher_now_exact(d) +
-                      trp_clock_from_ms(session->source->rules.handshake_ms));
+                  trp_dispatcher_now_exact(d) + trp_clock_from_ms(session->source->rules.handshake_ms));
     trp_gateway_handshake_wait(session);
     return TROUPE_OK;
 }

@@ -28,13 +28,11 @@ void trp_gateway_handshake_queue_fini(trp_gateway_handshake_queue_t *queue);
 
 /* Starts the handshake, after which the session starts. `queue` may be NULL. After EOVERLOAD the caller must dispose
  * of the session. */
-troupe_err_t trp_gateway_handshake_begin(trp_gateway_session_t *session,
-                                         trp_gateway_handshake_queue_t *queue);
+troupe_err_t trp_gateway_handshake_begin(trp_gateway_session_t *session, trp_gateway_handshake_queue_t *queue);
 
 /* For a session without an actor: wait for the socket, or start the actor. Both may free the session. */
 void trp_gateway_handshake_wait(trp_gateway_session_t *session);
-void trp_gateway_handshake_complete(trp_gateway_session_t *session,
-                                    const troupe_behavior_t *behavior);
+void trp_gateway_handshake_complete(trp_gateway_session_t *session, const troupe_behavior_t *behavior);
 
 /* Aborts the pending handshakes of `source`. */
 void trp_gateway_handshakes_end(trp_gateway_shard_t *shard, const trp_session_origin_t *source);

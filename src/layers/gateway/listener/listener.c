@@ -44,8 +44,7 @@ bool trp_gateway_listener_is_public(const troupe_listener_options_t *options)
     trp_sockaddr_t endpoint;
     char host[TROUPE_CLIENT_ADDRESS_SIZE];
     uint16_t port = 0;
-    return options->address != NULL &&
-           trp_sockaddr_parse(options_bind_address(options), &endpoint) == TROUPE_OK &&
+    return options->address != NULL && trp_sockaddr_parse(options_bind_address(options), &endpoint) == TROUPE_OK &&
            !trp_sockaddr_is_unix(&endpoint) &&
            trp_address_split(options_bind_address(options), host, sizeof(host), &port) &&
            !trp_address_is_loopback(host);
@@ -57,14 +56,11 @@ static const char *stream_validate(const troupe_listener_options_t *options)
         return "amplification_max and unconfirmed_max apply only to datagrams; leave them 0 for "
                "streams";
     }
-    return options->replaces_silent
-               ? "replaces_silent applies only to datagrams; leave it unset for streams"
-               : NULL;
+    return options->replaces_silent ? "replaces_silent applies only to datagrams; leave it unset for streams" : NULL;
 }
 
 /* Returns an error text if an option does not apply to the transport, or NULL. */
-static const char *transport_validate(const troupe_listener_options_t *options,
-                                      const trp_sockaddr_t *endpoint)
+static const char *transport_validate(const troupe_listener_options_t *options, const trp_sockaddr_t *endpoint)
 {
     if (options->session.transport != TROUPE_TRANSPORT_DATAGRAM) {
         return stream_validate(options);
@@ -81,9 +77,8 @@ static const char *transport_validate(const troupe_listener_options_t *options,
     if (options->backlog != 0) {
         return "backlog applies only to streams; leave it 0 for datagrams";
     }
-    return options->spread != TROUPE_SPREAD_BY_KERNEL
-               ? "spread applies only to streams; leave it unset for datagrams"
-               : NULL;
+    return options->spread != TROUPE_SPREAD_BY_KERNEL ? "spread applies only to streams; leave it unset for datagrams"
+                                                      : NULL;
 }
 
 /* Checks all but the session options. Returns an error text, or NULL. */
@@ -91,8 +86,7 @@ static const char *listener_options_validate(const troupe_listener_options_t *op
 {
     trp_sockaddr_t endpoint;
     troupe_err_t err = TROUPE_EINVAL;
-    if (options->address != NULL &&
-        strlen(options_bind_address(options)) < TROUPE_CLIENT_ADDRESS_SIZE) {
+    if (options->address != NULL && strlen(options_bind_address(options)) < TROUPE_CLIENT_ADDRESS_SIZE) {
         err = trp_sockaddr_parse(options_bind_address(options), &endpoint);
     }
     if (err == TROUPE_ENOENT) {
@@ -105,15 +99,13 @@ static const char *listener_options_validate(const troupe_listener_options_t *op
     if (options->handshakes_per_second_max != 0 && options->tls == NULL) {
         return "handshakes_per_second_max applies only with tls; set tls, or leave it 0";
     }
-    return (unsigned)options->spread > TROUPE_SPREAD_IN_TURN
-               ? "spread must be one of the TROUPE_SPREAD_ values"
-               : transport_validate(options, &endpoint);
+    return (unsigned)options->spread > TROUPE_SPREAD_IN_TURN ? "spread must be one of the TROUPE_SPREAD_ values"
+                                                             : transport_validate(options, &endpoint);
 }
 
 /* Anyone can connect to a listener, so idle clients time out by default. On streams, a heartbeat replaces that
  * default. */
-static void config_set_timeouts(const troupe_session_options_t *options,
-                                trp_timeouts_limits_t *timeouts)
+static void config_set_timeouts(const troupe_session_options_t *options, trp_timeouts_limits_t *timeouts)
 {
     if (options->idle_ms != 0) {
         return;
@@ -131,14 +123,12 @@ static void config_set_timeouts(const troupe_session_options_t *options,
 }
 
 /* The options must be valid. */
-static void config_set(const troupe_listener_options_t *options,
-                       trp_gateway_listener_config_t *config)
+static void config_set(const troupe_listener_options_t *options, trp_gateway_listener_config_t *config)
 {
     (void)trp_text_copy(config->address, sizeof(config->address), options_bind_address(options));
     config->has_proxy_protocol = options_have_proxy_protocol(options);
     config->backlog = options->backlog != 0 ? options->backlog : TRP_GATEWAY_BACKLOG;
-    config->connections_max =
-        options->connections_max != 0 ? options->connections_max : TRP_GATEWAY_CONNECTIONS_MAX;
+    config->connections_max = options->connections_max != 0 ? options->connections_max : TRP_GATEWAY_CONNECTIONS_MAX;
     config->connections_per_address_max = options->connections_per_address_max;
     config->accepts_per_second_max = options->accepts_per_second_max;
     config->handshakes_per_second_max = options->handshakes_per_second_max;
@@ -155,20 +145,17 @@ static void config_set(const troupe_listener_options_t *options,
 }
 
 troupe_err_t trp_gateway_listener_configure(const troupe_listener_options_t *options,
-                                            trp_gateway_listener_args_t *ret_args,
-                                            const char **ret_text)
+                                            trp_gateway_listener_args_t *ret_args, const char **ret_text)
 {
     memset(ret_args, 0, sizeof(*ret_args));
-    *ret_text = !TRP_SIZED_IS_CURRENT(options)
-                    ? "size is wrong; start from the options' _INIT macro"
-                    : listener_options_validate(options);
+    *ret_text = !TRP_SIZED_IS_CURRENT(options) ? "size is wrong; start from the options' _INIT macro"
+                                               : listener_options_validate(options);
     if (*ret_text != NULL) {
         return TROUPE_EINVAL;
     }
     TROUPE_TRY(trp_session_rules_init(&options->session, &ret_args->config.rules, ret_text));
     config_set(options, &ret_args->config);
-    return options->tls != NULL ? trp_tls_config_init(options->tls, &ret_args->tls, ret_text)
-                                : TROUPE_OK;
+    return options->tls != NULL ? trp_tls_config_init(options->tls, &ret_args->tls, ret_text) : TROUPE_OK;
 }
 
 /* ---- origin operations ---------------------------------------------------------------------------- */
@@ -216,8 +203,7 @@ static uint32_t listener_admit(trp_session_origin_t *source, trp_gateway_session
     const trp_gateway_listener_config_t *config = &listener->config;
     const struct sockaddr *client = &session->client.any;
     if (session->is_forwarded && config->usher != NULL &&
-        config->usher(client, session->client_size, config->usher_context) ==
-            TROUPE_PLACE_NOWHERE) {
+        config->usher(client, session->client_size, config->usher_context) == TROUPE_PLACE_NOWHERE) {
         trp_counter_add_shared(&source->refused, 1);
         trp_disconnect_log_refusal(&session->shard->disconnects, source, client, "by the usher");
         return 403;
@@ -231,19 +217,17 @@ static uint32_t listener_admit(trp_session_origin_t *source, trp_gateway_session
     }
     trp_counter_add_shared(&source->refused, 1);
     trp_counter_add_shared(&listener->refused_address, 1);
-    trp_disconnect_log_refusal(&session->shard->disconnects, source, client,
-                               "see connections_per_address_max");
+    trp_disconnect_log_refusal(&session->shard->disconnects, source, client, "see connections_per_address_max");
     return 429;
 }
 
-static void listener_failed(trp_session_origin_t *source, trp_gateway_session_t *session,
-                            const char *text)
+static void listener_failed(trp_session_origin_t *source, trp_gateway_session_t *session, const char *text)
 {
     trp_gateway_shard_t *shard = session->shard;
     char client[TROUPE_CLIENT_ADDRESS_SIZE];
     trp_sockaddr_format(&session->client.any, session->client_size, client, sizeof(client));
-    const trp_failure_events_item_t item = {TROUPE_NEWS_HANDSHAKE_FAILED,
-                                            trp_gateway_listener_of(source)->id, client, text};
+    const trp_failure_events_item_t item = {TROUPE_NEWS_HANDSHAKE_FAILED, trp_gateway_listener_of(source)->id, client,
+                                            text};
     trp_failure_events_raise(&shard->handshakes, shard->d, &item);
 }
 
@@ -254,8 +238,7 @@ static void listener_verify(trp_session_origin_t *source, trp_gateway_session_t 
         trp_tls_context_unref(&session->tls->context); /* Frees replaced CRLs. */
     }
     if (session->tls->context == NULL &&
-        !trp_tls_peer_is_accepted(&context->config.verifier, context->identities[0],
-                                  session->tls->ssl)) {
+        !trp_tls_peer_is_accepted(&context->config.verifier, context->identities[0], session->tls->ssl)) {
         trp_gateway_session_abort(session, TROUPE_SESSION_REVOKED);
     }
     trp_tls_context_unref(&context);
@@ -274,8 +257,7 @@ static void listener_opened(trp_session_origin_t *source, trp_gateway_session_t 
 
 static void listener_ended(trp_session_origin_t *source, const trp_gateway_session_t *session)
 {
-    trp_disconnect_t ended = {
-        .client = &session->client.any, .end = session->end, .has_failed = session->has_failed};
+    trp_disconnect_t ended = {.client = &session->client.any, .end = session->end, .has_failed = session->has_failed};
     ended.close_code = trp_ws_close_code(session, &ended.close_reason);
     trp_disconnect_log_end(&session->shard->disconnects, source, &ended);
 }
@@ -316,8 +298,7 @@ static const trp_session_origin_ops_t listener_ops = {
 
 /* ---- shared state -------------------------------------------------------------------------- */
 
-troupe_err_t trp_gateway_listener_create(const trp_gateway_listener_args_t *args,
-                                         trp_gateway_listener_t **ret_listener)
+troupe_err_t trp_gateway_listener_create(const trp_gateway_listener_args_t *args, trp_gateway_listener_t **ret_listener)
 {
     troupe_err_t err = TROUPE_OK;
     trp_gateway_listener_t *listener = trp_calloc(1, sizeof(*listener));
@@ -325,14 +306,12 @@ troupe_err_t trp_gateway_listener_create(const trp_gateway_listener_args_t *args
         return TROUPE_ENOMEM;
     }
     listener->config = args->config;
-    trp_session_origin_init(&listener->source, args->config.drain_gate, &listener_ops,
-                            &args->config.rules);
+    trp_session_origin_init(&listener->source, args->config.drain_gate, &listener_ops, &args->config.rules);
     (void)pthread_mutex_init(&listener->tls_mutex, NULL);
     const uint32_t max = args->config.connections_per_address_max;
-    const bool has_space = listener->source.framer.opcode != 0 && max > 0 &&
-                           max <= UINT32_MAX - TRP_GATEWAY_PLAIN_REQUESTS;
-    trp_address_limit_init(&listener->address_limit,
-                           has_space ? max + TRP_GATEWAY_PLAIN_REQUESTS : max);
+    const bool has_space =
+        listener->source.framer.opcode != 0 && max > 0 && max <= UINT32_MAX - TRP_GATEWAY_PLAIN_REQUESTS;
+    trp_address_limit_init(&listener->address_limit, has_space ? max + TRP_GATEWAY_PLAIN_REQUESTS : max);
     trp_address_limit_init(&listener->upgrade_limit, max);
     listener->accepts.per_s = args->config.accepts_per_second_max;
     listener->handshakes.per_s = args->config.handshakes_per_second_max;
@@ -385,10 +364,8 @@ trp_tls_context_t *trp_gateway_listener_tls(trp_gateway_listener_t *listener)
     return tls;
 }
 
-static troupe_err_t listener_make_tls(const trp_gateway_listener_t *listener,
-                                      const trp_tls_config_t *config,
-                                      const trp_tls_context_t *before,
-                                      trp_tls_context_t **ret_context)
+static troupe_err_t listener_make_tls(const trp_gateway_listener_t *listener, const trp_tls_config_t *config,
+                                      const trp_tls_context_t *before, trp_tls_context_t **ret_context)
 {
     char text[TRP_TLS_TEXT_SIZE] = "";
     troupe_err_t err = trp_tls_context_create(config, before, text, ret_context);
@@ -400,8 +377,7 @@ static troupe_err_t listener_make_tls(const trp_gateway_listener_t *listener,
 }
 
 /* Installs `next` if `before` is still current or is NULL. Takes over the reference. */
-static void listener_set_tls(trp_gateway_listener_t *listener, const trp_tls_context_t *before,
-                             trp_tls_context_t *next)
+static void listener_set_tls(trp_gateway_listener_t *listener, const trp_tls_context_t *before, trp_tls_context_t *next)
 {
     trp_tls_context_t *old = next;
     pthread_mutex_lock(&listener->tls_mutex);
@@ -409,16 +385,14 @@ static void listener_set_tls(trp_gateway_listener_t *listener, const trp_tls_con
         old = listener->tls;
         listener->tls = next;
         /* Relaxed: the mutex orders the context. */
-        atomic_store_explicit(&listener->must_verify,
-                              old != NULL && next->config.verify != TROUPE_TLS_VERIFY_NONE,
+        atomic_store_explicit(&listener->must_verify, old != NULL && next->config.verify != TROUPE_TLS_VERIFY_NONE,
                               memory_order_relaxed);
     }
     pthread_mutex_unlock(&listener->tls_mutex);
     trp_tls_context_unref(&old);
 }
 
-troupe_err_t trp_gateway_listener_renew_tls(trp_gateway_listener_t *listener,
-                                            const trp_tls_config_t *config)
+troupe_err_t trp_gateway_listener_renew_tls(trp_gateway_listener_t *listener, const trp_tls_config_t *config)
 {
     trp_tls_context_t *before = trp_gateway_listener_tls(listener);
     trp_tls_context_t *next = NULL;
@@ -430,8 +404,7 @@ troupe_err_t trp_gateway_listener_renew_tls(trp_gateway_listener_t *listener,
     return err;
 }
 
-troupe_err_t trp_gateway_listener_reload_tls(trp_gateway_listener_t *listener,
-                                             const trp_tls_context_t *before)
+troupe_err_t trp_gateway_listener_reload_tls(trp_gateway_listener_t *listener, const trp_tls_context_t *before)
 {
     trp_tls_context_t *next = NULL;
     TROUPE_TRY(listener_make_tls(listener, &before->config, before, &next));
@@ -441,8 +414,7 @@ troupe_err_t trp_gateway_listener_reload_tls(trp_gateway_listener_t *listener,
 
 /* ---- statistics ------------------------------------------------------------------------------ */
 
-void trp_gateway_listener_get(const trp_gateway_listener_t *listener,
-                              troupe_listener_info_t *ret_info)
+void trp_gateway_listener_get(const trp_gateway_listener_t *listener, troupe_listener_info_t *ret_info)
 {
     const trp_session_origin_t *source = &listener->source;
     /* Load first, with acquire, so that the counters include every session that has ended. */

@@ -41,9 +41,8 @@ bool trp_gateway_listener_is_public(const troupe_listener_options_t *options);
 /* Like troupe_node_listen. `peek` applies to unencrypted streams. `tls_greeting` is sent in the clear before each
  * TLS handshake. It must outlive the listener, and have at most 1,024 bytes so that one write sends it. Either may
  * be NULL. Any thread but a dispatcher's. */
-troupe_err_t trp_gateway_listen(troupe_node_t *node, const troupe_listener_options_t *options,
-                                const trp_peek_t *peek, const char *tls_greeting,
-                                troupe_ref_t *ret_listener);
+troupe_err_t trp_gateway_listen(troupe_node_t *node, const troupe_listener_options_t *options, const trp_peek_t *peek,
+                                const char *tls_greeting, troupe_ref_t *ret_listener);
 
 /* ---- listener -------------------------------------------------------------------------------- */
 
@@ -70,7 +69,7 @@ typedef struct trp_gateway_listener_config {
     uint32_t unconfirmed_max;   /* 0: no bound. */
     trp_peek_t peek;
     bool has_proxy_protocol;
-    bool is_system; /* Its only acceptor is on the system dispatcher. */
+    bool is_system;                               /* Its only acceptor is on the system dispatcher. */
     const trp_trusted_proxies_t *trusted_proxies; /* The gateway's. */
 } trp_gateway_listener_config_t;
 
@@ -120,23 +119,20 @@ static inline trp_gateway_listener_t *trp_gateway_listener_of(trp_session_origin
 #define TRP_GATEWAY_LACKS_CLUSTER (TRP_CLOSED_CLUSTER | TRP_CLOSED_AWAY)
 
 /* Whether the node cannot serve a new client, for one of these TRP_CLOSED_* reasons. The monitor always answers. */
-static inline bool trp_gateway_listener_is_closed(const trp_gateway_listener_t *listener,
-                                                  uint8_t reasons)
+static inline bool trp_gateway_listener_is_closed(const trp_gateway_listener_t *listener, uint8_t reasons)
 {
     return !listener->config.is_system && trp_runtime_is_closed(listener->config.runtime, reasons);
 }
 
 /* A trusted proxy stands for many clients, and no limit per address applies to it. */
-static inline bool trp_gateway_listener_trusts(const trp_gateway_listener_t *listener,
-                                               const struct sockaddr *address)
+static inline bool trp_gateway_listener_trusts(const trp_gateway_listener_t *listener, const struct sockaddr *address)
 {
     return trp_trusted_proxies_contain(listener->config.trusted_proxies, address);
 }
 
 /* EINVAL: `ret_text` says what is wrong with the options. */
 troupe_err_t trp_gateway_listener_configure(const troupe_listener_options_t *options,
-                                            trp_gateway_listener_args_t *ret_args,
-                                            const char **ret_text);
+                                            trp_gateway_listener_args_t *ret_args, const char **ret_text);
 
 /* Logs and returns the errors of trp_tls_context_create. */
 troupe_err_t trp_gateway_listener_create(const trp_gateway_listener_args_t *args,
@@ -155,16 +151,13 @@ int trp_gateway_listener_take_socket(trp_gateway_listener_t *listener, uint32_t 
 void trp_gateway_listener_close_socket(trp_gateway_listener_t *listener, int fd);
 
 /* Any thread. */
-void trp_gateway_listener_get(const trp_gateway_listener_t *listener,
-                              troupe_listener_info_t *ret_info);
+void trp_gateway_listener_get(const trp_gateway_listener_t *listener, troupe_listener_info_t *ret_info);
 
 /* A reference to the TLS context for new connections, or NULL. Any thread. */
 trp_tls_context_t *trp_gateway_listener_tls(trp_gateway_listener_t *listener);
 /* Loads certificates for new connections. Any thread. */
-troupe_err_t trp_gateway_listener_renew_tls(trp_gateway_listener_t *listener,
-                                            const trp_tls_config_t *config);
+troupe_err_t trp_gateway_listener_renew_tls(trp_gateway_listener_t *listener, const trp_tls_config_t *config);
 /* Reloads the files of `before`. Discards the result if that context was replaced meanwhile. */
-troupe_err_t trp_gateway_listener_reload_tls(trp_gateway_listener_t *listener,
-                                             const trp_tls_context_t *before);
+troupe_err_t trp_gateway_listener_reload_tls(trp_gateway_listener_t *listener, const trp_tls_context_t *before);
 
 #endif

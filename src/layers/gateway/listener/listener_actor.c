@@ -32,17 +32,15 @@ static troupe_err_t listener_listen(trp_gateway_listener_t *listener)
 {
     trp_sockaddr_t endpoint;
     troupe_err_t err = trp_sockaddr_parse(listener->config.address, &endpoint);
-    bool is_one =
-        trp_sockaddr_is_unix(&endpoint) || listener->config.spread == TROUPE_SPREAD_IN_TURN;
+    bool is_one = trp_sockaddr_is_unix(&endpoint) || listener->config.spread == TROUPE_SPREAD_IN_TURN;
     uint32_t len = is_one ? 1 : listener->acceptors_len;
     const trp_session_rules_t *rules = &listener->config.rules;
-    const trp_gateway_listening_t how = {listener->config.backlog, rules->stall_ms,
-                                         rules->keepalive_ms, rules->socket_buffer_size, len > 1};
+    const trp_gateway_listening_t how = {listener->config.backlog, rules->stall_ms, rules->keepalive_ms,
+                                         rules->socket_buffer_size, len > 1};
     for (uint32_t i = 0; i < len && err == TROUPE_OK; i++) {
         int fd = -1;
         err = listener_is_datagram(listener)
-                  ? trp_datagram_socket_open(&endpoint, rules->socket_buffer_size, len > 1, i == 0,
-                                             &fd)
+                  ? trp_datagram_socket_open(&endpoint, rules->socket_buffer_size, len > 1, i == 0, &fd)
                   : trp_sockaddr_listen(&endpoint, &how, &fd);
         atomic_store_explicit(&listener->sockets[i], fd, memory_order_relaxed);
         listener->sockets_len += err == TROUPE_OK ? 1 : 0;
@@ -52,8 +50,7 @@ static troupe_err_t listener_listen(trp_gateway_listener_t *listener)
         return err;
     }
     if (trp_sockaddr_is_unix(&endpoint)) {
-        trp_file_path_absolute(listener->path, sizeof(listener->path), NULL,
-                               listener->config.address + 5);
+        trp_file_path_absolute(listener->path, sizeof(listener->path), NULL, listener->config.address + 5);
     }
     trp_sockaddr_format((const void *)&endpoint.address, endpoint.size, listener->source.address,
                         sizeof(listener->source.address));
@@ -108,9 +105,8 @@ static troupe_err_t listener_init(troupe_actor_t *self, void *state, const void 
     listener->acceptors_len = config->is_system ? 1 : config->gateway->runtime->groups[0].len;
     troupe_err_t err = listener_listen(listener);
     if (err != TROUPE_OK) {
-        TRP_LOG(config->gateway->runtime->log, TROUPE_LOG_GATEWAY, TROUPE_LOG_WARN,
-                "listener.failed", "address=%s error=%s text=%s", config->address,
-                troupe_err_name(err),
+        TRP_LOG(config->gateway->runtime->log, TROUPE_LOG_GATEWAY, TROUPE_LOG_WARN, "listener.failed",
+                "address=%s error=%s text=%s", config->address, troupe_err_name(err),
                 err == TROUPE_EPERM ? "this user may not listen there; a port below 1024 needs "
                                       "CAP_NET_BIND_SERVICE"
                                     : troupe_err_text(err));
@@ -132,8 +128,7 @@ static troupe_err_t listener_init(troupe_actor_t *self, void *state, const void 
     return TROUPE_OK;
 }
 
-static troupe_err_t listener_receive(troupe_actor_t *self, void *state,
-                                     const troupe_message_t *message)
+static troupe_err_t listener_receive(troupe_actor_t *self, void *state, const troupe_message_t *message)
 {
     (void)self;
     (void)state;
@@ -153,13 +148,11 @@ static bool listener_had_acceptor(const trp_gateway_listener_t *listener, uint64
 
 /* If an acceptor never opened, its socket would collect clients that are never served. So the listener fails, and
  * its supervisor can restart it. */
-static troupe_err_t listener_signal(troupe_actor_t *self, void *state,
-                                    const troupe_signal_t *signal)
+static troupe_err_t listener_signal(troupe_actor_t *self, void *state, const troupe_signal_t *signal)
 {
     (void)self;
     const listener_state_t *own = state;
-    if (signal->kind != TROUPE_SIGNAL_CHILD_ENDED ||
-        listener_had_acceptor(own->listener, signal->who.id)) {
+    if (signal->kind != TROUPE_SIGNAL_CHILD_ENDED || listener_had_acceptor(own->listener, signal->who.id)) {
         return TROUPE_OK;
     }
     return signal->reason != TROUPE_OK ? signal->reason : TROUPE_ESTOPPED;

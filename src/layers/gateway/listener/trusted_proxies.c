@@ -53,8 +53,7 @@ bool trp_trusted_proxies_add(trp_trusted_proxies_t *proxies, const char *text)
         proxies->has_unix = true;
         return true;
     }
-    if (proxies->len == TRP_TRUSTED_PROXIES_MAX ||
-        trp_text_copy(host, sizeof(host), text) != strlen(text)) {
+    if (proxies->len == TRP_TRUSTED_PROXIES_MAX || trp_text_copy(host, sizeof(host), text) != strlen(text)) {
         return false;
     }
     char *prefix = strchr(host, '/');
@@ -75,8 +74,7 @@ bool trp_trusted_proxies_add(trp_trusted_proxies_t *proxies, const char *text)
     return true;
 }
 
-bool trp_trusted_proxies_contain(const trp_trusted_proxies_t *proxies,
-                                 const struct sockaddr *address)
+bool trp_trusted_proxies_contain(const trp_trusted_proxies_t *proxies, const struct sockaddr *address)
 {
     trp_network_t host;
     if (!network_of(address, &host)) {
@@ -104,12 +102,10 @@ static bool hop_parse(troupe_text_t hop, trp_gateway_address_t *ret_address)
     const char *rest = zone + strcspn(zone, "]");
     memmove(zone, rest, strlen(rest) + 1);
     return host_parse(text, 0, ret_address) ||
-           (trp_address_split(text, host, sizeof(host), &port) &&
-            trp_sockaddr_from_host(host, port, ret_address));
+           (trp_address_split(text, host, sizeof(host), &port) && trp_sockaddr_from_host(host, port, ret_address));
 }
 
-bool trp_trusted_proxies_find_client(const trp_trusted_proxies_t *proxies,
-                                     const troupe_http_request_t *request,
+bool trp_trusted_proxies_find_client(const trp_trusted_proxies_t *proxies, const troupe_http_request_t *request,
                                      trp_gateway_address_t *ret_client)
 {
     trp_http_items_t hops = {.head = request, .name = "X-Forwarded-For", .separator = ','};
@@ -157,9 +153,8 @@ static troupe_err_t v1_parse_words(char *line, trp_gateway_address_t *ret_client
     if (strcmp(words[0], "UNKNOWN") == 0) {
         return TROUPE_OK;
     }
-    const bool is_good = (strcmp(words[0], "TCP4") == 0 || strcmp(words[0], "TCP6") == 0) &&
-                         line == NULL && words[4][0] != '\0' &&
-                         trp_text_parse_u64(words[3], UINT16_MAX, &port) == TROUPE_OK &&
+    const bool is_good = (strcmp(words[0], "TCP4") == 0 || strcmp(words[0], "TCP6") == 0) && line == NULL &&
+                         words[4][0] != '\0' && trp_text_parse_u64(words[3], UINT16_MAX, &port) == TROUPE_OK &&
                          trp_sockaddr_from_host(words[1], (uint16_t)port, ret_client);
     return is_good ? TROUPE_OK : TROUPE_EPROTOCOL;
 }
@@ -167,8 +162,7 @@ static troupe_err_t v1_parse_words(char *line, trp_gateway_address_t *ret_client
 static troupe_err_t v1_parse(trp_view_t bytes, trp_proxy_header_t *header)
 {
     char line[V1_SIZE_MAX];
-    const uint8_t *end =
-        memmem(bytes.data, bytes.size < V1_SIZE_MAX ? bytes.size : V1_SIZE_MAX, "\r\n", 2);
+    const uint8_t *end = memmem(bytes.data, bytes.size < V1_SIZE_MAX ? bytes.size : V1_SIZE_MAX, "\r\n", 2);
     if (end == NULL) {
         return bytes.size < V1_SIZE_MAX ? TROUPE_EAGAIN : TROUPE_EPROTOCOL;
     }
@@ -179,8 +173,7 @@ static troupe_err_t v1_parse(trp_view_t bytes, trp_proxy_header_t *header)
     return v1_parse_words(line + strlen(V1_SIGNATURE), &header->client);
 }
 
-static troupe_err_t v2_parse_client(unsigned family, trp_view_t block,
-                                    trp_gateway_address_t *client)
+static troupe_err_t v2_parse_client(unsigned family, trp_view_t block, trp_gateway_address_t *client)
 {
     if (family != V2_INET && family != V2_INET6) {
         return family <= V2_UNIX ? TROUPE_OK : TROUPE_EPROTOCOL;
@@ -208,15 +201,13 @@ static troupe_err_t v2_parse(trp_view_t bytes, trp_proxy_header_t *header)
     const uint8_t *fields = bytes.data + sizeof(V2_SIGNATURE) - 1;
     const trp_view_t block = {bytes.data + V2_FIXED_SIZE, trp_load_be16(fields + 2)};
     header->size = V2_FIXED_SIZE + block.size;
-    if ((fields[0] != V2_LOCAL && fields[0] != V2_PROXY) ||
-        header->size > TRP_PROXY_HEADER_SIZE_MAX) {
+    if ((fields[0] != V2_LOCAL && fields[0] != V2_PROXY) || header->size > TRP_PROXY_HEADER_SIZE_MAX) {
         return TROUPE_EPROTOCOL;
     }
     if (bytes.size < header->size) {
         return TROUPE_EAGAIN;
     }
-    return fields[0] == V2_LOCAL ? TROUPE_OK
-                                 : v2_parse_client(fields[1] >> 4, block, &header->client);
+    return fields[0] == V2_LOCAL ? TROUPE_OK : v2_parse_client(fields[1] >> 4, block, &header->client);
 }
 
 troupe_err_t trp_proxy_header_parse(trp_view_t bytes, trp_proxy_header_t *ret_header)

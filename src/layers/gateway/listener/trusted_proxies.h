@@ -30,13 +30,11 @@ typedef struct trp_trusted_proxies {
 /* Adds "10.0.0.1", "10.0.0.0/8", "fd00::/8" or "unix". False: the text is none of these, or the list is full. */
 bool trp_trusted_proxies_add(trp_trusted_proxies_t *proxies, const char *text);
 
-bool trp_trusted_proxies_contain(const trp_trusted_proxies_t *proxies,
-                                 const struct sockaddr *address);
+bool trp_trusted_proxies_contain(const trp_trusted_proxies_t *proxies, const struct sockaddr *address);
 
 /* Finds the last address in X-Forwarded-For that is not a trusted proxy. The client could have forged earlier ones.
  * The request must come from a trusted proxy. Returns false if it names no client. */
-bool trp_trusted_proxies_find_client(const trp_trusted_proxies_t *proxies,
-                                     const troupe_http_request_t *request,
+bool trp_trusted_proxies_find_client(const trp_trusted_proxies_t *proxies, const troupe_http_request_t *request,
                                      trp_gateway_address_t *ret_client);
 
 /* ---- proxy header ---------------------------------------------------------------------------- */

@@ -48,9 +48,8 @@ struct troupe_audience {
     trp_gateway_t *gateway;
     trp_framer_t framer;
     bool is_paced;
-    _Atomic bool
-        has_datagrams; /* A UDP session has ever joined, so batches keep frame boundaries. */
-    uint64_t patience; /* Nanoseconds to wait for a member that reads nothing. */
+    _Atomic bool has_datagrams; /* A UDP session has ever joined, so batches keep frame boundaries. */
+    uint64_t patience;          /* Nanoseconds to wait for a member that reads nothing. */
     _Atomic uint32_t members_len;
     _Atomic uint32_t waited_len;   /* Parts that senders wait for. */
     _Atomic size_t in_flight_size; /* Bytes on their way to other dispatchers. */

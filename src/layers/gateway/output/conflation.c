@@ -23,8 +23,7 @@ static trp_piece_t *conflation_find(const trp_conflation_t *conflation, uint64_t
 {
     return conflation == NULL
                ? NULL
-               : trp_peer_table_find(&conflation->keys, conflation_hash(conflation, key),
-                                     piece_is_of, &key);
+               : trp_peer_table_find(&conflation->keys, conflation_hash(conflation, key), piece_is_of, &key);
 }
 
 size_t trp_conflation_size(const trp_conflation_t *conflation, uint64_t key)
@@ -112,8 +111,8 @@ trp_piece_t *trp_conflation_take(trp_conflation_t **conflation)
     return piece;
 }
 
-troupe_err_t trp_conflation_put(trp_conflation_t **conflation, trp_output_memory_t *memory,
-                                trp_random_t *random, uint64_t key, const trp_parts_t *parts)
+troupe_err_t trp_conflation_put(trp_conflation_t **conflation, trp_output_memory_t *memory, trp_random_t *random,
+                                uint64_t key, const trp_parts_t *parts)
 {
     trp_piece_t *old = conflation_find(*conflation, key);
     trp_piece_t *piece = NULL;
@@ -135,8 +134,8 @@ troupe_err_t trp_conflation_put(trp_conflation_t **conflation, trp_output_memory
     return TROUPE_OK;
 }
 
-void trp_conflation_join(trp_conflation_t **conflation, trp_output_queue_t *output,
-                         trp_output_memory_t *memory, size_t size)
+void trp_conflation_join(trp_conflation_t **conflation, trp_output_queue_t *output, trp_output_memory_t *memory,
+                         size_t size)
 {
     while (*conflation != NULL && output->size < size) {
         trp_output_join(output, memory, trp_conflation_take(conflation));

@@ -43,13 +43,13 @@ static inline size_t trp_conflation_len(const trp_conflation_t *conflation)
 /* The size of the frame with that key, or 0. */
 size_t trp_conflation_size(const trp_conflation_t *conflation, uint64_t key);
 /* Stores a copy of the frame, replacing any with the same key. EOVERLOAD: nothing has changed. */
-troupe_err_t trp_conflation_put(trp_conflation_t **conflation, trp_output_memory_t *memory,
-                                trp_random_t *random, uint64_t key, const trp_parts_t *parts);
+troupe_err_t trp_conflation_put(trp_conflation_t **conflation, trp_output_memory_t *memory, trp_random_t *random,
+                                uint64_t key, const trp_parts_t *parts);
 /* Removes the oldest frame, which must exist. */
 trp_piece_t *trp_conflation_take(trp_conflation_t **conflation);
 /* Moves the oldest frames to the output until it has `size` bytes. */
-void trp_conflation_join(trp_conflation_t **conflation, trp_output_queue_t *output,
-                         trp_output_memory_t *memory, size_t size);
+void trp_conflation_join(trp_conflation_t **conflation, trp_output_queue_t *output, trp_output_memory_t *memory,
+                         size_t size);
 /* Discards all frames, and returns their number. */
 uint64_t trp_conflation_clear(trp_conflation_t **conflation, trp_output_memory_t *memory);
 

@@ -8,16 +8,14 @@
 #include "gateway/session_origin.h"
 #include "gateway/udp/udp.h"
 
-static void pressure_note(trp_gateway_shard_t *shard, trp_session_origin_t *source, size_t size,
-                          bool is_disconnected)
+static void pressure_note(trp_gateway_shard_t *shard, trp_session_origin_t *source, size_t size, bool is_disconnected)
 {
     /* Report the freed memory, to avoid needless evictions. */
     trp_output_memory_report(&shard->memory);
     trp_counter_add_shared(&source->crowded, 1);
-    TRP_LOG_LIMITED(shard->d->runtime->log, &shard->log_limit, trp_dispatcher_now(shard->d),
-                    TROUPE_LOG_GATEWAY, TROUPE_LOG_WARN, "output.crowded",
-                    "listener=%s waiting=%zu is_sent_away=%d text=%s", source->address, size,
-                    is_disconnected, "too much waits for clients");
+    TRP_LOG_LIMITED(shard->d->runtime->log, &shard->log_limit, trp_dispatcher_now(shard->d), TROUPE_LOG_GATEWAY,
+                    TROUPE_LOG_WARN, "output.crowded", "listener=%s waiting=%zu is_sent_away=%d text=%s",
+                    source->address, size, is_disconnected, "too much waits for clients");
 }
 
 /* Drops half of the backlog if the policy allows. If nothing can be dropped, disconnects the client. Returns the
@@ -53,16 +51,12 @@ static size_t pressure_evict_udp(trp_datagram_socket_t *udp_socket)
  * `size`. Returns false if no client is slow. */
 static bool pressure_evict_one(trp_gateway_shard_t *shard, size_t *size)
 {
-    trp_node_link_t *udp_socket =
-        trp_slow_clients_slowest(&shard->slow_clients, TRP_SLOW_CLIENT_UDP);
-    trp_node_link_t *session =
-        trp_slow_clients_slowest(&shard->slow_clients, TRP_SLOW_CLIENT_SESSION);
+    trp_node_link_t *udp_socket = trp_slow_clients_slowest(&shard->slow_clients, TRP_SLOW_CLIENT_UDP);
+    trp_node_link_t *session = trp_slow_clients_slowest(&shard->slow_clients, TRP_SLOW_CLIENT_SESSION);
     if (udp_socket != NULL) {
-        *size += pressure_evict_udp(
-            TRP_CONTAINER_OF(udp_socket, trp_datagram_socket_t, slow_client_link));
+        *size += pressure_evict_udp(TRP_CONTAINER_OF(udp_socket, trp_datagram_socket_t, slow_client_link));
     } else if (session != NULL) {
-        *size += pressure_evict_session(
-            TRP_CONTAINER_OF(session, trp_gateway_session_t, slow_client_link));
+        *size += pressure_evict_session(TRP_CONTAINER_OF(session, trp_gateway_session_t, slow_client_link));
     }
     return udp_socket != NULL || session != NULL;
 }
@@ -72,8 +66,7 @@ static void pressure_evict(trp_gateway_shard_t *shard)
 {
     const trp_slow_clients_t *slow_clients = &shard->slow_clients;
     size_t size = 0;
-    while (trp_gateway_shard_is_over_limit(shard) &&
-           trp_slow_clients_find(slow_clients) == slow_clients->index &&
+    while (trp_gateway_shard_is_over_limit(shard) && trp_slow_clients_find(slow_clients) == slow_clients->index &&
            pressure_evict_one(shard, &size)) {
     }
 }

@@ -23,10 +23,9 @@ static trp_piece_t *piece_new(const trp_output_queue_t *output, trp_output_memor
     uint32_t block = output->unit_block != 0 ? output->unit_block : PIECE_BLOCK;
     trp_piece_t *piece = trp_output_memory_take(memory, block);
     if (piece != NULL) {
-        *piece = (trp_piece_t){
-            .bytes = piece->data,
-            .capacity = (uint32_t)(trp_pool_block_size(block) - offsetof(trp_piece_t, data)),
-            .block = (uint8_t)block};
+        *piece = (trp_piece_t){.bytes = piece->data,
+                               .capacity = (uint32_t)(trp_pool_block_size(block) - offsetof(trp_piece_t, data)),
+                               .block = (uint8_t)block};
     }
     return piece;
 }
@@ -37,10 +36,8 @@ static trp_piece_t *piece_copy(trp_output_memory_t *memory, trp_view_t view)
     uint32_t block = trp_pool_class(offsetof(trp_piece_t, data) + view.size);
     trp_piece_t *piece = trp_output_memory_take(memory, block);
     if (piece != NULL) {
-        *piece = (trp_piece_t){.bytes = piece->data,
-                               .end = (uint32_t)view.size,
-                               .capacity = (uint32_t)view.size,
-                               .block = (uint8_t)block};
+        *piece = (trp_piece_t){
+            .bytes = piece->data, .end = (uint32_t)view.size, .capacity = (uint32_t)view.size, .block = (uint8_t)block};
         (void)trp_output_copy(piece->data, view);
     }
     return piece;
@@ -91,8 +88,7 @@ void trp_output_keep_units(trp_output_queue_t *output, size_t size_max)
 {
     size_t size = size_max / UNIT_SHARE;
     output->unit_block = UNIT_BLOCK_MIN;
-    while (output->unit_block < PIECE_BLOCK &&
-           trp_pool_block_size(output->unit_block + 1u) <= size) {
+    while (output->unit_block < PIECE_BLOCK && trp_pool_block_size(output->unit_block + 1u) <= size) {
         output->unit_block++;
     }
 }
@@ -163,8 +159,8 @@ static void output_put(trp_output_queue_t *output, trp_view_t view)
 }
 
 /* The views together hold `frames` frames. */
-static bool output_append(trp_output_queue_t *output, trp_output_memory_t *memory,
-                          const trp_view_t *views, size_t len, uint32_t frames)
+static bool output_append(trp_output_queue_t *output, trp_output_memory_t *memory, const trp_view_t *views, size_t len,
+                          uint32_t frames)
 {
     size_t size = 0;
     for (size_t i = 0; i < len; i++) {
@@ -187,22 +183,21 @@ static bool output_append(trp_output_queue_t *output, trp_output_memory_t *memor
     return true;
 }
 
-bool trp_output_append_slow(trp_output_queue_t *output, trp_output_memory_t *memory,
-                            const trp_parts_t *parts)
+bool trp_output_append_slow(trp_output_queue_t *output, trp_output_memory_t *memory, const trp_parts_t *parts)
 {
     const trp_view_t views[] = {parts->head, parts->body, parts->tail};
     return output_append(output, memory, views, TRP_ARRAY_LEN(views), parts->frames);
 }
 
-bool trp_output_append_views(trp_output_queue_t *output, trp_output_memory_t *memory,
-                             const trp_view_t *views, size_t len)
+bool trp_output_append_views(trp_output_queue_t *output, trp_output_memory_t *memory, const trp_view_t *views,
+                             size_t len)
 {
     return output_append(output, memory, views, len, 1);
 }
 
 /* Allocates all three pieces first, so that a failure leaves the queue unchanged. */
-bool trp_output_append_shared(trp_output_queue_t *output, trp_output_memory_t *memory,
-                              const trp_parts_t *parts, trp_body_t *body)
+bool trp_output_append_shared(trp_output_queue_t *output, trp_output_memory_t *memory, const trp_parts_t *parts,
+                              trp_body_t *body)
 {
     bool has_head = parts->head.size > 0;
     bool has_tail = parts->tail.size > 0;
@@ -232,8 +227,7 @@ bool trp_output_append_shared(trp_output_queue_t *output, trp_output_memory_t *m
 
 void trp_output_join(trp_output_queue_t *output, trp_output_memory_t *memory, trp_piece_t *piece)
 {
-    const trp_parts_t copy = {.body = trp_view_make(piece->bytes, piece->end),
-                              .frames = piece->frames};
+    const trp_parts_t copy = {.body = trp_view_make(piece->bytes, piece->end), .frames = piece->frames};
     if (piece->end < TRP_GATEWAY_SHARED_SIZE && trp_output_append(output, memory, &copy)) {
         trp_output_release(memory, piece);
         return;
@@ -252,8 +246,8 @@ size_t trp_output_peek(const trp_output_queue_t *output, struct iovec *ret_piece
     for (trp_piece_t *piece = output->first; piece != NULL && len < capacity; piece = piece->next) {
         if (piece->end > piece->begin) {
             /* The cast is safe: the bytes are only read. */
-            ret_pieces[len] = (struct iovec){(void *)(uintptr_t)(piece->bytes + piece->begin),
-                                             piece->end - piece->begin};
+            ret_pieces[len] =
+                (struct iovec){(void *)(uintptr_t)(piece->bytes + piece->begin), piece->end - piece->begin};
             len++;
         }
     }
@@ -301,8 +295,7 @@ uint64_t trp_output_drop(trp_output_queue_t *output, trp_output_memory_t *memory
     while (kept != NULL && kept->next != NULL && kept->next->is_inner) {
         kept = kept->next;
     }
-    while (kept != NULL && kept->next != NULL &&
-           (output->size > size_after || kept->next->is_inner)) {
+    while (kept != NULL && kept->next != NULL && (output->size > size_after || kept->next->is_inner)) {
         trp_piece_t *piece = kept->next;
         kept->next = piece->next;
         output->size -= piece->end;

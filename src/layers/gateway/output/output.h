@@ -133,8 +133,7 @@ static inline size_t trp_parts_size(const trp_parts_t *parts)
 /* Enables dropping, with a unit size that suits the limit `size_max`. */
 void trp_output_keep_units(trp_output_queue_t *output, size_t size_max);
 
-bool trp_output_append_slow(trp_output_queue_t *output, trp_output_memory_t *memory,
-                            const trp_parts_t *parts);
+bool trp_output_append_slow(trp_output_queue_t *output, trp_output_memory_t *memory, const trp_parts_t *parts);
 
 static inline uint8_t *trp_output_copy(uint8_t *to, trp_view_t from)
 {
@@ -145,8 +144,7 @@ static inline uint8_t *trp_output_copy(uint8_t *to, trp_view_t from)
 }
 
 /* Appends a copy. False: the ceiling is reached. */
-static inline bool trp_output_append(trp_output_queue_t *output, trp_output_memory_t *memory,
-                                     const trp_parts_t *parts)
+static inline bool trp_output_append(trp_output_queue_t *output, trp_output_memory_t *memory, const trp_parts_t *parts)
 {
     size_t size = trp_parts_size(parts);
     trp_piece_t *piece = output->last;
@@ -163,12 +161,12 @@ static inline bool trp_output_append(trp_output_queue_t *output, trp_output_memo
 }
 
 /* Appends `body` (1 byte to 4 GiB - 1) by reference. Ignores parts->body. */
-bool trp_output_append_shared(trp_output_queue_t *output, trp_output_memory_t *memory,
-                              const trp_parts_t *parts, trp_body_t *body);
+bool trp_output_append_shared(trp_output_queue_t *output, trp_output_memory_t *memory, const trp_parts_t *parts,
+                              trp_body_t *body);
 
 /* Appends a copy of the views as one frame. */
-bool trp_output_append_views(trp_output_queue_t *output, trp_output_memory_t *memory,
-                             const trp_view_t *views, size_t len);
+bool trp_output_append_views(trp_output_queue_t *output, trp_output_memory_t *memory, const trp_view_t *views,
+                             size_t len);
 
 /* Creates an unlinked piece that references `body` (1 byte to 4 GiB - 1). NULL: the ceiling is reached. */
 trp_piece_t *trp_output_refer(trp_output_memory_t *memory, trp_body_t *body);

@@ -5,8 +5,7 @@
 
 #define RANK_BITS 14u /* The first rank ends at twice this size. */
 
-void trp_slow_clients_init(trp_slow_clients_t *slow_clients, trp_slow_clients_board_t *board,
-                           uint32_t index)
+void trp_slow_clients_init(trp_slow_clients_t *slow_clients, trp_slow_clients_board_t *board, uint32_t index)
 {
     slow_clients->board = board;
     slow_clients->index = index;
@@ -44,13 +43,12 @@ static void slow_clients_publish(trp_slow_clients_t *slow_clients)
     }
     if (top != slow_clients->top) {
         slow_clients->top = top;
-        atomic_store_explicit(&slow_clients->board->tops[slow_clients->index], (uint8_t)top,
-                              memory_order_relaxed);
+        atomic_store_explicit(&slow_clients->board->tops[slow_clients->index], (uint8_t)top, memory_order_relaxed);
     }
 }
 
-uint8_t trp_slow_clients_place(trp_slow_clients_t *slow_clients, trp_slow_client_kind_t kind,
-                               trp_node_link_t *link, uint8_t rank, size_t size)
+uint8_t trp_slow_clients_place(trp_slow_clients_t *slow_clients, trp_slow_client_kind_t kind, trp_node_link_t *link,
+                               uint8_t rank, size_t size)
 {
     uint8_t next = rank_of(size);
     if (next == rank) {
@@ -66,11 +64,9 @@ uint8_t trp_slow_clients_place(trp_slow_clients_t *slow_clients, trp_slow_client
     return next;
 }
 
-trp_node_link_t *trp_slow_clients_slowest(trp_slow_clients_t *slow_clients,
-                                          trp_slow_client_kind_t kind)
+trp_node_link_t *trp_slow_clients_slowest(trp_slow_clients_t *slow_clients, trp_slow_client_kind_t kind)
 {
-    return slow_clients->top > 0 ? trp_list_first(&slow_clients->ranks[kind][slow_clients->top])
-                                 : NULL;
+    return slow_clients->top > 0 ? trp_list_first(&slow_clients->ranks[kind][slow_clients->top]) : NULL;
 }
 
 uint32_t trp_slow_clients_find(const trp_slow_clients_t *slow_clients)

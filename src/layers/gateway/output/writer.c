@@ -38,9 +38,8 @@ static TRP_NOINLINE troupe_err_t writer_check_slow(trp_gateway_session_t *sessio
         if (session->conflation != NULL) { /* Conflated frames must become droppable too. */
             writer_join(session, SIZE_MAX);
         }
-        session->frames_overtaken +=
-            trp_output_drop(&session->output, &session->shard->memory,
-                            session->output.size + size - rules->send_size_max);
+        session->frames_overtaken += trp_output_drop(&session->output, &session->shard->memory,
+                                                     session->output.size + size - rules->send_size_max);
         return TROUPE_OK;
     case TROUPE_SLOW_CLIENT_CLOSE:
         trp_gateway_session_evict(session);
@@ -56,8 +55,7 @@ static inline troupe_err_t writer_check(trp_gateway_session_t *session, size_t s
     if (!trp_session_takes_output(&session->state)) {
         return TROUPE_ESTOPPED;
     }
-    if (TRP_LIKELY(session->output.size + size <= session->source->rules.send_size_max ||
-                   session->output.size == 0)) {
+    if (TRP_LIKELY(session->output.size + size <= session->source->rules.send_size_max || session->output.size == 0)) {
         return TROUPE_OK;
     }
     return writer_check_slow(session, size);
@@ -76,8 +74,7 @@ static inline void writer_settle(trp_gateway_session_t *session)
     }
 }
 
-static inline troupe_err_t writer_count(trp_gateway_session_t *session, troupe_err_t err,
-                                        uint32_t frames)
+static inline troupe_err_t writer_count(trp_gateway_session_t *session, troupe_err_t err, uint32_t frames)
 {
     if (TRP_UNLIKELY(err != TROUPE_OK)) {
         session->frames_refused += frames;
@@ -95,8 +92,7 @@ static inline troupe_err_t writer_wrap(trp_gateway_session_t *session, trp_ws_op
         return session->transport->wrap(session, opcode, head, parts);
     }
     parts->head.data = head;
-    return trp_framer_wrap(&session->source->framer, parts->body, head, &parts->head.size,
-                           &parts->tail);
+    return trp_framer_wrap(&session->source->framer, parts->body, head, &parts->head.size, &parts->tail);
 }
 
 static inline trp_ws_opcode_t writer_opcode(const trp_gateway_session_t *session)
@@ -106,8 +102,8 @@ static inline trp_ws_opcode_t writer_opcode(const trp_gateway_session_t *session
 
 /* Queues a copy of `body`, or a reference to `shared`. Framing comes first, so that an invalid frame cannot trigger
  * the slow-client policy. */
-static inline troupe_err_t writer_put(trp_gateway_session_t *session, trp_ws_opcode_t opcode,
-                                      trp_view_t body, trp_body_t *shared)
+static inline troupe_err_t writer_put(trp_gateway_session_t *session, trp_ws_opcode_t opcode, trp_view_t body,
+                                      trp_body_t *shared)
 {
     uint8_t head[TRP_FRAMER_HEAD_MAX];
     trp_parts_t parts = {.body = body, .frames = 1};
@@ -118,9 +114,8 @@ static inline troupe_err_t writer_put(trp_gateway_session_t *session, trp_ws_opc
         writer_settle(session);
         err = writer_check(session, trp_parts_size(&parts));
     }
-    if (err == TROUPE_OK &&
-        !(is_copied ? trp_output_append(&session->output, memory, &parts)
-                    : trp_output_append_shared(&session->output, memory, &parts, shared))) {
+    if (err == TROUPE_OK && !(is_copied ? trp_output_append(&session->output, memory, &parts)
+                                        : trp_output_append_shared(&session->output, memory, &parts, shared))) {
         err = TROUPE_EOVERLOAD;
     }
     return writer_count(session, err, 1);
@@ -131,21 +126,18 @@ troupe_err_t trp_writer_put(trp_gateway_session_t *session, trp_view_t body)
     return trp_writer_put_as(session, writer_opcode(session), body);
 }
 
-troupe_err_t trp_writer_put_as(trp_gateway_session_t *session, trp_ws_opcode_t opcode,
-                               trp_view_t body)
+troupe_err_t trp_writer_put_as(trp_gateway_session_t *session, trp_ws_opcode_t opcode, trp_view_t body)
 {
     return writer_put(session, opcode, body, NULL);
 }
 
 troupe_err_t trp_writer_put_shared(trp_gateway_session_t *session, trp_body_t *body)
 {
-    return writer_put(session, writer_opcode(session),
-                      trp_view_make(trp_body_bytes(body), body->size),
+    return writer_put(session, writer_opcode(session), trp_view_make(trp_body_bytes(body), body->size),
                       body->size >= TRP_GATEWAY_SHARED_SIZE ? body : NULL);
 }
 
-troupe_err_t trp_writer_put_views(trp_gateway_session_t *session, const trp_view_t *views,
-                                  size_t len)
+troupe_err_t trp_writer_put_views(trp_gateway_session_t *session, const trp_view_t *views, size_t len)
 {
     const trp_framer_t *framer = &session->source->framer;
     uint8_t head[TRP_FRAMER_HEAD_MAX];
@@ -163,37 +155,31 @@ troupe_err_t trp_writer_put_views(trp_gateway_session_t *session, const trp_view
                             : writer_count(session, err, 1);
 }
 
-troupe_err_t trp_writer_put_wrapped(trp_gateway_session_t *session, const trp_view_t *views,
-                                    size_t len, size_t size)
+troupe_err_t trp_writer_put_wrapped(trp_gateway_session_t *session, const trp_view_t *views, size_t len, size_t size)
 {
     writer_settle(session);
     troupe_err_t err = writer_check(session, size);
-    if (err == TROUPE_OK &&
-        !trp_output_append_views(&session->output, &session->shard->memory, views, len)) {
+    if (err == TROUPE_OK && !trp_output_append_views(&session->output, &session->shard->memory, views, len)) {
         err = TROUPE_EOVERLOAD;
     }
     return writer_count(session, err, 1);
 }
 
-troupe_err_t trp_writer_put_frames(trp_gateway_session_t *session, trp_body_t *body,
-                                   uint32_t frames)
+troupe_err_t trp_writer_put_frames(trp_gateway_session_t *session, trp_body_t *body, uint32_t frames)
 {
     return trp_writer_put_body(session, body, frames, body->size < TRP_GATEWAY_SHARED_SIZE);
 }
 
-troupe_err_t trp_writer_put_body(trp_gateway_session_t *session, trp_body_t *body, uint32_t frames,
-                                 bool is_copied)
+troupe_err_t trp_writer_put_body(trp_gateway_session_t *session, trp_body_t *body, uint32_t frames, bool is_copied)
 {
     trp_output_memory_t *memory = &session->shard->memory;
-    const trp_parts_t parts = {.body = trp_view_make(trp_body_bytes(body), body->size),
-                               .frames = frames};
+    const trp_parts_t parts = {.body = trp_view_make(trp_body_bytes(body), body->size), .frames = frames};
     if (TRP_UNLIKELY(session->conflation != NULL)) {
         writer_join(session, SIZE_MAX);
     }
     troupe_err_t err = writer_check(session, body->size);
-    if (err == TROUPE_OK &&
-        !(is_copied ? trp_output_append(&session->output, memory, &parts)
-                    : trp_output_append_shared(&session->output, memory, &parts, body))) {
+    if (err == TROUPE_OK && !(is_copied ? trp_output_append(&session->output, memory, &parts)
+                                        : trp_output_append_shared(&session->output, memory, &parts, body))) {
         err = TROUPE_EOVERLOAD;
     }
     return writer_count(session, err, frames);
@@ -202,8 +188,7 @@ troupe_err_t trp_writer_put_body(trp_gateway_session_t *session, trp_body_t *bod
 /* ---- conflation ----------------------------------------------------------------------------------- */
 
 /* Only the growth over the replaced frame counts against the limit. */
-static troupe_err_t writer_put_conflated(trp_gateway_session_t *session, uint64_t key,
-                                         const trp_parts_t *parts)
+static troupe_err_t writer_put_conflated(trp_gateway_session_t *session, uint64_t key, const trp_parts_t *parts)
 {
     size_t size = trp_parts_size(parts);
     size_t before = trp_conflation_size(session->conflation, key);
@@ -213,19 +198,15 @@ static troupe_err_t writer_put_conflated(trp_gateway_session_t *session, uint64_
         session->output.frames_written++;
         return TROUPE_OK;
     }
-    if (err == TROUPE_OK &&
-        trp_gateway_session_waiting(session) + more > session->source->rules.send_size_max) {
+    if (err == TROUPE_OK && trp_gateway_session_waiting(session) + more > session->source->rules.send_size_max) {
         err = more > 0 ? writer_check_slow(session, more) : TROUPE_OK;
     }
     if (err == TROUPE_OK && !trp_gateway_session_lags(session)) { /* The client has caught up. */
-        return trp_output_append(&session->output, &session->shard->memory, parts)
-                   ? TROUPE_OK
-                   : TROUPE_EOVERLOAD;
+        return trp_output_append(&session->output, &session->shard->memory, parts) ? TROUPE_OK : TROUPE_EOVERLOAD;
     }
     if (err == TROUPE_OK) { /* The previous frame may have moved to the output meanwhile. */
         before = trp_conflation_size(session->conflation, key);
-        err = trp_conflation_put(&session->conflation, &session->shard->memory,
-                                 &session->shard->d->random, key, parts);
+        err = trp_conflation_put(&session->conflation, &session->shard->memory, &session->shard->d->random, key, parts);
         session->frames_replaced += err == TROUPE_OK && before > 0 ? 1 : 0;
     }
     return err;
@@ -357,8 +338,7 @@ size_t trp_batch_space(const trp_batch_t *batch)
 
 static void frame_batch_note_cut(trp_batch_t *batch, size_t size)
 {
-    frame_batch_cut_t *last =
-        batch->notes_len > 0 ? frame_batch_cut(batch, batch->notes_len - 1) : NULL;
+    frame_batch_cut_t *last = batch->notes_len > 0 ? frame_batch_cut(batch, batch->notes_len - 1) : NULL;
     if (last != NULL && last->size == size) {
         last->frames++;
         return;

@@ -18,18 +18,16 @@
 /* Puts a frame into the session's output. Errors as troupe_session_send. */
 troupe_err_t trp_writer_put(trp_gateway_session_t *session, trp_view_t body);
 /* The same with an explicit opcode, which only WebSocket uses. */
-troupe_err_t trp_writer_put_as(trp_gateway_session_t *session, trp_ws_opcode_t opcode,
-                               trp_view_t body);
+troupe_err_t trp_writer_put_as(trp_gateway_session_t *session, trp_ws_opcode_t opcode, trp_view_t body);
 
 /* Whether the frame fits the last piece, and no audience or conflated frame must precede it. */
-static TRP_ALWAYS_INLINE bool trp_writer_has_space(const trp_gateway_session_t *session,
-                                                   size_t size)
+static TRP_ALWAYS_INLINE bool trp_writer_has_space(const trp_gateway_session_t *session, size_t size)
 {
     const trp_piece_t *piece = session->output.last;
     return !TRP_UNLIKELY(session->output_hooks != NULL || session->conflation != NULL ||
                          !trp_session_takes_output(&session->state) ||
-                         session->output.size + size > session->source->rules.send_size_max ||
-                         piece == NULL || piece->capacity - piece->end < size);
+                         session->output.size + size > session->source->rules.send_size_max || piece == NULL ||
+                         piece->capacity - piece->end < size);
 }
 
 /* Claims that space. The caller must fill it at once. */
@@ -66,11 +64,9 @@ static TRP_ALWAYS_INLINE bool trp_writer_put_short(trp_gateway_session_t *sessio
 /* As trp_writer_put, by reference unless it is short. */
 troupe_err_t trp_writer_put_shared(trp_gateway_session_t *session, trp_body_t *body);
 /* Queues one frame from up to TROUPE_PARTS_MAX views. The framing must have no delimiter. */
-troupe_err_t trp_writer_put_views(trp_gateway_session_t *session, const trp_view_t *views,
-                                  size_t len);
+troupe_err_t trp_writer_put_views(trp_gateway_session_t *session, const trp_view_t *views, size_t len);
 /* Queues an already framed message of `size` bytes. */
-troupe_err_t trp_writer_put_wrapped(trp_gateway_session_t *session, const trp_view_t *views,
-                                    size_t len, size_t size);
+troupe_err_t trp_writer_put_wrapped(trp_gateway_session_t *session, const trp_view_t *views, size_t len, size_t size);
 
 /* Like trp_writer_put, but conflates while the client is slow: see conflation.h. */
 troupe_err_t trp_writer_put_latest(trp_gateway_session_t *session, uint64_t key, trp_view_t body);
@@ -78,12 +74,10 @@ troupe_err_t trp_writer_put_latest(trp_gateway_session_t *session, uint64_t key,
 troupe_err_t trp_writer_put_framed(trp_gateway_session_t *session, uint64_t key, trp_view_t frame);
 
 /* Queues a body that holds `frames` complete frames, by reference unless it is short. Errors as troupe_session_send. */
-troupe_err_t trp_writer_put_frames(trp_gateway_session_t *session, trp_body_t *body,
-                                   uint32_t frames);
+troupe_err_t trp_writer_put_frames(trp_gateway_session_t *session, trp_body_t *body, uint32_t frames);
 
 /* Like trp_writer_put_frames, but the caller chooses whether to copy. */
-troupe_err_t trp_writer_put_body(trp_gateway_session_t *session, trp_body_t *body, uint32_t frames,
-                                 bool is_copied);
+troupe_err_t trp_writer_put_body(trp_gateway_session_t *session, trp_body_t *body, uint32_t frames, bool is_copied);
 
 /* Called when an allocation exceeds the node's output limit. Writes what the kernel accepts, then sheds slow clients
  * if needed. Any session of the shard may become broken, but none is freed. (memory_pressure.c) */

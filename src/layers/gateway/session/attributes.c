@@ -20,8 +20,8 @@ static uint32_t value_class(const troupe_attribute_t *attribute)
     return trp_pool_class(sizeof(trp_attribute_value_t) + attribute->value_size);
 }
 
-static troupe_err_t value_create(trp_attribute_value_t **values, trp_pool_t *pool,
-                                 const troupe_attribute_t *attribute, void **ret_value)
+static troupe_err_t value_create(trp_attribute_value_t **values, trp_pool_t *pool, const troupe_attribute_t *attribute,
+                                 void **ret_value)
 {
     trp_attribute_value_t *value = trp_pool_take(pool, value_class(attribute), false);
     if (value == NULL) {
@@ -35,8 +35,8 @@ static troupe_err_t value_create(trp_attribute_value_t **values, trp_pool_t *poo
     return TROUPE_OK;
 }
 
-troupe_err_t trp_attributes_get(trp_attribute_value_t **values, trp_pool_t *pool,
-                                const troupe_attribute_t *attribute, void **ret_value)
+troupe_err_t trp_attributes_get(trp_attribute_value_t **values, trp_pool_t *pool, const troupe_attribute_t *attribute,
+                                void **ret_value)
 {
     uint32_t len = 0;
     for (trp_attribute_value_t *value = *values; value != NULL; value = value->next) {
@@ -47,11 +47,9 @@ troupe_err_t trp_attributes_get(trp_attribute_value_t **values, trp_pool_t *pool
         len++;
     }
     const trp_caller_t caller = {"troupe_attribute_*", NULL};
-    TRP_REFUSE_IF(caller,
-                  attribute->value_size == 0 || attribute->value_size > TROUPE_ATTRIBUTE_SIZE_MAX,
+    TRP_REFUSE_IF(caller, attribute->value_size == 0 || attribute->value_size > TROUPE_ATTRIBUTE_SIZE_MAX,
                   "attribute.value_size must be 1 to 4,096");
-    return len < TROUPE_ATTRIBUTES_MAX ? value_create(values, pool, attribute, ret_value)
-                                       : TROUPE_EFULL;
+    return len < TROUPE_ATTRIBUTES_MAX ? value_create(values, pool, attribute, ret_value) : TROUPE_EFULL;
 }
 
 void trp_attributes_end(trp_attribute_value_t **values, trp_pool_t *pool)

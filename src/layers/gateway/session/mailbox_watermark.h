@@ -33,8 +33,7 @@ static inline bool trp_mail_mark_is_reached(const trp_mail_mark_t *mark, const t
 /* Whether another frame fits. The stash can fill the mailbox below the mark; only actors with `extra` have one. */
 static inline bool trp_mail_mark_has_space(const trp_mail_mark_t *mark, const troupe_actor_t *cell)
 {
-    return !trp_mail_mark_is_reached(mark, cell) &&
-           (cell->extra == NULL || !trp_mailbox_is_full(cell));
+    return !trp_mail_mark_is_reached(mark, cell) && (cell->extra == NULL || !trp_mailbox_is_full(cell));
 }
 
 /* Whether reading may resume. An empty mailbox is best, because frames are then handled inline. Other senders may

@@ -30,15 +30,13 @@ static bool reader_is_over(const trp_gateway_session_t *session)
 }
 
 /* Takes the next frame from `bytes`. Returns READER_LATER on success. */
-static TRP_ALWAYS_INLINE reader_verdict_t reader_next(trp_gateway_session_t *session,
-                                                      trp_view_t *bytes, bool has_types,
+static TRP_ALWAYS_INLINE reader_verdict_t reader_next(trp_gateway_session_t *session, trp_view_t *bytes, bool has_types,
                                                       trp_view_t *ret_body)
 {
     trp_framed_t frame;
     const trp_framer_t *framer = &session->source->framer;
-    trp_framer_result_t result =
-        has_types ? trp_framer_next_message(framer, &session->framing, *bytes, &frame)
-                  : trp_framer_next(framer, &session->framing, *bytes, &frame);
+    trp_framer_result_t result = has_types ? trp_framer_next_message(framer, &session->framing, *bytes, &frame)
+                                           : trp_framer_next(framer, &session->framing, *bytes, &frame);
     if (TRP_LIKELY(result == TRP_FRAMER_FRAME)) {
         bytes->data += frame.consumed;
         bytes->size -= frame.consumed;
@@ -49,22 +47,22 @@ static TRP_ALWAYS_INLINE reader_verdict_t reader_next(trp_gateway_session_t *ses
     if (result == TRP_FRAMER_MORE) {
         return READER_MORE;
     }
-    trp_gateway_session_end(session, result == TRP_FRAMER_TOO_LARGE ? TROUPE_SESSION_FRAME_LARGE
-                                                                    : TROUPE_SESSION_BAD_FRAME);
+    trp_gateway_session_end(session,
+                            result == TRP_FRAMER_TOO_LARGE ? TROUPE_SESSION_FRAME_LARGE : TROUPE_SESSION_BAD_FRAME);
     return READER_OVER;
 }
 
 /* `body` must still lie behind its length prefix. */
 static troupe_type_t reader_type(const trp_gateway_session_t *session, trp_view_t body)
 {
-    const bool is_text = session->source->framer.opcode != 0 &&
-                         (trp_load_le32(body.data - sizeof(uint32_t)) & TRP_FRAMER_TEXT) != 0;
+    const bool is_text =
+        session->source->framer.opcode != 0 && (trp_load_le32(body.data - sizeof(uint32_t)) & TRP_FRAMER_TEXT) != 0;
     return is_text ? TROUPE_TYPE_TEXT : TROUPE_TYPE_BYTES;
 }
 
 /* Delivers frames inline, straight from the buffer, while the actor can take them. */
-static TRP_ALWAYS_INLINE reader_verdict_t reader_hand_over(trp_gateway_session_t *session,
-                                                           trp_view_t *bytes, bool has_types)
+static TRP_ALWAYS_INLINE reader_verdict_t reader_hand_over(trp_gateway_session_t *session, trp_view_t *bytes,
+                                                           bool has_types)
 {
     trp_dispatcher_t *d = session->shard->d;
     troupe_actor_t *cell = session->cell;
@@ -87,14 +85,12 @@ static TRP_ALWAYS_INLINE reader_verdict_t reader_hand_over(trp_gateway_session_t
 }
 
 /* Two instances, so that plain frames do not pay for WebSocket message types. */
-static TRP_NOINLINE reader_verdict_t reader_hand_over_bytes(trp_gateway_session_t *session,
-                                                            trp_view_t *bytes)
+static TRP_NOINLINE reader_verdict_t reader_hand_over_bytes(trp_gateway_session_t *session, trp_view_t *bytes)
 {
     return reader_hand_over(session, bytes, false);
 }
 
-static TRP_NOINLINE reader_verdict_t reader_hand_over_typed(trp_gateway_session_t *session,
-                                                            trp_view_t *bytes)
+static TRP_NOINLINE reader_verdict_t reader_hand_over_typed(trp_gateway_session_t *session, trp_view_t *bytes)
 {
     return reader_hand_over(session, bytes, true);
 }
@@ -143,8 +139,7 @@ static bool reader_is_ahead(const trp_gateway_session_t *session)
 {
     const troupe_actor_t *cell = session->cell;
     return (cell->flags & TRP_CELL_BLOCKED) == 0 && session->source->rules.frames.per_s == 0 &&
-           cell->mail_len > session->shard->d->throughput &&
-           (cell->head->flags & TRP_MESSAGE_FRAME) != 0;
+           cell->mail_len > session->shard->d->throughput && (cell->head->flags & TRP_MESSAGE_FRAME) != 0;
 }
 
 /* Whether frames have to wait outside the mailbox. The socket is not read meanwhile. */
@@ -171,8 +166,8 @@ void trp_reader_on_eased(trp_dispatcher_t *d, void *attachment)
 {
     trp_gateway_session_t *session = attachment;
     (void)d;
-    const bool must_resume = session->ahead > 0 && (--session->ahead == 0 ||
-                                                    (session->cell->flags & TRP_CELL_BLOCKED) != 0);
+    const bool must_resume =
+        session->ahead > 0 && (--session->ahead == 0 || (session->cell->flags & TRP_CELL_BLOCKED) != 0);
     if (must_resume || trp_mail_mark_has_eased(&session->source->rules.mail, session->cell)) {
         session->ahead = 0;
         trp_cell_set_awaited(session->cell, false);
@@ -213,15 +208,13 @@ static void reader_call(troupe_actor_t *self, void *message)
 
 void trp_reader_overtake(trp_gateway_session_t *session, trp_view_t frame)
 {
-    troupe_message_t message = {
-        .body = frame.data, .size = frame.size, .type = TROUPE_TYPE_BYTES, .is_frame = true};
+    troupe_message_t message = {.body = frame.data, .size = frame.size, .type = TROUPE_TYPE_BYTES, .is_frame = true};
     if ((session->cell->flags & TRP_CELL_STOPPING) == 0) {
         trp_activation_call(session->shard->d, session->cell, true, reader_call, &message);
     }
 }
 
-static TRP_NOINLINE reader_verdict_t reader_overtake_all(trp_gateway_session_t *session,
-                                                         trp_view_t *bytes)
+static TRP_NOINLINE reader_verdict_t reader_overtake_all(trp_gateway_session_t *session, trp_view_t *bytes)
 {
     reader_verdict_t verdict = READER_LATER;
     trp_view_t body;
@@ -260,16 +253,14 @@ static reader_verdict_t reader_handle(trp_gateway_session_t *session, trp_view_t
 /* ---- the rate of frames ---------------------------------------------------------------------- */
 
 /* Like reader_handle, with the rate limit. */
-static TRP_NOINLINE reader_verdict_t reader_handle_metered(trp_gateway_session_t *session,
-                                                           trp_view_t *bytes)
+static TRP_NOINLINE reader_verdict_t reader_handle_metered(trp_gateway_session_t *session, trp_view_t *bytes)
 {
     uint64_t wait_ns = 0;
-    const trp_frame_rate_t frame_rate = {session->source, &session->frame_rate,
-                                         &session->metered_size, session->framing};
+    const trp_frame_rate_t frame_rate = {session->source, &session->frame_rate, &session->metered_size,
+                                         session->framing};
     trp_view_t part = trp_frame_rate_meter(&frame_rate, *bytes, session->shard->d->now, &wait_ns);
     const size_t size = part.size;
-    reader_verdict_t verdict =
-        size > 0 || wait_ns == 0 ? reader_handle(session, &part) : READER_MORE;
+    reader_verdict_t verdict = size > 0 || wait_ns == 0 ? reader_handle(session, &part) : READER_MORE;
     const size_t taken = size - part.size;
     session->metered_size -= (uint32_t)taken;
     bytes->data += taken;
@@ -283,9 +274,8 @@ static TRP_NOINLINE reader_verdict_t reader_handle_metered(trp_gateway_session_t
 
 static reader_verdict_t reader_serve(trp_gateway_session_t *session, trp_view_t *bytes)
 {
-    return TRP_UNLIKELY(session->source->rules.frames.per_s != 0)
-               ? reader_handle_metered(session, bytes)
-               : reader_handle(session, bytes);
+    return TRP_UNLIKELY(session->source->rules.frames.per_s != 0) ? reader_handle_metered(session, bytes)
+                                                                  : reader_handle(session, bytes);
 }
 
 /* ---- bytes ----------------------------------------------------------------------------------- */
@@ -312,8 +302,7 @@ static void reader_drop(trp_gateway_session_t *session, trp_view_t bytes)
     trp_dispatcher_t *d = session->shard->d;
     const troupe_ref_t target = trp_dispatcher_ref(d, session->actor);
     trp_framed_t frame;
-    while (trp_framer_next(&session->source->framer, &session->framing, bytes, &frame) ==
-           TRP_FRAMER_FRAME) {
+    while (trp_framer_next(&session->source->framer, &session->framing, bytes, &frame) == TRP_FRAMER_FRAME) {
         bytes.data += frame.consumed;
         bytes.size -= frame.consumed;
         session->frames_in++;
@@ -382,8 +371,8 @@ static bool reader_is_pending(const trp_gateway_session_t *session)
 
 bool trp_reader_has_input(const trp_gateway_session_t *session)
 {
-    return session->shard->current == session || session->input.size > 0 ||
-           reader_is_pending(session) || trp_bytes_readable(session->poll.fd) > 0;
+    return session->shard->current == session || session->input.size > 0 || reader_is_pending(session) ||
+           trp_bytes_readable(session->poll.fd) > 0;
 }
 
 /* One read; ret_may_read says whether there may be more to read. */
@@ -427,8 +416,7 @@ static bool reader_sends_early(const trp_gateway_session_t *session)
 static reader_verdict_t reader_read_some(trp_gateway_session_t *session, bool *ret_may_read)
 {
     reader_verdict_t verdict = READER_MORE;
-    for (uint32_t i = 0; i < TRP_GATEWAY_READS_MAX && verdict == READER_MORE && *ret_may_read;
-         i++) {
+    for (uint32_t i = 0; i < TRP_GATEWAY_READS_MAX && verdict == READER_MORE && *ret_may_read; i++) {
         if (i > 0 && reader_sends_early(session)) {
             trp_writer_send_some(session);
         }
@@ -464,8 +452,7 @@ static void reader_turn(trp_gateway_session_t *session)
     if (verdict == READER_MORE) {
         verdict = reader_read_some(session, &may_read);
     }
-    bool is_left = verdict == READER_LATER ||
-                   (verdict == READER_MORE && may_read && reader_is_pending(session));
+    bool is_left = verdict == READER_LATER || (verdict == READER_MORE && may_read && reader_is_pending(session));
     reader_note(session, session->bytes_in != bytes_in, session->frames_in != frames_in,
                 verdict == READER_MORE && !is_left);
     if (is_left && !session->is_paused) {
@@ -523,9 +510,8 @@ trp_view_t trp_frame_rate_meter(const trp_frame_rate_t *frame_rate, trp_view_t b
     trp_framed_t frame;
     TRP_ASSERT(size <= bytes.size);
     *ret_wait_ns = 0;
-    while (trp_framer_next(&source->framer, &state,
-                           trp_view_make(bytes.data + size, bytes.size - size),
-                           &frame) == TRP_FRAMER_FRAME) {
+    while (trp_framer_next(&source->framer, &state, trp_view_make(bytes.data + size, bytes.size - size), &frame) ==
+           TRP_FRAMER_FRAME) {
         if (!trp_token_bucket_take(rate, frame_rate->tokens, 1, now)) {
             *ret_wait_ns = trp_token_bucket_wait(rate, frame_rate->tokens, now);
             break;

@@ -65,11 +65,11 @@ struct trp_gateway_session {
     bool had_backlog : 1;        /* Output waited before the last heartbeat. */
     bool is_duplex : 1;          /* Its frames overtake the mailbox: see trp_reader_overtake. */
     bool must_verify : 1;        /* See trp_gateway_session_verify_at. */
-    bool tells_drain : 1;     /* The actor tells its client which frames a drain has left unread. */
-    uint8_t ahead;            /* The most actor turns left of a pause below the mark. */
-    uint16_t starved;         /* Consecutive allocation failures for input. */
-    uint8_t slow_client_rank; /* 0: none. */
-    uint8_t discarded_for;    /* The troupe_unsent_t of `frames_discarded`. */
+    bool tells_drain : 1;        /* The actor tells its client which frames a drain has left unread. */
+    uint8_t ahead;               /* The most actor turns left of a pause below the mark. */
+    uint16_t starved;            /* Consecutive allocation failures for input. */
+    uint8_t slow_client_rank;    /* 0: none. */
+    uint8_t discarded_for;       /* The troupe_unsent_t of `frames_discarded`. */
     troupe_session_end_t end;
     trp_framer_state_t framing;
     trp_output_queue_t output;
@@ -90,7 +90,7 @@ struct trp_gateway_session {
             trp_node_link_t dirty_link;       /* Linked while a flush is scheduled. */
             trp_node_link_t resume_link;      /* Linked while a read is scheduled. */
             trp_node_link_t slow_client_link; /* See output/slow_clients.h. */
-            uint64_t alarm_ns; /* When the timeout alarm fires, or TRP_CLOCK_NEVER. */
+            uint64_t alarm_ns;                /* When the timeout alarm fires, or TRP_CLOCK_NEVER. */
             /* The end of a timed pause in reading, or TRP_CLOCK_NEVER. */
             uint64_t resume_ns;
             trp_timeouts_t timeouts;
@@ -99,8 +99,7 @@ struct trp_gateway_session {
     };
     trp_alarm_t deadline; /* For the handshake, timeouts, flushing and lingering. */
     uint64_t since_ns;    /* When it was opened. */
-    uint64_t
-        drain_limit; /* Draining: first the `bytes_in` to read up to, then the deadline for mail. */
+    uint64_t drain_limit; /* Draining: first the `bytes_in` to read up to, then the deadline for mail. */
     union {
         trp_token_bucket_fill_t frame_rate; /* Used if frames are rate-limited. */
         uint64_t close_by_ns;               /* Closing: the total deadline; 0: not set yet. */
@@ -126,8 +125,7 @@ typedef struct trp_gateway_client {
 
 /* Makes a session of a connection, without an actor. EOVERLOAD: no memory. */
 troupe_err_t trp_gateway_session_open(trp_gateway_shard_t *shard, trp_session_origin_t *source,
-                                      const trp_gateway_client_t *client,
-                                      trp_gateway_session_t **ret_session);
+                                      const trp_gateway_client_t *client, trp_gateway_session_t **ret_session);
 /* Spawns the actor as a child of `acceptor`, and starts reading. A NULL behavior selects the origin's. */
 troupe_err_t trp_gateway_session_start(trp_gateway_session_t *session, troupe_actor_t *acceptor,
                                        const troupe_behavior_t *behavior);

@@ -124,9 +124,8 @@ const char *troupe_session_end_name(troupe_session_end_t end)
 }
 
 static const char *const unsent_names[] = {
-    [TROUPE_UNSENT_OVERTAKEN] = "overtaken", [TROUPE_UNSENT_REPLACED] = "replaced",
-    [TROUPE_UNSENT_SLOW] = "slow",           [TROUPE_UNSENT_LOST] = "lost",
-    [TROUPE_UNSENT_LATE] = "late",           [TROUPE_UNSENT_STOPPED] = "stopped",
+    [TROUPE_UNSENT_OVERTAKEN] = "overtaken", [TROUPE_UNSENT_REPLACED] = "replaced", [TROUPE_UNSENT_SLOW] = "slow",
+    [TROUPE_UNSENT_LOST] = "lost",           [TROUPE_UNSENT_LATE] = "late",         [TROUPE_UNSENT_STOPPED] = "stopped",
 };
 
 static_assert(TRP_ARRAY_LEN(unsent_names) == TROUPE_UNSENT_LEN, "each reason has its name");

@@ -35,8 +35,7 @@ typedef struct trp_timeouts {
 
 /* Records input. `has_frame`: it completed a frame. `is_partial`: it ends inside one. Returns true if a frame has
  * begun, so that trp_timeouts_due may be earlier. */
-static inline bool trp_timeouts_heard(trp_timeouts_t *timeouts, uint64_t now, bool has_frame,
-                                      bool is_partial)
+static inline bool trp_timeouts_heard(trp_timeouts_t *timeouts, uint64_t now, bool has_frame, bool is_partial)
 {
     timeouts->heard_ns = now;
     if (!is_partial) {
@@ -72,69 +71,55 @@ static inline void trp_timeouts_restart(trp_timeouts_t *timeouts, uint64_t now)
 }
 
 /* The allowed silence. `has_input`: the client has sent a frame. `has_output`: it was sent one, or is in an audience. */
-static inline uint64_t trp_timeouts_silence(const trp_timeouts_limits_t *limits, bool has_input,
-                                            bool has_output)
+static inline uint64_t trp_timeouts_silence(const trp_timeouts_limits_t *limits, bool has_input, bool has_output)
 {
     const bool is_listening = limits->lets_listen && has_output;
-    return !has_input && !is_listening && limits->first_ns < limits->idle_ns ? limits->first_ns
-                                                                             : limits->idle_ns;
+    return !has_input && !is_listening && limits->first_ns < limits->idle_ns ? limits->first_ns : limits->idle_ns;
 }
 
-static inline uint64_t trp_timeouts_frame_due(const trp_timeouts_t *timeouts,
-                                              const trp_timeouts_limits_t *limits)
+static inline uint64_t trp_timeouts_frame_due(const trp_timeouts_t *timeouts, const trp_timeouts_limits_t *limits)
 {
-    return timeouts->partial_ns != 0 ? trp_clock_add(timeouts->partial_ns, limits->frame_ns)
-                                     : TRP_CLOCK_NEVER;
+    return timeouts->partial_ns != 0 ? trp_clock_add(timeouts->partial_ns, limits->frame_ns) : TRP_CLOCK_NEVER;
 }
 
 /* TRP_CLOCK_NEVER if no heartbeat is unanswered. */
-static inline uint64_t trp_timeouts_answer_due(const trp_timeouts_t *timeouts,
-                                               const trp_timeouts_limits_t *limits)
+static inline uint64_t trp_timeouts_answer_due(const trp_timeouts_t *timeouts, const trp_timeouts_limits_t *limits)
 {
-    return timeouts->asked_ns > timeouts->heard_ns
-               ? trp_clock_add(timeouts->asked_ns, limits->answer_ns)
-               : TRP_CLOCK_NEVER;
+    return timeouts->asked_ns > timeouts->heard_ns ? trp_clock_add(timeouts->asked_ns, limits->answer_ns)
+                                                   : TRP_CLOCK_NEVER;
 }
 
 /* When to send a heartbeat; TRP_CLOCK_NEVER while one is unanswered. */
-static inline uint64_t trp_timeouts_beat_due(const trp_timeouts_t *timeouts,
-                                             const trp_timeouts_limits_t *limits)
+static inline uint64_t trp_timeouts_beat_due(const trp_timeouts_t *timeouts, const trp_timeouts_limits_t *limits)
 {
-    return timeouts->asked_ns > timeouts->heard_ns
-               ? TRP_CLOCK_NEVER
-               : trp_clock_add(timeouts->heard_ns, limits->beat_ns);
+    return timeouts->asked_ns > timeouts->heard_ns ? TRP_CLOCK_NEVER
+                                                   : trp_clock_add(timeouts->heard_ns, limits->beat_ns);
 }
 
-static inline uint64_t trp_timeouts_idle_due(const trp_timeouts_t *timeouts,
-                                             const trp_timeouts_limits_t *limits)
+static inline uint64_t trp_timeouts_idle_due(const trp_timeouts_t *timeouts, const trp_timeouts_limits_t *limits)
 {
     return trp_clock_add(timeouts->heard_ns, limits->idle_ns);
 }
 
 /* Call when the alarm fires. With `is_mutual`, restarts the idle timeout if `is_kept`, or if the count of sent
  * `frames` differs from `*seen`. Output is checked only here, so a silence may last up to twice the timeout. */
-static inline void trp_timeouts_extend_idle(trp_timeouts_t *timeouts,
-                                            const trp_timeouts_limits_t *limits, uint64_t now,
+static inline void trp_timeouts_extend_idle(trp_timeouts_t *timeouts, const trp_timeouts_limits_t *limits, uint64_t now,
                                             bool is_kept, uint32_t frames, uint32_t *seen)
 {
-    if (limits->is_mutual && trp_timeouts_idle_due(timeouts, limits) <= now &&
-        (is_kept || frames != *seen)) {
+    if (limits->is_mutual && trp_timeouts_idle_due(timeouts, limits) <= now && (is_kept || frames != *seen)) {
         *seen = frames;
         timeouts->heard_ns = now;
     }
 }
 
-static inline uint64_t trp_timeouts_silence_due(const trp_timeouts_t *timeouts,
-                                                const trp_timeouts_limits_t *limits)
+static inline uint64_t trp_timeouts_silence_due(const trp_timeouts_t *timeouts, const trp_timeouts_limits_t *limits)
 {
-    return trp_min(trp_timeouts_answer_due(timeouts, limits),
-                   trp_timeouts_idle_due(timeouts, limits));
+    return trp_min(trp_timeouts_answer_due(timeouts, limits), trp_timeouts_idle_due(timeouts, limits));
 }
 
 /* Returns the reason for an expired timeout, or TROUPE_SESSION_OPEN. */
 static inline troupe_session_end_t trp_timeouts_check(const trp_timeouts_t *timeouts,
-                                                      const trp_timeouts_limits_t *limits,
-                                                      uint64_t now)
+                                                      const trp_timeouts_limits_t *limits, uint64_t now)
 {
     if (trp_timeouts_frame_due(timeouts, limits) <= now) {
         return TROUPE_SESSION_FRAME_SLOW;
@@ -142,18 +127,14 @@ static inline troupe_session_end_t trp_timeouts_check(const trp_timeouts_t *time
     if (trp_timeouts_answer_due(timeouts, limits) <= now) {
         return TROUPE_SESSION_UNANSWERED;
     }
-    return trp_timeouts_idle_due(timeouts, limits) <= now ? TROUPE_SESSION_IDLE
-                                                          : TROUPE_SESSION_OPEN;
+    return trp_timeouts_idle_due(timeouts, limits) <= now ? TROUPE_SESSION_IDLE : TROUPE_SESSION_OPEN;
 }
 
 /* The time of the next timeout or heartbeat. */
-static inline uint64_t trp_timeouts_due(const trp_timeouts_t *timeouts,
-                                        const trp_timeouts_limits_t *limits)
+static inline uint64_t trp_timeouts_due(const trp_timeouts_t *timeouts, const trp_timeouts_limits_t *limits)
 {
-    uint64_t beat =
-        trp_min(trp_timeouts_beat_due(timeouts, limits), trp_timeouts_answer_due(timeouts, limits));
-    uint64_t end =
-        trp_min(trp_timeouts_idle_due(timeouts, limits), trp_timeouts_frame_due(timeouts, limits));
+    uint64_t beat = trp_min(trp_timeouts_beat_due(timeouts, limits), trp_timeouts_answer_due(timeouts, limits));
+    uint64_t end = trp_min(trp_timeouts_idle_due(timeouts, limits), trp_timeouts_frame_due(timeouts, limits));
     return trp_min(beat, end);
 }
 

@@ -16,8 +16,7 @@ static ssize_t tcp_read(trp_gateway_session_t *session, void *to, size_t capacit
 static ssize_t tcp_write(trp_gateway_session_t *session, struct iovec *pieces, size_t len)
 {
     if (len == 1) { /* About 10 % cheaper than sendmsg for a small write. */
-        return send(session->poll.fd, pieces->iov_base, pieces->iov_len,
-                    MSG_NOSIGNAL | MSG_DONTWAIT);
+        return send(session->poll.fd, pieces->iov_base, pieces->iov_len, MSG_NOSIGNAL | MSG_DONTWAIT);
     }
     struct msghdr message = {.msg_iov = pieces, .msg_iovlen = len};
     return sendmsg(session->poll.fd, &message, MSG_NOSIGNAL | MSG_DONTWAIT);

@@ -27,16 +27,13 @@ static void disconnect_write(trp_disconnect_log_t *own, const trp_session_origin
     uint64_t suppressed = 0;
     if (!trp_log_is_on(log, TROUPE_LOG_GATEWAY, level) ||
         (!trp_log_is_on(log, TROUPE_LOG_GATEWAY, TROUPE_LOG_DEBUG) &&
-         !trp_log_limit_pass(&own->limits[disconnect->end], own->d->now, TRP_LOG_LIMIT_NS,
-                             &suppressed))) {
+         !trp_log_limit_pass(&own->limits[disconnect->end], own->d->now, TRP_LOG_LIMIT_NS, &suppressed))) {
         return;
     }
-    trp_sockaddr_format(disconnect->client, trp_sockaddr_client_size(disconnect->client), client,
-                        sizeof(client));
+    trp_sockaddr_format(disconnect->client, trp_sockaddr_client_size(disconnect->client), client, sizeof(client));
     trp_log_write(log, TROUPE_LOG_GATEWAY, level, "client.disconnected",
                   "peer=%s at=%s reason=%s text=%s suppressed=%llu", client, source->address,
-                  disconnect->end == TROUPE_SESSION_OPEN ? "refused"
-                                                         : troupe_session_end_name(disconnect->end),
+                  disconnect->end == TROUPE_SESSION_OPEN ? "refused" : troupe_session_end_name(disconnect->end),
                   disconnect->text, (unsigned long long)suppressed);
 }
 
@@ -75,15 +72,14 @@ void trp_disconnect_log_end(trp_disconnect_log_t *log, const trp_session_origin_
                             const trp_disconnect_t *ended)
 {
     char text[TROUPE_CLOSE_REASON_SIZE_MAX + sizeof("close code 65535: ")];
-    const troupe_session_end_t end =
-        ended->end != TROUPE_SESSION_OPEN ? ended->end : TROUPE_SESSION_BY_ACTOR;
+    const troupe_session_end_t end = ended->end != TROUPE_SESSION_OPEN ? ended->end : TROUPE_SESSION_BY_ACTOR;
     disconnect_t disconnect = {ended->client, end, end_explain(ended),
                                end == TROUPE_SESSION_BY_CLIENT ||
                                    (end == TROUPE_SESSION_BY_ACTOR && !ended->has_failed)};
     const uint32_t code = ended->close_code;
     if (code != 0) {
-        (void)trp_text_format(text, sizeof(text), "close code %u: %.*s", (unsigned)code,
-                              (int)ended->close_reason.size, ended->close_reason.data);
+        (void)trp_text_format(text, sizeof(text), "close code %u: %.*s", (unsigned)code, (int)ended->close_reason.size,
+                              ended->close_reason.data);
         disconnect.text = text;
         disconnect.is_normal = end == TROUPE_SESSION_BY_CLIENT || code == TROUPE_CLOSE_NORMAL;
     }
@@ -92,8 +88,7 @@ void trp_disconnect_log_end(trp_disconnect_log_t *log, const trp_session_origin_
 
 /* ---- failure events -------------------------------------------------------------------------- */
 
-void trp_failure_events_raise(trp_failure_events_t *limit, trp_dispatcher_t *d,
-                              const trp_failure_events_item_t *item)
+void trp_failure_events_raise(trp_failure_events_t *limit, trp_dispatcher_t *d, const trp_failure_events_item_t *item)
 {
     static const trp_token_bucket_t rate = {TRP_GATEWAY_NEWS_PER_S, TRP_GATEWAY_NEWS_PER_S};
     char text[TROUPE_EVENT_TEXT_SIZE];

@@ -59,7 +59,6 @@ typedef struct trp_failure_events_item {
 } trp_failure_events_item_t;
 
 /* Raises the event, or counts it if over the limit. A NULL `limit` means no limit. */
-void trp_failure_events_raise(trp_failure_events_t *limit, trp_dispatcher_t *d,
-                              const trp_failure_events_item_t *item);
+void trp_failure_events_raise(trp_failure_events_t *limit, trp_dispatcher_t *d, const trp_failure_events_item_t *item);
 
 #endif

@@ -28,8 +28,7 @@ typedef struct trp_listener_monitor {
     bool has_reported_draining;
 } trp_listener_monitor_t;
 
-void trp_listener_monitor_begin(trp_listener_monitor_t *monitor, trp_dispatcher_t *d,
-                                trp_gateway_listener_t *listener);
+void trp_listener_monitor_begin(trp_listener_monitor_t *monitor, trp_dispatcher_t *d, trp_gateway_listener_t *listener);
 void trp_listener_monitor_end(trp_listener_monitor_t *monitor);
 
 #endif

@@ -76,17 +76,14 @@ static void row_write(const trp_gateway_session_t *session, trp_top_sessions_row
 {
     const trp_dispatcher_t *d = session->shard->d;
     const troupe_actor_t *cell = session->cell;
-    trp_sockaddr_format(&session->client.any, session->client_size, row->client,
-                        sizeof(row->client));
+    trp_sockaddr_format(&session->client.any, session->client_size, row->client, sizeof(row->client));
     (void)trp_text_copy(row->source, sizeof(row->source), session->source->address);
     row->who = cell != NULL ? trp_dispatcher_ref(d, cell->id) : troupe_ref_none();
     const trp_gateway_t *gateway = trp_gateway_of(d->runtime);
     (void)trp_text_printable(row->user, sizeof(row->user),
-                             cell != NULL && gateway->user_of != NULL ? gateway->user_of(cell)
-                                                                      : "");
+                             cell != NULL && gateway->user_of != NULL ? gateway->user_of(cell) : "");
     (void)trp_text_printable(row->name, sizeof(row->name),
-                             cell != NULL && gateway->name_of != NULL ? gateway->name_of(cell)
-                                                                      : "");
+                             cell != NULL && gateway->name_of != NULL ? gateway->name_of(cell) : "");
     row->id = session->actor;
     row->age_ns = d->now > session->since_ns ? d->now - session->since_ns : 0;
     row->traffic = trp_gateway_session_traffic(session);
@@ -130,21 +127,19 @@ static int top_sessions_compare(const void *a, const void *b)
     return first < second ? 1 : first > second ? -1 : 0;
 }
 
-troupe_err_t trp_top_sessions_take(trp_gateway_t *gateway, const char *source, size_t len_max,
-                                   uint64_t deadline_ns, trp_top_sessions_t *ret_top)
+troupe_err_t trp_top_sessions_take(trp_gateway_t *gateway, const char *source, size_t len_max, uint64_t deadline_ns,
+                                   trp_top_sessions_t *ret_top)
 {
     TRP_ASSERT(len_max > 0 && len_max <= TRP_TOP_SESSIONS_LEN_MAX);
-    top_sessions_gather_t *gather =
-        trp_scatter_gather_new(sizeof(*gather), top_sessions_visit, top_sessions_free);
+    top_sessions_gather_t *gather = trp_scatter_gather_new(sizeof(*gather), top_sessions_visit, top_sessions_free);
     if (gather == NULL) {
         return TROUPE_ENOMEM;
     }
     (void)trp_text_copy(gather->source, sizeof(gather->source), source != NULL ? source : "");
     gather->len_max = len_max;
     gather->top.rows = trp_calloc(len_max, sizeof(*gather->top.rows));
-    troupe_err_t err = gather->top.rows != NULL
-                           ? trp_scatter_gather_take(&gather->base, gateway->runtime, deadline_ns)
-                           : TROUPE_ENOMEM;
+    troupe_err_t err = gather->top.rows != NULL ? trp_scatter_gather_take(&gather->base, gateway->runtime, deadline_ns)
+                                                : TROUPE_ENOMEM;
     if (err == TROUPE_OK) {
         qsort(gather->top.rows, gather->top.len, sizeof(*gather->top.rows), top_sessions_compare);
         *ret_top = gather->top;
@@ -178,8 +173,7 @@ const trp_top_sessions_row_t *trp_top_sessions_find(const trp_top_sessions_t *ea
                                                     const trp_top_sessions_row_t *row)
 {
     return row->id == 0 ? NULL
-                        : bsearch(row, earlier->rows, earlier->len, sizeof(*earlier->rows),
-                                  top_sessions_compare_ids);
+                        : bsearch(row, earlier->rows, earlier->len, sizeof(*earlier->rows), top_sessions_compare_ids);
 }
 
 /* ---- visiting all sessions ------------------------------------------------------------------- */
@@ -234,11 +228,10 @@ static void sessions_free(trp_scatter_gather_t *base)
 
 /* ---- a visit: the calling thread ----------------------------------------------------------------------- */
 
-static troupe_err_t sessions_take(trp_gateway_t *gateway, const trp_session_origin_t *source,
-                                  uint64_t deadline_ns, sessions_gather_t **ret_gather)
+static troupe_err_t sessions_take(trp_gateway_t *gateway, const trp_session_origin_t *source, uint64_t deadline_ns,
+                                  sessions_gather_t **ret_gather)
 {
-    sessions_gather_t *gather =
-        trp_scatter_gather_new(sizeof(*gather), sessions_visit, sessions_free);
+    sessions_gather_t *gather = trp_scatter_gather_new(sizeof(*gather), sessions_visit, sessions_free);
     if (gather == NULL) {
         return TROUPE_ENOMEM;
     }
@@ -247,9 +240,8 @@ static troupe_err_t sessions_take(trp_gateway_t *gateway, const trp_session_orig
     gather->base.skips_named_groups = true;
     gather->capacity = now + now / 8 + SESSIONS_MORE;
     gather->rows = trp_calloc(gather->capacity, sizeof(*gather->rows));
-    troupe_err_t err = gather->rows != NULL
-                           ? trp_scatter_gather_take(&gather->base, gateway->runtime, deadline_ns)
-                           : TROUPE_ENOMEM;
+    troupe_err_t err =
+        gather->rows != NULL ? trp_scatter_gather_take(&gather->base, gateway->runtime, deadline_ns) : TROUPE_ENOMEM;
     if (err != TROUPE_OK) {
         trp_scatter_gather_unref(&gather->base);
         return err;
@@ -259,8 +251,8 @@ static troupe_err_t sessions_take(trp_gateway_t *gateway, const trp_session_orig
 }
 
 /* Retries until all sessions fit. */
-static troupe_err_t sessions_take_all(trp_gateway_t *gateway, const trp_session_origin_t *source,
-                                      uint64_t deadline_ns, sessions_gather_t **ret_gather)
+static troupe_err_t sessions_take_all(trp_gateway_t *gateway, const trp_session_origin_t *source, uint64_t deadline_ns,
+                                      sessions_gather_t **ret_gather)
 {
     for (;;) {
         troupe_err_t err = sessions_take(gateway, source, deadline_ns, ret_gather);
@@ -278,8 +270,7 @@ static void sessions_show(sessions_gather_t *gather, troupe_session_visit_fn vis
 {
     for (size_t i = 0; i < gather->len; i++) {
         sessions_row_t *row = &gather->rows[i];
-        trp_sockaddr_format(&row->client.any, row->client_size, row->info.client,
-                            sizeof(row->info.client));
+        trp_sockaddr_format(&row->client.any, row->client_size, row->info.client, sizeof(row->info.client));
         if (!visit(row->who, &row->info, context)) {
             return;
         }

@@ -21,7 +21,7 @@ typedef struct trp_top_sessions_row {
     char client[TROUPE_CLIENT_ADDRESS_SIZE];
     char source[TROUPE_CLIENT_ADDRESS_SIZE]; /* The listener's or connector's address. */
     troupe_ref_t who;                        /* None if the session has no actor. */
-    uint64_t id; /* The actor's id, even after its end; 0: no actor yet. */
+    uint64_t id;                             /* The actor's id, even after its end; 0: no actor yet. */
     char user[64];
     char name[64];
     uint64_t age_ns;
@@ -37,8 +37,8 @@ typedef struct trp_top_sessions {
 
 /* Lists up to `len_max` sessions of the origin with address `source`, or of all if NULL. ETIMEOUT: a dispatcher does
  * not answer; ENOMEM; ESTOPPED. */
-troupe_err_t trp_top_sessions_take(trp_gateway_t *gateway, const char *source, size_t len_max,
-                                   uint64_t deadline_ns, trp_top_sessions_t *ret_top);
+troupe_err_t trp_top_sessions_take(trp_gateway_t *gateway, const char *source, size_t len_max, uint64_t deadline_ns,
+                                   trp_top_sessions_t *ret_top);
 void trp_top_sessions_fini(trp_top_sessions_t *top);
 
 /* Sorts the rows by id, for trp_top_sessions_find. */

@@ -32,8 +32,8 @@ typedef struct trp_traffic_table {
 } trp_traffic_table_t;
 
 /* Collects all sources, listeners first, or just `only`. ETIMEOUT: a dispatcher does not answer; ENOMEM; ESTOPPED. */
-troupe_err_t trp_traffic_take(trp_gateway_t *gateway, trp_session_origin_t *only,
-                              uint64_t deadline_ns, trp_traffic_table_t *ret_table);
+troupe_err_t trp_traffic_take(trp_gateway_t *gateway, trp_session_origin_t *only, uint64_t deadline_ns,
+                              trp_traffic_table_t *ret_table);
 void trp_traffic_fini(trp_traffic_table_t *table);
 
 #endif

@@ -28,8 +28,7 @@ static bool config_path(char *out, size_t capacity, const char *path)
     return path == NULL || trp_file_path_existing(out, capacity, NULL, path);
 }
 
-static const char *config_copy(const troupe_tls_client_options_t *options,
-                               trp_tls_client_config_t *config)
+static const char *config_copy(const troupe_tls_client_options_t *options, trp_tls_client_config_t *config)
 {
     options = TRP_SIZED_READ(options);
     if (options == NULL) {
@@ -43,23 +42,20 @@ static const char *config_copy(const troupe_tls_client_options_t *options,
     }
     if (!config_text(config->server_name, sizeof(config->server_name), options->server_name) ||
         !config_path(config->ca_file, sizeof(config->ca_file), options->ca_file) ||
-        !config_path(config->certificate_file, sizeof(config->certificate_file),
-                     options->certificate_file) ||
+        !config_path(config->certificate_file, sizeof(config->certificate_file), options->certificate_file) ||
         !config_path(config->key_file, sizeof(config->key_file), options->key_file)) {
         return "tls: server_name or the path of a file is too long";
     }
     config->is_unverified = options->is_unverified;
     config->version_min = options->version_min;
-    const char *text =
-        trp_tls_config_verifier(options->crl_file, options->verify_fn, options->verify_context,
-                                !options->is_unverified, &config->verifier);
+    const char *text = trp_tls_config_verifier(options->crl_file, options->verify_fn, options->verify_context,
+                                               !options->is_unverified, &config->verifier);
     return text != NULL ? text
-                        : trp_tls_config_protocols(options->protocols, config->protocols,
-                                                   &config->protocols_size);
+                        : trp_tls_config_protocols(options->protocols, config->protocols, &config->protocols_size);
 }
 
-troupe_err_t trp_tls_client_configure(const troupe_tls_client_options_t *options,
-                                      trp_tls_client_config_t *ret_config, const char **ret_text)
+troupe_err_t trp_tls_client_configure(const troupe_tls_client_options_t *options, trp_tls_client_config_t *ret_config,
+                                      const char **ret_text)
 {
     memset(ret_config, 0, sizeof(*ret_config));
     *ret_text = config_copy(options, ret_config);
@@ -91,10 +87,8 @@ static bool client_set_rules(trp_tls_client_t *client, SSL_CTX *context)
     const trp_tls_client_config_t *config = &client->config;
     int version = config->version_min == TROUPE_TLS_1_3 ? TLS1_3_VERSION : TLS1_2_VERSION;
     (void)SSL_CTX_set_options(context, SSL_OP_NO_RENEGOTIATION | SSL_OP_NO_COMPRESSION);
-    (void)SSL_CTX_set_mode(context,
-                           SSL_MODE_ENABLE_PARTIAL_WRITE | SSL_MODE_ACCEPT_MOVING_WRITE_BUFFER);
-    (void)SSL_CTX_set_session_cache_mode(context,
-                                         SSL_SESS_CACHE_CLIENT | SSL_SESS_CACHE_NO_INTERNAL);
+    (void)SSL_CTX_set_mode(context, SSL_MODE_ENABLE_PARTIAL_WRITE | SSL_MODE_ACCEPT_MOVING_WRITE_BUFFER);
+    (void)SSL_CTX_set_session_cache_mode(context, SSL_SESS_CACHE_CLIENT | SSL_SESS_CACHE_NO_INTERNAL);
     SSL_CTX_sess_set_new_cb(context, client_on_ticket);
     SSL_CTX_set_read_ahead(context, 1);
     SSL_CTX_set_app_data(context, client);
@@ -105,13 +99,11 @@ static bool client_set_rules(trp_tls_client_t *client, SSL_CTX *context)
             SSL_CTX_set_alpn_protos(context, config->protocols, config->protocols_size) == 0);
 }
 
-static troupe_err_t client_load(const trp_tls_client_config_t *config, SSL_CTX *context,
-                                char *ret_text)
+static troupe_err_t client_load(const trp_tls_client_config_t *config, SSL_CTX *context, char *ret_text)
 {
     if (config->certificate_file[0] != '\0') {
         trp_tls_config_identity_t identity = {.server_name = ""};
-        (void)trp_text_copy(identity.certificate_file, sizeof(identity.certificate_file),
-                            config->certificate_file);
+        (void)trp_text_copy(identity.certificate_file, sizeof(identity.certificate_file), config->certificate_file);
         (void)trp_text_copy(identity.key_file, sizeof(identity.key_file), config->key_file);
         TROUPE_TRY(trp_tls_load_identity(context, &identity, ret_text));
     }
@@ -121,16 +113,14 @@ static troupe_err_t client_load(const trp_tls_client_config_t *config, SSL_CTX *
     if (config->ca_file[0] != '\0') {
         TROUPE_TRY(trp_tls_load_authorities(context, config->ca_file, ret_text));
     } else if (SSL_CTX_set_default_verify_paths(context) != 1) {
-        (void)trp_text_copy(ret_text, TRP_TLS_TEXT_SIZE,
-                            "the system has no CA certificates; set ca_file");
+        (void)trp_text_copy(ret_text, TRP_TLS_TEXT_SIZE, "the system has no CA certificates; set ca_file");
         return TROUPE_EINVAL;
     }
     TROUPE_TRY(trp_tls_peer_attach(&config->verifier, context, ret_text));
     return trp_tls_peer_check_lists(&config->verifier, context, ret_text);
 }
 
-static troupe_err_t client_make_context(trp_tls_client_t *client, char *ret_text,
-                                        SSL_CTX **ret_context)
+static troupe_err_t client_make_context(trp_tls_client_t *client, char *ret_text, SSL_CTX **ret_context)
 {
     ERR_clear_error();
     SSL_CTX *context = SSL_CTX_new(TLS_client_method());
@@ -195,10 +185,8 @@ troupe_err_t trp_tls_client_create(const trp_tls_client_config_t *config, const 
     (void)pthread_mutex_init(&client->mutex, NULL);
     troupe_err_t err = TROUPE_EINVAL;
     if (name[0] == '\0' && !config->is_unverified) {
-        (void)trp_text_copy(ret_text, TRP_TLS_TEXT_SIZE,
-                            "tls.server_name is needed for a unix socket");
-    } else if (trp_text_copy(client->server_name, sizeof(client->server_name), name) !=
-               strlen(name)) {
+        (void)trp_text_copy(ret_text, TRP_TLS_TEXT_SIZE, "tls.server_name is needed for a unix socket");
+    } else if (trp_text_copy(client->server_name, sizeof(client->server_name), name) != strlen(name)) {
         (void)trp_text_copy(ret_text, TRP_TLS_TEXT_SIZE, "the server's name is too long");
     } else {
         client->stamp = client_stamp(config); /* Before loading, so that no change is missed. */
@@ -236,8 +224,7 @@ static bool connection_set_name(SSL *ssl, const char *name)
     }
     X509_VERIFY_PARAM_set_hostflags(rules, X509_CHECK_FLAG_NO_PARTIAL_WILDCARDS);
     /* As SSL_set_tlsext_host_name, whose cast drops the const. */
-    return SSL_ctrl(ssl, SSL_CTRL_SET_TLSEXT_HOSTNAME, TLSEXT_NAMETYPE_host_name,
-                    (void *)(uintptr_t)name) == 1 &&
+    return SSL_ctrl(ssl, SSL_CTRL_SET_TLSEXT_HOSTNAME, TLSEXT_NAMETYPE_host_name, (void *)(uintptr_t)name) == 1 &&
            X509_VERIFY_PARAM_set1_host(rules, name, 0) == 1;
 }
 

@@ -32,8 +32,7 @@ typedef struct trp_tls_client_config {
 
 typedef struct trp_tls_client {
     trp_tls_client_config_t config;
-    pthread_mutex_t
-        mutex; /* Guards `context` and `ticket`, since another thread may read an older connection. */
+    pthread_mutex_t mutex; /* Guards `context` and `ticket`, since another thread may read an older connection. */
     SSL_CTX *context;
     char server_name[TROUPE_TLS_NAME_SIZE];
     SSL_SESSION *ticket; /* The last session, for resumption; or NULL. */
@@ -41,8 +40,8 @@ typedef struct trp_tls_client {
 } trp_tls_client_t;
 
 /* EINVAL: `ret_text` says what is wrong. */
-troupe_err_t trp_tls_client_configure(const troupe_tls_client_options_t *options,
-                                      trp_tls_client_config_t *ret_config, const char **ret_text);
+troupe_err_t trp_tls_client_configure(const troupe_tls_client_options_t *options, trp_tls_client_config_t *ret_config,
+                                      const char **ret_text);
 
 /* Reads the files, for a server of that name. Errors and text as trp_tls_context_create. */
 troupe_err_t trp_tls_client_create(const trp_tls_client_config_t *config, const char *server_name,

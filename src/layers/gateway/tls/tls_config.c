@@ -43,8 +43,7 @@ bool trp_tls_name_matches(const char *pattern, const char *name)
 
 /* ---- identities ------------------------------------------------------------------------------ */
 
-static const char *identity_copy(const troupe_tls_identity_t *identity,
-                                 trp_tls_config_identity_t *ret_copy)
+static const char *identity_copy(const troupe_tls_identity_t *identity, trp_tls_config_identity_t *ret_copy)
 {
     const char *name = identity->server_name != NULL ? identity->server_name : "";
     if (!tls_config_keep_text(ret_copy->server_name, sizeof(ret_copy->server_name), name)) {
@@ -60,8 +59,7 @@ static const char *identity_copy(const troupe_tls_identity_t *identity,
     return NULL;
 }
 
-static const char *config_copy_identities(const troupe_tls_options_t *options,
-                                          trp_tls_config_t *config)
+static const char *config_copy_identities(const troupe_tls_options_t *options, trp_tls_config_t *config)
 {
     if (options->identities == NULL || options->identities_len == 0) {
         return "tls.identities: a certificate and its key are needed";
@@ -81,8 +79,7 @@ static const char *config_copy_identities(const troupe_tls_options_t *options,
 
 /* ---- protocols ------------------------------------------------------------------------------- */
 
-const char *trp_tls_config_protocols(const char *list,
-                                     uint8_t ret_protocols[TROUPE_TLS_PROTOCOLS_SIZE],
+const char *trp_tls_config_protocols(const char *list, uint8_t ret_protocols[TROUPE_TLS_PROTOCOLS_SIZE],
                                      uint32_t *ret_size)
 {
     while (list != NULL && *list != '\0') {
@@ -103,15 +100,14 @@ const char *trp_tls_config_protocols(const char *list,
 
 /* ---- CRL and callback ------------------------------------------------------------------ */
 
-const char *trp_tls_config_verifier(const char *crl_file, troupe_tls_verify_fn fn, void *context,
-                                    bool is_verifying, trp_tls_verifier_t *ret_verifier)
+const char *trp_tls_config_verifier(const char *crl_file, troupe_tls_verify_fn fn, void *context, bool is_verifying,
+                                    trp_tls_verifier_t *ret_verifier)
 {
     if (!is_verifying && (crl_file != NULL || fn != NULL)) {
         return "tls.crl_file and tls.verify_fn apply only if certificates are verified; turn "
                "verification on";
     }
-    if (crl_file != NULL &&
-        !tls_config_keep_path(ret_verifier->crl_file, sizeof(ret_verifier->crl_file), crl_file)) {
+    if (crl_file != NULL && !tls_config_keep_path(ret_verifier->crl_file, sizeof(ret_verifier->crl_file), crl_file)) {
         return "tls.crl_file is too long";
     }
     ret_verifier->fn = fn;
@@ -138,8 +134,7 @@ static const char *config_copy_verify(const troupe_tls_options_t *options, trp_t
                                    config->verify != TROUPE_TLS_VERIFY_NONE, &config->verifier);
 }
 
-static const char *tls_config_copy_all(const troupe_tls_options_t *options,
-                                       trp_tls_config_t *config)
+static const char *tls_config_copy_all(const troupe_tls_options_t *options, trp_tls_config_t *config)
 {
     options = TRP_SIZED_READ(options);
     if (options == NULL) {
@@ -154,8 +149,7 @@ static const char *tls_config_copy_all(const troupe_tls_options_t *options,
         text = config_copy_verify(options, config);
     }
     return text != NULL ? text
-                        : trp_tls_config_protocols(options->protocols, config->protocols,
-                                                   &config->protocols_size);
+                        : trp_tls_config_protocols(options->protocols, config->protocols, &config->protocols_size);
 }
 
 troupe_err_t trp_tls_config_init(const troupe_tls_options_t *options, trp_tls_config_t *ret_config,
@@ -168,13 +162,12 @@ troupe_err_t trp_tls_config_init(const troupe_tls_options_t *options, trp_tls_co
 
 /* ---- file errors --------------------------------------------------------------------------- */
 
-troupe_err_t trp_tls_file_error(char ret_text[TRP_TLS_TEXT_SIZE], const char *what,
-                                const char *path)
+troupe_err_t trp_tls_file_error(char ret_text[TRP_TLS_TEXT_SIZE], const char *what, const char *path)
 {
     unsigned long error = ERR_get_error();
     const char *reason = ERR_reason_error_string(error);
-    (void)trp_text_format(ret_text, TRP_TLS_TEXT_SIZE, "%s: %s: %s", trp_file_path_given(path),
-                          what, reason != NULL ? reason : "it does not fit");
+    (void)trp_text_format(ret_text, TRP_TLS_TEXT_SIZE, "%s: %s: %s", trp_file_path_given(path), what,
+                          reason != NULL ? reason : "it does not fit");
     ERR_clear_error();
     return TROUPE_EINVAL;
 }
@@ -235,32 +228,25 @@ troupe_err_t trp_tls_load_identity(SSL_CTX *ssl, const trp_tls_config_identity_t
     TROUPE_TRY(trp_tls_check_file(ret_text, identity->certificate_file));
     TROUPE_TRY(trp_tls_check_file(ret_text, identity->key_file));
     SSL_CTX_set_default_passwd_cb(ssl, files_no_password);
-    if (SSL_CTX_use_certificate_chain_file(ssl, trp_file_path_usable(identity->certificate_file)) !=
-        1) {
-        return trp_tls_file_error(ret_text, "no certificate can be read",
-                                  identity->certificate_file);
+    if (SSL_CTX_use_certificate_chain_file(ssl, trp_file_path_usable(identity->certificate_file)) != 1) {
+        return trp_tls_file_error(ret_text, "no certificate can be read", identity->certificate_file);
     }
-    if (SSL_CTX_use_PrivateKey_file(ssl, trp_file_path_usable(identity->key_file),
-                                    SSL_FILETYPE_PEM) != 1) {
-        return trp_tls_file_error(
-            ret_text, "no key can be read; give the certificate's key as unencrypted PEM",
-            identity->key_file);
+    if (SSL_CTX_use_PrivateKey_file(ssl, trp_file_path_usable(identity->key_file), SSL_FILETYPE_PEM) != 1) {
+        return trp_tls_file_error(ret_text, "no key can be read; give the certificate's key as unencrypted PEM",
+                                  identity->key_file);
     }
     /* OpenSSL keeps a pair for each type of key, and so takes a key of another type without comparing it. */
     if (SSL_CTX_check_private_key(ssl) != 1) {
-        return trp_tls_file_error(ret_text, "the key does not match the certificate",
-                                  identity->key_file);
+        return trp_tls_file_error(ret_text, "the key does not match the certificate", identity->key_file);
     }
     return TROUPE_OK;
 }
 
-troupe_err_t trp_tls_load_authorities(SSL_CTX *ssl, const char *ca_file,
-                                      char ret_text[TRP_TLS_TEXT_SIZE])
+troupe_err_t trp_tls_load_authorities(SSL_CTX *ssl, const char *ca_file, char ret_text[TRP_TLS_TEXT_SIZE])
 {
     troupe_err_t err = trp_tls_check_file(ret_text, ca_file);
     if (err == TROUPE_OK && SSL_CTX_load_verify_file(ssl, trp_file_path_usable(ca_file)) != 1) {
-        err =
-            trp_tls_file_error(ret_text, "no CA certificate can be read; give a PEM file", ca_file);
+        err = trp_tls_file_error(ret_text, "no CA certificate can be read; give a PEM file", ca_file);
     }
     return err;
 }

@@ -47,19 +47,17 @@ static int context_on_name(SSL *ssl, int *ret_alert, void *argument)
             chosen = context->identities[i];
         }
     }
-    return chosen == NULL || SSL_set_SSL_CTX(ssl, chosen) != NULL ? SSL_TLSEXT_ERR_OK
-                                                                  : SSL_TLSEXT_ERR_ALERT_FATAL;
+    return chosen == NULL || SSL_set_SSL_CTX(ssl, chosen) != NULL ? SSL_TLSEXT_ERR_OK : SSL_TLSEXT_ERR_ALERT_FATAL;
 }
 
 static int context_on_protocols(SSL *ssl, const unsigned char **ret_chosen, unsigned char *ret_size,
-                                const unsigned char *offered, unsigned int offered_size,
-                                void *argument)
+                                const unsigned char *offered, unsigned int offered_size, void *argument)
 {
     (void)ssl;
     const trp_tls_context_t *context = argument;
     unsigned char *chosen = NULL;
-    int verdict = SSL_select_next_proto(&chosen, ret_size, context->config.protocols,
-                                        context->config.protocols_size, offered, offered_size);
+    int verdict = SSL_select_next_proto(&chosen, ret_size, context->config.protocols, context->config.protocols_size,
+                                        offered, offered_size);
     *ret_chosen = chosen;
     return verdict == OPENSSL_NPN_NEGOTIATED ? SSL_TLSEXT_ERR_OK : SSL_TLSEXT_ERR_ALERT_FATAL;
 }
@@ -75,8 +73,7 @@ static troupe_err_t context_set_verify(const trp_tls_config_t *config, SSL_CTX *
     TROUPE_TRY(trp_tls_load_authorities(ssl, config->ca_file, ret_text));
     STACK_OF(X509_NAME) *names = SSL_load_client_CA_file(trp_file_path_usable(config->ca_file));
     if (names == NULL) {
-        return trp_tls_file_error(ret_text, "no CA certificate can be read; give a PEM file",
-                                  config->ca_file);
+        return trp_tls_file_error(ret_text, "no CA certificate can be read; give a PEM file", config->ca_file);
     }
     SSL_CTX_set_client_CA_list(ssl, names);
     trp_tls_peer_keep_chains(ssl);
@@ -90,10 +87,9 @@ static bool context_set_rules(trp_tls_context_t *context, SSL_CTX *ssl)
     static const unsigned char id[] = "troupe";
     const trp_tls_config_t *config = &context->config;
     int version = config->version_min == TROUPE_TLS_1_3 ? TLS1_3_VERSION : TLS1_2_VERSION;
-    (void)SSL_CTX_set_options(ssl, SSL_OP_NO_RENEGOTIATION | SSL_OP_NO_COMPRESSION |
-                                       SSL_OP_CIPHER_SERVER_PREFERENCE | SSL_OP_PRIORITIZE_CHACHA);
-    (void)SSL_CTX_set_mode(ssl,
-                           SSL_MODE_ENABLE_PARTIAL_WRITE | SSL_MODE_ACCEPT_MOVING_WRITE_BUFFER);
+    (void)SSL_CTX_set_options(ssl, SSL_OP_NO_RENEGOTIATION | SSL_OP_NO_COMPRESSION | SSL_OP_CIPHER_SERVER_PREFERENCE |
+                                       SSL_OP_PRIORITIZE_CHACHA);
+    (void)SSL_CTX_set_mode(ssl, SSL_MODE_ENABLE_PARTIAL_WRITE | SSL_MODE_ACCEPT_MOVING_WRITE_BUFFER);
     (void)SSL_CTX_set_session_cache_mode(ssl, SSL_SESS_CACHE_OFF); /* Clients keep tickets. */
     SSL_CTX_set_read_ahead(ssl, 1);
     (void)SSL_CTX_set_tlsext_servername_callback(ssl, context_on_name);
@@ -101,13 +97,11 @@ static bool context_set_rules(trp_tls_context_t *context, SSL_CTX *ssl)
     if (config->protocols_size > 0) {
         SSL_CTX_set_alpn_select_cb(ssl, context_on_protocols, context);
     }
-    return SSL_CTX_set_min_proto_version(ssl, version) == 1 &&
-           SSL_CTX_set_cipher_list(ssl, TRP_TLS_CIPHERS) == 1 &&
+    return SSL_CTX_set_min_proto_version(ssl, version) == 1 && SSL_CTX_set_cipher_list(ssl, TRP_TLS_CIPHERS) == 1 &&
            SSL_CTX_set_session_id_context(ssl, id, sizeof(id) - 1) == 1;
 }
 
-static troupe_err_t context_make_identity(trp_tls_context_t *context, uint32_t index,
-                                          char *ret_text)
+static troupe_err_t context_make_identity(trp_tls_context_t *context, uint32_t index, char *ret_text)
 {
     SSL_CTX *ssl = SSL_CTX_new(TLS_server_method());
     context->identities[index] = ssl;
@@ -121,8 +115,7 @@ static troupe_err_t context_make_identity(trp_tls_context_t *context, uint32_t i
 
 /* Identities of one name are offered together, one for each type of key, and OpenSSL takes the one that suits the
  * client. The first of them serves the name. Of two with the same type of key, the first stays. */
-static troupe_err_t context_merge_identity(trp_tls_context_t *context, uint32_t index,
-                                           char *ret_text)
+static troupe_err_t context_merge_identity(trp_tls_context_t *context, uint32_t index, char *ret_text)
 {
     const trp_tls_config_identity_t *identities = context->config.identities;
     SSL_CTX *own = context->identities[index];
@@ -145,8 +138,7 @@ static troupe_err_t context_merge_identity(trp_tls_context_t *context, uint32_t 
 
 /* All identities share the ticket keys, which a new context inherits. If clients are verified, new keys are used, so
  * that a client that is no longer trusted cannot resume. */
-static troupe_err_t context_share_tickets(trp_tls_context_t *context,
-                                          const trp_tls_context_t *before)
+static troupe_err_t context_share_tickets(trp_tls_context_t *context, const trp_tls_context_t *before)
 {
     bool keeps = before != NULL && context->config.verify == TROUPE_TLS_VERIFY_NONE &&
                  before->config.verify == TROUPE_TLS_VERIFY_NONE;
@@ -181,8 +173,7 @@ uint64_t trp_tls_context_stamp(const trp_tls_config_t *config)
 }
 
 troupe_err_t trp_tls_context_create(const trp_tls_config_t *config, const trp_tls_context_t *before,
-                                    char ret_text[TRP_TLS_TEXT_SIZE],
-                                    trp_tls_context_t **ret_context)
+                                    char ret_text[TRP_TLS_TEXT_SIZE], trp_tls_context_t **ret_context)
 {
     trp_tls_context_t *context = trp_calloc(1, sizeof(*context));
     if (context == NULL) {
@@ -203,8 +194,8 @@ troupe_err_t trp_tls_context_create(const trp_tls_config_t *config, const trp_tl
         }
     }
     if (err == TROUPE_OK && before != NULL) {
-        err = trp_tls_peer_check_new_lists(&context->config.verifier, context->identities[0],
-                                           before->identities[0], ret_text);
+        err = trp_tls_peer_check_new_lists(&context->config.verifier, context->identities[0], before->identities[0],
+                                           ret_text);
     }
     if (err == TROUPE_OK) {
         err = context_share_tickets(context, before);
@@ -294,16 +285,14 @@ bool trp_tls_tickets_rotate(trp_tls_tickets_t *tickets, uint64_t now_ns)
 }
 
 /* Finds a key by name, or the newest if `name` is NULL. Returns its index, or -1. */
-static int tickets_find(trp_tls_tickets_t *tickets, const unsigned char *name,
-                        trp_ticket_key_t *ret_key)
+static int tickets_find(trp_tls_tickets_t *tickets, const unsigned char *name, trp_ticket_key_t *ret_key)
 {
     int found = -1;
     (void)pthread_mutex_lock(&tickets->mutex);
     (void)tickets_rotate(tickets, trp_clock_now());
     for (int i = 0; i < 2 && found < 0; i++) {
         const trp_ticket_key_t *key = &tickets->keys[i];
-        if (key->made_ns != 0 &&
-            (name == NULL || memcmp(key->name, name, sizeof(key->name)) == 0)) {
+        if (key->made_ns != 0 && (name == NULL || memcmp(key->name, name, sizeof(key->name)) == 0)) {
             *ret_key = *key;
             found = i;
         }
@@ -329,34 +318,33 @@ static bool ticket_seal(trp_tls_tickets_t *tickets, unsigned char *ret_name, uns
                         EVP_CIPHER_CTX *cipher, EVP_MAC_CTX *mac)
 {
     trp_ticket_key_t key;
-    if (tickets_find(tickets, NULL, &key) != 0 ||
-        trp_random_system(ret_iv, EVP_MAX_IV_LENGTH) != TROUPE_OK) {
+    if (tickets_find(tickets, NULL, &key) != 0 || trp_random_system(ret_iv, EVP_MAX_IV_LENGTH) != TROUPE_OK) {
         return false;
     }
     memcpy(ret_name, key.name, sizeof(key.name));
-    bool is_ready = EVP_EncryptInit_ex(cipher, EVP_aes_256_cbc(), NULL, key.cipher, ret_iv) == 1 &&
-                    ticket_set_mac(mac, &key);
+    bool is_ready =
+        EVP_EncryptInit_ex(cipher, EVP_aes_256_cbc(), NULL, key.cipher, ret_iv) == 1 && ticket_set_mac(mac, &key);
     OPENSSL_cleanse(&key, sizeof(key));
     return is_ready;
 }
 
 /* Returns OpenSSL's code for a ticket: 0 unknown, 1 valid, 2 valid but due for renewal, -1 error. */
-static int ticket_open(trp_tls_tickets_t *tickets, const unsigned char *name,
-                       const unsigned char *iv, EVP_CIPHER_CTX *cipher, EVP_MAC_CTX *mac)
+static int ticket_open(trp_tls_tickets_t *tickets, const unsigned char *name, const unsigned char *iv,
+                       EVP_CIPHER_CTX *cipher, EVP_MAC_CTX *mac)
 {
     trp_ticket_key_t key;
     int found = tickets_find(tickets, name, &key);
     if (found < 0) {
         return 0;
     }
-    bool is_ready = ticket_set_mac(mac, &key) &&
-                    EVP_DecryptInit_ex(cipher, EVP_aes_256_cbc(), NULL, key.cipher, iv) == 1;
+    bool is_ready =
+        ticket_set_mac(mac, &key) && EVP_DecryptInit_ex(cipher, EVP_aes_256_cbc(), NULL, key.cipher, iv) == 1;
     OPENSSL_cleanse(&key, sizeof(key));
     return is_ready ? 1 + found : -1;
 }
 
-static int tickets_on_ticket(SSL *ssl, unsigned char *name, unsigned char *iv,
-                             EVP_CIPHER_CTX *cipher, EVP_MAC_CTX *mac, int is_sealing)
+static int tickets_on_ticket(SSL *ssl, unsigned char *name, unsigned char *iv, EVP_CIPHER_CTX *cipher, EVP_MAC_CTX *mac,
+                             int is_sealing)
 {
     trp_tls_tickets_t *tickets = SSL_CTX_get_app_data(SSL_get_SSL_CTX(ssl));
     if (is_sealing == 0) {

@@ -66,8 +66,7 @@ typedef struct trp_tls_context {
  * details. `before` is the context being replaced, whose ticket keys are inherited if that is safe. If it is NULL,
  * an expired CRL is accepted, because only a running listener can pick up a new one. So is one that `before` has too. */
 troupe_err_t trp_tls_context_create(const trp_tls_config_t *config, const trp_tls_context_t *before,
-                                    char ret_text[TRP_TLS_TEXT_SIZE],
-                                    trp_tls_context_t **ret_context);
+                                    char ret_text[TRP_TLS_TEXT_SIZE], trp_tls_context_t **ret_context);
 /* The current stamp of the configured files. */
 uint64_t trp_tls_context_stamp(const trp_tls_config_t *config);
 trp_tls_context_t *trp_tls_context_ref(trp_tls_context_t *context);

@@ -19,8 +19,7 @@ static bool idle_buffers_try(trp_tls_idle_entry_t *idle_entry)
 {
     bool was_used = idle_entry->was_used;
     idle_entry->was_used = false;
-    return !was_used && !trp_tls_has_partial(idle_entry->ssl) &&
-           SSL_free_buffers(idle_entry->ssl) == 1;
+    return !was_used && !trp_tls_has_partial(idle_entry->ssl) && SSL_free_buffers(idle_entry->ssl) == 1;
 }
 
 bool trp_tls_has_partial(const SSL *ssl)
@@ -54,8 +53,7 @@ void trp_tls_idle_buffers_fini(trp_tls_idle_buffers_t *idle_buffers)
     trp_alarm_cancel(idle_buffers->d, &idle_buffers->alarm);
 }
 
-void trp_tls_idle_buffers_touch(trp_tls_idle_buffers_t *idle_buffers,
-                                trp_tls_idle_entry_t *idle_entry)
+void trp_tls_idle_buffers_touch(trp_tls_idle_buffers_t *idle_buffers, trp_tls_idle_entry_t *idle_entry)
 {
     idle_entry->was_used = true;
     if (trp_list_is_linked(&idle_entry->link)) {
@@ -67,8 +65,7 @@ void trp_tls_idle_buffers_touch(trp_tls_idle_buffers_t *idle_buffers,
     trp_list_push_back(&idle_buffers->entries, &idle_entry->link);
 }
 
-void trp_tls_idle_buffers_remove(trp_tls_idle_buffers_t *idle_buffers,
-                                 trp_tls_idle_entry_t *idle_entry)
+void trp_tls_idle_buffers_remove(trp_tls_idle_buffers_t *idle_buffers, trp_tls_idle_entry_t *idle_entry)
 {
     if (!trp_list_is_linked(&idle_entry->link)) {
         return;

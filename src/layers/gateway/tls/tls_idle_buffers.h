@@ -33,10 +33,8 @@ void trp_tls_idle_buffers_init(trp_tls_idle_buffers_t *idle_buffers, trp_dispatc
 void trp_tls_idle_buffers_fini(trp_tls_idle_buffers_t *idle_buffers);
 
 /* Call before each use of the connection. */
-void trp_tls_idle_buffers_touch(trp_tls_idle_buffers_t *idle_buffers,
-                                trp_tls_idle_entry_t *idle_entry);
+void trp_tls_idle_buffers_touch(trp_tls_idle_buffers_t *idle_buffers, trp_tls_idle_entry_t *idle_entry);
 /* Call when the connection ends. */
-void trp_tls_idle_buffers_remove(trp_tls_idle_buffers_t *idle_buffers,
-                                 trp_tls_idle_entry_t *idle_entry);
+void trp_tls_idle_buffers_remove(trp_tls_idle_buffers_t *idle_buffers, trp_tls_idle_entry_t *idle_entry);
 
 #endif

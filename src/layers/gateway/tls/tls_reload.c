@@ -39,11 +39,9 @@ static void reload_visit_shard(trp_dispatcher_t *d, void *payload, size_t size)
 static void reload_verify_clients(trp_gateway_listener_t *listener)
 {
     trp_runtime_t *runtime = listener->config.runtime;
-    const bool is_due =
-        atomic_exchange_explicit(&listener->must_verify, false, memory_order_relaxed);
+    const bool is_due = atomic_exchange_explicit(&listener->must_verify, false, memory_order_relaxed);
     for (uint32_t i = 0; is_due && i < runtime->len; i++) {
-        if (trp_runtime_post(runtime, i, reload_visit_shard, &listener->id, sizeof(listener->id)) !=
-            TROUPE_OK) {
+        if (trp_runtime_post(runtime, i, reload_visit_shard, &listener->id, sizeof(listener->id)) != TROUPE_OK) {
             atomic_store_explicit(&listener->must_verify, true, memory_order_relaxed);
         }
     }
@@ -70,8 +68,8 @@ static troupe_err_t job_work(void *context)
     reload_job_t *job = context;
     if (!atomic_exchange_explicit(&job->is_taken, true, memory_order_relaxed) &&
         trp_gateway_listener_reload_tls(job->listener, job->before) == TROUPE_OK) {
-        TRP_LOG(job->listener->config.runtime->log, TROUPE_LOG_GATEWAY, TROUPE_LOG_INFO,
-                "tls.renewed", "listener=%s", job->listener->source.address);
+        TRP_LOG(job->listener->config.runtime->log, TROUPE_LOG_GATEWAY, TROUPE_LOG_INFO, "tls.renewed", "listener=%s",
+                job->listener->source.address);
     }
     return TROUPE_OK;
 }
@@ -96,8 +94,7 @@ static void reload_read(trp_tls_watch_t *watch, trp_tls_context_t *before)
     if (job == NULL) {
         return;
     }
-    *job = (reload_job_t){watch, trp_gateway_listener_ref(watch->listener),
-                          trp_tls_context_ref(before), false};
+    *job = (reload_job_t){watch, trp_gateway_listener_ref(watch->listener), trp_tls_context_ref(before), false};
     watch->job = job;
     watch->tried = watch->seen;
     watch->tried_ns = trp_dispatcher_now(watch->self->dispatcher);
@@ -120,9 +117,9 @@ static void reload_take_over(trp_tls_watch_t *watch)
 /* Files that failed to load are retried when they change, or after a delay. */
 static bool reload_may_try(const trp_tls_watch_t *watch)
 {
-    return watch->job == NULL && (watch->seen != watch->tried ||
-                                  trp_dispatcher_now(watch->self->dispatcher) - watch->tried_ns >=
-                                      trp_clock_from_ms(TRP_GATEWAY_FILES_AGAIN_MS));
+    return watch->job == NULL &&
+           (watch->seen != watch->tried || trp_dispatcher_now(watch->self->dispatcher) - watch->tried_ns >=
+                                               trp_clock_from_ms(TRP_GATEWAY_FILES_AGAIN_MS));
 }
 
 /* ---- checking --------------------------------------------------------------------------------- */
@@ -130,13 +127,12 @@ static bool reload_may_try(const trp_tls_watch_t *watch)
 static void reload_check_crls(trp_tls_watch_t *watch, const trp_tls_context_t *context)
 {
     char text[TRP_TLS_TEXT_SIZE] = "all lists of revoked certificates are valid again";
-    const bool is_stale = trp_tls_peer_check_lists(&context->config.verifier,
-                                                   context->identities[0], text) != TROUPE_OK;
+    const bool is_stale =
+        trp_tls_peer_check_lists(&context->config.verifier, context->identities[0], text) != TROUPE_OK;
     if (is_stale != watch->is_stale) {
         watch->is_stale = is_stale;
-        TRP_LOG(watch->listener->config.runtime->log, TROUPE_LOG_GATEWAY,
-                is_stale ? TROUPE_LOG_WARN : TROUPE_LOG_INFO, "tls.lists",
-                "listener=%s clients=%s text=%s", watch->listener->source.address,
+        TRP_LOG(watch->listener->config.runtime->log, TROUPE_LOG_GATEWAY, is_stale ? TROUPE_LOG_WARN : TROUPE_LOG_INFO,
+                "tls.lists", "listener=%s clients=%s text=%s", watch->listener->source.address,
                 is_stale ? "refused" : "welcome", text);
     }
 }
@@ -162,8 +158,7 @@ static void reload_on_alarm(trp_dispatcher_t *d, trp_alarm_t *alarm)
     trp_alarm_set(d, alarm, trp_dispatcher_now(d) + trp_clock_from_ms(TRP_GATEWAY_FILES_MS));
 }
 
-void trp_tls_watch_begin(trp_tls_watch_t *watch, troupe_actor_t *self,
-                         trp_gateway_listener_t *listener)
+void trp_tls_watch_begin(trp_tls_watch_t *watch, troupe_actor_t *self, trp_gateway_listener_t *listener)
 {
     watch->self = self;
     watch->listener = listener;

@@ -30,7 +30,6 @@ typedef struct trp_tls_watch {
 } trp_tls_watch_t;
 
 /* Requires a running listener with TLS. */
-void trp_tls_watch_begin(trp_tls_watch_t *watch, troupe_actor_t *self,
-                         trp_gateway_listener_t *listener);
+void trp_tls_watch_begin(trp_tls_watch_t *watch, troupe_actor_t *self, trp_gateway_listener_t *listener);
 
 #endif

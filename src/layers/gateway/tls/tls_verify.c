@@ -21,8 +21,7 @@
 
 /* ---- certificate fields ---------------------------------------------------------------------------- */
 
-static void hash_write(const unsigned char *hash, unsigned int size,
-                       char ret_text[TROUPE_TLS_FINGERPRINT_SIZE])
+static void hash_write(const unsigned char *hash, unsigned int size, char ret_text[TROUPE_TLS_FINGERPRINT_SIZE])
 {
     ret_text[0] = '\0';
     for (unsigned int i = 0; i < size; i++) {
@@ -41,8 +40,8 @@ static void name_abridge(trp_view_t start, trp_view_t whole, char ret_text[TROUP
     ret_text[0] = '\0';
     if (EVP_Digest(whole.data, whole.size, hash, &size, EVP_sha256(), NULL) == 1) {
         hash_write(hash, size, hex);
-        (void)trp_text_format(ret_text, TROUPE_TLS_SUBJECT_SIZE, "%.*s <%s>",
-                              (int)trp_min(start.size, size_max), (const char *)start.data, hex);
+        (void)trp_text_format(ret_text, TROUPE_TLS_SUBJECT_SIZE, "%.*s <%s>", (int)trp_min(start.size, size_max),
+                              (const char *)start.data, hex);
     }
 }
 
@@ -50,9 +49,8 @@ void trp_tls_peer_name(const X509_NAME *name, char ret_text[TROUPE_TLS_SUBJECT_S
 {
     char *data = NULL;
     BIO *text = BIO_new(BIO_s_mem());
-    const long size = text != NULL && X509_NAME_print_ex(text, name, 0, XN_FLAG_RFC2253) >= 0
-                          ? BIO_get_mem_data(text, &data)
-                          : 0;
+    const long size =
+        text != NULL && X509_NAME_print_ex(text, name, 0, XN_FLAG_RFC2253) >= 0 ? BIO_get_mem_data(text, &data) : 0;
     const trp_view_t whole = trp_view_make(size > 0 ? data : "", (size_t)size);
     if (whole.size < TROUPE_TLS_SUBJECT_SIZE) {
         memcpy(ret_text, whole.data, whole.size);
@@ -96,8 +94,7 @@ static void facts_add(peer_facts_t *facts, const char *kind, const unsigned char
 {
     size_t left = sizeof(facts->texts) - facts->texts_size;
     char *text = facts->texts + facts->texts_size;
-    if (!name_is_text(name, size) || facts->peer.names_len == TROUPE_TLS_NAMES_MAX ||
-        strlen(kind) + size >= left) {
+    if (!name_is_text(name, size) || facts->peer.names_len == TROUPE_TLS_NAMES_MAX || strlen(kind) + size >= left) {
         return;
     }
     size_t used = trp_text_format(text, left, "%s%.*s", kind, (int)size, (const char *)name);
@@ -108,8 +105,7 @@ static void facts_add(peer_facts_t *facts, const char *kind, const unsigned char
 static void facts_add_address(peer_facts_t *facts, const unsigned char *address, size_t size)
 {
     char text[INET6_ADDRSTRLEN];
-    if ((size == 4 || size == 16) &&
-        inet_ntop(size == 4 ? AF_INET : AF_INET6, address, text, sizeof(text)) != NULL) {
+    if ((size == 4 || size == 16) && inet_ntop(size == 4 ? AF_INET : AF_INET6, address, text, sizeof(text)) != NULL) {
         facts_add(facts, "IP:", (const unsigned char *)text, strlen(text));
     }
 }
@@ -118,10 +114,7 @@ static void facts_add_name(peer_facts_t *facts, const GENERAL_NAME *name)
 {
     int kind = 0;
     const ASN1_STRING *value = GENERAL_NAME_get0_value(name, &kind);
-    const char *prefix = kind == GEN_DNS     ? "DNS:"
-                         : kind == GEN_EMAIL ? "email:"
-                         : kind == GEN_URI   ? "URI:"
-                                             : NULL;
+    const char *prefix = kind == GEN_DNS ? "DNS:" : kind == GEN_EMAIL ? "email:" : kind == GEN_URI ? "URI:" : NULL;
     if (prefix != NULL) {
         facts_add(facts, prefix, ASN1_STRING_get0_data(value), (size_t)ASN1_STRING_length(value));
     } else if (kind == GEN_IPADD) {
@@ -132,8 +125,8 @@ static void facts_add_name(peer_facts_t *facts, const GENERAL_NAME *name)
 static void facts_read(peer_facts_t *facts, const X509 *certificate)
 {
     GENERAL_NAMES *names = X509_get_ext_d2i(certificate, NID_subject_alt_name, NULL, NULL);
-    facts->peer = (troupe_tls_peer_t){
-        .subject = facts->subject, .fingerprint = facts->fingerprint, .names = facts->names};
+    facts->peer =
+        (troupe_tls_peer_t){.subject = facts->subject, .fingerprint = facts->fingerprint, .names = facts->names};
     trp_tls_peer_name(X509_get_subject_name(certificate), facts->subject);
     trp_tls_peer_fingerprint(certificate, facts->fingerprint);
     for (int i = 0; i < sk_GENERAL_NAME_num(names); i++) {
@@ -151,8 +144,7 @@ static void principal_of_names(const GENERAL_NAMES *names, char ret_text[TROUPE_
     if (facts != NULL) {
         facts_add_name(facts, sk_GENERAL_NAME_value(names, 0));
         const trp_view_t first = trp_view_from_string(facts->texts);
-        if (sk_GENERAL_NAME_num(names) == 1 && first.size > 0 &&
-            first.size < TROUPE_TLS_SUBJECT_SIZE) {
+        if (sk_GENERAL_NAME_num(names) == 1 && first.size > 0 && first.size < TROUPE_TLS_SUBJECT_SIZE) {
             memcpy(ret_text, first.data, first.size + 1);
         } else {
             name_abridge(first, trp_view_make(encoded, (size_t)size), ret_text);
@@ -181,8 +173,8 @@ static bool subject_names_owner(const X509_NAME *subject, const GENERAL_NAMES *n
 {
     for (int i = 0; i < X509_NAME_entry_count(subject); i++) {
         const int part = OBJ_obj2nid(X509_NAME_ENTRY_get_object(X509_NAME_get_entry(subject, i)));
-        if (part != NID_organizationName && part != NID_countryName &&
-            part != NID_stateOrProvinceName && part != NID_localityName) {
+        if (part != NID_organizationName && part != NID_countryName && part != NID_stateOrProvinceName &&
+            part != NID_localityName) {
             return true;
         }
     }
@@ -254,8 +246,7 @@ static bool time_has_passed(const ASN1_TIME *when, int ago_s)
 {
     int days = 0;
     int seconds = 0;
-    return ASN1_TIME_diff(&days, &seconds, when, NULL) == 1 &&
-           (days > 0 || (days == 0 && seconds >= ago_s));
+    return ASN1_TIME_diff(&days, &seconds, when, NULL) == 1 && (days > 0 || (days == 0 && seconds >= ago_s));
 }
 
 static troupe_err_t list_check_time(const X509_CRL *list, const char *path, char *ret_text)
@@ -288,8 +279,8 @@ static bool list_is_in(const X509_CRL *list, const SSL_CTX *ssl)
     return is_in;
 }
 
-static troupe_err_t lists_check_time(const STACK_OF(X509_OBJECT) * objects, const SSL_CTX *before,
-                                     const char *path, char *ret_text)
+static troupe_err_t lists_check_time(const STACK_OF(X509_OBJECT) * objects, const SSL_CTX *before, const char *path,
+                                     char *ret_text)
 {
     troupe_err_t err = TROUPE_OK;
     for (int i = 0; i < sk_X509_OBJECT_num(objects) && err == TROUPE_OK; i++) {
@@ -308,8 +299,8 @@ troupe_err_t trp_tls_peer_check_lists(const trp_tls_verifier_t *verifier, SSL_CT
     return trp_tls_peer_check_new_lists(verifier, ssl, NULL, ret_text);
 }
 
-troupe_err_t trp_tls_peer_check_new_lists(const trp_tls_verifier_t *verifier, SSL_CTX *ssl,
-                                          SSL_CTX *before, char ret_text[TRP_TLS_TEXT_SIZE])
+troupe_err_t trp_tls_peer_check_new_lists(const trp_tls_verifier_t *verifier, SSL_CTX *ssl, SSL_CTX *before,
+                                          char ret_text[TRP_TLS_TEXT_SIZE])
 {
     X509_STORE *store = SSL_CTX_get_cert_store(ssl);
     if (verifier->crl_file[0] == '\0') {
@@ -324,8 +315,7 @@ troupe_err_t trp_tls_peer_check_new_lists(const trp_tls_verifier_t *verifier, SS
     sk_X509_OBJECT_pop_free(objects, X509_OBJECT_free);
 #else
     (void)X509_STORE_lock(store); /* A handshake's CRL lookup may sort the store. */
-    troupe_err_t err =
-        lists_check_time(X509_STORE_get0_objects(store), before, verifier->crl_file, ret_text);
+    troupe_err_t err = lists_check_time(X509_STORE_get0_objects(store), before, verifier->crl_file, ret_text);
     (void)X509_STORE_unlock(store);
 #endif
     return err;
@@ -361,8 +351,7 @@ static troupe_err_t verifier_load(const char *path, SSL_CTX *ssl, char *ret_text
     }
     troupe_err_t err = lists_read(file, path, SSL_CTX_get_cert_store(ssl), ret_text);
     BIO_free(file);
-    (void)X509_VERIFY_PARAM_set_flags(SSL_CTX_get0_param(ssl),
-                                      X509_V_FLAG_CRL_CHECK | X509_V_FLAG_CRL_CHECK_ALL);
+    (void)X509_VERIFY_PARAM_set_flags(SSL_CTX_get0_param(ssl), X509_V_FLAG_CRL_CHECK | X509_V_FLAG_CRL_CHECK_ALL);
     return err;
 }
 
@@ -419,16 +408,14 @@ bool trp_tls_peer_is_accepted(const trp_tls_verifier_t *verifier, SSL_CTX *trust
     }
     STACK_OF(X509) *kept = SSL_session_reused(ssl) == 1 ? chain_of_ticket(ssl) : NULL;
     X509_STORE_CTX *store = X509_STORE_CTX_new();
-    bool is_accepted =
-        store != NULL &&
-        X509_STORE_CTX_init(store, SSL_CTX_get_cert_store(trust), certificate,
-                            kept != NULL ? kept : SSL_get_peer_cert_chain(ssl)) == 1 &&
-        X509_STORE_CTX_set_default(store, "ssl_client") == 1;
+    bool is_accepted = store != NULL &&
+                       X509_STORE_CTX_init(store, SSL_CTX_get_cert_store(trust), certificate,
+                                           kept != NULL ? kept : SSL_get_peer_cert_chain(ssl)) == 1 &&
+                       X509_STORE_CTX_set_default(store, "ssl_client") == 1;
     if (is_accepted) {
-        X509_STORE_CTX_set_flags(store, X509_VERIFY_PARAM_get_flags(SSL_CTX_get0_param(trust)) |
-                                            X509_V_FLAG_NO_CHECK_TIME);
-        is_accepted = X509_verify_cert(store) == 1 &&
-                      (verifier->fn == NULL || verifier_call(verifier, certificate));
+        X509_STORE_CTX_set_flags(store,
+                                 X509_VERIFY_PARAM_get_flags(SSL_CTX_get0_param(trust)) | X509_V_FLAG_NO_CHECK_TIME);
+        is_accepted = X509_verify_cert(store) == 1 && (verifier->fn == NULL || verifier_call(verifier, certificate));
     }
     X509_STORE_CTX_free(store);
     sk_X509_pop_free(kept, X509_free);
@@ -438,8 +425,7 @@ bool trp_tls_peer_is_accepted(const trp_tls_verifier_t *verifier, SSL_CTX *trust
 
 /* ---- setup ------------------------------------------------------------------------------------ */
 
-troupe_err_t trp_tls_peer_attach(const trp_tls_verifier_t *verifier, SSL_CTX *ssl,
-                                 char ret_text[TRP_TLS_TEXT_SIZE])
+troupe_err_t trp_tls_peer_attach(const trp_tls_verifier_t *verifier, SSL_CTX *ssl, char ret_text[TRP_TLS_TEXT_SIZE])
 {
     if (verifier->fn != NULL) {
         SSL_CTX_set_cert_verify_callback(ssl, verifier_on_verify, (void *)(uintptr_t)verifier);
@@ -448,6 +434,5 @@ troupe_err_t trp_tls_peer_attach(const trp_tls_verifier_t *verifier, SSL_CTX *ss
         (void)SSL_CTX_set_num_tickets(ssl, 0);
         (void)SSL_CTX_set_session_cache_mode(ssl, SSL_SESS_CACHE_OFF);
     }
-    return verifier->crl_file[0] != '\0' ? verifier_load(verifier->crl_file, ssl, ret_text)
-                                         : TROUPE_OK;
+    return verifier->crl_file[0] != '\0' ? verifier_load(verifier->crl_file, ssl, ret_text) : TROUPE_OK;
 }

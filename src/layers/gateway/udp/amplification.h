@@ -18,11 +18,10 @@
 #define TRP_AMPLIFICATION_MAX (UINT64_C(1) << 62) /* Credit saturates here. */
 
 /* The bytes on the wire for `len` datagrams of `size` bytes in total. */
-static inline uint64_t trp_amplification_cost(const trp_gateway_address_t *address, size_t size,
-                                              uint32_t len)
+static inline uint64_t trp_amplification_cost(const trp_gateway_address_t *address, size_t size, uint32_t len)
 {
-    const bool is_ipv6 = TRP_UNLIKELY(address->any.sa_family == AF_INET6) &&
-                         !IN6_IS_ADDR_V4MAPPED(&address->in6.sin6_addr);
+    const bool is_ipv6 =
+        TRP_UNLIKELY(address->any.sa_family == AF_INET6) && !IN6_IS_ADDR_V4MAPPED(&address->in6.sin6_addr);
     return size + (uint64_t)len * (is_ipv6 ? 48 : 28); /* The headers of IP and UDP. */
 }
 
@@ -34,8 +33,7 @@ static inline void trp_amplification_earn(trp_datagram_peer_t *peer, uint64_t cr
 }
 
 /* Whether the peer may be sent `len` datagrams of `size` bytes together. */
-static inline bool trp_amplification_covers(const trp_datagram_peer_t *peer, size_t size,
-                                            uint32_t len)
+static inline bool trp_amplification_covers(const trp_datagram_peer_t *peer, size_t size, uint32_t len)
 {
     const uint64_t credit = peer->session.peer.credit;
     return TRP_LIKELY(trp_amplification_cost(&peer->session.client, size, len) <= credit);

@@ -26,8 +26,7 @@ typedef union trp_datagram_local {
     struct in6_pktinfo in6;
 } trp_datagram_local_t;
 
-#define TRP_DATAGRAM_CONTROL_SIZE                                                                  \
-    (CMSG_SPACE(sizeof(trp_datagram_local_t)) + 2 * CMSG_SPACE(sizeof(uint32_t)))
+#define TRP_DATAGRAM_CONTROL_SIZE (CMSG_SPACE(sizeof(trp_datagram_local_t)) + 2 * CMSG_SPACE(sizeof(uint32_t)))
 
 typedef union trp_datagram_control {
     size_t aligned; /* Aligns it for struct cmsghdr. */

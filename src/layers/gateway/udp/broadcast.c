@@ -23,15 +23,13 @@ static uint32_t peer_copy(trp_datagram_peer_t *peer, const uint8_t *data, size_t
     return taken;
 }
 
-static uint32_t peer_share(trp_datagram_peer_t *peer, trp_body_t *body,
-                           const trp_batch_span_t *piece)
+static uint32_t peer_share(trp_datagram_peer_t *peer, trp_body_t *body, const trp_batch_span_t *piece)
 {
     size_t size = piece->cut * piece->frames;
     if (size < TRP_GATEWAY_SHARED_SIZE) {
         return peer_copy(peer, piece->data, piece->cut, piece->frames);
     }
-    if (!trp_amplification_allows(peer, size, piece->frames) ||
-        trp_datagram_check_space(peer, size) != TROUPE_OK) {
+    if (!trp_amplification_allows(peer, size, piece->frames) || trp_datagram_check_space(peer, size) != TROUPE_OK) {
         return 0;
     }
     bool is_taken = trp_datagram_run_share(peer, body, piece->data, piece->cut, piece->frames) ||

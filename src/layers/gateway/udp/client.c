@@ -30,8 +30,7 @@ static void client_on_refused(trp_datagram_socket_t *udp_socket)
 }
 
 /* Uses getpeername, so that the address matches that of incoming datagrams byte for byte. */
-static troupe_err_t client_open_session(trp_datagram_socket_t *udp_socket,
-                                        trp_session_origin_t *source)
+static troupe_err_t client_open_session(trp_datagram_socket_t *udp_socket, trp_session_origin_t *source)
 {
     trp_gateway_address_t address;
     socklen_t size = sizeof(address);
@@ -52,8 +51,7 @@ static troupe_err_t client_init(troupe_actor_t *self, void *state, const void *a
     const client_args_t *options = args;
     trp_connector_t *connector = options->connector;
     const trp_datagram_plan_t plan = {
-        .fd = trp_datagram_socket_connect(&options->endpoint,
-                                          connector->config.rules.socket_buffer_size),
+        .fd = trp_datagram_socket_connect(&options->endpoint, connector->config.rules.socket_buffer_size),
         .source = &connector->source,
         .accepted = &connector->accepted,
         .errors = &connector->errors,
@@ -71,8 +69,7 @@ static troupe_err_t client_init(troupe_actor_t *self, void *state, const void *a
     return err;
 }
 
-static troupe_err_t client_receive(troupe_actor_t *self, void *state,
-                                   const troupe_message_t *message)
+static troupe_err_t client_receive(troupe_actor_t *self, void *state, const troupe_message_t *message)
 {
     (void)self;
     (void)state;
@@ -106,8 +103,7 @@ static const troupe_behavior_t client_behavior = {
     .stop = client_stop,
 };
 
-troupe_err_t trp_udp_client_begin(trp_connector_t *connector, troupe_actor_t *parent,
-                                  const trp_sockaddr_t *endpoint)
+troupe_err_t trp_udp_client_begin(trp_connector_t *connector, troupe_actor_t *parent, const trp_sockaddr_t *endpoint)
 {
     const client_args_t args = {connector, *endpoint};
     troupe_spawn_options_t options = TRP_SPAWN_WITH(args);

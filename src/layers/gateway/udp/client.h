@@ -12,7 +12,6 @@
 
 /* Spawns a UDP client as a child of the connector's actor, which is signalled when it ends. If its socket cannot be
  * opened, connector->udp_error holds the errno. */
-troupe_err_t trp_udp_client_begin(trp_connector_t *connector, troupe_actor_t *parent,
-                                  const trp_sockaddr_t *endpoint);
+troupe_err_t trp_udp_client_begin(trp_connector_t *connector, troupe_actor_t *parent, const trp_sockaddr_t *endpoint);
 
 #endif

@@ -12,8 +12,7 @@
 
 #define PEER_CLASS 3u /* Pool class: 512 bytes. */
 
-static_assert(sizeof(trp_datagram_peer_t) <= 1u << (TRP_POOL_BLOCK_MIN_BITS + PEER_CLASS),
-              "a peer fits its block");
+static_assert(sizeof(trp_datagram_peer_t) <= 1u << (TRP_POOL_BLOCK_MIN_BITS + PEER_CLASS), "a peer fits its block");
 
 typedef struct peer_key {
     const trp_gateway_address_t *address;
@@ -28,8 +27,7 @@ static bool peer_is(const void *peer, const void *key)
 {
     const trp_datagram_peer_t *own = peer;
     const peer_key_t *wanted = key;
-    return own->session.client_size == wanted->size &&
-           memcmp(&own->session.client, wanted->address, wanted->size) == 0;
+    return own->session.client_size == wanted->size && memcmp(&own->session.client, wanted->address, wanted->size) == 0;
 }
 
 /* ---- forged addresses ------------------------------------------------------------------------ */
@@ -44,8 +42,7 @@ static void peer_begin_credit(trp_datagram_socket_t *udp_socket, trp_datagram_pe
     }
     trp_list_push_back(&udp_socket->unconfirmed, &peer->session.peer.unconfirmed_link);
     udp_socket->unconfirmed_len++;
-    peer->session.peer.credit =
-        plan->amplification_max == TROUPE_AMPLIFICATION_ANY ? TRP_AMPLIFICATION_ANY : 0;
+    peer->session.peer.credit = plan->amplification_max == TROUPE_AMPLIFICATION_ANY ? TRP_AMPLIFICATION_ANY : 0;
     trp_amplification_earn(peer, udp_socket->credit);
 }
 
@@ -102,12 +99,10 @@ static void peer_enter(trp_datagram_socket_t *udp_socket, trp_datagram_peer_t *p
     atomic_fetch_add_explicit(udp_socket->plan.accepted, 1, memory_order_relaxed);
 }
 
-static trp_datagram_peer_t *peer_open(trp_datagram_socket_t *udp_socket, const peer_key_t *key,
-                                      uint64_t hash)
+static trp_datagram_peer_t *peer_open(trp_datagram_socket_t *udp_socket, const peer_key_t *key, uint64_t hash)
 {
     troupe_actor_t *cell = trp_cell_find(udp_socket->shard->d, udp_socket->id);
-    if (cell == NULL || udp_socket->closing_ns != 0 ||
-        trp_peer_table_reserve(&udp_socket->peers) != TROUPE_OK) {
+    if (cell == NULL || udp_socket->closing_ns != 0 || trp_peer_table_reserve(&udp_socket->peers) != TROUPE_OK) {
         return NULL;
     }
     trp_datagram_peer_t *peer = peer_new(udp_socket, key);
@@ -123,8 +118,7 @@ static trp_datagram_peer_t *peer_open(trp_datagram_socket_t *udp_socket, const p
     return peer;
 }
 
-static trp_datagram_peer_t *peer_admit(trp_datagram_socket_t *udp_socket, const peer_key_t *key,
-                                       uint64_t hash)
+static trp_datagram_peer_t *peer_admit(trp_datagram_socket_t *udp_socket, const peer_key_t *key, uint64_t hash)
 {
     const trp_datagram_plan_t *plan = &udp_socket->plan;
     const struct sockaddr *address = &key->address->any;
@@ -140,15 +134,15 @@ static trp_datagram_peer_t *peer_admit(trp_datagram_socket_t *udp_socket, const 
     return peer;
 }
 
-trp_datagram_peer_t *trp_datagram_peer_open(trp_datagram_socket_t *udp_socket,
-                                            const trp_gateway_address_t *address, socklen_t size)
+trp_datagram_peer_t *trp_datagram_peer_open(trp_datagram_socket_t *udp_socket, const trp_gateway_address_t *address,
+                                            socklen_t size)
 {
     const peer_key_t key = {address, size};
     return peer_open(udp_socket, &key, trp_hash_bytes(address, size, udp_socket->seed));
 }
 
-trp_datagram_peer_t *trp_datagram_peer_at(trp_datagram_socket_t *udp_socket,
-                                          const trp_gateway_address_t *address, socklen_t size)
+trp_datagram_peer_t *trp_datagram_peer_at(trp_datagram_socket_t *udp_socket, const trp_gateway_address_t *address,
+                                          socklen_t size)
 {
     const peer_key_t key = {address, size};
     uint64_t hash = 0;
@@ -278,8 +272,7 @@ static bool peer_has_gone(const trp_datagram_peer_t *peer, uint64_t now)
 static bool peer_send_heartbeat(trp_datagram_peer_t *peer)
 {
     const trp_session_rules_t *rules = &peer->session.source->rules;
-    return trp_datagram_put(&peer->session,
-                            trp_view_make(rules->heartbeat, rules->heartbeat_size)) == TROUPE_OK;
+    return trp_datagram_put(&peer->session, trp_view_make(rules->heartbeat, rules->heartbeat_size)) == TROUPE_OK;
 }
 
 static void heartbeat_on_alarm(trp_dispatcher_t *d, trp_alarm_t *alarm)

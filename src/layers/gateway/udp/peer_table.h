@@ -42,8 +42,7 @@ static inline bool trp_peer_slot_matches(const void *used, const void *wanted)
                                 : slot->hash == query->hash && query->is_it(slot->peer, query->key);
 }
 
-static const trp_hash_kind_t trp_peer_slot_kind = {sizeof(trp_peer_slot_t), sizeof(void *),
-                                                   trp_peer_slot_hash, true};
+static const trp_hash_kind_t trp_peer_slot_kind = {sizeof(trp_peer_slot_t), sizeof(void *), trp_peer_slot_hash, true};
 
 /* Reserves space for one more entry. ENOMEM leaves the table unchanged. */
 static inline troupe_err_t trp_peer_table_reserve(trp_peer_table_t *table)
@@ -62,8 +61,7 @@ static inline void trp_peer_table_add(trp_peer_table_t *table, uint64_t hash, vo
 static inline void trp_peer_table_remove(trp_peer_table_t *table, uint64_t hash, const void *peer)
 {
     const trp_peer_query_t query = {hash, NULL, peer};
-    void *slot =
-        trp_hash_table_probe(table, &trp_peer_slot_kind, hash, trp_peer_slot_matches, &query);
+    void *slot = trp_hash_table_probe(table, &trp_peer_slot_kind, hash, trp_peer_slot_matches, &query);
     trp_hash_table_remove(table, &trp_peer_slot_kind, slot, NULL);
     if (table->mask >= TRP_PEER_TABLE_SHRINK_MIN && table->len < (table->mask + 1) / 8) {
         (void)trp_hash_table_resize(table, &trp_peer_slot_kind, 2 * table->len, NULL);
@@ -72,12 +70,10 @@ static inline void trp_peer_table_remove(trp_peer_table_t *table, uint64_t hash,
 
 /* Returns the matching peer, or NULL. */
 static TRP_ALWAYS_INLINE void *trp_peer_table_find(const trp_peer_table_t *table, uint64_t hash,
-                                                   bool (*is_it)(const void *peer, const void *key),
-                                                   const void *key)
+                                                   bool (*is_it)(const void *peer, const void *key), const void *key)
 {
     const trp_peer_query_t query = {hash, is_it, key};
-    const trp_peer_slot_t *slot =
-        trp_hash_table_find(table, &trp_peer_slot_kind, hash, trp_peer_slot_matches, &query);
+    const trp_peer_slot_t *slot = trp_hash_table_find(table, &trp_peer_slot_kind, hash, trp_peer_slot_matches, &query);
     return slot != NULL ? slot->peer : NULL;
 }
 

@@ -44,8 +44,7 @@ static void peer_count_bad(trp_datagram_peer_t *peer)
 }
 
 /* The next frame of a framed datagram. Frames never span datagrams, so an incomplete one is invalid. */
-static TRP_NOINLINE bool peer_next_framed(trp_datagram_peer_t *peer, entry_t *entry,
-                                          trp_view_t *ret_body)
+static TRP_NOINLINE bool peer_next_framed(trp_datagram_peer_t *peer, entry_t *entry, trp_view_t *ret_body)
 {
     const trp_framer_t *framer = &peer->udp_socket->plan.source->framer;
     while (entry->frames.size > 0 || entry->left > 0) {
@@ -55,8 +54,7 @@ static TRP_NOINLINE bool peer_next_framed(trp_datagram_peer_t *peer, entry_t *en
             entry->frames = entry_next_datagram(entry);
             peer->session.bytes_in += entry->frames.size;
         }
-        if (entry->frames.size > 0 &&
-            trp_framer_next(framer, &state, entry->frames, &frame) == TRP_FRAMER_FRAME) {
+        if (entry->frames.size > 0 && trp_framer_next(framer, &state, entry->frames, &frame) == TRP_FRAMER_FRAME) {
             entry->frames.data += frame.consumed;
             entry->frames.size -= frame.consumed;
             *ret_body = frame.body;
@@ -88,14 +86,12 @@ static inline bool peer_next(trp_datagram_peer_t *peer, entry_t *entry, trp_view
 /* ---- to the actor ---------------------------------------------------------------------------- */
 
 /* The fast path for equal-sized, unframed datagrams. Returns whether the actor can take more inline. */
-static inline bool peer_hand_over_even(trp_datagram_peer_t *peer, entry_t *entry,
-                                       trp_inline_batch_t *inline_batch)
+static inline bool peer_hand_over_even(trp_datagram_peer_t *peer, entry_t *entry, trp_inline_batch_t *inline_batch)
 {
     trp_dispatcher_t *d = peer->session.shard->d;
     troupe_actor_t *cell = peer->session.cell;
     const trp_framer_t *framer = &peer->udp_socket->plan.source->framer;
-    if (entry->left < 2 || framer->kind != TROUPE_FRAMING_NONE ||
-        entry->cut > framer->frame_size_max) {
+    if (entry->left < 2 || framer->kind != TROUPE_FRAMING_NONE || entry->cut > framer->frame_size_max) {
         return true;
     }
     const uint8_t *last = entry->data + entry->cut * (entry->left - 1); /* May be shorter. */
@@ -161,8 +157,7 @@ static void peer_handle(trp_datagram_peer_t *peer, entry_t *entry)
     const trp_dispatcher_t *d = peer->session.shard->d;
     bool has_more = true;
     bool may_take = true;
-    while (has_more && may_take && peer->session.cell != NULL &&
-           trp_inline_is_possible(peer->session.cell)) {
+    while (has_more && may_take && peer->session.cell != NULL && trp_inline_is_possible(peer->session.cell)) {
         has_more = peer_hand_over(peer, entry);
         may_take = !trp_dispatcher_has_runnable(d);
     }
@@ -187,8 +182,7 @@ static TRP_NOINLINE void peer_frame_rate(trp_datagram_peer_t *peer, entry_t *ent
 {
     const trp_token_bucket_t *rate = &peer->session.source->rules.frames;
     const uint64_t now = peer->session.shard->d->now;
-    const uint64_t level =
-        trp_token_bucket_level(rate, &peer->session.frame_rate, now) / TRP_NS_PER_S;
+    const uint64_t level = trp_token_bucket_level(rate, &peer->session.frame_rate, now) / TRP_NS_PER_S;
     const uint32_t taken = level < entry->left ? (uint32_t)level : entry->left;
     (void)trp_token_bucket_take(rate, &peer->session.frame_rate, taken, now);
     if (taken == entry->left) {
@@ -204,11 +198,10 @@ static TRP_NOINLINE void peer_frame_rate(trp_datagram_peer_t *peer, entry_t *ent
 /* If the actor ends midway, the address's next session gets the remaining datagrams and only the unused credit. */
 static void udp_socket_handle(trp_datagram_socket_t *udp_socket, entry_t *entry)
 {
-    udp_socket->credit = udp_socket->plan.amplification_max *
-                         trp_amplification_cost(entry->address, entry->size, entry->left);
+    udp_socket->credit =
+        udp_socket->plan.amplification_max * trp_amplification_cost(entry->address, entry->size, entry->left);
     while (entry->left > 0 || entry->frames.size > 0) {
-        trp_datagram_peer_t *peer =
-            trp_datagram_peer_at(udp_socket, entry->address, entry->address_size);
+        trp_datagram_peer_t *peer = trp_datagram_peer_at(udp_socket, entry->address, entry->address_size);
         if (peer == NULL) {
             udp_socket->tally.refused += entry->left + (entry->frames.size > 0 ? 1 : 0);
             return;
@@ -255,8 +248,7 @@ static void entry_set_local(entry_t *entry, int level, const void *data)
     entry->local_size = IN6_IS_ADDR_MULTICAST(address) ? 0 : sizeof(entry->local.in6);
 }
 
-static void entry_read_control(trp_datagram_socket_t *udp_socket, struct msghdr *header,
-                               entry_t *entry)
+static void entry_read_control(trp_datagram_socket_t *udp_socket, struct msghdr *header, entry_t *entry)
 {
     for (struct cmsghdr *at = CMSG_FIRSTHDR(header); at != NULL; at = CMSG_NXTHDR(header, at)) {
         if (at->cmsg_level == SOL_UDP && at->cmsg_type == UDP_GRO) {
@@ -309,8 +301,7 @@ static void udp_socket_answer(trp_datagram_socket_t *udp_socket)
 }
 
 /* Returns whether to read again. An error belongs to an earlier sent datagram, so reading continues. */
-static bool udp_socket_receive_batch(trp_datagram_socket_t *udp_socket,
-                                     trp_datagram_buffers_t *buffers)
+static bool udp_socket_receive_batch(trp_datagram_socket_t *udp_socket, trp_datagram_buffers_t *buffers)
 {
     int len = recvmmsg(udp_socket->poll.fd, buffers->in, TRP_DATAGRAM_IN_LEN, MSG_DONTWAIT, NULL);
     if (len < 0) {

@@ -11,8 +11,8 @@
 #include "base/list.h"
 
 typedef struct trp_udp_session_state {
-    uint64_t hash; /* The hash of its address. */
-    uint64_t seen; /* When it last moved to the end of the socket's `open` list. */
+    uint64_t hash;                          /* The hash of its address. */
+    uint64_t seen;                          /* When it last moved to the end of the socket's `open` list. */
     uint64_t busy, bad, hasty, unconfirmed; /* As in troupe_datagram_drops_t. */
     uint64_t credit;                        /* Bytes that it may be sent: see amplification.h. */
     trp_node_link_t unconfirmed_link;       /* In the socket's list until confirmed. */

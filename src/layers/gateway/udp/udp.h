@@ -82,8 +82,7 @@ typedef struct trp_datagram_queue {
 
 /* Queues `len` equal-sized datagrams at `data`, by reference to `body`. Returns false without memory, or above the
  * node's output limit. */
-bool trp_datagram_run_share(trp_datagram_peer_t *peer, trp_body_t *body, const uint8_t *data,
-                            size_t cut, uint32_t len);
+bool trp_datagram_run_share(trp_datagram_peer_t *peer, trp_body_t *body, const uint8_t *data, size_t cut, uint32_t len);
 
 /* Removes `len` sent or lost datagrams from the first run. May free its peer. */
 void trp_datagram_consume(trp_datagram_socket_t *udp_socket, uint32_t len, bool is_sent);
@@ -103,12 +102,10 @@ typedef struct trp_datagram_tally {
 /* Configures a socket for a listener, with a session per sender, or for a connector, with a connected socket and one
  * session. */
 typedef struct trp_datagram_plan {
-    int fd; /* The socket takes ownership. */
-    trp_session_origin_t
-        *source; /* The socket takes a reference, which keeps the pointers below valid. */
+    int fd;                       /* The socket takes ownership. */
+    trp_session_origin_t *source; /* The socket takes a reference, which keeps the pointers below valid. */
     /* Whether to admit a new client. Counts refusals. NULL: admit none. */
-    bool (*admits)(trp_datagram_socket_t *udp_socket, const struct sockaddr *address,
-                   socklen_t size);
+    bool (*admits)(trp_datagram_socket_t *udp_socket, const struct sockaddr *address, socklen_t size);
     /* Undoes an admission. */
     void (*dismiss)(trp_datagram_socket_t *udp_socket, const struct sockaddr *address);
     uint32_t amplification_max;        /* May be TROUPE_AMPLIFICATION_ANY. */
@@ -202,12 +199,12 @@ static inline trp_datagram_peer_t *trp_datagram_peer_of(trp_gateway_session_t *s
 }
 
 /* Finds or admits the peer at that address, and adds the socket's `credit` to it. NULL if it is refused. */
-trp_datagram_peer_t *trp_datagram_peer_at(trp_datagram_socket_t *udp_socket,
-                                          const trp_gateway_address_t *address, socklen_t size);
+trp_datagram_peer_t *trp_datagram_peer_at(trp_datagram_socket_t *udp_socket, const trp_gateway_address_t *address,
+                                          socklen_t size);
 /* Creates a peer and its actor for an unused address, without admission checks. NULL without memory, or if the
  * socket is closing. */
-trp_datagram_peer_t *trp_datagram_peer_open(trp_datagram_socket_t *udp_socket,
-                                            const trp_gateway_address_t *address, socklen_t size);
+trp_datagram_peer_t *trp_datagram_peer_open(trp_datagram_socket_t *udp_socket, const trp_gateway_address_t *address,
+                                            socklen_t size);
 /* Marks the peer's address as genuine. Idempotent. */
 void trp_datagram_peer_confirm(trp_datagram_peer_t *peer);
 /* Removes the peer from the table. Later datagrams from its address start a new session. */

@@ -118,21 +118,17 @@ void trp_datagram_socket_note(trp_datagram_socket_t *udp_socket, int error)
 /* ---- the idle timeout --------------------------------------------------------------------------------- */
 
 /* The peer's idle deadline, or TRP_CLOCK_NEVER. */
-static uint64_t udp_socket_idle_due(const trp_datagram_socket_t *udp_socket,
-                                    const trp_datagram_peer_t *peer)
+static uint64_t udp_socket_idle_due(const trp_datagram_socket_t *udp_socket, const trp_datagram_peer_t *peer)
 {
-    return trp_clock_add(trp_clock_add(peer->session.peer.seen, udp_socket->slack_ns),
-                         udp_socket->idle_ns);
+    return trp_clock_add(trp_clock_add(peer->session.peer.seen, udp_socket->slack_ns), udp_socket->idle_ns);
 }
 
 void trp_datagram_socket_arm(trp_datagram_socket_t *udp_socket)
 {
     trp_node_link_t *oldest = trp_list_first(&udp_socket->open);
-    if (oldest != NULL && udp_socket->idle_ns != TRP_CLOCK_NEVER &&
-        !trp_wheel_is_armed(&udp_socket->idle.timer)) {
+    if (oldest != NULL && udp_socket->idle_ns != TRP_CLOCK_NEVER && !trp_wheel_is_armed(&udp_socket->idle.timer)) {
         trp_alarm_set(udp_socket->shard->d, &udp_socket->idle,
-                      udp_socket_idle_due(
-                          udp_socket, TRP_CONTAINER_OF(oldest, trp_datagram_peer_t, session.link)));
+                      udp_socket_idle_due(udp_socket, TRP_CONTAINER_OF(oldest, trp_datagram_peer_t, session.link)));
     }
 }
 
@@ -207,8 +203,7 @@ static void udp_socket_visit(trp_entrance_t *entrance, trp_session_fn fn, void *
 
 /* ---- life -------------------------------------------------------------------------------------- */
 
-static void udp_socket_prepare(trp_datagram_socket_t *udp_socket, troupe_actor_t *self,
-                               const trp_datagram_plan_t *plan)
+static void udp_socket_prepare(trp_datagram_socket_t *udp_socket, troupe_actor_t *self, const trp_datagram_plan_t *plan)
 {
     udp_socket->poll = (trp_poll_t){udp_socket_on_event, plan->fd};
     udp_socket->id = troupe_self(self).id;
@@ -237,8 +232,8 @@ troupe_err_t trp_datagram_socket_create(trp_datagram_socket_t *udp_socket, troup
     udp_socket_prepare(udp_socket, self, plan);
     udp_socket->shed = trp_datagram_shed;
     (void)trp_session_origin_ref(plan->source);
-    udp_socket->entrance = (trp_entrance_t){
-        .source = plan->source, .close = udp_socket_close_entrance, .visit = udp_socket_visit};
+    udp_socket->entrance =
+        (trp_entrance_t){.source = plan->source, .close = udp_socket_close_entrance, .visit = udp_socket_visit};
     trp_list_push_back(&udp_socket->shard->entrances, &udp_socket->entrance.link);
     trp_datagram_socket_watch(udp_socket);
     return TROUPE_OK;
@@ -310,8 +305,8 @@ static void socket_set_options(const trp_sockaddr_t *endpoint, uint32_t buffer_s
     socket_set_wildcard(endpoint, fd);
 }
 
-troupe_err_t trp_datagram_socket_open(trp_sockaddr_t *endpoint, uint32_t buffer_size, bool shares,
-                                      bool is_first, int *ret_fd)
+troupe_err_t trp_datagram_socket_open(trp_sockaddr_t *endpoint, uint32_t buffer_size, bool shares, bool is_first,
+                                      int *ret_fd)
 {
     socklen_t size = sizeof(endpoint->address);
     int fd = socket(endpoint->address.ss_family, SOCK_DGRAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);

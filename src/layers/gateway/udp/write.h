@@ -52,8 +52,7 @@ static inline void trp_datagram_schedule(trp_datagram_peer_t *peer)
 /* ---- conflation (write.c) -------------------------------------------------------------------- */
 
 /* Conflates an already framed message, replacing any with the same key. */
-troupe_err_t trp_datagram_put_conflated(trp_datagram_peer_t *peer, uint64_t key,
-                                        const trp_parts_t *parts);
+troupe_err_t trp_datagram_put_conflated(trp_datagram_peer_t *peer, uint64_t key, const trp_parts_t *parts);
 /* Moves about `size` bytes of the oldest conflated frames to the queue. After EOVERLOAD the rest stay conflated. */
 troupe_err_t trp_datagram_join(trp_datagram_peer_t *peer, size_t size);
 /* Drops the peer's conflated frames. */

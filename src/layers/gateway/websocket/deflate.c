@@ -31,8 +31,7 @@ bool trp_deflate_pack(trp_deflate_t *streams, trp_view_t message, trp_buf_t *out
     return false;
 }
 
-troupe_err_t trp_deflate_unpack(trp_deflate_t *streams, trp_input_t *message, trp_pool_t *pool,
-                                size_t size_max)
+troupe_err_t trp_deflate_unpack(trp_deflate_t *streams, trp_input_t *message, trp_pool_t *pool, size_t size_max)
 {
     (void)streams;
     (void)message;
@@ -47,9 +46,9 @@ troupe_err_t trp_deflate_unpack(trp_deflate_t *streams, trp_input_t *message, tr
 #include <zlib.h>
 
 #define DEFLATE_RAW_WINDOW (-MAX_WBITS) /* Negative: no zlib header or checksum. */
-#define DEFLATE_MEMORY_LEVEL 7     /* A 32 KiB hash table, which is cleared for each message. */
-#define DEFLATE_STEP_SIZE 4096u    /* The least output space per inflate call. */
-#define DEFLATE_BETWEEN_BLOCKS 128 /* A bit of z_stream.data_type. */
+#define DEFLATE_MEMORY_LEVEL 7          /* A 32 KiB hash table, which is cleared for each message. */
+#define DEFLATE_STEP_SIZE 4096u         /* The least output space per inflate call. */
+#define DEFLATE_BETWEEN_BLOCKS 128      /* A bit of z_stream.data_type. */
 
 /* The end of the empty block behind each message, which is not sent (7.2.1). */
 static const uint8_t deflate_tail[] = {0x00, 0x00, 0xff, 0xff};
@@ -73,8 +72,8 @@ static z_stream *stream_create(bool packs)
         return NULL;
     }
     *stream = (z_stream){.zalloc = stream_alloc, .zfree = stream_free};
-    int result = packs ? deflateInit2(stream, Z_BEST_SPEED, Z_DEFLATED, DEFLATE_RAW_WINDOW,
-                                      DEFLATE_MEMORY_LEVEL, Z_DEFAULT_STRATEGY)
+    int result = packs ? deflateInit2(stream, Z_BEST_SPEED, Z_DEFLATED, DEFLATE_RAW_WINDOW, DEFLATE_MEMORY_LEVEL,
+                                      Z_DEFAULT_STRATEGY)
                        : inflateInit2(stream, DEFLATE_RAW_WINDOW);
     if (result != Z_OK) {
         trp_free(stream);
@@ -134,16 +133,13 @@ static troupe_err_t unpack_step(z_stream *stream, trp_input_t *out)
     return (stream->data_type & DEFLATE_BETWEEN_BLOCKS) != 0 ? TROUPE_OK : TROUPE_EBODY;
 }
 
-troupe_err_t trp_deflate_unpack(trp_deflate_t *streams, trp_input_t *message, trp_pool_t *pool,
-                                size_t size_max)
+troupe_err_t trp_deflate_unpack(trp_deflate_t *streams, trp_input_t *message, trp_pool_t *pool, size_t size_max)
 {
     if (streams->unpacker == NULL) {
         streams->unpacker = stream_create(false);
     }
     z_stream *stream = streams->unpacker;
-    if (stream == NULL ||
-        !trp_input_append(message, pool, trp_view_make(deflate_tail, sizeof(deflate_tail)),
-                          false)) {
+    if (stream == NULL || !trp_input_append(message, pool, trp_view_make(deflate_tail, sizeof(deflate_tail)), false)) {
         return TROUPE_EOVERLOAD;
     }
     (void)inflateReset(stream);
@@ -152,8 +148,7 @@ troupe_err_t trp_deflate_unpack(trp_deflate_t *streams, trp_input_t *message, tr
     trp_input_t out = {NULL, 0, 0};
     troupe_err_t err = TROUPE_EAGAIN;
     while (err == TROUPE_EAGAIN && out.size <= size_max) {
-        err = trp_input_reserve(&out, pool, DEFLATE_STEP_SIZE) ? unpack_step(stream, &out)
-                                                               : TROUPE_EOVERLOAD;
+        err = trp_input_reserve(&out, pool, DEFLATE_STEP_SIZE) ? unpack_step(stream, &out) : TROUPE_EOVERLOAD;
     }
     trp_input_clear(message, pool);
     *message = out;

@@ -31,7 +31,6 @@ bool trp_deflate_pack(trp_deflate_t *streams, trp_view_t message, trp_buf_t *out
 
 /* Replaces `message` with its inflated form. ETOOBIG: inflating stopped soon after `size_max` bytes; EBODY;
  * EOVERLOAD. After an error, `message` may only be cleared. */
-troupe_err_t trp_deflate_unpack(trp_deflate_t *streams, trp_input_t *message, trp_pool_t *pool,
-                                size_t size_max);
+troupe_err_t trp_deflate_unpack(trp_deflate_t *streams, trp_input_t *message, trp_pool_t *pool, size_t size_max);
 
 #endif

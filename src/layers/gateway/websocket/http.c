@@ -166,8 +166,7 @@ troupe_err_t trp_http_parse(char *text, size_t size, bool is_response, trp_http_
     if (parse.result != TROUPE_OK) {
         return parse.result;
     }
-    if (error != HPE_PAUSED_UPGRADE || llhttp_get_error_pos(&parser) != text + size ||
-        !lines_are_plain(text, size)) {
+    if (error != HPE_PAUSED_UPGRADE || llhttp_get_error_pos(&parser) != text + size || !lines_are_plain(text, size)) {
         return TROUPE_EPROTOCOL;
     }
     if (!is_response && parse.target.data[parse.target.size + 1] != 'H') {
@@ -255,8 +254,7 @@ troupe_text_t troupe_http_cookie(const troupe_http_request_t *request, const cha
 
 troupe_text_t troupe_http_query(const troupe_http_request_t *request, const char *name)
 {
-    return request != NULL ? trp_http_parameter(request, troupe_text_from(name))
-                           : troupe_text_from(NULL);
+    return request != NULL ? trp_http_parameter(request, troupe_text_from(name)) : troupe_text_from(NULL);
 }
 
 bool trp_http_is_address(troupe_text_t authority)
@@ -266,8 +264,7 @@ bool trp_http_is_address(troupe_text_t authority)
     }
     const troupe_text_t host = trp_http_take(&authority, ':');
     size_t at = 0;
-    while (at < host.size &&
-           (host.data[at] == '.' || (host.data[at] >= '0' && host.data[at] <= '9'))) {
+    while (at < host.size && (host.data[at] == '.' || (host.data[at] >= '0' && host.data[at] <= '9'))) {
         at++;
     }
     return at == host.size || trp_http_is(host, "localhost");

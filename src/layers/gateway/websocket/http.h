@@ -20,12 +20,7 @@ typedef struct trp_http_fields {
     trp_http_field_t items[TROUPE_HTTP_HEADERS_MAX];
 } trp_http_fields_t;
 
-typedef enum trp_http_method {
-    TRP_HTTP_OTHER,
-    TRP_HTTP_GET,
-    TRP_HTTP_HEAD,
-    TRP_HTTP_OPTIONS
-} trp_http_method_t;
+typedef enum trp_http_method { TRP_HTTP_OTHER, TRP_HTTP_GET, TRP_HTTP_HEAD, TRP_HTTP_OPTIONS } trp_http_method_t;
 
 /* All texts point into the parsed buffer. */
 struct troupe_http_request {

@@ -65,8 +65,7 @@ typedef struct trp_websocket {
 /* NULL if the session is not a WebSocket. */
 static inline trp_websocket_t *trp_websocket_of(const trp_gateway_session_t *session)
 {
-    return session->transport->wrap != NULL ? (trp_websocket_t *)(uintptr_t)session->transport
-                                            : NULL;
+    return session->transport->wrap != NULL ? (trp_websocket_t *)(uintptr_t)session->transport : NULL;
 }
 
 /* ---- reading --------------------------------------------------------------------------------- */
@@ -82,18 +81,16 @@ bool trp_ws_has_partial(const trp_gateway_session_t *session);
 /* Sends messages, pongs and the close frame. Thread rule: the session's dispatcher. */
 
 /* Operations of trp_transport_t. */
-troupe_err_t trp_ws_wrap(trp_gateway_session_t *session, trp_ws_opcode_t opcode, uint8_t *head,
-                         trp_parts_t *parts);
+troupe_err_t trp_ws_wrap(trp_gateway_session_t *session, trp_ws_opcode_t opcode, uint8_t *head, trp_parts_t *parts);
 bool trp_ws_shut(trp_gateway_session_t *session);
 
 /* Sends a server's already validated message of `size` bytes, from views[1] onwards. views[0] is scratch space for
  * the header. Errors as troupe_session_send. */
-troupe_err_t trp_ws_send_views(trp_gateway_session_t *session, trp_ws_opcode_t opcode,
-                               trp_view_t *views, size_t len, size_t size);
+troupe_err_t trp_ws_send_views(trp_gateway_session_t *session, trp_ws_opcode_t opcode, trp_view_t *views, size_t len,
+                               size_t size);
 
 /* Like trp_ws_wrap, without validation or masking. */
-void trp_ws_frame(const trp_gateway_session_t *session, trp_ws_opcode_t opcode, uint8_t *head,
-                  trp_parts_t *parts);
+void trp_ws_frame(const trp_gateway_session_t *session, trp_ws_opcode_t opcode, uint8_t *head, trp_parts_t *parts);
 
 /* Sets the close frame, unless it is set already. It is sent after all other output. */
 void trp_ws_set_close(trp_gateway_session_t *session, uint32_t code, trp_view_t reason);

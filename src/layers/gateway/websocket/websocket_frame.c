@@ -40,8 +40,7 @@ static bool character_may_end(const uint8_t *beginning, size_t size)
 {
     uint8_t whole[UTF8_SIZE_MAX] = {0x80, 0x80, 0x80, 0x80};
     memcpy(whole, beginning, size);
-    return size == 1 ? whole[0] >= 0xc2 && whole[0] <= 0xf4
-                     : trp_text_is_utf8(whole, character_size(whole[0]));
+    return size == 1 ? whole[0] >= 0xc2 && whole[0] <= 0xf4 : trp_text_is_utf8(whole, character_size(whole[0]));
 }
 
 /* Validates text incrementally, so that invalid UTF-8 fails at once. */
@@ -54,33 +53,29 @@ static bool decoder_check_text(trp_ws_decoder_t *decoder, bool is_whole)
     const uint8_t *text = decoder->message.data + decoder->checked;
     const size_t open = is_whole ? 0 : text_open_size(text, size);
     decoder->checked += (uint32_t)(size - open);
-    return trp_utf8_check(text, size - open) &&
-           (open == 0 || character_may_end(text + size - open, open));
+    return trp_utf8_check(text, size - open) && (open == 0 || character_may_end(text + size - open, open));
 }
 
 /* ---- heads ----------------------------------------------------------------------------------- */
 
-static troupe_err_t head_check(const trp_ws_decoder_t *decoder, const trp_ws_rules_t *rules,
-                               const trp_ws_head_t *head)
+static troupe_err_t head_check(const trp_ws_decoder_t *decoder, const trp_ws_rules_t *rules, const trp_ws_head_t *head)
 {
     const unsigned opcode = head->bits & TRP_WS_OPCODE;
     const bool begins = opcode == TRP_WS_TEXT || opcode == TRP_WS_BINARY;
-    const unsigned forbidden =
-        TRP_WS_RESERVED | (begins && rules->deflate != NULL ? 0 : TRP_WS_DEFLATED);
-    if ((head->bits & forbidden) != 0 || head->is_masked != rules->is_masked ||
-        !head->is_shortest) {
+    const unsigned forbidden = TRP_WS_RESERVED | (begins && rules->deflate != NULL ? 0 : TRP_WS_DEFLATED);
+    if ((head->bits & forbidden) != 0 || head->is_masked != rules->is_masked || !head->is_shortest) {
         return TROUPE_EPROTOCOL;
     }
     if ((opcode & TRP_WS_CONTROL) != 0) {
-        const bool is_good = opcode <= TRP_WS_PONG && (head->bits & TRP_WS_FINAL) != 0 &&
-                             head->size <= TRP_WS_SHORT_SIZE_MAX;
+        const bool is_good =
+            opcode <= TRP_WS_PONG && (head->bits & TRP_WS_FINAL) != 0 && head->size <= TRP_WS_SHORT_SIZE_MAX;
         return is_good ? TROUPE_OK : TROUPE_EPROTOCOL;
     }
     if (opcode > TRP_WS_BINARY || begins != (decoder->fragments == 0)) {
         return TROUPE_EPROTOCOL;
     }
-    const bool fits = head->size <= rules->size_max - decoder->message.size &&
-                      decoder->fragments < rules->fragments_max;
+    const bool fits =
+        head->size <= rules->size_max - decoder->message.size && decoder->fragments < rules->fragments_max;
     return fits ? TROUPE_OK : TROUPE_ETOOBIG;
 }
 
@@ -121,8 +116,8 @@ static bool payload_unmask(uint8_t *to, const uint8_t *from, size_t size, uint32
     }
     /* The last pair overlaps the one before it, and is read before that is written. */
     const size_t last_at = size - sizeof(trp_word_pair_t);
-    const trp_word_pair_t last = pair_unmask(
-        from + last_at, (uint32_t)(((uint64_t)mask << 32 | mask) >> last_at % sizeof(mask) * 8));
+    const trp_word_pair_t last =
+        pair_unmask(from + last_at, (uint32_t)(((uint64_t)mask << 32 | mask) >> last_at % sizeof(mask) * 8));
     trp_word_pair_t seen = last;
     for (size_t at = 0; at < last_at; at += sizeof(seen)) {
         const trp_word_pair_t pair = pair_unmask(from + at, mask);
@@ -133,8 +128,7 @@ static bool payload_unmask(uint8_t *to, const uint8_t *from, size_t size, uint32
     return ((seen[0] | seen[1]) & TRP_UTF8_HIGH_BITS) == 0;
 }
 
-static troupe_err_t decode_whole(const trp_ws_head_t *head, uint8_t *payload,
-                                 trp_ws_message_t *message)
+static troupe_err_t decode_whole(const trp_ws_head_t *head, uint8_t *payload, trp_ws_message_t *message)
 {
     const size_t size = (size_t)head->size;
     uint8_t *to = size < message->place.size ? message->place.data : payload;
@@ -167,8 +161,7 @@ static troupe_err_t decoder_inflate(trp_ws_decoder_t *decoder, const trp_ws_rule
     return trp_deflate_unpack(rules->deflate, &decoder->message, rules->pool, (size_t)size_max);
 }
 
-static troupe_err_t decoder_finish(trp_ws_decoder_t *decoder, const trp_ws_rules_t *rules,
-                                   trp_ws_message_t *message)
+static troupe_err_t decoder_finish(trp_ws_decoder_t *decoder, const trp_ws_rules_t *rules, trp_ws_message_t *message)
 {
     if ((decoder->bits & TRP_WS_DEFLATED) != 0 && decoder->message.size > 0) {
         TROUPE_TRY(decoder_inflate(decoder, rules));
@@ -180,9 +173,8 @@ static troupe_err_t decoder_finish(trp_ws_decoder_t *decoder, const trp_ws_rules
 }
 
 /* Appends the available payload. EAGAIN: the message is incomplete. */
-static TRP_NOINLINE troupe_err_t decoder_gather(trp_ws_decoder_t *decoder,
-                                                const trp_ws_rules_t *rules, trp_ws_bytes_t *bytes,
-                                                trp_ws_message_t *message)
+static TRP_NOINLINE troupe_err_t decoder_gather(trp_ws_decoder_t *decoder, const trp_ws_rules_t *rules,
+                                                trp_ws_bytes_t *bytes, trp_ws_message_t *message)
 {
     const size_t size = bytes->size < decoder->left ? bytes->size : decoder->left;
     uint8_t *payload = bytes_take(bytes, size);
@@ -194,13 +186,12 @@ static TRP_NOINLINE troupe_err_t decoder_gather(trp_ws_decoder_t *decoder,
     if (decoder->left == 0 && decoder->is_final) {
         return decoder_finish(decoder, rules, message);
     }
-    const bool is_good =
-        (decoder->bits & TRP_WS_DEFLATED) != 0 || decoder_check_text(decoder, false);
+    const bool is_good = (decoder->bits & TRP_WS_DEFLATED) != 0 || decoder_check_text(decoder, false);
     return is_good ? TROUPE_EAGAIN : TROUPE_EBODY;
 }
 
-static troupe_err_t decode_frame(trp_ws_decoder_t *decoder, const trp_ws_rules_t *rules,
-                                 trp_ws_bytes_t *bytes, trp_ws_message_t *message)
+static troupe_err_t decode_frame(trp_ws_decoder_t *decoder, const trp_ws_rules_t *rules, trp_ws_bytes_t *bytes,
+                                 trp_ws_message_t *message)
 {
     trp_ws_head_t head;
     const size_t head_size = trp_ws_head_get(bytes->data, bytes->size, &head);
@@ -217,8 +208,8 @@ static troupe_err_t decode_frame(trp_ws_decoder_t *decoder, const trp_ws_rules_t
     return decoder_gather(decoder, rules, bytes, message);
 }
 
-troupe_err_t trp_ws_decode(trp_ws_decoder_t *decoder, const trp_ws_rules_t *rules,
-                           trp_ws_bytes_t *bytes, trp_ws_message_t *message)
+troupe_err_t trp_ws_decode(trp_ws_decoder_t *decoder, const trp_ws_rules_t *rules, trp_ws_bytes_t *bytes,
+                           trp_ws_message_t *message)
 {
     if (TRP_UNLIKELY(decoder->message.data != NULL && decoder->fragments == 0)) {
         trp_input_clear(&decoder->message, rules->pool);

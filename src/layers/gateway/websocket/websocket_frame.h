@@ -57,8 +57,7 @@ static inline size_t trp_ws_head_get(const uint8_t *data, size_t size, trp_ws_he
     if (size < whole) {
         return 0;
     }
-    *ret_head = (trp_ws_head_t){size_field, is_masked ? trp_load_le32(data + bare) : 0, data[0],
-                                is_masked, true};
+    *ret_head = (trp_ws_head_t){size_field, is_masked ? trp_load_le32(data + bare) : 0, data[0], is_masked, true};
     if (size_field == TRP_WS_SIZE_16) {
         ret_head->size = trp_load_be16(data + 2);
         ret_head->is_shortest = ret_head->size > TRP_WS_SHORT_SIZE_MAX;
@@ -111,8 +110,7 @@ static inline uint32_t trp_ws_mask(uint8_t *data, size_t size, uint32_t mask)
 /* Whether a close frame may carry the code (7.4, and IANA's registry). */
 static inline bool trp_ws_is_close_code(uint32_t code)
 {
-    return (code >= 1000 && code <= 1003) || (code >= 1007 && code <= 1014) ||
-           (code >= 3000 && code <= 4999);
+    return (code >= 1000 && code <= 1003) || (code >= 1007 && code <= 1014) || (code >= 3000 && code <= 4999);
 }
 
 /* ---- the decoder ----------------------------------------------------------------------------- */
@@ -159,7 +157,7 @@ typedef struct trp_ws_message {
  * `bytes`, in `place`, or in the decoder's `message`, which the caller may take over. EAGAIN: pass the remaining
  * bytes (fewer than TRP_WS_CONTROL_SIZE_MAX) again with more input. EPROTOCOL, ETOOBIG, EBODY (invalid UTF-8 or
  * deflate data) and EOVERLOAD are fatal. */
-troupe_err_t trp_ws_decode(trp_ws_decoder_t *decoder, const trp_ws_rules_t *rules,
-                           trp_ws_bytes_t *bytes, trp_ws_message_t *message);
+troupe_err_t trp_ws_decode(trp_ws_decoder_t *decoder, const trp_ws_rules_t *rules, trp_ws_bytes_t *bytes,
+                           trp_ws_message_t *message);
 
 #endif

@@ -20,8 +20,8 @@
 
 #define ALLOW_LINE "\r\nAllow: GET, HEAD, OPTIONS"
 #define UPGRADE_LINES "Upgrade: websocket\r\nConnection: Upgrade\r\n"
-#define DEFLATE_LINE                                                                               \
-    "Sec-WebSocket-Extensions: permessage-deflate; server_no_context_takeover; "                   \
+#define DEFLATE_LINE                                                                                                   \
+    "Sec-WebSocket-Extensions: permessage-deflate; server_no_context_takeover; "                                       \
     "client_no_context_takeover"
 
 /* ---- both sides ------------------------------------------------------------------------------ */
@@ -128,21 +128,18 @@ static bool file_is_at(const troupe_http_file_t *file, troupe_text_t path)
     char decoded[FILE_PATH_SIZE_MAX];
     troupe_text_t text = {decoded, 0};
     return troupe_text_equal(path, troupe_text_from(file->path)) ||
-           (trp_text_percent_decode(path.data, path.size, decoded, sizeof(decoded), &text.size) ==
-                TROUPE_OK &&
+           (trp_text_percent_decode(path.data, path.size, decoded, sizeof(decoded), &text.size) == TROUPE_OK &&
             troupe_text_equal(text, troupe_text_from(file->path)));
 }
 
-static const troupe_http_file_t *file_find(const troupe_websocket_options_t *options,
-                                           troupe_text_t path)
+static const troupe_http_file_t *file_find(const troupe_websocket_options_t *options, troupe_text_t path)
 {
     for (size_t i = 0; i < options->file_len; i++) {
         if (file_is_at(&options->files[i], path)) {
             return &options->files[i];
         }
     }
-    return troupe_text_equal(path, troupe_text_from(options->health_path)) ? &trp_ws_health_page
-                                                                           : NULL;
+    return troupe_text_equal(path, troupe_text_from(options->health_path)) ? &trp_ws_health_page : NULL;
 }
 
 static bool path_matches(troupe_text_t path, troupe_text_t pattern)
@@ -181,8 +178,7 @@ static bool request_has_key(const trp_http_head_t *request)
     const troupe_text_t key = troupe_http_header(request, "Sec-WebSocket-Key");
     uint8_t nonce[KEY_SIZE];
     return trp_http_count(request, "Sec-WebSocket-Key") == 1 && key.size == KEY_SIZE &&
-           memchr(key.data, '=', KEY_SIZE) == key.data + KEY_SIZE - 2 &&
-           key.data[KEY_SIZE - 1] == '=' &&
+           memchr(key.data, '=', KEY_SIZE) == key.data + KEY_SIZE - 2 && key.data[KEY_SIZE - 1] == '=' &&
            EVP_DecodeBlock(nonce, (const uint8_t *)key.data, KEY_SIZE) > 0;
 }
 
@@ -212,8 +208,7 @@ static bool origin_has_authority(troupe_text_t origin, troupe_text_t other)
     (void)trp_http_take(&origin, '/');
     const authority_t one = authority_parse(origin, port);
     const authority_t two = authority_parse(other, port);
-    return origin.size > 0 && trp_http_same(one.host, two.host) &&
-           trp_http_same(one.port, two.port);
+    return origin.size > 0 && trp_http_same(one.host, two.host) && trp_http_same(one.port, two.port);
 }
 
 /* A listed origin may name its default port, and end with a slash. Others, such as "null", are compared as text. */
@@ -221,8 +216,7 @@ static bool origin_is_listed_as(troupe_text_t listed, troupe_text_t origin)
 {
     troupe_text_t listed_rest = listed;
     troupe_text_t rest = origin;
-    const bool is_same_scheme =
-        trp_http_same(trp_http_take(&listed_rest, '/'), trp_http_take(&rest, '/'));
+    const bool is_same_scheme = trp_http_same(trp_http_take(&listed_rest, '/'), trp_http_take(&rest, '/'));
     (void)trp_http_take(&listed_rest, '/');
     const troupe_text_t authority = trp_http_take(&listed_rest, '/');
     return trp_http_same(listed, origin) ||
@@ -236,8 +230,7 @@ static bool origin_is_allowed(const char *origins, const trp_http_head_t *reques
         return true;
     }
     if (origins != NULL) {
-        return strcmp(origins, "*") == 0 ||
-               list_find(origins, origin, origin_is_listed_as).size > 0;
+        return strcmp(origins, "*") == 0 || list_find(origins, origin, origin_is_listed_as).size > 0;
     }
     /* Without TLS, nothing proves that a name belongs to this server. */
     const troupe_text_t host = troupe_http_header(request, "Host");
@@ -245,13 +238,10 @@ static bool origin_is_allowed(const char *origins, const trp_http_head_t *reques
            (trp_http_is(trp_http_take(&origin, '/'), "https:") || trp_http_is_address(host));
 }
 
-static trp_ws_terms_t terms_choose(const troupe_websocket_options_t *options,
-                                   const trp_http_head_t *request)
+static trp_ws_terms_t terms_choose(const troupe_websocket_options_t *options, const trp_http_head_t *request)
 {
-    trp_http_items_t subprotocols = {
-        .head = request, .name = "Sec-WebSocket-Protocol", .separator = ','};
-    trp_http_items_t offers = {
-        .head = request, .name = "Sec-WebSocket-Extensions", .separator = ','};
+    trp_http_items_t subprotocols = {.head = request, .name = "Sec-WebSocket-Protocol", .separator = ','};
+    trp_http_items_t offers = {.head = request, .name = "Sec-WebSocket-Extensions", .separator = ','};
     trp_ws_terms_t terms = {.inflates = false};
     troupe_text_t item;
     while (terms.subprotocol.size == 0 && trp_http_next(&subprotocols, &item)) {
@@ -268,13 +258,11 @@ static trp_ws_terms_t terms_choose(const troupe_websocket_options_t *options,
     return terms;
 }
 
-static trp_ws_verdict_t check_upgrade(const troupe_websocket_options_t *options,
-                                      const trp_http_head_t *request)
+static trp_ws_verdict_t check_upgrade(const troupe_websocket_options_t *options, const trp_http_head_t *request)
 {
     if (request->query_result != TROUPE_OK && head_upgrades(request)) {
-        return request->query_result == TROUPE_ETOOBIG
-                   ? refusal(431, "the query has more than 64 parameters")
-                   : refusal(400, "the query is not percent-encoded");
+        return request->query_result == TROUPE_ETOOBIG ? refusal(431, "the query has more than 64 parameters")
+                                                       : refusal(400, "the query is not percent-encoded");
     }
     const troupe_websocket_route_t *route = route_find(options, request);
     if (route == NULL) {
@@ -283,8 +271,7 @@ static trp_ws_verdict_t check_upgrade(const troupe_websocket_options_t *options,
     if (request->method != TRP_HTTP_GET || !head_upgrades(request)) {
         return refusal(400, "this path takes upgrades of HTTP/1.1 to WebSocket");
     }
-    if (trp_http_count(request, "Host") != 1 || trp_http_count(request, "Origin") > 1 ||
-        !request_has_key(request)) {
+    if (trp_http_count(request, "Host") != 1 || trp_http_count(request, "Origin") > 1 || !request_has_key(request)) {
         return refusal(400, "Host, Origin or Sec-WebSocket-Key is missing, malformed or repeated");
     }
     if (!trp_http_is(troupe_http_header(request, "Sec-WebSocket-Version"), "13")) {
@@ -293,12 +280,10 @@ static trp_ws_verdict_t check_upgrade(const troupe_websocket_options_t *options,
     if (!origin_is_allowed(options->origins, request)) {
         return refusal(403, "the page's origin is not among the listener's allowed origins");
     }
-    return (trp_ws_verdict_t){
-        .status = TRP_HTTP_SWITCHING, .route = route, .terms = terms_choose(options, request)};
+    return (trp_ws_verdict_t){.status = TRP_HTTP_SWITCHING, .route = route, .terms = terms_choose(options, request)};
 }
 
-trp_ws_verdict_t trp_ws_check_request(const troupe_websocket_options_t *options,
-                                      const trp_http_head_t *request)
+trp_ws_verdict_t trp_ws_check_request(const troupe_websocket_options_t *options, const trp_http_head_t *request)
 {
     static const troupe_http_file_t nothing = {NULL, "text/plain", "", 0};
     if (request->method == TRP_HTTP_OTHER) {
@@ -312,12 +297,10 @@ trp_ws_verdict_t trp_ws_check_request(const troupe_websocket_options_t *options,
     }
     const troupe_http_file_t *file =
         trp_http_lists(request, "Upgrade", "websocket") ? NULL : file_find(options, request->path);
-    return file != NULL ? (trp_ws_verdict_t){.status = TRP_HTTP_OK, .file = file}
-                        : check_upgrade(options, request);
+    return file != NULL ? (trp_ws_verdict_t){.status = TRP_HTTP_OK, .file = file} : check_upgrade(options, request);
 }
 
-size_t trp_ws_write_accept(const trp_http_head_t *request, const trp_ws_terms_t *terms,
-                           char out[TRP_WS_ANSWER_SIZE])
+size_t trp_ws_write_accept(const trp_http_head_t *request, const trp_ws_terms_t *terms, char out[TRP_WS_ANSWER_SIZE])
 {
     const size_t space = TRP_WS_ANSWER_SIZE;
     char proof[PROOF_SIZE + 1];
@@ -325,8 +308,7 @@ size_t trp_ws_write_accept(const trp_http_head_t *request, const trp_ws_terms_t 
         return 0;
     }
     size_t size = trp_text_format(
-        out, space, "HTTP/1.1 101 Switching Protocols\r\n" UPGRADE_LINES "Sec-WebSocket-Accept: %s",
-        proof);
+        out, space, "HTTP/1.1 101 Switching Protocols\r\n" UPGRADE_LINES "Sec-WebSocket-Accept: %s", proof);
     if (terms->subprotocol.size > 0) {
         size += trp_text_format(out + size, space - size, "\r\nSec-WebSocket-Protocol: %.*s",
                                 (int)terms->subprotocol.size, terms->subprotocol.data);
@@ -335,8 +317,7 @@ size_t trp_ws_write_accept(const trp_http_head_t *request, const trp_ws_terms_t 
         size += trp_text_copy(out + size, space - size, "\r\n" DEFLATE_LINE);
     }
     if (terms->window_bits != 0) {
-        size += trp_text_format(out + size, space - size, "; server_max_window_bits=%u",
-                                terms->window_bits);
+        size += trp_text_format(out + size, space - size, "; server_max_window_bits=%u", terms->window_bits);
     }
     return size + trp_text_copy(out + size, space - size, "\r\n\r\n");
 }
@@ -367,8 +348,7 @@ static const char *status_phrase(uint32_t status)
     return "Refused";
 }
 
-size_t trp_ws_write_response(uint32_t status, const troupe_http_file_t *body,
-                             char out[TRP_WS_ANSWER_SIZE])
+size_t trp_ws_write_response(uint32_t status, const troupe_http_file_t *body, char out[TRP_WS_ANSWER_SIZE])
 {
     return trp_text_format(out, TRP_WS_ANSWER_SIZE,
                            "HTTP/1.1 %u %s\r\nContent-Type: %s\r\nContent-Length: %zu\r\n"
@@ -386,8 +366,7 @@ troupe_err_t trp_ws_write_request(const troupe_websocket_options_t *options, con
     (void)EVP_EncodeBlock((uint8_t *)key, nonce, TRP_WS_NONCE_SIZE);
     troupe_err_t err = trp_buf_append_format(
         out,
-        "GET %s HTTP/1.1\r\nHost: %s\r\n" UPGRADE_LINES
-        "Sec-WebSocket-Version: 13\r\nSec-WebSocket-Key: %s\r\n%s%s",
+        "GET %s HTTP/1.1\r\nHost: %s\r\n" UPGRADE_LINES "Sec-WebSocket-Version: 13\r\nSec-WebSocket-Key: %s\r\n%s%s",
         options->target, host, key, options->deflate.is_on ? DEFLATE_LINE "\r\n" : "",
         options->headers != NULL ? options->headers : "");
     if (err == TROUPE_OK && options->subprotocols != NULL) {
@@ -403,25 +382,22 @@ static bool response_proves(const trp_http_head_t *response, const uint8_t nonce
     char proof[PROOF_SIZE + 1];
     (void)EVP_EncodeBlock((uint8_t *)key, nonce, TRP_WS_NONCE_SIZE);
     return key_prove(key, proof) &&
-           troupe_text_equal(troupe_http_header(response, "Sec-WebSocket-Accept"),
-                             troupe_text_from(proof));
+           troupe_text_equal(troupe_http_header(response, "Sec-WebSocket-Accept"), troupe_text_from(proof));
 }
 
-static const char *terms_accept(const troupe_websocket_options_t *options,
-                                const trp_http_head_t *response, trp_ws_terms_t *ret_terms)
+static const char *terms_accept(const troupe_websocket_options_t *options, const trp_http_head_t *response,
+                                trp_ws_terms_t *ret_terms)
 {
     const troupe_text_t chosen = troupe_http_header(response, "Sec-WebSocket-Protocol");
-    trp_http_items_t offers = {
-        .head = response, .name = "Sec-WebSocket-Extensions", .separator = ','};
-    trp_ws_terms_t terms = {.subprotocol =
-                                list_find(options->subprotocols, chosen, troupe_text_equal)};
+    trp_http_items_t offers = {.head = response, .name = "Sec-WebSocket-Extensions", .separator = ','};
+    trp_ws_terms_t terms = {.subprotocol = list_find(options->subprotocols, chosen, troupe_text_equal)};
     if (terms.subprotocol.size != chosen.size) {
         return "the server has chosen a subprotocol that was not offered";
     }
     for (troupe_text_t item; trp_http_next(&offers, &item);) {
         offer_t offer;
-        if (!options->deflate.is_on || terms.inflates || !offer_parse(item, &offer) ||
-            offer.server_forgets == 0 || offer.client_bits != 0) {
+        if (!options->deflate.is_on || terms.inflates || !offer_parse(item, &offer) || offer.server_forgets == 0 ||
+            offer.client_bits != 0) {
             return "the server has chosen an extension or a parameter that was not offered";
         }
         terms.inflates = true;
@@ -431,8 +407,7 @@ static const char *terms_accept(const troupe_websocket_options_t *options,
     return NULL;
 }
 
-const char *trp_ws_check_response(const troupe_websocket_options_t *options,
-                                  const uint8_t nonce[TRP_WS_NONCE_SIZE],
+const char *trp_ws_check_response(const troupe_websocket_options_t *options, const uint8_t nonce[TRP_WS_NONCE_SIZE],
                                   const trp_http_head_t *response, trp_ws_terms_t *ret_terms)
 {
     switch (response->status) {
@@ -483,21 +458,16 @@ static const char *route_validate(const troupe_websocket_route_t *route)
     if (route->path != NULL && route->path[0] != '/') {
         return "websocket.routes: a path does not begin with /";
     }
-    const bool is_good =
-        behavior == NULL || (TRP_SIZED_IS_CURRENT(behavior) && behavior->receive != NULL);
-    return is_good
-               ? NULL
-               : "websocket.routes: a behavior is invalid; give it its size and a receive function";
+    const bool is_good = behavior == NULL || (TRP_SIZED_IS_CURRENT(behavior) && behavior->receive != NULL);
+    return is_good ? NULL : "websocket.routes: a behavior is invalid; give it its size and a receive function";
 }
 
 static const char *file_validate(const troupe_http_file_t *file)
 {
-    if (file->path == NULL || file->path[0] != '/' || file->type == NULL ||
-        !fits_header(file->type)) {
+    if (file->path == NULL || file->path[0] != '/' || file->type == NULL || !fits_header(file->type)) {
         return "websocket.files: each file needs a type, and a path that begins with /";
     }
-    const bool is_good =
-        file->size <= OPTIONS_FILE_SIZE_MAX && (file->data != NULL || file->size == 0);
+    const bool is_good = file->size <= OPTIONS_FILE_SIZE_MAX && (file->data != NULL || file->size == 0);
     return is_good ? NULL : "websocket.files: each file needs data, of at most 1 MiB";
 }
 
@@ -509,12 +479,10 @@ static const char *handshake_options_validate(const troupe_websocket_options_t *
     if (given->subprotocols != NULL && !fits_header(given->subprotocols)) {
         return "websocket.subprotocols must be one line of at most 255 bytes";
     }
-    if ((given->routes == NULL && given->route_len > 0) ||
-        (given->files == NULL && given->file_len > 0)) {
+    if ((given->routes == NULL && given->route_len > 0) || (given->files == NULL && given->file_len > 0)) {
         return "websocket.routes or files are missing";
     }
-    if (given->target != NULL &&
-        (given->target[0] != '/' || strpbrk(given->target, " \r\n") != NULL)) {
+    if (given->target != NULL && (given->target[0] != '/' || strpbrk(given->target, " \r\n") != NULL)) {
         return "websocket.target does not begin with /, or is not percent-encoded";
     }
     if (given->headers != NULL && !are_lines(given->headers)) {

@@ -38,14 +38,11 @@ typedef struct trp_ws_verdict {
 /* The file of a verdict on `health_path`. */
 extern const troupe_http_file_t trp_ws_health_page;
 
-trp_ws_verdict_t trp_ws_check_request(const troupe_websocket_options_t *options,
-                                      const trp_http_head_t *request);
+trp_ws_verdict_t trp_ws_check_request(const troupe_websocket_options_t *options, const trp_http_head_t *request);
 
 /* Both write the head of a response, and return its size; 0: there is no memory. */
-size_t trp_ws_write_accept(const trp_http_head_t *request, const trp_ws_terms_t *terms,
-                           char out[TRP_WS_ANSWER_SIZE]);
-size_t trp_ws_write_response(uint32_t status, const troupe_http_file_t *body,
-                             char out[TRP_WS_ANSWER_SIZE]);
+size_t trp_ws_write_accept(const trp_http_head_t *request, const trp_ws_terms_t *terms, char out[TRP_WS_ANSWER_SIZE]);
+size_t trp_ws_write_response(uint32_t status, const troupe_http_file_t *body, char out[TRP_WS_ANSWER_SIZE]);
 
 /* ---- clients --------------------------------------------------------------------------------- */
 
@@ -54,14 +51,12 @@ troupe_err_t trp_ws_write_request(const troupe_websocket_options_t *options, con
                                   const uint8_t nonce[TRP_WS_NONCE_SIZE], trp_buf_t *out);
 
 /* Returns NULL for a valid upgrade response, or else a static error text. */
-const char *trp_ws_check_response(const troupe_websocket_options_t *options,
-                                  const uint8_t nonce[TRP_WS_NONCE_SIZE],
+const char *trp_ws_check_response(const troupe_websocket_options_t *options, const uint8_t nonce[TRP_WS_NONCE_SIZE],
                                   const trp_http_head_t *response, trp_ws_terms_t *ret_terms);
 
 /* ---- options --------------------------------------------------------------------------------- */
 
-#define TRP_WS_HEADER_VALUE_SIZE_MAX                                                               \
-    255u /* Limit of the list of subprotocols, and of a file's type. */
+#define TRP_WS_HEADER_VALUE_SIZE_MAX 255u /* Limit of the list of subprotocols, and of a file's type. */
 
 /* Returns an error text, or NULL if the options are valid. */
 const char *trp_ws_options_validate(const troupe_session_options_t *session);

@@ -30,11 +30,10 @@ trp_bridge_head_t trp_bridge_head_of(uint64_t origin);
 bool trp_bridge_envelope_has_head(troupe_text_t envelope, const trp_bridge_head_t *head);
 
 /* Replaces `out` with the envelope of a valid cast. `is_numbered`: the cast goes into a history. ETOOBIG, ENOMEM. */
-troupe_err_t trp_bridge_envelope_write(const trp_bridge_head_t *head, const trp_hub_cast_t *cast,
-                                       bool is_numbered, trp_buf_t *out);
+troupe_err_t trp_bridge_envelope_write(const trp_bridge_head_t *head, const trp_hub_cast_t *cast, bool is_numbered,
+                                       trp_buf_t *out);
 
 /* Parses untrusted bytes. Returns an error text, or NULL with a valid cast that points into `envelope` and `names`. */
-const char *trp_bridge_envelope_read(troupe_text_t envelope, trp_bridge_names_t *names,
-                                     trp_hub_cast_t *ret_cast);
+const char *trp_bridge_envelope_read(troupe_text_t envelope, trp_bridge_names_t *names, trp_hub_cast_t *ret_cast);
 
 #endif

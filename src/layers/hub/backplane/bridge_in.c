@@ -25,8 +25,8 @@ static trp_bridge_t *bridge_of(troupe_backplane_host_t *host)
 static void host_drop(trp_bridge_t *bridge, troupe_backplane_drop_t reason, const char *why)
 {
     const troupe_hub_t *hub = bridge->hub;
-    TRP_LOG_LIMITED(hub->runtime->log, &bridge->drop_log_limit, trp_clock_now(), TROUPE_LOG_HUB,
-                    TROUPE_LOG_WARN, "backplane.dropped", "hub=%s text=%s", hub->options.name, why);
+    TRP_LOG_LIMITED(hub->runtime->log, &bridge->drop_log_limit, trp_clock_now(), TROUPE_LOG_HUB, TROUPE_LOG_WARN,
+                    "backplane.dropped", "hub=%s text=%s", hub->options.name, why);
     trp_bridge_queue_drop(&bridge->queue, reason);
 }
 
@@ -65,8 +65,7 @@ static void host_read(trp_bridge_t *bridge, troupe_text_t envelope)
     if (problem != NULL) {
         host_drop(bridge, TROUPE_BACKPLANE_DROP_MALFORMED, problem);
     } else if (!host_is_sync_message(&cast) && !trp_hub_cast_fits(bridge->hub, &cast)) {
-        host_drop(bridge, TROUPE_BACKPLANE_DROP_OVERSIZE,
-                  "the message is larger than message_size_max");
+        host_drop(bridge, TROUPE_BACKPLANE_DROP_OVERSIZE, "the message is larger than message_size_max");
     } else {
         host_queue(bridge, &cast);
     }
@@ -80,8 +79,7 @@ static void host_on_received(troupe_backplane_host_t *host, const void *bytes, s
         return;
     }
     if (size > host->envelope_size_max) {
-        host_drop(bridge, TROUPE_BACKPLANE_DROP_OVERSIZE,
-                  "the envelope is larger than envelope_size_max");
+        host_drop(bridge, TROUPE_BACKPLANE_DROP_OVERSIZE, "the envelope is larger than envelope_size_max");
     } else {
         host_read(bridge, envelope);
     }
@@ -98,8 +96,7 @@ static bool host_change(trp_bridge_t *bridge, bool is_connected)
         if (phase > 0 && (phase % 2 == 1) == is_connected) {
             return false;
         }
-    } while (
-        !atomic_compare_exchange_weak(&bridge->phase, &phase, (phase / 2 + 1) * 2 + is_connected));
+    } while (!atomic_compare_exchange_weak(&bridge->phase, &phase, (phase / 2 + 1) * 2 + is_connected));
     return true;
 }
 
@@ -125,8 +122,8 @@ static void host_on_connected(troupe_backplane_host_t *host)
         trp_bridge_queue_mark_gap(&bridge->queue, TROUPE_BACKPLANE_GAP_OUTAGE);
     }
     TRP_LOG(bridge->hub->runtime->log, TROUPE_LOG_HUB, TROUPE_LOG_INFO, "backplane.connected",
-            "hub=%s unsent=%" PRIu64 " lost=%" PRIu64, bridge->hub->options.name,
-            atomic_load(&bridge->unsent), atomic_load(&bridge->lost));
+            "hub=%s unsent=%" PRIu64 " lost=%" PRIu64, bridge->hub->options.name, atomic_load(&bridge->unsent),
+            atomic_load(&bridge->lost));
     host_announce(bridge);
 }
 
@@ -136,8 +133,8 @@ static void host_on_disconnected(troupe_backplane_host_t *host, const char *why)
     char buffer[HOST_WHY_SIZE];
     const bool is_change = host_change(bridge, false);
     const troupe_log_level_t level = is_change ? TROUPE_LOG_WARN : TROUPE_LOG_DEBUG;
-    TRP_LOG(bridge->hub->runtime->log, TROUPE_LOG_HUB, level, "backplane.disconnected",
-            "hub=%s text=%s", bridge->hub->options.name, host_escape(why, buffer));
+    TRP_LOG(bridge->hub->runtime->log, TROUPE_LOG_HUB, level, "backplane.disconnected", "hub=%s text=%s",
+            bridge->hub->options.name, host_escape(why, buffer));
     if (is_change) {
         atomic_fetch_add(&bridge->outages, 1);
         host_announce(bridge);
@@ -148,8 +145,7 @@ static void host_on_lost(troupe_backplane_host_t *host, uint64_t count, const ch
 {
     trp_bridge_t *bridge = bridge_of(host);
     char buffer[HOST_WHY_SIZE];
-    trp_bridge_owe_notice(bridge,
-                          trp_bridge_is_connected(bridge) ? host_escape(why, buffer) : NULL);
+    trp_bridge_owe_notice(bridge, trp_bridge_is_connected(bridge) ? host_escape(why, buffer) : NULL);
     atomic_fetch_add(&bridge->lost, count);
 }
 

@@ -8,8 +8,7 @@
 
 static troupe_err_t out_write(trp_bridge_t *bridge, const trp_hub_cast_t *cast, trp_buf_t *envelope)
 {
-    troupe_err_t err = trp_bridge_envelope_write(&bridge->head, cast,
-                                                 trp_hub_is_numbered(bridge->hub, cast), envelope);
+    troupe_err_t err = trp_bridge_envelope_write(&bridge->head, cast, trp_hub_is_numbered(bridge->hub, cast), envelope);
     if (err == TROUPE_ETOOBIG || envelope->size > bridge->policy.envelope_size_max) {
         atomic_fetch_add(&bridge->rejected, 1);
         return TROUPE_ETOOBIG;
@@ -21,9 +20,8 @@ static troupe_err_t out_write(trp_bridge_t *bridge, const trp_hub_cast_t *cast, 
 static void out_publish(trp_bridge_t *bridge, const trp_buf_t *envelope, bool is_missed)
 {
     troupe_backplane_t *backplane = bridge->backplane;
-    troupe_err_t err = trp_bridge_is_connected(bridge)
-                           ? backplane->publish(backplane, envelope->data, envelope->size)
-                           : TROUPE_EUNREACHABLE;
+    troupe_err_t err = trp_bridge_is_connected(bridge) ? backplane->publish(backplane, envelope->data, envelope->size)
+                                                       : TROUPE_EUNREACHABLE;
     atomic_fetch_add(err == TROUPE_OK ? &bridge->published : &bridge->unsent, 1);
     if (err != TROUPE_OK && is_missed) {
         trp_bridge_owe_notice(bridge, err == TROUPE_EUNREACHABLE ? NULL : troupe_err_text(err));
@@ -55,9 +53,8 @@ void trp_bridge_owe_notice(trp_bridge_t *bridge, const char *why)
     const troupe_hub_t *hub = bridge->hub;
     atomic_store(&bridge->owes_notice, true);
     if (why != NULL) {
-        TRP_LOG_LIMITED(hub->runtime->log, &bridge->loss_log_limit, trp_clock_now(), TROUPE_LOG_HUB,
-                        TROUPE_LOG_WARN, "backplane.unsent", "hub=%s text=%s", hub->options.name,
-                        why);
+        TRP_LOG_LIMITED(hub->runtime->log, &bridge->loss_log_limit, trp_clock_now(), TROUPE_LOG_HUB, TROUPE_LOG_WARN,
+                        "backplane.unsent", "hub=%s text=%s", hub->options.name, why);
     }
 }
 

@@ -16,8 +16,7 @@ troupe_err_t trp_bridge_check(trp_bridge_t *bridge, const trp_hub_cast_t *cast);
 
 /* Delivers the cast on this node, and publishes it. After the errors above or those of trp_hub_publish, no client
  * gets it. A disconnected backplane is not an error. */
-troupe_err_t trp_bridge_send(troupe_actor_t *self, trp_bridge_t *bridge,
-                             const trp_hub_cast_t *cast);
+troupe_err_t trp_bridge_send(troupe_actor_t *self, trp_bridge_t *bridge, const trp_hub_cast_t *cast);
 
 /* Schedules a gap notice, because envelopes may have been lost. `why` is logged; NULL for an outage, which already
  * was. */

@@ -81,9 +81,7 @@ static troupe_err_t queue_push(trp_bridge_queue_t *queue, trp_bridge_item_t *ite
     if (queue_is_full(queue) && !queue->has_waited) {
         queue_wait(queue);
     }
-    const troupe_err_t err = queue->is_closed       ? TROUPE_ESTOPPED
-                             : queue_is_full(queue) ? TROUPE_EFULL
-                                                    : TROUPE_OK;
+    const troupe_err_t err = queue->is_closed ? TROUPE_ESTOPPED : queue_is_full(queue) ? TROUPE_EFULL : TROUPE_OK;
     if (err == TROUPE_OK) {
         item->gap = queue->gap;
         queue->gap = 0;

@@ -33,8 +33,8 @@ typedef struct inbound_actor {
 
 /* ---- events ---------------------------------------------------------------------------------- */
 
-static void inbound_actor_tell(const inbound_actor_t *inbound_actor,
-                               troupe_backplane_event_kind_t kind, uint32_t causes)
+static void inbound_actor_tell(const inbound_actor_t *inbound_actor, troupe_backplane_event_kind_t kind,
+                               uint32_t causes)
 {
     const troupe_backplane_policy_t *policy = &inbound_actor->bridge->policy;
     const troupe_backplane_event_t event = {kind, causes};
@@ -70,8 +70,7 @@ static void inbound_actor_recheck(const inbound_actor_t *inbound_actor)
 static void inbound_actor_tell_gap(inbound_actor_t *inbound_actor)
 {
     const trp_hub_cast_t gap = {.action = TROUPE_TEXT(TRP_BRIDGE_GAP)};
-    const bool is_due =
-        !inbound_actor->has_told_gap || (inbound_actor->gap & TROUPE_BACKPLANE_GAP_OUTAGE) != 0;
+    const bool is_due = !inbound_actor->has_told_gap || (inbound_actor->gap & TROUPE_BACKPLANE_GAP_OUTAGE) != 0;
     if (inbound_actor->gap == 0 || !is_due ||
         trp_hub_publish(inbound_actor->self, inbound_actor->hub, &gap) != TROUPE_OK) {
         return;
@@ -89,8 +88,7 @@ static void inbound_actor_tell_gap(inbound_actor_t *inbound_actor)
 
 /* ---- deliveries ------------------------------------------------------------------------------ */
 
-static troupe_err_t inbound_actor_publish(inbound_actor_t *inbound_actor,
-                                          const trp_bridge_item_t *item)
+static troupe_err_t inbound_actor_publish(inbound_actor_t *inbound_actor, const trp_bridge_item_t *item)
 {
     trp_hub_names_t names;
     trp_hub_cast_t cast;
@@ -133,8 +131,8 @@ static void inbound_actor_fence(inbound_actor_t *inbound_actor)
 {
     trp_hub_cast_t fence = {.to = {.kind = TROUPE_HUB_GROUPS}, .action = TROUPE_TEXT("@fence")};
     if (inbound_actor->fenced == inbound_actor->published ||
-        trp_hub_receipt_expect(inbound_actor->self, inbound_actor->hub, inbound_actor->published,
-                               &fence.receipt_to) != TROUPE_OK) {
+        trp_hub_receipt_expect(inbound_actor->self, inbound_actor->hub, inbound_actor->published, &fence.receipt_to) !=
+            TROUPE_OK) {
         return;
     }
     if (trp_hub_publish(inbound_actor->self, inbound_actor->hub, &fence) == TROUPE_OK) {
@@ -145,13 +143,11 @@ static void inbound_actor_fence(inbound_actor_t *inbound_actor)
 }
 
 /* A receipt that timed out frees no capacity. Otherwise a stuck shard actor's mailbox would grow without bound. */
-static void inbound_actor_on_receipt(inbound_actor_t *inbound_actor,
-                                     const troupe_hub_receipt_t *receipt)
+static void inbound_actor_on_receipt(inbound_actor_t *inbound_actor, const troupe_hub_receipt_t *receipt)
 {
     if (receipt->error == TROUPE_OK && receipt->tag > inbound_actor->delivered &&
         receipt->tag <= inbound_actor->published) {
-        trp_bridge_queue_finish(&inbound_actor->bridge->queue,
-                                receipt->tag - inbound_actor->delivered, 0);
+        trp_bridge_queue_finish(&inbound_actor->bridge->queue, receipt->tag - inbound_actor->delivered, 0);
         inbound_actor->delivered = receipt->tag;
     }
 }
@@ -176,8 +172,7 @@ static troupe_err_t inbound_actor_init(troupe_actor_t *self, void *state, const 
                               inbound_actor->hub->types[TRP_HUB_MAIL_OVERDUE], NULL, 0);
 }
 
-static troupe_err_t inbound_actor_receive(troupe_actor_t *self, void *state,
-                                          const troupe_message_t *message)
+static troupe_err_t inbound_actor_receive(troupe_actor_t *self, void *state, const troupe_message_t *message)
 {
     (void)self;
     inbound_actor_t *inbound_actor = state;
@@ -213,10 +208,8 @@ troupe_err_t trp_inbound_actor_spawn(troupe_actor_t *self, trp_bridge_t *bridge)
 
 void trp_inbound_actor_wake(trp_bridge_t *bridge)
 {
-    const trp_external_letter_t wake = {.to = bridge->inbound_actor,
-                                        .type = bridge->hub->types[TRP_HUB_MAIL_WAKE]};
-    if (!atomic_exchange(&bridge->is_woken, true) &&
-        trp_external_send(bridge->hub->runtime, &wake) != TROUPE_OK) {
+    const trp_external_letter_t wake = {.to = bridge->inbound_actor, .type = bridge->hub->types[TRP_HUB_MAIL_WAKE]};
+    if (!atomic_exchange(&bridge->is_woken, true) && trp_external_send(bridge->hub->runtime, &wake) != TROUPE_OK) {
         atomic_store(&bridge->is_woken, false);
     }
 }

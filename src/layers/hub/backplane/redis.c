@@ -73,9 +73,7 @@ static void redis_report(trp_redis_client_t *client)
     const bool is_stopping = trp_redis_is_stopping(client);
     char why[TROUPE_CONNECT_ADDRESS_SIZE + TRP_REDIS_WHY_SIZE];
     (void)trp_text_format(why, sizeof(why), "redis %s: %s",
-                          discovery->server.name[0] != '\0' ? discovery->server.name
-                                                            : discovery->master,
-                          client->why);
+                          discovery->server.name[0] != '\0' ? discovery->server.name : discovery->master, client->why);
     if (!is_stopping) {
         client->host->disconnected(client->host, why);
     }
@@ -153,8 +151,7 @@ static void redis_destroy(troupe_backplane_t *backplane)
 static bool options_are_good(const troupe_redis_options_t *options)
 {
     return options != NULL && options->channel != NULL && options->channel[0] != '\0' &&
-           (options->sentinel_master == NULL ||
-            (options->sentinel_master[0] != '\0' && options->address != NULL));
+           (options->sentinel_master == NULL || (options->sentinel_master[0] != '\0' && options->address != NULL));
 }
 
 static void options_fill(troupe_redis_options_t *options)
@@ -184,12 +181,10 @@ static troupe_err_t redis_init(redis_t *redis, const troupe_redis_options_t *opt
     client->timeout_ms = options->timeout_ms;
     TROUPE_TRY(trp_redis_outbox_init(&client->outbox, options->outbox_size_max));
     client->channel = trp_strdup(options->channel);
-    return client->channel != NULL ? trp_redis_discovery_init(&client->discovery, options)
-                                   : TROUPE_ENOMEM;
+    return client->channel != NULL ? trp_redis_discovery_init(&client->discovery, options) : TROUPE_ENOMEM;
 }
 
-troupe_err_t troupe_redis_create(const troupe_redis_options_t *options,
-                                 troupe_backplane_t **ret_backplane)
+troupe_err_t troupe_redis_create(const troupe_redis_options_t *options, troupe_backplane_t **ret_backplane)
 {
     TRP_DEFER_CANCEL();
     options = TRP_SIZED_READ(options);

@@ -61,8 +61,7 @@ bool trp_redis_connection_fail(trp_redis_connection_t *connection, const char *w
 static bool connection_lose(trp_redis_connection_t *connection)
 {
     const char *problem = connection->socket.tls_problem;
-    return trp_redis_connection_fail(
-        connection, problem != NULL ? problem : "the server has closed the connection");
+    return trp_redis_connection_fail(connection, problem != NULL ? problem : "the server has closed the connection");
 }
 
 static void connection_set_due(trp_redis_connection_t *connection)
@@ -91,8 +90,7 @@ static bool connection_create_reader(trp_redis_connection_t *connection)
         trp_free(guard);
         return false;
     }
-    *guard =
-        (trp_redis_guard_t){.plain = connection->reader->fn, .bounded = *connection->reader->fn};
+    *guard = (trp_redis_guard_t){.plain = connection->reader->fn, .bounded = *connection->reader->fn};
     guard->bounded.createArray = connection_make_array;
     connection->reader->fn = &guard->bounded;
     connection->reader->privdata = guard;
@@ -109,15 +107,12 @@ bool trp_redis_connection_open(trp_redis_connection_t *connection, const trp_red
     }
     trp_client_socket_init(&connection->socket, is_over);
     const uint64_t deadline_ns = trp_clock_now() + trp_clock_from_ms(connection->timeout_ms);
-    troupe_err_t err = trp_client_socket_open(&connection->socket, place, server->tls, deadline_ns,
-                                              connection->why);
+    troupe_err_t err = trp_client_socket_open(&connection->socket, place, server->tls, deadline_ns, connection->why);
     if (err != TROUPE_OK) {
-        return connection->why[0] == '\0' &&
-               trp_redis_connection_fail(connection, troupe_err_text(err));
+        return connection->why[0] == '\0' && trp_redis_connection_fail(connection, troupe_err_text(err));
     }
     connection_set_due(connection);
-    return server->password == NULL ||
-           trp_redis_connection_ask(connection, "AUTH", server->user, server->password);
+    return server->password == NULL || trp_redis_connection_ask(connection, "AUTH", server->user, server->password);
 }
 
 void trp_redis_connection_close(trp_redis_connection_t *connection)
@@ -137,8 +132,8 @@ void trp_redis_connection_close(trp_redis_connection_t *connection)
     trp_buf_fini(&connection->output);
 }
 
-bool trp_redis_connection_ask(trp_redis_connection_t *connection, const char *command,
-                              const char *first, const char *second)
+bool trp_redis_connection_ask(trp_redis_connection_t *connection, const char *command, const char *first,
+                              const char *second)
 {
     const char *const texts[TRP_REDIS_WORDS_MAX] = {command, first, second};
     trp_view_t words[TRP_REDIS_WORDS_MAX] = {{NULL, 0}};
@@ -168,8 +163,7 @@ static bool reply_says(const redisReply *reply, const char *word)
 /* A subscriber's push has three elements: the kind, the channel and a value. */
 static bool reply_is_push(const redisReply *reply, const char *kind)
 {
-    return reply->type == REDIS_REPLY_ARRAY && reply->elements == 3 &&
-           reply_says(reply->element[0], kind);
+    return reply->type == REDIS_REPLY_ARRAY && reply->elements == 3 && reply_says(reply->element[0], kind);
 }
 
 /* Whether a list of keys and values has this pair. */
@@ -188,9 +182,8 @@ static trp_redis_reply_kind_t reply_role(const redisReply *hello)
     if (reply_has(hello, "mode", "sentinel")) {
         return TRP_REDIS_SENTINEL;
     }
-    return reply_has(hello, "role", "replica") && !reply_has(hello, "mode", "cluster")
-               ? TRP_REDIS_REPLICA
-               : TRP_REDIS_PRIMARY;
+    return reply_has(hello, "role", "replica") && !reply_has(hello, "mode", "cluster") ? TRP_REDIS_REPLICA
+                                                                                       : TRP_REDIS_PRIMARY;
 }
 
 static bool reply_format_address(const redisReply *reply, char address[TROUPE_CONNECT_ADDRESS_SIZE])
@@ -200,8 +193,7 @@ static bool reply_format_address(const redisReply *reply, char address[TROUPE_CO
         trp_text_parse_u64(reply->element[1]->str, UINT16_MAX, &port) != TROUPE_OK) {
         return false;
     }
-    trp_address_format(address, TROUPE_CONNECT_ADDRESS_SIZE, reply->element[0]->str,
-                       (uint16_t)port);
+    trp_address_format(address, TROUPE_CONNECT_ADDRESS_SIZE, reply->element[0]->str, (uint16_t)port);
     return true;
 }
 
@@ -234,8 +226,7 @@ static bool connection_take_replies(trp_redis_connection_t *connection)
     while (redisReaderGetReply(connection->reader, &whole) == REDIS_OK) {
         if (whole == NULL) {
             return connection->reply_size <= connection->reply_size_max ||
-                   trp_redis_connection_fail(connection,
-                                             "a message is too large even to be skipped");
+                   trp_redis_connection_fail(connection, "a message is too large even to be skipped");
         }
         connection->reply_size = 0;
         char buffer[TROUPE_CONNECT_ADDRESS_SIZE];
@@ -246,9 +237,8 @@ static bool connection_take_replies(trp_redis_connection_t *connection)
             return false;
         }
     }
-    return trp_redis_connection_fail(connection, connection->guard->has_refused
-                                                     ? "an array is too deep or too long"
-                                                     : connection->reader->errstr);
+    return trp_redis_connection_fail(connection, connection->guard->has_refused ? "an array is too deep or too long"
+                                                                                : connection->reader->errstr);
 }
 
 static bool connection_feed(trp_redis_connection_t *connection, const char *bytes, size_t size)
@@ -266,8 +256,7 @@ static bool connection_read(trp_redis_connection_t *connection)
     connection->has_more = true;
     for (uint32_t i = 0; i < CONNECTION_READS_MAX && connection->has_more; i++) {
         size_t size = 0;
-        troupe_err_t err =
-            trp_client_socket_read(&connection->socket, bytes, sizeof(bytes), 0, &size);
+        troupe_err_t err = trp_client_socket_read(&connection->socket, bytes, sizeof(bytes), 0, &size);
         if (err != TROUPE_OK) {
             connection->has_more = false;
             return err == TROUPE_ETIMEOUT || connection_lose(connection);
@@ -298,8 +287,7 @@ static bool connection_write(trp_redis_connection_t *connection)
     const trp_view_t share = {connection->output.data + connection->written,
                               left < CONNECTION_WRITE_SIZE_MAX ? left : CONNECTION_WRITE_SIZE_MAX};
     size_t size = 0;
-    if (trp_client_socket_write(&connection->socket, share, trp_view_make(NULL, 0), &size) !=
-        TROUPE_OK) {
+    if (trp_client_socket_write(&connection->socket, share, trp_view_make(NULL, 0), &size) != TROUPE_OK) {
         /* The server's last reply may give the reason. */
         return connection_read(connection) && connection_lose(connection);
     }

@@ -69,8 +69,8 @@ bool trp_redis_connection_open(trp_redis_connection_t *connection, const trp_red
 void trp_redis_connection_close(trp_redis_connection_t *connection);
 
 /* Queues a command. NULL arguments are omitted. */
-bool trp_redis_connection_ask(trp_redis_connection_t *connection, const char *command,
-                              const char *first, const char *second);
+bool trp_redis_connection_ask(trp_redis_connection_t *connection, const char *command, const char *first,
+                              const char *second);
 
 /* The deadline and the events for poll. */
 static inline uint64_t trp_redis_connection_due(const trp_redis_connection_t *connection)

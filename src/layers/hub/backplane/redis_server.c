@@ -20,15 +20,13 @@ static troupe_err_t server_replace(char **field, const char *text)
     return *field != NULL ? TROUPE_OK : TROUPE_ENOMEM;
 }
 
-troupe_err_t trp_redis_server_set_login(trp_redis_server_t *server, const char *user,
-                                        const char *password)
+troupe_err_t trp_redis_server_set_login(trp_redis_server_t *server, const char *user, const char *password)
 {
     troupe_err_t err = server_replace(&server->user, user);
     if (err == TROUPE_OK) {
         err = server_replace(&server->password, password);
     }
-    return err == TROUPE_OK && server->user != NULL && server->password == NULL ? TROUPE_EINVAL
-                                                                                : err;
+    return err == TROUPE_OK && server->user != NULL && server->password == NULL ? TROUPE_EINVAL : err;
 }
 
 /* ---- URLs ------------------------------------------------------------------------------------ */
@@ -38,8 +36,7 @@ static troupe_err_t url_take_part(char **field, char *text)
 {
     const size_t encoded = strlen(text);
     size_t size = 0;
-    if (trp_text_percent_decode(text, encoded, text, encoded, &size) != TROUPE_OK ||
-        memchr(text, '\0', size) != NULL) {
+    if (trp_text_percent_decode(text, encoded, text, encoded, &size) != TROUPE_OK || memchr(text, '\0', size) != NULL) {
         return TROUPE_EINVAL;
     }
     text[size] = '\0';
@@ -81,8 +78,7 @@ static troupe_err_t url_parse(trp_redis_server_t *server, char *rest, uint16_t d
     if (colon != NULL && strchr(colon, ']') == NULL) {
         (void)trp_text_copy(server->name, sizeof(server->name), host);
     } else {
-        (void)trp_text_format(server->name, sizeof(server->name), "%s:%u", host,
-                              (unsigned)default_port);
+        (void)trp_text_format(server->name, sizeof(server->name), "%s:%u", host, (unsigned)default_port);
     }
     return err;
 }
@@ -107,8 +103,7 @@ troupe_err_t trp_redis_server_parse(trp_redis_server_t *server, char *text, uint
 
 /* ---- TLS ------------------------------------------------------------------------------------- */
 
-troupe_err_t trp_redis_server_set_tls(trp_redis_server_t *server,
-                                      const trp_tls_client_config_t *config,
+troupe_err_t trp_redis_server_set_tls(trp_redis_server_t *server, const trp_tls_client_config_t *config,
                                       char ret_text[TRP_TLS_TEXT_SIZE])
 {
     trp_tls_client_destroy(&server->tls);

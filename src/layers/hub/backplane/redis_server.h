@@ -26,12 +26,10 @@ typedef struct trp_redis_server {
 troupe_err_t trp_redis_server_parse(trp_redis_server_t *server, char *text, uint16_t default_port);
 
 /* Sets the user and the password, each unless NULL. EINVAL: there is a user without a password; ENOMEM. */
-troupe_err_t trp_redis_server_set_login(trp_redis_server_t *server, const char *user,
-                                        const char *password);
+troupe_err_t trp_redis_server_set_login(trp_redis_server_t *server, const char *user, const char *password);
 
 /* Recreates `tls` for the current host. The errors of trp_tls_client_create. */
-troupe_err_t trp_redis_server_set_tls(trp_redis_server_t *server,
-                                      const trp_tls_client_config_t *config,
+troupe_err_t trp_redis_server_set_tls(trp_redis_server_t *server, const trp_tls_client_config_t *config,
                                       char ret_text[TRP_TLS_TEXT_SIZE]);
 
 void trp_redis_server_fini(trp_redis_server_t *server);

@@ -18,8 +18,7 @@
 #include "base/thread.h"
 #include "hub/backplane/redis_connection.h"
 
-static bool redis_discovery_has_moved(trp_redis_discovery_t *discovery,
-                                      const _Atomic bool *is_over);
+static bool redis_discovery_has_moved(trp_redis_discovery_t *discovery, const _Atomic bool *is_over);
 static void redis_outbox_open(trp_redis_outbox_t *outbox);
 static uint64_t redis_outbox_close(trp_redis_outbox_t *outbox);
 static uint64_t redis_outbox_take(trp_redis_outbox_t *outbox, trp_buf_t *empty);
@@ -78,11 +77,9 @@ static bool watch_start(redis_session_t *session)
 {
     redis_watch_t *watch = &session->watch;
     trp_latch_init(&watch->end);
-    watch->is_running =
-        trp_thread_start("troupe-redis", watch_run, session, &watch->thread) == TROUPE_OK;
-    return watch->is_running ||
-           trp_redis_connection_fail(&session->connections[SESSION_PUBLISHER],
-                                     "the thread that follows the primary cannot be started");
+    watch->is_running = trp_thread_start("troupe-redis", watch_run, session, &watch->thread) == TROUPE_OK;
+    return watch->is_running || trp_redis_connection_fail(&session->connections[SESSION_PUBLISHER],
+                                                          "the thread that follows the primary cannot be started");
 }
 
 static void watch_stop(redis_watch_t *watch)
@@ -126,8 +123,7 @@ static bool session_on_ready(redis_session_t *session, size_t connection)
 
 static bool publisher_ask_role(trp_redis_connection_t *connection)
 {
-    redis_session_t *session =
-        TRP_CONTAINER_OF(connection, redis_session_t, connections[SESSION_PUBLISHER]);
+    redis_session_t *session = TRP_CONTAINER_OF(connection, redis_session_t, connections[SESSION_PUBLISHER]);
     if (session->awaits_role) {
         return true;
     }
@@ -181,8 +177,7 @@ static bool publisher_on_role(redis_session_t *session, const trp_redis_reply_t 
 /* A refused PUBLISH does not end the session, because the node can still receive. */
 static bool publisher_on_reply(trp_redis_connection_t *connection, const trp_redis_reply_t *reply)
 {
-    redis_session_t *session =
-        TRP_CONTAINER_OF(connection, redis_session_t, connections[SESSION_PUBLISHER]);
+    redis_session_t *session = TRP_CONTAINER_OF(connection, redis_session_t, connections[SESSION_PUBLISHER]);
     trp_redis_client_t *client = session->client;
     const bool is_error = reply->kind == TRP_REDIS_ERROR;
     if (session->awaits_auth) {
@@ -193,8 +188,8 @@ static bool publisher_on_reply(trp_redis_connection_t *connection, const trp_red
         return publisher_on_role(session, reply);
     }
     if (client->unconfirmed == 0) {
-        return trp_redis_connection_fail(
-            connection, is_error ? reply->text : "the server has sent an unexpected reply");
+        return trp_redis_connection_fail(connection,
+                                         is_error ? reply->text : "the server has sent an unexpected reply");
     }
     client->unconfirmed--;
     session->before_role -= session->awaits_role ? 1 : 0;
@@ -215,8 +210,7 @@ static bool subscriber_ping(trp_redis_connection_t *connection)
 /* A server that is loading, stale, busy or unable to save refuses PING, and still delivers messages. */
 static bool subscriber_on_reply(trp_redis_connection_t *connection, const trp_redis_reply_t *reply)
 {
-    redis_session_t *session =
-        TRP_CONTAINER_OF(connection, redis_session_t, connections[SESSION_SUBSCRIBER]);
+    redis_session_t *session = TRP_CONTAINER_OF(connection, redis_session_t, connections[SESSION_SUBSCRIBER]);
     troupe_backplane_host_t *host = session->client->host;
     if (reply->kind == TRP_REDIS_SUBSCRIBED) {
         return session_on_ready(session, SESSION_SUBSCRIBER);
@@ -239,8 +233,7 @@ static bool session_open_connection(redis_session_t *session, const trp_sockaddr
     connection->ping = is_publisher ? publisher_ask_role : subscriber_ping;
     connection->reply_size_max = client->host->envelope_size_max + SESSION_OVERSIZE_MAX;
     connection->timeout_ms = client->timeout_ms;
-    if (!trp_redis_connection_open(connection, &client->discovery.server, place,
-                                   &client->is_stopping)) {
+    if (!trp_redis_connection_open(connection, &client->discovery.server, place, &client->is_stopping)) {
         return false;
     }
     return is_publisher ? publisher_ask_role(connection)
@@ -261,8 +254,7 @@ static void session_close(redis_session_t *session)
     }
     (void)trp_text_copy(client->why, sizeof(client->why), why);
     /* A primary may not know that Sentinels have replaced it, so its reported role proves nothing. */
-    client->has_doubt =
-        session->unchecked > 0 || (session->has_published && client->discovery.master != NULL);
+    client->has_doubt = session->unchecked > 0 || (session->has_published && client->discovery.master != NULL);
 }
 
 /* Takes the next batch once the last is written. False: the backplane is stopping, and has nothing to wait for. The
@@ -281,8 +273,7 @@ static bool session_refill(redis_session_t *session)
     return !is_stopping || (client->unconfirmed > 0 && trp_clock_now() < session->end_ns);
 }
 
-static void session_wait(const redis_session_t *session,
-                         struct pollfd fds[SESSION_CONNECTIONS_MAX + 1])
+static void session_wait(const redis_session_t *session, struct pollfd fds[SESSION_CONNECTIONS_MAX + 1])
 {
     const trp_redis_outbox_t *outbox = &session->client->outbox;
     uint64_t due_ns = session->end_ns < session->check_ns ? session->end_ns : session->check_ns;
@@ -303,8 +294,7 @@ static bool session_turn(redis_session_t *session)
     struct pollfd fds[SESSION_CONNECTIONS_MAX + 1] = {{0}};
     session_wait(session, fds);
     uint64_t now_ns = trp_clock_now();
-    if (now_ns >= session->check_ns &&
-        !publisher_ask_role(&session->connections[SESSION_PUBLISHER])) {
+    if (now_ns >= session->check_ns && !publisher_ask_role(&session->connections[SESSION_PUBLISHER])) {
         return false;
     }
     for (size_t i = 0; i < session->connection_len; i++) {
@@ -312,12 +302,10 @@ static bool session_turn(redis_session_t *session)
             return false;
         }
     }
-    return !atomic_load(&session->watch.has_moved) ||
-           session_move(session, "the primary has moved");
+    return !atomic_load(&session->watch.has_moved) || session_move(session, "the primary has moved");
 }
 
-bool trp_redis_session_run(trp_redis_client_t *client, const trp_sockaddr_t *place,
-                           bool takes_replica)
+bool trp_redis_session_run(trp_redis_client_t *client, const trp_sockaddr_t *place, bool takes_replica)
 {
     redis_session_t session = {.client = client,
                                .takes_replica = takes_replica,
@@ -360,8 +348,7 @@ static troupe_err_t discovery_parse_sentinels(trp_redis_discovery_t *discovery, 
 }
 
 /* TLS is for all servers or for none. */
-static troupe_err_t discovery_init_tls(trp_redis_discovery_t *discovery,
-                                       const troupe_tls_client_options_t *options)
+static troupe_err_t discovery_init_tls(trp_redis_discovery_t *discovery, const troupe_tls_client_options_t *options)
 {
     static const troupe_tls_client_options_t defaults = TROUPE_TLS_CLIENT_OPTIONS_INIT;
     char text[TRP_TLS_TEXT_SIZE];
@@ -370,8 +357,7 @@ static troupe_err_t discovery_init_tls(trp_redis_discovery_t *discovery,
     if (!discovery->server.wants_tls) {
         return TROUPE_OK;
     }
-    troupe_err_t err =
-        trp_tls_client_configure(options != NULL ? options : &defaults, &discovery->tls, &problem);
+    troupe_err_t err = trp_tls_client_configure(options != NULL ? options : &defaults, &discovery->tls, &problem);
     for (uint32_t i = 0; err == TROUPE_OK && i < discovery->sentinels_len; i++) {
         err = trp_redis_server_set_tls(&discovery->sentinels[i], &discovery->tls, text);
     }
@@ -380,14 +366,12 @@ static troupe_err_t discovery_init_tls(trp_redis_discovery_t *discovery,
                : err;
 }
 
-troupe_err_t trp_redis_discovery_init(trp_redis_discovery_t *discovery,
-                                      const troupe_redis_options_t *options)
+troupe_err_t trp_redis_discovery_init(trp_redis_discovery_t *discovery, const troupe_redis_options_t *options)
 {
     char *address = trp_strdup(options->address);
     troupe_err_t err = TROUPE_ENOMEM;
-    discovery->timeout_ms = options->timeout_ms < DISCOVERY_TIMEOUT_MS_MAX
-                                ? options->timeout_ms
-                                : DISCOVERY_TIMEOUT_MS_MAX;
+    discovery->timeout_ms =
+        options->timeout_ms < DISCOVERY_TIMEOUT_MS_MAX ? options->timeout_ms : DISCOVERY_TIMEOUT_MS_MAX;
     if (address != NULL && options->sentinel_master == NULL) {
         err = trp_redis_server_parse(&discovery->server, address, DISCOVERY_REDIS_PORT);
     } else if (address != NULL) {
@@ -426,13 +410,13 @@ typedef struct query {
     char text[TROUPE_CONNECT_ADDRESS_SIZE]; /* That reply's text, or the error. */
 } query_t;
 
-static bool discovery_resolve(const trp_redis_server_t *server, const _Atomic bool *is_over,
-                              trp_resolve_t *ret_target, char ret_why[TRP_REDIS_WHY_SIZE])
+static bool discovery_resolve(const trp_redis_server_t *server, const _Atomic bool *is_over, trp_resolve_t *ret_target,
+                              char ret_why[TRP_REDIS_WHY_SIZE])
 {
     *ret_target = server->target;
-    troupe_err_t err = ret_target->is_literal ? TROUPE_OK
-                                              : trp_detached_job_run(trp_resolve_lookup, ret_target,
-                                                                     sizeof(*ret_target), is_over);
+    troupe_err_t err = ret_target->is_literal
+                           ? TROUPE_OK
+                           : trp_detached_job_run(trp_resolve_lookup, ret_target, sizeof(*ret_target), is_over);
     if (err != TROUPE_OK) {
         (void)trp_text_copy(ret_why, TRP_REDIS_WHY_SIZE,
                             err == TROUPE_ENOENT ? ret_target->text : troupe_err_text(err));
@@ -451,21 +435,17 @@ static bool query_on_reply(trp_redis_connection_t *connection, const trp_redis_r
     }
     query->is_answered = reply->kind == query->wanted;
     (void)trp_text_copy(query->text, sizeof(query->text), reply->text);
-    return trp_redis_connection_fail(
-        connection, "the Sentinel knows no primary of that name; check sentinel_master");
+    return trp_redis_connection_fail(connection, "the Sentinel knows no primary of that name; check sentinel_master");
 }
 
-static void query_run_at(query_t *query, const trp_redis_server_t *server,
-                         const trp_sockaddr_t *place)
+static void query_run_at(query_t *query, const trp_redis_server_t *server, const trp_sockaddr_t *place)
 {
     trp_redis_connection_t *connection = &query->connection;
-    *connection = (trp_redis_connection_t){.on_reply = query_on_reply,
-                                           .reply_size_max = DISCOVERY_REPLY_SIZE_MAX,
-                                           .timeout_ms = query->timeout_ms};
+    *connection = (trp_redis_connection_t){
+        .on_reply = query_on_reply, .reply_size_max = DISCOVERY_REPLY_SIZE_MAX, .timeout_ms = query->timeout_ms};
     query->replies_due = server->password != NULL ? 2 : 1;
-    bool goes_on =
-        trp_redis_connection_open(connection, server, place, query->is_over) &&
-        trp_redis_connection_ask(connection, query->words[0], query->words[1], query->words[2]);
+    bool goes_on = trp_redis_connection_open(connection, server, place, query->is_over) &&
+                   trp_redis_connection_ask(connection, query->words[0], query->words[1], query->words[2]);
     while (goes_on && !atomic_load(query->is_over)) {
         struct pollfd fd = trp_redis_connection_interest(connection);
         (void)poll(&fd, 1, DISCOVERY_SLICE_MS);
@@ -502,8 +482,7 @@ static bool discovery_ask_sentinels(trp_redis_discovery_t *discovery, const _Ato
             (void)trp_text_copy(ret_text, TROUPE_CONNECT_ADDRESS_SIZE, query.text);
             return true;
         }
-        (void)trp_text_format(ret_text, TROUPE_CONNECT_ADDRESS_SIZE, "Sentinel %s: %s",
-                              sentinel->name, query.text);
+        (void)trp_text_format(ret_text, TROUPE_CONNECT_ADDRESS_SIZE, "Sentinel %s: %s", sentinel->name, query.text);
         discovery->sentinel_first = (discovery->sentinel_first + 1) % discovery->sentinels_len;
     }
     return false;
@@ -511,8 +490,7 @@ static bool discovery_ask_sentinels(trp_redis_discovery_t *discovery, const _Ato
 
 /* ---- finding --------------------------------------------------------------------------------- */
 
-static bool discovery_follow_sentinels(trp_redis_discovery_t *discovery,
-                                       const _Atomic bool *is_over,
+static bool discovery_follow_sentinels(trp_redis_discovery_t *discovery, const _Atomic bool *is_over,
                                        char ret_why[TRP_REDIS_WHY_SIZE])
 {
     trp_redis_server_t *server = &discovery->server;
@@ -523,11 +501,9 @@ static bool discovery_follow_sentinels(trp_redis_discovery_t *discovery,
     }
     if (is_good) {
         (void)trp_text_copy(server->name, sizeof(server->name), text);
-        (void)trp_text_copy(text, sizeof(text),
-                            "a Sentinel has given an invalid address for the primary");
+        (void)trp_text_copy(text, sizeof(text), "a Sentinel has given an invalid address for the primary");
         is_good = trp_resolve_parse(server->name, &server->target) == TROUPE_OK &&
-                  (!server->wants_tls ||
-                   trp_redis_server_set_tls(server, &discovery->tls, text) == TROUPE_OK);
+                  (!server->wants_tls || trp_redis_server_set_tls(server, &discovery->tls, text) == TROUPE_OK);
     }
     if (!is_good) {
         server->name[0] = '\0';
@@ -536,8 +512,8 @@ static bool discovery_follow_sentinels(trp_redis_discovery_t *discovery,
     return is_good;
 }
 
-bool trp_redis_discovery_find(trp_redis_discovery_t *discovery, const _Atomic bool *is_over,
-                              trp_resolve_t *ret_target, char ret_why[TRP_REDIS_WHY_SIZE])
+bool trp_redis_discovery_find(trp_redis_discovery_t *discovery, const _Atomic bool *is_over, trp_resolve_t *ret_target,
+                              char ret_why[TRP_REDIS_WHY_SIZE])
 {
     return (discovery->master == NULL || discovery_follow_sentinels(discovery, is_over, ret_why)) &&
            discovery_resolve(&discovery->server, is_over, ret_target, ret_why);
@@ -549,13 +525,10 @@ static bool redis_discovery_has_moved(trp_redis_discovery_t *discovery, const _A
 {
     char address[TROUPE_CONNECT_ADDRESS_SIZE];
     if (discovery->master != NULL) {
-        return discovery_ask_sentinels(discovery, is_over, address) &&
-               strcmp(address, discovery->server.name) != 0;
+        return discovery_ask_sentinels(discovery, is_over, address) && strcmp(address, discovery->server.name) != 0;
     }
-    query_t query = {.words = {"HELLO", "2"},
-                     .wanted = TRP_REDIS_PRIMARY,
-                     .timeout_ms = discovery->timeout_ms,
-                     .is_over = is_over};
+    query_t query = {
+        .words = {"HELLO", "2"}, .wanted = TRP_REDIS_PRIMARY, .timeout_ms = discovery->timeout_ms, .is_over = is_over};
     return query_run(&query, &discovery->server);
 }
 
@@ -563,9 +536,8 @@ static bool redis_discovery_has_moved(trp_redis_discovery_t *discovery, const _A
 
 troupe_err_t trp_redis_outbox_init(trp_redis_outbox_t *outbox, size_t size_max)
 {
-    *outbox = (trp_redis_outbox_t){.wake_fd = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK),
-                                   .size_max = size_max,
-                                   .mutex = PTHREAD_MUTEX_INITIALIZER};
+    *outbox = (trp_redis_outbox_t){
+        .wake_fd = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK), .size_max = size_max, .mutex = PTHREAD_MUTEX_INITIALIZER};
     /* The last command may pass `size_max`, or a large envelope would never be sent. */
     trp_buf_init(&outbox->commands, SIZE_MAX);
     return outbox->wake_fd >= 0 ? TROUPE_OK : TROUPE_ESYSTEM;
@@ -599,8 +571,7 @@ static uint64_t redis_outbox_close(trp_redis_outbox_t *outbox)
     return len;
 }
 
-static troupe_err_t outbox_append(trp_redis_outbox_t *outbox, const char *channel,
-                                  trp_view_t message)
+static troupe_err_t outbox_append(trp_redis_outbox_t *outbox, const char *channel, trp_view_t message)
 {
     if (!outbox->is_open) {
         return TROUPE_EUNREACHABLE;
@@ -608,13 +579,11 @@ static troupe_err_t outbox_append(trp_redis_outbox_t *outbox, const char *channe
     if (outbox->commands.size >= outbox->size_max) {
         return TROUPE_EFULL;
     }
-    const trp_view_t words[] = {trp_view_from_string("PUBLISH"), trp_view_from_string(channel),
-                                message};
+    const trp_view_t words[] = {trp_view_from_string("PUBLISH"), trp_view_from_string(channel), message};
     return trp_redis_append(&outbox->commands, words, TRP_ARRAY_LEN(words));
 }
 
-troupe_err_t trp_redis_outbox_put(trp_redis_outbox_t *outbox, const char *channel,
-                                  trp_view_t message)
+troupe_err_t trp_redis_outbox_put(trp_redis_outbox_t *outbox, const char *channel, trp_view_t message)
 {
     (void)pthread_mutex_lock(&outbox->mutex);
     troupe_err_t err = outbox_append(outbox, channel, message);

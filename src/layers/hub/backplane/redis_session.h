@@ -45,13 +45,12 @@ typedef struct trp_redis_discovery {
 
 /* `discovery` must be zeroed, and the options' defaults filled in. Call fini even after an error. The errors of
  * troupe_redis_create. */
-troupe_err_t trp_redis_discovery_init(trp_redis_discovery_t *discovery,
-                                      const troupe_redis_options_t *options);
+troupe_err_t trp_redis_discovery_init(trp_redis_discovery_t *discovery, const troupe_redis_options_t *options);
 void trp_redis_discovery_fini(trp_redis_discovery_t *discovery);
 
 /* Brings `server` up to date, and looks up its addresses. False: `ret_why` says why not. */
-bool trp_redis_discovery_find(trp_redis_discovery_t *discovery, const _Atomic bool *is_over,
-                              trp_resolve_t *ret_target, char ret_why[TRP_REDIS_WHY_SIZE]);
+bool trp_redis_discovery_find(trp_redis_discovery_t *discovery, const _Atomic bool *is_over, trp_resolve_t *ret_target,
+                              char ret_why[TRP_REDIS_WHY_SIZE]);
 
 /* ---- redis outbox ---------------------------------------------------------------------------- */
 
@@ -74,8 +73,7 @@ troupe_err_t trp_redis_outbox_init(trp_redis_outbox_t *outbox, size_t size_max);
 void trp_redis_outbox_fini(trp_redis_outbox_t *outbox);
 
 /* EUNREACHABLE: it is closed; EFULL; ENOMEM. */
-troupe_err_t trp_redis_outbox_put(trp_redis_outbox_t *outbox, const char *channel,
-                                  trp_view_t message);
+troupe_err_t trp_redis_outbox_put(trp_redis_outbox_t *outbox, const char *channel, trp_view_t message);
 
 void trp_redis_outbox_wake(const trp_redis_outbox_t *outbox);
 /* Resets the eventfd. Call before checking for work, so that no wake-up is lost. */
@@ -103,7 +101,6 @@ static inline bool trp_redis_is_stopping(const trp_redis_client_t *client)
 }
 
 /* Runs a session to its end. Returns whether the host's `connected` was called. The caller reports the disconnect. */
-bool trp_redis_session_run(trp_redis_client_t *client, const trp_sockaddr_t *place,
-                           bool takes_replica);
+bool trp_redis_session_run(trp_redis_client_t *client, const trp_sockaddr_t *place, bool takes_replica);
 
 #endif

@@ -32,8 +32,7 @@ static void deadline_set(trp_hub_connection_t *connection);
 
 /* ---- forms ----------------------------------------------------------------------------------- */
 
-static troupe_err_t frame_encode(const trp_hub_connection_t *model, trp_view_t payload,
-                                 trp_buf_t *out)
+static troupe_err_t frame_encode(const trp_hub_connection_t *model, trp_view_t payload, trp_buf_t *out)
 {
     const bool is_packed = (model->form & TRP_HUB_FORM_MSGPACK) != 0;
     trp_parts_t parts = {.body = payload};
@@ -62,10 +61,8 @@ static trp_view_t frames_encode(const trp_hub_connection_t *model, trp_view_t fr
 
 static TRP_NOINLINE void delivery_make_form(delivery_t *delivery, const trp_hub_connection_t *model)
 {
-    const trp_view_t frames =
-        model->form == 0 ? delivery->frames : frames_encode(model, delivery->frames);
-    trp_body_t *body =
-        frames.size > 0 ? trp_body_new(model->hub->runtime->depot, frames.size, false) : NULL;
+    const trp_view_t frames = model->form == 0 ? delivery->frames : frames_encode(model, delivery->frames);
+    trp_body_t *body = frames.size > 0 ? trp_body_new(model->hub->runtime->depot, frames.size, false) : NULL;
     delivery->tried |= 1u << model->form;
     delivery->forms[model->form] = body;
     if (body == NULL) {
@@ -78,13 +75,11 @@ static TRP_NOINLINE void delivery_make_form(delivery_t *delivery, const trp_hub_
 
 /* ---- delivering ------------------------------------------------------------------------------ */
 
-static bool socket_take(const delivery_t *delivery, trp_hub_connection_t *connection,
-                        trp_body_t *body)
+static bool socket_take(const delivery_t *delivery, trp_hub_connection_t *connection, trp_body_t *body)
 {
     trp_gateway_session_t *socket = connection->socket;
-    const bool is_copied =
-        body->size < TRP_GATEWAY_SHARED_SIZE &&
-        (delivery->is_last || (socket->output.size > 0 && delivery->taken < ROUND_COPIES_MAX));
+    const bool is_copied = body->size < TRP_GATEWAY_SHARED_SIZE &&
+                           (delivery->is_last || (socket->output.size > 0 && delivery->taken < ROUND_COPIES_MAX));
     if (trp_writer_put_body(socket, body, delivery->len, is_copied) != TROUPE_OK) {
         return false;
     }
@@ -107,9 +102,8 @@ static void delivery_visit(trp_hub_connection_t *connection, void *context)
     }
     trp_body_t *body = delivery->forms[connection->form];
     trp_hub_sink_t *sink = connection->sink;
-    if (body != NULL &&
-        (sink == NULL ? socket_take(delivery, connection, body)
-                      : sink->take(sink, trp_view_make(body->data, body->size), delivery->len))) {
+    if (body != NULL && (sink == NULL ? socket_take(delivery, connection, body)
+                                      : sink->take(sink, trp_view_make(body->data, body->size), delivery->len))) {
         delivery->taken++;
     } else {
         delivery->missed++;
@@ -139,14 +133,10 @@ static uint64_t round_seal(trp_hub_shard_t *shard, bool is_last)
     }
     trp_hub_names_t names;
     troupe_hub_target_t target;
-    const bool is_good = trp_hub_target_unpack(trp_buf_view(&shard->buffers[TRP_HUB_BUFFER_TARGET]),
-                                               &names, &target);
+    const bool is_good = trp_hub_target_unpack(trp_buf_view(&shard->buffers[TRP_HUB_BUFFER_TARGET]), &names, &target);
     TRP_ASSERT(is_good);
     trp_buf_t *frames = &shard->buffers[TRP_HUB_BUFFER_ROUND];
-    delivery_t delivery = {.shard = shard,
-                           .frames = trp_buf_view(frames),
-                           .len = shard->round_len,
-                           .is_last = is_last};
+    delivery_t delivery = {.shard = shard, .frames = trp_buf_view(frames), .len = shard->round_len, .is_last = is_last};
     delivery_run(&delivery, &target);
     trp_buf_clear(frames);
     trp_buf_trim(frames, TRP_BUF_SMALL_MAX);
@@ -160,8 +150,7 @@ static void round_on_turn(trp_gateway_outbox_t *outbox)
 }
 
 /* Sends the current round first if it has another target, or no space for `size` more bytes. */
-static troupe_err_t round_prepare(trp_hub_shard_t *shard, const troupe_hub_target_t *target,
-                                  size_t size)
+static troupe_err_t round_prepare(trp_hub_shard_t *shard, const troupe_hub_target_t *target, size_t size)
 {
     trp_buf_t *next = &shard->buffers[TRP_HUB_BUFFER_CAST];
     trp_buf_t *current = &shard->buffers[TRP_HUB_BUFFER_TARGET];
@@ -179,8 +168,7 @@ static troupe_err_t round_prepare(trp_hub_shard_t *shard, const troupe_hub_targe
 void trp_hub_fanout_put(trp_hub_shard_t *shard, const trp_hub_cast_t *cast, troupe_text_t more)
 {
     char buffer[TRP_HUB_QUOTED_SIZE];
-    const trp_hub_envelope_t envelope =
-        trp_hub_envelope_of_broadcast(cast->action, cast->data, buffer);
+    const trp_hub_envelope_t envelope = trp_hub_envelope_of_broadcast(cast->action, cast->data, buffer);
     trp_hub_pieces_t pieces;
     trp_hub_envelope_write(&envelope, more, &pieces);
     troupe_err_t err = round_prepare(shard, &cast->to, TRP_WS_HEAD_SIZE_MAX + pieces.size);
@@ -198,12 +186,10 @@ void trp_hub_fanout_put(trp_hub_shard_t *shard, const trp_hub_cast_t *cast, trou
     trp_gateway_shard_gather(trp_gateway_shard_of(shard->d), &shard->round, 0);
 }
 
-bool trp_hub_fanout_single(trp_hub_connection_t *connection, const trp_hub_cast_t *cast,
-                           troupe_text_t more)
+bool trp_hub_fanout_single(trp_hub_connection_t *connection, const trp_hub_cast_t *cast, troupe_text_t more)
 {
     char buffer[TRP_HUB_QUOTED_SIZE];
-    const trp_hub_envelope_t envelope =
-        trp_hub_envelope_of_broadcast(cast->action, cast->data, buffer);
+    const trp_hub_envelope_t envelope = trp_hub_envelope_of_broadcast(cast->action, cast->data, buffer);
     trp_hub_pieces_t pieces;
     trp_hub_envelope_write(&envelope, more, &pieces);
     const bool is_sent = trp_hub_output_send(connection, &pieces);
@@ -228,8 +214,7 @@ static uint64_t shard_timeout_ns(const trp_hub_shard_t *shard)
     return trp_clock_from_ms(shard->hub->options.limits.broadcast_ms);
 }
 
-static bool deadline_is_met(const trp_hub_connection_t *connection,
-                            const trp_hub_deadline_t *deadline)
+static bool deadline_is_met(const trp_hub_connection_t *connection, const trp_hub_deadline_t *deadline)
 {
     return connection->socket->bytes_out >= deadline->bytes || connection->socket->output.size == 0;
 }
@@ -266,8 +251,7 @@ static void shard_check_lag(trp_dispatcher_t *d, trp_alarm_t *alarm);
 static void shard_check_lag_soon(trp_hub_shard_t *shard)
 {
     shard->lag_alarm.fn = shard_check_lag;
-    trp_alarm_set(shard->d, &shard->lag_alarm,
-                  shard->d->now + shard_timeout_ns(shard) / DEADLINE_CHECKS);
+    trp_alarm_set(shard->d, &shard->lag_alarm, shard->d->now + shard_timeout_ns(shard) / DEADLINE_CHECKS);
 }
 
 static void shard_check_lag(trp_dispatcher_t *d, trp_alarm_t *alarm)
@@ -286,8 +270,8 @@ static void deadline_set(trp_hub_connection_t *connection)
 {
     trp_hub_shard_t *shard = connection->shard;
     const trp_gateway_session_t *socket = connection->socket;
-    connection->newest_deadline = (trp_hub_deadline_t){socket->bytes_out + socket->output.size,
-                                                       shard->d->now + shard_timeout_ns(shard)};
+    connection->newest_deadline =
+        (trp_hub_deadline_t){socket->bytes_out + socket->output.size, shard->d->now + shard_timeout_ns(shard)};
     if (trp_list_is_empty(&shard->lagging)) {
         shard_check_lag_soon(shard);
     }

@@ -20,8 +20,7 @@ void trp_hub_fanout_put(trp_hub_shard_t *shard, const trp_hub_cast_t *cast, trou
 
 /* Sends a cast to one connection at once, ahead of the round and ignoring the target. False: the connection is
  * ending. */
-bool trp_hub_fanout_single(trp_hub_connection_t *connection, const trp_hub_cast_t *cast,
-                           troupe_text_t more);
+bool trp_hub_fanout_single(trp_hub_connection_t *connection, const trp_hub_cast_t *cast, troupe_text_t more);
 
 /* Moves the current round to its recipients' output. Returns how many accepted it. */
 uint64_t trp_hub_fanout_flush(trp_hub_shard_t *shard);

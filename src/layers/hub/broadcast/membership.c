@@ -7,16 +7,14 @@
 #include "hub/broadcast/target_index.h"
 #include "hub/presence/presence_state.h"
 
-static trp_hub_membership_t *membership_of(const trp_hub_connection_t *connection,
-                                           troupe_hub_target_kind_t kind, troupe_text_t name)
+static trp_hub_membership_t *membership_of(const trp_hub_connection_t *connection, troupe_hub_target_kind_t kind,
+                                           troupe_text_t name)
 {
-    return trp_hub_membership_find(connection,
-                                   trp_hub_target_set_find(connection->shard, kind, name));
+    return trp_hub_membership_find(connection, trp_hub_target_set_find(connection->shard, kind, name));
 }
 
-static troupe_err_t membership_claim(trp_hub_connection_t *connection,
-                                     troupe_hub_target_kind_t kind, troupe_text_t name,
-                                     trp_hub_claim_t claim)
+static troupe_err_t membership_claim(trp_hub_connection_t *connection, troupe_hub_target_kind_t kind,
+                                     troupe_text_t name, trp_hub_claim_t claim)
 {
     trp_hub_membership_t *membership = membership_of(connection, kind, name);
     if (membership == NULL) {
@@ -61,10 +59,8 @@ troupe_err_t trp_hub_membership_begin(trp_hub_connection_t *connection)
     if (connection->shard->shard_actor_cell == NULL) {
         return TROUPE_ESTOPPED;
     }
-    TROUPE_TRY(
-        membership_claim(connection, TROUPE_HUB_ALL, troupe_text_from(NULL), TRP_HUB_BY_DEFAULT));
-    return membership_claim(connection, TROUPE_HUB_CONNECTION, troupe_text_from(connection->id),
-                            TRP_HUB_BY_DEFAULT);
+    TROUPE_TRY(membership_claim(connection, TROUPE_HUB_ALL, troupe_text_from(NULL), TRP_HUB_BY_DEFAULT));
+    return membership_claim(connection, TROUPE_HUB_CONNECTION, troupe_text_from(connection->id), TRP_HUB_BY_DEFAULT);
 }
 
 void trp_hub_membership_end(trp_hub_connection_t *connection)
@@ -76,14 +72,11 @@ void trp_hub_membership_end(trp_hub_connection_t *connection)
     trp_hub_identity_unref(&connection->identity);
 }
 
-static troupe_err_t memberships_claim_session(trp_hub_connection_t *connection,
-                                              const troupe_hub_session_t *session)
+static troupe_err_t memberships_claim_session(trp_hub_connection_t *connection, const troupe_hub_session_t *session)
 {
-    troupe_err_t err =
-        membership_claim(connection, TROUPE_HUB_SESSION, session->id, TRP_HUB_BY_SESSION);
+    troupe_err_t err = membership_claim(connection, TROUPE_HUB_SESSION, session->id, TRP_HUB_BY_SESSION);
     for (size_t i = 0; err == TROUPE_OK && i < session->group_len; i++) {
-        err =
-            membership_claim(connection, TROUPE_HUB_GROUP, session->groups[i], TRP_HUB_BY_SESSION);
+        err = membership_claim(connection, TROUPE_HUB_GROUP, session->groups[i], TRP_HUB_BY_SESSION);
     }
     return err;
 }
@@ -101,17 +94,14 @@ static troupe_err_t memberships_announce(trp_hub_connection_t *connection)
     return err;
 }
 
-troupe_err_t trp_hub_membership_identify(trp_hub_connection_t *connection,
-                                         trp_hub_identity_t *identity)
+troupe_err_t trp_hub_membership_identify(trp_hub_connection_t *connection, trp_hub_identity_t *identity)
 {
     trp_hub_identity_t *before = connection->identity;
     /* A new session may not be allowed in the groups that the old one joined. */
     const bool is_another = trp_hub_identity_ends(identity, trp_hub_identity_session(before));
-    memberships_disclaim(connection,
-                         is_another ? TRP_HUB_BY_SESSION | TRP_HUB_BY_JOIN : TRP_HUB_BY_SESSION);
+    memberships_disclaim(connection, is_another ? TRP_HUB_BY_SESSION | TRP_HUB_BY_JOIN : TRP_HUB_BY_SESSION);
     connection->identity = trp_hub_identity_ref(identity);
-    troupe_err_t err =
-        identity != NULL ? memberships_claim_session(connection, &identity->session) : TROUPE_OK;
+    troupe_err_t err = identity != NULL ? memberships_claim_session(connection, &identity->session) : TROUPE_OK;
     memberships_sweep(connection);
     trp_hub_identity_unref(&before);
     TROUPE_TRY(err);
@@ -123,18 +113,16 @@ void trp_hub_membership_review(trp_hub_connection_t *connection)
 {
     const troupe_hub_options_t *options = &connection->hub->options;
     for (uint32_t i = connection->memberships_len; i-- > 0;) {
-        if (i >= connection->memberships_len ||
-            (connection->memberships[i].claims & TRP_HUB_BY_CLIENT) == 0) {
+        if (i >= connection->memberships_len || (connection->memberships[i].claims & TRP_HUB_BY_CLIENT) == 0) {
             continue;
         }
         char buffer[TROUPE_HUB_NAME_SIZE_MAX];
         char *cursor = buffer;
-        const troupe_text_t group = trp_hub_text_keep(
-            trp_hub_target_set_name(connection->memberships[i].target_set), &cursor);
-        trp_hub_membership_t *refused =
-            options->hooks.may_join(connection->self, group, options->context)
-                ? NULL
-                : membership_of(connection, TROUPE_HUB_GROUP, group);
+        const troupe_text_t group =
+            trp_hub_text_keep(trp_hub_target_set_name(connection->memberships[i].target_set), &cursor);
+        trp_hub_membership_t *refused = options->hooks.may_join(connection->self, group, options->context)
+                                            ? NULL
+                                            : membership_of(connection, TROUPE_HUB_GROUP, group);
         if (refused != NULL) {
             refused->claims &= ~(uint32_t)TRP_HUB_BY_CLIENT;
         }
@@ -146,21 +134,17 @@ static uint32_t groups_len(const trp_hub_connection_t *connection)
 {
     uint32_t len = 0;
     for (uint32_t i = 0; i < connection->memberships_len; i++) {
-        len += trp_hub_target_set_kind(connection->memberships[i].target_set) == TROUPE_HUB_GROUP
-                   ? 1
-                   : 0;
+        len += trp_hub_target_set_kind(connection->memberships[i].target_set) == TROUPE_HUB_GROUP ? 1 : 0;
     }
     return len;
 }
 
-troupe_err_t trp_hub_membership_join(trp_hub_connection_t *connection, troupe_text_t group,
-                                     trp_hub_claim_t claim)
+troupe_err_t trp_hub_membership_join(trp_hub_connection_t *connection, troupe_text_t group, trp_hub_claim_t claim)
 {
     if (!connection->is_open) {
         return TROUPE_ENOTREADY;
     }
-    if (groups_len(connection) >= TROUPE_HUB_GROUPS_MAX &&
-        !trp_hub_membership_has(connection, group)) {
+    if (groups_len(connection) >= TROUPE_HUB_GROUPS_MAX && !trp_hub_membership_has(connection, group)) {
         return TROUPE_EFULL;
     }
     troupe_err_t err = membership_claim(connection, TROUPE_HUB_GROUP, group, claim);

@@ -13,8 +13,7 @@ troupe_err_t trp_hub_publish(troupe_actor_t *self, troupe_hub_t *hub, const trp_
     if (trp_hub_is_numbered(hub, cast)) {
         return trp_hub_numbered_append(self, hub, cast->to.id, trp_buf_view(packed));
     }
-    return troupe_publish(self, hub->topic, hub->types[TRP_HUB_MAIL_CAST], packed->data,
-                          packed->size);
+    return troupe_publish(self, hub->topic, hub->types[TRP_HUB_MAIL_CAST], packed->data, packed->size);
 }
 
 /* ---- back-pressure --------------------------------------------------------------------------- */
@@ -28,8 +27,8 @@ troupe_err_t trp_hub_publish(troupe_actor_t *self, troupe_hub_t *hub, const trp_
 void trp_hub_pace_sender(trp_hub_shard_t *shard)
 {
     const troupe_actor_t *shard_actor = shard->shard_actor_cell;
-    if (shard_actor != NULL && (shard_actor->mail_len >= BACKPRESSURE_MAIL_LEN ||
-                                shard_actor->mail_size >= BACKPRESSURE_MAIL_SIZE)) {
+    if (shard_actor != NULL &&
+        (shard_actor->mail_len >= BACKPRESSURE_MAIL_LEN || shard_actor->mail_size >= BACKPRESSURE_MAIL_SIZE)) {
         trp_parking_enter(shard->d, &shard->senders);
     }
 }
@@ -49,6 +48,5 @@ void trp_hub_pace_client(trp_hub_connection_t *connection, uint64_t cost_ns)
 {
     const uint64_t now = connection->shard->d->now;
     const uint64_t earliest = now > BACKPRESSURE_CREDIT_NS ? now - BACKPRESSURE_CREDIT_NS : 0;
-    connection->throttled_ns =
-        (connection->throttled_ns > earliest ? connection->throttled_ns : earliest) + cost_ns;
+    connection->throttled_ns = (connection->throttled_ns > earliest ? connection->throttled_ns : earliest) + cost_ns;
 }

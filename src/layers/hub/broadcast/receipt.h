@@ -23,12 +23,11 @@ troupe_err_t trp_hub_receipt_expect(troupe_actor_t *self, troupe_hub_t *hub, uin
                                     trp_hub_receipt_to_t *ret_receipt_to);
 
 /* Cancels the receipt of a cast that was not sent. */
-void trp_hub_receipt_cancel(troupe_actor_t *self, const troupe_hub_t *hub,
-                            const trp_hub_receipt_to_t *receipt_to);
+void trp_hub_receipt_cancel(troupe_actor_t *self, const troupe_hub_t *hub, const trp_hub_receipt_to_t *receipt_to);
 
 /* Reports how many connections a shard actor has delivered to. */
-void trp_hub_receipt_report(troupe_actor_t *self, const troupe_hub_t *hub,
-                            const trp_hub_receipt_to_t *receipt_to, uint64_t connections);
+void trp_hub_receipt_report(troupe_actor_t *self, const troupe_hub_t *hub, const trp_hub_receipt_to_t *receipt_to,
+                            uint64_t connections);
 
 /* The root actor's part; its timers have the keys from 1 on. */
 typedef struct trp_hub_receipts {
@@ -40,7 +39,6 @@ void trp_hub_receipts_init(trp_hub_receipts_t *receipts, troupe_hub_t *hub);
 void trp_hub_receipts_fini(trp_hub_receipts_t *receipts);
 
 /* Does nothing with a message that is not about receipts. */
-void trp_hub_receipts_take(troupe_actor_t *self, trp_hub_receipts_t *receipts,
-                           const troupe_message_t *message);
+void trp_hub_receipts_take(troupe_actor_t *self, trp_hub_receipts_t *receipts, const troupe_message_t *message);
 
 #endif

@@ -12,19 +12,17 @@
 bool trp_hub_cast_fits(const troupe_hub_t *hub, const trp_hub_cast_t *cast)
 {
     char buffer[TRP_HUB_QUOTED_SIZE];
-    const trp_hub_envelope_t envelope =
-        trp_hub_envelope_of_broadcast(cast->action, cast->data, buffer);
+    const trp_hub_envelope_t envelope = trp_hub_envelope_of_broadcast(cast->action, cast->data, buffer);
     trp_hub_pieces_t pieces;
     trp_hub_envelope_write(&envelope, TRP_HUB_TEXT(""), &pieces);
     return pieces.size <= hub->options.limits.message_size_max &&
            (pieces.size <= TROUPE_HISTORY_SIZE_MAX / 2 || !trp_hub_is_numbered(hub, cast));
 }
 
-troupe_err_t trp_hub_cast_of(const troupe_hub_t *hub, const troupe_hub_broadcast_t *broadcast,
-                             trp_buf_t *scratch, trp_hub_cast_t *ret_cast)
+troupe_err_t trp_hub_cast_of(const troupe_hub_t *hub, const troupe_hub_broadcast_t *broadcast, trp_buf_t *scratch,
+                             trp_hub_cast_t *ret_cast)
 {
-    *ret_cast =
-        (trp_hub_cast_t){.to = broadcast->to, .action = troupe_text_from(broadcast->action)};
+    *ret_cast = (trp_hub_cast_t){.to = broadcast->to, .action = troupe_text_from(broadcast->action)};
     const trp_caller_t caller = {"a broadcast", hub->runtime};
     TRP_REFUSE_IF(caller, !trp_hub_is_name(ret_cast->action) || broadcast->action[0] == '@',
                   "action must be 1 to 255 bytes of UTF-8, and not begin with @");
@@ -37,14 +35,12 @@ troupe_err_t trp_hub_cast_of(const troupe_hub_t *hub, const troupe_hub_broadcast
 }
 
 /* The backplane would take the cast at once. A tell waits for the entity's commit, so the root actor sends the cast. */
-static troupe_err_t send_after_commit(troupe_actor_t *self, troupe_hub_t *hub,
-                                      const trp_hub_cast_t *cast)
+static troupe_err_t send_after_commit(troupe_actor_t *self, troupe_hub_t *hub, const trp_hub_cast_t *cast)
 {
     trp_buf_t *packed = trp_hub_buffer(trp_hub_shard_of(hub, self), TRP_HUB_BUFFER_CAST);
     TROUPE_TRY(trp_bridge_check(hub->bridge, cast));
     TROUPE_TRY(trp_hub_cast_pack(cast, packed));
-    return troupe_tell(self, hub->root_actor, hub->types[TRP_HUB_MAIL_CAST], packed->data,
-                       packed->size);
+    return troupe_tell(self, hub->root_actor, hub->types[TRP_HUB_MAIL_CAST], packed->data, packed->size);
 }
 
 troupe_err_t trp_hub_send(troupe_actor_t *self, troupe_hub_t *hub, const trp_hub_cast_t *cast)
@@ -52,10 +48,9 @@ troupe_err_t trp_hub_send(troupe_actor_t *self, troupe_hub_t *hub, const trp_hub
     if (hub->bridge != NULL && trp_cell_is_stateful(self)) {
         return send_after_commit(self, hub, cast);
     }
-    troupe_err_t err = hub->bridge != NULL ? trp_bridge_send(self, hub->bridge, cast)
-                                           : trp_hub_publish(self, hub, cast);
-    trp_hub_count(trp_hub_shard_of(hub, self), TRP_HUB_BROADCASTS,
-                  err == TROUPE_OK && cast->action.data[0] != '@');
+    troupe_err_t err =
+        hub->bridge != NULL ? trp_bridge_send(self, hub->bridge, cast) : trp_hub_publish(self, hub, cast);
+    trp_hub_count(trp_hub_shard_of(hub, self), TRP_HUB_BROADCASTS, err == TROUPE_OK && cast->action.data[0] != '@');
     return err;
 }
 
@@ -68,14 +63,11 @@ static troupe_err_t actor_cast_of(const troupe_actor_t *self, troupe_hub_t *hub,
     const trp_caller_t caller = {"troupe_hub_broadcast*", NULL};
     TRP_REFUSE_NULL(caller, hub);
     TRP_REFUSE_NULL(caller, broadcast);
-    TRP_REFUSE_IF(caller, hub->runtime != self->dispatcher->runtime,
-                  "the hub belongs to another node");
-    return trp_hub_cast_of(
-        hub, broadcast, trp_hub_buffer(trp_hub_shard_of(hub, self), TRP_HUB_BUFFER_DATA), ret_cast);
+    TRP_REFUSE_IF(caller, hub->runtime != self->dispatcher->runtime, "the hub belongs to another node");
+    return trp_hub_cast_of(hub, broadcast, trp_hub_buffer(trp_hub_shard_of(hub, self), TRP_HUB_BUFFER_DATA), ret_cast);
 }
 
-troupe_err_t troupe_hub_broadcast(troupe_actor_t *self, troupe_hub_t *hub,
-                                  const troupe_hub_broadcast_t *broadcast)
+troupe_err_t troupe_hub_broadcast(troupe_actor_t *self, troupe_hub_t *hub, const troupe_hub_broadcast_t *broadcast)
 {
     trp_hub_cast_t cast;
     TROUPE_TRY(actor_cast_of(self, hub, broadcast, &cast));
@@ -95,11 +87,9 @@ troupe_err_t troupe_hub_broadcast_confirmed(troupe_actor_t *self, troupe_hub_t *
     return err;
 }
 
-const troupe_hub_receipt_t *troupe_hub_receipt(const troupe_hub_t *hub,
-                                               const troupe_message_t *message)
+const troupe_hub_receipt_t *troupe_hub_receipt(const troupe_hub_t *hub, const troupe_message_t *message)
 {
-    const bool is_one = hub != NULL && message != NULL &&
-                        trp_hub_is_mail(hub, message, TRP_HUB_MAIL_RECEIPT) &&
+    const bool is_one = hub != NULL && message != NULL && trp_hub_is_mail(hub, message, TRP_HUB_MAIL_RECEIPT) &&
                         message->size == sizeof(troupe_hub_receipt_t);
     return is_one ? message->body : NULL;
 }
@@ -113,12 +103,11 @@ troupe_err_t trp_hub_post(troupe_hub_t *hub, const trp_hub_cast_t *cast, uint32_
         TROUPE_TRY(trp_bridge_check(hub->bridge, cast));
     }
     TROUPE_TRY(trp_hub_cast_pack(cast, &packed));
-    return troupe_port_tell(hub->port, hub->root_actor, troupe_ref_none(),
-                            hub->types[TRP_HUB_MAIL_CAST], packed.data, packed.size, timeout_ms);
+    return troupe_port_tell(hub->port, hub->root_actor, troupe_ref_none(), hub->types[TRP_HUB_MAIL_CAST], packed.data,
+                            packed.size, timeout_ms);
 }
 
-troupe_err_t troupe_hub_post(troupe_hub_t *hub, const troupe_hub_broadcast_t *broadcast,
-                             uint32_t timeout_ms)
+troupe_err_t troupe_hub_post(troupe_hub_t *hub, const troupe_hub_broadcast_t *broadcast, uint32_t timeout_ms)
 {
     TRP_HUB_ENTER(hub);
     TRP_REFUSE_NULL(hub->runtime, broadcast);

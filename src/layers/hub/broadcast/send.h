@@ -14,8 +14,8 @@ bool trp_hub_cast_fits(const troupe_hub_t *hub, const trp_hub_cast_t *cast);
 
 /* Validates a broadcast and converts it to a cast, which may point into `scratch`. Errors of troupe_hub_broadcast.
  * Any thread. */
-troupe_err_t trp_hub_cast_of(const troupe_hub_t *hub, const troupe_hub_broadcast_t *broadcast,
-                             trp_buf_t *scratch, trp_hub_cast_t *ret_cast);
+troupe_err_t trp_hub_cast_of(const troupe_hub_t *hub, const troupe_hub_broadcast_t *broadcast, trp_buf_t *scratch,
+                             trp_hub_cast_t *ret_cast);
 
 /* Sends a valid cast to all nodes of the hub. In the callbacks of `self`. */
 troupe_err_t trp_hub_send(troupe_actor_t *self, troupe_hub_t *hub, const trp_hub_cast_t *cast);

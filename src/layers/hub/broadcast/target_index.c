@@ -18,21 +18,20 @@ static size_t key_write(char *key, troupe_hub_target_kind_t kind, troupe_text_t 
     return 1 + name.size;
 }
 
-trp_hub_target_set_t *trp_hub_target_set_find(const trp_hub_shard_t *shard,
-                                              troupe_hub_target_kind_t kind, troupe_text_t name)
+trp_hub_target_set_t *trp_hub_target_set_find(const trp_hub_shard_t *shard, troupe_hub_target_kind_t kind,
+                                              troupe_text_t name)
 {
     char key[KEY_SIZE_MAX];
     trp_table_entry_t *entry = trp_table_find(&shard->target_sets, key, key_write(key, kind, name));
     return TRP_CONTAINER_OR_NULL(entry, trp_hub_target_set_t, entry);
 }
 
-static trp_hub_target_set_t *target_set_create(trp_hub_shard_t *shard,
-                                               troupe_hub_target_kind_t kind, troupe_text_t name)
+static trp_hub_target_set_t *target_set_create(trp_hub_shard_t *shard, troupe_hub_target_kind_t kind,
+                                               troupe_text_t name)
 {
     trp_hub_target_set_t *target_set = trp_calloc(1, sizeof(*target_set) + 1 + name.size);
-    if (target_set == NULL ||
-        trp_table_add(&shard->target_sets, &target_set->entry, target_set->key,
-                      key_write(target_set->key, kind, name)) != TROUPE_OK) {
+    if (target_set == NULL || trp_table_add(&shard->target_sets, &target_set->entry, target_set->key,
+                                            key_write(target_set->key, kind, name)) != TROUPE_OK) {
         trp_free(target_set);
         return NULL;
     }
@@ -62,8 +61,7 @@ static bool target_set_push(trp_hub_target_set_t *target_set, trp_hub_connection
     if (target_set->len == target_set->capacity) {
         const uint32_t capacity = 2 * target_set->capacity + 1;
         trp_hub_connection_t *first = target_set->members[0];
-        trp_hub_connection_t **members =
-            trp_realloc(target_set_array(target_set), capacity * sizeof(*members));
+        trp_hub_connection_t **members = trp_realloc(target_set_array(target_set), capacity * sizeof(*members));
         if (members == NULL) {
             return false;
         }
@@ -76,8 +74,8 @@ static bool target_set_push(trp_hub_target_set_t *target_set, trp_hub_connection
 }
 
 /* NULL: no memory. */
-static trp_hub_target_set_t *target_set_enter(trp_hub_connection_t *connection,
-                                              troupe_hub_target_kind_t kind, troupe_text_t name)
+static trp_hub_target_set_t *target_set_enter(trp_hub_connection_t *connection, troupe_hub_target_kind_t kind,
+                                              troupe_text_t name)
 {
     trp_hub_shard_t *shard = connection->shard;
     trp_hub_target_set_t *target_set = trp_hub_target_set_find(shard, kind, name);
@@ -105,11 +103,11 @@ trp_hub_membership_t *trp_hub_membership_find(const trp_hub_connection_t *connec
     return NULL;
 }
 
-trp_hub_membership_t *trp_hub_membership_add(trp_hub_connection_t *connection,
-                                             troupe_hub_target_kind_t kind, troupe_text_t name)
+trp_hub_membership_t *trp_hub_membership_add(trp_hub_connection_t *connection, troupe_hub_target_kind_t kind,
+                                             troupe_text_t name)
 {
-    trp_hub_membership_t *memberships = trp_realloc(
-        connection->memberships, (connection->memberships_len + 1) * sizeof(*memberships));
+    trp_hub_membership_t *memberships =
+        trp_realloc(connection->memberships, (connection->memberships_len + 1) * sizeof(*memberships));
     if (memberships == NULL) {
         return NULL;
     }
@@ -118,8 +116,7 @@ trp_hub_membership_t *trp_hub_membership_add(trp_hub_connection_t *connection,
     if (target_set == NULL) {
         return NULL;
     }
-    memberships[connection->memberships_len] =
-        (trp_hub_membership_t){target_set, target_set->len - 1, 0};
+    memberships[connection->memberships_len] = (trp_hub_membership_t){target_set, target_set->len - 1, 0};
     return &memberships[connection->memberships_len++];
 }
 
@@ -164,9 +161,8 @@ static void walk_target_set(const walk_t *walk, troupe_hub_target_kind_t kind, t
     }
 }
 
-void trp_hub_target_sets_walk(trp_hub_shard_t *shard, trp_hub_walker_t walker,
-                              const troupe_hub_target_t *target, trp_hub_visit_fn visit,
-                              void *context)
+void trp_hub_target_sets_walk(trp_hub_shard_t *shard, trp_hub_walker_t walker, const troupe_hub_target_t *target,
+                              trp_hub_visit_fn visit, void *context)
 {
     walk_t walk = {shard, walker, ++shard->walks[walker], NULL, context};
     if (target->except_connection.size > 0) {

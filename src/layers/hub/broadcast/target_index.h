@@ -25,8 +25,7 @@ typedef struct trp_hub_target_set {
     char key[]; /* The kind, then the name. */
 } trp_hub_target_set_t;
 
-static inline troupe_hub_target_kind_t
-trp_hub_target_set_kind(const trp_hub_target_set_t *target_set)
+static inline troupe_hub_target_kind_t trp_hub_target_set_kind(const trp_hub_target_set_t *target_set)
 {
     return (troupe_hub_target_kind_t)target_set->key[0];
 }
@@ -37,16 +36,16 @@ static inline troupe_text_t trp_hub_target_set_name(const trp_hub_target_set_t *
 }
 
 /* NULL: it has no members. */
-trp_hub_target_set_t *trp_hub_target_set_find(const trp_hub_shard_t *shard,
-                                              troupe_hub_target_kind_t kind, troupe_text_t name);
+trp_hub_target_set_t *trp_hub_target_set_find(const trp_hub_shard_t *shard, troupe_hub_target_kind_t kind,
+                                              troupe_text_t name);
 
 /* NULL if the connection is not a member, or `target_set` is NULL. Valid until its memberships change. */
 trp_hub_membership_t *trp_hub_membership_find(const trp_hub_connection_t *connection,
                                               const trp_hub_target_set_t *target_set);
 
 /* Adds a membership without claims. The connection must not be a member yet. NULL: no memory. */
-trp_hub_membership_t *trp_hub_membership_add(trp_hub_connection_t *connection,
-                                             troupe_hub_target_kind_t kind, troupe_text_t name);
+trp_hub_membership_t *trp_hub_membership_add(trp_hub_connection_t *connection, troupe_hub_target_kind_t kind,
+                                             troupe_text_t name);
 
 /* The connection's last membership moves into the freed entry. */
 void trp_hub_membership_remove(trp_hub_connection_t *connection, trp_hub_membership_t *membership);
@@ -55,8 +54,7 @@ void trp_hub_membership_remove(trp_hub_connection_t *connection, trp_hub_members
 typedef void (*trp_hub_visit_fn)(trp_hub_connection_t *connection, void *context);
 
 /* Visits each connection of a valid target once. */
-void trp_hub_target_sets_walk(trp_hub_shard_t *shard, trp_hub_walker_t walker,
-                              const troupe_hub_target_t *target, trp_hub_visit_fn visit,
-                              void *context);
+void trp_hub_target_sets_walk(trp_hub_shard_t *shard, trp_hub_walker_t walker, const troupe_hub_target_t *target,
+                              trp_hub_visit_fn visit, void *context);
 
 #endif

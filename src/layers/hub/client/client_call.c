@@ -46,8 +46,7 @@ static bool call_check(const troupe_hub_call_t *given, const char **ret_subject)
     case TROUPE_HUB_CALL_LEAVE:
     case TROUPE_HUB_CALL_PRESENCE:
         *ret_subject = given->group;
-        return call_is_name(given->group) &&
-               call_is_text(given->after.epoch, TROUPE_HUB_EPOCH_SIZE);
+        return call_is_name(given->group) && call_is_text(given->after.epoch, TROUPE_HUB_EPOCH_SIZE);
     case TROUPE_HUB_CALL_CONNECT:
         *ret_subject = given->query;
         return true;
@@ -64,14 +63,13 @@ static troupe_err_t call_keep_data(trp_hubc_call_t *call, const troupe_hub_data_
     troupe_text_t json = {NULL, 0};
     troupe_err_t err = trp_hub_json_of(data, &call->data, &json);
     if (err != TROUPE_OK) {
-        return trp_refusal_of_message(TRP_CALLER_AS("troupe_hub_client_*", call->client->runtime),
-                                      err, data->layout, data->message);
+        return trp_refusal_of_message(TRP_CALLER_AS("troupe_hub_client_*", call->client->runtime), err, data->layout,
+                                      data->message);
     }
     return data->layout == NULL ? trp_buf_append(&call->data, json.data, json.size) : TROUPE_OK;
 }
 
-static troupe_err_t call_init(trp_hubc_call_t *call, troupe_hub_client_t *client,
-                              const troupe_hub_call_t *given)
+static troupe_err_t call_init(trp_hubc_call_t *call, troupe_hub_client_t *client, const troupe_hub_call_t *given)
 {
     const char *subject = NULL;
     *call = (trp_hubc_call_t){
@@ -158,16 +156,14 @@ static troupe_err_t reply_keep(troupe_hub_reply_t *reply, troupe_text_t text, co
 }
 
 /* As in the hub, absent data means a message without fields. */
-static troupe_err_t reply_unpack(troupe_hub_reply_t *reply, const troupe_layout_t *layout,
-                                 troupe_problem_t *problem)
+static troupe_err_t reply_unpack(troupe_hub_reply_t *reply, const troupe_layout_t *layout, troupe_problem_t *problem)
 {
     bool is_empty = reply->data.size == 0 || strcmp(reply->data.data, "null") == 0;
     troupe_text_t json = is_empty ? troupe_text_from("{}") : reply->data;
     void *message = NULL;
     troupe_err_t err = troupe_memory_take(&reply->memory, layout->size, &message);
     if (err == TROUPE_OK) {
-        err = troupe_layout_unpack_json(layout, json.data, json.size, &reply->memory, message,
-                                        problem);
+        err = troupe_layout_unpack_json(layout, json.data, json.size, &reply->memory, message, problem);
     }
     reply->message = err == TROUPE_OK ? message : NULL;
     return err;
@@ -183,8 +179,7 @@ static troupe_err_t reply_fill(troupe_hub_reply_t *reply, const troupe_layout_t 
     if (outcome->error == TROUPE_ERAISED) {
         return reply_keep(reply, troupe_text_from(outcome->text), &reply->code);
     }
-    return outcome->error == TROUPE_OK && layout != NULL ? reply_unpack(reply, layout, problem)
-                                                         : TROUPE_OK;
+    return outcome->error == TROUPE_OK && layout != NULL ? reply_unpack(reply, layout, problem) : TROUPE_OK;
 }
 
 static void reply_fail(troupe_hub_reply_t *reply, troupe_err_t error, const char *text)
@@ -194,8 +189,7 @@ static void reply_fail(troupe_hub_reply_t *reply, troupe_err_t error, const char
                         text != NULL && text[0] != '\0' ? text : troupe_err_text(error));
 }
 
-static void reply_make(const trp_hubc_call_t *call, const trp_hubc_outcome_t *outcome,
-                       troupe_hub_reply_t *reply)
+static void reply_make(const trp_hubc_call_t *call, const trp_hubc_outcome_t *outcome, troupe_hub_reply_t *reply)
 {
     troupe_problem_t problem = {""};
     trp_hubc_reply_init(reply, outcome->error, outcome->text);
@@ -208,8 +202,7 @@ static void reply_make(const trp_hubc_call_t *call, const trp_hubc_outcome_t *ou
     }
 }
 
-void trp_hubc_call_reply(trp_dispatcher_t *d, trp_hubc_call_t *call,
-                         const trp_hubc_outcome_t *outcome)
+void trp_hubc_call_reply(trp_dispatcher_t *d, trp_hubc_call_t *call, const trp_hubc_outcome_t *outcome)
 {
     troupe_hub_client_t *client = trp_hubc_ref(call->client);
     const trp_hubc_receiver_t receiver = call->receiver;

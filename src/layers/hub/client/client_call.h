@@ -72,8 +72,7 @@ troupe_err_t trp_hubc_call_admit(trp_hubc_call_t *call, const trp_hubc_receiver_
 /* Destroys the call without a reply. */
 void trp_hubc_call_destroy(trp_hubc_call_t **call);
 /* Passes the reply to the receiver, and destroys the call. */
-void trp_hubc_call_reply(trp_dispatcher_t *d, trp_hubc_call_t *call,
-                         const trp_hubc_outcome_t *outcome);
+void trp_hubc_call_reply(trp_dispatcher_t *d, trp_hubc_call_t *call, const trp_hubc_outcome_t *outcome);
 
 /* A reply without data. `text` may be NULL. */
 void trp_hubc_reply_init(troupe_hub_reply_t *reply, troupe_err_t error, const char *text);

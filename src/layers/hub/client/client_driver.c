@@ -30,8 +30,7 @@ static void driver_connect(troupe_hub_client_t *client)
     spawn.supervision.directive = TROUPE_STOP;
     driver_set_reason(client, TROUPE_OK, "");
     trp_hubc_set_state(client, TROUPE_HUB_CLIENT_CONNECTING);
-    troupe_err_t err =
-        trp_spawn(client->supervisor, &trp_connector_behavior, &spawn, &client->connector);
+    troupe_err_t err = trp_spawn(client->supervisor, &trp_connector_behavior, &spawn, &client->connector);
     if (err != TROUPE_OK) {
         trp_hubc_halt(client, err, troupe_err_text(err));
     }
@@ -40,8 +39,7 @@ static void driver_connect(troupe_hub_client_t *client)
 static void driver_close_socket(troupe_hub_client_t *client)
 {
     if (client->socket.session != NULL) {
-        trp_system_send(client->d, troupe_self(client->socket.session), TRP_SYSTEM_POISON, 0, NULL,
-                        0);
+        trp_system_send(client->d, troupe_self(client->socket.session), TRP_SYSTEM_POISON, 0, NULL, 0);
     }
     client->socket = (trp_hubc_socket_t){0};
 }
@@ -70,8 +68,7 @@ void trp_hubc_halt(troupe_hub_client_t *client, troupe_err_t reason, const char 
         client->connector = troupe_ref_none();
     }
     driver_set_reason(client, reason, text);
-    trp_hubc_set_state(client, reason == TROUPE_ESTOPPED ? TROUPE_HUB_CLIENT_DISPOSED
-                                                         : TROUPE_HUB_CLIENT_DISCONNECTED);
+    trp_hubc_set_state(client, reason == TROUPE_ESTOPPED ? TROUPE_HUB_CLIENT_DISPOSED : TROUPE_HUB_CLIENT_DISCONNECTED);
     const trp_hubc_outcome_t outcome = driver_reason(client);
     trp_hubc_pending_end_all(client, &outcome);
 }
@@ -84,8 +81,7 @@ static const char *driver_obstacle(const troupe_hub_client_t *client, troupe_con
         return client->socket.is_draining ? "the hub is stopping"
                                           : "authentication, or a call before it, is in progress";
     }
-    if (troupe_connector_get(client->runtime->node, client->connector, info) == TROUPE_OK &&
-        info->error[0] != '\0') {
+    if (troupe_connector_get(client->runtime->node, client->connector, info) == TROUPE_OK && info->error[0] != '\0') {
         return info->error;
     }
     return client->reason != TROUPE_OK ? client->problem.text : "no connection yet";
@@ -95,8 +91,8 @@ static void driver_expire_waiting(trp_hubc_call_t *call)
 {
     troupe_connector_info_t info = {.size = sizeof(info)};
     char text[TROUPE_PROBLEM_SIZE];
-    trp_text_format(text, sizeof(text), "waited %u ms for %s: %s", (unsigned)call->wait_ms,
-                    call->client->url.address, driver_obstacle(call->client, &info));
+    trp_text_format(text, sizeof(text), "waited %u ms for %s: %s", (unsigned)call->wait_ms, call->client->url.address,
+                    driver_obstacle(call->client, &info));
     trp_hubc_pending_end(call, &(trp_hubc_outcome_t){.error = TROUPE_ETIMEOUT, .text = text});
 }
 
@@ -107,8 +103,7 @@ static void driver_expire_sent(trp_hubc_call_t *call)
     troupe_hub_client_t *client = call->client;
     bool spoils_socket = trp_hubc_call_is_command(call) || trp_hubc_call_is_own(call);
     char text[TROUPE_PROBLEM_SIZE];
-    trp_text_format(text, sizeof(text), "no answer from %s in %u ms", client->url.address,
-                    (unsigned)call->answer_ms);
+    trp_text_format(text, sizeof(text), "no answer from %s in %u ms", client->url.address, (unsigned)call->answer_ms);
     if (call->kind == TROUPE_HUB_CALL_REQUEST && client->socket.session != NULL) {
         trp_hubc_wire_cancel(call);
     }
@@ -147,8 +142,7 @@ static bool driver_send(trp_hubc_call_t *call)
     return true;
 }
 
-static bool driver_send_own(troupe_hub_client_t *client, troupe_hub_call_kind_t kind,
-                            const char *group)
+static bool driver_send_own(troupe_hub_client_t *client, troupe_hub_call_kind_t kind, const char *group)
 {
     const troupe_hub_call_t given = {
         .kind = kind, .token = client->token, .group = group, .answer_ms = client->options.wait_ms};
@@ -196,8 +190,7 @@ void trp_hubc_pump(troupe_hub_client_t *client)
 {
     const trp_hubc_socket_t *socket = &client->socket;
     /* While the next token is made, requests go on under the present login. */
-    const bool lacks_login =
-        socket->is_renewing && client->info.state != TROUPE_HUB_CLIENT_CONNECTED;
+    const bool lacks_login = socket->is_renewing && client->info.state != TROUPE_HUB_CLIENT_CONNECTED;
     bool goes_on = socket->session != NULL && !lacks_login && !socket->is_draining;
     while (goes_on && socket->command == NULL) {
         goes_on = driver_send_next(client);

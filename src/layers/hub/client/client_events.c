@@ -28,8 +28,8 @@ static const char *queued_keep(char **at, troupe_text_t text)
 /* NULL without memory. */
 static trp_hubc_queued_t *queued_create(const troupe_hub_event_t *event)
 {
-    size_t size = (strlen(event->action) + 1) + (event->data.size + 1) +
-                  (strlen(event->group) + 1) + (strlen(event->text) + 1);
+    size_t size =
+        (strlen(event->action) + 1) + (event->data.size + 1) + (strlen(event->group) + 1) + (strlen(event->text) + 1);
     trp_hubc_queued_t *queued = trp_alloc(sizeof(*queued) + size);
     if (queued == NULL) {
         return NULL;
@@ -48,8 +48,8 @@ static trp_hubc_queued_t *queued_create(const troupe_hub_event_t *event)
 static void events_queue_push(troupe_hub_client_t *client, const troupe_hub_event_t *event)
 {
     trp_hubc_queue_t *queue = &client->queue;
-    bool has_space = queue->len < client->options.events_max &&
-                     queue->size / EVENTS_LARGEST_MAX < client->options.message_size_max;
+    bool has_space =
+        queue->len < client->options.events_max && queue->size / EVENTS_LARGEST_MAX < client->options.message_size_max;
     trp_hubc_queued_t *queued = has_space ? queued_create(event) : NULL;
     if (queued == NULL) {
         queue->lost++;
@@ -144,15 +144,13 @@ static bool taking_must_wait(void *context)
     return taking->err == TROUPE_EAGAIN;
 }
 
-troupe_err_t troupe_hub_client_next(troupe_hub_client_t *client, uint32_t timeout_ms,
-                                    troupe_hub_event_t **ret_event)
+troupe_err_t troupe_hub_client_next(troupe_hub_client_t *client, uint32_t timeout_ms, troupe_hub_event_t **ret_event)
 {
     TRP_CANCEL_ON_ENTRY();
     TRP_REFUSE_NULL(NULL, client);
     TRP_REFUSE_FORKED(client->runtime);
     TRP_REFUSE_NULL(client->runtime, ret_event);
-    TRP_REFUSE_IF(client->runtime, client->options.on_event != NULL,
-                  "the client has on_event, which gets its events");
+    TRP_REFUSE_IF(client->runtime, client->options.on_event != NULL, "the client has on_event, which gets its events");
     if (timeout_ms > 0 && trp_external_is_inside(client->runtime)) {
         return TROUPE_ETHREAD;
     }

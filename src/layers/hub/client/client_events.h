@@ -12,8 +12,7 @@
 
 static inline troupe_hub_event_t trp_hubc_event_make(troupe_hub_event_kind_t kind)
 {
-    return (troupe_hub_event_t){
-        .kind = kind, .action = "", .data = TROUPE_TEXT(""), .group = "", .text = ""};
+    return (troupe_hub_event_t){.kind = kind, .action = "", .data = TROUPE_TEXT(""), .group = "", .text = ""};
 }
 
 void trp_hubc_emit(troupe_hub_client_t *client, const troupe_hub_event_t *event);

@@ -44,8 +44,7 @@ static void groups_evict(trp_hubc_groups_t *groups)
     }
 }
 
-static troupe_err_t groups_add(trp_hubc_groups_t *groups, const char *name,
-                               trp_hubc_group_t **ret_group)
+static troupe_err_t groups_add(trp_hubc_groups_t *groups, const char *name, trp_hubc_group_t **ret_group)
 {
     size_t size = strlen(name);
     trp_hubc_group_t *group = trp_calloc(1, sizeof(*group) + size + 1);
@@ -62,8 +61,7 @@ static troupe_err_t groups_add(trp_hubc_groups_t *groups, const char *name,
     return TROUPE_OK;
 }
 
-troupe_err_t trp_hubc_groups_enter(trp_hubc_groups_t *groups, const char *name,
-                                   trp_hubc_group_t **ret_group)
+troupe_err_t trp_hubc_groups_enter(trp_hubc_groups_t *groups, const char *name, trp_hubc_group_t **ret_group)
 {
     trp_hubc_group_t *group = trp_hubc_groups_find(groups, name);
     if (group != NULL) {
@@ -125,12 +123,10 @@ void trp_hubc_group_begin(trp_hubc_group_t *group, const struct trp_hubc_call *c
 
 static bool group_has_reached(const trp_hubc_group_t *group, const troupe_hub_position_t *position)
 {
-    return strcmp(group->position.epoch, position->epoch) == 0 &&
-           group->position.seq >= position->seq;
+    return strcmp(group->position.epoch, position->epoch) == 0 && group->position.seq >= position->seq;
 }
 
-void trp_hubc_group_end(trp_hubc_groups_t *groups, trp_hubc_group_t *group,
-                        const troupe_hub_position_t *answer)
+void trp_hubc_group_end(trp_hubc_groups_t *groups, trp_hubc_group_t *group, const troupe_hub_position_t *answer)
 {
     TRP_ASSERT(group->call != NULL);
     group->call = NULL;
@@ -141,8 +137,7 @@ void trp_hubc_group_end(trp_hubc_groups_t *groups, trp_hubc_group_t *group,
         if (!trp_hubc_is_position(&group->position)) {
             group->position = *answer;
         }
-        group->is_due |=
-            trp_hubc_is_position(&group->early) && !group_has_reached(group, &group->early);
+        group->is_due |= trp_hubc_is_position(&group->early) && !group_has_reached(group, &group->early);
     }
     groups->has_due |= group->is_due;
 }
@@ -154,12 +149,10 @@ static bool group_is_next(const trp_hubc_group_t *group, const troupe_hub_event_
     if (!trp_hubc_is_position(&group->position)) {
         return group->call == NULL || event->is_replay;
     }
-    return strcmp(group->position.epoch, event->position.epoch) == 0 &&
-           event->position.seq == group->position.seq + 1;
+    return strcmp(group->position.epoch, event->position.epoch) == 0 && event->position.seq == group->position.seq + 1;
 }
 
-bool trp_hubc_group_take(trp_hubc_groups_t *groups, trp_hubc_group_t *group,
-                         const troupe_hub_event_t *event)
+bool trp_hubc_group_take(trp_hubc_groups_t *groups, trp_hubc_group_t *group, const troupe_hub_event_t *event)
 {
     bool is_gap = event->kind == TROUPE_HUB_EVENT_GAP;
     /* A gap is also a duplicate if its entries have arrived live meanwhile, unless the hub could not count them. */

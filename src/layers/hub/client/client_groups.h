@@ -37,8 +37,7 @@ void trp_hubc_groups_fini(trp_hubc_groups_t *groups);
 /* NULL: there is none. */
 trp_hubc_group_t *trp_hubc_groups_find(const trp_hubc_groups_t *groups, const char *name);
 /* Finds or adds a group. A full table evicts the oldest group that the program has not joined. EFULL, ENOMEM. */
-troupe_err_t trp_hubc_groups_enter(trp_hubc_groups_t *groups, const char *name,
-                                   trp_hubc_group_t **ret_group);
+troupe_err_t trp_hubc_groups_enter(trp_hubc_groups_t *groups, const char *name, trp_hubc_group_t **ret_group);
 void trp_hubc_groups_remove(trp_hubc_groups_t *groups, trp_hubc_group_t *group);
 
 /* Schedules `@join` for all joined groups, because the hub may have forgotten them. */
@@ -49,12 +48,10 @@ trp_hubc_group_t *trp_hubc_groups_due(trp_hubc_groups_t *groups);
 /* Records the group's call in flight. */
 void trp_hubc_group_begin(trp_hubc_group_t *group, const struct trp_hubc_call *call);
 /* Ends the group's `@join`. `answer` is NULL if there was none. */
-void trp_hubc_group_end(trp_hubc_groups_t *groups, trp_hubc_group_t *group,
-                        const troupe_hub_position_t *answer);
+void trp_hubc_group_end(trp_hubc_groups_t *groups, trp_hubc_group_t *group, const troupe_hub_position_t *answer);
 
 /* Whether to pass a numbered broadcast or gap to the program. If so, advances the position. */
-bool trp_hubc_group_take(trp_hubc_groups_t *groups, trp_hubc_group_t *group,
-                         const troupe_hub_event_t *event);
+bool trp_hubc_group_take(trp_hubc_groups_t *groups, trp_hubc_group_t *group, const troupe_hub_event_t *event);
 
 static inline bool trp_hubc_is_position(const troupe_hub_position_t *position)
 {

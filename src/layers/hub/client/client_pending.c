@@ -29,8 +29,7 @@ static bool pending_changes_group(const trp_hubc_call_t *call)
 /* The group that the call joins or leaves. NULL for another kind of call, or an unknown group. */
 static trp_hubc_group_t *pending_group(const trp_hubc_call_t *call)
 {
-    return pending_changes_group(call) ? trp_hubc_groups_find(&call->client->groups, call->subject)
-                                       : NULL;
+    return pending_changes_group(call) ? trp_hubc_groups_find(&call->client->groups, call->subject) : NULL;
 }
 
 trp_hubc_call_t *trp_hubc_pending_first(troupe_hub_client_t *client)
@@ -142,12 +141,10 @@ static void pending_settle_token(const trp_hubc_call_t *call, troupe_err_t error
 }
 
 /* Reports a refused `@join`. If the program has not joined the group, it was only a catch-up, so the event is a gap. */
-static void pending_tell_refusal(const trp_hubc_call_t *call, const trp_hubc_group_t *group,
-                                 const char *code)
+static void pending_tell_refusal(const trp_hubc_call_t *call, const trp_hubc_group_t *group, const char *code)
 {
     if (group->is_joined || trp_hubc_call_is_own(call) || trp_hubc_is_position(&group->early)) {
-        troupe_hub_event_t event =
-            trp_hubc_event_make(group->is_joined ? TROUPE_HUB_EVENT_LEFT : TROUPE_HUB_EVENT_GAP);
+        troupe_hub_event_t event = trp_hubc_event_make(group->is_joined ? TROUPE_HUB_EVENT_LEFT : TROUPE_HUB_EVENT_GAP);
         event.group = group->name;
         event.reason = TROUPE_ERAISED;
         event.text = code;
@@ -155,8 +152,7 @@ static void pending_tell_refusal(const trp_hubc_call_t *call, const trp_hubc_gro
     }
 }
 
-static void pending_settle_join(const trp_hubc_call_t *call, trp_hubc_group_t *group,
-                                const trp_hubc_outcome_t *outcome)
+static void pending_settle_join(const trp_hubc_call_t *call, trp_hubc_group_t *group, const trp_hubc_outcome_t *outcome)
 {
     trp_hubc_groups_t *groups = &call->client->groups;
     if (outcome->error == TROUPE_OK) {
@@ -173,10 +169,9 @@ static void pending_settle_join(const trp_hubc_call_t *call, trp_hubc_group_t *g
 
 static void pending_overrule(const trp_hubc_call_t *call, trp_hubc_call_t *other)
 {
-    bool is_opposite =
-        call->kind == TROUPE_HUB_CALL_LOGOUT
-            ? other->kind == TROUPE_HUB_CALL_AUTHENTICATE
-            : other->kind == TROUPE_HUB_CALL_JOIN && strcmp(other->subject, call->subject) == 0;
+    bool is_opposite = call->kind == TROUPE_HUB_CALL_LOGOUT
+                           ? other->kind == TROUPE_HUB_CALL_AUTHENTICATE
+                           : other->kind == TROUPE_HUB_CALL_JOIN && strcmp(other->subject, call->subject) == 0;
     other->is_overruled |= is_opposite && other->turn < call->turn;
 }
 

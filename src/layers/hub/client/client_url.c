@@ -18,14 +18,12 @@ static bool url_is_encoded(const char *text)
 
 static bool url_set_address(trp_hubc_url_t *url, const char *authority, size_t size)
 {
-    if (size == 0 || size + sizeof(":443") > sizeof(url->address) ||
-        memchr(authority, '@', size) != NULL) {
+    if (size == 0 || size + sizeof(":443") > sizeof(url->address) || memchr(authority, '@', size) != NULL) {
         return false;
     }
     bool has_port = authority[size - 1] != ']' && memchr(authority, ':', size) != NULL;
     const char *port = url->is_secure ? ":443" : ":80";
-    trp_text_format(url->address, sizeof(url->address), "%.*s%s", (int)size, authority,
-                    has_port ? "" : port);
+    trp_text_format(url->address, sizeof(url->address), "%.*s%s", (int)size, authority, has_port ? "" : port);
     return true;
 }
 
@@ -41,8 +39,7 @@ bool trp_hubc_url_parse(const char *text, trp_hubc_url_t *ret_url)
     if (strlen(target) + sizeof("/") > sizeof(ret_url->target)) {
         return false;
     }
-    trp_text_format(ret_url->target, sizeof(ret_url->target), "%s%s", target[0] == '/' ? "" : "/",
-                    target);
+    trp_text_format(ret_url->target, sizeof(ret_url->target), "%s%s", target[0] == '/' ? "" : "/", target);
     return url_set_address(ret_url, authority, (size_t)(target - authority));
 }
 

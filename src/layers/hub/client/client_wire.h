@@ -38,8 +38,7 @@ troupe_err_t trp_hubc_wire_send(const trp_hubc_call_t *call);
 void trp_hubc_wire_cancel(const trp_hubc_call_t *call);
 
 /* Decodes a message from the hub. A text message must be UTF-8. EPROTOCOL, ENOMEM. */
-troupe_err_t trp_hubc_wire_read(troupe_text_t message, bool is_binary, trp_buf_t *scratch,
-                                trp_hubc_input_t *ret_input);
+troupe_err_t trp_hubc_wire_read(troupe_text_t message, bool is_binary, trp_buf_t *scratch, trp_hubc_input_t *ret_input);
 
 /* The position in the answer to `@join`; zeroed if there is none. */
 troupe_hub_position_t trp_hubc_wire_position(troupe_text_t data);

@@ -49,8 +49,7 @@ static size_t target_size(const troupe_hub_target_t *target)
 {
     const troupe_text_t *names = NULL;
     const size_t len = target_names(target, &names);
-    size_t size =
-        3 + target->except_connection.size + target->except_session.size + sizeof(uint16_t);
+    size_t size = 3 + target->except_connection.size + target->except_session.size + sizeof(uint16_t);
     for (size_t i = 0; i < len; i++) {
         size += 1 + names[i].size;
     }
@@ -112,8 +111,8 @@ troupe_err_t trp_hub_target_pack(const troupe_hub_target_t *target, trp_buf_t *o
 troupe_err_t trp_hub_cast_pack(const trp_hub_cast_t *cast, trp_buf_t *out)
 {
     trp_buf_clear(out);
-    TROUPE_TRY(trp_buf_reserve(out, 1 + RECEIPT_TO_SIZE + target_size(&cast->to) + 1 +
-                                        cast->action.size + cast->data.size));
+    TROUPE_TRY(
+        trp_buf_reserve(out, 1 + RECEIPT_TO_SIZE + target_size(&cast->to) + 1 + cast->action.size + cast->data.size));
     put_receipt_to(out, &cast->receipt_to);
     message_put_target(out, &cast->to);
     message_put_name(out, cast->action);
@@ -127,8 +126,7 @@ static bool message_take_name(trp_view_t *bytes, troupe_text_t *ret_name)
 {
     uint8_t size = 0;
     trp_view_t name;
-    if (trp_view_take_u8(bytes, &size) != TROUPE_OK ||
-        trp_view_take_view(bytes, size, &name) != TROUPE_OK) {
+    if (trp_view_take_u8(bytes, &size) != TROUPE_OK || trp_view_take_view(bytes, size, &name) != TROUPE_OK) {
         return false;
     }
     *ret_name = trp_hub_text(name);
@@ -140,10 +138,8 @@ static bool take_target(trp_view_t *bytes, trp_hub_names_t *names, troupe_hub_ta
     troupe_hub_target_t target = {.kind = TROUPE_HUB_ALL};
     uint8_t kind = 0;
     uint16_t len = 0;
-    bool is_good = trp_view_take_u8(bytes, &kind) == TROUPE_OK &&
-                   message_take_name(bytes, &target.except_connection) &&
-                   message_take_name(bytes, &target.except_session) &&
-                   trp_view_take_u16(bytes, &len) == TROUPE_OK &&
+    bool is_good = trp_view_take_u8(bytes, &kind) == TROUPE_OK && message_take_name(bytes, &target.except_connection) &&
+                   message_take_name(bytes, &target.except_session) && trp_view_take_u16(bytes, &len) == TROUPE_OK &&
                    len <= (kind == TROUPE_HUB_GROUPS ? TROUPE_HUB_GROUPS_MAX : 1);
     troupe_text_t *items = &target.id;
     if (kind == TROUPE_HUB_GROUPS) {
@@ -169,26 +165,22 @@ static bool take_receipt_to(trp_view_t *bytes, trp_hub_receipt_to_t *ret_receipt
         return false;
     }
     if (has_receipt != 0) {
-        *ret_receipt_to = (trp_hub_receipt_to_t){{trp_load_le64(at), trp_load_le64(at + 8)},
-                                                 trp_load_le64(at + 16)};
+        *ret_receipt_to = (trp_hub_receipt_to_t){{trp_load_le64(at), trp_load_le64(at + 8)}, trp_load_le64(at + 16)};
     }
     return true;
 }
 
-bool trp_hub_target_unpack(trp_view_t bytes, trp_hub_names_t *names,
-                           troupe_hub_target_t *ret_target)
+bool trp_hub_target_unpack(trp_view_t bytes, trp_hub_names_t *names, troupe_hub_target_t *ret_target)
 {
     return take_target(&bytes, names, ret_target) && bytes.size == 0;
 }
 
 bool trp_hub_cast_unpack(trp_view_t bytes, trp_hub_names_t *names, trp_hub_cast_t *ret_cast)
 {
-    if (!take_receipt_to(&bytes, &ret_cast->receipt_to) ||
-        !take_target(&bytes, names, &ret_cast->to) ||
+    if (!take_receipt_to(&bytes, &ret_cast->receipt_to) || !take_target(&bytes, names, &ret_cast->to) ||
         !message_take_name(&bytes, &ret_cast->action)) {
         return false;
     }
     ret_cast->data = trp_hub_text(bytes);
-    return trp_hub_is_name(ret_cast->action) &&
-           (bytes.size == 0 || trp_hub_json_check(ret_cast->data));
+    return trp_hub_is_name(ret_cast->action) && (bytes.size == 0 || trp_hub_json_check(ret_cast->data));
 }

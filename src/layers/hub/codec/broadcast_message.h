@@ -51,7 +51,7 @@ typedef struct trp_hub_names {
 /* Whether all names are valid, and there are at most TROUPE_HUB_GROUPS_MAX. */
 bool trp_hub_groups_check(const troupe_text_t *groups, size_t len);
 bool trp_hub_target_check(const troupe_hub_target_t *target);
-#define TRP_HUB_RULE_TARGET                                                                        \
+#define TRP_HUB_RULE_TARGET                                                                                            \
     "the target needs a known kind, and only the names of that kind, each 1 to 255 bytes of UTF-8"
 
 /* These replace the contents of `out`. The input must be valid. ETOOBIG, ENOMEM. */
@@ -59,8 +59,7 @@ troupe_err_t trp_hub_target_pack(const troupe_hub_target_t *target, trp_buf_t *o
 troupe_err_t trp_hub_cast_pack(const trp_hub_cast_t *cast, trp_buf_t *out);
 
 /* These validate their input. False: it is malformed. */
-bool trp_hub_target_unpack(trp_view_t bytes, trp_hub_names_t *names,
-                           troupe_hub_target_t *ret_target);
+bool trp_hub_target_unpack(trp_view_t bytes, trp_hub_names_t *names, troupe_hub_target_t *ret_target);
 bool trp_hub_cast_unpack(trp_view_t bytes, trp_hub_names_t *names, trp_hub_cast_t *ret_cast);
 
 #endif

@@ -44,8 +44,7 @@ static troupe_text_t string_name(const trp_json_string_t *string, char buffer[TR
     return name;
 }
 
-static bool json_take_member(trp_json_reader_t *json, const troupe_text_t *names, size_t len,
-                             troupe_text_t *values)
+static bool json_take_member(trp_json_reader_t *json, const troupe_text_t *names, size_t len, troupe_text_t *values)
 {
     trp_json_string_t key;
     if (!trp_json_take_string(json, &key) || !trp_json_take(json, ':')) {
@@ -67,8 +66,7 @@ static bool json_take_member(trp_json_reader_t *json, const troupe_text_t *names
     return true;
 }
 
-bool trp_hub_json_members(troupe_text_t object, const troupe_text_t *names, size_t len,
-                          troupe_text_t *ret_values)
+bool trp_hub_json_members(troupe_text_t object, const troupe_text_t *names, size_t len, troupe_text_t *ret_values)
 {
     memset(ret_values, 0, len * sizeof(*ret_values));
     if (object.size == 0) {
@@ -78,8 +76,7 @@ bool trp_hub_json_members(troupe_text_t object, const troupe_text_t *names, size
     if (!trp_json_take(&json, '{')) {
         return false;
     }
-    for (bool has_more = trp_json_peek(&json) != '}'; has_more;
-         has_more = trp_json_take(&json, ',')) {
+    for (bool has_more = trp_json_peek(&json) != '}'; has_more; has_more = trp_json_take(&json, ',')) {
         if (!json_take_member(&json, names, len, ret_values)) {
             return false;
         }
@@ -92,8 +89,7 @@ troupe_text_t trp_hub_json_name(troupe_text_t value, char buffer[TRP_HUB_QUOTED_
     if (value.size < 2 || value.data[0] != '"') {
         return TRP_HUB_TEXT("");
     }
-    const trp_json_string_t string = {{value.data + 1, value.size - 2},
-                                      memchr(value.data, '\\', value.size) != NULL};
+    const trp_json_string_t string = {{value.data + 1, value.size - 2}, memchr(value.data, '\\', value.size) != NULL};
     return string_name(&string, buffer);
 }
 
@@ -129,8 +125,7 @@ troupe_err_t trp_hub_json_append(trp_buf_t *out, const trp_view_t *views, size_t
     return err;
 }
 
-TRP_NOINLINE troupe_err_t trp_hub_json_of(const troupe_hub_data_t *data, trp_buf_t *scratch,
-                                          troupe_text_t *ret_json)
+TRP_NOINLINE troupe_err_t trp_hub_json_of(const troupe_hub_data_t *data, trp_buf_t *scratch, troupe_text_t *ret_json)
 {
     troupe_text_t json = data->json;
     if (data->layout != NULL) {
@@ -149,8 +144,8 @@ TRP_NOINLINE troupe_err_t trp_hub_json_of(const troupe_hub_data_t *data, trp_buf
 
 TRP_FLATTEN bool trp_hub_envelope_parse(troupe_text_t text, trp_hub_envelope_t *ret_envelope)
 {
-    static const troupe_text_t names[] = {TROUPE_TEXT("id"), TROUPE_TEXT("action"),
-                                          TROUPE_TEXT("data"), TROUPE_TEXT("error")};
+    static const troupe_text_t names[] = {TROUPE_TEXT("id"), TROUPE_TEXT("action"), TROUPE_TEXT("data"),
+                                          TROUPE_TEXT("error")};
     troupe_text_t values[TRP_ARRAY_LEN(names)];
     const bool is_object = trp_hub_json_members(text, names, TRP_ARRAY_LEN(names), values);
     *ret_envelope = (trp_hub_envelope_t){values[0], values[1], values[2], values[3]};
@@ -160,8 +155,8 @@ TRP_FLATTEN bool trp_hub_envelope_parse(troupe_text_t text, trp_hub_envelope_t *
 /* Most ids need no unescaping: that only shortens a string, and the reserved ids begin with @. */
 static bool id_is_ordinary(troupe_text_t value)
 {
-    return value.size > 2 && value.size <= TROUPE_HUB_NAME_SIZE_MAX && value.data[0] == '"' &&
-           value.data[1] != '@' && value.data[1] != '\\';
+    return value.size > 2 && value.size <= TROUPE_HUB_NAME_SIZE_MAX && value.data[0] == '"' && value.data[1] != '@' &&
+           value.data[1] != '\\';
 }
 
 bool trp_hub_envelope_has_id(const trp_hub_envelope_t *envelope)
@@ -171,8 +166,7 @@ bool trp_hub_envelope_has_id(const trp_hub_envelope_t *envelope)
     }
     char buffer[TRP_HUB_QUOTED_SIZE];
     const troupe_text_t id = trp_hub_json_name(envelope->id, buffer);
-    return id.size > 0 && !troupe_text_equal(id, TRP_HUB_TEXT("@")) &&
-           !troupe_text_equal(id, TRP_HUB_TEXT("@auth"));
+    return id.size > 0 && !troupe_text_equal(id, TRP_HUB_TEXT("@")) && !troupe_text_equal(id, TRP_HUB_TEXT("@auth"));
 }
 
 static void pieces_add(trp_hub_pieces_t *pieces, trp_view_t view)
@@ -189,8 +183,7 @@ static void pieces_add_member(trp_hub_pieces_t *pieces, trp_view_t name, troupe_
     }
 }
 
-void trp_hub_envelope_write(const trp_hub_envelope_t *envelope, troupe_text_t more,
-                            trp_hub_pieces_t *ret_pieces)
+void trp_hub_envelope_write(const trp_hub_envelope_t *envelope, troupe_text_t more, trp_hub_pieces_t *ret_pieces)
 {
     ret_pieces->len = 0;
     ret_pieces->size = 0;
@@ -208,7 +201,6 @@ void trp_hub_envelope_write(const trp_hub_envelope_t *envelope, troupe_text_t mo
 trp_hub_envelope_t trp_hub_envelope_of_broadcast(troupe_text_t action, troupe_text_t data,
                                                  char buffer[TRP_HUB_QUOTED_SIZE])
 {
-    return (trp_hub_envelope_t){.id = TROUPE_TEXT("\"@\""),
-                                .action = trp_hub_text(trp_hub_json_quote_name(action, buffer)),
-                                .data = data};
+    return (trp_hub_envelope_t){
+        .id = TROUPE_TEXT("\"@\""), .action = trp_hub_text(trp_hub_json_quote_name(action, buffer)), .data = data};
 }

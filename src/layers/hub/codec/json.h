@@ -51,8 +51,7 @@ bool trp_hub_json_check(troupe_text_t text);
 
 /* Finds the raw values of the named members in a UTF-8 object; an absent one is empty. False: the object is
  * malformed, but members before the error are still set. */
-bool trp_hub_json_members(troupe_text_t object, const troupe_text_t *names, size_t len,
-                          troupe_text_t *ret_values);
+bool trp_hub_json_members(troupe_text_t object, const troupe_text_t *names, size_t len, troupe_text_t *ret_values);
 
 /* Unescapes a raw string value. The result points into the value or `buffer`. Empty: not a string, or too long. */
 troupe_text_t trp_hub_json_name(troupe_text_t value, char buffer[TRP_HUB_QUOTED_SIZE]);
@@ -71,8 +70,7 @@ troupe_err_t trp_hub_json_append(trp_buf_t *out, const trp_view_t *views, size_t
 
 /* Returns the program's data as validated JSON. A struct is encoded into `scratch`, replacing its contents. EBODY,
  * ETOOBIG, EINVAL, ENOMEM. */
-troupe_err_t trp_hub_json_of(const troupe_hub_data_t *data, trp_buf_t *scratch,
-                             troupe_text_t *ret_json);
+troupe_err_t trp_hub_json_of(const troupe_hub_data_t *data, trp_buf_t *scratch, troupe_text_t *ret_json);
 
 /* ---- envelope -------------------------------------------------------------------------------- */
 
@@ -105,8 +103,7 @@ typedef struct trp_hub_pieces {
 } trp_hub_pieces_t;
 
 /* `more` holds further members, each preceded by a comma. */
-void trp_hub_envelope_write(const trp_hub_envelope_t *envelope, troupe_text_t more,
-                            trp_hub_pieces_t *ret_pieces);
+void trp_hub_envelope_write(const trp_hub_envelope_t *envelope, troupe_text_t more, trp_hub_pieces_t *ret_pieces);
 
 /* A broadcast's envelope. `action` must be a valid name, and is quoted into `buffer`. */
 trp_hub_envelope_t trp_hub_envelope_of_broadcast(troupe_text_t action, troupe_text_t data,

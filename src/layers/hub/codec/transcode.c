@@ -59,8 +59,7 @@ static troupe_err_t write_base64(trp_buf_t *out, const uint8_t *data, size_t siz
 static troupe_err_t write_real(trp_buf_t *out, double real)
 {
     char digits[TRP_FLOAT_TEXT_SIZE];
-    return isfinite(real) ? trp_buf_append(out, digits, trp_float_text_format(real, false, digits))
-                          : TROUPE_EBODY;
+    return isfinite(real) ? trp_buf_append(out, digits, trp_float_text_format(real, false, digits)) : TROUPE_EBODY;
 }
 
 static troupe_err_t unpack_scalar(transcoder_t *from)
@@ -136,8 +135,8 @@ troupe_err_t trp_hub_json_from_msgpack(trp_view_t packed, trp_buf_t *out)
 static troupe_err_t pack_value(trp_json_reader_t *json, uint32_t depth, trp_buf_t *out);
 
 /* JSON has no length prefixes, so the head is inserted at `begin` after the contents are written. */
-static troupe_err_t pack_head(trp_buf_t *out, size_t begin,
-                              size_t (*write)(uint8_t *buffer, uint32_t count), size_t count)
+static troupe_err_t pack_head(trp_buf_t *out, size_t begin, size_t (*write)(uint8_t *buffer, uint32_t count),
+                              size_t count)
 {
     uint8_t head[TRP_MSGPACK_HEAD_SIZE_MAX];
     const size_t size = write(head, (uint32_t)count);
@@ -151,8 +150,7 @@ static troupe_err_t pack_head(trp_buf_t *out, size_t begin,
 static troupe_err_t pack_string(trp_json_reader_t *json, trp_buf_t *out)
 {
     trp_json_string_t string;
-    TROUPE_TRY(trp_json_take_string(json, &string) ? trp_buf_reserve(out, string.raw.size + 1)
-                                                   : TROUPE_EBODY);
+    TROUPE_TRY(trp_json_take_string(json, &string) ? trp_buf_reserve(out, string.raw.size + 1) : TROUPE_EBODY);
     const size_t size = trp_json_unescape(&string, (char *)out->data + out->size);
     out->size += size;
     return pack_head(out, out->size - size, trp_msgpack_text, size);
@@ -166,8 +164,7 @@ static size_t number_pack(troupe_text_t text, uint8_t buffer[TRP_MSGPACK_HEAD_SI
     if (trp_hub_json_u64(text, &bits)) {
         return trp_msgpack_unsigned(buffer, bits);
     }
-    if (text.data[0] == '-' &&
-        trp_hub_json_u64((troupe_text_t){text.data + 1, text.size - 1}, &bits) &&
+    if (text.data[0] == '-' && trp_hub_json_u64((troupe_text_t){text.data + 1, text.size - 1}, &bits) &&
         bits - 1 <= INT64_MAX) {
         return trp_msgpack_signed(buffer, -(int64_t)(bits - 1) - 1);
     }
@@ -189,10 +186,9 @@ static troupe_err_t pack_scalar(trp_json_reader_t *json, trp_buf_t *out)
     if (*begin == 'n') {
         return trp_buf_append_u8(out, TRP_MSGPACK_NIL);
     }
-    const size_t size =
-        *begin == 't' || *begin == 'f'
-            ? trp_msgpack_bool(buffer, *begin == 't')
-            : number_pack((troupe_text_t){begin, (size_t)(json->at - begin)}, buffer);
+    const size_t size = *begin == 't' || *begin == 'f'
+                            ? trp_msgpack_bool(buffer, *begin == 't')
+                            : number_pack((troupe_text_t){begin, (size_t)(json->at - begin)}, buffer);
     return trp_buf_append(out, buffer, size);
 }
 
@@ -202,23 +198,20 @@ static troupe_err_t pack_key(trp_json_reader_t *json, trp_buf_t *out)
     return err != TROUPE_OK || trp_json_take(json, ':') ? err : TROUPE_EBODY;
 }
 
-static troupe_err_t pack_members(trp_json_reader_t *json, uint32_t depth, bool is_map,
-                                 trp_buf_t *out)
+static troupe_err_t pack_members(trp_json_reader_t *json, uint32_t depth, bool is_map, trp_buf_t *out)
 {
     const char close = is_map ? '}' : ']';
     const size_t begin = out->size;
     size_t len = 0;
-    for (bool has_more = trp_json_peek(json) != close; has_more;
-         has_more = trp_json_take(json, ',')) {
+    for (bool has_more = trp_json_peek(json) != close; has_more; has_more = trp_json_take(json, ',')) {
         if (is_map) {
             TROUPE_TRY(pack_key(json, out));
         }
         TROUPE_TRY(pack_value(json, depth, out));
         len++;
     }
-    return trp_json_take(json, close)
-               ? pack_head(out, begin, is_map ? trp_msgpack_map : trp_msgpack_list, len)
-               : TROUPE_EBODY;
+    return trp_json_take(json, close) ? pack_head(out, begin, is_map ? trp_msgpack_map : trp_msgpack_list, len)
+                                      : TROUPE_EBODY;
 }
 
 static troupe_err_t pack_value(trp_json_reader_t *json, uint32_t depth, trp_buf_t *out)

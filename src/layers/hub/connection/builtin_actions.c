@@ -16,8 +16,7 @@ static troupe_err_t builtin_refuse(troupe_hub_request_t *request, troupe_hub_err
 }
 
 /* Empty: the request has no valid group. */
-static troupe_text_t builtin_group(const troupe_hub_request_t *request,
-                                   char buffer[TRP_HUB_QUOTED_SIZE])
+static troupe_text_t builtin_group(const troupe_hub_request_t *request, char buffer[TRP_HUB_QUOTED_SIZE])
 {
     troupe_text_t value;
     if (request->data.size > BUILTIN_DATA_SIZE_MAX) {
@@ -39,8 +38,8 @@ static troupe_err_t builtin_join(troupe_hub_request_t *request)
     if (group.size == 0 || !trp_hub_resume_parse(request->data, group, &resume)) {
         return builtin_refuse(request, TROUPE_HUB_INVALID_REQUEST);
     }
-    const bool may_join = options->hooks.may_join != NULL &&
-                          options->hooks.may_join(request->self, group, options->context);
+    const bool may_join =
+        options->hooks.may_join != NULL && options->hooks.may_join(request->self, group, options->context);
     if (!may_join && !trp_hub_membership_has(connection, group)) {
         return builtin_refuse(request, TROUPE_HUB_AUTHORIZATION_REQUIRED);
     }

@@ -30,9 +30,8 @@ static deferred_t *deferred_of(trp_node_link_t *link)
 static TRP_NOINLINE void connection_wake(trp_hub_connection_t *connection)
 {
     if (!connection->is_woken) {
-        connection->is_woken =
-            troupe_tell(connection->self, troupe_self(connection->self),
-                        connection->hub->types[TRP_HUB_MAIL_WAKE], NULL, 0) == TROUPE_OK;
+        connection->is_woken = troupe_tell(connection->self, troupe_self(connection->self),
+                                           connection->hub->types[TRP_HUB_MAIL_WAKE], NULL, 0) == TROUPE_OK;
     }
 }
 
@@ -58,18 +57,14 @@ troupe_err_t trp_hub_call_end(trp_hub_call_t *call, troupe_hub_result_t *result)
     return call->finish(call, result);
 }
 
-TRP_NOINLINE troupe_hub_result_t trp_hub_call_failure(const trp_hub_call_t *call,
-                                                      troupe_err_t failure)
+TRP_NOINLINE troupe_hub_result_t trp_hub_call_failure(const trp_hub_call_t *call, troupe_err_t failure)
 {
     const trp_hub_connection_t *connection = call->connection;
     char action[TROUPE_HUB_NAME_SIZE_MAX + 1];
-    TRP_HUB_LOG(connection->shard, TROUPE_LOG_ERROR, "request.failed",
-                "action=%s connection=%s error=%s",
-                trp_text_escape(action, sizeof(action), call->request.action.data,
-                                call->request.action.size),
+    TRP_HUB_LOG(connection->shard, TROUPE_LOG_ERROR, "request.failed", "action=%s connection=%s error=%s",
+                trp_text_escape(action, sizeof(action), call->request.action.data, call->request.action.size),
                 connection->id, troupe_err_name(failure));
-    return (troupe_hub_result_t){.error = connection->hub->errors[TROUPE_HUB_REQUEST_FAILED],
-                                 .failure = failure};
+    return (troupe_hub_result_t){.error = connection->hub->errors[TROUPE_HUB_REQUEST_FAILED], .failure = failure};
 }
 
 TRP_NOINLINE troupe_err_t trp_hub_call_fail(trp_hub_call_t *call, troupe_err_t failure)
@@ -124,8 +119,7 @@ troupe_err_t trp_hub_call_defer(trp_hub_call_t *call)
     return call->ticket == 0 ? call_keep(call) : TROUPE_OK;
 }
 
-TRP_NOINLINE trp_hub_call_t *trp_hub_call_find(trp_hub_connection_t *connection,
-                                               troupe_hub_ticket_t ticket)
+TRP_NOINLINE trp_hub_call_t *trp_hub_call_find(trp_hub_connection_t *connection, troupe_hub_ticket_t ticket)
 {
     TRP_LIST_FOREACH (at, &connection->calls) {
         trp_hub_call_t *call = &deferred_of(at)->call;
@@ -174,8 +168,7 @@ bool trp_hub_calls_cancel(trp_hub_connection_t *connection, troupe_text_t id)
                                   .failure = TROUPE_ECANCELED};
     TRP_LIST_FOREACH (at, &connection->calls) {
         trp_hub_call_t *call = &deferred_of(at)->call;
-        if (!call->is_answered && troupe_text_equal(call->id, id) &&
-            call->request.action.data[0] != '@') {
+        if (!call->is_answered && troupe_text_equal(call->id, id) && call->request.action.data[0] != '@') {
             call->is_cancelled = true;
             (void)!trp_hub_call_end(call, &result);
             return true;
@@ -188,8 +181,7 @@ void trp_hub_calls_abandon(trp_hub_connection_t *connection)
 {
     TRP_LIST_FOREACH_SAFE (at, &connection->calls) {
         deferred_t *deferred = deferred_of(at);
-        trp_hub_count(connection->shard, TRP_HUB_ABANDONED,
-                      !deferred->call.is_answered && deferred->call.id.size > 0);
+        trp_hub_count(connection->shard, TRP_HUB_ABANDONED, !deferred->call.is_answered && deferred->call.id.size > 0);
         deferred_destroy(deferred);
     }
 }

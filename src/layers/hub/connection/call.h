@@ -32,8 +32,7 @@ struct trp_hub_call {
 };
 
 /* Every member is named, because gcc would otherwise clear the struct with `rep stos`, which is slow to start. */
-static inline trp_hub_call_t trp_hub_call_make(trp_hub_connection_t *connection,
-                                               trp_hub_finish_fn finish)
+static inline trp_hub_call_t trp_hub_call_make(trp_hub_connection_t *connection, trp_hub_finish_fn finish)
 {
     return (trp_hub_call_t){
         .request = {.self = connection->self,

@@ -19,11 +19,7 @@ typedef struct trp_hub_sink {
 } trp_hub_sink_t;
 
 /* Bits: how a client wants its envelopes. */
-typedef enum trp_hub_form {
-    TRP_HUB_FORM_MSGPACK = 1,
-    TRP_HUB_FORM_DEFLATED = 2,
-    TRP_HUB_FORM_LEN = 4
-} trp_hub_form_t;
+typedef enum trp_hub_form { TRP_HUB_FORM_MSGPACK = 1, TRP_HUB_FORM_DEFLATED = 2, TRP_HUB_FORM_LEN = 4 } trp_hub_form_t;
 
 /* Bits: why a connection is in a target set. */
 typedef enum trp_hub_claim {

@@ -23,8 +23,7 @@ static size_t session_size(const troupe_hub_session_t *session)
     return size;
 }
 
-troupe_err_t trp_hub_identity_create(const troupe_hub_session_t *session,
-                                     trp_hub_identity_t **ret_identity)
+troupe_err_t trp_hub_identity_create(const troupe_hub_session_t *session, trp_hub_identity_t **ret_identity)
 {
     if (!session_check(session)) {
         return TROUPE_EINVAL;

@@ -56,8 +56,7 @@ void trp_hub_logins_note(trp_hub_shard_t *shard, const troupe_hub_session_t *cha
 }
 
 troupe_err_t trp_hub_logins_review(trp_hub_shard_t *shard, trp_hub_login_entry_t *login,
-                                   const troupe_hub_session_t *admitted,
-                                   trp_hub_identity_t **ret_identity)
+                                   const troupe_hub_session_t *admitted, trp_hub_identity_t **ret_identity)
 {
     const trp_hub_identity_t *latest = NULL;
     (void)pthread_mutex_lock(&shard->mutex);

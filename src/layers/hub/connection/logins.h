@@ -28,8 +28,7 @@ void trp_hub_logins_note(trp_hub_shard_t *shard, const troupe_hub_session_t *cha
 /* Call this once the connection can be found by its session. If the session was refreshed, `ret_identity` gets a new
  * identity. EPERM: it was banned; EOVERLOAD: changes were missed; ENOMEM. */
 troupe_err_t trp_hub_logins_review(trp_hub_shard_t *shard, trp_hub_login_entry_t *login,
-                                   const troupe_hub_session_t *admitted,
-                                   trp_hub_identity_t **ret_identity);
+                                   const troupe_hub_session_t *admitted, trp_hub_identity_t **ret_identity);
 /* Does nothing if the login does not run. */
 void trp_hub_logins_end(trp_hub_shard_t *shard, trp_hub_login_entry_t *login);
 

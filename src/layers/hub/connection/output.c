@@ -44,13 +44,11 @@ void trp_hub_output_cut(trp_hub_connection_t *connection)
     } else if (socket == NULL && !connection->is_closing) {
         connection->is_closing = true;
         trp_hub_count(connection->shard, TRP_HUB_CUT, 1);
-        trp_system_send(connection->shard->d, troupe_self(connection->self), TRP_SYSTEM_POISON, 0,
-                        NULL, 0);
+        trp_system_send(connection->shard->d, troupe_self(connection->self), TRP_SYSTEM_POISON, 0, NULL, 0);
     }
 }
 
-void trp_hub_output_close(trp_hub_connection_t *connection, troupe_close_code_t code,
-                          const char *reason)
+void trp_hub_output_close(trp_hub_connection_t *connection, troupe_close_code_t code, const char *reason)
 {
     if (connection->socket != NULL) {
         trp_ws_set_close(connection->socket, code, trp_view_from_string(reason));
@@ -59,15 +57,13 @@ void trp_hub_output_close(trp_hub_connection_t *connection, troupe_close_code_t 
     troupe_stop(connection->self);
 }
 
-void trp_hub_output_abort(trp_hub_connection_t *connection, troupe_session_end_t end,
-                          const char *reason)
+void trp_hub_output_abort(trp_hub_connection_t *connection, troupe_session_end_t end, const char *reason)
 {
     if (connection->socket != NULL) {
         trp_ws_set_close(connection->socket, TROUPE_CLOSE_POLICY, trp_view_from_string(reason));
         trp_gateway_session_abort(connection->socket, end);
     } else {
-        trp_system_send(connection->shard->d, troupe_self(connection->self), TRP_SYSTEM_KILL, 0,
-                        NULL, 0);
+        trp_system_send(connection->shard->d, troupe_self(connection->self), TRP_SYSTEM_KILL, 0, NULL, 0);
     }
 }
 
@@ -80,8 +76,7 @@ static TRP_NOINLINE bool sink_send(trp_hub_connection_t *connection, const trp_h
            connection->sink->take(connection->sink, trp_buf_view(frame), 1);
 }
 
-static TRP_NOINLINE bool socket_send_packed(trp_hub_connection_t *connection,
-                                            const trp_hub_pieces_t *pieces)
+static TRP_NOINLINE bool socket_send_packed(trp_hub_connection_t *connection, const trp_hub_pieces_t *pieces)
 {
     trp_buf_t *json = trp_hub_buffer(connection->shard, TRP_HUB_BUFFER_JOINED);
     trp_buf_t *packed = trp_hub_buffer(connection->shard, TRP_HUB_BUFFER_PACKED);
@@ -90,17 +85,15 @@ static TRP_NOINLINE bool socket_send_packed(trp_hub_connection_t *connection,
         return false;
     }
     trp_view_t views[] = {{NULL, 0}, trp_buf_view(packed)};
-    return trp_ws_send_views(connection->socket, TRP_WS_BINARY, views, TRP_ARRAY_LEN(views),
-                             packed->size) == TROUPE_OK;
+    return trp_ws_send_views(connection->socket, TRP_WS_BINARY, views, TRP_ARRAY_LEN(views), packed->size) == TROUPE_OK;
 }
 
 static bool output_send(trp_hub_connection_t *connection, trp_hub_pieces_t *pieces, bool is_packed)
 {
     const bool is_sent = connection->socket == NULL ? sink_send(connection, pieces)
-                         : is_packed
-                             ? socket_send_packed(connection, pieces)
-                             : trp_ws_send_views(connection->socket, TRP_WS_TEXT, pieces->views,
-                                                 pieces->len, pieces->size) == TROUPE_OK;
+                         : is_packed                ? socket_send_packed(connection, pieces)
+                                     : trp_ws_send_views(connection->socket, TRP_WS_TEXT, pieces->views, pieces->len,
+                                                         pieces->size) == TROUPE_OK;
     connection->own_size += pieces->size;
     if (TRP_UNLIKELY(!is_sent)) {
         trp_hub_output_cut(connection);
@@ -113,16 +106,14 @@ bool trp_hub_output_send(trp_hub_connection_t *connection, trp_hub_pieces_t *pie
     return output_send(connection, pieces, (connection->form & TRP_HUB_FORM_MSGPACK) != 0);
 }
 
-bool trp_hub_output_send_success(trp_hub_connection_t *connection, troupe_text_t id,
-                                 troupe_text_t data)
+bool trp_hub_output_send_success(trp_hub_connection_t *connection, troupe_text_t id, troupe_text_t data)
 {
     const trp_view_t before_id = TRP_HUB_VIEW("{\"id\":");
     const trp_view_t before_data = TRP_HUB_VIEW(",\"data\":");
     const size_t size = before_id.size + id.size + before_data.size + data.size + 1;
     const size_t frame_size = trp_ws_head_size(size) + size;
     trp_gateway_session_t *socket = connection->socket;
-    if (TRP_UNLIKELY(socket == NULL || connection->form != 0 || data.size == 0 ||
-                     socket->shard->current != socket ||
+    if (TRP_UNLIKELY(socket == NULL || connection->form != 0 || data.size == 0 || socket->shard->current != socket ||
                      size > connection->hub->options.limits.message_size_max ||
                      !trp_writer_has_space(socket, frame_size))) {
         return false;
@@ -137,8 +128,7 @@ bool trp_hub_output_send_success(trp_hub_connection_t *connection, troupe_text_t
 
 void trp_hub_output_send_text(trp_hub_connection_t *connection, const char *text)
 {
-    trp_hub_pieces_t pieces = {
-        .views[1] = trp_view_from_string(text), .len = 2, .size = strlen(text)};
+    trp_hub_pieces_t pieces = {.views[1] = trp_view_from_string(text), .len = 2, .size = strlen(text)};
     (void)output_send(connection, &pieces, false);
 }
 
@@ -151,12 +141,11 @@ void trp_hub_output_pong(trp_hub_connection_t *connection)
     }
 }
 
-void trp_hub_output_notice(trp_hub_connection_t *connection, const char *action, const char *member,
-                           uint64_t value, const char *rest)
+void trp_hub_output_notice(trp_hub_connection_t *connection, const char *action, const char *member, uint64_t value,
+                           const char *rest)
 {
     char text[96];
-    const size_t size = trp_text_format(text, sizeof(text),
-                                        "{\"id\":\"@\",\"action\":\"%s\",\"data\":{\"%s\":%llu%s}}",
+    const size_t size = trp_text_format(text, sizeof(text), "{\"id\":\"@\",\"action\":\"%s\",\"data\":{\"%s\":%llu%s}}",
                                         action, member, (unsigned long long)value, rest);
     trp_hub_pieces_t pieces = {.views[1] = trp_view_make(text, size), .len = 2, .size = size};
     (void)trp_hub_output_send(connection, &pieces);
@@ -165,8 +154,7 @@ void trp_hub_output_notice(trp_hub_connection_t *connection, const char *action,
 void trp_hub_output_tell_drain(trp_hub_connection_t *connection)
 {
     const trp_gateway_session_t *socket = connection->socket;
-    if (socket != NULL && socket->state.drain == TRP_SESSION_DRAIN_READ_OUT &&
-        connection->is_open) {
+    if (socket != NULL && socket->state.drain == TRP_SESSION_DRAIN_READ_OUT && connection->is_open) {
         trp_hub_output_notice(connection, "@drain", "read", socket->frames_in, "");
     }
 }

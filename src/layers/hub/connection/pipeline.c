@@ -19,9 +19,8 @@
 static const troupe_hub_filter_t *call_filter(const trp_hub_call_t *call, size_t index)
 {
     const troupe_hub_options_t *options = &call->request.hub->options;
-    return index < options->filter_len
-               ? &options->filters[index]
-               : &call->route->handler->filters[index - options->filter_len];
+    return index < options->filter_len ? &options->filters[index]
+                                       : &call->route->handler->filters[index - options->filter_len];
 }
 
 /* ---- the answer ------------------------------------------------------------------------------ */
@@ -33,19 +32,18 @@ typedef struct answer {
 } answer_t;
 
 /* Data that echoes the request was already validated. */
-static troupe_err_t answer_json(const trp_hub_call_t *call, const troupe_hub_data_t *data,
-                                troupe_text_t *ret_json)
+static troupe_err_t answer_json(const trp_hub_call_t *call, const troupe_hub_data_t *data, troupe_text_t *ret_json)
 {
     const troupe_text_t *came = &call->request.data;
     if (data->layout == NULL && data->json.data == came->data && data->json.size == came->size) {
         *ret_json = *came;
         return TROUPE_OK;
     }
-    const troupe_err_t err = trp_hub_json_of(
-        data, trp_hub_buffer(call->connection->shard, TRP_HUB_BUFFER_DATA), ret_json);
-    return err == TROUPE_OK ? err
-                            : trp_refusal_of_message(TRP_CALLER_AS("a hub's answer", NULL), err,
-                                                     data->layout, data->message);
+    const troupe_err_t err =
+        trp_hub_json_of(data, trp_hub_buffer(call->connection->shard, TRP_HUB_BUFFER_DATA), ret_json);
+    return err == TROUPE_OK
+               ? err
+               : trp_refusal_of_message(TRP_CALLER_AS("a hub's answer", NULL), err, data->layout, data->message);
 }
 
 static troupe_text_t answer_problem(const char *problem, answer_t *answer)
@@ -56,8 +54,7 @@ static troupe_text_t answer_problem(const char *problem, answer_t *answer)
         return TRP_HUB_TEXT("");
     }
     memcpy(answer->problem, PROBLEM_MEMBER, size);
-    return (troupe_text_t){answer->problem,
-                           size + trp_hub_json_quote_name(text, answer->problem + size).size};
+    return (troupe_text_t){answer->problem, size + trp_hub_json_quote_name(text, answer->problem + size).size};
 }
 
 static troupe_err_t answer_write(const trp_hub_call_t *call, const char *error, troupe_text_t json,
@@ -78,8 +75,8 @@ static troupe_err_t answer_write(const trp_hub_call_t *call, const char *error, 
 }
 
 /* Encodes the result, or replaces it with a failure if that is impossible. `json` is its data if already encoded. */
-static troupe_err_t answer_settle(const trp_hub_call_t *call, troupe_hub_result_t *result,
-                                  troupe_text_t json, answer_t *ret_answer)
+static troupe_err_t answer_settle(const trp_hub_call_t *call, troupe_hub_result_t *result, troupe_text_t json,
+                                  answer_t *ret_answer)
 {
     troupe_err_t err = json.size > 0 ? TROUPE_OK : answer_json(call, &result->data, &json);
     if (err == TROUPE_OK) {
@@ -120,8 +117,8 @@ static unsigned result_counter(const troupe_hub_t *hub, const troupe_hub_result_
 
 /* The result is encoded twice: first so that filters see an encoding error as a failure, then because they may have
  * changed it. */
-static TRP_NOINLINE troupe_err_t request_finish_any(trp_hub_call_t *call,
-                                                    troupe_hub_result_t *result, troupe_text_t json)
+static TRP_NOINLINE troupe_err_t request_finish_any(trp_hub_call_t *call, troupe_hub_result_t *result,
+                                                    troupe_text_t json)
 {
     answer_t answer;
     troupe_err_t err = answer_settle(call, result, json, &answer);
@@ -129,9 +126,8 @@ static TRP_NOINLINE troupe_err_t request_finish_any(trp_hub_call_t *call,
         filters_leave(call, result);
         (void)!answer_settle(call, result, TRP_HUB_TEXT(""), &answer);
     }
-    trp_hub_count(
-        call->connection->shard,
-        call->is_cancelled ? TRP_HUB_ABANDONED : result_counter(call->request.hub, result), 1);
+    trp_hub_count(call->connection->shard,
+                  call->is_cancelled ? TRP_HUB_ABANDONED : result_counter(call->request.hub, result), 1);
     (void)trp_hub_output_send(call->connection, &answer.pieces);
     return err;
 }
@@ -163,8 +159,7 @@ static void request_act(trp_hub_call_t *call)
     const size_t len = call->request.hub->options.filter_len + call->route->handler->filter_len;
     while (call->filters_len < len && !call->is_answered) {
         const troupe_hub_filter_t *filter = call_filter(call, call->filters_len++);
-        troupe_err_t err =
-            filter->before != NULL ? filter->before(&call->request, filter->context) : TROUPE_OK;
+        troupe_err_t err = filter->before != NULL ? filter->before(&call->request, filter->context) : TROUPE_OK;
         if (err != TROUPE_OK) {
             (void)!trp_hub_call_fail(call, err);
         }
@@ -174,8 +169,7 @@ static void request_act(trp_hub_call_t *call)
     }
 }
 
-static troupe_err_t request_unpack(trp_hub_call_t *call, troupe_memory_t *memory,
-                                   troupe_problem_t *problem)
+static troupe_err_t request_unpack(trp_hub_call_t *call, troupe_memory_t *memory, troupe_problem_t *problem)
 {
     const troupe_layout_t *layout = call->route->action->layout;
     troupe_text_t data = call->request.data;
@@ -185,36 +179,32 @@ static troupe_err_t request_unpack(trp_hub_call_t *call, troupe_memory_t *memory
     }
     troupe_err_t err = troupe_memory_take(memory, layout->size, &message);
     if (err == TROUPE_OK) {
-        err = trp_layout_read_request(layout, trp_view_make(data.data, data.size),
-                                      call->route->key_member, memory, message, problem);
+        err = trp_layout_read_request(layout, trp_view_make(data.data, data.size), call->route->key_member, memory,
+                                      message, problem);
     }
     if (err != TROUPE_OK) {
-        TRP_HUB_LOG(call->connection->shard, TROUPE_LOG_DEBUG, "request.invalid",
-                    "action=%s text=%s", call->route->name, problem->text);
+        TRP_HUB_LOG(call->connection->shard, TROUPE_LOG_DEBUG, "request.invalid", "action=%s text=%s",
+                    call->route->name, problem->text);
         return err;
     }
     call->request.message = message;
     return TROUPE_OK;
 }
 
-static TRP_COLD void request_log_invalid(const trp_hub_call_t *call,
-                                         const troupe_problem_t *problem)
+static TRP_COLD void request_log_invalid(const trp_hub_call_t *call, const troupe_problem_t *problem)
 {
     char text[sizeof(problem->text)];
     trp_hub_shard_t *shard = call->connection->shard;
-    TRP_LOG_LIMITED(shard->hub->runtime->log, &shard->invalid_log_limit, shard->d->now,
-                    TROUPE_LOG_HUB, TROUPE_LOG_WARN, "request.invalid",
-                    "hub=%s action=%s connection=%s text=%s", shard->hub->options.name,
-                    call->route->name, call->connection->id,
-                    trp_text_printable(text, sizeof(text), problem->text));
+    TRP_LOG_LIMITED(shard->hub->runtime->log, &shard->invalid_log_limit, shard->d->now, TROUPE_LOG_HUB, TROUPE_LOG_WARN,
+                    "request.invalid", "hub=%s action=%s connection=%s text=%s", shard->hub->options.name,
+                    call->route->name, call->connection->id, trp_text_printable(text, sizeof(text), problem->text));
 }
 
 static TRP_NOINLINE void request_act_typed(trp_hub_call_t *call)
 {
     char buffer[BODY_STACK_SIZE];
     troupe_memory_t memory = TROUPE_MEMORY_INIT(
-        buffer, sizeof(buffer),
-        (size_t)call->request.hub->options.limits.message_size_max * BODY_GROWTH_MAX);
+        buffer, sizeof(buffer), (size_t)call->request.hub->options.limits.message_size_max * BODY_GROWTH_MAX);
     troupe_problem_t problem = {""};
     troupe_err_t err = request_unpack(call, &memory, &problem);
     if (err == TROUPE_OK) {
@@ -249,17 +239,14 @@ static bool request_read(trp_hub_call_t *call, troupe_text_t text, char buffer[T
 
 static void request_route(trp_hub_call_t *call)
 {
-    const trp_hub_route_t *route =
-        trp_hub_routes_find(&call->request.hub->routes, call->request.action);
+    const trp_hub_route_t *route = trp_hub_routes_find(&call->request.hub->routes, call->request.action);
     if (route == NULL) {
         /* Acquire: pairs with the release in expose/service.c. */
-        route = trp_hub_routes_find_more(
-            atomic_load_explicit(&call->request.hub->more_routes, memory_order_acquire),
-            call->request.action);
+        route = trp_hub_routes_find_more(atomic_load_explicit(&call->request.hub->more_routes, memory_order_acquire),
+                                         call->request.action);
     }
     if (route == NULL && troupe_text_equal(call->request.action, TRP_HUB_TEXT(TRP_HUB_CANCEL))) {
-        trp_hub_count(call->connection->shard, TRP_HUB_SUCCEEDED,
-                      1); /* Its request has ended already. */
+        trp_hub_count(call->connection->shard, TRP_HUB_SUCCEEDED, 1); /* Its request has ended already. */
         return;
     }
     if (route == NULL) {
@@ -269,8 +256,7 @@ static void request_route(trp_hub_call_t *call)
     call->route = route;
     call->request.action.data = route->name; /* It outlives the frame. */
     call->request.context = route->handler->context;
-    if (call->request.session == NULL && !route->action->is_anonymous &&
-        !route->handler->is_anonymous) {
+    if (call->request.session == NULL && !route->action->is_anonymous && !route->handler->is_anonymous) {
         request_refuse(call, TROUPE_HUB_AUTHORIZATION_REQUIRED);
     } else if (route->action->layout != NULL) {
         request_act_typed(call);
@@ -282,16 +268,14 @@ static void request_route(trp_hub_call_t *call)
 /* The request's calls and log records continue the client's trace, if the envelope names one. */
 static TRP_NOINLINE void request_route_traced(trp_hub_call_t *call, troupe_text_t text)
 {
-    const troupe_text_t names[] = {TROUPE_TEXT(TRP_TRACE_HEADER),
-                                   TROUPE_TEXT(TRP_TRACE_STATE_HEADER)};
+    const troupe_text_t names[] = {TROUPE_TEXT(TRP_TRACE_HEADER), TROUPE_TEXT(TRP_TRACE_STATE_HEADER)};
     char buffer[TRP_HUB_QUOTED_SIZE];
     troupe_text_t values[TRP_ARRAY_LEN(names)];
     trp_trace_context_t context = {0};
     trp_trace_scope_t scope;
     (void)trp_hub_json_members(text, names, TRP_ARRAY_LEN(names), values);
     const troupe_text_t parent = trp_hub_json_name(values[0], buffer);
-    if (trp_trace_parse(parent.data, parent.size, &context) && values[1].size > 0 &&
-        values[1].size <= sizeof(buffer)) {
+    if (trp_trace_parse(parent.data, parent.size, &context) && values[1].size > 0 && values[1].size <= sizeof(buffer)) {
         trp_json_reader_t json = {values[1].data, values[1].data + values[1].size};
         trp_json_string_t state;
         if (trp_json_take_string(&json, &state)) {
@@ -317,8 +301,7 @@ TRP_FLATTEN void trp_hub_pipeline_run(trp_hub_connection_t *connection, troupe_t
     }
 }
 
-void trp_hub_pipeline_refuse(trp_hub_connection_t *connection, troupe_text_t text,
-                             troupe_hub_error_t error)
+void trp_hub_pipeline_refuse(trp_hub_connection_t *connection, troupe_text_t text, troupe_hub_error_t error)
 {
     char buffer[TRP_HUB_QUOTED_SIZE];
     trp_hub_call_t call = trp_hub_call_make(connection, request_finish);

@@ -18,7 +18,6 @@
 void trp_hub_pipeline_run(trp_hub_connection_t *connection, troupe_text_t text);
 
 /* Answers the request with `error`, without running it. */
-void trp_hub_pipeline_refuse(trp_hub_connection_t *connection, troupe_text_t text,
-                             troupe_hub_error_t error);
+void trp_hub_pipeline_refuse(trp_hub_connection_t *connection, troupe_text_t text, troupe_hub_error_t error);
 
 #endif

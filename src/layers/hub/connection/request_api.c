@@ -15,7 +15,7 @@
 
 static troupe_err_t request_check(const troupe_hub_request_t *request)
 {
-    return request == NULL ? TRP_REFUSAL(TRP_CALLER_AS("troupe_hub_*", NULL), "request is NULL")
+    return request == NULL              ? TRP_REFUSAL(TRP_CALLER_AS("troupe_hub_*", NULL), "request is NULL")
            : trp_is_here(request->self) ? TROUPE_OK
                                         : TROUPE_ETHREAD;
 }
@@ -32,8 +32,7 @@ TRP_FLATTEN troupe_err_t troupe_hub_answer(troupe_hub_request_t *request, troupe
     return trp_hub_call_end(call_of(request), &result);
 }
 
-troupe_err_t troupe_hub_reject(troupe_hub_request_t *request, const char *error,
-                               troupe_hub_data_t details)
+troupe_err_t troupe_hub_reject(troupe_hub_request_t *request, const char *error, troupe_hub_data_t details)
 {
     troupe_hub_result_t result = {.error = error != NULL ? error : "", .data = details};
     TROUPE_TRY(request_check(request));
@@ -51,19 +50,18 @@ troupe_err_t troupe_hub_admit(troupe_hub_request_t *request, const troupe_hub_se
     return troupe_hub_admit_until(request, session, 0);
 }
 
-troupe_err_t troupe_hub_admit_until(troupe_hub_request_t *request,
-                                    const troupe_hub_session_t *session, uint64_t expires_ms)
+troupe_err_t troupe_hub_admit_until(troupe_hub_request_t *request, const troupe_hub_session_t *session,
+                                    uint64_t expires_ms)
 {
     TROUPE_TRY(request_check(request));
     trp_hub_call_t *call = trp_hub_call_open(call_of(request));
     if (call == NULL) {
         return TROUPE_EBUSY;
     }
-    troupe_err_t err = call->id.size == 0
-                           ? trp_refusal_of_rule(TRP_CALLER_AS("troupe_hub_admit*", NULL),
-                                                 trp_hub_identity_create(session, &call->admitted),
-                                                 TRP_HUB_RULE_SESSION)
-                           : TRP_REFUSAL(NULL, "the request is no login");
+    troupe_err_t err = call->id.size == 0 ? trp_refusal_of_rule(TRP_CALLER_AS("troupe_hub_admit*", NULL),
+                                                                trp_hub_identity_create(session, &call->admitted),
+                                                                TRP_HUB_RULE_SESSION)
+                                          : TRP_REFUSAL(NULL, "the request is no login");
     troupe_hub_result_t result = {.error = NULL};
     if (err != TROUPE_OK) {
         result = trp_hub_call_failure(call, err);
@@ -133,8 +131,7 @@ troupe_err_t troupe_hub_join(troupe_actor_t *self, troupe_text_t group)
     trp_hub_connection_t *connection = NULL;
     TRP_REFUSE_IF(self, !trp_hub_is_name(group), "group must be 1 to 255 bytes of UTF-8");
     TROUPE_TRY(trp_hub_connection_find(self, &connection));
-    return connection->is_outdated ? TROUPE_EPERM
-                                   : trp_hub_membership_join(connection, group, TRP_HUB_BY_HANDLER);
+    return connection->is_outdated ? TROUPE_EPERM : trp_hub_membership_join(connection, group, TRP_HUB_BY_HANDLER);
 }
 
 troupe_err_t troupe_hub_leave(troupe_actor_t *self, troupe_text_t group)
@@ -148,16 +145,14 @@ troupe_err_t troupe_hub_leave(troupe_actor_t *self, troupe_text_t group)
 bool troupe_hub_is_member(troupe_actor_t *self, troupe_text_t group)
 {
     const trp_hub_connection_t *connection = connection_or_null(self);
-    return connection != NULL && trp_hub_is_name(group) &&
-           trp_hub_membership_has(connection, group);
+    return connection != NULL && trp_hub_is_name(group) && trp_hub_membership_has(connection, group);
 }
 
-static troupe_err_t connection_notify(trp_hub_connection_t *connection,
-                                      const troupe_hub_broadcast_t *broadcast)
+static troupe_err_t connection_notify(trp_hub_connection_t *connection, const troupe_hub_broadcast_t *broadcast)
 {
     trp_hub_cast_t cast;
-    TROUPE_TRY(trp_hub_cast_of(connection->hub, broadcast,
-                               trp_hub_buffer(connection->shard, TRP_HUB_BUFFER_DATA), &cast));
+    TROUPE_TRY(
+        trp_hub_cast_of(connection->hub, broadcast, trp_hub_buffer(connection->shard, TRP_HUB_BUFFER_DATA), &cast));
     (void)trp_hub_fanout_single(connection, &cast, TRP_HUB_TEXT(""));
     return TROUPE_OK;
 }

@@ -27,17 +27,16 @@ void trp_hub_routes_fini(trp_hub_routes_t *routes)
 static bool routes_matches(const void *slot, const void *name)
 {
     const trp_hub_route_t *route = slot;
-    return troupe_text_equal((troupe_text_t){route->name, route->name_size},
-                             *(const troupe_text_t *)name);
+    return troupe_text_equal((troupe_text_t){route->name, route->name_size}, *(const troupe_text_t *)name);
 }
 
 troupe_err_t trp_hub_routes_add(trp_hub_routes_t *routes, const troupe_hub_handler_t *handler,
                                 const troupe_hub_action_t *action, const char *key_member)
 {
     char name[TROUPE_HUB_NAME_SIZE_MAX + 1];
-    const size_t size = handler->name != NULL ? trp_text_format(name, sizeof(name), "%s:%s",
-                                                                handler->name, action->name)
-                                              : trp_text_copy(name, sizeof(name), action->name);
+    const size_t size = handler->name != NULL
+                            ? trp_text_format(name, sizeof(name), "%s:%s", handler->name, action->name)
+                            : trp_text_copy(name, sizeof(name), action->name);
     if (trp_hub_routes_find(routes, (troupe_text_t){name, size}) != NULL) {
         return TROUPE_EEXIST;
     }
@@ -45,20 +44,17 @@ troupe_err_t trp_hub_routes_add(trp_hub_routes_t *routes, const troupe_hub_handl
     if (kept == NULL) {
         return TROUPE_ENOMEM;
     }
-    trp_hub_route_t *route =
-        trp_hash_table_add(routes, &routes_kind, trp_hash_bytes(name, size, 0));
+    trp_hub_route_t *route = trp_hash_table_add(routes, &routes_kind, trp_hash_bytes(name, size, 0));
     *route = (trp_hub_route_t){kept, size, handler, action, key_member};
     return TROUPE_OK;
 }
 
 const trp_hub_route_t *trp_hub_routes_find(const trp_hub_routes_t *routes, troupe_text_t name)
 {
-    return trp_hash_table_find(routes, &routes_kind, trp_hash_bytes(name.data, name.size, 0),
-                               routes_matches, &name);
+    return trp_hash_table_find(routes, &routes_kind, trp_hash_bytes(name.data, name.size, 0), routes_matches, &name);
 }
 
-TRP_NOINLINE const trp_hub_route_t *trp_hub_routes_find_more(const trp_hub_more_routes_t *more,
-                                                             troupe_text_t name)
+TRP_NOINLINE const trp_hub_route_t *trp_hub_routes_find_more(const trp_hub_more_routes_t *more, troupe_text_t name)
 {
     const trp_hub_route_t *route = NULL;
     for (; more != NULL && route == NULL; more = more->next) {

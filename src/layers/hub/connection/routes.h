@@ -39,7 +39,6 @@ troupe_err_t trp_hub_routes_add(trp_hub_routes_t *routes, const troupe_hub_handl
 
 /* NULL: there is none. */
 const trp_hub_route_t *trp_hub_routes_find(const trp_hub_routes_t *routes, troupe_text_t name);
-const trp_hub_route_t *trp_hub_routes_find_more(const trp_hub_more_routes_t *more,
-                                                troupe_text_t name);
+const trp_hub_route_t *trp_hub_routes_find_more(const trp_hub_more_routes_t *more, troupe_text_t name);
 
 #endif

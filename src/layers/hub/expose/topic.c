@@ -33,46 +33,41 @@ typedef struct exposed_topic {
 static troupe_err_t topic_init(troupe_actor_t *self, void *state, const void *args)
 {
     const troupe_subscribe_options_t options = {.size = sizeof(options), .cluster = true};
-    const exposed_topic_t *exposed =
-        *(exposed_topic_t **)memcpy(state, args, sizeof(exposed_topic_t *));
+    const exposed_topic_t *exposed = *(exposed_topic_t **)memcpy(state, args, sizeof(exposed_topic_t *));
     return troupe_subscribe_pattern(self, exposed->pattern, strlen(exposed->pattern), &options);
 }
 
-static troupe_err_t topic_deliver(troupe_actor_t *self, troupe_hub_t *hub,
-                                  const troupe_hub_broadcast_t *broadcast)
+static troupe_err_t topic_deliver(troupe_actor_t *self, troupe_hub_t *hub, const troupe_hub_broadcast_t *broadcast)
 {
     trp_hub_shard_t *shard = trp_hub_shard_of(hub, self);
     trp_buf_t *packed = trp_hub_buffer(shard, TRP_HUB_BUFFER_CAST);
     trp_hub_cast_t cast;
-    troupe_err_t err =
-        trp_hub_cast_of(hub, broadcast, trp_hub_buffer(shard, TRP_HUB_BUFFER_DATA), &cast);
+    troupe_err_t err = trp_hub_cast_of(hub, broadcast, trp_hub_buffer(shard, TRP_HUB_BUFFER_DATA), &cast);
     if (err == TROUPE_OK) {
         err = trp_hub_cast_pack(&cast, packed);
     }
     for (uint32_t i = 0; err == TROUPE_OK && i < hub->shards_len; i++) {
         if (!troupe_ref_is_none(hub->shards[i].shard_actor)) {
-            err = troupe_tell(self, hub->shards[i].shard_actor, hub->types[TRP_HUB_MAIL_CAST],
-                              packed->data, packed->size);
+            err = troupe_tell(self, hub->shards[i].shard_actor, hub->types[TRP_HUB_MAIL_CAST], packed->data,
+                              packed->size);
         }
     }
     return err;
 }
 
-static troupe_err_t topic_forward(troupe_actor_t *self, const exposed_topic_t *exposed,
-                                  const char *topic, const troupe_message_t *message)
+static troupe_err_t topic_forward(troupe_actor_t *self, const exposed_topic_t *exposed, const char *topic,
+                                  const troupe_message_t *message)
 {
     troupe_node_t *node = exposed->hub->runtime->node;
     const troupe_layout_t *layout = troupe_type_layout(node, message->type);
     void *copy = NULL;
-    if (layout == NULL && message->type.id != TROUPE_TYPE_TEXT.id &&
-        message->type.id != TROUPE_TYPE_BYTES.id && message->type.id != TROUPE_TYPE_BLOB.id &&
-        message->type.id != TROUPE_TYPE_BULK.id) {
+    if (layout == NULL && message->type.id != TROUPE_TYPE_TEXT.id && message->type.id != TROUPE_TYPE_BYTES.id &&
+        message->type.id != TROUPE_TYPE_BLOB.id && message->type.id != TROUPE_TYPE_BULK.id) {
         return TROUPE_ETYPE;
     }
     troupe_err_t err =
         layout != NULL && troupe_type_forms(node, message->type).bytes.id == message->type.id
-            ? troupe_layout_unpack_copy(layout, message->body, message->size,
-                                        TROUPE_MESSAGE_MEMORY_MAX, &copy, NULL)
+            ? troupe_layout_unpack_copy(layout, message->body, message->size, TROUPE_MESSAGE_MEMORY_MAX, &copy, NULL)
             : TROUPE_OK;
     troupe_hub_broadcast_t broadcast = {
         .action = exposed->action[0] != '\0' ? exposed->action : topic,
@@ -80,8 +75,7 @@ static troupe_err_t topic_forward(troupe_actor_t *self, const exposed_topic_t *e
                                : troupe_hub_json((troupe_text_t){message->body, message->size}),
     };
     if (!exposed->is_public) {
-        broadcast.to =
-            (troupe_hub_target_t){.kind = TROUPE_HUB_GROUP, .id = troupe_text_from(topic)};
+        broadcast.to = (troupe_hub_target_t){.kind = TROUPE_HUB_GROUP, .id = troupe_text_from(topic)};
     }
     if (err == TROUPE_OK) {
         err = topic_deliver(self, exposed->hub, &broadcast);
@@ -90,8 +84,7 @@ static troupe_err_t topic_forward(troupe_actor_t *self, const exposed_topic_t *e
     return err;
 }
 
-static troupe_err_t topic_receive(troupe_actor_t *self, void *state,
-                                  const troupe_message_t *message)
+static troupe_err_t topic_receive(troupe_actor_t *self, void *state, const troupe_message_t *message)
 {
     exposed_topic_t *exposed = *(exposed_topic_t **)state;
     trp_hub_shard_t *shard = trp_hub_shard_of(exposed->hub, self);
@@ -103,16 +96,14 @@ static troupe_err_t topic_receive(troupe_actor_t *self, void *state,
         }
         return TROUPE_OK;
     }
-    const troupe_err_t err =
-        trp_hub_is_name(topic)
-            ? topic_forward(self, exposed, memcpy(name, topic.data, topic.size), message)
-            : TROUPE_EINVAL;
+    const troupe_err_t err = trp_hub_is_name(topic)
+                                 ? topic_forward(self, exposed, memcpy(name, topic.data, topic.size), message)
+                                 : TROUPE_EINVAL;
     trp_hub_count(shard, err == TROUPE_OK ? TRP_HUB_BROADCASTS : TRP_HUB_DROPPED, 1);
     if (err != TROUPE_OK) {
         TRP_HUB_LOG(shard, TROUPE_LOG_WARN, "broadcast.dropped", "topic=%s type=%s error=%s",
                     trp_text_escape(name, sizeof(name), topic.data, topic.size),
-                    troupe_type_name(exposed->hub->runtime->node, message->type),
-                    troupe_err_name(err));
+                    troupe_type_name(exposed->hub->runtime->node, message->type), troupe_err_name(err));
     }
     return TROUPE_OK;
 }
@@ -130,8 +121,7 @@ static void topic_destroy(trp_node_cleanup_t *cleanup)
     trp_free(TRP_CONTAINER_OF(cleanup, exposed_topic_t, cleanup));
 }
 
-troupe_err_t troupe_hub_expose_topic(troupe_hub_t *hub, const char *pattern,
-                                     const troupe_hub_topic_options_t *options)
+troupe_err_t troupe_hub_expose_topic(troupe_hub_t *hub, const char *pattern, const troupe_hub_topic_options_t *options)
 {
     TRP_DEFER_CANCEL();
     options = TRP_SIZED_READ_OPTIONAL(options);
@@ -152,8 +142,7 @@ troupe_err_t troupe_hub_expose_topic(troupe_hub_t *hub, const char *pattern,
     exposed->hub = hub;
     exposed->is_public = options->is_public;
     trp_latch_init(&exposed->subscribed);
-    (void)trp_text_copy(exposed->action, sizeof(exposed->action),
-                        options->action != NULL ? action : "");
+    (void)trp_text_copy(exposed->action, sizeof(exposed->action), options->action != NULL ? action : "");
     memcpy(exposed->pattern, pattern, strlen(pattern) + 1);
     trp_runtime_add_cleanup(hub->runtime, &exposed->cleanup);
     /* The program only passes these messages on, so its code need not name their types. */

@@ -27,8 +27,7 @@ troupe_text_t trp_hub_numbered_topic(const troupe_hub_t *hub, troupe_text_t grou
     for (size_t i = 0; i < group.size; i++) {
         const char byte = group.data[i];
         if (byte == '.' || byte == '%') {
-            size += trp_text_format(buffer + size, TRP_HUB_GROUP_TOPIC_SIZE - size, "%%%02X",
-                                    (unsigned)byte);
+            size += trp_text_format(buffer + size, TRP_HUB_GROUP_TOPIC_SIZE - size, "%%%02X", (unsigned)byte);
         } else {
             buffer[size++] = byte;
         }
@@ -42,13 +41,12 @@ bool trp_hub_is_numbered(const troupe_hub_t *hub, const trp_hub_cast_t *cast)
            trp_hub_options_rule(&hub->options, cast->to.id)->history_len > 0;
 }
 
-troupe_err_t trp_hub_numbered_append(troupe_actor_t *self, const troupe_hub_t *hub,
-                                     troupe_text_t group, trp_view_t packed)
+troupe_err_t trp_hub_numbered_append(troupe_actor_t *self, const troupe_hub_t *hub, troupe_text_t group,
+                                     trp_view_t packed)
 {
     char buffer[TRP_HUB_GROUP_TOPIC_SIZE];
     const troupe_hub_group_rule_t *rule = trp_hub_options_rule(&hub->options, group);
-    const troupe_history_retention_t retention = {rule->history_len, rule->history_ms,
-                                                  NUMBERED_SIZE_MAX};
+    const troupe_history_retention_t retention = {rule->history_len, rule->history_ms, NUMBERED_SIZE_MAX};
     return troupe_history_append(self, trp_hub_numbered_topic(hub, group, buffer), &retention,
                                  hub->types[TRP_HUB_MAIL_CAST], packed.data, packed.size);
 }
@@ -65,14 +63,14 @@ troupe_err_t trp_hub_numbered_subscribe(troupe_actor_t *self, const troupe_hub_t
 /* ---- entries --------------------------------------------------------------------------------- */
 
 /* Writes the extra members of a numbered envelope. */
-static troupe_text_t stamp_write(troupe_text_t group, troupe_history_position_t position,
-                                 bool is_replay, char buffer[STAMP_SIZE])
+static troupe_text_t stamp_write(troupe_text_t group, troupe_history_position_t position, bool is_replay,
+                                 char buffer[STAMP_SIZE])
 {
     char name[TRP_HUB_QUOTED_SIZE];
     const troupe_text_t quoted = trp_hub_text(trp_hub_json_quote_name(group, name));
-    const size_t size = trp_text_format(
-        buffer, STAMP_SIZE, ",\"group\":%.*s," TRP_HUB_POSITION_FORMAT "%s", (int)quoted.size,
-        quoted.data, position.epoch, position.seq, is_replay ? ",\"replay\":true" : "");
+    const size_t size =
+        trp_text_format(buffer, STAMP_SIZE, ",\"group\":%.*s," TRP_HUB_POSITION_FORMAT "%s", (int)quoted.size,
+                        quoted.data, position.epoch, position.seq, is_replay ? ",\"replay\":true" : "");
     return (troupe_text_t){buffer, size};
 }
 
@@ -82,8 +80,8 @@ static bool is_of_session(const trp_hub_connection_t *connection, troupe_text_t 
     return session != NULL && troupe_text_equal(session->id, id);
 }
 
-static void skip_target_set(trp_hub_shard_t *shard, const trp_hub_target_set_t *excepted,
-                            troupe_text_t group, troupe_text_t stamp)
+static void skip_target_set(trp_hub_shard_t *shard, const trp_hub_target_set_t *excepted, troupe_text_t group,
+                            troupe_text_t stamp)
 {
     for (uint32_t i = 0; excepted != NULL && i < excepted->len; i++) {
         if (trp_hub_membership_has(excepted->members[i], group)) {
@@ -93,19 +91,16 @@ static void skip_target_set(trp_hub_shard_t *shard, const trp_hub_target_set_t *
     }
 }
 
-void trp_hub_numbered_put(trp_hub_shard_t *shard, const trp_hub_cast_t *cast,
-                          troupe_history_position_t position)
+void trp_hub_numbered_put(trp_hub_shard_t *shard, const trp_hub_cast_t *cast, troupe_history_position_t position)
 {
     char buffer[STAMP_SIZE];
     const troupe_hub_target_t *to = &cast->to;
     const troupe_text_t stamp = stamp_write(to->id, position, false, buffer);
-    const trp_hub_target_set_t *one =
-        trp_hub_target_set_find(shard, TROUPE_HUB_CONNECTION, to->except_connection);
+    const trp_hub_target_set_t *one = trp_hub_target_set_find(shard, TROUPE_HUB_CONNECTION, to->except_connection);
     if (one != NULL && !is_of_session(one->members[0], to->except_session)) {
         skip_target_set(shard, one, to->id, stamp);
     }
-    skip_target_set(shard, trp_hub_target_set_find(shard, TROUPE_HUB_SESSION, to->except_session),
-                    to->id, stamp);
+    skip_target_set(shard, trp_hub_target_set_find(shard, TROUPE_HUB_SESSION, to->except_session), to->id, stamp);
     trp_hub_fanout_put(shard, cast, stamp);
 }
 
@@ -126,17 +121,14 @@ static void replay_entry(trp_hub_connection_t *connection, trp_view_t packed, tr
 {
     trp_hub_names_t names;
     trp_hub_cast_t cast;
-    const bool is_for_it =
-        trp_hub_cast_unpack(packed, &names, &cast) &&
-        !troupe_text_equal(cast.to.except_connection, troupe_text_from(connection->id)) &&
-        !is_of_session(connection, cast.to.except_session);
+    const bool is_for_it = trp_hub_cast_unpack(packed, &names, &cast) &&
+                           !troupe_text_equal(cast.to.except_connection, troupe_text_from(connection->id)) &&
+                           !is_of_session(connection, cast.to.except_session);
     (void)trp_hub_fanout_single(connection, is_for_it ? &cast : &skip_cast, stamp);
 }
 
-troupe_history_position_t trp_hub_numbered_replay(trp_hub_connection_t *connection,
-                                                  troupe_text_t group,
-                                                  troupe_history_position_t cursor,
-                                                  const trp_history_note_t *replay)
+troupe_history_position_t trp_hub_numbered_replay(trp_hub_connection_t *connection, troupe_text_t group,
+                                                  troupe_history_position_t cursor, const trp_history_note_t *replay)
 {
     char buffer[STAMP_SIZE];
     troupe_history_position_t position = replay->position;

@@ -27,21 +27,18 @@ troupe_text_t trp_hub_numbered_topic(const troupe_hub_t *hub, troupe_text_t grou
 bool trp_hub_is_numbered(const troupe_hub_t *hub, const trp_hub_cast_t *cast);
 
 /* Appends a packed cast to the group's history. Errors of troupe_history_append. */
-troupe_err_t trp_hub_numbered_append(troupe_actor_t *self, const troupe_hub_t *hub,
-                                     troupe_text_t group, trp_view_t packed);
+troupe_err_t trp_hub_numbered_append(troupe_actor_t *self, const troupe_hub_t *hub, troupe_text_t group,
+                                     trp_view_t packed);
 
 /* Subscribes a shard actor, without an acknowledgement. Errors of troupe_subscribe_pattern. */
 troupe_err_t trp_hub_numbered_subscribe(troupe_actor_t *self, const troupe_hub_t *hub);
 
 /* As trp_hub_fanout_put, but adds the position. Excluded members get `@skip`. */
-void trp_hub_numbered_put(trp_hub_shard_t *shard, const trp_hub_cast_t *cast,
-                          troupe_history_position_t position);
+void trp_hub_numbered_put(trp_hub_shard_t *shard, const trp_hub_cast_t *cast, troupe_history_position_t position);
 
 /* Sends a replay of the group, after a `@gap` if it does not start at `cursor`. Returns the history's latest
  * position. */
-troupe_history_position_t trp_hub_numbered_replay(trp_hub_connection_t *connection,
-                                                  troupe_text_t group,
-                                                  troupe_history_position_t cursor,
-                                                  const trp_history_note_t *replay);
+troupe_history_position_t trp_hub_numbered_replay(trp_hub_connection_t *connection, troupe_text_t group,
+                                                  troupe_history_position_t cursor, const trp_history_note_t *replay);
 
 #endif

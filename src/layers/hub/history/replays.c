@@ -35,8 +35,7 @@ typedef struct replay {
 /* ---- clients --------------------------------------------------------------------------------- */
 
 /* NULL: the connection or its request has ended. */
-static trp_hub_connection_t *client_find(const trp_hub_replays_t *replays, troupe_ref_t ref,
-                                         troupe_hub_ticket_t ticket)
+static trp_hub_connection_t *client_find(const trp_hub_replays_t *replays, troupe_ref_t ref, troupe_hub_ticket_t ticket)
 {
     troupe_actor_t *cell = trp_cell_find(replays->self->dispatcher, ref.id);
     if (cell == NULL || cell->behavior != &replays->hub->behavior) {
@@ -49,8 +48,7 @@ static trp_hub_connection_t *client_find(const trp_hub_replays_t *replays, troup
 static bool client_is_behind(const trp_hub_connection_t *connection, uint64_t now)
 {
     return connection->replayed_ns > now + REPLAYS_TICK_NS ||
-           (connection->socket != NULL &&
-            connection->socket->output.size > REPLAYS_OUTPUT_SIZE_MAX);
+           (connection->socket != NULL && connection->socket->output.size > REPLAYS_OUTPUT_SIZE_MAX);
 }
 
 static void client_charge(trp_hub_connection_t *connection, size_t size, uint64_t now)
@@ -66,19 +64,15 @@ static replay_t *replay_of(trp_node_link_t *link)
     return TRP_CONTAINER_OF(link, replay_t, link);
 }
 
-static troupe_err_t replay_create(trp_hub_replays_t *replays, troupe_ref_t connection,
-                                  const trp_hub_resume_t *resume)
+static troupe_err_t replay_create(trp_hub_replays_t *replays, troupe_ref_t connection, const trp_hub_resume_t *resume)
 {
     replay_t *replay = trp_hub_charge(replays->hub, sizeof(*replay));
     if (replay == NULL) {
         return TROUPE_EOVERLOAD;
     }
-    *replay = (replay_t){.tag = ++replays->last_tag,
-                         .timeout_ns = REPLAYS_TICK_NS,
-                         .connection = connection,
-                         .resume = *resume};
-    troupe_err_t err =
-        trp_table_add(&replays->by_tag, &replay->entry, &replay->tag, sizeof(replay->tag));
+    *replay = (replay_t){
+        .tag = ++replays->last_tag, .timeout_ns = REPLAYS_TICK_NS, .connection = connection, .resume = *resume};
+    troupe_err_t err = trp_table_add(&replays->by_tag, &replay->entry, &replay->tag, sizeof(replay->tag));
     if (err != TROUPE_OK) {
         trp_hub_discharge(replays->hub, replay, sizeof(*replay));
         return err;
@@ -107,12 +101,12 @@ static void replay_destroy(trp_hub_replays_t *replays, replay_t *replay)
     trp_hub_discharge(replays->hub, replay, sizeof(*replay));
 }
 
-static void replay_end(trp_hub_replays_t *replays, replay_t *replay,
-                       trp_hub_connection_t *connection, troupe_history_position_t head)
+static void replay_end(trp_hub_replays_t *replays, replay_t *replay, trp_hub_connection_t *connection,
+                       troupe_history_position_t head)
 {
     replay->resume.position = head;
-    if (troupe_tell(replays->self, replay->connection, replays->hub->types[TRP_HUB_MAIL_RESUME],
-                    &replay->resume, sizeof(replay->resume)) != TROUPE_OK) {
+    if (troupe_tell(replays->self, replay->connection, replays->hub->types[TRP_HUB_MAIL_RESUME], &replay->resume,
+                    sizeof(replay->resume)) != TROUPE_OK) {
         trp_hub_output_cut(connection);
     }
     replay_destroy(replays, replay);
@@ -121,8 +115,7 @@ static void replay_end(trp_hub_replays_t *replays, replay_t *replay,
 /* Returns the connection if it can take the replay now. Otherwise pauses or ends the replay, and returns NULL. */
 static trp_hub_connection_t *replay_admit(trp_hub_replays_t *replays, replay_t *replay)
 {
-    trp_hub_connection_t *connection =
-        client_find(replays, replay->connection, replay->resume.ticket);
+    trp_hub_connection_t *connection = client_find(replays, replay->connection, replay->resume.ticket);
     if (connection == NULL) {
         replay_destroy(replays, replay);
     } else if (!trp_hub_membership_has(connection, trp_hub_resume_group(&replay->resume))) {
@@ -140,18 +133,15 @@ static void replay_ask(trp_hub_replays_t *replays, replay_t *replay)
 {
     char buffer[TRP_HUB_GROUP_TOPIC_SIZE];
     const trp_hub_resume_t *resume = &replay->resume;
-    const troupe_text_t topic =
-        trp_hub_numbered_topic(replays->hub, trp_hub_resume_group(resume), buffer);
-    const troupe_history_options_t options = {
-        .tag = replay->tag, .after = resume->position, .last = resume->last};
+    const troupe_text_t topic = trp_hub_numbered_topic(replays->hub, trp_hub_resume_group(resume), buffer);
+    const troupe_history_options_t options = {.tag = replay->tag, .after = resume->position, .last = resume->last};
     (void)!trp_history_ask(replays->self, trp_hub_view(topic), &options);
     replay_move(replays, replay, &replays->asked);
     replay->asked_ns = troupe_now(replays->self);
     replays->asked_len++;
 }
 
-static void replay_send(trp_hub_replays_t *replays, replay_t *replay,
-                        const trp_history_note_t *answer)
+static void replay_send(trp_hub_replays_t *replays, replay_t *replay, const trp_history_note_t *answer)
 {
     const trp_hub_resume_t *resume = &replay->resume;
     trp_hub_connection_t *payer = client_find(replays, replay->connection, resume->ticket);
@@ -160,8 +150,8 @@ static void replay_send(trp_hub_replays_t *replays, replay_t *replay,
         client_charge(payer, answer->entries.size, troupe_now(replays->self));
     }
     if (connection != NULL) {
-        const troupe_history_position_t head = trp_hub_numbered_replay(
-            connection, trp_hub_resume_group(resume), resume->position, answer);
+        const troupe_history_position_t head =
+            trp_hub_numbered_replay(connection, trp_hub_resume_group(resume), resume->position, answer);
         replay_end(replays, replay, connection, head);
     }
 }
@@ -197,8 +187,8 @@ static troupe_err_t replays_set_timer(const trp_hub_replays_t *replays)
     if (troupe_timer_is_active(replays->self, REPLAYS_TIMER_KEY)) {
         return TROUPE_OK;
     }
-    return troupe_timer_every(replays->self, REPLAYS_TIMER_KEY, REPLAYS_TICK_MS,
-                              replays->hub->types[TRP_HUB_MAIL_WAKE], NULL, 0);
+    return troupe_timer_every(replays->self, REPLAYS_TIMER_KEY, REPLAYS_TICK_MS, replays->hub->types[TRP_HUB_MAIL_WAKE],
+                              NULL, 0);
 }
 
 void trp_hub_replays_init(trp_hub_replays_t *replays, troupe_actor_t *self, troupe_hub_t *hub)
@@ -218,12 +208,11 @@ void trp_hub_replays_fini(trp_hub_replays_t *replays)
     trp_table_fini(&replays->by_tag);
 }
 
-void trp_hub_replays_add(trp_hub_replays_t *replays, troupe_ref_t connection,
-                         const trp_hub_resume_t *resume)
+void trp_hub_replays_add(trp_hub_replays_t *replays, troupe_ref_t connection, const trp_hub_resume_t *resume)
 {
     trp_hub_connection_t *client = client_find(replays, connection, resume->ticket);
-    if (client != NULL && (replays_set_timer(replays) != TROUPE_OK ||
-                           replay_create(replays, connection, resume) != TROUPE_OK)) {
+    if (client != NULL &&
+        (replays_set_timer(replays) != TROUPE_OK || replay_create(replays, connection, resume) != TROUPE_OK)) {
         trp_hub_output_cut(client);
     }
     replays_advance(replays);
@@ -268,8 +257,7 @@ static uint64_t resume_parse_epoch(troupe_text_t text)
     return is_ours && epoch != 0 ? epoch : EPOCH_FOREIGN;
 }
 
-static bool resume_parse_position(troupe_text_t epoch, troupe_text_t seq,
-                                  troupe_history_position_t *ret_position)
+static bool resume_parse_position(troupe_text_t epoch, troupe_text_t seq, troupe_history_position_t *ret_position)
 {
     char buffer[TRP_HUB_QUOTED_SIZE];
     const troupe_text_t name = trp_hub_json_name(epoch, buffer);
@@ -280,16 +268,15 @@ static bool resume_parse_position(troupe_text_t epoch, troupe_text_t seq,
 bool trp_hub_resume_parse(troupe_text_t data, troupe_text_t group, trp_hub_resume_t *ret_resume)
 {
     enum { EPOCH, SEQ, LAST, RESUME_MEMBER_LEN };
-    static const troupe_text_t names[] = {TROUPE_TEXT("epoch"), TROUPE_TEXT("seq"),
-                                          TROUPE_TEXT("last")};
+    static const troupe_text_t names[] = {TROUPE_TEXT("epoch"), TROUPE_TEXT("seq"), TROUPE_TEXT("last")};
     troupe_text_t values[RESUME_MEMBER_LEN];
     uint64_t last = 0;
     (void)trp_hub_json_members(data, names, RESUME_MEMBER_LEN, values);
     if (values[LAST].size > 0 && !trp_hub_json_u64(values[LAST], &last)) {
         return false;
     }
-    *ret_resume = (trp_hub_resume_t){.last = last < UINT32_MAX ? (uint32_t)last : UINT32_MAX,
-                                     .group_size = (uint8_t)group.size};
+    *ret_resume =
+        (trp_hub_resume_t){.last = last < UINT32_MAX ? (uint32_t)last : UINT32_MAX, .group_size = (uint8_t)group.size};
     memcpy(ret_resume->group, group.data, group.size);
     return values[EPOCH].size + values[SEQ].size == 0 ||
            resume_parse_position(values[EPOCH], values[SEQ], &ret_resume->position);
@@ -311,8 +298,8 @@ void trp_hub_resume_end(trp_hub_connection_t *connection, const trp_hub_resume_t
     char json[ANSWER_SIZE] = "";
     trp_hub_call_t *call = trp_hub_call_find(connection, resume->ticket);
     if (resume->position.epoch != 0) {
-        (void)trp_text_format(json, sizeof(json), "{" TRP_HUB_POSITION_FORMAT "}",
-                              resume->position.epoch, resume->position.seq);
+        (void)trp_text_format(json, sizeof(json), "{" TRP_HUB_POSITION_FORMAT "}", resume->position.epoch,
+                              resume->position.seq);
     }
     if (call != NULL) {
         (void)!troupe_hub_answer(&call->request, troupe_hub_json(troupe_text_from(json)));

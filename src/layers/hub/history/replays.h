@@ -46,8 +46,7 @@ static inline troupe_text_t trp_hub_resume_group(const trp_hub_resume_t *resume)
 
 static inline bool trp_hub_is_resume(const troupe_hub_t *hub, const troupe_message_t *message)
 {
-    return trp_hub_is_mail(hub, message, TRP_HUB_MAIL_RESUME) &&
-           message->size == sizeof(trp_hub_resume_t);
+    return trp_hub_is_mail(hub, message, TRP_HUB_MAIL_RESUME) && message->size == sizeof(trp_hub_resume_t);
 }
 
 /* Reads the `data` of a `@join` of that group. False: it is invalid. */
@@ -76,8 +75,7 @@ void trp_hub_replays_init(trp_hub_replays_t *replays, troupe_actor_t *self, trou
 void trp_hub_replays_fini(trp_hub_replays_t *replays);
 
 /* Queues a connection's replay. Without memory, the client is disconnected. */
-void trp_hub_replays_add(trp_hub_replays_t *replays, troupe_ref_t connection,
-                         const trp_hub_resume_t *resume);
+void trp_hub_replays_add(trp_hub_replays_t *replays, troupe_ref_t connection, const trp_hub_resume_t *resume);
 
 /* Handles a history owner's answer. */
 void trp_hub_replays_take(trp_hub_replays_t *replays, const trp_history_note_t *answer);

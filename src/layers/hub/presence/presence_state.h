@@ -59,13 +59,11 @@ typedef struct trp_presence_notify {
     uint32_t shard_actors_told; /* Progress within the current change. */
 } trp_presence_notify_t;
 
-void trp_presence_notify_init(trp_presence_notify_t *notify, troupe_actor_t *self,
-                              troupe_hub_t *hub);
+void trp_presence_notify_init(trp_presence_notify_t *notify, troupe_actor_t *self, troupe_hub_t *hub);
 void trp_presence_notify_fini(trp_presence_notify_t *notify);
 
 /* As troupe_hub_presence_watch and _unwatch. */
-void trp_presence_notify_watch(trp_presence_notify_t *notify, troupe_ref_t ref,
-                               troupe_text_t prefix);
+void trp_presence_notify_watch(trp_presence_notify_t *notify, troupe_ref_t ref, troupe_text_t prefix);
 void trp_presence_notify_unwatch(trp_presence_notify_t *notify, troupe_ref_t ref);
 
 /* After an error of troupe_tell, call this again with the same change. It resumes where it stopped. */

@@ -48,8 +48,7 @@ static void link_move(trp_node_link_t *link, trp_list_t *to)
 
 static trp_list_t *replication_queue(trp_replication_t *replication, troupe_ref_t connection)
 {
-    return connection.node == replication->own.uid ? &replication->unsent
-                                                   : &replication->unreported;
+    return connection.node == replication->own.uid ? &replication->unsent : &replication->unreported;
 }
 
 /* Accepts NULL. */
@@ -57,14 +56,12 @@ static void replication_remove(trp_replication_t *replication, trp_presence_entr
 {
     if (entry != NULL) {
         trp_list_remove(&entry->in_origin);
-        trp_presence_table_remove(&replication->table, entry,
-                                  replication_queue(replication, entry->key.connection));
+        trp_presence_table_remove(&replication->table, entry, replication_queue(replication, entry->key.connection));
         replication->info.leaves++;
     }
 }
 
-static troupe_err_t replication_put(trp_replication_t *replication,
-                                    trp_replication_origin_t *origin,
+static troupe_err_t replication_put(trp_replication_t *replication, trp_replication_origin_t *origin,
                                     const trp_presence_record_t *record)
 {
     trp_presence_entry_t *entry = trp_presence_table_find(&replication->table, record);
@@ -75,8 +72,8 @@ static troupe_err_t replication_put(trp_replication_t *replication,
         return TROUPE_OK;
     }
     replication_remove(replication, entry);
-    troupe_err_t err = trp_presence_table_add(
-        &replication->table, record, replication_queue(replication, record->connection), &entry);
+    troupe_err_t err =
+        trp_presence_table_add(&replication->table, record, replication_queue(replication, record->connection), &entry);
     if (err != TROUPE_OK) {
         replication->info.refused++;
         return err;
@@ -93,8 +90,7 @@ static void replication_sweep(trp_replication_t *replication, trp_list_t *entrie
     }
 }
 
-troupe_err_t trp_replication_enter(trp_replication_t *replication,
-                                   const trp_presence_record_t *record)
+troupe_err_t trp_replication_enter(trp_replication_t *replication, const trp_presence_record_t *record)
 {
     TRP_ASSERT(record->connection.node == replication->own.uid);
     const trp_sync_message_item_t longest = item_of(TRP_SYNC_MESSAGE_LEAVE, *record);
@@ -146,8 +142,7 @@ static peer_t *peer_create(trp_replication_t *replication, const trp_sync_messag
     }
     origin_init(&peer->origin, first->from);
     peer->origin.seq = first->seq - 1;
-    if (trp_table_add(&replication->peers, &peer->entry, &peer->origin.uid, sizeof(uint64_t)) !=
-        TROUPE_OK) {
+    if (trp_table_add(&replication->peers, &peer->entry, &peer->origin.uid, sizeof(uint64_t)) != TROUPE_OK) {
         trp_free(peer);
         return NULL;
     }
@@ -219,17 +214,14 @@ static void peer_want_snapshot(peer_t *peer, uint64_t want_at)
     }
 }
 
-static void peer_apply(trp_replication_t *replication, peer_t *peer,
-                       const trp_sync_message_item_t *item)
+static void peer_apply(trp_replication_t *replication, peer_t *peer, const trp_sync_message_item_t *item)
 {
     trp_replication_origin_t *origin = &peer->origin;
     const trp_presence_record_t record = {{origin->uid, item->id}, item->group, item->user};
     switch (item->verb) {
     case TRP_SYNC_MESSAGE_JOIN:
         if (replication_put(replication, origin, &record) != TROUPE_OK) {
-            peer_want_snapshot(peer,
-                               replication->now +
-                                   TRP_REPLICATION_BEAT_TICKS); /* There may be space by then. */
+            peer_want_snapshot(peer, replication->now + TRP_REPLICATION_BEAT_TICKS); /* There may be space by then. */
         }
         break;
     case TRP_SYNC_MESSAGE_LEAVE:
@@ -255,8 +247,7 @@ static void peer_apply(trp_replication_t *replication, peer_t *peer,
 }
 
 /* A message after a gap is still applied, because it is newer than the known state. */
-static void peer_read(trp_replication_t *replication, peer_t *peer,
-                      trp_sync_message_t *sync_message)
+static void peer_read(trp_replication_t *replication, peer_t *peer, trp_sync_message_t *sync_message)
 {
     if (sync_message->seq != peer->origin.seq + 1) {
         replication->info.holes++;
@@ -291,14 +282,12 @@ void trp_replication_read(trp_replication_t *replication, trp_sync_message_t *sy
 
 static bool write_verb(trp_replication_t *replication, trp_sync_message_verb_t verb, uint64_t id)
 {
-    return sync_message_add(&replication->writer,
-                            &(trp_sync_message_item_t){.verb = verb, .id = id});
+    return sync_message_add(&replication->writer, &(trp_sync_message_item_t){.verb = verb, .id = id});
 }
 
 static bool write_record(trp_replication_t *replication, bool is_join, trp_presence_record_t record)
 {
-    const trp_sync_message_item_t item =
-        item_of(is_join ? TRP_SYNC_MESSAGE_JOIN : TRP_SYNC_MESSAGE_LEAVE, record);
+    const trp_sync_message_item_t item = item_of(is_join ? TRP_SYNC_MESSAGE_JOIN : TRP_SYNC_MESSAGE_LEAVE, record);
     return sync_message_add(&replication->writer, &item);
 }
 
@@ -306,8 +295,7 @@ static void write_wants(trp_replication_t *replication)
 {
     TRP_TABLE_FOREACH (entry, &replication->peers) {
         peer_t *peer = peer_of(entry);
-        if (peer->want_at <= replication->now &&
-            write_verb(replication, TRP_SYNC_MESSAGE_WANT, peer->origin.uid)) {
+        if (peer->want_at <= replication->now && write_verb(replication, TRP_SYNC_MESSAGE_WANT, peer->origin.uid)) {
             peer->want_at = replication->now + TRP_REPLICATION_BEAT_TICKS;
         }
     }
@@ -317,8 +305,7 @@ static void write_wants(trp_replication_t *replication)
 static bool write_changes(trp_replication_t *replication)
 {
     trp_presence_change_t *change = trp_presence_change_oldest(&replication->unsent);
-    while (change != NULL &&
-           write_record(replication, change->is_join, trp_presence_change_record(change))) {
+    while (change != NULL && write_record(replication, change->is_join, trp_presence_change_record(change))) {
         link_move(&change->link, &replication->unreported);
         change = trp_presence_change_oldest(&replication->unsent);
     }
@@ -341,15 +328,13 @@ static bool write_unlisted(trp_replication_t *replication)
 static void write_snapshot(trp_replication_t *replication)
 {
     trp_replication_origin_t *own = &replication->own;
-    const bool is_due =
-        replication->owes_snapshot && replication->next_snapshot_at <= replication->now;
+    const bool is_due = replication->owes_snapshot && replication->next_snapshot_at <= replication->now;
     if (!own->is_listing && is_due && write_verb(replication, TRP_SYNC_MESSAGE_BEGIN, 0)) {
         origin_begin_snapshot(own);
         replication->owes_snapshot = false;
         replication->info.snapshots++;
     }
-    if (own->is_listing && write_unlisted(replication) &&
-        write_verb(replication, TRP_SYNC_MESSAGE_END, 0)) {
+    if (own->is_listing && write_unlisted(replication) && write_verb(replication, TRP_SYNC_MESSAGE_END, 0)) {
         own->is_listing = false;
         replication->next_snapshot_at = replication->now + TRP_REPLICATION_REST_TICKS;
     }
@@ -415,9 +400,8 @@ static_assert(HEAD_SIZE_MAX + BARE_ITEM_SIZE_MAX + TAIL_SIZE <= TRP_SYNC_MESSAGE
               "the smallest bulletin takes an item");
 
 static const char *const verbs[TRP_SYNC_MESSAGE_VERB_LEN] = {
-    [TRP_SYNC_MESSAGE_JOIN] = "join",   [TRP_SYNC_MESSAGE_LEAVE] = "leave",
-    [TRP_SYNC_MESSAGE_BEGIN] = "begin", [TRP_SYNC_MESSAGE_END] = "end",
-    [TRP_SYNC_MESSAGE_WANT] = "want",   [TRP_SYNC_MESSAGE_BYE] = "bye",
+    [TRP_SYNC_MESSAGE_JOIN] = "join", [TRP_SYNC_MESSAGE_LEAVE] = "leave", [TRP_SYNC_MESSAGE_BEGIN] = "begin",
+    [TRP_SYNC_MESSAGE_END] = "end",   [TRP_SYNC_MESSAGE_WANT] = "want",   [TRP_SYNC_MESSAGE_BYE] = "bye",
 };
 
 /* ---- writing a sync message ------------------------------------------------------------------ */
@@ -429,9 +413,8 @@ static size_t item_write(const trp_sync_message_item_t *item, bool is_first, cha
     char user[TRP_HUB_QUOTED_SIZE];
     const int group_size = (int)trp_hub_json_quote_name(item->group, group).size;
     const int user_size = (int)trp_hub_json_quote_name(item->user, user).size;
-    return trp_text_format(out, ITEM_SIZE, "%s[\"%s\",\"%" PRIu64 "\",%.*s,%.*s]",
-                           is_first ? "" : ",", verbs[item->verb], item->id, group_size, group,
-                           user_size, user);
+    return trp_text_format(out, ITEM_SIZE, "%s[\"%s\",\"%" PRIu64 "\",%.*s,%.*s]", is_first ? "" : ",",
+                           verbs[item->verb], item->id, group_size, group, user_size, user);
 }
 
 /* Whether the item fits in any empty sync message. */
@@ -447,9 +430,8 @@ void trp_sync_message_begin(trp_sync_writer_t *writer, uint64_t from, uint64_t s
     TRP_ASSERT(writer->size_max >= TRP_SYNC_MESSAGE_SIZE_MIN);
     TRP_ASSERT(writer->size_max <= TRP_SYNC_MESSAGE_SIZE_MAX);
     writer->len = 0;
-    writer->size =
-        trp_text_format(writer->text, HEAD_SIZE_MAX,
-                        "{\"from\":\"%" PRIu64 "\",\"seq\":%" PRIu64 ",\"items\":[", from, seq);
+    writer->size = trp_text_format(writer->text, HEAD_SIZE_MAX,
+                                   "{\"from\":\"%" PRIu64 "\",\"seq\":%" PRIu64 ",\"items\":[", from, seq);
 }
 
 /* False: the message is full, and is unchanged. */
@@ -475,8 +457,7 @@ troupe_text_t trp_sync_message_end(trp_sync_writer_t *writer)
 /* ---- reading a sync message ------------------------------------------------------------------ */
 
 /* A name or an empty string, and the character that follows it. */
-static bool take_field(trp_json_reader_t *json, char end, char buffer[TRP_HUB_QUOTED_SIZE],
-                       troupe_text_t *ret_field)
+static bool take_field(trp_json_reader_t *json, char end, char buffer[TRP_HUB_QUOTED_SIZE], troupe_text_t *ret_field)
 {
     trp_json_string_t string;
     if (!trp_json_take_string(json, &string)) {
@@ -505,9 +486,8 @@ static bool sync_message_take(trp_sync_message_t *sync_message, trp_sync_message
     char buffer[TRP_HUB_QUOTED_SIZE];
     troupe_text_t word;
     (void)trp_json_take(json, ',');
-    return trp_json_take(json, '[') && take_field(json, ',', buffer, &word) &&
-           verb_parse(word, &ret_item->verb) && take_field(json, ',', buffer, &word) &&
-           trp_hub_json_u64(word, &ret_item->id) &&
+    return trp_json_take(json, '[') && take_field(json, ',', buffer, &word) && verb_parse(word, &ret_item->verb) &&
+           take_field(json, ',', buffer, &word) && trp_hub_json_u64(word, &ret_item->id) &&
            take_field(json, ',', sync_message->group, &ret_item->group) &&
            take_field(json, ']', sync_message->user, &ret_item->user) &&
            (ret_item->group.size > 0) == (ret_item->verb <= TRP_SYNC_MESSAGE_LEAVE);
@@ -532,12 +512,10 @@ static bool items_parse(troupe_text_t value, trp_sync_message_t *sync_message)
 bool trp_sync_message_parse(troupe_text_t text, trp_sync_message_t *ret_sync_message)
 {
     enum { FROM, SEQ, ITEMS, LEN };
-    static const troupe_text_t names[LEN] = {TROUPE_TEXT("from"), TROUPE_TEXT("seq"),
-                                             TROUPE_TEXT("items")};
+    static const troupe_text_t names[LEN] = {TROUPE_TEXT("from"), TROUPE_TEXT("seq"), TROUPE_TEXT("items")};
     troupe_text_t values[LEN];
     char buffer[TRP_HUB_QUOTED_SIZE];
-    return text.size <= TRP_SYNC_MESSAGE_SIZE_MAX &&
-           trp_hub_json_members(text, names, LEN, values) &&
+    return text.size <= TRP_SYNC_MESSAGE_SIZE_MAX && trp_hub_json_members(text, names, LEN, values) &&
            trp_hub_json_u64(trp_hub_json_name(values[FROM], buffer), &ret_sync_message->from) &&
            trp_hub_json_u64(values[SEQ], &ret_sync_message->seq) && ret_sync_message->from != 0 &&
            ret_sync_message->seq != 0 && items_parse(values[ITEMS], ret_sync_message);

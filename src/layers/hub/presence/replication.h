@@ -118,8 +118,7 @@ void trp_replication_init(trp_replication_t *replication, const trp_replication_
 void trp_replication_fini(trp_replication_t *replication);
 
 /* Adds a local connection to a group. Idempotent. EFULL, ENOMEM; ETOOBIG: the names do not fit in a sync message. */
-troupe_err_t trp_replication_enter(trp_replication_t *replication,
-                                   const trp_presence_record_t *record);
+troupe_err_t trp_replication_enter(trp_replication_t *replication, const trp_presence_record_t *record);
 
 /* Removes the connection from the group. The user is ignored. */
 void trp_replication_exit(trp_replication_t *replication, const trp_presence_record_t *record);

@@ -60,8 +60,7 @@ static bool sync_actor_send_next(sync_actor_t *sync_actor)
 
 static bool sync_actor_tell_next(sync_actor_t *sync_actor)
 {
-    trp_presence_change_t *change =
-        trp_presence_change_oldest(&trp_presence_lock(sync_actor->hub)->unreported);
+    trp_presence_change_t *change = trp_presence_change_oldest(&trp_presence_lock(sync_actor->hub)->unreported);
     trp_presence_unlock(sync_actor->hub);
     if (change == NULL || trp_presence_notify_tell(&sync_actor->notify, change) != TROUPE_OK) {
         return false; /* The next tick tries again. */
@@ -72,8 +71,7 @@ static bool sync_actor_tell_next(sync_actor_t *sync_actor)
     return true;
 }
 
-static void sync_actor_repeat(sync_actor_t *sync_actor, bool (*step)(sync_actor_t *sync_actor),
-                              uint32_t times_max)
+static void sync_actor_repeat(sync_actor_t *sync_actor, bool (*step)(sync_actor_t *sync_actor), uint32_t times_max)
 {
     for (uint32_t i = 0; i < times_max; i++) {
         if (!step(sync_actor)) {
@@ -105,8 +103,7 @@ static void sync_actor_on_member(const troupe_hub_t *hub, const troupe_member_ev
     trp_replication_t *replication = trp_presence_lock(hub);
     if (event->kind == TROUPE_MEMBER_EVENT_JOINED) {
         trp_replication_readmit(replication, uid);
-    } else if (trp_runtime_resolve(hub->runtime, uid) ==
-               uid) { /* Otherwise the guest is back already. */
+    } else if (trp_runtime_resolve(hub->runtime, uid) == uid) { /* Otherwise the guest is back already. */
         trp_replication_dismiss(replication, uid);
     }
     trp_presence_unlock(hub);
@@ -117,20 +114,16 @@ static void sync_actor_take(sync_actor_t *sync_actor, const troupe_message_t *me
     const troupe_hub_t *hub = sync_actor->hub;
     if (trp_hub_is_mail(hub, message, TRP_HUB_MAIL_OVERDUE)) {
         sync_actor_on_tick(sync_actor);
-    } else if (trp_hub_is_mail(hub, message, TRP_HUB_MAIL_WATCH) &&
-               message->size <= TROUPE_HUB_NAME_SIZE_MAX) {
-        trp_presence_notify_watch(&sync_actor->notify, message->sender,
-                                  (troupe_text_t){message->body, message->size});
+    } else if (trp_hub_is_mail(hub, message, TRP_HUB_MAIL_WATCH) && message->size <= TROUPE_HUB_NAME_SIZE_MAX) {
+        trp_presence_notify_watch(&sync_actor->notify, message->sender, (troupe_text_t){message->body, message->size});
     } else if (trp_hub_is_mail(hub, message, TRP_HUB_MAIL_UNWATCH)) {
         trp_presence_notify_unwatch(&sync_actor->notify, message->sender);
-    } else if (message->type.id == sync_actor->member_event.id &&
-               message->size == sizeof(troupe_member_event_t)) {
+    } else if (message->type.id == sync_actor->member_event.id && message->size == sizeof(troupe_member_event_t)) {
         sync_actor_on_member(hub, message->body);
     }
 }
 
-static troupe_err_t sync_actor_receive(troupe_actor_t *self, void *state,
-                                       const troupe_message_t *message)
+static troupe_err_t sync_actor_receive(troupe_actor_t *self, void *state, const troupe_message_t *message)
 {
     (void)self;
     sync_actor_t *sync_actor = state;
@@ -142,8 +135,7 @@ static troupe_err_t sync_actor_receive(troupe_actor_t *self, void *state,
     return TROUPE_OK;
 }
 
-static troupe_err_t sync_actor_signal(troupe_actor_t *self, void *state,
-                                      const troupe_signal_t *signal)
+static troupe_err_t sync_actor_signal(troupe_actor_t *self, void *state, const troupe_signal_t *signal)
 {
     (void)self;
     sync_actor_t *sync_actor = state;
@@ -156,14 +148,12 @@ static troupe_err_t sync_actor_signal(troupe_actor_t *self, void *state,
 static troupe_err_t sync_actor_follow_cluster(sync_actor_t *sync_actor)
 {
     const troupe_hub_t *hub = sync_actor->hub;
-    if (hub->bridge != NULL ||
-        troupe_cluster_event_type(hub->runtime->node, &sync_actor->member_event) != TROUPE_OK) {
+    if (hub->bridge != NULL || troupe_cluster_event_type(hub->runtime->node, &sync_actor->member_event) != TROUPE_OK) {
         return TROUPE_OK;
     }
-    return troupe_cluster_subscribe(sync_actor->self,
-                                    TROUPE_MEMBER_EVENT_BIT(TROUPE_MEMBER_EVENT_JOINED) |
-                                        TROUPE_MEMBER_EVENT_BIT(TROUPE_MEMBER_EVENT_DOWN) |
-                                        TROUPE_MEMBER_EVENT_BIT(TROUPE_MEMBER_EVENT_REMOVED));
+    return troupe_cluster_subscribe(sync_actor->self, TROUPE_MEMBER_EVENT_BIT(TROUPE_MEMBER_EVENT_JOINED) |
+                                                          TROUPE_MEMBER_EVENT_BIT(TROUPE_MEMBER_EVENT_DOWN) |
+                                                          TROUPE_MEMBER_EVENT_BIT(TROUPE_MEMBER_EVENT_REMOVED));
 }
 
 static troupe_err_t sync_actor_init(troupe_actor_t *self, void *state, const void *args)
@@ -206,11 +196,8 @@ troupe_err_t trp_sync_actor_spawn(troupe_actor_t *self, troupe_hub_t *hub)
         .signal = sync_actor_signal,
         .stop = sync_actor_stop,
     };
-    const troupe_spawn_options_t options = {.size = sizeof(options),
-                                            .name = "roster",
-                                            .args = &hub,
-                                            .args_size = sizeof(hub),
-                                            .place = TROUPE_PLACE_SAME};
+    const troupe_spawn_options_t options = {
+        .size = sizeof(options), .name = "roster", .args = &hub, .args_size = sizeof(hub), .place = TROUPE_PLACE_SAME};
     if (hub->presence == NULL) {
         return TROUPE_OK;
     }

@@ -5,8 +5,7 @@
 
 #include "hub/codec/json.h"
 
-static_assert(sizeof(trp_presence_entry_key_t) == sizeof(troupe_ref_t) + sizeof(void *),
-              "a key has no padding");
+static_assert(sizeof(trp_presence_entry_key_t) == sizeof(troupe_ref_t) + sizeof(void *), "a key has no padding");
 
 void trp_presence_table_init(trp_presence_table_t *table, uint64_t seed, size_t len_max)
 {
@@ -17,8 +16,7 @@ void trp_presence_table_init(trp_presence_table_t *table, uint64_t seed, size_t 
 
 /* ---- groups ---------------------------------------------------------------------------------- */
 
-trp_presence_group_t *trp_presence_table_group(const trp_presence_table_t *table,
-                                               troupe_text_t group)
+trp_presence_group_t *trp_presence_table_group(const trp_presence_table_t *table, troupe_text_t group)
 {
     trp_table_entry_t *entry = trp_table_find(&table->groups, group.data, group.size);
     return TRP_CONTAINER_OR_NULL(entry, trp_presence_group_t, entry);
@@ -34,8 +32,7 @@ static trp_presence_group_t *presence_group_create(trp_presence_table_t *table, 
     presence_group->group = trp_hub_text_keep(group, &cursor);
     presence_group->refs = 1;
     trp_list_init(&presence_group->entries);
-    if (trp_table_add(&table->groups, &presence_group->entry, presence_group->text, group.size) !=
-        TROUPE_OK) {
+    if (trp_table_add(&table->groups, &presence_group->entry, presence_group->text, group.size) != TROUPE_OK) {
         trp_free(presence_group);
         return NULL;
     }
@@ -63,11 +60,9 @@ static void presence_group_unref(trp_presence_table_t *table, trp_presence_group
 
 /* ---- entries --------------------------------------------------------------------------------- */
 
-trp_presence_entry_t *trp_presence_table_find(const trp_presence_table_t *table,
-                                              const trp_presence_record_t *record)
+trp_presence_entry_t *trp_presence_table_find(const trp_presence_table_t *table, const trp_presence_record_t *record)
 {
-    const trp_presence_entry_key_t key = {record->connection,
-                                          trp_presence_table_group(table, record->group)};
+    const trp_presence_entry_key_t key = {record->connection, trp_presence_table_group(table, record->group)};
     trp_table_entry_t *entry = trp_table_find(&table->entries, &key, sizeof(key));
     return TRP_CONTAINER_OR_NULL(entry, trp_presence_entry_t, entry);
 }
@@ -79,8 +74,7 @@ static void presence_entry_destroy(trp_presence_table_t *table, trp_presence_ent
     table->space++;
 }
 
-static trp_presence_entry_t *presence_entry_create(trp_presence_table_t *table,
-                                                   const trp_presence_record_t *record)
+static trp_presence_entry_t *presence_entry_create(trp_presence_table_t *table, const trp_presence_record_t *record)
 {
     TRP_ASSERT(record->user.size <= UINT8_MAX);
     trp_presence_entry_t *entry = trp_calloc(1, sizeof(*entry) + record->user.size);
@@ -91,20 +85,17 @@ static trp_presence_entry_t *presence_entry_create(trp_presence_table_t *table,
     char *cursor = entry->user;
     entry->user_size = (uint8_t)trp_hub_text_keep(record->user, &cursor).size;
     entry->join.is_join = true;
-    entry->key =
-        (trp_presence_entry_key_t){record->connection, presence_group_ref(table, record->group)};
+    entry->key = (trp_presence_entry_key_t){record->connection, presence_group_ref(table, record->group)};
     if (entry->key.presence_group == NULL ||
-        trp_table_add(&table->entries, &entry->entry, &entry->key, sizeof(entry->key)) !=
-            TROUPE_OK) {
+        trp_table_add(&table->entries, &entry->entry, &entry->key, sizeof(entry->key)) != TROUPE_OK) {
         presence_entry_destroy(table, entry);
         return NULL;
     }
     return entry;
 }
 
-troupe_err_t trp_presence_table_add(trp_presence_table_t *table,
-                                    const trp_presence_record_t *record, trp_list_t *changes,
-                                    trp_presence_entry_t **ret_entry)
+troupe_err_t trp_presence_table_add(trp_presence_table_t *table, const trp_presence_record_t *record,
+                                    trp_list_t *changes, trp_presence_entry_t **ret_entry)
 {
     if (table->space == 0) {
         return TROUPE_EFULL;
@@ -120,8 +111,7 @@ troupe_err_t trp_presence_table_add(trp_presence_table_t *table,
     return TROUPE_OK;
 }
 
-void trp_presence_table_remove(trp_presence_table_t *table, trp_presence_entry_t *entry,
-                               trp_list_t *changes)
+void trp_presence_table_remove(trp_presence_table_t *table, trp_presence_entry_t *entry, trp_list_t *changes)
 {
     trp_table_remove(&table->entries, &entry->entry);
     entry->key.presence_group->len--;

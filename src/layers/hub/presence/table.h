@@ -65,19 +65,15 @@ typedef struct trp_presence_table {
 void trp_presence_table_init(trp_presence_table_t *table, uint64_t seed, size_t len_max);
 
 /* NULL: there is none. The user does not matter. */
-trp_presence_group_t *trp_presence_table_group(const trp_presence_table_t *table,
-                                               troupe_text_t group);
-trp_presence_entry_t *trp_presence_table_find(const trp_presence_table_t *table,
-                                              const trp_presence_record_t *record);
+trp_presence_group_t *trp_presence_table_group(const trp_presence_table_t *table, troupe_text_t group);
+trp_presence_entry_t *trp_presence_table_find(const trp_presence_table_t *table, const trp_presence_record_t *record);
 
 /* Adds a new entry, and queues its join. EFULL, ENOMEM. */
-troupe_err_t trp_presence_table_add(trp_presence_table_t *table,
-                                    const trp_presence_record_t *record, trp_list_t *changes,
-                                    trp_presence_entry_t **ret_entry);
+troupe_err_t trp_presence_table_add(trp_presence_table_t *table, const trp_presence_record_t *record,
+                                    trp_list_t *changes, trp_presence_entry_t **ret_entry);
 
 /* Removes an entry, and queues its leave. */
-void trp_presence_table_remove(trp_presence_table_t *table, trp_presence_entry_t *entry,
-                               trp_list_t *changes);
+void trp_presence_table_remove(trp_presence_table_t *table, trp_presence_entry_t *entry, trp_list_t *changes);
 
 /* Removes the oldest change after it was reported. Retiring a leave frees the entry. */
 void trp_presence_table_retire(trp_presence_table_t *table, trp_list_t *changes);

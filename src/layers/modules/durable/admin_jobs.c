@@ -52,8 +52,7 @@ static void jobs_write_result(const troupe_job_result_t *result, void *context)
     }
 }
 
-static troupe_err_t jobs_result(trp_admin_session_t *session, const trp_admin_request_t *request,
-                                const char *topic)
+static troupe_err_t jobs_result(trp_admin_session_t *session, const trp_admin_request_t *request, const char *topic)
 {
     const troupe_job_t job = {topic, request->consumer, request->seq};
     const uint64_t until_ns = trp_clock_now() + trp_clock_from_ms(request->wait_ms);
@@ -64,8 +63,7 @@ static troupe_err_t jobs_result(trp_admin_session_t *session, const trp_admin_re
             return TROUPE_ECANCELED;
         }
         wait.is_answered = false;
-        err = troupe_job_wait(&session->node->base, &job,
-                              (uint32_t)trp_min(JOBS_LOOK_MS, trp_clock_left_ms(until_ns)),
+        err = troupe_job_wait(&session->node->base, &job, (uint32_t)trp_min(JOBS_LOOK_MS, trp_clock_left_ms(until_ns)),
                               jobs_write_result, &wait);
     } while (err == TROUPE_ETIMEOUT && trp_clock_now() < until_ns);
     return wait.is_answered ? trp_admin_reply_send(session, false) : err;
@@ -73,8 +71,8 @@ static troupe_err_t jobs_result(trp_admin_session_t *session, const trp_admin_re
 
 /* ---- schedules ------------------------------------------------------------------------------- */
 
-static troupe_err_t jobs_schedule(trp_admin_session_t *session, const trp_admin_request_t *request,
-                                  const char *topic, troupe_problem_t *problem)
+static troupe_err_t jobs_schedule(trp_admin_session_t *session, const trp_admin_request_t *request, const char *topic,
+                                  troupe_problem_t *problem)
 {
     TRP_CLEANUP(trp_admin_body_fini) trp_admin_body_t given = {0};
     troupe_type_t type;
@@ -103,9 +101,7 @@ static troupe_err_t jobs_schedule(trp_admin_session_t *session, const trp_admin_
     const troupe_err_t err =
         troupe_schedule_set(&session->node->base, &options, request->timeout_ms, &next_ms, problem);
     if (err == TROUPE_EFULL) {
-        return jobs_explain(
-            problem, err,
-            "the store is full, or the topic has its 10,000 schedules or their 64 MiB");
+        return jobs_explain(problem, err, "the store is full, or the topic has its 10,000 schedules or their 64 MiB");
     }
     TROUPE_TRY(err);
     trp_admin_reply_begin(session);
@@ -134,20 +130,18 @@ static troupe_err_t jobs_send_schedule(const troupe_schedule_t *schedule, void *
     return trp_admin_reply_send(session, true);
 }
 
-static troupe_err_t jobs_list(trp_admin_session_t *session, const trp_admin_request_t *request,
-                              const char *topic)
+static troupe_err_t jobs_list(trp_admin_session_t *session, const trp_admin_request_t *request, const char *topic)
 {
     session->is_patient = true;
-    TROUPE_TRY(troupe_schedule_list(&session->node->base, topic, request->timeout_ms,
-                                    jobs_send_schedule, session));
+    TROUPE_TRY(troupe_schedule_list(&session->node->base, topic, request->timeout_ms, jobs_send_schedule, session));
     trp_admin_reply_begin(session);
     trp_json_array_begin(&session->json, "schedules");
     trp_json_array_end(&session->json);
     return trp_admin_reply_send(session, false);
 }
 
-static troupe_err_t jobs_cancel(trp_admin_session_t *session, const trp_admin_request_t *request,
-                                const char *topic, troupe_problem_t *problem)
+static troupe_err_t jobs_cancel(trp_admin_session_t *session, const trp_admin_request_t *request, const char *topic,
+                                troupe_problem_t *problem)
 {
     const troupe_err_t err =
         troupe_schedule_cancel(&session->node->base, topic, request->schedule, request->timeout_ms);
@@ -165,8 +159,8 @@ bool trp_admin_jobs_has_action(const char *action)
                               strcmp(action, "schedules") == 0 || strcmp(action, "cancel") == 0);
 }
 
-troupe_err_t trp_admin_jobs_run(trp_admin_session_t *session, const trp_admin_request_t *request,
-                                const char *topic, troupe_problem_t *problem)
+troupe_err_t trp_admin_jobs_run(trp_admin_session_t *session, const trp_admin_request_t *request, const char *topic,
+                                troupe_problem_t *problem)
 {
     if (strcmp(request->action, "result") == 0) {
         return jobs_result(session, request, topic);

@@ -15,7 +15,7 @@
 /* `action` may be NULL. */
 bool trp_admin_jobs_has_action(const char *action);
 /* Runs the action, and answers. After an error, the caller refuses the request, with the problem if that has a text. */
-troupe_err_t trp_admin_jobs_run(trp_admin_session_t *session, const trp_admin_request_t *request,
-                                const char *topic, troupe_problem_t *problem);
+troupe_err_t trp_admin_jobs_run(trp_admin_session_t *session, const trp_admin_request_t *request, const char *topic,
+                                troupe_problem_t *problem);
 
 #endif

@@ -16,8 +16,8 @@ static void admin_mail_find_kind(void *user, const troupe_kind_info_t *info)
     }
 }
 
-static troupe_err_t admin_mail_send(trp_admin_session_t *session,
-                                    const trp_admin_request_t *request, troupe_letter_t **ret_reply)
+static troupe_err_t admin_mail_send(trp_admin_session_t *session, const trp_admin_request_t *request,
+                                    troupe_letter_t **ret_reply)
 {
     const troupe_message_t *message = session->entry;
     troupe_entity_t to = {.key = {(const char *)request->key.data, request->key.size}};
@@ -26,17 +26,15 @@ static troupe_err_t admin_mail_send(trp_admin_session_t *session,
     TROUPE_TRY(troupe_inbox_open(&session->node->base, NULL, &inbox));
     const troupe_err_t err =
         request->op == TRP_ADMIN_ASK
-            ? troupe_inbox_entity_ask(inbox, to, message->type, message->body, message->size,
-                                      request->timeout_ms, ret_reply)
-            : troupe_inbox_entity_tell(inbox, to, message->type, message->body, message->size,
-                                       request->timeout_ms);
+            ? troupe_inbox_entity_ask(inbox, to, message->type, message->body, message->size, request->timeout_ms,
+                                      ret_reply)
+            : troupe_inbox_entity_tell(inbox, to, message->type, message->body, message->size, request->timeout_ms);
     troupe_inbox_close(&inbox);
     return err;
 }
 
 /* Mail for a misspelt kind would wait for a member that offers it. */
-troupe_err_t trp_entity_module_send(trp_admin_session_t *session,
-                                    const trp_admin_request_t *request)
+troupe_err_t trp_entity_module_send(trp_admin_session_t *session, const trp_admin_request_t *request)
 {
     troupe_kind_info_t wanted = {.name = request->target};
     troupe_letter_t *reply = NULL;
@@ -46,8 +44,7 @@ troupe_err_t trp_entity_module_send(trp_admin_session_t *session,
     trp_entity_module_await_offers(session->node, request->timeout_ms);
     troupe_kinds(&session->node->base, admin_mail_find_kind, &wanted);
     if (wanted.nodes == 0) {
-        return trp_admin_refuse(session, TROUPE_ENOENT,
-                                "no member offers this kind; see `troupe entities`");
+        return trp_admin_refuse(session, TROUPE_ENOENT, "no member offers this kind; see `troupe entities`");
     }
     troupe_err_t err = admin_mail_send(session, request, &reply);
     if (err == TROUPE_OK) {

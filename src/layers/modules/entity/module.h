@@ -16,7 +16,6 @@ void trp_entity_module_await_offers(trp_node_t *node, uint32_t timeout_ms);
 bool trp_entity_module_lists_remotely(const trp_node_t *node);
 
 /* Serves `tell` and `ask` with a key. The message is in the session. */
-troupe_err_t trp_entity_module_send(trp_admin_session_t *session,
-                                    const trp_admin_request_t *request);
+troupe_err_t trp_entity_module_send(trp_admin_session_t *session, const trp_admin_request_t *request);
 
 #endif

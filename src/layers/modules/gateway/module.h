@@ -18,7 +18,6 @@ typedef struct trp_listener_tls {
 /* Completes the options, and returns them. NULL: there is no certificate. */
 const troupe_tls_options_t *trp_listener_tls_finish(trp_listener_tls_t *tls);
 /* Loads the files, unless `tls` is NULL. */
-bool trp_listener_tls_check(const trp_problems_t *problems, const char *key,
-                            const troupe_tls_options_t *tls);
+bool trp_listener_tls_check(const trp_problems_t *problems, const char *key, const troupe_tls_options_t *tls);
 
 #endif

@@ -50,11 +50,10 @@ static void search_explain(const call_search_t *search, char ret_text[TRP_DYNAMI
     const char *near = trp_text_suggest(search->name, names, search->names_len);
     trp_text_escape(shown, sizeof(shown), search->name, strlen(search->name));
     if (near != NULL) {
-        trp_text_format(ret_text, TRP_DYNAMIC_TEXT_SIZE, "nobody serves %s; did you mean %s?",
-                        shown, near);
+        trp_text_format(ret_text, TRP_DYNAMIC_TEXT_SIZE, "nobody serves %s; did you mean %s?", shown, near);
     } else {
-        trp_text_format(ret_text, TRP_DYNAMIC_TEXT_SIZE,
-                        "nobody serves %s; `troupe services` shows what is served", shown);
+        trp_text_format(ret_text, TRP_DYNAMIC_TEXT_SIZE, "nobody serves %s; `troupe services` shows what is served",
+                        shown);
     }
 }
 
@@ -78,28 +77,24 @@ static troupe_err_t call_search(trp_node_t *node, const char *name, troupe_ref_t
     return err;
 }
 
-troupe_err_t trp_admin_read_service(trp_admin_session_t *session,
-                                    const trp_admin_request_t *request, uint64_t deadline_ns,
-                                    const char *name, trp_dynamic_service_t *ret_service,
+troupe_err_t trp_admin_read_service(trp_admin_session_t *session, const trp_admin_request_t *request,
+                                    uint64_t deadline_ns, const char *name, trp_dynamic_service_t *ret_service,
                                     char ret_text[TRP_DYNAMIC_TEXT_SIZE])
 {
     troupe_ref_t servant = troupe_ref_none();
     troupe_err_t err = TROUPE_OK;
     ret_text[0] = '\0';
     if (request->servant != NULL) {
-        err =
-            trp_admin_resolve(session, request->servant, trp_clock_left_ms(deadline_ns), &servant);
+        err = trp_admin_resolve(session, request->servant, trp_clock_left_ms(deadline_ns), &servant);
         trp_text_copy(ret_text, TRP_DYNAMIC_TEXT_SIZE, err == TROUPE_ENOENT ? "no such actor" : "");
     } else {
         err = call_search(session->node, name, &servant, ret_text);
     }
     if (err == TROUPE_OK) {
-        err = trp_dynamic_service_ask(ret_service, &session->node->base, servant, deadline_ns,
-                                      ret_text);
+        err = trp_dynamic_service_ask(ret_service, &session->node->base, servant, deadline_ns, ret_text);
     }
     if (err == TROUPE_OK && strcmp(ret_service->service.name, name) != 0) {
-        trp_text_format(ret_text, TRP_DYNAMIC_TEXT_SIZE, "that servant serves %s",
-                        ret_service->service.name);
+        trp_text_format(ret_text, TRP_DYNAMIC_TEXT_SIZE, "that servant serves %s", ret_service->service.name);
         trp_dynamic_service_fini(ret_service);
         err = TROUPE_ENOENT;
     }
@@ -143,9 +138,8 @@ static troupe_err_t call_finish(trp_admin_session_t *session, const trp_dynamic_
 
 /* ---- calling --------------------------------------------------------------------------------- */
 
-static troupe_err_t call_run(trp_admin_session_t *session, const trp_admin_request_t *request,
-                             uint64_t deadline_ns, const trp_dynamic_service_t *service,
-                             const char *method)
+static troupe_err_t call_run(trp_admin_session_t *session, const trp_admin_request_t *request, uint64_t deadline_ns,
+                             const trp_dynamic_service_t *service, const char *method)
 {
     troupe_header_t headers[TRP_ADMIN_HEADERS_MAX];
     trp_dynamic_end_t end;
@@ -164,16 +158,15 @@ static troupe_err_t call_run(trp_admin_session_t *session, const trp_admin_reque
         .context = session,
     };
     if (!trp_admin_read_headers(request->headers.items, request->headers.len, headers)) {
-        return trp_admin_refuse(session, TROUPE_EINVAL,
-                                "headers are NAME=VALUE, and there are 32 at most");
+        return trp_admin_refuse(session, TROUPE_EINVAL, "headers are NAME=VALUE, and there are 32 at most");
     }
     call.where.principal = request->principal;
     call.options.key = (troupe_text_t){(const char *)request->key.data, request->key.size};
     call.options.headers = headers;
     call.options.header_len = request->headers.len;
     if (request->servant != NULL) {
-        troupe_err_t err = trp_admin_resolve(session, request->servant,
-                                             trp_clock_left_ms(deadline_ns), &call.where.servant);
+        troupe_err_t err =
+            trp_admin_resolve(session, request->servant, trp_clock_left_ms(deadline_ns), &call.where.servant);
         if (err != TROUPE_OK) {
             return trp_admin_refuse(session, err, NULL);
         }
@@ -191,8 +184,7 @@ troupe_err_t trp_admin_call(trp_admin_session_t *session, const trp_admin_reques
     char text[TRP_DYNAMIC_TEXT_SIZE];
     const char *method = NULL;
     if (!trp_dynamic_split(request->target, name, &method)) {
-        return trp_admin_refuse(session, TROUPE_EINVAL,
-                                "say SERVICE.METHOD, such as bank.teller.open");
+        return trp_admin_refuse(session, TROUPE_EINVAL, "say SERVICE.METHOD, such as bank.teller.open");
     }
     uint64_t deadline = trp_clock_add(trp_clock_now(), trp_clock_from_ms(request->timeout_ms));
     troupe_err_t err = trp_admin_read_service(session, request, deadline, name, &service, text);

@@ -18,8 +18,8 @@
 
 #define CLIENTS_KEY "services.addresses"
 #define CLIENTS_CLUSTER "cluster" /* In place of an address. */
-#define CLIENTS_NO_SERVICE                                                                         \
-    "is a setting of a service that isn't in the map; add it with its address, or with the word "  \
+#define CLIENTS_NO_SERVICE                                                                                             \
+    "is a setting of a service that isn't in the map; add it with its address, or with the word "                      \
     "cluster"
 #define CLIENTS_TOKEN_SIZE_MAX 3072u /* With other headers beside it. */
 
@@ -47,8 +47,7 @@ static const trp_service_setting_t client_settings[] = {
     {.name = NULL},
 };
 
-static const trp_service_setting_t *setting_find(const trp_service_setting_t *table,
-                                                 const char *name)
+static const trp_service_setting_t *setting_find(const trp_service_setting_t *table, const char *name)
 {
     while (table->name != NULL && strcmp(table->name, name) != 0) {
         table++;
@@ -102,9 +101,8 @@ static bool client_token_is_good(const char *token)
     return strlen(token) <= CLIENTS_TOKEN_SIZE_MAX;
 }
 
-const trp_service_setting_t *trp_service_setting_apply(const trp_service_setting_t *table,
-                                                       const char *name, const char *value,
-                                                       void *target,
+const trp_service_setting_t *trp_service_setting_apply(const trp_service_setting_t *table, const char *name,
+                                                       const char *value, void *target,
                                                        char ret_problem[TRP_OPTION_PROBLEM_SIZE])
 {
     const trp_service_setting_t *setting = setting_find(table, name);
@@ -122,8 +120,7 @@ const trp_service_setting_t *trp_service_setting_apply(const trp_service_setting
                         near != NULL ? near : "docs/reference/options.md, Services");
     } else if (setting->is_text) {
         memcpy((char *)target + setting->offset, &value, sizeof(value));
-    } else if (trp_text_parse_setting(name, value, UINT32_MAX, &number) == TROUPE_OK &&
-               number > 0) {
+    } else if (trp_text_parse_setting(name, value, UINT32_MAX, &number) == TROUPE_OK && number > 0) {
         memcpy((char *)target + setting->offset, &(uint32_t){(uint32_t)number}, sizeof(uint32_t));
     } else {
         trp_text_copy(ret_problem, TRP_OPTION_PROBLEM_SIZE, "is no whole number above 0");
@@ -160,8 +157,7 @@ static bool clients_is_address(const char *value)
 }
 
 /* A service's name may begin with another's. */
-static bool clients_is_setting(const troupe_string_list_t *pairs, const char *name,
-                               const char *value)
+static bool clients_is_setting(const troupe_string_list_t *pairs, const char *name, const char *value)
 {
     const char *dot = strrchr(name, '.');
     return dot != NULL && clients_has(pairs, name, (size_t)(dot - name)) &&
@@ -194,8 +190,8 @@ static troupe_err_t clients_add(clients_job_t *job, const char *name, const char
 
 static troupe_err_t clients_apply(clients_job_t *job, char *name, const char *value)
 {
-    static const trp_option_secret_t token = {
-        client_token_is_good, false, "there is no token in the file, or one beyond 3,072 bytes"};
+    static const trp_option_secret_t token = {client_token_is_good, false,
+                                              "there is no token in the file, or one beyond 3,072 bytes"};
     char *dot = strrchr(name, '.');
     char problem[TRP_OPTION_PROBLEM_SIZE];
     *dot = '\0';
@@ -205,16 +201,13 @@ static troupe_err_t clients_apply(clients_job_t *job, char *name, const char *va
         return clients_complain(job, name, CLIENTS_NO_SERVICE);
     }
     trp_client_t *client = &job->clients.items[found - job->clients.items];
-    const trp_service_setting_t *setting =
-        trp_service_setting_apply(client_settings, dot + 1, value, client, problem);
+    const trp_service_setting_t *setting = trp_service_setting_apply(client_settings, dot + 1, value, client, problem);
     if (setting == NULL || !setting_reaches(setting, client)) {
-        return clients_complain(job, name,
-                                setting == NULL ? problem : setting_reach_text(setting->reach));
+        return clients_complain(job, name, setting == NULL ? problem : setting_reach_text(setting->reach));
     }
-    troupe_err_t err =
-        setting->offset == offsetof(trp_client_t, token)
-            ? trp_option_read_secret(&token, value, job->arena, &client->token, problem)
-            : TROUPE_OK;
+    troupe_err_t err = setting->offset == offsetof(trp_client_t, token)
+                           ? trp_option_read_secret(&token, value, job->arena, &client->token, problem)
+                           : TROUPE_OK;
     return err == TROUPE_ECONFIG ? clients_complain(job, name, problem) : err;
 }
 
@@ -242,15 +235,14 @@ static troupe_err_t clients_check(const clients_job_t *job)
     for (size_t i = 0; i < job->clients.len; i++) {
         const trp_client_t *client = &job->clients.items[i];
         if ((client->tls.certificate_file != NULL) != (client->tls.key_file != NULL)) {
-            return clients_complain(job, client->service,
-                                    "certificate_file and key_file need each other");
+            return clients_complain(job, client->service, "certificate_file and key_file need each other");
         }
     }
     return TROUPE_OK;
 }
 
-troupe_err_t trp_clients_read(const troupe_string_list_t *pairs, trp_arena_t *arena,
-                              trp_clients_t *ret_clients, char ret_problem[TRP_OPTION_PROBLEM_SIZE])
+troupe_err_t trp_clients_read(const troupe_string_list_t *pairs, trp_arena_t *arena, trp_clients_t *ret_clients,
+                              char ret_problem[TRP_OPTION_PROBLEM_SIZE])
 {
     trp_client_t *items = trp_arena_take(arena, pairs->len + 1, sizeof(*items));
     clients_job_t job = {pairs, arena, {items, 0}, ret_problem};

@@ -32,30 +32,25 @@ static const trp_field_t server_counters[] = {
     TRP_SUM(served.errors, "errors", "server_errors_total", "Served calls that ended in an error."),
     TRP_KEY_AS(served.bytes_in, "bytes_in"),
     TRP_KEY_AS(served.bytes_out, "bytes_out"),
-    TRP_MAXIMUM(served.p50_ns, "p50_ns", "server_p50_seconds",
-                "Median time of a served call since the start."),
+    TRP_MAXIMUM(served.p50_ns, "p50_ns", "server_p50_seconds", "Median time of a served call since the start."),
     TRP_MAXIMUM(served.p99_ns, "p99_ns", "server_p99_seconds",
                 "99th percentile of the time of a served call since the start."),
     TRP_KEY_AS(served.cancelled, "cancelled"),
     TRP_KEY_AS(served.expired, "expired"),
-    TRP_TIMES(times, "server_call_seconds",
-              "Time from the start of a call to its reply, of one call in eight."),
+    TRP_TIMES(times, "server_call_seconds", "Time from the start of a call to its reply, of one call in eight."),
     {0},
 };
 
 static const trp_field_t client_counters[] = {
     TRP_SUM(called.calls, "calls", "client_calls_total", "Calls from this node that have ended."),
-    TRP_SUM(called.errors, "errors", "client_errors_total",
-            "Calls from this node that ended in an error."),
+    TRP_SUM(called.errors, "errors", "client_errors_total", "Calls from this node that ended in an error."),
     TRP_SUM(called.retries, "retries", "client_retries_total", "Times that a call was sent again."),
     TRP_KEY_AS(called.bytes_out, "bytes_out"),
     TRP_KEY_AS(called.bytes_in, "bytes_in"),
-    TRP_MAXIMUM(called.p50_ns, "p50_ns", "client_p50_seconds",
-                "Median time of a call from this node since the start."),
+    TRP_MAXIMUM(called.p50_ns, "p50_ns", "client_p50_seconds", "Median time of a call from this node since the start."),
     TRP_MAXIMUM(called.p99_ns, "p99_ns", "client_p99_seconds",
                 "99th percentile of the time of a call from this node since the start."),
-    TRP_TIMES(times, "client_call_seconds",
-              "Time from a call to its result, of one call in eight."),
+    TRP_TIMES(times, "client_call_seconds", "Time from a call to its result, of one call in eight."),
     {0},
 };
 #undef RECORD
@@ -110,8 +105,8 @@ static int service_compare(const void *a, const void *b)
 }
 
 /* Address of a node; its uid when it is no member. */
-static void service_write_node(trp_json_t *json, const trp_node_t *node, uint64_t uid,
-                               const troupe_member_t *members, size_t len)
+static void service_write_node(trp_json_t *json, const trp_node_t *node, uint64_t uid, const troupe_member_t *members,
+                               size_t len)
 {
     for (size_t i = 0; i < len; i++) {
         if (members[i].uid == uid) {
@@ -171,8 +166,7 @@ static troupe_err_t admin_services(trp_admin_session_t *session, const trp_admin
     }
     if (err == TROUPE_OK) {
         if (rows.buf.size > 0) {
-            qsort(rows.buf.data, rows.buf.size / sizeof(service_row_t), sizeof(service_row_t),
-                  service_compare);
+            qsort(rows.buf.data, rows.buf.size / sizeof(service_row_t), sizeof(service_row_t), service_compare);
         }
         err = service_send_rows(session, &rows.buf, members, len);
     } else {
@@ -191,8 +185,7 @@ static troupe_err_t admin_contract(trp_admin_session_t *session, const trp_admin
     char text[TRP_DYNAMIC_TEXT_SIZE];
     trp_buf_t source;
     uint64_t deadline = trp_clock_add(trp_clock_now(), trp_clock_from_ms(request->timeout_ms));
-    troupe_err_t err =
-        trp_admin_read_service(session, request, deadline, request->target, &service, text);
+    troupe_err_t err = trp_admin_read_service(session, request, deadline, request->target, &service, text);
     if (trp_admin_is_over(err)) {
         return err;
     }
@@ -222,12 +215,10 @@ static troupe_err_t admin_dump(trp_admin_session_t *session, const trp_admin_req
     trp_node_t *node = session->node;
     troupe_err_t err = troupe_service_dump(&node->base, request->target, !request->is_off);
     if (err != TROUPE_OK) {
-        return trp_admin_refuse(
-            session, err, err == TROUPE_ENOENT ? "this node neither serves nor calls it" : NULL);
+        return trp_admin_refuse(session, err, err == TROUPE_ENOENT ? "this node neither serves nor calls it" : NULL);
     }
     trp_admin_reply_begin(session);
-    trp_json_bool(&session->json, "visible",
-                  trp_log_is_on(&node->log, TROUPE_LOG_RPC, TROUPE_LOG_INFO));
+    trp_json_bool(&session->json, "visible", trp_log_is_on(&node->log, TROUPE_LOG_RPC, TROUPE_LOG_INFO));
     return trp_admin_reply_send(session, false);
 }
 
@@ -264,8 +255,7 @@ static void called_write(void *user, const troupe_proxy_stats_t *stats)
     trp_json_object_end(json);
 }
 
-static troupe_err_t rpc_write_stats(trp_admin_session_t *session,
-                                    const trp_admin_request_t *request)
+static troupe_err_t rpc_write_stats(trp_admin_session_t *session, const trp_admin_request_t *request)
 {
     trp_json_t *json = &session->json;
     (void)request;
@@ -283,8 +273,7 @@ static void metrics_served(void *writer, const troupe_method_stats_t *stats)
     char name[512];
     (void)trp_text_format(name, sizeof(name), "%s.%s", stats->service, stats->method);
     trp_prometheus_add(writer, server_counters, "method", name, stats);
-    TRP_METRIC(SUM, "server_abandoned_calls_total", "method", name,
-               stats->cancelled + stats->expired,
+    TRP_METRIC(SUM, "server_abandoned_calls_total", "method", name, stats->cancelled + stats->expired,
                "Calls that were cancelled or expired before their turn.");
 }
 
@@ -336,8 +325,7 @@ static troupe_err_t rpc_check_options(trp_settings_t *settings, char *ret_proble
     const troupe_node_options_t *node = &settings->values.node;
     bool has_certificate = node->endpoint_certificate_file != NULL;
     trp_node_address_t address;
-    if (has_certificate != (node->endpoint_key_file != NULL) ||
-        (node->endpoint_ca_file != NULL && !has_certificate)) {
+    if (has_certificate != (node->endpoint_key_file != NULL) || (node->endpoint_ca_file != NULL && !has_certificate)) {
         return trp_option_problem(ret_problem, TROUPE_ECONFIG, "endpoint.certificate_file",
                                   "is needed with endpoint.key_file, and both with "
                                   "endpoint.ca_file");
@@ -363,8 +351,7 @@ static troupe_err_t rpc_check_options(trp_settings_t *settings, char *ret_proble
                                   "would offer all services to anybody; list them in "
                                   "endpoint.services, or set endpoint.ca_file");
     }
-    return trp_clients_read(&node->service_addresses, &settings->arena,
-                            &settings->of_modules.clients, ret_problem);
+    return trp_clients_read(&node->service_addresses, &settings->arena, &settings->of_modules.clients, ret_problem);
 }
 
 static void rpc_warn(const trp_settings_t *settings, const trp_problems_t *warnings)
@@ -375,13 +362,11 @@ static void rpc_warn(const trp_settings_t *settings, const trp_problems_t *warni
     }
 }
 
-static const troupe_tls_options_t *rpc_tls(const troupe_node_options_t *own,
-                                           trp_listener_tls_t *tls)
+static const troupe_tls_options_t *rpc_tls(const troupe_node_options_t *own, trp_listener_tls_t *tls)
 {
-    *tls = (trp_listener_tls_t){{NULL, own->endpoint_certificate_file, own->endpoint_key_file},
-                                {.ca_file = own->endpoint_ca_file,
-                                 .crl_file = own->endpoint_crl_file,
-                                 .verify = TROUPE_TLS_VERIFY_REQUIRED}};
+    *tls = (trp_listener_tls_t){
+        {NULL, own->endpoint_certificate_file, own->endpoint_key_file},
+        {.ca_file = own->endpoint_ca_file, .crl_file = own->endpoint_crl_file, .verify = TROUPE_TLS_VERIFY_REQUIRED}};
     return own->endpoint_address != NULL ? trp_listener_tls_finish(tls) : NULL;
 }
 
@@ -391,9 +376,8 @@ static void rpc_check_client(const trp_problems_t *problems, const trp_client_t 
     const char *problem = NULL;
     trp_tls_client_config_t config;
     trp_tls_client_t *tls = NULL;
-    if (client->tls.size > 0 &&
-        (trp_tls_client_configure(&client->tls, &config, &problem) != TROUPE_OK ||
-         trp_tls_client_create(&config, "localhost", text, &tls) != TROUPE_OK)) {
+    if (client->tls.size > 0 && (trp_tls_client_configure(&client->tls, &config, &problem) != TROUPE_OK ||
+                                 trp_tls_client_create(&config, "localhost", text, &tls) != TROUPE_OK)) {
         char key[TRP_DYNAMIC_TEXT_SIZE];
         (void)trp_text_format(key, sizeof(key), "warning: services.addresses: %s", client->service);
         problems->add(problems, key, problem != NULL ? problem : text);
@@ -409,8 +393,7 @@ static bool rpc_check_files(const trp_settings_t *settings, const trp_problems_t
     }
     const char *address = settings->values.node.endpoint_address;
     if (address != NULL && trp_sockaddr_parse(address, &(trp_sockaddr_t){0}) == TROUPE_EINVAL) {
-        problems->add(problems, "endpoint.address",
-                      "must be an IP address and a port, such as 127.0.0.1:7100");
+        problems->add(problems, "endpoint.address", "must be an IP address and a port, such as 127.0.0.1:7100");
         return false;
     }
     return trp_listener_tls_check(problems, "endpoint", rpc_tls(&settings->values.node, &tls));
@@ -420,9 +403,8 @@ static troupe_err_t rpc_create(trp_node_t *node)
 {
     const trp_clients_t *clients = &node->settings.of_modules.clients;
     const troupe_node_options_t *own = &node->settings.values.node;
-    const trp_rpc_options_t options = {node->base.runtime,   node->link,
-                                       &node->log,           clients->items,
-                                       clients->len,         own->service_dispatch_timeout_ms,
+    const trp_rpc_options_t options = {node->base.runtime,   node->link,   &node->log,
+                                       clients->items,       clients->len, own->service_dispatch_timeout_ms,
                                        own->service_slow_ms, own->insecure};
     return trp_rpc_create(&options, &node->modules.rpc);
 }
@@ -438,8 +420,8 @@ static troupe_err_t rpc_open_with_list(trp_node_t *node, troupe_endpoint_options
     if (named != NULL && services != NULL) {
         for (size_t i = 0; i < names->len; i++) {
             named[i].name = names->items[i];
-            services[i] = (troupe_endpoint_service_t){
-                .service = &named[i], .client_names_key = true, .is_anonymous = true};
+            services[i] =
+                (troupe_endpoint_service_t){.service = &named[i], .client_names_key = true, .is_anonymous = true};
         }
         options.services = services;
         options.service_len = names->len;
@@ -460,17 +442,16 @@ static troupe_err_t rpc_open_endpoint(trp_node_t *node)
         return TROUPE_OK;
     }
     char address[TROUPE_NODE_ADDRESS_SIZE];
-    (void)trp_text_format(address, sizeof(address), "%s%s",
-                          own->endpoint_proxy_protocol ? "proxy:" : "", own->endpoint_address);
+    (void)trp_text_format(address, sizeof(address), "%s%s", own->endpoint_proxy_protocol ? "proxy:" : "",
+                          own->endpoint_address);
     options.listener.address = address;
     options.listener.name = "endpoint";
     options.calls_max = own->endpoint_calls_max;
     options.unbounded_pacing = own->endpoint_unbounded_pacing;
     options.idle_ms = own->endpoint_idle_ms;
     options.listener.tls = rpc_tls(own, &tls);
-    return own->endpoint_services.len > 0
-               ? rpc_open_with_list(node, options, &own->endpoint_services)
-               : troupe_endpoint_open(&node->base, &options, &listener);
+    return own->endpoint_services.len > 0 ? rpc_open_with_list(node, options, &own->endpoint_services)
+                                          : troupe_endpoint_open(&node->base, &options, &listener);
 }
 
 static troupe_err_t rpc_refuse_work(trp_node_t *node, uint64_t deadline_ns)
@@ -486,8 +467,7 @@ static troupe_err_t rpc_refuse_work(trp_node_t *node, uint64_t deadline_ns)
 static troupe_err_t rpc_finish_calls(trp_node_t *node, uint64_t deadline_ns)
 {
     const uint64_t wish_ns = trp_clock_from_ms(node->settings.values.node.service_drain_ms);
-    return trp_rpc_drain(node->modules.rpc, trp_min(trp_clock_now() + wish_ns, deadline_ns),
-                         &node->is_leave_canceled);
+    return trp_rpc_drain(node->modules.rpc, trp_min(trp_clock_now() + wish_ns, deadline_ns), &node->is_leave_canceled);
 }
 
 static troupe_err_t rpc_wake_threads(trp_node_t *node, uint64_t deadline_ns)

@@ -45,8 +45,8 @@ static const trp_service_setting_t rpc_servers_settings[] = {
     {.name = NULL},
 };
 
-static troupe_err_t rpc_servers_set_instances(rpc_servers_job_t *job, const char *name,
-                                              const char *value, rpc_servers_t *rpc_servers)
+static troupe_err_t rpc_servers_set_instances(rpc_servers_job_t *job, const char *name, const char *value,
+                                              rpc_servers_t *rpc_servers)
 {
     static const char *const words[] = {"single", "call", "caller", "key"};
     for (size_t i = 0; i < TRP_ARRAY_LEN(words); i++) {
@@ -57,20 +57,17 @@ static troupe_err_t rpc_servers_set_instances(rpc_servers_job_t *job, const char
         }
     }
     return trp_config_complain(job->config, &job->place,
-                               RPC_SERVERS_KEY
-                               ": %s: \"%s\" is no way to have instances; give single, "
-                               "call, caller or key",
+                               RPC_SERVERS_KEY ": %s: \"%s\" is no way to have instances; give single, "
+                                               "call, caller or key",
                                name, value);
 }
 
-static troupe_err_t rpc_servers_set(rpc_servers_job_t *job, const char *service, const char *name,
-                                    const char *value, rpc_servers_t *rpc_servers)
+static troupe_err_t rpc_servers_set(rpc_servers_job_t *job, const char *service, const char *name, const char *value,
+                                    rpc_servers_t *rpc_servers)
 {
     char problem[TRP_OPTION_PROBLEM_SIZE];
-    if (trp_service_setting_apply(rpc_servers_settings, name, value, &rpc_servers->options,
-                                  problem) == NULL) {
-        return trp_config_complain(job->config, &job->place, RPC_SERVERS_KEY ": %s.%s: %s", service,
-                                   name, problem);
+    if (trp_service_setting_apply(rpc_servers_settings, name, value, &rpc_servers->options, problem) == NULL) {
+        return trp_config_complain(job->config, &job->place, RPC_SERVERS_KEY ": %s.%s: %s", service, name, problem);
     }
     rpc_servers->has_settings = true;
     return TROUPE_OK;
@@ -100,9 +97,9 @@ static troupe_err_t rpc_servers_complain_name(const rpc_servers_job_t *job, cons
             near = job->servants[i].service->name;
         }
     }
-    return trp_config_complain(
-        job->config, &job->place, RPC_SERVERS_KEY ": this program has no service %s%s%s%s", service,
-        near != NULL ? "; did you mean " : "", near != NULL ? near : "", near != NULL ? "?" : "");
+    return trp_config_complain(job->config, &job->place, RPC_SERVERS_KEY ": this program has no service %s%s%s%s",
+                               service, near != NULL ? "; did you mean " : "", near != NULL ? near : "",
+                               near != NULL ? "?" : "");
 }
 
 /* One "service=instances" or "service.setting=value". */
@@ -133,9 +130,8 @@ static void rpc_servers_check_wanted(rpc_servers_job_t *job)
         if (job->servings[i].has_settings && !job->servings[i].is_wanted) {
             const char *name = job->servants[i].service->name;
             (void)trp_config_complain(job->config, &job->place,
-                                      RPC_SERVERS_KEY
-                                      ": %s has settings, but isn't to be served; add "
-                                      "%s: single",
+                                      RPC_SERVERS_KEY ": %s has settings, but isn't to be served; add "
+                                                      "%s: single",
                                       name, name);
         }
     }
@@ -207,8 +203,8 @@ static troupe_err_t rpc_servers_begin(const rpc_servers_job_t *job, troupe_node_
     return err;
 }
 
-troupe_err_t troupe_config_serve(troupe_config_t *config, troupe_node_t *node,
-                                 const troupe_servant_t *servants, size_t len)
+troupe_err_t troupe_config_serve(troupe_config_t *config, troupe_node_t *node, const troupe_servant_t *servants,
+                                 size_t len)
 {
     TRP_REFUSE_NULL(node, config);
     TRP_REFUSE_IF(node, servants == NULL && len > 0, "servants is NULL");

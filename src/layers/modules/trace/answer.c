@@ -138,8 +138,7 @@ static trp_collector_answer_t answer_take(trp_answer_reader_t *reader)
                                     .body = trp_buf_view(&reader->body)};
 }
 
-troupe_err_t trp_answer_read(trp_answer_reader_t *reader, trp_view_t bytes,
-                             trp_collector_answer_t *ret_answer)
+troupe_err_t trp_answer_read(trp_answer_reader_t *reader, trp_view_t bytes, trp_collector_answer_t *ret_answer)
 {
     reader->read_size += bytes.size;
     if (reader->read_size > TRP_ANSWER_SIZE_MAX) {

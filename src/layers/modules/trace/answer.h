@@ -31,8 +31,7 @@ void trp_answer_reader_destroy(trp_answer_reader_t **reader_p);
 
 /* Takes the connection's next bytes. OK: they complete an answer. The bytes behind it are dropped, because only one
  * request is in flight. EAGAIN: more are needed. After EPROTOCOL, ETOOBIG or ENOMEM, the connection must be closed. */
-troupe_err_t trp_answer_read(trp_answer_reader_t *reader, trp_view_t bytes,
-                             trp_collector_answer_t *ret_answer);
+troupe_err_t trp_answer_read(trp_answer_reader_t *reader, trp_view_t bytes, trp_collector_answer_t *ret_answer);
 
 /* Says that no more bytes will come. True if that completes an answer, whose body has no stated length. */
 bool trp_answer_finish(trp_answer_reader_t *reader, trp_collector_answer_t *ret_answer);

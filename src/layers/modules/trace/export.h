@@ -28,7 +28,7 @@ typedef struct trp_collector {
     troupe_tls_client_options_t tls;
     uint64_t timeout_ns; /* For an answer. */
     double sample_ratio;
-    const char *head; /* The request's line and headers, but for the length. */
+    const char *head;                         /* The request's line and headers, but for the length. */
     const trp_resource_attribute_t *resource; /* Of equal keys, the first counts. */
 } trp_collector_t;
 
@@ -42,8 +42,7 @@ typedef struct trp_tracing {
     trp_drain_gate_t gate; /* Never closed, so that the spans of a drain are exported too. */
     troupe_ref_t connector;
     trp_log_limit_t log_limit;
-    _Atomic uint64_t
-        retry_ns; /* The collector wants no request before this time. Relaxed: it publishes nothing. */
+    _Atomic uint64_t retry_ns; /* The collector wants no request before this time. Relaxed: it publishes nothing. */
 } trp_tracing_t;
 
 /* Does not wait for a connection. The errors of troupe_connect. */

@@ -34,8 +34,7 @@ typedef struct tracing_choice {
 } tracing_choice_t;
 
 /* The option wins over OpenTelemetry's variable for traces, and that over the general one. */
-static tracing_choice_t tracing_choose(const char *key, const char *value, const char *for_traces,
-                                       const char *general)
+static tracing_choice_t tracing_choose(const char *key, const char *value, const char *for_traces, const char *general)
 {
     const char *const names[] = {for_traces, general};
     for (size_t i = 0; i < TRP_ARRAY_LEN(names) && value == NULL; i++) {
@@ -50,7 +49,7 @@ static tracing_choice_t tracing_choose(const char *key, const char *value, const
 }
 
 /* One of the exporter's variables, which each have two names. */
-#define TRACING_OTLP(key, value, name)                                                             \
+#define TRACING_OTLP(key, value, name)                                                                                 \
     tracing_choose(key, value, "OTEL_EXPORTER_OTLP_TRACES_" name, "OTEL_EXPORTER_OTLP_" name)
 
 static const char *tracing_variable(const char *name, const char *fallback)
@@ -74,8 +73,8 @@ static bool tracing_read_sampler(double *ratio)
         name += strlen("parentbased_");
     }
     if (trp_ascii_casecmp(name, "always_off") == 0 ||
-        (trp_ascii_casecmp(name, "traceidratio") == 0 &&
-         trp_float_text_parse(argument, strlen(argument), &value) && value >= 0 && value <= 1)) {
+        (trp_ascii_casecmp(name, "traceidratio") == 0 && trp_float_text_parse(argument, strlen(argument), &value) &&
+         value >= 0 && value <= 1)) {
         *ratio = value;
         return true;
     }
@@ -106,20 +105,17 @@ static bool tracing_is_plain(const char *text, size_t size, const char *refused)
 }
 
 /* Sets the address, and writes the start of the request. Only a whole URL gets no path appended. */
-static bool tracing_read_url(const char *url, bool is_whole, trp_collector_t *collector,
-                             trp_buf_t *head)
+static bool tracing_read_url(const char *url, bool is_whole, trp_collector_t *collector, trp_buf_t *head)
 {
     trp_resolve_t target;
     collector->is_secure = strncmp(url, "https:", strlen("https:")) == 0;
     const char *scheme = collector->is_secure ? "https://" : "http://";
-    if (strncmp(url, scheme, strlen(scheme)) != 0 ||
-        !tracing_is_plain(url, strlen(url), is_whole ? " #" : " #?")) {
+    if (strncmp(url, scheme, strlen(scheme)) != 0 || !tracing_is_plain(url, strlen(url), is_whole ? " #" : " #?")) {
         return false;
     }
     const char *host = url + strlen(scheme);
     const size_t size = strcspn(host, "/?");
-    if (size == 0 || size + sizeof(":443") > sizeof(collector->address) ||
-        memchr(host, '@', size) != NULL) {
+    if (size == 0 || size + sizeof(":443") > sizeof(collector->address) || memchr(host, '@', size) != NULL) {
         return false;
     }
     const char *port = collector->is_secure ? ":443" : ":80";
@@ -132,16 +128,14 @@ static bool tracing_read_url(const char *url, bool is_whole, trp_collector_t *co
         const size_t suffix_size = strlen(TRACING_PATH);
         path_size -= path_size > 0 && path[path_size - 1] == '/';
         /* Vendors give their URLs with the suffix, which is then not added twice. */
-        if (path_size >= suffix_size &&
-            memcmp(path + path_size - suffix_size, TRACING_PATH, suffix_size) == 0) {
+        if (path_size >= suffix_size && memcmp(path + path_size - suffix_size, TRACING_PATH, suffix_size) == 0) {
             path_size -= suffix_size;
         }
     }
     return trp_resolve_parse(collector->address, &target) == TROUPE_OK && target.host[0] != '\0' &&
-           trp_buf_append_format(
-               head, "POST %s%.*s%s HTTP/1.1\r\nHost: %.*s\r\nContent-Type: application/json\r\n",
-               is_whole && path[0] != '/' ? "/" : "", (int)path_size, path,
-               is_whole ? "" : TRACING_PATH, (int)size, host) == TROUPE_OK;
+           trp_buf_append_format(head, "POST %s%.*s%s HTTP/1.1\r\nHost: %.*s\r\nContent-Type: application/json\r\n",
+                                 is_whole && path[0] != '/' ? "/" : "", (int)path_size, path,
+                                 is_whole ? "" : TRACING_PATH, (int)size, host) == TROUPE_OK;
 }
 
 typedef bool (*tracing_pair_fn)(void *context, const char *name, const char *value);
@@ -174,8 +168,7 @@ static bool tracing_read_pairs(const char *text, tracing_pair_fn visit, void *co
             return false;
         }
         value = trp_text_trim(value);
-        if (!tracing_decode(name) || !tracing_decode(value) ||
-            (visit != NULL && !visit(context, name, value))) {
+        if (!tracing_decode(name) || !tracing_decode(value) || (visit != NULL && !visit(context, name, value))) {
             return false;
         }
     }
@@ -184,8 +177,7 @@ static bool tracing_read_pairs(const char *text, tracing_pair_fn visit, void *co
 
 static bool tracing_add_header(void *head, const char *name, const char *value)
 {
-    return tracing_is_plain(name, strlen(name), " :") &&
-           tracing_is_plain(value, strlen(value), "") &&
+    return tracing_is_plain(name, strlen(name), " :") && tracing_is_plain(value, strlen(value), "") &&
            trp_buf_append_format(head, "%s: %s\r\n", name, value) == TROUPE_OK;
 }
 
@@ -205,15 +197,13 @@ typedef struct tracing_resource {
 static bool tracing_add_attribute(void *context, const char *key, const char *value)
 {
     const tracing_resource_t *resource = context;
-    trp_resource_attribute_t *added =
-        value != NULL ? trp_arena_take(resource->arena, 1, sizeof(*added)) : NULL;
+    trp_resource_attribute_t *added = value != NULL ? trp_arena_take(resource->arena, 1, sizeof(*added)) : NULL;
     if (added == NULL) {
         return value == NULL;
     }
     added->next = *resource->list;
     *resource->list = added;
-    return tracing_keep(resource->arena, key, &added->key) &&
-           tracing_keep(resource->arena, value, &added->value);
+    return tracing_keep(resource->arena, key, &added->key) && tracing_keep(resource->arena, value, &added->value);
 }
 
 /* OpenTelemetry wants a malformed list to be ignored as a whole. False: no memory. */
@@ -224,8 +214,7 @@ static bool tracing_read_resource(trp_settings_t *settings, trp_collector_t *col
     const char *name = tracing_choose("", own->trace_service_name, NULL, "OTEL_SERVICE_NAME").value;
     tracing_resource_t resource = {&settings->arena, &collector->resource};
     return tracing_add_attribute(&resource, "service.name", own->cluster_name) &&
-           (!tracing_read_pairs(given, NULL, NULL) ||
-            tracing_read_pairs(given, tracing_add_attribute, &resource)) &&
+           (!tracing_read_pairs(given, NULL, NULL) || tracing_read_pairs(given, tracing_add_attribute, &resource)) &&
            tracing_add_attribute(&resource, "service.version", own->program_version) &&
            tracing_add_attribute(&resource, "service.instance.id", own->name) &&
            tracing_add_attribute(&resource, "service.name", name);
@@ -238,17 +227,15 @@ static bool tracing_read_tls(trp_settings_t *settings, troupe_tls_client_options
     const char *ca_file = settings->values.node.trace_ca_file;
     tls->size = sizeof(*tls);
     return tracing_keep(arena, TRACING_OTLP("", ca_file, "CERTIFICATE").value, &tls->ca_file) &&
-           tracing_keep(arena, TRACING_OTLP("", NULL, "CLIENT_CERTIFICATE").value,
-                        &tls->certificate_file) &&
+           tracing_keep(arena, TRACING_OTLP("", NULL, "CLIENT_CERTIFICATE").value, &tls->certificate_file) &&
            tracing_keep(arena, TRACING_OTLP("", NULL, "CLIENT_KEY").value, &tls->key_file);
 }
 
 /* The variable that turns the export off, or NULL. */
 static const char *tracing_disabled_by(void)
 {
-    static const tracing_choice_t choices[] = {{"OTEL_SDK_DISABLED", "true"},
-                                               {"OTEL_TRACES_EXPORTER", "none"},
-                                               {"OTEL_TRACES_SAMPLER", "always_off"}};
+    static const tracing_choice_t choices[] = {
+        {"OTEL_SDK_DISABLED", "true"}, {"OTEL_TRACES_EXPORTER", "none"}, {"OTEL_TRACES_SAMPLER", "always_off"}};
     for (size_t i = 0; i < TRP_ARRAY_LEN(choices); i++) {
         if (tracing_variable_is(choices[i].key, choices[i].value)) {
             return choices[i].key;
@@ -265,8 +252,8 @@ static troupe_err_t tracing_check_options(trp_settings_t *settings, char *ret_pr
         return TROUPE_OK;
     }
     const char *const whole_url = "OTEL_EXPORTER_OTLP_TRACES_ENDPOINT";
-    const tracing_choice_t url = tracing_choose("trace.endpoint", own->trace_endpoint, whole_url,
-                                                "OTEL_EXPORTER_OTLP_ENDPOINT");
+    const tracing_choice_t url =
+        tracing_choose("trace.endpoint", own->trace_endpoint, whole_url, "OTEL_EXPORTER_OTLP_ENDPOINT");
     const tracing_choice_t headers = TRACING_OTLP("", NULL, "HEADERS");
     uint8_t bytes[TRACING_HEAD_SIZE_MAX];
     trp_buf_t head = trp_buf_fixed(bytes, sizeof(bytes));
@@ -277,8 +264,7 @@ static troupe_err_t tracing_check_options(trp_settings_t *settings, char *ret_pr
     if (collector == NULL) {
         return TROUPE_ENOMEM;
     }
-    *collector =
-        (trp_collector_t){.timeout_ns = trp_clock_from_ms(TRACING_TIMEOUT_MS), .sample_ratio = 1};
+    *collector = (trp_collector_t){.timeout_ns = trp_clock_from_ms(TRACING_TIMEOUT_MS), .sample_ratio = 1};
     if (!tracing_read_url(url.value, url.key == whole_url, collector, &head)) {
         return trp_option_problem(ret_problem, TROUPE_ECONFIG, url.key,
                                   "must be a URL without a user, such as http://127.0.0.1:4318");
@@ -313,20 +299,16 @@ static void tracing_warn_of_options(const trp_settings_t *settings, const trp_pr
         return;
     }
     const tracing_choice_t protocol = TRACING_OTLP("", NULL, "PROTOCOL");
-    if (protocol.value != NULL &&
-        trp_ascii_ncasecmp(protocol.value, "http/", strlen("http/")) != 0) {
-        warnings->add(warnings, protocol.key,
-                      "is ignored: Troupe sends http/json, so use the collector's HTTP port");
+    if (protocol.value != NULL && trp_ascii_ncasecmp(protocol.value, "http/", strlen("http/")) != 0) {
+        warnings->add(warnings, protocol.key, "is ignored: Troupe sends http/json, so use the collector's HTTP port");
     }
     if (!tracing_read_pairs(tracing_variable("OTEL_RESOURCE_ATTRIBUTES", ""), NULL, NULL)) {
-        warnings->add(
-            warnings, "OTEL_RESOURCE_ATTRIBUTES",
-            "is ignored: it must be key=value,key=value, percent-encoded and below 8 KiB");
+        warnings->add(warnings, "OTEL_RESOURCE_ATTRIBUTES",
+                      "is ignored: it must be key=value,key=value, percent-encoded and below 8 KiB");
     }
     if (!tracing_read_sampler(&(double){0})) {
-        warnings->add(
-            warnings, "OTEL_TRACES_SAMPLER",
-            "is ignored: use always_on, always_off, or traceidratio with an argument from 0 to 1");
+        warnings->add(warnings, "OTEL_TRACES_SAMPLER",
+                      "is ignored: use always_on, always_off, or traceidratio with an argument from 0 to 1");
     }
     if (!tracing_read_timeout(&(uint64_t){0})) {
         warnings->add(warnings, TRACING_OTLP("", NULL, "TIMEOUT").key,
@@ -344,17 +326,14 @@ static bool tracing_check_files(const trp_settings_t *settings, const trp_proble
     const char *problem = text;
     trp_tls_client_t *client = NULL;
     trp_tls_client_config_t *config = trp_alloc(sizeof(*config));
-    troupe_err_t err = config != NULL ? trp_tls_client_configure(&collector->tls, config, &problem)
-                                      : TROUPE_ENOMEM;
+    troupe_err_t err = config != NULL ? trp_tls_client_configure(&collector->tls, config, &problem) : TROUPE_ENOMEM;
     if (err == TROUPE_OK) {
         problem = text;
         err = trp_tls_client_create(config, "collector", text, &client);
     }
     if (err != TROUPE_OK) {
-        problems->add(
-            problems,
-            TRACING_OTLP("trace.ca_file", settings->values.node.trace_ca_file, "CERTIFICATE").key,
-            problem);
+        problems->add(problems, TRACING_OTLP("trace.ca_file", settings->values.node.trace_ca_file, "CERTIFICATE").key,
+                      problem);
     }
     trp_tls_client_destroy(&client);
     trp_free(config);
@@ -370,8 +349,7 @@ static void tracing_log(const troupe_log_record_t *record, void *user)
     troupe_log_field_t fields[TROUPE_LOG_FIELDS_MAX];
     troupe_log_record_t copy = *record;
     char id[TRP_TRACE_ID_SIZE + 1];
-    if (context != NULL && context->text[TRP_TRACE_ID_AT] != '\0' &&
-        record->field_count < TROUPE_LOG_FIELDS_MAX) {
+    if (context != NULL && context->text[TRP_TRACE_ID_AT] != '\0' && record->field_count < TROUPE_LOG_FIELDS_MAX) {
         (void)trp_text_copy(id, sizeof(id), context->text + TRP_TRACE_ID_AT);
         memcpy(fields, record->fields, record->field_count * sizeof(fields[0]));
         fields[copy.field_count++] = (troupe_log_field_t){"trace_id", id};
@@ -391,10 +369,8 @@ static const char *tracing_loss_name(size_t index)
 #define RECORD trp_trace_counts_t
 static const trp_field_t tracing_counters[] = {
     TRP_SUM(queued, "queued", "trace_queued_spans", "Spans that wait for the collector."),
-    TRP_SUM(exported, "exported", "trace_exported_spans_total",
-            "Spans that the collector has accepted."),
-    TRP_ARRAY(lost, tracing_loss_name, "lost", "trace_lost_spans_total",
-              "Sampled spans that were not exported."),
+    TRP_SUM(exported, "exported", "trace_exported_spans_total", "Spans that the collector has accepted."),
+    TRP_ARRAY(lost, tracing_loss_name, "lost", "trace_lost_spans_total", "Sampled spans that were not exported."),
     {0},
 };
 #undef RECORD
@@ -407,8 +383,7 @@ static void tracing_write_report(trp_node_t *node, trp_json_t *json)
     }
 }
 
-static troupe_err_t tracing_write_stats(trp_admin_session_t *session,
-                                        const trp_admin_request_t *request TRP_UNUSED)
+static troupe_err_t tracing_write_stats(trp_admin_session_t *session, const trp_admin_request_t *request TRP_UNUSED)
 {
     tracing_write_report(session->node, &session->json);
     return TROUPE_OK;
@@ -445,8 +420,7 @@ static troupe_err_t tracing_create(trp_node_t *node)
         node->log.user = tracing;
     }
     const troupe_err_t err = trp_tracer_create(
-        own->trace_sample_one_in, tracing->collector != NULL ? own->trace_spans_per_second_max : 0,
-        &tracing->tracer);
+        own->trace_sample_one_in, tracing->collector != NULL ? own->trace_spans_per_second_max : 0, &tracing->tracer);
     if (err == TROUPE_OK && tracing->collector != NULL && tracing->collector->sample_ratio < 1) {
         tracing->tracer->sample_max = (uint64_t)(tracing->collector->sample_ratio * 0x1p64);
     }

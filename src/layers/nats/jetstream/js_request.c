@@ -27,13 +27,11 @@ typedef struct request_parser {
 typedef bool (*request_setting_fn)(request_parser_t *parser, trp_view_t name, trp_view_t value);
 
 /* Keeps the first problem, and returns false. */
-static bool request_refuse(trp_js_request_t *request, const char *before, trp_view_t name,
-                           const char *after)
+static bool request_refuse(trp_js_request_t *request, const char *before, trp_view_t name, const char *after)
 {
     if (request->problem[0] == '\0') {
         trp_text_format(request->problem, sizeof(request->problem), "%s%.*s%s", before,
-                        (int)trp_min(name.size, REQUEST_SHOWN_SIZE), (const char *)name.data,
-                        after);
+                        (int)trp_min(name.size, REQUEST_SHOWN_SIZE), (const char *)name.data, after);
     }
     for (char *at = request->problem; *at != '\0'; at++) {
         if (*at < ' ' || *at > '~') {
@@ -86,8 +84,7 @@ void trp_js_stream_of(const char *topic, char ret_stream[TRP_JS_NAME_SIZE])
 /* `out` is zeroed. */
 static bool request_copy_name(trp_view_t name, char out[TRP_JS_NAME_SIZE])
 {
-    if (name.size == 0 || name.size >= TRP_JS_NAME_SIZE ||
-        !trp_text_is_utf8(name.data, name.size)) {
+    if (name.size == 0 || name.size >= TRP_JS_NAME_SIZE || !trp_text_is_utf8(name.data, name.size)) {
         return false;
     }
     memcpy(out, name.data, name.size);
@@ -96,8 +93,8 @@ static bool request_copy_name(trp_view_t name, char out[TRP_JS_NAME_SIZE])
 
 bool trp_js_name_topic(trp_view_t topic, trp_js_names_t *names)
 {
-    if (trp_nats_subject_kind(topic) != TRP_NATS_SUBJECT_LITERAL ||
-        memchr(topic.data, '~', topic.size) != NULL || !request_copy_name(topic, names->topic)) {
+    if (trp_nats_subject_kind(topic) != TRP_NATS_SUBJECT_LITERAL || memchr(topic.data, '~', topic.size) != NULL ||
+        !request_copy_name(topic, names->topic)) {
         return false;
     }
     trp_js_stream_of(names->topic, names->stream);
@@ -118,10 +115,8 @@ static bool request_take_names(trp_js_request_t *request, trp_view_t *rest)
     if (trp_nats_subject_kind(trp_view_from_string(names->topic)) != TRP_NATS_SUBJECT_LITERAL) {
         return request_refuse(request, "the stream name '", stream, "' is invalid");
     }
-    return request->call < TRP_JS_CONSUMER_INFO ||
-           request_copy_name(request_token(rest), names->consumer) ||
-           request_refuse(request, "a consumer needs a ", TRP_NATS_TEXT("durable_name"),
-                          " of at most 255 bytes");
+    return request->call < TRP_JS_CONSUMER_INFO || request_copy_name(request_token(rest), names->consumer) ||
+           request_refuse(request, "a consumer needs a ", TRP_NATS_TEXT("durable_name"), " of at most 255 bytes");
 }
 
 /* ---- values ---------------------------------------------------------------------------------- */
@@ -142,8 +137,7 @@ static bool request_is_empty(trp_view_t value)
 static trp_view_t request_string(trp_json_reader_t *json, char room[REQUEST_BODY_SIZE_MAX])
 {
     trp_json_string_t string;
-    return trp_view_make(
-        room, trp_json_take_string(json, &string) ? trp_json_unescape(&string, room) : 0);
+    return trp_view_make(room, trp_json_take_string(json, &string) ? trp_json_unescape(&string, room) : 0);
 }
 
 /* Whether the value is the string of these two parts, or a list of only that string. */
@@ -153,8 +147,7 @@ static bool request_says(trp_view_t value, const char *prefix, const char *rest)
     trp_json_reader_t json = request_reader(value);
     const bool is_list = trp_json_take(&json, '[');
     trp_view_t text = request_string(&json, room);
-    return request_skip(&text, prefix) && request_is(text, rest) &&
-           (!is_list || trp_json_take(&json, ']'));
+    return request_skip(&text, prefix) && request_is(text, rest) && (!is_list || trp_json_take(&json, ']'));
 }
 
 static bool request_number(trp_view_t text, uint64_t max, uint64_t *ret_number)
@@ -185,10 +178,9 @@ static bool request_object(request_parser_t *parser, trp_view_t text, request_se
     trp_json_reader_t json = request_reader(text);
     trp_json_reader_t whole = json;
     if (text.size > REQUEST_BODY_SIZE_MAX || !trp_text_is_utf8(text.data, text.size) ||
-        !trp_json_skip(&whole, REQUEST_DEPTH_MAX) || trp_json_peek(&whole) != 0 ||
-        whole.at != whole.end || !trp_json_take(&json, '{')) {
-        return request_refuse(parser->request, "expected a JSON object of at most 4 KiB",
-                              TRP_NATS_TEXT(""), "");
+        !trp_json_skip(&whole, REQUEST_DEPTH_MAX) || trp_json_peek(&whole) != 0 || whole.at != whole.end ||
+        !trp_json_take(&json, '{')) {
+        return request_refuse(parser->request, "expected a JSON object of at most 4 KiB", TRP_NATS_TEXT(""), "");
     }
     for (trp_json_string_t key; trp_json_take_string(&json, &key) && trp_json_take(&json, ':');
          (void)trp_json_take(&json, ',')) {
@@ -197,9 +189,8 @@ static bool request_object(request_parser_t *parser, trp_view_t text, request_se
         (void)trp_json_skip(&json, REQUEST_DEPTH_MAX);
         const trp_view_t value = trp_view_make(start, (size_t)(json.at - start));
         if (!request_is_empty(value) && !take(parser, trp_durable_view(key.raw), value)) {
-            return request_refuse(
-                parser->request, "Troupe does not support the setting ",
-                trp_view_make(key.raw.data - 1, (size_t)(json.at - key.raw.data) + 1), "");
+            return request_refuse(parser->request, "Troupe does not support the setting ",
+                                  trp_view_make(key.raw.data - 1, (size_t)(json.at - key.raw.data) + 1), "");
         }
     }
     return true;
@@ -232,12 +223,10 @@ static bool request_fixed_setting(request_parser_t *parser, trp_view_t name, trp
         {TRP_JS_CONSUMER_CREATE, "replay_policy", "\"instant\""},
         {TRP_JS_CONSUMER_CREATE, "num_replicas", "1"},
     };
-    const trp_js_call_t call = parser->request->call == TRP_JS_STREAM_UPDATE
-                                   ? TRP_JS_STREAM_CREATE
-                                   : parser->request->call;
+    const trp_js_call_t call =
+        parser->request->call == TRP_JS_STREAM_UPDATE ? TRP_JS_STREAM_CREATE : parser->request->call;
     for (size_t i = 0; i < TRP_ARRAY_LEN(settings); i++) {
-        if (settings[i].call == call && request_is(name, settings[i].name) &&
-            request_is(value, settings[i].value)) {
+        if (settings[i].call == call && request_is(name, settings[i].name) && request_is(value, settings[i].value)) {
             return true;
         }
     }
@@ -279,8 +268,7 @@ static bool request_stream_setting(request_parser_t *parser, trp_view_t name, tr
                               trp_view_from_string(request->names.topic), "\"]");
     }
     if (request_is(name, "duplicate_window")) {
-        return request_number(value, INT64_MAX, &window_ns) &&
-               window_ns == trp_clock_from_ms(TRP_DURABLE_ID_AGE_MS);
+        return request_number(value, INT64_MAX, &window_ns) && window_ns == trp_clock_from_ms(TRP_DURABLE_ID_AGE_MS);
     }
     if (is_update && request_is(name, "max_age")) {
         return request_number(value, INT64_MAX, &request->limits.age_ns);
@@ -298,8 +286,7 @@ static bool request_description(trp_js_request_t *request, trp_view_t value)
     trp_json_reader_t json = request_reader(value);
     const trp_view_t text = request_string(&json, room);
     if (text.size == 0 || text.size >= sizeof(request->description)) {
-        return request_refuse(request, "a ", TRP_NATS_TEXT("description"),
-                              " must be a text of at most 511 bytes");
+        return request_refuse(request, "a ", TRP_NATS_TEXT("description"), " must be a text of at most 511 bytes");
     }
     memcpy(request->description, text.data, text.size);
     request->description[text.size] = '\0';
@@ -364,8 +351,7 @@ static bool request_check_push(request_parser_t *parser, trp_view_t name, trp_vi
         return request_object(parser, value, request_check_push);
     }
     return !request_is(name, "deliver_subject") ||
-           request_refuse(parser->request, "Troupe has no push consumers (", name,
-                          "); use a durable pull consumer");
+           request_refuse(parser->request, "Troupe has no push consumers (", name, "); use a durable pull consumer");
 }
 
 static bool request_pull_setting(request_parser_t *parser, trp_view_t name, trp_view_t value)
@@ -382,8 +368,7 @@ static bool request_pull_setting(request_parser_t *parser, trp_view_t name, trp_
 
 static bool request_nak_setting(request_parser_t *parser, trp_view_t name, trp_view_t value)
 {
-    return request_is(name, "delay") &&
-           request_duration(value, &parser->request->settlement.delay_ms);
+    return request_is(name, "delay") && request_duration(value, &parser->request->settlement.delay_ms);
 }
 
 /* ---- calls ----------------------------------------------------------------------------------- */
@@ -395,8 +380,7 @@ static bool request_create(request_parser_t *parser, trp_view_t filter, trp_view
     if (!request_object(parser, body, request_create_setting)) {
         return false;
     }
-    if (filter.size > 0 &&
-        !(request_skip(&filter, TRP_JS_APPEND) && request_is(filter, request->names.topic))) {
+    if (filter.size > 0 && !(request_skip(&filter, TRP_JS_APPEND) && request_is(filter, request->names.topic))) {
         return request_refuse(request, "Troupe does not support the filter_subject ", filter, "");
     }
     if (parser->starts_at_seq != (request->start_seq != 0)) {
@@ -406,20 +390,18 @@ static bool request_create(request_parser_t *parser, trp_view_t filter, trp_view
     if (parser->starts_at_end) {
         request->start_seq = TROUPE_DURABLE_END;
     }
-    return parser->has_name ||
-           request_refuse(request, "a consumer needs a ", TRP_NATS_TEXT("durable_name"), "");
+    return parser->has_name || request_refuse(request, "a consumer needs a ", TRP_NATS_TEXT("durable_name"), "");
 }
 
 /* This is JetStream's form of 12 tokens. The lease takes the places of the account's hash and of the random token. */
 trp_view_t trp_js_ack_subject(const trp_js_names_t *names, const trp_durable_pulled_t *answer,
                               const trp_durable_entry_t *entry, char room[TRP_JS_SUBJECT_SIZE])
 {
-    const size_t size = trp_text_format(room, TRP_JS_SUBJECT_SIZE,
-                                        "$JS.ACK._.%" PRIu64 ".%s.%s.%" PRIu64 ".%" PRIu64
-                                        ".%" PRIu64 ".%" PRIu64 "000000.%" PRIu64 ".%" PRIu64,
-                                        answer->generation, names->stream, names->consumer,
-                                        entry->failures + 1, entry->seq, entry->seq, entry->time_ms,
-                                        answer->undelivered_len, answer->lease_id);
+    const size_t size = trp_text_format(
+        room, TRP_JS_SUBJECT_SIZE,
+        "$JS.ACK._.%" PRIu64 ".%s.%s.%" PRIu64 ".%" PRIu64 ".%" PRIu64 ".%" PRIu64 "000000.%" PRIu64 ".%" PRIu64,
+        answer->generation, names->stream, names->consumer, entry->failures + 1, entry->seq, entry->seq, entry->time_ms,
+        answer->undelivered_len, answer->lease_id);
     return trp_view_make(room, size);
 }
 
@@ -429,10 +411,9 @@ static bool request_ack(request_parser_t *parser, trp_view_t rest, trp_view_t bo
     trp_js_request_t *request = parser->request;
     trp_durable_settlement_t *settlement = &request->settlement;
     trp_view_t tokens[TOKENS_LEN];
-    const bool has_names =
-        request_skip(&rest, "_.") &&
-        request_number(request_token(&rest), UINT64_MAX, &settlement->lease.generation) &&
-        request_take_names(request, &rest);
+    const bool has_names = request_skip(&rest, "_.") &&
+                           request_number(request_token(&rest), UINT64_MAX, &settlement->lease.generation) &&
+                           request_take_names(request, &rest);
     for (size_t i = 0; i < TOKENS_LEN; i++) {
         tokens[i] = request_token(&rest);
     }
@@ -491,9 +472,8 @@ bool trp_js_request_parse(trp_view_t subject, trp_view_t body, trp_js_request_t 
     *request = (trp_js_request_t){.call = request_take_call(&rest)};
     const trp_js_call_t call = request->call;
     if (trp_nats_subject_kind(subject) != TRP_NATS_SUBJECT_LITERAL) {
-        return request_refuse(
-            request,
-            "Troupe supports no wildcard or empty token in a name or a filter_subject: ", rest, "");
+        return request_refuse(request,
+                              "Troupe supports no wildcard or empty token in a name or a filter_subject: ", rest, "");
     }
     if (call == TRP_JS_ACK) {
         return request_ack(&parser, rest, body);
@@ -511,22 +491,19 @@ bool trp_js_request_parse(trp_view_t subject, trp_view_t body, trp_js_request_t 
         return request_refuse(request, "Troupe does not support the call ", subject, "");
     }
     if (call == TRP_JS_NEXT) {
-        return request_number(body, INT64_MAX, &request->batch) ||
-               request_object(&parser, body, request_pull_setting);
+        return request_number(body, INT64_MAX, &request->batch) || request_object(&parser, body, request_pull_setting);
     }
     if (call == TRP_JS_STREAM_NAMES || call == TRP_JS_STREAM_LIST) {
         return request_object(&parser, body, request_list_setting);
     }
     return request_object(&parser, body,
-                          call == TRP_JS_STREAM_CREATE || call == TRP_JS_STREAM_UPDATE
-                              ? request_stream_setting
-                              : request_fixed_setting);
+                          call == TRP_JS_STREAM_CREATE || call == TRP_JS_STREAM_UPDATE ? request_stream_setting
+                                                                                       : request_fixed_setting);
 }
 
 /* ---- js rights ------------------------------------------------------------------------------- */
 
-static bool rights_may_use_consumer(const trp_nats_user_t *user, trp_nats_action_t action,
-                                    const trp_js_names_t *names)
+static bool rights_may_use_consumer(const trp_nats_user_t *user, trp_nats_action_t action, const trp_js_names_t *names)
 {
     char both[TRP_JS_SUBJECT_SIZE];
     trp_text_format(both, sizeof(both), "%s.%s", names->topic, names->consumer);
@@ -545,16 +522,14 @@ static bool rights_may_use_stream(const trp_nats_user_t *user, const char *topic
             !trp_nats_user_is_denied(user, TRP_NATS_CONSUME, trp_view_from_string(topic)));
 }
 
-const char *trp_js_check_call(const trp_nats_user_t *user, trp_js_call_t call,
-                              const trp_js_names_t *names)
+const char *trp_js_check_call(const trp_nats_user_t *user, trp_js_call_t call, const trp_js_names_t *names)
 {
     if (user == NULL || names->topic[0] == '\0') {
         return NULL;
     }
     if (call < TRP_JS_CONSUMER_INFO) {
-        return rights_may_use_stream(user, names->topic)
-                   ? NULL
-                   : "the user may neither append to this stream nor consume it";
+        return rights_may_use_stream(user, names->topic) ? NULL
+                                                         : "the user may neither append to this stream nor consume it";
     }
     if (!rights_may_use_consumer(user, TRP_NATS_CONSUME, names)) {
         return "this consumer needs a `consume` line, and no `deny-consume` line";
@@ -569,16 +544,14 @@ bool trp_js_may_see(const trp_nats_user_t *user, const trp_js_names_t *names)
 {
     char info[TRP_JS_SUBJECT_SIZE];
     trp_text_format(info, sizeof(info), "$JS.API.STREAM.INFO.%s", names->stream);
-    return user == NULL ||
-           (rights_may_use_stream(user, names->topic) &&
-            !trp_nats_user_is_denied(user, TRP_NATS_PUBLISH, trp_view_from_string(info)));
+    return user == NULL || (rights_may_use_stream(user, names->topic) &&
+                            !trp_nats_user_is_denied(user, TRP_NATS_PUBLISH, trp_view_from_string(info)));
 }
 
 trp_view_t trp_js_pull_subject(const trp_js_names_t *names, char room[TRP_JS_SUBJECT_SIZE])
 {
-    return trp_view_make(room, trp_text_format(room, TRP_JS_SUBJECT_SIZE,
-                                               "$JS.API.CONSUMER.MSG.NEXT.%s.%s", names->stream,
-                                               names->consumer));
+    return trp_view_make(room, trp_text_format(room, TRP_JS_SUBJECT_SIZE, "$JS.API.CONSUMER.MSG.NEXT.%s.%s",
+                                               names->stream, names->consumer));
 }
 
 /* A denial of the pull's subject, or of the entries' subject, wins over `consume`. */
@@ -591,20 +564,17 @@ bool trp_js_may_pull(const trp_nats_user_t *user, const trp_js_names_t *names)
     }
     return rights_may_use_consumer(user, TRP_NATS_CONSUME, names) &&
            !trp_nats_user_is_denied(user, TRP_NATS_PUBLISH, trp_js_pull_subject(names, pull)) &&
-           !trp_nats_user_is_denied(user, TRP_NATS_SUBSCRIBE,
-                                    trp_js_subject_of(names->topic, entries));
+           !trp_nats_user_is_denied(user, TRP_NATS_SUBSCRIBE, trp_js_subject_of(names->topic, entries));
 }
 
-const char *trp_js_check_request(const trp_nats_user_t *user, const trp_js_request_t *request,
-                                 trp_view_t subject)
+const char *trp_js_check_request(const trp_nats_user_t *user, const trp_js_request_t *request, trp_view_t subject)
 {
     const char *reason = trp_js_check_call(user, request->call, &request->names);
     if (user == NULL || reason != NULL) {
         return reason;
     }
-    bool is_denied = request->call == TRP_JS_NEXT
-                         ? !trp_js_may_pull(user, &request->names)
-                         : trp_nats_user_is_denied(user, TRP_NATS_PUBLISH, subject);
+    bool is_denied = request->call == TRP_JS_NEXT ? !trp_js_may_pull(user, &request->names)
+                                                  : trp_nats_user_is_denied(user, TRP_NATS_PUBLISH, subject);
     if (request->call == TRP_JS_STREAM_UPDATE) { /* Its reply is that of an info. */
         is_denied = is_denied || !trp_js_may_see(user, &request->names);
     }

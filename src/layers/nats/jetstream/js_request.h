@@ -93,13 +93,11 @@ trp_view_t trp_js_ack_subject(const trp_js_names_t *names, const trp_durable_pul
  * Thread rule: pure functions. */
 
 /* Returns NULL if the request is allowed, and otherwise the reason, which is static. */
-const char *trp_js_check_request(const trp_nats_user_t *user, const trp_js_request_t *request,
-                                 trp_view_t subject);
+const char *trp_js_check_request(const trp_nats_user_t *user, const trp_js_request_t *request, trp_view_t subject);
 /* Whether a list may show the stream. */
 bool trp_js_may_see(const trp_nats_user_t *user, const trp_js_names_t *names);
 /* These two check work that is already open. The first returns as trp_js_check_request does. */
-const char *trp_js_check_call(const trp_nats_user_t *user, trp_js_call_t call,
-                              const trp_js_names_t *names);
+const char *trp_js_check_call(const trp_nats_user_t *user, trp_js_call_t call, const trp_js_names_t *names);
 bool trp_js_may_pull(const trp_nats_user_t *user, const trp_js_names_t *names);
 
 /* Writes the subject of the consumer's pulls, which rules and errors name. */

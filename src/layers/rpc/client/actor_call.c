@@ -11,8 +11,8 @@
 #include "rpc/client/session_window.h"
 #include "rpc/pending/table.h"
 
-static troupe_err_t ask_by_endpoint(troupe_actor_t *self, trp_actor_call_t *call, trp_view_t frame,
-                                    uint32_t timeout_ms, troupe_reply_fn on_reply);
+static troupe_err_t ask_by_endpoint(troupe_actor_t *self, trp_actor_call_t *call, trp_view_t frame, uint32_t timeout_ms,
+                                    troupe_reply_fn on_reply);
 static void ask_forget(trp_actor_call_t *call);
 
 /* ---- records --------------------------------------------------------------------------------- */
@@ -62,8 +62,8 @@ TRP_NOINLINE troupe_err_t trp_ask_send(const trp_rpc_request_t *outgoing)
 {
     troupe_actor_t *self = *trp_here;
     const trp_letter_spec_t letter = {outgoing->choice.servant, self->id,
-                                      trp_rpc_type_of(outgoing->proxy->rpc, outgoing->data),
-                                      outgoing->data, outgoing->size};
+                                      trp_rpc_type_of(outgoing->proxy->rpc, outgoing->data), outgoing->data,
+                                      outgoing->size};
     if (!trp_session_is_paced(self)) {
         return trp_send(self->dispatcher, &letter);
     }
@@ -81,8 +81,7 @@ static uint32_t call_left_ms(trp_dispatcher_t *d, const trp_actor_call_t *call)
     return left < TROUPE_ASK_TIMEOUT_MAX_MS ? (uint32_t)left : TROUPE_ASK_TIMEOUT_MAX_MS;
 }
 
-static troupe_err_t call_on_reply(troupe_actor_t *self, void *state, const troupe_reply_t *reply,
-                                  void *context);
+static troupe_err_t call_on_reply(troupe_actor_t *self, void *state, const troupe_reply_t *reply, void *context);
 
 /* If the cancel is lost, the servant ends the call at its deadline, or when no pull comes. */
 static void call_send_cancel(trp_dispatcher_t *d, const trp_actor_call_t *call)
@@ -97,8 +96,7 @@ static void call_send_cancel(trp_dispatcher_t *d, const trp_actor_call_t *call)
         .headers = trp_attempt_headers(&call->attempt),
     };
     size_t size = trp_cancel_put(rpc, &cancel, frame);
-    const trp_letter_spec_t letter = {cancel.servant, cancel.caller, rpc->request_type, frame,
-                                      size};
+    const trp_letter_spec_t letter = {cancel.servant, cancel.caller, rpc->request_type, frame, size};
     trp_rpc_connection_t *connection = call->inflight.proxy->connection;
     (void)!(connection != NULL ? trp_rpc_connection_send(connection, trp_view_make(frame, size), 0)
                                : trp_send(d, &letter));
@@ -127,11 +125,9 @@ bool trp_actor_calls_wait_for(trp_dispatcher_t *d, uint64_t node)
 static TRP_NOINLINE troupe_err_t call_send_paced(troupe_actor_t *self, trp_actor_call_t *call,
                                                  trp_letter_spec_t *question, uint32_t left_ms)
 {
-    TROUPE_TRY(
-        trp_ask_open(self, question->to.node, left_ms, call_on_reply, call, &question->sender));
+    TROUPE_TRY(trp_ask_open(self, question->to.node, left_ms, call_on_reply, call, &question->sender));
     call->ask = trp_ask_on_abandon(self, call_abandon);
-    troupe_err_t err =
-        trp_session_window_send(self, question, call->attempt.key_hash, &call->charge);
+    troupe_err_t err = trp_session_window_send(self, question, call->attempt.key_hash, &call->charge);
     if (err != TROUPE_OK) {
         trp_ask_cancel(self->dispatcher, call->ask);
     }
@@ -140,13 +136,11 @@ static TRP_NOINLINE troupe_err_t call_send_paced(troupe_actor_t *self, trp_actor
 
 static troupe_err_t call_send(troupe_actor_t *self, trp_actor_call_t *call, trp_view_t frame)
 {
-    trp_letter_spec_t question = {call->attempt.servant, 0,
-                                  trp_rpc_type_of(call->shard->rpc, frame.data), frame.data,
+    trp_letter_spec_t question = {call->attempt.servant, 0, trp_rpc_type_of(call->shard->rpc, frame.data), frame.data,
                                   frame.size};
     uint32_t left_ms = call_left_ms(self->dispatcher, call);
     call->charge.weight = 0;
-    if (trp_session_is_paced(self) && call->inflight.proxy->connection == NULL &&
-        frame.data[0] == TRP_REQUEST_CALL) {
+    if (trp_session_is_paced(self) && call->inflight.proxy->connection == NULL && frame.data[0] == TRP_REQUEST_CALL) {
         return call_send_paced(self, call, &question, left_ms);
     }
     troupe_err_t err = call->inflight.proxy->connection != NULL
@@ -159,8 +153,8 @@ static troupe_err_t call_send(troupe_actor_t *self, trp_actor_call_t *call, trp_
 }
 
 /* Runs the result callback. Calls that it makes inherit this call's context. */
-static troupe_err_t call_run_callback(troupe_actor_t *self, void *state,
-                                      const trp_actor_call_t *call, const troupe_result_t *result)
+static troupe_err_t call_run_callback(troupe_actor_t *self, void *state, const trp_actor_call_t *call,
+                                      const troupe_result_t *result)
 {
     trp_rpc_shard_t *shard = call->shard;
     shard->d->handler = call->handler;
@@ -170,8 +164,7 @@ static troupe_err_t call_run_callback(troupe_actor_t *self, void *state,
 }
 
 /* Delivers the final result, and releases the record. */
-static troupe_err_t call_finish(troupe_actor_t *self, void *state, trp_actor_call_t *call,
-                                troupe_result_t *result)
+static troupe_err_t call_finish(troupe_actor_t *self, void *state, trp_actor_call_t *call, troupe_result_t *result)
 {
     troupe_proxy_t *proxy = call->inflight.proxy;
     trp_inflight_end(&call->inflight, result->error);
@@ -200,8 +193,7 @@ static troupe_err_t call_pull(troupe_actor_t *self, trp_actor_call_t *call, trou
 }
 
 /* Delivers the buffered replies. An error from the callback ends the stream. */
-static troupe_err_t call_give_items(troupe_actor_t *self, void *state, trp_actor_call_t *call,
-                                    troupe_ref_t servant)
+static troupe_err_t call_give_items(troupe_actor_t *self, void *state, trp_actor_call_t *call, troupe_ref_t servant)
 {
     trp_answer_body_t item;
     troupe_err_t err = TROUPE_OK;
@@ -214,8 +206,7 @@ static troupe_err_t call_give_items(troupe_actor_t *self, void *state, trp_actor
     return err;
 }
 
-static troupe_err_t call_on_part(troupe_actor_t *self, void *state, trp_actor_call_t *call,
-                                 trp_outcome_t *outcome)
+static troupe_err_t call_on_part(troupe_actor_t *self, void *state, trp_actor_call_t *call, trp_outcome_t *outcome)
 {
     troupe_result_t result = TROUPE_RESULT_INIT;
     if (trp_reply_stream_take(&call->stream, outcome) != TROUPE_OK) {
@@ -258,19 +249,16 @@ static bool call_retry(troupe_actor_t *self, trp_actor_call_t *call, troupe_err_
     return false;
 }
 
-static troupe_err_t call_on_reply(troupe_actor_t *self, void *state, const troupe_reply_t *reply,
-                                  void *context)
+static troupe_err_t call_on_reply(troupe_actor_t *self, void *state, const troupe_reply_t *reply, void *context)
 {
     trp_actor_call_t *call = context;
     if (call->slot != NULL) {
         ask_forget(call);
     }
     if (call->charge.weight > 0 && reply->error == TROUPE_OK) {
-        trp_session_window_on_answer(self, call->attempt.servant, call->charge,
-                                     reply->message.size);
+        trp_session_window_on_answer(self, call->attempt.servant, call->charge, reply->message.size);
     }
-    troupe_err_t loss =
-        trp_attempt_error(&call->attempt, reply->error, reply->message.body, reply->message.size);
+    troupe_err_t loss = trp_attempt_error(&call->attempt, reply->error, reply->message.body, reply->message.size);
     if (loss != TROUPE_OK && call_retry(self, call, loss)) {
         return TROUPE_OK;
     }
@@ -297,8 +285,7 @@ static bool call_set_outer(trp_actor_call_t *call, const trp_rpc_request_t *outg
     call->outer.trace = NULL; /* Records are reused. */
     if (TRP_UNLIKELY(call->inflight.tally.is_traced)) {
         trp_trace_context_t *trace = &call->inflight.trace;
-        if (trace->state_size > 0 &&
-            !trp_rpc_buffer_set(&call->trace_state, trace->state, trace->state_size)) {
+        if (trace->state_size > 0 && !trp_rpc_buffer_set(&call->trace_state, trace->state, trace->state_size)) {
             return false;
         }
         trace->state = (const char *)call->trace_state.data;
@@ -326,16 +313,13 @@ bool trp_actor_call_name(troupe_reply_fn on_reply, const void *context, char *ou
     if (on_reply != call_on_reply) {
         return false;
     }
-    (void)trp_handler_name_entity(call->inflight.proxy->service->name,
-                                  trp_attempt_public_key(&call->attempt), target);
-    (void)trp_text_format(out, TRP_HANDLER_TEXT_SIZE, "%s (%s)", target,
-                          call->inflight.method->name);
+    (void)trp_handler_name_entity(call->inflight.proxy->service->name, trp_attempt_public_key(&call->attempt), target);
+    (void)trp_text_format(out, TRP_HANDLER_TEXT_SIZE, "%s (%s)", target, call->inflight.method->name);
     return true;
 }
 
 /* Writes and sends the request, and fills in `call`. */
-static troupe_err_t ask_begin(troupe_actor_t *self, const troupe_request_t *request,
-                              trp_actor_call_t *call)
+static troupe_err_t ask_begin(troupe_actor_t *self, const troupe_request_t *request, trp_actor_call_t *call)
 {
     trp_rpc_request_t outgoing;
     trp_inflight_begin(&call->inflight, request);
@@ -362,9 +346,8 @@ static troupe_err_t ask_begin(troupe_actor_t *self, const troupe_request_t *requ
     return err;
 }
 
-troupe_err_t trp_actor_call_begin(troupe_actor_t *self, const troupe_request_t *request,
-                                  troupe_result_fn on_result, void *context,
-                                  trp_actor_call_t **ret_call)
+troupe_err_t trp_actor_call_begin(troupe_actor_t *self, const troupe_request_t *request, troupe_result_fn on_result,
+                                  void *context, trp_actor_call_t **ret_call)
 {
     if (!trp_is_here(self)) {
         return trp_here_error(self);
@@ -402,8 +385,8 @@ troupe_err_t trp_actor_call_begin(troupe_actor_t *self, const troupe_request_t *
     return TROUPE_OK;
 }
 
-troupe_err_t troupe_proxy_ask(troupe_actor_t *self, const troupe_request_t *request,
-                              troupe_result_fn on_result, void *context)
+troupe_err_t troupe_proxy_ask(troupe_actor_t *self, const troupe_request_t *request, troupe_result_fn on_result,
+                              void *context)
 {
     trp_actor_call_t *call = NULL;
     return trp_actor_call_begin(self, request, on_result, context, &call);
@@ -476,11 +459,9 @@ static void endpoint_abandon(trp_dispatcher_t *d, void *payload, size_t size)
 
 static endpoint_answer_t endpoint_read(trp_rpc_t *rpc, const troupe_slot_t *slot)
 {
-    endpoint_answer_t answer = {slot->attempt.asker, slot->error, slot->inflight.tally.retries,
-                                NULL};
+    endpoint_answer_t answer = {slot->attempt.asker, slot->error, slot->inflight.tally.retries, NULL};
     if (slot->error == TROUPE_OK) {
-        answer.body = trp_body_copy(rpc->runtime->depot, rpc->answer_type.id, trp_slot_data(slot),
-                                    slot->size);
+        answer.body = trp_body_copy(rpc->runtime->depot, rpc->answer_type.id, trp_slot_data(slot), slot->size);
         answer.error = answer.body != NULL ? TROUPE_OK : TROUPE_EOVERLOAD;
     }
     return answer;
@@ -497,8 +478,7 @@ static void endpoint_on_done(troupe_slot_t *slot)
     trp_proxy_release(proxy);
     /* A cancelled call needs no answer. If the task cannot be posted, the ask's deadline ends the call. */
     if (answer.error != TROUPE_ECANCELED &&
-        trp_runtime_post_task(rpc->runtime, trp_id_dispatcher(answer.ask), &task) != TROUPE_OK &&
-        answer.body != NULL) {
+        trp_runtime_post_task(rpc->runtime, trp_id_dispatcher(answer.ask), &task) != TROUPE_OK && answer.body != NULL) {
         trp_body_unref(answer.body);
     }
     /* Release: the node may end from now on. */
@@ -508,8 +488,7 @@ static void endpoint_on_done(troupe_slot_t *slot)
 /* ---- requests -------------------------------------------------------------------------------- */
 
 /* Takes a slot and sends the frame. */
-static troupe_err_t endpoint_send(trp_actor_call_t *call, trp_view_t frame,
-                                  troupe_slot_t **ret_slot)
+static troupe_err_t endpoint_send(trp_actor_call_t *call, trp_view_t frame, troupe_slot_t **ret_slot)
 {
     troupe_proxy_t *proxy = call->inflight.proxy;
     const trp_inflight_t inflight = {
@@ -565,23 +544,22 @@ static void endpoint_on_commit(trp_dispatcher_t *d, const trp_effect_t *effect, 
 }
 
 /* A stateful entity's request leaves as its tells do. */
-static troupe_err_t endpoint_begin_later(troupe_actor_t *self, const trp_actor_call_t *call,
-                                         trp_view_t frame)
+static troupe_err_t endpoint_begin_later(troupe_actor_t *self, const trp_actor_call_t *call, trp_view_t frame)
 {
-    const endpoint_request_t request = {{endpoint_on_commit, sizeof(request), (uint32_t)frame.size},
-                                        call->ask,
-                                        trp_body_copy(self->dispatcher->runtime->depot,
-                                                      TROUPE_TYPE_BLOB.id, frame.data, frame.size)};
+    const endpoint_request_t request = {
+        {endpoint_on_commit, sizeof(request), (uint32_t)frame.size},
+        call->ask,
+        trp_body_copy(self->dispatcher->runtime->depot, TROUPE_TYPE_BLOB.id, frame.data, frame.size)};
     return request.frame != NULL ? trp_effect_run(self, &request.effect) : TROUPE_EOVERLOAD;
 }
 
 /* Sends a request on the proxy's connection. `on_reply` receives the answer. */
-static troupe_err_t ask_by_endpoint(troupe_actor_t *self, trp_actor_call_t *call, trp_view_t frame,
-                                    uint32_t timeout_ms, troupe_reply_fn on_reply)
+static troupe_err_t ask_by_endpoint(troupe_actor_t *self, trp_actor_call_t *call, trp_view_t frame, uint32_t timeout_ms,
+                                    troupe_reply_fn on_reply)
 {
     TROUPE_TRY(trp_ask_open(self, 0, timeout_ms, on_reply, call, &call->ask));
-    const troupe_err_t err = trp_cell_is_stateful(self) ? endpoint_begin_later(self, call, frame)
-                                                        : endpoint_begin(call, frame);
+    const troupe_err_t err =
+        trp_cell_is_stateful(self) ? endpoint_begin_later(self, call, frame) : endpoint_begin(call, frame);
     if (err != TROUPE_OK) {
         trp_ask_cancel(self->dispatcher, call->ask);
     }
@@ -603,8 +581,7 @@ static void ask_forget(trp_actor_call_t *call)
         trp_request_put(frame, &cancel);
         if (trp_pending_table_answer(proxy->pending, &end)) {
             /* If this fails, the servant ends the call at its deadline. */
-            (void)!trp_rpc_connection_send(proxy->connection, trp_view_make(frame, sizeof(frame)),
-                                           0);
+            (void)!trp_rpc_connection_send(proxy->connection, trp_view_make(frame, sizeof(frame)), 0);
         }
     }
 }

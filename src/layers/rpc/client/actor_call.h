@@ -34,9 +34,8 @@ bool trp_ask_is_actor(const troupe_proxy_t *proxy);
 /* Sends a one-way request with the calling actor as its sender. */
 troupe_err_t trp_ask_send(const trp_rpc_request_t *outgoing);
 /* As troupe_proxy_ask. The record is valid until the last result. */
-troupe_err_t trp_actor_call_begin(troupe_actor_t *self, const troupe_request_t *request,
-                                  troupe_result_fn on_result, void *context,
-                                  trp_actor_call_t **ret_call);
+troupe_err_t trp_actor_call_begin(troupe_actor_t *self, const troupe_request_t *request, troupe_result_fn on_result,
+                                  void *context, trp_actor_call_t **ret_call);
 /* Ends the call without a result, also at its servant. Not in the call's own callback. */
 void trp_actor_call_cancel(trp_dispatcher_t *d, trp_actor_call_t *call);
 /* Whether an actor on this dispatcher has a call in flight to `node`. */

@@ -17,8 +17,7 @@ const trp_client_t *trp_client_find(const trp_client_t *clients, size_t len, con
     return NULL;
 }
 
-troupe_proxy_options_t trp_client_complete(const trp_client_t *client,
-                                           const troupe_proxy_options_t *options)
+troupe_proxy_options_t trp_client_complete(const trp_client_t *client, const troupe_proxy_options_t *options)
 {
     troupe_proxy_options_t whole = *options;
     whole.address = client->address;

@@ -32,7 +32,6 @@ typedef struct trp_client {
 const trp_client_t *trp_client_find(const trp_client_t *clients, size_t len, const char *service);
 
 /* Returns `options` with its unset fields filled in from the configuration. */
-troupe_proxy_options_t trp_client_complete(const trp_client_t *client,
-                                           const troupe_proxy_options_t *options);
+troupe_proxy_options_t trp_client_complete(const trp_client_t *client, const troupe_proxy_options_t *options);
 
 #endif

@@ -29,8 +29,7 @@
 #define PROXY_DISPATCH_MS 1000u
 #define PROXY_LINGERING_MAX 1024u /* Threads of one node. */
 
-static troupe_err_t proxy_locate(troupe_node_t *node, const char *address, uint32_t timeout_ms,
-                                 troupe_ref_t *ret_ref);
+static troupe_err_t proxy_locate(troupe_node_t *node, const char *address, uint32_t timeout_ms, troupe_ref_t *ret_ref);
 
 /* ---- references ------------------------------------------------------------------------------ */
 
@@ -73,27 +72,23 @@ void trp_proxy_release(troupe_proxy_t *proxy)
 
 static bool is_endpoint(const troupe_proxy_options_t *options)
 {
-    return options->address != NULL && strncmp(options->address, TRP_RPC_CONNECTION_SCHEME,
-                                               strlen(TRP_RPC_CONNECTION_SCHEME)) == 0;
+    return options->address != NULL &&
+           strncmp(options->address, TRP_RPC_CONNECTION_SCHEME, strlen(TRP_RPC_CONNECTION_SCHEME)) == 0;
 }
 
 static bool options_are_good(const troupe_node_t *node, const troupe_proxy_options_t *options)
 {
     bool has_servant = !troupe_ref_is_none(options->servant);
-    return options->service != NULL &&
-           (node != NULL ? trp_node_is_usable(node) : is_endpoint(options)) &&
+    return options->service != NULL && (node != NULL ? trp_node_is_usable(node) : is_endpoint(options)) &&
            !(has_servant && options->address != NULL);
 }
 
 /* The service's configuration. NULL if there is none, or if the program gave an address or a servant. */
-static const trp_client_t *proxy_client(const troupe_node_t *node,
-                                        const troupe_proxy_options_t *options)
+static const trp_client_t *proxy_client(const troupe_node_t *node, const troupe_proxy_options_t *options)
 {
     const trp_rpc_t *rpc = trp_rpc_of(node);
     bool is_open = options->address == NULL && troupe_ref_is_none(options->servant);
-    return rpc != NULL && is_open
-               ? trp_client_find(rpc->clients, rpc->client_len, options->service->name)
-               : NULL;
+    return rpc != NULL && is_open ? trp_client_find(rpc->clients, rpc->client_len, options->service->name) : NULL;
 }
 
 static troupe_proxy_t *proxy_new(const troupe_proxy_options_t *options, const char *token)
@@ -111,16 +106,14 @@ static troupe_proxy_t *proxy_new(const troupe_proxy_options_t *options, const ch
     proxy->reply_size_max = options->reply_size_max;
     proxy->principal = options->principal != NULL ? trp_strdup(options->principal) : NULL;
     proxy->token = token != NULL ? trp_strdup(token) : NULL;
-    if ((options->principal != NULL && proxy->principal == NULL) ||
-        (token != NULL && proxy->token == NULL)) {
+    if ((options->principal != NULL && proxy->principal == NULL) || (token != NULL && proxy->token == NULL)) {
         trp_proxy_unref(proxy);
         return NULL;
     }
     return proxy;
 }
 
-static troupe_err_t proxy_bind_endpoint(troupe_proxy_t *proxy,
-                                        const troupe_proxy_options_t *options)
+static troupe_err_t proxy_bind_endpoint(troupe_proxy_t *proxy, const troupe_proxy_options_t *options)
 {
     const trp_rpc_connection_options_t connection = {
         .address = options->address,
@@ -135,12 +128,10 @@ static troupe_err_t proxy_bind_endpoint(troupe_proxy_t *proxy,
 }
 
 /* Binds the proxy to an endpoint, a fixed servant or a directory entry. */
-static troupe_err_t proxy_bind(troupe_proxy_t *proxy, troupe_node_t *node,
-                               const troupe_proxy_options_t *options)
+static troupe_err_t proxy_bind(troupe_proxy_t *proxy, troupe_node_t *node, const troupe_proxy_options_t *options)
 {
     trp_rpc_t *rpc = trp_rpc_of(node);
-    proxy->client_stats =
-        rpc != NULL ? trp_client_stats_open(&rpc->client_stats_table, options->service) : NULL;
+    proxy->client_stats = rpc != NULL ? trp_client_stats_open(&rpc->client_stats_table, options->service) : NULL;
     proxy->log = rpc != NULL ? rpc->log : NULL;
     proxy->tracer = rpc != NULL ? rpc->runtime->tracer : NULL;
     proxy->slow_ns = rpc != NULL ? rpc->slow_ns : 0;
@@ -148,8 +139,7 @@ static troupe_err_t proxy_bind(troupe_proxy_t *proxy, troupe_node_t *node,
         proxy->dispatch_timeout_ms = rpc != NULL ? rpc->dispatch_timeout_ms : PROXY_DISPATCH_MS;
     }
     if (is_endpoint(options)) {
-        return trp_refusal_of_rule(TRP_CALLER_AS("troupe_proxy_open", node),
-                                   proxy_bind_endpoint(proxy, options),
+        return trp_refusal_of_rule(TRP_CALLER_AS("troupe_proxy_open", node), proxy_bind_endpoint(proxy, options),
                                    "address must be troupe+tcp://HOST:PORT, or "
                                    "troupe+tls://HOST:PORT with usable `tls` options");
     }
@@ -161,8 +151,7 @@ static troupe_err_t proxy_bind(troupe_proxy_t *proxy, troupe_node_t *node,
     proxy->fixed.servant = options->servant;
     troupe_err_t err = TROUPE_OK;
     if (options->address != NULL) {
-        err = proxy_locate(node, options->address, options->connect_timeout_ms,
-                           &proxy->fixed.servant);
+        err = proxy_locate(node, options->address, options->connect_timeout_ms, &proxy->fixed.servant);
     } else if (troupe_ref_is_none(options->servant)) {
         return trp_service_directory_open(&proxy->rpc->directory, proxy->service, &proxy->entry);
     }
@@ -170,14 +159,12 @@ static troupe_err_t proxy_bind(troupe_proxy_t *proxy, troupe_node_t *node,
         trp_rpc_resolve_servant(proxy->rpc, proxy->service, &proxy->fixed);
     }
     if (err == TROUPE_OK && proxy->fixed.contract != proxy->service->hash) {
-        err = trp_service_directory_open(&proxy->rpc->directory, proxy->service,
-                                         &proxy->version_entry);
+        err = trp_service_directory_open(&proxy->rpc->directory, proxy->service, &proxy->version_entry);
     }
     return err;
 }
 
-troupe_err_t troupe_proxy_open(troupe_node_t *node, const troupe_proxy_options_t *options,
-                               troupe_proxy_t **ret_proxy)
+troupe_err_t troupe_proxy_open(troupe_node_t *node, const troupe_proxy_options_t *options, troupe_proxy_t **ret_proxy)
 {
     TRP_DEFER_CANCEL();
     options = TRP_SIZED_READ(options);
@@ -194,8 +181,8 @@ troupe_err_t troupe_proxy_open(troupe_node_t *node, const troupe_proxy_options_t
     if (proxy == NULL) {
         return TROUPE_ENOMEM;
     }
-    troupe_err_t err = trp_interceptors_copy(TRP_CALLER(node), options->interceptors,
-                                             options->interceptor_len, proxy->interceptors);
+    troupe_err_t err =
+        trp_interceptors_copy(TRP_CALLER(node), options->interceptors, options->interceptor_len, proxy->interceptors);
     proxy->interceptor_len = err == TROUPE_OK ? (uint32_t)options->interceptor_len : 0;
     if (err == TROUPE_OK) {
         err = trp_random_system(&proxy->number, sizeof(proxy->number));
@@ -231,8 +218,8 @@ static void proxy_linger(const proxy_linger_t *linger, const _Atomic uint64_t *e
 {
     const uint64_t left = trp_rpc_connection_linger(linger->proxy->connection, end_ns);
     if (left > 0) {
-        TRP_LOG(linger->rpc->log, TROUPE_LOG_RPC, TROUPE_LOG_WARN, "proxy.unsent",
-                "service=%s bytes=%llu", linger->service, (unsigned long long)left);
+        TRP_LOG(linger->rpc->log, TROUPE_LOG_RPC, TROUPE_LOG_WARN, "proxy.unsent", "service=%s bytes=%llu",
+                linger->service, (unsigned long long)left);
     }
     trp_proxy_unref(linger->proxy);
     trp_tsan_give(&linger->rpc->lingering);
@@ -252,9 +239,7 @@ static void proxy_start_linger(troupe_proxy_t *proxy, trp_rpc_t *rpc)
 {
     proxy_linger_t linger = {.proxy = proxy, .rpc = rpc};
     (void)trp_text_copy(linger.service, sizeof(linger.service), proxy->service->name);
-    proxy_linger_t *copy = atomic_fetch_add(&rpc->lingering, 1) < PROXY_LINGERING_MAX
-                               ? trp_alloc(sizeof(*copy))
-                               : NULL;
+    proxy_linger_t *copy = atomic_fetch_add(&rpc->lingering, 1) < PROXY_LINGERING_MAX ? trp_alloc(sizeof(*copy)) : NULL;
     if (copy != NULL) {
         pthread_t thread;
         *copy = linger;
@@ -280,8 +265,7 @@ void troupe_proxy_close(troupe_proxy_t **proxy_p)
     if (proxy->connection != NULL) {
         if (*trp_here == NULL) {
             trp_rpc_connection_await_oneways(proxy->connection);
-        } else if (trp_rpc_shard_of((*trp_here)->dispatcher) != NULL &&
-                   trp_rpc_connection_detach(proxy->connection)) {
+        } else if (trp_rpc_shard_of((*trp_here)->dispatcher) != NULL && trp_rpc_connection_detach(proxy->connection)) {
             proxy_start_linger(proxy, trp_rpc_shard_of((*trp_here)->dispatcher)->rpc);
             return;
         }
@@ -290,8 +274,7 @@ void troupe_proxy_close(troupe_proxy_t **proxy_p)
         trp_pending_table_end_all(proxy->pending, slot_is_of, proxy, TROUPE_ESTOPPED);
     }
     /* An actor's notice follows its calls. A thread's could overtake calls that other threads have batched. */
-    if (*trp_here != NULL && proxy->rpc != NULL &&
-        (*trp_here)->dispatcher->runtime == proxy->rpc->runtime) {
+    if (*trp_here != NULL && proxy->rpc != NULL && (*trp_here)->dispatcher->runtime == proxy->rpc->runtime) {
         trp_cancel_sessions(*trp_here, trp_proxy_session_host(proxy), proxy->number);
     }
     trp_proxy_unref(proxy);
@@ -335,23 +318,21 @@ troupe_err_t troupe_proxy_wait(troupe_proxy_t *proxy, uint32_t timeout_ms)
     return err == TROUPE_ENOTREADY ? TROUPE_ETIMEOUT : err;
 }
 
-TRP_NOINLINE troupe_err_t trp_proxy_explain(const troupe_proxy_t *proxy,
-                                            char ret_text[TRP_SERVICE_DIRECTORY_TEXT_SIZE])
+TRP_NOINLINE troupe_err_t trp_proxy_explain(const troupe_proxy_t *proxy, char ret_text[TRP_SERVICE_DIRECTORY_TEXT_SIZE])
 {
     trp_service_directory_t *directory = &proxy->rpc->directory;
     if (proxy->entry != NULL) {
         return trp_service_directory_explain(directory, proxy->entry, ret_text);
     }
     return proxy->version_entry != NULL
-               ? trp_service_directory_compare(directory, proxy->version_entry,
-                                               proxy->fixed.contract, 0, ret_text)
+               ? trp_service_directory_compare(directory, proxy->version_entry, proxy->fixed.contract, 0, ret_text)
                : TROUPE_OK;
 }
 
 /* ---- posting --------------------------------------------------------------------------------- */
 
-troupe_err_t trp_proxy_post(const troupe_proxy_t *proxy, troupe_ref_t servant, uint64_t id,
-                            trp_view_t frame, uint64_t space_deadline_ns)
+troupe_err_t trp_proxy_post(const troupe_proxy_t *proxy, troupe_ref_t servant, uint64_t id, trp_view_t frame,
+                            uint64_t space_deadline_ns)
 {
     if (proxy->connection != NULL) {
         return trp_rpc_connection_send(proxy->connection, frame, space_deadline_ns);
@@ -368,8 +349,8 @@ troupe_err_t trp_proxy_post(const troupe_proxy_t *proxy, troupe_ref_t servant, u
 #define LOCATE_TYPE "troupe.lookup"
 
 /* Sends the lookup with a slot as its sender, which receives replies like an ask. */
-static troupe_err_t locate_begin(trp_rpc_t *rpc, troupe_ref_t lookup, const char *address,
-                                 uint64_t deadline_ns, troupe_slot_t **ret_slot)
+static troupe_err_t locate_begin(trp_rpc_t *rpc, troupe_ref_t lookup, const char *address, uint64_t deadline_ns,
+                                 troupe_slot_t **ret_slot)
 {
     const trp_inflight_t inflight = {.proxy = NULL};
     const trp_attempt_t attempt = {.servant = lookup, .deadline_ns = deadline_ns};
@@ -388,8 +369,8 @@ static troupe_err_t locate_begin(trp_rpc_t *rpc, troupe_ref_t lookup, const char
     return TROUPE_OK;
 }
 
-static troupe_err_t locate_remote(trp_rpc_t *rpc, troupe_ref_t lookup, const char *address,
-                                  uint64_t deadline_ns, troupe_ref_t *ret_ref)
+static troupe_err_t locate_remote(trp_rpc_t *rpc, troupe_ref_t lookup, const char *address, uint64_t deadline_ns,
+                                  troupe_ref_t *ret_ref)
 {
     troupe_slot_t *slot = NULL;
     TROUPE_TRY(locate_begin(rpc, lookup, address, deadline_ns, &slot));
@@ -408,8 +389,7 @@ static troupe_err_t locate_remote(trp_rpc_t *rpc, troupe_ref_t lookup, const cha
 
 /* Resolves "/user/x" on this node, or "troupe://host:port/user/x" on another member within `timeout_ms`. ENOENT: no
  * such actor; ENODE: no such member; ETIMEOUT; ETHREAD: a dispatcher cannot wait for another node; EINVAL. */
-static troupe_err_t proxy_locate(troupe_node_t *node, const char *address, uint32_t timeout_ms,
-                                 troupe_ref_t *ret_ref)
+static troupe_err_t proxy_locate(troupe_node_t *node, const char *address, uint32_t timeout_ms, troupe_ref_t *ret_ref)
 {
     trp_rpc_t *rpc = trp_rpc_of(node);
     troupe_ref_t lookup;

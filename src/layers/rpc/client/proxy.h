@@ -51,18 +51,17 @@ struct troupe_proxy {
     _Atomic uint64_t home; /* Rank of the host of its per-caller instance; 0: none yet. */
     troupe_interceptor_t interceptors[TROUPE_INTERCEPTORS_MAX];
     uint32_t interceptor_len;
-    bool
-        is_for_outside_user; /* A hub or the NATS listener calls for a client that has logged in. */
-    _Atomic bool is_closed;  /* Stops retries. */
-    _Atomic uint32_t held;   /* References that do not count towards `calls_max`. */
-    uint32_t fork_depth;     /* trp_fork_depth when the proxy was opened. */
+    bool is_for_outside_user; /* A hub or the NATS listener calls for a client that has logged in. */
+    _Atomic bool is_closed;   /* Stops retries. */
+    _Atomic uint32_t held;    /* References that do not count towards `calls_max`. */
+    uint32_t fork_depth;      /* trp_fork_depth when the proxy was opened. */
 };
 
 /* False in a forked child for a proxy of the parent. */
 static inline bool trp_proxy_is_usable(const troupe_proxy_t *proxy)
 {
-    return proxy != NULL && (proxy->rpc != NULL ? !trp_runtime_is_inherited(proxy->rpc->runtime)
-                                                : proxy->fork_depth == trp_fork_depth);
+    return proxy != NULL &&
+           (proxy->rpc != NULL ? !trp_runtime_is_inherited(proxy->rpc->runtime) : proxy->fork_depth == trp_fork_depth);
 }
 
 /* For TRP_REFUSE_IF. A proxy for an endpoint has no node. */
@@ -88,8 +87,7 @@ void trp_proxy_unref(troupe_proxy_t *proxy);
 void trp_proxy_hold(troupe_proxy_t *proxy);
 void trp_proxy_release(troupe_proxy_t *proxy);
 /* Returns why the service cannot be called. Only for proxies without a connection. */
-troupe_err_t trp_proxy_explain(const troupe_proxy_t *proxy,
-                               char ret_text[TRP_SERVICE_DIRECTORY_TEXT_SIZE]);
+troupe_err_t trp_proxy_explain(const troupe_proxy_t *proxy, char ret_text[TRP_SERVICE_DIRECTORY_TEXT_SIZE]);
 /* Replaces a proxy within the cluster, or NULL, with an unused one for another version of its service. The per-caller
  * session and the calls in flight go on. */
 void trp_proxy_replace(troupe_proxy_t **proxy_p, troupe_proxy_t *fresh);
@@ -137,8 +135,7 @@ typedef struct trp_time_left {
 } trp_time_left_t;
 
 /* Whether the servant accepts objects from this proxy: it is on this node and has the same tables. */
-static inline bool trp_proxy_is_local(const troupe_proxy_t *proxy,
-                                      const trp_balancer_choice_t *choice)
+static inline bool trp_proxy_is_local(const troupe_proxy_t *proxy, const trp_balancer_choice_t *choice)
 {
     return choice->service == proxy->service;
 }
@@ -151,13 +148,13 @@ static inline bool trp_proxy_has_method(const troupe_proxy_t *proxy, const troup
 }
 
 /* Sets the frame's time, contract hash and call id for the chosen servant. */
-void trp_request_set_target(const troupe_proxy_t *proxy, uint8_t *frame,
-                            const trp_balancer_choice_t *choice, uint64_t id, trp_time_left_t time);
+void trp_request_set_target(const troupe_proxy_t *proxy, uint8_t *frame, const trp_balancer_choice_t *choice,
+                            uint64_t id, trp_time_left_t time);
 
 /* Sends a frame from a plain thread. Waits for queue space until `space_deadline_ns`; 0: does not wait. EFULL,
  * EUNREACHABLE, ENODE, ESTOPPED, EOVERLOAD. */
-troupe_err_t trp_proxy_post(const troupe_proxy_t *proxy, troupe_ref_t servant, uint64_t id,
-                            trp_view_t frame, uint64_t space_deadline_ns);
+troupe_err_t trp_proxy_post(const troupe_proxy_t *proxy, troupe_ref_t servant, uint64_t id, trp_view_t frame,
+                            uint64_t space_deadline_ns);
 
 /* Chooses the servant for a retry after `error`. False: the call is not retried. */
 bool trp_attempt_retry(trp_attempt_t *attempt, trp_inflight_t *inflight, troupe_err_t error,
@@ -183,24 +180,19 @@ typedef struct trp_answer_body {
 } trp_answer_body_t;
 
 /* Decodes the outcome into `result`, which may be NULL, and ends the interceptors. Returns the result's error. */
-troupe_err_t trp_result_read(troupe_result_t *result, trp_inflight_t *inflight,
-                             const trp_outcome_t *outcome);
+troupe_err_t trp_result_read(troupe_result_t *result, trp_inflight_t *inflight, const trp_outcome_t *outcome);
 /* Decodes one reply of a stream. */
-troupe_err_t trp_result_read_item(troupe_result_t *result, trp_inflight_t *inflight,
-                                  troupe_ref_t servant, const trp_answer_body_t *item);
+troupe_err_t trp_result_read_item(troupe_result_t *result, trp_inflight_t *inflight, troupe_ref_t servant,
+                                  const trp_answer_body_t *item);
 /* Decodes the last answer of a successful stream. Returns EEND. */
-troupe_err_t trp_result_read_end(troupe_result_t *result, trp_inflight_t *inflight,
-                                 const trp_outcome_t *outcome);
+troupe_err_t trp_result_read_end(troupe_result_t *result, trp_inflight_t *inflight, const trp_outcome_t *outcome);
 /* Sets the result of a call that was never sent, and returns `error`. `request` may be NULL. */
-troupe_err_t trp_result_fail(troupe_result_t *result, const troupe_request_t *request,
-                             troupe_err_t error);
+troupe_err_t trp_result_fail(troupe_result_t *result, const troupe_request_t *request, troupe_err_t error);
 /* Log a call and its result. `result` may be NULL. */
 void trp_inflight_log(trp_inflight_t *inflight, const void *message);
-void trp_inflight_log_result(const trp_inflight_t *inflight, troupe_err_t error,
-                             const troupe_result_t *result);
+void trp_inflight_log_result(const trp_inflight_t *inflight, troupe_err_t error, const troupe_result_t *result);
 /* Warns of a call whose result has taken `services.slow_ms`. */
-void trp_inflight_log_slow(const trp_inflight_t *inflight, troupe_err_t error,
-                           const troupe_result_t *result);
+void trp_inflight_log_slow(const trp_inflight_t *inflight, troupe_err_t error, const troupe_result_t *result);
 /* Begin and end a call. Ending counts the call and ends its interceptors; ending it again does nothing. */
 static inline void trp_inflight_begin(trp_inflight_t *inflight, const troupe_request_t *request)
 {

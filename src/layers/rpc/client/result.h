@@ -15,10 +15,10 @@ const char *trp_error_text_of(const troupe_proxy_t *proxy, troupe_err_t error);
 /* Explains why a request could not be encoded; "" if its message is valid. */
 void trp_error_text_encode(const troupe_request_t *request, troupe_problem_t *ret_problem);
 /* Explains why a reply, or the data of a declared error, could not be decoded. `layout` may be NULL. */
-void trp_error_text_decode(const troupe_proxy_t *proxy, const troupe_layout_t *layout,
-                           trp_view_t body, troupe_problem_t *ret_problem);
+void trp_error_text_decode(const troupe_proxy_t *proxy, const troupe_layout_t *layout, trp_view_t body,
+                           troupe_problem_t *ret_problem);
 /* Explains that a valid reply exceeds the proxy's size limit. */
-void trp_error_text_oversize(const troupe_proxy_t *proxy, const troupe_layout_t *layout,
-                             const void *message, troupe_problem_t *ret_problem);
+void trp_error_text_oversize(const troupe_proxy_t *proxy, const troupe_layout_t *layout, const void *message,
+                             troupe_problem_t *ret_problem);
 
 #endif

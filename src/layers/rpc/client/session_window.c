@@ -45,8 +45,7 @@ typedef struct session_window {
 static session_window_t *window_find(const troupe_actor_t *self, troupe_ref_t servant)
 {
     const window_key_t key = {self->id, servant};
-    trp_table_entry_t *entry =
-        trp_table_find(&trp_rpc_shard_of(self->dispatcher)->session_windows, &key, sizeof(key));
+    trp_table_entry_t *entry = trp_table_find(&trp_rpc_shard_of(self->dispatcher)->session_windows, &key, sizeof(key));
     return TRP_CONTAINER_OR_NULL(entry, session_window_t, entry);
 }
 
@@ -77,10 +76,9 @@ static session_window_t *window_create(troupe_actor_t *self, troupe_ref_t servan
     if (window == NULL) {
         return NULL;
     }
-    *window =
-        (session_window_t){.key = {self->id, servant}, .self = self, .expiry.fn = window_on_expiry};
-    if (trp_table_add(&trp_rpc_shard_of(d)->session_windows, &window->entry, &window->key,
-                      sizeof(window->key)) != TROUPE_OK) {
+    *window = (session_window_t){.key = {self->id, servant}, .self = self, .expiry.fn = window_on_expiry};
+    if (trp_table_add(&trp_rpc_shard_of(d)->session_windows, &window->entry, &window->key, sizeof(window->key)) !=
+        TROUPE_OK) {
         trp_free(window);
         return NULL;
     }
@@ -137,9 +135,8 @@ static void window_set_weight(trp_dispatcher_t *d, session_window_t *window, siz
     window->queue_weight = weight;
 }
 
-static troupe_err_t window_enqueue(trp_dispatcher_t *d, session_window_t *window,
-                                   const trp_letter_spec_t *letter, uint64_t key,
-                                   trp_call_charge_t *charge)
+static troupe_err_t window_enqueue(trp_dispatcher_t *d, session_window_t *window, const trp_letter_spec_t *letter,
+                                   uint64_t key, trp_call_charge_t *charge)
 {
     if (window->queue_weight >= QUEUE_FULL_WEIGHT) {
         return TROUPE_EFULL;
@@ -148,8 +145,7 @@ static troupe_err_t window_enqueue(trp_dispatcher_t *d, session_window_t *window
     if (request == NULL) {
         return TROUPE_ENOMEM;
     }
-    *request = (window_request_t){
-        .paced.key = key, .letter = *letter, .charge = charge, .queued_ns = trp_clock_now()};
+    *request = (window_request_t){.paced.key = key, .letter = *letter, .charge = charge, .queued_ns = trp_clock_now()};
     request->letter.body = memcpy(request->frame, letter->body, letter->size);
     trp_call_pacer_push(&window->pacer, &request->paced);
     window_set_weight(d, window, window->queue_weight + QUEUE_ENTRY_WEIGHT + letter->size);
@@ -167,8 +163,7 @@ static bool window_send_queued(trp_dispatcher_t *d, window_request_t *request)
     if (is_ask && request->letter.to.node != d->uid) {
         const uint64_t left_ns = trp_load_le64(request->frame + TRP_REQUEST_LEFT_OFFSET);
         const uint64_t waited_ns = trp_clock_now() - request->queued_ns;
-        trp_store_le64(request->frame + TRP_REQUEST_LEFT_OFFSET,
-                       left_ns > waited_ns ? left_ns - waited_ns : 1);
+        trp_store_le64(request->frame + TRP_REQUEST_LEFT_OFFSET, left_ns > waited_ns ? left_ns - waited_ns : 1);
     }
     const troupe_err_t err = trp_send(d, &request->letter);
     if (is_ask && err != TROUPE_OK) {
@@ -182,8 +177,7 @@ static void window_release(trp_dispatcher_t *d, session_window_t *window, window
     window_request_t *request = NULL;
     while ((request = window_pop(window, how == WINDOW_RELEASE_PACED)) != NULL) {
         const bool is_wanted = how < WINDOW_RELEASE_ONE_WAY || request->charge == NULL;
-        window_set_weight(d, window,
-                          window->queue_weight - QUEUE_ENTRY_WEIGHT - request->letter.size);
+        window_set_weight(d, window, window->queue_weight - QUEUE_ENTRY_WEIGHT - request->letter.size);
         if (is_wanted && how == WINDOW_RELEASE_REVOKED && request->frame[0] != TRP_REQUEST_CANCEL) {
             trp_drop_new(d, TRP_MADE, TROUPE_DROP_STOPPED, request->letter.to,
                          trp_dispatcher_ref(d, request->letter.sender), request->letter.type.id);
@@ -247,8 +241,7 @@ static void window_orphan(const troupe_actor_t *self, session_window_t *window)
     trp_alarm_set(d, &window->expiry, d->now);
 }
 
-void trp_session_windows_flush_orphans(trp_dispatcher_t *d, void *payload TRP_UNUSED,
-                                       size_t size TRP_UNUSED)
+void trp_session_windows_flush_orphans(trp_dispatcher_t *d, void *payload TRP_UNUSED, size_t size TRP_UNUSED)
 {
     trp_rpc_shard_of(d)->is_leaving = true;
     TRP_TABLE_FOREACH (entry, &trp_rpc_shard_of(d)->session_windows) {
@@ -268,12 +261,10 @@ static session_window_t *window_of(const trp_call_queue_t *queue)
 
 static bool window_is_draining(const session_window_t *window)
 {
-    return !window->is_orphan &&
-           trp_gateway_session_of(window->self)->state.drain != TRP_SESSION_DRAIN_NONE;
+    return !window->is_orphan && trp_gateway_session_of(window->self)->state.drain != TRP_SESSION_DRAIN_NONE;
 }
 
-static troupe_err_t window_on_probe(troupe_actor_t *self, void *state, const troupe_reply_t *reply,
-                                    void *context)
+static troupe_err_t window_on_probe(troupe_actor_t *self, void *state, const troupe_reply_t *reply, void *context)
 {
     session_window_t *window = window_of(context);
     (void)state;
@@ -282,8 +273,7 @@ static troupe_err_t window_on_probe(troupe_actor_t *self, void *state, const tro
         trp_alarm_set(self->dispatcher, &window->expiry, self->dispatcher->now);
         return TROUPE_OK;
     }
-    window_release(self->dispatcher, window,
-                   window_is_draining(window) ? WINDOW_RELEASE_ALL : WINDOW_RELEASE_PACED);
+    window_release(self->dispatcher, window, window_is_draining(window) ? WINDOW_RELEASE_ALL : WINDOW_RELEASE_PACED);
     return TROUPE_OK;
 }
 
@@ -305,10 +295,9 @@ static bool window_send_probe(void *context, trp_call_queue_t *queue, uint8_t *f
 {
     const session_window_t *window = context;
     troupe_actor_t *self = window->self;
-    trp_letter_spec_t probe = {window->key.servant, 0,
-                               trp_rpc_shard_of(self->dispatcher)->rpc->request_type, frame, size};
-    if (trp_ask(self, &probe, TRP_CALL_WINDOW_PROBE_NS / TRP_NS_PER_MS, window_on_probe, queue) !=
-        TROUPE_OK) {
+    trp_letter_spec_t probe = {window->key.servant, 0, trp_rpc_shard_of(self->dispatcher)->rpc->request_type, frame,
+                               size};
+    if (trp_ask(self, &probe, TRP_CALL_WINDOW_PROBE_NS / TRP_NS_PER_MS, window_on_probe, queue) != TROUPE_OK) {
         return false;
     }
     (void)trp_ask_on_abandon(self, window_on_abandon);
@@ -321,8 +310,7 @@ static void window_count(session_window_t *window, const trp_letter_spec_t *lett
 {
     const trp_sent_call_t call = {trp_view_make(letter->body, letter->size), key,
                                   window_is_draining(window) ? NULL : window_send_probe, window};
-    const trp_call_charge_t taken =
-        trp_call_pacer_count(&window->pacer, window->self->dispatcher, &call);
+    const trp_call_charge_t taken = trp_call_pacer_count(&window->pacer, window->self->dispatcher, &call);
     if (charge != NULL) {
         *charge = taken;
     }
@@ -350,8 +338,8 @@ static TRP_NOINLINE troupe_err_t window_send_last(troupe_actor_t *self, session_
     return TROUPE_OK;
 }
 
-troupe_err_t trp_session_window_send(troupe_actor_t *self, const trp_letter_spec_t *letter,
-                                     uint64_t key, trp_call_charge_t *charge)
+troupe_err_t trp_session_window_send(troupe_actor_t *self, const trp_letter_spec_t *letter, uint64_t key,
+                                     trp_call_charge_t *charge)
 {
     session_window_t *window = window_find(self, letter->to);
     if ((self->flags & TRP_CELL_CLIENT) == 0) {
@@ -361,8 +349,7 @@ troupe_err_t trp_session_window_send(troupe_actor_t *self, const trp_letter_spec
         return trp_send(self->dispatcher, letter);
     }
     if (window == NULL && (window = window_create(self, letter->to)) == NULL) {
-        return (self->flags & TRP_CELL_STOPPING) != 0 ? trp_send(self->dispatcher, letter)
-                                                      : TROUPE_ENOMEM;
+        return (self->flags & TRP_CELL_STOPPING) != 0 ? trp_send(self->dispatcher, letter) : TROUPE_ENOMEM;
     }
     window->is_used = true;
     if (TRP_UNLIKELY((self->flags & TRP_CELL_STOPPING) != 0)) {
@@ -376,8 +363,8 @@ troupe_err_t trp_session_window_send(troupe_actor_t *self, const trp_letter_spec
     return TROUPE_OK;
 }
 
-void trp_session_window_on_answer(const troupe_actor_t *self, troupe_ref_t servant,
-                                  trp_call_charge_t charge, size_t size)
+void trp_session_window_on_answer(const troupe_actor_t *self, troupe_ref_t servant, trp_call_charge_t charge,
+                                  size_t size)
 {
     session_window_t *window = window_find(self, servant);
     /* The call may be older than the window. */

@@ -31,10 +31,10 @@ static inline bool trp_session_is_paced(const troupe_actor_t *self)
 
 /* Sends or queues a request. If its sender is an ask, `charge` must live as long as that, and is set when the request
  * is sent. Otherwise `charge` is NULL. `key` is as in call_pacer.h. The errors of trp_send. */
-troupe_err_t trp_session_window_send(troupe_actor_t *self, const trp_letter_spec_t *letter,
-                                     uint64_t key, trp_call_charge_t *charge);
-void trp_session_window_on_answer(const troupe_actor_t *self, troupe_ref_t servant,
-                                  trp_call_charge_t charge, size_t size);
+troupe_err_t trp_session_window_send(troupe_actor_t *self, const trp_letter_spec_t *letter, uint64_t key,
+                                     trp_call_charge_t *charge);
+void trp_session_window_on_answer(const troupe_actor_t *self, troupe_ref_t servant, trp_call_charge_t charge,
+                                  size_t size);
 /* Sends all that waits for the servants of a node. */
 void trp_session_windows_flush(trp_dispatcher_t *d, uint64_t node);
 /* A task for a node that stops or leaves. Sends all that ended sessions have left. */

@@ -85,8 +85,7 @@ bool trp_reply_stream_next(trp_reply_stream_in_t *stream, trp_answer_body_t *ret
     if (stream->at == stream->items.size) { /* `items.data` may still be NULL. */
         return false;
     }
-    trp_view_t rest =
-        trp_view_make(stream->items.data + stream->at, stream->items.size - stream->at);
+    trp_view_t rest = trp_view_make(stream->items.data + stream->at, stream->items.size - stream->at);
     if (!stream_cut(&rest, stream->is_local, ret_item)) {
         return false;
     }
@@ -94,11 +93,10 @@ bool trp_reply_stream_next(trp_reply_stream_in_t *stream, trp_answer_body_t *ret
     return true;
 }
 
-void trp_reply_stream_put_pull(uint8_t frame[TRP_REQUEST_SIZE], const trp_reply_stream_in_t *stream,
-                               uint64_t id, uint64_t left_ns)
+void trp_reply_stream_put_pull(uint8_t frame[TRP_REQUEST_SIZE], const trp_reply_stream_in_t *stream, uint64_t id,
+                               uint64_t left_ns)
 {
-    const trp_request_t pull = {
-        .kind = TRP_REQUEST_PULL, .left_ns = left_ns, .contract = stream->id, .id = id};
+    const trp_request_t pull = {.kind = TRP_REQUEST_PULL, .left_ns = left_ns, .contract = stream->id, .id = id};
     trp_request_put(frame, &pull);
 }
 
@@ -130,16 +128,14 @@ static void slot_pull(troupe_slot_t *slot, trp_reply_stream_in_t *stream)
     uint64_t id = trp_pending_table_renew(slot, servant, now + life);
     trp_reply_stream_put_pull(frame, stream, id, is_here ? now + life : life);
     stream->is_pulled = true;
-    troupe_err_t err =
-        trp_proxy_post(proxy, servant, id, trp_view_make(frame, sizeof(frame)), now + life);
+    troupe_err_t err = trp_proxy_post(proxy, servant, id, trp_view_make(frame, sizeof(frame)), now + life);
     if (err != TROUPE_OK) {
         (void)trp_slot_end(slot, err);
     }
 }
 
 /* Waits for the requested batch. ETIMEOUT: it is still pending. */
-static troupe_err_t slot_await_more(troupe_slot_t *slot, trp_reply_stream_in_t *stream,
-                                    uint64_t deadline_ns)
+static troupe_err_t slot_await_more(troupe_slot_t *slot, trp_reply_stream_in_t *stream, uint64_t deadline_ns)
 {
     uint64_t end = slot->attempt.deadline_ns;
     if (!trp_slots_await(&slot, 1, 1, deadline_ns < end ? deadline_ns : end)) {
@@ -164,8 +160,8 @@ static trp_reply_stream_in_t *slot_stream(troupe_slot_t *slot)
 }
 
 /* Returns the next reply in `result`. False: the batch is exhausted. */
-static bool slot_give_next(troupe_slot_t *slot, trp_reply_stream_in_t *stream,
-                           troupe_result_t *result, troupe_err_t *ret_err)
+static bool slot_give_next(troupe_slot_t *slot, trp_reply_stream_in_t *stream, troupe_result_t *result,
+                           troupe_err_t *ret_err)
 {
     trp_answer_body_t item;
     if (!trp_reply_stream_next(stream, &item)) {
@@ -181,12 +177,11 @@ static bool slot_give_next(troupe_slot_t *slot, trp_reply_stream_in_t *stream,
 troupe_err_t troupe_slot_next(troupe_slot_t *slot, uint32_t timeout_ms, troupe_result_t *result)
 {
     TRP_CANCEL_ON_ENTRY();
-    if (slot == NULL || !trp_proxy_is_usable(slot->inflight.proxy) || result == NULL ||
-        slot->inflight.method == NULL ||
+    if (slot == NULL || !trp_proxy_is_usable(slot->inflight.proxy) || result == NULL || slot->inflight.method == NULL ||
         (slot->inflight.method->flags & TROUPE_METHOD_STREAM) == 0) {
-        return trp_result_fail(result, NULL,
-                               TRP_REFUSAL(trp_slot_caller(__func__, slot),
-                                           "slot or result is NULL, or the method is no stream"));
+        return trp_result_fail(
+            result, NULL,
+            TRP_REFUSAL(trp_slot_caller(__func__, slot), "slot or result is NULL, or the method is no stream"));
     }
     if (*trp_here != NULL || trp_slot_callback_depth > 0) {
         return trp_result_fail(result, NULL, TROUPE_ETHREAD);

@@ -31,8 +31,8 @@ typedef struct trp_reply_stream_in {
 troupe_err_t trp_reply_stream_take(trp_reply_stream_in_t *stream, trp_outcome_t *outcome);
 /* Takes the next reply. False: the batch is exhausted. */
 bool trp_reply_stream_next(trp_reply_stream_in_t *stream, trp_answer_body_t *ret_item);
-void trp_reply_stream_put_pull(uint8_t frame[TRP_REQUEST_SIZE], const trp_reply_stream_in_t *stream,
-                               uint64_t id, uint64_t left_ns);
+void trp_reply_stream_put_pull(uint8_t frame[TRP_REQUEST_SIZE], const trp_reply_stream_in_t *stream, uint64_t id,
+                               uint64_t left_ns);
 void trp_reply_stream_free(trp_reply_stream_in_t *stream);
 
 #endif

@@ -43,9 +43,8 @@ static troupe_err_t slot_send(troupe_slot_t *slot, trp_rpc_request_t *outgoing, 
     const troupe_proxy_t *proxy = outgoing->proxy;
     const trp_view_t frame = trp_view_make(outgoing->data, outgoing->size);
     const uint64_t deadline = request_space_deadline(outgoing);
-    return proxy->connection != NULL
-               ? trp_rpc_connection_send(proxy->connection, frame, deadline)
-               : trp_rpc_post(proxy->rpc, outgoing->choice.servant, id, frame, deadline, blocks);
+    return proxy->connection != NULL ? trp_rpc_connection_send(proxy->connection, frame, deadline)
+                                     : trp_rpc_post(proxy->rpc, outgoing->choice.servant, id, frame, deadline, blocks);
 }
 
 /* Treats a failed send as a refusal, so that another servant is tried. Returns the error if there is no retry. */
@@ -60,8 +59,7 @@ static troupe_err_t slot_resend(troupe_slot_t *slot, uint64_t id, troupe_err_t e
 }
 
 /* Starts a call and returns its slot. `blocks`: the caller will wait for it at once. */
-static troupe_err_t slot_begin(const troupe_request_t *request, bool blocks,
-                               troupe_slot_t **ret_slot)
+static troupe_err_t slot_begin(const troupe_request_t *request, bool blocks, troupe_slot_t **ret_slot)
 {
     trp_rpc_request_t outgoing;
     trp_inflight_t inflight;
@@ -79,8 +77,7 @@ static troupe_err_t slot_begin(const troupe_request_t *request, bool blocks,
     }
     if (err == TROUPE_OK) {
         uint64_t id = slot->id;
-        err = trp_rpc_request_is_late(&outgoing) ? TROUPE_ENOACTOR
-                                                 : slot_send(slot, &outgoing, blocks);
+        err = trp_rpc_request_is_late(&outgoing) ? TROUPE_ENOACTOR : slot_send(slot, &outgoing, blocks);
         if (err != TROUPE_OK) {
             err = slot_resend(slot, id, err);
         }
@@ -114,8 +111,7 @@ bool trp_slot_retry(void *context, troupe_slot_t *slot, troupe_err_t error)
         trp_slot_renew_id(slot);
         trp_request_set_target(proxy, request->data, &choice, slot->id,
                                (trp_time_left_t){trp_clock_now(), slot->attempt.deadline_ns});
-        error = trp_proxy_post(proxy, choice.servant, slot->id,
-                               trp_view_make(request->data, request->size), 0);
+        error = trp_proxy_post(proxy, choice.servant, slot->id, trp_view_make(request->data, request->size), 0);
         if (error == TROUPE_OK) {
             return true;
         }
@@ -155,11 +151,9 @@ static void slot_await(troupe_slot_t *slot)
     }
 }
 
-static TRP_ALWAYS_INLINE troupe_err_t call_request_check(const troupe_request_t *request,
-                                                         uint32_t flags_not)
+static TRP_ALWAYS_INLINE troupe_err_t call_request_check(const troupe_request_t *request, uint32_t flags_not)
 {
-    TRP_REFUSE_IF(TRP_CALLER_AS("a call of a service", NULL),
-                  request == NULL || !trp_proxy_is_usable(request->proxy),
+    TRP_REFUSE_IF(TRP_CALLER_AS("a call of a service", NULL), request == NULL || !trp_proxy_is_usable(request->proxy),
                   "the request or its proxy is NULL");
     TRP_REFUSE_IF(trp_request_caller(request), request->method == NULL, "the method is NULL");
     TRP_REFUSE_IF(trp_request_caller(request), (request->method->flags & flags_not) != 0,
@@ -205,16 +199,14 @@ static TRP_NOINLINE troupe_err_t oneway_park(const trp_rpc_request_t *outgoing)
     troupe_proxy_t *proxy = outgoing->proxy;
     uint64_t now = trp_clock_now();
     const trp_inflight_t inflight = {.proxy = proxy, .method = outgoing->method, .begun_ns = now};
-    const trp_attempt_t attempt = {
-        .deadline_ns = trp_clock_add(now, trp_clock_from_ms(proxy->dispatch_timeout_ms)),
-        .request = {outgoing->data, (uint32_t)outgoing->size, 0}};
+    const trp_attempt_t attempt = {.deadline_ns = trp_clock_add(now, trp_clock_from_ms(proxy->dispatch_timeout_ms)),
+                                   .request = {outgoing->data, (uint32_t)outgoing->size, 0}};
     troupe_slot_t *slot = NULL;
     TROUPE_TRY(trp_proxy_ref(proxy));
     troupe_err_t err = trp_pending_table_take(proxy->pending, &inflight, &attempt, &slot);
     if (err == TROUPE_OK) {
         trp_store_le64(outgoing->data + TRP_REQUEST_ID_OFFSET, slot->id);
-        err = trp_rpc_connection_send(proxy->connection,
-                                      trp_view_make(outgoing->data, outgoing->size), 0);
+        err = trp_rpc_connection_send(proxy->connection, trp_view_make(outgoing->data, outgoing->size), 0);
     }
     if (err == TROUPE_OK) {
         trp_slot_give(slot, oneway_on_done);
@@ -238,21 +230,17 @@ typedef struct oneway_request {
 static void oneway_on_commit(trp_dispatcher_t *d, const trp_effect_t *effect, troupe_err_t loss)
 {
     const oneway_request_t *request = (const oneway_request_t *)effect;
-    const trp_rpc_request_t outgoing = {.proxy = request->proxy,
-                                        .method = request->method,
-                                        .data = request->frame->data,
-                                        .size = request->frame->size};
+    const trp_rpc_request_t outgoing = {
+        .proxy = request->proxy, .method = request->method, .data = request->frame->data, .size = request->frame->size};
     troupe_err_t err = loss;
     if (loss == TROUPE_OK) {
-        err = trp_rpc_connection_send(request->proxy->connection,
-                                      trp_view_make(outgoing.data, outgoing.size), 0);
+        err = trp_rpc_connection_send(request->proxy->connection, trp_view_make(outgoing.data, outgoing.size), 0);
     }
     if (loss == TROUPE_OK && err == TROUPE_EUNREACHABLE) {
         err = oneway_park(&outgoing);
     }
     if (err != TROUPE_OK) {
-        trp_drop_new(d, TRP_MADE,
-                     loss != TROUPE_OK ? TROUPE_DROP_STOPPED : TROUPE_DROP_LINK_QUEUE_FULL,
+        trp_drop_new(d, TRP_MADE, loss != TROUPE_OK ? TROUPE_DROP_STOPPED : TROUPE_DROP_LINK_QUEUE_FULL,
                      troupe_ref_none(), troupe_ref_none(), request->frame->type);
     }
     trp_body_unref(request->frame);
@@ -260,16 +248,14 @@ static void oneway_on_commit(trp_dispatcher_t *d, const trp_effect_t *effect, tr
 }
 
 /* A stateful entity's request to an endpoint leaves as its tells do. */
-static TRP_NOINLINE troupe_err_t oneway_send_later(troupe_actor_t *self,
-                                                   const trp_rpc_request_t *outgoing)
+static TRP_NOINLINE troupe_err_t oneway_send_later(troupe_actor_t *self, const trp_rpc_request_t *outgoing)
 {
     TROUPE_TRY(trp_proxy_ref(outgoing->proxy));
-    const oneway_request_t request = {{oneway_on_commit, sizeof(request), (uint32_t)outgoing->size},
-                                      outgoing->proxy,
-                                      outgoing->method,
-                                      trp_body_copy(self->dispatcher->runtime->depot,
-                                                    TROUPE_TYPE_BLOB.id, outgoing->data,
-                                                    outgoing->size)};
+    const oneway_request_t request = {
+        {oneway_on_commit, sizeof(request), (uint32_t)outgoing->size},
+        outgoing->proxy,
+        outgoing->method,
+        trp_body_copy(self->dispatcher->runtime->depot, TROUPE_TYPE_BLOB.id, outgoing->data, outgoing->size)};
     if (request.frame == NULL) {
         trp_proxy_unref(outgoing->proxy);
         return TROUPE_EOVERLOAD;
@@ -279,15 +265,13 @@ static TRP_NOINLINE troupe_err_t oneway_send_later(troupe_actor_t *self,
 
 /* Charges the limits that the send itself does not see: that of the entity behind a front, and that of a remote servant
  * for a thread, which writes straight to the link. A session has its window instead. */
-static TRP_NOINLINE troupe_err_t oneway_pace(const trp_rpc_request_t *outgoing,
-                                             const troupe_request_t *request)
+static TRP_NOINLINE troupe_err_t oneway_pace(const trp_rpc_request_t *outgoing, const troupe_request_t *request)
 {
     const troupe_proxy_t *proxy = outgoing->proxy;
     trp_runtime_t *runtime = proxy->rpc->runtime;
     const trp_destination_t servant = {TRP_FLOW_ACTOR, .ref = outgoing->choice.servant};
-    trp_destination_t entity = {
-        TRP_FLOW_ENTITY,
-        .ref.id = trp_shard_first_id(proxy->service->name, strlen(proxy->service->name))};
+    trp_destination_t entity = {TRP_FLOW_ENTITY,
+                                .ref.id = trp_shard_first_id(proxy->service->name, strlen(proxy->service->name))};
     if (outgoing->choice.instances == TROUPE_INSTANCE_KEY) { /* A singleton has the empty key. */
         entity.name = trp_view_make(request->options->key.data, request->options->key.size);
     }
@@ -299,17 +283,16 @@ static TRP_NOINLINE troupe_err_t oneway_pace(const trp_rpc_request_t *outgoing,
     }
     const uint64_t deadline_ns = request_space_deadline(outgoing);
     const troupe_err_t err = trp_external_pace(runtime, &entity, 0, deadline_ns);
-    return err == TROUPE_OK && servant.ref.node != runtime->uid
-               ? trp_external_pace(runtime, &servant, 0, deadline_ns)
-               : err;
+    return err == TROUPE_OK && servant.ref.node != runtime->uid ? trp_external_pace(runtime, &servant, 0, deadline_ns)
+                                                                : err;
 }
 
 /* A thread writes straight to the link, which would take its call even after the stop has waited for delivery. */
 static troupe_err_t oneway_admit(const trp_rpc_request_t *outgoing, const troupe_request_t *request)
 {
     trp_runtime_t *runtime = outgoing->proxy->rpc->runtime;
-    if (trp_runtime_is_closed(runtime, TRP_CLOSED_PORTS) &&
-        outgoing->choice.servant.node != runtime->uid && !trp_external_is_inside(runtime)) {
+    if (trp_runtime_is_closed(runtime, TRP_CLOSED_PORTS) && outgoing->choice.servant.node != runtime->uid &&
+        !trp_external_is_inside(runtime)) {
         return TROUPE_ESTOPPED;
     }
     return trp_is_throttled(runtime) ? oneway_pace(outgoing, request) : TROUPE_OK;
@@ -328,17 +311,14 @@ TRP_FLATTEN troupe_err_t troupe_proxy_send(const troupe_request_t *request)
         err = oneway_admit(&outgoing, request);
     }
     if (err == TROUPE_OK) {
-        trp_request_set_target(outgoing.proxy, outgoing.data, &outgoing.choice, 0,
-                               (trp_time_left_t){0, 0});
+        trp_request_set_target(outgoing.proxy, outgoing.data, &outgoing.choice, 0, (trp_time_left_t){0, 0});
         trp_view_t frame = trp_view_make(outgoing.data, outgoing.size);
         if (trp_ask_is_actor(outgoing.proxy)) {
             err = trp_ask_send(&outgoing);
-        } else if (*trp_here != NULL && outgoing.proxy->connection != NULL &&
-                   trp_cell_is_stateful(*trp_here)) {
+        } else if (*trp_here != NULL && outgoing.proxy->connection != NULL && trp_cell_is_stateful(*trp_here)) {
             err = oneway_send_later(*trp_here, &outgoing);
         } else {
-            err = trp_proxy_post(outgoing.proxy, outgoing.choice.servant, 0, frame,
-                                 request_space_deadline(&outgoing));
+            err = trp_proxy_post(outgoing.proxy, outgoing.choice.servant, 0, frame, request_space_deadline(&outgoing));
         }
         if (err == TROUPE_EUNREACHABLE && outgoing.proxy->connection != NULL && *trp_here != NULL) {
             err = oneway_park(&outgoing);
@@ -391,12 +371,10 @@ bool troupe_slot_is_done(troupe_slot_t *slot)
     return slot != NULL && trp_slot_is_done(slot);
 }
 
-troupe_err_t troupe_slots_wait(troupe_slot_t *const *slots, size_t len, size_t done_min,
-                               uint32_t timeout_ms)
+troupe_err_t troupe_slots_wait(troupe_slot_t *const *slots, size_t len, size_t done_min, uint32_t timeout_ms)
 {
     TRP_CANCEL_ON_ENTRY();
-    TRP_REFUSE_IF(NULL, slots == NULL || len == 0 || len > INT32_MAX,
-                  "there are no slots, or too many");
+    TRP_REFUSE_IF(NULL, slots == NULL || len == 0 || len > INT32_MAX, "there are no slots, or too many");
     TRP_REFUSE_IF(trp_slot_caller(__func__, slots[0]), done_min > len, "done_min exceeds len");
     TRP_REFUSE_IF(trp_slot_caller(__func__, slots[0]), !slots_are_distinct(slots, len),
                   "a slot is NULL, or is listed twice");
@@ -404,8 +382,7 @@ troupe_err_t troupe_slots_wait(troupe_slot_t *const *slots, size_t len, size_t d
         return TROUPE_ETHREAD;
     }
     uint64_t deadline = trp_clock_add(trp_clock_now(), trp_clock_from_ms(timeout_ms));
-    return trp_slots_await(slots, len, done_min == 0 ? len : done_min, deadline) ? TROUPE_OK
-                                                                                 : TROUPE_ETIMEOUT;
+    return trp_slots_await(slots, len, done_min == 0 ? len : done_min, deadline) ? TROUPE_OK : TROUPE_ETIMEOUT;
 }
 
 troupe_err_t troupe_slot_take(troupe_slot_t **slot_p, troupe_result_t *result)
@@ -413,10 +390,9 @@ troupe_err_t troupe_slot_take(troupe_slot_t **slot_p, troupe_result_t *result)
     TRP_CANCEL_ON_ENTRY();
     troupe_slot_t *slot = slot_p != NULL ? *slot_p : NULL;
     if (slot == NULL || !trp_proxy_is_usable(slot->inflight.proxy) || slot_is_stream(slot)) {
-        return trp_result_fail(
-            result, NULL,
-            TRP_REFUSAL(trp_slot_caller(__func__, slot),
-                        "the slot is NULL, or is a stream, which needs troupe_slot_next"));
+        return trp_result_fail(result, NULL,
+                               TRP_REFUSAL(trp_slot_caller(__func__, slot),
+                                           "the slot is NULL, or is a stream, which needs troupe_slot_next"));
     }
     if (thread_is_busy() && !trp_slot_is_done(slot)) {
         return trp_result_fail(result, NULL, TROUPE_ETHREAD);
@@ -467,8 +443,7 @@ void troupe_slot_then(troupe_slot_t **slot_p, troupe_slot_fn fn, void *context)
 {
     TRP_DEFER_CANCEL();
     troupe_slot_t *slot = slot_p != NULL ? *slot_p : NULL;
-    if (slot != NULL && trp_proxy_is_usable(slot->inflight.proxy) && fn != NULL &&
-        !slot_is_stream(slot)) {
+    if (slot != NULL && trp_proxy_is_usable(slot->inflight.proxy) && fn != NULL && !slot_is_stream(slot)) {
         *slot_p = NULL;
         slot->then = fn;
         slot->then_context = context;

@@ -17,8 +17,7 @@
 static void background_await_space(trp_rpc_connection_t *connection, int fd, uint64_t epoch)
 {
     const bool leads = trp_leader_try(&connection->leader);
-    (void)trp_client_socket_poll(fd, leads ? POLLOUT | POLLIN : POLLOUT,
-                                 trp_clock_now() + BACKGROUND_SLICE_NS);
+    (void)trp_client_socket_poll(fd, leads ? POLLOUT | POLLIN : POLLOUT, trp_clock_now() + BACKGROUND_SLICE_NS);
     if (leads && atomic_load(&connection->epoch) == epoch) {
         trp_rpc_connection_read(connection, epoch, 0);
     }
@@ -55,8 +54,7 @@ static bool background_must_lead(trp_rpc_connection_t *connection)
     if (atomic_load(&connection->epoch) != 0) {
         atomic_store(&connection->must_connect, false);
     }
-    if (atomic_load(&connection->must_read) &&
-        trp_pending_table_waiting(connection->pending) == 0) {
+    if (atomic_load(&connection->must_read) && trp_pending_table_waiting(connection->pending) == 0) {
         atomic_store(&connection->must_read, false);
         /* Checks again, for a call that was added before the flag was cleared. */
         atomic_store(&connection->must_read, trp_pending_table_waiting(connection->pending) > 0);
@@ -82,8 +80,7 @@ static void background_lead(trp_rpc_connection_t *connection)
     background_sweep(connection, now);
     if (trp_leader_await(&connection->leader, &latch, false, connection->sweep_ns)) {
         bool is_connected = atomic_load(&connection->epoch) != 0;
-        trp_rpc_connection_step(connection, &latch,
-                                is_connected ? connection->sweep_ns : now + connection->connect_ns);
+        trp_rpc_connection_step(connection, &latch, is_connected ? connection->sweep_ns : now + connection->connect_ns);
         trp_leader_pass(&connection->leader);
     }
 }
@@ -95,9 +92,8 @@ static bool background_close(trp_rpc_connection_t *connection, uint64_t used_ns)
     if (!trp_leader_try(&connection->leader)) {
         return false;
     }
-    bool is_unused =
-        trp_pending_table_is_unused(connection->pending) &&
-        trp_rpc_connection_confirm(connection, false, trp_clock_now() + BACKGROUND_SLICE_NS);
+    bool is_unused = trp_pending_table_is_unused(connection->pending) &&
+                     trp_rpc_connection_confirm(connection, false, trp_clock_now() + BACKGROUND_SLICE_NS);
     (void)pthread_mutex_lock(&connection->mutex);
     is_unused = is_unused && connection->burst_ns <= used_ns && connection->out.size == 0 &&
                 !connection->terms.is_per_caller && trp_rpc_connection_is_confirmed(connection);
@@ -126,8 +122,7 @@ static bool background_watch_idle(trp_rpc_connection_t *connection)
     (void)pthread_mutex_unlock(&connection->mutex);
     uint64_t end = trp_clock_add(used, connection->idle_ns);
     if (now < end || !background_close(connection, used)) {
-        (void)trp_latch_wait(&connection->lazy_thread.latch,
-                             now < end ? end : now + connection->idle_ns);
+        (void)trp_latch_wait(&connection->lazy_thread.latch, now < end ? end : now + connection->idle_ns);
     }
     return true;
 }

@@ -57,8 +57,7 @@ bool trp_rpc_connection_retry(void *context, troupe_slot_t *slot, troupe_err_t e
 {
     trp_rpc_connection_t *connection = context;
     trp_attempt_t *attempt = &slot->attempt;
-    const bool is_remote =
-        error == TROUPE_EVERSION || error == TROUPE_ESTOPPED || error == TROUPE_EUNREACHABLE;
+    const bool is_remote = error == TROUPE_EVERSION || error == TROUPE_ESTOPPED || error == TROUPE_EUNREACHABLE;
     if (attempt->request.size == 0 || !is_remote || atomic_load(&connection->is_closed)) {
         return false;
     }
@@ -85,8 +84,8 @@ static troupe_err_t connect_read_on(trp_rpc_connection_t *connection, uint64_t d
 }
 
 /* Reads until the describe answer is complete. On a reused socket, other answers may precede it. */
-static troupe_err_t connect_read_answer(trp_rpc_connection_t *connection, uint64_t deadline_ns,
-                                        size_t *ret_end, trp_view_t *ret_frame)
+static troupe_err_t connect_read_answer(trp_rpc_connection_t *connection, uint64_t deadline_ns, size_t *ret_end,
+                                        trp_view_t *ret_frame)
 {
     trp_rpc_input_t *in = &connection->in;
     troupe_err_t err = TROUPE_OK;
@@ -112,16 +111,14 @@ static troupe_err_t connect_read_answer(trp_rpc_connection_t *connection, uint64
         if (!atomic_load(&connection->is_suspended)) {
             return TROUPE_EPROTOCOL;
         }
-        trp_rpc_connection_deliver(connection, *ret_frame,
-                                   status == TROUPE_EVERSION ? status : TROUPE_OK);
+        trp_rpc_connection_deliver(connection, *ret_frame, status == TROUPE_EVERSION ? status : TROUPE_OK);
         trp_buf_consume(&in->buf, at);
     }
     return err;
 }
 
 /* Handles the frames that came with the describe answer before anything is sent, since one may be a goaway. */
-static troupe_err_t connect_read_rest(trp_rpc_connection_t *connection,
-                                      char ret_text[TRP_RPC_CONNECTION_TEXT_SIZE])
+static troupe_err_t connect_read_rest(trp_rpc_connection_t *connection, char ret_text[TRP_RPC_CONNECTION_TEXT_SIZE])
 {
     troupe_err_t err = trp_rpc_connection_parse(connection, &connection->in);
     if (connection->has_goaway) {
@@ -130,8 +127,7 @@ static troupe_err_t connect_read_rest(trp_rpc_connection_t *connection,
         return TROUPE_EUNREACHABLE; /* Another endpoint may be available. */
     }
     if (err != TROUPE_OK) {
-        trp_text_copy(ret_text, TRP_RPC_CONNECTION_TEXT_SIZE,
-                      "the server is not a Troupe endpoint; check the address");
+        trp_text_copy(ret_text, TRP_RPC_CONNECTION_TEXT_SIZE, "the server is not a Troupe endpoint; check the address");
     }
     return err;
 }
@@ -151,21 +147,18 @@ static troupe_err_t connect_negotiate(trp_rpc_connection_t *connection, uint64_t
         }
         if (err != TROUPE_OK) {
             trp_text_copy(ret_text, TRP_RPC_CONNECTION_TEXT_SIZE,
-                          err == TROUPE_EPROTOCOL
-                              ? "the server is not a Troupe endpoint; check the address"
-                              : "no answer from the endpoint");
+                          err == TROUPE_EPROTOCOL ? "the server is not a Troupe endpoint; check the address"
+                                                  : "no answer from the endpoint");
             /* In TLS 1.3, the refusal of a client's certificate comes after the handshake. */
             if (connection->sock.tls_problem != NULL) {
-                trp_text_format(ret_text, TRP_RPC_CONNECTION_TEXT_SIZE, "TLS: %s",
-                                connection->sock.tls_problem);
+                trp_text_format(ret_text, TRP_RPC_CONNECTION_TEXT_SIZE, "TLS: %s", connection->sock.tls_problem);
             }
             return err;
         }
         ret_text[0] = '\0';
         err = trp_rpc_connection_check(connection, frame, ret_terms, ret_text);
         trp_buf_consume(&connection->in.buf, end);
-        is_other =
-            err == TROUPE_EVERSION && trp_rpc_connection_ask_next(connection, ret_terms->contract);
+        is_other = err == TROUPE_EVERSION && trp_rpc_connection_ask_next(connection, ret_terms->contract);
         if (is_other) {
             err = TROUPE_OK;
         }
@@ -193,10 +186,9 @@ static troupe_err_t connect_open(trp_rpc_connection_t *connection, uint64_t dead
                                  char ret_text[TRP_RPC_CONNECTION_TEXT_SIZE])
 {
     trp_resolve_t *target = &connection->target;
-    troupe_err_t err = target->is_literal
-                           ? TROUPE_OK
-                           : trp_detached_job_ask(&connection->lookup, trp_resolve_lookup, target,
-                                                  sizeof(*target), deadline_ns);
+    troupe_err_t err = target->is_literal ? TROUPE_OK
+                                          : trp_detached_job_ask(&connection->lookup, trp_resolve_lookup, target,
+                                                                 sizeof(*target), deadline_ns);
     if (err != TROUPE_OK) {
         trp_text_format(ret_text, TRP_RPC_CONNECTION_TEXT_SIZE, "%s: %s", target->host,
                         err == TROUPE_ENOENT ? target->text : "its address isn't known yet");
@@ -204,8 +196,7 @@ static troupe_err_t connect_open(trp_rpc_connection_t *connection, uint64_t dead
     }
     for (uint32_t i = 0; i < target->len; i++) {
         const trp_sockaddr_t *place = &target->endpoints[connection->address % target->len];
-        err = trp_client_socket_open(&connection->sock, place, connection->tls, deadline_ns,
-                                     ret_text);
+        err = trp_client_socket_open(&connection->sock, place, connection->tls, deadline_ns, ret_text);
         if (err == TROUPE_OK) {
             return TROUPE_OK;
         }
@@ -215,8 +206,7 @@ static troupe_err_t connect_open(trp_rpc_connection_t *connection, uint64_t dead
 }
 
 /* Makes the socket available to all senders. */
-static void connect_publish(trp_rpc_connection_t *connection,
-                            const trp_rpc_connection_terms_t *terms)
+static void connect_publish(trp_rpc_connection_t *connection, const trp_rpc_connection_terms_t *terms)
 {
     trp_backoff_reset(&connection->backoff);
     atomic_store_explicit(&connection->read_ns, trp_clock_coarse(), memory_order_relaxed);
@@ -247,8 +237,7 @@ static void connect_fail(trp_rpc_connection_t *connection, troupe_err_t error, c
         connection->next_ns = 0;
     } else {
         trp_rpc_connection_disconnect(connection);
-        connection->next_ns =
-            trp_clock_now() + trp_backoff_next(&connection->backoff, &connection->random);
+        connection->next_ns = trp_clock_now() + trp_backoff_next(&connection->backoff, &connection->random);
     }
     (void)pthread_mutex_lock(&connection->mutex);
     atomic_store(&connection->is_suspended, is_unserved);
@@ -259,8 +248,7 @@ static void connect_fail(trp_rpc_connection_t *connection, troupe_err_t error, c
 }
 
 /* Sleeps until `until_ns`, unless the latch is set or the connection is closed first. */
-static void connect_pause(const trp_rpc_connection_t *connection, trp_latch_t *latch,
-                          uint64_t until_ns)
+static void connect_pause(const trp_rpc_connection_t *connection, trp_latch_t *latch, uint64_t until_ns)
 {
     uint64_t now = trp_clock_now();
     while (now < until_ns && !atomic_load(&connection->is_closed)) {
@@ -273,8 +261,7 @@ static void connect_pause(const trp_rpc_connection_t *connection, trp_latch_t *l
 }
 
 /* Waits out the backoff. After an error, no attempt may be made. */
-static troupe_err_t connect_await_turn(trp_rpc_connection_t *connection, trp_latch_t *latch,
-                                       uint64_t deadline_ns)
+static troupe_err_t connect_await_turn(trp_rpc_connection_t *connection, trp_latch_t *latch, uint64_t deadline_ns)
 {
     uint64_t next = connection->next_ns;
     if (trp_clock_now() >= next) {
@@ -289,8 +276,7 @@ static troupe_err_t connect_await_turn(trp_rpc_connection_t *connection, trp_lat
     return is_over ? TROUPE_EUNREACHABLE : TROUPE_OK;
 }
 
-troupe_err_t trp_rpc_connection_connect(trp_rpc_connection_t *connection, trp_latch_t *latch,
-                                        uint64_t deadline_ns)
+troupe_err_t trp_rpc_connection_connect(trp_rpc_connection_t *connection, trp_latch_t *latch, uint64_t deadline_ns)
 {
     char text[TRP_RPC_CONNECTION_TEXT_SIZE] = "";
     trp_rpc_connection_terms_t terms = {0};
@@ -322,8 +308,7 @@ troupe_err_t trp_rpc_connection_connect(trp_rpc_connection_t *connection, trp_la
 
 /* ---- waiting --------------------------------------------------------------------------------- */
 
-void trp_rpc_connection_step(trp_rpc_connection_t *connection, trp_latch_t *latch,
-                             uint64_t deadline_ns)
+void trp_rpc_connection_step(trp_rpc_connection_t *connection, trp_latch_t *latch, uint64_t deadline_ns)
 {
     uint64_t epoch = atomic_load(&connection->epoch);
     if (epoch != 0) {
@@ -358,8 +343,7 @@ void trp_rpc_connection_await(void *context, trp_latch_t *latch, uint64_t deadli
 
 /* ---- asking ---------------------------------------------------------------------------------- */
 
-static troupe_err_t negotiate_ask(trp_rpc_connection_t *connection, uint64_t contract,
-                                  uint8_t flags)
+static troupe_err_t negotiate_ask(trp_rpc_connection_t *connection, uint64_t contract, uint8_t flags)
 {
     uint8_t head[TRP_FRAME_HEAD_SIZE + TRP_REQUEST_SIZE];
     trp_view_t name = trp_view_from_string(connection->service->name);
@@ -371,8 +355,7 @@ static troupe_err_t negotiate_ask(trp_rpc_connection_t *connection, uint64_t con
     trp_store_le32(head, (uint32_t)(TRP_REQUEST_SIZE + name.size));
     trp_request_put(head + TRP_FRAME_HEAD_SIZE, &request);
     (void)pthread_mutex_lock(&connection->mutex);
-    troupe_err_t err =
-        trp_rpc_connection_queue(connection, trp_view_make(head, sizeof(head)), name, 0);
+    troupe_err_t err = trp_rpc_connection_queue(connection, trp_view_make(head, sizeof(head)), name, 0);
     if (err == TROUPE_OK) {
         err = trp_rpc_connection_flush(connection);
     }
@@ -431,8 +414,7 @@ troupe_err_t trp_rpc_connection_check(const trp_rpc_connection_t *connection, tr
     trp_view_t headers;
     trp_view_t body;
     if (trp_answer_get(frame, &answer, &headers, &body) != TROUPE_OK) {
-        trp_text_copy(ret_text, TRP_RPC_CONNECTION_TEXT_SIZE,
-                      "the server is not a Troupe endpoint; check the address");
+        trp_text_copy(ret_text, TRP_RPC_CONNECTION_TEXT_SIZE, "the server is not a Troupe endpoint; check the address");
         return TROUPE_EPROTOCOL;
     }
     if (answer.status != TROUPE_OK) {
@@ -448,9 +430,8 @@ troupe_err_t trp_rpc_connection_check(const trp_rpc_connection_t *connection, tr
     }
     trp_view_t ours = trp_view_make(service->description, service->description_size);
     ret_terms->is_once = answer.detail != service->hash && trp_compatible_terms(ours, body).is_once;
-    return answer.detail == service->hash
-               ? TROUPE_OK
-               : trp_compatible_service(ours, body, ret_text, TRP_RPC_CONNECTION_TEXT_SIZE);
+    return answer.detail == service->hash ? TROUPE_OK
+                                          : trp_compatible_service(ours, body, ret_text, TRP_RPC_CONNECTION_TEXT_SIZE);
 }
 
 /* ---- parked calls ---------------------------------------------------------------------------- */
@@ -472,8 +453,7 @@ static void slot_resume(troupe_slot_t *slot, void *context)
     (void)pthread_mutex_lock(&connection->mutex);
     uint64_t epoch = atomic_load(&connection->epoch);
     trp_store_le64(frame + TRP_REQUEST_CONTRACT_OFFSET, connection->terms.contract);
-    frame[TRP_REQUEST_FLAGS_OFFSET] &=
-        (uint8_t) ~(connection->terms.is_once ? TRP_REQUEST_IDEMPOTENT : 0);
+    frame[TRP_REQUEST_FLAGS_OFFSET] &= (uint8_t) ~(connection->terms.is_once ? TRP_REQUEST_IDEMPOTENT : 0);
     if (epoch != 0 && attempt->request.size <= connection->terms.request_size &&
         trp_rpc_connection_queue(connection, trp_view_make(size, sizeof(size)),
                                  trp_view_make(frame, attempt->request.size), 0) == TROUPE_OK) {
@@ -504,8 +484,7 @@ void trp_rpc_connection_resume(trp_rpc_connection_t *connection)
         (void)!trp_lazy_thread_wake(&connection->lazy_thread);
     }
     if (epoch != 0) {
-        trp_pending_table_end_all(connection->pending, slot_is_too_large, &size_max,
-                                  TROUPE_ETOOBIG);
+        trp_pending_table_end_all(connection->pending, slot_is_too_large, &size_max, TROUPE_ETOOBIG);
     }
 }
 
@@ -519,13 +498,11 @@ static bool slot_gives_up(const troupe_slot_t *slot, const void *context)
 {
     const negotiate_refusal_t *refusal = context;
     uint64_t timeout_ns = trp_clock_from_ms(slot->inflight.proxy->dispatch_timeout_ms);
-    bool is_late = slot->attempt.tries == 0 &&
-                   refusal->now_ns >= trp_clock_add(slot->inflight.begun_ns, timeout_ns);
+    bool is_late = slot->attempt.tries == 0 && refusal->now_ns >= trp_clock_add(slot->inflight.begun_ns, timeout_ns);
     return slot->attempt.is_parked && (refusal->is_final || is_late);
 }
 
-void trp_rpc_connection_refuse(trp_rpc_connection_t *connection, troupe_err_t error, bool is_final,
-                               const char *text)
+void trp_rpc_connection_refuse(trp_rpc_connection_t *connection, troupe_err_t error, bool is_final, const char *text)
 {
     uint8_t frame[TRP_ANSWER_SIZE + TRP_RPC_CONNECTION_TEXT_SIZE];
     const trp_answer_t head = {.status = (uint16_t)error};

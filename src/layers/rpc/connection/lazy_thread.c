@@ -46,8 +46,8 @@ troupe_err_t trp_lazy_thread_wake(trp_lazy_thread_t *lazy_thread)
     }
     (void)pthread_mutex_lock(&lazy_thread->mutex);
     if (!lazy_thread->is_started && !atomic_load(&lazy_thread->must_end)) {
-        lazy_thread->is_started = trp_thread_start("troupe-rpc", lazy_thread_run, lazy_thread,
-                                                   &lazy_thread->thread) == TROUPE_OK;
+        lazy_thread->is_started =
+            trp_thread_start("troupe-rpc", lazy_thread_run, lazy_thread, &lazy_thread->thread) == TROUPE_OK;
     }
     bool is_there = lazy_thread->is_started;
     (void)pthread_mutex_unlock(&lazy_thread->mutex);

@@ -49,8 +49,7 @@ static bool follower_is_done(trp_leader_t *leader, leader_follower_t *self, uint
     return is_done;
 }
 
-bool trp_leader_await(trp_leader_t *leader, trp_latch_t *latch, bool may_be_released,
-                      uint64_t deadline_ns)
+bool trp_leader_await(trp_leader_t *leader, trp_latch_t *latch, bool may_be_released, uint64_t deadline_ns)
 {
     leader_follower_t self = {.latch = latch, .may_be_released = may_be_released};
     (void)pthread_mutex_lock(&leader->mutex);

@@ -32,8 +32,7 @@ void trp_leader_fini(trp_leader_t *leader);
 bool trp_leader_try(trp_leader_t *leader);
 /* Waits for the latch, the deadline or the lead. True: the caller is the leader, and must call trp_leader_pass. With
  * `may_be_released`, trp_leader_release sets the latch. */
-bool trp_leader_await(trp_leader_t *leader, trp_latch_t *latch, bool may_be_released,
-                      uint64_t deadline_ns);
+bool trp_leader_await(trp_leader_t *leader, trp_latch_t *latch, bool may_be_released, uint64_t deadline_ns);
 /* Passes the lead to the follower that has waited longest. */
 void trp_leader_pass(trp_leader_t *leader);
 /* Wakes the followers that wait with `may_be_released`. */

@@ -43,8 +43,7 @@ static troupe_err_t address_parse(const char *address, trp_resolve_t *ret_target
     return trp_resolve_parse(address + strlen(tcp), ret_target);
 }
 
-static troupe_err_t connection_set_tls(trp_rpc_connection_t *connection,
-                                       const troupe_tls_client_options_t *options)
+static troupe_err_t connection_set_tls(trp_rpc_connection_t *connection, const troupe_tls_client_options_t *options)
 {
     const troupe_tls_client_options_t defaults = TROUPE_TLS_CLIENT_OPTIONS_INIT;
     trp_tls_client_config_t config;
@@ -75,11 +74,9 @@ static size_t service_answer_size(const troupe_service_t *service)
     return size + CONNECTION_ANSWER_SIZE;
 }
 
-static void connection_init(trp_rpc_connection_t *connection,
-                            const trp_rpc_connection_options_t *options)
+static void connection_init(trp_rpc_connection_t *connection, const trp_rpc_connection_options_t *options)
 {
-    uint32_t connect_ms =
-        options->connect_timeout_ms != 0 ? options->connect_timeout_ms : CONNECTION_CONNECT_MS;
+    uint32_t connect_ms = options->connect_timeout_ms != 0 ? options->connect_timeout_ms : CONNECTION_CONNECT_MS;
     uint64_t seed = trp_clock_now();
     connection->service = options->service;
     connection->description = options->description;
@@ -92,8 +89,7 @@ static void connection_init(trp_rpc_connection_t *connection,
     connection->answer_size_max = service_answer_size(options->service);
     trp_buf_init(&connection->in.buf, 2 * connection->answer_size_max);
     trp_buf_init(&connection->out, TRP_RPC_CONNECTION_OUT_MAX + TROUPE_BULK_SIZE_MAX);
-    trp_backoff_init(&connection->backoff, CONNECTION_BACKOFF_MIN_NS, CONNECTION_BACKOFF_MAX_NS,
-                     0.5);
+    trp_backoff_init(&connection->backoff, CONNECTION_BACKOFF_MIN_NS, CONNECTION_BACKOFF_MAX_NS, 0.5);
     (void)!trp_random_system(&seed, sizeof(seed)); /* Only for the backoff's jitter. */
     trp_random_seed(&connection->random, seed);
     (void)pthread_mutex_init(&connection->mutex, NULL);
@@ -101,16 +97,15 @@ static void connection_init(trp_rpc_connection_t *connection,
     trp_goaways_init(connection);
 }
 
-troupe_err_t trp_rpc_connection_open(const trp_rpc_connection_options_t *options,
-                                     trp_rpc_connection_t **ret_connection)
+troupe_err_t trp_rpc_connection_open(const trp_rpc_connection_options_t *options, trp_rpc_connection_t **ret_connection)
 {
     bool is_tls = false;
     trp_rpc_connection_t *connection = trp_calloc(1, sizeof(*connection));
     if (connection == NULL) {
         return TROUPE_ENOMEM;
     }
-    const trp_pending_table_hooks_t hooks = {connection, trp_rpc_connection_retry,
-                                             trp_rpc_connection_await, trp_rpc_connection_attend};
+    const trp_pending_table_hooks_t hooks = {connection, trp_rpc_connection_retry, trp_rpc_connection_await,
+                                             trp_rpc_connection_attend};
     connection_init(connection, options);
     troupe_err_t err = address_parse(options->address, &connection->target, &is_tls);
     if (err == TROUPE_OK && !is_tls && options->tls != NULL) {
@@ -153,8 +148,7 @@ void trp_rpc_connection_await_oneways(trp_rpc_connection_t *connection)
         const uint64_t now = trp_clock_now();
         (void)pthread_mutex_lock(&connection->mutex);
         const bool is_confirmed = trp_rpc_connection_is_confirmed(connection);
-        const uint64_t size =
-            is_confirmed ? 0 : connection->out.size + trp_bytes_unsent(connection->sock.fd);
+        const uint64_t size = is_confirmed ? 0 : connection->out.size + trp_bytes_unsent(connection->sock.fd);
         const uint32_t notices = connection->notices;
         (void)pthread_mutex_unlock(&connection->mutex);
         if (size != last_size || notices != last_notices) {
@@ -171,8 +165,7 @@ void trp_rpc_connection_await_oneways(trp_rpc_connection_t *connection)
         trp_latch_t latch;
         trp_latch_init(&latch);
         if (trp_leader_await(&connection->leader, &latch, false, deadline)) {
-            (void)trp_rpc_connection_confirm(connection, true,
-                                             trp_clock_now() + CONNECTION_SLICE_NS);
+            (void)trp_rpc_connection_confirm(connection, true, trp_clock_now() + CONNECTION_SLICE_NS);
             trp_leader_pass(&connection->leader);
         }
     }
@@ -215,8 +208,8 @@ uint64_t trp_rpc_connection_linger(trp_rpc_connection_t *connection, const _Atom
         if (!is_open || left == 0 || now >= stall_ns || now >= atomic_load(end_ns)) {
             break;
         }
-        const troupe_err_t err = trp_client_socket_read(&connection->sock, answers, sizeof(answers),
-                                                        now + CONNECTION_SLICE_NS, &got);
+        const troupe_err_t err =
+            trp_client_socket_read(&connection->sock, answers, sizeof(answers), now + CONNECTION_SLICE_NS, &got);
         is_open = err == TROUPE_OK || err == TROUPE_ETIMEOUT;
     }
     trp_rpc_connection_lose(connection, epoch, TROUPE_ESTOPPED);
@@ -261,8 +254,7 @@ trp_pending_table_t *trp_rpc_connection_pending(const trp_rpc_connection_t *conn
     return connection->pending;
 }
 
-void trp_rpc_connection_explain(trp_rpc_connection_t *connection,
-                                char ret_text[TRP_RPC_CONNECTION_TEXT_SIZE])
+void trp_rpc_connection_explain(trp_rpc_connection_t *connection, char ret_text[TRP_RPC_CONNECTION_TEXT_SIZE])
 {
     (void)pthread_mutex_lock(&connection->mutex);
     trp_text_copy(ret_text, TRP_RPC_CONNECTION_TEXT_SIZE, connection->text);

@@ -12,22 +12,19 @@
 #define READ_FRAME_SIZE_MAX ((size_t)TROUPE_BULK_SIZE_MAX + 1024 * 1024)
 
 /* The buffer grows with the bytes received, not with the size that a frame claims. */
-troupe_err_t trp_rpc_input_fill(trp_rpc_input_t *in, trp_client_socket_t *sock,
-                                uint64_t deadline_ns)
+troupe_err_t trp_rpc_input_fill(trp_rpc_input_t *in, trp_client_socket_t *sock, uint64_t deadline_ns)
 {
     trp_buf_t *buf = &in->buf;
     size_t got = 0;
     troupe_err_t err = trp_buf_reserve(buf, buf->capacity == 0 ? READ_INITIAL_SIZE : READ_SIZE);
     if (err == TROUPE_OK) {
-        err = trp_client_socket_read(sock, buf->data + buf->size, buf->capacity - buf->size,
-                                     deadline_ns, &got);
+        err = trp_client_socket_read(sock, buf->data + buf->size, buf->capacity - buf->size, deadline_ns, &got);
     }
     buf->size += got;
     return err;
 }
 
-troupe_err_t trp_rpc_input_next(trp_rpc_input_t *in, size_t size_max, size_t *at,
-                                trp_view_t *ret_frame)
+troupe_err_t trp_rpc_input_next(trp_rpc_input_t *in, size_t size_max, size_t *at, trp_view_t *ret_frame)
 {
     size_t left = in->buf.size - *at;
     size_t skipped = in->skip < left ? in->skip : left;
@@ -51,8 +48,7 @@ troupe_err_t trp_rpc_input_next(trp_rpc_input_t *in, size_t size_max, size_t *at
     return size <= size_max ? TROUPE_OK : TROUPE_ETOOBIG;
 }
 
-void trp_rpc_connection_deliver(const trp_rpc_connection_t *connection, trp_view_t frame,
-                                troupe_err_t error)
+void trp_rpc_connection_deliver(const trp_rpc_connection_t *connection, trp_view_t frame, troupe_err_t error)
 {
     bool is_whole = error == TROUPE_OK;
     const trp_caller_answer_t answer = {

@@ -14,8 +14,8 @@
 #include "rpc/connection/state.h"
 #include "rpc/pending/table.h"
 
-#define CONNECTION_QUIET_NS (100 * TRP_NS_PER_MS) /* After this silence, probe before sending. */
-#define CONNECTION_BURST_LEN 8u /* More calls than this in one tick are batched. */
+#define CONNECTION_QUIET_NS (100 * TRP_NS_PER_MS)   /* After this silence, probe before sending. */
+#define CONNECTION_BURST_LEN 8u                     /* More calls than this in one tick are batched. */
 #define CONNECTION_TICK_MAX_NS (10 * TRP_NS_PER_MS) /* A longer gap ends a burst. */
 #define CONNECTION_BATCH_SIZE ((size_t)32 * 1024)   /* The sender flushes at this size. */
 #define CONNECTION_DRAIN_MAX 100u                   /* Reads of a socket after a write error. */
@@ -26,8 +26,7 @@
 
 /* ---- output: with the mutex held ------------------------------------------------------------- */
 
-troupe_err_t trp_rpc_connection_queue(trp_rpc_connection_t *connection, trp_view_t head,
-                                      trp_view_t rest, size_t sent)
+troupe_err_t trp_rpc_connection_queue(trp_rpc_connection_t *connection, trp_view_t head, trp_view_t rest, size_t sent)
 {
     trp_buf_t *out = &connection->out;
     size_t size = head.size + rest.size;
@@ -65,8 +64,8 @@ static bool connection_is_flooded(trp_rpc_connection_t *connection)
 {
     uint64_t tick = trp_clock_coarse();
     if (tick != connection->burst_ns) {
-        connection->is_flood = connection->burst > CONNECTION_BURST_LEN &&
-                               tick - connection->burst_ns < CONNECTION_TICK_MAX_NS;
+        connection->is_flood =
+            connection->burst > CONNECTION_BURST_LEN && tick - connection->burst_ns < CONNECTION_TICK_MAX_NS;
         connection->burst_ns = tick;
         connection->burst = 0;
     }
@@ -76,8 +75,8 @@ static bool connection_is_flooded(trp_rpc_connection_t *connection)
 }
 
 /* Waits until `out` has space for `size` bytes. EAGAIN: the socket was lost meanwhile. */
-static troupe_err_t connection_wait_space(trp_rpc_connection_t *connection, uint64_t epoch,
-                                          size_t size, uint64_t deadline_ns)
+static troupe_err_t connection_wait_space(trp_rpc_connection_t *connection, uint64_t epoch, size_t size,
+                                          uint64_t deadline_ns)
 {
     const trp_buf_t *out = &connection->out;
     troupe_err_t err = TROUPE_OK;
@@ -92,16 +91,13 @@ static troupe_err_t connection_wait_space(trp_rpc_connection_t *connection, uint
         const uint64_t until_ns = trp_min(trp_clock_now() + CONNECTION_SPACE_NS, deadline_ns);
         bool has_space = trp_client_socket_poll(fd, POLLOUT, until_ns) || until_ns < deadline_ns;
         (void)pthread_mutex_lock(&connection->mutex);
-        err = atomic_load(&connection->epoch) != epoch ? TROUPE_EAGAIN
-              : has_space                              ? TROUPE_OK
-                                                       : TROUPE_EFULL;
+        err = atomic_load(&connection->epoch) != epoch ? TROUPE_EAGAIN : has_space ? TROUPE_OK : TROUPE_EFULL;
     }
     return err;
 }
 
 /* Writes a frame directly to the socket. `out` must be empty. */
-static troupe_err_t connection_write(trp_rpc_connection_t *connection, trp_view_t head,
-                                     trp_view_t rest)
+static troupe_err_t connection_write(trp_rpc_connection_t *connection, trp_view_t head, trp_view_t rest)
 {
     size_t sent = 0;
     troupe_err_t err = trp_client_socket_write(&connection->sock, head, rest, &sent);
@@ -116,8 +112,7 @@ static troupe_err_t connection_write(trp_rpc_connection_t *connection, trp_view_
 }
 
 /* Appends a frame to `out`, and flushes unless it may be batched. */
-static troupe_err_t connection_join(trp_rpc_connection_t *connection, trp_view_t head,
-                                    trp_view_t rest, bool may_wait)
+static troupe_err_t connection_join(trp_rpc_connection_t *connection, trp_view_t head, trp_view_t rest, bool may_wait)
 {
     troupe_err_t err = trp_rpc_connection_queue(connection, head, rest, 0);
     if (err == TROUPE_OK && !(may_wait && connection->out.size < CONNECTION_BATCH_SIZE)) {
@@ -141,8 +136,8 @@ void trp_rpc_connection_end_batch(trp_rpc_connection_t *connection)
 
 /* ---- sending --------------------------------------------------------------------------------- */
 
-static troupe_err_t connection_put_locked(trp_rpc_connection_t *connection, uint64_t epoch,
-                                          trp_view_t frame, uint64_t deadline_ns)
+static troupe_err_t connection_put_locked(trp_rpc_connection_t *connection, uint64_t epoch, trp_view_t frame,
+                                          uint64_t deadline_ns)
 {
     uint8_t bytes[TRP_FRAME_HEAD_SIZE + TRP_REQUEST_SIZE];
     if (atomic_load_explicit(&connection->epoch, memory_order_relaxed) != epoch) {
@@ -159,10 +154,8 @@ static troupe_err_t connection_put_locked(trp_rpc_connection_t *connection, uint
             return TROUPE_ENOENT; /* A one-way call cannot report this later. */
         }
         /* The negotiated version. */
-        trp_store_le64(bytes + TRP_FRAME_HEAD_SIZE + TRP_REQUEST_CONTRACT_OFFSET,
-                       connection->terms.contract);
-        bytes[TRP_FRAME_HEAD_SIZE + 1] &=
-            (uint8_t) ~(connection->terms.is_once ? TRP_REQUEST_IDEMPOTENT : 0);
+        trp_store_le64(bytes + TRP_FRAME_HEAD_SIZE + TRP_REQUEST_CONTRACT_OFFSET, connection->terms.contract);
+        bytes[TRP_FRAME_HEAD_SIZE + 1] &= (uint8_t) ~(connection->terms.is_once ? TRP_REQUEST_IDEMPOTENT : 0);
     }
     trp_view_t head = trp_view_make(bytes, sizeof(bytes));
     trp_view_t rest = trp_view_make(frame.data + TRP_REQUEST_SIZE, frame.size - TRP_REQUEST_SIZE);
@@ -175,13 +168,12 @@ static troupe_err_t connection_put_locked(trp_rpc_connection_t *connection, uint
 }
 
 /* EAGAIN: the socket of this epoch is gone, and the frame was not sent. */
-static troupe_err_t connection_put(trp_rpc_connection_t *connection, uint64_t epoch,
-                                   trp_view_t frame, uint64_t deadline_ns)
+static troupe_err_t connection_put(trp_rpc_connection_t *connection, uint64_t epoch, trp_view_t frame,
+                                   uint64_t deadline_ns)
 {
     (void)pthread_mutex_lock(&connection->mutex);
     troupe_err_t err = connection_put_locked(connection, epoch, frame, deadline_ns);
-    connection->has_oneways |=
-        err == TROUPE_OK && (frame.data[TRP_REQUEST_FLAGS_OFFSET] & TRP_REQUEST_ONEWAY) != 0;
+    connection->has_oneways |= err == TROUPE_OK && (frame.data[TRP_REQUEST_FLAGS_OFFSET] & TRP_REQUEST_ONEWAY) != 0;
     bool is_left = connection->out.size > 0;
     (void)pthread_mutex_unlock(&connection->mutex);
     if (TRP_UNLIKELY(is_left)) {
@@ -208,8 +200,7 @@ static void connection_probe(trp_rpc_connection_t *connection)
 }
 
 /* Returns the current epoch, and connects first if necessary. */
-static troupe_err_t connection_epoch(trp_rpc_connection_t *connection, uint64_t deadline_ns,
-                                     uint64_t *ret_epoch)
+static troupe_err_t connection_epoch(trp_rpc_connection_t *connection, uint64_t deadline_ns, uint64_t *ret_epoch)
 {
     trp_latch_t latch;
     troupe_err_t err = TROUPE_OK;
@@ -243,8 +234,7 @@ static troupe_err_t connection_epoch(trp_rpc_connection_t *connection, uint64_t 
 /* Reads a socket to its end after a write error. It may hold a goaway, which shows which calls never started. */
 static void connection_read_to_end(trp_rpc_connection_t *connection, uint64_t epoch, bool may_wait)
 {
-    for (uint32_t i = 0; i < CONNECTION_DRAIN_MAX && atomic_load(&connection->epoch) == epoch;
-         i++) {
+    for (uint32_t i = 0; i < CONNECTION_DRAIN_MAX && atomic_load(&connection->epoch) == epoch; i++) {
         trp_latch_t latch;
         uint64_t until = may_wait ? trp_clock_now() + CONNECTION_DRAIN_NS : 0;
         trp_latch_init(&latch);
@@ -268,8 +258,7 @@ static troupe_err_t connection_try(trp_rpc_connection_t *connection, trp_view_t 
     troupe_err_t err = connection_epoch(connection, deadline_ns, &epoch);
     bool may_park = deadline_ns == 0 && id != 0 && frame.data[0] == TRP_REQUEST_CALL;
     if (err == TROUPE_EUNREACHABLE && may_park) {
-        if (trp_pending_table_park(connection->pending, id) &&
-            atomic_load(&connection->epoch) != 0) {
+        if (trp_pending_table_park(connection->pending, id) && atomic_load(&connection->epoch) != 0) {
             trp_rpc_connection_resume(connection); /* The connecting thread missed this call. */
         }
         return TROUPE_OK;
@@ -292,8 +281,8 @@ static troupe_err_t connection_try(trp_rpc_connection_t *connection, trp_view_t 
     return TROUPE_EAGAIN;
 }
 
-TRP_NOINLINE troupe_err_t trp_rpc_connection_send(trp_rpc_connection_t *connection,
-                                                  trp_view_t frame, uint64_t deadline_ns)
+TRP_NOINLINE troupe_err_t trp_rpc_connection_send(trp_rpc_connection_t *connection, trp_view_t frame,
+                                                  uint64_t deadline_ns)
 {
     TRP_DEFER_CANCEL();
     TRP_ASSERT(frame.size >= TRP_REQUEST_SIZE);
@@ -311,8 +300,7 @@ TRP_NOINLINE troupe_err_t trp_rpc_connection_send(trp_rpc_connection_t *connecti
     return err;
 }
 
-bool trp_rpc_connection_confirm(trp_rpc_connection_t *connection, bool is_closing,
-                                uint64_t deadline_ns)
+bool trp_rpc_connection_confirm(trp_rpc_connection_t *connection, bool is_closing, uint64_t deadline_ns)
 {
     uint8_t frame[TRP_FRAME_HEAD_SIZE + TRP_REQUEST_SIZE];
     const trp_request_t request = {.kind = TRP_REQUEST_CALL,
@@ -387,8 +375,7 @@ static void goaway_end(trp_goaway_t *goaway, uint64_t epoch)
 {
     trp_client_socket_close(&goaway->sock);
     trp_buf_fini(&goaway->in.buf);
-    trp_pending_table_end_all(goaway->connection->pending, trp_slot_is_in_epoch, &epoch,
-                              TROUPE_EUNREACHABLE);
+    trp_pending_table_end_all(goaway->connection->pending, trp_slot_is_in_epoch, &epoch, TROUPE_EUNREACHABLE);
     atomic_store(&goaway->epoch, 0);
 }
 
@@ -402,8 +389,7 @@ static bool goaway_work(void *context)
         return false;
     }
     troupe_err_t err = trp_rpc_connection_parse(connection, &goaway->in);
-    if (err == TROUPE_OK &&
-        trp_pending_table_has(connection->pending, trp_slot_is_in_epoch, &epoch)) {
+    if (err == TROUPE_OK && trp_pending_table_has(connection->pending, trp_slot_is_in_epoch, &epoch)) {
         err = trp_rpc_input_fill(&goaway->in, &goaway->sock, trp_clock_now() + GOAWAY_SLICE_NS);
         if (err == TROUPE_OK || err == TROUPE_ETIMEOUT) {
             return true;
@@ -482,8 +468,7 @@ void trp_rpc_connection_on_goaway(trp_rpc_connection_t *connection, trp_view_t f
     connection->goaway_epoch = is_any ? rest : 0;
     connection->address++; /* Try another address next. */
     if (epoch != 0) {
-        trp_pending_table_end_all(connection->pending, trp_slot_is_in_epoch, &epoch,
-                                  TROUPE_ESTOPPED);
+        trp_pending_table_end_all(connection->pending, trp_slot_is_in_epoch, &epoch, TROUPE_ESTOPPED);
     }
 }
 
@@ -517,8 +502,7 @@ void trp_rpc_connection_hand_off(trp_rpc_connection_t *connection)
         if (goaway != NULL) {
             goaway_end(goaway, epoch);
         } else {
-            trp_pending_table_end_all(connection->pending, trp_slot_is_in_epoch, &epoch,
-                                      TROUPE_EUNREACHABLE);
+            trp_pending_table_end_all(connection->pending, trp_slot_is_in_epoch, &epoch, TROUPE_EUNREACHABLE);
         }
     }
 }

@@ -60,8 +60,7 @@ void trp_rpc_connection_await_oneways(trp_rpc_connection_t *connection);
 /* If one-way calls have not left yet, ends all calls and threads but keeps the socket, and returns true. */
 bool trp_rpc_connection_detach(trp_rpc_connection_t *connection);
 /* Sends the rest of a detached connection, until it breaks or stalls or `end_ns` has passed. Returns the bytes left. */
-uint64_t trp_rpc_connection_linger(trp_rpc_connection_t *connection,
-                                   const _Atomic uint64_t *end_ns);
+uint64_t trp_rpc_connection_linger(trp_rpc_connection_t *connection, const _Atomic uint64_t *end_ns);
 /* Flushes the output, then ends all calls with ESTOPPED. Their results can still be taken. */
 void trp_rpc_connection_close(trp_rpc_connection_t *connection);
 /* No slot of its pending table may be in use. Accepts NULL. */
@@ -72,16 +71,14 @@ trp_pending_table_t *trp_rpc_connection_pending(const trp_rpc_connection_t *conn
 /* Sends a request. Waits until the deadline for a socket and for buffer space. With deadline 0 it does not wait, and
  * a call whose slot keeps its request is parked until there is a socket. After EFULL, EUNREACHABLE or a connect
  * error, the request was certainly not sent. */
-troupe_err_t trp_rpc_connection_send(trp_rpc_connection_t *connection, trp_view_t frame,
-                                     uint64_t deadline_ns);
+troupe_err_t trp_rpc_connection_send(trp_rpc_connection_t *connection, trp_view_t frame, uint64_t deadline_ns);
 
 /* Waits until connected. ENOENT: the service is not served; EVERSION: only incompatible versions are. */
 troupe_err_t trp_rpc_connection_reach(trp_rpc_connection_t *connection, uint64_t deadline_ns);
 /* As above, but also waits for a servant. ETIMEOUT: none appeared. */
 troupe_err_t trp_rpc_connection_wait(trp_rpc_connection_t *connection, uint64_t deadline_ns);
 /* Copies the reason why the endpoint is not connected. */
-void trp_rpc_connection_explain(trp_rpc_connection_t *connection,
-                                char ret_text[TRP_RPC_CONNECTION_TEXT_SIZE]);
+void trp_rpc_connection_explain(trp_rpc_connection_t *connection, char ret_text[TRP_RPC_CONNECTION_TEXT_SIZE]);
 
 /* ---- state ----------------------------------------------------------------------------------- */
 
@@ -153,10 +150,10 @@ struct trp_rpc_connection {
     uint64_t burst_ns;
     uint32_t burst; /* Calls in the coarse tick `burst_ns`; reset when a thread waits. */
     bool is_flood;
-    bool has_oneways;   /* One-way calls need a new request for a confirmation. */
-    bool is_confirming; /* That request has no final answer yet. */
-    bool has_progress;  /* It has had its one notice of progress. */
-    uint32_t notices;   /* The answers to such requests. Each shows progress. */
+    bool has_oneways;                        /* One-way calls need a new request for a confirmation. */
+    bool is_confirming;                      /* That request has no final answer yet. */
+    bool has_progress;                       /* It has had its one notice of progress. */
+    uint32_t notices;                        /* The answers to such requests. Each shows progress. */
     char text[TRP_RPC_CONNECTION_TEXT_SIZE]; /* Why there is no connection. */
     /* For the background thread: see background.c. */
     trp_lazy_thread_t lazy_thread;
@@ -170,8 +167,7 @@ struct trp_rpc_connection {
 /* ---- connections: connect.c ------------------------------------------------------------------ */
 
 /* Waits out the backoff and connects, unless `latch` is set first. Leader only. */
-troupe_err_t trp_rpc_connection_connect(trp_rpc_connection_t *connection, trp_latch_t *latch,
-                                        uint64_t deadline_ns);
+troupe_err_t trp_rpc_connection_connect(trp_rpc_connection_t *connection, trp_latch_t *latch, uint64_t deadline_ns);
 /* Reports that the socket of `epoch` is lost, which fails its calls. Any thread. */
 void trp_rpc_connection_lose(trp_rpc_connection_t *connection, uint64_t epoch, troupe_err_t error);
 /* Closes the socket, on which sending must have stopped. Leader only. */
@@ -188,8 +184,7 @@ static inline bool trp_rpc_connection_is_unserved(troupe_err_t error)
 /* Errors that reconnecting does not fix. */
 static inline bool trp_rpc_connection_is_refusal(troupe_err_t error)
 {
-    return trp_rpc_connection_is_unserved(error) || error == TROUPE_EAUTH ||
-           error == TROUPE_EPROTOCOL;
+    return trp_rpc_connection_is_unserved(error) || error == TROUPE_EAUTH || error == TROUPE_EPROTOCOL;
 }
 
 /* ---- negotiation: connect.c ------------------------------------------------------------------ */
@@ -207,8 +202,7 @@ void trp_rpc_connection_on_control(trp_rpc_connection_t *connection, trp_view_t 
 /* Sends the parked calls, if there is a connection. Any thread. */
 void trp_rpc_connection_resume(trp_rpc_connection_t *connection);
 /* Fails the parked calls whose dispatch timeout has passed, or all of them if `is_final`. Leader only. */
-void trp_rpc_connection_refuse(trp_rpc_connection_t *connection, troupe_err_t error, bool is_final,
-                               const char *text);
+void trp_rpc_connection_refuse(trp_rpc_connection_t *connection, troupe_err_t error, bool is_final, const char *text);
 /* Suspends sending until the next negotiation. False: calls are still pending, so nothing changed. */
 bool trp_rpc_connection_suspend(trp_rpc_connection_t *connection, uint64_t epoch);
 
@@ -228,39 +222,32 @@ bool trp_rpc_connection_is_draining(trp_rpc_connection_t *connection);
 /* ---- reading: read.c ------------------------------------------------------------------------- */
 
 /* Reads once, and delivers the complete answers. Leader only. */
-void trp_rpc_connection_read(trp_rpc_connection_t *connection, uint64_t epoch,
-                             uint64_t deadline_ns);
+void trp_rpc_connection_read(trp_rpc_connection_t *connection, uint64_t epoch, uint64_t deadline_ns);
 /* Waits for more bytes, and appends them. ETIMEOUT, EUNREACHABLE, ENOMEM. */
-troupe_err_t trp_rpc_input_fill(trp_rpc_input_t *in, trp_client_socket_t *sock,
-                                uint64_t deadline_ns);
+troupe_err_t trp_rpc_input_fill(trp_rpc_input_t *in, trp_client_socket_t *sock, uint64_t deadline_ns);
 /* Parses the frame at `*at`, and advances `*at`. EAGAIN: incomplete; EPROTOCOL: malformed; ETOOBIG: larger than
  * `size_max`, and only its head is returned. */
-troupe_err_t trp_rpc_input_next(trp_rpc_input_t *in, size_t size_max, size_t *at,
-                                trp_view_t *ret_frame);
+troupe_err_t trp_rpc_input_next(trp_rpc_input_t *in, size_t size_max, size_t *at, trp_view_t *ret_frame);
 /* Delivers all buffered answers. EPROTOCOL. */
 troupe_err_t trp_rpc_connection_parse(trp_rpc_connection_t *connection, trp_rpc_input_t *in);
 /* Delivers an answer to its pending call. */
-void trp_rpc_connection_deliver(const trp_rpc_connection_t *connection, trp_view_t frame,
-                                troupe_err_t error);
+void trp_rpc_connection_deliver(const trp_rpc_connection_t *connection, trp_view_t frame, troupe_err_t error);
 
 /* ---- sending: send.c ------------------------------------------------------------------------- */
 
 /* Appends a frame to `out`, except for its first `sent` bytes. With the mutex held. */
-troupe_err_t trp_rpc_connection_queue(trp_rpc_connection_t *connection, trp_view_t head,
-                                      trp_view_t rest, size_t sent);
+troupe_err_t trp_rpc_connection_queue(trp_rpc_connection_t *connection, trp_view_t head, trp_view_t rest, size_t sent);
 /* Writes as much of `out` as the kernel accepts. With the mutex held. */
 troupe_err_t trp_rpc_connection_flush(trp_rpc_connection_t *connection);
 
 /* Whether the endpoint has passed on all one-way calls. If that is not known, asks it, and reads once. Leader only.
  * With `is_closing`, it repeats an open request for a further notice of progress. The endpoint may then confirm twice,
  * so no call may follow. */
-bool trp_rpc_connection_confirm(trp_rpc_connection_t *connection, bool is_closing,
-                                uint64_t deadline_ns);
+bool trp_rpc_connection_confirm(trp_rpc_connection_t *connection, bool is_closing, uint64_t deadline_ns);
 /* With the mutex held. A socket that is lost or suspended has nothing to confirm. */
 static inline bool trp_rpc_connection_is_confirmed(const trp_rpc_connection_t *connection)
 {
-    return atomic_load(&connection->epoch) == 0 ||
-           !(connection->has_oneways || connection->is_confirming);
+    return atomic_load(&connection->epoch) == 0 || !(connection->has_oneways || connection->is_confirming);
 }
 
 /* Flushes batched output, because a thread is about to wait for an answer. */
@@ -269,8 +256,7 @@ void trp_rpc_connection_end_batch(trp_rpc_connection_t *connection);
 /* ---- waiting --------------------------------------------------------------------------------- */
 
 /* Reads once if connected, and connects otherwise. Leader only. */
-void trp_rpc_connection_step(trp_rpc_connection_t *connection, trp_latch_t *latch,
-                             uint64_t deadline_ns);
+void trp_rpc_connection_step(trp_rpc_connection_t *connection, trp_latch_t *latch, uint64_t deadline_ns);
 
 /* The background thread's work function. */
 bool trp_rpc_connection_work(void *context);

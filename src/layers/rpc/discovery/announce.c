@@ -58,8 +58,7 @@ static uint8_t *announce_write(trp_rpc_t *rpc, size_t *ret_size)
     const trp_announcement_t list = {
         .servants = announce->own,
         .len = announce->is_draining ? 0 : (uint32_t)announce->own_len,
-        .flags = TRP_ANNOUNCE_KNOWS_QUIET | TRP_ANNOUNCE_SHARDS |
-                 (announce->is_draining ? TRP_ANNOUNCE_STOPS : 0),
+        .flags = TRP_ANNOUNCE_KNOWS_QUIET | TRP_ANNOUNCE_SHARDS | (announce->is_draining ? TRP_ANNOUNCE_STOPS : 0),
     };
     uint8_t *data = trp_announcement_write(&list, ret_size);
     (void)pthread_mutex_unlock(&announce->mutex);
@@ -115,8 +114,7 @@ static void announce_task(trp_dispatcher_t *d, void *payload, size_t size)
 troupe_err_t trp_announce_everybody(trp_rpc_t *rpc)
 {
     atomic_store(&rpc->announce.is_due, true);
-    return trp_runtime_post(rpc->runtime, trp_runtime_system_index(rpc->runtime), announce_task,
-                            &rpc, sizeof(rpc));
+    return trp_runtime_post(rpc->runtime, trp_runtime_system_index(rpc->runtime), announce_task, &rpc, sizeof(rpc));
 }
 
 /* ---- own servants: any thread ---------------------------------------------------------------- */
@@ -136,8 +134,8 @@ static trp_servant_info_t *announce_find(const trp_announce_t *announce, troupe_
 static troupe_err_t announce_changed(trp_rpc_t *rpc)
 {
     const trp_announce_t *announce = &rpc->announce;
-    troupe_err_t err = trp_service_directory_set_node(&rpc->directory, rpc->runtime->uid,
-                                                      announce->own, announce->own_len);
+    troupe_err_t err =
+        trp_service_directory_set_node(&rpc->directory, rpc->runtime->uid, announce->own, announce->own_len);
     if (err == TROUPE_OK && rpc->link != NULL) {
         err = trp_announce_everybody(rpc);
     }
@@ -152,8 +150,7 @@ troupe_err_t trp_announce_add(trp_rpc_t *rpc, const trp_servant_info_t *info)
     if (announce_find(announce, info->servant) == NULL) {
         err = announce->own_len == TRP_ANNOUNCEMENT_LEN_MAX
                   ? TROUPE_EFULL
-                  : TRP_ARRAY_RESERVE(announce->own, announce->own_capacity, announce->own_len + 1,
-                                      8);
+                  : TRP_ARRAY_RESERVE(announce->own, announce->own_capacity, announce->own_len + 1, 8);
         if (err == TROUPE_OK) {
             announce->own[announce->own_len++] = *info;
             err = announce_changed(rpc);
@@ -192,10 +189,8 @@ static size_t announce_find_peer(const trp_announce_t *announce, uint64_t uid)
 static void announce_add_peer(trp_announce_t *announce, uint64_t uid)
 {
     (void)pthread_mutex_lock(&announce->mutex);
-    if (announce_find_peer(announce, uid) == announce->peers_len &&
-        announce->peers_len < TRP_ANNOUNCE_PEERS_MAX &&
-        TRP_ARRAY_RESERVE(announce->peers, announce->peers_capacity, announce->peers_len + 1, 8) ==
-            TROUPE_OK) {
+    if (announce_find_peer(announce, uid) == announce->peers_len && announce->peers_len < TRP_ANNOUNCE_PEERS_MAX &&
+        TRP_ARRAY_RESERVE(announce->peers, announce->peers_capacity, announce->peers_len + 1, 8) == TROUPE_OK) {
         announce->peers[announce->peers_len++] = (trp_announce_peer_t){.uid = uid};
     }
     (void)pthread_mutex_unlock(&announce->mutex);
@@ -263,13 +258,11 @@ void trp_announce_on_event(void *context, trp_dispatcher_t *d, const trp_link_ev
 
 /* ---- receiving --------------------------------------------------------------------------- */
 
-static troupe_err_t announce_on_serves(trp_rpc_t *rpc, trp_dispatcher_t *d, uint64_t uid,
-                                       trp_view_t data)
+static troupe_err_t announce_on_serves(trp_rpc_t *rpc, trp_dispatcher_t *d, uint64_t uid, trp_view_t data)
 {
     trp_announcement_t list;
     TROUPE_TRY(trp_announcement_read(data, uid, &list));
-    troupe_err_t err =
-        trp_service_directory_set_node(&rpc->directory, uid, list.servants, list.len);
+    troupe_err_t err = trp_service_directory_set_node(&rpc->directory, uid, list.servants, list.len);
     trp_free(list.servants);
     if (err == TROUPE_OK && (list.flags & TRP_ANNOUNCE_KNOWS_QUIET) != 0) {
         announce_set_knows_quiet(&rpc->announce, uid, true);
@@ -285,14 +278,12 @@ static troupe_err_t announce_on_refuses(const trp_rpc_t *rpc, uint64_t uid, trp_
 {
     const uint8_t *head = NULL;
     char text[2 * TRP_SERVICE_DIRECTORY_TEXT_SIZE];
-    if (trp_view_take(&data, TRP_ANNOUNCE_REFUSAL_SIZE, &head) != TROUPE_OK ||
-        trp_load_le16(head + 4) != data.size) {
+    if (trp_view_take(&data, TRP_ANNOUNCE_REFUSAL_SIZE, &head) != TROUPE_OK || trp_load_le16(head + 4) != data.size) {
         return TROUPE_EPROTOCOL;
     }
     TRP_LOG(rpc->log, TROUPE_LOG_RPC, TROUPE_LOG_WARN, "contract.refused_by_peer",
-            "peer=%016llx version_here=%016llx version_there=%016llx reason=%s",
-            (unsigned long long)uid, (unsigned long long)trp_load_le64(head + 8),
-            (unsigned long long)trp_load_le64(head + 16),
+            "peer=%016llx version_here=%016llx version_there=%016llx reason=%s", (unsigned long long)uid,
+            (unsigned long long)trp_load_le64(head + 8), (unsigned long long)trp_load_le64(head + 16),
             trp_text_escape(text, sizeof(text), data.data, data.size));
     return TROUPE_OK;
 }
@@ -310,9 +301,8 @@ void trp_announce_on_service(void *context, trp_dispatcher_t *d, uint64_t uid, t
         announce_quiet(&rpc->announce, uid);
         err = TROUPE_OK;
     }
-    TRP_LOG(err != TROUPE_OK ? rpc->log : NULL, TROUPE_LOG_RPC, TROUPE_LOG_WARN,
-            "services.not_taken", "peer=%016llx error=%s", (unsigned long long)uid,
-            troupe_err_name(err));
+    TRP_LOG(err != TROUPE_OK ? rpc->log : NULL, TROUPE_LOG_RPC, TROUPE_LOG_WARN, "services.not_taken",
+            "peer=%016llx error=%s", (unsigned long long)uid, troupe_err_name(err));
 }
 
 /* ---- the wire format ------------------------------------------------------------------------- */
@@ -355,8 +345,7 @@ uint8_t *trp_announcement_write(const trp_announcement_t *list, size_t *ret_size
     return data;
 }
 
-static troupe_err_t announcement_read_item(trp_view_t *data, uint64_t uid,
-                                           trp_servant_info_t *ret_info)
+static troupe_err_t announcement_read_item(trp_view_t *data, uint64_t uid, trp_servant_info_t *ret_info)
 {
     const uint8_t *item = NULL;
     const uint8_t *name = NULL;
@@ -390,8 +379,7 @@ troupe_err_t trp_announcement_read(trp_view_t data, uint64_t uid, trp_announceme
     troupe_err_t err = servants != NULL ? TROUPE_OK : TROUPE_ENOMEM;
     for (uint32_t i = 0; i < len && err == TROUPE_OK; i++) {
         err = announcement_read_item(&data, uid, &servants[i]);
-        servants[i].is_sharded =
-            (head[1] & TRP_ANNOUNCE_SHARDS) != 0 && servants[i].instances == TROUPE_INSTANCE_KEY;
+        servants[i].is_sharded = (head[1] & TRP_ANNOUNCE_SHARDS) != 0 && servants[i].instances == TROUPE_INSTANCE_KEY;
     }
     if (err != TROUPE_OK) {
         trp_free(servants);
@@ -437,8 +425,7 @@ static bool peer_end(const trp_rpc_t *rpc, const trp_draining_peer_t *peer)
     if (peer->busy_len > 0 || trp_pending_table_has(rpc->pending, slot_is_there, peer)) {
         return false;
     }
-    troupe_err_t err =
-        trp_link_control_send(rpc->link, peer->uid, TRP_SERVICE_RPC, data, sizeof(data));
+    troupe_err_t err = trp_link_control_send(rpc->link, peer->uid, TRP_SERVICE_RPC, data, sizeof(data));
     return err != TROUPE_EFULL && err != TROUPE_ENOMEM; /* Other errors: the peer is gone. */
 }
 
@@ -479,8 +466,8 @@ static void drain_ack_asked(trp_dispatcher_t *d, void *payload, size_t size)
     trp_runtime_t *runtime = question.rpc->runtime;
     trp_session_windows_flush(d, question.uid);
     if (!trp_actor_calls_wait_for(d, question.uid) && !trp_forwards_wait_for(d, question.uid)) {
-        (void)!trp_runtime_post(runtime, trp_runtime_system_index(runtime), drain_ack_on_reply,
-                                &question, sizeof(question));
+        (void)!trp_runtime_post(runtime, trp_runtime_system_index(runtime), drain_ack_on_reply, &question,
+                                sizeof(question));
     }
 }
 
@@ -494,8 +481,8 @@ static void peer_ask(trp_rpc_t *rpc, const trp_draining_peer_t *peer)
         }
         if (trp_is_in_named_group(rpc->runtime, i) && trp_blocked_has_sent_all(rpc->runtime, i) &&
             !trp_blocked_has_asks(rpc->runtime, i)) {
-            (void)!trp_runtime_post(rpc->runtime, trp_runtime_system_index(rpc->runtime),
-                                    drain_ack_on_reply, &question, sizeof(question));
+            (void)!trp_runtime_post(rpc->runtime, trp_runtime_system_index(rpc->runtime), drain_ack_on_reply, &question,
+                                    sizeof(question));
         } else {
             (void)!trp_runtime_post(rpc->runtime, i, drain_ack_asked, &question, sizeof(question));
         }
@@ -534,10 +521,8 @@ static void drain_ack_begin(trp_rpc_t *rpc, trp_dispatcher_t *d, uint64_t uid)
         return;
     }
     drain_ack->len += i == drain_ack->len;
-    drain_ack->peers[i] = (trp_draining_peer_t){.uid = uid,
-                                                .number = ++drain_ack->number,
-                                                .since_ns = trp_clock_now(),
-                                                .busy_len = rpc->runtime->len};
+    drain_ack->peers[i] = (trp_draining_peer_t){
+        .uid = uid, .number = ++drain_ack->number, .since_ns = trp_clock_now(), .busy_len = rpc->runtime->len};
     memset(drain_ack->peers[i].is_busy, true, rpc->runtime->len);
     drain_ack->interval_ns = DRAIN_ACK_POLL_MIN_NS;
     drain_ack_poll(rpc, d);

@@ -152,8 +152,7 @@ static TRP_NOINLINE uint32_t row_find_key(const trp_balancer_choice_row_t *row, 
     return best;
 }
 
-static uint32_t row_find_turn(const trp_balancer_choice_row_t *row, uint32_t len,
-                              const trp_balancer_options_t *options)
+static uint32_t row_find_turn(const trp_balancer_choice_row_t *row, uint32_t len, const trp_balancer_options_t *options)
 {
     uint32_t best = len > 1 ? options->turn % len : 0; /* A division is slow. */
     uint32_t best_standing = 0;
@@ -185,11 +184,10 @@ static bool balancer_try(trp_balancer_t *choices, const trp_balancer_options_t *
         len = atomic_load_explicit(&choices->len, memory_order_acquire);
     }
     if (len > 0) {
-        const trp_balancer_choice_row_t *row =
-            atomic_load_explicit(&choices->row, memory_order_acquire);
+        const trp_balancer_choice_row_t *row = atomic_load_explicit(&choices->row, memory_order_acquire);
         bool is_sharded = atomic_load_explicit(&choices->is_sharded, memory_order_relaxed);
-        uint32_t index = options->key_hash != 0 ? row_find_key(row, len, options, is_sharded)
-                                                : row_find_turn(row, len, options);
+        uint32_t index =
+            options->key_hash != 0 ? row_find_key(row, len, options, is_sharded) : row_find_turn(row, len, options);
         *ret_choice = cell_read(&row->cells[index]);
     }
     *ret_len = len;

@@ -19,21 +19,17 @@
 enum { BY_NAME, BY_CONTRACT };
 
 /* Visits the servants with that hash in their order, and a few others. */
-#define SERVANTS_FOREACH(info, by, hash)                                                           \
-    for (const trp_servant_info_t *info = servants_first(directory, by, hash); info != NULL;       \
-         info = info->next[by])
+#define SERVANTS_FOREACH(info, by, hash)                                                                               \
+    for (const trp_servant_info_t *info = servants_first(directory, by, hash); info != NULL; info = info->next[by])
 
 static uint64_t name_hash(const char *name)
 {
     return trp_hash_bytes(name, strlen(name), 0);
 }
 
-static const trp_servant_info_t *servants_first(const trp_service_directory_t *directory, int by,
-                                                uint64_t hash)
+static const trp_servant_info_t *servants_first(const trp_service_directory_t *directory, int by, uint64_t hash)
 {
-    return directory->servants_len > 0
-               ? directory->servants[hash % directory->servants_len].first[by]
-               : NULL;
+    return directory->servants_len > 0 ? directory->servants[hash % directory->servants_len].first[by] : NULL;
 }
 
 /* ---- life ------------------------------------------------------------------------------------ */
@@ -93,8 +89,7 @@ static trp_judgement_t entry_judgement(const trp_entry_t *entry, uint64_t contra
 
 /* ---- choices: locked ------------------------------------------------------------------------- */
 
-static void entry_add_all(const trp_service_directory_t *directory, trp_entry_t *entry,
-                          bool is_reachable)
+static void entry_add_all(const trp_service_directory_t *directory, trp_entry_t *entry, bool is_reachable)
 {
     SERVANTS_FOREACH(info, BY_NAME, name_hash(entry->name))
     {
@@ -102,9 +97,8 @@ static void entry_add_all(const trp_service_directory_t *directory, trp_entry_t 
             entry_judgement(entry, info->contract) == TRP_JUDGEMENT_GOOD) {
             const trp_verdict_on_t *verdict = entry_verdict(entry, info->contract);
             const trp_call_terms_t terms = verdict != NULL ? verdict->terms : (trp_call_terms_t){0};
-            const trp_balancer_choice_t choice = {info->servant,   info->contract,
-                                                  info->instances, info->service,
-                                                  terms.is_once,   terms.first_missing};
+            const trp_balancer_choice_t choice = {info->servant, info->contract, info->instances,
+                                                  info->service, terms.is_once,  terms.first_missing};
             trp_balancer_add(&entry->choices, &choice);
         }
     }
@@ -187,8 +181,7 @@ troupe_err_t trp_service_directory_set_node(trp_service_directory_t *directory, 
     if (err == TROUPE_OK) {
         servants_remove(directory, node);
         if (len > 0) {
-            memcpy(directory->servants + directory->servants_len, servants,
-                   len * sizeof(*servants));
+            memcpy(directory->servants + directory->servants_len, servants, len * sizeof(*servants));
             directory->servants_len += len;
         }
         servants_index(directory);
@@ -198,8 +191,7 @@ troupe_err_t trp_service_directory_set_node(trp_service_directory_t *directory, 
     return err;
 }
 
-void trp_service_directory_set_reachable(trp_service_directory_t *directory, uint64_t node,
-                                         bool is_reachable)
+void trp_service_directory_set_reachable(trp_service_directory_t *directory, uint64_t node, bool is_reachable)
 {
     bool has_changed = false;
     (void)pthread_mutex_lock(&directory->mutex);
@@ -216,15 +208,13 @@ void trp_service_directory_set_reachable(trp_service_directory_t *directory, uin
     (void)pthread_mutex_unlock(&directory->mutex);
 }
 
-bool trp_service_directory_look_up(trp_service_directory_t *directory, const char *name,
-                                   trp_balancer_choice_t *choice)
+bool trp_service_directory_look_up(trp_service_directory_t *directory, const char *name, trp_balancer_choice_t *choice)
 {
     bool is_found = false;
     (void)pthread_mutex_lock(&directory->mutex);
     SERVANTS_FOREACH(info, BY_NAME, name_hash(name))
     {
-        is_found =
-            troupe_ref_equal(info->servant, choice->servant) && strcmp(info->name, name) == 0;
+        is_found = troupe_ref_equal(info->servant, choice->servant) && strcmp(info->name, name) == 0;
         if (is_found) {
             choice->contract = info->contract;
             choice->instances = info->instances;
@@ -255,16 +245,14 @@ static trp_entry_t *entry_new(const troupe_service_t *service)
     return entry;
 }
 
-troupe_err_t trp_service_directory_open(trp_service_directory_t *directory,
-                                        const troupe_service_t *service, trp_entry_t **ret_entry)
+troupe_err_t trp_service_directory_open(trp_service_directory_t *directory, const troupe_service_t *service,
+                                        trp_entry_t **ret_entry)
 {
     troupe_err_t err = TROUPE_OK;
     (void)pthread_mutex_lock(&directory->mutex);
-    trp_entry_t **bucket =
-        &directory->buckets[name_hash(service->name) % TRP_ARRAY_LEN(directory->buckets)];
+    trp_entry_t **bucket = &directory->buckets[name_hash(service->name) % TRP_ARRAY_LEN(directory->buckets)];
     trp_entry_t *entry = *bucket;
-    while (entry != NULL &&
-           (entry->contract != service->hash || strcmp(entry->name, service->name) != 0)) {
+    while (entry != NULL && (entry->contract != service->hash || strcmp(entry->name, service->name) != 0)) {
         entry = entry->next_alike;
     }
     if (entry == NULL && directory->entries_len == TRP_SERVICE_DIRECTORY_ENTRIES_MAX) {
@@ -291,8 +279,7 @@ troupe_err_t trp_service_directory_open(trp_service_directory_t *directory,
 /* ---- version checks ---------------------------------------------------------------------- */
 
 /* Locked. */
-static bool service_directory_serves(const trp_service_directory_t *directory, const char *name,
-                                     uint64_t contract)
+static bool service_directory_serves(const trp_service_directory_t *directory, const char *name, uint64_t contract)
 {
     SERVANTS_FOREACH(info, BY_NAME, name_hash(name))
     {
@@ -325,8 +312,8 @@ static void entry_forget(const trp_service_directory_t *directory, trp_entry_t *
 }
 
 /* Locked. */
-static trp_verdict_on_t *entry_add_verdict(const trp_service_directory_t *directory,
-                                           trp_entry_t *entry, uint64_t contract)
+static trp_verdict_on_t *entry_add_verdict(const trp_service_directory_t *directory, trp_entry_t *entry,
+                                           uint64_t contract)
 {
     entry_forget(directory, entry);
     trp_verdict_on_t *verdict = trp_calloc(1, sizeof(*verdict));
@@ -340,8 +327,7 @@ static trp_verdict_on_t *entry_add_verdict(const trp_service_directory_t *direct
 }
 
 /* Locked. */
-static bool entry_take_unjudged(trp_service_directory_t *directory, trp_entry_t *entry,
-                                trp_unjudged_t *ret_unjudged)
+static bool entry_take_unjudged(trp_service_directory_t *directory, trp_entry_t *entry, trp_unjudged_t *ret_unjudged)
 {
     SERVANTS_FOREACH(info, BY_NAME, name_hash(entry->name))
     {
@@ -364,14 +350,12 @@ static bool entry_take_unjudged(trp_service_directory_t *directory, trp_entry_t 
     return false;
 }
 
-bool trp_service_directory_take_unjudged(trp_service_directory_t *directory,
-                                         trp_unjudged_t *ret_unjudged)
+bool trp_service_directory_take_unjudged(trp_service_directory_t *directory, trp_unjudged_t *ret_unjudged)
 {
     bool is_found = false;
     (void)pthread_mutex_lock(&directory->mutex);
     TRP_LIST_FOREACH_SAFE (link, &directory->changed_entries) {
-        is_found = entry_take_unjudged(directory, TRP_CONTAINER_OF(link, trp_entry_t, changed_link),
-                                       ret_unjudged);
+        is_found = entry_take_unjudged(directory, TRP_CONTAINER_OF(link, trp_entry_t, changed_link), ret_unjudged);
         if (is_found) {
             break;
         }
@@ -395,8 +379,7 @@ void trp_service_directory_judge(trp_service_directory_t *directory, const trp_u
 }
 
 /* Locked. */
-static troupe_err_t entry_explain(const trp_service_directory_t *directory,
-                                  const trp_entry_t *entry, char *ret_text)
+static troupe_err_t entry_explain(const trp_service_directory_t *directory, const trp_entry_t *entry, char *ret_text)
 {
     troupe_err_t err = TROUPE_ENOENT;
     trp_text_format(ret_text, TRP_SERVICE_DIRECTORY_TEXT_SIZE, "nobody serves %s", entry->name);
@@ -410,16 +393,15 @@ static troupe_err_t entry_explain(const trp_service_directory_t *directory,
             trp_text_copy(ret_text, TRP_SERVICE_DIRECTORY_TEXT_SIZE, verdict->text);
             err = TROUPE_EVERSION;
         } else {
-            trp_text_format(ret_text, TRP_SERVICE_DIRECTORY_TEXT_SIZE,
-                            "versions of %s are still being compared", entry->name);
+            trp_text_format(ret_text, TRP_SERVICE_DIRECTORY_TEXT_SIZE, "versions of %s are still being compared",
+                            entry->name);
             return TROUPE_ENOTREADY;
         }
     }
     return err;
 }
 
-troupe_err_t trp_service_directory_explain(trp_service_directory_t *directory,
-                                           const trp_entry_t *entry,
+troupe_err_t trp_service_directory_explain(trp_service_directory_t *directory, const trp_entry_t *entry,
                                            char ret_text[TRP_SERVICE_DIRECTORY_TEXT_SIZE])
 {
     (void)pthread_mutex_lock(&directory->mutex);
@@ -428,8 +410,7 @@ troupe_err_t trp_service_directory_explain(trp_service_directory_t *directory,
     return err;
 }
 
-troupe_err_t trp_service_directory_wait(trp_service_directory_t *directory, trp_entry_t *entry,
-                                        uint64_t deadline_ns)
+troupe_err_t trp_service_directory_wait(trp_service_directory_t *directory, trp_entry_t *entry, uint64_t deadline_ns)
 {
     char text[TRP_SERVICE_DIRECTORY_TEXT_SIZE];
     troupe_err_t err = TROUPE_OK;
@@ -450,12 +431,10 @@ troupe_err_t trp_service_directory_wait(trp_service_directory_t *directory, trp_
 /* ---- listing ----------------------------------------------------------------------------- */
 
 /* Locked. The reason why all entries of that name refuse the servant's version; otherwise "". */
-static const char *service_directory_refused(const trp_service_directory_t *directory,
-                                             const trp_servant_info_t *info)
+static const char *service_directory_refused(const trp_service_directory_t *directory, const trp_servant_info_t *info)
 {
     const char *refused = "";
-    for (const trp_entry_t *entry =
-             directory->buckets[name_hash(info->name) % TRP_ARRAY_LEN(directory->buckets)];
+    for (const trp_entry_t *entry = directory->buckets[name_hash(info->name) % TRP_ARRAY_LEN(directory->buckets)];
          entry != NULL; entry = entry->next_alike) {
         if (strcmp(entry->name, info->name) != 0) {
             continue;
@@ -469,8 +448,7 @@ static const char *service_directory_refused(const trp_service_directory_t *dire
     return refused;
 }
 
-void trp_service_directory_visit(trp_service_directory_t *directory, troupe_service_fn fn,
-                                 void *user)
+void trp_service_directory_visit(trp_service_directory_t *directory, troupe_service_fn fn, void *user)
 {
     (void)pthread_mutex_lock(&directory->mutex);
     for (size_t i = 0; i < directory->servants_len; i++) {
@@ -513,8 +491,7 @@ static uint64_t rank_by_name(const trp_servant_info_t *info, const trp_seek_t *s
 }
 
 /* Higher is better; 0: the servant does not match. */
-static uint64_t directory_rank(const trp_servant_info_t *info, const trp_seek_t *seek,
-                               bool is_sharded)
+static uint64_t directory_rank(const trp_servant_info_t *info, const trp_seek_t *seek, bool is_sharded)
 {
     if (!info->is_reachable || troupe_ref_equal(info->servant, seek->failed)) {
         return 0;
@@ -541,8 +518,7 @@ bool trp_service_directory_find(trp_service_directory_t *directory, const trp_se
     uint64_t turn = directory->finds[seek->purpose]++;
     bool is_sharded = seek->key_hash != 0;
     const int by = seek->name.size > 0 ? BY_NAME : BY_CONTRACT;
-    const uint64_t hash =
-        by == BY_NAME ? trp_hash_bytes(seek->name.data, seek->name.size, 0) : seek->contract;
+    const uint64_t hash = by == BY_NAME ? trp_hash_bytes(seek->name.data, seek->name.size, 0) : seek->contract;
     SERVANTS_FOREACH(info, by, hash)
     {
         is_sharded = is_sharded && (info->is_sharded || info->contract != seek->contract);
@@ -557,8 +533,8 @@ bool trp_service_directory_find(trp_service_directory_t *directory, const trp_se
     SERVANTS_FOREACH(info, by, hash)
     {
         if (left > 0 && directory_rank(info, seek, is_sharded) == best && --left == 0) {
-            *ret_choice = (trp_balancer_choice_t){info->servant, info->contract, info->instances,
-                                                  info->service, false,          0};
+            *ret_choice =
+                (trp_balancer_choice_t){info->servant, info->contract, info->instances, info->service, false, 0};
         }
     }
     (void)pthread_mutex_unlock(&directory->mutex);
@@ -574,8 +550,7 @@ static troupe_err_t directory_compare(const trp_entry_t *entry, uint64_t contrac
     while (verdict != NULL && verdict->contract != contract) {
         verdict = verdict->next;
     }
-    if (contract == entry->contract ||
-        (verdict != NULL && verdict->judgement == TRP_JUDGEMENT_GOOD)) {
+    if (contract == entry->contract || (verdict != NULL && verdict->judgement == TRP_JUDGEMENT_GOOD)) {
         return TROUPE_OK;
     }
     bool is_refused = verdict != NULL && verdict->judgement == TRP_JUDGEMENT_REFUSED;
@@ -584,9 +559,8 @@ static troupe_err_t directory_compare(const trp_entry_t *entry, uint64_t contrac
     return is_refused ? TROUPE_EVERSION : TROUPE_ENOTREADY;
 }
 
-troupe_err_t trp_service_directory_compare(trp_service_directory_t *directory,
-                                           const trp_entry_t *entry, uint64_t contract,
-                                           uint64_t deadline_ns,
+troupe_err_t trp_service_directory_compare(trp_service_directory_t *directory, const trp_entry_t *entry,
+                                           uint64_t contract, uint64_t deadline_ns,
                                            char ret_text[TRP_SERVICE_DIRECTORY_TEXT_SIZE])
 {
     (void)pthread_mutex_lock(&directory->mutex);

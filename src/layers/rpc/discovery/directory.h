@@ -91,7 +91,7 @@ typedef struct trp_service_directory {
     trp_entry_t *entries;
     size_t entries_len;
     trp_entry_t *buckets[TRP_SERVICE_DIRECTORY_ENTRIES_MAX / 16]; /* By name. */
-    trp_list_t changed_entries; /* Only these may have a servant without a verdict. */
+    trp_list_t changed_entries;                                   /* Only these may have a servant without a verdict. */
 } trp_service_directory_t;
 
 void trp_service_directory_init(trp_service_directory_t *directory);
@@ -100,12 +100,11 @@ void trp_service_directory_fini(trp_service_directory_t *directory);
 /* Replaces a node's servants. After EFULL or ENOMEM, nothing has changed. */
 troupe_err_t trp_service_directory_set_node(trp_service_directory_t *directory, uint64_t node,
                                             const trp_servant_info_t *servants, size_t len);
-void trp_service_directory_set_reachable(trp_service_directory_t *directory, uint64_t node,
-                                         bool is_reachable);
+void trp_service_directory_set_reachable(trp_service_directory_t *directory, uint64_t node, bool is_reachable);
 
 /* Finds or creates the entry for this version of the service. It lives as long as the directory. EFULL, ENOMEM. */
-troupe_err_t trp_service_directory_open(trp_service_directory_t *directory,
-                                        const troupe_service_t *service, trp_entry_t **ret_entry);
+troupe_err_t trp_service_directory_open(trp_service_directory_t *directory, const troupe_service_t *service,
+                                        trp_entry_t **ret_entry);
 
 /* A servant query for an endpoint's client, which has no entry. */
 typedef struct trp_seek {
@@ -124,8 +123,7 @@ bool trp_service_directory_find(trp_service_directory_t *directory, const trp_se
                                 trp_balancer_choice_t *ret_choice);
 
 /* Fills in the other fields for `choice->servant`. False: the servant is unknown, or serves another service. */
-bool trp_service_directory_look_up(trp_service_directory_t *directory, const char *name,
-                                   trp_balancer_choice_t *choice);
+bool trp_service_directory_look_up(trp_service_directory_t *directory, const char *name, trp_balancer_choice_t *choice);
 
 /* ---- version checks ---------------------------------------------------------------------- */
 
@@ -136,27 +134,22 @@ typedef struct trp_unjudged {
     uint64_t contract;
     trp_call_terms_t terms; /* Part of the verdict. */
 } trp_unjudged_t;
-bool trp_service_directory_take_unjudged(trp_service_directory_t *directory,
-                                         trp_unjudged_t *ret_unjudged);
+bool trp_service_directory_take_unjudged(trp_service_directory_t *directory, trp_unjudged_t *ret_unjudged);
 /* Records a verdict. OPEN means that the check failed, and is repeated on next use. `text` may be NULL. */
 void trp_service_directory_judge(trp_service_directory_t *directory, const trp_unjudged_t *unjudged,
                                  trp_judgement_t judgement, const char *text);
 /* Why the entry has no servant. ENOENT: none is announced; EVERSION, with the reason; ENOTREADY: a check is running. */
-troupe_err_t trp_service_directory_explain(trp_service_directory_t *directory,
-                                           const trp_entry_t *entry,
+troupe_err_t trp_service_directory_explain(trp_service_directory_t *directory, const trp_entry_t *entry,
                                            char ret_text[TRP_SERVICE_DIRECTORY_TEXT_SIZE]);
 
 /* Waits until the deadline for the verdict on a version. OK; EVERSION, with the reason; ENOTREADY: no verdict yet. */
-troupe_err_t trp_service_directory_compare(trp_service_directory_t *directory,
-                                           const trp_entry_t *entry, uint64_t contract,
-                                           uint64_t deadline_ns,
+troupe_err_t trp_service_directory_compare(trp_service_directory_t *directory, const trp_entry_t *entry,
+                                           uint64_t contract, uint64_t deadline_ns,
                                            char ret_text[TRP_SERVICE_DIRECTORY_TEXT_SIZE]);
 
 /* Waits until the entry has a servant. At the deadline: EVERSION if all were refused, otherwise ETIMEOUT. */
-troupe_err_t trp_service_directory_wait(trp_service_directory_t *directory, trp_entry_t *entry,
-                                        uint64_t deadline_ns);
+troupe_err_t trp_service_directory_wait(trp_service_directory_t *directory, trp_entry_t *entry, uint64_t deadline_ns);
 
-void trp_service_directory_visit(trp_service_directory_t *directory, troupe_service_fn fn,
-                                 void *user);
+void trp_service_directory_visit(trp_service_directory_t *directory, troupe_service_fn fn, void *user);
 
 #endif

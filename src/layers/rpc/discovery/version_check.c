@@ -22,19 +22,16 @@
 /* ---- asking ---------------------------------------------------------------------------------- */
 
 /* Requests a servant's description. The slot has no proxy, so the caller must read and release it. */
-static troupe_err_t describe_begin(trp_rpc_t *rpc, troupe_ref_t servant, uint64_t deadline_ns,
-                                   troupe_slot_t **ret_slot)
+static troupe_err_t describe_begin(trp_rpc_t *rpc, troupe_ref_t servant, uint64_t deadline_ns, troupe_slot_t **ret_slot)
 {
     uint8_t frame[TRP_REQUEST_SIZE];
     const trp_inflight_t inflight = {.proxy = NULL};
     const trp_attempt_t attempt = {.servant = servant, .deadline_ns = deadline_ns};
     troupe_slot_t *slot = NULL;
     TROUPE_TRY(trp_pending_table_take(rpc->pending, &inflight, &attempt, &slot));
-    const trp_request_t request = {
-        .kind = TRP_REQUEST_CALL, .method = TRP_METHOD_DESCRIBE, .id = slot->id};
+    const trp_request_t request = {.kind = TRP_REQUEST_CALL, .method = TRP_METHOD_DESCRIBE, .id = slot->id};
     trp_request_put(frame, &request);
-    troupe_err_t err =
-        trp_rpc_post(rpc, servant, slot->id, trp_view_make(frame, sizeof(frame)), 0, false);
+    troupe_err_t err = trp_rpc_post(rpc, servant, slot->id, trp_view_make(frame, sizeof(frame)), 0, false);
     if (err != TROUPE_OK) {
         trp_pending_table_put(slot);
         return err;
@@ -50,10 +47,10 @@ static trp_view_t describe_read(const troupe_slot_t *slot)
     trp_answer_t answer;
     trp_view_t headers;
     trp_view_t body = trp_view_make(NULL, 0);
-    bool is_there = slot->error == TROUPE_OK &&
-                    trp_answer_get(trp_view_make(trp_slot_data(slot), slot->size), &answer,
-                                   &headers, &body) == TROUPE_OK &&
-                    answer.status == TROUPE_OK;
+    bool is_there =
+        slot->error == TROUPE_OK &&
+        trp_answer_get(trp_view_make(trp_slot_data(slot), slot->size), &answer, &headers, &body) == TROUPE_OK &&
+        answer.status == TROUPE_OK;
     return is_there ? body : trp_view_make(NULL, 0);
 }
 
@@ -66,8 +63,7 @@ typedef struct version_check_job {
 } version_check_job_t;
 
 /* Sends the refusal to the servant's node, which logs it too. */
-static void version_check_notify(const trp_rpc_t *rpc, const trp_unjudged_t *unjudged,
-                                 const char *text)
+static void version_check_notify(const trp_rpc_t *rpc, const trp_unjudged_t *unjudged, const char *text)
 {
     uint8_t data[TRP_ANNOUNCE_REFUSAL_SIZE + TRP_SERVICE_DIRECTORY_TEXT_SIZE];
     size_t size = strnlen(text, TRP_SERVICE_DIRECTORY_TEXT_SIZE);
@@ -88,9 +84,8 @@ static void version_check_notify(const trp_rpc_t *rpc, const trp_unjudged_t *unj
 static void version_check_refuse(trp_rpc_t *rpc, const trp_unjudged_t *unjudged, const char *reason)
 {
     char text[TRP_SERVICE_DIRECTORY_TEXT_SIZE];
-    trp_text_format(text, sizeof(text), "%s: version %016llx here, %016llx there: %s",
-                    unjudged->entry->name, (unsigned long long)unjudged->entry->contract,
-                    (unsigned long long)unjudged->contract, reason);
+    trp_text_format(text, sizeof(text), "%s: version %016llx here, %016llx there: %s", unjudged->entry->name,
+                    (unsigned long long)unjudged->entry->contract, (unsigned long long)unjudged->contract, reason);
     TRP_LOG(rpc->log, TROUPE_LOG_RPC, TROUPE_LOG_WARN, "contract.refused", "peer=%016llx text=%s",
             (unsigned long long)unjudged->servant.node, text);
     trp_service_directory_judge(&rpc->directory, unjudged, TRP_JUDGEMENT_REFUSED, text);
@@ -179,8 +174,7 @@ static void resolve_local(trp_rpc_t *rpc, trp_balancer_choice_t *choice)
     (void)pthread_mutex_unlock(&rpc->mutex);
 }
 
-void trp_rpc_resolve_servant(trp_rpc_t *rpc, const troupe_service_t *service,
-                             trp_balancer_choice_t *choice)
+void trp_rpc_resolve_servant(trp_rpc_t *rpc, const troupe_service_t *service, trp_balancer_choice_t *choice)
 {
     /* An unannounced servant is not checked here. It refuses all versions but its own. */
     if (!trp_service_directory_look_up(&rpc->directory, service->name, choice)) {
@@ -192,23 +186,23 @@ void trp_rpc_resolve_servant(trp_rpc_t *rpc, const troupe_service_t *service,
 
 /* ---- describing -------------------------------------------------------------------------- */
 
-troupe_err_t troupe_service_describe(troupe_node_t *node, troupe_ref_t servant, void *out,
-                                     size_t capacity, size_t *ret_size)
+troupe_err_t troupe_service_describe(troupe_node_t *node, troupe_ref_t servant, void *out, size_t capacity,
+                                     size_t *ret_size)
 {
     uint64_t deadline = trp_clock_now() + trp_clock_from_ms(DESCRIBE_MS);
     return trp_describe(node, servant, deadline, out, capacity, ret_size);
 }
 
-troupe_err_t trp_describe(troupe_node_t *node, troupe_ref_t servant, uint64_t deadline_ns,
-                          void *out, size_t capacity, size_t *ret_size)
+troupe_err_t trp_describe(troupe_node_t *node, troupe_ref_t servant, uint64_t deadline_ns, void *out, size_t capacity,
+                          size_t *ret_size)
 {
     trp_rpc_t *rpc = trp_rpc_of(node);
     TRP_REFUSE_UNUSABLE(node);
     if (rpc == NULL) {
         return TROUPE_ENOTREADY;
     }
-    TRP_REFUSE_IF(TRP_CALLER_AS("troupe_service_describe", node),
-                  ret_size == NULL || (out == NULL && capacity > 0), "out or ret_size is NULL");
+    TRP_REFUSE_IF(TRP_CALLER_AS("troupe_service_describe", node), ret_size == NULL || (out == NULL && capacity > 0),
+                  "out or ret_size is NULL");
     if (trp_external_is_inside(rpc->runtime)) {
         return TROUPE_ETHREAD;
     }

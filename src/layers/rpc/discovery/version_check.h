@@ -17,11 +17,10 @@ typedef struct trp_rpc trp_rpc_t;
 void trp_rpc_check_versions(trp_rpc_t *rpc);
 
 /* As troupe_service_describe, with a deadline. */
-troupe_err_t trp_describe(troupe_node_t *node, troupe_ref_t servant, uint64_t deadline_ns,
-                          void *out, size_t capacity, size_t *ret_size);
+troupe_err_t trp_describe(troupe_node_t *node, troupe_ref_t servant, uint64_t deadline_ns, void *out, size_t capacity,
+                          size_t *ret_size);
 
 /* Fills in the version and instance mode of a proxy's fixed servant. */
-void trp_rpc_resolve_servant(trp_rpc_t *rpc, const troupe_service_t *service,
-                             trp_balancer_choice_t *choice);
+void trp_rpc_resolve_servant(trp_rpc_t *rpc, const troupe_service_t *service, trp_balancer_choice_t *choice);
 
 #endif

@@ -27,8 +27,7 @@ typedef struct trp_forward_answer {
 
 /* Called exactly once for each two-way call and each pull, unless the actor stops or restarts first. It may run
  * before trp_forward returns. Also called for notices, whose id is 0. */
-typedef troupe_err_t (*trp_forward_fn)(troupe_actor_t *self, void *state,
-                                       const trp_forward_answer_t *answer);
+typedef troupe_err_t (*trp_forward_fn)(troupe_actor_t *self, void *state, const trp_forward_answer_t *answer);
 
 /* The client's traffic to one servant. */
 typedef struct trp_client_route {
@@ -49,21 +48,20 @@ typedef struct trp_endpoint_client {
     void (*on_progress)(troupe_actor_t *self, void *state);
     uint32_t calls_max; /* Limit of concurrent calls and streams; more get EFULL. */
     uint32_t calls;
-    uint32_t oneways;            /* One-way calls that wait. */
-    uint32_t oneways_at_request; /* When the client asked for a confirmation; 0 after a notice. */
-    uint32_t size_max;           /* The request limit, sent with descriptions; 0: not sent. */
-    size_t kept_size;            /* The requests that wait, or are kept for a retry. */
-    bool is_behind;              /* The client has not read its answers, so all calls wait. */
-    bool owes_confirmation;      /* The client wants a notice once no one-way call waits. */
-    bool is_trusted;             /* The limits for outside clients do not apply. */
-    bool is_unpaced;             /* No call waits for a window. */
-    troupe_text_t principal;     /* Authenticated, never taken from a frame; may be empty. */
-    uint64_t unserved;           /* The last version reported to the client as not served. */
-    uint64_t own_key; /* Names the sessions that have no key from the client; 0: not drawn yet. */
-    const struct trp_exposed *exposed; /* NULL: the endpoint has no list of services. */
-    const struct trp_exposure
-        *exposure;              /* The list's entry for the version that was called last, */
-    uint64_t exposure_contract; /* and that version. */
+    uint32_t oneways;                    /* One-way calls that wait. */
+    uint32_t oneways_at_request;         /* When the client asked for a confirmation; 0 after a notice. */
+    uint32_t size_max;                   /* The request limit, sent with descriptions; 0: not sent. */
+    size_t kept_size;                    /* The requests that wait, or are kept for a retry. */
+    bool is_behind;                      /* The client has not read its answers, so all calls wait. */
+    bool owes_confirmation;              /* The client wants a notice once no one-way call waits. */
+    bool is_trusted;                     /* The limits for outside clients do not apply. */
+    bool is_unpaced;                     /* No call waits for a window. */
+    troupe_text_t principal;             /* Authenticated, never taken from a frame; may be empty. */
+    uint64_t unserved;                   /* The last version reported to the client as not served. */
+    uint64_t own_key;                    /* Names the sessions that have no key from the client; 0: not drawn yet. */
+    const struct trp_exposed *exposed;   /* NULL: the endpoint has no list of services. */
+    const struct trp_exposure *exposure; /* The list's entry for the version that was called last, */
+    uint64_t exposure_contract;          /* and that version. */
     trp_list_t routes;
     trp_list_t asked;                /* Calls and pulls that wait for their answer. */
     trp_multimap_t by_id, by_number; /* Calls enter these only when one is sought. */

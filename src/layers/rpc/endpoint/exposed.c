@@ -45,12 +45,11 @@ static const trp_exposure_t *exposed_find(const trp_exposed_t *exposed, trp_view
     return NULL;
 }
 
-static troupe_err_t exposed_add(trp_exposed_t *exposed, const troupe_endpoint_service_t *given,
-                                trp_log_t *log)
+static troupe_err_t exposed_add(trp_exposed_t *exposed, const troupe_endpoint_service_t *given, trp_log_t *log)
 {
     const troupe_service_t *service = given->service;
-    const trp_exposure_t rules = {service, given->methods, given->user_is_key,
-                                  given->client_names_key, given->is_anonymous};
+    const trp_exposure_t rules = {service, given->methods, given->user_is_key, given->client_names_key,
+                                  given->is_anonymous};
     const char *problem = "service: is NULL, or is listed twice";
     if (service != NULL && exposed_find(exposed, trp_view_from_string(service->name)) == NULL) {
         problem = trp_exposure_validate(&rules);
@@ -63,17 +62,16 @@ static troupe_err_t exposed_add(trp_exposed_t *exposed, const troupe_endpoint_se
     exposed_item_t *item = &exposed->items[exposed->len++];
     item->name = trp_strdup(service->name);
     item->methods = given->methods != NULL ? trp_strdup(given->methods) : NULL;
-    item->service = (troupe_service_t){
-        .name = item->name, .methods = service->methods, .method_len = service->method_len};
+    item->service =
+        (troupe_service_t){.name = item->name, .methods = service->methods, .method_len = service->method_len};
     item->rules = rules;
     item->rules.service = &item->service;
     item->rules.methods = item->methods;
-    return item->name != NULL && (item->methods != NULL || given->methods == NULL) ? TROUPE_OK
-                                                                                   : TROUPE_ENOMEM;
+    return item->name != NULL && (item->methods != NULL || given->methods == NULL) ? TROUPE_OK : TROUPE_ENOMEM;
 }
 
-troupe_err_t trp_exposed_create(trp_runtime_t *runtime, const troupe_endpoint_service_t *services,
-                                size_t len, const trp_exposed_t **ret_exposed)
+troupe_err_t trp_exposed_create(trp_runtime_t *runtime, const troupe_endpoint_service_t *services, size_t len,
+                                const trp_exposed_t **ret_exposed)
 {
     trp_exposed_t *exposed = trp_calloc(1, sizeof(*exposed) + len * sizeof(exposed->items[0]));
     if (exposed == NULL) {
@@ -93,8 +91,8 @@ troupe_err_t trp_exposed_create(trp_runtime_t *runtime, const troupe_endpoint_se
 }
 
 /* A call names only a version's hash, and the directory knows whose that is. */
-static const trp_exposure_t *exposed_find_version(const troupe_actor_t *self,
-                                                  const trp_exposed_t *exposed, uint64_t contract)
+static const trp_exposure_t *exposed_find_version(const troupe_actor_t *self, const trp_exposed_t *exposed,
+                                                  uint64_t contract)
 {
     trp_service_directory_t *directory = &trp_rpc_shard_of(self->dispatcher)->rpc->directory;
     const trp_seek_t seek = {.purpose = TRP_SEEK_PLACE, .contract = contract};
@@ -108,8 +106,8 @@ static const trp_exposure_t *exposed_find_version(const troupe_actor_t *self,
     return NULL;
 }
 
-troupe_err_t trp_exposed_admit(const troupe_actor_t *self, trp_endpoint_client_t *client,
-                               const trp_request_t *head, trp_view_t body, troupe_text_t *key)
+troupe_err_t trp_exposed_admit(const troupe_actor_t *self, trp_endpoint_client_t *client, const trp_request_t *head,
+                               trp_view_t body, troupe_text_t *key)
 {
     if (head->method == TRP_METHOD_DESCRIBE) {
         return exposed_find(client->exposed, body) != NULL ? TROUPE_OK : TROUPE_ENOENT;
@@ -125,8 +123,7 @@ troupe_err_t trp_exposed_admit(const troupe_actor_t *self, trp_endpoint_client_t
     if (!trp_exposure_has_method(rules, trp_service_method(rules->service, head->method))) {
         return TROUPE_EMETHOD;
     }
-    return (client->principal.size > 0 || rules->is_anonymous) &&
-                   trp_exposure_bind_key(rules, client->principal, key)
+    return (client->principal.size > 0 || rules->is_anonymous) && trp_exposure_bind_key(rules, client->principal, key)
                ? TROUPE_OK
                : TROUPE_EPERM;
 }
@@ -167,8 +164,7 @@ static void list_visit(void *context, const troupe_service_info_t *info)
 {
     list_writer_t *writer = context;
     size_t size = strlen(info->name);
-    if (writer->exposed != NULL &&
-        exposed_find(writer->exposed, trp_view_make(info->name, size)) == NULL) {
+    if (writer->exposed != NULL && exposed_find(writer->exposed, trp_view_make(info->name, size)) == NULL) {
         return;
     }
     if (writer->error == TROUPE_OK && info->is_reachable && !list_has(&writer->rows, info, size)) {
@@ -176,14 +172,12 @@ static void list_visit(void *context, const troupe_service_info_t *info)
     }
 }
 
-troupe_err_t trp_service_list_send(troupe_actor_t *self, void *state,
-                                   const trp_endpoint_client_t *client, uint64_t id)
+troupe_err_t trp_service_list_send(troupe_actor_t *self, void *state, const trp_endpoint_client_t *client, uint64_t id)
 {
     list_writer_t writer = {.exposed = client->exposed};
     trp_forward_answer_t answer = {.headers = {NULL, 0}};
     trp_buf_init(&writer.rows, LIST_SIZE_MAX);
-    trp_service_directory_visit(&trp_rpc_shard_of(self->dispatcher)->rpc->directory, list_visit,
-                                &writer);
+    trp_service_directory_visit(&trp_rpc_shard_of(self->dispatcher)->rpc->directory, list_visit, &writer);
     const trp_answer_t head = {.status = (uint16_t)writer.error, .id = id};
     trp_answer_put(answer.head, &head);
     if (writer.error == TROUPE_OK) {

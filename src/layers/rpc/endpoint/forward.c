@@ -22,8 +22,8 @@
 
 #define FORWARD_TIMEOUT_NS (UINT64_C(60) * TRP_NS_PER_S) /* If the client gives no timeout. */
 #define FORWARD_IDLE_NS (UINT64_C(60) * TRP_NS_PER_S)    /* Lifetime of a stream without pulls. */
-#define FORWARD_TERMS_SIZE 48u /* Space for the headers of a description. */
-#define FORWARD_NAMES_SIZE 32u /* Space for the names and sizes of the principal and key headers. */
+#define FORWARD_TERMS_SIZE 48u                           /* Space for the headers of a description. */
+#define FORWARD_NAMES_SIZE 32u    /* Space for the names and sizes of the principal and key headers. */
 #define FORWARD_BUFFER_KEEP 1024u /* A free record keeps a buffer up to this size. */
 
 /* ---- records --------------------------------------------------------------------------------- */
@@ -62,8 +62,7 @@ static void forward_put(trp_forward_t *forward)
 static void client_sweep(trp_endpoint_client_t *client, uint64_t now_ns)
 {
     trp_node_link_t *first = trp_list_first(&client->streams);
-    while (first != NULL &&
-           TRP_CONTAINER_OF(first, trp_forward_t, link)->since_ns + FORWARD_IDLE_NS < now_ns) {
+    while (first != NULL && TRP_CONTAINER_OF(first, trp_forward_t, link)->since_ns + FORWARD_IDLE_NS < now_ns) {
         forward_put(TRP_CONTAINER_OF(first, trp_forward_t, link));
         first = trp_list_first(&client->streams);
     }
@@ -81,8 +80,8 @@ static trp_forward_t *forward_new(trp_rpc_shard_t *shard)
 }
 
 /* NULL without memory. */
-static trp_forward_t *forward_take(trp_rpc_shard_t *shard, trp_endpoint_client_t *client,
-                                   trp_client_route_t *route, trp_forward_kind_t kind)
+static trp_forward_t *forward_take(trp_rpc_shard_t *shard, trp_endpoint_client_t *client, trp_client_route_t *route,
+                                   trp_forward_kind_t kind)
 {
     trp_forward_t *forward = shard->forward_free;
     if (forward != NULL) {
@@ -93,8 +92,7 @@ static trp_forward_t *forward_take(trp_rpc_shard_t *shard, trp_endpoint_client_t
     forward->client = client;
     forward->route = route;
     forward->kind = kind;
-    forward->attempt =
-        (trp_attempt_t){.servant = route->servant, .request = forward->attempt.request};
+    forward->attempt = (trp_attempt_t){.servant = route->servant, .request = forward->attempt.request};
     forward->stream = 0;
     forward->number = ++shard->forward_number;
     route->forwards++;
@@ -119,20 +117,18 @@ void trp_forwards_fini(trp_rpc_shard_t *shard)
 
 /* ---- answers --------------------------------------------------------------------------------- */
 
-static troupe_err_t forward_refuse(troupe_actor_t *self, void *state,
-                                   const trp_endpoint_client_t *client, uint64_t id,
+static troupe_err_t forward_refuse(troupe_actor_t *self, void *state, const trp_endpoint_client_t *client, uint64_t id,
                                    troupe_err_t error)
 {
-    const char *text = error == TROUPE_EVERSION ? "nobody serves that version of the contract"
-                                                : trp_error_text_of(NULL, error);
+    const char *text =
+        error == TROUPE_EVERSION ? "nobody serves that version of the contract" : trp_error_text_of(NULL, error);
     trp_forward_answer_t answer = {.rest = trp_view_from_string(text)};
     const trp_answer_t head = {.status = (uint16_t)error, .id = id};
     trp_answer_put(answer.head, &head);
     return client->on_answer(self, state, &answer);
 }
 
-static troupe_err_t forward_give_up(troupe_actor_t *self, void *state, trp_forward_t *forward,
-                                    troupe_err_t error)
+static troupe_err_t forward_give_up(troupe_actor_t *self, void *state, trp_forward_t *forward, troupe_err_t error)
 {
     const trp_endpoint_client_t *client = forward->client;
     uint64_t id = forward->id;
@@ -161,8 +157,7 @@ static void forward_add_terms(const trp_forward_t *forward, trp_forward_answer_t
     trp_text_format(text, sizeof(text), "%" PRIu32, forward->client->size_max);
     (void)!trp_headers_add(&headers, troupe_text_from(TRP_HEADER_SIZE_MAX), troupe_text_from(text));
     if (forward->is_per_caller) {
-        (void)!trp_headers_add(&headers, troupe_text_from(TRP_HEADER_PER_CALLER),
-                               troupe_text_from("1"));
+        (void)!trp_headers_add(&headers, troupe_text_from(TRP_HEADER_PER_CALLER), troupe_text_from("1"));
     }
     uint32_t size = trp_load_le32(answer->head + TRP_ANSWER_HEADERS_OFFSET);
     trp_store_le32(answer->head + TRP_ANSWER_HEADERS_OFFSET, size + (uint32_t)headers.size);
@@ -172,8 +167,7 @@ static void forward_add_terms(const trp_forward_t *forward, trp_forward_answer_t
 /* False: the call was not resent. */
 static bool forward_retry(troupe_actor_t *self, trp_forward_t *forward, troupe_err_t error);
 
-static troupe_err_t forward_on_reply(troupe_actor_t *self, void *state, const troupe_reply_t *reply,
-                                     void *context)
+static troupe_err_t forward_on_reply(troupe_actor_t *self, void *state, const troupe_reply_t *reply, void *context)
 {
     trp_forward_t *forward = context;
     const trp_endpoint_client_t *client = forward->client;
@@ -186,17 +180,14 @@ static troupe_err_t forward_on_reply(troupe_actor_t *self, void *state, const tr
     if (reply->error != TROUPE_OK) {
         return forward_give_up(self, state, forward, reply->error);
     }
-    if (message->type.id != forward->shard->rpc->answer_type.id ||
-        message->size < TRP_ANSWER_SIZE) {
+    if (message->type.id != forward->shard->rpc->answer_type.id || message->size < TRP_ANSWER_SIZE) {
         return forward_give_up(self, state, forward, TROUPE_EPROTOCOL);
     }
-    trp_call_window_on_answer(&forward->route->pacer.servant.window, forward->charge,
-                              message->size);
+    trp_call_window_on_answer(&forward->route->pacer.servant.window, forward->charge, message->size);
     uint8_t buffer[FORWARD_TERMS_SIZE];
     trp_forward_answer_t answer = {.headers = {NULL, 0}};
     memcpy(answer.head, frame, TRP_ANSWER_SIZE);
-    answer.head[TRP_ANSWER_FLAGS_OFFSET] &=
-        (uint8_t)~TRP_ANSWER_LOST; /* The endpoint has already retried. */
+    answer.head[TRP_ANSWER_FLAGS_OFFSET] &= (uint8_t)~TRP_ANSWER_LOST; /* The endpoint has already retried. */
     trp_store_le64(answer.head + TRP_ANSWER_ID_OFFSET, forward->id);
     answer.rest = trp_view_make(frame + TRP_ANSWER_SIZE, message->size - TRP_ANSWER_SIZE);
     if (TRP_UNLIKELY(forward->kind == TRP_FORWARD_DESCRIBE) && client->size_max > 0) {
@@ -205,8 +196,7 @@ static troupe_err_t forward_on_reply(troupe_actor_t *self, void *state, const tr
     if ((frame[TRP_ANSWER_FLAGS_OFFSET] & TRP_ANSWER_MORE) != 0) {
         forward->attempt.servant = message->sender; /* An instance, not its host. */
         trp_store_le64(answer.head + TRP_ANSWER_DETAIL_OFFSET, forward->number);
-        forward_keep_stream(forward, trp_load_le64(frame + TRP_ANSWER_DETAIL_OFFSET),
-                            self->dispatcher->now);
+        forward_keep_stream(forward, trp_load_le64(frame + TRP_ANSWER_DETAIL_OFFSET), self->dispatcher->now);
     } else {
         forward_put(forward);
     }
@@ -215,8 +205,8 @@ static troupe_err_t forward_on_reply(troupe_actor_t *self, void *state, const tr
 
 /* ---- writing --------------------------------------------------------------------------------- */
 
-static troupe_err_t forward_write_headers(const trp_endpoint_client_t *client, trp_view_t headers,
-                                          troupe_text_t key, trp_headers_t *out)
+static troupe_err_t forward_write_headers(const trp_endpoint_client_t *client, trp_view_t headers, troupe_text_t key,
+                                          trp_headers_t *out)
 {
     const troupe_text_t principal = troupe_text_from(TROUPE_HEADER_PRINCIPAL);
     const troupe_text_t key_name = troupe_text_from(TRP_HEADER_KEY);
@@ -242,11 +232,9 @@ static troupe_err_t forward_write(trp_forward_t *forward, trp_forward_parts_t *p
 {
     trp_endpoint_client_t *client = forward->client;
     trp_rpc_buffer_t *request = &forward->attempt.request;
-    const size_t headers_size =
-        trp_min(FORWARD_NAMES_SIZE + client->principal.size + parts->key.size + parts->headers.size,
-                TROUPE_HEADERS_SIZE_MAX);
-    uint8_t *data =
-        trp_rpc_buffer_reserve(request, TRP_REQUEST_SIZE + headers_size + parts->body.size);
+    const size_t headers_size = trp_min(
+        FORWARD_NAMES_SIZE + client->principal.size + parts->key.size + parts->headers.size, TROUPE_HEADERS_SIZE_MAX);
+    uint8_t *data = trp_rpc_buffer_reserve(request, TRP_REQUEST_SIZE + headers_size + parts->body.size);
     if (data == NULL) {
         return TROUPE_ENOMEM;
     }
@@ -274,8 +262,7 @@ static void forward_send_cancel(trp_dispatcher_t *d, const trp_forward_t *forwar
     const trp_cancel_t cancel = {attempt->servant, sender, forward->stream, attempt->deadline_ns,
                                  trp_attempt_headers(attempt)};
     size_t size = trp_cancel_put(forward->shard->rpc, &cancel, frame);
-    const trp_letter_spec_t letter = {attempt->servant, sender, forward->shard->rpc->request_type,
-                                      frame, size};
+    const trp_letter_spec_t letter = {attempt->servant, sender, forward->shard->rpc->request_type, frame, size};
     (void)!trp_send(d, &letter);
 }
 
@@ -296,13 +283,12 @@ bool trp_forwards_wait_for(trp_dispatcher_t *d, uint64_t node)
 
 static uint64_t forward_deadline(const trp_request_t *request)
 {
-    return trp_clock_add(trp_clock_now(),
-                         request->left_ns != 0 ? request->left_ns : FORWARD_TIMEOUT_NS);
+    return trp_clock_add(trp_clock_now(), request->left_ns != 0 ? request->left_ns : FORWARD_TIMEOUT_NS);
 }
 
 /* Sets the frame's time: the deadline for a local servant, or the time left for a remote one. */
-static troupe_err_t forward_ask(troupe_actor_t *self, trp_forward_t *forward, uint8_t *frame,
-                                size_t size, troupe_reply_fn on_reply)
+static troupe_err_t forward_ask(troupe_actor_t *self, trp_forward_t *forward, uint8_t *frame, size_t size,
+                                troupe_reply_fn on_reply)
 {
     const trp_attempt_t *attempt = &forward->attempt;
     const uint64_t now = trp_clock_now();
@@ -310,10 +296,8 @@ static troupe_err_t forward_ask(troupe_actor_t *self, trp_forward_t *forward, ui
         return TROUPE_ETIMEOUT;
     }
     const uint64_t left_ns = attempt->deadline_ns - now;
-    const uint32_t timeout_ms =
-        (uint32_t)trp_min(left_ns / TRP_NS_PER_MS + 1, TROUPE_ASK_TIMEOUT_MAX_MS);
-    trp_letter_spec_t question = {attempt->servant, 0, forward->shard->rpc->request_type, frame,
-                                  size};
+    const uint32_t timeout_ms = (uint32_t)trp_min(left_ns / TRP_NS_PER_MS + 1, TROUPE_ASK_TIMEOUT_MAX_MS);
+    trp_letter_spec_t question = {attempt->servant, 0, forward->shard->rpc->request_type, frame, size};
     trp_store_le64(frame + TRP_REQUEST_LEFT_OFFSET,
                    attempt->servant.node == self->dispatcher->uid ? attempt->deadline_ns : left_ns);
     TROUPE_TRY(trp_ask(self, &question, timeout_ms, on_reply, forward));
@@ -325,8 +309,8 @@ static trp_letter_spec_t forward_oneway_letter(const troupe_actor_t *self, trp_f
 {
     const trp_rpc_buffer_t *request = &forward->attempt.request;
     trp_store_le64(request->data + TRP_REQUEST_LEFT_OFFSET, 0);
-    return (trp_letter_spec_t){forward->attempt.servant, self->id,
-                               forward->shard->rpc->request_type, request->data, request->size};
+    return (trp_letter_spec_t){forward->attempt.servant, self->id, forward->shard->rpc->request_type, request->data,
+                               request->size};
 }
 
 /* Sends the kept request. A one-way call that fails is counted as a dead letter. */
@@ -343,8 +327,7 @@ static troupe_err_t forward_send(troupe_actor_t *self, trp_forward_t *forward)
 
 static bool forward_retry(troupe_actor_t *self, trp_forward_t *forward, troupe_err_t error)
 {
-    while (error != TROUPE_OK &&
-           trp_forward_choose_again(self, forward, trp_retry_decide(&forward->attempt, error))) {
+    while (error != TROUPE_OK && trp_forward_choose_again(self, forward, trp_retry_decide(&forward->attempt, error))) {
         error = forward_send(self, forward);
     }
     return error == TROUPE_OK;
@@ -355,8 +338,7 @@ static bool forward_retry(troupe_actor_t *self, trp_forward_t *forward, troupe_e
 static troupe_err_t route_resume(troupe_actor_t *self, void *state, trp_endpoint_client_t *client,
                                  trp_client_route_t *route);
 
-static troupe_err_t forward_on_probe(troupe_actor_t *self, void *state, const troupe_reply_t *reply,
-                                     void *context)
+static troupe_err_t forward_on_probe(troupe_actor_t *self, void *state, const troupe_reply_t *reply, void *context)
 {
     trp_forward_t *probe = context;
     trp_endpoint_client_t *client = probe->client;
@@ -410,21 +392,18 @@ static troupe_err_t forward_start(troupe_actor_t *self, void *state, trp_forward
 /* Sends the notice that the client has asked for. Until then, each request also gets one notice of progress. */
 static troupe_err_t client_confirm(troupe_actor_t *self, void *state, trp_endpoint_client_t *client)
 {
-    if (!client->owes_confirmation ||
-        (client->oneways > 0 && client->oneways >= client->oneways_at_request)) {
+    if (!client->owes_confirmation || (client->oneways > 0 && client->oneways >= client->oneways_at_request)) {
         return TROUPE_OK;
     }
     trp_forward_answer_t notice = {.rest = {NULL, 0}};
     client->owes_confirmation = client->oneways > 0;
     client->oneways_at_request = 0;
-    trp_answer_put(notice.head,
-                   &(trp_answer_t){.status = client->oneways > 0 ? TROUPE_EAGAIN : TROUPE_OK});
+    trp_answer_put(notice.head, &(trp_answer_t){.status = client->oneways > 0 ? TROUPE_EAGAIN : TROUPE_OK});
     return client->on_answer(self, state, &notice);
 }
 
 /* Takes the next call that may go, if any. Its servant may have been withdrawn meanwhile. */
-static trp_forward_t *route_pop(const troupe_actor_t *self, trp_client_route_t *route,
-                                bool is_paced)
+static trp_forward_t *route_pop(const troupe_actor_t *self, trp_client_route_t *route, bool is_paced)
 {
     trp_paced_call_t *call = trp_call_pacer_pop(&route->pacer, is_paced);
     if (call == NULL) {
@@ -440,8 +419,7 @@ static troupe_err_t route_resume(troupe_actor_t *self, void *state, trp_endpoint
 {
     troupe_err_t err = TROUPE_OK;
     trp_forward_t *forward = NULL;
-    while (err == TROUPE_OK && !client->is_behind &&
-           (forward = route_pop(self, route, !client->is_unpaced)) != NULL) {
+    while (err == TROUPE_OK && !client->is_behind && (forward = route_pop(self, route, !client->is_unpaced)) != NULL) {
         err = forward_start(self, state, forward);
     }
     if (client->on_progress != NULL) {
@@ -451,8 +429,7 @@ static troupe_err_t route_resume(troupe_actor_t *self, void *state, trp_endpoint
     return client_confirm(self, state, client);
 }
 
-troupe_err_t trp_endpoint_client_resume(trp_endpoint_client_t *client, troupe_actor_t *self,
-                                        void *state)
+troupe_err_t trp_endpoint_client_resume(trp_endpoint_client_t *client, troupe_actor_t *self, void *state)
 {
     troupe_err_t err = TROUPE_OK;
     TRP_LIST_FOREACH (link, &client->routes) {
@@ -467,8 +444,8 @@ troupe_err_t trp_endpoint_client_resume(trp_endpoint_client_t *client, troupe_ac
 /* ---- calls ----------------------------------------------------------------------------------- */
 
 /* Chooses the servant, and makes the record. */
-static troupe_err_t forward_admit(troupe_actor_t *self, trp_endpoint_client_t *client,
-                                  trp_forward_parts_t *parts, trp_forward_t **ret_forward)
+static troupe_err_t forward_admit(troupe_actor_t *self, trp_endpoint_client_t *client, trp_forward_parts_t *parts,
+                                  trp_forward_t **ret_forward)
 {
     trp_forward_kind_t kind = TRP_FORWARD_ONEWAY;
     if ((parts->head.flags & TRP_REQUEST_ONEWAY) == 0) {
@@ -479,8 +456,7 @@ static troupe_err_t forward_admit(troupe_actor_t *self, trp_endpoint_client_t *c
         }
     }
     TROUPE_TRY(trp_forward_choose(self, client, parts));
-    trp_forward_t *forward =
-        forward_take(trp_rpc_shard_of(self->dispatcher), client, parts->route, kind);
+    trp_forward_t *forward = forward_take(trp_rpc_shard_of(self->dispatcher), client, parts->route, kind);
     if (forward == NULL) {
         return TROUPE_ENOMEM;
     }
@@ -489,8 +465,7 @@ static troupe_err_t forward_admit(troupe_actor_t *self, trp_endpoint_client_t *c
     forward->attempt.key_hash = parts->key_hash;
     forward->paced.key = parts->is_keyed ? parts->key_hash : 0;
     forward->attempt.deadline_ns = kind != TRP_FORWARD_ONEWAY ? forward_deadline(&parts->head) : 0;
-    forward->attempt.may_repeat =
-        kind == TRP_FORWARD_DESCRIBE || (parts->head.flags & TRP_REQUEST_IDEMPOTENT) != 0;
+    forward->attempt.may_repeat = kind == TRP_FORWARD_DESCRIBE || (parts->head.flags & TRP_REQUEST_IDEMPOTENT) != 0;
     troupe_err_t err = forward_write(forward, parts);
     if (err != TROUPE_OK) {
         forward_put(forward);
@@ -502,9 +477,8 @@ static troupe_err_t forward_admit(troupe_actor_t *self, trp_endpoint_client_t *c
 
 /* One-way calls get no answer. But a caller of a removed version would go on for ever, so it gets one notice for
  * each version. */
-static troupe_err_t forward_drop_oneway(troupe_actor_t *self, void *state,
-                                        trp_endpoint_client_t *client, uint64_t contract,
-                                        troupe_err_t error)
+static troupe_err_t forward_drop_oneway(troupe_actor_t *self, void *state, trp_endpoint_client_t *client,
+                                        uint64_t contract, troupe_err_t error)
 {
     const troupe_drop_t reason = error == TROUPE_ETOOBIG  ? TROUPE_DROP_OVERSIZE
                                  : error == TROUPE_ENOMEM ? TROUPE_DROP_NO_MEMORY
@@ -529,8 +503,7 @@ static troupe_err_t forward_call(troupe_actor_t *self, void *state, trp_endpoint
                    : forward_refuse(self, state, client, parts->head.id, err);
     }
     trp_client_route_t *route = forward->route;
-    if (TRP_LIKELY(!client->is_behind &&
-                   trp_call_pacer_is_open(&route->pacer, forward->paced.key))) {
+    if (TRP_LIKELY(!client->is_behind && trp_call_pacer_is_open(&route->pacer, forward->paced.key))) {
         return forward_start(self, state, forward);
     }
     trp_call_pacer_push(&route->pacer, &forward->paced);
@@ -543,12 +516,11 @@ static troupe_err_t forward_call(troupe_actor_t *self, void *state, trp_endpoint
 static bool forward_index(trp_endpoint_client_t *client, trp_list_t *list)
 {
     trp_node_link_t *link = &list->head;
-    while (link->prev != &list->head &&
-           TRP_CONTAINER_OF(link->prev, trp_forward_t, link)->by_number.next == NULL) {
+    while (link->prev != &list->head && TRP_CONTAINER_OF(link->prev, trp_forward_t, link)->by_number.next == NULL) {
         link = link->prev;
     }
-    for (; link != &list->head && trp_multimap_reserve(&client->by_id, 1) &&
-           trp_multimap_reserve(&client->by_number, 1);
+    for (;
+         link != &list->head && trp_multimap_reserve(&client->by_id, 1) && trp_multimap_reserve(&client->by_number, 1);
          link = link->next) {
         trp_forward_t *forward = TRP_CONTAINER_OF(link, trp_forward_t, link);
         trp_multimap_add(&client->by_number, &forward->by_number, forward->number);
@@ -560,20 +532,15 @@ static bool forward_index(trp_endpoint_client_t *client, trp_list_t *list)
 }
 
 /* The client's stream of that number, or its call of that id; NULL: the list has none. */
-static trp_forward_t *forward_find(trp_endpoint_client_t *client, trp_list_t *list, uint64_t number,
-                                   uint64_t id)
+static trp_forward_t *forward_find(trp_endpoint_client_t *client, trp_list_t *list, uint64_t number, uint64_t id)
 {
     if (forward_index(client, list)) {
         trp_multimap_link_t *link =
-            trp_multimap_find(number != 0 ? &client->by_number : &client->by_id,
-                              number != 0 ? number : id)
-                .first;
+            trp_multimap_find(number != 0 ? &client->by_number : &client->by_id, number != 0 ? number : id).first;
         trp_forward_t *forward = link == NULL  ? NULL
                                  : number != 0 ? TRP_CONTAINER_OF(link, trp_forward_t, by_number)
                                                : TRP_CONTAINER_OF(link, trp_forward_t, by_id);
-        return forward != NULL && (forward->by_id.next != NULL) == (list == &client->asked)
-                   ? forward
-                   : NULL;
+        return forward != NULL && (forward->by_id.next != NULL) == (list == &client->asked) ? forward : NULL;
     }
     TRP_LIST_FOREACH (link, list) {
         trp_forward_t *forward = TRP_CONTAINER_OF(link, trp_forward_t, link);
@@ -588,9 +555,8 @@ static troupe_err_t forward_pull(troupe_actor_t *self, void *state, trp_endpoint
                                  const trp_request_t *request)
 {
     uint8_t frame[TRP_REQUEST_SIZE];
-    trp_forward_t *forward = request->contract != 0
-                                 ? forward_find(client, &client->streams, request->contract, 0)
-                                 : NULL;
+    trp_forward_t *forward =
+        request->contract != 0 ? forward_find(client, &client->streams, request->contract, 0) : NULL;
     if (forward == NULL) {
         return forward_refuse(self, state, client, request->id, TROUPE_ECANCELED);
     }
@@ -616,8 +582,7 @@ static troupe_err_t forward_cancel(troupe_actor_t *self, void *state, trp_endpoi
         }
         return forward_give_up(self, state, forward, TROUPE_ECANCELED);
     }
-    forward = request->contract != 0 ? forward_find(client, &client->streams, request->contract, 0)
-                                     : NULL;
+    forward = request->contract != 0 ? forward_find(client, &client->streams, request->contract, 0) : NULL;
     if (forward != NULL) { /* Else it was answered meanwhile. */
         forward_send_cancel(self->dispatcher, forward, self->id);
         forward_put(forward);
@@ -627,8 +592,7 @@ static troupe_err_t forward_cancel(troupe_actor_t *self, void *state, trp_endpoi
 
 /* ---- clients ---------------------------------------------------------------------------------- */
 
-void trp_endpoint_client_init(trp_endpoint_client_t *client, trp_forward_fn on_answer,
-                              uint32_t calls_max)
+void trp_endpoint_client_init(trp_endpoint_client_t *client, trp_forward_fn on_answer, uint32_t calls_max)
 {
     const trp_endpoint_client_t fresh = {.on_answer = on_answer, .calls_max = calls_max};
     *client = fresh;
@@ -643,8 +607,7 @@ static void forward_leave_behind(troupe_actor_t *self, trp_forward_t *forward)
     const trp_letter_spec_t letter = forward_oneway_letter(self, forward);
     const trp_gateway_session_t *session = trp_gateway_session_of(self);
     if (session != NULL && session->end == TROUPE_SESSION_REVOKED) {
-        trp_drop_new(self->dispatcher, TRP_MADE, TROUPE_DROP_STOPPED, letter.to, troupe_self(self),
-                     letter.type.id);
+        trp_drop_new(self->dispatcher, TRP_MADE, TROUPE_DROP_STOPPED, letter.to, troupe_self(self), letter.type.id);
     } else {
         (void)!trp_session_window_send(self, &letter, forward->paced.key, NULL);
     }
@@ -665,8 +628,7 @@ static void route_flush(troupe_actor_t *self, trp_client_route_t *route)
 void trp_endpoint_client_fini(trp_endpoint_client_t *client, troupe_actor_t *self)
 {
     while (!trp_list_is_empty(&client->streams)) {
-        trp_forward_t *forward =
-            TRP_CONTAINER_OF(trp_list_first(&client->streams), trp_forward_t, link);
+        trp_forward_t *forward = TRP_CONTAINER_OF(trp_list_first(&client->streams), trp_forward_t, link);
         forward_send_cancel(self->dispatcher, forward, self->id);
         forward_put(forward);
     }
@@ -674,8 +636,7 @@ void trp_endpoint_client_fini(trp_endpoint_client_t *client, troupe_actor_t *sel
         route_flush(self, TRP_CONTAINER_OF(link, trp_client_route_t, link));
     }
     while (!trp_list_is_empty(&client->routes)) {
-        trp_client_route_t *route =
-            TRP_CONTAINER_OF(trp_list_first(&client->routes), trp_client_route_t, link);
+        trp_client_route_t *route = TRP_CONTAINER_OF(trp_list_first(&client->routes), trp_client_route_t, link);
         TRP_ASSERT(route->forwards == 0); /* The asks have ended before. */
         if (route->has_session) {
             trp_cancel_sessions(self, route->servant, client->own_key);
@@ -689,8 +650,7 @@ void trp_endpoint_client_fini(trp_endpoint_client_t *client, troupe_actor_t *sel
 }
 
 /* Without memory no goaway is sent, and the client only sees the socket close. */
-troupe_err_t trp_endpoint_client_send_goaway(trp_endpoint_client_t *client, troupe_actor_t *self,
-                                             void *state)
+troupe_err_t trp_endpoint_client_send_goaway(trp_endpoint_client_t *client, troupe_actor_t *self, void *state)
 {
     trp_rpc_buffer_t *out = &trp_rpc_shard_of(self->dispatcher)->frame;
     uint8_t *at = trp_rpc_buffer_reserve(out, (client->calls + 1) * sizeof(uint64_t));
@@ -707,8 +667,7 @@ troupe_err_t trp_endpoint_client_send_goaway(trp_endpoint_client_t *client, trou
     return client->on_answer(self, state, &answer);
 }
 
-troupe_err_t trp_forward(troupe_actor_t *self, void *state, trp_endpoint_client_t *client,
-                         trp_view_t frame)
+troupe_err_t trp_forward(troupe_actor_t *self, void *state, trp_endpoint_client_t *client, trp_view_t frame)
 {
     trp_forward_parts_t parts = {.key = {"", 0}};
     if (trp_request_get(frame, &parts.head, &parts.headers, &parts.body) != TROUPE_OK) {

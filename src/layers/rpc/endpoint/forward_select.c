@@ -14,8 +14,8 @@
 /* ---- routes ---------------------------------------------------------------------------------- */
 
 /* Finds or creates the route to a servant. NULL without memory. */
-static trp_client_route_t *route_open(trp_endpoint_client_t *client,
-                                      const trp_balancer_choice_t *choice, uint64_t now_ns)
+static trp_client_route_t *route_open(trp_endpoint_client_t *client, const trp_balancer_choice_t *choice,
+                                      uint64_t now_ns)
 {
     TRP_LIST_FOREACH (link, &client->routes) {
         trp_client_route_t *route = TRP_CONTAINER_OF(link, trp_client_route_t, link);
@@ -26,8 +26,7 @@ static trp_client_route_t *route_open(trp_endpoint_client_t *client,
     }
     trp_client_route_t *route = trp_alloc(sizeof(*route));
     if (route != NULL) {
-        *route = (trp_client_route_t){
-            .servant = choice->servant, .contract = choice->contract, .used_ns = now_ns};
+        *route = (trp_client_route_t){.servant = choice->servant, .contract = choice->contract, .used_ns = now_ns};
         trp_call_pacer_init(&route->pacer);
         trp_list_push_back(&client->routes, &route->link);
     }
@@ -77,8 +76,7 @@ static void routes_set_home(trp_endpoint_client_t *client, trp_client_route_t *h
 /* The key is random, so that no other node repeats it and no client can guess it. */
 static troupe_err_t forward_use_own_key(trp_endpoint_client_t *client, trp_forward_parts_t *parts)
 {
-    if (client->own_key == 0 &&
-        trp_random_system(&client->own_key, sizeof(client->own_key)) != TROUPE_OK) {
+    if (client->own_key == 0 && trp_random_system(&client->own_key, sizeof(client->own_key)) != TROUPE_OK) {
         return TROUPE_ESYSTEM;
     }
     parts->head.flags |= TRP_REQUEST_OWN_KEY;
@@ -89,8 +87,7 @@ static troupe_err_t forward_use_own_key(trp_endpoint_client_t *client, trp_forwa
 }
 
 /* For a call, only the exact version matches, because that is the one that the client has checked. */
-troupe_err_t trp_forward_choose(const troupe_actor_t *self, trp_endpoint_client_t *client,
-                                trp_forward_parts_t *parts)
+troupe_err_t trp_forward_choose(const troupe_actor_t *self, trp_endpoint_client_t *client, trp_forward_parts_t *parts)
 {
     const bool is_describe = parts->head.method == TRP_METHOD_DESCRIBE;
     trp_seek_t seek = {.near = troupe_self(self), .contract = parts->head.contract};
@@ -115,13 +112,11 @@ troupe_err_t trp_forward_choose(const troupe_actor_t *self, trp_endpoint_client_
     } else {
         seek.home = routes_home(client, seek.contract);
     }
-    if (!trp_service_directory_find(&trp_rpc_shard_of(self->dispatcher)->rpc->directory, &seek,
-                                    &choice)) {
+    if (!trp_service_directory_find(&trp_rpc_shard_of(self->dispatcher)->rpc->directory, &seek, &choice)) {
         return is_describe ? TROUPE_ENOENT : TROUPE_EVERSION;
     }
     if (client->exposed != NULL && !is_describe &&
-        !trp_exposure_check_servant(client->exposure, choice.instances,
-                                    trp_rpc_shard_of(self->dispatcher)->rpc->log)) {
+        !trp_exposure_check_servant(client->exposure, choice.instances, trp_rpc_shard_of(self->dispatcher)->rpc->log)) {
         return TROUPE_ECONFIG;
     }
     routes_sweep(client, self->dispatcher->now);
@@ -129,17 +124,15 @@ troupe_err_t trp_forward_choose(const troupe_actor_t *self, trp_endpoint_client_
     if (parts->route == NULL) {
         return TROUPE_ENOMEM;
     }
-    parts->head.flags &=
-        TRP_REQUEST_ONEWAY | TRP_REQUEST_IDEMPOTENT; /* A client may set no others. */
+    parts->head.flags &= TRP_REQUEST_ONEWAY | TRP_REQUEST_IDEMPOTENT; /* A client may set no others. */
     if (!client->is_trusted) {
         parts->head.flags |= TRP_REQUEST_OUTSIDE;
     }
     parts->key_hash = seek.key_hash;
     parts->is_per_caller = choice.instances == TROUPE_INSTANCE_CALLER;
     parts->is_keyed = trp_balancer_choice_is_keyed(&choice);
-    return parts->is_per_caller && !is_describe && parts->key.size == 0
-               ? forward_use_own_key(client, parts)
-               : TROUPE_OK;
+    return parts->is_per_caller && !is_describe && parts->key.size == 0 ? forward_use_own_key(client, parts)
+                                                                        : TROUPE_OK;
 }
 
 static bool forward_has_own_key(const trp_forward_t *forward)

@@ -26,8 +26,7 @@ typedef enum trp_forward_kind {
 
 /* A request that waits for its window or its answer, or a stream between two pulls. */
 struct trp_forward {
-    trp_node_link_t
-        link; /* In the client's `asked` or `streams`, if the client expects an answer. */
+    trp_node_link_t link;   /* In the client's `asked` or `streams`, if the client expects an answer. */
     trp_paced_call_t paced; /* Linked while it waits in the route's pacer. */
     trp_multimap_link_t by_id, by_number;
     trp_forward_t *next_free;
@@ -61,10 +60,8 @@ typedef struct trp_forward_parts {
 
 /* Finds the route and the key for a request. EVERSION, ENOENT, EINVAL, ENOMEM, ESYSTEM; with a list of services
  * also EMETHOD, EPERM and ECONFIG. */
-troupe_err_t trp_forward_choose(const troupe_actor_t *self, trp_endpoint_client_t *client,
-                                trp_forward_parts_t *parts);
+troupe_err_t trp_forward_choose(const troupe_actor_t *self, trp_endpoint_client_t *client, trp_forward_parts_t *parts);
 /* Chooses the servant for the next attempt. False: there is none. */
-bool trp_forward_choose_again(const troupe_actor_t *self, trp_forward_t *forward,
-                              trp_retry_t retry);
+bool trp_forward_choose_again(const troupe_actor_t *self, trp_forward_t *forward, trp_retry_t retry);
 
 #endif

@@ -34,8 +34,7 @@ bool trp_attempt_set(trp_attempt_t *attempt, const trp_attempt_t *from)
 /* Spreads threads over shards without counting them anywhere. */
 static uint32_t pending_own_shard(void)
 {
-    return (uint32_t)(trp_hash_u64((uint64_t)pthread_self()) >>
-                      (64u - TRP_PENDING_TABLE_SHARD_BITS));
+    return (uint32_t)(trp_hash_u64((uint64_t)pthread_self()) >> (64u - TRP_PENDING_TABLE_SHARD_BITS));
 }
 
 /* Locked. Release: publishes the call's outcome; pairs with the acquire in slot_is_done. */
@@ -71,8 +70,7 @@ static void shard_put(trp_pending_table_shard_t *shard, troupe_slot_t *slot)
 }
 
 /* Locked. */
-static troupe_slot_t *shard_take_fresh(trp_pending_table_t *pending,
-                                       trp_pending_table_shard_t *shard)
+static troupe_slot_t *shard_take_fresh(trp_pending_table_t *pending, trp_pending_table_shard_t *shard)
 {
     if (shard->fresh == TRP_PENDING_TABLE_SHARD_LEN_MAX) {
         return NULL;
@@ -89,14 +87,12 @@ static troupe_slot_t *shard_take_fresh(trp_pending_table_t *pending,
     uint32_t number = (uint32_t)(shard - pending->shards);
     slot->pending = pending;
     slot->shard = shard;
-    slot->id = trp_id_make(TRP_CALLER_DISPATCHER,
-                           TRP_SLOT_ASK | number << TRP_PENDING_TABLE_SHARD_SHIFT | index, 1);
+    slot->id = trp_id_make(TRP_CALLER_DISPATCHER, TRP_SLOT_ASK | number << TRP_PENDING_TABLE_SHARD_SHIFT | index, 1);
     return slot;
 }
 
 /* Locked. */
-static void slot_begin_wait(trp_pending_table_shard_t *shard, troupe_slot_t *slot,
-                            uint64_t deadline_ns)
+static void slot_begin_wait(trp_pending_table_shard_t *shard, troupe_slot_t *slot, uint64_t deadline_ns)
 {
     slot_set_state(slot, TRP_SLOT_WAITING);
     slot->attempt.deadline_ns = deadline_ns;
@@ -107,8 +103,7 @@ static void slot_begin_wait(trp_pending_table_shard_t *shard, troupe_slot_t *slo
 }
 
 /* Locked. Copies only the memos in use. */
-static bool slot_set(troupe_slot_t *slot, const trp_inflight_t *inflight,
-                     const trp_attempt_t *attempt)
+static bool slot_set(troupe_slot_t *slot, const trp_inflight_t *inflight, const trp_attempt_t *attempt)
 {
     slot->servant = troupe_ref_none();
     slot->reader = trp_inbox_reader.inbox;
@@ -202,8 +197,7 @@ static pending_wakeup_t slot_done(trp_pending_table_shard_t *shard, troupe_slot_
     slot_set_state(slot, TRP_SLOT_DONE);
     shard->waiting--;
     /* Acquire and release: the thread that completes the last slot sees all the others. */
-    if (sleeper != NULL &&
-        atomic_fetch_sub_explicit(&sleeper->left, 1, memory_order_acq_rel) == 1 &&
+    if (sleeper != NULL && atomic_fetch_sub_explicit(&sleeper->left, 1, memory_order_acq_rel) == 1 &&
         trp_latch_set(&sleeper->latch)) {
         wakeup.latch = &sleeper->latch;
     }
@@ -223,8 +217,7 @@ static void pending_notify(pending_wakeup_t wakeup)
 }
 
 /* Locked. Takes ownership of `copied` if the answer was copied in advance. */
-static void slot_fill(troupe_slot_t *slot, const trp_caller_answer_t *answer,
-                      trp_rpc_buffer_t *copied)
+static void slot_fill(troupe_slot_t *slot, const trp_caller_answer_t *answer, trp_rpc_buffer_t *copied)
 {
     slot->error = answer->error;
     slot->servant = answer->sender;
@@ -245,17 +238,14 @@ static void slot_fill(troupe_slot_t *slot, const trp_caller_answer_t *answer,
 }
 
 /* Locked. Retries a failed call. True: it was resent. */
-static bool slot_retry(const trp_pending_table_t *pending, troupe_slot_t *slot,
-                       const trp_caller_answer_t *answer)
+static bool slot_retry(const trp_pending_table_t *pending, troupe_slot_t *slot, const trp_caller_answer_t *answer)
 {
-    const troupe_err_t error =
-        trp_attempt_error(&slot->attempt, answer->error, answer->data, answer->size);
+    const troupe_err_t error = trp_attempt_error(&slot->attempt, answer->error, answer->data, answer->size);
     if (error == TROUPE_OK) {
         return false;
     }
     slot->buffer.size = 0; /* Discards an incomplete chunked answer. */
-    return pending->hooks.retry != NULL &&
-           pending->hooks.retry(pending->hooks.context, slot, error);
+    return pending->hooks.retry != NULL && pending->hooks.retry(pending->hooks.context, slot, error);
 }
 
 bool trp_pending_table_answer(trp_pending_table_t *pending, const trp_caller_answer_t *answer)
@@ -324,9 +314,8 @@ bool trp_slot_end(troupe_slot_t *slot, troupe_err_t error)
 }
 
 /* Completes or retries the next matching slot from `index` on. Returns the index after it, or UINT32_MAX if none. */
-static uint32_t shard_end_next(trp_pending_table_t *pending, trp_pending_table_shard_t *shard,
-                               uint32_t index, const trp_caller_answer_t *answer,
-                               trp_slot_match_fn matches, const void *context)
+static uint32_t shard_end_next(trp_pending_table_t *pending, trp_pending_table_shard_t *shard, uint32_t index,
+                               const trp_caller_answer_t *answer, trp_slot_match_fn matches, const void *context)
 {
     pending_wakeup_t wakeup = {NULL, NULL};
     trp_rpc_buffer_t none = {NULL, 0, 0};
@@ -349,8 +338,8 @@ static uint32_t shard_end_next(trp_pending_table_t *pending, trp_pending_table_s
     return is_found ? index : UINT32_MAX;
 }
 
-void trp_pending_table_answer_all(trp_pending_table_t *pending, trp_slot_match_fn matches,
-                                  const void *context, const trp_caller_answer_t *answer)
+void trp_pending_table_answer_all(trp_pending_table_t *pending, trp_slot_match_fn matches, const void *context,
+                                  const trp_caller_answer_t *answer)
 {
     for (uint32_t i = 0; i < TRP_PENDING_TABLE_SHARDS; i++) {
         uint32_t index = 0;
@@ -362,8 +351,7 @@ void trp_pending_table_answer_all(trp_pending_table_t *pending, trp_slot_match_f
 
 /* ---- life ------------------------------------------------------------------------------------ */
 
-troupe_err_t trp_pending_table_create(const trp_pending_table_hooks_t *hooks,
-                                      trp_pending_table_t **ret_pending)
+troupe_err_t trp_pending_table_create(const trp_pending_table_hooks_t *hooks, trp_pending_table_t **ret_pending)
 {
     trp_pending_table_t *pending = trp_calloc_aligned(sizeof(*pending));
     if (pending == NULL) {
@@ -444,8 +432,7 @@ static bool slots_are_together(troupe_slot_t *const *slots, size_t len)
 /* Asks the table's owner to read answers in the background, because no thread is in its `wait` hook. */
 static troupe_err_t pending_attend(const trp_pending_table_t *pending)
 {
-    return pending->hooks.attend != NULL ? pending->hooks.attend(pending->hooks.context)
-                                         : TROUPE_OK;
+    return pending->hooks.attend != NULL ? pending->hooks.attend(pending->hooks.context) : TROUPE_OK;
 }
 
 bool trp_slot_is_done(troupe_slot_t *slot)
@@ -630,8 +617,7 @@ static void slot_match(troupe_slot_t *slot, void *context)
     search->is_found = search->is_found || search->matches(slot, search->context);
 }
 
-bool trp_pending_table_has(trp_pending_table_t *pending, trp_slot_match_fn matches,
-                           const void *context)
+bool trp_pending_table_has(trp_pending_table_t *pending, trp_slot_match_fn matches, const void *context)
 {
     marks_search_t search = {matches, context, false};
     trp_pending_table_visit(pending, slot_match, &search);

@@ -112,8 +112,7 @@ struct trp_pending_table_shard {
     troupe_slot_t *chunks[TRP_PENDING_TABLE_CHUNKS];
 };
 
-static_assert(TRP_PENDING_TABLE_SHARD_LEN_MAX <= 1u << TRP_PENDING_TABLE_SHARD_SHIFT,
-              "an index fits below its shard");
+static_assert(TRP_PENDING_TABLE_SHARD_LEN_MAX <= 1u << TRP_PENDING_TABLE_SHARD_SHIFT, "an index fits below its shard");
 
 static inline uint32_t trp_pending_table_id_shard(uint64_t id)
 {
@@ -125,16 +124,13 @@ static inline uint32_t trp_pending_table_id_index(uint64_t id)
     return trp_id_slot(id) & ((1u << TRP_PENDING_TABLE_SHARD_SHIFT) - 1);
 }
 
-static inline troupe_slot_t *trp_pending_table_shard_at(const trp_pending_table_shard_t *shard,
-                                                        uint32_t index)
+static inline troupe_slot_t *trp_pending_table_shard_at(const trp_pending_table_shard_t *shard, uint32_t index)
 {
-    return &shard->chunks[index >> TRP_PENDING_TABLE_CHUNK_BITS]
-                         [index & (TRP_PENDING_TABLE_CHUNK_LEN - 1)];
+    return &shard->chunks[index >> TRP_PENDING_TABLE_CHUNK_BITS][index & (TRP_PENDING_TABLE_CHUNK_LEN - 1)];
 }
 
 /* The waiting slot with that id, or NULL. */
-static inline troupe_slot_t *trp_pending_table_shard_find(const trp_pending_table_shard_t *shard,
-                                                          uint64_t id)
+static inline troupe_slot_t *trp_pending_table_shard_find(const trp_pending_table_shard_t *shard, uint64_t id)
 {
     uint32_t index = trp_pending_table_id_index(id);
     if (index >= shard->fresh) {
@@ -167,8 +163,7 @@ struct trp_pending_table {
 };
 
 /* ENOMEM. */
-troupe_err_t trp_pending_table_create(const trp_pending_table_hooks_t *hooks,
-                                      trp_pending_table_t **ret_pending);
+troupe_err_t trp_pending_table_create(const trp_pending_table_hooks_t *hooks, trp_pending_table_t **ret_pending);
 /* Ends all pending calls with ESTOPPED, and refuses new ones. */
 void trp_pending_table_close(trp_pending_table_t *pending);
 /* No slot may be in use. Accepts NULL. */
@@ -200,12 +195,11 @@ uint64_t trp_pending_table_sweep(trp_pending_table_t *pending, uint64_t now_ns);
 
 /* Delivers `answer`, ignoring its id, to every waiting slot that matches. The predicate runs under the shard's lock. */
 typedef bool (*trp_slot_match_fn)(const troupe_slot_t *slot, const void *context);
-void trp_pending_table_answer_all(trp_pending_table_t *pending, trp_slot_match_fn matches,
-                                  const void *context, const trp_caller_answer_t *answer);
+void trp_pending_table_answer_all(trp_pending_table_t *pending, trp_slot_match_fn matches, const void *context,
+                                  const trp_caller_answer_t *answer);
 /* Fails every waiting slot that matches. */
-static inline void trp_pending_table_end_all(trp_pending_table_t *pending,
-                                             trp_slot_match_fn matches, const void *context,
-                                             troupe_err_t error)
+static inline void trp_pending_table_end_all(trp_pending_table_t *pending, trp_slot_match_fn matches,
+                                             const void *context, troupe_err_t error)
 {
     const trp_caller_answer_t failure = {.error = error};
     trp_pending_table_answer_all(pending, matches, context, &failure);
@@ -213,8 +207,7 @@ static inline void trp_pending_table_end_all(trp_pending_table_t *pending,
 
 bool trp_slot_is_done(troupe_slot_t *slot);
 /* Waits until `done_min` of them are done; false: the deadline has passed. */
-bool trp_slots_await(troupe_slot_t *const *slots, size_t len, size_t done_min,
-                     uint64_t deadline_ns);
+bool trp_slots_await(troupe_slot_t *const *slots, size_t len, size_t done_min, uint64_t deadline_ns);
 /* Transfers the slot to `done`, which is called on completion, or at once if the slot has completed. */
 void trp_slot_give(troupe_slot_t *slot, trp_slot_fn done);
 
@@ -246,8 +239,7 @@ void trp_pending_table_visit(trp_pending_table_t *pending, trp_slot_visit_fn fn,
 /* The number of waiting slots. */
 uint32_t trp_pending_table_waiting(trp_pending_table_t *pending);
 /* Whether any waiting slot matches. */
-bool trp_pending_table_has(trp_pending_table_t *pending, trp_slot_match_fn matches,
-                           const void *context);
+bool trp_pending_table_has(trp_pending_table_t *pending, trp_slot_match_fn matches, const void *context);
 /* Whether all slots are free. */
 bool trp_pending_table_is_unused(trp_pending_table_t *pending);
 

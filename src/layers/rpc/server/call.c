@@ -98,8 +98,8 @@ static troupe_err_t answer_write_body(trp_buf_t *out, size_t headers_end, trp_pa
         trp_payload_buffer_t buffer = {out->data, headers_end, out->capacity};
         troupe_err_t err = trp_payload_write(payload, &buffer);
         if (err != TROUPE_OK) {
-            return trp_refusal_of_message(TRP_CALLER_AS("a servant's reply", NULL), err,
-                                          payload->layout, payload->message);
+            return trp_refusal_of_message(TRP_CALLER_AS("a servant's reply", NULL), err, payload->layout,
+                                          payload->message);
         }
         if (buffer.size <= buffer.capacity) {
             out->size = buffer.size;
@@ -122,8 +122,7 @@ static troupe_err_t answer_write_text(trp_buf_t *out, size_t headers_end, troupe
     return TROUPE_OK;
 }
 
-troupe_err_t trp_answer_write(trp_rpc_shard_t *shard, const troupe_call_t *call,
-                              const trp_reply_t *reply)
+troupe_err_t trp_answer_write(trp_rpc_shard_t *shard, const troupe_call_t *call, const trp_reply_t *reply)
 {
     /* EEND means the normal end of a stream to callers, so it cannot be sent as a failure. */
     const trp_answer_t head = {
@@ -134,8 +133,8 @@ troupe_err_t trp_answer_write(trp_rpc_shard_t *shard, const troupe_call_t *call,
         .detail = reply->detail,
     };
     size_t headers_end = TRP_ANSWER_SIZE + call->out.size;
-    trp_payload_t payload = {reply->layout, reply->message, call->is_local && reply->layout != NULL,
-                             &shard->problem, true};
+    trp_payload_t payload = {reply->layout, reply->message, call->is_local && reply->layout != NULL, &shard->problem,
+                             true};
     trp_buf_clear(&shard->out);
     TROUPE_TRY(reply->layout != NULL ? answer_write_body(&shard->out, headers_end, &payload)
                                      : answer_write_text(&shard->out, headers_end, reply->text));
@@ -206,8 +205,7 @@ troupe_err_t trp_answer_send(const troupe_call_t *call, troupe_type_t type, trp_
 /* Logs the answer, unless sending it failed. */
 static void call_log_answer(troupe_call_t *call, const trp_reply_t *reply, troupe_err_t err)
 {
-    if (TRP_UNLIKELY(atomic_load_explicit(&call->instance->served->counts->is_dumped,
-                                          memory_order_relaxed)) &&
+    if (TRP_UNLIKELY(atomic_load_explicit(&call->instance->served->counts->is_dumped, memory_order_relaxed)) &&
         err == TROUPE_OK) {
         trp_call_log(call, NULL, reply);
     }
@@ -223,8 +221,7 @@ troupe_err_t trp_call_answer(troupe_call_t *call, const trp_reply_t *reply)
     }
     if (!troupe_ref_is_none(call->caller)) {
         TROUPE_TRY(trp_answer_write(shard, call, reply));
-        TROUPE_TRY(trp_answer_send(call, shard->out_type,
-                                   trp_view_make(shard->out.data, shard->out.size)));
+        TROUPE_TRY(trp_answer_send(call, shard->out_type, trp_view_make(shard->out.data, shard->out.size)));
         if (call->counts != NULL) {
             trp_counter_add(&call->counts->bytes_out, shard->out.size - TRP_ANSWER_SIZE);
         }
@@ -256,9 +253,8 @@ troupe_err_t troupe_call_end(troupe_call_t *call)
 {
     TROUPE_TRY(call_check(&call));
     const trp_reply_t answer = {.status = TROUPE_OK};
-    return (call->method->flags & TROUPE_METHOD_STREAM) != 0
-               ? trp_call_answer(call, &answer)
-               : TRP_REFUSAL(NULL, "the method is no stream");
+    return (call->method->flags & TROUPE_METHOD_STREAM) != 0 ? trp_call_answer(call, &answer)
+                                                             : TRP_REFUSAL(NULL, "the method is no stream");
 }
 
 troupe_err_t troupe_call_raise(troupe_call_t *call, const troupe_layout_t *error, const void *data)
@@ -268,10 +264,8 @@ troupe_err_t troupe_call_raise(troupe_call_t *call, const troupe_layout_t *error
     TRP_REFUSE_NULL(NULL, data);
     for (uint32_t i = 0; i < call->method->error_len; i++) {
         if (call->method->errors[i] == error) {
-            const trp_reply_t answer = {.status = TROUPE_ERAISED,
-                                        .detail = error->error_number,
-                                        .layout = error,
-                                        .message = data};
+            const trp_reply_t answer = {
+                .status = TROUPE_ERAISED, .detail = error->error_number, .layout = error, .message = data};
             return trp_call_answer(call, &answer);
         }
     }
@@ -281,8 +275,7 @@ troupe_err_t troupe_call_raise(troupe_call_t *call, const troupe_layout_t *error
 troupe_err_t troupe_call_fail(troupe_call_t *call, troupe_err_t error, const char *text)
 {
     TROUPE_TRY(call_check(&call));
-    TRP_REFUSE_IF(NULL, error == TROUPE_OK || error == TROUPE_ERAISED,
-                  "`error` is TROUPE_OK or TROUPE_ERAISED");
+    TRP_REFUSE_IF(NULL, error == TROUPE_OK || error == TROUPE_ERAISED, "`error` is TROUPE_OK or TROUPE_ERAISED");
     const trp_reply_t answer = {.status = error, .text = troupe_text_from(text)};
     return trp_call_answer(call, &answer);
 }
@@ -366,8 +359,7 @@ void trp_dues_fini(trp_rpc_shard_t *shard)
 void trp_due_expire(trp_dispatcher_t *d, trp_due_t *due)
 {
     uint8_t frame[TRP_REQUEST_SIZE];
-    const trp_request_t cancel = {
-        .kind = TRP_REQUEST_CANCEL, .contract = trp_due_id(due), .id = due->call.id};
+    const trp_request_t cancel = {.kind = TRP_REQUEST_CANCEL, .contract = trp_due_id(due), .id = due->call.id};
     trp_request_put(frame, &cancel);
     const trp_incoming_t in = {
         .target = due->call.self->id,
@@ -395,10 +387,9 @@ static void due_on_alarm(trp_dispatcher_t *d, trp_alarm_t *alarm)
 static bool due_keep_headers(trp_due_t *due, const troupe_call_t *call)
 {
     due->headers.size = 0;
-    bool is_kept = (call->added.size == 0 ||
-                    trp_rpc_buffer_append(&due->headers, call->added.data, call->added.size)) &&
-                   (call->headers.size == 0 ||
-                    trp_rpc_buffer_append(&due->headers, call->headers.data, call->headers.size));
+    bool is_kept =
+        (call->added.size == 0 || trp_rpc_buffer_append(&due->headers, call->added.data, call->added.size)) &&
+        (call->headers.size == 0 || trp_rpc_buffer_append(&due->headers, call->headers.data, call->headers.size));
     due->call.headers = trp_view_make(due->headers.data, due->headers.size);
     due->call.added = (trp_headers_t){NULL, 0, 0};
     if (is_kept && call->is_traced && call->trace.state_size > 0) {
@@ -416,8 +407,7 @@ static troupe_err_t due_open(trp_rpc_shard_t *shard, troupe_call_t *call, trp_du
     if (!due_keep_headers(due, call)) {
         return TROUPE_ENOMEM;
     }
-    TROUPE_TRY(trp_table_add(&shard->dues_by_caller, &due->entry, &due->call.caller,
-                             sizeof(due->call.caller)));
+    TROUPE_TRY(trp_table_add(&shard->dues_by_caller, &due->entry, &due->call.caller, sizeof(due->call.caller)));
     due->is_open = true;
     due->since_ns = shard->d->now;
     due->is_remote = call->caller.node != shard->d->uid;
@@ -521,18 +511,16 @@ troupe_err_t trp_due_set_caller(trp_due_t *due, troupe_ref_t caller)
     }
     trp_table_remove(&shard->dues_by_caller, &due->entry);
     due->call.caller = caller;
-    troupe_err_t err = trp_table_add(&shard->dues_by_caller, &due->entry, &due->call.caller,
-                                     sizeof(due->call.caller));
+    troupe_err_t err = trp_table_add(&shard->dues_by_caller, &due->entry, &due->call.caller, sizeof(due->call.caller));
     TRP_ASSERT(err == TROUPE_OK); /* It reuses the space of the removed entry. */
     return err;
 }
 
-TRP_NOINLINE troupe_err_t trp_due_cancel(troupe_actor_t *self, void *state, troupe_ref_t caller,
-                                         uint64_t stream)
+TRP_NOINLINE troupe_err_t trp_due_cancel(troupe_actor_t *self, void *state, troupe_ref_t caller, uint64_t stream)
 {
     const troupe_call_t *call = troupe_call_due(self, (troupe_due_t){stream});
-    trp_due_t *due = stream != 0 ? (call != NULL ? call->due : NULL)
-                                 : due_find(trp_rpc_shard_of(self->dispatcher), caller);
+    trp_due_t *due =
+        stream != 0 ? (call != NULL ? call->due : NULL) : due_find(trp_rpc_shard_of(self->dispatcher), caller);
     if (due == NULL || due->call.self != self) {
         return TROUPE_OK; /* It was answered meanwhile. */
     }

@@ -26,8 +26,7 @@ static void cancelled_remove(trp_cancelled_t *cancelled, trp_table_entry_t *entr
 {
     trp_table_remove(&cancelled->marks, entry);
     trp_free(TRP_CONTAINER_OF(entry, cancelled_mark_t, entry));
-    atomic_store_explicit(&cancelled->len, (uint32_t)trp_table_len(&cancelled->marks),
-                          memory_order_relaxed);
+    atomic_store_explicit(&cancelled->len, (uint32_t)trp_table_len(&cancelled->marks), memory_order_relaxed);
 }
 
 void trp_cancelled_fini(trp_cancelled_t *cancelled)
@@ -63,10 +62,8 @@ void trp_cancelled_add(trp_cancelled_t *cancelled, troupe_ref_t caller, uint64_t
     if (trp_table_len(&cancelled->marks) == TRP_CANCELLED_MAX) {
         cancelled_remove(cancelled, trp_table_first(&cancelled->marks));
     }
-    troupe_err_t err =
-        trp_table_add(&cancelled->marks, &mark->entry, &mark->caller, sizeof(mark->caller));
-    atomic_store_explicit(&cancelled->len, (uint32_t)trp_table_len(&cancelled->marks),
-                          memory_order_relaxed);
+    troupe_err_t err = trp_table_add(&cancelled->marks, &mark->entry, &mark->caller, sizeof(mark->caller));
+    atomic_store_explicit(&cancelled->len, (uint32_t)trp_table_len(&cancelled->marks), memory_order_relaxed);
     (void)pthread_mutex_unlock(&cancelled->mutex);
     if (err != TROUPE_OK) { /* It is marked already, or there is no memory. */
         trp_free(mark);
@@ -92,8 +89,7 @@ void trp_cancelled_add_node(trp_cancelled_t *cancelled, uint64_t node)
     }
     (void)pthread_mutex_lock(&cancelled->mutex);
     uint32_t len = atomic_load_explicit(&cancelled->node_len, memory_order_relaxed);
-    atomic_store_explicit(&cancelled->nodes[len % TRP_CANCELLED_NODES_MAX], node,
-                          memory_order_relaxed);
+    atomic_store_explicit(&cancelled->nodes[len % TRP_CANCELLED_NODES_MAX], node, memory_order_relaxed);
     atomic_store_explicit(&cancelled->node_len, len + 1, memory_order_relaxed);
     (void)pthread_mutex_unlock(&cancelled->mutex);
 }

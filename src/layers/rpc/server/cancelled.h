@@ -26,8 +26,8 @@
 #define TRP_CANCELLED_NODES_MAX 16u /* Lost nodes whose calls may still be queued. */
 
 typedef struct trp_cancelled {
-    _Atomic uint32_t len;      /* The number of marks; a reader that sees 0 skips the lock. */
-    _Atomic uint32_t node_len; /* The total number of lost nodes. */
+    _Atomic uint32_t len;                            /* The number of marks; a reader that sees 0 skips the lock. */
+    _Atomic uint32_t node_len;                       /* The total number of lost nodes. */
     _Atomic uint64_t nodes[TRP_CANCELLED_NODES_MAX]; /* A ring of the latest lost nodes. */
     pthread_mutex_t mutex;
     trp_table_t marks; /* By caller, the oldest first. Under the mutex. */

@@ -28,22 +28,19 @@ typedef struct chunked_reply {
 static bool chunked_reply_must_wait(trp_dispatcher_t *d, const chunked_reply_t *chunked_reply)
 {
     const trp_remote_port_t *port = &d->runtime->remote;
-    return port->is_waiting != NULL &&
-           port->is_waiting(port->context, d, chunked_reply->caller.node);
+    return port->is_waiting != NULL && port->is_waiting(port->context, d, chunked_reply->caller.node);
 }
 
 static troupe_err_t chunked_reply_send_one(trp_dispatcher_t *d, chunked_reply_t *chunked_reply)
 {
     uint8_t piece[TRP_ANSWER_SIZE + PIECE_SIZE];
-    const trp_answer_t head = {
-        .flags = TRP_ANSWER_PART, .id = chunked_reply->id, .detail = chunked_reply->whole.size};
+    const trp_answer_t head = {.flags = TRP_ANSWER_PART, .id = chunked_reply->id, .detail = chunked_reply->whole.size};
     size_t left = chunked_reply->whole.size - chunked_reply->at;
     size_t size = left < PIECE_SIZE ? left : PIECE_SIZE;
     trp_answer_put(piece, &head);
     memcpy(piece + TRP_ANSWER_SIZE, chunked_reply->whole.data + chunked_reply->at, size);
     const trp_letter_spec_t letter = {chunked_reply->caller, chunked_reply->sender,
-                                      trp_rpc_shard_of(d)->rpc->answer_type, piece,
-                                      TRP_ANSWER_SIZE + size};
+                                      trp_rpc_shard_of(d)->rpc->answer_type, piece, TRP_ANSWER_SIZE + size};
     troupe_err_t err = trp_send(d, &letter);
     chunked_reply->at += err == TROUPE_OK ? size : 0;
     return err;
@@ -56,8 +53,7 @@ static void chunked_reply_give_up(trp_dispatcher_t *d, const chunked_reply_t *ch
     const trp_answer_t head = {.status = TROUPE_EOVERLOAD, .id = chunked_reply->id};
     trp_answer_put(answer, &head);
     const trp_letter_spec_t letter = {chunked_reply->caller, chunked_reply->sender,
-                                      trp_rpc_shard_of(d)->rpc->answer_type, answer,
-                                      sizeof(answer)};
+                                      trp_rpc_shard_of(d)->rpc->answer_type, answer, sizeof(answer)};
     (void)!trp_send(d, &letter); /* If this fails too, the caller's deadline ends the call. */
 }
 
@@ -67,10 +63,8 @@ static bool chunked_reply_go_on(trp_dispatcher_t *d, chunked_reply_t *chunked_re
     if (chunked_reply->deadline_ns != 0 && chunked_reply->deadline_ns <= d->now) {
         return true;
     }
-    for (uint32_t i = 0;
-         i < CHUNKED_REPLY_TURN_MAX && chunked_reply->at < chunked_reply->whole.size; i++) {
-        if (chunked_reply_must_wait(d, chunked_reply) ||
-            chunked_reply_send_one(d, chunked_reply) != TROUPE_OK) {
+    for (uint32_t i = 0; i < CHUNKED_REPLY_TURN_MAX && chunked_reply->at < chunked_reply->whole.size; i++) {
+        if (chunked_reply_must_wait(d, chunked_reply) || chunked_reply_send_one(d, chunked_reply) != TROUPE_OK) {
             return false; /* A failed send is retried too. */
         }
     }
@@ -83,8 +77,7 @@ static void chunked_reply_free(trp_dispatcher_t *d, chunked_reply_t *chunked_rep
 {
     trp_list_remove(&chunked_reply->link);
     trp_dispatcher_count_unsent(d, (uint64_t)chunked_reply->at - chunked_reply->whole.size);
-    trp_depot_put_large(d->runtime->depot, chunked_reply,
-                        sizeof(*chunked_reply) + chunked_reply->whole.size);
+    trp_depot_put_large(d->runtime->depot, chunked_reply, sizeof(*chunked_reply) + chunked_reply->whole.size);
 }
 
 static void chunked_reply_on_alarm(trp_dispatcher_t *d, trp_alarm_t *alarm)
@@ -108,8 +101,7 @@ static void chunked_reply_on_alarm(trp_dispatcher_t *d, trp_alarm_t *alarm)
 static bool chunked_reply_keep(trp_rpc_shard_t *shard, const chunked_reply_t *sent)
 {
     size_t left = sent->whole.size - sent->at;
-    chunked_reply_t *kept =
-        trp_depot_take_large(shard->d->runtime->depot, sizeof(*kept) + sent->whole.size, false);
+    chunked_reply_t *kept = trp_depot_take_large(shard->d->runtime->depot, sizeof(*kept) + sent->whole.size, false);
     if (kept == NULL) {
         return false;
     }
@@ -123,21 +115,17 @@ static bool chunked_reply_keep(trp_rpc_shard_t *shard, const chunked_reply_t *se
     return true;
 }
 
-void trp_chunked_reply_send(trp_rpc_shard_t *shard, const troupe_call_t *call, uint64_t servant,
-                            trp_view_t whole)
+void trp_chunked_reply_send(trp_rpc_shard_t *shard, const troupe_call_t *call, uint64_t servant, trp_view_t whole)
 {
-    chunked_reply_t chunked_reply = {.caller = call->caller,
-                                     .id = call->id,
-                                     .sender = servant,
-                                     .deadline_ns = call->deadline_ns,
-                                     .whole = whole};
+    chunked_reply_t chunked_reply = {
+        .caller = call->caller, .id = call->id, .sender = servant, .deadline_ns = call->deadline_ns, .whole = whole};
     /* An entity's first piece belongs to its transaction, even if the link is busy. If the writes are discarded, so is
  * that piece, and the call fails. */
     const troupe_err_t err = call->self != NULL && trp_cell_is_stateful(call->self)
                                  ? chunked_reply_send_one(shard->d, &chunked_reply)
                                  : TROUPE_OK;
-    if (err != TROUPE_OK || (!chunked_reply_go_on(shard->d, &chunked_reply) &&
-                             !chunked_reply_keep(shard, &chunked_reply))) {
+    if (err != TROUPE_OK ||
+        (!chunked_reply_go_on(shard->d, &chunked_reply) && !chunked_reply_keep(shard, &chunked_reply))) {
         chunked_reply_give_up(shard->d, &chunked_reply);
     }
 }
@@ -154,7 +142,6 @@ void trp_chunked_reply_fini(trp_rpc_shard_t *shard)
 {
     trp_alarm_cancel(shard->d, &shard->pieces_alarm);
     while (!trp_list_is_empty(&shard->pieces)) {
-        chunked_reply_free(shard->d,
-                           TRP_CONTAINER_OF(trp_list_first(&shard->pieces), chunked_reply_t, link));
+        chunked_reply_free(shard->d, TRP_CONTAINER_OF(trp_list_first(&shard->pieces), chunked_reply_t, link));
     }
 }

@@ -15,8 +15,8 @@
 #include "rpc/discovery/version_check.h"
 #include "rpc/payload.h"
 
-static void key_front_pass(troupe_actor_t *self, const troupe_message_t *message,
-                           const trp_request_t *request, troupe_text_t key);
+static void key_front_pass(troupe_actor_t *self, const troupe_message_t *message, const trp_request_t *request,
+                           troupe_text_t key);
 
 #define OWNER_FREE_LEN 16u /* An owner may have this many sessions, whatever others have. */
 /* A principal and a key fit the headers together, with more than two bytes of sizes. */
@@ -87,15 +87,13 @@ static void owner_free_if_empty(instance_router_owner_t *owner)
 
 /* ---- children -------------------------------------------------------------------------------- */
 
-static instance_router_child_t *instance_router_find(const instance_router_t *instance_router,
-                                                     trp_view_t key)
+static instance_router_child_t *instance_router_find(const instance_router_t *instance_router, trp_view_t key)
 {
     trp_table_entry_t *entry = trp_table_find(&instance_router->children, key.data, key.size);
     return TRP_CONTAINER_OR_NULL(entry, instance_router_child_t, entry);
 }
 
-static void instance_router_remove(instance_router_t *instance_router,
-                                   instance_router_child_t *child)
+static void instance_router_remove(instance_router_t *instance_router, instance_router_child_t *child)
 {
     trp_table_remove(&instance_router->children, &child->entry);
     trp_table_remove(&instance_router->children_by_ref, &child->entry_by_ref);
@@ -107,21 +105,19 @@ static void instance_router_remove(instance_router_t *instance_router,
     trp_free(child);
 }
 
-static troupe_err_t instance_router_enter(instance_router_t *instance_router,
-                                          instance_router_child_t *child)
+static troupe_err_t instance_router_enter(instance_router_t *instance_router, instance_router_child_t *child)
 {
-    TROUPE_TRY(
-        trp_table_add(&instance_router->children, &child->entry, child->key, child->key_size));
-    troupe_err_t err = trp_table_add(&instance_router->children_by_ref, &child->entry_by_ref,
-                                     &child->ref, sizeof(child->ref));
+    TROUPE_TRY(trp_table_add(&instance_router->children, &child->entry, child->key, child->key_size));
+    troupe_err_t err =
+        trp_table_add(&instance_router->children_by_ref, &child->entry_by_ref, &child->ref, sizeof(child->ref));
     if (err != TROUPE_OK) {
         trp_table_remove(&instance_router->children, &child->entry);
     }
     return err;
 }
 
-static troupe_err_t instance_router_spawn(troupe_actor_t *self, instance_router_t *instance_router,
-                                          trp_view_t key, instance_router_child_t **ret_child)
+static troupe_err_t instance_router_spawn(troupe_actor_t *self, instance_router_t *instance_router, trp_view_t key,
+                                          instance_router_child_t **ret_child)
 {
     const trp_served_t *router = trp_served_of(self);
     if (troupe_children_len(self) >= router->instances_max) {
@@ -152,8 +148,8 @@ static troupe_err_t instance_router_spawn(troupe_actor_t *self, instance_router_
 static bool instance_router_dismiss(trp_dispatcher_t *d, instance_router_t *instance_router,
                                     instance_router_child_t *child)
 {
-    const trp_letter_spec_t leave = {child->ref, instance_router->ref.id,
-                                     trp_rpc_shard_of(d)->rpc->leave_type, NULL, 0};
+    const trp_letter_spec_t leave = {child->ref, instance_router->ref.id, trp_rpc_shard_of(d)->rpc->leave_type, NULL,
+                                     0};
     if (trp_send(d, &leave) != TROUPE_OK) {
         return false;
     }
@@ -164,15 +160,13 @@ static bool instance_router_dismiss(trp_dispatcher_t *d, instance_router_t *inst
 void trp_instance_router_release(troupe_actor_t *self, void *state, const troupe_message_t *leave)
 {
     instance_router_t *instance_router = state;
-    trp_table_entry_t *entry =
-        trp_table_find(&instance_router->children_by_ref, &leave->sender, sizeof(leave->sender));
+    trp_table_entry_t *entry = trp_table_find(&instance_router->children_by_ref, &leave->sender, sizeof(leave->sender));
     if (entry == NULL) { /* It was already dismissed. */
         return;
     }
     /* An unused child says how many requests it has seen. If more are on their way, one of them may use it. */
     instance_router_child_t *child = TRP_CONTAINER_OF(entry, instance_router_child_t, entry_by_ref);
-    if (leave->size != sizeof(child->passed_len) ||
-        memcmp(leave->body, &child->passed_len, leave->size) == 0) {
+    if (leave->size != sizeof(child->passed_len) || memcmp(leave->body, &child->passed_len, leave->size) == 0) {
         (void)instance_router_dismiss(self->dispatcher, instance_router, child);
     }
 }
@@ -185,8 +179,7 @@ static void instance_router_dismiss_all(trp_dispatcher_t *d, instance_router_t *
 {
     trp_node_link_t *link = trp_list_first(&owner->children);
     for (uint32_t left = owner->children_len; left > 0; left--) {
-        instance_router_child_t *child =
-            TRP_CONTAINER_OF(link, instance_router_child_t, owner_link);
+        instance_router_child_t *child = TRP_CONTAINER_OF(link, instance_router_child_t, owner_link);
         link = link->next;
         (void)instance_router_dismiss(d, instance_router, child);
     }
@@ -197,8 +190,8 @@ static void instance_router_on_gone(trp_dispatcher_t *d, instance_router_t *inst
                                     const trp_request_t *notice)
 {
     if (notice->id == 0) {
-        instance_router_owner_t *owner = owner_find(
-            &instance_router->callers, trp_view_make(&notice->contract, sizeof(notice->contract)));
+        instance_router_owner_t *owner =
+            owner_find(&instance_router->callers, trp_view_make(&notice->contract, sizeof(notice->contract)));
         if (owner != NULL) {
             instance_router_dismiss_all(d, instance_router, owner);
         }
@@ -216,9 +209,8 @@ static void instance_routers_tell(trp_dispatcher_t *d, void *payload, size_t siz
 {
     trp_rpc_t *rpc = trp_rpc_shard_of(d)->rpc;
     uint8_t frame[TRP_REQUEST_SIZE];
-    const trp_request_t notice = {.kind = TRP_REQUEST_CANCEL,
-                                  .flags = TRP_REQUEST_OWN_KEY,
-                                  .id = TRP_PAYLOAD(uint64_t, payload, size)};
+    const trp_request_t notice = {
+        .kind = TRP_REQUEST_CANCEL, .flags = TRP_REQUEST_OWN_KEY, .id = TRP_PAYLOAD(uint64_t, payload, size)};
     trp_request_put(frame, &notice);
     (void)pthread_mutex_lock(&rpc->mutex);
     for (const trp_served_t *served = rpc->served; served != NULL; served = served->next) {
@@ -234,8 +226,8 @@ static void instance_routers_tell(trp_dispatcher_t *d, void *payload, size_t siz
 
 void trp_instance_routers_node_down(const trp_rpc_t *rpc, uint64_t node)
 {
-    (void)!trp_runtime_post(rpc->runtime, trp_runtime_system_index(rpc->runtime),
-                            instance_routers_tell, &node, sizeof(node));
+    (void)!trp_runtime_post(rpc->runtime, trp_runtime_system_index(rpc->runtime), instance_routers_tell, &node,
+                            sizeof(node));
 }
 
 /* ---- requests -------------------------------------------------------------------------------- */
@@ -245,8 +237,8 @@ void trp_instance_routers_node_down(const trp_rpc_t *rpc, uint64_t node)
  *     per call      the sender's reference
  *     per key       key
  *     per caller    principal's size u16 | principal | key */
-static trp_view_t instance_router_name(const trp_served_t *router, const troupe_message_t *message,
-                                       trp_view_t headers, uint8_t buffer[NAME_SIZE_MAX])
+static trp_view_t instance_router_name(const trp_served_t *router, const troupe_message_t *message, trp_view_t headers,
+                                       uint8_t buffer[NAME_SIZE_MAX])
 {
     if (router->instances == TROUPE_INSTANCE_CALL) {
         return trp_view_make(&message->sender, sizeof(message->sender));
@@ -264,31 +256,24 @@ static trp_view_t instance_router_name(const trp_served_t *router, const troupe_
 
 /* Spawns a per-caller instance. An outside user who names keys may hold at most twice the instances that remain free,
  * so some are always left for others. All anonymous clients of endpoints count as one user. */
-static troupe_err_t instance_router_spawn_session(troupe_actor_t *self,
-                                                  const troupe_message_t *message, uint8_t flags,
-                                                  trp_view_t name,
-                                                  instance_router_child_t **ret_child)
+static troupe_err_t instance_router_spawn_session(troupe_actor_t *self, const troupe_message_t *message, uint8_t flags,
+                                                  trp_view_t name, instance_router_child_t **ret_child)
 {
     instance_router_t *instance_router = (void *)self->state;
     const size_t key_offset = sizeof(uint16_t) + trp_load_le16(name.data);
     const bool has_own_key = (flags & TRP_REQUEST_OWN_KEY) != 0;
     const bool is_outside = (flags & TRP_REQUEST_OUTSIDE) != 0;
     instance_router_owner_t *owner =
-        has_own_key
-            ? owner_open(&instance_router->callers,
-                         trp_view_make(name.data + key_offset, name.size - key_offset),
-                         message->sender.node)
-            : owner_open(&instance_router->principals, trp_view_make(name.data, key_offset), 0);
+        has_own_key ? owner_open(&instance_router->callers,
+                                 trp_view_make(name.data + key_offset, name.size - key_offset), message->sender.node)
+                    : owner_open(&instance_router->principals, trp_view_make(name.data, key_offset), 0);
     if (owner == NULL) {
         return TROUPE_ENOMEM;
     }
     const uint64_t free_len = trp_served_of(self)->instances_max - troupe_children_len(self);
-    const bool is_over_share = is_outside && !has_own_key &&
-                               owner->children_len >= OWNER_FREE_LEN &&
-                               owner->children_len >= 2 * free_len;
-    troupe_err_t err = is_over_share
-                           ? TROUPE_EFULL
-                           : instance_router_spawn(self, instance_router, name, ret_child);
+    const bool is_over_share =
+        is_outside && !has_own_key && owner->children_len >= OWNER_FREE_LEN && owner->children_len >= 2 * free_len;
+    troupe_err_t err = is_over_share ? TROUPE_EFULL : instance_router_spawn(self, instance_router, name, ret_child);
     if (err == TROUPE_OK) {
         (*ret_child)->owner = owner;
         trp_list_push_back(&owner->children, &(*ret_child)->owner_link);
@@ -300,8 +285,7 @@ static troupe_err_t instance_router_spawn_session(troupe_actor_t *self,
 
 /* Passes a request to the child of that name, which a call spawns if necessary. */
 static troupe_err_t instance_router_pass(troupe_actor_t *self, instance_router_t *instance_router,
-                                         const troupe_message_t *message,
-                                         const trp_request_t *request, trp_view_t name)
+                                         const troupe_message_t *message, const trp_request_t *request, trp_view_t name)
 {
     const uint32_t instances = trp_served_of(self)->instances;
     instance_router_child_t *child = instance_router_find(instance_router, name);
@@ -313,8 +297,7 @@ static troupe_err_t instance_router_pass(troupe_actor_t *self, instance_router_t
         return trp_servant_take(self, instance_router, message);
     }
     /* One-way calls can share a sender, but each still needs its own instance. */
-    if (child != NULL && instances == TROUPE_INSTANCE_CALL &&
-        (request->flags & TRP_REQUEST_ONEWAY) != 0) {
+    if (child != NULL && instances == TROUPE_INSTANCE_CALL && (request->flags & TRP_REQUEST_ONEWAY) != 0) {
         instance_router_remove(instance_router, child); /* It stops after its call. */
         child = NULL;
     }
@@ -331,16 +314,14 @@ static troupe_err_t instance_router_pass(troupe_actor_t *self, instance_router_t
     return troupe_forward(self, child->ref);
 }
 
-troupe_err_t trp_instance_router_take(troupe_actor_t *self, void *state,
-                                      const troupe_message_t *message)
+troupe_err_t trp_instance_router_take(troupe_actor_t *self, void *state, const troupe_message_t *message)
 {
     const trp_served_t *router = trp_served_of(self);
     uint8_t buffer[NAME_SIZE_MAX];
     trp_request_t request;
     trp_view_t headers;
     trp_view_t body;
-    if (trp_request_get(trp_view_make(message->body, message->size), &request, &headers, &body) !=
-        TROUPE_OK) {
+    if (trp_request_get(trp_view_make(message->body, message->size), &request, &headers, &body) != TROUPE_OK) {
         return trp_servant_take(self, state, message); /* Sends a refusal. */
     }
     const trp_view_t name = instance_router_name(router, message, headers, buffer);
@@ -357,12 +338,10 @@ troupe_err_t trp_instance_router_take(troupe_actor_t *self, void *state,
         return instance_router_pass(self, state, message, &request, name);
     }
     if (has_instance) {
-        key_front_pass(self, message, &request,
-                       (troupe_text_t){(const char *)name.data, is_singleton ? 0 : name.size});
+        key_front_pass(self, message, &request, (troupe_text_t){(const char *)name.data, is_singleton ? 0 : name.size});
     } else if (is_call) {
         trp_servant_refuse(self, message, &request, TROUPE_EINVAL, "the service needs a key");
-    } else if (router->instances == TROUPE_INSTANCE_CALLER &&
-               (request.flags & TRP_REQUEST_OWN_KEY) != 0) {
+    } else if (router->instances == TROUPE_INSTANCE_CALLER && (request.flags & TRP_REQUEST_OWN_KEY) != 0) {
         instance_router_on_gone(self->dispatcher, state, &request);
     }
     return TROUPE_OK;
@@ -383,17 +362,14 @@ static troupe_err_t instance_router_init(troupe_actor_t *self, void *state, cons
     return TROUPE_OK;
 }
 
-static troupe_err_t instance_router_signal(troupe_actor_t *self, void *state,
-                                           const troupe_signal_t *signal)
+static troupe_err_t instance_router_signal(troupe_actor_t *self, void *state, const troupe_signal_t *signal)
 {
     instance_router_t *instance_router = state;
     (void)self;
     if (signal->kind == TROUPE_SIGNAL_CHILD_ENDED) {
-        trp_table_entry_t *entry =
-            trp_table_find(&instance_router->children_by_ref, &signal->who, sizeof(signal->who));
+        trp_table_entry_t *entry = trp_table_find(&instance_router->children_by_ref, &signal->who, sizeof(signal->who));
         if (entry != NULL) {
-            instance_router_remove(instance_router,
-                                   TRP_CONTAINER_OF(entry, instance_router_child_t, entry_by_ref));
+            instance_router_remove(instance_router, TRP_CONTAINER_OF(entry, instance_router_child_t, entry_by_ref));
         }
     }
     return TROUPE_OK;
@@ -405,8 +381,7 @@ static void instance_router_stop(troupe_actor_t *self, void *state, troupe_err_t
     (void)self;
     (void)reason;
     TRP_TABLE_FOREACH (entry, &instance_router->children) {
-        instance_router_remove(instance_router,
-                               TRP_CONTAINER_OF(entry, instance_router_child_t, entry));
+        instance_router_remove(instance_router, TRP_CONTAINER_OF(entry, instance_router_child_t, entry));
     }
     trp_table_fini(&instance_router->callers);
     trp_table_fini(&instance_router->principals);
@@ -490,8 +465,7 @@ troupe_err_t trp_key_front_configure(trp_served_t *front, const troupe_serve_opt
     const trp_kind_extension_t extension = {
         .is_busy = key_front_is_busy,
         .deferred_since = key_front_deferred_since,
-        .evicts_idle = kind.is_durable && kind.idle_ms == 0 && kind.entities_max == 0 &&
-                       options->instances_max == 0,
+        .evicts_idle = kind.is_durable && kind.idle_ms == 0 && kind.entities_max == 0 && options->instances_max == 0,
         .service_id = trp_shard_first_id(front->service->name, strlen(front->service->name)),
         .linger_ns = KEY_FRONT_LINGER_NS,
     };
@@ -499,18 +473,15 @@ troupe_err_t trp_key_front_configure(trp_served_t *front, const troupe_serve_opt
         kind.entities_max = front->instances_max;
     }
     kind.spawn = &front->spawn;
-    TROUPE_TRY(
-        trp_service_directory_open(&front->rpc->directory, front->service, &front->versions));
+    TROUPE_TRY(trp_service_directory_open(&front->rpc->directory, front->service, &front->versions));
     trp_rpc_check_versions(front->rpc);
-    return trp_host_configure(trp_entities_of(front->rpc->runtime->node), &kind, &extension,
-                              &front->kind);
+    return trp_host_configure(trp_entities_of(front->rpc->runtime->node), &kind, &extension, &front->kind);
 }
 
 /* ---- to another node ------------------------------------------------------------------------- */
 
 /* Gives the version of another front, if that is compatible with this one. ENOENT, ENOTREADY, EVERSION. */
-static troupe_err_t key_front_version(const trp_served_t *front, troupe_ref_t other,
-                                      uint64_t *ret_contract)
+static troupe_err_t key_front_version(const trp_served_t *front, troupe_ref_t other, uint64_t *ret_contract)
 {
     trp_service_directory_t *directory = &front->rpc->directory;
     trp_balancer_choice_t choice = {.servant = other};
@@ -535,8 +506,8 @@ static troupe_err_t key_front_check(const void *context, troupe_ref_t owner)
 }
 
 /* Copies a request into the shard's buffer, packed, with the time that is left in place of its deadline. */
-static troupe_err_t key_front_pack(trp_rpc_shard_t *shard, const trp_served_t *front,
-                                   const troupe_message_t *message, troupe_ref_t owner)
+static troupe_err_t key_front_pack(trp_rpc_shard_t *shard, const trp_served_t *front, const troupe_message_t *message,
+                                   troupe_ref_t owner)
 {
     const trp_view_t frame = trp_view_make(message->body, message->size);
     trp_request_t head;
@@ -544,10 +515,8 @@ static troupe_err_t key_front_pack(trp_rpc_shard_t *shard, const trp_served_t *f
     trp_view_t body;
     troupe_err_t err = trp_request_get(frame, &head, &headers, &body);
     TRP_ASSERT(err == TROUPE_OK); /* The front has read it before. */
-    if (message->type.id == front->rpc->local_request_type.id &&
-        (head.flags & TRP_REQUEST_OBJECT) != 0) {
-        err = trp_request_pack(trp_service_method(front->service, head.method)->request, frame,
-                               &shard->frame);
+    if (message->type.id == front->rpc->local_request_type.id && (head.flags & TRP_REQUEST_OBJECT) != 0) {
+        err = trp_request_pack(trp_service_method(front->service, head.method)->request, frame, &shard->frame);
     } else {
         err = trp_rpc_buffer_set(&shard->frame, frame.data, frame.size) ? TROUPE_OK : TROUPE_ENOMEM;
     }
@@ -567,8 +536,7 @@ static troupe_err_t key_front_pack(trp_rpc_shard_t *shard, const trp_served_t *f
     return TROUPE_OK;
 }
 
-static void key_front_forward(trp_dispatcher_t *d, const void *context, trp_message_t *request,
-                              troupe_ref_t owner)
+static void key_front_forward(trp_dispatcher_t *d, const void *context, trp_message_t *request, troupe_ref_t owner)
 {
     trp_rpc_shard_t *shard = trp_rpc_shard_of(d);
     const troupe_message_t message = trp_message_view(d, request);
@@ -590,8 +558,8 @@ static void key_front_forward(trp_dispatcher_t *d, const void *context, trp_mess
 /* ---- requests to the front ------------------------------------------------------------------- */
 
 /* Passes on a request for that key. */
-static void key_front_pass(troupe_actor_t *self, const troupe_message_t *message,
-                           const trp_request_t *request, troupe_text_t key)
+static void key_front_pass(troupe_actor_t *self, const troupe_message_t *message, const trp_request_t *request,
+                           troupe_text_t key)
 {
     const trp_served_t *front = trp_served_of(self);
     key_front_t *state = (void *)self->state;
@@ -599,11 +567,9 @@ static void key_front_pass(troupe_actor_t *self, const troupe_message_t *message
         state->is_offering = trp_host_offer(self, front->kind) == TROUPE_OK;
     }
     static const trp_call_forward_t forward = {key_front_check, key_front_forward};
-    const trp_entity_call_t call = {
-        {front->kind->kind, key}, request->kind == TRP_REQUEST_CALL, &forward, front};
-    troupe_err_t err = key.size <= TROUPE_ENTITY_KEY_SIZE_MAX
-                           ? trp_entity_pass_call(self, message, &call)
-                           : TROUPE_ETOOBIG;
+    const trp_entity_call_t call = {{front->kind->kind, key}, request->kind == TRP_REQUEST_CALL, &forward, front};
+    troupe_err_t err =
+        key.size <= TROUPE_ENTITY_KEY_SIZE_MAX ? trp_entity_pass_call(self, message, &call) : TROUPE_ETOOBIG;
     if (err != TROUPE_OK && call.may_start) {
         trp_servant_refuse(self, message, request, err, "the call cannot be passed to its entity");
     }

@@ -21,8 +21,7 @@
 extern const troupe_behavior_t trp_instance_router_behavior;
 
 /* Routes a request to its instance. */
-troupe_err_t trp_instance_router_take(troupe_actor_t *self, void *state,
-                                      const troupe_message_t *message);
+troupe_err_t trp_instance_router_take(troupe_actor_t *self, void *state, const troupe_message_t *message);
 /* Handles an idle or unused instance's request to be stopped. */
 void trp_instance_router_release(troupe_actor_t *self, void *state, const troupe_message_t *leave);
 /* Ends the per-caller instances whose callers were on a lost node. Any thread. */

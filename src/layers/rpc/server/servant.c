@@ -36,8 +36,7 @@ const troupe_method_t *trp_service_method(const troupe_service_t *service, uint1
 
 /* ---- refusing -------------------------------------------------------------------------------- */
 
-static TRP_NOINLINE void call_refuse(troupe_call_t *call, troupe_err_t error, uint64_t detail,
-                                     const char *text)
+static TRP_NOINLINE void call_refuse(troupe_call_t *call, troupe_err_t error, uint64_t detail, const char *text)
 {
     const trp_reply_t reply = {.status = error, .detail = detail, .text = troupe_text_from(text)};
     /* If the answer cannot be sent, the caller's deadline ends the call. */
@@ -50,8 +49,7 @@ static TRP_NOINLINE void call_refuse_version(troupe_call_t *call, uint64_t contr
 {
     const troupe_service_t *service = call->instance->served->service;
     char text[160];
-    trp_text_format(text, sizeof(text),
-                    "%s is served in version %016llx, and was called in %016llx", service->name,
+    trp_text_format(text, sizeof(text), "%s is served in version %016llx, and was called in %016llx", service->name,
                     (unsigned long long)service->hash, (unsigned long long)contract);
     call_refuse(call, TROUPE_EVERSION, service->hash, text);
 }
@@ -60,8 +58,8 @@ static TRP_NOINLINE void call_refuse_method(troupe_call_t *call, uint32_t number
 {
     const troupe_service_t *service = call->instance->served->service;
     char text[160];
-    trp_text_format(text, sizeof(text), "%s has no method %u in version %016llx", service->name,
-                    number, (unsigned long long)service->hash);
+    trp_text_format(text, sizeof(text), "%s has no method %u in version %016llx", service->name, number,
+                    (unsigned long long)service->hash);
     call_refuse(call, TROUPE_EMETHOD, 0, text);
 }
 
@@ -86,14 +84,12 @@ static bool call_is_permitted(const troupe_call_t *call)
                                   permission != NULL ? permission : "", troupe_call_key(call));
     }
     return permission == NULL ||
-           (served->permit != NULL &&
-            served->permit(served->permit_context, troupe_call_principal(call), permission));
+           (served->permit != NULL && served->permit(served->permit_context, troupe_call_principal(call), permission));
 }
 
 /* Unpacks the request into `shard->request`. */
-static TRP_NOINLINE troupe_err_t call_unpack(trp_rpc_shard_t *shard, const troupe_layout_t *layout,
-                                             trp_view_t body, troupe_memory_t *memory,
-                                             troupe_problem_t *problem)
+static TRP_NOINLINE troupe_err_t call_unpack(trp_rpc_shard_t *shard, const troupe_layout_t *layout, trp_view_t body,
+                                             troupe_memory_t *memory, troupe_problem_t *problem)
 {
     if (TRP_UNLIKELY(layout->size > shard->request_size)) {
         void *request = trp_alloc(layout->size);
@@ -111,8 +107,8 @@ static TRP_NOINLINE troupe_err_t call_unpack(trp_rpc_shard_t *shard, const troup
 static trp_method_figures_t *call_figures(const troupe_call_t *call)
 {
     const trp_served_t *served = call->instance->served;
-    trp_method_figures_t *row = trp_server_stats_row(served->counts, call->self->dispatcher->index,
-                                                     served->service->method_len);
+    trp_method_figures_t *row =
+        trp_server_stats_row(served->counts, call->self->dispatcher->index, served->service->method_len);
     return TRP_LIKELY(row != NULL) ? row + (call->method - served->service->methods) : NULL;
 }
 
@@ -146,11 +142,9 @@ static TRP_NOINLINE void call_note_dropped(troupe_call_t *call)
 {
     trp_instance_t *instance = call->instance;
     if (call->is_traced) {
-        trp_span_end(&call->span,
-                     call->deadline_ns <= call->taken_ns ? TROUPE_ETIMEOUT : TROUPE_ECANCELED);
+        trp_span_end(&call->span, call->deadline_ns <= call->taken_ns ? TROUPE_ETIMEOUT : TROUPE_ECANCELED);
     }
-    instance->is_used =
-        instance->is_used || instance->served->interceptor_len > 0 || call_is_permitted(call);
+    instance->is_used = instance->is_used || instance->served->interceptor_len > 0 || call_is_permitted(call);
 }
 
 /* Counts a call, and starts timing it if it is sampled. */
@@ -237,12 +231,10 @@ static troupe_err_t call_claim_session(const troupe_call_t *call, uint8_t flags)
         return owner->size == 0 || (flags & TRP_REQUEST_OWN_KEY) != 0 ? TROUPE_OK : TROUPE_EPERM;
     }
     if (owner->size == 0) {
-        return trp_rpc_buffer_set(owner, principal.data, principal.size) ? TROUPE_OK
-                                                                         : TROUPE_ENOMEM;
+        return trp_rpc_buffer_set(owner, principal.data, principal.size) ? TROUPE_OK : TROUPE_ENOMEM;
     }
-    return troupe_text_equal(principal, (troupe_text_t){(const char *)owner->data, owner->size})
-               ? TROUPE_OK
-               : TROUPE_EPERM;
+    return troupe_text_equal(principal, (troupe_text_t){(const char *)owner->data, owner->size}) ? TROUPE_OK
+                                                                                                 : TROUPE_EPERM;
 }
 
 /* False: the call was refused. */
@@ -256,22 +248,16 @@ static bool call_intercept(troupe_call_t *call, const void *request, uint8_t fla
         call->begun_ns = trp_clock_now();
     }
     trp_exchange_t exchange = {
-        .seen = {.service = served->service,
-                 .method = call->method,
-                 .request = request,
-                 .is_servant = true},
+        .seen = {.service = served->service, .method = call->method, .request = request, .is_servant = true},
         .added = &call->added,
         .headers = call->headers,
         .out = &call->out,
     };
-    troupe_err_t err = trp_interceptors_begin(served->interceptors, served->interceptor_len,
-                                              &exchange, &call->memos);
+    troupe_err_t err = trp_interceptors_begin(served->interceptors, served->interceptor_len, &exchange, &call->memos);
     if (err != TROUPE_OK) {
         call_refuse(call, err, 0, "an interceptor of the service has refused it");
-    } else if (served->instances == TROUPE_INSTANCE_CALLER &&
-               (err = call_claim_session(call, flags)) != TROUPE_OK) {
-        call_refuse(call, err, 0,
-                    err == TROUPE_EPERM ? "the session belongs to another principal" : NULL);
+    } else if (served->instances == TROUPE_INSTANCE_CALLER && (err = call_claim_session(call, flags)) != TROUPE_OK) {
+        call_refuse(call, err, 0, err == TROUPE_EPERM ? "the session belongs to another principal" : NULL);
     }
     return err == TROUPE_OK;
 }
@@ -282,12 +268,10 @@ static bool call_has_object(const troupe_call_t *call, const trp_request_t *requ
     return call->is_local && (request->flags & TRP_REQUEST_OBJECT) != 0;
 }
 
-static troupe_err_t call_serve(troupe_call_t *call, void *state, trp_view_t body,
-                               const trp_request_t *head)
+static troupe_err_t call_serve(troupe_call_t *call, void *state, trp_view_t body, const trp_request_t *head)
 {
     trp_rpc_shard_t *shard = trp_rpc_shard_of(call->self->dispatcher);
-    troupe_memory_t memory =
-        TROUPE_MEMORY_INIT(shard->arena, sizeof(shard->arena), trp_rpc_memory_max(body.size));
+    troupe_memory_t memory = TROUPE_MEMORY_INIT(shard->arena, sizeof(shard->arena), trp_rpc_memory_max(body.size));
     uint8_t added[TROUPE_HEADERS_SIZE_MAX];
     const void *request = NULL;
     troupe_err_t err = TROUPE_OK;
@@ -304,8 +288,7 @@ static troupe_err_t call_serve(troupe_call_t *call, void *state, trp_view_t body
         call_refuse(call, err, 0, problem.text);
         err = TROUPE_OK; /* The caller's fault, not the servant's. */
     } else {
-        if (TRP_UNLIKELY(atomic_load_explicit(&call->instance->served->counts->is_dumped,
-                                              memory_order_relaxed))) {
+        if (TRP_UNLIKELY(atomic_load_explicit(&call->instance->served->counts->is_dumped, memory_order_relaxed))) {
             trp_call_log(call, request, NULL);
         }
         call->added = (trp_headers_t){added, 0, sizeof(added)};
@@ -338,20 +321,17 @@ static TRP_NOINLINE void call_describe(troupe_call_t *call, bool is_probe)
 }
 
 /* The request's deadline on this node's clock. The link converts the time left on arrival, except for bulk messages. */
-static uint64_t request_deadline(const trp_dispatcher_t *d, const troupe_message_t *message,
-                                 uint64_t left_ns)
+static uint64_t request_deadline(const trp_dispatcher_t *d, const troupe_message_t *message, uint64_t left_ns)
 {
     bool is_bulk = message->size > TRP_LINK_ORDINARY_SIZE_MAX && message->sender.node != d->uid;
     return is_bulk && left_ns != 0 ? trp_clock_add(trp_clock_now(), left_ns) : left_ns;
 }
 
-TRP_NOINLINE bool trp_served_takes_forward(const trp_served_t *served, uint8_t flags,
-                                           uint64_t contract)
+TRP_NOINLINE bool trp_served_takes_forward(const trp_served_t *served, uint8_t flags, uint64_t contract)
 {
     char text[TRP_SERVICE_DIRECTORY_TEXT_SIZE];
     return (flags & TRP_REQUEST_PASSED) != 0 && served->versions != NULL &&
-           trp_service_directory_compare(&served->rpc->directory, served->versions, contract, 0,
-                                         text) == TROUPE_OK;
+           trp_service_directory_compare(&served->rpc->directory, served->versions, contract, 0, text) == TROUPE_OK;
 }
 
 /* trp_call_close ends it. */
@@ -369,8 +349,7 @@ static TRP_NOINLINE void call_begin_span(troupe_call_t *call, trp_tracer_t *trac
     }
 }
 
-static troupe_err_t servant_call(troupe_call_t *call, void *state, const trp_request_t *request,
-                                 trp_view_t body)
+static troupe_err_t servant_call(troupe_call_t *call, void *state, const trp_request_t *request, trp_view_t body)
 {
     const troupe_service_t *service = call->instance->served->service;
     if (TRP_UNLIKELY(request->method == TRP_METHOD_DESCRIBE)) {
@@ -421,17 +400,15 @@ static void call_init(troupe_call_t *call, troupe_actor_t *self, const troupe_me
     call->memos.len = 0; /* The items are set when their interceptors begin. */
 }
 
-void trp_servant_refuse(troupe_actor_t *self, const troupe_message_t *message,
-                        const trp_request_t *request, troupe_err_t error, const char *text)
+void trp_servant_refuse(troupe_actor_t *self, const troupe_message_t *message, const trp_request_t *request,
+                        troupe_err_t error, const char *text)
 {
     troupe_call_t call;
     call_init(&call, self, message);
     trp_request_t head;
     trp_view_t body;
-    if (trp_request_get(trp_view_make(message->body, message->size), &head, &call.headers, &body) ==
-        TROUPE_OK) {
-        call.method =
-            trp_service_method(call.instance->served->service, head.method); /* For the log. */
+    if (trp_request_get(trp_view_make(message->body, message->size), &head, &call.headers, &body) == TROUPE_OK) {
+        call.method = trp_service_method(call.instance->served->service, head.method); /* For the log. */
     }
     call.id = request->id;
     if ((request->flags & TRP_REQUEST_ONEWAY) != 0) {
@@ -440,15 +417,13 @@ void trp_servant_refuse(troupe_actor_t *self, const troupe_message_t *message,
     call_refuse(&call, error, 0, text);
 }
 
-TRP_FLATTEN troupe_err_t trp_servant_take(troupe_actor_t *self, void *state,
-                                          const troupe_message_t *message)
+TRP_FLATTEN troupe_err_t trp_servant_take(troupe_actor_t *self, void *state, const troupe_message_t *message)
 {
     trp_request_t request;
     troupe_call_t call;
     trp_view_t body;
     call_init(&call, self, message);
-    if (trp_request_get(trp_view_make(message->body, message->size), &request, &call.headers,
-                        &body) != TROUPE_OK) {
+    if (trp_request_get(trp_view_make(message->body, message->size), &request, &call.headers, &body) != TROUPE_OK) {
         call_refuse(&call, TROUPE_EPROTOCOL, 0, "the request is malformed");
         return TROUPE_OK;
     }

@@ -51,7 +51,7 @@ struct trp_served {
     void *args; /* A copy of the program's spawn arguments. */
     uint32_t instances_max;
     const struct trp_kind_config *kind; /* NULL: the instances are not entities. */
-    trp_entry_t *versions; /* For entities and their front: the verdicts on other versions. */
+    trp_entry_t *versions;              /* For entities and their front: the verdicts on other versions. */
     /* Only for a host's instances. */
     uint32_t idle_ms; /* Idle timeout; 0: none. */
     bool is_once;     /* The instance stops after its first answer. */
@@ -63,9 +63,9 @@ typedef struct trp_instance {
     const trp_served_t *served;
     trp_list_t dues; /* Deferred calls. */
     uint32_t due_len;
-    bool is_leaving;      /* The instance stops once `dues` is empty. */
-    bool is_used;         /* It has had a permitted call, or a message other than a request. */
-    uint16_t refused_len; /* The requests that it has taken before that; wraps. */
+    bool is_leaving;            /* The instance stops once `dues` is empty. */
+    bool is_used;               /* It has had a permitted call, or a message other than a request. */
+    uint16_t refused_len;       /* The requests that it has taken before that; wraps. */
     trp_rpc_buffer_t principal; /* Per caller: the principal that an interceptor has named. */
     trp_alarm_t last;           /* Forces a leaving instance to stop. */
 } trp_instance_t;
@@ -136,8 +136,8 @@ bool trp_served_takes_forward(const trp_served_t *served, uint8_t flags, uint64_
 /* Serves one request message. */
 troupe_err_t trp_servant_take(troupe_actor_t *self, void *state, const troupe_message_t *message);
 /* Answers a request with an error. */
-void trp_servant_refuse(troupe_actor_t *self, const troupe_message_t *message,
-                        const trp_request_t *request, troupe_err_t error, const char *text);
+void trp_servant_refuse(troupe_actor_t *self, const troupe_message_t *message, const trp_request_t *request,
+                        troupe_err_t error, const char *text);
 
 /* ---- answers --------------------------------------------------------------------------------- */
 
@@ -154,8 +154,7 @@ typedef struct trp_reply {
 /* Answers and ends the call. EBODY, ETOOBIG: it is still open. */
 troupe_err_t trp_call_answer(troupe_call_t *call, const trp_reply_t *reply);
 /* Encodes an answer into `shard->out`, and sets `shard->out_type`. */
-troupe_err_t trp_answer_write(trp_rpc_shard_t *shard, const troupe_call_t *call,
-                              const trp_reply_t *reply);
+troupe_err_t trp_answer_write(trp_rpc_shard_t *shard, const troupe_call_t *call, const trp_reply_t *reply);
 /* Sends a whole answer frame to the caller. */
 troupe_err_t trp_answer_send(const troupe_call_t *call, troupe_type_t type, trp_view_t answer);
 /* Ends a call, answered or not: counts it, ends its interceptors and frees its headers. */
@@ -189,8 +188,7 @@ trp_due_t *trp_due_find_by_id(const trp_rpc_shard_t *shard, uint64_t id);
 /* Releases a call that was answered or cancelled. */
 void trp_due_end(trp_due_t *due);
 /* Ends a cancelled or expired call. It is found by `stream`, or by `caller` if that is 0. */
-troupe_err_t trp_due_cancel(troupe_actor_t *self, void *state, troupe_ref_t caller,
-                            uint64_t stream);
+troupe_err_t trp_due_cancel(troupe_actor_t *self, void *state, troupe_ref_t caller, uint64_t stream);
 /* Whether `caller` has an open deferred call on this shard. */
 bool trp_due_is_awaited(const trp_rpc_shard_t *shard, troupe_ref_t caller);
 /* Notifies the servant that the call has expired. */
@@ -225,7 +223,7 @@ void trp_reply_stream_cancel_rest(const troupe_actor_t *self, const trp_request_
 /* The hook `undelivered` of trp_caller_port_t. */
 bool trp_reply_stream_on_undelivered(trp_dispatcher_t *d, trp_message_t *message);
 /* Handles a pull request. */
-troupe_err_t trp_reply_stream_pull(troupe_actor_t *self, void *state,
-                                   const troupe_message_t *message, const trp_request_t *request);
+troupe_err_t trp_reply_stream_pull(troupe_actor_t *self, void *state, const troupe_message_t *message,
+                                   const trp_request_t *request);
 
 #endif

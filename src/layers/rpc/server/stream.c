@@ -19,8 +19,7 @@
 #include "rpc/server/chunked_reply.h"
 #include "rpc/server/servant.h"
 
-static troupe_err_t stream_rest_keep(const trp_due_t *due, trp_stream_answer_t replies,
-                                     trp_stream_answer_t end);
+static troupe_err_t stream_rest_keep(const trp_due_t *due, trp_stream_answer_t replies, trp_stream_answer_t end);
 static bool stream_rest_serve(trp_rpc_shard_t *shard, uint64_t servant, troupe_ref_t caller,
                               const trp_request_t *request);
 
@@ -69,8 +68,7 @@ static void stream_watch(trp_due_t *due);
  * for its `stop`, whose messages are discarded too. */
 static bool stream_awaits_stop(const troupe_actor_t *self)
 {
-    return trp_cell_is_stateful(self) && trp_entity_of(self)->has_failed &&
-           self->dispatcher->current != self;
+    return trp_cell_is_stateful(self) && trp_entity_of(self)->has_failed && self->dispatcher->current != self;
 }
 
 /* Sends the buffered replies if the caller is waiting. With `must`, an empty batch is sent as a keepalive. */
@@ -196,16 +194,14 @@ static troupe_err_t items_write(trp_rpc_buffer_t *items, trp_payload_t *payload,
     trp_payload_buffer_t buffer = {items->data, at, items->capacity};
     troupe_err_t err = trp_payload_write(payload, &buffer);
     if (err != TROUPE_OK) {
-        return trp_refusal_of_message(TRP_CALLER_AS("a servant's reply", NULL), err,
-                                      payload->layout, payload->message);
+        return trp_refusal_of_message(TRP_CALLER_AS("a servant's reply", NULL), err, payload->layout, payload->message);
     }
     bool is_first = items->size == TRP_ANSWER_SIZE; /* The first reply may exceed the limit. */
     if (!is_first && buffer.size > STREAM_SIZE_MAX) {
         return TROUPE_EFULL;
     }
     if (buffer.size > items->capacity) {
-        if (TRP_ARRAY_RESERVE(items->data, items->capacity, buffer.size, 2 * buffer.size) !=
-            TROUPE_OK) {
+        if (TRP_ARRAY_RESERVE(items->data, items->capacity, buffer.size, 2 * buffer.size) != TROUPE_OK) {
             return TROUPE_ENOMEM;
         }
         buffer = (trp_payload_buffer_t){items->data, at, items->capacity};
@@ -229,8 +225,7 @@ troupe_err_t trp_reply_stream_put(trp_due_t *due, const void *reply)
     stream->wants_space = stream->wants_space || err == TROUPE_EFULL;
     TROUPE_TRY(err);
     uint32_t size = (uint32_t)(end - items->size - TRP_REPLY_STREAM_ITEM_HEAD);
-    trp_store_le32(items->data + items->size,
-                   size | (payload.is_object ? TRP_REPLY_STREAM_OBJECT : 0));
+    trp_store_le32(items->data + items->size, size | (payload.is_object ? TRP_REPLY_STREAM_OBJECT : 0));
     items->size = (uint32_t)end;
     stream_flush_soon(due);
     return TROUPE_OK;
@@ -246,8 +241,7 @@ troupe_err_t trp_reply_stream_end(trp_due_t *due, const trp_reply_t *reply)
     if (reply->status != TROUPE_OK || due->call.out.size > 0) { /* Headers come with the end. */
         troupe_err_t err = trp_answer_write(shard, &due->call, reply);
         stream->end_type = shard->out_type;
-        if (err == TROUPE_OK &&
-            !trp_rpc_buffer_set(&stream->end, shard->out.data, shard->out.size)) {
+        if (err == TROUPE_OK && !trp_rpc_buffer_set(&stream->end, shard->out.data, shard->out.size)) {
             err = TROUPE_ENOMEM;
         }
         TROUPE_TRY(err);
@@ -292,8 +286,7 @@ bool trp_reply_stream_detach(trp_due_t *due)
     if (has_end && replies.frame.size == TRP_ANSWER_SIZE) {
         replies.frame.size = 0;
     }
-    if (stream_rest_keep(due, replies, (trp_stream_answer_t){stream->end, stream->end_type}) !=
-        TROUPE_OK) {
+    if (stream_rest_keep(due, replies, (trp_stream_answer_t){stream->end, stream->end_type}) != TROUPE_OK) {
         return false;
     }
     stream->items.data = NULL;
@@ -313,8 +306,7 @@ bool trp_reply_stream_on_undelivered(trp_dispatcher_t *d, trp_message_t *message
     trp_request_t request;
     trp_view_t headers;
     trp_view_t body;
-    if (trp_request_get(trp_view_make(view.body, view.size), &request, &headers, &body) !=
-            TROUPE_OK ||
+    if (trp_request_get(trp_view_make(view.body, view.size), &request, &headers, &body) != TROUPE_OK ||
         request.kind == TRP_REQUEST_CALL) {
         return false;
     }
@@ -337,24 +329,21 @@ bool trp_reply_stream_on_undelivered(trp_dispatcher_t *d, trp_message_t *message
 
 void trp_reply_stream_cancel_rest(const troupe_actor_t *self, const trp_request_t *cancel)
 {
-    (void)stream_rest_serve(trp_rpc_shard_of(self->dispatcher), TRP_STREAM_ANY_SERVANT,
-                            troupe_ref_none(), cancel);
+    (void)stream_rest_serve(trp_rpc_shard_of(self->dispatcher), TRP_STREAM_ANY_SERVANT, troupe_ref_none(), cancel);
 }
 
 /* ---- pulls ----------------------------------------------------------------------------------- */
 
-TRP_NOINLINE troupe_err_t trp_reply_stream_pull(troupe_actor_t *self, void *state,
-                                                const troupe_message_t *message,
+TRP_NOINLINE troupe_err_t trp_reply_stream_pull(troupe_actor_t *self, void *state, const troupe_message_t *message,
                                                 const trp_request_t *request)
 {
     const troupe_due_t id = {request->contract};
     troupe_call_t *call = troupe_call_due(self, id);
-    if (call == NULL && stream_rest_serve(trp_rpc_shard_of(self->dispatcher),
-                                          TRP_STREAM_ANY_SERVANT, message->sender, request)) {
+    if (call == NULL &&
+        stream_rest_serve(trp_rpc_shard_of(self->dispatcher), TRP_STREAM_ANY_SERVANT, message->sender, request)) {
         return TROUPE_OK; /* The servant has restarted, or succeeds an entity that has stopped. */
     }
-    if (call == NULL || call->due->stream == NULL ||
-        !stream_take_pull(call->due, message->sender, request)) {
+    if (call == NULL || call->due->stream == NULL || !stream_take_pull(call->due, message->sender, request)) {
         trp_servant_refuse(self, message, request, TROUPE_ECANCELED, "there is no such stream");
         return TROUPE_OK;
     }
@@ -420,8 +409,7 @@ static bool stream_rest_can_answer(const stream_rest_t *rest)
  * An answer sent from there would release further ones, which could free this rest. */
 static void stream_rest_watch(trp_dispatcher_t *d, stream_rest_t *rest)
 {
-    const uint64_t wait_ns =
-        stream_rest_can_answer(rest) ? 0 : trp_clock_from_ms(TRP_STREAM_SILENT_MS);
+    const uint64_t wait_ns = stream_rest_can_answer(rest) ? 0 : trp_clock_from_ms(TRP_STREAM_SILENT_MS);
     trp_alarm_set(d, &rest->alarm, trp_dispatcher_now(d) + wait_ns);
 }
 
@@ -432,14 +420,11 @@ static void stream_rest_send(trp_rpc_shard_t *shard, const stream_rest_t *rest)
     const stream_rest_pull_t *pull = &rest->pull;
     trp_store_le64(frame->data + TRP_ANSWER_ID_OFFSET, pull->id);
     if (trp_chunked_reply_is_needed(shard->d, pull->caller, frame->size)) {
-        const troupe_call_t call = {
-            .caller = pull->caller, .id = pull->id, .deadline_ns = pull->left_ns};
-        trp_chunked_reply_send(shard, &call, rest->servant,
-                               trp_view_make(frame->data, frame->size));
+        const troupe_call_t call = {.caller = pull->caller, .id = pull->id, .deadline_ns = pull->left_ns};
+        trp_chunked_reply_send(shard, &call, rest->servant, trp_view_make(frame->data, frame->size));
         return;
     }
-    const trp_letter_spec_t letter = {pull->caller, rest->servant, rest->next.type, frame->data,
-                                      frame->size};
+    const trp_letter_spec_t letter = {pull->caller, rest->servant, rest->next.type, frame->data, frame->size};
     (void)!trp_send(shard->d, &letter);
 }
 
@@ -462,13 +447,11 @@ static void stream_rest_on_alarm(trp_dispatcher_t *d, trp_alarm_t *alarm)
     stream_rest_watch(d, rest);
 }
 
-static void stream_rest_on_commit(trp_dispatcher_t *d, const trp_effect_t *effect,
-                                  troupe_err_t loss)
+static void stream_rest_on_commit(trp_dispatcher_t *d, const trp_effect_t *effect, troupe_err_t loss)
 {
     trp_rpc_shard_t *shard = trp_rpc_shard_of(d);
     stream_rest_t *rest =
-        shard != NULL ? stream_rest_find(shard, ((const stream_rest_commit_t *)effect)->stream)
-                      : NULL;
+        shard != NULL ? stream_rest_find(shard, ((const stream_rest_commit_t *)effect)->stream) : NULL;
     if (rest == NULL) {
         return;
     }
@@ -499,13 +482,11 @@ void trp_stream_rests_fini(trp_rpc_shard_t *shard)
 
 /* Takes over the buffers of both answers on success. A stateful entity must be in a callback. EFULL, ENOMEM,
  * EOVERLOAD. */
-static troupe_err_t stream_rest_keep(const trp_due_t *due, trp_stream_answer_t replies,
-                                     trp_stream_answer_t end)
+static troupe_err_t stream_rest_keep(const trp_due_t *due, trp_stream_answer_t replies, trp_stream_answer_t end)
 {
     trp_dispatcher_t *d = due->call.self->dispatcher;
     trp_rpc_shard_t *shard = trp_rpc_shard_of(d);
-    const stream_rest_commit_t commit = {{stream_rest_on_commit, sizeof(commit), 0},
-                                         trp_due_id(due)};
+    const stream_rest_commit_t commit = {{stream_rest_on_commit, sizeof(commit), 0}, trp_due_id(due)};
     const bool awaits_commit = trp_cell_is_stateful(due->call.self);
     if (awaits_commit) {
         TROUPE_TRY(d->runtime->entities.defer_effect(d, &commit.effect));
@@ -522,8 +503,7 @@ static troupe_err_t stream_rest_keep(const trp_due_t *due, trp_stream_answer_t r
                             .last = has_replies ? end : replies,
                             .awaits_commit = awaits_commit,
                             .is_remote = due->is_remote};
-    troupe_err_t err =
-        trp_table_add(&shard->stream_rests, &rest->entry, &rest->stream, sizeof(rest->stream));
+    troupe_err_t err = trp_table_add(&shard->stream_rests, &rest->entry, &rest->stream, sizeof(rest->stream));
     if (err != TROUPE_OK) {
         trp_free(rest);
         return err;

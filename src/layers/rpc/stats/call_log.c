@@ -61,8 +61,8 @@ static void call_log_rest(call_log_t *call_log)
 {
     char part[CALL_LOG_PART_SIZE + 1];
     while (call_log->text[call_log->at] != '\0') {
-        TRP_LOG(call_log->log, TROUPE_LOG_RPC, TROUPE_LOG_INFO, "more", "of=%s text=%s",
-                call_log->id, call_log_next(call_log, part));
+        TRP_LOG(call_log->log, TROUPE_LOG_RPC, TROUPE_LOG_INFO, "more", "of=%s text=%s", call_log->id,
+                call_log_next(call_log, part));
     }
 }
 
@@ -72,26 +72,23 @@ static void call_log_request(troupe_call_t *call, call_log_t *call_log)
 {
     char part[CALL_LOG_PART_SIZE + 1];
     call->is_logged = true;
-    TRP_LOG(call_log->log, TROUPE_LOG_RPC, TROUPE_LOG_INFO, "call",
-            "service=%s method=%s caller=%s request=%s", call->instance->served->service->name,
-            call->method != NULL ? call->method->name : "?", call_log->id,
+    TRP_LOG(call_log->log, TROUPE_LOG_RPC, TROUPE_LOG_INFO, "call", "service=%s method=%s caller=%s request=%s",
+            call->instance->served->service->name, call->method != NULL ? call->method->name : "?", call_log->id,
             call_log_next(call_log, part));
     call_log_rest(call_log);
 }
 
-static void call_log_reply(const troupe_call_t *call, const trp_reply_t *reply,
-                           call_log_t *call_log)
+static void call_log_reply(const troupe_call_t *call, const trp_reply_t *reply, call_log_t *call_log)
 {
     char part[CALL_LOG_PART_SIZE + 1];
     call_log_print(call_log, reply->layout, reply->message);
     if (reply->text.size > 0) {
-        (void)trp_text_escape(call_log->text, sizeof(call_log->text), reply->text.data,
-                              reply->text.size);
+        (void)trp_text_escape(call_log->text, sizeof(call_log->text), reply->text.data, reply->text.size);
     }
     TRP_LOG(call_log->log, TROUPE_LOG_RPC, TROUPE_LOG_INFO, "answer",
-            "service=%s method=%s caller=%s error=%s reply=%s",
-            call->instance->served->service->name, call->method != NULL ? call->method->name : "?",
-            call_log->id, troupe_err_name(reply->status), call_log_next(call_log, part));
+            "service=%s method=%s caller=%s error=%s reply=%s", call->instance->served->service->name,
+            call->method != NULL ? call->method->name : "?", call_log->id, troupe_err_name(reply->status),
+            call_log_next(call_log, part));
     call_log_rest(call_log);
 }
 
@@ -129,14 +126,11 @@ TRP_NOINLINE void trp_call_log_trouble(const troupe_call_t *call, const trp_repl
     const trp_served_t *served = call->instance->served;
     const uint64_t now = trp_clock_now();
     const uint64_t duration_ns = now - call->taken_ns;
-    const bool is_stream =
-        call->method != NULL && (call->method->flags & TROUPE_METHOD_STREAM) != 0;
+    const bool is_stream = call->method != NULL && (call->method->flags & TROUPE_METHOD_STREAM) != 0;
     const bool is_expired = !is_stream && call->deadline_ns != 0 && now >= call->deadline_ns;
-    const troupe_err_t error =
-        reply->status == TROUPE_ECANCELED && is_expired ? TROUPE_ETIMEOUT : reply->status;
+    const troupe_err_t error = reply->status == TROUPE_ECANCELED && is_expired ? TROUPE_ETIMEOUT : reply->status;
     /* A declared error is one of the method's results, and a cancellation is the caller's wish. */
-    const bool has_failed =
-        error != TROUPE_OK && error != TROUPE_ERAISED && error != TROUPE_ECANCELED;
+    const bool has_failed = error != TROUPE_OK && error != TROUPE_ERAISED && error != TROUPE_ECANCELED;
     char key[CALL_LOG_FIELD_SIZE];
     char principal[CALL_LOG_FIELD_SIZE];
     char text[CALL_LOG_FIELD_SIZE];
@@ -149,15 +143,13 @@ TRP_NOINLINE void trp_call_log_trouble(const troupe_call_t *call, const trp_repl
     }
     /* The key of a per-caller session may be a secret. */
     const bool shows_key = served->instances != TROUPE_INSTANCE_CALLER;
-    TRP_LOG_LIMITED(served->rpc->log,
-                    has_failed ? &served->counts->failed_limit : &served->counts->slow_limit, now,
-                    TROUPE_LOG_RPC, TROUPE_LOG_WARN, has_failed ? "call.failed" : "call.slow",
-                    "service=%s method=%s key=%s principal=%s duration_ms=%llu error=%s text=%s",
-                    served->service->name, call->method != NULL ? call->method->name : "?",
-                    shows_key ? call_log_escape(troupe_call_key(call), key) : "",
-                    call_log_escape(troupe_call_principal(call), principal),
-                    (unsigned long long)(duration_ns / TRP_NS_PER_MS), troupe_err_name(error),
-                    has_failed ? call_log_escape(reply->text, text) : "");
+    TRP_LOG_LIMITED(
+        served->rpc->log, has_failed ? &served->counts->failed_limit : &served->counts->slow_limit, now, TROUPE_LOG_RPC,
+        TROUPE_LOG_WARN, has_failed ? "call.failed" : "call.slow",
+        "service=%s method=%s key=%s principal=%s duration_ms=%llu error=%s text=%s", served->service->name,
+        call->method != NULL ? call->method->name : "?", shows_key ? call_log_escape(troupe_call_key(call), key) : "",
+        call_log_escape(troupe_call_principal(call), principal), (unsigned long long)(duration_ns / TRP_NS_PER_MS),
+        troupe_err_name(error), has_failed ? call_log_escape(reply->text, text) : "");
     trp_trace_leave(&scope);
 }
 
@@ -179,9 +171,8 @@ TRP_NOINLINE void trp_inflight_log(trp_inflight_t *inflight, const void *message
     inflight->tally.dump = trp_client_stats_dump_number(inflight->proxy->client_stats);
     call_log_begin(&call_log, inflight, id);
     call_log_print(&call_log, method->request, message);
-    TRP_LOG(call_log.log, TROUPE_LOG_RPC, TROUPE_LOG_INFO, "called",
-            "service=%s method=%s call=%s request=%s", inflight->proxy->service->name, method->name,
-            id, call_log_next(&call_log, part));
+    TRP_LOG(call_log.log, TROUPE_LOG_RPC, TROUPE_LOG_INFO, "called", "service=%s method=%s call=%s request=%s",
+            inflight->proxy->service->name, method->name, id, call_log_next(&call_log, part));
     call_log_rest(&call_log);
 }
 
@@ -200,22 +191,18 @@ TRP_NOINLINE void trp_inflight_log_slow(const trp_inflight_t *inflight, troupe_e
     if (inflight->tally.is_traced) {
         trp_trace_enter(&scope, &inflight->trace);
     }
-    TRP_LOG_LIMITED(
-        proxy->log, trp_client_stats_slow_limit(proxy->client_stats), now, TROUPE_LOG_RPC,
-        TROUPE_LOG_WARN, "call.slow",
-        "service=%s method=%s side=caller servant=%s duration_ms=%llu error=%s key=%s",
-        proxy->service->name, inflight->method->name,
-        troupe_ref_format(result != NULL ? result->servant : troupe_ref_none(), servant),
-        (unsigned long long)((now - inflight->begun_ns) / TRP_NS_PER_MS), troupe_err_name(error),
-        call_log_escape(trp_attempt_public_key(inflight->attempt), key));
+    TRP_LOG_LIMITED(proxy->log, trp_client_stats_slow_limit(proxy->client_stats), now, TROUPE_LOG_RPC, TROUPE_LOG_WARN,
+                    "call.slow", "service=%s method=%s side=caller servant=%s duration_ms=%llu error=%s key=%s",
+                    proxy->service->name, inflight->method->name,
+                    troupe_ref_format(result != NULL ? result->servant : troupe_ref_none(), servant),
+                    (unsigned long long)((now - inflight->begun_ns) / TRP_NS_PER_MS), troupe_err_name(error),
+                    call_log_escape(trp_attempt_public_key(inflight->attempt), key));
     trp_trace_leave(&scope);
 }
 
-static const troupe_layout_t *result_layout(const troupe_method_t *method,
-                                            const troupe_result_t *result)
+static const troupe_layout_t *result_layout(const troupe_method_t *method, const troupe_result_t *result)
 {
-    const troupe_layout_t *error =
-        result->raised != 0 ? trp_method_find_error(method, result->raised) : NULL;
+    const troupe_layout_t *error = result->raised != 0 ? trp_method_find_error(method, result->raised) : NULL;
     return error != NULL ? error : method->reply;
 }
 
@@ -234,9 +221,8 @@ TRP_NOINLINE void trp_inflight_log_result(const trp_inflight_t *inflight, troupe
         (void)trp_text_copy(call_log.text, sizeof(call_log.text), result->text);
     }
     TRP_LOG(call_log.log, TROUPE_LOG_RPC, TROUPE_LOG_INFO, "result",
-            "service=%s method=%s call=%s servant=%s error=%s reply=%s",
-            inflight->proxy->service->name, method->name, id,
-            troupe_ref_format(result != NULL ? result->servant : troupe_ref_none(), servant),
+            "service=%s method=%s call=%s servant=%s error=%s reply=%s", inflight->proxy->service->name, method->name,
+            id, troupe_ref_format(result != NULL ? result->servant : troupe_ref_none(), servant),
             troupe_err_name(error), call_log_next(&call_log, part));
     call_log_rest(&call_log);
 }

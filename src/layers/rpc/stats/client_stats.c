@@ -98,16 +98,15 @@ static trp_client_stats_t *client_stats_new(const troupe_service_t *service)
     return client_stats;
 }
 
-trp_client_stats_t *trp_client_stats_open(trp_client_stats_table_t *client_stats_table,
-                                          const troupe_service_t *service)
+trp_client_stats_t *trp_client_stats_open(trp_client_stats_table_t *client_stats_table, const troupe_service_t *service)
 {
     (void)pthread_mutex_lock(&client_stats_table->mutex);
     trp_client_stats_t **bucket =
         &client_stats_table->buckets[service->hash % TRP_ARRAY_LEN(client_stats_table->buckets)];
     trp_client_stats_t *client_stats = *bucket;
-    while (client_stats != NULL && (client_stats->contract != service->hash ||
-                                    client_stats->method_len != service->method_len ||
-                                    strcmp(client_stats->service, service->name) != 0)) {
+    while (client_stats != NULL &&
+           (client_stats->contract != service->hash || client_stats->method_len != service->method_len ||
+            strcmp(client_stats->service, service->name) != 0)) {
         client_stats = client_stats->next_alike;
     }
     if (client_stats == NULL && client_stats_table->len < TRP_CLIENT_STATS_TABLE_MAX &&
@@ -141,8 +140,7 @@ trp_log_limit_t *trp_client_stats_slow_limit(trp_client_stats_t *client_stats)
     return &client_stats->slow_limit;
 }
 
-bool trp_client_stats_table_dump(trp_client_stats_table_t *client_stats_table, const char *service,
-                                 bool is_on)
+bool trp_client_stats_table_dump(trp_client_stats_table_t *client_stats_table, const char *service, bool is_on)
 {
     bool is_found = false;
     (void)pthread_mutex_lock(&client_stats_table->mutex);
@@ -159,15 +157,13 @@ bool trp_client_stats_table_dump(trp_client_stats_table_t *client_stats_table, c
 
 /* ---- stripes ----------------------------------------------------------------------------- */
 
-static TRP_NOINLINE client_stats_row_t *stripe_make_rows(client_stats_stripe_t *stripe,
-                                                         uint32_t method_len)
+static TRP_NOINLINE client_stats_row_t *stripe_make_rows(client_stats_stripe_t *stripe, uint32_t method_len)
 {
     client_stats_row_t *rows = trp_calloc(method_len, sizeof(*rows));
     client_stats_row_t *others = NULL;
     /* Release: a reader of the pointer sees zeroed rows. Acquire: likewise for rows that another thread installed. */
-    if (rows != NULL &&
-        !atomic_compare_exchange_strong_explicit(&stripe->rows, &others, rows, memory_order_acq_rel,
-                                                 memory_order_acquire)) {
+    if (rows != NULL && !atomic_compare_exchange_strong_explicit(&stripe->rows, &others, rows, memory_order_acq_rel,
+                                                                 memory_order_acquire)) {
         trp_free(rows);
         rows = others;
     }
@@ -183,8 +179,7 @@ static client_stats_stripe_t *client_stats_stripe(trp_client_stats_t *client_sta
     for (uint32_t i = 0; i < CLIENT_STATS_PROBES; i++) {
         client_stats_stripe_t *stripe = &client_stats->stripes[(first + i) % CLIENT_STATS_STRIPES];
         uintptr_t owner = atomic_load_explicit(&stripe->owner, memory_order_relaxed);
-        if (TRP_LIKELY(owner == own) ||
-            (owner == 0 && atomic_compare_exchange_strong(&stripe->owner, &owner, own))) {
+        if (TRP_LIKELY(owner == own) || (owner == 0 && atomic_compare_exchange_strong(&stripe->owner, &owner, own))) {
             return stripe;
         }
     }
@@ -224,12 +219,11 @@ static uint32_t error_index(troupe_err_t error)
     uint32_t number = (uint32_t)error;
     return number < CLIENT_STATS_CONDITIONS
                ? number
-               : CLIENT_STATS_CONDITIONS +
-                     (number - CLIENT_STATS_FAULT_FIRST) % CLIENT_STATS_FAULTS;
+               : CLIENT_STATS_CONDITIONS + (number - CLIENT_STATS_FAULT_FIRST) % CLIENT_STATS_FAULTS;
 }
 
-void trp_client_stats_count(trp_client_stats_t *client_stats, uint32_t method,
-                            const trp_service_stats_t *tally, uint64_t begun_ns, troupe_err_t error)
+void trp_client_stats_count(trp_client_stats_t *client_stats, uint32_t method, const trp_service_stats_t *tally,
+                            uint64_t begun_ns, troupe_err_t error)
 {
     client_stats_writer_t writer = client_stats_writer(client_stats, method);
     client_stats_row_t *row = writer.row;
@@ -254,14 +248,12 @@ void trp_client_stats_count(trp_client_stats_t *client_stats, uint32_t method,
 
 /* ---- reading ----------------------------------------------------------------------------- */
 
-static void client_stats_sum(trp_client_stats_t *client_stats, uint32_t method,
-                             client_stats_row_t *ret_sum)
+static void client_stats_sum(trp_client_stats_t *client_stats, uint32_t method, client_stats_row_t *ret_sum)
 {
     memset(ret_sum, 0, sizeof(*ret_sum));
     for (uint32_t i = 0; i <= CLIENT_STATS_STRIPES; i++) {
         /* Acquire: pairs with the release in stripe_make_rows. */
-        client_stats_row_t *rows =
-            atomic_load_explicit(&client_stats->stripes[i].rows, memory_order_acquire);
+        client_stats_row_t *rows = atomic_load_explicit(&client_stats->stripes[i].rows, memory_order_acquire);
         if (rows == NULL) {
             continue;
         }
@@ -273,17 +265,14 @@ static void client_stats_sum(trp_client_stats_t *client_stats, uint32_t method,
     }
 }
 
-static void client_stats_show(trp_client_stats_t *client_stats, uint32_t method,
-                              troupe_proxy_stats_fn fn, void *user)
+static void client_stats_show(trp_client_stats_t *client_stats, uint32_t method, troupe_proxy_stats_fn fn, void *user)
 {
     client_stats_row_t sum;
     troupe_error_count_t failed[CLIENT_STATS_ERRORS];
     size_t failed_len = 0;
     client_stats_sum(client_stats, method, &sum);
     for (uint32_t i = 0; i < CLIENT_STATS_ERRORS; i++) {
-        uint32_t number = i < CLIENT_STATS_CONDITIONS
-                              ? i
-                              : i - CLIENT_STATS_CONDITIONS + CLIENT_STATS_FAULT_FIRST;
+        uint32_t number = i < CLIENT_STATS_CONDITIONS ? i : i - CLIENT_STATS_CONDITIONS + CLIENT_STATS_FAULT_FIRST;
         uint64_t count = trp_counter_get(&sum.failed[i]);
         if (count > 0) {
             failed[failed_len++] = (troupe_error_count_t){(troupe_err_t)number, count};
@@ -307,8 +296,7 @@ static void client_stats_show(trp_client_stats_t *client_stats, uint32_t method,
     }
 }
 
-void trp_client_stats_table_visit(trp_client_stats_table_t *client_stats_table,
-                                  troupe_proxy_stats_fn fn, void *user)
+void trp_client_stats_table_visit(trp_client_stats_table_t *client_stats_table, troupe_proxy_stats_fn fn, void *user)
 {
     (void)pthread_mutex_lock(&client_stats_table->mutex);
     for (trp_client_stats_t *client_stats = client_stats_table->first; client_stats != NULL;

@@ -41,8 +41,7 @@ typedef struct trp_client_stats_table {
 
 void trp_client_stats_table_init(trp_client_stats_table_t *client_stats_table);
 void trp_client_stats_table_fini(trp_client_stats_table_t *client_stats_table);
-void trp_client_stats_table_visit(trp_client_stats_table_t *client_stats_table,
-                                  troupe_proxy_stats_fn fn, void *user);
+void trp_client_stats_table_visit(trp_client_stats_table_t *client_stats_table, troupe_proxy_stats_fn fn, void *user);
 
 /* Finds or creates the counters for this version of the service. NULL without memory, or if the table is full. */
 trp_client_stats_t *trp_client_stats_open(trp_client_stats_table_t *client_stats_table,
@@ -54,12 +53,10 @@ uint32_t trp_client_stats_dump_number(trp_client_stats_t *client_stats);
 /* Bounds the warnings of slow calls. */
 trp_log_limit_t *trp_client_stats_slow_limit(trp_client_stats_t *client_stats);
 /* Turns logging on or off for a service, or for all if NULL. False: no such service was called. */
-bool trp_client_stats_table_dump(trp_client_stats_table_t *client_stats_table, const char *service,
-                                 bool is_on);
+bool trp_client_stats_table_dump(trp_client_stats_table_t *client_stats_table, const char *service, bool is_on);
 
 /* Counts a finished call of the method at that index. `begun_ns` is 0 for a one-way call. */
-void trp_client_stats_count(trp_client_stats_t *client_stats, uint32_t method,
-                            const trp_service_stats_t *tally, uint64_t begun_ns,
-                            troupe_err_t error);
+void trp_client_stats_count(trp_client_stats_t *client_stats, uint32_t method, const trp_service_stats_t *tally,
+                            uint64_t begun_ns, troupe_err_t error);
 
 #endif

@@ -20,8 +20,7 @@ static void served_sum(const trp_served_t *first, uint32_t method, trp_method_fi
     for (const trp_served_t *served = first; served != NULL; served = served->next) {
         for (uint32_t i = 0; i < TRP_DISPATCHERS_MAX && served->service == first->service; i++) {
             /* Acquire: pairs with the release in trp_server_stats_row. */
-            trp_method_figures_t *row =
-                atomic_load_explicit(&served->counts->rows[i], memory_order_acquire);
+            trp_method_figures_t *row = atomic_load_explicit(&served->counts->rows[i], memory_order_acquire);
             if (row != NULL) {
                 trp_server_stats_add(ret_sum, &row[method]);
             }

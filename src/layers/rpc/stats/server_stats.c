@@ -6,11 +6,9 @@
 #include "base/counter.h"
 #include "base/memory.h"
 
-trp_method_figures_t *trp_server_stats_row(trp_server_stats_t *counts, uint32_t dispatcher,
-                                           uint32_t method_len)
+trp_method_figures_t *trp_server_stats_row(trp_server_stats_t *counts, uint32_t dispatcher, uint32_t method_len)
 {
-    trp_method_figures_t *row =
-        atomic_load_explicit(&counts->rows[dispatcher], memory_order_relaxed);
+    trp_method_figures_t *row = atomic_load_explicit(&counts->rows[dispatcher], memory_order_relaxed);
     if (TRP_UNLIKELY(row == NULL)) {
         row = trp_calloc(method_len, sizeof(*row));
         /* Release: pairs with the acquire in served_sum. */

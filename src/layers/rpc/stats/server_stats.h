@@ -39,8 +39,7 @@ typedef struct trp_server_stats {
 } trp_server_stats_t;
 
 /* The dispatcher's own row. NULL without memory; the call is then served but not counted. */
-trp_method_figures_t *trp_server_stats_row(trp_server_stats_t *counts, uint32_t dispatcher,
-                                           uint32_t method_len);
+trp_method_figures_t *trp_server_stats_row(trp_server_stats_t *counts, uint32_t dispatcher, uint32_t method_len);
 void trp_server_stats_free(trp_server_stats_t *counts);
 
 void trp_server_stats_add(trp_method_figures_t *sum, trp_method_figures_t *row);

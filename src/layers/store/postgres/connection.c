@@ -118,8 +118,7 @@ static bool pg_poll(trp_pg_t *pg, int fd, short events, uint64_t deadline_ns)
 
 void trp_pg_note_commit(trp_pg_t *pg, uint64_t duration_ns)
 {
-    atomic_store(&pg->silence_ns,
-                 trp_min(trp_max(2 * duration_ns, PG_SILENCE_NS), PG_SILENCE_MAX_NS));
+    atomic_store(&pg->silence_ns, trp_min(trp_max(2 * duration_ns, PG_SILENCE_NS), PG_SILENCE_MAX_NS));
 }
 
 /* Goes on to the host's next address, or else to the next host. A follower stays. */
@@ -142,16 +141,14 @@ static bool pg_wait(trp_pg_t *pg, short events)
     const bool is_ready = pg_poll(pg, PQsocket(pg->conn), events, trp_clock_now() + wait_ns);
     if (!is_ready) {
         char text[TROUPE_STORE_PROBLEM_SIZE];
-        trp_text_format(text, sizeof(text), "the server at %s, port %s, was silent for %u s%s",
-                        PQhost(pg->conn), PQport(pg->conn), (unsigned)(wait_ns / TRP_NS_PER_S),
+        trp_text_format(text, sizeof(text), "the server at %s, port %s, was silent for %u s%s", PQhost(pg->conn),
+                        PQport(pg->conn), (unsigned)(wait_ns / TRP_NS_PER_S),
                         pg->lacks_standby ? "; it waits for its synchronous standby" : "");
         pg_fail(pg, NULL, text);
         if (pg->login_ns == 0) {
             pg_pass_over(pg);
-            pg->server.is_exact =
-                false; /* The name's addresses may have changed since the login. */
-            trp_pg_note_commit(
-                pg, wait_ns); /* A server that is only slow must get the time to finish. */
+            pg->server.is_exact = false;     /* The name's addresses may have changed since the login. */
+            trp_pg_note_commit(pg, wait_ns); /* A server that is only slow must get the time to finish. */
         }
     }
     return is_ready;
@@ -182,9 +179,9 @@ static bool pg_list_is_valid(const char *list, bool has_ports)
         size = strcspn(list, ",");
         trp_text_format(item, sizeof(item), "%.*s", (int)strcspn(list, ",%"), list);
         const unsigned long port = strtoul(item, NULL, 10);
-        if (size > 0 && (has_ports ? port == 0 || port > UINT16_MAX
-                                   : inet_aton(item, &(struct in_addr){0}) == 0 &&
-                                         inet_pton(AF_INET6, item, &address) != 1)) {
+        if (size > 0 &&
+            (has_ports ? port == 0 || port > UINT16_MAX
+                       : inet_aton(item, &(struct in_addr){0}) == 0 && inet_pton(AF_INET6, item, &address) != 1)) {
             return false;
         }
         if (list[size] == '\0') {
@@ -196,8 +193,7 @@ static bool pg_list_is_valid(const char *list, bool has_ports)
 static bool pg_option_is_clear(const PQconninfoOption *option)
 {
     const bool is_port = strcmp(option->keyword, "port") == 0;
-    if ((is_port || strcmp(option->keyword, "hostaddr") == 0) &&
-        !pg_list_is_valid(option->val, is_port)) {
+    if ((is_port || strcmp(option->keyword, "hostaddr") == 0) && !pg_list_is_valid(option->val, is_port)) {
         return false;
     }
     /* libpq checks these only when it connects, and then fails as if the server were unreachable. */
@@ -213,9 +209,9 @@ static bool pg_option_is_clear(const PQconninfoOption *option)
             return trp_text_matches(option->val, patterns[i][1]);
         }
     }
-    return option->dispchar[0] == '*' || (strcasestr(option->val, "password=") == NULL &&
-                                          strstr(option->val, "postgresql://") == NULL &&
-                                          strstr(option->val, "postgres://") == NULL);
+    return option->dispchar[0] == '*' ||
+           (strcasestr(option->val, "password=") == NULL && strstr(option->val, "postgresql://") == NULL &&
+            strstr(option->val, "postgres://") == NULL);
 }
 
 static void pg_drop_starts(trp_pg_t *pg)
@@ -257,10 +253,7 @@ troupe_err_t trp_pg_set_url(trp_pg_t *pg, const char *url)
 
 troupe_err_t trp_pg_init(trp_pg_t *pg, troupe_store_t *store, const char *url)
 {
-    *pg = (trp_pg_t){.store = store,
-                     .silence_ns = PG_SILENCE_NS,
-                     .stop_fd = eventfd(0, EFD_CLOEXEC),
-                     .name = "troupe"};
+    *pg = (trp_pg_t){.store = store, .silence_ns = PG_SILENCE_NS, .stop_fd = eventfd(0, EFD_CLOEXEC), .name = "troupe"};
     (void)pthread_mutex_init(&pg->choice.mutex, NULL);
     const troupe_err_t err = pg->stop_fd >= 0 ? trp_pg_set_url(pg, url) : TROUPE_ENOMEM;
     if (err != TROUPE_OK) {
@@ -311,18 +304,16 @@ static void pg_fail_to_connect(trp_pg_t *pg)
 {
     const char *message = PQerrorMessage(pg->conn);
     const char *state = strstr(message, ":  ");
-    const bool has_state =
-        state != NULL && strspn(state + 3, "0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZ") == 5;
+    const bool has_state = state != NULL && strspn(state + 3, "0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZ") == 5;
     const char *line = message;
-    for (const char *at = message;
-         (at = strchr(at, '\n')) != NULL && (state == NULL || at < state);) {
+    for (const char *at = message; (at = strchr(at, '\n')) != NULL && (state == NULL || at < state);) {
         at++;
         if (*at != '\t' && *at != '\0') {
             line = at;
         }
     }
-    const bool is_denied = has_state ? strstr(line, "authentication failed") != NULL
-                                     : PQconnectionNeedsPassword(pg->conn);
+    const bool is_denied =
+        has_state ? strstr(line, "authentication failed") != NULL : PQconnectionNeedsPassword(pg->conn);
     pg_fail(pg, is_denied ? "28P01" : has_state ? state + 3 : NULL, line);
 }
 
@@ -339,8 +330,7 @@ static bool pg_look_up(trp_pg_t *pg)
         trp_pg_abort(pg, TROUPE_ENOMEM, "no thread can be started to connect");
         return false;
     }
-    const bool is_ready =
-        pg_poll(pg, trp_pg_start_fd(*start), POLLIN, trp_clock_now() + PG_SILENCE_NS);
+    const bool is_ready = pg_poll(pg, trp_pg_start_fd(*start), POLLIN, trp_clock_now() + PG_SILENCE_NS);
     if (trp_pg_start_hosts_len(*start) != 0) {
         pg->hosts_len = trp_pg_start_hosts_len(*start);
     }
@@ -369,8 +359,8 @@ static void pg_take_session(void *context, const PGresult *result)
     pg->is_pooled = trp_pg_number(result, 0, 0) != (uint64_t)PQbackendPID(pg->conn);
     if (trp_pg_number(result, 0, 1) != 0) {
         char text[TROUPE_STORE_PROBLEM_SIZE];
-        trp_text_format(text, sizeof(text), "the server at %s, port %s, is read-only",
-                        PQhost(pg->conn), PQport(pg->conn));
+        trp_text_format(text, sizeof(text), "the server at %s, port %s, is read-only", PQhost(pg->conn),
+                        PQport(pg->conn));
         pg_fail(pg, NULL, text);
     }
 }
@@ -396,8 +386,7 @@ static bool pg_log_in(trp_pg_t *pg)
         }
         status = PQconnectPoll(pg->conn);
     }
-    if (status != PGRES_POLLING_OK || PQsetnonblocking(pg->conn, 1) != 0 ||
-        !PQenterPipelineMode(pg->conn)) {
+    if (status != PGRES_POLLING_OK || PQsetnonblocking(pg->conn, 1) != 0 || !PQenterPipelineMode(pg->conn)) {
         pg_fail_to_connect(pg);
         return true;
     }
@@ -482,8 +471,8 @@ static void pg_check_queued(trp_pg_t *pg, int is_queued)
 
 static void pg_send(trp_pg_t *pg, const char *sql, const trp_pg_params_t *params)
 {
-    pg_check_queued(pg, PQsendQueryParams(pg->conn, sql, params->len, NULL, params->values,
-                                          params->sizes, pg_binary, 1));
+    pg_check_queued(pg,
+                    PQsendQueryParams(pg->conn, sql, params->len, NULL, params->values, params->sizes, pg_binary, 1));
 }
 
 static void pg_send_settings(trp_pg_t *pg)
@@ -523,8 +512,8 @@ void trp_pg_execute(trp_pg_t *pg, const char *name, const char *sql, const trp_p
     if (pg->is_pooled || name[0] == '\0') {
         pg_send(pg, sql, params);
     } else {
-        pg_check_queued(pg, PQsendQueryPrepared(pg->conn, name, params->len, params->values,
-                                                params->sizes, pg_binary, 1));
+        pg_check_queued(pg,
+                        PQsendQueryPrepared(pg->conn, name, params->len, params->values, params->sizes, pg_binary, 1));
     }
 }
 
@@ -554,10 +543,9 @@ static bool pg_await(trp_pg_t *pg, unsigned *slices_left)
             return true;
         }
         const uint64_t slice_ms = (1u << (PG_SLICES_MAX - *slices_left)) / 4;
-        const bool is_ready = *slices_left == 0
-                                  ? pg_wait(pg, events)
-                                  : pg_poll(pg, PQsocket(pg->conn), events,
-                                            trp_clock_now() + trp_clock_from_ms(slice_ms));
+        const bool is_ready =
+            *slices_left == 0 ? pg_wait(pg, events)
+                              : pg_poll(pg, PQsocket(pg->conn), events, trp_clock_now() + trp_clock_from_ms(slice_ms));
         if ((!is_ready && *slices_left == 0) || !PQconsumeInput(pg->conn)) {
             break;
         }
@@ -619,6 +607,5 @@ uint64_t trp_pg_number(const PGresult *result, int row, int column)
 
 troupe_text_t trp_pg_bytes(const PGresult *result, int row, int column)
 {
-    return (troupe_text_t){PQgetvalue(result, row, column),
-                           (size_t)PQgetlength(result, row, column)};
+    return (troupe_text_t){PQgetvalue(result, row, column), (size_t)PQgetlength(result, row, column)};
 }

@@ -38,20 +38,19 @@ typedef struct trp_pg {
     trp_pg_server_t server; /* The current one, or the next to try. */
     size_t hosts_len;
     trp_pg_choice_t choice;
-    uint64_t
-        followed; /* The leader's `logins` when `server` was taken from it; 0: this engine chooses. */
+    uint64_t followed; /* The leader's `logins` when `server` was taken from it; 0: this engine chooses. */
     /* A follower's logins alternate after each failure between the leader's address and a new lookup of its host. The
      * address may take no new connections, or the name server may be away. */
     bool looks_up;
     trp_pg_start_t *starts[TRP_PG_STARTS_LEN]; /* By host: a start that has outlasted its call. */
     int stop_fd;                               /* Readable after an interrupt. */
-    uint64_t login_ns;           /* The silence that ends a login; 0: no login is under way. */
-    _Atomic uint64_t silence_ns; /* The same for statements. It grows while the server is slow. */
-    _Atomic uint64_t node;       /* The uid that `open` was given. */
-    bool is_writer;              /* `open` was called. */
+    uint64_t login_ns;                         /* The silence that ends a login; 0: no login is under way. */
+    _Atomic uint64_t silence_ns;               /* The same for statements. It grows while the server is slow. */
+    _Atomic uint64_t node;                     /* The uid that `open` was given. */
+    bool is_writer;                            /* `open` was called. */
     bool is_pooled;
-    bool has_begun;     /* A pooled transaction is queued. */
-    bool lacks_standby; /* An earlier session was found waiting for the synchronous standby. */
+    bool has_begun;                /* A pooled transaction is queued. */
+    bool lacks_standby;            /* An earlier session was found waiting for the synchronous standby. */
     char name[TRP_PG_NAME_SIZE];   /* The application_name of its transactions. */
     troupe_err_t err;              /* The first error since the last sync. */
     char state[TRP_PG_STATE_SIZE]; /* The SQLSTATE of the last error, or empty. */

@@ -28,17 +28,17 @@ extern const char trp_pg_schema_script[];
 #define SCHEMA_META "CREATE TABLE troupe_meta (id int8 PRIMARY KEY, version int8 NOT NULL)"
 
 /* With room in its page, an update of a cell needs no new index entry. */
-#define SCHEMA_VERSION_1                                                                           \
-    "CREATE TABLE troupe_writers (id int8 PRIMARY KEY, node int8 NOT NULL, turn int8 NOT NULL);\n" \
-    "CREATE TABLE troupe_shards (id int8 PRIMARY KEY, kind bytea NOT NULL, writer int8 NOT "       \
-    "NULL,\n"                                                                                      \
-    "  epoch int8 NOT NULL);\n"                                                                    \
-    "CREATE TABLE troupe_log (shard int8, key bytea, seq int8, time_ms int8 NOT NULL,\n"           \
-    "  type bytea NOT NULL, version int8 NOT NULL, body bytea NOT NULL,\n"                         \
-    "  PRIMARY KEY (shard, key, seq));\n"                                                          \
-    "CREATE TABLE troupe_cells (shard int8, key bytea, name bytea, seq int8 NOT NULL,\n"           \
-    "  time_ms int8 NOT NULL, type bytea NOT NULL, version int8 NOT NULL, body bytea NOT NULL,\n"  \
-    "  PRIMARY KEY (shard, key, name)) WITH (fillfactor = 50);\n"                                  \
+#define SCHEMA_VERSION_1                                                                                               \
+    "CREATE TABLE troupe_writers (id int8 PRIMARY KEY, node int8 NOT NULL, turn int8 NOT NULL);\n"                     \
+    "CREATE TABLE troupe_shards (id int8 PRIMARY KEY, kind bytea NOT NULL, writer int8 NOT "                           \
+    "NULL,\n"                                                                                                          \
+    "  epoch int8 NOT NULL);\n"                                                                                        \
+    "CREATE TABLE troupe_log (shard int8, key bytea, seq int8, time_ms int8 NOT NULL,\n"                               \
+    "  type bytea NOT NULL, version int8 NOT NULL, body bytea NOT NULL,\n"                                             \
+    "  PRIMARY KEY (shard, key, seq));\n"                                                                              \
+    "CREATE TABLE troupe_cells (shard int8, key bytea, name bytea, seq int8 NOT NULL,\n"                               \
+    "  time_ms int8 NOT NULL, type bytea NOT NULL, version int8 NOT NULL, body bytea NOT NULL,\n"                      \
+    "  PRIMARY KEY (shard, key, name)) WITH (fillfactor = 50);\n"                                                      \
     "CREATE INDEX troupe_due ON troupe_cells (shard, time_ms, key, name) WHERE time_ms <> 0;\n"
 
 /* Entry n takes the schema from version n to n + 1. Append only, and keep the script in step. */
@@ -47,14 +47,12 @@ static const char *const schema_migrations[] = {"DO $$ BEGIN " SCHEMA_VERSION_1 
 const char trp_pg_schema_script[] =
     "-- The nodes' role needs SELECT, INSERT, UPDATE and DELETE on these tables.\n"
     "BEGIN;\n" SCHEMA_META ";\n"
-    "INSERT INTO troupe_meta VALUES (1 + (random() * 2 ^ 62)::int8, 1);\n" SCHEMA_VERSION_1
-    "COMMIT;\n";
+    "INSERT INTO troupe_meta VALUES (1 + (random() * 2 ^ 62)::int8, 1);\n" SCHEMA_VERSION_1 "COMMIT;\n";
 
 static void schema_take_meta(void *context, const PGresult *result)
 {
     if (PQntuples(result) == 1) {
-        *(trp_engine_meta_t *)context =
-            (trp_engine_meta_t){trp_pg_number(result, 0, 0), trp_pg_number(result, 0, 1)};
+        *(trp_engine_meta_t *)context = (trp_engine_meta_t){trp_pg_number(result, 0, 0), trp_pg_number(result, 0, 1)};
     }
 }
 
@@ -127,35 +125,34 @@ static troupe_err_t pg_schema_open(trp_pg_t *pg, bool may_create, uint64_t *id)
 
 /* A session belongs to its login, not to a role that the login has assumed. So unless that role has more rights over
  * sessions, the rest of the transaction runs as the login. The server evaluates this once, before it reads any row. */
-#define POSTGRES_AS_LOGIN                                                                          \
-    "(SELECT CASE WHEN pg_has_role('pg_signal_backend', 'USAGE')"                                  \
-    " AND (pg_has_role('pg_read_all_stats', 'USAGE')"                                              \
-    " OR NOT pg_has_role(session_user, 'pg_signal_backend', 'USAGE'))"                             \
+#define POSTGRES_AS_LOGIN                                                                                              \
+    "(SELECT CASE WHEN pg_has_role('pg_signal_backend', 'USAGE')"                                                      \
+    " AND (pg_has_role('pg_read_all_stats', 'USAGE')"                                                                  \
+    " OR NOT pg_has_role(session_user, 'pg_signal_backend', 'USAGE'))"                                                 \
     " THEN true ELSE set_config('role', 'none', true) <> '' END)"
 
-#define POSTGRES_TERMINATE                                                                         \
-    "SELECT pg_terminate_backend(pid) AS ended, wait_event FROM pg_stat_activity"                  \
-    " WHERE " POSTGRES_AS_LOGIN " AND application_name = $1::text"                                 \
+#define POSTGRES_TERMINATE                                                                                             \
+    "SELECT pg_terminate_backend(pid) AS ended, wait_event FROM pg_stat_activity"                                      \
+    " WHERE " POSTGRES_AS_LOGIN " AND application_name = $1::text"                                                     \
     " AND datname = current_database() AND pid <> pg_backend_pid()"
 
 /* A page of `rows`, which are ordered by `order`. $5 is its size_max. Bodies beyond $6 bytes are NULL. */
-#define POSTGRES_PAGE(rows, order)                                                                 \
-    "SELECT seq, time_ms, version, key, name, type,"                                               \
-    " CASE WHEN size + length(body) <= $6::int8 THEN body END FROM (SELECT *,"                     \
-    " sum(length(body)) OVER (ORDER BY " order " ROWS UNBOUNDED PRECEDING) - length(body) AS size" \
+#define POSTGRES_PAGE(rows, order)                                                                                     \
+    "SELECT seq, time_ms, version, key, name, type,"                                                                   \
+    " CASE WHEN size + length(body) <= $6::int8 THEN body END FROM (SELECT *,"                                         \
+    " sum(length(body)) OVER (ORDER BY " order " ROWS UNBOUNDED PRECEDING) - length(body) AS size"                     \
     " FROM (" rows " ORDER BY " order " LIMIT $4) page) sized WHERE size < $5::int8"
 
 /* The same for the keys with the prefix $4 in the shards from $1 to $3, whose rows are ordered by `order`. Each shard
  * takes one seek, and an empty table none. No key is as long as the bound behind the prefix. */
-#define POSTGRES_ALL(table, columns, order)                                                        \
-    "SELECT seq, time_ms, version, key, name, type,"                                               \
-    " CASE WHEN size + length(body) <= $7::int8 THEN body END, shard FROM (SELECT *,"              \
-    " sum(length(body)) OVER (ROWS UNBOUNDED PRECEDING) - length(body) AS size FROM (SELECT r.*"   \
-    " FROM generate_series((SELECT shard FROM " table " WHERE shard BETWEEN $1::int8 AND $3::int8" \
-    " ORDER BY shard, key LIMIT 1), $3) s, LATERAL (SELECT " columns " FROM " table                \
-    " WHERE shard = s AND key >= CASE WHEN s = $1 THEN greatest($2::bytea, $4::bytea) ELSE $4 END" \
-    " AND key < (SELECT $4 || decode(repeat('ff', 513), 'hex')) ORDER BY key, " order              \
-    " OFFSET 0) r"                                                                                 \
+#define POSTGRES_ALL(table, columns, order)                                                                            \
+    "SELECT seq, time_ms, version, key, name, type,"                                                                   \
+    " CASE WHEN size + length(body) <= $7::int8 THEN body END, shard FROM (SELECT *,"                                  \
+    " sum(length(body)) OVER (ROWS UNBOUNDED PRECEDING) - length(body) AS size FROM (SELECT r.*"                       \
+    " FROM generate_series((SELECT shard FROM " table " WHERE shard BETWEEN $1::int8 AND $3::int8"                     \
+    " ORDER BY shard, key LIMIT 1), $3) s, LATERAL (SELECT " columns " FROM " table                                    \
+    " WHERE shard = s AND key >= CASE WHEN s = $1 THEN greatest($2::bytea, $4::bytea) ELSE $4 END"                     \
+    " AND key < (SELECT $4 || decode(repeat('ff', 513), 'hex')) ORDER BY key, " order " OFFSET 0) r"                   \
     " LIMIT $5) page) sized WHERE size < $6::int8"
 
 static_assert(TROUPE_STORE_KEY_SIZE_MAX < 513, "see POSTGRES_ALL");
@@ -176,35 +173,32 @@ static const postgres_statement_t postgres_changes[] = {
                              " unnest($2::bytea[]), unnest($3::int8[]), unnest($4::int8[]),"
                              " unnest($5::bytea[]), unnest($6::int8[]), unnest($7::bytea[])"},
     /* A cell that is where it was last seen is updated there. The comparison cannot use the index. */
-    [TROUPE_STORE_PUT] =
-        {"put", "sknqtyvbp",
-         "WITH r AS MATERIALIZED (SELECT *, format('(%s,%s)', p >> 16, p & 65535)::tid AS place"
-         " FROM unnest($1::int8[], $2::bytea[], $3::bytea[], $4::int8[], $5::int8[], $6::bytea[],"
-         " $7::int8[], $8::bytea[], $9::int8[]) WITH ORDINALITY r (s, k, n, q, t, y, v, b, p, i)),"
-         " hit AS (UPDATE troupe_cells c SET seq = q, time_ms = t, type = y, version = v, body = b"
-         " FROM r WHERE p <> 0 AND c.ctid = place"
-         " AND (shard, key, name) IS NOT DISTINCT FROM (s, k, n)"
-         " RETURNING c.ctid, shard, key, name, i),"
-         " miss AS (INSERT INTO troupe_cells SELECT s, k, n, q, t, y, v, b FROM r"
-         " WHERE i NOT IN (SELECT i FROM hit) ON CONFLICT (shard, key, name) DO UPDATE"
-         " SET seq = excluded.seq, time_ms = excluded.time_ms, type = excluded.type,"
-         " version = excluded.version, body = excluded.body RETURNING ctid, shard, key, name)"
-         " SELECT ctid, shard, key, name FROM hit UNION ALL SELECT * FROM miss"},
+    [TROUPE_STORE_PUT] = {"put", "sknqtyvbp",
+                          "WITH r AS MATERIALIZED (SELECT *, format('(%s,%s)', p >> 16, p & 65535)::tid AS place"
+                          " FROM unnest($1::int8[], $2::bytea[], $3::bytea[], $4::int8[], $5::int8[], $6::bytea[],"
+                          " $7::int8[], $8::bytea[], $9::int8[]) WITH ORDINALITY r (s, k, n, q, t, y, v, b, p, i)),"
+                          " hit AS (UPDATE troupe_cells c SET seq = q, time_ms = t, type = y, version = v, body = b"
+                          " FROM r WHERE p <> 0 AND c.ctid = place"
+                          " AND (shard, key, name) IS NOT DISTINCT FROM (s, k, n)"
+                          " RETURNING c.ctid, shard, key, name, i),"
+                          " miss AS (INSERT INTO troupe_cells SELECT s, k, n, q, t, y, v, b FROM r"
+                          " WHERE i NOT IN (SELECT i FROM hit) ON CONFLICT (shard, key, name) DO UPDATE"
+                          " SET seq = excluded.seq, time_ms = excluded.time_ms, type = excluded.type,"
+                          " version = excluded.version, body = excluded.body RETURNING ctid, shard, key, name)"
+                          " SELECT ctid, shard, key, name FROM hit UNION ALL SELECT * FROM miss"},
     /* It returns no row, but fails as the fence does if a cell of the outbox is missing. */
-    [TROUPE_STORE_DELETE] =
-        {"delete", "skn",
-         "WITH gone AS (DELETE FROM troupe_cells WHERE ctid = ANY (ARRAY (SELECT c.ctid"
-         " FROM unnest($1::int8[], $2::bytea[], $3::bytea[]) r (s, k, n),"
-         " LATERAL (SELECT ctid FROM troupe_cells"
-         " WHERE shard = s AND key = k AND name = n OFFSET 0) c)) RETURNING shard)"
-         " SELECT FROM gone WHERE shard = " POSTGRES_OUTBOX " HAVING 0 = 1 /"
-         " (count(*) = cardinality(array_positions($1::int8[], " POSTGRES_OUTBOX ")))::int"},
-    [TROUPE_STORE_TRIM] =
-        {"trim", "skqf",
-         "DELETE FROM troupe_log WHERE ctid = ANY (ARRAY (SELECT l.ctid"
-         " FROM unnest($1::int8[], $2::bytea[], $3::int8[], $4::int8[]) r (s, k, q, f),"
-         " LATERAL (SELECT ctid FROM troupe_log"
-         " WHERE shard = s AND key = k AND seq BETWEEN f AND q OFFSET 0) l))"},
+    [TROUPE_STORE_DELETE] = {"delete", "skn",
+                             "WITH gone AS (DELETE FROM troupe_cells WHERE ctid = ANY (ARRAY (SELECT c.ctid"
+                             " FROM unnest($1::int8[], $2::bytea[], $3::bytea[]) r (s, k, n),"
+                             " LATERAL (SELECT ctid FROM troupe_cells"
+                             " WHERE shard = s AND key = k AND name = n OFFSET 0) c)) RETURNING shard)"
+                             " SELECT FROM gone WHERE shard = " POSTGRES_OUTBOX " HAVING 0 = 1 /"
+                             " (count(*) = cardinality(array_positions($1::int8[], " POSTGRES_OUTBOX ")))::int"},
+    [TROUPE_STORE_TRIM] = {"trim", "skqf",
+                           "DELETE FROM troupe_log WHERE ctid = ANY (ARRAY (SELECT l.ctid"
+                           " FROM unnest($1::int8[], $2::bytea[], $3::int8[], $4::int8[]) r (s, k, q, f),"
+                           " LATERAL (SELECT ctid FROM troupe_log"
+                           " WHERE shard = s AND key = k AND seq BETWEEN f AND q OFFSET 0) l))"},
     [TROUPE_STORE_CLAIM] = {"claim", "sqtW",
                             "WITH won AS MATERIALIZED (SELECT s, greatest(q + 1, t) AS next"
                             " FROM unnest($1::int8[], $2::int8[], $3::int8[]) r (s, q, t),"
@@ -219,9 +213,8 @@ static const postgres_statement_t postgres_changes[] = {
 };
 
 /* Trims follow appends. Claims come last: a batch that holds their locks waits for no other lock. */
-static const troupe_store_op_t postgres_order[] = {TROUPE_STORE_APPEND, TROUPE_STORE_PUT,
-                                                   TROUPE_STORE_DELETE, TROUPE_STORE_TRIM,
-                                                   TROUPE_STORE_FREE,   TROUPE_STORE_CLAIM};
+static const troupe_store_op_t postgres_order[] = {TROUPE_STORE_APPEND, TROUPE_STORE_PUT,  TROUPE_STORE_DELETE,
+                                                   TROUPE_STORE_TRIM,   TROUPE_STORE_FREE, TROUPE_STORE_CLAIM};
 
 /* By troupe_store_range_t. len_max and size_max follow the columns. */
 static const postgres_statement_t postgres_reads[] = {
@@ -239,23 +232,21 @@ static const postgres_statement_t postgres_reads[] = {
                           " AND (time_ms, key, name) >= ($2, $3, $4)"
                           " ORDER BY time_ms, key, name LIMIT $5"},
     /* Each step seeks the next key: after a match, or at the prefix in this shard or the next. */
-    [TROUPE_STORE_KEYS] =
-        {"keys", "skqn",
-         "WITH RECURSIVE walk (shard, key, s, k) AS (SELECT 0::int8, NULL::bytea, $1::int8, "
-         "$2::bytea"
-         " UNION ALL SELECT n.shard, CASE WHEN head = $4 THEN n.key END,"
-         " CASE WHEN head <= $4 THEN n.shard WHEN n.shard < $3 THEN n.shard + 1 END,"
-         " CASE WHEN head = $4 THEN n.key || decode('00', 'hex') ELSE $4 END FROM walk,"
-         " LATERAL (SELECT *, substr(key, 1, length($4::bytea)) AS head FROM ("
-         " (SELECT shard, key FROM troupe_cells WHERE (shard, key) >= (s, k)"
-         " ORDER BY shard, key LIMIT 1) UNION ALL"
-         " (SELECT shard, key FROM troupe_log WHERE (shard, key) >= (s, k)"
-         " ORDER BY shard, key LIMIT 1) ORDER BY shard, key LIMIT 1) f WHERE shard <= $3::int8) n)"
-         " SELECT NULL, NULL, NULL, key, NULL, NULL, NULL, shard FROM walk"
-         " WHERE key IS NOT NULL AND $6::int8 > 0 LIMIT $5"},
+    [TROUPE_STORE_KEYS] = {"keys", "skqn",
+                           "WITH RECURSIVE walk (shard, key, s, k) AS (SELECT 0::int8, NULL::bytea, $1::int8, "
+                           "$2::bytea"
+                           " UNION ALL SELECT n.shard, CASE WHEN head = $4 THEN n.key END,"
+                           " CASE WHEN head <= $4 THEN n.shard WHEN n.shard < $3 THEN n.shard + 1 END,"
+                           " CASE WHEN head = $4 THEN n.key || decode('00', 'hex') ELSE $4 END FROM walk,"
+                           " LATERAL (SELECT *, substr(key, 1, length($4::bytea)) AS head FROM ("
+                           " (SELECT shard, key FROM troupe_cells WHERE (shard, key) >= (s, k)"
+                           " ORDER BY shard, key LIMIT 1) UNION ALL"
+                           " (SELECT shard, key FROM troupe_log WHERE (shard, key) >= (s, k)"
+                           " ORDER BY shard, key LIMIT 1) ORDER BY shard, key LIMIT 1) f WHERE shard <= $3::int8) n)"
+                           " SELECT NULL, NULL, NULL, key, NULL, NULL, NULL, shard FROM walk"
+                           " WHERE key IS NOT NULL AND $6::int8 > 0 LIMIT $5"},
     [TROUPE_STORE_ALL_CELLS] = {"all_cells", "skqn", POSTGRES_ALL("troupe_cells", "*", "name")},
-    [TROUPE_STORE_ALL_LOGS] = {"all_logs", "skqn",
-                               POSTGRES_ALL("troupe_log", "*, NULL::bytea AS name", "seq")},
+    [TROUPE_STORE_ALL_LOGS] = {"all_logs", "skqn", POSTGRES_ALL("troupe_log", "*, NULL::bytea AS name", "seq")},
 };
 
 static bool postgres_has_bodies(const troupe_store_query_t *query)
@@ -267,14 +258,13 @@ enum { POSTGRES_FENCE, POSTGRES_TURN, POSTGRES_LOOK };
 
 static const postgres_statement_t postgres_others[] = {
     /* Only an error keeps the rest of a pipeline from running. */
-    [POSTGRES_FENCE] =
-        {"fence", NULL,
-         "WITH hit AS (UPDATE troupe_writers SET turn = turn + 1"
-         " WHERE ctid = format('(%s,%s)', $3::int8 >> 16, $3::int8 & 65535)::tid"
-         " AND id + 0 = $1::int8 AND turn = $2::int8 RETURNING ctid),"
-         " miss AS (UPDATE troupe_writers SET turn = turn + 1"
-         " WHERE NOT EXISTS (SELECT FROM hit) AND id = $1 AND turn = $2 RETURNING ctid)"
-         " SELECT (array_agg(ctid))[1], 1 / count(*) FROM (TABLE hit UNION ALL TABLE miss) fence"},
+    [POSTGRES_FENCE] = {"fence", NULL,
+                        "WITH hit AS (UPDATE troupe_writers SET turn = turn + 1"
+                        " WHERE ctid = format('(%s,%s)', $3::int8 >> 16, $3::int8 & 65535)::tid"
+                        " AND id + 0 = $1::int8 AND turn = $2::int8 RETURNING ctid),"
+                        " miss AS (UPDATE troupe_writers SET turn = turn + 1"
+                        " WHERE NOT EXISTS (SELECT FROM hit) AND id = $1 AND turn = $2 RETURNING ctid)"
+                        " SELECT (array_agg(ctid))[1], 1 / count(*) FROM (TABLE hit UNION ALL TABLE miss) fence"},
     [POSTGRES_TURN] = {"turn", NULL, "SELECT turn FROM troupe_writers WHERE id = $1"},
     [POSTGRES_LOOK] = {"look", NULL,
                        "SELECT 0::int8, id, node, turn FROM troupe_writers UNION ALL"
@@ -293,9 +283,9 @@ typedef struct postgres_floor {
 typedef struct postgres_store {
     troupe_store_t base;
     trp_pg_t pg;
-    uint64_t id;           /* The database's id; 0 before the first connection. */
-    uint64_t tried;        /* The writer of an `open` that had no answer, or 0. */
-    uint64_t writer_place; /* A ctid as a number, or 0. A wrong one only costs time. */
+    uint64_t id;                               /* The database's id; 0 before the first connection. */
+    uint64_t tried;                            /* The writer of an `open` that had no answer, or 0. */
+    uint64_t writer_place;                     /* A ctid as a number, or 0. A wrong one only costs time. */
     uint64_t cell_places[POSTGRES_PLACES_LEN]; /* The same, by hash. */
     postgres_floor_t floors[POSTGRES_FLOORS_LEN];
 } postgres_store_t;
@@ -312,8 +302,7 @@ typedef struct postgres_reader {
 
 static troupe_text_t postgres_name(char out[POSTGRES_NAME_SIZE], uint64_t writer)
 {
-    return (troupe_text_t){out, trp_text_format(out, POSTGRES_NAME_SIZE, "troupe-%016llx",
-                                                (unsigned long long)writer)};
+    return (troupe_text_t){out, trp_text_format(out, POSTGRES_NAME_SIZE, "troupe-%016llx", (unsigned long long)writer)};
 }
 
 static void postgres_prepare(trp_pg_t *pg, const postgres_statement_t *statements, size_t len)
@@ -325,8 +314,7 @@ static void postgres_prepare(trp_pg_t *pg, const postgres_statement_t *statement
     }
 }
 
-static void postgres_execute(trp_pg_t *pg, const postgres_statement_t *statement,
-                             const trp_pg_params_t *params)
+static void postgres_execute(trp_pg_t *pg, const postgres_statement_t *statement, const trp_pg_params_t *params)
 {
     trp_pg_execute(pg, statement->name, statement->sql, params);
 }
@@ -336,8 +324,7 @@ static void postgres_take_leftovers(void *context, const PGresult *result)
     trp_pg_t *pg = context;
     pg->lacks_standby = trp_pg_number(result, 0, 1) > 0;
     if (trp_pg_number(result, 0, 0) > POSTGRES_LEFTOVERS_MAX) {
-        trp_pg_abort(pg, TROUPE_EUNREACHABLE,
-                     "the server does not end this node's earlier sessions");
+        trp_pg_abort(pg, TROUPE_EUNREACHABLE, "the server does not end this node's earlier sessions");
     }
 }
 
@@ -383,8 +370,7 @@ static troupe_err_t postgres_finish(postgres_store_t *self, troupe_err_t err)
 
 static uint64_t postgres_hash(const troupe_store_row_t *row)
 {
-    return trp_hash_bytes(row->name.data, row->name.size,
-                          trp_hash_bytes(row->key.data, row->key.size, row->shard));
+    return trp_hash_bytes(row->name.data, row->name.size, trp_hash_bytes(row->key.data, row->key.size, row->shard));
 }
 
 static bool postgres_is_number(char column)
@@ -392,8 +378,7 @@ static bool postgres_is_number(char column)
     return strchr("sqtvpf", column) != NULL;
 }
 
-static uint64_t postgres_number(const postgres_store_t *self, const troupe_store_row_t *row,
-                                char column)
+static uint64_t postgres_number(const postgres_store_t *self, const troupe_store_row_t *row, char column)
 {
     if (column == 'p') {
         return self->cell_places[postgres_hash(row) % POSTGRES_PLACES_LEN];
@@ -403,10 +388,7 @@ static uint64_t postgres_number(const postgres_store_t *self, const troupe_store
         const postgres_floor_t *floor = &self->floors[hash % POSTGRES_FLOORS_LEN];
         return floor->hash == hash ? floor->seq : 0;
     }
-    return column == 's'   ? row->shard
-           : column == 'q' ? row->seq
-           : column == 't' ? row->time_ms
-                           : row->version;
+    return column == 's' ? row->shard : column == 'q' ? row->seq : column == 't' ? row->time_ms : row->version;
 }
 
 /* Before the batch: an append may go below a floor, and another writer may have had a shard that is claimed. */
@@ -449,29 +431,23 @@ static void postgres_take_places(void *context, const PGresult *result)
                                             .name = trp_pg_bytes(result, i, 3)};
             place = &self->cell_places[postgres_hash(&row) % POSTGRES_PLACES_LEN];
         }
-        *place = ctid.size == 6
-                     ? (uint64_t)trp_load_be32(ctid.data) << 16 | trp_load_be16(ctid.data + 4)
-                     : 0;
+        *place = ctid.size == 6 ? (uint64_t)trp_load_be32(ctid.data) << 16 | trp_load_be16(ctid.data + 4) : 0;
     }
 }
 
 static troupe_text_t postgres_bytes(const troupe_store_row_t *row, char column)
 {
-    return column == 'k'   ? row->key
-           : column == 'n' ? row->name
-           : column == 'y' ? row->type
-                           : row->body;
+    return column == 'k' ? row->key : column == 'n' ? row->name : column == 'y' ? row->type : row->body;
 }
 
 /* Writes a column of the batch's `len` rows with that op as a binary array, and returns its end. */
-static char *postgres_put_array(const postgres_store_t *self, char *at,
-                                const troupe_store_batch_t *batch, troupe_store_op_t op,
-                                char column, size_t len)
+static char *postgres_put_array(const postgres_store_t *self, char *at, const troupe_store_batch_t *batch,
+                                troupe_store_op_t op, char column, size_t len)
 {
     const bool is_number = postgres_is_number(column);
     /* Dimensions, whether there are NULLs, the elements' type, their count and the first index. */
-    const uint32_t head[POSTGRES_ARRAY_HEAD_LEN] = {
-        1, 0, is_number ? POSTGRES_OID_INT8 : POSTGRES_OID_BYTEA, (uint32_t)len, 1};
+    const uint32_t head[POSTGRES_ARRAY_HEAD_LEN] = {1, 0, is_number ? POSTGRES_OID_INT8 : POSTGRES_OID_BYTEA,
+                                                    (uint32_t)len, 1};
     for (size_t i = 0; i < TRP_ARRAY_LEN(head); i++, at += sizeof(uint32_t)) {
         trp_store_be32(at, head[i]);
     }
@@ -506,8 +482,8 @@ static void postgres_queue_rows(postgres_store_t *self, const postgres_statement
         const troupe_store_row_t *row = &batch->rows[i];
         if (row->op == op) {
             len += 1;
-            size += TRP_PG_PARAMS_LEN_MAX * (sizeof(uint32_t) + sizeof(uint64_t)) + row->key.size +
-                    row->name.size + row->type.size + row->body.size;
+            size += TRP_PG_PARAMS_LEN_MAX * (sizeof(uint32_t) + sizeof(uint64_t)) + row->key.size + row->name.size +
+                    row->type.size + row->body.size;
         }
     }
     if (len == 0) {
@@ -534,8 +510,7 @@ static void postgres_queue_rows(postgres_store_t *self, const postgres_statement
 
 /* ---- calls ----------------------------------------------------------------------------------- */
 
-static troupe_err_t postgres_open(troupe_store_t *store, uint64_t writer, uint64_t node,
-                                  uint64_t *ret_id)
+static troupe_err_t postgres_open(troupe_store_t *store, uint64_t writer, uint64_t node, uint64_t *ret_id)
 {
     postgres_store_t *self = (postgres_store_t *)store;
     trp_pg_t *pg = &self->pg;
@@ -552,11 +527,10 @@ static troupe_err_t postgres_open(troupe_store_t *store, uint64_t writer, uint64
         trp_pg_add_number(&params, writer);
         trp_pg_add_number(&params, node);
         trp_pg_add_number(&params, self->tried);
-        trp_pg_query(
-            pg,
-            "WITH unused AS (DELETE FROM troupe_writers WHERE id = $3 AND id <> $1 AND turn = 1)"
-            " INSERT INTO troupe_writers VALUES ($1, $2, 1)",
-            &params);
+        trp_pg_query(pg,
+                     "WITH unused AS (DELETE FROM troupe_writers WHERE id = $3 AND id <> $1 AND turn = 1)"
+                     " INSERT INTO troupe_writers VALUES ($1, $2, 1)",
+                     &params);
         self->tried = writer;
         err = trp_pg_sync(pg, NULL, NULL);
     }
@@ -604,19 +578,17 @@ static troupe_err_t postgres_add_shards(postgres_store_t *self, const troupe_sto
                  "SELECT set_config('lock_timeout', '100ms', true),"
                  " set_config('synchronous_commit', 'off', true)",
                  NULL);
-    static const postgres_statement_t insert = {
-        "", "sk",
-        "INSERT INTO troupe_shards SELECT s, k, 0, 0"
-        " FROM unnest($1::int8[], $2::bytea[]) r (s, k)"
-        " WHERE NOT EXISTS (SELECT FROM troupe_shards WHERE id = s OFFSET 0)"
-        " ORDER BY s ON CONFLICT DO NOTHING"};
+    static const postgres_statement_t insert = {"", "sk",
+                                                "INSERT INTO troupe_shards SELECT s, k, 0, 0"
+                                                " FROM unnest($1::int8[], $2::bytea[]) r (s, k)"
+                                                " WHERE NOT EXISTS (SELECT FROM troupe_shards WHERE id = s OFFSET 0)"
+                                                " ORDER BY s ON CONFLICT DO NOTHING"};
     postgres_queue_rows(self, &insert, batch, TROUPE_STORE_CLAIM);
     const troupe_err_t err = trp_pg_sync(pg, NULL, NULL);
     return err == TROUPE_EBUSY && pg->conn != NULL ? TROUPE_OK : err;
 }
 
-static troupe_err_t postgres_commit(troupe_store_t *store, const troupe_store_batch_t *batch,
-                                    uint64_t *ret_turn)
+static troupe_err_t postgres_commit(troupe_store_t *store, const troupe_store_batch_t *batch, uint64_t *ret_turn)
 {
     postgres_store_t *self = (postgres_store_t *)store;
     trp_pg_t *pg = &self->pg;
@@ -659,9 +631,8 @@ static void postgres_take_page(void *context, const PGresult *result)
             reader->len = reader->index;
             break;
         }
-        const troupe_store_row_t row = {.shard = query->range >= TROUPE_STORE_KEYS
-                                                     ? trp_pg_number(result, i, 7)
-                                                     : query->from.shard,
+        const troupe_store_row_t row = {.shard = query->range >= TROUPE_STORE_KEYS ? trp_pg_number(result, i, 7)
+                                                                                   : query->from.shard,
                                         .seq = trp_pg_number(result, i, 0),
                                         .time_ms = trp_pg_number(result, i, 1),
                                         .version = trp_pg_number(result, i, 2),
@@ -674,8 +645,8 @@ static void postgres_take_page(void *context, const PGresult *result)
     reader->index += 1;
 }
 
-static void postgres_add_columns(const postgres_store_t *self, trp_pg_params_t *params,
-                                 const troupe_store_row_t *row, const char *columns)
+static void postgres_add_columns(const postgres_store_t *self, trp_pg_params_t *params, const troupe_store_row_t *row,
+                                 const char *columns)
 {
     for (const char *column = columns; *column != '\0'; column++) {
         if (postgres_is_number(*column)) {
@@ -686,9 +657,8 @@ static void postgres_add_columns(const postgres_store_t *self, trp_pg_params_t *
     }
 }
 
-static troupe_err_t postgres_read_some(troupe_store_t *store, const troupe_store_query_t *queries,
-                                       size_t *len, size_t size, troupe_store_row_fn fn,
-                                       void *context)
+static troupe_err_t postgres_read_some(troupe_store_t *store, const troupe_store_query_t *queries, size_t *len,
+                                       size_t size, troupe_store_row_fn fn, void *context)
 {
     postgres_store_t *self = (postgres_store_t *)store;
     postgres_reader_t reader = {queries, 0, *len, fn, context};
@@ -722,8 +692,8 @@ static troupe_err_t postgres_read_some(troupe_store_t *store, const troupe_store
     return postgres_finish(self, err);
 }
 
-static troupe_err_t postgres_read(troupe_store_t *store, const troupe_store_query_t *queries,
-                                  size_t len, troupe_store_row_fn fn, void *context)
+static troupe_err_t postgres_read(troupe_store_t *store, const troupe_store_query_t *queries, size_t len,
+                                  troupe_store_row_fn fn, void *context)
 {
     return postgres_read_some(store, queries, &len, SIZE_MAX, fn, context);
 }
@@ -735,9 +705,9 @@ static void postgres_take_look(void *context, const PGresult *result)
     for (uint64_t table = 0; table < 2; table++) {
         for (int i = 0; i < PQntuples(result); i++) {
             if (trp_pg_number(result, i, 0) == table) {
-                (table == 0 ? visitor->writer : visitor->shard)(
-                    visitor->context, trp_pg_number(result, i, 1), trp_pg_number(result, i, 2),
-                    trp_pg_number(result, i, 3));
+                (table == 0 ? visitor->writer : visitor->shard)(visitor->context, trp_pg_number(result, i, 1),
+                                                                trp_pg_number(result, i, 2),
+                                                                trp_pg_number(result, i, 3));
             }
         }
     }
@@ -773,9 +743,8 @@ static troupe_err_t postgres_end(troupe_store_t *store, uint64_t writer, uint64_
     trp_pg_add_number(&params, turn);
     /* A backend that has a transaction id is in a batch. No timeout of the server would free its locks. */
     trp_pg_query(&self->pg,
-                 POSTGRES_TERMINATE
-                 " AND backend_xid IS NOT NULL"
-                 " AND EXISTS (SELECT FROM troupe_writers WHERE id = $2 AND turn = $3)",
+                 POSTGRES_TERMINATE " AND backend_xid IS NOT NULL"
+                                    " AND EXISTS (SELECT FROM troupe_writers WHERE id = $2 AND turn = $3)",
                  &params);
     err = trp_pg_sync(&self->pg, NULL, NULL);
     if (err != TROUPE_OK) {
@@ -787,8 +756,7 @@ static troupe_err_t postgres_end(troupe_store_t *store, uint64_t writer, uint64_
     trp_pg_query(&self->pg, "DELETE FROM troupe_writers WHERE id = $1 AND turn = $2", &params);
     uint64_t turn_left = 0;
     err = postgres_sync_turn(&self->pg, writer, &turn_left);
-    return postgres_finish(self,
-                           err == TROUPE_OK && turn_left != 0 ? trp_engine_refuse(store) : err);
+    return postgres_finish(self, err == TROUPE_OK && turn_left != 0 ? trp_engine_refuse(store) : err);
 }
 
 /* A swap whose Sync never comes keeps its lock. A session whose state is hidden is spared: it may be waiting for the
@@ -798,9 +766,7 @@ static void postgres_end_stalled_swaps(postgres_store_t *self)
     trp_pg_params_t params = {0};
     uint64_t hidden = 0;
     trp_pg_add_bytes(&params, troupe_text_from("troupe-swap"));
-    trp_pg_query(&self->pg,
-                 POSTGRES_TERMINATE
-                 " AND wait_event = 'ClientRead' AND xact_start < now() - interval '1 s'",
+    trp_pg_query(&self->pg, POSTGRES_TERMINATE " AND wait_event = 'ClientRead' AND xact_start < now() - interval '1 s'",
                  &params);
     trp_pg_query(&self->pg,
                  "SELECT count(*) FROM pg_stat_activity WHERE application_name = $1::text"
@@ -813,17 +779,15 @@ static void postgres_end_stalled_swaps(postgres_store_t *self)
     }
 }
 
-static troupe_err_t postgres_swap(troupe_store_t *store, const troupe_store_row_t *cell,
-                                  uint64_t seq)
+static troupe_err_t postgres_swap(troupe_store_t *store, const troupe_store_row_t *cell, uint64_t seq)
 {
-    static const char sql[] =
-        "WITH added AS (INSERT INTO troupe_cells SELECT $1::int8, $2::bytea, $3::bytea, $4::int8,"
-        " $5::int8, $6::bytea, $7::int8, $8::bytea WHERE $9::int8 = 0"
-        " ON CONFLICT DO NOTHING RETURNING 1),"
-        " hit AS (UPDATE troupe_cells SET seq = $4, time_ms = $5, type = $6, version = $7,"
-        " body = $8 WHERE shard = $1 AND key = $2 AND name = $3 AND seq = $9 RETURNING 1)"
-        " SELECT count(*), set_config('application_name', 'troupe-swap', true)"
-        " FROM (TABLE added UNION ALL TABLE hit) swapped";
+    static const char sql[] = "WITH added AS (INSERT INTO troupe_cells SELECT $1::int8, $2::bytea, $3::bytea, $4::int8,"
+                              " $5::int8, $6::bytea, $7::int8, $8::bytea WHERE $9::int8 = 0"
+                              " ON CONFLICT DO NOTHING RETURNING 1),"
+                              " hit AS (UPDATE troupe_cells SET seq = $4, time_ms = $5, type = $6, version = $7,"
+                              " body = $8 WHERE shard = $1 AND key = $2 AND name = $3 AND seq = $9 RETURNING 1)"
+                              " SELECT count(*), set_config('application_name', 'troupe-swap', true)"
+                              " FROM (TABLE added UNION ALL TABLE hit) swapped";
     postgres_store_t *self = (postgres_store_t *)store;
     uint64_t len = 0;
     troupe_err_t err = postgres_connect(self);

@@ -91,11 +91,10 @@ static void start_pick(char out[TRP_PG_HOST_SIZE], const char *list, size_t inde
  * A URL's list can have gaps, such as the ports of postgresql://a,b/shop. psql fills a gap with libpq's default, and
  * releases up to 0.4 with `fallback`, which is the service file and the environment. So the hosts are listed in the
  * second way, and then those that differ in the first. */
-static size_t start_list(const PQconninfoOption *effective, const PQconninfoOption *fallback,
-                         trp_pg_server_t *server)
+static size_t start_list(const PQconninfoOption *effective, const PQconninfoOption *fallback, trp_pg_server_t *server)
 {
-    const size_t len = trp_max(start_count(trp_pg_option(effective, "host")),
-                               start_count(trp_pg_option(effective, "hostaddr")));
+    const size_t len =
+        trp_max(start_count(trp_pg_option(effective, "host")), start_count(trp_pg_option(effective, "hostaddr")));
     size_t hosts_len = 0;
     for (size_t n = 0; n < 2 * len; n++) {
         char options[TRP_PG_HOST_OPTIONS_LEN][TRP_PG_HOST_SIZE];
@@ -133,17 +132,15 @@ static void start_look_up(trp_pg_server_t *server)
         getaddrinfo(host, NULL, &(struct addrinfo){.ai_socktype = SOCK_STREAM}, &found) != 0) {
         return;
     }
-    for (const struct addrinfo *at = found;
-         at != NULL && server->addresses_len < TRP_ADDRESS_LIST_LEN_MAX; at = at->ai_next) {
+    for (const struct addrinfo *at = found; at != NULL && server->addresses_len < TRP_ADDRESS_LIST_LEN_MAX;
+         at = at->ai_next) {
         char *address = server->addresses[server->addresses_len];
-        if (getnameinfo(at->ai_addr, at->ai_addrlen, address, sizeof(last), NULL, 0,
-                        NI_NUMERICHOST) != 0) {
+        if (getnameinfo(at->ai_addr, at->ai_addrlen, address, sizeof(last), NULL, 0, NI_NUMERICHOST) != 0) {
             continue;
         }
         server->addresses_len++;
         if (strcmp(address, last) == 0) {
-            memmove(server->addresses[1], server->addresses[0],
-                    (server->addresses_len - 1) * sizeof(last));
+            memmove(server->addresses[1], server->addresses[0], (server->addresses_len - 1) * sizeof(last));
             memcpy(server->addresses[0], last, sizeof(last));
         }
     }
@@ -152,8 +149,7 @@ static void start_look_up(trp_pg_server_t *server)
 
 /* Merges the URL with the service file and the environment, into the two arguments of start_list. The caller frees
  * both. If that fails, there is nothing to free, and `ret_failed` gets a connection whose message says why. */
-static bool start_merge(const PQconninfoOption *url, PQconninfoOption *merged[2],
-                        PGconn **ret_failed)
+static bool start_merge(const PQconninfoOption *url, PQconninfoOption *merged[2], PGconn **ret_failed)
 {
     const char *const no_host[TRP_PG_HOST_OPTIONS_LEN] = {0};
     merged[0] = merged[1] = NULL;
@@ -189,8 +185,7 @@ troupe_err_t trp_pg_check_sslmode(const PQconninfoOption *url)
     }
     PQconninfoOption *merged[2];
     PGconn *failed = NULL;
-    if (!start_merge(url, merged,
-                     &failed)) { /* A connection fails in the same way, and gives the reason. */
+    if (!start_merge(url, merged, &failed)) { /* A connection fails in the same way, and gives the reason. */
         const troupe_err_t err = failed != NULL ? TROUPE_OK : TROUPE_ENOMEM;
         PQfinish(failed);
         return err;
@@ -249,8 +244,7 @@ trp_pg_start_t *trp_pg_start_create(const char *url, const trp_pg_server_t *serv
     pthread_t thread;
     atomic_init(&start->refs, 2);
     start->fd = eventfd(0, EFD_CLOEXEC);
-    if (start->fd >= 0 &&
-        trp_thread_start("troupe-lookup", start_run, start, &thread) == TROUPE_OK) {
+    if (start->fd >= 0 && trp_thread_start("troupe-lookup", start_run, start, &thread) == TROUPE_OK) {
         (void)pthread_detach(thread);
         return start;
     }

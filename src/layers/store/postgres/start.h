@@ -25,8 +25,8 @@ enum { TRP_PG_HOST, TRP_PG_HOSTADDR, TRP_PG_PORT, TRP_PG_HOST_OPTIONS_LEN };
 
 /* A position in the list of addresses. Zeroed memory is the first. */
 typedef struct trp_pg_server {
-    size_t host;                                             /* An index into the hosts. */
-    char options[TRP_PG_HOST_OPTIONS_LEN][TRP_PG_HOST_SIZE]; /* The host's element of each list. */
+    size_t host;                                                        /* An index into the hosts. */
+    char options[TRP_PG_HOST_OPTIONS_LEN][TRP_PG_HOST_SIZE];            /* The host's element of each list. */
     char addresses[TRP_ADDRESS_LIST_LEN_MAX][TRP_ADDRESS_NUMERIC_SIZE]; /* Empty for a socket. */
     size_t addresses_len;
     size_t address; /* An index into `addresses`. */

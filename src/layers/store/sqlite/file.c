@@ -43,8 +43,7 @@ static void file_close(int *fd)
 /* An existing file is not opened, because closing it would end the locks of other connections in this process. */
 void trp_sqlite_file_create(const char *path)
 {
-    const int fd =
-        access(path, F_OK) != 0 ? open(path, O_WRONLY | O_CREAT | O_CLOEXEC, FILE_MODE) : -1;
+    const int fd = access(path, F_OK) != 0 ? open(path, O_WRONLY | O_CREAT | O_CLOEXEC, FILE_MODE) : -1;
     if (fd >= 0) {
         (void)close(fd);
     }
@@ -70,8 +69,7 @@ int trp_sqlite_file_share(trp_sqlite_file_t *file, const char *path)
     if (file->shm_fd < 0 && errno != ENOENT) { /* A program's own VFS may have no such file. */
         return errno;
     }
-    const int error =
-        file->shm_fd >= 0 ? file_lock(file->shm_fd, F_RDLCK, FILE_SHM_IN_USE_AT, 1) : 0;
+    const int error = file->shm_fd >= 0 ? file_lock(file->shm_fd, F_RDLCK, FILE_SHM_IN_USE_AT, 1) : 0;
     return error != 0 ? error : file_lock(file->fd, F_RDLCK, FILE_SHARED_AT, FILE_SHARED_SIZE);
 }
 
@@ -100,8 +98,7 @@ static int file_allocate(int fd, uint64_t from, uint64_t to)
 int trp_sqlite_file_allocate(trp_sqlite_file_t *file, uint64_t size)
 {
     struct stat status;
-    if (size > file->allocated && fstat(file->fd, &status) == 0 &&
-        (uint64_t)status.st_size > file->allocated) {
+    if (size > file->allocated && fstat(file->fd, &status) == 0 && (uint64_t)status.st_size > file->allocated) {
         file->allocated = (uint64_t)status.st_size;
     }
     if (size <= file->allocated) {
@@ -163,8 +160,8 @@ bool trp_sqlite_file_release(trp_sqlite_file_t *file, const char *path)
 bool trp_sqlite_file_has_changed(trp_sqlite_file_t *file)
 {
     struct stat status;
-    if (fstat(file->fd, &status) != 0 || (status.st_mtim.tv_sec == file->modified.tv_sec &&
-                                          status.st_mtim.tv_nsec == file->modified.tv_nsec)) {
+    if (fstat(file->fd, &status) != 0 ||
+        (status.st_mtim.tv_sec == file->modified.tv_sec && status.st_mtim.tv_nsec == file->modified.tv_nsec)) {
         return false;
     }
     file->modified = status.st_mtim;
@@ -184,8 +181,7 @@ static bool file_lacks_turn(const trp_sqlite_file_t *file, uint64_t writer, uint
          * setting, SQLite reads such a file. The schema and the one page of the writers are always there. */
         code = sqlite3_db_config(db, SQLITE_DBCONFIG_WRITABLE_SCHEMA, 1, NULL);
     }
-    trp_text_format(text, sizeof(text),
-                    "SELECT 1 FROM troupe_writers WHERE id = %llu AND turn >= %llu",
+    trp_text_format(text, sizeof(text), "SELECT 1 FROM troupe_writers WHERE id = %llu AND turn >= %llu",
                     (unsigned long long)writer, (unsigned long long)turn);
     if (code == SQLITE_OK) {
         code = sqlite3_prepare_v2(db, text, -1, &statement, NULL);
@@ -195,8 +191,7 @@ static bool file_lacks_turn(const trp_sqlite_file_t *file, uint64_t writer, uint
     }
     (void)sqlite3_finalize(statement);
     (void)sqlite3_close(db);
-    return code == SQLITE_DONE || code == SQLITE_ERROR || code == SQLITE_CORRUPT ||
-           code == SQLITE_NOTADB;
+    return code == SQLITE_DONE || code == SQLITE_ERROR || code == SQLITE_CORRUPT || code == SQLITE_NOTADB;
 }
 
 /* No lock protects the read, so it can meet a page that a checkpoint has half written. */

@@ -94,14 +94,11 @@ static troupe_err_t sqlite_check(sqlite_store_t *self, int code)
     if (code == SQLITE_OK || code == SQLITE_ROW || code == SQLITE_DONE) {
         return TROUPE_OK;
     }
-    const int system_error =
-        code == SQLITE_CANTOPEN || code == SQLITE_IOERR ? sqlite3_system_errno(self->db) : 0;
+    const int system_error = code == SQLITE_CANTOPEN || code == SQLITE_IOERR ? sqlite3_system_errno(self->db) : 0;
     char text[TROUPE_STORE_PROBLEM_SIZE];
     trp_text_format(text, sizeof(text), "%s%s%s",
-                    code == SQLITE_BUSY ? "another process uses the file, and holds a lock"
-                                        : sqlite3_errmsg(self->db),
-                    system_error != 0 ? ": " : "",
-                    system_error != 0 ? trp_text_of_errno(system_error) : "");
+                    code == SQLITE_BUSY ? "another process uses the file, and holds a lock" : sqlite3_errmsg(self->db),
+                    system_error != 0 ? ": " : "", system_error != 0 ? trp_text_of_errno(system_error) : "");
     return trp_engine_fail(&self->base, trp_sqlite_error_of(code, system_error), text);
 }
 
@@ -124,16 +121,14 @@ static sqlite3_stmt *sqlite_bind(const sqlite_store_t *self, unsigned which, uin
         (void)sqlite3_bind_int64(statement, i + 1, (sqlite3_int64)numbers[i]);
     }
     for (int i = 0; i < len - numbers_len && i < (int)TRP_ARRAY_LEN(texts); i++) {
-        (void)sqlite3_bind_blob64(statement, numbers_len + i + 1,
-                                  texts[i].size > 0 ? texts[i].data : "", texts[i].size,
+        (void)sqlite3_bind_blob64(statement, numbers_len + i + 1, texts[i].size > 0 ? texts[i].data : "", texts[i].size,
                                   SQLITE_STATIC);
     }
     return statement;
 }
 
 /* Runs a statement that gives no rows. */
-static troupe_err_t sqlite_run(sqlite_store_t *self, unsigned which, uint64_t writer,
-                               const troupe_store_row_t *row)
+static troupe_err_t sqlite_run(sqlite_store_t *self, unsigned which, uint64_t writer, const troupe_store_row_t *row)
 {
     sqlite3_stmt *statement = sqlite_bind(self, which, writer, row);
     (void)sqlite3_step(statement);
@@ -157,13 +152,11 @@ static troupe_err_t sqlite_check_errno(sqlite_store_t *self, int error)
         return TROUPE_OK;
     }
     if (error == EAGAIN) {
-        return trp_engine_fail(
-            &self->base, TROUPE_EBUSY,
-            "another process uses the file; SQLite serves one node or `troupe store` at a time");
+        return trp_engine_fail(&self->base, TROUPE_EBUSY,
+                               "another process uses the file; SQLite serves one node or `troupe store` at a time");
     }
-    return trp_engine_fail(
-        &self->base, error == EEXIST ? TROUPE_EEXIST : trp_sqlite_error_of(SQLITE_IOERR, error),
-        trp_text_of_errno(error));
+    return trp_engine_fail(&self->base, error == EEXIST ? TROUPE_EEXIST : trp_sqlite_error_of(SQLITE_IOERR, error),
+                           trp_text_of_errno(error));
 }
 
 /* The number that a statement gives, or 0. */
@@ -190,8 +183,7 @@ static troupe_err_t sqlite_finish(sqlite_store_t *self, troupe_err_t err)
 
 /* ---- space ----------------------------------------------------------------------------------- */
 
-static int sqlite_on_wal(void *context, sqlite3 *db TRP_UNUSED, const char *name TRP_UNUSED,
-                         int pages)
+static int sqlite_on_wal(void *context, sqlite3 *db TRP_UNUSED, const char *name TRP_UNUSED, int pages)
 {
     ((sqlite_store_t *)context)->wal_pages = (uint64_t)pages;
     return SQLITE_OK;
@@ -202,8 +194,7 @@ static void sqlite_checkpoint(sqlite_store_t *self, uint64_t limit)
 {
     int len = 0;
     int done = 0;
-    if (sqlite3_wal_checkpoint_v2(self->db, "main", SQLITE_CHECKPOINT_PASSIVE, &len, &done) ==
-            SQLITE_OK &&
+    if (sqlite3_wal_checkpoint_v2(self->db, "main", SQLITE_CHECKPOINT_PASSIVE, &len, &done) == SQLITE_OK &&
         done == len) {
         self->wal_pages = 0;
         self->has_news = false;
@@ -226,8 +217,7 @@ static void sqlite_tidy(sqlite_store_t *self, bool is_idle)
     const bool is_short = self->file.reserve_fd < 0;
     const uint64_t free_max = is_idle || is_short ? SQLITE_FREE_IDLE_MAX : SQLITE_FREE_BUSY_MAX;
     uint64_t free = self->pages > free_max ? sqlite_count(self, SQLITE_SQL_FREE_PAGES) : 0;
-    for (unsigned steps = is_idle || is_short ? SQLITE_VACUUM_STEPS_MAX : 1;
-         steps > 0 && free > free_max; steps--) {
+    for (unsigned steps = is_idle || is_short ? SQLITE_VACUUM_STEPS_MAX : 1; steps > 0 && free > free_max; steps--) {
         const uint64_t before = free;
         (void)sqlite3_exec(self->db, "PRAGMA incremental_vacuum(128)", NULL, NULL, NULL);
         free = sqlite_count(self, SQLITE_SQL_FREE_PAGES);
@@ -250,15 +240,13 @@ static void sqlite_tidy(sqlite_store_t *self, bool is_idle)
 static troupe_err_t sqlite_allocate(sqlite_store_t *self)
 {
     self->pages = sqlite_count(self, SQLITE_SQL_PAGES);
-    return sqlite_check_errno(self,
-                              trp_sqlite_file_allocate(&self->file, self->pages * self->page_size));
+    return sqlite_check_errno(self, trp_sqlite_file_allocate(&self->file, self->pages * self->page_size));
 }
 
 /* ---- the connection -------------------------------------------------------------------------- */
 
 /* Runs a query that must give a row of two numbers. */
-static troupe_err_t sqlite_select_pair(sqlite_store_t *self, const char *sql, uint64_t *ret_first,
-                                       uint64_t *ret_second)
+static troupe_err_t sqlite_select_pair(sqlite_store_t *self, const char *sql, uint64_t *ret_first, uint64_t *ret_second)
 {
     sqlite3_stmt *statement = NULL;
     TROUPE_TRY(sqlite_check(self, sqlite3_prepare_v2(self->db, sql, -1, &statement, NULL)));
@@ -267,9 +255,8 @@ static troupe_err_t sqlite_select_pair(sqlite_store_t *self, const char *sql, ui
         *ret_first = sqlite_number(statement, 0);
         *ret_second = sqlite_number(statement, 1);
     }
-    troupe_err_t err = code == SQLITE_DONE
-                           ? trp_engine_fail(&self->base, TROUPE_EBODY, "troupe_meta is empty")
-                           : sqlite_check(self, code);
+    troupe_err_t err = code == SQLITE_DONE ? trp_engine_fail(&self->base, TROUPE_EBODY, "troupe_meta is empty")
+                                           : sqlite_check(self, code);
     (void)sqlite3_finalize(statement);
     return err;
 }
@@ -277,12 +264,10 @@ static troupe_err_t sqlite_select_pair(sqlite_store_t *self, const char *sql, ui
 static troupe_err_t sqlite_read_meta(sqlite_store_t *self, trp_engine_meta_t *meta)
 {
     uint64_t tables = 0;
-    troupe_err_t err =
-        sqlite_select_pair(self, "SELECT count(*), 0 FROM sqlite_master WHERE name = 'troupe_meta'",
-                           &tables, &meta->version);
+    troupe_err_t err = sqlite_select_pair(self, "SELECT count(*), 0 FROM sqlite_master WHERE name = 'troupe_meta'",
+                                          &tables, &meta->version);
     if (err == TROUPE_OK && tables > 0) {
-        err = sqlite_select_pair(self, "SELECT id, version FROM troupe_meta", &meta->id,
-                                 &meta->version);
+        err = sqlite_select_pair(self, "SELECT id, version FROM troupe_meta", &meta->id, &meta->version);
     }
     TROUPE_TRY(err);
     return trp_engine_check_meta(&self->base, meta, 0, TRP_ARRAY_LEN(sqlite_migrations));
@@ -297,8 +282,7 @@ static troupe_err_t sqlite_migrate(sqlite_store_t *self, const trp_engine_meta_t
         err = sqlite_exec(self, sqlite_migrations[i]);
     }
     char sql[128];
-    trp_text_format(sql, sizeof(sql),
-                    "DELETE FROM troupe_meta; INSERT INTO troupe_meta VALUES (%lld, %zu); COMMIT",
+    trp_text_format(sql, sizeof(sql), "DELETE FROM troupe_meta; INSERT INTO troupe_meta VALUES (%lld, %zu); COMMIT",
                     (long long)meta->id, latest);
     TROUPE_TRY(err);
     return sqlite_exec(self, sql);
@@ -315,16 +299,14 @@ static bool sqlite_has_folder(const char *path)
 /* Opens the file and reads its version, without changing a byte. */
 static troupe_err_t sqlite_inspect(sqlite_store_t *self, trp_engine_meta_t *meta)
 {
-    const int flags =
-        SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE | SQLITE_OPEN_NOMUTEX | SQLITE_OPEN_PRIVATECACHE;
+    const int flags = SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE | SQLITE_OPEN_NOMUTEX | SQLITE_OPEN_PRIVATECACHE;
     trp_sqlite_file_create(self->path);
     const int code = sqlite3_open_v2(self->path, &self->db, flags, NULL);
     troupe_err_t err = sqlite_check(self, code);
     if (err != TROUPE_OK) {
         /* SQLite reports the errno of its second try, which only reads. */
         return err == TROUPE_ENOENT && sqlite_has_folder(self->path)
-                   ? trp_engine_fail(&self->base, TROUPE_EPERM,
-                                     "the file cannot be created in its folder")
+                   ? trp_engine_fail(&self->base, TROUPE_EPERM, "the file cannot be created in its folder")
                    : err;
     }
     if (sqlite3_db_readonly(self->db, "main") != 0) {
@@ -370,13 +352,11 @@ static troupe_err_t sqlite_connect_to_read(sqlite_store_t *self)
 {
     const int flags = SQLITE_OPEN_READONLY | SQLITE_OPEN_URI;
     trp_engine_meta_t meta = {0};
-    troupe_err_t err =
-        sqlite_check_errno(self, trp_sqlite_file_open_to_read(&self->file, self->path));
+    troupe_err_t err = sqlite_check_errno(self, trp_sqlite_file_open_to_read(&self->file, self->path));
     if (err == TROUPE_OK) {
         err = sqlite_check(self, sqlite3_open_v2(self->path, &self->db, flags, NULL));
     }
-    if (err == TROUPE_OK &&
-        access(sqlite3_filename_wal(sqlite3_db_filename(self->db, "main")), F_OK) != 0) {
+    if (err == TROUPE_OK && access(sqlite3_filename_wal(sqlite3_db_filename(self->db, "main")), F_OK) != 0) {
         char uri[64];
         trp_text_format(uri, sizeof(uri), "file:/proc/self/fd/%d?immutable=1", self->file.fd);
         (void)sqlite3_close(self->db);
@@ -386,9 +366,8 @@ static troupe_err_t sqlite_connect_to_read(sqlite_store_t *self)
         err = sqlite_read_meta(self, &meta);
     }
     if (err == TROUPE_OK) {
-        err = meta.version > 0
-                  ? sqlite_prepare(self)
-                  : trp_engine_fail(&self->base, TROUPE_ENOENT, "it has no tables of Troupe");
+        err = meta.version > 0 ? sqlite_prepare(self)
+                               : trp_engine_fail(&self->base, TROUPE_ENOENT, "it has no tables of Troupe");
     }
     self->is_read_only = true;
     if (err != TROUPE_OK) {
@@ -429,12 +408,11 @@ static troupe_err_t sqlite_connect(sqlite_store_t *self)
         err = sqlite_prepare(self);
     }
     if (err == TROUPE_OK) {
-        err = sqlite_select_pair(self, "SELECT * FROM pragma_page_size, pragma_page_count",
-                                 &self->page_size, &self->pages);
+        err = sqlite_select_pair(self, "SELECT * FROM pragma_page_size, pragma_page_count", &self->page_size,
+                                 &self->pages);
     }
     if (err == TROUPE_OK) {
-        err = sqlite_check_errno(
-            self, trp_sqlite_file_share(&self->file, sqlite3_db_filename(self->db, "main")));
+        err = sqlite_check_errno(self, trp_sqlite_file_share(&self->file, sqlite3_db_filename(self->db, "main")));
     }
     self->id = meta.id;
     if (err != TROUPE_OK) {
@@ -450,15 +428,13 @@ static troupe_err_t sqlite_begin(sqlite_store_t *self)
     int has_moved = 0;
     (void)sqlite3_file_control(self->db, "main", SQLITE_FCNTL_HAS_MOVED, &has_moved);
     if (has_moved == 0 && trp_sqlite_file_has_changed(&self->file) && self->file_turn != 0) {
-        self->is_overwritten |=
-            trp_sqlite_file_lacks_turn(&self->file, self->writer, self->file_turn);
+        self->is_overwritten |= trp_sqlite_file_lacks_turn(&self->file, self->writer, self->file_turn);
     }
     if (has_moved != 0 || self->is_overwritten) {
         (void)sqlite3_db_config(self->db, SQLITE_DBCONFIG_NO_CKPT_ON_CLOSE, 1, NULL);
-        return trp_engine_fail(
-            &self->base, TROUPE_EBODY,
-            "the file was deleted or replaced; stop the node, move the file and those that "
-            "end in -wal and -shm to a safe place, and restore a backup");
+        return trp_engine_fail(&self->base, TROUPE_EBODY,
+                               "the file was deleted or replaced; stop the node, move the file and those that "
+                               "end in -wal and -shm to a safe place, and restore a backup");
     }
     return sqlite_run(self, SQLITE_SQL_BEGIN, 0, &sqlite_no_row);
 }
@@ -472,14 +448,12 @@ static troupe_err_t sqlite_add_writer(sqlite_store_t *self, uint64_t writer, uin
         err = sqlite_exec(self, "DELETE FROM troupe_writers");
     }
     if (err == TROUPE_OK) {
-        err =
-            sqlite_run(self, SQLITE_SQL_ADD_WRITER, writer, &(troupe_store_row_t){.version = node});
+        err = sqlite_run(self, SQLITE_SQL_ADD_WRITER, writer, &(troupe_store_row_t){.version = node});
     }
     return sqlite_finish(self, err);
 }
 
-static troupe_err_t sqlite_open(troupe_store_t *store, uint64_t writer, uint64_t node,
-                                uint64_t *ret_id)
+static troupe_err_t sqlite_open(troupe_store_t *store, uint64_t writer, uint64_t node, uint64_t *ret_id)
 {
     sqlite_store_t *self = (sqlite_store_t *)store;
     troupe_err_t err = sqlite_add_writer(self, writer, node);
@@ -510,15 +484,14 @@ static troupe_err_t sqlite_read_turn(sqlite_store_t *self, uint64_t writer, uint
 static troupe_err_t sqlite_append_run(sqlite_store_t *self, const troupe_store_row_t *rows)
 {
     for (int i = 1; i < SQLITE_RUN_LEN; i++) {
-        (void)sqlite3_bind_blob64(self->statements[SQLITE_SQL_APPEND_RUN], SQLITE_RUN_BODY + i,
-                                  rows[i].body.data, rows[i].body.size, SQLITE_STATIC);
+        (void)sqlite3_bind_blob64(self->statements[SQLITE_SQL_APPEND_RUN], SQLITE_RUN_BODY + i, rows[i].body.data,
+                                  rows[i].body.size, SQLITE_STATIC);
     }
     return sqlite_run(self, SQLITE_SQL_APPEND_RUN, 0, rows);
 }
 
 /* Applies either the trims of a batch, or its other rows. */
-static troupe_err_t sqlite_apply(sqlite_store_t *self, const troupe_store_batch_t *batch,
-                                 bool trims)
+static troupe_err_t sqlite_apply(sqlite_store_t *self, const troupe_store_batch_t *batch, bool trims)
 {
     troupe_err_t err = TROUPE_OK;
     for (size_t i = 0; i < batch->len && err == TROUPE_OK; i++) {
@@ -535,20 +508,16 @@ static troupe_err_t sqlite_apply(sqlite_store_t *self, const troupe_store_batch_
 /* New data must leave the reserve alone, unless the file has room enough inside. */
 static bool sqlite_has_room(sqlite_store_t *self, const troupe_store_batch_t *batch)
 {
-    return !trp_store_rows_grow(batch->rows, batch->len) ||
-           trp_sqlite_file_reserve(&self->file, self->path) ||
-           sqlite_count(self, SQLITE_SQL_FREE_PAGES) * self->page_size >=
-               2 * TRP_SQLITE_RESERVE_SIZE;
+    return !trp_store_rows_grow(batch->rows, batch->len) || trp_sqlite_file_reserve(&self->file, self->path) ||
+           sqlite_count(self, SQLITE_SQL_FREE_PAGES) * self->page_size >= 2 * TRP_SQLITE_RESERVE_SIZE;
 }
 
-static troupe_err_t sqlite_try(sqlite_store_t *self, const troupe_store_batch_t *batch,
-                               uint64_t *ret_turn)
+static troupe_err_t sqlite_try(sqlite_store_t *self, const troupe_store_batch_t *batch, uint64_t *ret_turn)
 {
     troupe_store_t *store = &self->base;
     troupe_err_t err = sqlite_begin(self);
     if (err == TROUPE_OK) {
-        err = sqlite_run(self, SQLITE_SQL_FENCE, batch->writer,
-                         &(troupe_store_row_t){.seq = batch->turn});
+        err = sqlite_run(self, SQLITE_SQL_FENCE, batch->writer, &(troupe_store_row_t){.seq = batch->turn});
     }
     if (err == TROUPE_OK && sqlite3_changes(self->db) == 0) {
         err = sqlite_read_turn(self, batch->writer, ret_turn);
@@ -569,8 +538,7 @@ static troupe_err_t sqlite_try(sqlite_store_t *self, const troupe_store_batch_t 
 }
 
 /* On a full disk, an emptied WAL may make room. After that, the reserve goes to batches that add no data. */
-static troupe_err_t sqlite_commit(troupe_store_t *store, const troupe_store_batch_t *batch,
-                                  uint64_t *ret_turn)
+static troupe_err_t sqlite_commit(troupe_store_t *store, const troupe_store_batch_t *batch, uint64_t *ret_turn)
 {
     sqlite_store_t *self = (sqlite_store_t *)store;
     troupe_err_t err = sqlite_try(self, batch, ret_turn);
@@ -578,8 +546,7 @@ static troupe_err_t sqlite_commit(troupe_store_t *store, const troupe_store_batc
         sqlite_checkpoint(self, self->wal_limit);
         err = sqlite_try(self, batch, ret_turn);
     }
-    if (err == TROUPE_EFULL && self->db != NULL &&
-        trp_sqlite_file_release(&self->file, self->path) &&
+    if (err == TROUPE_EFULL && self->db != NULL && trp_sqlite_file_release(&self->file, self->path) &&
         !trp_store_rows_grow(batch->rows, batch->len)) {
         err = sqlite_try(self, batch, ret_turn);
     }
@@ -620,14 +587,12 @@ static troupe_err_t sqlite_step_keys(sqlite_store_t *self, sqlite_keys_t *keys)
     if (keys->is_over) {
         return sqlite_check(self, sqlite3_reset(statement));
     }
-    keys->at = (troupe_store_row_t){.shard = sqlite_number(statement, 0),
-                                    .key = sqlite_text(statement, 1)};
+    keys->at = (troupe_store_row_t){.shard = sqlite_number(statement, 0), .key = sqlite_text(statement, 1)};
     return TROUPE_OK;
 }
 
 /* Moves to the first key that is not below `from`. A step is cheapest, but a key may have any number of rows. */
-static troupe_err_t sqlite_seek_keys(sqlite_store_t *self, sqlite_keys_t *keys,
-                                     const troupe_store_row_t *from)
+static troupe_err_t sqlite_seek_keys(sqlite_store_t *self, sqlite_keys_t *keys, const troupe_store_row_t *from)
 {
     if (keys->is_open && !keys->is_over && sqlite_is_before(&keys->at, from)) {
         TROUPE_TRY(sqlite_step_keys(self, keys));
@@ -640,16 +605,14 @@ static troupe_err_t sqlite_seek_keys(sqlite_store_t *self, sqlite_keys_t *keys,
     if (size > 0) {
         memcpy(keys->sought, from->key.data, size);
     }
-    (void)sqlite_bind(self, keys->which, 0,
-                      &(troupe_store_row_t){.shard = from->shard, .key = {keys->sought, size}});
+    (void)sqlite_bind(self, keys->which, 0, &(troupe_store_row_t){.shard = from->shard, .key = {keys->sought, size}});
     keys->is_open = true;
     return sqlite_step_keys(self, keys);
 }
 
 /* Merges the keys of the cells and of the log. */
-static troupe_err_t sqlite_merge_keys(sqlite_store_t *self, const troupe_store_query_t *query,
-                                      size_t index, troupe_store_row_fn fn, void *context,
-                                      sqlite_keys_t tables[2])
+static troupe_err_t sqlite_merge_keys(sqlite_store_t *self, const troupe_store_query_t *query, size_t index,
+                                      troupe_store_row_fn fn, void *context, sqlite_keys_t tables[2])
 {
     char after[TROUPE_STORE_KEY_SIZE_MAX + 1];
     const troupe_text_t prefix = query->from.name;
@@ -658,8 +621,7 @@ static troupe_err_t sqlite_merge_keys(sqlite_store_t *self, const troupe_store_q
         TROUPE_TRY(sqlite_seek_keys(self, &tables[0], &from));
         TROUPE_TRY(sqlite_seek_keys(self, &tables[1], &from));
         const bool is_second =
-            tables[0].is_over ||
-            (!tables[1].is_over && sqlite_is_before(&tables[1].at, &tables[0].at));
+            tables[0].is_over || (!tables[1].is_over && sqlite_is_before(&tables[1].at, &tables[0].at));
         const troupe_store_row_t *row = &tables[is_second].at;
         if (tables[is_second].is_over || row->shard > query->from.seq) {
             break;
@@ -682,8 +644,8 @@ static troupe_err_t sqlite_merge_keys(sqlite_store_t *self, const troupe_store_q
     return TROUPE_OK;
 }
 
-static troupe_err_t sqlite_read_keys(sqlite_store_t *self, const troupe_store_query_t *query,
-                                     size_t index, troupe_store_row_fn fn, void *context)
+static troupe_err_t sqlite_read_keys(sqlite_store_t *self, const troupe_store_query_t *query, size_t index,
+                                     troupe_store_row_fn fn, void *context)
 {
     sqlite_keys_t tables[2] = {{.which = SQLITE_SQL_CELL_KEYS}, {.which = SQLITE_SQL_LOG_KEYS}};
     const troupe_err_t err = sqlite_merge_keys(self, query, index, fn, context, tables);
@@ -695,8 +657,8 @@ static troupe_err_t sqlite_read_keys(sqlite_store_t *self, const troupe_store_qu
 static_assert(SQLITE_SQL_ALL_LOGS - SQLITE_SQL_CELLS == TROUPE_STORE_ALL_LOGS - TROUPE_STORE_CELLS);
 
 /* In a range of many keys, a key without the prefix makes it seek the prefix in this shard or the next. */
-static troupe_err_t sqlite_read_page(sqlite_store_t *self, const troupe_store_query_t *query,
-                                     size_t index, troupe_store_row_fn fn, void *context)
+static troupe_err_t sqlite_read_page(sqlite_store_t *self, const troupe_store_query_t *query, size_t index,
+                                     troupe_store_row_fn fn, void *context)
 {
     const unsigned which = SQLITE_SQL_CELLS + (query->range - TROUPE_STORE_CELLS);
     const bool has_many_keys = query->range > TROUPE_STORE_KEYS;
@@ -704,10 +666,8 @@ static troupe_err_t sqlite_read_page(sqlite_store_t *self, const troupe_store_qu
     sqlite3_stmt *statement = sqlite_bind(self, which, 0, &from);
     size_t rows = 0;
     size_t size = 0;
-    while (rows < query->len_max && size < query->size_max &&
-           sqlite3_step(statement) == SQLITE_ROW) {
-        const troupe_store_row_t row = {.shard = has_many_keys ? sqlite_number(statement, 7)
-                                                               : from.shard,
+    while (rows < query->len_max && size < query->size_max && sqlite3_step(statement) == SQLITE_ROW) {
+        const troupe_store_row_t row = {.shard = has_many_keys ? sqlite_number(statement, 7) : from.shard,
                                         .seq = sqlite_number(statement, 0),
                                         .time_ms = sqlite_number(statement, 1),
                                         .version = sqlite_number(statement, 2),
@@ -732,9 +692,8 @@ static troupe_err_t sqlite_read_page(sqlite_store_t *self, const troupe_store_qu
     return sqlite_check(self, sqlite3_reset(statement));
 }
 
-static troupe_err_t sqlite_read_some(troupe_store_t *store, const troupe_store_query_t *queries,
-                                     size_t *len, size_t size, troupe_store_row_fn fn,
-                                     void *context)
+static troupe_err_t sqlite_read_some(troupe_store_t *store, const troupe_store_query_t *queries, size_t *len,
+                                     size_t size, troupe_store_row_fn fn, void *context)
 {
     sqlite_store_t *self = (sqlite_store_t *)store;
     troupe_err_t err = self->db == NULL ? sqlite_connect_to_read(self) : TROUPE_OK;
@@ -752,8 +711,8 @@ static troupe_err_t sqlite_read_some(troupe_store_t *store, const troupe_store_q
     return sqlite_finish(self, err);
 }
 
-static troupe_err_t sqlite_read(troupe_store_t *store, const troupe_store_query_t *queries,
-                                size_t len, troupe_store_row_fn fn, void *context)
+static troupe_err_t sqlite_read(troupe_store_t *store, const troupe_store_query_t *queries, size_t len,
+                                troupe_store_row_fn fn, void *context)
 {
     return sqlite_read_some(store, queries, &len, SIZE_MAX, fn, context);
 }
@@ -762,8 +721,7 @@ static troupe_err_t sqlite_visit(sqlite_store_t *self, sqlite3_stmt *statement,
                                  void (*visit)(void *, uint64_t, uint64_t, uint64_t), void *context)
 {
     while (sqlite3_step(statement) == SQLITE_ROW) {
-        visit(context, sqlite_number(statement, 0), sqlite_number(statement, 1),
-              sqlite_number(statement, 2));
+        visit(context, sqlite_number(statement, 0), sqlite_number(statement, 1), sqlite_number(statement, 2));
     }
     return sqlite_check(self, sqlite3_reset(statement));
 }
@@ -775,10 +733,8 @@ static troupe_err_t sqlite_look(troupe_store_t *store, uint64_t first, uint64_t 
     sqlite_store_t *self = (sqlite_store_t *)store;
     const troupe_store_row_t range = {.shard = first, .seq = trp_engine_last_id(first, len)};
     TROUPE_TRY(sqlite_connect(self));
-    TROUPE_TRY(sqlite_visit(self, self->statements[SQLITE_SQL_WRITERS], visitor->writer,
-                            visitor->context));
-    return sqlite_visit(self, sqlite_bind(self, SQLITE_SQL_SHARDS, 0, &range), visitor->shard,
-                        visitor->context);
+    TROUPE_TRY(sqlite_visit(self, self->statements[SQLITE_SQL_WRITERS], visitor->writer, visitor->context));
+    return sqlite_visit(self, sqlite_bind(self, SQLITE_SQL_SHARDS, 0, &range), visitor->shard, visitor->context);
 }
 
 static troupe_err_t sqlite_end(troupe_store_t *store, uint64_t writer, uint64_t turn)
@@ -816,8 +772,7 @@ static int sqlite_on_progress(void *context)
 static troupe_err_t sqlite_copy(sqlite_store_t *self, const char *path, sqlite_cancel_t *cancel)
 {
     char *sql = sqlite3_mprintf("VACUUM INTO %Q", path);
-    int code = sql != NULL ? sqlite3_open_v2(self->path, &self->db, SQLITE_OPEN_READONLY, NULL)
-                           : SQLITE_NOMEM;
+    int code = sql != NULL ? sqlite3_open_v2(self->path, &self->db, SQLITE_OPEN_READONLY, NULL) : SQLITE_NOMEM;
     if (code == SQLITE_OK) {
         (void)sqlite3_busy_timeout(self->db, SQLITE_WAIT_MS);
         (void)sqlite3_exec(self->db, "PRAGMA auto_vacuum = INCREMENTAL", NULL, NULL, NULL);
@@ -830,13 +785,12 @@ static troupe_err_t sqlite_copy(sqlite_store_t *self, const char *path, sqlite_c
     return code == SQLITE_INTERRUPT ? TROUPE_ECANCELED : err;
 }
 
-static troupe_err_t sqlite_backup(troupe_store_t *store, const char *path,
-                                  troupe_store_cancel_fn is_cancelled, void *context)
+static troupe_err_t sqlite_backup(troupe_store_t *store, const char *path, troupe_store_cancel_fn is_cancelled,
+                                  void *context)
 {
     sqlite_store_t *self = (sqlite_store_t *)store;
     char partial[PATH_MAX];
-    trp_text_format(partial, sizeof(partial), "%s%s.partial-XXXXXX", path[0] == '/' ? "" : "./",
-                    path);
+    trp_text_format(partial, sizeof(partial), "%s%s.partial-XXXXXX", path[0] == '/' ? "" : "./", path);
     if (access(path, F_OK) == 0) {
         return sqlite_check_errno(self, EEXIST);
     }

@@ -55,18 +55,16 @@ typedef enum sqlite_statement {
 #define SQLITE_RUN_LEN 16
 #define SQLITE_RUN_BODY 9 /* The parameter of the first body. The others follow it. */
 #define SQLITE_RUN_ROW(i) ", (?2, ?6, ?3 + " #i ", ?4, ?8, ?5, ?)"
-#define SQLITE_RUN_ROWS(a, b, c, d, e)                                                             \
+#define SQLITE_RUN_ROWS(a, b, c, d, e)                                                                                 \
     SQLITE_RUN_ROW(a) SQLITE_RUN_ROW(b) SQLITE_RUN_ROW(c) SQLITE_RUN_ROW(d) SQLITE_RUN_ROW(e)
 
 static inline bool sqlite_is_run(const troupe_store_row_t *rows, size_t len)
 {
     bool is_run = len >= SQLITE_RUN_LEN;
     for (size_t i = 0; i < SQLITE_RUN_LEN && is_run; i++) {
-        is_run = rows[i].op == TROUPE_STORE_APPEND && rows[i].shard == rows->shard &&
-                 rows[i].seq == rows->seq + i && rows[i].time_ms == rows->time_ms &&
-                 rows[i].version == rows->version && rows[i].body.size > 0 &&
-                 troupe_text_equal(rows[i].key, rows->key) &&
-                 troupe_text_equal(rows[i].type, rows->type);
+        is_run = rows[i].op == TROUPE_STORE_APPEND && rows[i].shard == rows->shard && rows[i].seq == rows->seq + i &&
+                 rows[i].time_ms == rows->time_ms && rows[i].version == rows->version && rows[i].body.size > 0 &&
+                 troupe_text_equal(rows[i].key, rows->key) && troupe_text_equal(rows[i].type, rows->type);
     }
     return is_run;
 }
@@ -80,10 +78,9 @@ static const char *const sqlite_sql[SQLITE_SQL_LEN] = {
                          " SET seq = ?3, time_ms = ?4, type = ?8, version = ?5, body = ?9",
     [TROUPE_STORE_DELETE] = "DELETE FROM troupe_cells WHERE shard = ?2 AND key = ?6 AND name = ?7",
     [TROUPE_STORE_TRIM] = "DELETE FROM troupe_log WHERE shard = ?2 AND key = ?6 AND seq <= ?3",
-    [TROUPE_STORE_CLAIM] =
-        "REPLACE INTO troupe_shards SELECT ?2, ?6, ?1, max(?3 + 1, ?4)"
-        " WHERE ?3 = coalesce((SELECT epoch FROM troupe_shards WHERE id = ?2), 0) AND NOT EXISTS"
-        " (SELECT 1 FROM troupe_shards s JOIN troupe_writers w ON w.id = s.writer WHERE s.id = ?2)",
+    [TROUPE_STORE_CLAIM] = "REPLACE INTO troupe_shards SELECT ?2, ?6, ?1, max(?3 + 1, ?4)"
+                           " WHERE ?3 = coalesce((SELECT epoch FROM troupe_shards WHERE id = ?2), 0) AND NOT EXISTS"
+                           " (SELECT 1 FROM troupe_shards s JOIN troupe_writers w ON w.id = s.writer WHERE s.id = ?2)",
     [TROUPE_STORE_FREE] = "UPDATE troupe_shards SET writer = 0 WHERE id = ?2 AND writer = ?1",
     [SQLITE_SQL_CELLS] = "SELECT seq, time_ms, version, key, name, type, body FROM troupe_cells"
                          " WHERE shard = ?2 AND key = ?6 AND name >= ?7 ORDER BY name",
@@ -92,16 +89,12 @@ static const char *const sqlite_sql[SQLITE_SQL_LEN] = {
     [SQLITE_SQL_DUE] = "SELECT seq, time_ms, version, key, name, NULL, NULL FROM troupe_cells"
                        " WHERE shard = ?2 AND time_ms <> 0 AND (time_ms, key, name) >= (?4, ?6, ?7)"
                        " ORDER BY time_ms, key, name",
-    [SQLITE_SQL_CELL_KEYS] =
-        "SELECT shard, key FROM troupe_cells WHERE (shard, key) >= (?2, ?6) ORDER BY shard, key",
-    [SQLITE_SQL_LOG_KEYS] =
-        "SELECT shard, key FROM troupe_log WHERE (shard, key) >= (?2, ?6) ORDER BY shard, key",
-    [SQLITE_SQL_ALL_CELLS] =
-        "SELECT seq, time_ms, version, key, name, type, body, shard FROM troupe_cells"
-        " WHERE (shard, key) >= (?2, ?6) AND shard <= ?3 ORDER BY shard, key, name",
-    [SQLITE_SQL_ALL_LOGS] =
-        "SELECT seq, time_ms, version, key, NULL, type, body, shard FROM troupe_log"
-        " WHERE (shard, key) >= (?2, ?6) AND shard <= ?3 ORDER BY shard, key, seq",
+    [SQLITE_SQL_CELL_KEYS] = "SELECT shard, key FROM troupe_cells WHERE (shard, key) >= (?2, ?6) ORDER BY shard, key",
+    [SQLITE_SQL_LOG_KEYS] = "SELECT shard, key FROM troupe_log WHERE (shard, key) >= (?2, ?6) ORDER BY shard, key",
+    [SQLITE_SQL_ALL_CELLS] = "SELECT seq, time_ms, version, key, name, type, body, shard FROM troupe_cells"
+                             " WHERE (shard, key) >= (?2, ?6) AND shard <= ?3 ORDER BY shard, key, name",
+    [SQLITE_SQL_ALL_LOGS] = "SELECT seq, time_ms, version, key, NULL, type, body, shard FROM troupe_log"
+                            " WHERE (shard, key) >= (?2, ?6) AND shard <= ?3 ORDER BY shard, key, seq",
     [SQLITE_SQL_TURN] = "SELECT coalesce(max(turn), 0) FROM troupe_writers WHERE id = ?1",
     [SQLITE_SQL_ADD_WRITER] = "INSERT INTO troupe_writers VALUES (?1, ?5, 1)",
     [SQLITE_SQL_END] = "DELETE FROM troupe_writers WHERE id = ?1 AND turn = ?3",
@@ -113,9 +106,8 @@ static const char *const sqlite_sql[SQLITE_SQL_LEN] = {
     [SQLITE_SQL_PAGES] = "PRAGMA page_count",
     [SQLITE_SQL_FREE_PAGES] = "PRAGMA freelist_count",
     /* A failure rolls the whole batch back, so the statement needs no journal of its own. */
-    [SQLITE_SQL_APPEND_RUN] =
-        "INSERT OR FAIL INTO troupe_log VALUES (?2, ?6, ?3, ?4, ?8, ?5, ?9)" SQLITE_RUN_ROWS(
-            1, 2, 3, 4, 5) SQLITE_RUN_ROWS(6, 7, 8, 9, 10) SQLITE_RUN_ROWS(11, 12, 13, 14, 15),
+    [SQLITE_SQL_APPEND_RUN] = "INSERT OR FAIL INTO troupe_log VALUES (?2, ?6, ?3, ?4, ?8, ?5, ?9)" SQLITE_RUN_ROWS(
+        1, 2, 3, 4, 5) SQLITE_RUN_ROWS(6, 7, 8, 9, 10) SQLITE_RUN_ROWS(11, 12, 13, 14, 15),
 };
 
 #endif

@@ -34,8 +34,8 @@ static trp_socket_t *lane_queue_choose(trp_lane_queue_t *queue, trp_random_t *ra
     uint64_t best = 0;
     TRP_LIST_FOREACH (at, &queue->waiting) {
         trp_socket_t *socket = TRP_CONTAINER_OF(at, trp_socket_t, queued);
-        const bool is_heard = socket->conn->peer->silence.lanes[TRP_LANE_CONTROL].silent_ns <=
-                              trp_clock_from_ms(TRP_LINK_PING_MS);
+        const bool is_heard =
+            socket->conn->peer->silence.lanes[TRP_LANE_CONTROL].silent_ns <= trp_clock_from_ms(TRP_LINK_PING_MS);
         const uint64_t rank = (uint64_t)is_heard << 32 | (uint32_t)trp_random_next(random);
         if (rank >= best) {
             next = socket;
@@ -56,8 +56,7 @@ static bool lane_queue_is_full(trp_lane_queue_t *queue, uint64_t now)
     return len >= queue->width;
 }
 
-trp_socket_t *trp_lane_queue_next(trp_lane_queue_t *queue, trp_random_t *random, uint64_t now,
-                                  bool is_paced)
+trp_socket_t *trp_lane_queue_next(trp_lane_queue_t *queue, trp_random_t *random, uint64_t now, bool is_paced)
 {
     if (is_paced && lane_queue_is_full(queue, now)) {
         return NULL;

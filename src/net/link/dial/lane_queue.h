@@ -29,13 +29,11 @@ void trp_lane_queue_init(trp_lane_queue_t *queue);
 /* The lane must be closed. It may be waiting already. */
 void trp_lane_queue_add(trp_lane_queue_t *queue, trp_socket_t *socket);
 /* Returns a lane that the caller must open now, or NULL. Without `is_paced`, the width does not apply. */
-trp_socket_t *trp_lane_queue_next(trp_lane_queue_t *queue, trp_random_t *random, uint64_t now,
-                                  bool is_paced);
+trp_socket_t *trp_lane_queue_next(trp_lane_queue_t *queue, trp_random_t *random, uint64_t now, bool is_paced);
 /* Call it regularly while lanes wait. `is_late` says that the thread had to wait for a processor. */
 void trp_lane_queue_tick(trp_lane_queue_t *queue, bool is_late);
 /* Whether the lane's handshake may be waiting for a processor, so that its silence does not count yet. */
-bool trp_lane_queue_excuses(const trp_lane_queue_t *queue, const trp_socket_t *socket,
-                            uint64_t now);
+bool trp_lane_queue_excuses(const trp_lane_queue_t *queue, const trp_socket_t *socket, uint64_t now);
 
 static inline bool trp_lane_queue_is_waiting(const trp_socket_t *socket)
 {

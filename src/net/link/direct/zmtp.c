@@ -18,8 +18,8 @@
 /* Offsets in the greeting. */
 enum { ZMTP_SIGNATURE_END = 9, ZMTP_VERSION = 10, ZMTP_MECHANISM = 12 };
 
-static const uint8_t zmtp_greeting[TRP_ZMTP_GREETING_SIZE] = {
-    0xff, [ZMTP_SIGNATURE_END] = 0x7f, 3, 0, 'N', 'U', 'L', 'L'};
+static const uint8_t zmtp_greeting[TRP_ZMTP_GREETING_SIZE] = {0xff, [ZMTP_SIGNATURE_END] = 0x7f, 3, 0, 'N', 'U', 'L',
+                                                              'L'};
 
 void trp_zmtp_put_opening(uint8_t out[TRP_ZMTP_OPENING_SIZE])
 {
@@ -68,8 +68,7 @@ static void zmtp_expect(trp_zmtp_t *parser, trp_zmtp_step_t step, size_t size)
 static troupe_err_t zmtp_take_greeting(trp_zmtp_t *parser)
 {
     const uint8_t *head = parser->head;
-    if (head[0] != zmtp_greeting[0] ||
-        head[ZMTP_SIGNATURE_END] != zmtp_greeting[ZMTP_SIGNATURE_END] ||
+    if (head[0] != zmtp_greeting[0] || head[ZMTP_SIGNATURE_END] != zmtp_greeting[ZMTP_SIGNATURE_END] ||
         head[ZMTP_VERSION] < zmtp_greeting[ZMTP_VERSION] ||
         memcmp(head + ZMTP_MECHANISM, zmtp_greeting + ZMTP_MECHANISM, ZMTP_MECHANISM_SIZE) != 0) {
         return TROUPE_EPROTOCOL;

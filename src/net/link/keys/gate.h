@@ -28,8 +28,7 @@ enum {
 /* Whether a peer with that key may use that way. A server that relays has checked the key against its own list. */
 static inline bool trp_gate_admits(const trp_link_t *link, const char *key, trp_way_t way)
 {
-    return (way == TRP_WAY_TUNNEL && link->options.trusts_servers) ||
-           trp_key_set_allows(link->keys, key);
+    return (way == TRP_WAY_TUNNEL && link->options.trusts_servers) || trp_key_set_allows(link->keys, key);
 }
 
 /* ---- the server ------------------------------------------------------------------------------ */

@@ -84,20 +84,18 @@ static bool key_agree(const uint8_t *own_secret, const uint8_t *peer_public, uin
 static bool key_expand(const uint8_t *agreed, const uint8_t *client, const uint8_t *server,
                        trp_link_secrets_t *ret_secrets)
 {
-    static_assert(sizeof(*ret_secrets) == TRP_LINK_PSK_SIZE + TRP_LINK_PASSWORD_SIZE,
-                  "HKDF fills both fields at once");
+    static_assert(sizeof(*ret_secrets) == TRP_LINK_PSK_SIZE + TRP_LINK_PASSWORD_SIZE, "HKDF fills both fields at once");
     size_t size = sizeof(*ret_secrets);
     EVP_PKEY_CTX *kdf = EVP_PKEY_CTX_new_id(EVP_PKEY_HKDF, NULL);
     uint8_t info[2 * KEY_RAW_SIZE];
     memcpy(info, client, KEY_RAW_SIZE);
     memcpy(info + KEY_RAW_SIZE, server, KEY_RAW_SIZE);
-    const bool is_done =
-        kdf != NULL && EVP_PKEY_derive_init(kdf) == 1 &&
-        EVP_PKEY_CTX_set_hkdf_md(kdf, EVP_sha256()) == 1 &&
-        EVP_PKEY_CTX_set1_hkdf_salt(kdf, (const uint8_t *)KEY_SALT, sizeof(KEY_SALT) - 1) == 1 &&
-        EVP_PKEY_CTX_set1_hkdf_key(kdf, agreed, KEY_RAW_SIZE) == 1 &&
-        EVP_PKEY_CTX_add1_hkdf_info(kdf, info, sizeof(info)) == 1 &&
-        EVP_PKEY_derive(kdf, (uint8_t *)ret_secrets, &size) == 1;
+    const bool is_done = kdf != NULL && EVP_PKEY_derive_init(kdf) == 1 &&
+                         EVP_PKEY_CTX_set_hkdf_md(kdf, EVP_sha256()) == 1 &&
+                         EVP_PKEY_CTX_set1_hkdf_salt(kdf, (const uint8_t *)KEY_SALT, sizeof(KEY_SALT) - 1) == 1 &&
+                         EVP_PKEY_CTX_set1_hkdf_key(kdf, agreed, KEY_RAW_SIZE) == 1 &&
+                         EVP_PKEY_CTX_add1_hkdf_info(kdf, info, sizeof(info)) == 1 &&
+                         EVP_PKEY_derive(kdf, (uint8_t *)ret_secrets, &size) == 1;
     EVP_PKEY_CTX_free(kdf);
     return is_done;
 }

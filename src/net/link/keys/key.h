@@ -24,9 +24,8 @@ typedef struct trp_link_key {
 
 /* The secrets for the connections from one node to another. */
 typedef struct trp_link_secrets {
-    uint8_t psk[TRP_LINK_PSK_SIZE]; /* The pre-shared key of TLS. */
-    uint8_t
-        password[TRP_LINK_PASSWORD_SIZE]; /* For the gate. It crosses the network unencrypted. */
+    uint8_t psk[TRP_LINK_PSK_SIZE];           /* The pre-shared key of TLS. */
+    uint8_t password[TRP_LINK_PASSWORD_SIZE]; /* For the gate. It crosses the network unencrypted. */
 } trp_link_secrets_t;
 
 /* The secrets that this node shares with one peer. */

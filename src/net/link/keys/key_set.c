@@ -13,8 +13,7 @@ static size_t key_set_size(size_t len)
 }
 
 troupe_err_t trp_key_set_create(const trp_link_key_t *public_key, const trp_link_key_t *secret_key,
-                                const trp_link_key_t *allow, size_t allow_len,
-                                trp_key_set_t **ret_keys)
+                                const trp_link_key_t *allow, size_t allow_len, trp_key_set_t **ret_keys)
 {
     trp_key_set_t *keys = trp_calloc(1, key_set_size(allow_len));
     if (keys == NULL) {
@@ -60,8 +59,8 @@ const trp_link_shared_t *trp_key_set_shared(trp_key_set_t *keys, const char *key
         return NULL;
     }
     if (!allowed->is_derived) {
-        allowed->is_derived = trp_link_key_derive(&keys->public_key, &keys->secret_key,
-                                                  &allowed->key, &allowed->shared);
+        allowed->is_derived =
+            trp_link_key_derive(&keys->public_key, &keys->secret_key, &allowed->key, &allowed->shared);
     }
     return allowed->is_derived ? &allowed->shared : NULL;
 }

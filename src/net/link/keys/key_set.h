@@ -29,8 +29,7 @@ typedef struct trp_key_set {
 
 /* Copies the keys. ENOMEM. */
 troupe_err_t trp_key_set_create(const trp_link_key_t *public_key, const trp_link_key_t *secret_key,
-                                const trp_link_key_t *allow, size_t allow_len,
-                                trp_key_set_t **ret_keys);
+                                const trp_link_key_t *allow, size_t allow_len, trp_key_set_t **ret_keys);
 void trp_key_set_destroy(trp_key_set_t **keys_p);
 
 bool trp_key_set_allows(trp_key_set_t *keys, const char *key);

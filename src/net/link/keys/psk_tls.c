@@ -58,23 +58,20 @@ static int tls_on_write(BIO *bio, const char *data, size_t size, size_t *ret_siz
     return tls->hooks->write(tls->owner, data, size);
 }
 
-static long tls_on_control(BIO *bio TRP_UNUSED, int command, long number TRP_UNUSED,
-                           void *pointer TRP_UNUSED)
+static long tls_on_control(BIO *bio TRP_UNUSED, int command, long number TRP_UNUSED, void *pointer TRP_UNUSED)
 {
     return command == BIO_CTRL_FLUSH;
 }
 
-static unsigned tls_on_server_key(SSL *ssl, const char *identity, unsigned char *ret_key,
-                                  unsigned key_size)
+static unsigned tls_on_server_key(SSL *ssl, const char *identity, unsigned char *ret_key, unsigned key_size)
 {
     const trp_psk_tls_t *tls = SSL_get_app_data(ssl);
-    const bool is_found =
-        key_size >= TRP_LINK_PSK_SIZE && tls->hooks->find_key(tls->owner, identity, ret_key);
+    const bool is_found = key_size >= TRP_LINK_PSK_SIZE && tls->hooks->find_key(tls->owner, identity, ret_key);
     return is_found ? TRP_LINK_PSK_SIZE : 0;
 }
 
-static unsigned tls_on_client_key(SSL *ssl, const char *hint TRP_UNUSED, char *ret_identity,
-                                  unsigned identity_size, unsigned char *ret_key, unsigned key_size)
+static unsigned tls_on_client_key(SSL *ssl, const char *hint TRP_UNUSED, char *ret_identity, unsigned identity_size,
+                                  unsigned char *ret_key, unsigned key_size)
 {
     const trp_psk_tls_t *tls = SSL_get_app_data(ssl);
     (void)trp_text_copy(ret_identity, identity_size, tls->identity);
@@ -126,8 +123,7 @@ static TRP_AT_LOAD void tls_disable_openssl_cleanup(void)
 {
     CRYPTO_malloc_fn before = NULL;
     CRYPTO_get_mem_functions(&before, NULL, NULL);
-    const bool has_stand_in =
-        before == CRYPTO_malloc && CRYPTO_set_mem_functions(tls_early_alloc, NULL, NULL) == 1;
+    const bool has_stand_in = before == CRYPTO_malloc && CRYPTO_set_mem_functions(tls_early_alloc, NULL, NULL) == 1;
     (void)OPENSSL_init_crypto(OPENSSL_INIT_NO_ATEXIT, NULL);
     if (has_stand_in) {
         /* OpenSSL cannot forget a handler, so a plugin that contains the static library must stay loaded. */
@@ -147,8 +143,7 @@ static bool tls_lacks_aes(void)
     static const struct {
         char name[sizeof("ia32cap=")];
         uint64_t bits;
-    } needs[] = {{"ia32cap=", UINT64_C(1) << 57 | UINT64_C(1) << 33},
-                 {"armcap=", 1u << 2 | 1u << 5}};
+    } needs[] = {{"ia32cap=", UINT64_C(1) << 57 | UINT64_C(1) << 33}, {"armcap=", 1u << 2 | 1u << 5}};
     const char *settings = OPENSSL_info(OPENSSL_INFO_CPU_SETTINGS);
     for (size_t i = 0; settings != NULL && i < TRP_ARRAY_LEN(needs); i++) {
         const char *at = strstr(settings, needs[i].name);
@@ -169,8 +164,7 @@ static bool tls_configure(SSL_CTX *ssl)
     SSL_CTX_set_psk_server_callback(ssl, tls_on_server_key);
     return SSL_CTX_set_min_proto_version(ssl, TLS1_3_VERSION) == 1 &&
            SSL_CTX_set_max_proto_version(ssl, TLS1_3_VERSION) == 1 &&
-           SSL_CTX_set_ciphersuites(ssl, tls_lacks_aes() ? TLS_CIPHERS_WITHOUT_AES : TLS_CIPHERS) ==
-               1 &&
+           SSL_CTX_set_ciphersuites(ssl, tls_lacks_aes() ? TLS_CIPHERS_WITHOUT_AES : TLS_CIPHERS) == 1 &&
            SSL_CTX_set1_groups_list(ssl, groups) == 1 && SSL_CTX_set_num_tickets(ssl, 0) == 1 &&
            SSL_CTX_set_block_padding(ssl, 0) == 1;
 }
@@ -180,8 +174,7 @@ static size_t tls_trial_read(void *owner TRP_UNUSED, void *out TRP_UNUSED, size_
     return 0;
 }
 
-static bool tls_trial_write(void *owner TRP_UNUSED, const void *data TRP_UNUSED,
-                            size_t size TRP_UNUSED)
+static bool tls_trial_write(void *owner TRP_UNUSED, const void *data TRP_UNUSED, size_t size TRP_UNUSED)
 {
     return true;
 }
@@ -237,8 +230,8 @@ void trp_psk_tls_context_destroy(trp_psk_tls_context_t **context_p)
 
 /* ---- connections ----------------------------------------------------------------------------- */
 
-trp_psk_tls_t *trp_psk_tls_create(trp_psk_tls_context_t *context, const trp_psk_tls_hooks_t *hooks,
-                                  void *owner, const char *identity)
+trp_psk_tls_t *trp_psk_tls_create(trp_psk_tls_context_t *context, const trp_psk_tls_hooks_t *hooks, void *owner,
+                                  const char *identity)
 {
     trp_psk_tls_t *tls = trp_alloc(sizeof(*tls));
     if (tls == NULL) {
@@ -321,8 +314,7 @@ bool trp_psk_tls_handshake(trp_psk_tls_t *tls)
     tls->is_open = SSL_do_handshake(tls->ssl) == 1 && SSL_session_reused(tls->ssl) == 1;
     const bool has_certificate = SSL_get_verify_result(tls->ssl) != X509_V_OK;
     tls_end_call(tls, error, tls->is_open,
-                 has_certificate ? "another TLS server answers at the address"
-                                 : "the TLS handshake has failed");
+                 has_certificate ? "another TLS server answers at the address" : "the TLS handshake has failed");
     return tls->is_open;
 }
 
@@ -361,8 +353,7 @@ bool trp_psk_tls_write(trp_psk_tls_t *tls, const void *data, size_t size)
     }
     size_t count = 0;
     const unsigned long error = tls_begin_call(tls);
-    const bool is_written =
-        tls_count_records(tls, size) && SSL_write_ex(tls->ssl, data, size, &count) == 1;
+    const bool is_written = tls_count_records(tls, size) && SSL_write_ex(tls->ssl, data, size, &count) == 1;
     tls_end_call(tls, error, is_written, "TLS can't encrypt");
     return is_written;
 }

@@ -36,8 +36,8 @@ trp_psk_tls_context_t *trp_psk_tls_context_create(void);
 void trp_psk_tls_context_destroy(trp_psk_tls_context_t **context_p);
 
 /* A client names its key by `identity`, and a server passes NULL. Borrows `hooks`. Returns NULL without memory. */
-trp_psk_tls_t *trp_psk_tls_create(trp_psk_tls_context_t *context, const trp_psk_tls_hooks_t *hooks,
-                                  void *owner, const char *identity);
+trp_psk_tls_t *trp_psk_tls_create(trp_psk_tls_context_t *context, const trp_psk_tls_hooks_t *hooks, void *owner,
+                                  const char *identity);
 void trp_psk_tls_destroy(trp_psk_tls_t **tls_p);
 
 /* Continues the handshake, and returns whether the connection is open. */

@@ -15,8 +15,7 @@
 
 static bool reload_is_revoked(const trp_link_t *link, const trp_outbound_t *conn)
 {
-    return (conn->server_key.text[0] != '\0' &&
-            !trp_gate_admits(link, conn->server_key.text, conn->way)) ||
+    return (conn->server_key.text[0] != '\0' && !trp_gate_admits(link, conn->server_key.text, conn->way)) ||
            (conn->is_session && !trp_gate_admits(link, conn->peer->user_id, conn->way));
 }
 
@@ -39,8 +38,7 @@ static void reload_close(trp_link_t *link, bool has_new_key)
         }
         if (conn->is_session) {
             trp_session_end(link, conn->peer, is_revoked ? TROUPE_EAUTH : TROUPE_EUNREACHABLE,
-                            is_revoked ? "the peer's key is no longer allowed"
-                                       : "this node has a new key");
+                            is_revoked ? "the peer's key is no longer allowed" : "this node has a new key");
             continue;
         }
         trp_outbound_close(link, conn);

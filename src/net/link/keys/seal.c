@@ -96,13 +96,11 @@ static bool seal_find_key(void *owner, const char *identity, uint8_t ret_key[TRP
     return true;
 }
 
-trp_seal_t *trp_seal_create(trp_psk_tls_context_t *context, trp_depot_t *depot,
-                            const uint8_t psk[TRP_LINK_PSK_SIZE], bool is_server)
+trp_seal_t *trp_seal_create(trp_psk_tls_context_t *context, trp_depot_t *depot, const uint8_t psk[TRP_LINK_PSK_SIZE],
+                            bool is_server)
 {
-    static const trp_psk_tls_hooks_t hooks = {.read = seal_on_read,
-                                              .write = seal_on_write,
-                                              .find_key = seal_find_key,
-                                              .is_mostly_idle = true};
+    static const trp_psk_tls_hooks_t hooks = {
+        .read = seal_on_read, .write = seal_on_write, .find_key = seal_find_key, .is_mostly_idle = true};
     trp_seal_t *seal = trp_calloc(1, sizeof(*seal));
     if (seal == NULL) {
         return NULL;
@@ -188,8 +186,7 @@ bool trp_seal_part(trp_seal_t *seal, zmq_msg_t *part, bool has_more)
     const bool is_written = seal_write(seal, text, has_more);
     seal->output = NULL;
     zmq_msg_t sealed;
-    if (!is_written ||
-        zmq_msg_init_data(&sealed, records.data, records.size, seal_buffer_release, buffer) != 0) {
+    if (!is_written || zmq_msg_init_data(&sealed, records.data, records.size, seal_buffer_release, buffer) != 0) {
         seal_buffer_release(NULL, buffer);
         return seal_fail(seal, SEAL_NO_MEMORY);
     }
@@ -252,8 +249,8 @@ bool trp_unseal_part(trp_seal_t *seal, zmq_msg_t *part, bool has_more)
     if (!seal_init_plain(seal, &plain, part, size)) {
         return seal_fail(seal, SEAL_NO_MEMORY);
     }
-    const bool is_whole = seal_read(seal, zmq_msg_data(&plain), size) && seal->input.size == 0 &&
-                          !trp_psk_tls_has_unread(seal->tls);
+    const bool is_whole =
+        seal_read(seal, zmq_msg_data(&plain), size) && seal->input.size == 0 && !trp_psk_tls_has_unread(seal->tls);
     (void)zmq_msg_move(part, &plain);
     return is_whole || seal_fail(seal, misfit);
 }

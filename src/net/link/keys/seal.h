@@ -28,8 +28,8 @@ typedef struct trp_depot trp_depot_t;
 typedef struct trp_seal trp_seal_t;
 
 /* Copies the key. Sealed parts come from the depot, which may be NULL. Returns NULL without memory. */
-trp_seal_t *trp_seal_create(trp_psk_tls_context_t *context, trp_depot_t *depot,
-                            const uint8_t psk[TRP_LINK_PSK_SIZE], bool is_server);
+trp_seal_t *trp_seal_create(trp_psk_tls_context_t *context, trp_depot_t *depot, const uint8_t psk[TRP_LINK_PSK_SIZE],
+                            bool is_server);
 void trp_seal_destroy(trp_seal_t **seal_p);
 
 /* Takes the peer's next step, and appends the answer to `out`. A client begins with no input. If this returns false, the

@@ -21,8 +21,7 @@ void trp_tls_server_clear(trp_link_t *link);
  * OK: the parts are unsealed, and the sender has its proved key and its descriptor.
  * EAGAIN: the message was a step of the handshake, or is to be ignored.
  * EPROTOCOL: it could not be unsealed, and the connection is unusable. */
-troupe_err_t trp_tls_server_take(trp_link_t *link, trp_sender_t *sender, zmq_msg_t *frame,
-                                 zmq_msg_t *bytes);
+troupe_err_t trp_tls_server_take(trp_link_t *link, trp_sender_t *sender, zmq_msg_t *frame, zmq_msg_t *bytes);
 
 /* NULL if the connection has no state. */
 trp_seal_t *trp_tls_server_find(trp_link_t *link, trp_view_t routing_id);

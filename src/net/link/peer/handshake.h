@@ -29,8 +29,7 @@
 
 troupe_err_t trp_handshake_send_hello(trp_link_t *link, trp_outbound_t *conn);
 /* Echoes the peer's nonce on a lane of a connection. */
-troupe_err_t trp_handshake_welcome(trp_link_t *link, trp_outbound_t *conn, trp_socket_t *socket,
-                                   uint64_t echo);
+troupe_err_t trp_handshake_welcome(trp_link_t *link, trp_outbound_t *conn, trp_socket_t *socket, uint64_t echo);
 /* Tells the peer that it can't be dialled back on `conn`. */
 void trp_handshake_unreachable(trp_link_t *link, const trp_outbound_t *conn, const char *why);
 /* Finds a new partner for the peer's connection with that nonce, if it still waits for one. */
@@ -45,12 +44,10 @@ void trp_handshake_dismiss(trp_link_t *link, trp_view_t routing_id, troupe_err_t
 /* ---- receiving ------------------------------------------------------------------------------- */
 
 void trp_handshake_on_hello(trp_link_t *link, const trp_sender_t *sender, trp_view_t body);
-void trp_handshake_on_welcome(trp_link_t *link, const trp_sender_t *sender, uint8_t lane,
-                              trp_view_t body);
+void trp_handshake_on_welcome(trp_link_t *link, const trp_sender_t *sender, uint8_t lane, trp_view_t body);
 /* Checks the HELLO that a server has kept for `uid`, and describes the peer by it. If `*peer_p` is NULL, it gets a
  * reference to a new or unverified peer. Returns the reason for a refusal. */
-troupe_err_t trp_handshake_introduce(trp_link_t *link, uint64_t uid, trp_view_t body,
-                                     trp_peer_t **peer_p);
+troupe_err_t trp_handshake_introduce(trp_link_t *link, uint64_t uid, trp_view_t body, trp_peer_t **peer_p);
 
 /* Refuses a frame with an unknown layout version. Every version can parse a REFUSE. */
 void trp_handshake_on_version(trp_link_t *link, const trp_sender_t *sender);

@@ -41,8 +41,7 @@ bool trp_retransmit_join(trp_retransmit_t *stream, trp_frame_t *frame)
     trp_frame_t *last = stream->last;
     const uint32_t size = frame->size - TRP_WIRE_FRAME_SIZE;
     if (stream->unsent == NULL || last->has_sequence || last->epoch != frame->epoch ||
-        size > RETRANSMIT_JOIN_SIZE_MAX ||
-        last->size + size > trp_min(last->pool->capacity, TRP_LINK_BATCH_SIZE)) {
+        size > RETRANSMIT_JOIN_SIZE_MAX || last->size + size > trp_min(last->pool->capacity, TRP_LINK_BATCH_SIZE)) {
         return false;
     }
     memcpy(last->data + last->size, frame->data + TRP_WIRE_FRAME_SIZE, size);
@@ -104,8 +103,7 @@ static void retransmit_drop_first(trp_retransmit_t *stream, trp_retransmit_tally
     trp_frame_unref(frame);
 }
 
-troupe_err_t trp_retransmit_ack(trp_retransmit_t *stream, uint64_t taken,
-                                trp_retransmit_tally_t *tally)
+troupe_err_t trp_retransmit_ack(trp_retransmit_t *stream, uint64_t taken, trp_retransmit_tally_t *tally)
 {
     if (taken < stream->acked) {
         return TROUPE_OK; /* A stale ack. */
@@ -114,8 +112,7 @@ troupe_err_t trp_retransmit_ack(trp_retransmit_t *stream, uint64_t taken,
         return TROUPE_EPROTOCOL;
     }
     trp_frame_t *frame = stream->first;
-    while (frame != NULL && frame->has_sequence &&
-           frame->sequence + trp_frame_len(frame) <= taken) {
+    while (frame != NULL && frame->has_sequence && frame->sequence + trp_frame_len(frame) <= taken) {
         stream->acked = frame->sequence + trp_frame_len(frame);
         retransmit_drop_first(stream, tally);
         frame = stream->first;
@@ -133,8 +130,7 @@ uint64_t trp_retransmit_rewind(trp_retransmit_t *stream)
     return size;
 }
 
-void trp_retransmit_clear(trp_retransmit_t *stream, trp_retransmit_tally_t *sent,
-                          trp_retransmit_tally_t *unsent)
+void trp_retransmit_clear(trp_retransmit_t *stream, trp_retransmit_tally_t *sent, trp_retransmit_tally_t *unsent)
 {
     while (stream->first != NULL) {
         /* A number means that the frame was sent once, on this session or another. */

@@ -55,15 +55,13 @@ trp_frame_t *trp_retransmit_next(trp_retransmit_t *stream);
 
 /* Releases the frames below `taken` and adds them to the tally. EPROTOCOL: `taken` was never sent, or lies inside a
  * frame. */
-troupe_err_t trp_retransmit_ack(trp_retransmit_t *stream, uint64_t taken,
-                                trp_retransmit_tally_t *tally);
+troupe_err_t trp_retransmit_ack(trp_retransmit_t *stream, uint64_t taken, trp_retransmit_tally_t *tally);
 
 /* Marks all frames as unsent when a session ends. Returns the bytes that were in flight. */
 uint64_t trp_retransmit_rewind(trp_retransmit_t *stream);
 
 /* Releases all frames. `sent` counts those that may have reached the peer, and `unsent` the others. */
-void trp_retransmit_clear(trp_retransmit_t *stream, trp_retransmit_tally_t *sent,
-                          trp_retransmit_tally_t *unsent);
+void trp_retransmit_clear(trp_retransmit_t *stream, trp_retransmit_tally_t *sent, trp_retransmit_tally_t *unsent);
 
 /* ---- the receiving side ---------------------------------------------------------------------- */
 

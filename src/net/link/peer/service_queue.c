@@ -17,8 +17,7 @@ void trp_service_queue_add(trp_service_queue_t *queue, trp_service_out_t *out)
         (void)trp_service_queue_release(queue, queue->released + 1);
     }
     out->sequence = ++queue->last << TRP_SERVICE_BITS | out->service;
-    const trp_frame_header_t header = {
-        .kind = TRP_FRAME_SERVICE, .lane = TRP_LANE_CONTROL, .sequence = out->sequence};
+    const trp_frame_header_t header = {.kind = TRP_FRAME_SERVICE, .lane = TRP_LANE_CONTROL, .sequence = out->sequence};
     trp_wire_put_frame(out->data, &header);
     trp_list_link_init(&out->link);
     trp_list_push_back(&queue->kept, &out->link);

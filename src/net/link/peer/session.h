@@ -16,12 +16,10 @@ void trp_session_prepare(trp_link_t *link, trp_peer_t *peer);
 void trp_session_set_address(trp_link_t *link, trp_peer_t *peer, trp_view_t address);
 
 /* Begins a session on a proved pair, or closes the pair if a better one exists. `theirs` came with the peer's echo. */
-void trp_session_prove(trp_link_t *link, trp_outbound_t *conn, trp_inbound_t *in,
-                       const trp_hello_pair_t *theirs);
+void trp_session_prove(trp_link_t *link, trp_outbound_t *conn, trp_inbound_t *in, const trp_hello_pair_t *theirs);
 
 /* Which of two pairs wins: by generation, then by id. */
-bool trp_session_is_better(uint64_t generation, uint64_t id, uint64_t other_generation,
-                           uint64_t other_id);
+bool trp_session_is_better(uint64_t generation, uint64_t id, uint64_t other_generation, uint64_t other_id);
 
 /* Ends the session, if any, and dials again. */
 void trp_session_end(trp_link_t *link, trp_peer_t *peer, troupe_err_t reason, const char *text);

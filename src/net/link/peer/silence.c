@@ -14,15 +14,13 @@
 
 /* A data lane receives bytes while its handshake advances. A proxy that swallows data also acknowledges it, so of the
  * sent bytes only a backlog from before the last check counts. */
-static bool silence_is_slow(uint8_t lane, const trp_tcp_counts_t *before,
-                            const trp_tcp_counts_t *now)
+static bool silence_is_slow(uint8_t lane, const trp_tcp_counts_t *before, const trp_tcp_counts_t *now)
 {
     return now->received > before->received ||
            (lane != TRP_LANE_CONTROL && now->acked > before->acked && now->acked < before->written);
 }
 
-static void silence_measure(trp_lane_silence_t *own, uint8_t lane, const trp_lane_sample_t *sample,
-                            uint64_t elapsed_ns)
+static void silence_measure(trp_lane_silence_t *own, uint8_t lane, const trp_lane_sample_t *sample, uint64_t elapsed_ns)
 {
     if (!sample->is_awaited || !own->last.is_awaited || sample->progress != own->last.progress ||
         sample->steps != own->last.steps || elapsed_ns == 0) {
@@ -55,18 +53,16 @@ static uint64_t silence_counted(const trp_silence_t *silence, uint8_t lane, uint
     return elapsed - trp_min(2 * delay, elapsed / 4 * 3);
 }
 
-trp_silence_verdict_t trp_silence_check(trp_silence_t *silence,
-                                        const trp_lane_sample_t samples[TRP_LANE_LEN], uint64_t now,
-                                        uint64_t limit_ns)
+trp_silence_verdict_t trp_silence_check(trp_silence_t *silence, const trp_lane_sample_t samples[TRP_LANE_LEN],
+                                        uint64_t now, uint64_t limit_ns)
 {
     const uint64_t elapsed = silence_elapsed(silence, now);
-    const bool has_moved = elapsed > 0 && samples[silence->lane].progress !=
-                                              silence->lanes[silence->lane].last.progress;
+    const bool has_moved =
+        elapsed > 0 && samples[silence->lane].progress != silence->lanes[silence->lane].last.progress;
     uint8_t worst = TRP_LANE_CONTROL;
     silence->checked_ns = now;
     for (uint8_t lane = 0; lane < TRP_LANE_LEN; lane++) {
-        silence_measure(&silence->lanes[lane], lane, &samples[lane],
-                        silence_counted(silence, lane, elapsed));
+        silence_measure(&silence->lanes[lane], lane, &samples[lane], silence_counted(silence, lane, elapsed));
         if (silence->lanes[lane].silent_ns > silence->lanes[worst].silent_ns) {
             worst = lane;
         }

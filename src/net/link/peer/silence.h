@@ -63,8 +63,7 @@ static inline void trp_silence_begin_session(trp_silence_t *silence)
 }
 
 /* Call every TRP_LINK_PING_MS. A lane may be silent for `limit_ns`. */
-trp_silence_verdict_t trp_silence_check(trp_silence_t *silence,
-                                        const trp_lane_sample_t samples[TRP_LANE_LEN], uint64_t now,
-                                        uint64_t limit_ns);
+trp_silence_verdict_t trp_silence_check(trp_silence_t *silence, const trp_lane_sample_t samples[TRP_LANE_LEN],
+                                        uint64_t now, uint64_t limit_ns);
 
 #endif

@@ -15,8 +15,8 @@
 
 /* Takes ownership of a scanned frame and posts it to the dispatchers in the scan's mask. ENOMEM: nothing was posted,
  * and the caller still owns the message. */
-troupe_err_t trp_deliver_post_frame(trp_link_t *link, trp_peer_t *peer, trp_lane_t lane,
-                                    zmq_msg_t *message, const trp_frame_scan_t *scan);
+troupe_err_t trp_deliver_post_frame(trp_link_t *link, trp_peer_t *peer, trp_lane_t lane, zmq_msg_t *message,
+                                    const trp_frame_scan_t *scan);
 
 /* Posts a bulk body (NULL if it was lost) to the dispatchers that wait for it. */
 void trp_deliver_post_bulk(trp_link_t *link, trp_peer_t *peer, uint64_t bulk_id, trp_body_t *body,

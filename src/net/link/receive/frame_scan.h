@@ -80,15 +80,14 @@ static inline trp_view_t trp_frame_scan_name(const uint8_t *at)
 
 /* Whether the message is a reply or an ask failure for a blocking caller (actor/api/hooks.h). The link thread
  * delivers these directly. */
-static inline bool trp_frame_scan_is_answer(uint8_t kind, uint8_t flags, uint16_t type,
-                                            uint64_t target)
+static inline bool trp_frame_scan_is_answer(uint8_t kind, uint8_t flags, uint16_t type, uint64_t target)
 {
     if (!trp_id_is_caller(target) || (trp_id_slot(target) & TRP_SLOT_ASK) == 0) {
         return false;
     }
-    return kind == TRP_ENVELOPE_USER ? (flags & TRP_ENVELOPE_STANDIN) == 0
-                                     : kind == TRP_ENVELOPE_SYSTEM && flags == 0 &&
-                                           trp_system_kind_of(type) == TRP_SYSTEM_ASK_FAILED;
+    return kind == TRP_ENVELOPE_USER
+               ? (flags & TRP_ENVELOPE_STANDIN) == 0
+               : kind == TRP_ENVELOPE_SYSTEM && flags == 0 && trp_system_kind_of(type) == TRP_SYSTEM_ASK_FAILED;
 }
 
 /* Scans and patches the envelopes that follow the frame header. Envelopes of unknown kinds are dropped individually.

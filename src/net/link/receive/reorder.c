@@ -23,8 +23,7 @@ void trp_reorder_init(trp_reorder_t *holds)
 }
 
 /* Counts one message that was never delivered. */
-static void reorder_entry_count_lost(trp_dispatcher_t *d, const trp_envelope_t *envelope,
-                                     bool is_first)
+static void reorder_entry_count_lost(trp_dispatcher_t *d, const trp_envelope_t *envelope, bool is_first)
 {
     if (envelope->kind == TRP_ENVELOPE_TOPIC && !is_first) {
         return; /* Another dispatcher counts it. */
@@ -63,8 +62,7 @@ static bool reorder_has_any_sender(const trp_reorder_t *holds, const trp_envelop
 
 static bool reorder_has_any_target(const trp_envelope_t *envelope)
 {
-    return envelope->kind == TRP_ENVELOPE_TOPIC ||
-           (trp_id_slot(envelope->target) & TRP_SLOT_ASK) != 0;
+    return envelope->kind == TRP_ENVELOPE_TOPIC || (trp_id_slot(envelope->target) & TRP_SLOT_ASK) != 0;
 }
 
 /* Whether two envelopes may be between the same two actors. */
@@ -72,14 +70,12 @@ static bool reorder_is_same_pair(const trp_reorder_t *holds, const trp_reorder_e
                                  const trp_envelope_t *envelope)
 {
     const trp_envelope_t *first = &hold->envelope;
-    bool is_same_sender = first->sender == envelope->sender ||
-                          ((hold->any_sender || reorder_has_any_sender(holds, envelope)) &&
-                           trp_id_dispatcher(first->sender) == trp_id_dispatcher(envelope->sender));
+    bool is_same_sender =
+        first->sender == envelope->sender || ((hold->any_sender || reorder_has_any_sender(holds, envelope)) &&
+                                              trp_id_dispatcher(first->sender) == trp_id_dispatcher(envelope->sender));
     return is_same_sender &&
-           reorder_entry_sender_node(hold->uid, first) ==
-               reorder_entry_sender_node(hold->uid, envelope) &&
-           (hold->any_target || first->target == envelope->target ||
-            reorder_has_any_target(envelope));
+           reorder_entry_sender_node(hold->uid, first) == reorder_entry_sender_node(hold->uid, envelope) &&
+           (hold->any_target || first->target == envelope->target || reorder_has_any_target(envelope));
 }
 
 /* The marker of a flush has the route of a confirmed publish, but no token or sender. It waits for all of its node's
@@ -90,8 +86,7 @@ static bool reorder_is_barrier(const trp_envelope_t *envelope)
            envelope->flags == TRP_LINK_ROUTE_NO_TRAILER << TRP_ENVELOPE_ROUTE_SHIFT;
 }
 
-trp_reorder_entry_t *trp_reorder_match(trp_reorder_t *holds, uint64_t uid,
-                                       const trp_envelope_t *envelope)
+trp_reorder_entry_t *trp_reorder_match(trp_reorder_t *holds, uint64_t uid, const trp_envelope_t *envelope)
 {
     for (trp_node_link_t *at = holds->list.head.prev; at != &holds->list.head; at = at->prev) {
         trp_reorder_entry_t *hold = TRP_CONTAINER_OF(at, trp_reorder_entry_t, link);
@@ -103,8 +98,8 @@ trp_reorder_entry_t *trp_reorder_match(trp_reorder_t *holds, uint64_t uid,
     return NULL;
 }
 
-troupe_err_t trp_reorder_begin(trp_reorder_t *holds, uint64_t uid, const trp_envelope_t *envelope,
-                               uint64_t bulk_id, bool is_first)
+troupe_err_t trp_reorder_begin(trp_reorder_t *holds, uint64_t uid, const trp_envelope_t *envelope, uint64_t bulk_id,
+                               bool is_first)
 {
     trp_reorder_entry_t *hold = trp_calloc(1, sizeof(*hold));
     if (hold == NULL) {
@@ -147,8 +142,7 @@ static bool held_charge(trp_peer_t *peer, uint64_t size)
     return false;
 }
 
-troupe_err_t trp_held_new(trp_peer_t *peer, const trp_envelope_t *envelope, trp_view_t body,
-                          trp_held_t **ret_held)
+troupe_err_t trp_held_new(trp_peer_t *peer, const trp_envelope_t *envelope, trp_view_t body, trp_held_t **ret_held)
 {
     size_t size = sizeof(trp_held_t) + body.size;
     if (!held_charge(peer, size)) {
@@ -184,8 +178,7 @@ void trp_reorder_add(trp_reorder_t *holds, trp_reorder_entry_t *hold, trp_held_t
         held->arrival = ++holds->arrivals;
     }
     trp_node_link_t *next = &hold->held.head;
-    while (next->prev != &hold->held.head &&
-           TRP_CONTAINER_OF(next->prev, trp_held_t, link)->arrival > held->arrival) {
+    while (next->prev != &hold->held.head && TRP_CONTAINER_OF(next->prev, trp_held_t, link)->arrival > held->arrival) {
         next = next->prev;
     }
     trp_list_insert_before(next, &held->link);
@@ -232,8 +225,7 @@ void trp_reorder_arrive(trp_reorder_t *holds, uint64_t uid, uint64_t bulk_id, tr
 {
     TRP_LIST_FOREACH (at, &holds->standins) {
         trp_held_t *held = TRP_CONTAINER_OF(at, trp_held_t, standin);
-        if (held->uid == uid && !held->has_arrived &&
-            trp_wire_get_standin(held->body).bulk_id == bulk_id) {
+        if (held->uid == uid && !held->has_arrived && trp_wire_get_standin(held->body).bulk_id == bulk_id) {
             held->has_arrived = true;
             if (body != NULL && held_charge(held->peer, body->size)) {
                 held->bulk = trp_body_ref(body);

@@ -72,15 +72,13 @@ void trp_reorder_init(trp_reorder_t *holds);
 void trp_reorder_fini(trp_reorder_t *holds, trp_dispatcher_t *d);
 
 /* The hold that an envelope has to wait behind; NULL: none. */
-trp_reorder_entry_t *trp_reorder_match(trp_reorder_t *holds, uint64_t uid,
-                                       const trp_envelope_t *envelope);
+trp_reorder_entry_t *trp_reorder_match(trp_reorder_t *holds, uint64_t uid, const trp_envelope_t *envelope);
 
 /* Begins a hold for a stand-in. ENOMEM. */
-troupe_err_t trp_reorder_begin(trp_reorder_t *holds, uint64_t uid, const trp_envelope_t *envelope,
-                               uint64_t bulk_id, bool is_first);
+troupe_err_t trp_reorder_begin(trp_reorder_t *holds, uint64_t uid, const trp_envelope_t *envelope, uint64_t bulk_id,
+                               bool is_first);
 /* Copies an envelope and its body. ENOMEM; EFULL: the peer has exceeded its share (base/fair_share.h). */
-troupe_err_t trp_held_new(trp_peer_t *peer, const trp_envelope_t *envelope, trp_view_t body,
-                          trp_held_t **ret_held);
+troupe_err_t trp_held_new(trp_peer_t *peer, const trp_envelope_t *envelope, trp_view_t body, trp_held_t **ret_held);
 void trp_reorder_add(trp_reorder_t *holds, trp_reorder_entry_t *hold, trp_held_t *held);
 
 /* Removes and returns the hold for that body, or NULL. Free it with trp_free. */

@@ -18,8 +18,7 @@ void trp_forward_keep_hello(const trp_link_t *link, trp_peer_t *peer, const trp_
 
 /* Handles FIND, or a record for a third node. EFULL: the sender reads no answers, or its tunnels keep overflowing;
  * ENOMEM. */
-troupe_err_t trp_forward_record(trp_link_t *link, trp_peer_t *from,
-                                const trp_relay_record_t *record);
+troupe_err_t trp_forward_record(trp_link_t *link, trp_peer_t *from, const trp_relay_record_t *record);
 
 /* Tells the nodes that may have a route to the peer that its session has ended. */
 void trp_forward_end_session(trp_link_t *link, trp_peer_t *peer);

@@ -15,7 +15,6 @@ void trp_relay_begin_session(trp_link_t *link, trp_peer_t *peer);
 void trp_relay_end_session(trp_link_t *link, trp_peer_t *peer);
 
 /* A RELAY frame has come on that lane of the peer's session. An error must end the session. */
-troupe_err_t trp_relay_receive(trp_link_t *link, trp_peer_t *from, trp_lane_t lane,
-                               trp_view_t frame);
+troupe_err_t trp_relay_receive(trp_link_t *link, trp_peer_t *from, trp_lane_t lane, trp_view_t frame);
 
 #endif

@@ -31,8 +31,7 @@ void trp_route_demand(trp_link_t *link, trp_peer_t *peer);
 void trp_route_send(trp_link_t *link, trp_peer_t *peer, const trp_service_out_t *out);
 
 /* Handles FOUND, MISSING, SERVICE or DECLINE from a server. EPROTOCOL, EFULL, ENOMEM. */
-troupe_err_t trp_route_on_record(trp_link_t *link, trp_peer_t *server,
-                                 const trp_relay_record_t *record);
+troupe_err_t trp_route_on_record(trp_link_t *link, trp_peer_t *server, const trp_relay_record_t *record);
 /* See trp_link_doubt. Unused routes stay, since to move them all would burden servers that may just be slow. */
 void trp_route_doubt(trp_link_t *link, uint64_t uid);
 /* The routes through this peer have ended with its session. */

@@ -16,8 +16,7 @@ bool trp_way_may_reverse(const trp_peer_t *peer)
 
 trp_way_t trp_way_choose_answer(trp_link_t *link, trp_peer_t *peer)
 {
-    const bool is_hidden =
-        peer->detour.address == TRP_ADDRESS_HIDDEN || trp_peer_has_own_address(link, peer);
+    const bool is_hidden = peer->detour.address == TRP_ADDRESS_HIDDEN || trp_peer_has_own_address(link, peer);
     return is_hidden && trp_way_may_reverse(peer) ? TRP_WAY_REVERSE : TRP_WAY_PLAIN;
 }
 

@@ -56,9 +56,9 @@ typedef struct trp_bulk_queue {
     trp_bulk_out_t *last;
     trp_bulk_out_t *turn; /* The body that sent last; NULL: start with the first. */
     uint32_t len;
-    uint64_t marked_end; /* Bodies with lower ids are marked: see trp_link_count_marked. */
-    uint32_t round_len;  /* Chunks sent in this round-robin pass. */
-    uint64_t extra_size; /* Bodies that began beside unfinished ones, since none was unfinished. */
+    uint64_t marked_end;   /* Bodies with lower ids are marked: see trp_link_count_marked. */
+    uint32_t round_len;    /* Chunks sent in this round-robin pass. */
+    uint64_t extra_size;   /* Bodies that began beside unfinished ones, since none was unfinished. */
     uint64_t offered_size; /* The bodies whose way is TRP_BULK_OFFERED. */
 } trp_bulk_queue_t;
 
@@ -66,8 +66,8 @@ void trp_bulk_queue_init(trp_bulk_queue_t *queue);
 void trp_bulk_queue_push(trp_bulk_queue_t *queue, trp_bulk_out_t *out);
 
 /* Picks the next chunk of up to `size_max` bytes, and advances its body's offset. Returns false if there is none. */
-bool trp_bulk_queue_next(trp_bulk_queue_t *queue, uint32_t size_max, trp_bulk_out_t **ret_bulk,
-                         trp_chunk_t *ret_chunk, uint32_t *ret_size);
+bool trp_bulk_queue_next(trp_bulk_queue_t *queue, uint32_t size_max, trp_bulk_out_t **ret_bulk, trp_chunk_t *ret_chunk,
+                         uint32_t *ret_size);
 
 /* Notes that the body whose first chunk was just picked has been offered instead. */
 void trp_bulk_queue_offer(trp_bulk_queue_t *queue, trp_bulk_out_t *out);
@@ -150,9 +150,8 @@ void trp_bulk_set_fini(trp_bulk_set_t *set, trp_bulk_budget_t *budget);
 
 /* Adds a chunk, and sets `ret_bulk` if the body is no longer open. If the chunk is the entire body, `whole` may hold
  * its bytes to avoid a copy, and then any size is allowed. EPROTOCOL: inconsistent chunk; EFULL: too many bodies. */
-troupe_err_t trp_bulk_set_chunk(trp_bulk_set_t *set, trp_bulk_budget_t *budget,
-                                const trp_chunk_t *chunk, trp_view_t bytes, trp_body_t *whole,
-                                trp_bulk_in_t **ret_bulk);
+troupe_err_t trp_bulk_set_chunk(trp_bulk_set_t *set, trp_bulk_budget_t *budget, const trp_chunk_t *chunk,
+                                trp_view_t bytes, trp_body_t *whole, trp_bulk_in_t **ret_bulk);
 
 /* Starts a new scan for stand-ins, maybe of the same frame. */
 static inline void trp_bulk_set_begin_scan(trp_bulk_set_t *set)
@@ -167,8 +166,7 @@ troupe_err_t trp_bulk_set_expect(trp_bulk_set_t *set, const trp_standin_t *stand
 /* Records the dispatchers of a stand-in in an accepted frame. Sets `ret_bulk` if the body is already complete or has
  * failed. Errors as above. */
 troupe_err_t trp_bulk_set_standin(trp_bulk_set_t *set, const trp_standin_t *standin, uint16_t type,
-                                  const uint64_t mask[TRP_LINK_MASK_WORDS],
-                                  trp_bulk_in_t **ret_bulk);
+                                  const uint64_t mask[TRP_LINK_MASK_WORDS], trp_bulk_in_t **ret_bulk);
 
 /* Marks the entry as done. Returns a reference to its body, or NULL if it failed. */
 trp_body_t *trp_bulk_set_take(trp_bulk_set_t *set, trp_bulk_budget_t *budget, trp_bulk_in_t *bulk);

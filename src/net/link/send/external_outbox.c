@@ -52,8 +52,7 @@ static trp_external_outbox_t *external_own(trp_external_outboxes_t *externals)
 }
 
 /* Returns a reference to the peer if the sender must wait for it, or NULL. Requires the outbox's mutex. */
-static trp_peer_t *external_short(const trp_link_t *link, trp_external_outbox_t *external,
-                                  uint64_t uid)
+static trp_peer_t *external_short(const trp_link_t *link, trp_external_outbox_t *external, uint64_t uid)
 {
     troupe_drop_t reason = TROUPE_DROP_UNKNOWN_NODE;
     trp_out_t *out = trp_outbox_find(&external->outbox, uid, &reason);
@@ -63,9 +62,8 @@ static trp_peer_t *external_short(const trp_link_t *link, trp_external_outbox_t 
     return must_wait ? trp_peer_ref(out->peer) : NULL;
 }
 
-troupe_err_t trp_external_outboxes_send(trp_external_outboxes_t *externals,
-                                        const trp_outgoing_t *what, uint64_t deadline_ns,
-                                        bool is_last)
+troupe_err_t trp_external_outboxes_send(trp_external_outboxes_t *externals, const trp_outgoing_t *what,
+                                        uint64_t deadline_ns, bool is_last)
 {
     trp_link_t *link = externals->link;
     trp_external_outbox_t *external = external_own(externals);
@@ -88,8 +86,7 @@ troupe_err_t trp_external_outboxes_send(trp_external_outboxes_t *externals,
     if (must_give) {
         external->state = EXTERNAL_QUEUED;
     } else if (is_last && external->state != EXTERNAL_QUEUED) {
-        trp_outbox_seal_all(&external->outbox,
-                            trp_runtime_may_help(externals->link->runtime) ? 1 : 0);
+        trp_outbox_seal_all(&external->outbox, trp_runtime_may_help(externals->link->runtime) ? 1 : 0);
     }
     (void)pthread_mutex_unlock(&external->mutex);
     if (must_give) {
@@ -103,8 +100,7 @@ void trp_external_outboxes_flush(trp_external_outboxes_t *externals)
     trp_external_outbox_t *external = external_own(externals);
     (void)pthread_mutex_lock(&external->mutex);
     if (external->state == EXTERNAL_FLOODED) {
-        trp_outbox_seal_all(&external->outbox,
-                            trp_runtime_may_help(externals->link->runtime) ? 1 : 0);
+        trp_outbox_seal_all(&external->outbox, trp_runtime_may_help(externals->link->runtime) ? 1 : 0);
     }
     (void)pthread_mutex_unlock(&external->mutex);
 }
@@ -127,8 +123,7 @@ static void external_visit(trp_external_outboxes_t *externals, size_t index)
     trp_external_outbox_t *external = &externals->externals[index];
     external_visit_t *last = &externals->visits[index];
     while (!trp_mutex_lock_soon(&external->mutex)) {
-        if (!atomic_load_explicit(&link->must_stop,
-                                  memory_order_relaxed)) { /* Poll it, as in a flood. */
+        if (!atomic_load_explicit(&link->must_stop, memory_order_relaxed)) { /* Poll it, as in a flood. */
             link->externals.flooded_len += last->is_flooded ? 0 : 1;
             *last = (external_visit_t){trp_clock_now(), last->given, true};
             return;
@@ -145,8 +140,7 @@ static void external_visit(trp_external_outboxes_t *externals, size_t index)
 
 static void externals_take(trp_external_outboxes_t *externals, trp_work_item_t *item)
 {
-    external_visit(externals, (size_t)(TRP_CONTAINER_OF(item, trp_external_outbox_t, item) -
-                                       externals->externals));
+    external_visit(externals, (size_t)(TRP_CONTAINER_OF(item, trp_external_outbox_t, item) - externals->externals));
 }
 
 static void externals_visit(trp_external_outboxes_t *externals)
@@ -206,8 +200,8 @@ troupe_err_t trp_external_outboxes_create(trp_link_t *link, trp_external_outboxe
     }
     TRP_ASSERT(link->runtime != NULL && link->externals.externals == NULL);
     externals_init(externals, link);
-    link->externals = (trp_external_outbox_port_t){
-        externals, externals_take, externals_visit, externals_forget, externals_count_made, 0};
+    link->externals = (trp_external_outbox_port_t){externals,        externals_take,       externals_visit,
+                                                   externals_forget, externals_count_made, 0};
     *ret_externals = externals;
     return TROUPE_OK;
 }

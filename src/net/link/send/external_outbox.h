@@ -26,17 +26,15 @@
 typedef struct trp_external_outboxes trp_external_outboxes_t;
 
 /* Call before the link starts. The link must have a runtime. ENOMEM. */
-troupe_err_t trp_external_outboxes_create(trp_link_t *link,
-                                          trp_external_outboxes_t **ret_externals);
+troupe_err_t trp_external_outboxes_create(trp_link_t *link, trp_external_outboxes_t **ret_externals);
 /* After dispatchers and link have ended, and before the link is destroyed. NULL is fine. */
 void trp_external_outboxes_destroy(trp_external_outboxes_t **externals_p);
 
 /* Sends a message, waiting for space until the deadline (0: no wait). After an error (EFULL, ENODE, EUNREACHABLE,
  * ETOOBIG, ...) it is not counted as made. `is_last` means that the thread waits for an answer next, so on an idle
  * link it sends the frame itself (state.h). Any thread. */
-troupe_err_t trp_external_outboxes_send(trp_external_outboxes_t *externals,
-                                        const trp_outgoing_t *what, uint64_t deadline_ns,
-                                        bool is_last);
+troupe_err_t trp_external_outboxes_send(trp_external_outboxes_t *externals, const trp_outgoing_t *what,
+                                        uint64_t deadline_ns, bool is_last);
 
 /* Sends the calling thread's outbox now if it is flooded. Call before waiting for answers. Any thread. */
 void trp_external_outboxes_flush(trp_external_outboxes_t *externals);

@@ -142,8 +142,7 @@ static bool frame_take_mail(trp_view_t *rest, trp_remote_mail_t *ret_mail)
 {
     trp_envelope_t envelope;
     trp_view_t body;
-    for (const uint8_t *at = rest->data;
-         trp_wire_take_envelope(rest, &envelope, &body) == TROUPE_OK; at = rest->data) {
+    for (const uint8_t *at = rest->data; trp_wire_take_envelope(rest, &envelope, &body) == TROUPE_OK; at = rest->data) {
         uint32_t len = 1;
         if ((envelope.kind & TRP_ENVELOPE_RUN) != 0) {
             len = trp_wire_run_len(at);
@@ -162,8 +161,7 @@ static bool frame_take_mail(trp_view_t *rest, trp_remote_mail_t *ret_mail)
             if ((envelope.flags & TRP_ENVELOPE_TOKEN) != 0) { /* It is the size of the headers. */
                 body.size -= trp_min(envelope.token, body.size);
             }
-            *ret_mail =
-                (trp_remote_mail_t){envelope.sender, envelope.target, envelope.type, body, len};
+            *ret_mail = (trp_remote_mail_t){envelope.sender, envelope.target, envelope.type, body, len};
             return true;
         }
     }

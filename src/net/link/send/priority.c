@@ -30,8 +30,7 @@ static bool priority_schedule(trp_outbox_t *outbox, trp_out_t *out)
         trp_outbox_mark_dirty(outbox, out);
         return true;
     }
-    return trp_dispatcher_post(outbox->d, outbox->index, priority_on_task, &out->uid,
-                               sizeof(out->uid)) == TROUPE_OK;
+    return trp_dispatcher_post(outbox->d, outbox->index, priority_on_task, &out->uid, sizeof(out->uid)) == TROUPE_OK;
 }
 
 static trp_frame_t *priority_open(trp_outbox_t *outbox, trp_out_t *out)
@@ -49,9 +48,8 @@ static trp_frame_t *priority_open(trp_outbox_t *outbox, trp_out_t *out)
     return frame;
 }
 
-troupe_drop_t trp_priority_write(trp_outbox_t *outbox, trp_out_t *out,
-                                 const trp_link_publish_t *publish, trp_envelope_t *envelope,
-                                 trp_view_t body)
+troupe_drop_t trp_priority_write(trp_outbox_t *outbox, trp_out_t *out, const trp_link_publish_t *publish,
+                                 trp_envelope_t *envelope, trp_view_t body)
 {
     if (body.size > TRP_LINK_ORDINARY_SIZE_MAX) {
         return TROUPE_DROP_OVERSIZE;

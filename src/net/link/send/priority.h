@@ -15,8 +15,7 @@
 #include "net/link/send/outbox.h"
 
 /* Writes a topic envelope with its definitions. Returns TROUPE_DROP_LEN on success. */
-troupe_drop_t trp_priority_write(trp_outbox_t *outbox, trp_out_t *out,
-                                 const trp_link_publish_t *publish, trp_envelope_t *envelope,
-                                 trp_view_t body);
+troupe_drop_t trp_priority_write(trp_outbox_t *outbox, trp_out_t *out, const trp_link_publish_t *publish,
+                                 trp_envelope_t *envelope, trp_view_t body);
 
 #endif

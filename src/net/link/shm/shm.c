@@ -53,8 +53,8 @@ struct trp_shm {
 static socklen_t shm_address(uint64_t uid, struct sockaddr_un *ret_address)
 {
     *ret_address = (struct sockaddr_un){.sun_family = AF_UNIX};
-    const int size = snprintf(ret_address->sun_path + 1, sizeof(ret_address->sun_path) - 1,
-                              "troupe.1.%016llx", (unsigned long long)uid);
+    const int size = snprintf(ret_address->sun_path + 1, sizeof(ret_address->sun_path) - 1, "troupe.1.%016llx",
+                              (unsigned long long)uid);
     return (socklen_t)(offsetof(struct sockaddr_un, sun_path) + 1 + (size_t)size);
 }
 
@@ -87,8 +87,7 @@ static trp_shm_socket_t *shm_add_socket(trp_shm_t *shm, int fd)
 
 static void shm_set_used(trp_link_t *link, trp_peer_t *peer, bool is_used)
 {
-    if (atomic_exchange_explicit(&peer->stats.shares_memory, is_used, memory_order_relaxed) !=
-        is_used) {
+    if (atomic_exchange_explicit(&peer->stats.shares_memory, is_used, memory_order_relaxed) != is_used) {
         trp_depot_count_readers(link->budget.depot, is_used ? 1 : -1);
     }
 }
@@ -162,8 +161,7 @@ static bool shm_receive(trp_shm_t *shm, int fd, shm_head_t *ret_head, trp_shm_ev
                              .msg_control = &control,
                              .msg_controllen = CMSG_LEN(sizeof(int))};
     const ssize_t size = recvmsg(fd, &message, MSG_CMSG_CLOEXEC);
-    if (size >= 0 && control.head.cmsg_len == CMSG_LEN(sizeof(int)) &&
-        control.head.cmsg_type == SCM_RIGHTS) {
+    if (size >= 0 && control.head.cmsg_len == CMSG_LEN(sizeof(int)) && control.head.cmsg_type == SCM_RIGHTS) {
         memcpy(&event->loan, control.bytes + CMSG_LEN(0), sizeof(int));
     }
     if (size < (ssize_t)sizeof(*ret_head) || (message.msg_flags & MSG_TRUNC) != 0) {
@@ -207,8 +205,7 @@ void trp_shm_connect(trp_link_t *link, trp_peer_t *peer)
     socket->peer = peer;
     socket->is_outbound = true;
     peer->session.shm_out = socket;
-    const shm_head_t open = {
-        .kind = TRP_SHM_OPEN, .id = link->options.uid, .nonce = peer->session.conn->nonce};
+    const shm_head_t open = {.kind = TRP_SHM_OPEN, .id = link->options.uid, .nonce = peer->session.conn->nonce};
     if (!shm_send_head(socket, open)) {
         shm_close_socket(link, socket);
     }
@@ -236,8 +233,7 @@ static bool shm_on_open(trp_link_t *link, trp_shm_socket_t *socket, const shm_he
     trp_peer_t *peer = trp_link_peer_table_find(&link->registry, head->id);
     const bool is_open =
         peer != NULL && peer->session.is_up && peer->session.peer_nonce == head->nonce &&
-        shm_send_head(socket,
-                      (shm_head_t){.kind = TRP_SHM_ACCEPT, .nonce = peer->session.conn->nonce});
+        shm_send_head(socket, (shm_head_t){.kind = TRP_SHM_ACCEPT, .nonce = peer->session.conn->nonce});
     if (is_open) {
         shm_close_socket(link, peer->session.shm_in);
         trp_list_remove(&socket->link);
@@ -266,8 +262,7 @@ static bool shm_check(trp_link_t *link, trp_shm_socket_t *socket, const shm_head
     if (atomic_load_explicit(&peer->stats.shares_memory, memory_order_relaxed)) {
         return head->kind == TRP_SHM_TAKEN || head->kind == TRP_SHM_DECLINED;
     }
-    const bool is_accepted =
-        head->kind == TRP_SHM_ACCEPT && head->nonce == peer->session.peer_nonce;
+    const bool is_accepted = head->kind == TRP_SHM_ACCEPT && head->nonce == peer->session.peer_nonce;
     shm_set_used(link, peer, is_accepted);
     return is_accepted;
 }
@@ -285,16 +280,14 @@ bool trp_shm_poll(trp_link_t *link, trp_shm_event_t *ret_event)
     }
     shm_head_t head = {0};
     trp_shm_event_t event = {.peer = socket->peer, .loan = -1};
-    const bool is_valid =
-        shm_receive(link->shm, socket->fd, &head, &event) && shm_check(link, socket, &head);
+    const bool is_valid = shm_receive(link->shm, socket->fd, &head, &event) && shm_check(link, socket, &head);
     event.kind = is_valid ? (trp_shm_kind_t)head.kind : TRP_SHM_CLOSED;
     event.chunk = (trp_chunk_t){head.id, head.size + event.tail.size, 0, head.floor};
     event.offset = head.offset;
     if (event.kind != TRP_SHM_OFFER && event.loan >= 0) {
         (void)close(event.loan);
     }
-    const bool is_event =
-        socket->is_outbound ? event.kind != TRP_SHM_ACCEPT : event.kind == TRP_SHM_OFFER;
+    const bool is_event = socket->is_outbound ? event.kind != TRP_SHM_ACCEPT : event.kind == TRP_SHM_OFFER;
     if (!is_valid) {
         shm_close_socket(link, socket);
     }
@@ -334,8 +327,7 @@ void trp_shm_answer(trp_link_t *link, const trp_shm_event_t *offer, bool is_take
         (void)close(offer->loan);
     }
     trp_shm_socket_t *socket = offer->peer->session.shm_in;
-    const shm_head_t answer = {.kind = is_taken ? TRP_SHM_TAKEN : TRP_SHM_DECLINED,
-                               .id = offer->chunk.bulk_id};
+    const shm_head_t answer = {.kind = is_taken ? TRP_SHM_TAKEN : TRP_SHM_DECLINED, .id = offer->chunk.bulk_id};
     if (!shm_send_head(socket, answer)) {
         shm_close_socket(link, socket); /* The sender then repeats its open offers in chunks. */
     }
@@ -358,9 +350,8 @@ static bool shm_listen(trp_link_t *link, trp_shm_t *shm)
     shm->ready_fd = epoll_create1(EPOLL_CLOEXEC);
     shm->listener = shm_new_fd();
     return shm->ready_fd >= 0 && shm->listener >= 0 && trp_shared_memory_works() &&
-           bind(shm->listener, (struct sockaddr *)&address, size) == 0 &&
-           listen(shm->listener, SHM_PENDING_MAX) == 0 && shm_watch_listener(shm, EPOLL_CTL_ADD) &&
-           trp_watch_add_fd(link, shm->ready_fd, &shm->watch) == TROUPE_OK;
+           bind(shm->listener, (struct sockaddr *)&address, size) == 0 && listen(shm->listener, SHM_PENDING_MAX) == 0 &&
+           shm_watch_listener(shm, EPOLL_CTL_ADD) && trp_watch_add_fd(link, shm->ready_fd, &shm->watch) == TROUPE_OK;
 }
 
 void trp_shm_open(trp_link_t *link)
@@ -371,10 +362,8 @@ void trp_shm_open(trp_link_t *link)
     link->shm = trp_calloc(1, sizeof(*link->shm));
     if (link->shm == NULL || !shm_listen(link, link->shm)) {
         trp_shm_close(link);
-        TRP_LOG(
-            link->log, TROUPE_LOG_LINK, TROUPE_LOG_WARN, "link.shared_memory.unavailable",
-            "text=%s",
-            "it needs Linux 5.1, /proc, memfd_create and Unix sockets; large bodies go in chunks");
+        TRP_LOG(link->log, TROUPE_LOG_LINK, TROUPE_LOG_WARN, "link.shared_memory.unavailable", "text=%s",
+                "it needs Linux 5.1, /proc, memfd_create and Unix sockets; large bodies go in chunks");
     }
 }
 

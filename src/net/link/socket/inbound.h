@@ -12,8 +12,8 @@
 #include "net/link/peer/handshake.h"
 
 /* EFULL, ENOMEM. */
-troupe_err_t trp_inbound_add(trp_link_t *link, const trp_sender_t *sender, uint8_t lane,
-                             trp_peer_t *peer, uint64_t nonce, trp_inbound_t **ret_in);
+troupe_err_t trp_inbound_add(trp_link_t *link, const trp_sender_t *sender, uint8_t lane, trp_peer_t *peer,
+                             uint64_t nonce, trp_inbound_t **ret_in);
 
 trp_inbound_t *trp_inbound_find(trp_acceptor_t *acceptor, trp_view_t routing_id);
 /* Drops a lane of the control connection with that nonce. Only one connection per lane is kept, so that a peer

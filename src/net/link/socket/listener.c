@@ -56,14 +56,12 @@ static troupe_err_t listener_listen(const struct addrinfo *info, int *ret_fd)
 }
 
 /* Listens at the first address that this host has. IPv4 comes first, because peers try a name in that order. */
-static troupe_err_t listener_listen_any(const struct addrinfo *infos, int *ret_fd,
-                                        const struct addrinfo **ret_info)
+static troupe_err_t listener_listen_any(const struct addrinfo *infos, int *ret_fd, const struct addrinfo **ret_info)
 {
     static const int families[] = {AF_INET, AF_INET6};
     for (size_t i = 0; i < TRP_ARRAY_LEN(families); i++) {
         for (const struct addrinfo *info = infos; info != NULL; info = info->ai_next) {
-            troupe_err_t err =
-                info->ai_family == families[i] ? listener_listen(info, ret_fd) : TROUPE_EINVAL;
+            troupe_err_t err = info->ai_family == families[i] ? listener_listen(info, ret_fd) : TROUPE_EINVAL;
             if (err != TROUPE_EINVAL) {
                 *ret_info = info;
                 return err;

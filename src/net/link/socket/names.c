@@ -15,14 +15,13 @@
 #include "base/memory.h"
 #include "base/text.h"
 
-#define NAMES_MAX                                                                                  \
-    (TRP_LINK_PEERS_MAX + TRP_LINK_DIALS_MAX) /* The least recently used name is evicted. */
-#define NAMES_TARGETS_MAX 8u   /* Addresses of one name; further ones are not dialled. */
+#define NAMES_MAX (TRP_LINK_PEERS_MAX + TRP_LINK_DIALS_MAX) /* The least recently used name is evicted. */
+#define NAMES_TARGETS_MAX 8u                                /* Addresses of one name; further ones are not dialled. */
 #define NAMES_LOOKUPS_MAX 512u /* Threads at a time. Unverified peers may cause half of them. */
 #define NAMES_FRESH_MS 1000u   /* How long a result is used without another lookup. */
-#define NAMES_STALE_MS 200u /* How long an attempt waits for a lookup if an older answer exists. */
-#define NAMES_WARN_MS 3000u /* A name unresolved for this long is logged. */
-#define NAMES_HOST_SIZE 64u /* A numeric host, with an IPv6 zone. */
+#define NAMES_STALE_MS 200u    /* How long an attempt waits for a lookup if an older answer exists. */
+#define NAMES_WARN_MS 3000u    /* A name unresolved for this long is logged. */
+#define NAMES_HOST_SIZE 64u    /* A numeric host, with an IPv6 zone. */
 
 /* The context of a lookup. Its thread may outlive the link, and touches nothing else. */
 typedef struct names_lookup {
@@ -37,11 +36,10 @@ typedef struct names_entry {
     char address[TRP_LINK_ADDRESS_SIZE_MAX + 1];
     trp_address_list_t cached; /* The last targets that were found, and the last problem. */
     trp_detached_job_t job;
-    uint32_t turn;     /* The target to try first. */
-    uint64_t begun_ns; /* Start of the last lookup. */
-    uint64_t fresh_ns; /* Until when its result is used. */
-    uint64_t
-        failing_ns; /* When the first lookup after the last success began; 0: there was none. */
+    uint32_t turn;       /* The target to try first. */
+    uint64_t begun_ns;   /* Start of the last lookup. */
+    uint64_t fresh_ns;   /* Until when its result is used. */
+    uint64_t failing_ns; /* When the first lookup after the last success began; 0: there was none. */
     bool is_logged;
 } names_entry_t;
 
@@ -86,14 +84,12 @@ static troupe_err_t names_run(void *context)
 /* A name often appears a moment after its node has started, so only a lasting failure is logged, once. */
 static void names_warn(trp_link_names_t *names, names_entry_t *name, const char *problem)
 {
-    if (names->warn != NULL && !name->is_logged &&
-        names->now - name->failing_ns >= trp_clock_from_ms(NAMES_WARN_MS)) {
+    if (names->warn != NULL && !name->is_logged && names->now - name->failing_ns >= trp_clock_from_ms(NAMES_WARN_MS)) {
         name->is_logged = names->warn(names->context, name->address, problem);
     }
 }
 
-static void names_take(trp_link_names_t *names, names_entry_t *name,
-                       const trp_address_list_t *result)
+static void names_take(trp_link_names_t *names, names_entry_t *name, const trp_address_list_t *result)
 {
     name->fresh_ns = names->now + trp_clock_from_ms(NAMES_FRESH_MS);
     name->cached.problem = result->problem;
@@ -121,8 +117,7 @@ static troupe_err_t names_poll(trp_link_names_t *names, names_entry_t *name, uin
     names_lookup_t lookup = {.first_family = names->first_family};
     memcpy(lookup.address, name->address, sizeof(lookup.address));
     names->busy_len -= name->job.work != NULL ? 1 : 0;
-    troupe_err_t err =
-        trp_detached_job_ask(&name->job, names_run, &lookup, sizeof(lookup), deadline_ns);
+    troupe_err_t err = trp_detached_job_ask(&name->job, names_run, &lookup, sizeof(lookup), deadline_ns);
     const bool is_busy = name->job.work != NULL;
     names->busy_len += is_busy ? 1 : 0;
     trp_list_remove(&name->link);
@@ -175,8 +170,7 @@ static names_entry_t *names_add(trp_link_names_t *names, const char *address)
     }
     (void)trp_text_copy(name->address, sizeof(name->address), address);
     name->job = (trp_detached_job_t){.is_over = &names->is_over, .keep_ns = TRP_CLOCK_NEVER};
-    if (trp_table_add(&names->table, &name->entry, name->address, strlen(name->address)) !=
-        TROUPE_OK) {
+    if (trp_table_add(&names->table, &name->entry, name->address, strlen(name->address)) != TROUPE_OK) {
         trp_free(name);
         return NULL;
     }
@@ -186,8 +180,7 @@ static names_entry_t *names_add(trp_link_names_t *names, const char *address)
 }
 
 /* A caller that waits gets a new lookup even if the last result is fresh. */
-static troupe_err_t names_refresh(trp_link_names_t *names, names_entry_t *name, bool is_trusted,
-                                  uint64_t deadline_ns)
+static troupe_err_t names_refresh(trp_link_names_t *names, names_entry_t *name, bool is_trusted, uint64_t deadline_ns)
 {
     if (name->job.work == NULL) {
         if (deadline_ns == 0 && names->now < name->fresh_ns) {
@@ -204,8 +197,8 @@ static troupe_err_t names_refresh(trp_link_names_t *names, names_entry_t *name, 
     return names_poll(names, name, deadline_ns);
 }
 
-troupe_err_t trp_link_names_resolve(trp_link_names_t *names, uint64_t now, const char *address,
-                                    bool is_trusted, trp_names_answer_t *answer)
+troupe_err_t trp_link_names_resolve(trp_link_names_t *names, uint64_t now, const char *address, bool is_trusted,
+                                    trp_names_answer_t *answer)
 {
     names->now = now;
     names_entry_t *name = names_find(names, address);
@@ -219,8 +212,7 @@ troupe_err_t trp_link_names_resolve(trp_link_names_t *names, uint64_t now, const
         return err;
     }
     if (name->job.work != NULL &&
-        (name->cached.len == 0 ||
-         names->now - name->begun_ns < trp_clock_from_ms(NAMES_STALE_MS))) {
+        (name->cached.len == 0 || names->now - name->begun_ns < trp_clock_from_ms(NAMES_STALE_MS))) {
         return TROUPE_EAGAIN;
     }
     answer->len = name->cached.len < NAMES_TARGETS_MAX ? name->cached.len : NAMES_TARGETS_MAX;
@@ -249,14 +241,12 @@ troupe_err_t trp_link_names_list(trp_link_names_t *names, const char *address, u
 void trp_link_names_skip(trp_link_names_t *names, const char *address, const char *target)
 {
     names_entry_t *name = names_find(names, address);
-    if (name != NULL && name->cached.len > 0 &&
-        strcmp(name->cached.items[name->turn], target) == 0) {
+    if (name != NULL && name->cached.len > 0 && strcmp(name->cached.items[name->turn], target) == 0) {
         name->turn = (name->turn + 1) % name->cached.len % NAMES_TARGETS_MAX;
     }
 }
 
-void trp_link_names_init(trp_link_names_t *names, uint64_t seed, trp_link_names_warn_fn warn,
-                         void *context)
+void trp_link_names_init(trp_link_names_t *names, uint64_t seed, trp_link_names_warn_fn warn, void *context)
 {
     memset(names, 0, sizeof(*names));
     trp_table_init(&names->table, seed, NAMES_MAX);

@@ -49,8 +49,7 @@ typedef struct trp_link_names {
     void *context;
 } trp_link_names_t;
 
-void trp_link_names_init(trp_link_names_t *names, uint64_t seed, trp_link_names_warn_fn warn,
-                         void *context);
+void trp_link_names_init(trp_link_names_t *names, uint64_t seed, trp_link_names_warn_fn warn, void *context);
 /* Abandons the lookups that still run. */
 void trp_link_names_fini(trp_link_names_t *names);
 
@@ -59,8 +58,8 @@ troupe_err_t trp_link_names_numeric(const char *address, char ret_target[TRP_LIN
 
 /* Resolves an address without blocking. `is_trusted` is false if an unverified peer has named it. EAGAIN: ask again
  * soon. ENOENT: the name is unknown. EFULL, ENOMEM, ESYSTEM: no lookup can be started. `problem` is set on errors. */
-troupe_err_t trp_link_names_resolve(trp_link_names_t *names, uint64_t now, const char *address,
-                                    bool is_trusted, trp_names_answer_t *answer);
+troupe_err_t trp_link_names_resolve(trp_link_names_t *names, uint64_t now, const char *address, bool is_trusted,
+                                    trp_names_answer_t *answer);
 
 /* Looks the name up again, and waits until the deadline at most. Always fills `list`, with the last addresses that were
  * found and the current problem. ENOTREADY: no lookup has ended yet. ENOMEM. */

@@ -13,8 +13,7 @@
 
 #include <troupe/error.h>
 
-#define TRP_SYSTEM_NO_DESCRIPTORS                                                                  \
-    "this process has no file descriptors left; raise its limit of open files (ulimit -n)"
+#define TRP_SYSTEM_NO_DESCRIPTORS "this process has no file descriptors left; raise its limit of open files (ulimit -n)"
 
 /* The limit of open files. */
 uint64_t trp_system_descriptors_max(void);

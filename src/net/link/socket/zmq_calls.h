@@ -71,8 +71,7 @@ static inline bool trp_zmq_send_part(void *socket, zmq_msg_t *part, int flags)
 }
 
 /* `call` is zmq_connect, zmq_bind or zmq_unbind. */
-static inline bool trp_zmq_attach(int (*call)(void *, const char *), void *socket,
-                                  const char *endpoint)
+static inline bool trp_zmq_attach(int (*call)(void *, const char *), void *socket, const char *endpoint)
 {
     while (call(socket, endpoint) != 0) {
         if (errno != EINTR) {

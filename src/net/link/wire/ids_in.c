@@ -20,8 +20,7 @@
 /* Only a hung dispatcher causes this many retired names. Further ones are released at once. */
 #define IDS_IN_RETIRED_MAX (1u << 20)
 
-void trp_ids_in_init(trp_ids_in_t *numbers, uint64_t uid, trp_types_t *types,
-                     const trp_link_topic_hooks_t *hooks)
+void trp_ids_in_init(trp_ids_in_t *numbers, uint64_t uid, trp_types_t *types, const trp_link_topic_hooks_t *hooks)
 {
     TRP_ASSERT(hooks != NULL);
     memset(numbers, 0, sizeof(*numbers));
@@ -77,26 +76,22 @@ void trp_ids_in_fini(trp_ids_in_t *numbers)
 
 /* ---- types ----------------------------------------------------------------------------------- */
 
-static void ids_in_log_refusal(const trp_ids_in_t *numbers, const trp_type_t *own, uint64_t version,
-                               const char *reason)
+static void ids_in_log_refusal(const trp_ids_in_t *numbers, const trp_type_t *own, uint64_t version, const char *reason)
 {
     char text[TROUPE_TYPE_NAME_SIZE_MAX + TRP_VERSION_REASON_SIZE + 64];
-    (void)trp_text_format(text, sizeof(text), "%s: version %016llx here, %016llx there: %s",
-                          own->name, (unsigned long long)own->version, (unsigned long long)version,
-                          reason);
+    (void)trp_text_format(text, sizeof(text), "%s: version %016llx here, %016llx there: %s", own->name,
+                          (unsigned long long)own->version, (unsigned long long)version, reason);
     TRP_LOG(numbers->log, TROUPE_LOG_LINK, TROUPE_LOG_WARN, "type.refused", "peer=%016llx text=%s",
             (unsigned long long)numbers->uid, text);
 }
 
 /* Compares two versions, within the peer's budget of TRP_LINK_COMPARED_MAX. */
-static troupe_err_t ids_in_compare(trp_ids_in_t *numbers, const trp_type_t *own,
-                                   const trp_definition_t *definition)
+static troupe_err_t ids_in_compare(trp_ids_in_t *numbers, const trp_type_t *own, const trp_definition_t *definition)
 {
     char reason[TRP_VERSION_REASON_SIZE];
     size_t size = own->version != definition->version ? definition->description.size : 0;
     if (size > TRP_LINK_COMPARED_MAX - numbers->compared_size) {
-        ids_in_log_refusal(numbers, own, definition->version,
-                           "the peer has sent too many contracts to compare");
+        ids_in_log_refusal(numbers, own, definition->version, "the peer has sent too many contracts to compare");
         return TROUPE_EVERSION;
     }
     troupe_err_t err = trp_version_check(own, definition, reason);
@@ -109,13 +104,11 @@ static troupe_err_t ids_in_compare(trp_ids_in_t *numbers, const trp_type_t *own,
 
 /* Maps `number` to the compatible local type of the same name. ENOENT: not registered yet; EVERSION: incompatible;
  * EPROTOCOL: the name already has another number (each is compared only once); ENOMEM: undecided. */
-static troupe_err_t ids_in_find_type(trp_ids_in_t *numbers, uint16_t number,
-                                     const trp_definition_t *definition)
+static troupe_err_t ids_in_find_type(trp_ids_in_t *numbers, uint16_t number, const trp_definition_t *definition)
 {
     troupe_type_t type = {0};
     const char *name = (const char *)definition->name.data;
-    if (numbers->types == NULL ||
-        trp_types_find(numbers->types, name, definition->name.size, &type) != TROUPE_OK) {
+    if (numbers->types == NULL || trp_types_find(numbers->types, name, definition->name.size, &type) != TROUPE_OK) {
         return TROUPE_ENOENT;
     }
     uint16_t *named = &numbers->type_named[trp_types_first_id(numbers->types, type.id)];
@@ -167,24 +160,22 @@ static troupe_err_t ids_in_keep_type(trp_ids_in_t *numbers, uint16_t number, trp
 }
 
 /* As ids_in_find_type, for a definition that has just arrived. A message of that type follows it. */
-static troupe_err_t ids_in_resolve_type(trp_ids_in_t *numbers, uint16_t number,
-                                        const trp_definition_t *definition)
+static troupe_err_t ids_in_resolve_type(trp_ids_in_t *numbers, uint16_t number, const trp_definition_t *definition)
 {
     troupe_type_t type = {0};
     char name[TROUPE_TYPE_NAME_SIZE_MAX + 1];
     const troupe_err_t adopted =
         numbers->types == NULL
             ? TROUPE_ENOENT
-            : trp_types_adopt(numbers->types, definition->name, definition->version,
-                              definition->description, &type);
+            : trp_types_adopt(numbers->types, definition->name, definition->version, definition->description, &type);
     if (adopted == TROUPE_OK || adopted == TROUPE_ENOMEM) {
         numbers->type_ids[number] = type.id;
         return adopted;
     }
     const troupe_err_t err = ids_in_find_type(numbers, number, definition);
     if (err == TROUPE_ENOENT && !trp_types_is_library_name(definition->name)) {
-        TRP_LOG(numbers->log, TROUPE_LOG_LINK, TROUPE_LOG_WARN, "type.unknown",
-                "peer=%016llx type=%s text=%s", (unsigned long long)numbers->uid,
+        TRP_LOG(numbers->log, TROUPE_LOG_LINK, TROUPE_LOG_WARN, "type.unknown", "peer=%016llx type=%s text=%s",
+                (unsigned long long)numbers->uid,
                 trp_text_escape(name, sizeof(name), definition->name.data, definition->name.size),
                 adopted == TROUPE_EFULL ? "this node has adopted too many types; restart it"
                                         : "its messages are dropped until the program registers "
@@ -201,8 +192,7 @@ troupe_err_t trp_ids_in_define_type(trp_ids_in_t *numbers, uint16_t number, trp_
         return TROUPE_EPROTOCOL;
     }
     err = ids_in_make_types(numbers);
-    if (err != TROUPE_OK || numbers->type_ids[number] != 0 ||
-        numbers->type_unknown[number] != NULL) {
+    if (err != TROUPE_OK || numbers->type_ids[number] != 0 || numbers->type_unknown[number] != NULL) {
         return err; /* A repeated definition: types never change their number. */
     }
     err = ids_in_resolve_type(numbers, number, &definition);
@@ -231,13 +221,12 @@ uint16_t trp_ids_in_type_slow(trp_ids_in_t *numbers, uint16_t number)
     if (number == TROUPE_TYPE_BYTES.id || number == TROUPE_TYPE_TEXT.id) {
         return number;
     }
-    if (number >= TRP_LINK_TYPES_MAX || numbers->type_unknown == NULL ||
-        numbers->type_unknown[number] == NULL || numbers->type_unknown[number]->is_refused) {
+    if (number >= TRP_LINK_TYPES_MAX || numbers->type_unknown == NULL || numbers->type_unknown[number] == NULL ||
+        numbers->type_unknown[number]->is_refused) {
         return 0;
     }
     trp_unknown_type_t *unknown = numbers->type_unknown[number];
-    troupe_err_t err =
-        trp_definition_get(trp_view_make(unknown->definition, unknown->size), &definition);
+    troupe_err_t err = trp_definition_get(trp_view_make(unknown->definition, unknown->size), &definition);
     TRP_ASSERT(err == TROUPE_OK); /* It was validated on arrival. */
     err = ids_in_find_type(numbers, number, &definition);
     unknown->is_refused = err == TROUPE_EVERSION || err == TROUPE_EPROTOCOL;
@@ -292,9 +281,8 @@ troupe_err_t trp_ids_in_define_name(trp_ids_in_t *numbers, uint64_t number, trp_
 {
     uint32_t generation = 0;
     uint8_t space = 0;
-    if (trp_view_take_u32(&body, &generation) != TROUPE_OK ||
-        trp_view_take_u8(&body, &space) != TROUPE_OK || number == 0 ||
-        number >= TRP_LINK_NAMES_MAX || body.size > TRP_LINK_TOPIC_NAME_SIZE_MAX) {
+    if (trp_view_take_u32(&body, &generation) != TROUPE_OK || trp_view_take_u8(&body, &space) != TROUPE_OK ||
+        number == 0 || number >= TRP_LINK_NAMES_MAX || body.size > TRP_LINK_TOPIC_NAME_SIZE_MAX) {
         return TROUPE_EPROTOCOL;
     }
     if (numbers->hooks->define == NULL) {
@@ -353,8 +341,7 @@ troupe_err_t trp_version_describe(const troupe_layout_t *layout, uint8_t *out, s
     memcpy(name, layout->name, size);
     name[size] = '\0';
     const troupe_contract_t contract = {.name = name, .messages = &layout, .message_len = 1};
-    troupe_err_t err =
-        troupe_contract_describe(&contract, out, TRP_LINK_DESCRIPTION_SIZE_MAX, &described);
+    troupe_err_t err = troupe_contract_describe(&contract, out, TRP_LINK_DESCRIPTION_SIZE_MAX, &described);
     if (err != TROUPE_OK || described > TRP_LINK_DESCRIPTION_SIZE_MAX) {
         return err == TROUPE_ENOMEM ? err : TROUPE_ETOOBIG;
     }
@@ -368,8 +355,7 @@ static troupe_err_t version_compare(const troupe_layout_t *layout, trp_view_t th
     uint8_t *data = trp_alloc(TRP_LINK_DESCRIPTION_SIZE_MAX);
     troupe_err_t err = data != NULL ? trp_version_describe(layout, data, &size) : TROUPE_ENOMEM;
     if (err == TROUPE_OK) {
-        err = trp_compatible_message(trp_view_make(data, size), theirs, reason,
-                                     TRP_VERSION_REASON_SIZE);
+        err = trp_compatible_message(trp_view_make(data, size), theirs, reason, TRP_VERSION_REASON_SIZE);
     } else if (err != TROUPE_ENOMEM) {
         (void)trp_text_copy(reason, TRP_VERSION_REASON_SIZE, "no room to describe it");
         err = TROUPE_EVERSION;
@@ -388,10 +374,8 @@ troupe_err_t trp_version_check(const trp_type_t *own, const trp_definition_t *th
         (void)trp_text_copy(reason, TRP_VERSION_REASON_SIZE, "they can't be compared");
         return TROUPE_EVERSION;
     }
-    if (troupe_description_hash(theirs->description.data, theirs->description.size) !=
-        theirs->version) {
-        (void)trp_text_copy(reason, TRP_VERSION_REASON_SIZE,
-                            "its description belongs to another type or version");
+    if (troupe_description_hash(theirs->description.data, theirs->description.size) != theirs->version) {
+        (void)trp_text_copy(reason, TRP_VERSION_REASON_SIZE, "its description belongs to another type or version");
         return TROUPE_EVERSION;
     }
     return version_compare(own->layout, theirs->description, reason);

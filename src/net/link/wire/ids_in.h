@@ -57,8 +57,7 @@ typedef struct trp_ids_in {
     uint8_t turn; /* Index of the current turn. */
 } trp_ids_in_t;
 
-void trp_ids_in_init(trp_ids_in_t *numbers, uint64_t uid, trp_types_t *types,
-                     const trp_link_topic_hooks_t *hooks);
+void trp_ids_in_init(trp_ids_in_t *numbers, uint64_t uid, trp_types_t *types, const trp_link_topic_hooks_t *hooks);
 /* Tells the hook that the names are no longer used. */
 void trp_ids_in_fini(trp_ids_in_t *numbers);
 
@@ -85,8 +84,7 @@ uint16_t trp_ids_in_type_slow(trp_ids_in_t *numbers, uint16_t number);
 /* This node's id of a type; 0: not known here. Bytes and text need no definition. */
 static inline uint16_t trp_ids_in_type(trp_ids_in_t *numbers, uint16_t number)
 {
-    if (numbers->type_ids != NULL && number < TRP_LINK_TYPES_MAX &&
-        numbers->type_ids[number] != 0) {
+    if (numbers->type_ids != NULL && number < TRP_LINK_TYPES_MAX && numbers->type_ids[number] != 0) {
         return numbers->type_ids[number];
     }
     return trp_ids_in_type_slow(numbers, number);

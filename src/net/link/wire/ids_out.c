@@ -12,8 +12,8 @@
 #include "net/link/wire/ids_in.h"
 
 /* Writes a definition envelope and returns its size. `head_size` bytes of head, then the name. */
-static size_t ids_out_write(uint8_t *at, const trp_envelope_t *envelope, const uint8_t *head,
-                            size_t head_size, trp_view_t name)
+static size_t ids_out_write(uint8_t *at, const trp_envelope_t *envelope, const uint8_t *head, size_t head_size,
+                            trp_view_t name)
 {
     uint8_t *body = trp_wire_put_envelope(at, envelope);
     memcpy(body, head, head_size);
@@ -41,8 +41,7 @@ size_t trp_ids_out_type(trp_outbox_t *outbox, uint64_t *defined, uint8_t *at, ui
     trp_store_le64(head, type->version);
     uint8_t *end = at + TRP_WIRE_ENVELOPE_SIZE + sizeof(head) + name.size;
     size_t more = 0;
-    if (type->layout != NULL &&
-        trp_version_describe(type->layout, end + 1, &more) == TROUPE_ENOMEM) {
+    if (type->layout != NULL && trp_version_describe(type->layout, end + 1, &more) == TROUPE_ENOMEM) {
         return 0; /* Retry later: the peer would keep an incomplete definition. */
     }
     defined[id / 64u] |= UINT64_C(1) << (id % 64u);
@@ -71,8 +70,8 @@ static uint32_t *ids_out_name_slot(trp_out_t *out, uint32_t id)
 
 bool trp_ids_out_can_name(trp_out_t *out, const trp_link_name_t *name)
 {
-    return name->id == 0 || (ids_out_name_slot(out, name->id) != NULL &&
-                             name->bytes.size <= TRP_LINK_TOPIC_NAME_SIZE_MAX);
+    return name->id == 0 ||
+           (ids_out_name_slot(out, name->id) != NULL && name->bytes.size <= TRP_LINK_TOPIC_NAME_SIZE_MAX);
 }
 
 size_t trp_ids_out_name(trp_out_t *out, uint8_t *at, const trp_link_name_t *name)
@@ -90,8 +89,7 @@ size_t trp_ids_out_define(uint8_t *at, uint32_t number, const trp_link_name_t *n
     uint8_t head[TRP_WIRE_NAME_DEFINITION_SIZE];
     trp_store_le32(head, name->generation);
     head[4] = name->space;
-    trp_envelope_t envelope = {.kind = TRP_ENVELOPE_NAME,
-                               .target = number,
-                               .size = (uint32_t)(sizeof(head) + name->bytes.size)};
+    trp_envelope_t envelope = {
+        .kind = TRP_ENVELOPE_NAME, .target = number, .size = (uint32_t)(sizeof(head) + name->bytes.size)};
     return ids_out_write(at, &envelope, head, sizeof(head), name->bytes);
 }

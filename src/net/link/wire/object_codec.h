@@ -47,9 +47,8 @@ troupe_drop_t trp_object_decode(trp_objects_t *objects, const trp_type_t *type, 
 troupe_drop_t trp_object_of_body(trp_objects_t *objects, const trp_type_t *type, trp_body_t *bytes,
                                  trp_body_t **ret_object);
 /* Decodes entry `number`, which must be less than the row's length. */
-troupe_drop_t trp_object_of_row(trp_objects_t *objects, const trp_type_t *type,
-                                trp_object_row_t *row, uint32_t number, trp_view_t bytes,
-                                trp_body_t **ret_object);
+troupe_drop_t trp_object_of_row(trp_objects_t *objects, const trp_type_t *type, trp_object_row_t *row, uint32_t number,
+                                trp_view_t bytes, trp_body_t **ret_object);
 
 /* Call after all dispatchers have finished the frame, if the row has items. */
 void trp_object_row_fini(trp_object_row_t *row);

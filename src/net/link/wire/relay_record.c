@@ -14,8 +14,7 @@ static size_t relay_record_key_size(uint8_t flags)
 
 size_t trp_relay_record_size(const trp_relay_record_t *record)
 {
-    return TRP_RELAY_HEAD_SIZE + relay_record_key_size(record->flags) + record->data.size +
-           record->bytes.size;
+    return TRP_RELAY_HEAD_SIZE + relay_record_key_size(record->flags) + record->data.size + record->bytes.size;
 }
 
 void trp_relay_record_put(uint8_t *out, const trp_relay_record_t *record)

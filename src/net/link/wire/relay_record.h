@@ -32,11 +32,9 @@ typedef enum trp_relay_kind {
 enum {
     TRP_RELAY_FORWARDED = 1 << 0, /* `uid` is the sender. Without this flag it is the receiver. */
     TRP_RELAY_HAS_KEY = 1 << 1,   /* The public key of `uid` precedes the data. */
-    TRP_RELAY_INTRODUCE =
-        1 << 2,                /* SERVICE: the server sends FOUND ahead. FOUND: it is that one. */
-    TRP_RELAY_OLDEST = 1 << 3, /* SERVICE: the sender keeps no earlier message. */
-    TRP_RELAY_CLOSED =
-        1 << 4, /* MISSING: the node's connection was closed, and is not just silent. */
+    TRP_RELAY_INTRODUCE = 1 << 2, /* SERVICE: the server sends FOUND ahead. FOUND: it is that one. */
+    TRP_RELAY_OLDEST = 1 << 3,    /* SERVICE: the sender keeps no earlier message. */
+    TRP_RELAY_CLOSED = 1 << 4,    /* MISSING: the node's connection was closed, and is not just silent. */
 };
 
 typedef struct trp_relay_record {

@@ -13,7 +13,7 @@
 #include "net/link/wire/wire.h"
 
 #define TRP_WIRE_RUN_SIZE (TRP_WIRE_ENVELOPE_SIZE + 8u) /* Before the bodies. */
-#define TRP_WIRE_RUN_BODY_MAX 2048u /* For larger bodies, a header's cost is negligible. */
+#define TRP_WIRE_RUN_BODY_MAX 2048u                     /* For larger bodies, a header's cost is negligible. */
 
 /* The bytes from one body to the next. No message is shorter than an empty envelope, so the bounds in bytes of frames
  * and queues also bound their messages. */
@@ -37,10 +37,8 @@ static inline uint32_t trp_wire_run_body_size(const uint8_t *at)
 static inline bool trp_wire_run_is_sound(const uint8_t *at)
 {
     const uint64_t size = (uint64_t)TRP_WIRE_ENVELOPE_SIZE + trp_load_le32(at);
-    return at[TRP_AT_FLAGS] == 0 && size > TRP_WIRE_RUN_SIZE &&
-           trp_wire_run_body_size(at) <= TRP_WIRE_RUN_BODY_MAX &&
-           size - TRP_WIRE_RUN_SIZE ==
-               (uint64_t)trp_wire_run_len(at) * trp_wire_run_stride(trp_wire_run_body_size(at));
+    return at[TRP_AT_FLAGS] == 0 && size > TRP_WIRE_RUN_SIZE && trp_wire_run_body_size(at) <= TRP_WIRE_RUN_BODY_MAX &&
+           size - TRP_WIRE_RUN_SIZE == (uint64_t)trp_wire_run_len(at) * trp_wire_run_stride(trp_wire_run_body_size(at));
 }
 
 /* The envelope that each of its messages would have. */

@@ -51,8 +51,7 @@ troupe_err_t trp_wire_get_frame(trp_view_t view, trp_frame_header_t *ret_header)
 uint8_t *trp_wire_put_envelope(uint8_t *out, const trp_envelope_t *envelope)
 {
     TRP_ASSERT(envelope->kind > 0 && envelope->kind < TRP_ENVELOPE_KIND_LEN);
-    trp_wire_put_fixed(out, envelope->size,
-                       trp_wire_kind_word(envelope->kind, envelope->flags, envelope->type),
+    trp_wire_put_fixed(out, envelope->size, trp_wire_kind_word(envelope->kind, envelope->flags, envelope->type),
                        envelope->target, envelope->sender);
     out += TRP_WIRE_ENVELOPE_SIZE;
     if ((envelope->flags & TRP_ENVELOPE_FOREIGN) != 0) {
@@ -86,8 +85,7 @@ static void wire_get_extra(const uint8_t *in, trp_envelope_t *envelope)
     }
 }
 
-troupe_err_t trp_wire_take_envelope(trp_view_t *view, trp_envelope_t *ret_envelope,
-                                    trp_view_t *ret_body)
+troupe_err_t trp_wire_take_envelope(trp_view_t *view, trp_envelope_t *ret_envelope, trp_view_t *ret_body)
 {
     if (view->size < TRP_WIRE_ENVELOPE_SIZE) {
         return TROUPE_EPROTOCOL;
@@ -102,16 +100,14 @@ troupe_err_t trp_wire_take_envelope(trp_view_t *view, trp_envelope_t *ret_envelo
         .sender = trp_load_le64(in + TRP_AT_SENDER),
     };
     size_t whole = trp_wire_envelope_size(envelope.flags, envelope.size);
-    if (whole > view->size || envelope.kind == 0 ||
-        (envelope.kind & ~TRP_ENVELOPE_RUN) >= TRP_ENVELOPE_KIND_LEN) {
+    if (whole > view->size || envelope.kind == 0 || (envelope.kind & ~TRP_ENVELOPE_RUN) >= TRP_ENVELOPE_KIND_LEN) {
         return TROUPE_EPROTOCOL;
     }
     if ((envelope.flags & TRP_ENVELOPE_STANDIN) != 0 && envelope.size != TRP_WIRE_STANDIN_SIZE) {
         return TROUPE_EPROTOCOL;
     }
     wire_get_extra(in + TRP_WIRE_ENVELOPE_SIZE, &envelope);
-    *ret_body =
-        trp_view_make(in + TRP_WIRE_ENVELOPE_SIZE + trp_wire_extra(envelope.flags), envelope.size);
+    *ret_body = trp_view_make(in + TRP_WIRE_ENVELOPE_SIZE + trp_wire_extra(envelope.flags), envelope.size);
     view->data += whole;
     view->size -= whole;
     *ret_envelope = envelope;
@@ -122,9 +118,8 @@ void trp_wire_put_ack(uint8_t out[TRP_WIRE_ACK_SIZE], const trp_link_ack_t *ack)
 {
     trp_frame_header_t header = {.kind = TRP_FRAME_ACK,
                                  .lane = TRP_LANE_CONTROL,
-                                 .flags =
-                                     (uint16_t)((ack->keeps_bulk ? WIRE_ACK_KEEPS_BULK : 0) |
-                                                (ack->keeps_control ? WIRE_ACK_KEEPS_CONTROL : 0))};
+                                 .flags = (uint16_t)((ack->keeps_bulk ? WIRE_ACK_KEEPS_BULK : 0) |
+                                                     (ack->keeps_control ? WIRE_ACK_KEEPS_CONTROL : 0))};
     trp_wire_put_frame(out, &header);
     trp_store_le64(out + TRP_WIRE_FRAME_SIZE, ack->taken_ordinary);
     trp_store_le64(out + TRP_WIRE_FRAME_SIZE + 8, ack->taken_control);
@@ -150,10 +145,8 @@ troupe_err_t trp_wire_get_ack(trp_view_t frame, trp_link_ack_t *ret_ack)
 
 void trp_wire_put_direct(uint8_t out[TRP_WIRE_DIRECT_SIZE], const trp_direct_note_t *note)
 {
-    const trp_frame_header_t header = {.kind = TRP_FRAME_DIRECT,
-                                       .flags = note->step,
-                                       .count = note->port,
-                                       .sequence = note->number};
+    const trp_frame_header_t header = {
+        .kind = TRP_FRAME_DIRECT, .flags = note->step, .count = note->port, .sequence = note->number};
     memset(out, 0, TRP_WIRE_DIRECT_SIZE);
     trp_wire_put_frame(out, &header);
     if (note->key != NULL) {
@@ -168,8 +161,8 @@ troupe_err_t trp_wire_get_direct(trp_view_t frame, trp_direct_note_t *ret_note)
         header.kind != TRP_FRAME_DIRECT || header.count > UINT16_MAX) {
         return TROUPE_EPROTOCOL;
     }
-    *ret_note = (trp_direct_note_t){header.flags, (uint16_t)header.count, header.sequence,
-                                    frame.data + TRP_WIRE_FRAME_SIZE};
+    *ret_note =
+        (trp_direct_note_t){header.flags, (uint16_t)header.count, header.sequence, frame.data + TRP_WIRE_FRAME_SIZE};
     return TROUPE_OK;
 }
 
@@ -189,7 +182,7 @@ troupe_err_t trp_wire_get_chunk(trp_view_t frame, trp_chunk_t *ret_chunk)
         return TROUPE_EPROTOCOL;
     }
     const uint8_t *in = frame.data + TRP_WIRE_FRAME_SIZE;
-    *ret_chunk = (trp_chunk_t){trp_load_le64(in), trp_load_le64(in + 8), trp_load_le64(in + 16),
-                               trp_load_le64(in + 24)};
+    *ret_chunk =
+        (trp_chunk_t){trp_load_le64(in), trp_load_le64(in + 8), trp_load_le64(in + 16), trp_load_le64(in + 24)};
     return TROUPE_OK;
 }

@@ -28,9 +28,9 @@ static troupe_err_t ops_run(trp_admin_session_t *session, const trp_admin_reques
         [TRP_ADMIN_PRESENCE] = trp_admin_presence,
     };
     TRP_ASSERT((size_t)request->op < TRP_ARRAY_LEN(ops));
-    return ops[request->op] != NULL ? ops[request->op](session, request)
-                                    : trp_admin_run_module(session, request, request->op,
-                                                           trp_admin_op_name(request->op));
+    return ops[request->op] != NULL
+               ? ops[request->op](session, request)
+               : trp_admin_run_module(session, request, request->op, trp_admin_op_name(request->op));
 }
 
 static troupe_err_t ops_serve_one(trp_admin_session_t *session)
@@ -41,8 +41,7 @@ static troupe_err_t ops_serve_one(trp_admin_session_t *session)
     uint64_t deadline_ns = trp_clock_add(trp_clock_now(), trp_clock_from_ms(TRP_ADMIN_IDLE_MS));
     TROUPE_TRY(trp_admin_frame_read(session->fd, session->stop_fd, deadline_ns, &session->in));
     trp_arena_init(&arena);
-    troupe_err_t err =
-        trp_admin_request_parse(session->in.data, session->in.size, &arena, &request, problem);
+    troupe_err_t err = trp_admin_request_parse(session->in.data, session->in.size, &arena, &request, problem);
     if (err == TROUPE_OK) {
         TRP_LOG(&session->node->log, TROUPE_LOG_NODE, TROUPE_LOG_DEBUG, "admin.request", "op=%s",
                 trp_admin_op_name(request.op));

@@ -39,11 +39,9 @@ static troupe_err_t presence_list(trp_admin_session_t *session, const char *patt
 {
     presence_rows_t rows = {session, .left = limit > 0 ? limit : UINT64_MAX};
     trp_admin_rows_begin(session, "topics");
-    const troupe_err_t err =
-        troupe_presence_list(&session->node->base, pattern, presence_add_row, &rows);
+    const troupe_err_t err = troupe_presence_list(&session->node->base, pattern, presence_add_row, &rows);
     TROUPE_TRY(rows.error);
-    return err == TROUPE_OK ? trp_admin_rows_end(session, rows.is_cut)
-                            : trp_admin_refuse(session, err, NULL);
+    return err == TROUPE_OK ? trp_admin_rows_end(session, rows.is_cut) : trp_admin_refuse(session, err, NULL);
 }
 
 static troupe_err_t presence_send(trp_admin_session_t *session, const troupe_message_t *message)
@@ -90,6 +88,5 @@ troupe_err_t trp_admin_presence(trp_admin_session_t *session, const trp_admin_re
         troupe_text_copy(given, pattern, sizeof(pattern)) != TROUPE_OK) {
         return trp_admin_refuse(session, TROUPE_EINVAL, TRP_PATTERN_RULE);
     }
-    return request->follows ? presence_watch(session, pattern)
-                            : presence_list(session, pattern, request->limit);
+    return request->follows ? presence_watch(session, pattern) : presence_list(session, pattern, request->limit);
 }

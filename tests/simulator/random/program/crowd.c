@@ -14,8 +14,8 @@
 #define CROWD_MEMBERS_MAX 2000u /* Also the most pairs of a sender and a reader. */
 #define CROWD_THREADS_MAX 48u
 #define CROWD_SIZE_MAX (3u << 20)
-#define CROWD_ENVELOPE_SIZE 128u /* About what a message takes in a mailbox, besides its body. */
-#define CROWD_BURST_SIZE (32u << 10) /* An actor sends this much in one callback, or one message. */
+#define CROWD_ENVELOPE_SIZE 128u      /* About what a message takes in a mailbox, besides its body. */
+#define CROWD_BURST_SIZE (32u << 10)  /* An actor sends this much in one callback, or one message. */
 #define CROWD_PAUSE_SIZE (128u << 10) /* A slow reader pauses after this much. */
 #define CROWD_PAUSE_MS 5u
 #define CROWD_STASH_MS 700u
@@ -74,8 +74,7 @@ static uint32_t crowd_len(const crowd_t *crowd, uint32_t size)
 
 static troupe_type_t crowd_register(troupe_node_t *node)
 {
-    const troupe_type_options_t options = {
-        .size = sizeof(options), .name = "crowd", .size_max = CROWD_SIZE_MAX};
+    const troupe_type_options_t options = {.size = sizeof(options), .name = "crowd", .size_max = CROWD_SIZE_MAX};
     troupe_type_t type = {0};
     MUST(troupe_type_register(node, &options, &type));
     return type;
@@ -83,8 +82,7 @@ static troupe_type_t crowd_register(troupe_node_t *node)
 
 static void crowd_spawn(crowd_t *crowd, troupe_node_t *node, const troupe_behavior_t *behavior)
 {
-    const troupe_spawn_options_t options = {
-        .size = sizeof(options), .args = &crowd, .args_size = sizeof(crowd_t *)};
+    const troupe_spawn_options_t options = {.size = sizeof(options), .args = &crowd, .args_size = sizeof(crowd_t *)};
     troupe_err_t err = TROUPE_OK;
     while ((err = troupe_node_spawn(node, behavior, &options, NULL)) == TROUPE_EOVERLOAD) {
         troupe_sim_sleep(record.sim, CROWD_RETRY_MS);
@@ -98,15 +96,12 @@ static troupe_err_t reader_init(troupe_actor_t *self, void *state, const void *a
 {
     crowd_t *crowd = *(crowd_t *const *)args;
     const bool has_group = crowd_route(crowd) == ROUTE_JOB;
-    const troupe_subscribe_options_t options = {.size = sizeof(options),
-                                                .group = has_group ? "g" : NULL,
-                                                .group_size = has_group,
-                                                .cluster = true};
+    const troupe_subscribe_options_t options = {
+        .size = sizeof(options), .group = has_group ? "g" : NULL, .group_size = has_group, .cluster = true};
     troupe_topic_t topic = {0};
     crowd->refs[crowd->readers_started] = troupe_self(self);
     *(member_t *)state = (member_t){.crowd = crowd, .index = crowd->readers_started++};
-    MUST(
-        troupe_topic_open(troupe_actor_node(self), crowd->name, strlen(crowd->name), NULL, &topic));
+    MUST(troupe_topic_open(troupe_actor_node(self), crowd->name, strlen(crowd->name), NULL, &topic));
     MUST(troupe_subscribe(self, topic, &options));
     return TROUPE_OK;
 }
@@ -116,8 +111,8 @@ static void reader_see(member_t *reader, const crowd_head_t *head)
     crowd_t *crowd = reader->crowd;
     uint32_t *next = &crowd->next[reader->index * crowd->senders + head->sender];
     if (crowd_route(crowd) != ROUTE_JOB && head->number != *next) {
-        EXPECT("crowd-no-loss", false, "step %u: reader %u gets message %u of sender %u, not %u",
-               crowd->step->index, reader->index, head->number, head->sender, *next);
+        EXPECT("crowd-no-loss", false, "step %u: reader %u gets message %u of sender %u, not %u", crowd->step->index,
+               reader->index, head->number, head->sender, *next);
     }
     ++*next;
     reader->len++;
@@ -126,8 +121,7 @@ static void reader_see(member_t *reader, const crowd_head_t *head)
     record.outcome->messages++;
 }
 
-static troupe_err_t reader_receive(troupe_actor_t *self, void *state,
-                                   const troupe_message_t *message)
+static troupe_err_t reader_receive(troupe_actor_t *self, void *state, const troupe_message_t *message)
 {
     member_t *reader = state;
     crowd_t *crowd = reader->crowd;
@@ -139,9 +133,7 @@ static troupe_err_t reader_receive(troupe_actor_t *self, void *state,
         reader->has_unstashed = true;
         troupe_unstash_all(self);
     } else if (pace == PACE_STASHES && !reader->has_unstashed) {
-        MUST(reader->has_stashed
-                 ? TROUPE_OK
-                 : troupe_timer_once(self, 1, CROWD_STASH_MS, TROUPE_TYPE_TEXT, "", 0));
+        MUST(reader->has_stashed ? TROUPE_OK : troupe_timer_once(self, 1, CROWD_STASH_MS, TROUPE_TYPE_TEXT, "", 0));
         reader->has_stashed = true;
         crowds_seen++; /* Its timer may wait behind seconds of such work. */
         MUST(troupe_stash(self));
@@ -156,18 +148,14 @@ static troupe_err_t reader_receive(troupe_actor_t *self, void *state,
 
 static void readers_start(crowd_t *crowd)
 {
-    static const troupe_behavior_t behavior = {.size = sizeof(behavior),
-                                               .state_size = sizeof(member_t),
-                                               .init = reader_init,
-                                               .receive = reader_receive};
+    static const troupe_behavior_t behavior = {
+        .size = sizeof(behavior), .state_size = sizeof(member_t), .init = reader_init, .receive = reader_receive};
     const uint32_t host = crowd->step->choices[STEP_TOPIC];
     for (uint32_t i = 0; i < PROGRAM_NODES; i++) {
         (void)crowd_register(troupe_sim_node(record.sim, i));
     }
     for (uint32_t i = 0; i < crowd->readers; i++) {
-        crowd_spawn(crowd,
-                    troupe_sim_node(record.sim, host < PROGRAM_NODES ? host : i % PROGRAM_NODES),
-                    &behavior);
+        crowd_spawn(crowd, troupe_sim_node(record.sim, host < PROGRAM_NODES ? host : i % PROGRAM_NODES), &behavior);
     }
     while (crowd->readers_ready < crowd->readers) {
         troupe_sim_sleep(record.sim, CROWD_RETRY_MS);
@@ -180,8 +168,7 @@ static void readers_start(crowd_t *crowd)
 static troupe_err_t sender_send(member_t *sender, troupe_actor_t *self, troupe_port_t *port)
 {
     /* The bodies overlap, since only their heads are read. */
-    static crowd_head_t bodies[(size_t)TRP_PLAN_FAULTS_MAX * CROWD_MEMBERS_MAX +
-                               CROWD_SIZE_MAX / sizeof(crowd_head_t)];
+    static crowd_head_t bodies[(size_t)TRP_PLAN_FAULTS_MAX * CROWD_MEMBERS_MAX + CROWD_SIZE_MAX / sizeof(crowd_head_t)];
     static const troupe_publish_options_t jobs = {.size = sizeof(jobs), .to = TROUPE_TO_GROUPS};
     crowd_t *crowd = sender->crowd;
     crowd_head_t *body = &bodies[crowd->step->index * CROWD_MEMBERS_MAX + sender->index];
@@ -190,15 +177,13 @@ static troupe_err_t sender_send(member_t *sender, troupe_actor_t *self, troupe_p
     troupe_err_t err = TROUPE_OK;
     *body = (crowd_head_t){sender->index, sender->len};
     if (crowd_route(crowd) == ROUTE_TELL) {
-        err = self != NULL ? troupe_tell(self, to, crowd->type, body, crowd->size)
-                           : troupe_port_tell(port, to, (troupe_ref_t){0}, crowd->type, body,
-                                              crowd->size, PROGRAM_PATIENCE_MS);
-    } else {
         err = self != NULL
-                  ? troupe_publish_with(self, crowd->step->topic, options, crowd->type, body,
-                                        crowd->size)
-                  : troupe_port_publish_with(port, crowd->step->topic, options, crowd->type, body,
-                                             crowd->size, PROGRAM_PATIENCE_MS);
+                  ? troupe_tell(self, to, crowd->type, body, crowd->size)
+                  : troupe_port_tell(port, to, (troupe_ref_t){0}, crowd->type, body, crowd->size, PROGRAM_PATIENCE_MS);
+    } else {
+        err = self != NULL ? troupe_publish_with(self, crowd->step->topic, options, crowd->type, body, crowd->size)
+                           : troupe_port_publish_with(port, crowd->step->topic, options, crowd->type, body, crowd->size,
+                                                      PROGRAM_PATIENCE_MS);
     }
     if (err == TROUPE_OK) {
         sender->len++;
@@ -209,8 +194,7 @@ static troupe_err_t sender_send(member_t *sender, troupe_actor_t *self, troupe_p
     return err;
 }
 
-static troupe_err_t sender_receive(troupe_actor_t *self, void *state,
-                                   const troupe_message_t *message)
+static troupe_err_t sender_receive(troupe_actor_t *self, void *state, const troupe_message_t *message)
 {
     member_t *sender = state;
     crowd_t *crowd = sender->crowd;
@@ -222,8 +206,7 @@ static troupe_err_t sender_receive(troupe_actor_t *self, void *state,
         crowd->senders_ended++;
         troupe_stop(self);
     } else {
-        MUST(troupe_timer_once(self, 1, sender->len < end ? CROWD_RETRY_MS : 1, TROUPE_TYPE_TEXT,
-                               "", 0));
+        MUST(troupe_timer_once(self, 1, sender->len < end ? CROWD_RETRY_MS : 1, TROUPE_TYPE_TEXT, "", 0));
     }
     return TROUPE_OK;
 }
@@ -270,17 +253,14 @@ static void crowd_init(crowd_t *crowd, step_t *step)
     crowd->readers = CROWD_MEMBERS_MAX / crowd->senders;
     const uint64_t len = load / (crowd->size + crowd_copies(crowd) * CROWD_ENVELOPE_SIZE) + 1;
     const bool has_threads = step->choices[STEP_STYLE] == CROWD_PORTS;
-    crowd->senders =
-        (uint32_t)trp_min(crowd->senders, has_threads ? trp_min(len, CROWD_THREADS_MAX) : len);
+    crowd->senders = (uint32_t)trp_min(crowd->senders, has_threads ? trp_min(len, CROWD_THREADS_MAX) : len);
     crowd->sends = (uint32_t)(len / crowd->senders);
 }
 
 void crowd_run(step_t *step, troupe_node_t *node)
 {
-    static const troupe_behavior_t behavior = {.size = sizeof(behavior),
-                                               .state_size = sizeof(member_t),
-                                               .init = sender_init,
-                                               .receive = sender_receive};
+    static const troupe_behavior_t behavior = {
+        .size = sizeof(behavior), .state_size = sizeof(member_t), .init = sender_init, .receive = sender_receive};
     crowd_t *crowd = &crowds[step->index];
     crowd_init(crowd, step);
     readers_start(crowd);
@@ -294,16 +274,14 @@ void crowd_run(step_t *step, troupe_node_t *node)
         }
     }
     for (uint64_t before = UINT64_MAX;
-         before != crowds_seen &&
-         (crowd->senders_ended < crowd->senders || crowd->seen < crowd->owed);) {
+         before != crowds_seen && (crowd->senders_ended < crowd->senders || crowd->seen < crowd->owed);) {
         before = crowds_seen;
         troupe_sim_sleep(record.sim, PROGRAM_STALL_MS / 2);
     }
     EXPECT("crowd-no-loss", crowd->seen == crowd->owed,
-           "step %u: %u readers see %" PRIu64 " of %" PRIu64
-           " messages of %u bytes from %u senders",
-           step->index, crowd->readers, crowd->seen, crowd->owed, crowd->size, crowd->senders);
-    EXPECT("progress", crowd->senders_ended == crowd->senders, "step %u: %u senders do not end",
-           step->index, crowd->senders - crowd->senders_ended);
+           "step %u: %u readers see %" PRIu64 " of %" PRIu64 " messages of %u bytes from %u senders", step->index,
+           crowd->readers, crowd->seen, crowd->owed, crowd->size, crowd->senders);
+    EXPECT("progress", crowd->senders_ended == crowd->senders, "step %u: %u senders do not end", step->index,
+           crowd->senders - crowd->senders_ended);
     troupe_topic_close(node, &step->topic);
 }

@@ -26,8 +26,7 @@ typedef struct delivery {
 
 static struct {
     uint32_t subscribed[TOPICS];
-    uint32_t
-        uninformed[TRP_PLAN_FAULTS_MAX]; /* By reader: the nodes that may not know of it yet. */
+    uint32_t uninformed[TRP_PLAN_FAULTS_MAX]; /* By reader: the nodes that may not know of it yet. */
     uint64_t heard_ms[TRP_PLAN_FAULTS_MAX];
     uint32_t last_seen[TRP_PLAN_FAULTS_MAX][TRP_PLAN_FAULTS_MAX]; /* By reader and sender. */
     uint32_t stale[TRP_PLAN_FAULTS_MAX];
@@ -72,8 +71,7 @@ static excuse_t excuse_of_doomed_member(uint32_t topic)
 
 static bool is_ordered(const step_t *sender)
 {
-    return sender->choices[STEP_STYLE] != SENDER_BRIEF_PORTS &&
-           sender->choices[STEP_STYLE] != SENDER_BRIEF_ACTORS;
+    return sender->choices[STEP_STYLE] != SENDER_BRIEF_PORTS && sender->choices[STEP_STYLE] != SENDER_BRIEF_ACTORS;
 }
 
 /* ---- while the program runs ------------------------------------------------------------------ */
@@ -87,8 +85,7 @@ static uint32_t unreachable_hosts(uint32_t observer)
         const troupe_node_t *other = troupe_sim_node(record.sim, host);
         troupe_member_t member;
         if (node != NULL && other != NULL &&
-            troupe_cluster_member(node, troupe_node_uid(other), &member) == TROUPE_OK &&
-            member.is_unreachable) {
+            troupe_cluster_member(node, troupe_node_uid(other), &member) == TROUPE_OK && member.is_unreachable) {
             set |= 1u << host;
         }
     }
@@ -110,8 +107,7 @@ uint32_t deliveries_begin(const step_t *sender)
         owed &= ~((program.quitting >> program.steps[i].host & 1) << i);
         owed &= ~((deliveries.uninformed[i] >> sender->host & 1) << i);
     }
-    deliveries.items[++deliveries.len] =
-        (delivery_t){.sender = sender, .sent_ms = record_now(), .owed = owed};
+    deliveries.items[++deliveries.len] = (delivery_t){.sender = sender, .sent_ms = record_now(), .owed = owed};
     return deliveries.len;
 }
 
@@ -133,9 +129,7 @@ static uint64_t unhindered_age_ms(const delivery_t *item)
 {
     uint64_t since_ms = item->sent_ms;
     for (uint32_t i = 0; i < record.plan->faults.len; i++) {
-        since_ms += record.plan->faults.items[i].kind < PLAN_READER
-                        ? record.plan->faults.items[i].duration_ms
-                        : 0;
+        since_ms += record.plan->faults.items[i].kind < PLAN_READER ? record.plan->faults.items[i].duration_ms : 0;
     }
     return record_now() > since_ms ? record_now() - since_ms : 0;
 }
@@ -144,26 +138,20 @@ static uint64_t unhindered_age_ms(const delivery_t *item)
 static void see_publish(const step_t *reader, const step_t *sender, uint32_t number)
 {
     uint32_t *last = &deliveries.last_seen[reader->index][sender->index];
-    EXPECT("order", !is_ordered(sender) || number > *last, "reader %u sees %u after %u",
-           reader->index, number, *last);
+    EXPECT("order", !is_ordered(sender) || number > *last, "reader %u sees %u after %u", reader->index, number, *last);
     if (reader->choices[STEP_SPEED] == SPEED_QUICK && *last != 0 && program.quitting == 0) {
-        const uint32_t stuck = readers_with(STEP_SPEED, SPEED_STUCK) &
-                               readers_with(STEP_TOPIC, reader->choices[STEP_TOPIC]);
+        const uint32_t stuck =
+            readers_with(STEP_SPEED, SPEED_STUCK) & readers_with(STEP_TOPIC, reader->choices[STEP_TOPIC]);
         const int64_t gap_ms = (int64_t)(gap_clock_ms() - deliveries.heard_ms[reader->index]);
-        EXPECT_UNLESS(program.hindrance, "gap",
-                      gap_ms <= PROGRAM_GAP_MS + (stuck != 0 ? PROGRAM_STALL_MS : 0),
-                      "the quick reader %u hears nothing for %" PRId64 " ms", reader->index,
-                      gap_ms);
+        EXPECT_UNLESS(program.hindrance, "gap", gap_ms <= PROGRAM_GAP_MS + (stuck != 0 ? PROGRAM_STALL_MS : 0),
+                      "the quick reader %u hears nothing for %" PRId64 " ms", reader->index, gap_ms);
     }
-    if (reader->choices[STEP_POLICY] == TROUPE_SLOW_KEEP_LATEST &&
-        reader->choices[STEP_SPEED] == SPEED_STUCK && reader->choices[STEP_STYLE] != READER_STASH &&
-        reader->stays) {
+    if (reader->choices[STEP_POLICY] == TROUPE_SLOW_KEEP_LATEST && reader->choices[STEP_SPEED] == SPEED_STUCK &&
+        reader->choices[STEP_STYLE] != READER_STASH && reader->stays) {
         /* Only one value may wait for it, unless another reader has held the sender back. */
         const uint64_t age_ms = unhindered_age_ms(&deliveries.items[number]);
         deliveries.stale[reader->index] += age_ms > PROGRAM_STUCK_MS / 2;
-        EXPECT("latest",
-               deliveries.stale[reader->index] <= 1 ||
-                   readers_with(STEP_POLICY, TROUPE_SLOW_MAILBOX) != 0,
+        EXPECT("latest", deliveries.stale[reader->index] <= 1 || readers_with(STEP_POLICY, TROUPE_SLOW_MAILBOX) != 0,
                "reader %u was given an old value, though %u was waiting", reader->index, number);
     }
     *last = number;
@@ -176,8 +164,8 @@ uint32_t deliveries_see(const step_t *reader, const void *body)
     memcpy(&number, body, sizeof(number));
     delivery_t *item = &deliveries.items[number];
     const bool is_job = step_has_group(reader);
-    EXPECT("at-most-once", (item->seen & (is_job ? UINT32_MAX : 1u << reader->index)) == 0,
-           "message %u is seen twice", number);
+    EXPECT("at-most-once", (item->seen & (is_job ? UINT32_MAX : 1u << reader->index)) == 0, "message %u is seen twice",
+           number);
     item->seen |= 1u << reader->index;
     deliveries.uninformed[reader->index] &= ~(1u << item->sender->host);
     record.outcome->messages++;
@@ -185,10 +173,8 @@ uint32_t deliveries_see(const step_t *reader, const void *body)
         see_publish(reader, item->sender, number);
     } else if (reader->choices[STEP_SPEED] == SPEED_SLOW &&
                (item->owed & readers_staying() & readers_with(STEP_SPEED, SPEED_QUICK)) != 0) {
-        EXPECT_UNLESS(program.hindrance, "free-member",
-                      record_now() <= item->sent_ms + DELIVERIES_JOB_WAIT_MS,
-                      "job %u waits for the slow reader %u, though another is free", number,
-                      reader->index);
+        EXPECT_UNLESS(program.hindrance, "free-member", record_now() <= item->sent_ms + DELIVERIES_JOB_WAIT_MS,
+                      "job %u waits for the slow reader %u, though another is free", number, reader->index);
     }
     return number;
 }
@@ -199,10 +185,8 @@ void deliveries_answer(uint32_t number, troupe_err_t result)
     EXPECT("one-result", !item->has_result, "request %u has a second result", number);
     item->has_result = true;
     item->is_answered = result == TROUPE_OK;
-    if ((item->owed & readers_staying()) != 0 &&
-        (program.quitting >> item->sender->host & 1) == 0) {
-        EXPECT("job-no-loss", result != TROUPE_ENOSUBSCRIBER,
-               "request %u finds no member, though one stays", number);
+    if ((item->owed & readers_staying()) != 0 && (program.quitting >> item->sender->host & 1) == 0) {
+        EXPECT("job-no-loss", result != TROUPE_ENOSUBSCRIBER, "request %u finds no member, though one stays", number);
     }
 }
 
@@ -229,9 +213,8 @@ uint64_t deliveries_link_drops(void)
 /* A node that stops or leaves drains the subscriptions of its actors. */
 static bool is_drained_by_node(const step_t *reader)
 {
-    return reader->end_ms == UINT64_MAX && step_is_cut_short(reader) &&
-           program.hindrance == EXCUSE_NONE && reader->choices[STEP_STYLE] == READER_ACTOR &&
-           reader->choices[STEP_SPEED] == SPEED_QUICK &&
+    return reader->end_ms == UINT64_MAX && step_is_cut_short(reader) && program.hindrance == EXCUSE_NONE &&
+           reader->choices[STEP_STYLE] == READER_ACTOR && reader->choices[STEP_SPEED] == SPEED_QUICK &&
            reader->choices[STEP_TOPIC] != TOPIC_HISTORY;
 }
 
@@ -248,20 +231,16 @@ static uint32_t audit_subscriber(const step_t *reader)
     for (uint32_t number = 1; number <= deliveries.len; number++) {
         const delivery_t *item = &deliveries.items[number];
         const uint32_t sender = item->sender->index;
-        const bool is_passed =
-            is_ordered(item->sender) && deliveries.last_seen[reader->index][sender] >= number;
+        const bool is_passed = is_ordered(item->sender) && deliveries.last_seen[reader->index][sender] >= number;
         const bool is_drained = (reader->has_drained || is_drained_by_node(reader)) &&
-                                item->sender->choices[STEP_STYLE] == SENDER_ACTOR &&
-                                !step_is_cut_short(item->sender);
+                                item->sender->choices[STEP_STYLE] == SENDER_ACTOR && !step_is_cut_short(item->sender);
         const bool is_seen = (item->seen & bit) != 0;
         senders_seen_last |= (uint32_t)is_seen << sender; /* The newest need not be owed. */
-        if (!item->is_accepted || (item->owed & bit) == 0 ||
-            !(reader->stays || is_passed || is_drained)) {
+        if (!item->is_accepted || (item->owed & bit) == 0 || !(reader->stays || is_passed || is_drained)) {
             continue;
         }
         /* An append travels to the history's owner, which may be on any node. */
-        const bool may_cross_link =
-            item->sender->host != reader->host || reader->choices[STEP_TOPIC] == TOPIC_HISTORY;
+        const bool may_cross_link = item->sender->host != reader->host || reader->choices[STEP_TOPIC] == TOPIC_HISTORY;
         if (!is_seen && link_drops > 0 && may_cross_link) {
             link_drops--;
             has_order = false; /* The newest message may be among them. */
@@ -269,19 +248,17 @@ static uint32_t audit_subscriber(const step_t *reader)
         }
         if (policy == TROUPE_SLOW_MAILBOX) {
             EXPECT_UNLESS(
-                excuse_if(step_is_cut_short(reader) || reader->choices[STEP_TOPIC] == TOPIC_HISTORY,
-                          excuse_of_doom()),
-                "publish-no-loss", is_seen, "reader %u never sees message %u of sender %u",
-                reader->index, number, sender);
+                excuse_if(step_is_cut_short(reader) || reader->choices[STEP_TOPIC] == TOPIC_HISTORY, excuse_of_doom()),
+                "publish-no-loss", is_seen, "reader %u never sees message %u of sender %u", reader->index, number,
+                sender);
         }
-        misses += !is_seen && policy != TROUPE_SLOW_MAILBOX && !step_is_cut_short(item->sender) &&
-                  !step_is_cut_short(reader);
+        misses +=
+            !is_seen && policy != TROUPE_SLOW_MAILBOX && !step_is_cut_short(item->sender) && !step_is_cut_short(reader);
         senders_seen_last &= ~((uint32_t)!is_seen << sender);
         has_order = has_order && is_ordered(item->sender);
     }
     if (policy >= TROUPE_SLOW_DROP_OLDEST && misses > 0 && has_order && program.quitting == 0) {
-        EXPECT("latest", senders_seen_last != 0, "reader %u lacks the newest message",
-               reader->index);
+        EXPECT("latest", senders_seen_last != 0, "reader %u lacks the newest message", reader->index);
     }
     return misses;
 }
@@ -295,8 +272,7 @@ static void audit_jobs(void)
     uint64_t unseen = 0;
     for (uint32_t number = 1; number <= deliveries.len; number++) {
         const delivery_t *item = &deliveries.items[number];
-        if (item->is_accepted && item->sender->choices[STEP_TOPIC] == TOPIC_JOBS &&
-            (item->owed & staying) != 0) {
+        if (item->is_accepted && item->sender->choices[STEP_TOPIC] == TOPIC_JOBS && (item->owed & staying) != 0) {
             EXPECT_UNLESS(excuse, "job-no-loss", item->seen != 0 || ++unseen <= link_drops,
                           "no member sees job %u of sender %u", number, item->sender->index);
         }
@@ -316,8 +292,7 @@ static void audit_requests(void)
             continue;
         }
         if (item->sent_ms >= since_ms + 1000) {
-            if (asked >= 9 * DELIVERIES_CAPACITY && item->sent_ms < since_ms + 1100 &&
-                program.quitting == 0) {
+            if (asked >= 9 * DELIVERIES_CAPACITY && item->sent_ms < since_ms + 1100 && program.quitting == 0) {
                 EXPECT_UNLESS(program.hindrance, "goodput", answered >= DELIVERIES_CAPACITY / 2,
                               "%u of a second's %u requests are answered in time", answered, asked);
             }
@@ -340,8 +315,7 @@ void deliveries_audit(void)
     }
     if (misses > 0) {
         const uint64_t drops = count_drops(TROUPE_DROP_SLOW_SUBSCRIBER);
-        EXPECT("drops-counted", misses <= drops, "policies drop %u messages, and count %" PRIu64,
-               misses, drops);
+        EXPECT("drops-counted", misses <= drops, "policies drop %u messages, and count %" PRIu64, misses, drops);
     }
     audit_jobs();
     audit_requests();

@@ -59,8 +59,7 @@ bool step_is_valid(const trp_fault_t *step)
 
 const char *step_topic(const step_t *step)
 {
-    static const char *const names[TOPICS] = {"news.a", "priority.a", "jobs.a", "requests.a",
-                                              "history.a"};
+    static const char *const names[TOPICS] = {"news.a", "priority.a", "jobs.a", "requests.a", "history.a"};
     return names[step->choices[STEP_TOPIC]];
 }
 
@@ -77,16 +76,15 @@ bool step_is_cut_short(const step_t *step)
 bool step_try(const step_t *step, troupe_err_t err, const char *text)
 {
     if ((program.quitting >> step->host & 1) == 0) {
-        EXPECT_UNLESS(excuse_if(err == TROUPE_ETIMEOUT, program.hindrance), "error",
-                      err == TROUPE_OK, "step %u: %s: %s", step->index, text, troupe_err_name(err));
+        EXPECT_UNLESS(excuse_if(err == TROUPE_ETIMEOUT, program.hindrance), "error", err == TROUPE_OK,
+                      "step %u: %s: %s", step->index, text, troupe_err_name(err));
     }
     return err == TROUPE_OK;
 }
 
 void step_run_actor(step_t *step, troupe_node_t *node, const troupe_behavior_t *behavior)
 {
-    const troupe_spawn_options_t options = {
-        .size = sizeof(options), .args = &step, .args_size = sizeof(step_t *)};
+    const troupe_spawn_options_t options = {.size = sizeof(options), .args = &step, .args_size = sizeof(step_t *)};
     step->has_actor = true;
     if (STEP_TRY(step, troupe_node_spawn(node, behavior, &options, NULL))) {
         while (step->has_actor) {
@@ -99,21 +97,17 @@ static void step_run(troupe_node_t *node, void *user)
 {
     step_t *step = user;
     const char *name = step_topic(step);
-    const troupe_topic_options_t options = {
-        .size = sizeof(options), .priority = step->choices[STEP_TOPIC] == TOPIC_PRIORITY};
+    const troupe_topic_options_t options = {.size = sizeof(options),
+                                            .priority = step->choices[STEP_TOPIC] == TOPIC_PRIORITY};
     troupe_sim_sleep(record.sim, step->begin_ms > record_now() ? step->begin_ms - record_now() : 0);
     if (step->kind == PLAN_QUIT) {
         program.quitting |= 1u << step->host;
-        MUST(step->choices[STEP_STYLE] ? troupe_node_leave(node)
-                                       : troupe_node_stop(node, PROGRAM_PATIENCE_MS));
+        MUST(step->choices[STEP_STYLE] ? troupe_node_leave(node) : troupe_node_stop(node, PROGRAM_PATIENCE_MS));
     } else if (step->kind == PLAN_CROWD) {
         crowd_run(step, node);
     } else if (step->kind >= PLAN_WATCHER) {
-        (step->kind == PLAN_WATCHER  ? watcher_run
-         : step->kind == PLAN_CLIENT ? client_run
-                                     : feeder_run)(step, node);
-    } else if (STEP_TRY(step,
-                        troupe_topic_open(node, name, strlen(name), &options, &step->topic))) {
+        (step->kind == PLAN_WATCHER ? watcher_run : step->kind == PLAN_CLIENT ? client_run : feeder_run)(step, node);
+    } else if (STEP_TRY(step, troupe_topic_open(node, name, strlen(name), &options, &step->topic))) {
         (step->kind == PLAN_READER ? reader_run : sender_run)(step, node);
         troupe_topic_close(node, &step->topic);
     }
@@ -157,8 +151,7 @@ static void step_start(const plan_t *plan, uint32_t index)
 
 static bool fault_is_fatal(const trp_fault_t *fault)
 {
-    return fault->kind == TRP_FAULT_LOSS ||
-           (fault->kind <= TRP_FAULT_PAUSE && fault->duration_ms > PROGRAM_MILD_MS);
+    return fault->kind == TRP_FAULT_LOSS || (fault->kind <= TRP_FAULT_PAUSE && fault->duration_ms > PROGRAM_MILD_MS);
 }
 
 static void fault_begin(const trp_fault_t *fault)
@@ -168,10 +161,8 @@ static void fault_begin(const trp_fault_t *fault)
 
 static void program_play_faults(const plan_t *plan)
 {
-    trp_plan_player_t player = {.sim = record.sim,
-                                .plan = &plan->faults,
-                                .start_ms = record_now(),
-                                .on_begin = fault_begin};
+    trp_plan_player_t player = {
+        .sim = record.sim, .plan = &plan->faults, .start_ms = record_now(), .on_begin = fault_begin};
     for (uint64_t next = 0; next != UINT64_MAX && program.hindrance != EXCUSE_NONE;) {
         troupe_sim_sleep(record.sim, next > record_now() ? next - record_now() : 0);
         next = trp_plan_play(&player);
@@ -186,13 +177,11 @@ static void program_watch_memory(troupe_node_t *node, void *host)
 {
     troupe_stats_t stats = {.size = sizeof(stats)};
     /* The senders of a crowd may all send before the first is paused. System messages get 1/16 more. */
-    const uint64_t ceiling =
-        (uint64_t)(record.plan->memory_mib != 0 ? record.plan->memory_mib : 1024) << 20;
+    const uint64_t ceiling = (uint64_t)(record.plan->memory_mib != 0 ? record.plan->memory_mib : 1024) << 20;
     const uint64_t bound = program.has_crowd ? ceiling + ceiling / 16 : PROGRAM_MEMORY_MAX;
     while (!record.is_over && troupe_node_stats(node, PROGRAM_PATIENCE_MS, &stats) == TROUPE_OK) {
-        EXPECT_UNLESS(program.hindrance, "memory", stats.pool_bytes <= bound,
-                      "node %u has %u MiB of messages", (unsigned)(uintptr_t)host,
-                      (unsigned)(stats.pool_bytes >> 20));
+        EXPECT_UNLESS(program.hindrance, "memory", stats.pool_bytes <= bound, "node %u has %u MiB of messages",
+                      (unsigned)(uintptr_t)host, (unsigned)(stats.pool_bytes >> 20));
         troupe_sim_sleep(record.sim, 1000);
     }
 }
@@ -223,8 +212,7 @@ static void program_wait(void)
     for (uint32_t i = 0; i < record.plan->faults.len; i++) {
         const step_t *step = &program.steps[i];
         while (step->is_running && !step->stays && (program.doomed >> step->host & 1) == 0) {
-            if (record_check("progress", record_now() > step->begin_ms + PROGRAM_PATIENCE_MS,
-                             EXCUSE_NONE)) {
+            if (record_check("progress", record_now() > step->begin_ms + PROGRAM_PATIENCE_MS, EXCUSE_NONE)) {
                 record_fail("progress", "step %u does not end", i);
             }
             troupe_sim_sleep(record.sim, PROGRAM_POLL_MS);
@@ -238,12 +226,9 @@ static void program_wait(void)
 
 void program_run(const plan_t *plan, bool is_verbose, outcome_t *outcome)
 {
-    const troupe_sim_options_t options = {.size = sizeof(options),
-                                          .seed = plan->seed,
-                                          .nodes = plan->nodes,
-                                          .configure = program_configure};
-    record = (record_t){
-        .plan = plan, .outcome = outcome, .strict = record.strict, .is_verbose = is_verbose};
+    const troupe_sim_options_t options = {
+        .size = sizeof(options), .seed = plan->seed, .nodes = plan->nodes, .configure = program_configure};
+    record = (record_t){.plan = plan, .outcome = outcome, .strict = record.strict, .is_verbose = is_verbose};
     MUST(troupe_sim_create(&options, &record.sim));
     MUST(troupe_sim_start_all(record.sim));
     troupe_sim_sleep(record.sim, 1000); /* Until each node sees the others as up. */

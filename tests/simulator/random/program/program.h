@@ -32,7 +32,7 @@
 #define PROGRAM_GAP_MS (1000u + PROGRAM_SLOW_MS)
 #define PROGRAM_NODES 3u
 
-#define EXPECT_UNLESS(excuse, invariant, holds, ...)                                               \
+#define EXPECT_UNLESS(excuse, invariant, holds, ...)                                                                   \
     (record_check(invariant, !(holds), excuse) ? record_fail(invariant, __VA_ARGS__) : (void)0)
 #define EXPECT(...) EXPECT_UNLESS(EXCUSE_NONE, __VA_ARGS__)
 
@@ -47,14 +47,7 @@ enum { STEP_TOPIC, STEP_STYLE, STEP_SPEED, STEP_POLICY, STEP_ENDING, STEP_VARIAN
 enum { TOPIC_NEWS, TOPIC_PRIORITY, TOPIC_JOBS, TOPIC_REQUESTS, TOPIC_HISTORY, TOPICS };
 /* An actor holds while it offloads slow work. The second style stashes its first messages. */
 enum { READER_ACTOR, READER_STASH, READER_INBOX, READER_STYLES };
-enum {
-    SENDER_ACTOR,
-    SENDER_PORT,
-    SENDER_BRIEF_PORTS,
-    SENDER_CONFIRMED,
-    SENDER_BRIEF_ACTORS,
-    SENDER_STYLES
-};
+enum { SENDER_ACTOR, SENDER_PORT, SENDER_BRIEF_PORTS, SENDER_CONFIRMED, SENDER_BRIEF_ACTORS, SENDER_STYLES };
 enum { SPEED_QUICK, SPEED_SLOW, SPEED_STUCK, SPEEDS };
 /* It unsubscribes and reads the rest; it ends at once; an actor's callback closes its inbox; it drains. */
 enum { ENDING_UNSUBSCRIBE, ENDING_ABRUPT, ENDING_CALLBACK, ENDING_DRAIN, ENDINGS };

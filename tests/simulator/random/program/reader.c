@@ -36,8 +36,7 @@ static troupe_subscribe_options_t reader_options(const step_t *step)
                                         .drain = step->choices[STEP_ENDING] == ENDING_DRAIN};
 }
 
-static const troupe_history_options_t follow_options = {.size = sizeof(follow_options),
-                                                        .last = 100};
+static const troupe_history_options_t follow_options = {.size = sizeof(follow_options), .last = 100};
 
 static bool reader_follows(const step_t *step)
 {
@@ -47,8 +46,8 @@ static bool reader_follows(const step_t *step)
 /* Whether it ends its subscription and reads the rest. */
 static bool reader_is_tidy(const step_t *step)
 {
-    return !reader_follows(step) && (step->choices[STEP_ENDING] == ENDING_UNSUBSCRIBE ||
-                                     step->choices[STEP_ENDING] == ENDING_DRAIN);
+    return !reader_follows(step) &&
+           (step->choices[STEP_ENDING] == ENDING_UNSUBSCRIBE || step->choices[STEP_ENDING] == ENDING_DRAIN);
 }
 
 static void reader_on_unsubscribed(step_t *step, const troupe_pubsub_ack_t *ack)
@@ -63,8 +62,7 @@ static const void *reader_follow(reader_t *reader, const troupe_history_event_t 
     if (event->kind == TROUPE_HISTORY_CAUGHT_UP) {
         deliveries_set_subscribed(reader->step, !reader->is_leaving);
     } else if (event->kind == TROUPE_HISTORY_ENTRY && last->epoch != 0) {
-        EXPECT("history",
-               event->position.epoch == last->epoch && event->position.seq == last->seq + 1,
+        EXPECT("history", event->position.epoch == last->epoch && event->position.seq == last->seq + 1,
                "reader %u gets an entry out of turn, without a gap", reader->step->index);
     }
     reader->position = event->position;
@@ -72,8 +70,7 @@ static const void *reader_follow(reader_t *reader, const troupe_history_event_t 
 }
 
 /* Returns how long the message takes. `event` is NULL unless it is a history's. */
-static uint32_t reader_take(reader_t *reader, const troupe_message_t *message,
-                            const troupe_history_event_t *event)
+static uint32_t reader_take(reader_t *reader, const troupe_message_t *message, const troupe_history_event_t *event)
 {
     const void *body = event != NULL ? reader_follow(reader, event) : message->body;
     if (body == NULL) {
@@ -97,11 +94,10 @@ static void actor_subscribe(troupe_actor_t *self, const step_t *step, bool is_on
         const troupe_text_t name = {step_topic(step), strlen(step_topic(step))};
         STEP_TRY(step, troupe_history_subscribe(self, name, &follow_options, NULL));
     } else if (step->choices[STEP_VARIANT]) {
-        STEP_TRY(step, (is_on ? troupe_subscribe_pattern : troupe_unsubscribe_pattern)(
-                           self, pattern, strlen(pattern), &options));
+        STEP_TRY(step, (is_on ? troupe_subscribe_pattern : troupe_unsubscribe_pattern)(self, pattern, strlen(pattern),
+                                                                                       &options));
     } else {
-        STEP_TRY(step,
-                 (is_on ? troupe_subscribe : troupe_unsubscribe)(self, step->topic, &options));
+        STEP_TRY(step, (is_on ? troupe_subscribe : troupe_unsubscribe)(self, step->topic, &options));
     }
 }
 
@@ -113,8 +109,7 @@ static void actor_set_timer(troupe_actor_t *self, uint8_t key, uint64_t delay_ms
 static troupe_err_t actor_init(troupe_actor_t *self, void *state, const void *args)
 {
     step_t *step = *(step_t *const *)args;
-    *(reader_t *)state =
-        (reader_t){.step = step, .is_stashing = step->choices[STEP_STYLE] == READER_STASH};
+    *(reader_t *)state = (reader_t){.step = step, .is_stashing = step->choices[STEP_STYLE] == READER_STASH};
     step->ref = troupe_self(self);
     actor_subscribe(self, step, true);
     actor_set_timer(self, READER_TIMER_UNSTASH, READER_STASH_MS);
@@ -130,8 +125,7 @@ static troupe_err_t actor_work(void *duration_ms)
     return TROUPE_OK;
 }
 
-static troupe_err_t actor_finish(troupe_actor_t *self, void *state, troupe_err_t result,
-                                 void *context)
+static troupe_err_t actor_finish(troupe_actor_t *self, void *state, troupe_err_t result, void *context)
 {
     const reader_t *reader = state;
     (void)result;
@@ -141,8 +135,8 @@ static troupe_err_t actor_finish(troupe_actor_t *self, void *state, troupe_err_t
     }
     troupe_release(self);
     if (reader->step->choices[STEP_TOPIC] == TOPIC_REQUESTS) {
-        STEP_TRY(reader->step, troupe_tell(self, reader->asker, TROUPE_TYPE_BYTES, &reader->number,
-                                           sizeof(reader->number)));
+        STEP_TRY(reader->step,
+                 troupe_tell(self, reader->asker, TROUPE_TYPE_BYTES, &reader->number, sizeof(reader->number)));
     }
     return TROUPE_OK;
 }
@@ -163,8 +157,7 @@ static void actor_on_timer(troupe_actor_t *self, reader_t *reader, uint8_t key)
     }
 }
 
-static troupe_err_t actor_receive(troupe_actor_t *self, void *state,
-                                  const troupe_message_t *message)
+static troupe_err_t actor_receive(troupe_actor_t *self, void *state, const troupe_message_t *message)
 {
     reader_t *reader = state;
     if (message->type.id == TROUPE_TYPE_TEXT.id) {
@@ -180,13 +173,12 @@ static troupe_err_t actor_receive(troupe_actor_t *self, void *state,
         MUST(troupe_stash(self));
     } else {
         troupe_history_event_t event;
-        const uintptr_t duration_ms = reader_take(
-            reader, message, troupe_history_read(self, message, &event) ? &event : NULL);
+        const uintptr_t duration_ms =
+            reader_take(reader, message, troupe_history_read(self, message, &event) ? &event : NULL);
         if (duration_ms == 0) {
             return actor_finish(self, state, TROUPE_OK, NULL);
         }
-        if (STEP_TRY(reader->step,
-                     troupe_offload(self, actor_work, actor_finish, (void *)duration_ms))) {
+        if (STEP_TRY(reader->step, troupe_offload(self, actor_work, actor_finish, (void *)duration_ms))) {
             MUST(troupe_hold(self, PROGRAM_PATIENCE_MS));
         }
     }
@@ -217,13 +209,10 @@ static troupe_err_t closer_init(troupe_actor_t *self, void *state, const void *a
     return TROUPE_OK;
 }
 
-static void thread_close_in_callback(const step_t *step, troupe_node_t *node,
-                                     troupe_inbox_t **inbox)
+static void thread_close_in_callback(const step_t *step, troupe_node_t *node, troupe_inbox_t **inbox)
 {
-    static const troupe_behavior_t closer = {
-        .size = sizeof(closer), .init = closer_init, .receive = actor_receive};
-    const troupe_spawn_options_t options = {
-        .size = sizeof(options), .args = &inbox, .args_size = sizeof(inbox)};
+    static const troupe_behavior_t closer = {.size = sizeof(closer), .init = closer_init, .receive = actor_receive};
+    const troupe_spawn_options_t options = {.size = sizeof(options), .args = &inbox, .args_size = sizeof(inbox)};
     STEP_TRY(step, troupe_node_spawn(node, &closer, &options, NULL));
 }
 
@@ -241,14 +230,12 @@ static troupe_err_t thread_read(reader_t *reader, troupe_inbox_t *inbox)
         troupe_letter_free(&letter);
         return TROUPE_ENOENT;
     }
-    troupe_sim_sleep(
-        record.sim, reader_take(reader, message,
-                                troupe_inbox_history_read(inbox, message, &event) ? &event : NULL));
+    troupe_sim_sleep(record.sim,
+                     reader_take(reader, message, troupe_inbox_history_read(inbox, message, &event) ? &event : NULL));
     troupe_letter_free(&letter);
     if (reader->step->choices[STEP_TOPIC] == TOPIC_REQUESTS) {
-        STEP_TRY(reader->step,
-                 troupe_inbox_tell(inbox, reader->asker, TROUPE_TYPE_BYTES, &reader->number,
-                                   sizeof(reader->number), PROGRAM_PATIENCE_MS));
+        STEP_TRY(reader->step, troupe_inbox_tell(inbox, reader->asker, TROUPE_TYPE_BYTES, &reader->number,
+                                                 sizeof(reader->number), PROGRAM_PATIENCE_MS));
     }
     return TROUPE_OK;
 }
@@ -263,20 +250,17 @@ static void thread_run(step_t *step, troupe_node_t *node, troupe_inbox_t **inbox
     if (reader_follows(step)) {
         STEP_TRY(step, troupe_inbox_history_subscribe(*inbox, name, &follow_options, NULL));
     } else {
-        deliveries_set_subscribed(
-            step, STEP_TRY(step, (is_pattern ? troupe_inbox_subscribe_pattern
-                                             : troupe_inbox_subscribe)(*inbox, name, &options)));
+        deliveries_set_subscribed(step, STEP_TRY(step, (is_pattern ? troupe_inbox_subscribe_pattern
+                                                                   : troupe_inbox_subscribe)(*inbox, name, &options)));
     }
     while (record_now() < step->end_ms && thread_read(&reader, *inbox) != TROUPE_ESTOPPED) {
     }
     deliveries_set_subscribed(step, false);
     if (reader_is_tidy(step)) {
-        const bool is_draining =
-            STEP_TRY(step, (is_pattern ? troupe_inbox_unsubscribe_pattern
-                                       : troupe_inbox_unsubscribe)(*inbox, name, &options)) &&
-            options.drain;
-        for (troupe_err_t err = TROUPE_OK;
-             err == TROUPE_OK || (is_draining && err == TROUPE_ETIMEOUT);) {
+        const bool is_draining = STEP_TRY(step, (is_pattern ? troupe_inbox_unsubscribe_pattern
+                                                            : troupe_inbox_unsubscribe)(*inbox, name, &options)) &&
+                                 options.drain;
+        for (troupe_err_t err = TROUPE_OK; err == TROUPE_OK || (is_draining && err == TROUPE_ETIMEOUT);) {
             err = thread_read(&reader, *inbox);
         }
     } else if (step->choices[STEP_ENDING] == ENDING_CALLBACK) {

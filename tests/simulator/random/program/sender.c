@@ -55,8 +55,7 @@ static const body_t *sender_body(const step_t *step, uint32_t number)
 
 /* ---- an actor -------------------------------------------------------------------------------- */
 
-static troupe_err_t actor_on_reply(troupe_actor_t *self, void *state, const troupe_reply_t *reply,
-                                   void *number)
+static troupe_err_t actor_on_reply(troupe_actor_t *self, void *state, const troupe_reply_t *reply, void *number)
 {
     (void)self;
     ((sender_t *)state)->requests_open--;
@@ -70,17 +69,14 @@ static void actor_send(troupe_actor_t *self, sender_t *sender)
     const uint32_t number = deliveries_begin(step);
     if (step->choices[STEP_TOPIC] == TOPIC_REQUESTS) {
         sender->requests_open +=
-            STEP_TRY(step, troupe_request(self, step_topic(step), NULL, TROUPE_TYPE_BYTES, &number,
-                                          sizeof(number), SENDER_REQUEST_MS, actor_on_reply,
-                                          (void *)(uintptr_t)number));
+            STEP_TRY(step, troupe_request(self, step_topic(step), NULL, TROUPE_TYPE_BYTES, &number, sizeof(number),
+                                          SENDER_REQUEST_MS, actor_on_reply, (void *)(uintptr_t)number));
     } else if (step->choices[STEP_TOPIC] == TOPIC_HISTORY
                    ? STEP_TRY(step,
-                              troupe_history_append(
-                                  self, (troupe_text_t){step_topic(step), strlen(step_topic(step))},
-                                  &retention, TROUPE_TYPE_BYTES, &number, sizeof(number)))
-                   : STEP_TRY(step, troupe_publish_with(
-                                        self, step->topic, sender_options(step), TROUPE_TYPE_BYTES,
-                                        sender_body(step, number), sender_size(step)))) {
+                              troupe_history_append(self, (troupe_text_t){step_topic(step), strlen(step_topic(step))},
+                                                    &retention, TROUPE_TYPE_BYTES, &number, sizeof(number)))
+                   : STEP_TRY(step, troupe_publish_with(self, step->topic, sender_options(step), TROUPE_TYPE_BYTES,
+                                                        sender_body(step, number), sender_size(step)))) {
         deliveries_accept(number);
     }
 }
@@ -112,8 +108,7 @@ static troupe_err_t actor_signal(troupe_actor_t *self, void *state, const troupe
     return TROUPE_OK;
 }
 
-static troupe_err_t actor_receive(troupe_actor_t *self, void *state,
-                                  const troupe_message_t *message)
+static troupe_err_t actor_receive(troupe_actor_t *self, void *state, const troupe_message_t *message)
 {
     sender_t *sender = state;
     (void)message;
@@ -122,8 +117,7 @@ static troupe_err_t actor_receive(troupe_actor_t *self, void *state,
     }
     if (sender->ticks_left > 0 && sender->step->choices[STEP_STYLE] == SENDER_BRIEF_ACTORS &&
         sender->step->choices[STEP_TOPIC] != TOPIC_REQUESTS) {
-        static const troupe_behavior_t brief = {
-            .size = sizeof(brief), .init = brief_init, .receive = actor_receive};
+        static const troupe_behavior_t brief = {.size = sizeof(brief), .init = brief_init, .receive = actor_receive};
         const troupe_spawn_options_t options = {
             .size = sizeof(options), .args = &sender->step, .args_size = sizeof(step_t *)};
         sender->ticks_left--;
@@ -143,8 +137,7 @@ static void actor_stop(troupe_actor_t *self, void *state, troupe_err_t reason)
 {
     sender_t *sender = state;
     (void)reason;
-    if (sender->step->choices[STEP_VARIANT] &&
-        sender->step->choices[STEP_TOPIC] != TOPIC_REQUESTS) {
+    if (sender->step->choices[STEP_VARIANT] && sender->step->choices[STEP_TOPIC] != TOPIC_REQUESTS) {
         actor_send(self, sender);
     }
     sender->step->has_actor = false;
@@ -175,24 +168,23 @@ static bool may_be_unlinked(void)
 /* Returns false if the node takes no more. */
 static bool thread_send(const step_t *step, troupe_port_t *port)
 {
-    const troupe_confirm_options_t confirm = {.size = sizeof(confirm),
-                                              .timeout_ms = PROGRAM_PATIENCE_MS / 2,
-                                              .to_groups = sender_options(step) != NULL};
+    const troupe_confirm_options_t confirm = {
+        .size = sizeof(confirm), .timeout_ms = PROGRAM_PATIENCE_MS / 2, .to_groups = sender_options(step) != NULL};
     const uint32_t number = deliveries_begin(step);
     const body_t *body = sender_body(step, number);
     troupe_err_t err = TROUPE_OK;
     if (step->choices[STEP_TOPIC] == TOPIC_HISTORY) {
-        err = troupe_port_history_append(port, step_topic(step), &retention, TROUPE_TYPE_BYTES,
-                                         body, sender_size(step), PROGRAM_PATIENCE_MS);
+        err = troupe_port_history_append(port, step_topic(step), &retention, TROUPE_TYPE_BYTES, body, sender_size(step),
+                                         PROGRAM_PATIENCE_MS);
     } else if (step->choices[STEP_STYLE] == SENDER_CONFIRMED) {
-        err = troupe_port_publish_confirmed(port, step->topic, &confirm, TROUPE_TYPE_BYTES, body,
-                                            sender_size(step), NULL);
+        err = troupe_port_publish_confirmed(port, step->topic, &confirm, TROUPE_TYPE_BYTES, body, sender_size(step),
+                                            NULL);
         if (err == TROUPE_EUNREACHABLE && may_be_unlinked()) {
             return true;
         }
     } else {
-        err = troupe_port_publish_with(port, step->topic, sender_options(step), TROUPE_TYPE_BYTES,
-                                       body, sender_size(step), PROGRAM_PATIENCE_MS);
+        err = troupe_port_publish_with(port, step->topic, sender_options(step), TROUPE_TYPE_BYTES, body,
+                                       sender_size(step), PROGRAM_PATIENCE_MS);
     }
     if (err == TROUPE_OK) {
         deliveries_accept(number);
@@ -203,8 +195,7 @@ static bool thread_send(const step_t *step, troupe_port_t *port)
 
 void sender_run(step_t *step, troupe_node_t *node)
 {
-    if (step->choices[STEP_STYLE] == SENDER_ACTOR ||
-        step->choices[STEP_STYLE] == SENDER_BRIEF_ACTORS ||
+    if (step->choices[STEP_STYLE] == SENDER_ACTOR || step->choices[STEP_STYLE] == SENDER_BRIEF_ACTORS ||
         step->choices[STEP_TOPIC] == TOPIC_REQUESTS) {
         step_run_actor(step, node, &actor_behavior);
         return;

@@ -15,8 +15,7 @@ static troupe_err_t watcher_init(troupe_actor_t *self, void *state, const void *
     *(const step_t **)state = step;
     for (uint32_t i = 0; i < record.plan->faults.len; i++) {
         if (!troupe_ref_is_none(program.steps[i].ref)) {
-            watched[step->index] |=
-                (uint32_t)STEP_TRY(step, troupe_watch(self, program.steps[i].ref)) << i;
+            watched[step->index] |= (uint32_t)STEP_TRY(step, troupe_watch(self, program.steps[i].ref)) << i;
         }
     }
     return step->choices[STEP_STYLE]
@@ -24,8 +23,7 @@ static troupe_err_t watcher_init(troupe_actor_t *self, void *state, const void *
                : TROUPE_OK;
 }
 
-static troupe_err_t watcher_receive(troupe_actor_t *self, void *state,
-                                    const troupe_message_t *message)
+static troupe_err_t watcher_receive(troupe_actor_t *self, void *state, const troupe_message_t *message)
 {
     const step_t *step = *(const step_t **)state;
     (void)message;
@@ -61,8 +59,7 @@ void watcher_run(step_t *step, troupe_node_t *node)
                                                .init = watcher_init,
                                                .receive = watcher_receive,
                                                .signal = watcher_signal};
-    const troupe_spawn_options_t options = {
-        .size = sizeof(options), .args = &step, .args_size = sizeof(step_t *)};
+    const troupe_spawn_options_t options = {.size = sizeof(options), .args = &step, .args_size = sizeof(step_t *)};
     STEP_TRY(step, troupe_node_spawn(node, &behavior, &options, NULL));
 }
 
@@ -72,8 +69,8 @@ void watcher_audit(const step_t *step)
         const step_t *reader = &program.steps[i];
         if ((watched[step->index] >> i & 1) != 0 &&
             (reader->is_ending || troupe_sim_node(record.sim, reader->host) == NULL)) {
-            EXPECT("watch", (signalled[step->index] >> i & 1) != 0,
-                   "watcher %u never hears of the end of reader %u", step->index, i);
+            EXPECT("watch", (signalled[step->index] >> i & 1) != 0, "watcher %u never hears of the end of reader %u",
+                   step->index, i);
         }
     }
 }

@@ -17,10 +17,9 @@
 #define RESULTS_NAME_SIZE 16u
 #define RESULTS_WAITING_MAX 65536u
 #define RESULTS_READING_MAX 1024u
-#define RESULTS_TIMER 3u /* The cursors and the followers have the lower keys. */
-#define RESULTS_WAKE_PAUSE_NS                                                                      \
-    (20 * TRP_NS_PER_MS)              /* Waits that end within this time end together. */
-#define RESULTS_SWEEP_PAUSE_MS 60000u /* Between two sweeps, also if one was cut short. */
+#define RESULTS_TIMER 3u                           /* The cursors and the followers have the lower keys. */
+#define RESULTS_WAKE_PAUSE_NS (20 * TRP_NS_PER_MS) /* Waits that end within this time end together. */
+#define RESULTS_SWEEP_PAUSE_MS 60000u              /* Between two sweeps, also if one was cut short. */
 #define RESULTS_NEVER UINT64_MAX
 
 /* The values are stored. */
@@ -63,9 +62,8 @@ static troupe_store_row_t results_row(const trp_durable_topic_t *topic, uint64_t
 /* A malformed cell gets the kind 0. */
 static results_cell_t results_read_cell(const troupe_store_row_t *row)
 {
-    results_cell_t cell = {.value = {.version = row->version,
-                                     .type = trp_durable_view(row->type),
-                                     .body = trp_durable_view(row->body)}};
+    results_cell_t cell = {
+        .value = {.version = row->version, .type = trp_durable_view(row->type), .body = trp_durable_view(row->body)}};
     trp_view_t *body = &cell.value.body;
     if (row->name.size != RESULTS_NAME_SIZE) {
         return cell;
@@ -75,11 +73,9 @@ static results_cell_t results_read_cell(const troupe_store_row_t *row)
     bool is_good =
         trp_durable_take_numbers(body, (uint64_t *const[]){&cell.time_ms, &cell.kind}, 2) &&
         cell.kind <= RESULTS_RESENT && row->type.size <= TROUPE_TYPE_NAME_SIZE_MAX &&
-        body->size <= (cell.kind == RESULTS_DONE ? TRP_DURABLE_WRAPPED_SIZE_MAX
-                                                 : TROUPE_ENTRY_ERROR_SIZE_MAX);
+        body->size <= (cell.kind == RESULTS_DONE ? TRP_DURABLE_WRAPPED_SIZE_MAX : TROUPE_ENTRY_ERROR_SIZE_MAX);
     if (is_good && cell.kind == RESULTS_RESENT) {
-        is_good =
-            trp_view_take_varint(body, &cell.resent_seq) == TROUPE_OK && cell.resent_seq > cell.seq;
+        is_good = trp_view_take_varint(body, &cell.resent_seq) == TROUPE_OK && cell.resent_seq > cell.seq;
     }
     if (!is_good) {
         cell.kind = 0;
@@ -97,19 +93,17 @@ static troupe_err_t results_sweep_by(trp_durable_topic_t *topic, uint64_t time_m
         return TROUPE_OK;
     }
     results->sweep_ms = time_ms;
-    return results->is_sweeping ? TROUPE_OK
-                                : trp_durable_log_signal_at(topic, TRP_DURABLE_TIMER_RESULTS,
-                                                            TRP_DURABLE_EXPIRE, time_ms);
+    return results->is_sweeping
+               ? TROUPE_OK
+               : trp_durable_log_signal_at(topic, TRP_DURABLE_TIMER_RESULTS, TRP_DURABLE_EXPIRE, time_ms);
 }
 
-static troupe_err_t results_write(trp_durable_topic_t *topic, const trp_cursor_t *cursor,
-                                  const results_cell_t *cell)
+static troupe_err_t results_write(trp_durable_topic_t *topic, const trp_cursor_t *cursor, const results_cell_t *cell)
 {
     uint8_t name[RESULTS_NAME_SIZE];
     const uint64_t numbers[] = {cell->time_ms, cell->kind, cell->resent_seq};
     trp_buf_clear(&topic->cell);
-    TROUPE_TRY(
-        trp_durable_put_numbers(&topic->cell, numbers, cell->kind == RESULTS_RESENT ? 3 : 2));
+    TROUPE_TRY(trp_durable_put_numbers(&topic->cell, numbers, cell->kind == RESULTS_RESENT ? 3 : 2));
     TROUPE_TRY(trp_buf_append(&topic->cell, cell->value.body.data, cell->value.body.size));
     troupe_store_row_t row = results_row(topic, cursor->results.id, cell->seq, name);
     row.op = TROUPE_STORE_PUT;
@@ -120,8 +114,7 @@ static troupe_err_t results_write(trp_durable_topic_t *topic, const trp_cursor_t
     if (topic->results.is_sweeping && !trp_seq_set_has(&topic->results.written, cell->seq)) {
         TROUPE_TRY(trp_seq_set_add(&topic->results.written, cell->seq));
     }
-    return results_sweep_by(topic, cell->time_ms +
-                                       trp_max(cursor->results.age_ms, RESULTS_SWEEP_PAUSE_MS));
+    return results_sweep_by(topic, cell->time_ms + trp_max(cursor->results.age_ms, RESULTS_SWEEP_PAUSE_MS));
 }
 
 /* ---- a consumer's setting -------------------------------------------------------------------- */
@@ -134,29 +127,25 @@ static troupe_err_t results_save_setting(trp_durable_topic_t *topic, const trp_c
     uint8_t name[1 + TROUPE_DURABLE_NAME_SIZE_MAX] = {TRP_DURABLE_CELL_RESULTS};
     trp_copy(name + 1, consumer.data, consumer.size);
     return trp_durable_log_put(topic, trp_view_make(name, 1 + consumer.size), numbers,
-                               setting->id != 0 ? TRP_ARRAY_LEN(numbers) : 0,
-                               trp_view_make(NULL, 0));
+                               setting->id != 0 ? TRP_ARRAY_LEN(numbers) : 0, trp_view_make(NULL, 0));
 }
 
 troupe_err_t trp_results_restore(trp_durable_topic_t *topic, const troupe_store_row_t *row)
 {
-    trp_cursor_t *cursor =
-        trp_cursor_find(topic, trp_view_make(row->name.data + 1, row->name.size - 1));
+    trp_cursor_t *cursor = trp_cursor_find(topic, trp_view_make(row->name.data + 1, row->name.size - 1));
     trp_view_t body = trp_durable_view(row->body);
     if (cursor == NULL) {
         return TROUPE_OK;
     }
     trp_cursor_results_t *setting = &cursor->results;
     uint64_t *const numbers[] = {&setting->id, &setting->age_ms, &setting->is_on};
-    return trp_durable_take_numbers(&body, numbers, TRP_ARRAY_LEN(numbers)) &&
-                   setting->age_ms <= UINT32_MAX
+    return trp_durable_take_numbers(&body, numbers, TRP_ARRAY_LEN(numbers)) && setting->age_ms <= UINT32_MAX
                ? TROUPE_OK
                : TROUPE_EBODY;
 }
 
 /* The results of a consumer that stores no further ones keep their age. */
-troupe_err_t trp_results_configure(trp_durable_topic_t *topic, trp_cursor_t *cursor,
-                                   uint64_t age_ms)
+troupe_err_t trp_results_configure(trp_durable_topic_t *topic, trp_cursor_t *cursor, uint64_t age_ms)
 {
     trp_cursor_results_t *setting = &cursor->results;
     if (age_ms == (setting->is_on != 0 ? setting->age_ms : 0)) {
@@ -189,8 +178,7 @@ troupe_err_t trp_results_clear(trp_durable_topic_t *topic, trp_cursor_t *cursor)
 /* ---- requests -------------------------------------------------------------------------------- */
 
 /* UNKNOWN: the job is over, so only its cell can tell more. `cursor` may be NULL. */
-static troupe_job_state_t results_state(const trp_durable_topic_t *topic,
-                                        const trp_cursor_t *cursor, uint64_t seq)
+static troupe_job_state_t results_state(const trp_durable_topic_t *topic, const trp_cursor_t *cursor, uint64_t seq)
 {
     const bool is_in_log = seq > topic->entries.expired && seq <= topic->entries.last;
     if (cursor == NULL) {
@@ -216,8 +204,7 @@ static trp_durable_outcome_t results_outcome(const results_cell_t *cell)
     if (cell->kind == RESULTS_DEAD) {
         return (trp_durable_outcome_t){.state = TROUPE_JOB_DEAD, .error = cell->value.body};
     }
-    trp_durable_outcome_t outcome = {.state = TROUPE_JOB_DONE,
-                                     .value = trp_durable_entry_of(&cell->value)};
+    trp_durable_outcome_t outcome = {.state = TROUPE_JOB_DONE, .value = trp_durable_entry_of(&cell->value)};
     outcome.value.seq = cell->seq;
     outcome.value.time_ms = cell->time_ms;
     return outcome;
@@ -229,12 +216,10 @@ static troupe_err_t results_answer(trp_durable_topic_t *topic, results_request_t
 {
     const troupe_ref_t asker = request->asker;
     trp_free(request);
-    return trp_durable_answer(
-        topic, asker, &(trp_durable_frame_t){.op = TRP_DURABLE_OUTCOME, .outcome = outcome});
+    return trp_durable_answer(topic, asker, &(trp_durable_frame_t){.op = TRP_DURABLE_OUTCOME, .outcome = outcome});
 }
 
-static troupe_err_t results_refuse(const trp_durable_topic_t *topic, results_request_t *request,
-                                   troupe_err_t error)
+static troupe_err_t results_refuse(const trp_durable_topic_t *topic, results_request_t *request, troupe_err_t error)
 {
     trp_durable_refuse(topic, request->asker, error);
     trp_free(request);
@@ -255,8 +240,7 @@ static troupe_err_t results_wait(trp_durable_topic_t *topic, results_request_t *
     return results_wake_by(topic, request->until_ns);
 }
 
-static troupe_err_t results_on_cell(troupe_actor_t *self, void *state, trp_view_t rows,
-                                    bool is_full, void *context);
+static troupe_err_t results_on_cell(troupe_actor_t *self, void *state, trp_view_t rows, bool is_full, void *context);
 
 static troupe_err_t results_look(trp_durable_topic_t *topic, results_request_t *request)
 {
@@ -274,13 +258,13 @@ static troupe_err_t results_look(trp_durable_topic_t *topic, results_request_t *
     }
     trp_list_push_back(&topic->results.reading, &request->link);
     topic->results.reading_len++;
-    const troupe_store_query_t query = {
-        TROUPE_STORE_CELLS, results_row(topic, cursor->results.id, request->seq, name), 1, 1};
+    const troupe_store_query_t query = {TROUPE_STORE_CELLS, results_row(topic, cursor->results.id, request->seq, name),
+                                        1, 1};
     return trp_journal_read_partly(topic->self, &query, results_on_cell, request);
 }
 
-static troupe_err_t results_on_cell(troupe_actor_t *self TRP_UNUSED, void *state, trp_view_t rows,
-                                    bool is_full, void *context)
+static troupe_err_t results_on_cell(troupe_actor_t *self TRP_UNUSED, void *state, trp_view_t rows, bool is_full,
+                                    void *context)
 {
     trp_durable_topic_t *topic = state;
     results_request_t *request = context;
@@ -290,8 +274,7 @@ static troupe_err_t results_on_cell(troupe_actor_t *self TRP_UNUSED, void *state
     trp_list_remove(&request->link);
     topic->results.reading_len--;
     if (!trp_rows_take(&rows, &row)) {
-        return is_full ? results_refuse(topic, request, TROUPE_EBODY)
-                       : results_answer(topic, request, unknown);
+        return is_full ? results_refuse(topic, request, TROUPE_EBODY) : results_answer(topic, request, unknown);
     }
     const results_cell_t cell = results_read_cell(&row);
     if (cursor == NULL || cell.id != cursor->results.id || cell.seq != request->seq) {
@@ -304,8 +287,7 @@ static troupe_err_t results_on_cell(troupe_actor_t *self TRP_UNUSED, void *state
         request->seq = cell.resent_seq;
         return results_look(topic, request);
     }
-    const bool has_expired =
-        trp_clock_add(cell.time_ms, cursor->results.age_ms) <= trp_clock_wall_ms();
+    const bool has_expired = trp_clock_add(cell.time_ms, cursor->results.age_ms) <= trp_clock_wall_ms();
     return results_answer(topic, request, has_expired ? unknown : results_outcome(&cell));
 }
 
@@ -317,8 +299,7 @@ troupe_err_t trp_results_receive(trp_durable_topic_t *topic, const trp_durable_f
     }
     *request = (results_request_t){.asker = troupe_sender(topic->self),
                                    .seq = frame->result.seq,
-                                   .until_ns = troupe_now(topic->self) +
-                                               trp_clock_from_ms(frame->result.wait_ms),
+                                   .until_ns = troupe_now(topic->self) + trp_clock_from_ms(frame->result.wait_ms),
                                    .consumer = {request->name, frame->consumer.size}};
     trp_copy(request->name, frame->consumer.data, frame->consumer.size);
     return results_look(topic, request);
@@ -332,11 +313,9 @@ static troupe_err_t results_wake_by(trp_durable_topic_t *topic, uint64_t wake_ns
     if (topic->results.wake_ns != 0 && topic->results.wake_ns <= wake_ns) {
         return TROUPE_OK;
     }
-    const trp_view_t wake =
-        trp_durable_signal(&(trp_durable_frame_t){.op = TRP_DURABLE_WAKE}, bytes);
+    const trp_view_t wake = trp_durable_signal(&(trp_durable_frame_t){.op = TRP_DURABLE_WAKE}, bytes);
     topic->results.wake_ns = wake_ns;
-    return troupe_timer_once(topic->self, RESULTS_TIMER, trp_clock_left_ms(wake_ns), topic->type,
-                             wake.data, wake.size);
+    return troupe_timer_once(topic->self, RESULTS_TIMER, trp_clock_left_ms(wake_ns), topic->type, wake.data, wake.size);
 }
 
 static void results_end_wait(trp_durable_results_t *results, results_request_t *request)
@@ -369,9 +348,7 @@ troupe_err_t trp_results_serve(trp_durable_topic_t *topic)
         results_end_wait(results, request);
         TROUPE_TRY(results_look(topic, request));
     }
-    return wake_ns != RESULTS_NEVER
-               ? results_wake_by(topic, trp_max(wake_ns, now + RESULTS_WAKE_PAUSE_NS))
-               : TROUPE_OK;
+    return wake_ns != RESULTS_NEVER ? results_wake_by(topic, trp_max(wake_ns, now + RESULTS_WAKE_PAUSE_NS)) : TROUPE_OK;
 }
 
 void trp_results_init(trp_durable_topic_t *topic)
@@ -397,8 +374,7 @@ void trp_results_fini(trp_durable_topic_t *topic)
 bool trp_results_lack_room(const trp_durable_topic_t *topic, trp_view_t settlements)
 {
     trp_durable_settlement_t settlement;
-    while (trp_journal_is_full(topic->self) &&
-           trp_durable_take_settlement(&settlements, &settlement)) {
+    while (trp_journal_is_full(topic->self) && trp_durable_take_settlement(&settlements, &settlement)) {
         if (settlement.result.size > 0) {
             return true;
         }
@@ -408,8 +384,7 @@ bool trp_results_lack_room(const trp_durable_topic_t *topic, trp_view_t settleme
 
 /* During a deploy, a value may come while a worker without results has set the option. After a late acknowledgement, the
  * job can still be with another worker, and so its requests go on waiting. */
-static troupe_err_t results_end(trp_durable_topic_t *topic, const trp_cursor_t *cursor,
-                                results_cell_t *cell)
+static troupe_err_t results_end(trp_durable_topic_t *topic, const trp_cursor_t *cursor, results_cell_t *cell)
 {
     trp_durable_results_t *results = &topic->results;
     trp_durable_outcome_t outcome = {.state = TROUPE_JOB_UNKNOWN};
@@ -422,8 +397,7 @@ static troupe_err_t results_end(trp_durable_topic_t *topic, const trp_cursor_t *
         (cell->kind == RESULTS_DONE && trp_window_find(&cursor->window, cell->seq) != NULL)) {
         return TROUPE_OK;
     }
-    for (trp_multimap_ring_t ring = trp_multimap_find(&results->by_seq, cell->seq); ring.len > 0;
-         ring.len--) {
+    for (trp_multimap_ring_t ring = trp_multimap_find(&results->by_seq, cell->seq); ring.len > 0; ring.len--) {
         results_request_t *request = TRP_CONTAINER_OF(ring.first, results_request_t, by_seq);
         ring.first = ring.first->next;
         if (trp_view_equal(request->consumer, cursor->gauge.consumer)) {
@@ -434,8 +408,8 @@ static troupe_err_t results_end(trp_durable_topic_t *topic, const trp_cursor_t *
     return TROUPE_OK;
 }
 
-troupe_err_t trp_results_note_done(trp_durable_topic_t *topic, const trp_cursor_t *cursor,
-                                   uint64_t seq, trp_view_t result)
+troupe_err_t trp_results_note_done(trp_durable_topic_t *topic, const trp_cursor_t *cursor, uint64_t seq,
+                                   trp_view_t result)
 {
     if (cursor->results.id == 0 && topic->results.waiting_len == 0) {
         return TROUPE_OK;
@@ -445,23 +419,18 @@ troupe_err_t trp_results_note_done(trp_durable_topic_t *topic, const trp_cursor_
     return results_end(topic, cursor, &cell);
 }
 
-troupe_err_t trp_results_note_dead(trp_durable_topic_t *topic, const trp_cursor_t *cursor,
-                                   uint64_t seq, trp_view_t error)
+troupe_err_t trp_results_note_dead(trp_durable_topic_t *topic, const trp_cursor_t *cursor, uint64_t seq,
+                                   trp_view_t error)
 {
-    return results_end(topic, cursor,
-                       &(results_cell_t){.seq = seq, .kind = RESULTS_DEAD, .value.body = error});
+    return results_end(topic, cursor, &(results_cell_t){.seq = seq, .kind = RESULTS_DEAD, .value.body = error});
 }
 
-troupe_err_t trp_results_note_resent(trp_durable_topic_t *topic, trp_view_t consumer,
-                                     uint64_t first_seq, uint64_t seq)
+troupe_err_t trp_results_note_resent(trp_durable_topic_t *topic, trp_view_t consumer, uint64_t first_seq, uint64_t seq)
 {
     const trp_cursor_t *cursor = trp_cursor_find(topic, consumer);
-    const results_cell_t cell = {.seq = first_seq,
-                                 .time_ms = trp_clock_wall_ms(),
-                                 .kind = RESULTS_RESENT,
-                                 .resent_seq = seq};
-    return cursor != NULL && cursor->results.id != 0 ? results_write(topic, cursor, &cell)
-                                                     : TROUPE_OK;
+    const results_cell_t cell = {
+        .seq = first_seq, .time_ms = trp_clock_wall_ms(), .kind = RESULTS_RESENT, .resent_seq = seq};
+    return cursor != NULL && cursor->results.id != 0 ? results_write(topic, cursor, &cell) : TROUPE_OK;
 }
 
 /* ---- the sweep ------------------------------------------------------------------------------- */
@@ -478,8 +447,8 @@ static const trp_cursor_t *results_find_cursor(const trp_durable_topic_t *topic,
 
 /* The cell that leads to a resent job must outlast that job's result. So it is renewed while the job is unfinished, and
  * then lasts for two ages. */
-static troupe_err_t results_sweep_cell(trp_durable_topic_t *topic, const troupe_store_row_t *row,
-                                       results_cell_t *cell, bool *has_deleted)
+static troupe_err_t results_sweep_cell(trp_durable_topic_t *topic, const troupe_store_row_t *row, results_cell_t *cell,
+                                       bool *has_deleted)
 {
     const uint64_t now_ms = trp_clock_wall_ms();
     const trp_cursor_t *cursor = cell->kind != 0 ? results_find_cursor(topic, cell->id) : NULL;
@@ -495,25 +464,23 @@ static troupe_err_t results_sweep_cell(trp_durable_topic_t *topic, const troupe_
         return results_sweep_by(topic, trp_max(end_ms, now_ms + RESULTS_SWEEP_PAUSE_MS));
     }
     *has_deleted = true;
-    return trp_journal_write(topic->self,
-                             &(troupe_store_row_t){TROUPE_STORE_DELETE, TRP_STORE_RESULTS_SHARD,
-                                                   row->key, .name = row->name});
+    return trp_journal_write(
+        topic->self, &(troupe_store_row_t){TROUPE_STORE_DELETE, TRP_STORE_RESULTS_SHARD, row->key, .name = row->name});
 }
 
-static troupe_err_t results_sweep_page(troupe_actor_t *self, void *state, trp_view_t rows,
-                                       bool is_full, void *context);
+static troupe_err_t results_sweep_page(troupe_actor_t *self, void *state, trp_view_t rows, bool is_full, void *context);
 
 static troupe_err_t results_sweep_from(trp_durable_topic_t *topic, uint64_t id, uint64_t seq)
 {
     uint8_t name[RESULTS_NAME_SIZE];
-    const troupe_store_query_t query = {TROUPE_STORE_CELLS, results_row(topic, id, seq, name),
-                                        TRP_DURABLE_BATCH_LEN, 8 * TRP_DURABLE_BATCH_SIZE};
+    const troupe_store_query_t query = {TROUPE_STORE_CELLS, results_row(topic, id, seq, name), TRP_DURABLE_BATCH_LEN,
+                                        8 * TRP_DURABLE_BATCH_SIZE};
     return trp_journal_read_partly(topic->self, &query, results_sweep_page, NULL);
 }
 
 /* A corrupt page ends the sweep, and the next one tries it again. */
-static troupe_err_t results_sweep_page(troupe_actor_t *self, void *state, trp_view_t rows,
-                                       bool is_full, void *context TRP_UNUSED)
+static troupe_err_t results_sweep_page(troupe_actor_t *self, void *state, trp_view_t rows, bool is_full,
+                                       void *context TRP_UNUSED)
 {
     trp_durable_topic_t *topic = state;
     trp_durable_results_t *results = &topic->results;
@@ -543,8 +510,7 @@ static troupe_err_t results_sweep_page(troupe_actor_t *self, void *state, trp_vi
         (void)!troupe_entity_timer_cancel(self, TRP_DURABLE_TIMER_RESULTS);
         return TROUPE_OK;
     }
-    return trp_durable_log_signal_at(topic, TRP_DURABLE_TIMER_RESULTS, TRP_DURABLE_EXPIRE,
-                                     results->sweep_ms);
+    return trp_durable_log_signal_at(topic, TRP_DURABLE_TIMER_RESULTS, TRP_DURABLE_EXPIRE, results->sweep_ms);
 }
 
 /* The timer is set at once, in case the owner ends during the sweep. */

@@ -26,8 +26,7 @@ void trp_results_fini(trp_durable_topic_t *topic);
 /* Takes a consumer's cell at the load. EBODY. */
 troupe_err_t trp_results_restore(trp_durable_topic_t *topic, const troupe_store_row_t *row);
 /* Takes a worker's option, of which 0 means no results. */
-troupe_err_t trp_results_configure(trp_durable_topic_t *topic, trp_cursor_t *cursor,
-                                   uint64_t age_ms);
+troupe_err_t trp_results_configure(trp_durable_topic_t *topic, trp_cursor_t *cursor, uint64_t age_ms);
 /* For a deletion of the consumer. */
 troupe_err_t trp_results_clear(trp_durable_topic_t *topic, trp_cursor_t *cursor);
 
@@ -35,12 +34,11 @@ troupe_err_t trp_results_clear(trp_durable_topic_t *topic, trp_cursor_t *cursor)
 bool trp_results_lack_room(const trp_durable_topic_t *topic, trp_view_t settlements);
 
 /* Call these in the callback that acknowledges, buries or resends the job. `result` is that of the settlement. */
-troupe_err_t trp_results_note_done(trp_durable_topic_t *topic, const trp_cursor_t *cursor,
-                                   uint64_t seq, trp_view_t result);
-troupe_err_t trp_results_note_dead(trp_durable_topic_t *topic, const trp_cursor_t *cursor,
-                                   uint64_t seq, trp_view_t error);
-troupe_err_t trp_results_note_resent(trp_durable_topic_t *topic, trp_view_t consumer,
-                                     uint64_t first_seq, uint64_t seq);
+troupe_err_t trp_results_note_done(trp_durable_topic_t *topic, const trp_cursor_t *cursor, uint64_t seq,
+                                   trp_view_t result);
+troupe_err_t trp_results_note_dead(trp_durable_topic_t *topic, const trp_cursor_t *cursor, uint64_t seq,
+                                   trp_view_t error);
+troupe_err_t trp_results_note_resent(trp_durable_topic_t *topic, trp_view_t consumer, uint64_t first_seq, uint64_t seq);
 
 /* Answers the RESULT that is being handled, or lets it wait. */
 troupe_err_t trp_results_receive(trp_durable_topic_t *topic, const trp_durable_frame_t *frame);

@@ -36,16 +36,12 @@ static bool schedules_is_before(trp_view_t a, trp_view_t b)
 }
 
 /* NULL: there is none. `ret_at` gets its place in any case. */
-static schedules_item_t *schedules_find(const trp_durable_schedules_t *schedules, trp_view_t name,
-                                        size_t *ret_at)
+static schedules_item_t *schedules_find(const trp_durable_schedules_t *schedules, trp_view_t name, size_t *ret_at)
 {
     size_t at = 0;
-    TRP_ARRAY_SEARCH(at, schedules->len,
-                     schedules_is_before(schedules->items[at]->form.name, name));
+    TRP_ARRAY_SEARCH(at, schedules->len, schedules_is_before(schedules->items[at]->form.name, name));
     *ret_at = at;
-    return at < schedules->len && trp_view_equal(schedules->items[at]->form.name, name)
-               ? schedules->items[at]
-               : NULL;
+    return at < schedules->len && trp_view_equal(schedules->items[at]->form.name, name) ? schedules->items[at] : NULL;
 }
 
 /* Puts a copy of the cell's body in the place of the schedule with its name. EBODY, ENOMEM. */
@@ -82,8 +78,7 @@ static troupe_err_t schedules_put_cell(trp_durable_topic_t *topic, trp_view_t na
 {
     uint8_t bytes[1 + TROUPE_DURABLE_NAME_SIZE_MAX] = {TRP_DURABLE_CELL_SCHEDULE};
     trp_copy(bytes + 1, name.data, name.size);
-    return trp_durable_log_put_cell(topic, trp_view_make(bytes, 1 + name.size),
-                                    trp_view_make(NULL, 0));
+    return trp_durable_log_put_cell(topic, trp_view_make(bytes, 1 + name.size), trp_view_make(NULL, 0));
 }
 
 /* `form` may point into the schedule that it replaces, and is then no longer valid. */
@@ -101,8 +96,7 @@ static troupe_err_t schedules_remove(trp_durable_topic_t *topic, size_t at)
     schedules_item_t *item = schedules->items[at];
     trp_buf_clear(&topic->cell);
     TROUPE_TRY(schedules_put_cell(topic, item->form.name));
-    memmove((void *)&schedules->items[at], (void *)&schedules->items[at + 1],
-            (--schedules->len - at) * sizeof(item));
+    memmove((void *)&schedules->items[at], (void *)&schedules->items[at + 1], (--schedules->len - at) * sizeof(item));
     schedules->size -= item->size;
     trp_free(item);
     return TROUPE_OK;
@@ -153,8 +147,7 @@ static troupe_err_t schedules_set_timer(trp_durable_topic_t *topic, uint64_t ear
     return trp_durable_log_signal_at(topic, TRP_DURABLE_TIMER_SCHEDULES, TRP_DURABLE_TICK, due_ms);
 }
 
-static troupe_err_t schedules_run(trp_durable_topic_t *topic, trp_durable_schedule_t form,
-                                  uint64_t now_ms)
+static troupe_err_t schedules_run(trp_durable_topic_t *topic, trp_durable_schedule_t form, uint64_t now_ms)
 {
     const trp_durable_new_entry_t entry = {
         .version = form.entry.version, .type = form.entry.type, .body = form.entry.body};
@@ -203,22 +196,19 @@ static troupe_err_t schedules_tick(trp_durable_topic_t *topic)
 
 /* ---- requests -------------------------------------------------------------------------------- */
 
-static bool schedules_have_same_timing(const trp_durable_schedule_t *a,
-                                       const trp_durable_schedule_t *b)
+static bool schedules_have_same_timing(const trp_durable_schedule_t *a, const trp_durable_schedule_t *b)
 {
     return a->at_ms == b->at_ms && a->delay_ms == b->delay_ms && a->every_ms == b->every_ms &&
            trp_view_equal(a->cron, b->cron) && trp_view_equal(a->zone, b->zone);
 }
 
-static bool schedules_have_same_entry(const trp_durable_schedule_t *a,
-                                      const trp_durable_schedule_t *b)
+static bool schedules_have_same_entry(const trp_durable_schedule_t *a, const trp_durable_schedule_t *b)
 {
     return a->entry.version == b->entry.version && trp_view_equal(a->entry.type, b->entry.type) &&
            trp_view_equal(a->entry.body, b->entry.body);
 }
 
-static bool schedules_changes_nothing(const trp_durable_schedule_t *old,
-                                      const trp_durable_schedule_t *form)
+static bool schedules_changes_nothing(const trp_durable_schedule_t *old, const trp_durable_schedule_t *form)
 {
     if (!schedules_have_same_timing(old, form)) {
         return false;
@@ -230,11 +220,11 @@ static bool schedules_changes_nothing(const trp_durable_schedule_t *old,
 }
 
 /* `old` may be NULL. The clock is rounded down, so one more millisecond keeps an entry from coming early. */
-static uint64_t schedules_first_ms(const trp_durable_schedule_t *old,
-                                   const trp_durable_schedule_t *form, uint64_t now_ms)
+static uint64_t schedules_first_ms(const trp_durable_schedule_t *old, const trp_durable_schedule_t *form,
+                                   uint64_t now_ms)
 {
-    const bool goes_on = old != NULL && old->next_ms != 0 && form->delay_ms == 0 &&
-                         schedules_have_same_timing(old, form);
+    const bool goes_on =
+        old != NULL && old->next_ms != 0 && form->delay_ms == 0 && schedules_have_same_timing(old, form);
     if (goes_on && (old->next_ms <= now_ms || form->cron.size == 0)) {
         return old->next_ms;
     }
@@ -262,8 +252,7 @@ static troupe_err_t schedules_set(trp_durable_topic_t *topic, trp_durable_schedu
     }
     form.last_ms = old != NULL ? old->form.last_ms : 0;
     form.next_ms = schedules_first_ms(old != NULL ? &old->form : NULL, &form, trp_clock_wall_ms());
-    const size_t size =
-        topic->schedules.size - (old != NULL ? old->size : 0) + form.entry.body.size;
+    const size_t size = topic->schedules.size - (old != NULL ? old->size : 0) + form.entry.body.size;
     if (form.next_ms == 0 && form.cron.size > 0) {
         trp_durable_refuse(topic, troupe_sender(topic->self), TROUPE_EINVAL);
         return TROUPE_OK;
@@ -286,8 +275,8 @@ static troupe_err_t schedules_cancel(trp_durable_topic_t *topic, trp_view_t name
 {
     size_t at = 0;
     const schedules_item_t *item = schedules_find(&topic->schedules, name, &at);
-    const trp_durable_frame_t answer = {
-        .op = TRP_DURABLE_DELETED, .deleted.has_existed = item != NULL && item->form.next_ms != 0};
+    const trp_durable_frame_t answer = {.op = TRP_DURABLE_DELETED,
+                                        .deleted.has_existed = item != NULL && item->form.next_ms != 0};
     if (answer.deleted.has_existed) {
         TROUPE_TRY(schedules_remove(topic, at));
         TROUPE_TRY(schedules_set_timer(topic, 0));
@@ -301,10 +290,10 @@ static troupe_err_t schedules_list(trp_durable_topic_t *topic, trp_view_t after)
     if (schedules_find(&topic->schedules, after, &at) != NULL) {
         at++;
     }
-    TROUPE_TRY(trp_durable_answer_begin(
-        topic, &(trp_durable_frame_t){.op = TRP_DURABLE_SCHEDULE_PAGE, .schedules = {0}}));
-    for (size_t len = 0; at < topic->schedules.len && len < TRP_DURABLE_BATCH_LEN &&
-                         topic->out.size < (size_t)TRP_DURABLE_BATCH_SIZE;
+    TROUPE_TRY(
+        trp_durable_answer_begin(topic, &(trp_durable_frame_t){.op = TRP_DURABLE_SCHEDULE_PAGE, .schedules = {0}}));
+    for (size_t len = 0;
+         at < topic->schedules.len && len < TRP_DURABLE_BATCH_LEN && topic->out.size < (size_t)TRP_DURABLE_BATCH_SIZE;
          at++) {
         trp_durable_schedule_t form = topic->schedules.items[at]->form;
         form.rules = trp_view_make(NULL, 0);

@@ -23,8 +23,7 @@ troupe_err_t trp_park_restore(trp_durable_topic_t *topic, const troupe_store_row
 /* Call it after the waiting workers were served. Parks entries if one of them has got nothing, or if retries crowd out
  * new entries, and starts to read those that can return. `wake_ns` is lowered to the next time at which either may be
  * due. */
-troupe_err_t trp_park_serve(trp_durable_topic_t *topic, trp_cursor_t *cursor, bool has_idle_worker,
-                            uint64_t *wake_ns);
+troupe_err_t trp_park_serve(trp_durable_topic_t *topic, trp_cursor_t *cursor, bool has_idle_worker, uint64_t *wake_ns);
 /* Call it with each save of the window. */
 troupe_err_t trp_park_save(trp_durable_topic_t *topic, trp_cursor_t *cursor);
 /* For a seek or a deletion: drops all parked entries, and the pages in flight. */

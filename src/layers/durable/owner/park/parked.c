@@ -16,8 +16,7 @@ void trp_parked_init(trp_parked_t *parked)
 
 void trp_parked_fini(trp_parked_t *parked)
 {
-    TRP_MAP_FOREACH(entry, &parked->queue_of_key)
-    {
+    TRP_MAP_FOREACH (entry, &parked->queue_of_key) {
         trp_free((void *)(uintptr_t)entry->value);
     }
     trp_map_fini(&parked->queue_of_key);
@@ -41,8 +40,7 @@ troupe_err_t trp_parked_add_blocked(trp_parked_t *parked, uint64_t seq, uint64_t
     trp_parked_queue_t *queue = trp_map_get(&parked->queue_of_key, key);
     if (queue == NULL) {
         queue = trp_alloc(sizeof(*queue));
-        if (queue == NULL ||
-            trp_map_put(&parked->queue_of_key, key, (uintptr_t)queue) != TROUPE_OK) {
+        if (queue == NULL || trp_map_put(&parked->queue_of_key, key, (uintptr_t)queue) != TROUPE_OK) {
             trp_free(queue);
             return TROUPE_ENOMEM;
         }
@@ -104,8 +102,7 @@ static void parked_free_keys(trp_parked_t *parked)
 {
     trp_map_t kept = {0};
     troupe_err_t err = TROUPE_OK;
-    TRP_MAP_FOREACH(entry, &parked->retry_of_key)
-    {
+    TRP_MAP_FOREACH (entry, &parked->retry_of_key) {
         if (!trp_seq_set_has(&parked->retries, entry->value)) {
             entry->value = PARKED_NO_RETRY;
             trp_parked_wake(parked, entry->key);
@@ -125,8 +122,7 @@ static void parked_cut_queues(trp_parked_t *parked, uint64_t expired)
 {
     trp_list_t empty;
     trp_list_init(&empty);
-    TRP_MAP_FOREACH(entry, &parked->queue_of_key)
-    {
+    TRP_MAP_FOREACH (entry, &parked->queue_of_key) {
         trp_parked_queue_t *queue = (void *)(uintptr_t)entry->value;
         queue->first = trp_max(queue->first, expired + 1);
         if (queue->first > queue->last) {
@@ -144,8 +140,8 @@ uint64_t trp_parked_skip(trp_parked_t *parked, uint64_t expired)
     if (trp_parked_lowest(parked) > expired) {
         return 0;
     }
-    const uint64_t len = trp_seq_set_remove_up_to(&parked->retries, expired) +
-                         trp_seq_set_remove_up_to(&parked->blocked, expired);
+    const uint64_t len =
+        trp_seq_set_remove_up_to(&parked->retries, expired) + trp_seq_set_remove_up_to(&parked->blocked, expired);
     parked->skipped = expired;
     parked->has_dropped = true;
     parked_cut_queues(parked, expired);

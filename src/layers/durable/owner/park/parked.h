@@ -52,8 +52,7 @@ void trp_parked_init(trp_parked_t *parked);
 void trp_parked_fini(trp_parked_t *parked);
 
 /* `key` is a hash, or 0 for a retry without a key. ENOMEM. */
-troupe_err_t trp_parked_add_retry(trp_parked_t *parked, uint64_t seq, uint64_t key,
-                                  uint64_t due_ms);
+troupe_err_t trp_parked_add_retry(trp_parked_t *parked, uint64_t seq, uint64_t key, uint64_t due_ms);
 troupe_err_t trp_parked_add_blocked(trp_parked_t *parked, uint64_t seq, uint64_t key);
 /* These take an entry that returns to the window. A queue's entries return in order. False: the entry is not parked. */
 bool trp_parked_take_retry(trp_parked_t *parked, uint64_t seq, uint64_t key);

@@ -33,8 +33,7 @@ static uint64_t seq_set_find_next(const trp_seq_set_t *set)
         }
     }
     uint64_t lowest = UINT64_MAX;
-    TRP_MAP_FOREACH(entry, &set->words)
-    {
+    TRP_MAP_FOREACH (entry, &set->words) {
         lowest = trp_min(lowest, seq_set_lowest_of(entry->key, entry->value));
     }
     return lowest;

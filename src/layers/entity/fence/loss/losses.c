@@ -54,8 +54,7 @@ troupe_err_t trp_losses_read(trp_writer_t *writer)
 
 void trp_losses_note(trp_writer_t *writer, trp_last_write_t missed)
 {
-    writer->losses.unstored =
-        writer->options.resumes_after_loss ? TRP_LOSS_WENT_BACK : TRP_LOSS_STOP;
+    writer->losses.unstored = writer->options.resumes_after_loss ? TRP_LOSS_WENT_BACK : TRP_LOSS_STOP;
     writer->losses.missed = missed;
 }
 
@@ -74,8 +73,7 @@ static void losses_on_writer(void *context, uint64_t id, uint64_t node, uint64_t
  * the write, and must not get the record. In that case this clears `unstored`. */
 static troupe_err_t losses_commit(trp_writer_t *writer, const troupe_store_row_t *rows, size_t len)
 {
-    const troupe_store_visitor_t visitor = {losses_on_writer, trp_writer_skip_shard,
-                                            &writer->losses};
+    const troupe_store_visitor_t visitor = {losses_on_writer, trp_writer_skip_shard, &writer->losses};
     troupe_store_t *store = writer->store;
     uint64_t id = 0;
     uint64_t turn = 1;

@@ -15,9 +15,8 @@ typedef struct recheck_look {
     uint64_t own_id;
     uint64_t own_turn; /* 0: the row is missing. */
     trp_buf_t writes;
-    trp_last_write_t
-        missed; /* A member's write that the database lacks; its writer is 0 if there is none. */
-    bool is_unnoticed; /* A member that has lost a write is still active. */
+    trp_last_write_t missed; /* A member's write that the database lacks; its writer is 0 if there is none. */
+    bool is_unnoticed;       /* A member that has lost a write is still active. */
 } recheck_look_t;
 
 /* A missing row tells nothing, because that writer may have been ended. */
@@ -55,8 +54,8 @@ static bool recheck_take_answers(trp_writer_t *writer, trp_buf_t *ret_writes)
 {
     const trp_writer_status_t *status = writer->options.status;
     pthread_mutex_lock(&writer->mutex);
-    const bool is_answered = writer->is_stopping || atomic_load(&status->answered_round) ==
-                                                        atomic_load(&status->asked_round);
+    const bool is_answered =
+        writer->is_stopping || atomic_load(&status->answered_round) == atomic_load(&status->asked_round);
     if (is_answered) {
         *ret_writes = writer->members_writes;
         writer->members_writes = (trp_buf_t){0};
