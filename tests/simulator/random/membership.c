@@ -361,8 +361,10 @@ static void follow_store(life_t *life, uint64_t elapsed_ms)
     const uint64_t delay_ms = host->store_delay_ns / TRP_NS_PER_MS;
     const bool has_store = !record.hosts[life->host].is_paused && !host->store_is_out && delay_ms < 2990;
     life->store_for_ms = has_store ? life->store_for_ms + elapsed_ms : 0;
-    if (life->store_for_ms >= MEMBERSHIP_RENEW_MS + 2 * delay_ms) {
-        life->could_renew_ms = record_now();
+    life->slow_call_until_ms = trp_max(life->slow_call_until_ms, delay_ms > 0 ? record_now() + delay_ms : 0);
+    const bool has_late_call = delay_ms == 0 && record_now() < life->slow_call_until_ms + MEMBERSHIP_RENEW_MS;
+    if (life->store_for_ms >= MEMBERSHIP_RENEW_MS + 2 * delay_ms && !has_late_call) {
+        life->could_renew_ms = trp_max(life->could_renew_ms, record_now() - 2 * delay_ms);
     }
 }
 

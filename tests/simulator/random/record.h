@@ -75,6 +75,7 @@ typedef struct life {
     uint64_t up_ms;
     uint64_t seeking_ms;          /* For how long it has looked for a cluster, unhindered. */
     uint64_t store_for_ms;        /* For how long it has been able to use the store. */
+    uint64_t slow_call_until_ms;  /* A call that has begun during a delay can end after that delay. */
     uint64_t could_renew_ms;      /* When that was last long enough to renew the lease. */
     uint64_t wrote_ms;            /* When it handled its last write that was confirmed. */
     excuse_t founding_excuse;     /* Why it could found a cluster beside a living one. */
