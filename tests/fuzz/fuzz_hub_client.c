@@ -14,15 +14,15 @@
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
 /* What the program is given is JSON, and a group that is followed can be named in `@join`. */
-static bool heard_is_sound(const trp_hubc_input_t *heard)
+static bool heard_is_sound(const trp_hub_client_input_t *heard)
 {
     troupe_text_t data = TROUPE_TEXT("");
-    if (heard->kind == TRP_HUBC_INPUT_ANSWER) {
+    if (heard->kind == TRP_HUB_CLIENT_INPUT_ANSWER) {
         data = heard->outcome.data;
-        (void)trp_hubc_wire_position(data);
-    } else if (heard->kind == TRP_HUBC_INPUT_EVENT) {
+        (void)trp_hub_client_wire_position(data);
+    } else if (heard->kind == TRP_HUB_CLIENT_INPUT_EVENT) {
         data = heard->event.data;
-        if (trp_hubc_is_position(&heard->event.position) &&
+        if (trp_hub_client_is_position(&heard->event.position) &&
             !trp_hub_is_name(troupe_text_from(heard->event.group))) {
             return false;
         }
@@ -32,10 +32,10 @@ static bool heard_is_sound(const trp_hubc_input_t *heard)
 
 static void hear(troupe_text_t message, bool is_binary)
 {
-    trp_hubc_input_t heard;
+    trp_hub_client_input_t heard;
     trp_buf_t scratch;
     trp_buf_init(&scratch, (message.size + 1) * TRP_JSON_ESCAPE_SIZE_MAX);
-    if (trp_hubc_wire_read(message, is_binary, &scratch, &heard) == TROUPE_OK &&
+    if (trp_hub_client_wire_read(message, is_binary, &scratch, &heard) == TROUPE_OK &&
         !heard_is_sound(&heard)) {
         abort();
     }

@@ -109,21 +109,21 @@ static void urls_are_taken_apart(void)
     static const char *const bad[] = {"",          "http://a",  "ws://",       "ws://u:p@a",
                                       "ws://a/#f", "ws://a/ b", "ws://a/\r\n", "ws://a/\xc3\xa4"};
     static char longest[TROUPE_HUB_TOKEN_SIZE + 16] = "ws://";
-    trp_hubc_url_t parts;
+    trp_hub_client_url_t parts;
     for (size_t i = 0; i < TRP_ARRAY_LEN(good); i++) {
-        REQUIRE(trp_hubc_url_parse(good[i][0], &parts));
+        REQUIRE(trp_hub_client_url_parse(good[i][0], &parts));
         CHECK_STR(parts.address, good[i][1]);
         CHECK_STR(parts.target, good[i][2]);
     }
     memset(longest + 5, 'a', sizeof(longest) - 6);
-    CHECK_FALSE(trp_hubc_url_set_query(&parts, longest));
-    CHECK(trp_hubc_url_set_query(&parts, ""));
+    CHECK_FALSE(trp_hub_client_url_set_query(&parts, longest));
+    CHECK(trp_hub_client_url_set_query(&parts, ""));
     CHECK_STR(parts.target, "/h");
-    CHECK_FALSE(trp_hubc_url_parse(longest, &parts));
+    CHECK_FALSE(trp_hub_client_url_parse(longest, &parts));
     longest[6] = '/';
-    CHECK_FALSE(trp_hubc_url_parse(longest, &parts));
+    CHECK_FALSE(trp_hub_client_url_parse(longest, &parts));
     for (size_t i = 0; i < TRP_ARRAY_LEN(bad); i++) {
-        CHECK_FALSE(trp_hubc_url_parse(bad[i], &parts));
+        CHECK_FALSE(trp_hub_client_url_parse(bad[i], &parts));
     }
 }
 
@@ -671,26 +671,26 @@ static void a_group_that_is_refused_or_left_is_not_joined_again(void)
 
 static troupe_err_t fill_groups(void *user)
 {
-    trp_hubc_groups_t groups;
+    trp_hub_client_groups_t groups;
     troupe_err_t err = TROUPE_OK;
-    trp_hubc_groups_init(&groups, 1);
+    trp_hub_client_groups_init(&groups, 1);
     for (size_t i = 0; err == TROUPE_OK && i < *(size_t *)user; i++) {
         char name[16];
-        trp_hubc_group_t *group = NULL;
+        trp_hub_client_group_t *group = NULL;
         trp_text_format(name, sizeof(name), "%zu", i);
-        err = trp_hubc_groups_enter(&groups, name, &group);
+        err = trp_hub_client_groups_enter(&groups, name, &group);
         if (err == TROUPE_OK) {
             group->is_joined = i != 7;
         }
     }
-    trp_hubc_groups_fini(&groups);
+    trp_hub_client_groups_fini(&groups);
     return err;
 }
 
 static void only_groups_that_were_not_joined_make_room(void)
 {
-    CHECK_OK(fill_groups(&(size_t){TRP_HUBC_GROUPS_MAX + 1}));
-    CHECK_ERR(fill_groups(&(size_t){TRP_HUBC_GROUPS_MAX + 2}), TROUPE_EFULL);
+    CHECK_OK(fill_groups(&(size_t){TRP_HUB_CLIENT_GROUPS_MAX + 1}));
+    CHECK_ERR(fill_groups(&(size_t){TRP_HUB_CLIENT_GROUPS_MAX + 2}), TROUPE_EFULL);
     CHECK_ALLOCATIONS(fill_groups, &(size_t){2});
 }
 

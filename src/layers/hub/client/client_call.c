@@ -27,7 +27,7 @@ static bool call_is_text(const char *text, size_t capacity)
     return size < capacity && trp_text_is_utf8(text, size);
 }
 
-bool trp_hubc_is_token(const char *token)
+bool trp_hub_client_is_token(const char *token)
 {
     return call_is_text(token, TROUPE_HUB_TOKEN_SIZE);
 }
@@ -41,7 +41,7 @@ static bool call_check(const troupe_hub_call_t *given, const char **ret_subject)
         return given->action != NULL && given->action[0] != '@' && call_is_name(given->action);
     case TROUPE_HUB_CALL_AUTHENTICATE:
         *ret_subject = given->token;
-        return given->token != NULL && given->token[0] != '\0' && trp_hubc_is_token(given->token);
+        return given->token != NULL && given->token[0] != '\0' && trp_hub_client_is_token(given->token);
     case TROUPE_HUB_CALL_JOIN:
     case TROUPE_HUB_CALL_LEAVE:
     case TROUPE_HUB_CALL_PRESENCE:
@@ -58,7 +58,7 @@ static bool call_check(const troupe_hub_call_t *given, const char **ret_subject)
 }
 
 /* A struct is encoded directly into `call->data`, so only raw JSON needs a copy. */
-static troupe_err_t call_keep_data(trp_hubc_call_t *call, const troupe_hub_data_t *data)
+static troupe_err_t call_keep_data(trp_hub_client_call_t *call, const troupe_hub_data_t *data)
 {
     troupe_text_t json = {NULL, 0};
     troupe_err_t err = trp_hub_json_of(data, &call->data, &json);
@@ -69,10 +69,10 @@ static troupe_err_t call_keep_data(trp_hubc_call_t *call, const troupe_hub_data_
     return data->layout == NULL ? trp_buf_append(&call->data, json.data, json.size) : TROUPE_OK;
 }
 
-static troupe_err_t call_init(trp_hubc_call_t *call, troupe_hub_client_t *client, const troupe_hub_call_t *given)
+static troupe_err_t call_init(trp_hub_client_call_t *call, troupe_hub_client_t *client, const troupe_hub_call_t *given)
 {
     const char *subject = NULL;
-    *call = (trp_hubc_call_t){
+    *call = (trp_hub_client_call_t){
         .client = client,
         .kind = given->kind,
         .reply_layout = given->reply_layout,
@@ -94,25 +94,25 @@ static troupe_err_t call_init(trp_hubc_call_t *call, troupe_hub_client_t *client
     return call_keep_data(call, &given->data);
 }
 
-troupe_err_t trp_hubc_call_create(troupe_hub_client_t *client, const troupe_hub_call_t *given,
-                                  trp_hubc_call_t **ret_call)
+troupe_err_t trp_hub_client_call_create(troupe_hub_client_t *client, const troupe_hub_call_t *given,
+                                        trp_hub_client_call_t **ret_call)
 {
-    trp_hubc_call_t *call = trp_alloc(sizeof(*call));
+    trp_hub_client_call_t *call = trp_alloc(sizeof(*call));
     troupe_err_t err = call != NULL ? call_init(call, client, given) : TROUPE_ENOMEM;
     if (err != TROUPE_OK) {
-        trp_hubc_call_destroy(&call);
+        trp_hub_client_call_destroy(&call);
         return err;
     }
     *ret_call = call;
     return TROUPE_OK;
 }
 
-troupe_err_t trp_hubc_call_admit(trp_hubc_call_t *call, const trp_hubc_receiver_t *receiver)
+troupe_err_t trp_hub_client_call_admit(trp_hub_client_call_t *call, const trp_hub_client_receiver_t *receiver)
 {
     troupe_hub_client_t *client = call->client;
     uint64_t spare = call->kind == TROUPE_HUB_CALL_REQUEST ? 0 : CALL_SPARE_LEN;
     troupe_err_t err = TROUPE_OK;
-    trp_hubc_lock(client);
+    trp_hub_client_lock(client);
     if (client->is_disposed) {
         err = TROUPE_ESTOPPED;
     } else if (client->info.pending >= client->options.pending_max + spare) {
@@ -122,23 +122,23 @@ troupe_err_t trp_hubc_call_admit(trp_hubc_call_t *call, const trp_hubc_receiver_
         client->refs++;
         call->receiver = *receiver;
     }
-    trp_hubc_unlock(client);
+    trp_hub_client_unlock(client);
     return err;
 }
 
 /* ---- ending ---------------------------------------------------------------------------------- */
 
-void trp_hubc_call_destroy(trp_hubc_call_t **call_p)
+void trp_hub_client_call_destroy(trp_hub_client_call_t **call_p)
 {
-    trp_hubc_call_t *call = *call_p;
+    trp_hub_client_call_t *call = *call_p;
     if (call == NULL) {
         return;
     }
-    if (!trp_hubc_call_is_own(call)) {
-        trp_hubc_lock(call->client);
+    if (!trp_hub_client_call_is_own(call)) {
+        trp_hub_client_lock(call->client);
         call->client->info.pending--;
-        trp_hubc_unlock(call->client);
-        trp_hubc_unref(call->client);
+        trp_hub_client_unlock(call->client);
+        trp_hub_client_unref(call->client);
     }
     trp_buf_fini(&call->data);
     trp_free(call->subject);
@@ -170,7 +170,7 @@ static troupe_err_t reply_unpack(troupe_hub_reply_t *reply, const troupe_layout_
 }
 
 static troupe_err_t reply_fill(troupe_hub_reply_t *reply, const troupe_layout_t *layout,
-                               const trp_hubc_outcome_t *outcome, troupe_problem_t *problem)
+                               const trp_hub_client_outcome_t *outcome, troupe_problem_t *problem)
 {
     if (outcome->data.size > 0) {
         TROUPE_TRY(reply_keep(reply, outcome->data, &reply->data.data));
@@ -189,10 +189,11 @@ static void reply_fail(troupe_hub_reply_t *reply, troupe_err_t error, const char
                         text != NULL && text[0] != '\0' ? text : troupe_err_text(error));
 }
 
-static void reply_make(const trp_hubc_call_t *call, const trp_hubc_outcome_t *outcome, troupe_hub_reply_t *reply)
+static void reply_make(const trp_hub_client_call_t *call, const trp_hub_client_outcome_t *outcome,
+                       troupe_hub_reply_t *reply)
 {
     troupe_problem_t problem = {""};
-    trp_hubc_reply_init(reply, outcome->error, outcome->text);
+    trp_hub_client_reply_init(reply, outcome->error, outcome->text);
     reply->phase = call->phase;
     reply->was_sent = call->was_sent;
     reply->memory.size_max = (size_t)call->client->options.message_size_max * REPLY_LARGEST_MAX;
@@ -202,13 +203,14 @@ static void reply_make(const trp_hubc_call_t *call, const trp_hubc_outcome_t *ou
     }
 }
 
-void trp_hubc_call_reply(trp_dispatcher_t *d, trp_hubc_call_t *call, const trp_hubc_outcome_t *outcome)
+void trp_hub_client_call_reply(trp_dispatcher_t *d, trp_hub_client_call_t *call,
+                               const trp_hub_client_outcome_t *outcome)
 {
-    troupe_hub_client_t *client = trp_hubc_ref(call->client);
-    const trp_hubc_receiver_t receiver = call->receiver;
+    troupe_hub_client_t *client = trp_hub_client_ref(call->client);
+    const trp_hub_client_receiver_t receiver = call->receiver;
     troupe_hub_reply_t reply;
     reply_make(call, outcome, &reply);
-    trp_hubc_call_destroy(&call); /* First, so that the receiver can make another call. */
+    trp_hub_client_call_destroy(&call); /* First, so that the receiver can make another call. */
     if (receiver.borrow != NULL) {
         receiver.borrow(receiver.context, &reply);
     }
@@ -217,10 +219,10 @@ void trp_hubc_call_reply(trp_dispatcher_t *d, trp_hubc_call_t *call, const trp_h
     } else {
         troupe_hub_reply_fini(&reply);
     }
-    trp_hubc_unref(client);
+    trp_hub_client_unref(client);
 }
 
-void trp_hubc_reply_init(troupe_hub_reply_t *reply, troupe_err_t error, const char *text)
+void trp_hub_client_reply_init(troupe_hub_reply_t *reply, troupe_err_t error, const char *text)
 {
     *reply = (troupe_hub_reply_t){.code = "", .data = TROUPE_TEXT("")};
     if (error != TROUPE_OK) {

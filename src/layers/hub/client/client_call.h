@@ -12,16 +12,16 @@
 #include "hub/client/client_state.h"
 
 /* The receiver of the reply. If both functions are NULL, the client made the call itself. */
-typedef struct trp_hubc_receiver {
+typedef struct trp_hub_client_receiver {
     troupe_hub_reply_fn borrow;
     /* Takes ownership of the reply's memory. `d` is NULL when the dispatchers have ended. */
     void (*keep)(trp_dispatcher_t *d, void *context, const troupe_hub_reply_t *reply);
     void *context;
-} trp_hubc_receiver_t;
+} trp_hub_client_receiver_t;
 
-struct trp_hubc_call {
+struct trp_hub_client_call {
     troupe_hub_client_t *client;
-    trp_hubc_receiver_t receiver;
+    trp_hub_client_receiver_t receiver;
     troupe_hub_call_kind_t kind;
     char *subject;  /* The action, token, group or query; NULL: none. */
     trp_buf_t data; /* JSON. */
@@ -45,36 +45,37 @@ struct trp_hubc_call {
 };
 
 /* How a call has ended. Borrowed. */
-typedef struct trp_hubc_outcome {
+typedef struct trp_hub_client_outcome {
     troupe_err_t error;
     const char *text; /* ERAISED: the code; otherwise the error text, or NULL. */
     troupe_text_t data;
-} trp_hubc_outcome_t;
+} trp_hub_client_outcome_t;
 
-static inline bool trp_hubc_call_is_own(const trp_hubc_call_t *call)
+static inline bool trp_hub_client_call_is_own(const trp_hub_client_call_t *call)
 {
     return call->receiver.borrow == NULL && call->receiver.keep == NULL;
 }
 
-static inline bool trp_hubc_call_is_command(const trp_hubc_call_t *call)
+static inline bool trp_hub_client_call_is_command(const trp_hub_client_call_t *call)
 {
     return call->kind == TROUPE_HUB_CALL_AUTHENTICATE || call->kind == TROUPE_HUB_CALL_LOGOUT;
 }
 
 /* Whether it is UTF-8 that fits TROUPE_HUB_TOKEN_SIZE. */
-bool trp_hubc_is_token(const char *token);
+bool trp_hub_client_is_token(const char *token);
 
 /* EINVAL, EBODY, ETOOBIG, ENOMEM. */
-troupe_err_t trp_hubc_call_create(troupe_hub_client_t *client, const troupe_hub_call_t *given,
-                                  trp_hubc_call_t **ret_call);
+troupe_err_t trp_hub_client_call_create(troupe_hub_client_t *client, const troupe_hub_call_t *given,
+                                        trp_hub_client_call_t **ret_call);
 /* Counts a call of the program as pending, and takes a reference to the client. EFULL, ESTOPPED. */
-troupe_err_t trp_hubc_call_admit(trp_hubc_call_t *call, const trp_hubc_receiver_t *receiver);
+troupe_err_t trp_hub_client_call_admit(trp_hub_client_call_t *call, const trp_hub_client_receiver_t *receiver);
 /* Destroys the call without a reply. */
-void trp_hubc_call_destroy(trp_hubc_call_t **call);
+void trp_hub_client_call_destroy(trp_hub_client_call_t **call);
 /* Passes the reply to the receiver, and destroys the call. */
-void trp_hubc_call_reply(trp_dispatcher_t *d, trp_hubc_call_t *call, const trp_hubc_outcome_t *outcome);
+void trp_hub_client_call_reply(trp_dispatcher_t *d, trp_hub_client_call_t *call,
+                               const trp_hub_client_outcome_t *outcome);
 
 /* A reply without data. `text` may be NULL. */
-void trp_hubc_reply_init(troupe_hub_reply_t *reply, troupe_err_t error, const char *text);
+void trp_hub_client_reply_init(troupe_hub_reply_t *reply, troupe_err_t error, const char *text);
 
 #endif

@@ -18,9 +18,9 @@ static void driver_set_reason(troupe_hub_client_t *client, troupe_err_t reason, 
     (void)trp_text_copy(client->problem.text, sizeof(client->problem.text), text);
 }
 
-static trp_hubc_outcome_t driver_reason(const troupe_hub_client_t *client)
+static trp_hub_client_outcome_t driver_reason(const troupe_hub_client_t *client)
 {
-    return (trp_hubc_outcome_t){.error = client->reason, .text = client->problem.text};
+    return (trp_hub_client_outcome_t){.error = client->reason, .text = client->problem.text};
 }
 
 static void driver_connect(troupe_hub_client_t *client)
@@ -29,10 +29,10 @@ static void driver_connect(troupe_hub_client_t *client)
     spawn.place = TROUPE_PLACE_SAME;
     spawn.supervision.directive = TROUPE_STOP;
     driver_set_reason(client, TROUPE_OK, "");
-    trp_hubc_set_state(client, TROUPE_HUB_CLIENT_CONNECTING);
+    trp_hub_client_set_state(client, TROUPE_HUB_CLIENT_CONNECTING);
     troupe_err_t err = trp_spawn(client->supervisor, &trp_connector_behavior, &spawn, &client->connector);
     if (err != TROUPE_OK) {
-        trp_hubc_halt(client, err, troupe_err_text(err));
+        trp_hub_client_halt(client, err, troupe_err_text(err));
     }
 }
 
@@ -41,23 +41,23 @@ static void driver_close_socket(troupe_hub_client_t *client)
     if (client->socket.session != NULL) {
         trp_system_send(client->d, troupe_self(client->socket.session), TRP_SYSTEM_POISON, 0, NULL, 0);
     }
-    client->socket = (trp_hubc_socket_t){0};
+    client->socket = (trp_hub_client_socket_t){0};
 }
 
-void trp_hubc_drop(troupe_hub_client_t *client, const char *text)
+void trp_hub_client_drop(troupe_hub_client_t *client, const char *text)
 {
     if (client->options.is_once) {
-        trp_hubc_halt(client, TROUPE_EUNREACHABLE, text);
+        trp_hub_client_halt(client, TROUPE_EUNREACHABLE, text);
         return;
     }
     driver_close_socket(client);
     driver_set_reason(client, TROUPE_EUNREACHABLE, text);
-    trp_hubc_set_state(client, TROUPE_HUB_CLIENT_RECONNECTING);
-    const trp_hubc_outcome_t outcome = driver_reason(client);
-    trp_hubc_pending_retry_all(client, &outcome);
+    trp_hub_client_set_state(client, TROUPE_HUB_CLIENT_RECONNECTING);
+    const trp_hub_client_outcome_t outcome = driver_reason(client);
+    trp_hub_client_pending_retry_all(client, &outcome);
 }
 
-void trp_hubc_halt(troupe_hub_client_t *client, troupe_err_t reason, const char *text)
+void trp_hub_client_halt(troupe_hub_client_t *client, troupe_err_t reason, const char *text)
 {
     if (client->info.state == TROUPE_HUB_CLIENT_DISPOSED) {
         return;
@@ -68,9 +68,10 @@ void trp_hubc_halt(troupe_hub_client_t *client, troupe_err_t reason, const char 
         client->connector = troupe_ref_none();
     }
     driver_set_reason(client, reason, text);
-    trp_hubc_set_state(client, reason == TROUPE_ESTOPPED ? TROUPE_HUB_CLIENT_DISPOSED : TROUPE_HUB_CLIENT_DISCONNECTED);
-    const trp_hubc_outcome_t outcome = driver_reason(client);
-    trp_hubc_pending_end_all(client, &outcome);
+    trp_hub_client_set_state(client,
+                             reason == TROUPE_ESTOPPED ? TROUPE_HUB_CLIENT_DISPOSED : TROUPE_HUB_CLIENT_DISCONNECTED);
+    const trp_hub_client_outcome_t outcome = driver_reason(client);
+    trp_hub_client_pending_end_all(client, &outcome);
 }
 
 /* ---- time-outs ------------------------------------------------------------------------------- */
@@ -87,57 +88,57 @@ static const char *driver_obstacle(const troupe_hub_client_t *client, troupe_con
     return client->reason != TROUPE_OK ? client->problem.text : "no connection yet";
 }
 
-static void driver_expire_waiting(trp_hubc_call_t *call)
+static void driver_expire_waiting(trp_hub_client_call_t *call)
 {
     troupe_connector_info_t info = {.size = sizeof(info)};
     char text[TROUPE_PROBLEM_SIZE];
     trp_text_format(text, sizeof(text), "waited %u ms for %s: %s", (unsigned)call->wait_ms, call->client->url.address,
                     driver_obstacle(call->client, &info));
-    trp_hubc_pending_end(call, &(trp_hubc_outcome_t){.error = TROUPE_ETIMEOUT, .text = text});
+    trp_hub_client_pending_end(call, &(trp_hub_client_outcome_t){.error = TROUPE_ETIMEOUT, .text = text});
 }
 
 /* Some timeouts drop the socket. A command's late answer would be mistaken for the next command's. And if one of the
  * client's own calls is unanswered, its session or groups are not what the program expects. */
-static void driver_expire_sent(trp_hubc_call_t *call)
+static void driver_expire_sent(trp_hub_client_call_t *call)
 {
     troupe_hub_client_t *client = call->client;
-    bool spoils_socket = trp_hubc_call_is_command(call) || trp_hubc_call_is_own(call);
+    bool spoils_socket = trp_hub_client_call_is_command(call) || trp_hub_client_call_is_own(call);
     char text[TROUPE_PROBLEM_SIZE];
     trp_text_format(text, sizeof(text), "no answer from %s in %u ms", client->url.address, (unsigned)call->answer_ms);
     if (call->kind == TROUPE_HUB_CALL_REQUEST && client->socket.session != NULL) {
-        trp_hubc_wire_cancel(call);
+        trp_hub_client_wire_cancel(call);
     }
-    trp_hubc_pending_retry(call, &(trp_hubc_outcome_t){.error = TROUPE_ETIMEOUT, .text = text});
+    trp_hub_client_pending_retry(call, &(trp_hub_client_outcome_t){.error = TROUPE_ETIMEOUT, .text = text});
     if (spoils_socket) {
-        trp_hubc_drop(client, "the hub has not answered auth:, logout or @join in time");
+        trp_hub_client_drop(client, "the hub has not answered auth:, logout or @join in time");
     }
 }
 
 static void driver_on_alarm(trp_dispatcher_t *d, trp_alarm_t *alarm)
 {
     (void)d;
-    trp_hubc_call_t *call = TRP_CONTAINER_OF(alarm, trp_hubc_call_t, alarm);
+    trp_hub_client_call_t *call = TRP_CONTAINER_OF(alarm, trp_hub_client_call_t, alarm);
     troupe_hub_client_t *client = call->client;
     if (call->phase == TROUPE_HUB_PHASE_WAIT) {
         driver_expire_waiting(call);
     } else {
         driver_expire_sent(call);
     }
-    trp_hubc_pump(client);
+    trp_hub_client_pump(client);
 }
 
 /* ---- sending: each returns whether more may follow ------------------------------------------- */
 
 /* A socket that is ending (ESTOPPED) is not dropped here, because it may still have answers to read. */
-static bool driver_send(trp_hubc_call_t *call)
+static bool driver_send(trp_hub_client_call_t *call)
 {
     bool is_local = call->kind == TROUPE_HUB_CALL_CONNECT;
-    troupe_err_t err = is_local ? TROUPE_OK : trp_hubc_pending_send(call);
+    troupe_err_t err = is_local ? TROUPE_OK : trp_hub_client_pending_send(call);
     if (err == TROUPE_ESTOPPED) {
         return false;
     }
     if (is_local || err != TROUPE_OK) {
-        trp_hubc_pending_end(call, &(trp_hubc_outcome_t){.error = err});
+        trp_hub_client_pending_end(call, &(trp_hub_client_outcome_t){.error = err});
     }
     return true;
 }
@@ -146,18 +147,18 @@ static bool driver_send_own(troupe_hub_client_t *client, troupe_hub_call_kind_t 
 {
     const troupe_hub_call_t given = {
         .kind = kind, .token = client->token, .group = group, .answer_ms = client->options.wait_ms};
-    trp_hubc_call_t *call = NULL;
-    troupe_err_t err = trp_hubc_call_create(client, &given, &call);
+    trp_hub_client_call_t *call = NULL;
+    troupe_err_t err = trp_hub_client_call_create(client, &given, &call);
     if (err == TROUPE_OK) {
         call->alarm.fn = driver_on_alarm;
-        err = trp_hubc_pending_send(call);
+        err = trp_hub_client_pending_send(call);
     }
     if (err == TROUPE_OK) {
         return true;
     }
-    trp_hubc_call_destroy(&call);
+    trp_hub_client_call_destroy(&call);
     if (err != TROUPE_ESTOPPED) {
-        trp_hubc_drop(client, troupe_err_text(err));
+        trp_hub_client_drop(client, troupe_err_text(err));
     }
     return false;
 }
@@ -166,8 +167,8 @@ static bool driver_send_own(troupe_hub_client_t *client, troupe_hub_call_kind_t 
  * expired, and groups would have to be joined twice. */
 static bool driver_send_next(troupe_hub_client_t *client)
 {
-    trp_hubc_call_t *first = trp_hubc_pending_first(client);
-    if (first != NULL && trp_hubc_call_is_command(first)) {
+    trp_hub_client_call_t *first = trp_hub_client_pending_first(client);
+    if (first != NULL && trp_hub_client_call_is_command(first)) {
         return !client->socket.is_renewing && driver_send(first);
     }
     const bool must_greet = !client->socket.is_greeted && !client->socket.is_renewing;
@@ -178,17 +179,17 @@ static bool driver_send_next(troupe_hub_client_t *client)
         return driver_send_own(client, TROUPE_HUB_CALL_AUTHENTICATE, NULL);
     }
     driver_set_reason(client, TROUPE_OK, "");
-    trp_hubc_set_state(client, TROUPE_HUB_CLIENT_CONNECTED);
-    const trp_hubc_group_t *due = trp_hubc_groups_due(&client->groups);
+    trp_hub_client_set_state(client, TROUPE_HUB_CLIENT_CONNECTED);
+    const trp_hub_client_group_t *due = trp_hub_client_groups_due(&client->groups);
     if (due != NULL) {
         return driver_send_own(client, TROUPE_HUB_CALL_JOIN, due->name);
     }
-    return first != NULL && !trp_hubc_pending_is_blocked(first) && driver_send(first);
+    return first != NULL && !trp_hub_client_pending_is_blocked(first) && driver_send(first);
 }
 
-void trp_hubc_pump(troupe_hub_client_t *client)
+void trp_hub_client_pump(troupe_hub_client_t *client)
 {
-    const trp_hubc_socket_t *socket = &client->socket;
+    const trp_hub_client_socket_t *socket = &client->socket;
     /* While the next token is made, requests go on under the present login. */
     const bool lacks_login = socket->is_renewing && client->info.state != TROUPE_HUB_CLIENT_CONNECTED;
     bool goes_on = socket->session != NULL && !lacks_login && !socket->is_draining;
@@ -208,33 +209,33 @@ static bool driver_refuses(const troupe_hub_client_t *client, troupe_hub_call_ki
     return client->info.state == TROUPE_HUB_CLIENT_DISPOSED;
 }
 
-static void driver_enqueue(troupe_hub_client_t *client, trp_hubc_call_t *call)
+static void driver_enqueue(troupe_hub_client_t *client, trp_hub_client_call_t *call)
 {
     call->turn = ++client->turns;
     call->due_ns = trp_clock_now() + trp_clock_from_ms(call->wait_ms);
     call->alarm.fn = driver_on_alarm;
-    trp_hubc_pending_wait(call);
+    trp_hub_client_pending_wait(call);
     if (troupe_ref_is_none(client->connector)) {
         driver_connect(client);
     }
-    trp_hubc_pump(client);
+    trp_hub_client_pump(client);
 }
 
-void trp_hubc_take(trp_hubc_call_t *call)
+void trp_hub_client_take(trp_hub_client_call_t *call)
 {
     troupe_hub_client_t *client = call->client;
-    trp_hubc_outcome_t outcome = {.error = TROUPE_OK};
+    trp_hub_client_outcome_t outcome = {.error = TROUPE_OK};
     if (driver_refuses(client, call->kind)) {
         outcome = driver_reason(client);
     } else if (call->kind == TROUPE_HUB_CALL_DISCONNECT) {
-        trp_hubc_halt(client, TROUPE_ECANCELED, "the program has disconnected");
+        trp_hub_client_halt(client, TROUPE_ECANCELED, "the program has disconnected");
     } else if (call->kind == TROUPE_HUB_CALL_CONNECT && call->subject != NULL &&
-               !trp_hubc_url_set_query(&client->url, call->subject)) {
+               !trp_hub_client_url_set_query(&client->url, call->subject)) {
         outcome.error = TROUPE_EINVAL;
         outcome.text = "the query is too long, or not percent-encoded";
     } else {
         driver_enqueue(client, call);
         return;
     }
-    trp_hubc_pending_end(call, &outcome);
+    trp_hub_client_pending_end(call, &outcome);
 }

@@ -16,15 +16,15 @@
 #include "hub/client/client_call.h"
 
 /* Takes ownership of a call from the program. */
-void trp_hubc_take(trp_hubc_call_t *call);
+void trp_hub_client_take(trp_hub_client_call_t *call);
 
 /* Sends what can be sent now. */
-void trp_hubc_pump(troupe_hub_client_t *client);
+void trp_hub_client_pump(troupe_hub_client_t *client);
 
 /* Gives up a lost or unusable socket. The connector then opens another. */
-void trp_hubc_drop(troupe_hub_client_t *client, const char *text);
+void trp_hub_client_drop(troupe_hub_client_t *client, const char *text);
 
 /* Ends all calls with `reason`. The state becomes DISPOSED for ESTOPPED, and DISCONNECTED otherwise. */
-void trp_hubc_halt(troupe_hub_client_t *client, troupe_err_t reason, const char *text);
+void trp_hub_client_halt(troupe_hub_client_t *client, troupe_err_t reason, const char *text);
 
 #endif

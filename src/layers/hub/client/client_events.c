@@ -26,16 +26,16 @@ static const char *queued_keep(char **at, troupe_text_t text)
 }
 
 /* NULL without memory. */
-static trp_hubc_queued_t *queued_create(const troupe_hub_event_t *event)
+static trp_hub_client_queued_t *queued_create(const troupe_hub_event_t *event)
 {
     size_t size =
         (strlen(event->action) + 1) + (event->data.size + 1) + (strlen(event->group) + 1) + (strlen(event->text) + 1);
-    trp_hubc_queued_t *queued = trp_alloc(sizeof(*queued) + size);
+    trp_hub_client_queued_t *queued = trp_alloc(sizeof(*queued) + size);
     if (queued == NULL) {
         return NULL;
     }
     char *at = queued->strings;
-    *queued = (trp_hubc_queued_t){.event = *event};
+    *queued = (trp_hub_client_queued_t){.event = *event};
     queued->event.action = queued_keep(&at, troupe_text_from(event->action));
     queued->event.data.data = queued_keep(&at, event->data);
     queued->event.group = queued_keep(&at, troupe_text_from(event->group));
@@ -47,10 +47,10 @@ static trp_hubc_queued_t *queued_create(const troupe_hub_event_t *event)
 
 static void events_queue_push(troupe_hub_client_t *client, const troupe_hub_event_t *event)
 {
-    trp_hubc_queue_t *queue = &client->queue;
+    trp_hub_client_queue_t *queue = &client->queue;
     bool has_space =
         queue->len < client->options.events_max && queue->size / EVENTS_LARGEST_MAX < client->options.message_size_max;
-    trp_hubc_queued_t *queued = has_space ? queued_create(event) : NULL;
+    trp_hub_client_queued_t *queued = has_space ? queued_create(event) : NULL;
     if (queued == NULL) {
         queue->lost++;
         client->info.lost_events++;
@@ -65,7 +65,7 @@ static void events_queue_push(troupe_hub_client_t *client, const troupe_hub_even
 
 static troupe_err_t queue_pop_loss(uint64_t *lost, troupe_hub_event_t **ret_event)
 {
-    troupe_hub_event_t event = trp_hubc_event_make(TROUPE_HUB_EVENT_OVERFLOW);
+    troupe_hub_event_t event = trp_hub_client_event_make(TROUPE_HUB_EVENT_OVERFLOW);
     event.missed = *lost;
     troupe_hub_event_t *copy = trp_memdup(&event, sizeof(event));
     if (copy == NULL) {
@@ -77,13 +77,13 @@ static troupe_err_t queue_pop_loss(uint64_t *lost, troupe_hub_event_t **ret_even
 }
 
 /* EAGAIN: there is none. */
-static troupe_err_t events_queue_pop(trp_hubc_queue_t *queue, troupe_hub_event_t **ret_event)
+static troupe_err_t events_queue_pop(trp_hub_client_queue_t *queue, troupe_hub_event_t **ret_event)
 {
     trp_node_link_t *link = trp_list_first(&queue->events);
     if (link == NULL) {
         return queue->lost > 0 ? queue_pop_loss(&queue->lost, ret_event) : TROUPE_EAGAIN;
     }
-    trp_hubc_queued_t *first = TRP_CONTAINER_OF(link, trp_hubc_queued_t, link);
+    trp_hub_client_queued_t *first = TRP_CONTAINER_OF(link, trp_hub_client_queued_t, link);
     if (first->lost > 0) {
         return queue_pop_loss(&first->lost, ret_event);
     }
@@ -98,9 +98,9 @@ static troupe_err_t events_queue_pop(trp_hubc_queue_t *queue, troupe_hub_event_t
 
 /* The state and its event change under one lock, so a thread that sees DISPOSED and an empty queue has missed
  * nothing. */
-void trp_hubc_emit(troupe_hub_client_t *client, const troupe_hub_event_t *event)
+void trp_hub_client_emit(troupe_hub_client_t *client, const troupe_hub_event_t *event)
 {
-    trp_hubc_lock(client);
+    trp_hub_client_lock(client);
     if (event->kind == TROUPE_HUB_EVENT_STATE) {
         client->info.state = event->state;
         client->info.connections += event->state == TROUPE_HUB_CLIENT_CONNECTED;
@@ -108,21 +108,21 @@ void trp_hubc_emit(troupe_hub_client_t *client, const troupe_hub_event_t *event)
     if (client->options.on_event == NULL) {
         events_queue_push(client, event);
     }
-    trp_hubc_unlock(client);
+    trp_hub_client_unlock(client);
     trp_space_wait_tell(&client->wait);
     if (client->options.on_event != NULL) {
         client->options.on_event(client->options.context, event);
     }
 }
 
-void trp_hubc_set_state(troupe_hub_client_t *client, troupe_hub_client_state_t state)
+void trp_hub_client_set_state(troupe_hub_client_t *client, troupe_hub_client_state_t state)
 {
     if (state != client->info.state) {
-        troupe_hub_event_t event = trp_hubc_event_make(TROUPE_HUB_EVENT_STATE);
+        troupe_hub_event_t event = trp_hub_client_event_make(TROUPE_HUB_EVENT_STATE);
         event.state = state;
         event.reason = client->reason;
         event.text = client->problem.text;
-        trp_hubc_emit(client, &event);
+        trp_hub_client_emit(client, &event);
     }
 }
 
@@ -154,10 +154,10 @@ troupe_err_t troupe_hub_client_next(troupe_hub_client_t *client, uint32_t timeou
     if (timeout_ms > 0 && trp_external_is_inside(client->runtime)) {
         return TROUPE_ETHREAD;
     }
-    taking_t taking = {trp_hubc_ref(client), ret_event, TROUPE_OK};
+    taking_t taking = {trp_hub_client_ref(client), ret_event, TROUPE_OK};
     uint64_t deadline_ns = timeout_ms > 0 ? trp_clock_now() + trp_clock_from_ms(timeout_ms) : 0;
     troupe_err_t err = trp_space_wait_block(&client->wait, taking_must_wait, &taking, deadline_ns);
-    trp_hubc_unref(client);
+    trp_hub_client_unref(client);
     return err == TROUPE_OK ? taking.err : err;
 }
 

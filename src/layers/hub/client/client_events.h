@@ -10,14 +10,14 @@
 
 #include <troupe/hub_client.h>
 
-static inline troupe_hub_event_t trp_hubc_event_make(troupe_hub_event_kind_t kind)
+static inline troupe_hub_event_t trp_hub_client_event_make(troupe_hub_event_kind_t kind)
 {
     return (troupe_hub_event_t){.kind = kind, .action = "", .data = TROUPE_TEXT(""), .group = "", .text = ""};
 }
 
-void trp_hubc_emit(troupe_hub_client_t *client, const troupe_hub_event_t *event);
+void trp_hub_client_emit(troupe_hub_client_t *client, const troupe_hub_event_t *event);
 
 /* If the state changes, emits an event with the client's `reason`. */
-void trp_hubc_set_state(troupe_hub_client_t *client, troupe_hub_client_state_t state);
+void trp_hub_client_set_state(troupe_hub_client_t *client, troupe_hub_client_state_t state);
 
 #endif

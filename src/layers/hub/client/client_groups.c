@@ -7,47 +7,47 @@
 
 #include "base/assert.h"
 
-static trp_hubc_group_t *group_of(trp_table_entry_t *entry)
+static trp_hub_client_group_t *group_of(trp_table_entry_t *entry)
 {
-    return TRP_CONTAINER_OF(entry, trp_hubc_group_t, entry);
+    return TRP_CONTAINER_OF(entry, trp_hub_client_group_t, entry);
 }
 
-void trp_hubc_groups_init(trp_hubc_groups_t *groups, uint64_t seed)
+void trp_hub_client_groups_init(trp_hub_client_groups_t *groups, uint64_t seed)
 {
-    trp_table_init(&groups->table, seed, TRP_HUBC_GROUPS_MAX);
+    trp_table_init(&groups->table, seed, TRP_HUB_CLIENT_GROUPS_MAX);
     groups->has_due = false;
 }
 
-void trp_hubc_groups_fini(trp_hubc_groups_t *groups)
+void trp_hub_client_groups_fini(trp_hub_client_groups_t *groups)
 {
     TRP_TABLE_FOREACH (entry, &groups->table) {
-        trp_hubc_groups_remove(groups, group_of(entry));
+        trp_hub_client_groups_remove(groups, group_of(entry));
     }
     trp_table_fini(&groups->table);
 }
 
-trp_hubc_group_t *trp_hubc_groups_find(const trp_hubc_groups_t *groups, const char *name)
+trp_hub_client_group_t *trp_hub_client_groups_find(const trp_hub_client_groups_t *groups, const char *name)
 {
     trp_table_entry_t *entry = trp_table_find(&groups->table, name, strlen(name));
     return entry != NULL ? group_of(entry) : NULL;
 }
 
 /* The hub does not say when it takes a client out of a group, so positions pile up. */
-static void groups_evict(trp_hubc_groups_t *groups)
+static void groups_evict(trp_hub_client_groups_t *groups)
 {
     TRP_TABLE_FOREACH (entry, &groups->table) {
-        trp_hubc_group_t *group = group_of(entry);
+        trp_hub_client_group_t *group = group_of(entry);
         if (!group->is_joined && !group->is_due && group->call == NULL) {
-            trp_hubc_groups_remove(groups, group);
+            trp_hub_client_groups_remove(groups, group);
             return;
         }
     }
 }
 
-static troupe_err_t groups_add(trp_hubc_groups_t *groups, const char *name, trp_hubc_group_t **ret_group)
+static troupe_err_t groups_add(trp_hub_client_groups_t *groups, const char *name, trp_hub_client_group_t **ret_group)
 {
     size_t size = strlen(name);
-    trp_hubc_group_t *group = trp_calloc(1, sizeof(*group) + size + 1);
+    trp_hub_client_group_t *group = trp_calloc(1, sizeof(*group) + size + 1);
     if (group == NULL) {
         return TROUPE_ENOMEM;
     }
@@ -61,20 +61,21 @@ static troupe_err_t groups_add(trp_hubc_groups_t *groups, const char *name, trp_
     return TROUPE_OK;
 }
 
-troupe_err_t trp_hubc_groups_enter(trp_hubc_groups_t *groups, const char *name, trp_hubc_group_t **ret_group)
+troupe_err_t trp_hub_client_groups_enter(trp_hub_client_groups_t *groups, const char *name,
+                                         trp_hub_client_group_t **ret_group)
 {
-    trp_hubc_group_t *group = trp_hubc_groups_find(groups, name);
+    trp_hub_client_group_t *group = trp_hub_client_groups_find(groups, name);
     if (group != NULL) {
         *ret_group = group;
         return TROUPE_OK;
     }
-    if (trp_table_len(&groups->table) == TRP_HUBC_GROUPS_MAX) {
+    if (trp_table_len(&groups->table) == TRP_HUB_CLIENT_GROUPS_MAX) {
         groups_evict(groups);
     }
     return groups_add(groups, name, ret_group);
 }
 
-void trp_hubc_groups_remove(trp_hubc_groups_t *groups, trp_hubc_group_t *group)
+void trp_hub_client_groups_remove(trp_hub_client_groups_t *groups, trp_hub_client_group_t *group)
 {
     trp_table_remove(&groups->table, &group->entry);
     trp_free(group);
@@ -82,29 +83,29 @@ void trp_hubc_groups_remove(trp_hubc_groups_t *groups, trp_hubc_group_t *group)
 
 /* ---- joining --------------------------------------------------------------------------------- */
 
-static void group_set_due(trp_hubc_groups_t *groups, trp_hubc_group_t *group)
+static void group_set_due(trp_hub_client_groups_t *groups, trp_hub_client_group_t *group)
 {
     group->is_due = true;
     groups->has_due = true;
 }
 
-void trp_hubc_groups_rejoin(trp_hubc_groups_t *groups)
+void trp_hub_client_groups_rejoin(trp_hub_client_groups_t *groups)
 {
     TRP_TABLE_FOREACH (entry, &groups->table) {
-        trp_hubc_group_t *group = group_of(entry);
+        trp_hub_client_group_t *group = group_of(entry);
         if (group->is_joined || group->call != NULL) {
             group_set_due(groups, group);
         }
     }
 }
 
-trp_hubc_group_t *trp_hubc_groups_due(trp_hubc_groups_t *groups)
+trp_hub_client_group_t *trp_hub_client_groups_due(trp_hub_client_groups_t *groups)
 {
     if (!groups->has_due) {
         return NULL;
     }
     TRP_TABLE_FOREACH (entry, &groups->table) {
-        trp_hubc_group_t *group = group_of(entry);
+        trp_hub_client_group_t *group = group_of(entry);
         if (group->is_due && group->call == NULL) {
             return group;
         }
@@ -113,7 +114,7 @@ trp_hubc_group_t *trp_hubc_groups_due(trp_hubc_groups_t *groups)
     return NULL;
 }
 
-void trp_hubc_group_begin(trp_hubc_group_t *group, const struct trp_hubc_call *call)
+void trp_hub_client_group_begin(trp_hub_client_group_t *group, const struct trp_hub_client_call *call)
 {
     TRP_ASSERT(group->call == NULL);
     group->call = call;
@@ -121,12 +122,13 @@ void trp_hubc_group_begin(trp_hubc_group_t *group, const struct trp_hubc_call *c
     group->early = (troupe_hub_position_t){0};
 }
 
-static bool group_has_reached(const trp_hubc_group_t *group, const troupe_hub_position_t *position)
+static bool group_has_reached(const trp_hub_client_group_t *group, const troupe_hub_position_t *position)
 {
     return strcmp(group->position.epoch, position->epoch) == 0 && group->position.seq >= position->seq;
 }
 
-void trp_hubc_group_end(trp_hubc_groups_t *groups, trp_hubc_group_t *group, const troupe_hub_position_t *answer)
+void trp_hub_client_group_end(trp_hub_client_groups_t *groups, trp_hub_client_group_t *group,
+                              const troupe_hub_position_t *answer)
 {
     TRP_ASSERT(group->call != NULL);
     group->call = NULL;
@@ -134,25 +136,26 @@ void trp_hubc_group_end(trp_hubc_groups_t *groups, trp_hubc_group_t *group, cons
     if (answer == NULL) {
         group->is_due = group->is_joined;
     } else {
-        if (!trp_hubc_is_position(&group->position)) {
+        if (!trp_hub_client_is_position(&group->position)) {
             group->position = *answer;
         }
-        group->is_due |= trp_hubc_is_position(&group->early) && !group_has_reached(group, &group->early);
+        group->is_due |= trp_hub_client_is_position(&group->early) && !group_has_reached(group, &group->early);
     }
     groups->has_due |= group->is_due;
 }
 
 /* ---- broadcasts ------------------------------------------------------------------------------ */
 
-static bool group_is_next(const trp_hubc_group_t *group, const troupe_hub_event_t *event)
+static bool group_is_next(const trp_hub_client_group_t *group, const troupe_hub_event_t *event)
 {
-    if (!trp_hubc_is_position(&group->position)) {
+    if (!trp_hub_client_is_position(&group->position)) {
         return group->call == NULL || event->is_replay;
     }
     return strcmp(group->position.epoch, event->position.epoch) == 0 && event->position.seq == group->position.seq + 1;
 }
 
-bool trp_hubc_group_take(trp_hubc_groups_t *groups, trp_hubc_group_t *group, const troupe_hub_event_t *event)
+bool trp_hub_client_group_take(trp_hub_client_groups_t *groups, trp_hub_client_group_t *group,
+                               const troupe_hub_event_t *event)
 {
     bool is_gap = event->kind == TROUPE_HUB_EVENT_GAP;
     /* A gap is also a duplicate if its entries have arrived live meanwhile, unless the hub could not count them. */

@@ -11,55 +11,55 @@
 #include "hub/client/client_events.h"
 #include "hub/client/client_wire.h"
 
-static trp_hubc_call_t *pending_of_link(trp_node_link_t *link)
+static trp_hub_client_call_t *pending_of_link(trp_node_link_t *link)
 {
-    return TRP_CONTAINER_OF(link, trp_hubc_call_t, link);
+    return TRP_CONTAINER_OF(link, trp_hub_client_call_t, link);
 }
 
-static trp_hubc_call_t *pending_of_entry(trp_table_entry_t *entry)
+static trp_hub_client_call_t *pending_of_entry(trp_table_entry_t *entry)
 {
-    return TRP_CONTAINER_OF(entry, trp_hubc_call_t, entry);
+    return TRP_CONTAINER_OF(entry, trp_hub_client_call_t, entry);
 }
 
-static bool pending_changes_group(const trp_hubc_call_t *call)
+static bool pending_changes_group(const trp_hub_client_call_t *call)
 {
     return call->kind == TROUPE_HUB_CALL_JOIN || call->kind == TROUPE_HUB_CALL_LEAVE;
 }
 
 /* The group that the call joins or leaves. NULL for another kind of call, or an unknown group. */
-static trp_hubc_group_t *pending_group(const trp_hubc_call_t *call)
+static trp_hub_client_group_t *pending_group(const trp_hub_client_call_t *call)
 {
-    return pending_changes_group(call) ? trp_hubc_groups_find(&call->client->groups, call->subject) : NULL;
+    return pending_changes_group(call) ? trp_hub_client_groups_find(&call->client->groups, call->subject) : NULL;
 }
 
-trp_hubc_call_t *trp_hubc_pending_first(troupe_hub_client_t *client)
+trp_hub_client_call_t *trp_hub_client_pending_first(troupe_hub_client_t *client)
 {
     trp_node_link_t *link = trp_list_first(&client->waiting);
     return link != NULL ? pending_of_link(link) : NULL;
 }
 
-trp_hubc_call_t *trp_hubc_pending_find(const troupe_hub_client_t *client, const char *id)
+trp_hub_client_call_t *trp_hub_client_pending_find(const troupe_hub_client_t *client, const char *id)
 {
     trp_table_entry_t *entry = trp_table_find(&client->sent, id, strlen(id));
-    trp_hubc_call_t *call = entry != NULL ? pending_of_entry(entry) : NULL;
+    trp_hub_client_call_t *call = entry != NULL ? pending_of_entry(entry) : NULL;
     return call != client->socket.command ? call : NULL; /* A command's id is never sent. */
 }
 
-bool trp_hubc_pending_is_blocked(const trp_hubc_call_t *call)
+bool trp_hub_client_pending_is_blocked(const trp_hub_client_call_t *call)
 {
-    const trp_hubc_group_t *group = pending_group(call);
+    const trp_hub_client_group_t *group = pending_group(call);
     return group != NULL && group->call != NULL;
 }
 
 /* ---- phases ---------------------------------------------------------------------------------- */
 
-static void pending_enter(trp_hubc_call_t *call, troupe_hub_phase_t phase, uint32_t timeout_ms)
+static void pending_enter(trp_hub_client_call_t *call, troupe_hub_phase_t phase, uint32_t timeout_ms)
 {
     call->phase = phase;
     trp_alarm_set(call->client->d, &call->alarm, trp_clock_now() + trp_clock_from_ms(timeout_ms));
 }
 
-static void pending_leave(trp_hubc_call_t *call)
+static void pending_leave(trp_hub_client_call_t *call)
 {
     troupe_hub_client_t *client = call->client;
     trp_alarm_cancel(client->d, &call->alarm);
@@ -73,7 +73,7 @@ static void pending_leave(trp_hubc_call_t *call)
     }
 }
 
-void trp_hubc_pending_wait(trp_hubc_call_t *call)
+void trp_hub_client_pending_wait(trp_hub_client_call_t *call)
 {
     trp_node_link_t *end = &call->client->waiting.head;
     trp_node_link_t *place = end;
@@ -84,32 +84,32 @@ void trp_hubc_pending_wait(trp_hubc_call_t *call)
     pending_enter(call, TROUPE_HUB_PHASE_WAIT, call->wait_ms);
 }
 
-static troupe_err_t pending_write(trp_hubc_call_t *call)
+static troupe_err_t pending_write(trp_hub_client_call_t *call)
 {
     troupe_hub_client_t *client = call->client;
     size_t size = trp_text_format(call->id, sizeof(call->id), "%" PRIu64, ++client->ids);
     TROUPE_TRY(trp_table_add(&client->sent, &call->entry, call->id, size));
-    troupe_err_t err = trp_hubc_wire_send(call);
+    troupe_err_t err = trp_hub_client_wire_send(call);
     if (err != TROUPE_OK) {
         trp_table_remove(&client->sent, &call->entry);
     }
     return err;
 }
 
-static troupe_err_t pending_write_for_group(trp_hubc_call_t *call)
+static troupe_err_t pending_write_for_group(trp_hub_client_call_t *call)
 {
-    trp_hubc_group_t *group = NULL;
-    TROUPE_TRY(trp_hubc_groups_enter(&call->client->groups, call->subject, &group));
-    if (trp_hubc_is_position(&group->position)) {
+    trp_hub_client_group_t *group = NULL;
+    TROUPE_TRY(trp_hub_client_groups_enter(&call->client->groups, call->subject, &group));
+    if (trp_hub_client_is_position(&group->position)) {
         call->after = group->position;
     }
     TROUPE_TRY(pending_write(call));
     group->position = call->after;
-    trp_hubc_group_begin(group, call);
+    trp_hub_client_group_begin(group, call);
     return TROUPE_OK;
 }
 
-troupe_err_t trp_hubc_pending_send(trp_hubc_call_t *call)
+troupe_err_t trp_hub_client_pending_send(trp_hub_client_call_t *call)
 {
     TRP_ASSERT(call->phase == TROUPE_HUB_PHASE_WAIT);
     TROUPE_TRY(pending_changes_group(call) ? pending_write_for_group(call) : pending_write(call));
@@ -118,7 +118,7 @@ troupe_err_t trp_hubc_pending_send(trp_hubc_call_t *call)
     call->number = call->client->socket.sent_len;
     call->was_sent_before = call->was_sent;
     call->was_sent = true;
-    if (trp_hubc_call_is_command(call)) {
+    if (trp_hub_client_call_is_command(call)) {
         call->client->socket.command = call;
     }
     return TROUPE_OK;
@@ -127,11 +127,11 @@ troupe_err_t trp_hubc_pending_send(trp_hubc_call_t *call)
 /* ---- effects of results ------------------------------------------------------------------ */
 
 /* If the client's automatic `auth:` is refused, the token is kept, so that it never becomes anonymous by itself. */
-static void pending_settle_token(const trp_hubc_call_t *call, troupe_err_t error)
+static void pending_settle_token(const trp_hub_client_call_t *call, troupe_err_t error)
 {
     troupe_hub_client_t *client = call->client;
     bool is_refused = error == TROUPE_EAUTH && call->phase == TROUPE_HUB_PHASE_ANSWER;
-    if (call->kind == TROUPE_HUB_CALL_LOGOUT || (is_refused && !trp_hubc_call_is_own(call))) {
+    if (call->kind == TROUPE_HUB_CALL_LOGOUT || (is_refused && !trp_hub_client_call_is_own(call))) {
         client->token[0] = '\0';
         client->is_logged_out = true;
     } else if (error == TROUPE_OK && !call->is_overruled) {
@@ -141,33 +141,36 @@ static void pending_settle_token(const trp_hubc_call_t *call, troupe_err_t error
 }
 
 /* Reports a refused `@join`. If the program has not joined the group, it was only a catch-up, so the event is a gap. */
-static void pending_tell_refusal(const trp_hubc_call_t *call, const trp_hubc_group_t *group, const char *code)
+static void pending_tell_refusal(const trp_hub_client_call_t *call, const trp_hub_client_group_t *group,
+                                 const char *code)
 {
-    if (group->is_joined || trp_hubc_call_is_own(call) || trp_hubc_is_position(&group->early)) {
-        troupe_hub_event_t event = trp_hubc_event_make(group->is_joined ? TROUPE_HUB_EVENT_LEFT : TROUPE_HUB_EVENT_GAP);
+    if (group->is_joined || trp_hub_client_call_is_own(call) || trp_hub_client_is_position(&group->early)) {
+        troupe_hub_event_t event =
+            trp_hub_client_event_make(group->is_joined ? TROUPE_HUB_EVENT_LEFT : TROUPE_HUB_EVENT_GAP);
         event.group = group->name;
         event.reason = TROUPE_ERAISED;
         event.text = code;
-        trp_hubc_emit(call->client, &event);
+        trp_hub_client_emit(call->client, &event);
     }
 }
 
-static void pending_settle_join(const trp_hubc_call_t *call, trp_hubc_group_t *group, const trp_hubc_outcome_t *outcome)
+static void pending_settle_join(const trp_hub_client_call_t *call, trp_hub_client_group_t *group,
+                                const trp_hub_client_outcome_t *outcome)
 {
-    trp_hubc_groups_t *groups = &call->client->groups;
+    trp_hub_client_groups_t *groups = &call->client->groups;
     if (outcome->error == TROUPE_OK) {
-        troupe_hub_position_t answer = trp_hubc_wire_position(outcome->data);
-        group->is_joined |= !trp_hubc_call_is_own(call) && !call->is_overruled;
-        trp_hubc_group_end(groups, group, &answer);
+        troupe_hub_position_t answer = trp_hub_client_wire_position(outcome->data);
+        group->is_joined |= !trp_hub_client_call_is_own(call) && !call->is_overruled;
+        trp_hub_client_group_end(groups, group, &answer);
     } else if (outcome->error == TROUPE_ERAISED) {
         pending_tell_refusal(call, group, outcome->text);
-        trp_hubc_groups_remove(groups, group);
+        trp_hub_client_groups_remove(groups, group);
     } else {
-        trp_hubc_group_end(groups, group, NULL);
+        trp_hub_client_group_end(groups, group, NULL);
     }
 }
 
-static void pending_overrule(const trp_hubc_call_t *call, trp_hubc_call_t *other)
+static void pending_overrule(const trp_hub_client_call_t *call, trp_hub_client_call_t *other)
 {
     bool is_opposite = call->kind == TROUPE_HUB_CALL_LOGOUT
                            ? other->kind == TROUPE_HUB_CALL_AUTHENTICATE
@@ -176,7 +179,7 @@ static void pending_overrule(const trp_hubc_call_t *call, trp_hubc_call_t *other
 }
 
 /* A LOGOUT or LEAVE takes effect whatever its result, even if it ends before earlier calls. */
-static void pending_overrule_earlier(const trp_hubc_call_t *call)
+static void pending_overrule_earlier(const trp_hub_client_call_t *call)
 {
     TRP_TABLE_FOREACH (entry, &call->client->sent) {
         pending_overrule(call, pending_of_entry(entry));
@@ -187,17 +190,17 @@ static void pending_overrule_earlier(const trp_hubc_call_t *call)
 }
 
 /* Ends an attempt, and applies its result to the token and the groups. */
-static void pending_settle(trp_hubc_call_t *call, const trp_hubc_outcome_t *outcome)
+static void pending_settle(trp_hub_client_call_t *call, const trp_hub_client_outcome_t *outcome)
 {
-    trp_hubc_group_t *group = pending_group(call);
+    trp_hub_client_group_t *group = pending_group(call);
     pending_leave(call);
     if (call->kind == TROUPE_HUB_CALL_LOGOUT || call->kind == TROUPE_HUB_CALL_LEAVE) {
         pending_overrule_earlier(call);
     }
-    if (trp_hubc_call_is_command(call)) {
+    if (trp_hub_client_call_is_command(call)) {
         pending_settle_token(call, outcome->error);
     } else if (group != NULL && call->kind == TROUPE_HUB_CALL_LEAVE) {
-        trp_hubc_groups_remove(&call->client->groups, group);
+        trp_hub_client_groups_remove(&call->client->groups, group);
     } else if (group != NULL && group->call == call) {
         pending_settle_join(call, group, outcome);
     }
@@ -205,60 +208,60 @@ static void pending_settle(trp_hubc_call_t *call, const trp_hubc_outcome_t *outc
 
 /* ---- ends ------------------------------------------------------------------------------------ */
 
-void trp_hubc_pending_retry(trp_hubc_call_t *call, const trp_hubc_outcome_t *outcome)
+void trp_hub_client_pending_retry(trp_hub_client_call_t *call, const trp_hub_client_outcome_t *outcome)
 {
     TRP_ASSERT(call->phase == TROUPE_HUB_PHASE_ANSWER);
     if (call->retries == 0) {
-        trp_hubc_pending_end(call, outcome);
+        trp_hub_client_pending_end(call, outcome);
         return;
     }
     call->retries--;
     pending_settle(call, outcome);
-    trp_hubc_pending_wait(call);
+    trp_hub_client_pending_wait(call);
 }
 
-void trp_hubc_pending_retry_all(troupe_hub_client_t *client, const trp_hubc_outcome_t *outcome)
+void trp_hub_client_pending_retry_all(troupe_hub_client_t *client, const trp_hub_client_outcome_t *outcome)
 {
     TRP_TABLE_FOREACH (entry, &client->sent) {
-        trp_hubc_pending_retry(pending_of_entry(entry), outcome);
+        trp_hub_client_pending_retry(pending_of_entry(entry), outcome);
     }
 }
 
-void trp_hubc_pending_recall(troupe_hub_client_t *client, uint64_t read_len)
+void trp_hub_client_pending_recall(troupe_hub_client_t *client, uint64_t read_len)
 {
     TRP_TABLE_FOREACH (entry, &client->sent) {
-        trp_hubc_call_t *call = pending_of_entry(entry);
-        if (call->number > read_len && !trp_hubc_call_is_own(call)) {
+        trp_hub_client_call_t *call = pending_of_entry(entry);
+        if (call->number > read_len && !trp_hub_client_call_is_own(call)) {
             call->was_sent = call->was_sent_before;
-            if (trp_hubc_call_is_command(call)) {
+            if (trp_hub_client_call_is_command(call)) {
                 pending_leave(call); /* Earlier calls still need the token. */
             } else {
-                pending_settle(call, &(trp_hubc_outcome_t){.error = TROUPE_EUNREACHABLE});
+                pending_settle(call, &(trp_hub_client_outcome_t){.error = TROUPE_EUNREACHABLE});
             }
-            trp_hubc_pending_wait(call);
+            trp_hub_client_pending_wait(call);
         }
     }
 }
 
-void trp_hubc_pending_postpone(trp_hubc_call_t *command)
+void trp_hub_client_pending_postpone(trp_hub_client_call_t *command)
 {
     pending_leave(command);
-    trp_hubc_pending_wait(command);
+    trp_hub_client_pending_wait(command);
     trp_alarm_set(command->client->d, &command->alarm, command->due_ns);
 }
 
-void trp_hubc_pending_end(trp_hubc_call_t *call, const trp_hubc_outcome_t *outcome)
+void trp_hub_client_pending_end(trp_hub_client_call_t *call, const trp_hub_client_outcome_t *outcome)
 {
     pending_settle(call, outcome);
-    trp_hubc_call_reply(call->client->d, call, outcome);
+    trp_hub_client_call_reply(call->client->d, call, outcome);
 }
 
-void trp_hubc_pending_end_all(troupe_hub_client_t *client, const trp_hubc_outcome_t *outcome)
+void trp_hub_client_pending_end_all(troupe_hub_client_t *client, const trp_hub_client_outcome_t *outcome)
 {
     TRP_TABLE_FOREACH (entry, &client->sent) {
-        trp_hubc_pending_end(pending_of_entry(entry), outcome);
+        trp_hub_client_pending_end(pending_of_entry(entry), outcome);
     }
     TRP_LIST_FOREACH_SAFE (link, &client->waiting) {
-        trp_hubc_pending_end(pending_of_link(link), outcome);
+        trp_hub_client_pending_end(pending_of_link(link), outcome);
     }
 }

@@ -23,26 +23,26 @@
 #include "hub/client/client_groups.h"
 #include "hub/client/client_url.h"
 
-typedef struct trp_hubc_call trp_hubc_call_t;
+typedef struct trp_hub_client_call trp_hub_client_call_t;
 
 /* The current socket; zeroed when there is none. */
-typedef struct trp_hubc_socket {
+typedef struct trp_hub_client_socket {
     troupe_actor_t *session;
-    trp_hubc_call_t *command; /* In flight. Its answer has no id, so nothing else is sent. */
-    uint64_t sent_len;        /* Messages sent so far. */
-    bool is_draining;         /* The hub reads nothing more. */
+    trp_hub_client_call_t *command; /* In flight. Its answer has no id, so nothing else is sent. */
+    uint64_t sent_len;              /* Messages sent so far. */
+    bool is_draining;               /* The hub reads nothing more. */
     bool is_msgpack;
     bool is_renewing; /* `renew_token` is running. */
     bool is_expiring; /* The hub has announced an expiry, so the client's own logins are renewals. */
     bool is_greeted;  /* A command was answered, and no renewal is due. */
-} trp_hubc_socket_t;
+} trp_hub_client_socket_t;
 
-typedef struct trp_hubc_queue {
+typedef struct trp_hub_client_queue {
     trp_list_t events;
     uint32_t len;
     size_t size;
     uint64_t lost; /* Events dropped since the last one queued. */
-} trp_hubc_queue_t;
+} trp_hub_client_queue_t;
 
 struct troupe_hub_client {
     /* Immutable once the client is open. */
@@ -57,46 +57,46 @@ struct troupe_hub_client {
     uint32_t refs; /* The program's, and one for each possible callback. */
     bool is_disposed;
     troupe_hub_client_info_t info;
-    trp_hubc_queue_t queue;
+    trp_hub_client_queue_t queue;
 
     /* Only the dispatcher uses these fields. */
     trp_dispatcher_t *d;
     troupe_actor_t *supervisor;
     troupe_ref_t connector; /* None: it does not connect. */
-    trp_hubc_socket_t socket;
-    trp_hubc_url_t url;
+    trp_hub_client_socket_t socket;
+    trp_hub_client_url_t url;
     char token[TROUPE_HUB_TOKEN_SIZE];
     bool is_logged_out; /* Repeated on each socket: an upgrade may bring a session. */
     trp_list_t waiting; /* Calls, by their `turn`. */
     trp_table_t sent;   /* Calls, by their `id`. */
     uint64_t turns;
     uint64_t ids;
-    trp_hubc_groups_t groups;
+    trp_hub_client_groups_t groups;
     troupe_err_t reason; /* Why it is not connected. */
     troupe_problem_t problem;
 };
 
-static inline void trp_hubc_lock(troupe_hub_client_t *client)
+static inline void trp_hub_client_lock(troupe_hub_client_t *client)
 {
     (void)pthread_mutex_lock(&client->wait.mutex);
 }
 
-static inline void trp_hubc_unlock(troupe_hub_client_t *client)
+static inline void trp_hub_client_unlock(troupe_hub_client_t *client)
 {
     (void)pthread_mutex_unlock(&client->wait.mutex);
 }
 
 /* A queued event, followed by its strings. */
-typedef struct trp_hubc_queued {
+typedef struct trp_hub_client_queued {
     troupe_hub_event_t event; /* Must be first: the program frees this pointer. */
     trp_node_link_t link;
     uint64_t lost; /* Events dropped just before this one. */
     char strings[];
-} trp_hubc_queued_t;
+} trp_hub_client_queued_t;
 
 /* With one reference. ENOMEM, ESYSTEM. */
-troupe_err_t trp_hubc_create(trp_runtime_t *runtime, troupe_hub_client_t **ret_client);
-troupe_hub_client_t *trp_hubc_ref(troupe_hub_client_t *client);
-void trp_hubc_unref(troupe_hub_client_t *client);
+troupe_err_t trp_hub_client_create(trp_runtime_t *runtime, troupe_hub_client_t **ret_client);
+troupe_hub_client_t *trp_hub_client_ref(troupe_hub_client_t *client);
+void trp_hub_client_unref(troupe_hub_client_t *client);
 
 #endif

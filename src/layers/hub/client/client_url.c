@@ -16,7 +16,7 @@ static bool url_is_encoded(const char *text)
     return *text == '\0';
 }
 
-static bool url_set_address(trp_hubc_url_t *url, const char *authority, size_t size)
+static bool url_set_address(trp_hub_client_url_t *url, const char *authority, size_t size)
 {
     if (size == 0 || size + sizeof(":443") > sizeof(url->address) || memchr(authority, '@', size) != NULL) {
         return false;
@@ -27,7 +27,7 @@ static bool url_set_address(trp_hubc_url_t *url, const char *authority, size_t s
     return true;
 }
 
-bool trp_hubc_url_parse(const char *text, trp_hubc_url_t *ret_url)
+bool trp_hub_client_url_parse(const char *text, trp_hub_client_url_t *ret_url)
 {
     ret_url->is_secure = strncmp(text, "wss:", strlen("wss:")) == 0;
     const char *scheme = ret_url->is_secure ? "wss://" : "ws://";
@@ -43,7 +43,7 @@ bool trp_hubc_url_parse(const char *text, trp_hubc_url_t *ret_url)
     return url_set_address(ret_url, authority, (size_t)(target - authority));
 }
 
-bool trp_hubc_url_set_query(trp_hubc_url_t *url, const char *query)
+bool trp_hub_client_url_set_query(trp_hub_client_url_t *url, const char *query)
 {
     size_t path_size = strcspn(url->target, "?");
     size_t space = sizeof(url->target) - path_size;

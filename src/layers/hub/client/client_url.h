@@ -10,16 +10,16 @@
 
 #include <troupe/hub_client.h>
 
-typedef struct trp_hubc_url {
+typedef struct trp_hub_client_url {
     bool is_secure;
     char address[TROUPE_CONNECT_ADDRESS_SIZE]; /* "host:port" */
     char target[TROUPE_HUB_TOKEN_SIZE];        /* "/path?query" */
-} trp_hubc_url_t;
+} trp_hub_client_url_t;
 
 /* False: the URL is invalid or too long. The connector validates the host and the port. */
-bool trp_hubc_url_parse(const char *text, trp_hubc_url_t *ret_url);
+bool trp_hub_client_url_parse(const char *text, trp_hub_client_url_t *ret_url);
 
 /* False: the query is invalid or too long, and the URL is unchanged. */
-bool trp_hubc_url_set_query(trp_hubc_url_t *url, const char *query);
+bool trp_hub_client_url_set_query(trp_hub_client_url_t *url, const char *query);
 
 #endif
