@@ -4,7 +4,7 @@
 /* Envelopes of backplanes: what is taken is a cast that the hub can unpack, and is the same when it
  * is written and read again. */
 
-/* Must reach: trp_bridge_envelope_read read_groups read_except trp_hub_cast_unpack trp_bridge_envelope_write */
+/* Must reach: trp_bridge_envelope_read read_groups read_except trp_hub_broadcast_unpack trp_bridge_envelope_write */
 
 #include "base/assert.h"
 #include "hub/backplane/bridge_envelope.h"
@@ -14,9 +14,9 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 static bool read_packed(trp_view_t envelope, trp_buf_t *packed)
 {
     static trp_bridge_names_t names;
-    trp_hub_cast_t cast;
+    trp_hub_broadcast_t cast;
     return trp_bridge_envelope_read(trp_hub_text(envelope), &names, &cast) == NULL &&
-           trp_hub_cast_pack(&cast, packed) == TROUPE_OK;
+           trp_hub_broadcast_pack(&cast, packed) == TROUPE_OK;
 }
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
@@ -29,8 +29,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     }
     const trp_bridge_head_t head = trp_bridge_head_of(size);
     trp_hub_names_t names;
-    trp_hub_cast_t cast;
-    const bool is_back = trp_hub_cast_unpack(trp_buf_view(&first), &names, &cast) &&
+    trp_hub_broadcast_t cast;
+    const bool is_back = trp_hub_broadcast_unpack(trp_buf_view(&first), &names, &cast) &&
                          trp_bridge_envelope_write(&head, &cast, false, &written) == TROUPE_OK &&
                          read_packed(trp_buf_view(&written), &second);
     TRP_ASSERT(is_back);

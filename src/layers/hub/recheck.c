@@ -15,10 +15,10 @@
 #define PROBER_PERIOD_MS 1000u
 #define PROBER_TIMER_KEY 0u /* The keys of receipts are their tokens, which begin at 1. */
 
-static trp_hub_cast_t recheck_make_order(troupe_text_t action)
+static trp_hub_broadcast_t recheck_make_order(troupe_text_t action)
 {
-    return (trp_hub_cast_t){.to = {.kind = TROUPE_HUB_CONNECTION, .id = TROUPE_TEXT(TRP_HUB_ORDER_TARGET)},
-                            .action = action};
+    return (trp_hub_broadcast_t){.to = {.kind = TROUPE_HUB_CONNECTION, .id = TROUPE_TEXT(TRP_HUB_ORDER_TARGET)},
+                                 .action = action};
 }
 
 /* ---- rechecking ------------------------------------------------------------------------------ */
@@ -56,28 +56,28 @@ void trp_hub_recheck_cancel(trp_hub_shard_t *shard)
 
 troupe_err_t trp_hub_recheck_order(troupe_actor_t *self, troupe_hub_t *hub)
 {
-    const trp_hub_cast_t order = recheck_make_order(TRP_HUB_TEXT(RECHECK_ACTION));
+    const trp_hub_broadcast_t order = recheck_make_order(TRP_HUB_TEXT(RECHECK_ACTION));
     return trp_hub_publish(self, hub, &order);
 }
 
-bool trp_hub_recheck_take_order(trp_hub_shard_t *shard, const trp_hub_cast_t *cast)
+bool trp_hub_recheck_take_order(trp_hub_shard_t *shard, const trp_hub_broadcast_t *broadcast)
 {
-    if (troupe_text_equal(cast->action, TRP_HUB_TEXT(RECHECK_ACTION))) {
+    if (troupe_text_equal(broadcast->action, TRP_HUB_TEXT(RECHECK_ACTION))) {
         trp_hub_recheck_start(shard);
         return true;
     }
-    return troupe_text_equal(cast->action, TRP_HUB_TEXT(PROBER_ACTION));
+    return troupe_text_equal(broadcast->action, TRP_HUB_TEXT(PROBER_ACTION));
 }
 
 /* ---- probing --------------------------------------------------------------------------------- */
 
 static troupe_err_t prober_publish(troupe_actor_t *self, troupe_hub_t *hub)
 {
-    const trp_hub_cast_t probe = recheck_make_order(TRP_HUB_TEXT(PROBER_ACTION));
-    trp_buf_t *packed = trp_hub_buffer(trp_hub_shard_of(hub, self), TRP_HUB_BUFFER_CAST);
+    const trp_hub_broadcast_t probe = recheck_make_order(TRP_HUB_TEXT(PROBER_ACTION));
+    trp_buf_t *packed = trp_hub_buffer(trp_hub_shard_of(hub, self), TRP_HUB_BUFFER_BROADCAST);
     TRP_CLEANUP(troupe_body_unref) troupe_body_t *body = NULL;
-    TROUPE_TRY(trp_hub_cast_pack(&probe, packed));
-    TROUPE_TRY(troupe_body_create(self, hub->types[TRP_HUB_MAIL_CAST], packed->data, packed->size, &body));
+    TROUPE_TRY(trp_hub_broadcast_pack(&probe, packed));
+    TROUPE_TRY(troupe_body_create(self, hub->types[TRP_HUB_MAIL_BROADCAST], packed->data, packed->size, &body));
     return troupe_publish_confirmed(self, hub->topic, TROUPE_WITH(confirm, .wants_report = true), body);
 }
 

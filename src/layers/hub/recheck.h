@@ -24,7 +24,7 @@ void trp_hub_recheck_cancel(trp_hub_shard_t *shard);
 /* Orders a recheck on each node that the hub's topic reaches. With a backplane, that is only this one. */
 troupe_err_t trp_hub_recheck_order(troupe_actor_t *self, troupe_hub_t *hub);
 /* False: the order is neither a recheck nor a probe. */
-bool trp_hub_recheck_take_order(trp_hub_shard_t *shard, const trp_hub_cast_t *cast);
+bool trp_hub_recheck_take_order(trp_hub_shard_t *shard, const trp_hub_broadcast_t *broadcast);
 
 /* The root actor's state of probing. Zeroed memory is idle. */
 typedef struct trp_hub_prober {

@@ -146,10 +146,11 @@ static troupe_err_t order_post(troupe_hub_t *hub, troupe_text_t action, troupe_t
         }
     }
     TROUPE_TRY(err);
-    const trp_hub_cast_t cast = {.to = {.kind = TROUPE_HUB_CONNECTION, .id = TROUPE_TEXT(TRP_HUB_ORDER_TARGET)},
-                                 .action = action,
-                                 .data = trp_hub_text(trp_buf_view(&data))};
-    return trp_hub_cast_fits(hub, &cast) ? trp_hub_post(hub, &cast, ORDER_MS) : TROUPE_ETOOBIG;
+    const trp_hub_broadcast_t broadcast = {
+        .to = {.kind = TROUPE_HUB_CONNECTION, .id = TROUPE_TEXT(TRP_HUB_ORDER_TARGET)},
+        .action = action,
+        .data = trp_hub_text(trp_buf_view(&data))};
+    return trp_hub_broadcast_fits(hub, &broadcast) ? trp_hub_post(hub, &broadcast, ORDER_MS) : TROUPE_ETOOBIG;
 }
 
 troupe_err_t troupe_hub_refresh_all(troupe_hub_t *hub, troupe_text_t session, const troupe_text_t *groups,
@@ -187,19 +188,19 @@ static void order_disconnect(trp_hub_connection_t *connection, void *context)
 }
 
 /* Every shard actor gets the order. The first one refreshes the whole node. */
-void trp_hub_sessions_take_order(trp_hub_shard_t *shard, const trp_hub_cast_t *cast)
+void trp_hub_sessions_take_order(trp_hub_shard_t *shard, const trp_hub_broadcast_t *broadcast)
 {
     troupe_text_t names[1 + TROUPE_HUB_GROUPS_MAX];
-    char *texts = trp_alloc(cast->data.size + 1);
-    const size_t len = texts != NULL ? order_read(cast->data, texts, names) : 0;
+    char *texts = trp_alloc(broadcast->data.size + 1);
+    const size_t len = texts != NULL ? order_read(broadcast->data, texts, names) : 0;
     troupe_err_t err = TROUPE_OK;
     if (len == 0) {
         err = texts != NULL ? TROUPE_EBODY : TROUPE_ENOMEM;
-    } else if (troupe_text_equal(cast->action, TRP_HUB_TEXT(ORDER_DISCONNECT))) {
+    } else if (troupe_text_equal(broadcast->action, TRP_HUB_TEXT(ORDER_DISCONNECT))) {
         const troupe_hub_target_t target = {.kind = TROUPE_HUB_SESSION, .id = names[0]};
         trp_hub_logins_note(shard, &(troupe_hub_session_t){names[0], names[0], NULL, 0}, true);
         trp_hub_target_sets_walk(shard, TRP_HUB_OWNER, &target, order_disconnect, NULL);
-    } else if (troupe_text_equal(cast->action, TRP_HUB_TEXT(ORDER_REFRESH)) &&
+    } else if (troupe_text_equal(broadcast->action, TRP_HUB_TEXT(ORDER_REFRESH)) &&
                shard->d->index == shard->hub->runtime->groups[0].first) {
         err = troupe_hub_refresh(shard->hub, names[0], names + 1, len - 1);
     }

@@ -38,8 +38,8 @@ typedef enum trp_hub_counter {
 
 /* The types of the hub's messages. */
 typedef enum trp_hub_mail {
-    TRP_HUB_MAIL_CAST,   /* To shard actors; from threads and entities to the root actor. */
-    TRP_HUB_MAIL_EXPECT, /* To the root actor, as the next two: broadcast/receipt.h. */
+    TRP_HUB_MAIL_BROADCAST, /* To shard actors; from threads and entities to the root actor. */
+    TRP_HUB_MAIL_EXPECT,    /* To the root actor, as the next two: broadcast/receipt.h. */
     TRP_HUB_MAIL_REPORT,
     TRP_HUB_MAIL_OVERDUE,
     TRP_HUB_MAIL_WATCH, /* To the sync actor, as the next. */
@@ -56,7 +56,7 @@ typedef enum trp_hub_mail {
 typedef enum trp_hub_buffer {
     TRP_HUB_BUFFER_REQUEST, /* As JSON, while it is handled. */
     TRP_HUB_BUFFER_DATA,    /* This and the next three are scratch space within one call. */
-    TRP_HUB_BUFFER_CAST,
+    TRP_HUB_BUFFER_BROADCAST,
     TRP_HUB_BUFFER_JOINED,
     TRP_HUB_BUFFER_PACKED,
     TRP_HUB_BUFFER_TARGET, /* The round's target and its frames: broadcast/fanout.h. */
@@ -105,7 +105,7 @@ struct troupe_hub {
     troupe_type_t types[TRP_HUB_MAIL_LEN];
     char topic_name[TRP_HUB_TOPIC_SIZE];
     troupe_topic_t topic;
-    struct trp_bridge *bridge; /* NULL: no backplane; casts travel over the cluster. */
+    struct trp_bridge *bridge; /* NULL: no backplane; broadcasts travel over the cluster. */
     troupe_port_t *port;
     _Atomic uint32_t users; /* The node, and the calls that run. The last one closes the port. */
     bool is_released;       /* See trp_hubs_release. */

@@ -108,9 +108,10 @@ static void a_malformed_order_is_refused_or_counted(void)
     CHECK_ERR(troupe_hub_disconnect(NULL, ann), TROUPE_EINVAL);
     CHECK_ERR(troupe_hub_refresh_all(hubs[0], ann, NULL, 1), TROUPE_EINVAL);
     for (size_t i = 0; i < TRP_ARRAY_LEN(bad); i++) {
-        const trp_hub_cast_t cast = {.to = {.kind = TROUPE_HUB_CONNECTION, .id = TROUPE_TEXT(TRP_HUB_ORDER_TARGET)},
-                                     .action = TROUPE_TEXT("@disconnect"),
-                                     .data = troupe_text_from(bad[i])};
+        const trp_hub_broadcast_t cast = {
+            .to = {.kind = TROUPE_HUB_CONNECTION, .id = TROUPE_TEXT(TRP_HUB_ORDER_TARGET)},
+            .action = TROUPE_TEXT("@disconnect"),
+            .data = troupe_text_from(bad[i])};
         CHECK_OK(trp_hub_post(hubs[0], &cast, PATIENCE_MS));
     }
     SOON(troupe_hub_get(hubs[0], &info) == TROUPE_OK && info.dropped == 2 * TRP_ARRAY_LEN(bad));

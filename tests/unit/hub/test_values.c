@@ -111,19 +111,19 @@ static void msgpack_has_the_values_of_json(void)
 static void a_cast_comes_back_whole_or_not_at_all(void)
 {
     const troupe_text_t groups[] = {TROUPE_TEXT("a"), TROUPE_TEXT("bc")};
-    const trp_hub_cast_t cast = {{TROUPE_HUB_GROUPS, {NULL, 0}, groups, 2, T("me"), T("us")},
+    const trp_hub_broadcast_t cast = {{TROUPE_HUB_GROUPS, {NULL, 0}, groups, 2, T("me"), T("us")},
                                  T("act"),
                                  T("[1]"),
                                  {{1, 2}, 3}};
     TRP_CLEANUP(trp_buf_fini) trp_buf_t packed = {.limit = 1000};
     trp_hub_names_t names;
-    trp_hub_cast_t back;
-    REQUIRE_OK(trp_hub_cast_pack(&cast, &packed));
+    trp_hub_broadcast_t back;
+    REQUIRE_OK(trp_hub_broadcast_pack(&cast, &packed));
     for (size_t size = 0; size < packed.size; size++) {
-        CHECK_EQ_U64(trp_hub_cast_unpack(trp_view_make(packed.data, size), &names, &back),
+        CHECK_EQ_U64(trp_hub_broadcast_unpack(trp_view_make(packed.data, size), &names, &back),
                      size == packed.size - cast.data.size);
     }
-    REQUIRE(trp_hub_cast_unpack(trp_buf_view(&packed), &names, &back));
+    REQUIRE(trp_hub_broadcast_unpack(trp_buf_view(&packed), &names, &back));
     CHECK_TEXT(back.to.groups[1], "bc");
     CHECK_TEXT(back.to.except_session, "us");
     CHECK_TEXT(back.data, "[1]");

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* A cast as it crosses a backplane: the JSON envelope of spec/backplane.md.
+/* A broadcast as it crosses a backplane: the JSON envelope of spec/backplane.md.
  *
  *     {"origin":"9f3c2a7be01d4c55","target":3,"targetId":"room:7","action":"chat:said","data":1}
  *     '----------- head -----------'
@@ -23,17 +23,20 @@ typedef struct trp_bridge_head {
 typedef struct trp_bridge_names {
     trp_hub_names_t groups;
     char *end; /* The end of the used part of `buffer`. */
-    char buffer[TRP_HUB_CAST_OVERHEAD];
+    char buffer[TRP_HUB_BROADCAST_OVERHEAD];
 } trp_bridge_names_t;
 
 trp_bridge_head_t trp_bridge_head_of(uint64_t origin);
 bool trp_bridge_envelope_has_head(troupe_text_t envelope, const trp_bridge_head_t *head);
 
-/* Replaces `out` with the envelope of a valid cast. `is_numbered`: the cast goes into a history. ETOOBIG, ENOMEM. */
-troupe_err_t trp_bridge_envelope_write(const trp_bridge_head_t *head, const trp_hub_cast_t *cast, bool is_numbered,
-                                       trp_buf_t *out);
+/* Replaces `out` with the envelope of a valid broadcast. `is_numbered`: the broadcast goes into a history. ETOOBIG,
+ * ENOMEM. */
+troupe_err_t trp_bridge_envelope_write(const trp_bridge_head_t *head, const trp_hub_broadcast_t *broadcast,
+                                       bool is_numbered, trp_buf_t *out);
 
-/* Parses untrusted bytes. Returns an error text, or NULL with a valid cast that points into `envelope` and `names`. */
-const char *trp_bridge_envelope_read(troupe_text_t envelope, trp_bridge_names_t *names, trp_hub_cast_t *ret_cast);
+/* Parses untrusted bytes. Returns an error text, or NULL with a valid broadcast that points into `envelope` and
+ * `names`. */
+const char *trp_bridge_envelope_read(troupe_text_t envelope, trp_bridge_names_t *names,
+                                     trp_hub_broadcast_t *ret_broadcast);
 
 #endif

@@ -30,14 +30,14 @@ static void host_drop(trp_bridge_t *bridge, troupe_backplane_drop_t reason, cons
     trp_bridge_queue_drop(&bridge->queue, reason);
 }
 
-static void host_queue(trp_bridge_t *bridge, const trp_hub_cast_t *cast)
+static void host_queue(trp_bridge_t *bridge, const trp_hub_broadcast_t *broadcast)
 {
-    TRP_CLEANUP(trp_buf_fini) trp_buf_t packed = {.limit = cast->data.size + TRP_HUB_CAST_OVERHEAD};
-    troupe_err_t err = trp_hub_cast_pack(cast, &packed);
+    TRP_CLEANUP(trp_buf_fini) trp_buf_t packed = {.limit = broadcast->data.size + TRP_HUB_BROADCAST_OVERHEAD};
+    troupe_err_t err = trp_hub_broadcast_pack(broadcast, &packed);
     if (err == TROUPE_OK) {
         err = trp_bridge_queue_put(&bridge->queue, trp_buf_view(&packed));
     }
-    if (err != TROUPE_OK && trp_hub_is_order(cast)) {
+    if (err != TROUPE_OK && trp_hub_is_order(broadcast)) {
         atomic_store(&bridge->owes_recheck, true);
     }
     if (err == TROUPE_ESTOPPED) {
@@ -50,24 +50,24 @@ static void host_queue(trp_bridge_t *bridge, const trp_hub_cast_t *cast)
 }
 
 /* A sync message goes to no client, so `message_size_max` does not apply. */
-static bool host_is_sync_message(const trp_hub_cast_t *cast)
+static bool host_is_sync_message(const trp_hub_broadcast_t *broadcast)
 {
     const troupe_text_t name = TROUPE_TEXT(TRP_SYNC_MESSAGE_NAME);
-    return cast->to.kind == TROUPE_HUB_CONNECTION && troupe_text_equal(cast->to.id, name) &&
-           troupe_text_equal(cast->action, name);
+    return broadcast->to.kind == TROUPE_HUB_CONNECTION && troupe_text_equal(broadcast->to.id, name) &&
+           troupe_text_equal(broadcast->action, name);
 }
 
 static void host_read(trp_bridge_t *bridge, troupe_text_t envelope)
 {
     trp_bridge_names_t names;
-    trp_hub_cast_t cast;
-    const char *problem = trp_bridge_envelope_read(envelope, &names, &cast);
+    trp_hub_broadcast_t broadcast;
+    const char *problem = trp_bridge_envelope_read(envelope, &names, &broadcast);
     if (problem != NULL) {
         host_drop(bridge, TROUPE_BACKPLANE_DROP_MALFORMED, problem);
-    } else if (!host_is_sync_message(&cast) && !trp_hub_cast_fits(bridge->hub, &cast)) {
+    } else if (!host_is_sync_message(&broadcast) && !trp_hub_broadcast_fits(bridge->hub, &broadcast)) {
         host_drop(bridge, TROUPE_BACKPLANE_DROP_OVERSIZE, "the message is larger than message_size_max");
     } else {
-        host_queue(bridge, &cast);
+        host_queue(bridge, &broadcast);
     }
 }
 

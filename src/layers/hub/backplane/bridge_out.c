@@ -6,9 +6,10 @@
 #include "hub/broadcast/publish.h"
 #include "hub/history/append.h"
 
-static troupe_err_t out_write(trp_bridge_t *bridge, const trp_hub_cast_t *cast, trp_buf_t *envelope)
+static troupe_err_t out_write(trp_bridge_t *bridge, const trp_hub_broadcast_t *broadcast, trp_buf_t *envelope)
 {
-    troupe_err_t err = trp_bridge_envelope_write(&bridge->head, cast, trp_hub_is_numbered(bridge->hub, cast), envelope);
+    troupe_err_t err =
+        trp_bridge_envelope_write(&bridge->head, broadcast, trp_hub_is_numbered(bridge->hub, broadcast), envelope);
     if (err == TROUPE_ETOOBIG || envelope->size > bridge->policy.envelope_size_max) {
         atomic_fetch_add(&bridge->rejected, 1);
         return TROUPE_ETOOBIG;
@@ -28,22 +29,22 @@ static void out_publish(trp_bridge_t *bridge, const trp_buf_t *envelope, bool is
     }
 }
 
-troupe_err_t trp_bridge_check(trp_bridge_t *bridge, const trp_hub_cast_t *cast)
+troupe_err_t trp_bridge_check(trp_bridge_t *bridge, const trp_hub_broadcast_t *broadcast)
 {
     TRP_CLEANUP(trp_buf_fini) trp_buf_t envelope = {.limit = bridge->policy.envelope_size_max};
-    return out_write(bridge, cast, &envelope);
+    return out_write(bridge, broadcast, &envelope);
 }
 
-troupe_err_t trp_bridge_send(troupe_actor_t *self, trp_bridge_t *bridge, const trp_hub_cast_t *cast)
+troupe_err_t trp_bridge_send(troupe_actor_t *self, trp_bridge_t *bridge, const trp_hub_broadcast_t *broadcast)
 {
     troupe_hub_t *hub = bridge->hub;
     trp_buf_t *envelope = trp_hub_buffer(trp_hub_shard_of(hub, self), TRP_HUB_BUFFER_JOINED);
-    troupe_err_t err = out_write(bridge, cast, envelope);
+    troupe_err_t err = out_write(bridge, broadcast, envelope);
     if (err == TROUPE_OK && !hub->options.is_send_only) {
-        err = trp_hub_publish(self, hub, cast);
+        err = trp_hub_publish(self, hub, broadcast);
     }
     if (err == TROUPE_OK) {
-        out_publish(bridge, envelope, cast->action.data[0] != '@' || trp_hub_is_order(cast));
+        out_publish(bridge, envelope, broadcast->action.data[0] != '@' || trp_hub_is_order(broadcast));
     }
     return err;
 }
@@ -63,7 +64,7 @@ void trp_bridge_send_notice(trp_bridge_t *bridge)
     if (!trp_bridge_is_connected(bridge) || !atomic_exchange(&bridge->owes_notice, false)) {
         return;
     }
-    const trp_hub_cast_t notice = {.action = TROUPE_TEXT(TRP_BRIDGE_GAP)};
+    const trp_hub_broadcast_t notice = {.action = TROUPE_TEXT(TRP_BRIDGE_GAP)};
     TRP_CLEANUP(trp_buf_fini) trp_buf_t envelope = {.limit = bridge->policy.envelope_size_max};
     troupe_err_t err = out_write(bridge, &notice, &envelope);
     if (err == TROUPE_OK) {

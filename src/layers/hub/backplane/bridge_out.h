@@ -1,8 +1,8 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Publishes casts to a backplane. A cast that it refuses is counted and dropped. The other nodes later get a gap
- * notice, because they cannot detect an outage that affected only this node.
+/* Publishes broadcasts to a backplane. A broadcast that it refuses is counted and dropped. The other nodes later get a
+ * gap notice, because they cannot detect an outage that affected only this node.
  *
  * Thread rule: any thread; a function that takes `self` runs in that actor's callbacks. */
 
@@ -11,12 +11,12 @@
 
 #include "hub/backplane/bridge_state.h"
 
-/* Checks that a valid cast fits in an envelope. ETOOBIG, which is counted; ENOMEM. */
-troupe_err_t trp_bridge_check(trp_bridge_t *bridge, const trp_hub_cast_t *cast);
+/* Checks that a valid broadcast fits in an envelope. ETOOBIG, which is counted; ENOMEM. */
+troupe_err_t trp_bridge_check(trp_bridge_t *bridge, const trp_hub_broadcast_t *broadcast);
 
-/* Delivers the cast on this node, and publishes it. After the errors above or those of trp_hub_publish, no client
+/* Delivers the broadcast on this node, and publishes it. After the errors above or those of trp_hub_publish, no client
  * gets it. A disconnected backplane is not an error. */
-troupe_err_t trp_bridge_send(troupe_actor_t *self, trp_bridge_t *bridge, const trp_hub_cast_t *cast);
+troupe_err_t trp_bridge_send(troupe_actor_t *self, trp_bridge_t *bridge, const trp_hub_broadcast_t *broadcast);
 
 /* Schedules a gap notice, because envelopes may have been lost. `why` is logged; NULL for an outage, which already
  * was. */

@@ -93,15 +93,15 @@ static troupe_err_t queue_push(trp_bridge_queue_t *queue, trp_bridge_item_t *ite
     return err;
 }
 
-troupe_err_t trp_bridge_queue_put(trp_bridge_queue_t *queue, trp_view_t cast)
+troupe_err_t trp_bridge_queue_put(trp_bridge_queue_t *queue, trp_view_t broadcast)
 {
-    trp_bridge_item_t *item = trp_hub_charge(queue->hub, sizeof(*item) + cast.size);
+    trp_bridge_item_t *item = trp_hub_charge(queue->hub, sizeof(*item) + broadcast.size);
     if (item == NULL) {
         return TROUPE_EOVERLOAD;
     }
     trp_list_link_init(&item->link);
-    item->size = cast.size;
-    memcpy(item->cast, cast.data, cast.size);
+    item->size = broadcast.size;
+    memcpy(item->broadcast, broadcast.data, broadcast.size);
     troupe_err_t err = queue_push(queue, item);
     if (err != TROUPE_OK) {
         trp_bridge_queue_free(queue, item);

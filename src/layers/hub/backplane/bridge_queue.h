@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The queue of casts received from a backplane, and its counters.
+/* The queue of broadcasts received from a backplane, and its counters.
  *
  *     put --> [ queued ] --take--> delivering --finish--> delivered
  *      '-> dropped, and a gap is marked at the end of the queue
@@ -23,7 +23,7 @@ typedef struct trp_bridge_item {
     trp_node_link_t link;
     uint32_t gap; /* The causes of a gap before this item; 0: none. */
     size_t size;
-    uint8_t cast[];
+    uint8_t broadcast[];
 } trp_bridge_item_t;
 
 typedef struct trp_bridge_queue {
@@ -47,9 +47,9 @@ void trp_bridge_queue_fini(trp_bridge_queue_t *queue);
 /* Drops all items, and refuses new ones. */
 void trp_bridge_queue_close(trp_bridge_queue_t *queue);
 
-/* Copies a packed cast, and may wait for space. After EFULL, EOVERLOAD or ESTOPPED, the caller counts the drop. */
-troupe_err_t trp_bridge_queue_put(trp_bridge_queue_t *queue, trp_view_t cast);
-/* Counts a received cast as dropped, and marks a gap. */
+/* Copies a packed broadcast, and may wait for space. After EFULL, EOVERLOAD or ESTOPPED, the caller counts the drop. */
+troupe_err_t trp_bridge_queue_put(trp_bridge_queue_t *queue, trp_view_t broadcast);
+/* Counts a received broadcast as dropped, and marks a gap. */
 void trp_bridge_queue_drop(trp_bridge_queue_t *queue, troupe_backplane_drop_t reason);
 void trp_bridge_queue_mark_gap(trp_bridge_queue_t *queue, uint32_t causes);
 

@@ -26,7 +26,7 @@ typedef struct inbound_actor {
     uint64_t changes;   /* Connects and disconnects reported so far. */
     uint32_t gap;       /* The causes of an unreported gap. */
     bool has_told_gap;  /* Since the last tick. */
-    uint64_t published; /* This and the next two are running counts of casts. */
+    uint64_t published; /* This and the next two are running counts of broadcasts. */
     uint64_t fenced;
     uint64_t delivered;
 } inbound_actor_t;
@@ -69,7 +69,7 @@ static void inbound_actor_recheck(const inbound_actor_t *inbound_actor)
 
 static void inbound_actor_tell_gap(inbound_actor_t *inbound_actor)
 {
-    const trp_hub_cast_t gap = {.action = TROUPE_TEXT(TRP_BRIDGE_GAP)};
+    const trp_hub_broadcast_t gap = {.action = TROUPE_TEXT(TRP_BRIDGE_GAP)};
     const bool is_due = !inbound_actor->has_told_gap || (inbound_actor->gap & TROUPE_BACKPLANE_GAP_OUTAGE) != 0;
     if (inbound_actor->gap == 0 || !is_due ||
         trp_hub_publish(inbound_actor->self, inbound_actor->hub, &gap) != TROUPE_OK) {
@@ -91,15 +91,15 @@ static void inbound_actor_tell_gap(inbound_actor_t *inbound_actor)
 static troupe_err_t inbound_actor_publish(inbound_actor_t *inbound_actor, const trp_bridge_item_t *item)
 {
     trp_hub_names_t names;
-    trp_hub_cast_t cast;
-    const bool is_good = trp_hub_cast_unpack(trp_view_make(item->cast, item->size), &names, &cast);
+    trp_hub_broadcast_t broadcast;
+    const bool is_good = trp_hub_broadcast_unpack(trp_view_make(item->broadcast, item->size), &names, &broadcast);
     TRP_ASSERT(is_good);
-    if (troupe_text_equal(cast.action, TRP_HUB_TEXT(TRP_BRIDGE_GAP))) {
+    if (troupe_text_equal(broadcast.action, TRP_HUB_TEXT(TRP_BRIDGE_GAP))) {
         inbound_actor->gap |= TROUPE_BACKPLANE_GAP_REMOTE;
         return TROUPE_OK;
     }
-    const troupe_err_t err = trp_hub_publish(inbound_actor->self, inbound_actor->hub, &cast);
-    if (err != TROUPE_OK && trp_hub_is_order(&cast)) {
+    const troupe_err_t err = trp_hub_publish(inbound_actor->self, inbound_actor->hub, &broadcast);
+    if (err != TROUPE_OK && trp_hub_is_order(&broadcast)) {
         atomic_store(&inbound_actor->bridge->owes_recheck, true);
     }
     return err;
@@ -129,7 +129,7 @@ static bool inbound_actor_carry_next(inbound_actor_t *inbound_actor)
 
 static void inbound_actor_fence(inbound_actor_t *inbound_actor)
 {
-    trp_hub_cast_t fence = {.to = {.kind = TROUPE_HUB_GROUPS}, .action = TROUPE_TEXT("@fence")};
+    trp_hub_broadcast_t fence = {.to = {.kind = TROUPE_HUB_GROUPS}, .action = TROUPE_TEXT("@fence")};
     if (inbound_actor->fenced == inbound_actor->published ||
         trp_hub_receipt_expect(inbound_actor->self, inbound_actor->hub, inbound_actor->published, &fence.receipt_to) !=
             TROUPE_OK) {

@@ -1,10 +1,10 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The inbound actor passes casts from a backplane to the shard actors, and reports outages and gaps.
+/* The inbound actor passes broadcasts from a backplane to the shard actors, and reports outages and gaps.
  *
- * After each batch it sends a *fence*: a confirmed cast without recipients, whose receipt shows that every shard
- * actor has handled the batch. Confirming each cast would prevent batched writes. */
+ * After each batch it sends a *fence*: a confirmed broadcast without recipients, whose receipt shows that every shard
+ * actor has handled the batch. Confirming each broadcast would prevent batched writes. */
 
 #ifndef TROUPE_HUB_BACKPLANE_INBOUND_ACTOR_H
 #define TROUPE_HUB_BACKPLANE_INBOUND_ACTOR_H

@@ -152,7 +152,7 @@ static void round_on_turn(trp_gateway_outbox_t *outbox)
 /* Sends the current round first if it has another target, or no space for `size` more bytes. */
 static troupe_err_t round_prepare(trp_hub_shard_t *shard, const troupe_hub_target_t *target, size_t size)
 {
-    trp_buf_t *next = &shard->buffers[TRP_HUB_BUFFER_CAST];
+    trp_buf_t *next = &shard->buffers[TRP_HUB_BUFFER_BROADCAST];
     trp_buf_t *current = &shard->buffers[TRP_HUB_BUFFER_TARGET];
     troupe_err_t err = trp_hub_target_pack(target, next);
     if (err != TROUPE_OK || !trp_view_equal(trp_buf_view(next), trp_buf_view(current))) {
@@ -165,19 +165,19 @@ static troupe_err_t round_prepare(trp_hub_shard_t *shard, const troupe_hub_targe
     return TROUPE_OK;
 }
 
-void trp_hub_fanout_put(trp_hub_shard_t *shard, const trp_hub_cast_t *cast, troupe_text_t more)
+void trp_hub_fanout_put(trp_hub_shard_t *shard, const trp_hub_broadcast_t *broadcast, troupe_text_t more)
 {
     char buffer[TRP_HUB_QUOTED_SIZE];
-    const trp_hub_envelope_t envelope = trp_hub_envelope_of_broadcast(cast->action, cast->data, buffer);
+    const trp_hub_envelope_t envelope = trp_hub_envelope_of_broadcast(broadcast->action, broadcast->data, buffer);
     trp_hub_pieces_t pieces;
     trp_hub_envelope_write(&envelope, more, &pieces);
-    troupe_err_t err = round_prepare(shard, &cast->to, TRP_WS_HEAD_SIZE_MAX + pieces.size);
+    troupe_err_t err = round_prepare(shard, &broadcast->to, TRP_WS_HEAD_SIZE_MAX + pieces.size);
     if (err == TROUPE_OK) {
         err = trp_hub_frame_append(&shard->buffers[TRP_HUB_BUFFER_ROUND], &pieces);
     }
     if (err != TROUPE_OK) {
         delivery_t nothing = {.shard = shard, .len = 1};
-        delivery_run(&nothing, &cast->to);
+        delivery_run(&nothing, &broadcast->to);
         trp_hub_drop(shard, err);
         return;
     }
@@ -186,10 +186,10 @@ void trp_hub_fanout_put(trp_hub_shard_t *shard, const trp_hub_cast_t *cast, trou
     trp_gateway_shard_gather(trp_gateway_shard_of(shard->d), &shard->round, 0);
 }
 
-bool trp_hub_fanout_single(trp_hub_connection_t *connection, const trp_hub_cast_t *cast, troupe_text_t more)
+bool trp_hub_fanout_single(trp_hub_connection_t *connection, const trp_hub_broadcast_t *broadcast, troupe_text_t more)
 {
     char buffer[TRP_HUB_QUOTED_SIZE];
-    const trp_hub_envelope_t envelope = trp_hub_envelope_of_broadcast(cast->action, cast->data, buffer);
+    const trp_hub_envelope_t envelope = trp_hub_envelope_of_broadcast(broadcast->action, broadcast->data, buffer);
     trp_hub_pieces_t pieces;
     trp_hub_envelope_write(&envelope, more, &pieces);
     const bool is_sent = trp_hub_output_send(connection, &pieces);

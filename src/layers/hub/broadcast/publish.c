@@ -5,15 +5,15 @@
 
 #include "hub/history/append.h"
 
-troupe_err_t trp_hub_publish(troupe_actor_t *self, troupe_hub_t *hub, const trp_hub_cast_t *cast)
+troupe_err_t trp_hub_publish(troupe_actor_t *self, troupe_hub_t *hub, const trp_hub_broadcast_t *broadcast)
 {
-    trp_buf_t *packed = trp_hub_buffer(trp_hub_shard_of(hub, self), TRP_HUB_BUFFER_CAST);
-    TROUPE_TRY(trp_hub_cast_pack(cast, packed));
+    trp_buf_t *packed = trp_hub_buffer(trp_hub_shard_of(hub, self), TRP_HUB_BUFFER_BROADCAST);
+    TROUPE_TRY(trp_hub_broadcast_pack(broadcast, packed));
     trp_hub_pace_sender(trp_hub_shard_of(hub, self));
-    if (trp_hub_is_numbered(hub, cast)) {
-        return trp_hub_numbered_append(self, hub, cast->to.id, trp_buf_view(packed));
+    if (trp_hub_is_numbered(hub, broadcast)) {
+        return trp_hub_numbered_append(self, hub, broadcast->to.id, trp_buf_view(packed));
     }
-    return troupe_publish(self, hub->topic, hub->types[TRP_HUB_MAIL_CAST], packed->data, packed->size);
+    return troupe_publish(self, hub->topic, hub->types[TRP_HUB_MAIL_BROADCAST], packed->data, packed->size);
 }
 
 /* ---- back-pressure --------------------------------------------------------------------------- */

@@ -1,7 +1,8 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Publishes casts to the hub's topic. It reaches the shard actors of all nodes, or with a backplane only local ones.
+/* Publishes broadcasts to the hub's topic. It reaches the shard actors of all nodes, or with a backplane only local
+ * ones.
  *
  * Thread rule: in the callbacks of `self`. */
 
@@ -12,8 +13,8 @@
 #include "hub/connection/connection.h"
 #include "hub/state.h"
 
-/* The cast must be valid. Errors of troupe_publish. */
-troupe_err_t trp_hub_publish(troupe_actor_t *self, troupe_hub_t *hub, const trp_hub_cast_t *cast);
+/* The broadcast must be valid. Errors of troupe_publish. */
+troupe_err_t trp_hub_publish(troupe_actor_t *self, troupe_hub_t *hub, const trp_hub_broadcast_t *broadcast);
 
 /* ---- back-pressure --------------------------------------------------------------------------- */
 
@@ -26,7 +27,7 @@ troupe_err_t trp_hub_publish(troupe_actor_t *self, troupe_hub_t *hub, const trp_
  *
  * Thread rule: in a callback on the shard's dispatcher. */
 
-/* Call for each cast sent. Parks the calling actor if the shard actor is behind. */
+/* Call for each broadcast sent. Parks the calling actor if the shard actor is behind. */
 void trp_hub_pace_sender(trp_hub_shard_t *shard);
 
 /* Call after each message of the shard actor. Releases the senders once it has caught up. */

@@ -17,12 +17,12 @@
 #include "hub/codec/broadcast_message.h"
 #include "hub/state.h"
 
-/* Registers a confirmed cast, which must carry `ret_receipt_to`. `self` will get a receipt with `tag`. Errors of
+/* Registers a confirmed broadcast, which must carry `ret_receipt_to`. `self` will get a receipt with `tag`. Errors of
  * troupe_tell. */
 troupe_err_t trp_hub_receipt_expect(troupe_actor_t *self, troupe_hub_t *hub, uint64_t tag,
                                     trp_hub_receipt_to_t *ret_receipt_to);
 
-/* Cancels the receipt of a cast that was not sent. */
+/* Cancels the receipt of a broadcast that was not sent. */
 void trp_hub_receipt_cancel(troupe_actor_t *self, const troupe_hub_t *hub, const trp_hub_receipt_to_t *receipt_to);
 
 /* Reports how many connections a shard actor has delivered to. */

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* A shard actor: the actor that takes the hub's casts on one dispatcher, and delivers them to the
+/* A shard actor: the actor that takes the hub's broadcasts on one dispatcher, and delivers them to the
  * connections there. Its args are a pointer to the hub. */
 
 #ifndef TROUPE_HUB_BROADCAST_SHARD_ACTOR_H

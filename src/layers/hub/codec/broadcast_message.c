@@ -108,15 +108,15 @@ troupe_err_t trp_hub_target_pack(const troupe_hub_target_t *target, trp_buf_t *o
     return TROUPE_OK;
 }
 
-troupe_err_t trp_hub_cast_pack(const trp_hub_cast_t *cast, trp_buf_t *out)
+troupe_err_t trp_hub_broadcast_pack(const trp_hub_broadcast_t *broadcast, trp_buf_t *out)
 {
     trp_buf_clear(out);
-    TROUPE_TRY(
-        trp_buf_reserve(out, 1 + RECEIPT_TO_SIZE + target_size(&cast->to) + 1 + cast->action.size + cast->data.size));
-    put_receipt_to(out, &cast->receipt_to);
-    message_put_target(out, &cast->to);
-    message_put_name(out, cast->action);
-    put_text(out, cast->data);
+    TROUPE_TRY(trp_buf_reserve(out, 1 + RECEIPT_TO_SIZE + target_size(&broadcast->to) + 1 + broadcast->action.size +
+                                        broadcast->data.size));
+    put_receipt_to(out, &broadcast->receipt_to);
+    message_put_target(out, &broadcast->to);
+    message_put_name(out, broadcast->action);
+    put_text(out, broadcast->data);
     return TROUPE_OK;
 }
 
@@ -175,12 +175,12 @@ bool trp_hub_target_unpack(trp_view_t bytes, trp_hub_names_t *names, troupe_hub_
     return take_target(&bytes, names, ret_target) && bytes.size == 0;
 }
 
-bool trp_hub_cast_unpack(trp_view_t bytes, trp_hub_names_t *names, trp_hub_cast_t *ret_cast)
+bool trp_hub_broadcast_unpack(trp_view_t bytes, trp_hub_names_t *names, trp_hub_broadcast_t *ret_broadcast)
 {
-    if (!take_receipt_to(&bytes, &ret_cast->receipt_to) || !take_target(&bytes, names, &ret_cast->to) ||
-        !message_take_name(&bytes, &ret_cast->action)) {
+    if (!take_receipt_to(&bytes, &ret_broadcast->receipt_to) || !take_target(&bytes, names, &ret_broadcast->to) ||
+        !message_take_name(&bytes, &ret_broadcast->action)) {
         return false;
     }
-    ret_cast->data = trp_hub_text(bytes);
-    return trp_hub_is_name(ret_cast->action) && (bytes.size == 0 || trp_hub_json_check(ret_cast->data));
+    ret_broadcast->data = trp_hub_text(bytes);
+    return trp_hub_is_name(ret_broadcast->action) && (bytes.size == 0 || trp_hub_json_check(ret_broadcast->data));
 }

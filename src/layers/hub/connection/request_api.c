@@ -150,10 +150,10 @@ bool troupe_hub_is_member(troupe_actor_t *self, troupe_text_t group)
 
 static troupe_err_t connection_notify(trp_hub_connection_t *connection, const troupe_hub_broadcast_t *broadcast)
 {
-    trp_hub_cast_t cast;
-    TROUPE_TRY(
-        trp_hub_cast_of(connection->hub, broadcast, trp_hub_buffer(connection->shard, TRP_HUB_BUFFER_DATA), &cast));
-    (void)trp_hub_fanout_single(connection, &cast, TRP_HUB_TEXT(""));
+    trp_hub_broadcast_t checked;
+    TROUPE_TRY(trp_hub_broadcast_of(connection->hub, broadcast, trp_hub_buffer(connection->shard, TRP_HUB_BUFFER_DATA),
+                                    &checked));
+    (void)trp_hub_fanout_single(connection, &checked, TRP_HUB_TEXT(""));
     return TROUPE_OK;
 }
 

@@ -40,15 +40,15 @@ static troupe_err_t topic_init(troupe_actor_t *self, void *state, const void *ar
 static troupe_err_t topic_deliver(troupe_actor_t *self, troupe_hub_t *hub, const troupe_hub_broadcast_t *broadcast)
 {
     trp_hub_shard_t *shard = trp_hub_shard_of(hub, self);
-    trp_buf_t *packed = trp_hub_buffer(shard, TRP_HUB_BUFFER_CAST);
-    trp_hub_cast_t cast;
-    troupe_err_t err = trp_hub_cast_of(hub, broadcast, trp_hub_buffer(shard, TRP_HUB_BUFFER_DATA), &cast);
+    trp_buf_t *packed = trp_hub_buffer(shard, TRP_HUB_BUFFER_BROADCAST);
+    trp_hub_broadcast_t checked;
+    troupe_err_t err = trp_hub_broadcast_of(hub, broadcast, trp_hub_buffer(shard, TRP_HUB_BUFFER_DATA), &checked);
     if (err == TROUPE_OK) {
-        err = trp_hub_cast_pack(&cast, packed);
+        err = trp_hub_broadcast_pack(&checked, packed);
     }
     for (uint32_t i = 0; err == TROUPE_OK && i < hub->shards_len; i++) {
         if (!troupe_ref_is_none(hub->shards[i].shard_actor)) {
-            err = troupe_tell(self, hub->shards[i].shard_actor, hub->types[TRP_HUB_MAIL_CAST], packed->data,
+            err = troupe_tell(self, hub->shards[i].shard_actor, hub->types[TRP_HUB_MAIL_BROADCAST], packed->data,
                               packed->size);
         }
     }

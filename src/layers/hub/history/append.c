@@ -15,7 +15,7 @@
 #define STAMP_SIZE (TRP_HUB_QUOTED_SIZE + 128u)
 #define GAP_SIZE 48u
 
-static const trp_hub_cast_t skip_cast = {.action = TROUPE_TEXT("@skip")};
+static const trp_hub_broadcast_t skip_broadcast = {.action = TROUPE_TEXT("@skip")};
 
 /* ---- topics ---------------------------------------------------------------------------------- */
 
@@ -35,10 +35,10 @@ troupe_text_t trp_hub_numbered_topic(const troupe_hub_t *hub, troupe_text_t grou
     return (troupe_text_t){buffer, size};
 }
 
-bool trp_hub_is_numbered(const troupe_hub_t *hub, const trp_hub_cast_t *cast)
+bool trp_hub_is_numbered(const troupe_hub_t *hub, const trp_hub_broadcast_t *broadcast)
 {
-    return cast->to.kind == TROUPE_HUB_GROUP && cast->action.data[0] != '@' &&
-           trp_hub_options_rule(&hub->options, cast->to.id)->history_len > 0;
+    return broadcast->to.kind == TROUPE_HUB_GROUP && broadcast->action.data[0] != '@' &&
+           trp_hub_options_rule(&hub->options, broadcast->to.id)->history_len > 0;
 }
 
 troupe_err_t trp_hub_numbered_append(troupe_actor_t *self, const troupe_hub_t *hub, troupe_text_t group,
@@ -48,7 +48,7 @@ troupe_err_t trp_hub_numbered_append(troupe_actor_t *self, const troupe_hub_t *h
     const troupe_hub_group_rule_t *rule = trp_hub_options_rule(&hub->options, group);
     const troupe_history_retention_t retention = {rule->history_len, rule->history_ms, NUMBERED_SIZE_MAX};
     return troupe_history_append(self, trp_hub_numbered_topic(hub, group, buffer), &retention,
-                                 hub->types[TRP_HUB_MAIL_CAST], packed.data, packed.size);
+                                 hub->types[TRP_HUB_MAIL_BROADCAST], packed.data, packed.size);
 }
 
 troupe_err_t trp_hub_numbered_subscribe(troupe_actor_t *self, const troupe_hub_t *hub)
@@ -86,22 +86,23 @@ static void skip_target_set(trp_hub_shard_t *shard, const trp_hub_target_set_t *
     for (uint32_t i = 0; excepted != NULL && i < excepted->len; i++) {
         if (trp_hub_membership_has(excepted->members[i], group)) {
             (void)trp_hub_fanout_flush(shard); /* Earlier numbers go first. */
-            (void)trp_hub_fanout_single(excepted->members[i], &skip_cast, stamp);
+            (void)trp_hub_fanout_single(excepted->members[i], &skip_broadcast, stamp);
         }
     }
 }
 
-void trp_hub_numbered_put(trp_hub_shard_t *shard, const trp_hub_cast_t *cast, troupe_history_position_t position)
+void trp_hub_numbered_put(trp_hub_shard_t *shard, const trp_hub_broadcast_t *broadcast,
+                          troupe_history_position_t position)
 {
     char buffer[STAMP_SIZE];
-    const troupe_hub_target_t *to = &cast->to;
+    const troupe_hub_target_t *to = &broadcast->to;
     const troupe_text_t stamp = stamp_write(to->id, position, false, buffer);
     const trp_hub_target_set_t *one = trp_hub_target_set_find(shard, TROUPE_HUB_CONNECTION, to->except_connection);
     if (one != NULL && !is_of_session(one->members[0], to->except_session)) {
         skip_target_set(shard, one, to->id, stamp);
     }
     skip_target_set(shard, trp_hub_target_set_find(shard, TROUPE_HUB_SESSION, to->except_session), to->id, stamp);
-    trp_hub_fanout_put(shard, cast, stamp);
+    trp_hub_fanout_put(shard, broadcast, stamp);
 }
 
 /* ---- replays --------------------------------------------------------------------------------- */
@@ -112,7 +113,7 @@ static void replay_gap(trp_hub_connection_t *connection, uint64_t missed, troupe
     if (missed != TROUPE_HISTORY_MISSED_UNKNOWN) {
         (void)trp_text_format(data, sizeof(data), "{\"missed\":%" PRIu64 "}", missed);
     }
-    const trp_hub_cast_t gap = {.action = TROUPE_TEXT("@gap"), .data = troupe_text_from(data)};
+    const trp_hub_broadcast_t gap = {.action = TROUPE_TEXT("@gap"), .data = troupe_text_from(data)};
     (void)trp_hub_fanout_single(connection, &gap, stamp);
 }
 
@@ -120,11 +121,11 @@ static void replay_gap(trp_hub_connection_t *connection, uint64_t missed, troupe
 static void replay_entry(trp_hub_connection_t *connection, trp_view_t packed, troupe_text_t stamp)
 {
     trp_hub_names_t names;
-    trp_hub_cast_t cast;
-    const bool is_for_it = trp_hub_cast_unpack(packed, &names, &cast) &&
-                           !troupe_text_equal(cast.to.except_connection, troupe_text_from(connection->id)) &&
-                           !is_of_session(connection, cast.to.except_session);
-    (void)trp_hub_fanout_single(connection, is_for_it ? &cast : &skip_cast, stamp);
+    trp_hub_broadcast_t broadcast;
+    const bool is_for_it = trp_hub_broadcast_unpack(packed, &names, &broadcast) &&
+                           !troupe_text_equal(broadcast.to.except_connection, troupe_text_from(connection->id)) &&
+                           !is_of_session(connection, broadcast.to.except_session);
+    (void)trp_hub_fanout_single(connection, is_for_it ? &broadcast : &skip_broadcast, stamp);
 }
 
 troupe_history_position_t trp_hub_numbered_replay(trp_hub_connection_t *connection, troupe_text_t group,

@@ -1,9 +1,9 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Casts to a group with a history are appended to the group's own topic, below the hub's (<troupe/history.h>). Each
- * shard actor subscribes to all of these topics once, by a pattern. So a join needs no subscription, and cannot race
- * with an entry.
+/* Broadcasts to a group with a history are appended to the group's own topic, below the hub's (<troupe/history.h>).
+ * Each shard actor subscribes to all of these topics once, by a pattern. So a join needs no subscription, and cannot
+ * race with an entry.
  *
  * Thread rule: the shard's dispatcher. */
 
@@ -24,9 +24,9 @@
 troupe_text_t trp_hub_numbered_topic(const troupe_hub_t *hub, troupe_text_t group,
                                      char buffer[TRP_HUB_GROUP_TOPIC_SIZE]);
 
-bool trp_hub_is_numbered(const troupe_hub_t *hub, const trp_hub_cast_t *cast);
+bool trp_hub_is_numbered(const troupe_hub_t *hub, const trp_hub_broadcast_t *broadcast);
 
-/* Appends a packed cast to the group's history. Errors of troupe_history_append. */
+/* Appends a packed broadcast to the group's history. Errors of troupe_history_append. */
 troupe_err_t trp_hub_numbered_append(troupe_actor_t *self, const troupe_hub_t *hub, troupe_text_t group,
                                      trp_view_t packed);
 
@@ -34,7 +34,8 @@ troupe_err_t trp_hub_numbered_append(troupe_actor_t *self, const troupe_hub_t *h
 troupe_err_t trp_hub_numbered_subscribe(troupe_actor_t *self, const troupe_hub_t *hub);
 
 /* As trp_hub_fanout_put, but adds the position. Excluded members get `@skip`. */
-void trp_hub_numbered_put(trp_hub_shard_t *shard, const trp_hub_cast_t *cast, troupe_history_position_t position);
+void trp_hub_numbered_put(trp_hub_shard_t *shard, const trp_hub_broadcast_t *broadcast,
+                          troupe_history_position_t position);
 
 /* Sends a replay of the group, after a `@gap` if it does not start at `cursor`. Returns the history's latest
  * position. */

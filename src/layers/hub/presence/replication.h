@@ -26,7 +26,7 @@
  *
  * Thread rule: pure. */
 
-/* Both the action and the target of a sync message's cast. No connection has this id. */
+/* Both the action and the target of a sync message's broadcast. No connection has this id. */
 #define TRP_SYNC_MESSAGE_NAME "@roster"
 #define TRP_SYNC_MESSAGE_SIZE_MIN 128u /* Holds any item without names. */
 #define TRP_SYNC_MESSAGE_SIZE_MAX 32768u

@@ -35,12 +35,12 @@ static void sync_actor_send(const sync_actor_t *sync_actor, troupe_text_t sync_m
     if (sync_actor->hub->bridge != NULL && !trp_bridge_is_connected(sync_actor->hub->bridge)) {
         return;
     }
-    const trp_hub_cast_t cast = {
+    const trp_hub_broadcast_t broadcast = {
         .to = {.kind = TROUPE_HUB_CONNECTION, .id = TROUPE_TEXT(TRP_SYNC_MESSAGE_NAME)},
         .action = TROUPE_TEXT(TRP_SYNC_MESSAGE_NAME),
         .data = sync_message,
     };
-    troupe_err_t err = trp_hub_send(sync_actor->self, sync_actor->hub, &cast);
+    troupe_err_t err = trp_hub_send(sync_actor->self, sync_actor->hub, &broadcast);
     if (err != TROUPE_OK) {
         trp_hub_drop(sync_actor->shard, err);
     }
