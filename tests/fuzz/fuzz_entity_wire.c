@@ -23,7 +23,7 @@ static void check_control(trp_view_t data)
     trp_buf_init(&out, data.size);
     troupe_err_t err = trp_control_write(&out, &control);
     while (err == TROUPE_OK && trp_control_take_offer(&control.offers, &offer)) {
-        err = offer.index < TRP_KINDS_MAX && offer.stripe_len > 0 ? trp_control_write_offer(&out, &offer)
+        err = offer.index < TRP_KINDS_MAX && offer.region_len > 0 ? trp_control_write_offer(&out, &offer)
                                                                   : TROUPE_EPROTOCOL;
     }
     if (err != TROUPE_OK || memcmp(out.data, data.data, out.size) != 0) {

@@ -4,7 +4,7 @@
 /* The entity module's state on each dispatcher.
  *
  *     local --+-- routes of a kind: by shard, a ticket, or mail that waits for one
- *             `-- stripe of a kind: its shards on this dispatcher --> entities, also found by key
+ *             `-- region of a kind: its shards on this dispatcher --> entities, also found by key
  *
  *     an entity's cell: head | the program's state | its args | key | trp_entity_t
  *
@@ -23,7 +23,7 @@
 #define TRP_TRANSACTION_SIZE_MAX ((size_t)8 * 1024 * 1024)
 #define TRP_TRANSACTION_KEEP_MAX ((size_t)1024 * 1024) /* A larger buffer is freed after use. */
 
-typedef struct trp_kind_stripe trp_kind_stripe_t;
+typedef struct trp_kind_region trp_kind_region_t;
 typedef struct trp_routes trp_routes_t;
 
 /* Messages that are linked by `next`. All zero is an empty queue. */
@@ -59,7 +59,7 @@ typedef enum trp_shard_state {
 } trp_shard_state_t;
 
 typedef struct trp_shard {
-    trp_kind_stripe_t *stripe;
+    trp_kind_region_t *region;
     uint32_t tenure; /* Valid tickets have this number; 0: none is valid. */
     uint16_t number;
     uint8_t state;
@@ -72,7 +72,7 @@ typedef struct trp_shard {
     uint64_t due_ms;     /* When a timer of an entity that does not run may be due; 0: never. */
     uint64_t rescan_at_ns;
     uint64_t opened_ms; /* By the wall clock. */
-    /* A move that waits for a slow handler opens the shard again for a while (stripe/move.h). */
+    /* A move that waits for a slow handler opens the shard again for a while (region/move.h). */
     uint64_t reopened_ns; /* 0: it is not reopened. */
     uint64_t closes_ns;   /* That handler has ended, and the shard closes at this time; or 0. */
     uint32_t reopenings_left;
@@ -80,27 +80,27 @@ typedef struct trp_shard {
     trp_alarm_t alarm;
 } trp_shard_t;
 
-struct trp_kind_stripe {
+struct trp_kind_region {
     const trp_kind_config_t *config;
     troupe_actor_t *host; /* The entities' parent; NULL: it has ended. */
     uint64_t front;
     uint64_t seed;
     trp_hash_table_t table; /* Holds trp_entity_slot_t. */
-    trp_table_t failures;   /* The keys whose entities have failed lately (stripe/instance.h). */
+    trp_table_t failures;   /* The keys whose entities have failed lately (region/instance.h). */
     uint32_t number;        /* It has the shards s with s % len == number. */
     uint32_t len;
     uint16_t places[TROUPE_KIND_SHARDS]; /* Index in `shards` + 1, or 0. Saves each message a division. */
     trp_shard_t shards[];
 };
 
-static inline bool trp_stripe_is_running(const trp_kind_stripe_t *stripe)
+static inline bool trp_region_is_running(const trp_kind_region_t *region)
 {
-    return stripe->host != NULL && (stripe->host->flags & (TRP_CELL_STOPPING | TRP_CELL_RESTARTING)) == 0;
+    return region->host != NULL && (region->host->flags & (TRP_CELL_STOPPING | TRP_CELL_RESTARTING)) == 0;
 }
 
-static inline trp_shard_t *trp_stripe_shard(trp_kind_stripe_t *stripe, uint32_t number)
+static inline trp_shard_t *trp_region_shard(trp_kind_region_t *region, uint32_t number)
 {
-    return stripe->places[number] != 0 ? &stripe->shards[stripe->places[number] - 1] : NULL;
+    return region->places[number] != 0 ? &region->shards[region->places[number] - 1] : NULL;
 }
 
 /* State that only some entities need. It is allocated on first use. */
@@ -118,7 +118,7 @@ typedef struct trp_entity_extra {
     /* The entity does not start without mail. It exists to keep `saved` after a failure. */
     bool awaits_mail;
     bool keeps_idle_time; /* It has replaced a failed entity without mail. */
-    bool holds_up_move;   /* It begins no more work of its own (stripe/move.h). */
+    bool holds_up_move;   /* It begins no more work of its own (region/move.h). */
     bool must_restart;    /* It had work of its own when its move began, so its next owner starts it. */
     bool is_consumer;     /* It has spawned a worker of a durable topic. */
     bool is_starting;     /* The handler of `start` is open. Set only if timers may have been loaded. */
@@ -192,7 +192,7 @@ static inline troupe_text_t trp_entity_side_key(const trp_entity_t *entity, char
 
 static inline const trp_kind_config_t *trp_entity_config(const trp_entity_t *entity)
 {
-    return entity->shard->stripe->config;
+    return entity->shard->region->config;
 }
 
 /* The clock of `used_ms`, which is never 0. */
@@ -287,7 +287,7 @@ typedef struct trp_local {
 
     struct {
         trp_routes_t *routes;
-        trp_kind_stripe_t *stripe;
+        trp_kind_region_t *region;
     } kinds[TRP_KINDS_MAX];
 } trp_local_t;
 

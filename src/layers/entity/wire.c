@@ -83,7 +83,7 @@ troupe_err_t trp_control_write(trp_buf_t *out, const trp_control_t *control)
 troupe_err_t trp_control_write_offer(trp_buf_t *out, const trp_wire_offer_t *offer)
 {
     uint8_t head[WIRE_OFFER_SIZE] = {
-        0, 0, offer->flags, offer->stripe_first, offer->stripe_len, (uint8_t)offer->name.size};
+        0, 0, offer->flags, offer->region_first, offer->region_len, (uint8_t)offer->name.size};
     trp_store_le16(head, offer->index);
     TROUPE_TRY(trp_buf_append(out, head, sizeof(head)));
     return trp_buf_append(out, offer->name.data, offer->name.size);

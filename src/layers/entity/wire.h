@@ -133,8 +133,8 @@ typedef struct trp_wire_offer {
     trp_view_t name;
     uint16_t index;
     uint8_t flags;
-    uint8_t stripe_first; /* Shard s is on the dispatcher stripe_first + s % stripe_len. */
-    uint8_t stripe_len;
+    uint8_t region_first; /* Shard s is on the dispatcher region_first + s % region_len. */
+    uint8_t region_len;
 } trp_wire_offer_t;
 
 typedef struct trp_control {

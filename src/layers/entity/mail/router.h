@@ -14,7 +14,7 @@
  *
  * If the session with the owner ends, the next mail begins the same way. So it waits here for the owner or its successor.
  *
- * While that node gives no ticket, *probes* ask whether the previous owner has reopened the shard (stripe/move.h).
+ * While that node gives no ticket, *probes* ask whether the previous owner has reopened the shard (region/move.h).
  *
  * Thread rule: owner dispatcher. */
 

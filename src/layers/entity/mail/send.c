@@ -8,8 +8,8 @@
 #include "actor/api/stats.h"
 #include "actor/api/threads.h"
 #include "entity/kind.h"
+#include "entity/region/shard.h"
 #include "entity/state/transaction.h"
-#include "entity/stripe/shard.h"
 
 static TRP_ALWAYS_INLINE troupe_err_t send_check(const trp_runtime_t *runtime, const troupe_entity_t *to)
 {

@@ -5,7 +5,7 @@
 
 bool trp_lease_holds(trp_local_t *local, const trp_shard_t *shard)
 {
-    if (!shard->stripe->config->options.is_durable) {
+    if (!shard->region->config->options.is_durable) {
         return trp_lease_held(local, shard);
     }
     local->boot_read_at = 0;

@@ -16,7 +16,7 @@
 /* The writer that claimed the shard was ended, so the lease never comes back. */
 static inline bool trp_shard_is_lost(const trp_local_t *local, const trp_shard_t *shard)
 {
-    return shard->stripe->config->options.is_durable &&
+    return shard->region->config->options.is_durable &&
            shard->generation != trp_writer_generation(&local->entities->store);
 }
 
@@ -38,7 +38,7 @@ static inline bool trp_lease_held_from_peers(trp_local_t *local)
 /* Whether the lease held when this round began. */
 static inline bool trp_lease_held(trp_local_t *local, const trp_shard_t *shard)
 {
-    if (!shard->stripe->config->options.is_durable) {
+    if (!shard->region->config->options.is_durable) {
         return trp_lease_held_from_peers(local);
     }
     /* In this order: a lease of the next generation must not count for this one. */

@@ -31,7 +31,7 @@ static trp_read_t *loader_read(troupe_store_range_t range, const troupe_store_ro
 
 trp_read_t *trp_loader_prepare(const trp_shard_t *shard, troupe_text_t key)
 {
-    const troupe_store_row_t from = {.shard = shard->stripe->config->kind->id + shard->number, .key = key};
+    const troupe_store_row_t from = {.shard = shard->region->config->kind->id + shard->number, .key = key};
     return loader_read(TROUPE_STORE_CELLS, &from);
 }
 

@@ -50,7 +50,7 @@ uint64_t trp_wall_deadline(trp_dispatcher_t *d, uint64_t due_ms)
  * The stored timer stays as it is, and keeps its period. */
 static uint64_t timers_failure_key(const trp_entity_t *entity, const troupe_store_row_t *row)
 {
-    const uint64_t seed = trp_hash_bytes(row->name.data, row->name.size, entity->shard->stripe->seed + row->time_ms);
+    const uint64_t seed = trp_hash_bytes(row->name.data, row->name.size, entity->shard->region->seed + row->time_ms);
     return trp_hash_bytes(row->key.data, row->key.size, seed) | 1u;
 }
 

@@ -10,7 +10,7 @@
 #include "base/random.h"
 #include "base/sized.h"
 #include "entity/mail/send.h"
-#include "entity/stripe/host.h"
+#include "entity/region/host.h"
 #include "net/link/limits.h"
 #include "rpc/discovery/version_check.h"
 #include "rpc/payload.h"

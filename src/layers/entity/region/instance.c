@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-#include "entity/stripe/instance.h"
+#include "entity/region/instance.h"
 
 #include <string.h>
 
@@ -27,11 +27,11 @@
 /* ---- starting -------------------------------------------------------------------------------- */
 
 /* The record and the key lie behind the program's args, where a restart leaves them alone. */
-static troupe_err_t instance_spawn(trp_local_t *local, const trp_kind_stripe_t *stripe, troupe_text_t key,
+static troupe_err_t instance_spawn(trp_local_t *local, const trp_kind_region_t *region, troupe_text_t key,
                                    troupe_actor_t **ret_cell)
 {
     trp_dispatcher_t *d = local->d;
-    troupe_spawn_options_t options = stripe->config->spawn;
+    troupe_spawn_options_t options = region->config->spawn;
     uint8_t small[TROUPE_ENTITY_KEY_SIZE_MAX * 2];
     size_t record_at = (options.args_size + key.size + sizeof(void *) - 1) & ~(sizeof(void *) - 1);
     size_t size = record_at + sizeof(trp_entity_t);
@@ -46,7 +46,7 @@ static troupe_err_t instance_spawn(trp_local_t *local, const trp_kind_stripe_t *
     options.args_size = size;
     options.place = TROUPE_PLACE_SAME;
     troupe_ref_t ref;
-    troupe_err_t err = trp_spawn(stripe->host, stripe->config->options.behavior, &options, &ref);
+    troupe_err_t err = trp_spawn(region->host, region->config->options.behavior, &options, &ref);
     if (args != small) {
         trp_free(args);
     }
@@ -58,8 +58,8 @@ static troupe_err_t instance_spawn(trp_local_t *local, const trp_kind_stripe_t *
 
 static trp_entity_t *instance_enter(trp_local_t *local, trp_shard_t *shard, troupe_text_t key, troupe_actor_t *cell)
 {
-    trp_kind_stripe_t *stripe = shard->stripe;
-    const trp_kind_config_t *config = stripe->config;
+    trp_kind_region_t *region = shard->region;
+    const trp_kind_config_t *config = region->config;
     trp_entity_t *entity = trp_entity_of(cell);
     entity->cell = cell;
     entity->key_size = (uint8_t)key.size;
@@ -67,8 +67,8 @@ static trp_entity_t *instance_enter(trp_local_t *local, trp_shard_t *shard, trou
     trp_cell_begin_entity(cell, config->is_stateful, config->spawn.args_size > 0);
     local->d->has_stateful = local->d->has_stateful || config->is_stateful;
     local->has_durable = local->has_durable || config->options.is_durable;
-    uint32_t hash = (uint32_t)trp_hash_bytes(key.data, key.size, stripe->seed);
-    trp_entity_slot_t *slot = trp_hash_table_add(&stripe->table, &trp_entity_slot_kind, hash);
+    uint32_t hash = (uint32_t)trp_hash_bytes(key.data, key.size, region->seed);
+    trp_entity_slot_t *slot = trp_hash_table_add(&region->table, &trp_entity_slot_kind, hash);
     *slot = (trp_entity_slot_t){entity, hash, cell->cell_size - (uint32_t)sizeof(*entity)};
     trp_list_push_back(&shard->entities, &entity->link);
     trp_shard_wake(local->d, shard, local->d->now + trp_clock_from_ms(trp_kind_idle_ms(config) / TRP_SHARD_SWEEPS + 1));
@@ -80,18 +80,18 @@ static trp_entity_t *instance_enter(trp_local_t *local, trp_shard_t *shard, trou
 static troupe_err_t instance_start(trp_local_t *local, trp_shard_t *shard, troupe_text_t key, bool is_retry,
                                    trp_entity_t **ret_entity)
 {
-    trp_kind_stripe_t *stripe = shard->stripe;
-    if (!trp_stripe_is_running(stripe)) {
+    trp_kind_region_t *region = shard->region;
+    if (!trp_region_is_running(region)) {
         return TROUPE_ESTOPPED;
     }
-    TRP_ASSERT(shard->state != TRP_SHARD_ABSENT && trp_instance_find(stripe, key) == NULL);
+    TRP_ASSERT(shard->state != TRP_SHARD_ABSENT && trp_instance_find(region, key) == NULL);
     trp_read_t *read = trp_loader_prepare(shard, key);
     troupe_actor_t *cell = NULL;
     troupe_err_t err = read != NULL
-                           ? trp_hash_table_reserve(&stripe->table, &trp_entity_slot_kind, stripe->table.len + 1, NULL)
+                           ? trp_hash_table_reserve(&region->table, &trp_entity_slot_kind, region->table.len + 1, NULL)
                            : TROUPE_ENOMEM;
     if (err == TROUPE_OK) {
-        err = instance_spawn(local, stripe, key, &cell);
+        err = instance_spawn(local, region, key, &cell);
     }
     if (err != TROUPE_OK) {
         trp_read_destroy(read);
@@ -104,7 +104,7 @@ static troupe_err_t instance_start(trp_local_t *local, trp_shard_t *shard, troup
 
 troupe_err_t trp_instance_start(trp_local_t *local, trp_shard_t *shard, troupe_text_t key, trp_entity_t **ret_entity)
 {
-    const trp_kind_config_t *config = shard->stripe->config;
+    const trp_kind_config_t *config = shard->region->config;
     return atomic_load(&config->kind->entities_len) < config->options.entities_max
                ? instance_start(local, shard, key, false, ret_entity)
                : TROUPE_EFULL;
@@ -253,7 +253,8 @@ static void instance_succeed(trp_local_t *local, trp_entity_t *entity, troupe_er
     }
 }
 
-/* The shard wakes the entity for its timers. After a failure, the store may have a timer that the entity had removed. */
+/* The shard wakes the entity for its timers. After a failure, the store may have a timer that the entity had
+ * removed. */
 static void instance_leave_timers(trp_dispatcher_t *d, trp_entity_t *entity, bool has_failed)
 {
     trp_shard_t *shard = entity->shard;
@@ -287,8 +288,8 @@ static void instance_ended(trp_dispatcher_t *d, troupe_actor_t *cell, troupe_err
     trp_shard_t *shard = entity->shard;
     troupe_kind_t *kind = trp_entity_config(entity)->kind;
     bool has_failed = reason != TROUPE_OK || entity->has_failed || !entity->has_started;
-    trp_hash_table_remove(&shard->stripe->table, &trp_entity_slot_kind,
-                          trp_instance_find(shard->stripe, trp_entity_key(entity)), NULL);
+    trp_hash_table_remove(&shard->region->table, &trp_entity_slot_kind,
+                          trp_instance_find(shard->region, trp_entity_key(entity)), NULL);
     trp_list_remove(&entity->link);
     atomic_fetch_sub(&kind->entities_len, 1);
     atomic_fetch_sub(&kind->loading, (cell->flags & TRP_CELL_LOADING) != 0);
@@ -320,7 +321,8 @@ static void instance_ended(trp_dispatcher_t *d, troupe_actor_t *cell, troupe_err
 /* Entries are waiting for a consumer, and those that fail have a back-off of their own. */
 #define REPLACE_CONSUMER_DELAY_MAX_MS 1000u
 
-/* Mail that `start` causes, such as a replay or an answer, comes in one burst. Mail this long after the first is work. */
+/* Mail that `start` causes, such as a replay or an answer, comes in one burst. Mail this long after the first is
+ * work. */
 #define REPLACE_BURST_NS (REPLACE_DELAY_MIN_MS * TRP_NS_PER_MS)
 
 /* The life of one replacement. */
@@ -347,7 +349,7 @@ typedef struct replace_record {
 static replace_record_t *replace_find(const trp_entity_t *entity)
 {
     const troupe_text_t key = trp_entity_key(entity);
-    trp_table_entry_t *entry = trp_table_find(&entity->shard->stripe->failures, key.data, key.size);
+    trp_table_entry_t *entry = trp_table_find(&entity->shard->region->failures, key.data, key.size);
     return TRP_CONTAINER_OR_NULL(entry, replace_record_t, entry);
 }
 
@@ -361,7 +363,7 @@ static void replace_forget(trp_dispatcher_t *d, replace_record_t *record)
 {
     if (record != NULL) {
         trp_alarm_cancel(d, &record->alarm);
-        trp_table_remove(&record->shard->stripe->failures, &record->entry);
+        trp_table_remove(&record->shard->region->failures, &record->entry);
         trp_free(record);
     }
 }
@@ -377,7 +379,7 @@ static troupe_err_t replace_start(trp_local_t *local, const replace_record_t *re
 {
     const troupe_text_t key = {record->key, record->key_size};
     trp_entity_t *entity = NULL;
-    if (trp_instance_find(record->shard->stripe, key) != NULL) { /* Mail has started it. */
+    if (trp_instance_find(record->shard->region, key) != NULL) { /* Mail has started it. */
         return TROUPE_OK;
     }
     const troupe_err_t err = trp_instance_start(local, record->shard, key, &entity);
@@ -402,7 +404,7 @@ static void replace_on_alarm(trp_dispatcher_t *d, trp_alarm_t *alarm)
     }
 }
 
-/* NULL: there is no memory, or the stripe has a record for each entity that it may run. */
+/* NULL: there is no memory, or the region has a record for each entity that it may run. */
 static replace_record_t *replace_add(const trp_entity_t *entity)
 {
     replace_record_t *record = trp_calloc(1, sizeof(*record) + entity->key_size);
@@ -412,7 +414,7 @@ static replace_record_t *replace_add(const trp_entity_t *entity)
         record->shard = entity->shard;
         record->key_size = entity->key_size;
         memcpy(record->key, trp_entity_key(entity).data, entity->key_size);
-        err = trp_table_add(&entity->shard->stripe->failures, &record->entry, record->key, record->key_size);
+        err = trp_table_add(&entity->shard->region->failures, &record->entry, record->key, record->key_size);
     }
     if (err != TROUPE_OK) {
         trp_stored_report(entity, "successor", entity->seq, err);
@@ -537,10 +539,10 @@ void trp_replace_ended(trp_dispatcher_t *d, troupe_actor_t *cell, troupe_err_t r
     instance_ended(d, cell, reason);
 }
 
-void trp_replace_fini(trp_dispatcher_t *d, trp_kind_stripe_t *stripe)
+void trp_replace_fini(trp_dispatcher_t *d, trp_kind_region_t *region)
 {
-    TRP_TABLE_FOREACH (entry, &stripe->failures) {
+    TRP_TABLE_FOREACH (entry, &region->failures) {
         replace_forget(d, TRP_CONTAINER_OF(entry, replace_record_t, entry));
     }
-    trp_table_fini(&stripe->failures);
+    trp_table_fini(&region->failures);
 }

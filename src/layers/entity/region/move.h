@@ -9,17 +9,17 @@
  *       is slow v   |
  *             reopened: OPEN, and routers find it by probes (mail/router.h)
  *
- * An entity's own work could keep a handler open for ever. So no timer fires in a closing shard. An entity that is still
- * busy with such work after 100 ms also loses its subscriptions and consumers, and its timers stay off if the shard
- * reopens. An entity that is slow for a caller loses nothing while the shard can reopen. A handler from before the move
- * costs no subscriptions.
+ * An entity's own work could keep a handler open for ever. So no timer fires in a closing shard. An entity that is
+ * still busy with such work after 100 ms also loses its subscriptions and consumers, and its timers stay off if the
+ * shard reopens. An entity that is slow for a caller loses nothing while the shard can reopen. A handler from before
+ * the move costs no subscriptions.
  *
  * No mail might ever come for an entity that only works by itself, so the old owner has the next one start it.
  *
  * Thread rule: owner dispatcher, outside callbacks. */
 
-#ifndef TROUPE_ENTITY_STRIPE_MOVE_H
-#define TROUPE_ENTITY_STRIPE_MOVE_H
+#ifndef TROUPE_ENTITY_REGION_MOVE_H
+#define TROUPE_ENTITY_REGION_MOVE_H
 
 #include "entity/local.h"
 

@@ -1,14 +1,14 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-#include "entity/stripe/host.h"
+#include "entity/region/host.h"
 
 #include "base/memory.h"
 #include "base/sized.h"
 #include "base/text.h"
 #include "entity/kind.h"
-#include "entity/stripe/instance.h"
-#include "entity/stripe/shard.h"
+#include "entity/region/instance.h"
+#include "entity/region/shard.h"
 
 #define HOST_IDLE_MS 300000u
 #define HOST_IDLE_MAX_MS (UINT32_MAX / 2) /* An entity's last use is kept in 32 bits. */
@@ -23,54 +23,54 @@ typedef struct host_args {
 
 /* ---- hosts ----------------------------------------------------------------------------------- */
 
-static uint32_t stripe_shards_len(uint32_t number, uint32_t len)
+static uint32_t region_shards_len(uint32_t number, uint32_t len)
 {
     return (TROUPE_KIND_SHARDS - number + len - 1) / len;
 }
 
-static void stripe_destroy(trp_dispatcher_t *d, trp_kind_stripe_t *stripe)
+static void region_destroy(trp_dispatcher_t *d, trp_kind_region_t *region)
 {
-    if (stripe == NULL) {
+    if (region == NULL) {
         return;
     }
-    for (uint32_t i = 0; i < stripe_shards_len(stripe->number, stripe->len); i++) {
-        trp_alarm_cancel(d, &stripe->shards[i].alarm);
+    for (uint32_t i = 0; i < region_shards_len(region->number, region->len); i++) {
+        trp_alarm_cancel(d, &region->shards[i].alarm);
     }
-    trp_replace_fini(d, stripe);
-    trp_hash_table_fini(&stripe->table);
-    trp_free(stripe);
+    trp_replace_fini(d, region);
+    trp_hash_table_fini(&region->table);
+    trp_free(region);
 }
 
-/* When a dispatcher ends, a host may stop before its entities. So a stripe stays until the next one replaces it. */
+/* When a dispatcher ends, a host may stop before its entities. So a region stays until the next one replaces it. */
 static troupe_err_t host_init(troupe_actor_t *self, void *state, const void *args)
 {
     const host_args_t *own = args;
     trp_dispatcher_t *d = self->dispatcher;
     troupe_kind_t *kind = own->config->kind;
-    uint32_t shards_len = stripe_shards_len(own->number, own->len);
-    trp_kind_stripe_t *stripe = trp_calloc(1, sizeof(*stripe) + shards_len * sizeof(stripe->shards[0]));
-    if (stripe == NULL) { /* Without this stripe, the offer would never count. */
+    uint32_t shards_len = region_shards_len(own->number, own->len);
+    trp_kind_region_t *region = trp_calloc(1, sizeof(*region) + shards_len * sizeof(region->shards[0]));
+    if (region == NULL) { /* Without this region, the offer would never count. */
         TRP_LOG(kind->entities->log, TROUPE_LOG_ENTITY, TROUPE_LOG_ERROR, "kind.refused", "kind=%s reason=%s",
                 kind->name, troupe_err_text(TROUPE_ENOMEM));
         troupe_kill(self, troupe_parent(self));
         return TROUPE_ENOMEM;
     }
-    *stripe = (trp_kind_stripe_t){.config = own->config,
+    *region = (trp_kind_region_t){.config = own->config,
                                   .host = self,
                                   .front = self->parent,
                                   .seed = trp_random_next(&d->random),
                                   .number = own->number,
                                   .len = own->len};
-    trp_table_init(&stripe->failures, stripe->seed, own->config->options.entities_max);
+    trp_table_init(&region->failures, region->seed, own->config->options.entities_max);
     for (uint32_t i = 0; i < shards_len; i++) {
-        trp_shard_init(&stripe->shards[i], stripe, i * own->len + own->number);
-        stripe->places[stripe->shards[i].number] = (uint16_t)(i + 1);
+        trp_shard_init(&region->shards[i], region, i * own->len + own->number);
+        region->places[region->shards[i].number] = (uint16_t)(i + 1);
     }
-    stripe_destroy(d, trp_local_of(d)->kinds[kind->index].stripe);
-    trp_local_of(d)->kinds[kind->index].stripe = stripe;
-    *(trp_kind_stripe_t **)state = stripe;
+    region_destroy(d, trp_local_of(d)->kinds[kind->index].region);
+    trp_local_of(d)->kinds[kind->index].region = region;
+    *(trp_kind_region_t **)state = region;
     pthread_mutex_lock(&kind->entities->mutex);
-    kind->stripes_running++;
+    kind->regions_running++;
     pthread_mutex_unlock(&kind->entities->mutex);
     trp_entities_poke(kind->entities);
     return TROUPE_OK;
@@ -78,15 +78,15 @@ static troupe_err_t host_init(troupe_actor_t *self, void *state, const void *arg
 
 static void host_stop(troupe_actor_t *self, void *state, troupe_err_t reason)
 {
-    trp_kind_stripe_t *stripe = *(trp_kind_stripe_t **)state;
-    troupe_kind_t *kind = stripe->config->kind;
+    trp_kind_region_t *region = *(trp_kind_region_t **)state;
+    troupe_kind_t *kind = region->config->kind;
     (void)self;
     (void)reason;
-    stripe->host = NULL;
+    region->host = NULL;
     pthread_mutex_lock(&kind->entities->mutex);
-    kind->stripes_running--;
-    for (uint32_t i = 0; i < stripe_shards_len(stripe->number, stripe->len); i++) {
-        trp_shard_t *shard = &stripe->shards[i];
+    kind->regions_running--;
+    for (uint32_t i = 0; i < region_shards_len(region->number, region->len); i++) {
+        trp_shard_t *shard = &region->shards[i];
         shard->state = TRP_SHARD_ABSENT;
         shard->tenure = 0;
         if (trp_shard_set_has(&kind->held, shard->number)) {
@@ -108,7 +108,7 @@ static troupe_err_t host_receive(troupe_actor_t *self, void *state, const troupe
 static const troupe_behavior_t host_behavior = {
     .size = sizeof(troupe_behavior_t),
     .name = "troupe.lane",
-    .state_size = sizeof(trp_kind_stripe_t *),
+    .state_size = sizeof(trp_kind_region_t *),
     .init = host_init,
     .receive = host_receive,
     .stop = host_stop,
@@ -117,8 +117,8 @@ static const troupe_behavior_t host_behavior = {
 void trp_host_fini(trp_local_t *local)
 {
     for (uint32_t i = 0; i < atomic_load(&local->entities->kinds_len); i++) {
-        stripe_destroy(local->d, local->kinds[i].stripe);
-        local->kinds[i].stripe = NULL;
+        region_destroy(local->d, local->kinds[i].region);
+        local->kinds[i].region = NULL;
     }
 }
 
@@ -129,8 +129,9 @@ static uint8_t host_mode(const troupe_kind_options_t *options)
     return (options->is_durable ? TRP_OFFER_DURABLE : 0) | (options->is_singleton ? TRP_OFFER_SINGLETON : 0);
 }
 
-/* The stripes are the whole group, or one dispatcher for a singleton or a given place. `ret_place` is the first one's. */
-static troupe_err_t host_choose_stripes(trp_dispatcher_t *d, const trp_kind_config_t *config, uint32_t *ret_first,
+/* The regions are the whole group, or one dispatcher for a singleton or a given place. `ret_place` is the first
+ * one's. */
+static troupe_err_t host_choose_regions(trp_dispatcher_t *d, const trp_kind_config_t *config, uint32_t *ret_first,
                                         uint32_t *ret_len, uint32_t *ret_place)
 {
     uint32_t index = 0;
@@ -146,7 +147,7 @@ static troupe_err_t host_choose_stripes(trp_dispatcher_t *d, const trp_kind_conf
 /* Locked. */
 static troupe_err_t host_enter(troupe_kind_t *kind, const trp_kind_config_t *config)
 {
-    if (kind->config != NULL || kind->stripes_running > 0 ||
+    if (kind->config != NULL || kind->regions_running > 0 ||
         (kind->epochs != NULL && kind->mode != host_mode(&config->options))) {
         return TROUPE_EEXIST;
     }
@@ -164,15 +165,15 @@ troupe_err_t trp_host_offer(troupe_actor_t *front, const trp_kind_config_t *conf
     host_args_t args = {.config = config};
     troupe_spawn_options_t spawn = TROUPE_SPAWN_OPTIONS_INIT;
     uint32_t first = 0;
-    troupe_err_t err = host_choose_stripes(front->dispatcher, config, &first, &args.len, &spawn.place);
+    troupe_err_t err = host_choose_regions(front->dispatcher, config, &first, &args.len, &spawn.place);
     pthread_mutex_lock(&kind->entities->mutex);
     if (err == TROUPE_OK) {
         err = host_enter(kind, config);
     }
     if (err == TROUPE_OK) {
         kind->front = front->id;
-        kind->stripe_first = first;
-        kind->stripe_len = args.len;
+        kind->region_first = first;
+        kind->region_len = args.len;
     }
     pthread_mutex_unlock(&kind->entities->mutex);
     spawn.args = &args;

@@ -7,14 +7,14 @@
  *
  * Thread rule: owner dispatcher. */
 
-#ifndef TROUPE_ENTITY_STRIPE_SHARD_H
-#define TROUPE_ENTITY_STRIPE_SHARD_H
+#ifndef TROUPE_ENTITY_REGION_SHARD_H
+#define TROUPE_ENTITY_REGION_SHARD_H
 
 #include "entity/mail/envelope.h"
 
-void trp_shard_init(trp_shard_t *shard, trp_kind_stripe_t *stripe, uint32_t number);
+void trp_shard_init(trp_shard_t *shard, trp_kind_region_t *region, uint32_t number);
 
-/* A task with a kind's index: opens and closes the shards of its stripe, as the kind's sets say. */
+/* A task with a kind's index: opens and closes the shards of its region, as the kind's sets say. */
 void trp_shards_follow(trp_dispatcher_t *d, void *payload, size_t size);
 
 /* The running entity of a key, if the ticket is valid and its mailbox is plain. NULL: the mail needs trp_shard_take. */

@@ -1,12 +1,12 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The running entities of a stripe: finding one by its key, starting it, and what follows when it ends.
+/* The running entities of a region: finding one by its key, starting it, and what follows when it ends.
  *
  * Thread rule: owner dispatcher. */
 
-#ifndef TROUPE_ENTITY_STRIPE_INSTANCE_H
-#define TROUPE_ENTITY_STRIPE_INSTANCE_H
+#ifndef TROUPE_ENTITY_REGION_INSTANCE_H
+#define TROUPE_ENTITY_REGION_INSTANCE_H
 
 #include "entity/fence/rows.h"
 #include "entity/local.h"
@@ -44,13 +44,13 @@ static inline bool trp_entity_slot_matches(const void *slot, const void *key)
 }
 
 /* NULL: no entity of that key runs. Users of the program choose the keys, so the hash has a secret seed. */
-static inline trp_entity_slot_t *trp_instance_find(const trp_kind_stripe_t *stripe, troupe_text_t key)
+static inline trp_entity_slot_t *trp_instance_find(const trp_kind_region_t *region, troupe_text_t key)
 {
-    const trp_entity_probe_t probe = {(uint32_t)trp_hash_bytes(key.data, key.size, stripe->seed), key};
-    return trp_hash_table_find(&stripe->table, &trp_entity_slot_kind, probe.hash, trp_entity_slot_matches, &probe);
+    const trp_entity_probe_t probe = {(uint32_t)trp_hash_bytes(key.data, key.size, region->seed), key};
+    return trp_hash_table_find(&region->table, &trp_entity_slot_kind, probe.hash, trp_entity_slot_matches, &probe);
 }
 
-/* Spawns the entity of a key that has none. EFULL, ENOMEM; ESTOPPED: the stripe is ending. */
+/* Spawns the entity of a key that has none. EFULL, ENOMEM; ESTOPPED: the region is ending. */
 troupe_err_t trp_instance_start(trp_local_t *local, trp_shard_t *shard, troupe_text_t key, trp_entity_t **ret_entity);
 
 /* Whether stopping the entity now would lose nothing. */
@@ -68,7 +68,7 @@ void trp_instance_stop_each(trp_local_t *local, trp_shard_t *shard,
 /* ---- replace --------------------------------------------------------------------------------- */
 
 /* Replaces an entity that has failed, even if no mail comes, because its subscriptions, plain timers and consumers have
- * ended with it. The stripe keeps a record for each such key:
+ * ended with it. The region keeps a record for each such key:
  *
  *     failure --> waiting --the delay is over: start--> running --no failure for a while--> no record
  *                    ^                                     |
@@ -86,6 +86,6 @@ bool trp_replace_may_run(trp_dispatcher_t *d, troupe_actor_t *cell);
 void trp_replace_settle(trp_dispatcher_t *d, troupe_actor_t *cell);
 void trp_replace_ended(trp_dispatcher_t *d, troupe_actor_t *cell, troupe_err_t reason);
 
-void trp_replace_fini(trp_dispatcher_t *d, trp_kind_stripe_t *stripe);
+void trp_replace_fini(trp_dispatcher_t *d, trp_kind_region_t *region);
 
 #endif

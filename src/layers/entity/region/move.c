@@ -1,15 +1,15 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-#include "entity/stripe/move.h"
+#include "entity/region/move.h"
 
 #include "actor/api/mailbox.h"
 #include "base/number.h"
 #include "entity/kind.h"
+#include "entity/region/instance.h"
 #include "entity/state/lease.h"
 #include "entity/state/stored.h"
 #include "entity/state/transaction.h"
-#include "entity/stripe/instance.h"
 
 #define MOVE_CLOSE_NS (10 * TRP_NS_PER_S)   /* For entities to work off their mail. */
 #define MOVE_WAIT_NS (2 * TRP_NS_PER_S)     /* For an entity that has only open asks or streams. */
@@ -40,7 +40,7 @@ void trp_move_begin(trp_local_t *local, trp_shard_t *shard)
  * deferred without a hold may be waiting for mail, so it counts only while the shard can still take mail. */
 static uint64_t move_oldest_handler(const trp_local_t *local, trp_shard_t *shard)
 {
-    const trp_kind_extension_t *extension = &shard->stripe->config->extension;
+    const trp_kind_extension_t *extension = &shard->region->config->extension;
     const uint64_t now = local->d->now;
     const uint64_t until_ns = atomic_load(&local->entities->handlers_until_ns);
     const bool may_serve = shard->reopened_ns != 0 || shard->reopenings_left > 0;
@@ -70,7 +70,7 @@ bool trp_move_is_waiting(const trp_local_t *local, trp_shard_t *shard)
 static bool move_may_need_own_work(const trp_entity_t *entity)
 {
     const trp_shard_t *shard = entity->shard;
-    const trp_kind_extension_t *extension = &shard->stripe->config->extension;
+    const trp_kind_extension_t *extension = &shard->region->config->extension;
     troupe_actor_t *cell = entity->cell;
     return trp_mailbox_has_stash(cell) ||
            (extension->deferred_since != NULL && extension->deferred_since(cell) != TRP_CLOCK_NEVER) ||
@@ -103,8 +103,9 @@ static bool move_spares_subscriptions(const trp_entity_t *entity)
            trp_handler_since(entity->cell) <= entity->shard->until_ns - MOVE_CLOSE_NS;
 }
 
-/* Runs before the move ends an entity's subscriptions, or the entity itself. A single timer may be one of a series. Consumers and the followers of histories are
- * its children. The shard itself starts a singleton, and a durable topic is started by its clients. */
+/* Runs before the move ends an entity's subscriptions, or the entity itself. A single timer may be one of a series.
+ * Consumers and the followers of histories are its children. The shard itself starts a singleton, and a durable topic
+ * is started by its clients. */
 static void move_note_own_work(const trp_local_t *local, trp_entity_t *entity)
 {
     const trp_kind_config_t *config = trp_entity_config(entity);
@@ -164,7 +165,7 @@ static bool move_must_stop(const trp_local_t *local, trp_entity_t *entity)
 
 static void move_stop_entities(trp_local_t *local, trp_shard_t *shard)
 {
-    troupe_kind_t *kind = shard->stripe->config->kind;
+    troupe_kind_t *kind = shard->region->config->kind;
     trp_instance_stop_each(local, shard, move_must_stop);
     if (!trp_list_is_empty(&shard->entities)) {
         trp_shard_wake(local->d, shard, local->d->now + MOVE_POLL_NS);
@@ -178,13 +179,14 @@ static void move_stop_entities(trp_local_t *local, trp_shard_t *shard)
     trp_entities_poke(kind->entities);
 }
 
-/* Before it closes again, the shard answers no probes for a while, so that forwarded calls arrive and keep their order. */
+/* Before it closes again, the shard answers no probes for a while, so that forwarded calls arrive and keep their
+ * order. */
 static void move_step_reopened(trp_local_t *local, trp_shard_t *shard, uint64_t oldest_ns)
 {
     const uint64_t now = local->d->now;
     TRP_ASSERT(shard->state == TRP_SHARD_OPEN);
     if (shard->closes_ns == 0 && oldest_ns > shard->reopened_ns) {
-        shard->closes_ns = now + shard->stripe->config->extension.linger_ns;
+        shard->closes_ns = now + shard->region->config->extension.linger_ns;
     }
     if (shard->closes_ns != 0 && now >= shard->closes_ns) {
         if (atomic_load(&local->entities->handlers_until_ns) != 0) {

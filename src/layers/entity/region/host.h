@@ -2,15 +2,15 @@
  * SPDX-License-Identifier: Apache-2.0 */
 
 /* Offering a kind. The *front* is the actor that makes the offer. It has a child on each dispatcher that runs entities,
- * the *host* of a stripe, whose children the entities are.
+ * the *host* of a region, whose children the entities are.
  *
  *     front --+-- host on dispatcher 0 -- entities
  *             `-- host on dispatcher 1 -- entities
  *
  * Thread rule: each function says. */
 
-#ifndef TROUPE_ENTITY_STRIPE_HOST_H
-#define TROUPE_ENTITY_STRIPE_HOST_H
+#ifndef TROUPE_ENTITY_REGION_HOST_H
+#define TROUPE_ENTITY_REGION_HOST_H
 
 #include "entity/local.h"
 
@@ -28,7 +28,7 @@ void trp_host_withdraw(troupe_actor_t *front, const trp_kind_config_t *config);
 troupe_err_t trp_host_spawn_front(troupe_node_t *node, const troupe_kind_options_t *options,
                                   const trp_kind_extension_t *extension, troupe_kind_t **ret_kind);
 
-/* Frees a dispatcher's stripes, after its actors have ended. */
+/* Frees a dispatcher's regions, after its actors have ended. */
 void trp_host_fini(trp_local_t *local);
 
 #endif

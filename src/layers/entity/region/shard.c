@@ -1,19 +1,19 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-#include "entity/stripe/shard.h"
+#include "entity/region/shard.h"
 
 #include "actor/api/send.h"
 #include "base/number.h"
 #include "entity/kind.h"
 #include "entity/local.h"
+#include "entity/region/instance.h"
+#include "entity/region/move.h"
 #include "entity/state/erase.h"
 #include "entity/state/lease.h"
 #include "entity/state/stored.h"
 #include "entity/state/timers.h"
 #include "entity/state/transaction.h"
-#include "entity/stripe/instance.h"
-#include "entity/stripe/move.h"
 
 static void wake_due(trp_local_t *local, trp_shard_t *shard);
 
@@ -43,7 +43,7 @@ static void wake_on_page(trp_dispatcher_t *d, trp_read_t *read);
 
 static void wake_ask(trp_local_t *local, trp_shard_t *shard, const troupe_store_row_t *from)
 {
-    troupe_kind_t *kind = shard->stripe->config->kind;
+    troupe_kind_t *kind = shard->region->config->kind;
     troupe_store_query_t query = {TROUPE_STORE_DUE, *from, from->name.size > 0 ? WAKE_PAGE_LEN : WAKE_FIRST_PAGE_LEN,
                                   1};
     query.from.shard = kind->id + shard->number;
@@ -64,7 +64,7 @@ static void wake_take_page(trp_local_t *local, trp_shard_t *shard, const trp_rea
 {
     trp_view_t rows = trp_buf_view(&read->rows);
     uint64_t now_ms = trp_clock_wall_ms();
-    const uint64_t early_until_ms = trp_min(shard->opened_ms, now_ms) + shard->stripe->config->extension.early_ms;
+    const uint64_t early_until_ms = trp_min(shard->opened_ms, now_ms) + shard->region->config->extension.early_ms;
     troupe_store_row_t row = {0};
     troupe_err_t err = read->error;
     shard->is_scanning = false;
@@ -79,7 +79,7 @@ static void wake_take_page(trp_local_t *local, trp_shard_t *shard, const trp_rea
                 return;
             }
         }
-        if (row.key.size <= TROUPE_ENTITY_KEY_SIZE_MAX && trp_instance_find(shard->stripe, row.key) == NULL) {
+        if (row.key.size <= TROUPE_ENTITY_KEY_SIZE_MAX && trp_instance_find(shard->region, row.key) == NULL) {
             err = trp_instance_start(local, shard, row.key, &entity);
             local->due_len += err == TROUPE_OK;
         }
@@ -96,8 +96,8 @@ static void wake_take_page(trp_local_t *local, trp_shard_t *shard, const trp_rea
 
 static void wake_use_page(trp_local_t *local, trp_read_t *read)
 {
-    trp_kind_stripe_t *stripe = local->kinds[((troupe_kind_t *)read->context)->index].stripe;
-    trp_shard_t *shard = stripe != NULL ? trp_stripe_shard(stripe, read->query.from.shard % TROUPE_KIND_SHARDS) : NULL;
+    trp_kind_region_t *region = local->kinds[((troupe_kind_t *)read->context)->index].region;
+    trp_shard_t *shard = region != NULL ? trp_region_shard(region, read->query.from.shard % TROUPE_KIND_SHARDS) : NULL;
     if (shard != NULL && shard->state == TRP_SHARD_OPEN && shard->epoch == read->owner) {
         wake_take_page(local, shard, read);
         wake_due(local, shard);
@@ -179,7 +179,7 @@ static void shard_tend_singleton(trp_local_t *local, trp_shard_t *shard)
 
 static void shard_tend_open(trp_local_t *local, trp_shard_t *shard)
 {
-    const troupe_kind_options_t *options = &shard->stripe->config->options;
+    const troupe_kind_options_t *options = &shard->region->config->options;
     if (options->is_singleton) {
         shard_tend_singleton(local, shard);
         return;
@@ -188,7 +188,7 @@ static void shard_tend_open(trp_local_t *local, trp_shard_t *shard)
     if (!trp_list_is_empty(&shard->entities)) {
         trp_shard_wake(local->d, shard,
                        local->d->now +
-                           trp_clock_from_ms(trp_kind_idle_ms(shard->stripe->config) / TRP_SHARD_SWEEPS + 1));
+                           trp_clock_from_ms(trp_kind_idle_ms(shard->region->config) / TRP_SHARD_SWEEPS + 1));
     }
     wake_due(local, shard);
 }
@@ -211,9 +211,9 @@ static void shard_on_alarm(trp_dispatcher_t *d, trp_alarm_t *alarm)
 
 /* ---- opening and closing --------------------------------------------------------------------- */
 
-void trp_shard_init(trp_shard_t *shard, trp_kind_stripe_t *stripe, uint32_t number)
+void trp_shard_init(trp_shard_t *shard, trp_kind_region_t *region, uint32_t number)
 {
-    *shard = (trp_shard_t){.stripe = stripe, .number = (uint16_t)number, .alarm.fn = shard_on_alarm};
+    *shard = (trp_shard_t){.region = region, .number = (uint16_t)number, .alarm.fn = shard_on_alarm};
     trp_list_init(&shard->entities);
 }
 
@@ -241,15 +241,15 @@ void trp_shards_follow(trp_dispatcher_t *d, void *payload, size_t size)
 {
     uint32_t index = TRP_PAYLOAD(uint32_t, payload, size);
     trp_local_t *local = trp_local_of(d);
-    trp_kind_stripe_t *stripe = local->kinds[index].stripe;
-    if (stripe == NULL || stripe->host == NULL) {
+    trp_kind_region_t *region = local->kinds[index].region;
+    if (region == NULL || region->host == NULL) {
         return;
     }
-    troupe_kind_t *kind = stripe->config->kind;
+    troupe_kind_t *kind = region->config->kind;
     pthread_mutex_lock(&local->entities->mutex);
     const trp_shard_set_t held = trp_shard_set_minus(&kind->held, &kind->closed);
     TRP_SHARD_SET_FOREACH (number, &held) {
-        trp_shard_t *shard = trp_stripe_shard(stripe, number);
+        trp_shard_t *shard = trp_region_shard(region, number);
         if (shard == NULL || shard->state == TRP_SHARD_CLOSING || shard->reopened_ns != 0) {
             continue;
         }
@@ -291,8 +291,8 @@ static void shard_answer_marker(trp_local_t *local, trp_shard_t *shard, trp_enve
         trp_store_le64(body, trp_load_le64(body) | TRP_MARKER_REOPENED);
     }
     if (shard != NULL && (shard->state == TRP_SHARD_OPEN || is_for_states)) {
-        trp_store_le64(body + 8, trp_ticket_make(local->d->index, shard->stripe->config->kind->index, shard->tenure));
-        trp_store_le64(body + 16, shard->stripe->front);
+        trp_store_le64(body + 8, trp_ticket_make(local->d->index, shard->region->config->kind->index, shard->tenure));
+        trp_store_le64(body + 16, shard->region->front);
     }
     shard_return(local, envelope);
 }
@@ -319,7 +319,7 @@ static TRP_NOINLINE trp_entity_t *shard_start(trp_local_t *local, trp_shard_t *s
     if (trp_shard_of_key(envelope->key) != shard->number) {
         reason = TROUPE_DROP_PROTOCOL;
     } else if ((envelope->trailer.flags & TRP_MAIL_NO_START) == 0 &&
-               (!shard->stripe->config->options.is_singleton || envelope->key.size == 0)) {
+               (!shard->region->config->options.is_singleton || envelope->key.size == 0)) {
         troupe_err_t err = trp_instance_start(local, shard, envelope->key, &entity);
         reason = err == TROUPE_EFULL ? TROUPE_DROP_MAILBOX_FULL : TROUPE_DROP_NO_MEMORY;
     }
@@ -339,8 +339,8 @@ static void shard_take_state(trp_local_t *local, trp_shard_t *shard, const trp_e
             shard->until_ns = 0;
             trp_shard_wake(local->d, shard, 0);
         }
-    } else if (type == NULL || shard->stripe->config->options.is_durable || !shard->stripe->config->is_stateful ||
-               trp_instance_find(shard->stripe, envelope->key) != NULL) {
+    } else if (type == NULL || shard->region->config->options.is_durable || !shard->region->config->is_stateful ||
+               trp_instance_find(shard->region, envelope->key) != NULL) {
         trp_envelope_drop(local, envelope, type == NULL ? TROUPE_DROP_UNKNOWN_TYPE : TROUPE_DROP_STALE);
         return;
     } else {
@@ -362,7 +362,7 @@ static void shard_take_state(trp_local_t *local, trp_shard_t *shard, const trp_e
 
 static void shard_take_start(trp_local_t *local, trp_shard_t *shard, const trp_envelope_view_t *envelope)
 {
-    if (trp_instance_find(shard->stripe, envelope->key) != NULL || shard_start(local, shard, envelope) != NULL) {
+    if (trp_instance_find(shard->region, envelope->key) != NULL || shard_start(local, shard, envelope) != NULL) {
         trp_balance_take(local->d, TRP_USER);
         trp_message_free(&local->d->pool, envelope->message);
     }
@@ -371,7 +371,7 @@ static void shard_take_start(trp_local_t *local, trp_shard_t *shard, const trp_e
 static void shard_deliver(trp_local_t *local, trp_shard_t *shard, const trp_envelope_view_t *envelope)
 {
     trp_dispatcher_t *d = local->d;
-    const trp_entity_slot_t *slot = trp_instance_find(shard->stripe, envelope->key);
+    const trp_entity_slot_t *slot = trp_instance_find(shard->region, envelope->key);
     trp_entity_t *entity = TRP_LIKELY(slot != NULL) ? slot->entity : shard_start(local, shard, envelope);
     trp_message_t *message = TRP_LIKELY(entity != NULL) ? trp_envelope_open(local, envelope) : NULL;
     if (TRP_UNLIKELY(message == NULL)) {
@@ -386,10 +386,10 @@ static void shard_deliver(trp_local_t *local, trp_shard_t *shard, const trp_enve
     if (TRP_UNLIKELY((cell->flags & TRP_CELL_STOPPING) != 0) && !trp_mailbox_is_full(cell)) {
         trp_mailbox_push(d, cell, message); /* For its successor. */
     } else if (TRP_UNLIKELY((cell->flags & TRP_CELL_CONGESTED) != 0)) {
-        const troupe_entity_t to = {shard->stripe->config->kind, trp_entity_key(entity)};
+        const troupe_entity_t to = {shard->region->config->kind, trp_entity_key(entity)};
         trp_arrival_t arrival = {.by = trp_entity_destination(&to)};
         if ((envelope->trailer.flags & TRP_MAIL_CALL) != 0) {
-            arrival.by.ref.id = shard->stripe->config->extension.service_id;
+            arrival.by.ref.id = shard->region->config->extension.service_id;
         }
         troupe_drop_t reason = trp_mailbox_offer(d, cell, message, &arrival);
         if (reason != TROUPE_DROP_LEN) {
@@ -401,18 +401,18 @@ static void shard_deliver(trp_local_t *local, trp_shard_t *shard, const trp_enve
 }
 
 /* NULL: this dispatcher takes no mail for that shard. */
-static inline trp_shard_t *shard_of(trp_kind_stripe_t *stripe, uint32_t number)
+static inline trp_shard_t *shard_of(trp_kind_region_t *region, uint32_t number)
 {
     trp_shard_t *shard =
-        TRP_LIKELY(stripe != NULL && trp_stripe_is_running(stripe)) ? trp_stripe_shard(stripe, number) : NULL;
+        TRP_LIKELY(region != NULL && trp_region_is_running(region)) ? trp_region_shard(region, number) : NULL;
     return shard != NULL && shard->tenure != 0 ? shard : NULL;
 }
 
 troupe_actor_t *trp_shard_find(trp_local_t *local, uint64_t ticket, uint32_t number, troupe_text_t key)
 {
-    trp_kind_stripe_t *stripe = local->kinds[trp_ticket_kind(ticket)].stripe;
-    const trp_shard_t *shard = shard_of(stripe, number);
-    const trp_entity_slot_t *slot = shard != NULL ? trp_instance_find(stripe, key) : NULL;
+    trp_kind_region_t *region = local->kinds[trp_ticket_kind(ticket)].region;
+    const trp_shard_t *shard = shard_of(region, number);
+    const trp_entity_slot_t *slot = shard != NULL ? trp_instance_find(region, key) : NULL;
     if (slot == NULL || shard->tenure != trp_ticket_tenure(ticket) || !trp_lease_held(local, shard)) {
         return NULL;
     }
@@ -430,13 +430,13 @@ void trp_shard_prefetch(trp_dispatcher_t *d, trp_message_t *const *messages, uin
         __builtin_prefetch((const char *)messages[i] + TRP_CACHE_LINE);
     }
     for (uint32_t i = 0; i < len; i++) {
-        trp_kind_stripe_t *stripe = local->kinds[trp_ticket_kind(messages[i]->target)].stripe;
-        if (messages[i]->type == local->entities->local_type.id && stripe != NULL && stripe->table.len > 0) {
+        trp_kind_region_t *region = local->kinds[trp_ticket_kind(messages[i]->target)].region;
+        if (messages[i]->type == local->entities->local_type.id && region != NULL && region->table.len > 0) {
             const trp_envelope_view_t envelope = trp_envelope_view(messages[i]);
-            const uint32_t hash = (uint32_t)trp_hash_bytes(envelope.key.data, envelope.key.size, stripe->seed);
-            slots[slots_len] = trp_hash_table_at(&stripe->table, &trp_entity_slot_kind, hash & stripe->table.mask);
+            const uint32_t hash = (uint32_t)trp_hash_bytes(envelope.key.data, envelope.key.size, region->seed);
+            slots[slots_len] = trp_hash_table_at(&region->table, &trp_entity_slot_kind, hash & region->table.mask);
             __builtin_prefetch(slots[slots_len++]);
-            trp_prefetch_some(trp_stripe_shard(stripe, envelope.trailer.shard));
+            trp_prefetch_some(trp_region_shard(region, envelope.trailer.shard));
         }
     }
     for (uint32_t i = 0; i < slots_len; i++) {
@@ -460,7 +460,7 @@ static TRP_NOINLINE void shard_refuse_mail(trp_local_t *local, trp_shard_t *shar
 void trp_shard_take(trp_local_t *local, trp_envelope_view_t *envelope)
 {
     uint64_t ticket = envelope->message->target;
-    trp_shard_t *shard = shard_of(local->kinds[trp_ticket_kind(ticket)].stripe, envelope->trailer.shard);
+    trp_shard_t *shard = shard_of(local->kinds[trp_ticket_kind(ticket)].region, envelope->trailer.shard);
     if (shard != NULL && TRP_UNLIKELY(!trp_lease_held(local, shard))) {
         shard_refuse_mail(local, shard, envelope);
         shard = NULL;
