@@ -61,7 +61,7 @@ troupe_err_t trp_control_write(trp_buf_t *out, const trp_control_t *control)
     trp_store_le64(bytes + 2, control->id);
     if (control->kind == TRP_CONTROL_STATUS) {
         trp_store_le64(fields, control->serial);
-        trp_store_le64(fields + 8, control->went_back);
+        trp_store_le64(fields + 8, control->rollback);
     } else if (control->kind == TRP_CONTROL_CHALLENGE) {
         trp_store_le64(fields, control->serial);
     } else if (control->kind == TRP_CONTROL_LAST_WRITE) {
@@ -118,7 +118,7 @@ troupe_err_t trp_control_read(trp_view_t data, trp_control_t *ret_control)
         trp_wire_offer_t offer;
         control.offers = data;
         control.serial = trp_load_le64(fields);
-        control.went_back = trp_load_le64(fields + 8);
+        control.rollback = trp_load_le64(fields + 8);
         while (data.size > 0) {
             if (!trp_control_take_offer(&data, &offer)) {
                 return TROUPE_EPROTOCOL;

@@ -147,7 +147,7 @@ typedef struct trp_control {
     uint64_t serial;        /* STATUS. CHALLENGE, LAST_WRITE: the writer's turn. */
     uint64_t writer;        /* LAST_WRITE. */
     uint64_t mark_turn;     /* LAST_WRITE. */
-    uint64_t went_back;     /* STATUS: see fence/loss/losses.h. */
+    uint64_t rollback;      /* STATUS: see fence/loss/losses.h. */
     trp_view_t offers;      /* STATUS. */
     uint64_t epoch;         /* CLAIM, GRANT. */
     uint64_t digest;        /* CLAIM: of the offers that the claimant sees. */

@@ -138,10 +138,10 @@ void trp_worker_size_next_batch(trp_worker_t *worker)
     worker->fetch.len = trp_max(trp_min(by_speed, len_max), 1);
 }
 
-uint64_t trp_worker_went_back(troupe_node_t *node)
+uint64_t trp_worker_rollback(troupe_node_t *node)
 {
     trp_entities_t *entities = trp_entities_of(node);
-    return trp_max(atomic_load(&entities->store.went_back), atomic_load(&entities->heard_went_back));
+    return trp_max(atomic_load(&entities->store.rollback), atomic_load(&entities->heard_rollback));
 }
 
 bool trp_worker_is_node_stopping(const trp_worker_t *worker)
@@ -201,7 +201,7 @@ typedef struct trp_worker_round {
     trp_durable_delivery_t *delivery;
     trp_buf_t *verdicts;
     trp_view_t items; /* The entries that have not begun. */
-    uint64_t went_back;
+    uint64_t rollback;
     uint64_t now_ns;
     uint64_t until_ns;
     bool is_over;
@@ -220,7 +220,7 @@ static bool worker_begin_entry(trp_worker_round_t *round, trp_durable_entry_t *r
 {
     const trp_worker_t *worker = round->worker;
     const trp_durable_batch_t *batch = round->delivery->batch;
-    if (trp_worker_went_back(round->node) != round->went_back || !trp_durable_take_entry(&round->items, ret_entry)) {
+    if (trp_worker_rollback(round->node) != round->rollback || !trp_durable_take_entry(&round->items, ret_entry)) {
         return worker_end_round(round, TRP_WORKER_GOES_ON);
     }
     if (worker != NULL) {
@@ -274,7 +274,7 @@ trp_worker_outcome_t trp_worker_handle(troupe_node_t *node, const trp_durable_ba
                                 .delivery = delivery,
                                 .verdicts = verdicts,
                                 .items = batch->entries,
-                                .went_back = worker != NULL ? worker->went_back : trp_worker_went_back(node),
+                                .rollback = worker != NULL ? worker->rollback : trp_worker_rollback(node),
                                 .now_ns = now_ns,
                                 .until_ns = now_ns + trp_min(trp_worker_time_left(worker), part_ns)};
     trp_durable_entry_t entry;

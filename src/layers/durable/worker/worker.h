@@ -26,8 +26,8 @@ typedef struct trp_worker {
     trp_durable_try_t attempt;
     trp_job_t *job; /* NULL until trp_worker_start. */
 
-    uint64_t went_back; /* The result of trp_worker_went_back before the last FETCH. */
-    uint64_t busy_ns;   /* The handlers' time for this batch. A slow store must not shrink batches. */
+    uint64_t rollback; /* The result of trp_worker_rollback before the last FETCH. */
+    uint64_t busy_ns;  /* The handlers' time for this batch. A slow store must not shrink batches. */
     uint64_t busy_since_ns;
     uint64_t fetched_ns; /* When the last FETCH was sent, by trp_clock_boot. */
     uint64_t fetch_ns;   /* The shortest time of a FETCH with verdicts; 0: not known yet. */
@@ -84,7 +84,7 @@ uint64_t trp_worker_time_left(const trp_worker_t *worker);
 void trp_worker_size_next_batch(trp_worker_t *worker);
 
 /* If this number rises, the database may have lost the entries that were fetched before. */
-uint64_t trp_worker_went_back(troupe_node_t *node);
+uint64_t trp_worker_rollback(troupe_node_t *node);
 
 /* Whether a stop or a leave of the node has begun. */
 bool trp_worker_is_node_stopping(const trp_worker_t *worker);

@@ -84,7 +84,7 @@ static troupe_err_t worker_fetch(troupe_actor_t *self, trp_worker_t *worker)
 {
     worker->is_stuck = worker_is_parent_stuck(self, worker);
     worker->is_retired = worker_must_retire(self, worker);
-    worker->went_back = trp_worker_went_back(worker->client.node);
+    worker->rollback = trp_worker_rollback(worker->client.node);
     const trp_durable_frame_t frame = trp_worker_next_request(worker, TRP_WORKER_WAIT_MS);
     if (trp_durable_client_send(self, &worker->client, &frame, worker_on_entries) != TROUPE_OK) {
         return trp_durable_client_pause(self, &worker->client);

@@ -139,7 +139,7 @@ static troupe_err_t worker_run(trp_worker_t *worker, troupe_inbox_t *inbox, uint
     pthread_cleanup_push(worker_on_cancel, &thread);
     while (err == TROUPE_OK) {
         pthread_testcancel();
-        worker->went_back = trp_worker_went_back(worker->client.node);
+        worker->rollback = trp_worker_rollback(worker->client.node);
         const trp_durable_frame_t frame = trp_worker_next_request(worker, trp_clock_left_ms(deadline_ns));
         err = trp_durable_client_call(&worker->client, inbox, &frame, deadline_ns, &answer);
         if (err != TROUPE_OK) {

@@ -48,7 +48,7 @@ static void records_on_row(void *context, size_t index, const troupe_store_row_t
 
 /* Whether the database lacks this writer's last mark. If a later writer has reused the cell, nothing can be told. An
  * older mark of another writer counts as a restore, because a needless stop does less harm than unnoticed loss. */
-static bool records_went_back(const trp_writer_mark_t *own, const trp_writer_mark_t *found)
+static bool records_rollback(const trp_writer_mark_t *own, const trp_writer_mark_t *found)
 {
     return found->writer == own->writer ? found->turn < own->turn : found->time_ms + RECORDS_SKEW_MS < own->time_ms;
 }
@@ -63,8 +63,8 @@ troupe_err_t trp_records_check(trp_writer_t *writer, trp_records_verdict_t *ret_
     TROUPE_TRY(writer->store->read(writer->store, queries, TRP_ARRAY_LEN(queries), records_on_row, &found));
     records->is_recorded = found.has_cluster;
     *ret_verdict = TRP_RECORDS_GOOD;
-    if (records_went_back(&records->mark, &found.mark)) {
-        *ret_verdict = TRP_RECORDS_WENT_BACK;
+    if (records_rollback(&records->mark, &found.mark)) {
+        *ret_verdict = TRP_RECORDS_ROLLBACK;
     } else if (found.has_cluster && !found.is_ours) {
         *ret_verdict = TRP_RECORDS_OTHER_CLUSTER;
         trp_text_format(writer->store->problem, sizeof(writer->store->problem),

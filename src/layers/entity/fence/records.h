@@ -18,7 +18,7 @@
 typedef enum trp_records_verdict {
     TRP_RECORDS_GOOD,
     TRP_RECORDS_OTHER_CLUSTER, /* The store's problem names it. */
-    TRP_RECORDS_WENT_BACK,
+    TRP_RECORDS_ROLLBACK,
 } trp_records_verdict_t;
 
 /* Reads the records. The store's errors. */

@@ -108,7 +108,7 @@ typedef struct trp_writer_outbox {
 /* What the database must still be told. */
 typedef enum trp_loss {
     TRP_LOSS_NONE,
-    TRP_LOSS_WENT_BACK,
+    TRP_LOSS_ROLLBACK,
     TRP_LOSS_STOP,
 } trp_loss_t;
 
@@ -135,8 +135,8 @@ enum { TRP_FIRST_CHECK_NONE, TRP_FIRST_CHECK_WANTED, TRP_FIRST_CHECK_RUNS, TRP_F
 typedef struct trp_writer_recheck {
     trp_recheck_state_t state;
     uint64_t at;
-    uint64_t until;     /* The end of the wait for members to notice their loss; 0: not set yet. */
-    uint64_t went_back; /* The record's number before the outage. */
+    uint64_t until;    /* The end of the wait for members to notice their loss; 0: not set yet. */
+    uint64_t rollback; /* The record's number before the outage. */
 } trp_writer_recheck_t;
 
 struct trp_writer {
@@ -229,7 +229,7 @@ static inline void trp_writer_doubt(trp_writer_t *writer)
 {
     trp_writer_recheck_t *recheck = &writer->recheck;
     if (recheck->state == TRP_RECHECK_DONE) {
-        recheck->went_back = atomic_load(&writer->options.status->went_back);
+        recheck->rollback = atomic_load(&writer->options.status->rollback);
     }
     recheck->state = TRP_RECHECK_DUE;
     recheck->until = 0;

@@ -57,9 +57,9 @@ bool trp_journal_is_full(const troupe_actor_t *self)
     return atomic_load(&trp_local_of(self->dispatcher)->entities->store.no_room_until) != 0;
 }
 
-uint64_t trp_journal_went_back(const troupe_actor_t *self)
+uint64_t trp_journal_rollback(const troupe_actor_t *self)
 {
-    return atomic_load(&trp_local_of(self->dispatcher)->entities->store.went_back);
+    return atomic_load(&trp_local_of(self->dispatcher)->entities->store.rollback);
 }
 
 bool trp_journal_is_gone(const troupe_actor_t *self, uint64_t node)

@@ -21,7 +21,7 @@ troupe_err_t trp_journal_write(troupe_actor_t *self, troupe_store_row_t *row);
 bool trp_journal_is_full(const troupe_actor_t *self);
 
 /* A number that rises whenever the database has gone back, to at least the wall clock in milliseconds; 0: never. */
-uint64_t trp_journal_went_back(const troupe_actor_t *self);
+uint64_t trp_journal_rollback(const troupe_actor_t *self);
 
 /* Whether the node is one of the last members that went down. */
 bool trp_journal_is_gone(const troupe_actor_t *self, uint64_t node);

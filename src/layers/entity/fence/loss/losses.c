@@ -6,7 +6,7 @@
 #include "base/number.h"
 #include "store/rows.h"
 
-enum { LOSSES_WENT_BACK, LOSSES_STOPPED, LOSSES_RESUMED, LOSSES_LEN };
+enum { LOSSES_ROLLBACK, LOSSES_STOPPED, LOSSES_RESUMED, LOSSES_LEN };
 
 static const char *const losses_names[LOSSES_LEN] = {"went_back", "stopped", "resumed"};
 
@@ -37,8 +37,8 @@ troupe_err_t trp_losses_read(trp_writer_t *writer)
     const troupe_store_query_t query = {TROUPE_STORE_CELLS, losses_row("", 0), LOSSES_LEN, 1};
     uint64_t numbers[LOSSES_LEN] = {0};
     TROUPE_TRY(writer->store->read(writer->store, &query, 1, losses_on_row, numbers));
-    if (numbers[LOSSES_WENT_BACK] > atomic_load(&status->went_back)) {
-        atomic_store(&status->went_back, numbers[LOSSES_WENT_BACK]);
+    if (numbers[LOSSES_ROLLBACK] > atomic_load(&status->rollback)) {
+        atomic_store(&status->rollback, numbers[LOSSES_ROLLBACK]);
     }
     /* A stop that the database lacks is not lifted: a further restore may have removed it. */
     const bool stands = numbers[LOSSES_STOPPED] > numbers[LOSSES_RESUMED];
@@ -54,7 +54,7 @@ troupe_err_t trp_losses_read(trp_writer_t *writer)
 
 void trp_losses_note(trp_writer_t *writer, trp_last_write_t missed)
 {
-    writer->losses.unstored = writer->options.resumes_after_loss ? TRP_LOSS_WENT_BACK : TRP_LOSS_STOP;
+    writer->losses.unstored = writer->options.resumes_after_loss ? TRP_LOSS_ROLLBACK : TRP_LOSS_STOP;
     writer->losses.missed = missed;
 }
 
@@ -102,9 +102,9 @@ troupe_err_t trp_losses_store(trp_writer_t *writer, bool *ret_is_lost)
     trp_writer_status_t *status = writer->options.status;
     TRP_ASSERT(writer->id == 0 && losses->unstored != TRP_LOSS_NONE);
     TROUPE_TRY(trp_losses_read(writer));
-    const uint64_t highest = trp_max(atomic_load(&status->went_back), losses->resumed);
+    const uint64_t highest = trp_max(atomic_load(&status->rollback), losses->resumed);
     const uint64_t number = trp_max(trp_clock_wall_ms(), highest + 1);
-    const troupe_store_row_t rows[] = {losses_row(losses_names[LOSSES_WENT_BACK], number),
+    const troupe_store_row_t rows[] = {losses_row(losses_names[LOSSES_ROLLBACK], number),
                                        losses_row(losses_names[LOSSES_STOPPED], number)};
     const bool stops = losses->unstored == TRP_LOSS_STOP && !losses_is_late(writer);
     TROUPE_TRY(losses_commit(writer, rows, stops ? 2 : 1));
@@ -112,7 +112,7 @@ troupe_err_t trp_losses_store(trp_writer_t *writer, bool *ret_is_lost)
     if (!*ret_is_lost) {
         return TROUPE_OK;
     }
-    atomic_store(&status->went_back, number);
+    atomic_store(&status->rollback, number);
     if (stops) {
         losses->stopped = number;
         atomic_store(&status->is_stop_stored, true);
@@ -129,7 +129,7 @@ void trp_losses_resume(trp_writer_t *writer)
     trp_writer_losses_t *losses = &writer->losses;
     losses->resumed = trp_max(losses->resumed, losses->stopped);
     if (losses->unstored == TRP_LOSS_STOP) {
-        losses->unstored = TRP_LOSS_WENT_BACK;
+        losses->unstored = TRP_LOSS_ROLLBACK;
     }
     writer->look_at = 0;
 }

@@ -116,7 +116,7 @@ troupe_err_t trp_recheck_step(trp_writer_t *writer)
     TROUPE_TRY(recheck_look(writer, &look));
     const uint64_t now = trp_clock_now();
     recheck->at = now;
-    const bool is_stored = atomic_load(&writer->options.status->went_back) != recheck->went_back;
+    const bool is_stored = atomic_load(&writer->options.status->rollback) != recheck->rollback;
     /* That member may not reach the database before its shards are taken over. */
     if (look.missed.writer != 0 && !is_stored && !trp_losses_is_stopped(writer)) {
         trp_losses_note(writer, look.missed);
