@@ -215,7 +215,7 @@ static void a_definition_that_stands_for_a_large_body_ends_the_session(void)
     words_add_mail(&words, 1);
     words_add(&words,
               (trp_envelope_t){.kind = TRP_ENVELOPE_TYPE,
-                               .flags = TRP_ENVELOPE_STANDIN,
+                               .flags = TRP_ENVELOPE_PLACEHOLDER,
                                .type = 9,
                                .size = sizeof(body),
                                .target = trp_id_make(255, 1, 1)},
@@ -235,7 +235,7 @@ static void a_large_body_with_two_places_in_a_frame_ends_the_session(void)
     for (uint32_t i = 0; i < 2; i++) {
         words_add(&words,
                   (trp_envelope_t){.kind = TRP_ENVELOPE_USER,
-                                   .flags = TRP_ENVELOPE_STANDIN,
+                                   .flags = TRP_ENVELOPE_PLACEHOLDER,
                                    .type = TROUPE_TYPE_BYTES.id,
                                    .size = sizeof(body),
                                    .target = actor.id,
@@ -293,7 +293,7 @@ static void an_envelope_of_an_unknown_kind_is_dropped_alone(void)
     words = (words_t){.size = 0};
     words_add_mail(&words, 1);
     words_add_newer(&words, 0);
-    words_add_newer(&words, TRP_ENVELOPE_STANDIN);
+    words_add_newer(&words, TRP_ENVELOPE_PLACEHOLDER);
     words_add_mail(&words, 2);
     say(ordinary, TRP_LANE_ORDINARY, &words);
     CHECK_EVENTUALLY(probe_count(&probe, PROBE_MESSAGE) == 2, PAIR_WAIT_MS);

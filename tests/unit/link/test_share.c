@@ -248,7 +248,7 @@ static void mail_that_one_has_held_back_leaves_room_for_that_of_others(void)
 static void bodies_that_come_before_their_turn_count_as_held_back(void)
 {
     const trp_envelope_t envelope = {
-        .kind = TRP_ENVELOPE_USER, .flags = TRP_ENVELOPE_STANDIN, .target = 1, .sender = 1};
+        .kind = TRP_ENVELOPE_USER, .flags = TRP_ENVELOPE_PLACEHOLDER, .target = 1, .sender = 1};
     static trp_body_t body = {.refs = 1, .size = MIB / 2};
     trp_reorder_t holds;
     bench_begin();
@@ -257,9 +257,9 @@ static void bodies_that_come_before_their_turn_count_as_held_back(void)
     trp_reorder_entry_t *hold = trp_reorder_match(&holds, PEER, &envelope);
     REQUIRE_NOT_NULL(hold);
     for (uint64_t id = 2; id <= 3; id++) {
-        const trp_standin_t standin = {id, body.size};
+        const trp_placeholder_t standin = {id, body.size};
         CHECK_OK(bench_hold(0, &envelope, TRP_WIRE_STANDIN_SIZE));
-        trp_wire_put_standin(bench.held[id - 2]->body, &standin);
+        trp_wire_put_placeholder(bench.held[id - 2]->body, &standin);
         trp_reorder_add(&holds, hold, bench.held[id - 2]);
         trp_reorder_arrive(&holds, PEER, id, &body);
         CHECK_TRUE(bench.held[id - 2]->has_arrived);

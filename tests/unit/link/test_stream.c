@@ -213,8 +213,8 @@ static void a_body_is_put_together_and_given_away_once(void)
     REQUIRE_NOT_NULL(bulk);
     CHECK_EQ_U64(bulk->state, TRP_BULK_WHOLE);
     const uint64_t mask[TRP_LINK_MASK_WORDS] = {1};
-    const trp_standin_t standin = {1, 1000};
-    CHECK_OK(trp_bulk_set_standin(&bench.set, &standin, 7, mask, &bulk));
+    const trp_placeholder_t standin = {1, 1000};
+    CHECK_OK(trp_bulk_set_placeholder(&bench.set, &standin, 7, mask, &bulk));
     REQUIRE_NOT_NULL(bulk);
     trp_body_t *body = trp_bulk_set_take(&bench.set, &bench.budget, bulk);
     REQUIRE_NOT_NULL(body);
@@ -226,7 +226,7 @@ static void a_body_is_put_together_and_given_away_once(void)
     CHECK_OK(bulk_chunk(&bench, 1, 1000, 0, 600, &bulk));
     REQUIRE_NOT_NULL(bulk);
     CHECK_EQ_U64(bulk->state, TRP_BULK_DONE);
-    CHECK_ERR(trp_bulk_set_standin(&bench.set, &standin, 7, mask, &bulk), TROUPE_EPROTOCOL);
+    CHECK_ERR(trp_bulk_set_placeholder(&bench.set, &standin, 7, mask, &bulk), TROUPE_EPROTOCOL);
     bulk_close(&bench);
 }
 
@@ -516,7 +516,7 @@ static void a_malformed_frame_is_refused_by_the_walk(void)
     bench.bytes[4] = 0;
     CHECK_ERR(trp_frame_scan_frame(&walk, bench.bytes, bench.size), TROUPE_EPROTOCOL);
     bench.bytes[4] = TRP_ENVELOPE_USER;
-    bench.bytes[5] = TRP_ENVELOPE_STANDIN;
+    bench.bytes[5] = TRP_ENVELOPE_PLACEHOLDER;
     CHECK_ERR(trp_frame_scan_frame(&walk, bench.bytes, bench.size), TROUPE_EPROTOCOL);
     trp_ids_in_fini(&bench.numbers);
 }

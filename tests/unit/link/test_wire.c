@@ -117,7 +117,7 @@ static void a_standin_of_another_size_is_refused(void)
 {
     uint8_t bytes[64] = {0};
     const trp_envelope_t envelope = {
-        .size = 8, .kind = TRP_ENVELOPE_USER, .flags = TRP_ENVELOPE_STANDIN};
+        .size = 8, .kind = TRP_ENVELOPE_USER, .flags = TRP_ENVELOPE_PLACEHOLDER};
     (void)trp_wire_put_envelope(bytes, &envelope);
     trp_view_t view = trp_view_make(bytes, sizeof(bytes));
     trp_envelope_t read;

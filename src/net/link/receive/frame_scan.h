@@ -35,7 +35,7 @@ typedef struct trp_frame_scan {
     uint32_t topics;  /* Publishes for dispatchers. */
     uint32_t callers; /* Answers for blocking callers, which have no dispatcher. */
     bool has_publishes;
-    bool has_standins;
+    bool has_placeholders;
     /* The definition of a single-use name, until its publish is scanned. */
     const uint8_t *once;
     /* Topics that were placed, by the low bits of their numbers. */
@@ -86,7 +86,7 @@ static inline bool trp_frame_scan_is_answer(uint8_t kind, uint8_t flags, uint16_
         return false;
     }
     return kind == TRP_ENVELOPE_USER
-               ? (flags & TRP_ENVELOPE_STANDIN) == 0
+               ? (flags & TRP_ENVELOPE_PLACEHOLDER) == 0
                : kind == TRP_ENVELOPE_SYSTEM && flags == 0 && trp_system_kind_of(type) == TRP_SYSTEM_ASK_FAILED;
 }
 
@@ -97,7 +97,7 @@ troupe_err_t trp_frame_scan_frame(trp_frame_scan_t *scan, uint8_t *data, size_t 
 /* Turns a scanned envelope or run into one that the frame's first dispatcher drops. */
 void trp_frame_scan_void(uint8_t *at, troupe_drop_t reason);
 
-/* Finds the dispatchers that wait for a stand-in's body. For a tell, that is the target's. For a publish, it is all
+/* Finds the dispatchers that wait for a placeholder's body. For a tell, that is the target's. For a publish, it is all
  * that see the frame, because each holds back the sender's later messages. */
 void trp_frame_scan_mask(const trp_frame_scan_t *scan, const trp_envelope_t *envelope,
                          uint64_t ret_mask[TRP_LINK_MASK_WORDS]);

@@ -15,7 +15,7 @@
 void trp_reorder_init(trp_reorder_t *holds)
 {
     trp_list_init(&holds->list);
-    trp_list_init(&holds->standins);
+    trp_list_init(&holds->placeholders);
     holds->len = 0;
     holds->arrivals = 0;
     holds->releasing = 0;
@@ -172,7 +172,7 @@ troupe_err_t trp_held_new(trp_peer_t *peer, const trp_envelope_t *envelope, trp_
 
 void trp_reorder_add(trp_reorder_t *holds, trp_reorder_entry_t *hold, trp_held_t *held)
 {
-    bool is_standin = (held->envelope.flags & TRP_ENVELOPE_STANDIN) != 0;
+    bool is_placeholder = (held->envelope.flags & TRP_ENVELOPE_PLACEHOLDER) != 0;
     held->uid = hold->uid;
     if (held->arrival == 0) {
         held->arrival = ++holds->arrivals;
@@ -182,8 +182,8 @@ void trp_reorder_add(trp_reorder_t *holds, trp_reorder_entry_t *hold, trp_held_t
         next = next->prev;
     }
     trp_list_insert_before(next, &held->link);
-    if (is_standin && !trp_list_is_linked(&held->standin)) {
-        trp_list_push_back(&holds->standins, &held->standin);
+    if (is_placeholder && !trp_list_is_linked(&held->placeholder)) {
+        trp_list_push_back(&holds->placeholders, &held->placeholder);
     }
     hold->any_target = hold->any_target || reorder_has_any_target(&held->envelope);
     hold->any_sender = hold->any_sender || reorder_has_any_sender(holds, &held->envelope);
@@ -212,7 +212,7 @@ void trp_held_free(trp_held_t *held)
 {
     trp_depot_discharge(held->peer->link->budget.depot, sizeof(*held) + held->size);
     held_discharge(held->peer, sizeof(*held) + held->size);
-    trp_list_unlink(&held->standin);
+    trp_list_unlink(&held->placeholder);
     if (held->bulk != NULL) {
         held_discharge(held->peer, held->bulk->size);
         trp_body_unref(held->bulk);
@@ -223,9 +223,9 @@ void trp_held_free(trp_held_t *held)
 
 void trp_reorder_arrive(trp_reorder_t *holds, uint64_t uid, uint64_t bulk_id, trp_body_t *body)
 {
-    TRP_LIST_FOREACH (at, &holds->standins) {
-        trp_held_t *held = TRP_CONTAINER_OF(at, trp_held_t, standin);
-        if (held->uid == uid && !held->has_arrived && trp_wire_get_standin(held->body).bulk_id == bulk_id) {
+    TRP_LIST_FOREACH (at, &holds->placeholders) {
+        trp_held_t *held = TRP_CONTAINER_OF(at, trp_held_t, placeholder);
+        if (held->uid == uid && !held->has_arrived && trp_wire_get_placeholder(held->body).bulk_id == bulk_id) {
             held->has_arrived = true;
             if (body != NULL && held_charge(held->peer, body->size)) {
                 held->bulk = trp_body_ref(body);

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Bulk bodies are too large for the ordinary lane, where a stand-in keeps their position. They are sent in
+/* Bulk bodies are too large for the ordinary lane, where a placeholder keeps their position. They are sent in
  * interleaved chunks on the bulk lane and reassembled. After a broken session, an unconfirmed body is resent from
  * its start, and the receiver skips the bytes that it has.
  *
@@ -100,17 +100,17 @@ typedef struct trp_bulk_in {
     trp_body_t *body; /* Reference. NULL before the first chunk and once posted. */
     trp_bulk_state_t state;
     bool is_marked;                     /* See trp_link_count_marked. */
-    bool has_standin;                   /* Its envelope has been seen. */
-    uint64_t scan_id;                   /* The last scan that found its stand-in; 0: none. */
-    uint16_t type;                      /* From the stand-in. */
+    bool has_placeholder;               /* Its envelope has been seen. */
+    uint64_t scan_id;                   /* The last scan that found its placeholder; 0: none. */
+    uint16_t type;                      /* From the placeholder. */
     uint64_t mask[TRP_LINK_MASK_WORDS]; /* Dispatchers that wait for it. */
 } trp_bulk_in_t;
 
 typedef struct trp_bulk_set {
     trp_table_t table; /* In order of first appearance. */
     size_t size;       /* Bytes reserved by open and whole bodies. */
-    size_t whole;      /* The part in whole bodies that still lack a stand-in. */
-    uint64_t scan_id;  /* Numbers the scans for stand-ins. */
+    size_t whole;      /* The part in whole bodies that still lack a placeholder. */
+    uint64_t scan_id;  /* Numbers the scans for placeholders. */
 } trp_bulk_set_t;
 
 /* A peer's complete bodies that are queued for dispatchers. */
@@ -153,20 +153,20 @@ void trp_bulk_set_fini(trp_bulk_set_t *set, trp_bulk_budget_t *budget);
 troupe_err_t trp_bulk_set_chunk(trp_bulk_set_t *set, trp_bulk_budget_t *budget, const trp_chunk_t *chunk,
                                 trp_view_t bytes, trp_body_t *whole, trp_bulk_in_t **ret_bulk);
 
-/* Starts a new scan for stand-ins, maybe of the same frame. */
+/* Starts a new scan for placeholders, maybe of the same frame. */
 static inline void trp_bulk_set_begin_scan(trp_bulk_set_t *set)
 {
     set->scan_id++;
 }
 
-/* Creates the entry for a stand-in, so that nothing can fail after its frame is accepted. EPROTOCOL: a duplicate
- * stand-in or a different size; EFULL; ENOMEM. */
-troupe_err_t trp_bulk_set_expect(trp_bulk_set_t *set, const trp_standin_t *standin);
+/* Creates the entry for a placeholder, so that nothing can fail after its frame is accepted. EPROTOCOL: a duplicate
+ * placeholder or a different size; EFULL; ENOMEM. */
+troupe_err_t trp_bulk_set_expect(trp_bulk_set_t *set, const trp_placeholder_t *placeholder);
 
-/* Records the dispatchers of a stand-in in an accepted frame. Sets `ret_bulk` if the body is already complete or has
+/* Records the dispatchers of a placeholder in an accepted frame. Sets `ret_bulk` if the body is already complete or has
  * failed. Errors as above. */
-troupe_err_t trp_bulk_set_standin(trp_bulk_set_t *set, const trp_standin_t *standin, uint16_t type,
-                                  const uint64_t mask[TRP_LINK_MASK_WORDS], trp_bulk_in_t **ret_bulk);
+troupe_err_t trp_bulk_set_placeholder(trp_bulk_set_t *set, const trp_placeholder_t *placeholder, uint16_t type,
+                                      const uint64_t mask[TRP_LINK_MASK_WORDS], trp_bulk_in_t **ret_bulk);
 
 /* Marks the entry as done. Returns a reference to its body, or NULL if it failed. */
 trp_body_t *trp_bulk_set_take(trp_bulk_set_t *set, trp_bulk_budget_t *budget, trp_bulk_in_t *bulk);

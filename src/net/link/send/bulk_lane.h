@@ -28,9 +28,9 @@ troupe_err_t trp_bulk_lane_on_chunk(trp_link_t *link, trp_peer_t *peer, trp_view
 /* Handles offers of shared memory, and the answers to them. */
 void trp_bulk_lane_on_shm(trp_link_t *link);
 
-/* Registers a stand-in whose frame was posted to the dispatchers in the mask. */
-troupe_err_t trp_bulk_lane_on_standin(trp_link_t *link, trp_peer_t *peer, const trp_standin_t *standin, uint16_t type,
-                                      const uint64_t mask[TRP_LINK_MASK_WORDS]);
+/* Registers a placeholder whose frame was posted to the dispatchers in the mask. */
+troupe_err_t trp_bulk_lane_on_placeholder(trp_link_t *link, trp_peer_t *peer, const trp_placeholder_t *placeholder,
+                                          uint16_t type, const uint64_t mask[TRP_LINK_MASK_WORDS]);
 /* Fails the incomplete bodies of a dead peer, and notifies their dispatchers. */
 void trp_bulk_lane_abandon(trp_link_t *link, trp_peer_t *peer);
 /* The same for a peer that has forgotten this node and starts over. */

@@ -92,7 +92,7 @@ trp_frame_t *trp_frame_take(trp_frame_pool_t *pool)
     frame->epoch = 0;
     frame->lane = TRP_LANE_ORDINARY;
     frame->has_sequence = false;
-    frame->has_standin = false;
+    frame->has_placeholder = false;
     frame->is_marked = false;
     frame->has_waited = false;
     frame->is_charged = false;
@@ -149,7 +149,7 @@ static bool frame_take_mail(trp_view_t *rest, trp_remote_mail_t *ret_mail)
             envelope = trp_wire_run_envelope(at);
             body = trp_view_make(at + TRP_WIRE_RUN_SIZE, envelope.size);
         }
-        if ((envelope.flags & TRP_ENVELOPE_STANDIN) != 0) {
+        if ((envelope.flags & TRP_ENVELOPE_PLACEHOLDER) != 0) {
             body.size = 0;
         }
         if (envelope.kind == TRP_ENVELOPE_TOPIC &&

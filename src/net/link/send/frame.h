@@ -51,7 +51,7 @@ struct trp_frame {
     uint32_t epoch;  /* The epoch of the definitions that it uses. */
     uint8_t lane;
     bool has_sequence;
-    bool has_standin;
+    bool has_placeholder;
     bool is_marked;  /* See trp_link_count_marked. */
     bool has_waited; /* It was queued already when the session began. */
     TRP_ALIGNED(TRP_CACHE_LINE) uint8_t data[];
