@@ -5,9 +5,9 @@
  * own connections. Its servers send any records. The input is a script (link/script.h). */
 
 /* Must reach: route_ask route_on_found route_on_missing route_on_service route_stand_by route_leave_standby route_move
- * route_decline route_on_timer trp_route_demand trp_route_check_keys trp_route_end_session detour_open_tunnel
- * trp_detour_on_failure trp_detour_doubt relay_on_reply trp_receive_tunnel socket_send_tunnel trp_receive_reverse
- * trp_handshake_introduce trp_handshake_refused */
+ * route_decline route_on_timer trp_route_demand trp_route_check_keys trp_route_end_session fallback_route_open_tunnel
+ * trp_fallback_route_on_failure trp_fallback_route_doubt relay_on_reply trp_receive_tunnel socket_send_tunnel
+ * trp_receive_reverse trp_handshake_introduce trp_handshake_refused */
 
 #include "base/assert.h"
 #include "fuzz/link/mock_network.h"

@@ -25,10 +25,10 @@ typedef struct remote {
 } remote_t;
 
 typedef struct remote_hello {
-    bool is_answer;      /* It answers the node's dial if there is one, and on that dial's way. */
-    bool takes_detour;   /* An answer comes on the node's DEALER, and any other HELLO through a tunnel. */
-    const remote_t *via; /* The server of that tunnel. */
-    uint64_t flipped;    /* Capabilities that differ from the usual ones. */
+    bool is_answer;            /* It answers the node's dial if there is one, and on that dial's way. */
+    bool takes_fallback_route; /* An answer comes on the node's DEALER, and any other HELLO through a tunnel. */
+    const remote_t *via;       /* The server of that tunnel. */
+    uint64_t flipped;          /* Capabilities that differ from the usual ones. */
     uint64_t next_ordinary, next_control, tables;
 } remote_hello_t;
 

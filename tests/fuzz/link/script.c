@@ -30,7 +30,7 @@ static uint64_t script_byte(const script_step_t *step, size_t at)
 static void script_hello(trp_link_t *link, const script_step_t *step)
 {
     const remote_hello_t how = {.is_answer = (step->flags & SCRIPT_A) != 0,
-                                .takes_detour = (step->flags & SCRIPT_B) != 0,
+                                .takes_fallback_route = (step->flags & SCRIPT_B) != 0,
                                 .via = &remotes[step->lane],
                                 .next_ordinary = script_byte(step, 0),
                                 .next_control = script_byte(step, 1),

@@ -18,8 +18,8 @@
 
 enum {
     SCRIPT_FRAME, /* The remote node sends the bytes. A: the frame gets the next sequence of its lane. */
-    /* It sends a HELLO, and unless SCRIPT_HURRY is set, a WELCOME. A: is_answer; B: takes_detour, via the server
-     * with the lane's number. Bytes: next_ordinary | next_control | tables | flipped 4. */
+    /* It sends a HELLO, and unless SCRIPT_HURRY is set, a WELCOME. A: is_answer; B: takes_fallback_route, via the
+     * server with the lane's number. Bytes: next_ordinary | next_control | tables | flipped 4. */
     SCRIPT_HELLO,
     SCRIPT_WELCOME,
     SCRIPT_REPLY,   /* The bytes come back on the node's DEALER. */

@@ -14,7 +14,7 @@
  * new one.
  *
  * A proved pair of connections is a session, identified by both nonces. If a peer has two pairs, the one with the
- * higher generation wins, then the one on the better way (relay/detour.h), then the one with the higher id.
+ * higher generation wins, then the one on the better way (relay/fallback_route.h), then the one with the higher id.
  * If the nodes still disagree, pings reveal it: a ping on
  * a connection without a session is answered with a refusal.
  *

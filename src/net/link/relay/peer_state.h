@@ -84,13 +84,13 @@ typedef enum trp_address_proof {
     TRP_ADDRESS_HIDDEN,
 } trp_address_proof_t;
 
-/* See relay/detour.h. */
-typedef struct trp_detour {
+/* See relay/fallback_route.h. */
+typedef struct trp_fallback_route {
     trp_address_proof_t address; /* By the last session. */
     uint64_t relay;              /* The server that has relayed the last session, or 0. */
     bool wants_tunnel;
     uint32_t retry_ms;
     trp_timer_t timer;
-} trp_detour_t;
+} trp_fallback_route_t;
 
 #endif

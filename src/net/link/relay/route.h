@@ -9,7 +9,8 @@
  * Two guests need no session until one has a message for an actor of the other. Until then their link is on standby:
  * it counts as up, and the messages of control services take the route. Each is numbered, and kept until it is
  * acknowledged (peer/service_queue.h). A new route or the first session repeats the kept ones, so none is lost or out
- * of order. After its first session, a link is never on standby again, and needs a route only for a tunnel (detour.h).
+ * of order. After its first session, a link is never on standby again, and needs a route only for a tunnel
+ * (fallback_route.h).
  *
  * Thread rule: the link thread. */
 

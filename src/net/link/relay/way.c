@@ -11,12 +11,12 @@
 bool trp_way_may_reverse(const trp_peer_t *peer)
 {
     return trp_peer_can(peer, TRP_LINK_CAP_GUEST) &&
-           !(peer->session.is_up && peer->detour.address == TRP_ADDRESS_PROVED);
+           !(peer->session.is_up && peer->fallback_route.address == TRP_ADDRESS_PROVED);
 }
 
 trp_way_t trp_way_choose_answer(trp_link_t *link, trp_peer_t *peer)
 {
-    const bool is_hidden = peer->detour.address == TRP_ADDRESS_HIDDEN || trp_peer_has_own_address(link, peer);
+    const bool is_hidden = peer->fallback_route.address == TRP_ADDRESS_HIDDEN || trp_peer_has_own_address(link, peer);
     return is_hidden && trp_way_may_reverse(peer) ? TRP_WAY_REVERSE : TRP_WAY_PLAIN;
 }
 
@@ -26,7 +26,7 @@ void trp_way_hurry(trp_link_t *link, trp_outbound_t *conn)
         !trp_way_may_reverse(conn->peer)) {
         return;
     }
-    conn->due_ns = trp_min(conn->due_ns, link->now + trp_clock_from_ms(TRP_LINK_DETOUR_MS));
+    conn->due_ns = trp_min(conn->due_ns, link->now + trp_clock_from_ms(TRP_LINK_FALLBACK_ROUTE_MS));
     if (conn->step == TRP_OUTBOUND_CONNECT) { /* A lookup polls its own deadline. */
         trp_timer_set(link, &conn->deadline, conn->due_ns - trp_min(link->now, conn->due_ns));
     }

@@ -9,32 +9,32 @@
  *     tunnel    A --> server --> B  the guest A cannot dial B, so a server forwards the frames (route.h)
  *
  * Numbers, credit and resending are the same on each way, so a session on another way continues where the last one
- * ended. A node takes a detour when a dial fails or is slow. It then dials again at growing intervals, and a session
- * on a better way replaces the detour.
+ * ended. A node takes a fallback route when a dial fails or is slow. It then dials again at growing intervals, and a
+ * session on a better way replaces the fallback route.
  *
  * Thread rule: the link thread. */
 
-#ifndef TROUPE_LINK_RELAY_DETOUR_H
-#define TROUPE_LINK_RELAY_DETOUR_H
+#ifndef TROUPE_LINK_RELAY_FALLBACK_ROUTE_H
+#define TROUPE_LINK_RELAY_FALLBACK_ROUTE_H
 
 #include "net/link/relay/hop.h"
 
-void trp_detour_prepare(trp_peer_t *peer);
+void trp_fallback_route_prepare(trp_peer_t *peer);
 
 /* ---- dials ---- */
 
 /* The peer's own dial is about to begin or to wait for its turn. False: its address is not to be dialled. */
-bool trp_detour_on_dial(trp_link_t *link, trp_peer_t *peer);
+bool trp_fallback_route_on_dial(trp_link_t *link, trp_peer_t *peer);
 /* That dial has failed. Returns whether the failure is worth a report. */
-bool trp_detour_on_failure(trp_link_t *link, trp_peer_t *peer);
+bool trp_fallback_route_on_failure(trp_link_t *link, trp_peer_t *peer);
 
 /* ---- sessions ---- */
 
-void trp_detour_begin_session(trp_link_t *link, trp_peer_t *peer);
-void trp_detour_end_session(trp_link_t *link, trp_peer_t *peer);
+void trp_fallback_route_begin_session(trp_link_t *link, trp_peer_t *peer);
+void trp_fallback_route_end_session(trp_link_t *link, trp_peer_t *peer);
 /* See trp_link_doubt. Ends the tunnels through that server, unless they move. */
-void trp_detour_doubt(trp_link_t *link, uint64_t uid);
+void trp_fallback_route_doubt(trp_link_t *link, uint64_t uid);
 /* Ends the tunnels through that server, in this round: those to `uid`, or all if it is 0. */
-void trp_detour_end_tunnels(trp_link_t *link, uint64_t via, uint64_t uid, bool is_closed);
+void trp_fallback_route_end_tunnels(trp_link_t *link, uint64_t via, uint64_t uid, bool is_closed);
 
 #endif

@@ -1,9 +1,9 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Decides when a session takes a detour, and when it returns. */
+/* Decides when a session takes a fallback route, and when it returns. */
 
-#include "net/link/relay/detour.h"
+#include "net/link/relay/fallback_route.h"
 
 #include <string.h>
 
@@ -14,18 +14,18 @@
 #include "net/link/relay/route.h"
 #include "net/link/socket/outbound.h"
 
-/* A session on a detour dials the peer after 1 s, 8 s, about a minute, 9 minutes, and then about each hour. */
-#define DETOUR_RETRY_FIRST_MS 1000u
-#define DETOUR_RETRY_FACTOR 8u
-#define DETOUR_RETRY_MAX_MS 4096000u
+/* A session on a fallback route dials the peer after 1 s, 8 s, about a minute, 9 minutes, and then about each hour. */
+#define FALLBACK_ROUTE_RETRY_FIRST_MS 1000u
+#define FALLBACK_ROUTE_RETRY_FACTOR 8u
+#define FALLBACK_ROUTE_RETRY_MAX_MS 4096000u
 /* A hidden guest whose connection was closed calls again within this time, unless it has ended. */
-#define DETOUR_CALL_MS 1000u
+#define FALLBACK_ROUTE_CALL_MS 1000u
 
 /* ---- tunnels --------------------------------------------------------------------------------- */
 
-/* An attempt that has connected gets its chance. But a tunnel is sooner up, so a guest's first message takes one, unless
- * it is too large for the tunnel's window. */
-static bool detour_keeps_attempt(const trp_peer_t *peer)
+/* An attempt that has connected gets its chance. But a tunnel is sooner up, so a guest's first message takes one,
+ * unless it is too large for the tunnel's window. */
+static bool fallback_route_keeps_attempt(const trp_peer_t *peer)
 {
     const trp_outbound_t *conn = peer->dial.conn;
     const bool is_urgent = peer->route.standby == TRP_STANDBY_DEMANDED && atomic_load(&peer->bulk_outstanding) == 0;
@@ -33,15 +33,15 @@ static bool detour_keeps_attempt(const trp_peer_t *peer)
            (conn->way == TRP_WAY_TUNNEL || !is_urgent);
 }
 
-static void detour_open_tunnel(trp_link_t *link, trp_peer_t *peer)
+static void fallback_route_open_tunnel(trp_link_t *link, trp_peer_t *peer)
 {
     TRP_ASSERT(link->options.is_guest && !peer->session.is_up);
     trp_dial_t *dial = &peer->dial;
-    if (!peer->detour.wants_tunnel || peer->route.via == 0) {
+    if (!peer->fallback_route.wants_tunnel || peer->route.via == 0) {
         return;
     }
-    peer->detour.wants_tunnel = false;
-    if (link->is_ending || dial->is_hung_up || detour_keeps_attempt(peer)) {
+    peer->fallback_route.wants_tunnel = false;
+    if (link->is_ending || dial->is_hung_up || fallback_route_keeps_attempt(peer)) {
         return;
     }
     if (dial->conn != NULL) {
@@ -61,16 +61,16 @@ static void detour_open_tunnel(trp_link_t *link, trp_peer_t *peer)
 }
 
 /* Returns false if no server can relay. The tunnel opens later, because the caller may be ending an attempt. */
-static bool detour_want_tunnel(trp_link_t *link, trp_peer_t *peer)
+static bool fallback_route_want_tunnel(trp_link_t *link, trp_peer_t *peer)
 {
-    peer->detour.wants_tunnel = true;
+    peer->fallback_route.wants_tunnel = true;
     if (peer->route.via != 0) {
-        trp_timer_set(link, &peer->detour.timer, 0);
+        trp_timer_set(link, &peer->fallback_route.timer, 0);
     }
     return trp_route_search(link, peer);
 }
 
-void trp_detour_end_tunnels(trp_link_t *link, uint64_t via, uint64_t uid, bool is_closed)
+void trp_fallback_route_end_tunnels(trp_link_t *link, uint64_t via, uint64_t uid, bool is_closed)
 {
     TRP_ASSERT(via != 0); /* That would match every connection that is no tunnel. */
     TRP_LIST_FOREACH (at, &link->conns) {
@@ -90,28 +90,28 @@ void trp_detour_end_tunnels(trp_link_t *link, uint64_t via, uint64_t uid, bool i
     }
 }
 
-void trp_detour_doubt(trp_link_t *link, uint64_t uid)
+void trp_fallback_route_doubt(trp_link_t *link, uint64_t uid)
 {
     const trp_peer_t *server = trp_hop_find(link, uid);
-    if (server != NULL && link->now - server->session.heard_ns > trp_clock_from_ms(TRP_LINK_DETOUR_MS)) {
-        trp_detour_end_tunnels(link, uid, 0, false);
+    if (server != NULL && link->now - server->session.heard_ns > trp_clock_from_ms(TRP_LINK_FALLBACK_ROUTE_MS)) {
+        trp_fallback_route_end_tunnels(link, uid, 0, false);
     }
 }
 
 /* ---- dials ----------------------------------------------------------------------------------- */
 
 /* Whether a dial is futile. A node dials only peers whose key it lists. */
-static bool detour_is_only_way(const trp_link_t *link, const trp_peer_t *peer)
+static bool fallback_route_is_only_way(const trp_link_t *link, const trp_peer_t *peer)
 {
     const char *key = peer->user_id[0] != '\0' ? peer->user_id : peer->route.key.text;
     return trp_peer_has_own_address(link, peer) ||
            (link->options.trusts_servers && key[0] != '\0' && !trp_key_set_allows(link->keys, key));
 }
 
-bool trp_detour_on_dial(trp_link_t *link, trp_peer_t *peer)
+bool trp_fallback_route_on_dial(trp_link_t *link, trp_peer_t *peer)
 {
     if (peer->session.is_up) {
-        return !detour_is_only_way(link, peer);
+        return !fallback_route_is_only_way(link, peer);
     }
     if (trp_peer_is_standby(link, peer)) {
         (void)trp_route_search(link, peer);
@@ -121,40 +121,41 @@ bool trp_detour_on_dial(trp_link_t *link, trp_peer_t *peer)
         }
     }
     if (!link->options.is_guest) {
-        return peer->detour.address != TRP_ADDRESS_HIDDEN && !trp_peer_has_own_address(link, peer);
+        return peer->fallback_route.address != TRP_ADDRESS_HIDDEN && !trp_peer_has_own_address(link, peer);
     }
-    if (detour_is_only_way(link, peer)) {
-        (void)detour_want_tunnel(link, peer);
+    if (fallback_route_is_only_way(link, peer)) {
+        (void)fallback_route_want_tunnel(link, peer);
         return false;
     }
-    if (!trp_timer_is_set(&peer->detour.timer)) {
-        trp_timer_set(link, &peer->detour.timer, trp_clock_from_ms(TRP_LINK_DETOUR_MS));
+    if (!trp_timer_is_set(&peer->fallback_route.timer)) {
+        trp_timer_set(link, &peer->fallback_route.timer, trp_clock_from_ms(TRP_LINK_FALLBACK_ROUTE_MS));
     }
     return true;
 }
 
-bool trp_detour_on_failure(trp_link_t *link, trp_peer_t *peer)
+bool trp_fallback_route_on_failure(trp_link_t *link, trp_peer_t *peer)
 {
     if (peer->session.is_up) {
         return peer->session.conn->way == TRP_WAY_PLAIN;
     }
     const bool was_tunnel = peer->dial.conn != NULL && peer->dial.conn->way == TRP_WAY_TUNNEL;
-    const bool may_relay = link->options.is_guest && !was_tunnel && detour_want_tunnel(link, peer);
-    return !may_relay || trp_route_is_missing(&peer->route) || peer->detour.address == TRP_ADDRESS_PROVED;
+    const bool may_relay = link->options.is_guest && !was_tunnel && fallback_route_want_tunnel(link, peer);
+    return !may_relay || trp_route_is_missing(&peer->route) || peer->fallback_route.address == TRP_ADDRESS_PROVED;
 }
 
-static void detour_on_timer(trp_link_t *link, void *owner)
+static void fallback_route_on_timer(trp_link_t *link, void *owner)
 {
     trp_peer_t *peer = owner;
-    trp_detour_t *detour = &peer->detour;
+    trp_fallback_route_t *fallback_route = &peer->fallback_route;
     if (peer->session.is_up) {
-        detour->retry_ms = (uint32_t)trp_min(detour->retry_ms * DETOUR_RETRY_FACTOR, DETOUR_RETRY_MAX_MS);
-        trp_timer_set(link, &detour->timer, trp_clock_from_ms(detour->retry_ms));
+        fallback_route->retry_ms =
+            (uint32_t)trp_min(fallback_route->retry_ms * FALLBACK_ROUTE_RETRY_FACTOR, FALLBACK_ROUTE_RETRY_MAX_MS);
+        trp_timer_set(link, &fallback_route->timer, trp_clock_from_ms(fallback_route->retry_ms));
         trp_dial_start(link, &peer->dial);
     } else if (link->options.is_guest) {
-        detour->wants_tunnel = true;
+        fallback_route->wants_tunnel = true;
         (void)trp_route_search(link, peer);
-        detour_open_tunnel(link, peer);
+        fallback_route_open_tunnel(link, peer);
     } else if (trp_outbound_count_dial_backs(link, peer) == 0) {
         trp_events_dial_failed(link, peer->dial.address, peer->uid, TROUPE_EUNREACHABLE,
                                trp_view_from_string("the guest has not called again"));
@@ -163,34 +164,34 @@ static void detour_on_timer(trp_link_t *link, void *owner)
 
 /* ---- sessions -------------------------------------------------------------------------------- */
 
-void trp_detour_prepare(trp_peer_t *peer)
+void trp_fallback_route_prepare(trp_peer_t *peer)
 {
-    trp_timer_init(&peer->detour.timer, detour_on_timer, peer);
+    trp_timer_init(&peer->fallback_route.timer, fallback_route_on_timer, peer);
 }
 
-void trp_detour_begin_session(trp_link_t *link, trp_peer_t *peer)
+void trp_fallback_route_begin_session(trp_link_t *link, trp_peer_t *peer)
 {
-    trp_detour_t *detour = &peer->detour;
+    trp_fallback_route_t *fallback_route = &peer->fallback_route;
     const trp_way_t way = peer->session.conn->way;
-    detour->wants_tunnel = false;
-    detour->retry_ms = DETOUR_RETRY_FIRST_MS;
-    trp_timer_cancel(link, &detour->timer);
+    fallback_route->wants_tunnel = false;
+    fallback_route->retry_ms = FALLBACK_ROUTE_RETRY_FIRST_MS;
+    trp_timer_cancel(link, &fallback_route->timer);
     if (trp_way_dials(way)) {
-        detour->address = TRP_ADDRESS_PROVED;
+        fallback_route->address = TRP_ADDRESS_PROVED;
         return;
     }
     /* A tunnel that the peer has opened says nothing about its address. */
-    detour->address = way == TRP_WAY_REVERSE ? TRP_ADDRESS_HIDDEN : TRP_ADDRESS_UNKNOWN;
+    fallback_route->address = way == TRP_WAY_REVERSE ? TRP_ADDRESS_HIDDEN : TRP_ADDRESS_UNKNOWN;
     if (way == TRP_WAY_REVERSE || link->options.is_guest) {
-        trp_timer_set(link, &detour->timer, trp_clock_from_ms(detour->retry_ms));
+        trp_timer_set(link, &fallback_route->timer, trp_clock_from_ms(fallback_route->retry_ms));
     }
 }
 
 /* A server that cannot dial the guest has no other sign of its crash. */
-void trp_detour_end_session(trp_link_t *link, trp_peer_t *peer)
+void trp_fallback_route_end_session(trp_link_t *link, trp_peer_t *peer)
 {
-    trp_timer_cancel(link, &peer->detour.timer);
+    trp_timer_cancel(link, &peer->fallback_route.timer);
     if (!link->options.is_guest && trp_peer_may_be_hidden(peer) && !peer->session.was_silent) {
-        trp_timer_set(link, &peer->detour.timer, trp_clock_from_ms(DETOUR_CALL_MS));
+        trp_timer_set(link, &peer->fallback_route.timer, trp_clock_from_ms(FALLBACK_ROUTE_CALL_MS));
     }
 }
