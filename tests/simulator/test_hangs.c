@@ -197,7 +197,7 @@ static uint64_t run(program_t program)
     return scene.sent * copies - scene.workers.got;
 }
 
-/* ---- loans ----------------------------------------------------------------------------------- */
+/* ---- overdrafts ------------------------------------------------------------------------------ */
 
 static void the_other_subscribers_go_on_and_a_short_hang_loses_nothing(void)
 {
@@ -216,7 +216,7 @@ static void the_other_subscribers_go_on_and_a_short_hang_loses_nothing(void)
     }
 }
 
-/* Without a loan, the feed would have waited for the first 10 s, and the rest would have fitted the bound. */
+/* Without an overdraft, the feed would have waited for the first 10 s, and the rest would have fitted the bound. */
 static void a_loan_makes_no_subscriber_lose_mail_while_memory_is_free(void)
 {
     for (kind_t kind = THREAD_SLEEPS; kind <= ACTOR_HOLDS; kind++) {

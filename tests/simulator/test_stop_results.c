@@ -252,8 +252,8 @@ static void feed(troupe_node_t *node TRP_UNUSED, void *user TRP_UNUSED)
     }
 }
 
-/* The topic has a second subscriber, so the one that pauses gets a loan. Returns the result of its node's stop, which
- * must be OK exactly if nothing is lost. */
+/* The topic has a second subscriber, so the one that pauses gets an overdraft. Returns the result of its node's stop,
+ * which must be OK exactly if nothing is lost. */
 static troupe_err_t feed_and_stop(struct results_scene given, uint32_t feed_ms)
 {
     static const troupe_behavior_t healthy = {sizeof(healthy), .init = subscriber_init, .receive = ignore};

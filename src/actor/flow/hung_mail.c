@@ -5,12 +5,12 @@
  *
  *     time without progress:  0 ....................... stall_ms ..............................
  *     a lone receiver:        its senders wait          the senders go on, the mail is pinned,
- *     a shared topic:         it gets a growing loan    and the excess is dropped
+ *     a shared topic:         it gets a growing overdraft    and the excess is dropped
  *
- * A lone receiver gets no loan: no other subscriber would gain, and a sender with a timeout would not learn of the hang
- * before it loses messages. Mailboxes (receiver/congestion.c), channels (sender/channel_stall.c) and links
- * (net/link/receive/blocked.c) share the loan and the pinning below. Each has its own clock, because each sees progress
- * in another way: in samples of the backlog, in the ring's head, and through the watchdog.
+ * A lone receiver gets no overdraft: no other subscriber would gain, and a sender with a timeout would not learn of the
+ * hang before it loses messages. Mailboxes (receiver/congestion.c), channels (sender/channel_stall.c) and links
+ * (net/link/receive/blocked.c) share the overdraft and the pinning below. Each has its own clock, because each sees
+ * progress in another way: in samples of the backlog, in the ring's head, and through the watchdog.
  *
  * These rules are complete. A new one would help one program and harm another, so state a trade in the manual instead. */
 
@@ -18,17 +18,17 @@
 #include "actor/api/mailbox.h"
 #include "base/clock.h"
 
-/* A loan grows evenly during the default stall time, so that a fast feed is slowed and never stopped. */
-#define LOAN_GROWTH_MS 10000u
+/* An overdraft grows evenly during the default stall time, so that a fast feed is slowed and never stopped. */
+#define OVERDRAFT_GROWTH_MS 10000u
 
-trp_loan_t trp_budget_loan(const trp_runtime_t *runtime, uint64_t idle_ns)
+trp_overdraft_t trp_budget_overdraft(const trp_runtime_t *runtime, uint64_t idle_ns)
 {
     if (!trp_budget_is_on(runtime) || trp_budget_is_above(runtime, TRP_MARK_LOSSY)) {
-        return (trp_loan_t){0};
+        return (trp_overdraft_t){0};
     }
-    const uint64_t idle_ms = trp_min(idle_ns / TRP_NS_PER_MS, LOAN_GROWTH_MS);
+    const uint64_t idle_ms = trp_min(idle_ns / TRP_NS_PER_MS, OVERDRAFT_GROWTH_MS);
     const uint64_t size = trp_budget_share(runtime, TRP_MAILBOX_SIZE_MAX, TRP_MAILBOX_SIZE_SHARE);
-    return (trp_loan_t){TRP_INBOX_MARK_LEN * idle_ms / LOAN_GROWTH_MS, size * idle_ms / LOAN_GROWTH_MS};
+    return (trp_overdraft_t){TRP_INBOX_MARK_LEN * idle_ms / OVERDRAFT_GROWTH_MS, size * idle_ms / OVERDRAFT_GROWTH_MS};
 }
 
 /* A block can be half empty. Too high a guess only makes senders wait later, but too low a guess pauses the node. */
