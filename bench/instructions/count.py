@@ -33,8 +33,8 @@ ALLOCATORS = {"trp_alloc", "trp_calloc", "trp_realloc", "trp_alloc_aligned", "tr
 DIGEST = "trp_hash_stable"
 LOCKS_MAX = 0.05
 LOCK = re.compile(r"trp_fake_pthread_(mutex|rwlock|spin)_(try|timed|rd|wr)?lock$")
-# Every lock counts as node-wide, except in the functions that lock one port, inbox, dispatcher or tray of the depot.
-PRIVATE_LOCKERS = re.compile(r"(trp_|troupe_)?(port|inbox|letter_queue|tray)_"
+# Every lock counts as node-wide, except in the functions that lock one port, inbox, dispatcher or shared cache.
+PRIVATE_LOCKERS = re.compile(r"(trp_|troupe_)?(port|inbox|letter_queue|shared_cache)_"
                              r"|trp_mutex_lock_soon|dispatcher_poll|borrow")
 # These send one message at a time. Each then bears a frame's locks in the link, and much of the node's periodic work.
 SINGLE_FEW, SINGLE_MANY = "single-among-2", "single-among-64"

@@ -95,30 +95,30 @@ static void store_trim(trp_history_store_t *store, trp_history_t *history, uint6
     }
 }
 
-static void store_shelve(trp_history_store_t *store, trp_history_t *history)
+static void store_lru_add(trp_history_store_t *store, trp_history_t *history)
 {
-    trp_history_store_shelf_t *shelf = history->head.seq == 0 ? &store->blank : &store->written;
-    if (shelf->len == store->options.histories_max) {
-        trp_history_t *idle = TRP_CONTAINER_OF(shelf->histories.head.next, trp_history_t, by_use);
+    trp_history_store_lru_t *lru = history->head.seq == 0 ? &store->blank : &store->written;
+    if (lru->len == store->options.histories_max) {
+        trp_history_t *idle = TRP_CONTAINER_OF(lru->histories.head.next, trp_history_t, by_use);
         store->evicted += idle->len;
         trp_history_store_remove(store, idle);
     }
-    trp_list_push_back(&shelf->histories, &history->by_use);
-    shelf->len++;
-    history->shelf = shelf;
+    trp_list_push_back(&lru->histories, &history->by_use);
+    lru->len++;
+    history->lru = lru;
 }
 
-static void store_unshelve(trp_history_t *history)
+static void store_lru_remove(trp_history_t *history)
 {
     trp_list_remove(&history->by_use);
-    history->shelf->len--;
+    history->lru->len--;
 }
 
 /* Marks the history as most recently used, and enforces all bounds. */
 static void store_touch(trp_history_store_t *store, trp_history_t *history, uint64_t now)
 {
-    store_unshelve(history);
-    store_shelve(store, history);
+    store_lru_remove(history);
+    store_lru_add(store, history);
     store_trim(store, history, now);
 }
 
@@ -132,7 +132,7 @@ static trp_history_t *history_at(trp_table_entry_t *entry)
 static void store_free(trp_history_store_t *store, trp_history_t *history)
 {
     store_clear(store, history);
-    store_unshelve(history);
+    store_lru_remove(history);
     trp_table_remove(&store->histories, &history->by_topic);
     trp_free(history);
 }
@@ -142,7 +142,7 @@ void trp_history_store_init(trp_history_store_t *store, const trp_history_store_
     TRP_ASSERT(options->histories_max > 0);
     *store = (trp_history_store_t){.options = *options};
     trp_random_seed(&store->random, options->seed);
-    /* The shelves bound it. */
+    /* The LRU lists bound it. */
     trp_table_init(&store->histories, trp_random_next(&store->random), UINT32_MAX);
     trp_list_init(&store->blank.histories);
     trp_list_init(&store->written.histories);
@@ -181,7 +181,7 @@ troupe_err_t trp_history_store_add(trp_history_store_t *store, trp_view_t topic,
     }
     trp_list_init(&history->entries);
     trp_history_store_renew(store, history);
-    store_shelve(store, history);
+    store_lru_add(store, history);
     *ret_history = history;
     return TROUPE_OK;
 }

@@ -22,15 +22,15 @@
 #include "pubsub/history/history_wire.h"
 
 /* A list of histories, the least recently used first. */
-typedef struct trp_history_store_shelf {
+typedef struct trp_history_store_lru {
     trp_list_t histories;
     uint32_t len;
-} trp_history_store_shelf_t;
+} trp_history_store_lru_t;
 
 typedef struct trp_history {
     trp_table_entry_t by_topic;
     trp_node_link_t by_use;
-    trp_history_store_shelf_t *shelf;
+    trp_history_store_lru_t *lru;
     trp_list_t entries;
     uint32_t len;
     size_t size;
@@ -53,8 +53,8 @@ typedef struct trp_history_store {
     trp_history_store_options_t options;
     trp_random_t random;
     trp_table_t histories;
-    trp_history_store_shelf_t blank;
-    trp_history_store_shelf_t written;
+    trp_history_store_lru_t blank;
+    trp_history_store_lru_t written;
     trp_list_t entries;
     uint64_t len;
     uint64_t size;
