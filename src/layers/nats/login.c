@@ -111,15 +111,15 @@ static troupe_err_t login_hashed(troupe_actor_t *self, void *state, troupe_err_t
     return TROUPE_OK;
 }
 
-static bool login_begin_hash(trp_nats_client_t *client, const login_t *wish)
+static bool login_begin_hash(trp_nats_client_t *client, const login_t *initial)
 {
     login_t *login =
-        atomic_fetch_add(&wish->nats->logins, 1) < LOGIN_HASHES_MAX ? trp_memdup(wish, sizeof(*wish)) : NULL;
+        atomic_fetch_add(&initial->nats->logins, 1) < LOGIN_HASHES_MAX ? trp_memdup(initial, sizeof(*initial)) : NULL;
     if (login == NULL) {
-        atomic_fetch_sub(&wish->nats->logins, 1);
+        atomic_fetch_sub(&initial->nats->logins, 1);
         return false;
     }
-    login->users = trp_nats_users_ref(wish->users);
+    login->users = trp_nats_users_ref(initial->users);
     if (troupe_offload(client->self, login_hash, login_hashed, login) != TROUPE_OK) {
         (void)!login_hashed(NULL, NULL, TROUPE_ECANCELED, login);
         return false;

@@ -13,8 +13,8 @@
 
 typedef struct acks_entry {
     trp_node_link_t link;
-    uint64_t sequence; /* The newest sequence number when the wish was added. */
-    trp_ack_wish_t wish;
+    uint64_t sequence; /* The newest sequence number when the request was added. */
+    trp_ack_request_t request;
 } acks_entry_t;
 
 void trp_acks_init(trp_acks_t *acks, const trp_acks_sink_t *sink)
@@ -61,27 +61,27 @@ static uint64_t acks_settled(const trp_acks_t *acks)
     return settled;
 }
 
-static void acks_done(trp_acks_t *acks, const trp_ack_wish_t *wish)
+static void acks_done(trp_acks_t *acks, const trp_ack_request_t *request)
 {
     trp_subscribe_ack_t ack;
     memset(&ack, 0, sizeof(ack));
-    ack.wish = *wish;
+    ack.request = *request;
     acks->sink.done(acks->sink.context, &ack);
 }
 
-/* Completes a cluster-wide wish if all members have the change, or its deadline has passed. */
-static bool acks_try_cluster(trp_acks_t *acks, const trp_ack_wish_t *wish, uint64_t now)
+/* Completes a cluster-wide request if all members have the change, or its deadline has passed. */
+static bool acks_try_cluster(trp_acks_t *acks, const trp_ack_request_t *request, uint64_t now)
 {
     trp_subscribe_ack_t ack;
     memset(&ack, 0, sizeof(ack));
-    ack.wish = *wish;
-    ack.nodes =
-        acks->sink.count(acks->sink.context, wish->version, ack.missing, TROUPE_PUBSUB_MISSING_MAX, &ack.missing_len);
-    if (ack.missing_len > 0 && now < wish->deadline) {
+    ack.request = *request;
+    ack.nodes = acks->sink.count(acks->sink.context, request->version, ack.missing, TROUPE_PUBSUB_MISSING_MAX,
+                                 &ack.missing_len);
+    if (ack.missing_len > 0 && now < request->deadline) {
         return false;
     }
     if (ack.missing_len > 0) {
-        ack.wish.error = TROUPE_ETIMEOUT;
+        ack.request.error = TROUPE_ETIMEOUT;
     }
     acks->sink.done(acks->sink.context, &ack);
     return true;
@@ -90,12 +90,12 @@ static bool acks_try_cluster(trp_acks_t *acks, const trp_ack_wish_t *wish, uint6
 /* The change is in effect on this node. */
 static void acks_near_done(trp_acks_t *acks, acks_entry_t *entry)
 {
-    if (entry->wish.kind == TRP_ACK_CLUSTER && !acks_try_cluster(acks, &entry->wish, 0)) {
+    if (entry->request.kind == TRP_ACK_CLUSTER && !acks_try_cluster(acks, &entry->request, 0)) {
         trp_list_push_back(&acks->cluster, &entry->link);
         return;
     }
-    if (entry->wish.kind != TRP_ACK_CLUSTER) {
-        acks_done(acks, &entry->wish);
+    if (entry->request.kind != TRP_ACK_CLUSTER) {
+        acks_done(acks, &entry->request);
     }
     acks->len--;
     trp_free(entry);
@@ -122,21 +122,21 @@ void trp_acks_applied(trp_acks_t *acks, uint32_t cache, uint64_t sequence)
     }
 }
 
-void trp_acks_add(trp_acks_t *acks, const trp_ack_wish_t *wish)
+void trp_acks_add(trp_acks_t *acks, const trp_ack_request_t *request)
 {
-    acks_entry_t *entry = wish->error == TROUPE_OK ? trp_alloc(sizeof(*entry)) : NULL;
+    acks_entry_t *entry = request->error == TROUPE_OK ? trp_alloc(sizeof(*entry)) : NULL;
     if (entry == NULL) {
-        trp_ack_wish_t failed = *wish;
-        failed.error = wish->error == TROUPE_OK ? TROUPE_ENOMEM : wish->error;
-        if (wish->kind != TRP_ACK_PEER) {
+        trp_ack_request_t failed = *request;
+        failed.error = request->error == TROUPE_OK ? TROUPE_ENOMEM : request->error;
+        if (request->kind != TRP_ACK_PEER) {
             acks_done(acks, &failed);
         }
         return;
     }
     trp_list_link_init(&entry->link);
     entry->sequence = acks->sequence;
-    entry->wish = *wish;
-    const bool is_held = wish->updates > acks->updates || !trp_list_is_empty(&acks->held);
+    entry->request = *request;
+    const bool is_held = request->updates > acks->updates || !trp_list_is_empty(&acks->held);
     trp_list_push_back(is_held ? &acks->held : &acks->near, &entry->link);
     acks->len++;
     acks_settle(acks);
@@ -146,7 +146,7 @@ void trp_acks_updated(trp_acks_t *acks, uint64_t updates, int64_t *budget)
 {
     acks->updates = updates;
     TRP_LIST_FOREACH_SAFE (link, &acks->held) {
-        if (acks_entry(link)->wish.updates > updates || (*budget)-- <= 0) {
+        if (acks_entry(link)->request.updates > updates || (*budget)-- <= 0) {
             break;
         }
         trp_list_remove(link);
@@ -156,13 +156,13 @@ void trp_acks_updated(trp_acks_t *acks, uint64_t updates, int64_t *budget)
     acks_settle(acks);
 }
 
-/* Versions grow along the list, so behind a wish that waits, only a deadline can end one. */
+/* Versions grow along the list, so behind a request that waits, only a deadline can end one. */
 void trp_acks_check(trp_acks_t *acks, uint64_t now)
 {
     bool is_behind = false;
     TRP_LIST_FOREACH_SAFE (link, &acks->cluster) {
         acks_entry_t *entry = acks_entry(link);
-        if ((!is_behind || now >= entry->wish.deadline) && acks_try_cluster(acks, &entry->wish, now)) {
+        if ((!is_behind || now >= entry->request.deadline) && acks_try_cluster(acks, &entry->request, now)) {
             trp_list_remove(&entry->link);
             acks->len--;
             trp_free(entry);

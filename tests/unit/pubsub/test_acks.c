@@ -42,7 +42,7 @@ static void start(void)
 
 static void wish(trp_ack_kind_t kind, uint64_t token)
 {
-    trp_ack_wish_t want = {.kind = kind, .token = token, .version = 100, .deadline = 1000};
+    trp_ack_request_t want = {.kind = kind, .token = token, .version = 100, .deadline = 1000};
     trp_acks_add(&acks, &want);
 }
 
@@ -58,7 +58,7 @@ static void a_wish_without_changes_is_fulfilled_at_once(void)
     start();
     wish(TRP_ACK_NODE, 1);
     CHECK_EQ_U64(done_len, 1);
-    CHECK_EQ_U64(done[0].wish.token, 1);
+    CHECK_EQ_U64(done[0].request.token, 1);
     CHECK_EQ_U64(acks.len, 0);
     trp_acks_fini(&acks);
 }
@@ -76,7 +76,7 @@ static void a_wish_waits_for_every_dispatcher_that_was_told_before(void)
     CHECK_EQ_U64(done_len, 0);
     trp_acks_applied(&acks, 0, a);
     CHECK_EQ_U64(done_len, 1);
-    CHECK_EQ_U64(done[0].wish.token, 1);
+    CHECK_EQ_U64(done[0].request.token, 1);
     trp_acks_applied(&acks, 5, c);
     CHECK_EQ_U64(done_len, 2);
     trp_acks_fini(&acks);
@@ -106,7 +106,7 @@ static void a_cluster_wide_wish_ends_with_all_members_or_at_its_deadline(void)
     missing = 0;
     trp_acks_check(&acks, 10);
     CHECK_EQ_U64(done_len, 1);
-    CHECK_EQ_U64(done[0].wish.error, TROUPE_OK);
+    CHECK_EQ_U64(done[0].request.error, TROUPE_OK);
     CHECK_EQ_U64(done[0].nodes, 3);
     missing = 2;
     wish(TRP_ACK_CLUSTER, 2);
@@ -114,7 +114,7 @@ static void a_cluster_wide_wish_ends_with_all_members_or_at_its_deadline(void)
     CHECK_EQ_U64(done_len, 1);
     trp_acks_check(&acks, 1000);
     CHECK_EQ_U64(done_len, 2);
-    CHECK_EQ_U64(done[1].wish.error, TROUPE_ETIMEOUT);
+    CHECK_EQ_U64(done[1].request.error, TROUPE_ETIMEOUT);
     CHECK_EQ_U64(done[1].nodes, 1);
     CHECK_EQ_U64(done[1].missing_len, 2);
     CHECK_EQ_U64(done[1].missing[1], 101);
@@ -125,10 +125,10 @@ static void an_error_is_told_at_once(void)
 {
     start();
     (void)tell(0);
-    trp_ack_wish_t want = {.kind = TRP_ACK_NODE, .token = 5, .error = TROUPE_EFULL};
+    trp_ack_request_t want = {.kind = TRP_ACK_NODE, .token = 5, .error = TROUPE_EFULL};
     trp_acks_add(&acks, &want);
     CHECK_EQ_U64(done_len, 1);
-    CHECK_EQ_U64(done[0].wish.error, TROUPE_EFULL);
+    CHECK_EQ_U64(done[0].request.error, TROUPE_EFULL);
     wish(TRP_ACK_NODE, 6);
     CHECK_EQ_U64(acks.len, 1);
     trp_acks_fini(&acks);

@@ -466,8 +466,8 @@ static troupe_err_t rpc_refuse_work(trp_node_t *node, uint64_t deadline_ns)
 
 static troupe_err_t rpc_finish_calls(trp_node_t *node, uint64_t deadline_ns)
 {
-    const uint64_t wish_ns = trp_clock_from_ms(node->settings.values.node.service_drain_ms);
-    return trp_rpc_drain(node->modules.rpc, trp_min(trp_clock_now() + wish_ns, deadline_ns), &node->is_leave_canceled);
+    const uint64_t drain_ns = trp_clock_from_ms(node->settings.values.node.service_drain_ms);
+    return trp_rpc_drain(node->modules.rpc, trp_min(trp_clock_now() + drain_ns, deadline_ns), &node->is_leave_canceled);
 }
 
 static troupe_err_t rpc_wake_threads(trp_node_t *node, uint64_t deadline_ns)

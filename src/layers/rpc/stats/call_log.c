@@ -129,7 +129,7 @@ TRP_NOINLINE void trp_call_log_trouble(const troupe_call_t *call, const trp_repl
     const bool is_stream = call->method != NULL && (call->method->flags & TROUPE_METHOD_STREAM) != 0;
     const bool is_expired = !is_stream && call->deadline_ns != 0 && now >= call->deadline_ns;
     const troupe_err_t error = reply->status == TROUPE_ECANCELED && is_expired ? TROUPE_ETIMEOUT : reply->status;
-    /* A declared error is one of the method's results, and a cancellation is the caller's wish. */
+    /* A declared error is one of the method's results, and a cancellation is the caller's choice. */
     const bool has_failed = error != TROUPE_OK && error != TROUPE_ERAISED && error != TROUPE_ECANCELED;
     char key[CALL_LOG_FIELD_SIZE];
     char principal[CALL_LOG_FIELD_SIZE];
