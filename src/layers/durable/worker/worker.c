@@ -12,7 +12,7 @@
 /* Without `batch_len`, a worker takes as many entries as it handles in this time. */
 #define WORKER_BATCH_NS (250 * TRP_NS_PER_MS)
 #define WORKER_BATCH_FETCHES 20u /* The time is also that of so many round trips to the store. */
-/* The largest batch with `confirm`, which has no watcher. A socket must have room for so many confirmations. */
+/* The largest batch with `confirm`, which has no batch timer. A socket must have room for so many confirmations. */
 #define WORKER_CONFIRMED_LEN 200u
 
 troupe_err_t trp_worker_init(trp_worker_t *worker, troupe_node_t *node, const troupe_consumer_options_t *options)
@@ -56,7 +56,7 @@ troupe_err_t trp_worker_start(trp_worker_t *worker)
 void trp_worker_fini(trp_worker_t *worker)
 {
     trp_job_destroy(&worker->job);
-    trp_durable_watcher_destroy(&worker->watcher);
+    trp_durable_batch_timer_destroy(&worker->batch_timer);
     trp_buf_fini(&worker->verdicts);
     trp_buf_fini(&worker->attempt.result);
 }
@@ -134,7 +134,7 @@ void trp_worker_size_next_batch(trp_worker_t *worker)
     }
     const uint64_t by_speed = len * trp_worker_batch_ns(worker) / (worker->busy_ns + 1);
     const uint64_t len_max = trp_min(trp_max(2 * len, worker->fetch.len),
-                                     worker->confirm != NULL ? WORKER_CONFIRMED_LEN : TRP_DURABLE_WATCHER_LEN);
+                                     worker->confirm != NULL ? WORKER_CONFIRMED_LEN : TRP_DURABLE_BATCH_TIMER_LEN);
     worker->fetch.len = trp_max(trp_min(by_speed, len_max), 1);
 }
 
@@ -253,7 +253,7 @@ static bool worker_end_entry(trp_worker_round_t *round, troupe_err_t result)
     if (trp_durable_put_settlement(round->verdicts, &verdict) != TROUPE_OK) { /* For its result. */
         return worker_end_round(round, TRP_WORKER_LACKS_MEMORY);
     }
-    const bool is_cut = round->worker != NULL && !trp_durable_watcher_next(round->worker->watcher, &verdict);
+    const bool is_cut = round->worker != NULL && !trp_durable_batch_timer_next(round->worker->batch_timer, &verdict);
     round->now_ns = trp_clock_boot();
     if (result == TROUPE_EEND) {
         return worker_end_round(round, TRP_WORKER_ENDS);

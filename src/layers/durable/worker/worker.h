@@ -10,7 +10,7 @@
 #define TROUPE_DURABLE_WORKER_WORKER_H
 
 #include "durable/client.h"
-#include "durable/worker/watcher.h"
+#include "durable/worker/batch_timer.h"
 
 /* The wait of a FETCH. A crash of the owner can go unnoticed for this long. */
 #define TRP_WORKER_WAIT_MS 2000u
@@ -38,7 +38,7 @@ typedef struct trp_worker {
     troupe_inbox_t *own_inbox;     /* The same, unless the program has lent it. */
     trp_worker_confirm_fn confirm; /* NULL: a verdict counts once the callback has returned. */
     uint64_t progress_ns;
-    trp_durable_watcher_t *watcher;
+    trp_durable_batch_timer_t *batch_timer;
     trp_buf_t batch;                  /* These three are a child's: the frame that its parent is handling, */
     size_t settled_size;              /* the verdicts from earlier parts of that batch, */
     uint64_t batch_until_ns;          /* and when it gives the rest back. */

@@ -80,12 +80,12 @@ static trp_worker_outcome_t worker_handle_in_thread(trp_worker_t *worker, const 
     if (trp_worker_make_receipt(worker, batch->entries, &receipt)) {
         (void)!trp_durable_client_tell(&worker->client, worker->inbox, &receipt);
     } else if (worker->fetch.is_by_speed && worker->confirm == NULL) {
-        trp_durable_watcher_begin(&worker->watcher, &worker->client, trp_view_from_string(worker->name), batch,
-                                  2 * trp_worker_batch_ns(worker));
+        trp_durable_batch_timer_begin(&worker->batch_timer, &worker->client, trp_view_from_string(worker->name), batch,
+                                      2 * trp_worker_batch_ns(worker));
     }
     worker->busy_since_ns = trp_clock_now();
     trp_worker_outcome_t outcome = trp_worker_handle(worker->client.node, batch, worker, delivery, &worker->verdicts);
-    trp_durable_watcher_end(worker->watcher);
+    trp_durable_batch_timer_end(worker->batch_timer);
     if (worker->confirm != NULL && !worker_await_confirmation(worker, delivery->context)) {
         outcome = TRP_WORKER_ENDS;
     }
@@ -110,7 +110,7 @@ static void worker_on_cancel(void *context)
     const worker_thread_t *thread = context;
     trp_trace_leave(&thread->delivery->scope);
     trp_span_end(&thread->delivery->span, TROUPE_ECANCELED);
-    trp_durable_watcher_end(thread->worker->watcher);
+    trp_durable_batch_timer_end(thread->worker->batch_timer);
     worker_give_back(thread->worker, thread->worker->inbox);
     troupe_letter_free(&thread->answer->letter);
     trp_worker_fini(thread->worker);
