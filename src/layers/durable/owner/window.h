@@ -11,9 +11,10 @@
  * options, and all slots if the first cannot hold them. Neither calls an unfinished entry done, so the two can be
  * merged even if the first is newer.
  *
- * A slot that is held, delayed or doomed, or has lost a node, also has a *record*. The records are the `type` of the
- * first cell, so each write of the position also replaces or clears them. If they outgrow WINDOW_RECENT_SIZE_MAX, they
- * move to a third cell, the *archive*, and later saves hold only the records that have changed since.
+ * A slot that is held or delayed, is to become a dead letter, or has lost a node, also has a *record*. The records are
+ * the `type` of the first cell, so each write of the position also replaces or clears them. If they outgrow
+ * WINDOW_RECENT_SIZE_MAX, they move to a third cell, the *archive*, and later saves hold only the records that have
+ * changed since.
  *
  * The `type` of the second cell has `start_seq` and the settings that a NATS client has stated, unless all are absent.
  *
@@ -35,14 +36,15 @@ typedef enum trp_window_cause {
 
 /*     DUE --> IN_BATCH --> LEASED <-- UNCLAIMED
  *
- * A worker *holds* the entry in the last three. Each of these returns to DUE, and any state can end in DOOMED or DONE. */
+ * A worker *holds* the entry in the last three. Each of these returns to DUE, and any state can end in DEAD_LETTER or
+ * DONE. */
 typedef enum trp_window_state {
-    TRP_WINDOW_DUE,       /* It goes to a worker at `due_ns`. */
-    TRP_WINDOW_IN_BATCH,  /* It comes again at once if the topic's node crashes. */
-    TRP_WINDOW_LEASED,    /* It outlasts such a crash, and its copy may have been dropped. */
-    TRP_WINDOW_UNCLAIMED, /* A restored lease, whose node is not yet known as a member. */
-    TRP_WINDOW_DOOMED,    /* It is to become a dead letter. */
-    TRP_WINDOW_DONE,      /* The next trp_window_compact removes the slot. */
+    TRP_WINDOW_DUE,         /* It goes to a worker at `due_ns`. */
+    TRP_WINDOW_IN_BATCH,    /* It comes again at once if the topic's node crashes. */
+    TRP_WINDOW_LEASED,      /* It outlasts such a crash, and its copy may have been dropped. */
+    TRP_WINDOW_UNCLAIMED,   /* A restored lease, whose node is not yet known as a member. */
+    TRP_WINDOW_DEAD_LETTER, /* It is to become a dead letter. */
+    TRP_WINDOW_DONE,        /* The next trp_window_compact removes the slot. */
 } trp_window_state_t;
 
 /* The values of a slot's `key` that are no hash. */

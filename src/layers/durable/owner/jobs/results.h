@@ -33,7 +33,8 @@ troupe_err_t trp_results_clear(trp_durable_topic_t *topic, trp_cursor_t *cursor)
 /* Whether these settlements must wait, because they have a value for which the store has no room. */
 bool trp_results_lack_room(const trp_durable_topic_t *topic, trp_view_t settlements);
 
-/* Call these in the callback that acknowledges, buries or resends the job. `result` is that of the settlement. */
+/* Call these in the callback that acknowledges or resends the job, or makes it a dead letter. `result` is that of the
+ * settlement. */
 troupe_err_t trp_results_note_done(trp_durable_topic_t *topic, const trp_cursor_t *cursor, uint64_t seq,
                                    trp_view_t result);
 troupe_err_t trp_results_note_dead(trp_durable_topic_t *topic, const trp_cursor_t *cursor, uint64_t seq,
