@@ -5,7 +5,7 @@
  *
  *     time without progress:  0 ....................... stall_ms ..............................
  *     a lone receiver:        its senders wait          the senders go on, the mail is pinned,
- *     a shared topic:         it gets a growing overdraft    and the excess is dropped
+ *     a shared topic:         its overdraft grows       and the excess is dropped
  *
  * A lone receiver gets no overdraft: no other subscriber would gain, and a sender with a timeout would not learn of the
  * hang before it loses messages. Mailboxes (receiver/congestion.c), channels (sender/channel_stall.c) and links

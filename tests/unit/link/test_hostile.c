@@ -211,7 +211,7 @@ static void a_definition_that_stands_for_a_large_body_ends_the_session(void)
     meet();
     static words_t words;
     words = (words_t){.size = 0};
-    uint8_t body[TRP_WIRE_STANDIN_SIZE] = {1, 0, 0, 0, 0, 0, 0, 0, 1};
+    uint8_t body[TRP_WIRE_PLACEHOLDER_SIZE] = {1, 0, 0, 0, 0, 0, 0, 0, 1};
     words_add_mail(&words, 1);
     words_add(&words,
               (trp_envelope_t){.kind = TRP_ENVELOPE_TYPE,
@@ -231,7 +231,7 @@ static void a_large_body_with_two_places_in_a_frame_ends_the_session(void)
     meet();
     static words_t words;
     words = (words_t){.size = 0};
-    uint8_t body[TRP_WIRE_STANDIN_SIZE] = {1, 0, 0, 0, 0, 0, 0, 0, 1};
+    uint8_t body[TRP_WIRE_PLACEHOLDER_SIZE] = {1, 0, 0, 0, 0, 0, 0, 0, 1};
     for (uint32_t i = 0; i < 2; i++) {
         words_add(&words,
                   (trp_envelope_t){.kind = TRP_ENVELOPE_USER,
@@ -273,7 +273,7 @@ enum { NEWER_ENVELOPE = 200, NEWER_FRAME = 100, NEWER_SERVICE = 40 };
 
 static void words_add_newer(words_t *words, uint8_t flags)
 {
-    uint8_t body[TRP_WIRE_STANDIN_SIZE] = {1, 0, 0, 0, 0, 0, 0, 0, 1};
+    uint8_t body[TRP_WIRE_PLACEHOLDER_SIZE] = {1, 0, 0, 0, 0, 0, 0, 0, 1};
     size_t at = words->size;
     words_add(words,
               (trp_envelope_t){.kind = TRP_ENVELOPE_USER,

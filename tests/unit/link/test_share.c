@@ -258,7 +258,7 @@ static void bodies_that_come_before_their_turn_count_as_held_back(void)
     REQUIRE_NOT_NULL(hold);
     for (uint64_t id = 2; id <= 3; id++) {
         const trp_placeholder_t standin = {id, body.size};
-        CHECK_OK(bench_hold(0, &envelope, TRP_WIRE_STANDIN_SIZE));
+        CHECK_OK(bench_hold(0, &envelope, TRP_WIRE_PLACEHOLDER_SIZE));
         trp_wire_put_placeholder(bench.held[id - 2]->body, &standin);
         trp_reorder_add(&holds, hold, bench.held[id - 2]);
         trp_reorder_arrive(&holds, PEER, id, &body);

@@ -71,7 +71,7 @@ static troupe_err_t batch_timer_sleep(troupe_actor_t *self, const trp_durable_ba
     return troupe_timer_once(self, BATCH_TIMER_KEY, trp_clock_left_ms(until_ns), timer->client.type, NULL, 0);
 }
 
-/* Its only mail is its timer. It ends when it finds no batch to watch, so an idle worker costs nothing. */
+/* The actor's only mail is its timeout. It ends when it finds no batch to watch, so an idle worker costs nothing. */
 static troupe_err_t batch_timer_receive(troupe_actor_t *self, void *state, const troupe_message_t *message TRP_UNUSED)
 {
     trp_durable_batch_timer_t *timer = *(trp_durable_batch_timer_t **)state;

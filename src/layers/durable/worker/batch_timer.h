@@ -1,8 +1,9 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* A thread can do nothing while a slow entry holds it. So an actor watches its batch. If that takes too long, the actor
- * gives the verdicts so far, returns the entries that have not begun, and asks for a lease on the running one.
+/* A thread can do nothing while a slow entry holds it. So an actor, the *batch timer*, watches its batch. If that takes
+ * too long, the actor gives the verdicts so far, returns the entries that have not begun, and asks for a lease on the
+ * running one.
  *
  * Thread rule: the worker's thread. A NULL batch timer is allowed everywhere, and does nothing. */
 

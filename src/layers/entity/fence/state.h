@@ -136,7 +136,7 @@ typedef struct trp_writer_recheck {
     trp_recheck_state_t state;
     uint64_t at;
     uint64_t until;    /* The end of the wait for members to notice their loss; 0: not set yet. */
-    uint64_t rollback; /* The record's number before the outage. */
+    uint64_t rollback; /* The record's `went_back` before the outage. */
 } trp_writer_recheck_t;
 
 struct trp_writer {

@@ -34,8 +34,7 @@ troupe_err_t trp_hub_broadcast_of(const troupe_hub_t *hub, const troupe_hub_broa
     return trp_hub_broadcast_fits(hub, ret_broadcast) ? TROUPE_OK : TROUPE_ETOOBIG;
 }
 
-/* The backplane would take the broadcast at once. A tell waits for the entity's commit, so the root actor sends the
- * broadcast. */
+/* The backplane would take the broadcast at once. A tell waits for the entity's commit, so the root actor sends it. */
 static troupe_err_t send_after_commit(troupe_actor_t *self, troupe_hub_t *hub, const trp_hub_broadcast_t *broadcast)
 {
     trp_buf_t *packed = trp_hub_buffer(trp_hub_shard_of(hub, self), TRP_HUB_BUFFER_BROADCAST);

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The state of a hub client ("hubc" in identifiers).
+/* The state of a hub client.
  *
  *     any thread --- a call, as a task ---> the client's dispatcher: waiting -> sent -> reply
  *                <-- events, by the queue --      supervisor -> connector -> session

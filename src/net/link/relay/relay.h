@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Connects fallback routes, routes and forwarding to the rest of the link.
+/* Connects fallback routes, guests' routes and forwarding to the rest of the link.
  *
  * Thread rule: the link thread. */
 

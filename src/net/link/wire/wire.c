@@ -103,7 +103,7 @@ troupe_err_t trp_wire_take_envelope(trp_view_t *view, trp_envelope_t *ret_envelo
     if (whole > view->size || envelope.kind == 0 || (envelope.kind & ~TRP_ENVELOPE_RUN) >= TRP_ENVELOPE_KIND_LEN) {
         return TROUPE_EPROTOCOL;
     }
-    if ((envelope.flags & TRP_ENVELOPE_PLACEHOLDER) != 0 && envelope.size != TRP_WIRE_STANDIN_SIZE) {
+    if ((envelope.flags & TRP_ENVELOPE_PLACEHOLDER) != 0 && envelope.size != TRP_WIRE_PLACEHOLDER_SIZE) {
         return TROUPE_EPROTOCOL;
     }
     wire_get_extra(in + TRP_WIRE_ENVELOPE_SIZE, &envelope);
