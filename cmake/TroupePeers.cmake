@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The Troupe authors
 # SPDX-License-Identifier: Apache-2.0
 
-# What the benchmark compares Troupe with and what has to be built for that. `bench-peers` builds those
+# The programs that the benchmark compares Troupe with, and their build rules. `bench-peers` builds those
 # programs whose libraries are there; nothing else needs them, so no other target does.
 
 add_custom_target(bench-peers)

@@ -20,7 +20,7 @@ constexpr size_t runs = 31;
 struct Ball {
     static constexpr auto name = "bench.ball";
     uint64_t left;
-    uint64_t is_last; /* Of its batch. */
+    uint64_t is_last; /* The ball is the last of its batch. */
     troupe::ref<troupe::takes<Ball>> from;
 };
 using Peer = decltype(Ball::from);

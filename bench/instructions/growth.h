@@ -35,7 +35,7 @@ typedef struct growth_case {
     const char *text;                        /* For the operations, as is `variant`. */
     uint32_t variant;
     uint32_t flags;   /* For growth_start and growth_run. */
-    uint32_t len_max; /* Of N; 0: GROWTH_LEN_MAX. */
+    uint32_t len_max; /* The largest N; 0: GROWTH_LEN_MAX. */
     uint32_t linear;  /* The GROWTH_* steps that may cost in proportion to N. */
 } growth_case_t;
 

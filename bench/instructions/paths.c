@@ -48,8 +48,8 @@ typedef enum path_way {
 typedef struct path {
     const char *name;
     path_way_t way;
-    uint32_t node;        /* Of the receivers. The sender is on dispatcher 0 of node 0. */
-    uint32_t dispatcher;  /* Of the first receiver. */
+    uint32_t node;        /* The node of the receivers. The sender is on dispatcher 0 of node 0. */
+    uint32_t dispatcher;  /* The dispatcher of the first receiver. */
     uint32_t receivers;   /* Each has its own topic. They are sent to in turn. */
     uint32_t dispatchers; /* That the receivers are spread over. */
     uint32_t bursts;      /* That are counted, after as many to warm up. */

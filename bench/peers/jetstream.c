@@ -25,7 +25,7 @@
 #define JETSTREAM_SERVER "/usr/sbin/nats-server"
 #endif
 #define JETSTREAM_ORDERS_FD 3
-#define JETSTREAM_NAME "bench" /* Of the stream, and of its subject. */
+#define JETSTREAM_NAME "bench" /* The name of the stream, and of its subject. */
 #define JETSTREAM_TIMEOUT_MS 30000
 
 static void jetstream_check(natsStatus status)

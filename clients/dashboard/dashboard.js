@@ -14,7 +14,7 @@
 const PERIOD_MS = 1000;
 const TIMEOUT_MS = 5000;
 const HISTORY = 300; // Points of a chart.
-const SPAN_MIN_S = 30; // Of a chart's time axis.
+const SPAN_MIN_S = 30; // The shortest span of a chart's time axis.
 const ROWS = 10;
 const LINES_OF_RULE = 3; // A rule's further findings are folded away.
 const NAME_LEN_MAX = 24; // A longer text may wrap in its cell.

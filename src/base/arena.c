@@ -19,7 +19,7 @@
 
 typedef struct arena_block {
     struct arena_block *next;
-    uint64_t unused; /* What follows is aligned. */
+    uint64_t unused; /* Padding that aligns the bytes behind it. */
 } arena_block_t;
 
 static_assert(sizeof(arena_block_t) % ARENA_ALIGN == 0, "what follows a block is aligned");

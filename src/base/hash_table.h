@@ -32,7 +32,7 @@ typedef struct trp_hash_table {
 
 typedef struct trp_hash_kind {
     size_t slot_size;
-    size_t tag_size; /* Of the slot's first member, which is zero exactly in free slots; 8 at most. */
+    size_t tag_size; /* The size of the slot's first member, which is zero exactly in free slots; 8 at most. */
     /* The hash of a used slot; `context` is what the caller of reserve or remove passed. NULL for a
      * table that is reserved once and never removed from. */
     uint64_t (*hash)(const void *slot, const void *context);

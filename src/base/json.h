@@ -26,7 +26,7 @@ typedef struct trp_json_reader {
     const char *end;
 } trp_json_reader_t;
 
-/* What is between the quotes, as it stands there. */
+/* The text between a string's quotes, with its escapes. */
 typedef struct trp_json_string {
     troupe_text_t raw;
     bool has_escapes;

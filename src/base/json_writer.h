@@ -28,7 +28,7 @@ typedef struct trp_json {
     uint32_t depth;
     uint32_t has_members;  /* Bit i: a comma goes before the next member at depth i. */
     uint32_t indent_depth; /* Members down to this depth get their own lines. 0: no white space. */
-    unsigned style;        /* Of strings: see base/json.h. */
+    unsigned style;        /* The style of strings: see base/json.h. */
 } trp_json_t;
 
 void trp_json_init(trp_json_t *json, trp_buf_t *out);

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The node's log: levels by room, structured fields, one sink. Nothing here is process-wide: each node
+/* The node's log: levels by module, structured fields, one sink. Nothing here is process-wide: each node
  * has its own trp_log_t.
  *
  *     TRP_LOG(log, TROUPE_LOG_LINK, TROUPE_LOG_DEBUG, "peer.connected", "peer=%s attempt=%u", p, n);
@@ -41,7 +41,7 @@ void trp_log_init(trp_log_t *log, troupe_log_fn sink, void *user, troupe_log_lev
 troupe_err_t trp_log_level_parse(const char *name, troupe_log_level_t *ret_level);
 troupe_err_t trp_log_room_parse(const char *name, troupe_log_room_t *ret_room);
 
-/* Level of one room; may be changed while others log. */
+/* Sets the level of one module, even while other threads log. */
 void trp_log_set_level(trp_log_t *log, troupe_log_room_t room, troupe_log_level_t level);
 
 /* Relaxed: a level is advice, it orders nothing. */

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Records as lines: text for people, JSON for machines; names of levels and rooms. */
+/* Records as lines: text for people, JSON for machines; names of levels and modules. */
 
 #include <stdint.h>
 #include <string.h>

@@ -21,7 +21,7 @@ size_t trp_text_format(char *out, size_t capacity, const char *format, ...) TRP_
 /* Copies a string, cut off to fit, always zero-terminated. Returns the bytes copied. */
 size_t trp_text_copy(char *out, size_t capacity, const char *text);
 
-/* What errno's number means, such as "Permission denied"; never NULL. Static: other than with strerror
+/* Returns the text of an errno, such as "Permission denied"; never NULL. The text is static: unlike with strerror,
  * no buffer is shared and no locale is asked. */
 const char *trp_text_of_errno(int number);
 

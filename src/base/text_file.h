@@ -21,7 +21,7 @@ typedef struct trp_text_file {
     size_t size;
     char *rest;    /* The lines that are not taken yet. */
     char *words;   /* The rest of the current line. */
-    uint32_t line; /* Of the last line or word, or of the problem. 0: the whole file. */
+    uint32_t line; /* The line of the last text taken, or of the problem. 0: the whole file. */
     char problem[80];
     bool hides_path; /* The path may be the secret itself, given in place of its file. */
 } trp_text_file_t;

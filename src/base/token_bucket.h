@@ -12,13 +12,13 @@
 
 #include "base/clock.h"
 
-/* What it is like. */
+/* The settings of a bucket. */
 typedef struct trp_token_bucket {
     uint32_t per_s; /* Times a second, and tokens a nanosecond; 0: without a bound. */
     uint32_t burst; /* Times at once. */
 } trp_token_bucket_t;
 
-/* What is in it. Zeroed memory is a full one. */
+/* The content of a bucket. Zeroed memory is a full bucket. */
 typedef struct trp_token_bucket_fill {
     uint64_t tokens;
     uint64_t at_ns; /* When they were counted. */

@@ -14,7 +14,7 @@
 
 /* ---- the scan -------------------------------------------------------------------------------- */
 
-/* What stands behind a value's head. */
+/* The amount of data that follows a value's head. */
 typedef struct unpack_head {
     uint64_t payload;  /* Bytes. */
     uint64_t children; /* Values. */

@@ -29,7 +29,7 @@ typedef enum trp_rollback {
     TRP_ROLLBACK_LEN,
 } trp_rollback_t;
 
-/* What must come first, so that a compatible change fails no call and loses no data in a deploy. */
+/* The step that must come first, so that a compatible change fails no call and loses no data in a deploy. */
 typedef enum trp_order {
     TRP_ORDER_PREPARE, /* Callers must bring a field or a permission before the deploy. */
     TRP_ORDER_RETIRE,  /* Old programs must stop relying on what is gone. */

@@ -241,7 +241,7 @@ static uint64_t unknown_id(const troupe_layout_field_t *id, trp_view_t element)
 typedef struct unknown_item {
     trp_view_t key; /* Empty in a list. */
     trp_view_t value;
-    uint64_t hash; /* Of the key, or else of the value. */
+    uint64_t hash; /* The hash of the key, or else of the value. */
     uint64_t id;
     size_t next;    /* The next old item with that hash, as its index + 1. */
     size_t old_len; /* The old items with that hash, from this one on, */

@@ -37,7 +37,7 @@ troupe_err_t trp_node_cluster_members(trp_node_cluster_t *cluster, troupe_member
 trp_cluster_t *trp_node_cluster_driver(trp_node_cluster_t *cluster);
 /* Writes the peers file, if there is one. After the dispatchers have ended. NULL is fine. */
 void trp_node_cluster_save(trp_node_cluster_t *cluster);
-/* What the next incarnation inherits. After the dispatchers have ended. */
+/* Returns the peers that the next incarnation inherits. Call it after the dispatchers have ended. */
 const trp_known_peers_t *trp_node_cluster_peers(const trp_node_cluster_t *cluster);
 /* NULL is fine. While the dispatchers still run. */
 void trp_node_cluster_stop(trp_node_cluster_t *cluster);

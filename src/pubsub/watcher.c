@@ -15,7 +15,7 @@
 
 /* A message has the number of subscribers, and then the topic with a zero. */
 #define WATCHER_HEAD_SIZE sizeof(uint64_t)
-#define WATCHER_SLICES_MAX 8u /* Of a scan, in one callback. */
+#define WATCHER_SLICES_MAX 8u /* The most slices of a scan in one callback. */
 /* The directory's lock is not fair, so a scan without rests would keep other threads out until its end. */
 #define WATCHER_REST_MS 1u
 #define WATCHER_JOIN_LOOK_MS 20u

@@ -15,7 +15,7 @@
 
 #define CONNECTION_DELAY_NS 100000u
 #define CONNECTION_JITTER_NS 900000u
-#define CONNECTION_HEADER_SIZE 66u                    /* Of a packet, for the bandwidth. */
+#define CONNECTION_HEADER_SIZE 66u                    /* A packet's header, which counts against the bandwidth. */
 #define CONNECTION_RETRY_MIN_NS (200 * TRP_NS_PER_MS) /* TCP's timeout, which doubles. */
 #define CONNECTION_RETRY_MAX_NS (6400 * TRP_NS_PER_MS)
 #define CONNECTION_BUFFER_SIZE (256u << 10)       /* The kernels of both ends hold so much together. */

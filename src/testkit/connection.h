@@ -38,7 +38,7 @@ void trp_connections_end_process(const trp_process_t *process);
 /* If the descriptor is a stream, closes its connections and makes it a bare socket again. */
 void trp_connections_end_stream(trp_descriptor_t *descriptor);
 
-/* What the kernel knows of one end of a connection. */
+/* The counts that the kernel knows of one end of a connection. */
 typedef struct trp_connection_counts {
     uint64_t received;
     uint64_t unread;

@@ -28,7 +28,7 @@
 #define FIBER_BUCKETS 4096u
 #define FIBER_SWITCH_NS 1000u      /* So that time passes while two fibers keep each other busy. */
 #define FIBER_FREE_READS 8u        /* Reads of the clock in one turn that take no time. */
-#define FIBER_READ_NS 10000u       /* What each further read takes. */
+#define FIBER_READ_NS 10000u       /* The time that each further read takes. */
 #define FIBER_READS_PER_TURN 64u   /* After so many, the others get a turn. */
 #define FIBER_PREEMPT_ONE_IN 32u   /* Chance of a switch where one is possible. */
 #define FIBER_TEST_WAIT_S_MAX 3600 /* For a wait of the test that has no deadline. */
@@ -69,7 +69,7 @@ typedef struct fiber_scheduler {
     fiber_t test;
     fiber_t *running; /* NULL: there is no simulation. */
     fiber_t *previous;
-    uint32_t reads;   /* Of the clock, in this turn. */
+    uint32_t reads;   /* The reads of the clock, in this turn. */
     fiber_list_t all; /* Without the test. The id of item i is i + 2. */
     fiber_list_t ready;
     trp_list_t buckets[FIBER_BUCKETS]; /* Waiting fibers, by the hash of their key. */

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* What stands for ZeroMQ's contexts, sockets and messages. fake_zmq.c is their API, and connection.c
+/* The mocks of ZeroMQ's contexts, sockets and messages. fake_zmq.c is their API, and connection.c
  * carries messages between them.
  *
  * Thread rule: the simulation's thread. */
@@ -20,7 +20,7 @@ typedef struct trp_mock_bytes {
     alignas(16) unsigned char data[];
 } trp_mock_bytes_t;
 
-/* What a zmq_msg_t holds. */
+/* The content of a zmq_msg_t. */
 typedef struct trp_mock_part {
     trp_mock_bytes_t *bytes; /* NULL: empty. */
     bool has_more;

@@ -31,12 +31,12 @@
 /* One direction between two hosts. */
 typedef struct trp_world_route {
     uint64_t delay_ns;
-    uint64_t bytes_per_s; /* Of each connection; 0: no limit. */
+    uint64_t bytes_per_s; /* The bandwidth of each connection; 0: no limit. */
     bool is_cut;
     uint8_t firewall; /* A troupe_sim_firewall_t, for the connections that the sender makes. */
     /* The sender's name server says that the receiver's name does not exist. */
     bool is_name_missing;
-    uint32_t stale_ip; /* What that server last knew of the name; 0: nothing. */
+    uint32_t stale_ip; /* The address that this server last knew for the name; 0: none. */
 } trp_world_route_t;
 
 typedef struct trp_world_host {
@@ -61,7 +61,7 @@ typedef struct trp_world_host {
     uint64_t store_delay_ns;
     uint32_t store_answers_to_lose;
     bool store_is_out;
-    troupe_store_t *store_copy; /* What the host reaches in place of the world's database, or NULL. */
+    troupe_store_t *store_copy; /* The store that the host reaches in place of the world's database, or NULL. */
 } trp_world_host_t;
 
 typedef struct trp_process {

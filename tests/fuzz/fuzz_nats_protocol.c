@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* What NATS clients send: an operation is whole only with its last byte, and headers survive the way out and in. */
+/* Fuzzes NATS clients' input: an operation is whole only with its last byte, and headers survive the way out and in. */
 
 /* Must reach: protocol_publish protocol_option trp_nats_headers_read trp_nats_headers_write request_consumer_setting
  * request_ack trp_nats_subject_covers protocol_bad */

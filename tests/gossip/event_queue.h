@@ -28,7 +28,7 @@ typedef struct trp_sim_event {
     trp_sim_event_kind_t kind;
     uint32_t node;
     uint32_t from;
-    uint32_t life;  /* Of the node when the event was made: it isn't for a later life. */
+    uint32_t life;  /* The node's life when the event was made. A later life does not get the event. */
     uint64_t token; /* WAKE: which one; CALL: the argument. */
     void (*call)(void *user, uint64_t arg);
     uint8_t *data; /* Owned. */

@@ -25,7 +25,7 @@ typedef struct sim_node {
     uint64_t delay;        /* Added to each message to or from it. */
     uint64_t wake_at;      /* By the node's clock. */
     uint64_t wake_token;   /* Only the last wake-up asked for counts. */
-    trp_sim_event_t *held; /* What came while it was paused. */
+    trp_sim_event_t *held; /* The events that came while the node was paused. */
     size_t held_len;
     size_t held_capacity;
 } sim_node_t;

@@ -33,7 +33,7 @@ typedef void (*trp_sim_message_fn)(void *user, size_t node, uint64_t now, size_t
 typedef void (*trp_sim_wake_fn)(void *user, size_t node, uint64_t now);
 typedef void (*trp_sim_call_fn)(void *user, uint64_t arg);
 
-/* What the network does to messages. */
+/* The network's effects on messages. */
 typedef struct trp_sim_network {
     uint64_t delay_min; /* Nanoseconds. */
     uint64_t delay_max; /* A message may overtake another by as much as lies between the two, */

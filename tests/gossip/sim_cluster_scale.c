@@ -181,7 +181,7 @@ static void a_reachable_member_that_holds_up_a_change_is_named(void)
 }
 
 typedef struct deafness {
-    uint64_t uid; /* Of process 13, which hears nothing. */
+    uint64_t uid; /* The uid of process 13, which hears nothing. */
     uint64_t sent;
 } deafness_t;
 
@@ -254,7 +254,7 @@ static void every_cut_between_two_of_five_gives_one_warning_each_and_no_change(v
     }
 }
 
-/* Of the pings between processes 1 and 3, four in five are lost. */
+/* Loses four in five of the pings between processes 1 and 3. */
 static bool lose_most_direct_pings(world_t *world, size_t index, const trp_output_t *output)
 {
     bool is_between = (index == 1 || index == 3) && output->uid == world->processes[4 - index].uid;
@@ -316,7 +316,7 @@ static void a_member_whose_answers_come_late_stays_up_with_a_warning(void)
         world.counts.notes[TRP_NOTE_SUSPECT] = 0;
         world_run(&world, 240 * WORLD_S);
         nobody_changed_state(&world);
-        /* Of two members that share their probes, one may never ping, or begin late and fail once. */
+        /* If two members share their probes, one may never ping, or begin late and fail once. */
         CHECK_LE_U64(world.counts.notes[TRP_NOTE_SUSPECT], len);
         CHECK_GE_U64(world.counts.notes[TRP_NOTE_PROBES_FAIL], len - 1);
         CHECK_LE_U64(world.counts.notes[TRP_NOTE_PROBES_FAIL], 2 * (len - 1));

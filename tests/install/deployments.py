@@ -28,9 +28,9 @@ from fleet import SLOWNESS, TOOL, Fleet, Node, are_whole, run, wait  # noqa: E40
 from skips import Skip, need, need_module, prefer_python_with  # noqa: E402
 
 DEPLOY = SOURCE / "deploy"
-EXPOSURE_MAX = 20  # Of 100, by `systemd-analyze security`.
+EXPOSURE_MAX = 20  # The highest score, out of 100, from `systemd-analyze security`.
 DYNAMIC_UID = 61184
-GROUPS = {"troupe-secrets": 990}  # What the package creates.
+GROUPS = {"troupe-secrets": 990}  # The groups that the package creates.
 DOMAIN = "default.svc.cluster.local"
 SPARE, KUBELET = 3, 4  # The namespaces after those of the three pods. The kubelet's also has the name server.
 

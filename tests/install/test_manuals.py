@@ -21,7 +21,7 @@ BUILD = pathlib.Path(os.environ["TROUPE_BUILD_DIR"])
 MANUALS = BUILD / "manuals"
 DEADLINE_S = 60
 
-# What is typed, and the arguments that `troupe` then gets.
+# Each pair has the typed text, and the arguments that `troupe` then gets.
 COMPLETIONS = [
     ("memb\t", "members"),
     ("help keyg\t", "help keygen"),

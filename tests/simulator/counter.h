@@ -36,13 +36,13 @@ typedef struct scene {
     const char *clusters[NODES_MAX]; /* Their names; NULL: the default. */
     troupe_kind_t *kinds[NODES_MAX];
     troupe_inbox_t *inboxes[NODES_MAX];
-    /* Of each incarnation, because a crashed one stops only after its successor has started. */
+    /* One record for each incarnation, because a crashed one stops only after its successor has started. */
     struct {
         troupe_node_t *node;
         troupe_inbox_t *inbox;
     } opened[256];
     size_t opened_len;
-    /* What the entities and the logs have shown. */
+    /* The facts that the entities and the logs have shown. */
     uint64_t alive;
     uint64_t alive_max;
     uint64_t starts;

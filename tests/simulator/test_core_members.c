@@ -12,7 +12,7 @@
 #define OTHER 4u
 
 static uint64_t epoch_max;
-static uint64_t stale_ticks; /* Of an entity whose successor has started. */
+static uint64_t stale_ticks; /* The ticks of an entity whose successor has started. */
 
 static troupe_err_t ticker_init(troupe_actor_t *self, void *state, const void *args)
 {

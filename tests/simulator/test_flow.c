@@ -14,7 +14,7 @@
 #define STALL_MS 1000u
 #define PATIENCE_MS 60000u
 
-/* What one actor does, and what it has seen. */
+/* One actor's orders and observations. */
 typedef struct part {
     const char *name;
     const char *subscribes;

@@ -133,7 +133,7 @@ static void policies_keep_the_newest_whatever_the_bound(void)
     static const struct {
         uint32_t bound;
         troupe_slow_t slow;
-        uint32_t first; /* Of those that stay. */
+        uint32_t first; /* The first of the messages that stay. */
         uint32_t last;
     } rows[] = {{0, TROUPE_SLOW_KEEP_LATEST, 100, 100},
                 {1, TROUPE_SLOW_KEEP_LATEST, 100, 100},

@@ -14,7 +14,7 @@ static struct {
     troupe_ref_t receiver;
     uint32_t messages;
     uint32_t with_header;
-    uint32_t time_left_ms; /* Of the question. */
+    uint32_t time_left_ms; /* The time that the question had left. */
 } seen;
 
 static troupe_err_t receiver_receive(troupe_actor_t *self, void *state TRP_UNUSED, const troupe_message_t *message)

@@ -16,7 +16,7 @@
 #define PATIENCE_MS 600000u
 #define BODY_MAX 30000u
 
-/* What actors or threads do, and what they have seen together. */
+/* The orders of some actors or threads, and their joint observations. */
 typedef struct role {
     const char *subscribes;
     const char *group;

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* What each layer does when its guest returns. Each case is a row of the table in src/node/README.md. */
+/* Tests each layer's behavior when its guest returns. Each case is a row of the table in src/node/README.md. */
 
 #include "load.troupe.h"
 #include "simulator/reconnecting.h"

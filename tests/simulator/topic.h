@@ -21,7 +21,7 @@
 #define PATIENCE_MS 120000u
 #define ENTRIES_MAX 4096u
 
-/* What a reader or a worker has seen. The body of an entry is one number. */
+/* The entries that a reader or a worker has seen. The body of an entry is one number. */
 typedef struct seen {
     uint32_t len;
     uint32_t len_max; /* The worker ends here; 0: never. */

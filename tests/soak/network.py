@@ -38,7 +38,7 @@ class Network:
         self.listeners = []
         self.changed = threading.Condition()
         self.cuts = set()  # Each is the set of a connection's two ends: nodes, or DATABASE.
-        self.answers_to_drop = 0  # Of commits with events. The connection closes instead.
+        self.answers_to_drop = 0  # Answers to commits with events. The connection closes instead.
         self.node_to_stall = None  # Its next request with `stall_mark` is cut off before the Sync.
         self.stall_mark = VALUE
 
@@ -104,7 +104,7 @@ class Network:
 
     def database_filters(self, node):
         """Returns the `split` functions of one connection: for requests, and for answers."""
-        answer = None  # What has come of the answer to a batch with events.
+        answer = None  # The part that has arrived of the answer to a batch with events.
 
         def requests(data):
             nonlocal answer

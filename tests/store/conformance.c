@@ -140,7 +140,7 @@ static void check_page(troupe_store_t *store, troupe_store_query_t query, const 
     CHECK_EQ_U64(expected.seen, len);
 }
 
-/* What the recorded dumps hold. */
+/* The rows that the recorded dumps hold. */
 static const troupe_store_row_t sample[] = {
     {TROUPE_STORE_APPEND, 5, {"k\0", 2}, {0}, 1, 1700000000000, {"Added", 5}, 3, {"\xff\x00", 2}},
     {TROUPE_STORE_PUT, 5, {"k\0", 2}, {0}, 1, 0, {"Cart", 4}, UINT64_MAX, {"state", 5}},

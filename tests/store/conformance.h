@@ -25,8 +25,8 @@ typedef struct writer {
     troupe_store_t *store;
     uint64_t id;
     uint64_t turn;
-    uint64_t database;   /* What `open` gave. */
-    uint64_t found_turn; /* What the last refusal gave. */
+    uint64_t database;   /* The id that `open` gave. */
+    uint64_t found_turn; /* The turn that the last refusal gave. */
 } writer_t;
 
 /* Must succeed. The writer's node is 10 times its id. */

@@ -42,7 +42,7 @@ static void stats_print_flow(const cJSON *reply, const char *key)
            in == out ? "holds" : "moving");
 }
 
-/* What went wrong, by its reason. `name` is the member that has the row's name. */
+/* Prints a row's failures, by reason. `name` is the member that has the row's name. */
 static void stats_print_named_reasons(const cJSON *row, const char *name, const char *key, const char *text)
 {
     const cJSON *reasons = cJSON_GetObjectItemCaseSensitive(row, key);
@@ -83,7 +83,7 @@ static void stats_print_text(const cJSON *row, const char *key, const char *text
     free(cell);
 }
 
-/* What there is to say of some rows only. */
+/* Prints the notes that only some rows have. */
 static void stats_print_notes(const cJSON *row)
 {
     stats_print_reasons(row, "refused_by", "refused");

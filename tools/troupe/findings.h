@@ -1,7 +1,8 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* What is wrong in a cluster view, by the rules of clients/dashboard/findings.json. dashboard.js describes them. */
+/* Finds the problems in a cluster view, by the rules of clients/dashboard/findings.json. dashboard.js describes
+ * them. */
 
 #ifndef TROUPE_TOOL_FINDINGS_H
 #define TROUPE_TOOL_FINDINGS_H

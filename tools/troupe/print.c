@@ -16,7 +16,7 @@
 
 #define PRINT_COLUMNS_MAX 20
 #define PRINT_CELL_MAX 100 /* Bytes of a cell in a table; more is cut out. */
-#define PRINT_CELL_TAIL 32 /* Of these, the bytes behind the cut. */
+#define PRINT_CELL_TAIL 32 /* So many of those bytes come from behind the cut. */
 
 /* The number of printable bytes at the start. */
 static size_t print_printable_run(const char *text, size_t size)

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* What the commands of `troupe` share: exit codes, the table of commands, arguments. */
+/* The parts that the commands of `troupe` share: exit codes, the table of commands, arguments. */
 
 #ifndef TROUPE_TOOL_TOOL_H
 #define TROUPE_TOOL_TOOL_H
@@ -37,7 +37,7 @@ typedef enum tool_flag_kind {
 typedef struct tool_flag {
     tool_flag_kind_t kind;
     const char *name;  /* Without the dashes. */
-    const char *value; /* What stands for its value in the help: "MS", "PATH". */
+    const char *value; /* The name of its value in the help: "MS", "PATH". */
     const char *help;
 } tool_flag_t;
 
@@ -54,7 +54,7 @@ typedef struct tool_command tool_command_t;
 typedef struct tool_args {
     const tool_command_t *command;
     const char *given[TOOL_FLAGS_MAX]; /* Values, in the order of the command's flags; NULL: not given. */
-    const char *items[TOOL_ARGS_MAX];  /* What is no flag. */
+    const char *items[TOOL_ARGS_MAX];  /* The arguments that are not flags. */
     size_t len;
     bool is_json;
     const char *socket; /* NULL: the default. */
@@ -71,10 +71,10 @@ typedef struct tool_args {
 
 struct tool_command {
     const char *name;
-    const char *items;   /* What stands for its arguments in the help: "TOPIC [BODY]". */
+    const char *items;   /* The names of its arguments in the help: "TOPIC [BODY]". */
     const char *summary; /* One line. */
     const char *help;    /* More, for --help; may be NULL. */
-    size_t len_min;      /* Of the arguments. */
+    size_t len_min;      /* The fewest arguments. */
     size_t len_max;
     const tool_flag_t *flags;
     tool_reach_t reach;

@@ -76,7 +76,7 @@ static size_t build_doc_line(const trc_source_t *source, const trc_token_t *toke
     return token->end - begin;
 }
 
-/* What the doc comments right before `place` say, a line each; NULL when there are none. */
+/* Returns the text of the doc comments right before `place`, a line each; NULL when there are none. */
 static const char *build_doc(trc_parser_t *parser, trc_place_t place)
 {
     trc_source_t *source = parser->contract->source;

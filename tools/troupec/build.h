@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* What the rules of the grammar do: each takes what its parts have made and makes the model's piece of it.
+/* The actions of the grammar's rules. Each takes the results of its parts, and makes one piece of the model.
  *
  * Thread rule: works on its parser. */
 
@@ -42,9 +42,9 @@ void trc_build_import(trc_parser_t *parser, trc_place_t place);
 trc_declaration_t *trc_build_declaration(trc_parser_t *parser, trc_declaration_kind_t kind, trc_place_t place,
                                          trc_name_t name, trc_member_t *ring);
 
-/* What stands behind `->`. */
+/* Builds a method's result, which follows `->`. */
 trc_method_t *trc_build_result(trc_parser_t *parser, const trc_path_t *output, bool is_stream);
-/* What stands behind the result, each once. */
+/* These build the clauses that follow the result. Each may occur once. */
 trc_method_t *trc_build_clauses(trc_parser_t *parser);
 trc_method_t *trc_build_raises(trc_parser_t *parser, trc_method_t *method, trc_place_t place, trc_raised_t *raised);
 trc_raised_t *trc_build_raised(trc_parser_t *parser, trc_raised_t *list, trc_path_t path);

@@ -18,7 +18,7 @@ const char *trc_c_upper(trp_arena_t *arena, const char *name);
 /* "BANK_TROUPE_H", the include guard of the generated header. */
 const char *trc_c_guard(trp_arena_t *arena, const trc_contract_t *contract);
 
-/* Of a built-in type or an enum "uint64_t", "bank_currency_t"; of a message "bank_account_t". */
+/* Returns a type's name in C: "uint64_t" if built in, "bank_currency_t" for an enum, "bank_account_t" for a message. */
 const char *trc_c_type(trp_arena_t *arena, const trc_type_t *type);
 
 /* A comment of these lines at an indentation; nothing for NULL. `note` (NULL: none) is added to it. */

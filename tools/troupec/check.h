@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* What a contract must be besides well written. The parts are run in this order; later ones rely on what the
+/* The checks of a contract beyond its syntax. The parts are run in this order; later ones rely on what the
  * earlier ones have found to be right.
  *
  * Thread rule: works on its session. */

@@ -14,7 +14,7 @@
 
 typedef struct generated_name {
     const char *text;
-    trc_place_t place; /* What it is made for. */
+    trc_place_t place; /* The place of the item that the name is made for. */
 } generated_name_t;
 
 typedef struct generated {
@@ -24,7 +24,7 @@ typedef struct generated {
     size_t capacity;
 } generated_t;
 
-/* What is put behind "bank_account", by the kind of the declaration; ended by NULL. generate_*.c and <troupe/typed.h>
+/* The suffixes of "bank_account", by the kind of the declaration; ended by NULL. generate_*.c and <troupe/typed.h>
  * write them. Tags of structs and enums are not among them: they may be called as a function is. */
 static const char *const generated_enum[] = {"_t", "_choices", "_name", "_numbers", "_reserved", NULL};
 static const char *const generated_message[] = {
@@ -212,7 +212,7 @@ static void generated_warn_system(trc_session_t *session, const trc_contract_t *
 
 void trc_check_generated(trc_session_t *session, const trc_contract_t *contract)
 {
-    /* What is gathered is of no use afterwards. */
+    /* The gathered names are not needed afterwards. */
     trp_arena_t scratch = TRP_ARENA_INIT;
     generated_t generated = {.arena = &scratch};
     for (const trc_contract_t *at = session->contracts; at != NULL; at = at->next) {

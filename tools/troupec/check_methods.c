@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* What methods take, give and raise. */
+/* Checks the requests, results and errors of methods. */
 
 #include <string.h>
 

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* What the types of fields are, and what may be said of them. */
+/* Resolves the types of fields, and checks their forms and limits. */
 
 #include <string.h>
 
@@ -11,7 +11,7 @@
 
 #define TYPES_CANDIDATES_MAX (TRC_DECLARATIONS_MAX + TRC_BUILTINS_LEN + TRC_FILES_MAX)
 
-/* What people write who come from elsewhere. */
+/* Other languages' names of types, each with the name to use here. */
 static const char *const types_foreign[][2] = {
     {"string", "text"}, {"str", "text"},   {"char", "u8"},      {"byte", "u8"},    {"int", "i32"},
     {"uint", "u32"},    {"long", "i64"},   {"int8", "i8"},      {"int16", "i16"},  {"int32", "i32"},
@@ -135,7 +135,7 @@ static void types_check_plain(trc_session_t *session, const trc_contract_t *cont
     }
 }
 
-/* What a list, a map or `?` is about: a plain type. */
+/* Checks the inner type of a list, a map or `?`, which must be a plain type. */
 static void types_check_inner(trc_session_t *session, const trc_contract_t *contract, trc_type_t *type)
 {
     if (type->form == TRC_FORM_PLAIN) {

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* What the commands do, but for the writing of code. */
+/* The work of the commands, except for generating code. */
 
 #include "command.h"
 

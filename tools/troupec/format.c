@@ -9,7 +9,7 @@
 #include <string.h>
 
 #define FORMAT_INDENT 4u
-#define FORMAT_INDENT_MORE 8u /* What goes on on another line. */
+#define FORMAT_INDENT_MORE 8u /* The extra indent of a continued line. */
 
 #define FORMAT_SPACE 1 /* Between it and the token before. */
 #define FORMAT_BREAK 2 /* A line that is too long may end before it. */
@@ -24,12 +24,12 @@ typedef struct format_line {
 typedef struct format {
     trc_session_t *session;
     const trc_source_t *source;
-    uint8_t *flags;    /* Of each token. */
+    uint8_t *flags;    /* The flags of each token. */
     uint32_t at;       /* Index of the next token. */
-    bool is_inside;    /* Of a declaration's braces. */
+    bool is_inside;    /* The position is inside a declaration's braces. */
     bool is_first;     /* Nothing is before it, in the file or in its braces. */
-    bool is_after_end; /* Of a declaration of several lines. */
-    trc_out_t line;    /* What is being written. */
+    bool is_after_end; /* A declaration of several lines has just ended. */
+    trc_out_t line;    /* The line that is being written. */
     bool is_fresh;     /* It has an indentation at most. */
     bool has_gap;
     format_line_t *first;
@@ -64,7 +64,7 @@ static bool format_is_behind(const format_t *format, uint32_t index)
     return index > 0 && format_is_remark(format, index) && format_lines_between(format, index - 1, index) == 0;
 }
 
-/* Of the tokens from `from` to `to`, itself included, on one line. */
+/* Returns the width on one line of the tokens from `from` to `to`, inclusive. */
 static size_t format_width_of(const format_t *format, uint32_t from, uint32_t to)
 {
     size_t width = 0;

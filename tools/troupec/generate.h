@@ -48,7 +48,7 @@ void trc_generate_servant_head(trc_generator_t *generator, const char *name, con
 void trc_generate_entry(trc_generator_t *generator, size_t indent, const char *name, const char *value);
 /* The numbers that must not come back, if there are any: their array. */
 void trc_generate_reserved(trc_generator_t *generator, const trc_declaration_t *declaration);
-/* What a table says of that array, and of the contract's revision. */
+/* Writes a table's entries for that array, and for the contract's revision. */
 void trc_generate_history_entries(trc_generator_t *generator, const trc_declaration_t *declaration);
 
 #endif

@@ -62,7 +62,7 @@ static void header_declarations(trc_generator_t *generator)
             header_message(generator, message);
         }
     }
-    /* What maps point to may hold any message: it comes behind all of them. */
+    /* A map's entry may hold any message, so the entries come behind all messages. */
     for (trc_declaration_t *message = first; message != NULL; message = message->next) {
         if (trc_declaration_has_fields(message)) {
             trc_generate_entries(generator, message);

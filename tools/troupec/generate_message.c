@@ -13,7 +13,7 @@
 #include "generate.h"
 
 #define MESSAGE_INDENT 4u
-/* Of a macro's text: what is left of " \" at the end of a line. */
+/* The width of a macro's text, without the " \" at the end of a line. */
 #define MESSAGE_MACRO_WIDTH 98u
 #define MESSAGE_MACRO_INDENT 8u
 #define MESSAGE_MACRO_INDENT_MORE 12u
@@ -27,7 +27,8 @@ static const char *message_entry_name(trc_generator_t *generator, const trc_decl
     return trc_arena_format(arena, "%s_%s_entry", trc_c_name(arena, message), field->name.text);
 }
 
-/* What a list or a map points to. Messages are named by their tags, as their structs may be yet to come. */
+/* Returns the type that a list or a map points to. Messages are named by their tags, as their structs may come
+ * later. */
 static const char *message_element(trc_generator_t *generator, const trc_declaration_t *message,
                                    const trc_member_t *field)
 {
@@ -78,7 +79,7 @@ static void message_member(trc_generator_t *generator, const trc_declaration_t *
 
 /* ---- initializers ------------------------------------------------------------------------------ */
 
-/* What stands for nothing in a member of that type. */
+/* Returns the empty value for a member of that type. */
 static const char *message_blank(trc_generator_t *generator, const trc_type_t *type)
 {
     trp_arena_t *arena = &generator->session->arena;

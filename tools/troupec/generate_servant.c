@@ -10,7 +10,7 @@
 #include "generate.h"
 #include "layout.h"
 
-#define SERVANT_LINE_SIZE_MAX 84u /* Of a description, before the last byte. */
+#define SERVANT_LINE_SIZE_MAX 84u /* The width of a description's line, before the last byte. */
 
 /* ---- tables ------------------------------------------------------------------------------------ */
 
@@ -140,7 +140,7 @@ static void servant_service(trc_generator_t *generator, const char *name, const 
 
 /* ---- serving ----------------------------------------------------------------------------------- */
 
-/* What finds the program's function of a method, and calls it with its own types. */
+/* Writes the function that finds the program's function for a method, and calls it with the method's own types. */
 static void servant_function(trc_generator_t *generator, const char *name, const trc_member_t *method)
 {
     trp_arena_t *arena = &generator->session->arena;

@@ -63,7 +63,7 @@ void trc_generate_error(trc_generator_t *generator, const trc_declaration_t *err
 
 /* ---- methods ----------------------------------------------------------------------------------- */
 
-/* What a program implements: a struct with a function for each method. */
+/* Writes the struct that a program implements, with a function for each method. */
 static void service_methods(trc_generator_t *generator, const trc_declaration_t *service, const char *name)
 {
     trp_arena_t *arena = &generator->session->arena;
@@ -97,7 +97,7 @@ typedef struct service_call {
 } service_call_t;
 
 /* One way to call a method: `first` and `last` are its parameters around those that all ways have, `end` is what
- * the room's function gets besides the request. */
+ * the rpc module's function gets besides the request. */
 static void service_call(trc_generator_t *generator, const service_call_t *call, const service_parameters_t *first,
                          const service_parameters_t *last, const char *suffix, const char *end)
 {

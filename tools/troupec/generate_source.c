@@ -136,7 +136,7 @@ static const char *source_offset(trp_arena_t *arena, const char *name, const cha
     return trc_arena_format(arena, "offsetof(%s_t, %s%s%s)", name, prefix, member, suffix);
 }
 
-/* What lists and maps have besides. */
+/* Writes the entries that only lists and maps have. */
 static void source_elements(trc_generator_t *generator, const char *name, const trc_member_t *field)
 {
     trp_arena_t *arena = &generator->session->arena;

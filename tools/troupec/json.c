@@ -7,7 +7,7 @@
 #include "base/json_writer.h"
 #include "session.h"
 
-#define JSON_DEPTH_SPREAD 4u /* What lies deeper stands on one line. */
+#define JSON_DEPTH_SPREAD 4u /* Deeper values are written on one line. */
 
 /* ---- writing ----------------------------------------------------------------------------------- */
 

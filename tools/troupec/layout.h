@@ -22,8 +22,8 @@ typedef struct trc_description {
 /* The contract with its own messages, errors and services. What it imports is reached through them. */
 const troupe_contract_t *trc_layout_make(trc_session_t *session, const trc_contract_t *contract);
 
-/* Of a contract that trc_layout_make was called for: the hash of a message's description, and the description of a
- * service. What is too large to be described is reported. */
+/* After trc_layout_make has run for the contract, these return the hash of a message's description, and the description
+ * of a service. What is too large to be described is reported. */
 uint64_t trc_layout_hash(trc_session_t *session, trc_declaration_t *message);
 trc_description_t trc_layout_describe(trc_session_t *session, const trc_declaration_t *service);
 /* Makes the whole contract, and describes it. */

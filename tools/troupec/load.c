@@ -203,7 +203,7 @@ static bool load_finish(trc_session_t *session, trc_contract_t *contract)
         contract->is_whole = contract->is_whole && import->contract != NULL;
     }
     contract->is_loading = false;
-    /* What lacks a part would only be complained about for that. */
+    /* If a part is missing, the checks would only report the consequences. */
     contract->is_whole = contract->is_whole && trc_check(session, contract);
     return contract->is_whole;
 }

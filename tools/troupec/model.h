@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* What a contract says, as the parser leaves it and the checks complete it. All of it lies in the arena of
+/* The model of a contract, as the parser leaves it and the checks complete it. All of it lies in the arena of
  * its session; names are zero-terminated.
  *
  *     contract -> declarations -> members (fields, values, methods) -> types -> declarations
@@ -21,7 +21,7 @@
 #define TRC_NUMBER_MAX TROUPE_LAYOUT_NUMBER_MAX
 #define TRC_NAME_SIZE_MAX 48u      /* Bytes. */
 #define TRC_PERMIT_SIZE_MAX 64u    /* Bytes. */
-#define TRC_DECLARATIONS_MAX 1024u /* Of one contract. */
+#define TRC_DECLARATIONS_MAX 1024u /* The most declarations in one contract. */
 #define TRC_MEMBERS_MAX 1024u      /* Values of an enum, methods of a service. */
 #define TRC_FIELDS_MAX TROUPE_LAYOUT_FIELDS_MAX
 #define TRC_RAISED_MAX 64u           /* Errors of a method. */
@@ -61,8 +61,8 @@ typedef enum trc_form {
 typedef struct trc_type {
     trc_form_t form;
     trc_place_t place;
-    troupe_value_t value; /* Of a plain type, once it is resolved. */
-    trc_path_t path;      /* Of a plain type: its name. */
+    troupe_value_t value; /* A plain type's kind of value, once it is resolved. */
+    trc_path_t path;      /* A plain type's name. */
     trc_number_t limit;   /* Bytes or elements. */
     struct trc_type *key;
     struct trc_type *inner;
@@ -79,7 +79,7 @@ typedef struct trc_constant {
     trc_place_t place;
     const char *text; /* As written, without quotes and escapes, with its sign. */
     size_t size;
-    /* Of the field's type, once it is checked. */
+    /* The value in the field's type, once it is checked. */
     uint64_t u; /* Unsigned integers, bool, the number of an enum's value. */
     int64_t i;
     double f;
@@ -108,9 +108,9 @@ typedef struct trc_member {
     trc_name_t name; /* None: the number is reserved. */
     const char *doc; /* Lines without their `///`; NULL: none. */
     trc_place_t place;
-    trc_type_t *type;       /* Of a field. */
-    trc_constant_t *preset; /* Of a field; NULL: none. */
-    trc_method_t *method;   /* Of a method. */
+    trc_type_t *type;       /* Only a field has a type. */
+    trc_constant_t *preset; /* A field's default; NULL: none. */
+    trc_method_t *method;   /* Only a method has this. */
 } trc_member_t;
 
 typedef enum trc_declaration_kind {
@@ -127,23 +127,23 @@ struct trc_declaration {
     trc_name_t name;
     const char *doc;
     trc_place_t place;
-    trc_number_t number;   /* Of an error. */
-    trc_number_t limit;    /* Of a message and an error: bytes when packed. */
+    trc_number_t number;   /* An error's number. */
+    trc_number_t limit;    /* The most bytes of a packed message or error. */
     trc_member_t *members; /* In the order of the file, without reserved ones. */
     trc_member_t *reserved;
     size_t members_len;
-    /* Of messages and errors, by trc_check_sizes. */
+    /* trc_check_sizes sets these for messages and errors. */
     uint32_t struct_size;
     uint32_t nesting_below; /* Levels of messages by value in it. */
     uint32_t nesting;       /* The same and itself; 0: not known yet. */
     bool is_visited;
     bool is_written;  /* To the generated header. */
     bool is_complete; /* Its C++ struct holds no message that comes later. */
-    /* What it is at run time, by trc_layout_make. */
+    /* The declaration's form at run time, which trc_layout_make sets. */
     troupe_layout_t *layout;
     troupe_layout_enum_t *choices;
     troupe_service_t *service;
-    /* Of messages and errors, by trc_layout_hash. */
+    /* trc_layout_hash uses these for messages and errors. */
     const trc_declaration_t *reached_from; /* The message whose search came here last. */
     trc_declaration_t *next_reached;
     uint32_t reach; /* How many messages this one leads to, itself included; 0: it has no hash yet. */

@@ -10,7 +10,7 @@
 }
 
 %code {
-/* Of the stack, which never grows: only types nest, and none of them as deep. */
+/* The depth of the stack, which never grows: only types nest, and none of them as deep. */
 #define YYMAXDEPTH 200
 #define YYLLOC_DEFAULT(current, rhs, len)                                                          \
     ((current) = (len) > 0 ? (trc_place_t){YYRHSLOC(rhs, 1).source, YYRHSLOC(rhs, 1).begin,        \
@@ -170,7 +170,7 @@ number: "a number" { $$ = trc_build_number(parser, @$); };
 
 name: "a name" { $$ = trc_build_name(parser, @$); };
 
-/* What has a number before it may be called as it likes. */
+/* An item that has a number before it may have any name, even a keyword. */
 word: name
     | "`contract`" { $$ = trc_build_name(parser, @$); }
     | "`revision`" { $$ = trc_build_name(parser, @$); }

@@ -10,7 +10,7 @@
 #include "base/text.h"
 
 #define REPORT_INDENT 4
-/* Of a long line only what is near the place is shown. */
+/* If a line is long, only the part near the place is shown. */
 #define REPORT_BEFORE_MAX 80
 #define REPORT_LINE_MAX 120
 

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* What is wrong with a contract, told as people need it:
+/* Reports a contract's errors in a form that people can read:
  *
  *     bank.troupe:3:14: error: there is no type `txt`
  *         2 owner: txt(64);
@@ -37,7 +37,7 @@ typedef struct trc_report {
     trp_arena_t *arena;
     bool is_warnings; /* The entries are printed as warnings. */
     trc_error_t errors[TRC_ERRORS_MAX];
-    size_t len; /* Of all errors, also of those for which there was no room. */
+    size_t len; /* Counts all errors, also those that did not fit. */
 } trc_report_t;
 
 /* An error at a place; a place without a source is none in particular. */

@@ -13,7 +13,7 @@
 }
 
 %{
-/* What flex defines is for this file alone. */
+/* The functions that flex defines are for this file alone. */
 #define YY_DECL static trc_token_kind_t scan_next(yyscan_t yyscanner)
 YY_DECL;
 

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* What is said when the grammar can't go on.
+/* The messages for syntax errors.
  *
  * Thread rule: works on its parser. */
 

@@ -16,7 +16,7 @@
 #define TREE_LEAVES 1000000u
 #define TREE_SUM ((uint64_t)TREE_LEAVES * (TREE_LEAVES - 1) / 2)
 
-/* What a parent tells its child, and a child its parent: one message type serves both ways. */
+/* The message from a parent to its child, and from a child to its parent: one type serves both ways. */
 typedef struct branch_order {
     uint64_t sum;             /* Up. */
     const bench_node_t *node; /* Down, from here on. */

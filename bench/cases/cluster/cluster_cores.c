@@ -15,7 +15,7 @@
 #define CORES_LIMIT_NS (120 * WORLD_S) /* For views to become equal. */
 #define CORES_TAIL_NS (5 * WORLD_S)    /* For the gossip to end after that. */
 #define CORES_PAUSES_LEN 100
-#define CORES_PAUSES_ROUNDS 120 /* Of 30 s. */
+#define CORES_PAUSES_ROUNDS 120 /* Each round lasts 30 s. */
 
 typedef struct cores {
     bench_report_t *report;

@@ -16,7 +16,7 @@
 
 #define BENCH_CLUSTER_KIND "cluster"
 #define BENCH_CLUSTER_NODES_MAX 303
-#define BENCH_CLUSTER_PATIENCE_MS 160000 /* Of a node that waits for something. */
+#define BENCH_CLUSTER_PATIENCE_MS 160000 /* The longest time that a node waits for anything. */
 #define BENCH_CLUSTER_MESSAGES 20        /* That each node publishes, */
 #define BENCH_CLUSTER_PERIOD_MS 500      /* one in each period. */
 

@@ -30,7 +30,7 @@ static_assert(sizeof(receiver_t) <= BENCH_ENTITY_STATE_SIZE, "the state holds a 
 typedef struct sender {
     const bench_entity_load_t *load;
     troupe_ref_t boss;
-    uint64_t index; /* Of the next receiver. */
+    uint64_t index; /* The index of the next receiver. */
     uint64_t round; /* Messages that it has got. */
     uint64_t unsent;
     uint64_t unanswered;

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* What the HTTP monitor costs: a node that is watched against the same node alone, and the scrape of a large node. */
+/* The cost of the HTTP monitor: a node that is watched against the same node alone, and the scrape of a large node. */
 
 #include <arpa/inet.h>
 #include <pthread.h>

@@ -35,7 +35,7 @@ struct Takes {
     static constexpr auto stream = &Stub::Take1;
 };
 
-// What one thread does of a run.
+// One thread's share of a run.
 struct Share {
     std::unique_ptr<Stub> stub;
     uint64_t calls = 0;

@@ -20,7 +20,7 @@ namespace
 using Streams = load::Counter::Service;
 using Service = load::Counter::WithAsyncMethod_Ping2<load::Counter::WithAsyncMethod_Take2<Streams>>;
 
-constexpr int calls_ready = 512; // Of each method and queue: as many as may come at once.
+constexpr int calls_ready = 512; // Calls kept ready for each method and queue: as many as may come at once.
 
 template <class Request> grpc::Status count_all(grpc::ServerReader<Request> *reader, load::Tally *tally)
 {

@@ -44,7 +44,7 @@ typedef struct mix_source {
     _Atomic uint64_t refused;
     mix_head_t *message;
     uint32_t rate;
-    uint64_t due_ns;      /* Of the next message, if the source has a rate. */
+    uint64_t due_ns;      /* When the next message is due, if the source has a rate. */
     uint64_t timed_after; /* A sequence number, as is the next. */
     uint64_t last;
 } mix_source_t;

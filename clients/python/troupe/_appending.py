@@ -51,7 +51,7 @@ class Appending:
         self.bodies = [encode_entry(body, headers, type, key)
                        for body, key in zip(bodies, one_for_each("keys", keys, len(bodies)))]
         self.route = self.session.route_append(topic, "", delay)
-        self.seqs: dict[int, int | None] = {}  # Of the entries that are stored.
+        self.seqs: dict[int, int | None] = {}  # The sequence numbers of the entries that are stored.
         self.refused: dict[int, IdInUse] = {}
         self.error: Error | None = None  # The first one. No entry is sent after it.
         self.sent = self.answered = self.size = 0

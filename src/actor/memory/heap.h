@@ -48,7 +48,7 @@ typedef struct trp_heap {
     trp_list_t idle_slabs; /* Slabs with idle pages. */
     trp_list_t cache;      /* Idle large blocks. */
     trp_shared_blocks_t shared;
-    size_t cache_size;   /* Of both caches. */
+    size_t cache_size;   /* The size of both caches. */
     size_t pages_size;   /* The resident bytes of all slabs. */
     _Atomic size_t idle; /* Bytes. Relaxed: it orders nothing. */
     size_t idle_low;     /* The lowest `idle` since the depot has reset this. */

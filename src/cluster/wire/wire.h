@@ -99,7 +99,7 @@ typedef struct trp_wire {
 /* A change of the settled set: from the one of `epoch - 1` to the one of `epoch`. */
 typedef struct trp_member_change {
     uint64_t epoch;
-    uint64_t ballot; /* Of two proposals for an epoch the higher (ballot, proposer) counts. */
+    uint64_t ballot; /* Among proposals for an epoch, the highest (ballot, proposer) counts. */
     uint64_t proposer;
     uint64_t base;   /* Hash of the set before, */
     uint64_t result; /* and after. */

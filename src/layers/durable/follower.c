@@ -25,7 +25,7 @@ typedef struct follower {
     bool has_all; /* The last page was empty, so the entries up to `end_seq` are gone. */
     bool is_asking;
     trp_buf_t page;
-    trp_view_t rest; /* Of `page`. */
+    trp_view_t rest; /* The unread part of `page`. */
     trp_feed_t feed;
 } follower_t;
 

@@ -14,7 +14,7 @@
 #include "durable/producer.h"
 #include "durable/reader.h"
 
-#define RESULT_WAIT_MS 2000u  /* Of one request. A crash of the owner can go unnoticed for this long. */
+#define RESULT_WAIT_MS 2000u  /* The timeout of one request. A crash of the owner can go unnoticed for this long. */
 #define RESULT_GRACE_MS 5000u /* After the caller's time, the topic has this long to name the state. */
 
 /* ---- giving ---------------------------------------------------------------------------------- */

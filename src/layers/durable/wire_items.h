@@ -38,7 +38,7 @@ enum { TRP_DURABLE_STORED, TRP_DURABLE_DUPLICATE, TRP_DURABLE_ID_IN_USE };
 
 /* The fate of one published entry. */
 typedef struct trp_durable_receipt {
-    uint64_t seq; /* Of the entry, or of that earlier one. TROUPE_DURABLE_END: it is delayed. */
+    uint64_t seq; /* The entry's number; for a duplicate, the original's. TROUPE_DURABLE_END: it is delayed. */
     uint64_t outcome;
 } trp_durable_receipt_t;
 

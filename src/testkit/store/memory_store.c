@@ -37,7 +37,7 @@ struct memory_node {
     bool is_added; /* By the last transaction. */
     bool is_removed;
     troupe_store_row_t row;
-    char bytes[]; /* Of the row's texts. */
+    char bytes[]; /* The bytes of the row's texts. */
 };
 
 typedef struct memory_store {

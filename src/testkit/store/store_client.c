@@ -47,7 +47,7 @@ typedef struct client_call {
     client_visit_t *visits;
     size_t visits_len;
     size_t visits_capacity;
-    trp_arena_t arena; /* Of the items. */
+    trp_arena_t arena; /* Holds the items. */
     client_item_t *items;
     client_item_t **items_end;
 } client_call_t;

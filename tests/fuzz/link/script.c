@@ -15,7 +15,7 @@
 #define SCRIPT_HEAD_SIZE 4u
 #define SCRIPT_WORD_SIZE 8u
 #define SCRIPT_SEND_SIZE_MAX 60000u
-#define SCRIPT_BULK_SIZE_MAX (2u << 20) /* Of the large bodies that wait for one peer. */
+#define SCRIPT_BULK_SIZE_MAX (2u << 20) /* The total size of the large bodies that wait for one peer. */
 
 static remote_t remotes[REMOTE_LEN];
 

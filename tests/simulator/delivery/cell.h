@@ -112,7 +112,7 @@ typedef struct cell_message {
     cell_life_t *receiver; /* At the time of the send; NULL: none had started. */
     uint64_t sent_ms;
     bool has_result;
-    troupe_err_t result; /* Of the send, or of its answer. */
+    troupe_err_t result; /* The result of the send, or of its answer. */
     uint32_t arrivals;
 } cell_message_t;
 

@@ -20,11 +20,11 @@
 /* The body of an entry. */
 typedef struct change {
     uint32_t book; /* CHANGES_BOOKS: it is a producer's. */
-    uint32_t seq;  /* Of the book's event. */
+    uint32_t seq;  /* The number of the book's event. */
     uint64_t value;
 } change_t;
 
-/* What is known of one value. */
+/* The known facts about one value. */
 typedef struct fate {
     bool is_handled;
     bool is_confirmed; /* To a producer. */
@@ -37,7 +37,7 @@ typedef struct member {
     troupe_ref_t producer;
 } member_t;
 
-static fate_t fates[2][CHANGES_MAX]; /* Of books, and of producers. */
+static fate_t fates[2][CHANGES_MAX]; /* One row for books, and one for producers. */
 static uint64_t produced;
 static change_t entries[CHANGES_MAX]; /* The topic, as it was last read. */
 static uint32_t entries_len;

@@ -1,8 +1,8 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* What a cloud does to a cluster: its plans, the foreign node that gets a lost address, and the cases in which the rules
- * of src/cluster/README.md let nodes wait. */
+/* A cloud's effects on a cluster: its plans, the foreign node that gets a lost address, and the cases in which the
+ * rules of src/cluster/README.md let nodes wait. */
 
 #ifndef TROUPE_SIMULATOR_CLOUD_H
 #define TROUPE_SIMULATOR_CLOUD_H

@@ -28,7 +28,7 @@ typedef struct feeds_member {
     uint64_t ticks;
     bool is_subscribed[FEEDS_NAMES];
     uint64_t view[FEEDS_NAMES];
-    uint32_t markers[2]; /* Of the watcher, and of the follower. */
+    uint32_t markers[2]; /* The watcher's count of markers, and the follower's. */
     uint64_t seq;        /* Its last entry. */
 } feeds_member_t;
 

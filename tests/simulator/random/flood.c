@@ -5,7 +5,7 @@
 
 #include <inttypes.h>
 
-#define FLOOD_SEEDS 32u /* Of so many seeds in a row, these have a flood: */
+#define FLOOD_SEEDS 32u /* In each run of so many seeds, those from FIRST to LAST have a flood. */
 #define FLOOD_SEED_FIRST 13u
 #define FLOOD_SEED_LAST 18u
 #define FLOOD_LEN 1400u /* More than a mailbox holds. */

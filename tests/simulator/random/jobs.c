@@ -33,7 +33,7 @@ typedef struct job {
 } job_t;
 
 typedef struct job_key {
-    uint64_t last_seq; /* Of the job that has begun last. */
+    uint64_t last_seq; /* The number of the job that has begun last. */
     uint64_t running;  /* That job, or 0 once its worker has given a verdict. */
     const life_t *worker;
 } job_key_t;

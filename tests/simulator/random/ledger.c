@@ -45,14 +45,14 @@ typedef struct item {
     uint32_t handled_ms;
 } item_t;
 
-/* What is known of one key. */
+/* The known facts about one key. */
 typedef struct account {
     ledger_kind_t kind;
     const char *key;
     const life_t *owner; /* That ran it last, */
     uint64_t epoch;      /* and its epoch. */
     uint64_t count;
-    const life_t *handler; /* Of the last message. */
+    const life_t *handler; /* The life that handled the last message. */
     uint64_t handled_ms;
     uint64_t sent[RECORD_LIVES_MAX];
     uint64_t heard[RECORD_LIVES_MAX];
@@ -69,7 +69,7 @@ typedef struct entity {
     const life_t *life;
     account_t *account;
     uint64_t count;
-    uint64_t tag; /* Of its last saved state. */
+    uint64_t tag; /* The tag of its last saved state. */
     uint64_t began_ms;
     bool has_handled;
 } entity_t;
@@ -87,7 +87,7 @@ typedef struct client {
 
 static account_t accounts[TRACKING_KEYS];
 static uint64_t values_len;
-static item_t confirmed[LEDGER_VALUES_MAX]; /* Of books, by value. The others have the count 0. */
+static item_t confirmed[LEDGER_VALUES_MAX]; /* The confirmed items of books, by value. The others have the count 0. */
 static bool has_lost_commits[RECORD_LIVES_MAX];
 static uint8_t stored[LEDGER_VALUES_MAX];
 static uint64_t stored_epoch;

@@ -442,7 +442,7 @@ static uint64_t founded_ms(const life_t *life)
     return first_ms;
 }
 
-/* Of two clusters, the one that was serving first stays. One that has lost its majority does not serve. */
+/* If there are two clusters, the one that was serving first stays. One that has lost its majority does not serve. */
 static bool must_yield(const life_t *life)
 {
     for (uint32_t i = 0; i < record.lives_len && life->has_yielded; i++) {

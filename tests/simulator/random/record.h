@@ -19,7 +19,7 @@
 /* The longest delays of TCP and of the link before they try again. */
 #define RECORD_RECOVERY_MS 12000u
 
-/* What one incarnation has been told about another. */
+/* The news that one incarnation has been told about another. */
 typedef struct opinion {
     uint64_t uid; /* The membership that this is about. A guest has a new one after each outage. */
     bool is_member;
@@ -31,7 +31,7 @@ typedef struct opinion {
     bool is_own_verdict;
 } opinion_t;
 
-/* What one incarnation has sent to another, and what has arrived. */
+/* The messages that one incarnation has sent to another, and those that have arrived. */
 typedef struct stream {
     uint64_t told;
     uint64_t told_ms; /* When the last tell was sent. */
@@ -91,7 +91,7 @@ typedef struct life {
     bool is_subscribed[RECORD_TOPICS];
     uint32_t requests_open;
     stream_t streams[RECORD_LIVES_MAX]; /* To each other life. */
-    uint64_t published_stamp;           /* Of its latest publish. */
+    uint64_t published_stamp;           /* The stamp of its latest publish. */
     bool has_read_back;                 /* An entry that it appended after the last fault. */
 } life_t;
 

@@ -45,7 +45,7 @@ typedef enum excuse {
     EXCUSE_LEN,
 } excuse_t;
 
-/* Of one run. Each word has a bit for each excuse_t. */
+/* The tally of one run. Each word has a bit for each excuse_t. */
 typedef struct tally {
     uint32_t met[TALLY_INVARIANTS];
     uint32_t violated[TALLY_INVARIANTS];

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* What the simulated nodes do, and the invariants of their messages. Each node has one worker, which
+/* The work of the simulated nodes, and the invariants of their messages. Each node has one worker, which
  * publishes, tells, asks, calls, appends to a history, and changes its subscriptions. */
 
 #ifndef TROUPE_SIMULATOR_WORKLOAD_H

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* What a packed message has that its layout does not know. */
+/* Tests the parts of a packed message that its layout does not know. */
 
 #include "contract/unknown.h"
 #include "support/check.h"

@@ -84,7 +84,7 @@ static bool says(redis_server_t *server, const char *command, const char *words)
     return has;
 }
 
-/* What `a` broadcasts reaches the client of `b`, maybe behind gaps. */
+/* Checks that a broadcast of `a` reaches the client of `b`, maybe behind gaps. */
 static void expect_to_cross(const char *data)
 {
     SOON(outpost_info(&a).is_connected && outpost_info(&b).is_connected);

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* What libzmq does at its edges: signals, lost wake-ups, shortages, and peers that misuse ZMTP. The program's own
+/* Tests libzmq's edge cases: signals, lost wake-ups, shortages, and peers that misuse ZMTP. The program's own
  * zmq_msg_send stands before the library's. */
 
 #include <dlfcn.h>

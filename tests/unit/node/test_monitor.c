@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* What programs add to the monitor, and the table of the busiest keys. tests/monitor has the HTTP side. */
+/* Tests programs' additions to the monitor, and the table of the busiest keys. tests/monitor has the HTTP side. */
 
 #include <stdio.h>
 #include <string.h>

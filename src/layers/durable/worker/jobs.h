@@ -48,7 +48,7 @@ typedef struct trp_job {
     pthread_t thread;
     _Atomic uint64_t begun_ns; /* When the batch began; 0: none runs. */
     _Atomic uint64_t until_ns; /* A stop waits until then. */
-    _Atomic uint64_t serial;   /* Of the FETCH that has brought the batch. */
+    _Atomic uint64_t serial;   /* The serial of the FETCH that has brought the batch. */
     _Atomic uint64_t seq;      /* The running entry; TROUPE_DURABLE_END: not known. */
     uint64_t renewed_ns;       /* Only the alarm uses the rest. */
     uint64_t leased_ns;

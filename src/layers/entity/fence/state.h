@@ -105,7 +105,7 @@ typedef struct trp_writer_outbox {
     char swept[TROUPE_ENTITY_KEY_SIZE_MAX]; /* The last topic that this sweep has reported. */
 } trp_writer_outbox_t;
 
-/* What the database must still be told. */
+/* The record of a loss that must still be written to the database. */
 typedef enum trp_loss {
     TRP_LOSS_NONE,
     TRP_LOSS_ROLLBACK,

@@ -75,7 +75,7 @@ static void inbound_actor_tell_gap(inbound_actor_t *inbound_actor)
         trp_hub_publish(inbound_actor->self, inbound_actor->hub, &gap) != TROUPE_OK) {
         return;
     }
-    /* Of its own drops, this node knows whether an order was among them. */
+    /* If this node dropped the broadcasts itself, it knows whether an order was among them. */
     if (inbound_actor->gap != TROUPE_BACKPLANE_GAP_DROPPED) {
         atomic_store(&inbound_actor->bridge->owes_recheck, true);
     }

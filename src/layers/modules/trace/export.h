@@ -29,7 +29,7 @@ typedef struct trp_collector {
     uint64_t timeout_ns; /* For an answer. */
     double sample_ratio;
     const char *head;                         /* The request's line and headers, but for the length. */
-    const trp_resource_attribute_t *resource; /* Of equal keys, the first counts. */
+    const trp_resource_attribute_t *resource; /* If attributes have equal keys, the first counts. */
 } trp_collector_t;
 
 /* The state of the module. It outlives the runtime. */

@@ -12,7 +12,7 @@ typedef struct presence_rows {
     trp_admin_session_t *session;
     uint64_t left; /* Until the limit. */
     bool is_cut;
-    troupe_err_t error; /* Of the client's connection. */
+    troupe_err_t error; /* The result of writing to the client's connection. */
 } presence_rows_t;
 
 static void presence_write(trp_json_t *json, const troupe_presence_t *presence)

@@ -33,7 +33,7 @@ typedef struct crowd {
     uint32_t size;
     uint32_t senders;
     uint32_t readers;
-    uint32_t sends; /* Of each sender. */
+    uint32_t sends; /* The sends of each sender. */
     uint32_t senders_started;
     uint32_t senders_ended;
     uint32_t readers_started;

@@ -8,7 +8,7 @@
 
 #include "simulator/random/program/deliveries.h"
 
-#define CYCLE_SENDS 8000u /* Of a slow client or a feeder's source. That is more than a node may hold. */
+#define CYCLE_SENDS 8000u /* The sends of a slow client or a feeder's source: more than a node may hold. */
 #define CYCLE_QUIET_MS 20000u
 
 /* A wait may fail because a node has quit or a fault has happened. Nothing else may end it. */

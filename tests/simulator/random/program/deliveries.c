@@ -12,7 +12,7 @@
 
 #define DELIVERIES_MAX (TRP_PLAN_FAULTS_MAX * (PROGRAM_SENDS_MAX + 1) + 1)
 #define DELIVERIES_JOB_WAIT_MS 2000u
-#define DELIVERIES_CAPACITY (1000u / PROGRAM_SLOW_MS) /* Of a slow server, in a second. */
+#define DELIVERIES_CAPACITY (1000u / PROGRAM_SLOW_MS) /* The requests that a slow server handles in a second. */
 
 typedef struct delivery {
     const step_t *sender;
@@ -279,7 +279,7 @@ static void audit_jobs(void)
     }
 }
 
-/* Of the requests of any one second, a server answers half of its capacity in time. */
+/* Among the requests of any one second, a server answers half of its capacity in time. */
 static void audit_requests(void)
 {
     const uint32_t servers = readers_staying() & ~readers_with(STEP_SPEED, SPEED_STUCK);

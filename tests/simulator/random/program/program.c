@@ -10,7 +10,7 @@
 #include "simulator/random/program/deliveries.h"
 
 #define PROGRAM_POLL_MS 100u
-#define PROGRAM_MEMORY_MAX ((uint64_t)48 << 20) /* Of a node. One sender offers up to 80 MB. */
+#define PROGRAM_MEMORY_MAX ((uint64_t)48 << 20) /* A node's limit. One sender offers up to 80 MB. */
 #define PROGRAM_VERDICT_MS 30000u               /* By then a failed node has been removed. */
 
 program_t program;

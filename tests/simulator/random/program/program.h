@@ -21,10 +21,10 @@
 
 #include "simulator/random/record.h"
 
-#define PROGRAM_SLOW_MS 10u      /* What one message costs a slow reader. */
-#define PROGRAM_STUCK_MS 15000u  /* What its first message costs a stuck reader. */
+#define PROGRAM_SLOW_MS 10u      /* The time that one message costs a slow reader. */
+#define PROGRAM_STUCK_MS 15000u  /* The time that its first message costs a stuck reader. */
 #define PROGRAM_STALL_MS 10000u  /* The default of flow.stall_ms. */
-#define PROGRAM_SENDS_MAX 10000u /* Of one sender. */
+#define PROGRAM_SENDS_MAX 10000u /* The most sends of one sender. */
 #define PROGRAM_PATIENCE_MS 600000u
 #define PROGRAM_BLACKOUT_MS 20000u /* A blackout of all nodes that is no longer ends none. */
 #define PROGRAM_UNLINKED_MS 10000u /* After so long without a link, a member is unlinked. */

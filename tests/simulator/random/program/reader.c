@@ -17,7 +17,7 @@ typedef struct reader {
     bool has_read;
     bool is_stashing;
     bool is_leaving;
-    troupe_ref_t asker; /* Of the request in progress. */
+    troupe_ref_t asker; /* The sender of the request in progress. */
     uint32_t number;
     troupe_history_position_t position;
 } reader_t;
