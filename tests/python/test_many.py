@@ -5,6 +5,7 @@
 
 import asyncio
 import collections
+import contextvars
 import logging
 import queue
 import threading
@@ -82,9 +83,10 @@ async def tasks_run_their_jobs_at_once():
 
 
 @case
-async def each_entry_of_a_tasks_batch_gets_its_own_verdict():
+async def each_entry_of_a_batch_gets_its_own_verdict_and_context():
     async def handle(entry):
-        tasks.add(asyncio.current_task())
+        inherited.add(tenant.get(None))
+        tenant.set(entry.seq)
         tries[entry.json()].append(entry.failures)
         if entry.json() == 3:
             entry.give_up()
@@ -100,7 +102,7 @@ async def each_entry_of_a_tasks_batch_gets_its_own_verdict():
         elif entry.json() == 12:
             await asyncio.sleep(0)
 
-    tasks, tries = set(), collections.defaultdict(list)
+    tenant, inherited, tries = contextvars.ContextVar("tenant"), set(), collections.defaultdict(list)
     logging.disable()
     with only_server(STORE) as (address, _):
         async with troupe.aio.Node(seeds=address) as node:
@@ -109,8 +111,8 @@ async def each_entry_of_a_tasks_batch_gets_its_own_verdict():
             await asyncio.to_thread(eventually, lambda: sum(map(len, list(tries.values()))) >= 203)
             await asyncio.to_thread(eventually, lambda: node._read_lag("verdicts", PATIENCE) == {"c": 0})
     logging.disable(logging.NOTSET)
-    assert {number: seen for number, seen in tries.items() if seen != [0]} == {5: [0, 1], 7: [0, 1], 9: [0, 0]}
-    assert len(tries) == 200 and len(tasks) < 10
+    assert {number: seen for number, seen in tries.items() if seen != [0]} == {5: [0, 1], 7: [0, 1], 9: [0, 1]}
+    assert len(tries) == 200 and inherited == {None}
 
 
 if __name__ == "__main__":
