@@ -66,7 +66,8 @@ static troupe_err_t followers_on_page(trp_durable_topic_t *topic, const trp_dura
         }
         rows = rest;
     }
-    const trp_durable_frame_t answer = {.op = TRP_DURABLE_FOLLOWED, .followed = {follow.next_seq, read->last}};
+    const trp_durable_frame_t answer = {.op = TRP_DURABLE_FOLLOWED,
+                                        .followed = {.next_seq = follow.next_seq, .last_seq = read->last}};
     return trp_durable_log_send_page(topic, read, follow.next_seq, &answer, rows);
 }
 

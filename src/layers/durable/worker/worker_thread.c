@@ -9,6 +9,7 @@
 #include "durable/worker/worker.h"
 
 /* The shortest time between two reports of progress. */
+#define WORKER_RECEIVER_WAIT_MS 3000u
 #define WORKER_PROGRESS_NS (50 * TRP_NS_PER_MS)
 
 /* A FETCH without an answer may still wait for the topic, which would hand entries to a worker that has gone.
@@ -21,6 +22,12 @@ static void worker_give_back(trp_worker_t *worker, troupe_inbox_t *inbox)
     trp_durable_repeat(&worker->client, inbox, &frame);
 }
 
+/* A receiver that confirms is another process, such as an operator's pager, and must not hold up its node's stop. */
+static uint64_t worker_stop_wait_ms(const trp_worker_t *worker)
+{
+    return worker->confirm != NULL ? trp_min(worker->timeout_ms, WORKER_RECEIVER_WAIT_MS) : worker->timeout_ms;
+}
+
 static troupe_err_t worker_progress(void *context)
 {
     trp_worker_t *worker = context;
@@ -31,7 +38,7 @@ static troupe_err_t worker_progress(void *context)
         return TROUPE_OK;
     }
     worker->progress_ns = trp_clock_now() + WORKER_PROGRESS_NS;
-    trp_job_extend(worker->job, worker->timeout_ms);
+    trp_job_extend(worker->job, worker_stop_wait_ms(worker));
     return trp_durable_client_tell(&worker->client, worker->inbox, &frame);
 }
 
@@ -76,7 +83,7 @@ static trp_worker_outcome_t worker_handle_in_thread(trp_worker_t *worker, const 
 {
     trp_durable_frame_t receipt;
     worker->timeout_ms = (uint32_t)batch->ack_timeout_ms;
-    trp_job_begin(worker->job, worker->fetch.serial - 1, worker->timeout_ms);
+    trp_job_begin(worker->job, worker->fetch.serial - 1, worker_stop_wait_ms(worker));
     if (trp_worker_make_receipt(worker, batch->entries, &receipt)) {
         (void)!trp_durable_client_tell(&worker->client, worker->inbox, &receipt);
     } else if (worker->fetch.is_by_speed && worker->confirm == NULL) {
