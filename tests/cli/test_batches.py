@@ -5,7 +5,6 @@
 """Commands send and print messages in batches. No message is late for that, and every failure is told exactly."""
 
 import contextlib
-import fcntl
 import json
 import os
 import select
@@ -124,19 +123,38 @@ def a_consumer_acknowledges_only_what_it_has_written():
             assert stage.start("sub", "t", "--consumer=c", stdout=full).wait(PATIENCE) == 1
         wait(PATIENCE, "the entries' return", lambda: stage.consumer()["in_flight"] == 0)
         assert stage.consumer()["lag"] == 10000
-        reader, writer = os.pipe()
-        fcntl.fcntl(writer, fcntl.F_SETPIPE_SZ, 4096)
-        sub = stage.start("sub", "t", "--consumer=c", "--raw", stdout=writer)
-        os.close(writer)
-        wait(PATIENCE, "a full pipe", lambda: stage.consumer()["lag"] < 9800)
-        sub.kill()
-        with open(reader) as pipe:
-            written = pipe.read().count("\n")
-        wait(PATIENCE, "the entries' return", lambda: stage.consumer()["in_flight"] == 0)
+        for taken in 10, 100, 300:
+            left = stage.consumer()["lag"]
+            sub = stage.start("sub", "t", "--consumer=c", "--raw")
+            head = subprocess.Popen(["head", f"-{taken}"], stdin=sub.stdout, stdout=subprocess.DEVNULL)
+            sub.stdout.close()
+            assert head.wait(PATIENCE) == 0 and sub.wait(PATIENCE) != 0
+            wait(PATIENCE, "the entries' return", lambda: stage.consumer()["in_flight"] == 0)
+            assert left - taken <= stage.consumer()["lag"] <= left - taken + 200
         left = stage.consumer()["lag"]
-        assert written - 200 <= 10000 - left <= written
         rest, _ = stage.tool("sub", "t", "--consumer=c", "--raw", f"--count={left}")
         assert rest == numbers(20001 - left, 20000).split()
+
+
+def a_reader_that_stalls_holds_up_no_stop():
+    with Stage() as stage:
+        stage.tool("pub", "t", "--durable", "--lines", given=numbers(1, 100))
+        stage.sub("t", "--consumer=c")
+        wait(PATIENCE, "an entry in the pipe", lambda: stage.consumer()["in_flight"] > 0)
+        stage.node.signal(signal.SIGTERM)
+        stage.node.process.wait(20 * SLOWNESS)  # Less than the consumer's timeout.
+
+
+def lines_stay_whole_in_a_shared_pipe():
+    with Stage() as stage:
+        reader, writer = os.pipe()
+        subs = [stage.start("sub", "t", "--raw", "--count=600", stdout=writer) for _ in range(2)]
+        os.close(writer)
+        assert [line_of(sub.stderr) for sub in subs] == ["subscribed"] * 2
+        lines = ["a" * 1900, "b" * 3000]
+        stage.tool("pub", "t", "--lines", given="\n".join(lines * 300))
+        with open(reader) as pipe:
+            assert set(pipe.read().splitlines()) == set(lines)
 
 
 def a_replay_keeps_its_order_and_stops_at_a_wrong_line():
@@ -157,5 +175,6 @@ def a_replay_keeps_its_order_and_stops_at_a_wrong_line():
 if __name__ == "__main__":
     sys.exit(run([each_durable_line_gets_its_number, durable_lines_share_their_commits,
                   a_slow_pipe_is_sent_and_printed_at_once, a_failure_names_the_lines_in_doubt,
-                  a_consumer_acknowledges_only_what_it_has_written,
+                  a_consumer_acknowledges_only_what_it_has_written, a_reader_that_stalls_holds_up_no_stop,
+                  lines_stay_whole_in_a_shared_pipe,
                   a_replay_keeps_its_order_and_stops_at_a_wrong_line]))
