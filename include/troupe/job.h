@@ -90,8 +90,9 @@ TROUPE_API troupe_err_t troupe_job_wait(troupe_node_t *node, const troupe_job_t 
  * to troupe_job_read. The errors of troupe_spawn and troupe_ask. */
 TROUPE_API troupe_err_t troupe_job_ask(troupe_actor_t *self, const troupe_job_t *job, uint32_t timeout_ms,
                                        troupe_reply_fn on_reply, void *context);
-/* For an event loop: asks the topic once, as troupe_inbox_entity_ask_begin does. The topic waits up to `wait_ms`, and at
- * most 2 s, so give the ask more time than that. If the job has not ended or the ask fails, ask again. */
+/* For an event loop: asks the topic once, as troupe_inbox_entity_ask_begin does, but without headers. The topic waits
+ * up to `wait_ms`, and at most 2 s, so give the ask more time than that. If the job has not ended or the ask fails, ask
+ * again. */
 TROUPE_API troupe_err_t troupe_inbox_job_ask_begin(troupe_inbox_t *inbox, const troupe_job_t *job, uint32_t wait_ms,
                                                    const troupe_ask_options_t *ask);
 /* Calls `fn` for the answer to either, and returns as troupe_job_wait does. EPROTOCOL: it is another message. Any

@@ -10,9 +10,11 @@
 #include "actor/api/threads.h"
 #include "base/cancel.h"
 #include "base/clock.h"
+#include "base/sized.h"
 #include "base/text.h"
 #include "durable/producer.h"
 #include "durable/reader.h"
+#include "entity/mail/send.h"
 
 #define RESULT_WAIT_MS 2000u  /* The timeout of one request. A crash of the owner can go unnoticed for this long. */
 #define RESULT_GRACE_MS 5000u /* After the caller's time, the topic has this long to name the state. */
@@ -158,6 +160,8 @@ troupe_err_t troupe_inbox_job_ask_begin(troupe_inbox_t *inbox, const troupe_job_
                                         const troupe_ask_options_t *ask)
 {
     TRP_REFUSE_NULL(NULL, inbox);
+    ask = TRP_SIZED_READ_OPTIONAL(ask);
+    TRP_REFUSE_IF(inbox, ask == NULL, TRP_RULE_SIZED(ask));
     troupe_node_t *node = trp_inbox_runtime(inbox)->node;
     TRP_CLEANUP(trp_buf_fini) trp_buf_t out = {.limit = TRP_DURABLE_FRAME_SIZE_MAX};
     trp_durable_client_t client;
@@ -166,8 +170,9 @@ troupe_err_t troupe_inbox_job_ask_begin(troupe_inbox_t *inbox, const troupe_job_
     const trp_durable_frame_t frame =
         result_frame(job->consumer, job->seq, trp_clock_now() + trp_clock_from_ms(wait_ms));
     TROUPE_TRY(trp_durable_put_frame(&out, &frame));
-    return troupe_inbox_entity_ask_begin(inbox, troupe_entity(client.kind, client.topic), ask, client.type, out.data,
-                                         out.size);
+    return trp_inbox_entity_ask_begin(inbox, troupe_entity(client.kind, client.topic),
+                                      &(trp_typed_body_t){client.type, out.data, out.size}, trp_view_make(NULL, 0),
+                                      ask);
 }
 
 /* ---- the child that waits for an actor ------------------------------------------------------- */
