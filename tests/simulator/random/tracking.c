@@ -251,7 +251,8 @@ static const tracked_t *tracking_find_missing(uint32_t may_drop)
         const tracked_t *item = &tracked[i - 1];
         const uint32_t hosts = 1u << item->at->host | (item->to != NULL ? 1u << item->to->host : 0);
         tap_t *tap = &unspent[item->at->index];
-        uint64_t *skips = tap->skips[item->stream] > 0 ? &tap->skips[item->stream] : &tap->unlogged_drops;
+        const bool is_logged = tap->skips[item->stream] + tap->drops[item->stream] > 0;
+        uint64_t *skips = is_logged ? &tap->skips[item->stream] : &tap->unlogged_drops;
         if (!item->has_arrived && item->timeout_ms != 0 && item->to == NULL && *skips > 0) {
             --*skips;
         } else if (!item->has_arrived && (item->stream < TRACKING_KEYS || has_later[item->stream]) &&
