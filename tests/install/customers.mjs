@@ -3,6 +3,7 @@
 
 // Customers of examples/shop, who buy until standard input ends:  node customers.mjs HUB_PORTS NATS_PORTS
 // Each checks every answer against a model of its own cart. No request is retried. Each line of output is one event.
+// A line of input is the note for all further items, and an empty line means none.
 
 import { createRequire } from "node:module";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -14,7 +15,9 @@ const nats = require("@nats-io/transport-node");
 const [hubPorts, natsPorts] = process.argv.slice(2).map((list) => list.split(","));
 const report = (event) => console.log(JSON.stringify(event));
 let isOver = false;
-process.stdin.on("end", () => (isOver = true)).resume();
+let note;
+process.stdin.on("data", (line) => (note = String(line).trim() || undefined));
+process.stdin.on("end", () => (isOver = true));
 
 function byHub(user, turn) {
     const url = () => `ws://127.0.0.1:${hubPorts[turn++ % hubPorts.length]}/hub`;
@@ -48,7 +51,7 @@ async function buy(user, { call, close }) {
         for (let number = 1; !isOver; number++) {
             const count = 1 + (number % 3);
             for (let lines = 1; lines <= 2; lines++) {
-                expect((await call("add", { sku: "sencha", count })).lines.length, lines);
+                expect((await call("add", { sku: "sencha", count, note })).lines.length, lines);
                 await sleep(200);
             }
             if (number % 5 === 0) {

@@ -205,6 +205,9 @@ def a_deploy_and_its_roll_back_fail_no_request():
                                 ",".join(cluster.webs), ",".join(cluster.nats))
         cluster.await_orders()
         cluster.deploy("2.0")
+        for note in b"a gift\n", b"\n":  # Version 1 refuses a request with a note.
+            os.write(customers.stdin.fileno(), note)
+            cluster.await_orders()
         assert any("note" in order for order in cluster.orders())
         cluster.deploy("1.0")
         customers.communicate(timeout=60)
