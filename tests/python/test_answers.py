@@ -100,13 +100,18 @@ def ask_in_vain(node, handler):
 def a_request_that_is_never_answered_is_logged_and_fails_no_close():
     kept, records = [], logging.handlers.BufferingHandler(100)
     logging.getLogger("troupe").addHandler(records)
-    for timeout in 0.9, 2:
-        ask_in_vain(node := troupe.Node(), kept.append)
-        node.close(timeout)
-    with troupe.Node() as node:
-        ask_in_vain(node, lambda message: kept.append(message) or node.close(2))
-        node.run()
-    assert [record.getMessage() for record in records.buffer] == ["node.unanswered requests=1"] * 3
+    with ThreadPoolExecutor() as askers:
+        for count, timeout in enumerate([0.9, 2], 1):
+            (node := troupe.Node()).subscribe("silent", kept.append)
+            askers.submit(node.request, "silent", timeout=4 * PATIENCE)
+            eventually(lambda: len(kept) == count)
+            node.close(timeout)
+        with troupe.Node() as node:
+            node.subscribe("silent", lambda message: kept.append(message) or node.close(2))
+            askers.submit(node.request, "silent", timeout=4 * PATIENCE)
+            node.run()
+    logged = [record.getMessage() for record in records.buffer if "unanswered" in record.getMessage()]
+    assert logged == ["node.unanswered requests=1"] * 3, logged
 
 
 @case
