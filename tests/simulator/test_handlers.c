@@ -537,6 +537,52 @@ static void a_move_waits_for_a_handler_and_holds_up_no_other_key(void)
     check_move(true);
 }
 
+static troupe_err_t take_for_minutes(const troupe_entry_t *entry, void *context)
+{
+    seen.done[entry->seq]++;
+    return entry->seq == 1 ? wait_for(((taker_t *)context)->self, 200000, release) : TROUPE_OK;
+}
+
+static troupe_err_t long_job_receive(troupe_actor_t *self, void *state, const troupe_message_t *message)
+{
+    (void)troupe_consumer_receive(self, message, take_for_minutes, &(taker_t){self, state});
+    return TROUPE_OK;
+}
+
+static troupe_err_t long_job_start(troupe_actor_t *self, void *state TRP_UNUSED)
+{
+    char name[KEY_SIZE];
+    CHECK_OK(troupe_text_copy(troupe_entity_self(self).key, name, sizeof(name)));
+    return troupe_consumer_spawn(self, TROUPE_WITH(consumer, .topic = TOPIC, .name = name), NULL);
+}
+
+static void a_move_waits_for_a_long_job_of_an_entity(void)
+{
+    enum { KEYS = 8 };
+    static const troupe_behavior_t behavior = {
+        .size = sizeof(behavior), .state_size = sizeof(waiter_t), .receive = long_job_receive};
+    troupe_kind_t *kinds[2];
+    begin_with_entries(2);
+    troupe_kind_options_t options = scene.kind;
+    options.name = "consumer";
+    options.behavior = &behavior;
+    options.start = long_job_start;
+    REQUIRE_OK(troupe_kind_offer(troupe_sim_node(scene.sim, 0), &options, &kinds[0]));
+    for (char key[] = "0"; key[0] < '0' + KEYS; key[0]++) {
+        CHECK_OK(troupe_inbox_entity_tell(scene.inboxes[0], troupe_entity(kinds[0], key), TROUPE_TYPE_TEXT, "", 0,
+                                          PATIENCE_MS));
+    }
+    while (seen.done[1] < KEYS) {
+        troupe_sim_sleep(scene.sim, 100);
+    }
+    REQUIRE_OK(troupe_kind_offer(troupe_sim_node(scene.sim, 1), &options, &kinds[1]));
+    troupe_sim_sleep(scene.sim, 240000);
+    for (uint32_t seq = 1; seq <= ENTRIES; seq++) {
+        CHECK_EQ_U64(seen.done[seq], KEYS);
+    }
+    scene_end();
+}
+
 /* ---- versions -------------------------------------------------------------------------------- */
 
 static troupe_err_t finish_call(troupe_actor_t *self, void *state, const troupe_reply_t *reply TRP_UNUSED,
@@ -643,6 +689,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_named_principal_holds_only_inside_its_function),
     CHECK_CASE(a_handler_can_undo_its_work_after_the_deadline),
     CHECK_CASE(a_move_waits_for_a_handler_and_holds_up_no_other_key),
+    CHECK_CASE(a_move_waits_for_a_long_job_of_an_entity),
     CHECK_CASE(a_compatible_version_is_deployed_and_rolled_back_without_a_failed_call),
 };
 

@@ -13,7 +13,7 @@
 
 #define MOVE_CLOSE_NS (10 * TRP_NS_PER_S)   /* For entities to work off their mail. */
 #define MOVE_WAIT_NS (2 * TRP_NS_PER_S)     /* For an entity that has only open asks or streams. */
-#define MOVE_HANDLER_NS (60 * TRP_NS_PER_S) /* For a handler that serves no call with a deadline. */
+#define MOVE_HANDLER_NS (60 * TRP_NS_PER_S) /* For a handler that serves neither a call nor a job. */
 #define MOVE_SLOW_NS (100 * TRP_NS_PER_MS)  /* Other keys wait this long for a handler. */
 #define MOVE_POLL_NS (2 * TRP_NS_PER_MS)
 #define MOVE_REOPENED_POLL_NS (10 * TRP_NS_PER_MS)
@@ -50,8 +50,11 @@ static uint64_t move_oldest_handler(const trp_local_t *local, trp_shard_t *shard
         return oldest;
     }
     TRP_LIST_FOREACH (link, &shard->entities) {
-        troupe_actor_t *cell = TRP_CONTAINER_OF(link, trp_entity_t, link)->cell;
-        if (trp_clock_add(trp_handler_since(cell), MOVE_HANDLER_NS) > now) {
+        const trp_entity_t *entity = TRP_CONTAINER_OF(link, trp_entity_t, link);
+        troupe_actor_t *cell = entity->cell;
+        /* A job that was cut short would run again, perhaps beside its offloaded work. */
+        const bool is_consumer = entity->extra != NULL && entity->extra->is_consumer;
+        if (is_consumer || trp_clock_add(trp_handler_since(cell), MOVE_HANDLER_NS) > now) {
             oldest = trp_min(oldest, trp_handler_since(cell));
         }
         if (may_serve && extension->deferred_since != NULL) {
