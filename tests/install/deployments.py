@@ -368,7 +368,7 @@ def three_pods_form_a_cluster_and_a_killed_one_rejoins_from_another_address():
                 before, uids = uids, cluster.wait_for_cluster(pods)
                 assert uids[0] != before[0] and uids[1:] == before[1:], (before, uids)
             assert all(pod.path("/var/lib/troupe/peers").exists() for pod in pods[1:])
-            pods[2].stop(cluster.spec["terminationGracePeriodSeconds"])
+            pods[2].stop(30)
             cluster.wait_for_cluster(pods[:2])
 
 
@@ -381,7 +381,7 @@ def a_set_that_is_scaled_to_one_survives_a_restart_of_its_pod():
                 cluster.publish(pod)
             uids = cluster.wait_for_cluster(pods)
             for pod in reversed(pods[1:]):
-                pod.stop(cluster.spec["terminationGracePeriodSeconds"])
+                pod.stop(30)
                 pod.record = ""
                 cluster.publish(pod)
             assert cluster.wait_for_cluster(pods[:1]) == uids[:1]
