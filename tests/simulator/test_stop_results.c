@@ -577,9 +577,33 @@ static void a_stop_that_cuts_off_an_arriving_body_has_lost_mail(void)
     stage_end();
 }
 
+static troupe_err_t subscribe(troupe_actor_t *self, void *state TRP_UNUSED, const void *args TRP_UNUSED)
+{
+    return stage_subscribe(self, "feed");
+}
+
+static void a_default_stop_waits_for_the_publishes_on_a_slow_link(void)
+{
+    static const troupe_behavior_t subscriber = {sizeof(subscriber), .init = subscribe, .receive = count};
+    for (size_t size = 10000; size <= 200000; size *= 20) {
+        begin((struct results_scene){.stop_ms = TROUPE_STOP_DEFAULT});
+        (void)stage_spawn(OWN, &subscriber, NULL);
+        stage_sleep(1000);
+        REQUIRE_OK(troupe_sim_bandwidth(stage.sim, SOURCE, OWN, 100000));
+        for (; scene.sent < 2 * MIB / size; scene.sent++) {
+            REQUIRE_OK(stage_publish(SOURCE, "feed", size));
+        }
+        stage_sleep(100);
+        CHECK_OK(stop());
+        CHECK_EQ_U64(scene.got, scene.sent);
+        stage_end();
+    }
+}
+
 static const check_case_t cases[] = {
     CHECK_CASE(beside_a_silent_owner_a_stop_loses_mail_only_if_a_tell_waits_for_it),
     CHECK_CASE(a_stop_that_cuts_off_an_arriving_body_has_lost_mail),
+    CHECK_CASE(a_default_stop_waits_for_the_publishes_on_a_slow_link),
     CHECK_CASE(a_stop_fails_if_a_peer_is_downed_with_its_mail),
     CHECK_CASE(a_stop_fails_if_a_peer_is_downed_in_the_middle_of_a_large_body),
     CHECK_CASE(a_large_body_that_has_not_begun_to_travel_counts_once),

@@ -33,7 +33,7 @@ bool trp_mediator_withdraw(trp_mediator_t *mediator);
 
 /* See trp_pubsub_flush_members and trp_pubsub_shard_poll_flush. */
 typedef bool (*trp_poll_flush_fn)(trp_pubsub_shard_t *shard, uint64_t node, uint64_t *token);
-bool trp_mediator_flush_members(trp_mediator_t *mediator, trp_poll_flush_fn poll_flush);
+bool trp_mediator_flush_members(trp_mediator_t *mediator, trp_poll_flush_fn poll_flush, uint64_t *ret_arrived);
 
 /* No acknowledgement waits for a blocked dispatcher, and its members of groups are busy. */
 void trp_mediator_check_blocked(trp_dispatcher_t *d);
