@@ -88,6 +88,7 @@ void every_kind_of_field_can_be_borrowed(troupe::node &here, troupe::node &there
     auto inbox = there.open_inbox();
     EXPECT(inbox.request<kinds::tree>("json", tree, 1s).name == "a");
     EXPECT_ERROR(TROUPE_EBODY, inbox.request<kinds::tree>("json", "{}", 1s));
+    EXPECT_ERROR(TROUPE_EBODY, inbox.request<kinds::tree>("json", R"({"nmae":"",)" + tree.substr(1), 1s));
 }
 
 struct Reader {
