@@ -48,6 +48,7 @@ typedef struct scene {
     uint64_t starts;
     uint64_t taken;
     uint64_t ticks[3];
+    char takeover[512]; /* The last record of one. */
     char errors[4096];
 } scene_t;
 
@@ -170,6 +171,9 @@ static inline void scene_log(const troupe_log_record_t *record, void *user)
 {
     size_t size = strlen(scene.errors);
     (void)user;
+    if (strcmp(record->event, "store.taken_over") == 0) {
+        (void)troupe_log_format_text(record, scene.takeover, sizeof(scene.takeover));
+    }
     if (record->level >= TROUPE_LOG_ERROR && size < sizeof(scene.errors) - 1) {
         (void)troupe_log_format_text(record, scene.errors + size, sizeof(scene.errors) - size);
     }

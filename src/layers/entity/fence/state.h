@@ -171,6 +171,7 @@ struct trp_writer {
     uint64_t turn;
     uint64_t store_id;
     uint64_t data_turn;        /* The turn after the last batch that has confirmed appends. */
+    uint64_t discarded;        /* The appends that ended generations have not confirmed, until that is logged. */
     bool has_unconfirmed_data; /* Appends have landed, and the next batch confirms them. */
     bool has_confirmed_data;   /* In any generation. */
     uint64_t url_hash;         /* Identifies the engine's current URL. */
