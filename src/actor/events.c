@@ -163,7 +163,8 @@ void trp_events_add_incident(trp_runtime_t *runtime, trp_incident_kind_t kind, c
                              troupe_err_t error)
 {
     trp_event_hub_t *hub = trp_runtime_core(runtime)->events;
-    trp_incident_t incident = {.subject = *subject, .error = error, .count = 1, .at_ns = trp_clock_now()};
+    trp_incident_t incident = {
+        .subject = *subject, .error = error, .count = 1, .doubts = subject->is_doubtful, .at_ns = trp_clock_now()};
     trp_incident_t *latest = hub->incidents.latest[kind];
     size_t at = 0;
     pthread_mutex_lock(&hub->mutex);
@@ -172,6 +173,7 @@ void trp_events_add_incident(trp_runtime_t *runtime, trp_incident_kind_t kind, c
     }
     if (events_is_about(&latest[at], subject) && incident.at_ns < latest[at].at_ns + TRP_INCIDENT_NS) {
         incident.count += latest[at].count;
+        incident.doubts += latest[at].doubts;
     }
     memmove(latest + 1, latest, at * sizeof(*latest));
     latest[0] = incident;

@@ -87,6 +87,19 @@ def a_worker_in_a_long_job_is_still_a_worker():
         views.expect(HEALTHY)
 
 
+def a_queue_that_finishes_nothing_is_named():
+    with cluster_with_one_store(1) as (node,):
+        for topic in "jobs", "reports", "mail":
+            append(node, topic, 20)
+        node.order("retrier billing jobs 0")
+        node.order("worker printer reports 600000000")
+        node.order("worker sender mail 0")
+        views = Views(node)
+        views.expect(r"! The jobs of billing in the durable topic jobs fail, and none has finished for \d+ s\.",
+                     r"The workers of printer in the durable topic reports have finished no job for \d+ s\.", seconds=90)
+        assert "sender" not in str(views.lines())
+
+
 def the_loss_of_the_only_store_is_named_on_the_other_nodes():
     with cluster_with_one_store(3) as fleet:
         views = Views(fleet[0])
@@ -254,6 +267,7 @@ with SHARED:
     sys.exit(run([
         jobs_without_a_worker_are_named_until_one_comes,
         a_worker_in_a_long_job_is_still_a_worker,
+        a_queue_that_finishes_nothing_is_named,
         the_loss_of_the_only_store_is_named_on_the_other_nodes,
         stored_jobs_and_dead_letters_show_as_soon_as_their_node_is_up,
         an_outage_of_postgresql_is_named_and_blames_no_worker,

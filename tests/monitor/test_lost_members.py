@@ -92,6 +92,10 @@ def each_side_of_a_split_names_the_other():
                                                   "! shop-2 crashed or was cut off .* not back", seconds=90)
             majority.expect(HEALTHY, "shop-3 crashed or was cut off from shop-[12] .* is back",
                             "shop-1 crashed or was cut off from shop-3 .* is back", seconds=90)
+            with network.cut(2, [0, 1]), network.inside(2):
+                wait(90, "it has lost again", lambda: len(fleet[2].members()) <= 1)
+            majority.expect("! shop-3 crashed or was cut off 2 times, .* is back",
+                            "shop-1 crashed or was cut off from shop-3 .* is back", seconds=90)
 
 
 with SHARED:

@@ -10,6 +10,7 @@
  *     publisher NAME TOPIC 0               starts /user/shop/NAME, which publishes as fast as it may
  *     worker NAME TOPIC MICROSECONDS       starts a thread as a worker of that consumer, which takes so long for a job
  *     rejecter NAME TOPIC 0                the same, but each job becomes a dead letter
+ *     retrier NAME TOPIC 0                 the same, but each job fails and is tried again
  *     hoard - - COUNT                      starts so many actors that never stop
  *     block - - MICROSECONDS               holds its dispatcher, once `troupe tell` has had time to end
  *     unready - - 1                        makes the check fail; 0 lets it pass
@@ -97,14 +98,15 @@ static troupe_err_t worker_handle(const troupe_entry_t *entry, void *context)
     const order_t *order = context;
     (void)entry;
     (void)usleep((useconds_t)order->number);
-    return strcmp(order->verb, "rejecter") == 0 ? TROUPE_EFAILED : TROUPE_OK;
+    return strcmp(order->verb, "worker") == 0 ? TROUPE_OK : TROUPE_EFAILED;
 }
 
 static void *worker_run(void *context)
 {
     const order_t *order = context;
+    const uint32_t tries_max = strcmp(order->verb, "retrier") == 0 ? 0 : 1;
     const troupe_consumer_options_t *options =
-        TROUPE_WITH(consumer, .topic = order->topic, .name = order->name, .tries_max = 1);
+        TROUPE_WITH(consumer, .topic = order->topic, .name = order->name, .tries_max = tries_max);
     (void)!troupe_consumer_run(order->node, options, 3600000, worker_handle, context);
     free(context);
     return NULL;
@@ -164,7 +166,8 @@ static troupe_err_t control_receive(troupe_actor_t *self, void *state, const tro
         for (unsigned long i = 0; i < order.number; i++) {
             (void)!troupe_spawn(self, &cart, NULL, &(troupe_ref_t){0});
         }
-    } else if (strcmp(order.verb, "worker") == 0 || strcmp(order.verb, "rejecter") == 0) {
+    } else if (strcmp(order.verb, "worker") == 0 || strcmp(order.verb, "rejecter") == 0 ||
+               strcmp(order.verb, "retrier") == 0) {
         return worker_start(self, &order);
     } else if (strcmp(order.verb, "unready") == 0) {
         is_unready = order.number != 0;

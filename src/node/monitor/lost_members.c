@@ -67,7 +67,9 @@ void trp_lost_members_on_stop(const trp_node_t *node, const troupe_member_t *mem
 {
     for (size_t i = 0; i < len; i++) {
         if (members[i].is_unreachable && members[i].state < TROUPE_MEMBER_EXITING && !lost_is_guest(&members[i])) {
-            lost_record(node, TRP_INCIDENT_MEMBER_LOST, &members[i]);
+            trp_incident_subject_t subject = lost_subject(node, &members[i]);
+            subject.is_doubtful = true;
+            trp_events_add_incident(node->base.runtime, TRP_INCIDENT_MEMBER_LOST, &subject, TROUPE_EUNREACHABLE);
         }
     }
 }

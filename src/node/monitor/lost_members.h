@@ -18,7 +18,8 @@ void trp_lost_members_on_down(const trp_node_t *node, const troupe_member_t *mem
                               size_t len);
 void trp_lost_members_on_up(const trp_node_t *node, const troupe_member_t *member);
 
-/* A node without a majority downs nobody, but ends its own membership. It has then lost the servers that it cannot reach. */
+/* A node without a majority downs nobody, but ends its own membership. It has then lost the servers that it cannot reach.
+ * They may be healthy, so that does not count towards a crash loop. */
 void trp_lost_members_on_stop(const trp_node_t *node, const troupe_member_t *members, size_t len);
 
 #endif

@@ -82,6 +82,7 @@ typedef struct trp_cursor {
     uint64_t reading;     /* The first entry of the page that is being read; 0: none. */
     uint64_t unreadable;  /* An entry that the store did not return; 0: none. */
     uint64_t reread_ns;   /* When that entry may be read again. */
+    uint64_t shown_done;  /* The entries outside its lag, when the gauge was last set. */
     uint64_t attended_ns; /* When a worker last sent a request or was waiting. */
     trp_list_t waiters;
     uint32_t waiters_len;
