@@ -68,6 +68,17 @@ def whichever_node_joins_is_refused_and_told_the_step():
                 check_refusal(*builds, has_keys, is_guest)
 
 
+def the_command_serves_an_old_node_or_tells_the_step():
+    """An upgrade of the packages leaves the old node running."""
+    with Fleet(1, Versioned) as fleet:
+        fleet[0].start()
+        wait(20, "the node is up", lambda: are_whole(fleet.nodes))
+        publish = [NEW / "troupe", "pub", "news", "tea", "--socket", fleet[0].admin, "--timeout", "30000"]
+        output(*publish)
+        refused = subprocess.run([*publish, "--subscribers"], capture_output=True, text=True, check=False)
+        assert refused.returncode != 0 and "restart the node" in refused.stderr, refused
+
+
 def a_cluster_starts_again_on_the_same_keys_and_store():
     """In each round, every topic gets its next number, and its consumer exactly that entry."""
     with postgres() as url, Fleet(3, Versioned, **{"store.url": url}) as fleet:
@@ -87,4 +98,5 @@ def a_cluster_starts_again_on_the_same_keys_and_store():
                 assert node.process.wait(60) == 0
 
 
-sys.exit(run([whichever_node_joins_is_refused_and_told_the_step, a_cluster_starts_again_on_the_same_keys_and_store]))
+sys.exit(run([whichever_node_joins_is_refused_and_told_the_step, the_command_serves_an_old_node_or_tells_the_step,
+              a_cluster_starts_again_on_the_same_keys_and_store]))
