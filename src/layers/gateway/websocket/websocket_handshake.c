@@ -278,7 +278,7 @@ static trp_ws_verdict_t check_upgrade(const troupe_websocket_options_t *options,
         return refusal(426, "Sec-WebSocket-Version is not 13");
     }
     if (!origin_is_allowed(options->origins, request)) {
-        return refusal(403, "the page's origin is not among the listener's allowed origins");
+        return refusal(403, "the page's origin is not allowed; add it to the listener's origins");
     }
     return (trp_ws_verdict_t){.status = TRP_HTTP_SWITCHING, .route = route, .terms = terms_choose(options, request)};
 }
