@@ -63,7 +63,7 @@ static TRP_ALWAYS_INLINE void trp_copy(void *target, const void *source, size_t 
     if (TRP_LIKELY(size <= TRP_COPY_SHORT_MAX)) {
         trp_copy_short(target, source, size);
     } else {
-        memcpy(target, source, size);
+        memcpy(target, source, size); /* NOLINT(clang-analyzer-core.NonNullParamChecker): NULL has the size 0. */
     }
 }
 

@@ -88,7 +88,8 @@ static troupe_err_t ignore_reply(troupe_actor_t *self TRP_UNUSED, void *state TR
 static troupe_err_t send_shared(troupe_actor_t *self)
 {
     troupe_body_t *body = NULL;
-    troupe_err_t err = troupe_body_create(self, TROUPE_TYPE_TEXT, "paid", 4, &body);
+    TROUPE_TRY(troupe_body_create(self, TROUPE_TYPE_TEXT, "paid", 4, &body));
+    troupe_err_t err = TROUPE_OK;
     if (seen.form == SHARED) {
         err = troupe_publish_shared(self, seen.topic, body);
     } else if (seen.form == TO_GROUPS) {

@@ -86,7 +86,7 @@ static PyObject *read_elements(const troupe_layout_field_t *field, const char *m
 /* NULL: the field is optional and absent. */
 static const char *read_place(const troupe_layout_field_t *field, const char *message)
 {
-    const char *at = message + field->offset;
+    const char *at = message + field->offset; /* NOLINT(clang-analyzer-core.NullPointerArithm) */
     if (field->form != TROUPE_FORM_OPTIONAL) {
         return at;
     }

@@ -147,6 +147,7 @@ static void hubs_follow_the_primary_that_a_sentinel_names(void)
     const path_t file = path_of("", "sentinel.conf");
     FILE *out = fopen(file.text, "w");
     REQUIRE(out != NULL);
+    /* NOLINTNEXTLINE(clang-analyzer-nullability.NullPassedToNonnull): REQUIRE ends the case. */
     (void)fprintf(out, "sentinel monitor shop %s %d 1\n", first.host, REDIS_PORT);
     REQUIRE(fclose(out) == 0);
     start(&sentinel, 2, (const char *const[]){file.text, "--sentinel", NULL});

@@ -470,11 +470,12 @@ static void timers_fire(troupe_actor_t *self, void *context)
     troupe_err_t err = period_ms != 0 ? timers_put(entity, &next) : TROUPE_OK;
     trp_trace_context_t trace;
     const trp_handler_t handler = {.action = "timer", .trace = timers_begin_span(entity, timer, &trace)};
-    self->dispatcher->handler = &handler;
+    trp_dispatcher_t *d = self->dispatcher;
+    d->handler = &handler;
     if (err == TROUPE_OK) {
         err = trp_stored_deliver(self, self->receive, &timer->row);
     }
-    self->dispatcher->handler = NULL;
+    d->handler = NULL;
     if (err == TROUPE_OK) {
         err = trp_local_of(self->dispatcher)->aborted;
     }
