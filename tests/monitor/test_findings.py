@@ -96,7 +96,8 @@ def a_queue_that_finishes_nothing_is_named():
         node.order("worker sender mail 0")
         views = Views(node)
         views.expect(r"! The jobs of billing in the durable topic jobs fail, and none has finished for \d+ s\.",
-                     r"The workers of printer in the durable topic reports have finished no job for \d+ s\.", seconds=90)
+                     r"The workers of printer in the durable topic reports have finished no job for \d+ s\.",
+                     seconds=90)
         assert "sender" not in str(views.lines())
 
 
