@@ -73,8 +73,12 @@ int trp_sqlite_file_share(trp_sqlite_file_t *file, const char *path)
     return error != 0 ? error : file_lock(file->fd, F_RDLCK, FILE_SHARED_AT, FILE_SHARED_SIZE);
 }
 
+/* Newer releases of SQLite make no checkpoint at their close while the WAL's index has another lock. */
 void trp_sqlite_file_unshare(trp_sqlite_file_t *file)
 {
+    if (file->shm_fd >= 0) {
+        (void)file_lock(file->shm_fd, F_UNLCK, FILE_SHM_IN_USE_AT, 1);
+    }
     if (file->fd >= 0) {
         (void)file_lock(file->fd, F_UNLCK, FILE_SHARED_AT, FILE_SHARED_SIZE);
     }
