@@ -600,10 +600,33 @@ static void a_default_stop_waits_for_the_publishes_on_a_slow_link(void)
     }
 }
 
+static void publishes_that_a_stop_finds_in_their_port_have_no_subscriber(void)
+{
+    static const troupe_behavior_t subscriber = {sizeof(subscriber), .init = subscribe, .receive = count};
+    for (uint32_t flushes = 0; flushes <= 1; flushes++) {
+        troupe_stats_t stats = {.size = sizeof(stats)};
+        begin((struct results_scene){.stop_ms = TROUPE_STOP_DEFAULT});
+        (void)stage_spawn(OWN, &subscriber, NULL);
+        stage_sleep(1000);
+        REQUIRE_OK(troupe_sim_bandwidth(stage.sim, SOURCE, OWN, 1000000));
+        for (; scene.sent < 600; scene.sent++) {
+            REQUIRE_OK(stage_publish(SOURCE, "feed", 50000));
+        }
+        CHECK_OK(flushes ? troupe_port_flush(stage.ports[SOURCE], 60000) : TROUPE_OK);
+        CHECK_OK(stop());
+        stage_sleep(5000);
+        REQUIRE_OK(troupe_node_stats(stage_node(SOURCE), 1000, &stats));
+        CHECK_EQ_U64(scene.got + stats.user.dropped[TROUPE_DROP_NO_SUBSCRIBER], scene.sent);
+        CHECK_EQ_U64(scene.got == scene.sent, flushes);
+        stage_end();
+    }
+}
+
 static const check_case_t cases[] = {
     CHECK_CASE(beside_a_silent_owner_a_stop_loses_mail_only_if_a_tell_waits_for_it),
     CHECK_CASE(a_stop_that_cuts_off_an_arriving_body_has_lost_mail),
     CHECK_CASE(a_default_stop_waits_for_the_publishes_on_a_slow_link),
+    CHECK_CASE(publishes_that_a_stop_finds_in_their_port_have_no_subscriber),
     CHECK_CASE(a_stop_fails_if_a_peer_is_downed_with_its_mail),
     CHECK_CASE(a_stop_fails_if_a_peer_is_downed_in_the_middle_of_a_large_body),
     CHECK_CASE(a_large_body_that_has_not_begun_to_travel_counts_once),
