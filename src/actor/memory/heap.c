@@ -157,6 +157,7 @@ uint32_t trp_heap_take(trp_heap_t *heap, uint32_t class_index, void **ret_blocks
     uint64_t pages = 0;
     for (size_t page = 0, left = taken; left > 0; page += stride) {
         uint64_t word = slab->free[page];
+        /* NOLINTNEXTLINE(clang-analyzer-core.BitwiseShift): the slab has `taken` free blocks, so `page` is in it. */
         pages |= word != 0 ? heap_bits(stride) << page : 0;
         while (word != 0 && left > 0) {
             const size_t line = (size_t)__builtin_ctzll(word);
