@@ -109,7 +109,7 @@ static const troupe_behavior_t watcher_behavior = {
 
 static troupe_err_t watcher_check(troupe_node_t *node, const char *pattern)
 {
-    const trp_caller_t caller = TRP_CALLER_AS("troupe_presence_*", node);
+    const trp_caller_t caller = TRP_CALLER_AS("troupe_*presence_*", node);
     TRP_REFUSE_IF(caller, pattern == NULL || trp_pattern_check(trp_view_from_string(pattern)) != TROUPE_OK,
                   TRP_PATTERN_RULE);
     return trp_pubsub_of(node) != NULL ? TROUPE_OK : TROUPE_ENOTREADY;

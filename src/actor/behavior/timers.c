@@ -247,7 +247,7 @@ troupe_err_t troupe_timer_repeat(troupe_actor_t *self, uint64_t key, uint64_t de
     if (!trp_is_here(self)) {
         return trp_here_error(self);
     }
-    TRP_REFUSE_IF(self, period_ms == 0, "period_ms is 0");
+    TRP_REFUSE_IF(TRP_CALLER_AS("troupe_timer_*", self), period_ms == 0, "period_ms is 0");
     trp_actor_timer_t spec = {
         .key = key,
         .period_ns = trp_clock_from_ms(period_ms),

@@ -181,8 +181,9 @@ troupe_err_t troupe_durable_follow(troupe_actor_t *self, const troupe_follow_opt
     if (!trp_is_here(self)) {
         return trp_here_error(self);
     }
-    TRP_REFUSE_IF(self, !TRP_SIZED_IS_VALID(options), TRP_RULE_SIZED(options));
-    TRP_REFUSE_IF(self, options->first_seq > INT64_MAX, "first_seq is no entry's number");
+    const trp_caller_t caller = TRP_CALLER_AS("troupe_*durable_follow", self);
+    TRP_REFUSE_IF(caller, !TRP_SIZED_IS_VALID(options), TRP_RULE_SIZED(options));
+    TRP_REFUSE_IF(caller, options->first_seq > INT64_MAX, "first_seq is no entry's number");
     follower_t follower = {.position = {.next_seq = options->first_seq, .last_len = options->last}};
     TROUPE_TRY(trp_durable_client_init(&follower.client, troupe_actor_node(self), options->topic));
     return trp_feed_spawn(self, &follower_behavior, trp_view_make(&follower, sizeof(follower)), ret_follower);
