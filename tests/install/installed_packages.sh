@@ -48,12 +48,12 @@ ls /usr/share/man/man1/troupe{,-bench}.1.gz /usr/share/{bash-completion/completi
 three_nodes_carry_a_message
 troupe bench pubsub --case clients --shape cluster --load oneway --clients 2 --runs 1 --seconds 0.2
 
-install_packages ./libtroupe{0.10,-sqlite0.10,-postgres0.10,-dev}_*.deb libc6-dev pkg-config make procps
+install_packages ./libtroupe{0.11,-sqlite0.11,-postgres0.11,-dev}_*.deb libc6-dev pkg-config make procps
 tests/install/first_program.sh installed
 "$(pkg-config --variable=troupec troupe)" check tests/install/greeting.troupe
 
 install_packages ./python3-troupe_*.deb
 tests/install/python_package.sh /usr/bin/python3 /usr/bin/troupe
 
-dpkg --purge python3-troupe troupe-tools libtroupe{-dev,-sqlite0.10,-postgres0.10,0.10}
+dpkg --purge python3-troupe troupe-tools libtroupe{-dev,-sqlite0.11,-postgres0.11,0.11}
 [ ! -e /etc/troupe ]

@@ -49,7 +49,7 @@ if [ -n "${TROUPE_TEST_FULL:-}" ]; then
     run 0 "$WORK/build/simulated"
     run 0 cmake --install "$WORK/build" --prefix "$WORK/prefix"
     run 0 "$WORK/prefix/bin/version"
-    run 0 test -e "$WORK/prefix/lib/libtroupe-sqlite.so.0.10"
+    run 0 test -e "$WORK/prefix/lib/libtroupe-sqlite.so.0.11"
 fi
 
 # The outer project's flags for its build type apply to Troupe too.
