@@ -16,7 +16,7 @@ import sys
 from pathlib import Path
 
 from test_leases import new_database, restore, sql
-from test_stores import BUILD, HERE, RELEASES, TOOL, output, postgres, save
+from test_stores import HERE, RELEASES, TOOL, compile_program, output, postgres, save
 
 sys.path.insert(0, str(HERE.parent / "nats"))
 from harness import CLEANUP, SCRATCH, Client, Node, equal, run, scratch_file, start, until  # noqa: E402
@@ -57,9 +57,7 @@ def record(target, server):
         node.crash()
 
     folder, url = SCRATCH.name, new_database(server)
-    holder = f"{folder}/holder"
-    output("cc", "-pthread", "-o", holder, HERE / "programs" / "holder.c", f"-I{HERE.parents[1]}/include", f"-L{BUILD}",
-           f"-Wl,-rpath,{BUILD}", "-ltroupe")
+    holder = compile_program("holder", folder)
     write_leases(holder, f"{folder}/closed.db", Node.stop)
     write_leases(holder, f"{folder}/crashed.db", Node.crash)
     write_leases(holder, f"{folder}/live.db", back_up)

@@ -10,10 +10,12 @@ trims and the cluster's lease.
 
 import gzip
 import json
+import os
 import sys
+import time
 from pathlib import Path
 
-from test_stores import HERE, RELEASES, TOOL, need, output, postgres, psql, save
+from test_stores import HERE, RELEASES, TOOL, Skip, need, output, postgres, psql, save
 
 sys.path.insert(0, str(HERE.parent / "nats"))
 from harness import CLEANUP, SCRATCH, Client, Node, equal, run, scratch_file, until  # noqa: E402
@@ -35,8 +37,16 @@ def sql(store, script):
     return output(need("sqlite3"), store, ".timeout 20000", ".dbconfig no_ckpt_on_close on", script)
 
 
+def blob(store, text):
+    return f"CAST('{text}' AS {'blob' if store.endswith('.db') else 'bytea'})"
+
+
+def count(store, rows):
+    return int(sql(store, f"SELECT count(*) FROM {rows}").split()[-1])
+
+
 def trims_and_scans(store):
-    return [int(sql(store, f"SELECT count(*) FROM {rows}").split()[-1]) for rows in (
+    return [count(store, rows) for rows in (
         f"troupe_cells WHERE shard = {TRIM_SHARD}", "troupe_log WHERE length(body) > 50000")]
 
 
@@ -57,9 +67,24 @@ def lease_member(url):
 
 # ---- Recording ----
 
+def shifted_clock(offset):
+    """The variables that shift a program's time of day."""
+    library = next(Path("/usr/lib").glob("*/faketime/libfaketimeMT.so.1"), None)
+    if library is None:
+        raise Skip("libfaketime is not installed")
+    if os.environ.get("TROUPE_TEST_SANITIZER"):
+        raise Skip("libfaketime cannot be loaded before a sanitizer")
+    return f"LD_PRELOAD={library}", f"FAKETIME={offset}", "DONT_FAKE_MONOTONIC=1", "FAKETIME_FORCE_MONOTONIC_FIX=0"
+
+
 def clock_of_the_future():
-    library, = Path("/usr/lib").glob("*/faketime/libfaketimeMT.so.1")
-    return f"LD_PRELOAD={library}", "FAKETIME=+100y", "DONT_FAKE_MONOTONIC=1", "FAKETIME_FORCE_MONOTONIC_FIX=0"
+    return shifted_clock("+100y")
+
+
+def node_after(source, seconds, store):
+    """A node whose clock starts so many seconds after the recording of `source`."""
+    offset = int((source / "time").read_text()) + seconds - time.time()
+    return Node(f"--store.url={store}", program=("env", *shifted_clock(f"{offset:+.0f}"), TOOL, "node"))
 
 
 def node_of_the_future(store, program=(TOOL, "node")):

@@ -2,8 +2,8 @@
 # SPDX-FileCopyrightText: The Troupe authors
 # SPDX-License-Identifier: Apache-2.0
 
-"""The stores and backups of each release since 0.10.0 keep parked entries and the contents of ids, and so do those of
-this build. The topic `jobs` has these entries:
+"""The stores and backups of each release since 0.10.0 keep parked entries, and so do those of this build. The
+topic `jobs` has these entries:
 
     1            a parked retry with a key
     2 to 1101    parked behind that key
@@ -17,7 +17,7 @@ import sys
 import time
 from pathlib import Path
 
-from test_leases import new_database, restore, sql
+from test_leases import new_database, node_after, restore, sql
 from test_stores import HERE, output, postgres, save
 
 sys.path.insert(0, str(HERE.parent / "nats"))
@@ -25,11 +25,11 @@ from harness import CLEANUP, SCRATCH, Client, Node, block, equal, run, until  # 
 
 RECORDS = sorted(HERE.glob("*/parked"))
 BLOCKED = 1100
-RETRY_NS = 49 * 86400 * 10**9
+RETRY_S = 49 * 86400
 
 
-def pull(client: Client):
-    return client.request("$JS.API.CONSUMER.MSG.NEXT.jobs.work", '{"batch":1,"expires":4000000000}')
+def pull(client: Client, wait_s: int = 4):
+    return client.request("$JS.API.CONSUMER.MSG.NEXT.jobs.work", json.dumps({"batch": 1, "expires": wait_s * 10**9}))
 
 
 def append(client: Client, body: str, header: str) -> dict:
@@ -47,7 +47,7 @@ def write(store: str) -> Node:
         append(client, str(number), "Troupe-Order-Key: ann")
     append(client, "free", "Nats-Msg-Id: free")
     client.add_consumer("jobs", "work")
-    client.request(pull(client).reply, f'-NAK {{"delay":{RETRY_NS}}}')
+    client.request(pull(client).reply, f'-NAK {{"delay":{RETRY_S * 10**9}}}')
     equal((entry := pull(client)).body, "free")
     client.request(entry.reply, "+ACK")
     return node
@@ -75,9 +75,18 @@ def check(source: Path, name: str, server: str | None = None) -> None:
         equal((entry := pull(client)).body, str(number))
         client.request(entry.reply, "+ACK")
     until(lambda: consumer(node)["lag"] == 0)
-    if 0 <= time.time() - int((source / "time").read_text()) < 3000:  # An id lasts for an hour.
-        equal(append(client, "free", "Nats-Msg-Id: free")["duplicate"], True)
-        assert "a different entry" in append(client, "other", "Nats-Msg-Id: free")["error"]["description"]
+    node.stop()
+
+
+def check_due_time(source: Path, name: str, server: str | None = None) -> None:
+    store = restore(source, name, server)
+    node = node_after(source, RETRY_S - 60, store)
+    equal(pull(Client(node), wait_s=1).body, "")
+    node.stop()
+
+    node = node_after(source, RETRY_S + 60, store)
+    entry = pull(Client(node))
+    equal([entry.body, entry.reply.split(".")[6]], ["1", "2"])
     node.stop()
 
 
@@ -87,6 +96,13 @@ def test_both_engines_keep_parked_entries_also_from_this_build() -> None:
     for source in *RECORDS, fresh:
         check(source, "backup.db")
         check(source, "postgres.sql", server)
+
+
+def test_a_parked_retry_keeps_its_due_time_and_its_failures() -> None:
+    server = CLEANUP[-1].enter_context(postgres())
+    for source in RECORDS:
+        check_due_time(source, "backup.db")
+        check_due_time(source, "postgres.sql", server)
 
 
 if sys.argv[1:2] == ["--record"]:

@@ -23,8 +23,8 @@ import time
 from collections.abc import Callable
 from pathlib import Path
 
-from test_leases import new_database, restore, sql
-from test_stores import BUILD, HERE, OUTBOX_SHARD, output, postgres, save
+from test_leases import blob, count, new_database, restore, sql
+from test_stores import HERE, OUTBOX_SHARD, compile_program, output, postgres, save
 
 sys.path.insert(0, str(HERE.parent / "nats"))
 from harness import CLEANUP, SCRATCH, Client, Node, block, equal, run, until  # noqa: E402
@@ -46,14 +46,6 @@ def describe(node: Node, topic: str) -> dict:
 
 def bodies(node: Node, topic: str) -> list[str]:
     return [json.loads(line)["body"] for line in node.tool("durable", topic, "read", "--json").splitlines()]
-
-
-def blob(store: str, text: str) -> str:
-    return f"CAST('{text}' AS {'blob' if store.endswith('.db') else 'bytea'})"
-
-
-def count(store: str, rows: str) -> int:
-    return int(sql(store, f"SELECT count(*) FROM {rows}").split()[-1])
 
 
 # ---- Recording ----
@@ -116,9 +108,7 @@ def record(target: Path, server: str) -> None:
         return f"{folder}/backup.db"
 
     folder, url = SCRATCH.name, new_database(server)
-    program = f"{folder}/jobs"
-    output("cc", "-pthread", "-o", program, HERE / "programs" / "jobs.c", f"-I{HERE.parents[1]}/include", f"-L{BUILD}",
-           f"-Wl,-rpath,{BUILD}", "-ltroupe")
+    program = compile_program("jobs", folder)
     write_queue(program, f"{folder}/crashed.db", Node.crash)
     write_queue(program, f"{folder}/live.db", back_up)
     sql(f"{folder}/backup.db", "PRAGMA wal_checkpoint(TRUNCATE)")

@@ -79,6 +79,12 @@ def check(source: Path, name: str, server: str | None = None) -> None:
     node = Node(f"--store.url={(url := restore(source, name, server))}", listens=False)
     equal([result(node, seq) for seq in (1, 2, 3)],
           [(0, "TEA"), (1, "troupe: durable: the job is a dead letter: no jam"), (0, "HAM")])
+
+    # This worker asks for no results, so the stored option decides.
+    node.tool("pub", "--durable", "jobs", "oil")
+    node.tool("sub", "jobs", "--consumer", "work", "--count", "1")
+    equal(result(node, 6)[0], 0)
+
     schedules = json.loads(node.tool("durable", "jobs", "schedules", "--json"))["schedules"]
     equal([(it["name"], it["body"], it["zone"]) for it in schedules],
           [("hour", "h", ""), ("launch", "l", ""), ("night", "n", "Europe/Berlin")])

@@ -8,6 +8,7 @@
 """
 
 import contextlib
+import functools
 import gzip
 import os
 import subprocess
@@ -46,6 +47,13 @@ def postgres():
 
 def psql(url, script):
     return output("psql", "--no-psqlrc", "-Atq", "--set", "ON_ERROR_STOP=1", url, data=script)
+
+
+def compile_program(name, folder):
+    """Links a program of programs/ with the build's shared library, which may be that of a release."""
+    output("cc", "-pthread", "-o", f"{folder}/{name}", HERE / "programs" / f"{name}.c", f"-I{HERE.parents[1]}/include",
+           f"-L{BUILD}", f"-Wl,-rpath,{BUILD}", "-ltroupe")
+    return f"{folder}/{name}"
 
 
 # ---- Recording ----
@@ -101,14 +109,20 @@ def check_stored(store):
     output(STORED, "check", store)
 
 
-def check_entries(store):
+def check_entries(release, store):
+    """A consumer keeps the default of its writer. Ids from before 0.10.0 have no content, and match any body."""
+    if [*map(int, release.name.split("."))] >= [0, 10, 0]:
+        expected = {"default_tries": 30, "other_body": "TROUPE_EEXIST"}
+    else:
+        expected = {"default_tries": 5, "other_body": "TROUPE_OK"}
+
     output(ENTRIES, "stranger", store)
     found = output(ENTRIES, "check", store).decode()
-    assert found == (HERE / "programs" / "entries.txt").read_text(), found
+    assert found == (HERE / "programs" / "entries.txt").read_text().format(**expected), found
 
 
 # Stores came with the second release, and what entries.c writes with the third.
-WITH_BACKUP = [(release / "entries", check_entries) for release in RELEASES[2:]]
+WITH_BACKUP = [(release / "entries", functools.partial(check_entries, release)) for release in RELEASES[2:]]
 RECORDS = [(release, check_stored) for release in RELEASES[1:]] + WITH_BACKUP
 
 

@@ -196,6 +196,18 @@ static void show_consumer(const troupe_consumer_info_t *info, void *context)
            info->next_seq, info->lag, info->window, info->ack_timeout_ms, info->tries_max, info->backoff_ms);
 }
 
+static void show_other_body(const char *topic, const troupe_entry_options_t *with)
+{
+    troupe_producer_t *producer = NULL;
+    uint64_t seq = 0;
+    EXPECT_OK(troupe_producer_open(node, topic, 0, &producer));
+    EXPECT_OK(troupe_producer_send_with(producer, with, TEXT("other"), WAIT_MS));
+
+    const troupe_err_t err = troupe_producer_flush(producer, WAIT_MS, &seq);
+    printf("an id with another body: %s\n", troupe_err_name(err));
+    troupe_producer_close(&producer);
+}
+
 static void await_held(uint64_t seq)
 {
     troupe_durable_info_t info = {.size = sizeof(info)};
@@ -217,8 +229,9 @@ static void check_all(void)
     EXPECT_OK(troupe_durable_read_dead(node, "mail", 0, WAIT_MS, show, (char[]){"dead letter"}));
     EXPECT_OK(troupe_durable_info(node, "mail", WAIT_MS, show_consumer, NULL, &info));
     EXPECT_OK(troupe_durable_info(node, "jobs", WAIT_MS, show_consumer, NULL, &info));
-    EXPECT(publish("mail", WITH("a", 0), "again", 1) == 1);
-    EXPECT(publish("mail", WITH(long_id, 0), "again", 1) == 3);
+    EXPECT(publish("mail", WITH("a", 0), "one", 1) == 1);
+    EXPECT(publish("mail", WITH(long_id, 0), "three", 1) == 3);
+    show_other_body("mail", WITH("a", 0));
     EXPECT(publish("mail", WITH("b", 0), "six", 1) == 6);
     EXPECT_OK(troupe_consumer_run(node, CONSUMER("mail", "audit"), WAIT_MS, show_one, (char[]){"audit"}));
     EXPECT_OK(troupe_consumer_run(node, CONSUMER("mail", "billing"), WAIT_MS, show_one, (char[]){"billing"}));

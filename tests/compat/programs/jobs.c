@@ -1,10 +1,11 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The program with which test_queue.py records what no command can write.
+/* The program with which test_queue.py and test_letters.py record what no command can write.
  *
- * As a server, it has an entity that publishes a delayed entry through its outbox. As a guest, it has three workers:
- * one gives its entries up, one chooses the delay of a retry, and one stays in the first entry of its batch. */
+ * As a server, it has an entity that publishes a delayed entry and an entry with an id through its outbox. As a guest,
+ * it has three workers: one gives its entries up, one chooses the delay of a retry, and one stays in the first entry of
+ * its batch. */
 
 #include <pthread.h>
 
@@ -64,10 +65,11 @@ static void workers_start(troupe_node_t *node)
 static troupe_err_t clerk_receive(troupe_actor_t *self, void *state, const troupe_message_t *message)
 {
     const troupe_entry_options_t delayed = {.size = sizeof(delayed), .delay_ms = TROUPE_ENTRY_DELAY_MAX_MS};
+    const troupe_entry_options_t with_id = {.size = sizeof(with_id), .id = troupe_text_from("notice")};
     (void)state;
     (void)message;
     TROUPE_TRY(troupe_entity_publish(self, "held", &delayed, TROUPE_TYPE_TEXT, "next year", 9));
-    return troupe_entity_publish(self, "held", NULL, TROUPE_TYPE_TEXT, "now", 3);
+    return troupe_entity_publish(self, "held", &with_id, TROUPE_TYPE_TEXT, "now", 3);
 }
 
 static troupe_err_t clerk_restore(troupe_actor_t *self, void *state, const troupe_message_t *message)
