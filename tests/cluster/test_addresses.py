@@ -217,12 +217,12 @@ def another_version_is_refused_on_both_sides():
             check_both_name_the_releases(fleet, OTHER_RELEASE)
 
 
-def a_node_that_names_no_release_has_the_first_protocol():
+def another_version_is_refused_also_if_it_names_no_release():
     def as_nameless(data):
         return as_protocol(1, data.replace(b"\xa7release", b"\xa7ignored"))
 
     with joiner_with_changed_handshake(as_nameless) as fleet:
-        check_both_name_the_releases(fleet, "0.9.0 or earlier")
+        check_both_name_the_releases(fleet, "unknown")
 
 
 def another_release_with_the_same_protocol_joins():
@@ -287,7 +287,7 @@ CASES = [
     a_host_with_an_underscore_is_found,
     a_node_behind_a_forwarder_is_a_full_member,
     another_version_is_refused_on_both_sides,
-    a_node_that_names_no_release_has_the_first_protocol,
+    another_version_is_refused_also_if_it_names_no_release,
     another_release_with_the_same_protocol_joins,
     another_key_is_refused_on_both_sides,
     a_seed_is_found_wherever_its_key_stands,
