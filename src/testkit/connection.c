@@ -390,6 +390,11 @@ static void connection_accept(connection_end_t *end)
     if (!connection_meets(end->connection, TROUPE_SIM_REJECT)) {
         end->socket = connection_find_router(end->host, end->connection->port);
     }
+    /* A simulated ROUTER has no bytes of ZMTP, so the link's probe for its greeting would only wait. */
+    const trp_mock_socket_t *client = end->connection->client.socket;
+    if (end->socket != NULL && !end->socket->is_stream && client != NULL && client->is_stream) {
+        end->socket = NULL;
+    }
     if (end->socket == NULL) {
         connection_close(end, false);
         return;

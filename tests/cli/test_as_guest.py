@@ -302,9 +302,8 @@ def a_servers_file_works_on_its_own_host_and_wrong_keys_do_not() -> None:
                                   env=ENVIRONMENT | variables)
             assert done.returncode == 0 and warning in done.stderr, done
 
-        # The server may close the connection before the guest has read why.
         keyless = subprocess.run([TOOL, "members", "--seeds", server.address], capture_output=True, text=True)
-        assert keyless.returncode in (3, 5) and "requires a key" in keyless.stderr, keyless
+        assert keyless.returncode == 5 and "requires a key" in keyless.stderr, keyless
         assert "this cluster is shop" in tool("members", *config, "--cluster.name=bank", code=5)
         assert "does not allow" in tool("members", *config, f"--security.secret_key_file={folder}/other", code=5)
         assert server.address in tool("members", *config, f"--security.allowed_keys_file={folder}/other.pub",

@@ -387,7 +387,7 @@ static void a_peer_that_hangs_up_at_once_is_dialled_ever_less_often(void)
     static pair_end_t a;
     pair_open(&a, UID_A);
     CHECK_OK(trp_link_dial(a.link, proxy.address, 0));
-    /* The first attempt repeats itself at once, in case the silence is a refusal. */
+    /* Each attempt connects twice, because it probes whether the silence is a refusal. */
     CHECK_EVENTUALLY(pair_events(&a, TRP_LINK_EVENT_FAILED) == 1, PAIR_WAIT_MS);
     const uint64_t first = atomic_load(&proxy.accepted);
     CHECK_LT_U64(first, 20);

@@ -15,6 +15,9 @@
 #define UID_A UINT64_C(0xa1a1a1a1a1)
 #define UID_B UINT64_C(0xb2b2b2b2b2)
 #define KEYS_LEN 70u
+#define MISMATCH_ROUNDS 10u
+#define GREETING_SIZE 64u
+#define GREETING_VERSION_END 11u /* The signature and the major version. */
 #define CLUSTER "a-name-in-every-hello"
 
 static trp_link_key_t all[KEYS_LEN];
@@ -61,21 +64,11 @@ static void end(void)
     CHECK(!atomic_load(&proxy.has_seen_secret));
 }
 
-/* If only one end has keys, libzmq's server may close before it has named its mechanism. A node then dials again. */
-static bool is_told_or_dials_again(void)
-{
-    if (CHECK_WAIT(atomic_load(&a.has_text), 1000)) {
-        return true;
-    }
-    CHECK_OK(trp_link_dial(a.link, proxy.address, 0));
-    return false;
-}
-
 static void expect_failure(troupe_err_t reason, const char *text)
 {
     a.awaited_text = text;
     dial();
-    CHECK_EVENTUALLY(is_told_or_dials_again(), PAIR_WAIT_MS);
+    CHECK_EVENTUALLY(atomic_load(&a.has_text), PAIR_WAIT_MS);
     CHECK_ERR((troupe_err_t)atomic_load(&a.last_reason), reason);
     CHECK_EQ_U64(pair_events(&a, TRP_LINK_EVENT_UP) + pair_events(&b, TRP_LINK_EVENT_UP), 0);
     end();
@@ -109,48 +102,92 @@ static void a_client_that_only_names_an_allowed_key_does_not_pass_the_gate(void)
     expect_failure(TROUPE_EUNREACHABLE, TRP_LINK_OTHER_KEY);
 }
 
-/* If libzmq reads a whole greeting with another mechanism at once, it closes before it has named its own. */
+/* libzmq's server closes before it has named its mechanism in some of these rounds. The first event must be right. */
+static void expect_mismatch(pair_end_t *keyed, const char *text)
+{
+    for (uint32_t round = 0; round < MISMATCH_ROUNDS; round++) {
+        begin();
+        use_keys(keyed, 0, 0, 1);
+        a.awaited_text = text;
+        REQUIRE_OK(pair_start(&a));
+        REQUIRE_OK(pair_start(&b));
+
+        CHECK_OK(trp_link_dial(a.link, trp_link_bound(b.link), 0));
+        CHECK_EVENTUALLY(pair_events(&a, TRP_LINK_EVENT_FAILED) > 0, PAIR_WAIT_MS);
+        CHECK(atomic_load(&a.has_text));
+        CHECK_ERR((troupe_err_t)atomic_load(&a.last_reason), TROUPE_EAUTH);
+        end();
+    }
+}
+
 static void a_client_without_keys_is_told_so(void)
 {
-    begin();
-    atomic_store(&proxy.trickles, true);
-    use_keys(&b, 1, 0, 2);
-    expect_failure(TROUPE_EAUTH, "the peer requires a key");
+    expect_mismatch(&b, "the peer requires a key");
 }
 
 static void a_server_without_keys_is_told_so(void)
 {
-    begin();
-    atomic_store(&proxy.trickles, true);
-    use_keys(&a, 0, 0, 2);
-    expect_failure(TROUPE_EAUTH, "the peer uses no keys");
+    expect_mismatch(&a, "the peer uses no keys");
 }
 
-/* libzmq often closes in this way if the mechanisms differ. */
-static void a_silent_close_is_tried_again_before_it_is_reported(void)
+/* Serves one connection as libzmq does on its worst schedule. If the client goes beyond its major version, the server
+ * closes without a word. Otherwise it sends `size` bytes of its greeting, one at a time. */
+static void serve_greeting(int listener, const uint8_t *greeting, size_t size)
 {
-    struct sockaddr_in address = {.sin_family = AF_INET, .sin_addr = {htonl(INADDR_LOOPBACK)}};
-    socklen_t size = sizeof(address);
-    char text[32];
-    const int listener = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
-    REQUIRE(bind(listener, (void *)&address, size) == 0 && listen(listener, 8) == 0 &&
-            getsockname(listener, (void *)&address, &size) == 0);
-    (void)snprintf(text, sizeof(text), "127.0.0.1:%u", ntohs(address.sin_port));
-    begin();
-    use_keys(&a, 0, 0, 1);
-    REQUIRE_OK(pair_start(&a));
-    CHECK_OK(trp_link_dial(a.link, text, 0));
-    for (int i = 0; i < 20; i++) {
-        const int client = accept(listener, NULL, NULL);
-        CHECK(read(client, text, sizeof(text)) > 0);
-        if (i == 10) {
-            CHECK_EQ_U64(pair_events(&a, TRP_LINK_EVENT_FAILED), 0);
-        }
-        (void)close(client);
+    struct pollfd item = {.fd = listener, .events = POLLIN};
+    if (poll(&item, 1, 10) != 1) {
+        return;
     }
-    CHECK_EVENTUALLY(pair_events(&a, TRP_LINK_EVENT_FAILED) > 0, PAIR_WAIT_MS);
-    (void)close(listener);
+
+    uint8_t bytes[GREETING_VERSION_END];
+    item.fd = accept(listener, NULL, NULL);
+    REQUIRE(setsockopt(item.fd, IPPROTO_TCP, TCP_NODELAY, &(int){1}, sizeof(int)) == 0);
+    (void)send(item.fd, greeting, GREETING_VERSION_END, MSG_NOSIGNAL);
+    (void)recv(item.fd, bytes, sizeof(bytes), MSG_WAITALL);
+
+    const bool is_waiting = poll(&item, 1, 100) == 0;
+    for (size_t at = GREETING_VERSION_END; is_waiting && at < size; at++) {
+        (void)send(item.fd, greeting + at, 1, MSG_NOSIGNAL);
+    }
+    (void)close(item.fd);
+}
+
+static void dial_silent_server(bool has_keys, const char *mechanism, size_t size, troupe_err_t reason, const char *text)
+{
+    uint8_t greeting[GREETING_SIZE] = {[0] = 0xff, [9] = 0x7f, [10] = 3, [11] = 1};
+    memcpy(greeting + GREETING_VERSION_END + 1, mechanism, strlen(mechanism) + 1);
+    int listener = -1;
+    char address[32];
+    (void)snprintf(address, sizeof(address), "127.0.0.1:%u", proxy_listen(&listener));
+
+    begin();
+    if (has_keys) {
+        use_keys(&a, 0, 0, 1);
+    }
+    a.awaited_text = text;
+    REQUIRE_OK(pair_start(&a));
+
+    CHECK_OK(trp_link_dial(a.link, address, 0));
+    CHECK_EVENTUALLY((serve_greeting(listener, greeting, size), pair_events(&a, TRP_LINK_EVENT_FAILED) > 0),
+                     PAIR_WAIT_MS);
+    CHECK(atomic_load(&a.has_text));
+    CHECK_ERR((troupe_err_t)atomic_load(&a.last_reason), reason);
+
     end();
+    (void)close(listener);
+}
+
+static void a_server_that_always_closes_first_is_asked_for_its_mechanism(void)
+{
+    dial_silent_server(true, "NULL", GREETING_SIZE, TROUPE_EAUTH, "the peer uses no keys");
+    dial_silent_server(false, "PLAIN", GREETING_SIZE, TROUPE_EAUTH, "the peer requires a key");
+}
+
+static void a_silent_close_with_another_cause_is_no_refusal(void)
+{
+    dial_silent_server(true, "NULL", GREETING_SIZE - 1, TROUPE_EUNREACHABLE, "it is not ready");
+    dial_silent_server(true, "PLAIN", GREETING_SIZE, TROUPE_EUNREACHABLE, "it is not ready");
+    dial_silent_server(false, "NULL", GREETING_SIZE, TROUPE_EUNREACHABLE, "it is not ready");
 }
 
 /* All nodes often share one key, and TLS then cannot tell this node from another. */
@@ -411,7 +448,8 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_client_that_only_names_an_allowed_key_does_not_pass_the_gate),
     CHECK_CASE(a_client_without_keys_is_told_so),
     CHECK_CASE(a_server_without_keys_is_told_so),
-    CHECK_CASE(a_silent_close_is_tried_again_before_it_is_reported),
+    CHECK_CASE(a_server_that_always_closes_first_is_asked_for_its_mechanism),
+    CHECK_CASE(a_silent_close_with_another_cause_is_no_refusal),
     CHECK_CASE(a_connection_that_is_reflected_to_its_sender_is_refused),
     CHECK_CASE(a_repeated_password_gives_only_the_public_key),
     CHECK_CASE(a_connection_does_not_inherit_the_state_of_its_routing_id),
