@@ -9,7 +9,7 @@
 
 /* Must reach: direct_offer trp_direct_on_handover trp_handover_accept trp_handover_answer trp_handover_on_drop
  * direct_on_offer trp_handover_begin handover_on_reply handover_copy handover_send_stop handover_finish
- * direct_on_deadline direct_read_opening */
+ * direct_on_deadline direct_read_opening lane_next_record tcp_gather */
 
 #include <errno.h>
 #include <sys/socket.h>
@@ -33,7 +33,7 @@ enum {
     /* ZeroMQ reports the end of the connection, and closes its descriptor. B: only just after the node has next read
      * the monitor. */
     STEP_DROP,
-    STEP_WRITE, /* The far end writes the bytes. B: it shuts the connection down instead. */
+    STEP_WRITE, /* The far end writes the bytes in TLS records. A: without records. B: it shuts the connection down. */
     STEP_BUSY,  /* The node has sent so much on the lane that it asks for a handover. */
 };
 
@@ -165,8 +165,14 @@ static void far_end_take_step(const script_step_t *step)
     }
     if ((step->flags & SCRIPT_B) != 0) {
         (void)shutdown(connection->far_fd, SHUT_WR);
-    } else {
+    } else if ((step->flags & SCRIPT_A) != 0) {
         (void)send(connection->far_fd, step->bytes.data, step->bytes.size, MSG_NOSIGNAL);
+    } else {
+        trp_buf_t records;
+        trp_buf_init(&records, SIZE_MAX);
+        null_tls_append_records(&records, step->bytes);
+        (void)send(connection->far_fd, records.data, records.size, MSG_NOSIGNAL);
+        trp_buf_fini(&records);
     }
 }
 
