@@ -65,10 +65,12 @@ int EVP_CipherFinal_ex(EVP_CIPHER_CTX *context TRP_UNUSED, unsigned char *out TR
     return 1;
 }
 
-/* The link asks only for the tag. */
-int EVP_CIPHER_CTX_get_params(EVP_CIPHER_CTX *context TRP_UNUSED, OSSL_PARAM parameters[])
+/* The link only gets and sets the tag. */
+int EVP_CIPHER_CTX_ctrl(EVP_CIPHER_CTX *context TRP_UNUSED, int command, int size, void *tag)
 {
-    memset(parameters[0].data, 0, parameters[0].data_size);
+    if (command == EVP_CTRL_AEAD_GET_TAG) {
+        memset(tag, 0, (size_t)size);
+    }
     return 1;
 }
 

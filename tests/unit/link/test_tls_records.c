@@ -4,7 +4,14 @@
 /* The link's TLS records: against the vectors of RFC 8448, against libssl, with forged records, and when OpenSSL
  * fails. */
 
+#define OPENSSL_SUPPRESS_DEPRECATED /* For engines. */
+
 #include <malloc.h>
+
+#include <openssl/opensslv.h>
+#if OPENSSL_VERSION_MAJOR < 4
+#include <openssl/engine.h>
+#endif
 
 #include "net/link/keys/tls_records.h"
 #include "support/check.h"
@@ -400,6 +407,46 @@ static void the_sequence_uses_all_64_bits_and_never_wraps(void)
     check_closed();
 }
 
+/* ---- engines --------------------------------------------------------------------------------- */
+
+#if OPENSSL_VERSION_MAJOR < 4 && !defined(OPENSSL_NO_ENGINE)
+/* The engine offers OpenSSL's own ciphers, which then run behind the old interface. */
+static int engine_find_cipher(ENGINE *engine TRP_UNUSED, const EVP_CIPHER **ret_cipher, const int **ret_nids, int nid)
+{
+    static const int nids[] = {NID_aes_128_gcm, NID_chacha20_poly1305};
+    if (ret_cipher == NULL) {
+        *ret_nids = nids;
+        return (int)TRP_ARRAY_LEN(nids);
+    }
+
+    *ret_cipher = nid == NID_aes_128_gcm ? EVP_aes_128_gcm() : EVP_chacha20_poly1305();
+    return 1;
+}
+
+/* A system's configuration may give the ciphers to an engine, such as that of an accelerator card. */
+static void the_ciphers_of_an_engine_write_and_check_tags(void)
+{
+    ENGINE *engine = ENGINE_new();
+    REQUIRE(engine != NULL && ENGINE_set_ciphers(engine, engine_find_cipher) == 1);
+    REQUIRE(ENGINE_set_default_ciphers(engine) == 1);
+
+    for (size_t suite = 0; suite < TRP_ARRAY_LEN(tls_suites); suite++) {
+        open_with(tls_suites[suite], peer_secret, own_secret);
+        CHECK_EQ_I64(read_forged(BYTES("text\27")), 4);
+
+        open_with(tls_suites[suite], peer_secret, own_secret);
+        const size_t size = tls_forger_write(&forger, wire, BYTES("text\27"));
+        wire[TRP_TLS_HEADER_SIZE] ^= 1;
+        CHECK_EQ_I64(read_wire(size), -1);
+    }
+    with_libssl(follow_key_updates);
+
+    trp_tls_records_fini(&records);
+    ENGINE_unregister_ciphers(engine);
+    (void)ENGINE_free(engine);
+}
+#endif
+
 /* ---- failures of OpenSSL, and secrets -------------------------------------------------------- */
 
 /* Opens the records, reads a request for a key update, and answers it. Returns whether all of that has worked. */
@@ -529,6 +576,9 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_changed_or_cut_record_leaves_no_text_and_ends_the_connection),
     CHECK_CASE(a_repeated_or_skipped_record_and_an_old_key_are_refused),
     CHECK_CASE(the_sequence_uses_all_64_bits_and_never_wraps),
+#if OPENSSL_VERSION_MAJOR < 4 && !defined(OPENSSL_NO_ENGINE)
+    CHECK_CASE(the_ciphers_of_an_engine_write_and_check_tags),
+#endif
     CHECK_CASE(a_failed_allocation_closes_the_connection_or_changes_nothing),
     CHECK_CASE(a_failed_cipher_closes_the_connection_and_keeps_the_errors_of_the_thread),
     CHECK_CASE(no_freed_block_holds_a_secret_or_a_key),

@@ -149,7 +149,7 @@ static bool tls_records_crypt(const trp_tls_direction_t *direction, uint8_t *out
 }
 
 /* Begins a record with the next nonce (5.3), and with its header as the additional data (5.2). */
-static bool tls_records_begin(trp_tls_direction_t *direction, const uint8_t *header, const OSSL_PARAM *expected_tag)
+static bool tls_records_begin(trp_tls_direction_t *direction, const uint8_t *header)
 {
     if (direction->sequence == UINT64_MAX) {
         return false; /* The sequence must not wrap, even if a peer never updates its key. */
@@ -161,9 +161,16 @@ static bool tls_records_begin(trp_tls_direction_t *direction, const uint8_t *hea
     trp_store_be64(counter, trp_load_be64(counter) ^ direction->sequence);
     direction->sequence++;
 
-    const bool is_set = EVP_CipherInit_ex2(direction->cipher, NULL, NULL, nonce, -1, expected_tag) == 1;
+    const bool is_set = EVP_CipherInit_ex2(direction->cipher, NULL, NULL, nonce, -1, NULL) == 1;
     explicit_bzero(nonce, sizeof(nonce)); /* It reveals the IV. */
     return is_set && tls_records_crypt(direction, NULL, header, TRP_TLS_HEADER_SIZE);
+}
+
+/* Gets or sets the tag. OpenSSL's newer calls with parameters do not reach the cipher of an engine. They would drop the
+ * expected tag silently, and such a cipher may then accept any record. */
+static bool tls_records_pass_tag(const trp_tls_direction_t *direction, int command, uint8_t *tag)
+{
+    return EVP_CIPHER_CTX_ctrl(direction->cipher, command, TLS_RECORDS_TAG_SIZE, tag) > 0;
 }
 
 /* Computes the tag. A reader's cipher also compares it with the expected one. */
@@ -203,13 +210,10 @@ static size_t tls_records_write_one(trp_tls_direction_t *writer, uint8_t *out, t
     trp_store_be16(out + 1, TLS_RECORDS_VERSION);
     trp_store_be16(out + 3, (uint16_t)length);
 
-    OSSL_PARAM tag[] = {
-        OSSL_PARAM_octet_string(OSSL_CIPHER_PARAM_AEAD_TAG, out + size - TLS_RECORDS_TAG_SIZE, TLS_RECORDS_TAG_SIZE),
-        OSSL_PARAM_END,
-    };
-    const bool is_written = tls_records_begin(writer, out, NULL) &&
+    uint8_t *tag = out + size - TLS_RECORDS_TAG_SIZE;
+    const bool is_written = tls_records_begin(writer, out) &&
                             tls_records_encrypt(writer, out + TRP_TLS_HEADER_SIZE, head, text, type) &&
-                            tls_records_end(writer) && EVP_CIPHER_CTX_get_params(writer->cipher, tag) == 1;
+                            tls_records_end(writer) && tls_records_pass_tag(writer, EVP_CTRL_AEAD_GET_TAG, tag);
     return is_written ? size : 0;
 }
 
@@ -286,13 +290,9 @@ static bool tls_records_decrypt(trp_tls_direction_t *reader, uint8_t *record, si
 {
     uint8_t *inner = record + TRP_TLS_HEADER_SIZE;
     const size_t inner_size = size - TRP_TLS_HEADER_SIZE - TLS_RECORDS_TAG_SIZE;
-    const OSSL_PARAM tag[] = {
-        OSSL_PARAM_octet_string(OSSL_CIPHER_PARAM_AEAD_TAG, inner + inner_size, TLS_RECORDS_TAG_SIZE),
-        OSSL_PARAM_END,
-    };
 
-    return tls_records_begin(reader, record, tag) && tls_records_crypt(reader, inner, inner, inner_size) &&
-           tls_records_end(reader);
+    return tls_records_begin(reader, record) && tls_records_crypt(reader, inner, inner, inner_size) &&
+           tls_records_pass_tag(reader, EVP_CTRL_AEAD_SET_TAG, inner + inner_size) && tls_records_end(reader);
 }
 
 /* The only handshake message that may come is a KeyUpdate, alone in its record. It must end the record, because the
