@@ -16,6 +16,7 @@
 #include "base/bytes.h"
 #include "base/copy.h"
 #include "base/number.h"
+#include "base/thread.h"
 
 #define TLS_RECORDS_VERSION 0x0303u
 #define TLS_RECORDS_TAG_SIZE 16u
@@ -118,6 +119,7 @@ bool trp_tls_records_init(trp_tls_records_t *records, uint16_t suite, const uint
                           const uint8_t write_secret[TRP_TLS_SECRET_SIZE])
 {
     TRP_ASSERT(!trp_tls_records_is_open(records));
+    records->fork_depth = trp_fork_depth;
 
     (void)ERR_set_mark(); /* The thread may be a program's, which has errors of its own. */
     EVP_CIPHER *cipher = tls_records_fetch_cipher(suite);
@@ -257,7 +259,10 @@ static size_t tls_records_write_all(trp_tls_records_t *records, uint8_t *out, tr
 size_t trp_tls_records_write(trp_tls_records_t *records, uint8_t *out, trp_view_t head, trp_view_t text)
 {
     TRP_ASSERT(head.size + text.size > 0 && head.size <= TRP_TLS_TEXT_SIZE_MAX);
-    if (!trp_tls_records_is_open(records)) {
+
+    /* A handler that forks may return in the child, whose thread would then write with the parent's next nonces. */
+    if (!trp_tls_records_is_open(records) || records->fork_depth != trp_fork_depth) {
+        trp_tls_records_fini(records);
         return 0;
     }
 

@@ -47,6 +47,7 @@ typedef struct trp_tls_direction {
 typedef struct trp_tls_records {
     trp_tls_direction_t reader, writer;
     uint32_t empty_len;   /* Empty records that were read in a row. */
+    uint32_t fork_depth;  /* trp_fork_depth at the opening. A forked child cannot write. */
     bool owes_key_update; /* The peer has requested one. */
 } trp_tls_records_t;
 
