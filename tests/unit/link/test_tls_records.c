@@ -410,6 +410,8 @@ static void the_sequence_uses_all_64_bits_and_never_wraps(void)
 /* ---- engines --------------------------------------------------------------------------------- */
 
 #if OPENSSL_VERSION_MAJOR < 4 && !defined(OPENSSL_NO_ENGINE)
+static const EVP_CIPHER *engine_aes;
+
 /* The engine offers OpenSSL's own ciphers, which then run behind the old interface. */
 static int engine_find_cipher(ENGINE *engine TRP_UNUSED, const EVP_CIPHER **ret_cipher, const int **ret_nids, int nid)
 {
@@ -419,17 +421,30 @@ static int engine_find_cipher(ENGINE *engine TRP_UNUSED, const EVP_CIPHER **ret_
         return (int)TRP_ARRAY_LEN(nids);
     }
 
-    *ret_cipher = nid == NID_aes_128_gcm ? EVP_aes_128_gcm() : EVP_chacha20_poly1305();
+    *ret_cipher = nid == NID_aes_128_gcm ? engine_aes : EVP_chacha20_poly1305();
     return 1;
+}
+
+static ENGINE *engine_open(const EVP_CIPHER *aes)
+{
+    engine_aes = aes;
+    ENGINE *engine = ENGINE_new();
+    REQUIRE(engine != NULL && ENGINE_set_ciphers(engine, engine_find_cipher) == 1);
+    REQUIRE(ENGINE_set_default_ciphers(engine) == 1);
+    return engine;
+}
+
+static void engine_close(ENGINE *engine)
+{
+    trp_tls_records_fini(&records);
+    ENGINE_unregister_ciphers(engine);
+    (void)ENGINE_free(engine);
 }
 
 /* A system's configuration may give the ciphers to an engine, such as that of an accelerator card. */
 static void the_ciphers_of_an_engine_write_and_check_tags(void)
 {
-    ENGINE *engine = ENGINE_new();
-    REQUIRE(engine != NULL && ENGINE_set_ciphers(engine, engine_find_cipher) == 1);
-    REQUIRE(ENGINE_set_default_ciphers(engine) == 1);
-
+    ENGINE *engine = engine_open(EVP_aes_128_gcm());
     for (size_t suite = 0; suite < TRP_ARRAY_LEN(tls_suites); suite++) {
         open_with(tls_suites[suite], peer_secret, own_secret);
         CHECK_EQ_I64(read_forged(BYTES("text\27")), 4);
@@ -440,10 +455,31 @@ static void the_ciphers_of_an_engine_write_and_check_tags(void)
         CHECK_EQ_I64(read_wire(size), -1);
     }
     with_libssl(follow_key_updates);
+    engine_close(engine);
+}
 
-    trp_tls_records_fini(&records);
-    ENGINE_unregister_ciphers(engine);
-    (void)ENGINE_free(engine);
+static int engine_crypt_whole_blocks(EVP_CIPHER_CTX *context, unsigned char *out, const unsigned char *in, size_t size)
+{
+    return EVP_CIPHER_meth_get_do_cipher(EVP_aes_128_gcm())(context, out, in, out != NULL ? size / 16 * 16 : size);
+}
+
+static void a_cipher_that_holds_bytes_back_lets_no_plain_text_out(void)
+{
+    const EVP_CIPHER *real = EVP_aes_128_gcm();
+    EVP_CIPHER *aes = EVP_CIPHER_meth_new(NID_aes_128_gcm, 1, 16);
+    REQUIRE(aes != NULL && EVP_CIPHER_meth_set_do_cipher(aes, engine_crypt_whole_blocks) == 1);
+    REQUIRE(EVP_CIPHER_meth_set_iv_length(aes, TRP_TLS_NONCE_SIZE) == 1);
+    REQUIRE(EVP_CIPHER_meth_set_flags(aes, EVP_CIPHER_get_flags(real)) == 1);
+    REQUIRE(EVP_CIPHER_meth_set_impl_ctx_size(aes, EVP_CIPHER_impl_ctx_size(real)) == 1);
+    REQUIRE(EVP_CIPHER_meth_set_init(aes, EVP_CIPHER_meth_get_init(real)) == 1);
+    REQUIRE(EVP_CIPHER_meth_set_ctrl(aes, EVP_CIPHER_meth_get_ctrl(real)) == 1);
+    ENGINE *engine = engine_open(aes);
+
+    open_with(TRP_TLS_AES_128_GCM_SHA256, peer_secret, own_secret);
+    CHECK_EQ_U64(write_text(20), 0);
+
+    engine_close(engine);
+    EVP_CIPHER_meth_free(aes);
 }
 #endif
 
@@ -578,6 +614,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(the_sequence_uses_all_64_bits_and_never_wraps),
 #if OPENSSL_VERSION_MAJOR < 4 && !defined(OPENSSL_NO_ENGINE)
     CHECK_CASE(the_ciphers_of_an_engine_write_and_check_tags),
+    CHECK_CASE(a_cipher_that_holds_bytes_back_lets_no_plain_text_out),
 #endif
     CHECK_CASE(a_failed_allocation_closes_the_connection_or_changes_nothing),
     CHECK_CASE(a_failed_cipher_closes_the_connection_and_keeps_the_errors_of_the_thread),

@@ -147,7 +147,12 @@ void trp_tls_records_fini(trp_tls_records_t *records)
 static bool tls_records_crypt(const trp_tls_direction_t *direction, uint8_t *out, const uint8_t *in, size_t size)
 {
     int done = 0;
-    return size == 0 || EVP_CipherUpdate(direction->cipher, out, &done, in, (int)size) == 1;
+    if (size > 0 && EVP_CipherUpdate(direction->cipher, out, &done, in, (int)size) != 1) {
+        return false;
+    }
+
+    /* OpenSSL's own ciphers hold no bytes back. If another did, a record would keep some of its plain text. */
+    return out == NULL || (size_t)done == size;
 }
 
 /* Begins a record with the next nonce (5.3), and with its header as the additional data (5.2). */
