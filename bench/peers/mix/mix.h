@@ -61,7 +61,7 @@ typedef struct mix_options {
     uint32_t backlog;   /* If not 0, threads pause while more deliveries are outstanding. */
     uint32_t rate;      /* If not 0, a thread publishes so many a second, and they are timed. */
     uint32_t read_all;  /* 1: a sink compares every byte of a body, and not only the head. */
-    uint32_t shared;    /* 1: Troupe and Zenoh pass bodies in shared memory. */
+    uint32_t shared;    /* 1: Zenoh uses shared memory, and Troupe keeps its default. 0: both use TCP. */
     uint32_t keys;      /* 1: encrypt. Zenoh and NATS use the working directory's ca.pem, cert.pem and key.pem. */
     /* For streams. `size`, `rate` and `work_ns` describe stream 0. */
     uint32_t count;      /* If not 0, stream 0 sends so many after the warm-up, and the run ends. */

@@ -37,9 +37,21 @@ static void transport_check(troupe_err_t err)
     }
 }
 
+/* Loopback stands for the network, so only `shared` leaves `link.shared_memory` at its default. The option is set by
+ * its key, which every release knows. The configuration owns the options' texts, so it is never destroyed. */
+static troupe_node_options_t transport_options(void)
+{
+    static troupe_config_t *config;
+    transport_check(troupe_config_create(&config));
+    if (mix_options.shared == 0) {
+        transport_check(troupe_config_set(config, TROUPE_CONFIG_FLAG, "link.shared_memory", "false"));
+    }
+    return *troupe_config_node_options(config);
+}
+
 static void transport_start_node(bool is_first)
 {
-    troupe_node_options_t options = TROUPE_NODE_OPTIONS_INIT;
+    troupe_node_options_t options = transport_options();
     troupe_type_options_t type = TROUPE_TYPE_OPTIONS_INIT;
     char address[MIX_ADDRESS_SIZE];
     const char *seed = address;
@@ -53,7 +65,6 @@ static void transport_start_node(bool is_first)
     }
     options.dispatchers = mix_options.dispatchers;
     options.link_direct = mix_options.direct != 0;
-    options.link_shared_memory = mix_options.shared != 0;
     if (mix_options.keys != 0) {
         static const char *const allowed = PEER_PUBLIC_KEY;
         options.secret_key = PEER_SECRET_KEY;

@@ -224,7 +224,8 @@ FRAMES = ["processes=3", "rate=30"]
 FRAME_LOADS: dict[str, tuple[str, int, list[str]]] = {  # The summary, the size, and Troupe's options.
     "frames-vga": ("0.9 MB at 30 Hz to three processes", 640 * 480 * 3, []),
     "frames-large": ("4 MiB at 30 Hz to three processes", 4 << 20, []),
-    "frames-shared": ("the same with link.shared_memory and link.direct", 4 << 20, ["shared=1", "direct=1"]),
+    "frames-keys": ("the same with keys", 4 << 20, ["keys=1"]),
+    "frames-direct": ("the same without keys, and with link.direct", 4 << 20, ["direct=1"]),
 }
 
 
@@ -233,12 +234,14 @@ def fanout_case(summary: str, flags: list[str], *options: str) -> Case:
 
 
 def frame_cases() -> Iterator[tuple[str, Case]]:
-    """Zenoh always has its shared memory, which is its way for large bodies on one host."""
+    """Only these cases are about one host, so only here do Troupe and Zenoh keep their shared memory."""
     for name, (summary, size, options) in FRAME_LOADS.items():
         for suffix, text, read_all in ("", summary, 0), ("-read", "the same, and subscribers read every byte", 1):
             flags = [*FRAMES, f"size={size}", f"read_all={read_all}"]
-            case = fanout_case(text, flags, *options)
-            case.peers["zenoh"] = [*flags, "shared=1"]
+            case = fanout_case(text, flags, "shared=1", *options)
+            case.peers["zenoh"] = [*flags, "shared=1", *(option for option in options if option == "keys=1")]
+            if "keys=1" in options:
+                case.peers = {"zenoh": case.peers["zenoh"]}
             yield name + suffix, case
 
 
