@@ -26,7 +26,7 @@
 #define SHARED_MEMORY_SEALS (F_SEAL_SHRINK | F_SEAL_GROW | F_SEAL_FUTURE_WRITE | F_SEAL_SEAL)
 
 /* New descriptors get the lowest free number, so the highest numbers are the last to be taken. */
-static bool shared_memory_has_spare_descriptors(void)
+bool trp_shared_memory_has_spare_descriptors(void)
 {
     struct pollfd highest[TRP_SHARED_MEMORY_SPARE_DESCRIPTORS];
     struct rlimit limit;
@@ -51,28 +51,29 @@ void *trp_shared_memory_create(size_t size, int *ret_fd)
     if (getrlimit(RLIMIT_FSIZE, &limit) != 0 || limit.rlim_cur < file_size) {
         return NULL; /* A larger file would raise SIGXFSZ. */
     }
-    if (!shared_memory_has_spare_descriptors()) {
+    if (!trp_shared_memory_has_spare_descriptors()) {
         return NULL;
     }
+
     const int fd = memfd_create("troupe", MFD_CLOEXEC | MFD_ALLOW_SEALING);
     if (fd < 0) {
         return NULL;
     }
-    const size_t page = (size_t)getpagesize();
-    const int access = PROT_READ | PROT_WRITE;
-    char *first = mmap(NULL, page + size, access, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
-    if (first == MAP_FAILED) {
+
+    /* Allocate now, because a page that cannot be had at a write raises SIGBUS. */
+    void *bytes = MAP_FAILED;
+    if (ftruncate(fd, (off_t)file_size) == 0 && fallocate(fd, 0, 0, (off_t)size) == 0) {
+        bytes = mmap(NULL, size, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_POPULATE, fd, 0);
+    }
+    if (bytes == MAP_FAILED) {
         (void)close(fd);
         return NULL;
     }
-    char *bytes = first + page - TRP_SHARED_MEMORY_PRIVATE_SIZE;
-    /* Allocate now, because a page that cannot be had at a write raises SIGBUS. */
-    if (ftruncate(fd, (off_t)file_size) != 0 || fallocate(fd, 0, 0, (off_t)size) != 0 ||
-        mmap(first + page, size, access, MAP_SHARED | MAP_FIXED | MAP_POPULATE, fd, 0) == MAP_FAILED ||
-        fcntl(fd, F_ADD_SEALS, SHARED_MEMORY_SEALS) != 0) {
+    if (fcntl(fd, F_ADD_SEALS, SHARED_MEMORY_SEALS) != 0) {
         trp_shared_memory_destroy(bytes, size, fd);
         return NULL;
     }
+
     *ret_fd = fd;
     return bytes;
 }
@@ -80,8 +81,7 @@ void *trp_shared_memory_create(size_t size, int *ret_fd)
 void trp_shared_memory_destroy(void *bytes, size_t size, int fd)
 {
     TRP_DEFER_CANCEL();
-    const size_t page = (size_t)getpagesize();
-    (void)munmap((char *)bytes + TRP_SHARED_MEMORY_PRIVATE_SIZE - page, page + size);
+    (void)munmap(bytes, size);
     (void)close(fd);
 }
 
@@ -104,6 +104,12 @@ bool trp_shared_memory_is_lent(int fd)
     return fcntl(fd, F_OFD_GETLK, &lock) != 0 || lock.l_type != F_UNLCK;
 }
 
+static uint8_t *shared_memory_map_private(int loan, size_t size)
+{
+    uint8_t *bytes = mmap(NULL, size, PROT_READ | PROT_WRITE, MAP_PRIVATE, loan, 0);
+    return bytes != MAP_FAILED ? bytes : NULL;
+}
+
 const uint8_t *trp_shared_memory_map(int loan, size_t size, trp_view_t tail)
 {
     const size_t whole = size + tail.size;
@@ -114,15 +120,24 @@ const uint8_t *trp_shared_memory_map(int loan, size_t size, trp_view_t tail)
         (uint64_t)about.st_size < whole) {
         return NULL;
     }
-    /* A private mapping copies only the pages that the tail is written to. */
-    uint8_t *bytes = mmap(NULL, whole, PROT_READ | (tail.size > 0 ? PROT_WRITE : 0), MAP_PRIVATE, loan, 0);
-    if (bytes == MAP_FAILED) {
+
+    uint8_t *bytes = shared_memory_map_private(loan, whole);
+    if (bytes != NULL && tail.size > 0) {
+        memcpy(bytes + size, tail.data, tail.size);
+    }
+    return bytes;
+}
+
+const uint8_t *trp_shared_memory_map_own(int fd, size_t size)
+{
+    TRP_DEFER_CANCEL();
+    const int loan = trp_shared_memory_lend(fd);
+    if (loan < 0) {
         return NULL;
     }
-    if (tail.size > 0) {
-        memcpy(bytes + size, tail.data, tail.size);
-        (void)mprotect(bytes, whole, PROT_READ);
-    }
+
+    const uint8_t *bytes = shared_memory_map_private(loan, size);
+    (void)close(loan);
     return bytes;
 }
 
@@ -138,12 +153,8 @@ bool trp_shared_memory_works(void)
     if (bytes == NULL) {
         return false;
     }
-    const uint8_t *view = NULL;
-    const int loan = trp_shared_memory_lend(fd);
-    if (loan >= 0) {
-        view = trp_shared_memory_map(loan, 1, trp_view_make(NULL, 0));
-        (void)close(loan);
-    }
+
+    const uint8_t *view = trp_shared_memory_map_own(fd, 1);
     const bool works = view != NULL && trp_shared_memory_is_lent(fd);
     if (view != NULL) {
         trp_shared_memory_unmap(view, 1);

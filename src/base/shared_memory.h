@@ -20,13 +20,12 @@
 /* The most bytes that a reader can append to its view of the memory. */
 #define TRP_SHARED_MEMORY_TAIL_MAX 16384u
 
-/* The first bytes of the memory are private. They hold the writer's state, which a forked child must not change. */
-#define TRP_SHARED_MEMORY_PRIVATE_SIZE 128u
-
 /* Memory is made only while so many descriptors are free. Connections need them more. */
 #define TRP_SHARED_MEMORY_SPARE_DESCRIPTORS 128u
 
-/* Returns `size` resident bytes, or NULL. A loan begins after the private ones. */
+bool trp_shared_memory_has_spare_descriptors(void);
+
+/* Returns the only mapping that can write to `size` new, resident bytes, or NULL. */
 void *trp_shared_memory_create(size_t size, int *ret_fd);
 /* The pages stay until the last loan ends. */
 void trp_shared_memory_destroy(void *bytes, size_t size, int fd);
@@ -35,9 +34,12 @@ void trp_shared_memory_destroy(void *bytes, size_t size, int fd);
 int trp_shared_memory_lend(int fd);
 bool trp_shared_memory_is_lent(int fd);
 
-/* Maps the first `size` bytes of a loan read-only, followed by a private copy of `tail`. The loan may be closed
- * afterwards. Returns NULL if the descriptor is not sealed memory of that size, or if the system refuses. */
+/* Maps the first `size` bytes of a loan, followed by a copy of `tail`. The mapping is copy-on-write, so nobody else
+ * sees a write to it. The loan may be closed afterwards. Returns NULL if the descriptor is not sealed memory of that
+ * size, or if the system refuses. */
 const uint8_t *trp_shared_memory_map(int loan, size_t size, trp_view_t tail);
+/* The same with a new loan of this process's own memory. */
+const uint8_t *trp_shared_memory_map_own(int fd, size_t size);
 /* `size` includes the tail. */
 void trp_shared_memory_unmap(const uint8_t *bytes, size_t size);
 

@@ -246,17 +246,34 @@ static trp_large_t *heap_uncache(trp_heap_t *heap, trp_node_link_t *link)
     return large;
 }
 
-trp_large_t *trp_heap_take_large(trp_heap_t *heap, size_t size, bool is_shared)
+static bool heap_fits(trp_node_link_t *link, size_t size)
 {
-    trp_list_t *cache = is_shared ? &heap->shared.cache : &heap->cache;
+    const size_t own = TRP_CONTAINER_OF(link, trp_large_t, link)->size;
+    return own >= size && own - size <= size / HEAP_SLACK_SHARE;
+}
+
+trp_large_t *trp_heap_take_large(trp_heap_t *heap, size_t size)
+{
     uint32_t tries = 0;
-    TRP_LIST_FOREACH (link, cache) {
-        const size_t own = TRP_CONTAINER_OF(link, trp_large_t, link)->size;
-        if (own >= size && own - size <= size / HEAP_SLACK_SHARE) {
+    TRP_LIST_FOREACH (link, &heap->cache) {
+        if (heap_fits(link, size)) {
             return heap_uncache(heap, link);
         }
         if (++tries == HEAP_SEARCH_LEN) {
             break;
+        }
+    }
+    return NULL;
+}
+
+trp_shared_block_t *trp_heap_take_shared(trp_heap_t *heap, size_t size, const trp_readers_t *readers)
+{
+    TRP_LIST_FOREACH (link, &heap->shared.cache) {
+        trp_shared_block_t *block = TRP_CONTAINER_OF(link, trp_shared_block_t, large.link);
+        if (heap_fits(link, size) && block->readers.len == readers->len &&
+            memcmp(block->readers.uids, readers->uids, readers->len * sizeof(readers->uids[0])) == 0) {
+            (void)heap_uncache(heap, link);
+            return block;
         }
     }
     return NULL;
@@ -287,7 +304,10 @@ void trp_heap_free_large(trp_heap_t *heap, trp_large_t *large)
         trp_free_large(large, large->size);
         return;
     }
+
+    trp_shared_block_t *block = TRP_CONTAINER_OF(large, trp_shared_block_t, large);
     atomic_fetch_sub_explicit(&heap->shared.len, 1, memory_order_relaxed);
     atomic_fetch_sub_explicit(&heap->shared.size, large->size, memory_order_relaxed);
-    trp_shared_memory_destroy(large, large->size, large->fd);
+    trp_shared_memory_destroy(block->bytes, large->size, block->fd);
+    trp_free(block);
 }

@@ -25,17 +25,34 @@
 typedef struct trp_large {
     alignas(TRP_CACHE_LINE) trp_node_link_t link;
     size_t size;    /* Including this header. */
-    bool is_shared; /* The block is in shared memory (body.c), and the next fields apply. */
+    bool is_shared; /* This is the start of a trp_shared_block_t, and no bytes follow. */
+} trp_large_t;
+
+/* Nodes of this host that read shared memory. */
+typedef struct trp_readers {
+    uint32_t len;
+    uint64_t uids[TRP_SHARED_READERS_MAX];
+} trp_readers_t;
+
+/* A large block in shared memory (shared_block.h). */
+typedef struct trp_shared_block {
+    trp_large_t large; /* Its `size` is that of `bytes`. */
+    trp_depot_t *depot;
+    void *bytes;     /* Only for writing the next body. */
+    trp_view_t view; /* Where this node reads the present body. */
     int fd;
     size_t charge;
-} trp_large_t;
+    trp_readers_t readers; /* They never change, so any holder may read them. */
+} trp_shared_block_t;
 
 /* The blocks in shared memory. The atomics only count, and are relaxed. */
 typedef struct trp_shared_blocks {
-    trp_list_t cache;         /* Idle blocks. */
-    trp_list_t lent;          /* Their bodies are freed here, but other processes may read them. */
-    _Atomic uint32_t readers; /* Peers that take such blocks. */
-    _Atomic size_t len;       /* All blocks, in any state. */
+    trp_list_t cache; /* Idle blocks. */
+    trp_list_t lent;  /* Their bodies are freed here, but other processes may read them. */
+    trp_readers_t readers;
+    _Atomic bool has_readers;
+    uint32_t misses;    /* New blocks that the bounds had no space for. */
+    _Atomic size_t len; /* All blocks, in any state. */
     _Atomic size_t size;
 } trp_shared_blocks_t;
 
@@ -69,7 +86,9 @@ void trp_heap_put(trp_heap_t *heap, uint32_t class_index, void *const *blocks, u
 size_t trp_heap_release_pages(trp_heap_t *heap);
 
 /* Takes a cached block of at least `size` bytes, and not much more. NULL if there is none. */
-trp_large_t *trp_heap_take_large(trp_heap_t *heap, size_t size, bool is_shared);
+trp_large_t *trp_heap_take_large(trp_heap_t *heap, size_t size);
+/* The same for a shared block that has exactly these readers. */
+trp_shared_block_t *trp_heap_take_shared(trp_heap_t *heap, size_t size, const trp_readers_t *readers);
 void trp_heap_put_large(trp_heap_t *heap, trp_large_t *large);
 /* Takes the oldest cached block, or NULL. Shared blocks cost more to make, so they come last. */
 trp_large_t *trp_heap_evict_large(trp_heap_t *heap);

@@ -6,7 +6,6 @@
 #include "actor/memory/trim.h"
 
 #include "actor/api/memory.h"
-#include "actor/memory/body.h"
 #include "actor/scheduler/dispatcher.h"
 #include "base/array.h"
 #include "base/memory.h"
@@ -31,7 +30,7 @@ static void trim_flush_pool(trp_dispatcher_t *d, void *payload, size_t size)
 static void trim_begin_period(trp_dispatcher_t *d, trp_trim_t *trim)
 {
     trp_depot_t *depot = d->runtime->depot;
-    trp_shared_block_reclaim(depot);
+    trp_depot_reclaim_lent(depot);
     if (trp_depot_kept(depot) <= TRIM_KEEP_SIZE) {
         return;
     }

@@ -27,6 +27,7 @@ typedef struct trp_option_values {
     uint32_t join_timeout_ms;
     bool rejoin; /* These two are names of one option, which becomes `node.no_rejoin`. */
     bool reconnect;
+    bool shared_memory; /* It becomes `node.link_no_shared_memory`. */
     bool exit_when_refused;
     troupe_string_list_t serve;   /* For troupe_config_serve. */
     troupe_string_list_t permits; /* The same. */

@@ -155,7 +155,7 @@ static void a_direct_lane_stays_open(void)
 
 static void a_link_with_shared_memory_stays_open(void)
 {
-    check_link((troupe_node_options_t){.link_shared_memory = true}, 500000);
+    check_link((troupe_node_options_t){0}, 500000);
 }
 
 static void after_the_stall_the_link_stays_open_and_its_peer_can_stop(void)

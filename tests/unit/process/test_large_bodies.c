@@ -3,22 +3,31 @@
 
 /* Large bodies between whole nodes: with headers, and in shared memory. */
 
+#include <errno.h>
+#include <fcntl.h>
+#include <glob.h>
+#include <linux/filter.h>
+#include <linux/seccomp.h>
 #include <pthread.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/mman.h>
+#include <sys/prctl.h>
 #include <sys/resource.h>
+#include <sys/socket.h>
 #include <sys/syscall.h>
+#include <sys/un.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
 #include <troupe/troupe.h>
 
-#include "actor/memory/body.h"
+#include "actor/memory/shared_block.h"
 #include "base/memory.h"
 #include "base/shared_memory.h"
 #include "net/link/link.h"
+#include "net/link/shm/shm.h"
 #include "net/link/state.h"
 #include "node/node_private.h"
 #include "support/check.h"
@@ -41,23 +50,35 @@ static troupe_topic_t topic;
 static uint8_t pattern[BODY_SIZE_MAX + 256]; /* Body number n begins at n % 256. */
 static char long_value[8000];
 static int64_t memory_before;
+static troupe_node_options_t common; /* The options that a case gives all its nodes. */
 
-static void start(party_t *party, bool shares, size_t ceiling)
+static void create(party_t *party, bool shares, size_t ceiling)
 {
     const troupe_type_options_t frame = {
         .size = sizeof(frame), .name = "frame", .version = 1, .size_max = BODY_SIZE_MAX};
     const char *seed = party != &writer ? troupe_node_address(writer.node) : NULL;
-    troupe_node_options_t options = TROUPE_NODE_OPTIONS_INIT;
+    troupe_node_options_t options = common;
+    options.size = sizeof(options);
     options.bind = "127.0.0.1:0";
     options.seeds = (troupe_string_list_t){&seed, seed != NULL};
     options.dispatchers = 2;
     options.memory_size_max = ceiling;
-    options.link_shared_memory = shares;
+    options.link_no_shared_memory = !shares;
     REQUIRE_OK(troupe_node_create(&options, &party->node));
     REQUIRE_OK(troupe_type_register(party->node, &frame, &party->type));
+}
+
+static void run(party_t *party)
+{
     REQUIRE_OK(troupe_node_start(party->node));
     REQUIRE_OK(troupe_node_wait_up(party->node, WAIT_MS));
     REQUIRE_OK(troupe_inbox_open(party->node, NULL, &party->inbox));
+}
+
+static void start(party_t *party, bool shares, size_t ceiling)
+{
+    create(party, shares, ceiling);
+    run(party);
 }
 
 static trp_link_peer_info_t link_to(const party_t *reader)
@@ -99,7 +120,7 @@ static void stop(party_t *party)
     troupe_node_destroy(&party->node);
 }
 
-/* Counts this process's mappings of shared memory. With an address, counts only a read-only one that holds it. */
+/* Counts this process's mappings of shared memory. With an address, counts only a private one that holds it. */
 static uint32_t mappings(const void *address)
 {
     FILE *maps = fopen("/proc/self/maps", "re");
@@ -111,7 +132,7 @@ static uint32_t mappings(const void *address)
         const uintptr_t first = strtoull(line, &at, 16);
         const uintptr_t end = strtoull(at + 1, &at, 16);
         const bool holds = first <= (uintptr_t)address && (uintptr_t)address < end;
-        len += strstr(line, "/memfd:troupe") != NULL && (address == NULL || (holds && strncmp(at, " r--", 4) == 0));
+        len += strstr(line, "/memfd:troupe") != NULL && (address == NULL || (holds && strncmp(at, " rw-p", 5) == 0));
     }
     (void)fclose(maps);
     return len;
@@ -124,6 +145,7 @@ static void finish(void)
         stop(&readers[i]);
     }
     stop(&writer);
+    common = (troupe_node_options_t){0};
     CHECK_EQ_U64(mappings(NULL), 0);
     CHECK_EQ_I64(trp_memory_live(), memory_before);
 }
@@ -173,7 +195,7 @@ static trp_depot_t *writer_depot(void)
 
 static bool has_no_loans(void)
 {
-    trp_shared_block_reclaim(writer_depot());
+    trp_depot_reclaim_lent(writer_depot());
     return trp_depot_used(writer_depot()) < MIB;
 }
 
@@ -218,6 +240,253 @@ static void every_size_arrives_on_both_ways_as_a_publish_and_as_a_reply(void)
     CHECK_GT_U64(link_to(&readers[0]).bodies_shared, 0);
     CHECK_EQ_U64(link_to(&readers[1]).bodies_shared, 0);
     CHECK_GT_U64(link_to(&readers[1]).bodies_chunked, 0);
+    finish();
+}
+
+/* ---- what a receiver can do to others -------------------------------------------------------- */
+
+static void scribble(const troupe_letter_t *letter)
+{
+    const troupe_message_t *message = troupe_letter_message(letter);
+    memset((void *)(uintptr_t)message->body, 'x', message->size);
+}
+
+static void a_receiver_that_writes_to_a_body_changes_it_on_no_other_node(void)
+{
+    begin(true, 0);
+    add_reader(&readers[0], true, 0);
+    add_reader(&readers[1], true, 0);
+    subscribe(&writer);
+
+    /* Later rounds use the first round's memory again. */
+    for (uint32_t n = 0; n < 4; n++) {
+        publish(n, MIB, n % 2);
+        troupe_letter_t *letters[] = {receive(&readers[0], n, MIB, n % 2), receive(&readers[1], n, MIB, n % 2),
+                                      receive(&writer, n, MIB, n % 2)};
+        CHECK(is_shared(letters[0]) && is_shared(letters[1]));
+
+        scribble(letters[0]);
+        CHECK(is_intact(letters[1], n, MIB) && is_intact(letters[2], n, MIB));
+        scribble(letters[2]);
+        CHECK(is_intact(letters[1], n, MIB));
+
+        troupe_letters_free(letters, TRP_ARRAY_LEN(letters));
+        CHECK_EVENTUALLY(has_no_loans(), WAIT_MS);
+    }
+    finish();
+}
+
+/* The child keeps a body of that node, while the parent frees it and publishes more. */
+static void fork_with_a_body_of(party_t *holder)
+{
+    int go[2];
+    begin(true, 0);
+    add_reader(&readers[0], true, 0);
+    subscribe(&writer);
+    publish(0, MIB, 0);
+    troupe_letter_t *kept = receive(holder, 0, MIB, 0);
+    (void)consume(holder == &writer ? &readers[0] : &writer, 0, MIB, 0);
+    /* Only the mapping that writes and the holder's remain. */
+    REQUIRE(CHECK_WAIT(mappings(NULL) <= 2, WAIT_MS));
+
+    REQUIRE(pipe(go) == 0);
+    const pid_t child = fork();
+    REQUIRE(child >= 0);
+    if (child == 0) {
+        char byte = 0;
+        _exit(read(go[0], &byte, 1) == 1 && is_intact(kept, 0, MIB) ? 0 : 1);
+    }
+
+    troupe_letter_free(&kept);
+    for (uint32_t n = 1; n < 20; n++) {
+        publish(n, MIB, 0);
+        CHECK(consume(&readers[0], n, MIB, 0));
+        (void)consume(&writer, n, MIB, 0);
+    }
+
+    int status = -1;
+    REQUIRE(write(go[1], "x", 1) == 1 && waitpid(child, &status, 0) == child);
+    CHECK_EQ_I64(status, 0);
+    CHECK(close(go[0]) == 0 && close(go[1]) == 0);
+    CHECK_EVENTUALLY(has_no_loans(), WAIT_MS);
+    finish();
+}
+
+static void a_body_does_not_change_in_a_forked_child_of_the_writer(void)
+{
+    fork_with_a_body_of(&writer);
+}
+
+static void a_body_does_not_change_in_a_forked_child_of_a_reader(void)
+{
+    fork_with_a_body_of(&readers[0]);
+}
+
+/* Maps the only shared memory of this process without a lock, as a reader can that opens its loan again. */
+static void *map_without_lock(size_t size)
+{
+    glob_t found;
+    void *bytes = MAP_FAILED;
+    REQUIRE(glob("/proc/self/fd/*", 0, NULL, &found) == 0);
+    for (size_t i = 0; i < found.gl_pathc && bytes == MAP_FAILED; i++) {
+        char target[64] = "";
+        if (readlink(found.gl_pathv[i], target, sizeof(target) - 1) > 0 && strstr(target, "/memfd:troupe") != NULL) {
+            const int fd = open(found.gl_pathv[i], O_RDONLY | O_CLOEXEC);
+            bytes = mmap(NULL, size, PROT_READ, MAP_PRIVATE, fd, 0);
+            (void)close(fd);
+        }
+    }
+    globfree(&found);
+    REQUIRE(bytes != MAP_FAILED);
+    return bytes;
+}
+
+static void a_reader_that_keeps_its_pages_sees_no_body_for_others(void)
+{
+    static uint8_t seen[MIB];
+    const troupe_subscribe_options_t in_group = {
+        .size = sizeof(in_group), .cluster = true, .group = "g", .group_size = 1};
+    const troupe_publish_options_t to_groups = {.size = sizeof(to_groups), .to = TROUPE_TO_GROUPS};
+    begin(true, 0);
+    add_reader(&readers[0], true, 0);
+    publish(0, MIB, 0);
+    CHECK(consume(&readers[0], 0, MIB, 0));
+    CHECK_EVENTUALLY(has_no_loans(), WAIT_MS);
+    void *kept = map_without_lock(MIB);
+    memcpy(seen, kept, MIB);
+
+    /* A body that stays within the writer. */
+    REQUIRE_OK(troupe_inbox_tell(writer.inbox, troupe_inbox_ref(writer.inbox), writer.type, pattern + 1, MIB, WAIT_MS));
+    CHECK_FALSE(consume(&writer, 1, MIB, 0));
+    CHECK(memcmp(kept, seen, MIB) == 0);
+
+    /* A tell to another reader. */
+    start(&readers[1], true, 0);
+    REQUIRE(CHECK_WAIT(link_to(&readers[1]).shares_memory, WAIT_MS));
+    REQUIRE_OK(
+        troupe_inbox_tell(writer.inbox, troupe_inbox_ref(readers[1].inbox), writer.type, pattern + 2, MIB, WAIT_MS));
+    CHECK(consume(&readers[1], 2, MIB, 0));
+    CHECK(memcmp(kept, seen, MIB) == 0);
+
+    /* A job on the first reader's own topic. */
+    REQUIRE_OK(troupe_inbox_subscribe(readers[1].inbox, "frames", &in_group));
+    REQUIRE_OK(troupe_port_publish_with(port, topic, &to_groups, writer.type, pattern + 3, MIB, WAIT_MS));
+    CHECK(consume(&readers[1], 3, MIB, 0));
+    CHECK(memcmp(kept, seen, MIB) == 0);
+
+    /* That topic again, after the first reader has left it. A later subscription's acknowledgement covers that. */
+    REQUIRE_OK(troupe_inbox_unsubscribe(readers[0].inbox, "frames", NULL));
+    REQUIRE_OK(troupe_inbox_subscribe(readers[0].inbox, "other", &in_group));
+    publish(4, MIB, 0);
+    CHECK(consume(&readers[1], 4, MIB, 0));
+    CHECK(memcmp(kept, seen, MIB) == 0);
+
+    CHECK(munmap(kept, MIB) == 0);
+    finish();
+}
+
+static void a_body_for_no_reader_takes_no_shared_memory(void)
+{
+    begin(true, 0);
+    start(&readers[0], true, 0);
+    REQUIRE(CHECK_WAIT(link_to(&readers[0]).shares_memory, WAIT_MS));
+    add_reader(&readers[1], false, 0);
+    subscribe(&writer);
+
+    publish(0, MIB, 0);
+    CHECK_FALSE(consume(&writer, 0, MIB, 0));
+    CHECK_FALSE(consume(&readers[1], 0, MIB, 0));
+    CHECK_EQ_U64(mappings(NULL), 0);
+    finish();
+}
+
+static void the_subscribers_of_a_publish_read_one_copy(void)
+{
+    begin(true, 0);
+    for (uint32_t i = 0; i < READERS_MAX; i++) {
+        add_reader(&readers[i], true, 0);
+    }
+
+    for (uint32_t n = 0; n < 4; n++) {
+        if (n % 2 == 0) {
+            publish(n, 4 * MIB, 0);
+        } else {
+            REQUIRE_OK(troupe_port_publish(port, "frames", writer.type, pattern + n, 4 * MIB, WAIT_MS));
+        }
+        for (uint32_t i = 0; i < READERS_MAX; i++) {
+            CHECK(consume(&readers[i], n, 4 * MIB, 0));
+        }
+        CHECK_EVENTUALLY(has_no_loans(), WAIT_MS);
+    }
+    CHECK_EQ_U64(atomic_load(&writer_depot()->heap.shared.len), 1);
+    finish();
+}
+
+/* ---- processes without a key ----------------------------------------------------------------- */
+
+typedef struct head {
+    uint64_t kind, id, proof, size, floor;
+} head_t;
+
+static socklen_t address_of(const party_t *party, struct sockaddr_un *ret_address)
+{
+    *ret_address = (struct sockaddr_un){.sun_family = AF_UNIX};
+    const int size = snprintf(ret_address->sun_path + 1, sizeof(ret_address->sun_path) - 1, "troupe.2.%016llx",
+                              (unsigned long long)troupe_node_uid(party->node));
+    return (socklen_t)(offsetof(struct sockaddr_un, sun_path) + 1 + (size_t)size);
+}
+
+static int new_socket(void)
+{
+    const int fd = socket(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0);
+    const struct timeval patience = {.tv_sec = WAIT_MS / 1000};
+    REQUIRE(setsockopt(fd, SOL_SOCKET, SO_RCVTIMEO, &patience, sizeof(patience)) == 0);
+    return fd;
+}
+
+/* Returns whether the node closes the connection at that message, without an answer. */
+static bool is_turned_away(int fd, head_t head)
+{
+    const bool is_closed = send(fd, &head, sizeof(head), MSG_NOSIGNAL) > 0 && recv(fd, &head, sizeof(head), 0) == 0;
+    (void)close(fd);
+    return is_closed;
+}
+
+/* The name of a peer without shared memory is free, as is that of a peer on another host. */
+static void a_process_that_takes_a_peers_name_gets_no_body_and_passes_none(void)
+{
+    char public_key[TROUPE_KEY_SIZE];
+    char secret_key[TROUPE_KEY_SIZE];
+    const char *allowed = public_key;
+    struct sockaddr_un address;
+    REQUIRE_OK(troupe_key_generate(public_key, secret_key));
+    common = (troupe_node_options_t){.secret_key = secret_key, .allowed_keys = {&allowed, 1}};
+    begin(true, 0);
+    add_reader(&readers[0], true, 0);
+
+    create(&readers[1], false, 0);
+    const int listener = new_socket();
+    socklen_t size = address_of(&readers[1], &address);
+    REQUIRE(bind(listener, (struct sockaddr *)&address, size) == 0 && listen(listener, 8) == 0);
+    run(&readers[1]);
+    subscribe(&readers[1]);
+
+    /* All that it can learn is the writer's proof, which is good for neither direction. */
+    head_t head = {0};
+    const int inbound = accept4(listener, NULL, NULL, SOCK_CLOEXEC);
+    REQUIRE(recv(inbound, &head, sizeof(head), 0) == sizeof(head) && head.kind == TRP_SHM_OPEN);
+    CHECK(is_turned_away(inbound, (head_t){.kind = TRP_SHM_ACCEPT, .proof = head.proof}));
+    for (head.kind = TRP_SHM_OPEN; head.kind <= TRP_SHM_OFFER; head.kind++) {
+        const int outbound = new_socket();
+        size = address_of(&writer, &address);
+        REQUIRE(connect(outbound, (struct sockaddr *)&address, size) == 0);
+        CHECK(is_turned_away(outbound, (head_t){head.kind, troupe_node_uid(readers[1].node), head.proof, MIB, 0}));
+    }
+
+    publish(0, MIB, 0);
+    CHECK(consume(&readers[0], 0, MIB, 0));
+    CHECK_FALSE(consume(&readers[1], 0, MIB, 0));
+    CHECK(close(listener) == 0);
     finish();
 }
 
@@ -413,8 +682,10 @@ static void a_forked_child_that_releases_a_body_leaves_the_parents_reference(voi
     troupe_body_t *body = NULL;
     begin(true, 0);
     add_reader(&readers[0], true, 0);
-    body = trp_body_copy(writer_depot(), writer.type.id, pattern, MIB);
-    REQUIRE(body != NULL && trp_body_shared_fd(body, &(size_t){0}) >= 0);
+    const uint64_t uid = troupe_node_uid(readers[0].node);
+    body =
+        trp_body_share(writer_depot(), trp_view_make(pattern, MIB), trp_view_make(NULL, 0), (trp_receivers_t){&uid, 1});
+    REQUIRE_NOT_NULL(body);
     troupe_body_t *second = troupe_body_ref(body);
     const pid_t child = fork();
     if (child == 0) {
@@ -515,7 +786,78 @@ static void a_reader_of_another_user_gets_chunks(void)
     finish();
 }
 
+static _Atomic uint32_t warnings_len;
+
+static void count_warning(const troupe_log_record_t *record, void *user)
+{
+    (void)user;
+    if (record->level >= TROUPE_LOG_WARN && strcmp(record->event, "link.shared_memory.unavailable") == 0) {
+        atomic_fetch_add(&warnings_len, 1);
+    }
+}
+
+/* The filter holds for this thread, and for the threads that it starts. */
+static void *start_without_memfd(void *reader)
+{
+    struct sock_filter steps[] = {
+        BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(struct seccomp_data, nr)),
+        BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, SYS_memfd_create, 0, 1),
+        BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ERRNO | EPERM),
+        BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ALLOW),
+    };
+    const struct sock_fprog filter = {TRP_ARRAY_LEN(steps), steps};
+    if (prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) == 0 && prctl(PR_SET_SECCOMP, SECCOMP_MODE_FILTER, &filter) == 0) {
+        start(reader, true, 0);
+    }
+    return NULL;
+}
+
+static void a_sandbox_without_memfd_gets_chunks_and_a_warning_only_on_request(void)
+{
+    common.log = count_warning;
+    begin(true, 0);
+    for (uint32_t i = 0; i < 2; i++) {
+        pthread_t thread;
+        common.link_shared_memory = i == 1;
+        REQUIRE(pthread_create(&thread, NULL, start_without_memfd, &readers[i]) == 0 &&
+                pthread_join(thread, NULL) == 0);
+        if (readers[i].node == NULL) {
+            check_skip("the system has no seccomp");
+            break;
+        }
+        CHECK_EQ_U64(atomic_load(&warnings_len), i);
+
+        REQUIRE_OK(
+            troupe_inbox_tell(writer.inbox, troupe_inbox_ref(readers[i].inbox), writer.type, pattern, MIB, WAIT_MS));
+        CHECK_FALSE(consume(&readers[i], 0, MIB, 0));
+    }
+    finish();
+}
+
+static void a_configuration_has_shared_memory_until_it_turns_it_off(void)
+{
+    troupe_config_t *config = NULL;
+    REQUIRE_OK(troupe_config_create(&config));
+    const troupe_node_options_t *options = troupe_config_node_options(config);
+    CHECK(!options->link_no_shared_memory && !options->link_shared_memory);
+
+    REQUIRE_OK(troupe_config_set(config, TROUPE_CONFIG_FILE, "link.shared_memory", "false"));
+    CHECK(options->link_no_shared_memory && !options->link_shared_memory);
+    REQUIRE_OK(troupe_config_set(config, TROUPE_CONFIG_FLAG, "link.shared_memory", "true"));
+    CHECK(!options->link_no_shared_memory && options->link_shared_memory);
+    troupe_config_destroy(&config);
+}
+
 static const check_case_t cases[] = {
+    CHECK_CASE(a_configuration_has_shared_memory_until_it_turns_it_off),
+    CHECK_CASE(a_receiver_that_writes_to_a_body_changes_it_on_no_other_node),
+    CHECK_CASE(a_body_does_not_change_in_a_forked_child_of_the_writer),
+    CHECK_CASE(a_body_does_not_change_in_a_forked_child_of_a_reader),
+    CHECK_CASE(a_reader_that_keeps_its_pages_sees_no_body_for_others),
+    CHECK_CASE(a_body_for_no_reader_takes_no_shared_memory),
+    CHECK_CASE(the_subscribers_of_a_publish_read_one_copy),
+    CHECK_CASE(a_process_that_takes_a_peers_name_gets_no_body_and_passes_none),
+    CHECK_CASE(a_sandbox_without_memfd_gets_chunks_and_a_warning_only_on_request),
     CHECK_CASE(a_loan_lasts_until_its_last_holder_is_killed_and_cannot_be_written),
     CHECK_CASE(a_body_with_headers_is_not_copied_for_them),
     CHECK_CASE(every_size_arrives_on_both_ways_as_a_publish_and_as_a_reply),

@@ -50,7 +50,7 @@ troupe_err_t trp_typed_body_encode(trp_types_t *types, const trp_typed_body_t *b
 
 trp_message_t *trp_envelope_take_large(trp_local_t *local, uint32_t words, size_t size)
 {
-    trp_body_t *body = size <= ENVELOPE_SIZE_MAX ? trp_body_new_shareable(local->d->runtime->depot, size) : NULL;
+    trp_body_t *body = size <= ENVELOPE_SIZE_MAX ? trp_body_new(local->d->runtime->depot, size, false) : NULL;
     trp_message_t *message =
         body != NULL ? trp_message_take(&local->d->pool, words, sizeof(trp_body_t *) + sizeof(trp_deadline_t), false)
                      : NULL;
@@ -87,7 +87,7 @@ bool trp_envelope_make_writable(trp_message_t *message)
     if (!mapped->is_object) {
         message->size = (uint32_t)mapped->size;
     }
-    if (!trp_body_is_mapped(mapped) && !is_slice) {
+    if (!trp_body_is_shared(mapped) && !is_slice) {
         return true;
     }
     trp_body_t *copy = trp_body_with_headers(mapped->depot, mapped->type,

@@ -6,13 +6,18 @@
 #include "net/link/shm/shm.h"
 
 #include <errno.h>
+#include <fcntl.h>
+#include <openssl/evp.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/epoll.h>
 #include <sys/socket.h>
+#include <sys/stat.h>
 #include <sys/un.h>
 #include <unistd.h>
 
+#include "base/bytes.h"
+#include "base/hash.h"
 #include "base/memory.h"
 #include "base/shared_memory.h"
 #include "net/link/socket/watch.h"
@@ -23,11 +28,16 @@
 typedef struct shm_head {
     uint64_t kind;
     uint64_t id; /* A body's id. OPEN: the sender's uid. */
-    uint64_t nonce;
+    uint64_t proof;
     uint64_t size; /* Without the tail. */
     uint64_t floor;
-    uint64_t offset;
 } shm_head_t;
+
+/* Where an abstract name is valid: one network namespace of one running kernel. */
+typedef struct shm_place {
+    uint64_t namespace_inode;
+    char boot_id[40];
+} shm_place_t;
 
 struct trp_shm_socket {
     trp_node_link_t link; /* In `pending`, while `peer` is NULL. */
@@ -37,6 +47,7 @@ struct trp_shm_socket {
 };
 
 struct trp_shm {
+    shm_place_t place;
     int listener;
     /* An epoll set of all sockets. One event is taken at a time, so no event can name a closed socket. */
     int ready_fd;
@@ -49,11 +60,11 @@ struct trp_shm {
 
 /* ---- sockets --------------------------------------------------------------------------------- */
 
-/* An abstract name leaves no file behind. The 1 in it is the version of the messages. */
+/* An abstract name leaves no file behind. The 2 in it is the version of the messages. */
 static socklen_t shm_address(uint64_t uid, struct sockaddr_un *ret_address)
 {
     *ret_address = (struct sockaddr_un){.sun_family = AF_UNIX};
-    const int size = snprintf(ret_address->sun_path + 1, sizeof(ret_address->sun_path) - 1, "troupe.1.%016llx",
+    const int size = snprintf(ret_address->sun_path + 1, sizeof(ret_address->sun_path) - 1, "troupe.2.%016llx",
                               (unsigned long long)uid);
     return (socklen_t)(offsetof(struct sockaddr_un, sun_path) + 1 + (size_t)size);
 }
@@ -63,7 +74,7 @@ static int shm_new_fd(void)
     return socket(AF_UNIX, SOCK_SEQPACKET | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
 }
 
-/* A reader can see later bodies in a block that it has mapped, so it must have the same rights anyway. */
+/* Another user could keep pages that count towards this user's limits. */
 static bool shm_is_same_user(int fd)
 {
     struct ucred other;
@@ -71,10 +82,10 @@ static bool shm_is_same_user(int fd)
     return getsockopt(fd, SOL_SOCKET, SO_PEERCRED, &other, &size) == 0 && other.uid == geteuid();
 }
 
-/* Takes over the descriptor. Returns NULL if the other end is another user's, or without memory. */
+/* Takes over the descriptor. Returns NULL without memory. */
 static trp_shm_socket_t *shm_add_socket(trp_shm_t *shm, int fd)
 {
-    trp_shm_socket_t *socket = shm_is_same_user(fd) ? trp_calloc(1, sizeof(*socket)) : NULL;
+    trp_shm_socket_t *socket = trp_calloc(1, sizeof(*socket));
     struct epoll_event event = {.events = EPOLLIN, .data.ptr = socket};
     if (socket == NULL || epoll_ctl(shm->ready_fd, EPOLL_CTL_ADD, fd, &event) != 0) {
         trp_free(socket);
@@ -85,11 +96,25 @@ static trp_shm_socket_t *shm_add_socket(trp_shm_t *shm, int fd)
     return socket;
 }
 
+static bool shm_is_used(const trp_peer_t *peer)
+{
+    return atomic_load_explicit(&peer->stats.shares_memory, memory_order_relaxed);
+}
+
+/* The peer stays unused if the depot has too many readers. */
 static void shm_set_used(trp_link_t *link, trp_peer_t *peer, bool is_used)
 {
-    if (atomic_exchange_explicit(&peer->stats.shares_memory, is_used, memory_order_relaxed) != is_used) {
-        trp_depot_count_readers(link->budget.depot, is_used ? 1 : -1);
+    if (is_used == shm_is_used(peer)) {
+        return;
     }
+
+    if (!is_used) {
+        trp_depot_remove_reader(link->budget.depot, peer->uid);
+    } else if (!trp_depot_add_reader(link->budget.depot, peer->uid)) {
+        peer->session.lacks_shm = true;
+        return;
+    }
+    atomic_store_explicit(&peer->stats.shares_memory, is_used, memory_order_relaxed);
 }
 
 static void shm_close_socket(trp_link_t *link, trp_shm_socket_t *socket)
@@ -180,6 +205,51 @@ static bool shm_watch_listener(const trp_shm_t *shm, int operation)
     return epoll_ctl(shm->ready_fd, operation, shm->listener, &event) == 0;
 }
 
+/* Any process can take the name of a peer that is elsewhere. So a proof does not reveal the nonces, and it covers the
+ * place, which makes it useless to a process that passes it on to the peer. Returns 0 on failure. */
+static uint64_t shm_proof(const trp_link_t *link, const trp_peer_t *peer, trp_shm_kind_t kind, bool is_own)
+{
+    const uint64_t own = peer->session.conn->nonce;
+    const uint64_t other = peer->session.peer_nonce;
+    const struct {
+        uint64_t kind, author_nonce, other_nonce;
+        shm_place_t place;
+    } input = {kind, is_own ? own : other, is_own ? other : own, link->shm->place};
+
+    /* Without keys, anybody may join, and the node need not initialize OpenSSL. */
+    if (!link->has_keys) {
+        return trp_hash_stable(&input, sizeof(input), 0);
+    }
+    uint8_t digest[EVP_MAX_MD_SIZE];
+    return EVP_Digest(&input, sizeof(input), digest, NULL, EVP_sha256(), NULL) == 1 ? trp_load_le64(digest) : 0;
+}
+
+static bool shm_is_proved(const trp_link_t *link, const trp_peer_t *peer, const shm_head_t *head)
+{
+    return head->proof != 0 && head->proof == shm_proof(link, peer, (trp_shm_kind_t)head->kind, false);
+}
+
+/* Returns a connected descriptor, or -1. A node listens before its first session, so a refusal is final. */
+static int shm_dial(trp_peer_t *peer)
+{
+    const int fd = shm_new_fd();
+    if (fd < 0) {
+        return -1;
+    }
+
+    struct sockaddr_un address;
+    const socklen_t size = shm_address(peer->uid, &address);
+    if (connect(fd, (struct sockaddr *)&address, size) != 0) {
+        peer->session.lacks_shm = errno != EAGAIN;
+    } else if (!shm_is_same_user(fd)) {
+        peer->session.lacks_shm = true;
+    } else if (trp_shared_memory_has_spare_descriptors()) {
+        return fd;
+    }
+    (void)close(fd);
+    return -1;
+}
+
 void trp_shm_connect(trp_link_t *link, trp_peer_t *peer)
 {
     if (link->shm == NULL) {
@@ -188,26 +258,32 @@ void trp_shm_connect(trp_link_t *link, trp_peer_t *peer)
     if (link->shm->lacked_descriptors) {
         link->shm->lacked_descriptors = !shm_watch_listener(link->shm, EPOLL_CTL_MOD);
     }
-    const int fd = peer->session.shm_out == NULL ? shm_new_fd() : -1;
+
+    const int fd = peer->session.shm_out == NULL && !peer->session.lacks_shm ? shm_dial(peer) : -1;
     if (fd < 0) {
-        return;
-    }
-    struct sockaddr_un address;
-    const socklen_t size = shm_address(peer->uid, &address);
-    if (connect(fd, (struct sockaddr *)&address, size) != 0) {
-        (void)close(fd); /* The peer is elsewhere, or lacks the option. */
         return;
     }
     trp_shm_socket_t *socket = shm_add_socket(link->shm, fd);
     if (socket == NULL) {
         return;
     }
+
     socket->peer = peer;
     socket->is_outbound = true;
     peer->session.shm_out = socket;
-    const shm_head_t open = {.kind = TRP_SHM_OPEN, .id = link->options.uid, .nonce = peer->session.conn->nonce};
+    const shm_head_t open = {
+        .kind = TRP_SHM_OPEN, .id = link->options.uid, .proof = shm_proof(link, peer, TRP_SHM_OPEN, true)};
     if (!shm_send_head(socket, open)) {
         shm_close_socket(link, socket);
+    }
+}
+
+void trp_shm_check(trp_link_t *link, trp_peer_t *peer)
+{
+    trp_shm_connect(link, peer);
+    if (shm_is_used(peer)) {
+        atomic_store_explicit(&peer->stats.has_declined, false, memory_order_relaxed);
+        trp_depot_reclaim_lent(link->budget.depot);
     }
 }
 
@@ -219,21 +295,26 @@ static void shm_accept(trp_link_t *link)
         shm->lacked_descriptors = errno != EAGAIN;
         return;
     }
+    (void)shm_watch_listener(shm, EPOLL_CTL_MOD); /* More may be waiting. */
+    if (!shm_is_same_user(fd) || !trp_shared_memory_has_spare_descriptors()) {
+        (void)close(fd);
+        return;
+    }
+
     trp_shm_socket_t *socket = shm_add_socket(shm, fd);
     if (socket != NULL) {
         trp_list_push_back(&shm->pending, &socket->link);
         shm->pending_len++;
         shm_limit_pending(link, SHM_PENDING_MAX);
     }
-    (void)shm_watch_listener(shm, EPOLL_CTL_MOD); /* More may be waiting. */
 }
 
 static bool shm_on_open(trp_link_t *link, trp_shm_socket_t *socket, const shm_head_t *head)
 {
     trp_peer_t *peer = trp_link_peer_table_find(&link->registry, head->id);
-    const bool is_open =
-        peer != NULL && peer->session.is_up && peer->session.peer_nonce == head->nonce &&
-        shm_send_head(socket, (shm_head_t){.kind = TRP_SHM_ACCEPT, .nonce = peer->session.conn->nonce});
+    const bool is_open = peer != NULL && peer->session.is_up && shm_is_proved(link, peer, head) &&
+                         shm_send_head(socket, (shm_head_t){.kind = TRP_SHM_ACCEPT,
+                                                            .proof = shm_proof(link, peer, TRP_SHM_ACCEPT, true)});
     if (is_open) {
         shm_close_socket(link, peer->session.shm_in);
         trp_list_remove(&socket->link);
@@ -248,7 +329,7 @@ static bool shm_on_open(trp_link_t *link, trp_shm_socket_t *socket, const shm_he
 /* ---- events ---------------------------------------------------------------------------------- */
 
 /* Handles OPEN and ACCEPT. Returns false if the message is not valid on this socket. */
-static bool shm_check(trp_link_t *link, trp_shm_socket_t *socket, const shm_head_t *head)
+static bool shm_validate(trp_link_t *link, trp_shm_socket_t *socket, const shm_head_t *head)
 {
     trp_peer_t *peer = socket->peer;
     if (peer == NULL) {
@@ -256,15 +337,16 @@ static bool shm_check(trp_link_t *link, trp_shm_socket_t *socket, const shm_head
     }
     if (!socket->is_outbound) {
         return head->kind == TRP_SHM_OFFER && head->size > TRP_LINK_ORDINARY_SIZE_MAX &&
-               head->size <= TROUPE_BULK_SIZE_MAX && head->offset <= TROUPE_BULK_SIZE_MAX &&
-               head->offset % TRP_WIRE_ALIGN == 0;
+               head->size <= TROUPE_BULK_SIZE_MAX;
     }
-    if (atomic_load_explicit(&peer->stats.shares_memory, memory_order_relaxed)) {
+    if (shm_is_used(peer)) {
+        if (head->kind == TRP_SHM_DECLINED) {
+            atomic_store_explicit(&peer->stats.has_declined, true, memory_order_relaxed);
+        }
         return head->kind == TRP_SHM_TAKEN || head->kind == TRP_SHM_DECLINED;
     }
-    const bool is_accepted = head->kind == TRP_SHM_ACCEPT && head->nonce == peer->session.peer_nonce;
-    shm_set_used(link, peer, is_accepted);
-    return is_accepted;
+    shm_set_used(link, peer, head->kind == TRP_SHM_ACCEPT && shm_is_proved(link, peer, head));
+    return shm_is_used(peer);
 }
 
 bool trp_shm_poll(trp_link_t *link, trp_shm_event_t *ret_event)
@@ -280,10 +362,9 @@ bool trp_shm_poll(trp_link_t *link, trp_shm_event_t *ret_event)
     }
     shm_head_t head = {0};
     trp_shm_event_t event = {.peer = socket->peer, .loan = -1};
-    const bool is_valid = shm_receive(link->shm, socket->fd, &head, &event) && shm_check(link, socket, &head);
+    const bool is_valid = shm_receive(link->shm, socket->fd, &head, &event) && shm_validate(link, socket, &head);
     event.kind = is_valid ? (trp_shm_kind_t)head.kind : TRP_SHM_CLOSED;
     event.chunk = (trp_chunk_t){head.id, head.size + event.tail.size, 0, head.floor};
-    event.offset = head.offset;
     if (event.kind != TRP_SHM_OFFER && event.loan >= 0) {
         (void)close(event.loan);
     }
@@ -297,25 +378,31 @@ bool trp_shm_poll(trp_link_t *link, trp_shm_event_t *ret_event)
 
 /* ---- offers ---------------------------------------------------------------------------------- */
 
+trp_body_t *trp_shm_copy_for(trp_link_t *link, trp_peer_t *peer, const trp_body_t *body, trp_view_t bytes)
+{
+    trp_depot_t *depot = link->runtime->depot;
+    /* A peer that has just declined an offer would probably decline this one too, and the copy would be wasted. */
+    if (!shm_is_used(peer) || atomic_load_explicit(&peer->stats.has_declined, memory_order_relaxed) ||
+        !trp_depot_may_share(depot, bytes.size) || (body != NULL && trp_body_shared_fd(body, peer->uid) >= 0)) {
+        return NULL;
+    }
+    return trp_body_share(depot, bytes, trp_view_make(NULL, 0), (trp_receivers_t){&peer->uid, 1});
+}
+
 bool trp_shm_offer(trp_peer_t *peer, const trp_chunk_t *chunk, const trp_bulk_out_t *out)
 {
-    if (!atomic_load_explicit(&peer->stats.shares_memory, memory_order_relaxed) ||
-        out->tail.size > TRP_SHARED_MEMORY_TAIL_MAX) {
+    if (!shm_is_used(peer) || out->tail.size > TRP_SHARED_MEMORY_TAIL_MAX) {
         return false;
     }
-    size_t offset = 0;
-    const int fd = trp_body_shared_fd(out->body, &offset);
+    const int fd = trp_body_shared_fd(out->body, peer->uid);
     const int loan = fd >= 0 ? trp_shared_memory_lend(fd) : -1;
     if (loan < 0) {
         return false;
     }
     /* An offer can overtake chunks of finished bodies, and the receiver must still know those bodies then. */
     const bool may_forget = peer->session.bulk_sent == peer->session.bulk_released;
-    const shm_head_t offer = {.kind = TRP_SHM_OFFER,
-                              .id = chunk->bulk_id,
-                              .size = out->body->size,
-                              .floor = may_forget ? chunk->floor : 0,
-                              .offset = offset};
+    const shm_head_t offer = {
+        .kind = TRP_SHM_OFFER, .id = chunk->bulk_id, .size = out->body->size, .floor = may_forget ? chunk->floor : 0};
     const bool is_sent = shm_send(peer->session.shm_out, offer, out->tail, loan);
     (void)close(loan);
     return is_sent;
@@ -339,6 +426,24 @@ void trp_shm_end_session(trp_link_t *link, trp_peer_t *peer)
 {
     shm_close_socket(link, peer->session.shm_out);
     shm_close_socket(link, peer->session.shm_in);
+    peer->session.lacks_shm = false;
+}
+
+static bool shm_find_place(shm_place_t *place)
+{
+    struct stat about;
+    if (stat("/proc/thread-self/ns/net", &about) != 0) {
+        return false;
+    }
+    place->namespace_inode = about.st_ino;
+
+    const int fd = open("/proc/sys/kernel/random/boot_id", O_RDONLY | O_CLOEXEC);
+    if (fd < 0) {
+        return false;
+    }
+    const bool is_read = read(fd, place->boot_id, sizeof(place->boot_id)) > 0;
+    (void)close(fd);
+    return is_read;
 }
 
 static bool shm_listen(trp_link_t *link, trp_shm_t *shm)
@@ -349,7 +454,7 @@ static bool shm_listen(trp_link_t *link, trp_shm_t *shm)
     shm->watch = (trp_watch_t){TRP_WATCH_SHM, NULL};
     shm->ready_fd = epoll_create1(EPOLL_CLOEXEC);
     shm->listener = shm_new_fd();
-    return shm->ready_fd >= 0 && shm->listener >= 0 && trp_shared_memory_works() &&
+    return shm->ready_fd >= 0 && shm->listener >= 0 && shm_find_place(&shm->place) && trp_shared_memory_works() &&
            bind(shm->listener, (struct sockaddr *)&address, size) == 0 && listen(shm->listener, SHM_PENDING_MAX) == 0 &&
            shm_watch_listener(shm, EPOLL_CTL_ADD) && trp_watch_add_fd(link, shm->ready_fd, &shm->watch) == TROUPE_OK;
 }
@@ -362,7 +467,8 @@ void trp_shm_open(trp_link_t *link)
     link->shm = trp_calloc(1, sizeof(*link->shm));
     if (link->shm == NULL || !shm_listen(link, link->shm)) {
         trp_shm_close(link);
-        TRP_LOG(link->log, TROUPE_LOG_LINK, TROUPE_LOG_WARN, "link.shared_memory.unavailable", "text=%s",
+        const troupe_log_level_t level = link->options.expects_shared_memory ? TROUPE_LOG_WARN : TROUPE_LOG_DEBUG;
+        TRP_LOG(link->log, TROUPE_LOG_LINK, level, "link.shared_memory.unavailable", "text=%s",
                 "it needs Linux 5.1, /proc, memfd_create and Unix sockets; large bodies go in chunks");
     }
 }
