@@ -22,6 +22,12 @@
 #define F_SEAL_FUTURE_WRITE 0x0010
 #endif
 
+#ifndef MADV_COLLAPSE
+#define MADV_COLLAPSE 25
+#endif
+
+#define SHARED_MEMORY_HUGE_PAGE ((size_t)2 * 1024 * 1024)
+
 /* Nobody can change the size, and only the mapping that exists already can write. */
 #define SHARED_MEMORY_SEALS (F_SEAL_SHRINK | F_SEAL_GROW | F_SEAL_FUTURE_WRITE | F_SEAL_SEAL)
 
@@ -43,6 +49,53 @@ bool trp_shared_memory_has_spare_descriptors(void)
     return are_free;
 }
 
+/* Returns a readable and writable mapping, or NULL. It is aligned so that a huge page takes one fault. */
+static uint8_t *shared_memory_map_file(int fd, size_t size, int flags)
+{
+    const int access = PROT_READ | PROT_WRITE;
+    if (size < SHARED_MEMORY_HUGE_PAGE) {
+        uint8_t *bytes = mmap(NULL, size, access, flags, fd, 0);
+        return bytes != MAP_FAILED ? bytes : NULL;
+    }
+
+    const size_t page = (size_t)getpagesize();
+    const size_t whole = (size + page - 1) / page * page;
+    uint8_t *space = mmap(NULL, whole + SHARED_MEMORY_HUGE_PAGE, PROT_NONE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
+    if (space == MAP_FAILED) {
+        return NULL;
+    }
+
+    const size_t before = (0 - (uintptr_t)space) % SHARED_MEMORY_HUGE_PAGE;
+    uint8_t *bytes = space + before;
+    if (mmap(bytes, size, access, flags | MAP_FIXED, fd, 0) == MAP_FAILED) {
+        (void)munmap(space, whole + SHARED_MEMORY_HUGE_PAGE);
+        return NULL;
+    }
+
+    if (before > 0) {
+        (void)munmap(space, before);
+    }
+    (void)munmap(bytes + whole, SHARED_MEMORY_HUGE_PAGE - before);
+    return bytes;
+}
+
+/* Allocates all pages now, because a page that cannot be had at a write raises SIGBUS.
+ *
+ * Each reader maps each body anew, which with small pages takes half as long as reading it. Few hosts give a memfd
+ * huge pages by themselves, so they are asked for. That needs Linux 6.1, and a small page to begin with. */
+static bool shared_memory_allocate(int fd, uint8_t *bytes, size_t size)
+{
+    for (size_t at = 0; at + SHARED_MEMORY_HUGE_PAGE <= size; at += SHARED_MEMORY_HUGE_PAGE) {
+        if (fallocate(fd, 0, (off_t)at, 1) != 0 || madvise(bytes + at, SHARED_MEMORY_HUGE_PAGE, MADV_COLLAPSE) != 0) {
+            break;
+        }
+    }
+
+    /* Mapping the pages at once is quicker than a fault for each. */
+    return fallocate(fd, 0, 0, (off_t)size) == 0 &&
+           mmap(bytes, size, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_FIXED | MAP_POPULATE, fd, 0) != MAP_FAILED;
+}
+
 void *trp_shared_memory_create(size_t size, int *ret_fd)
 {
     TRP_DEFER_CANCEL();
@@ -60,16 +113,12 @@ void *trp_shared_memory_create(size_t size, int *ret_fd)
         return NULL;
     }
 
-    /* Allocate now, because a page that cannot be had at a write raises SIGBUS. */
-    void *bytes = MAP_FAILED;
-    if (ftruncate(fd, (off_t)file_size) == 0 && fallocate(fd, 0, 0, (off_t)size) == 0) {
-        bytes = mmap(NULL, size, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_POPULATE, fd, 0);
-    }
-    if (bytes == MAP_FAILED) {
+    uint8_t *bytes = ftruncate(fd, (off_t)file_size) == 0 ? shared_memory_map_file(fd, size, MAP_SHARED) : NULL;
+    if (bytes == NULL) {
         (void)close(fd);
         return NULL;
     }
-    if (fcntl(fd, F_ADD_SEALS, SHARED_MEMORY_SEALS) != 0) {
+    if (!shared_memory_allocate(fd, bytes, size) || fcntl(fd, F_ADD_SEALS, SHARED_MEMORY_SEALS) != 0) {
         trp_shared_memory_destroy(bytes, size, fd);
         return NULL;
     }
@@ -104,12 +153,6 @@ bool trp_shared_memory_is_lent(int fd)
     return fcntl(fd, F_OFD_GETLK, &lock) != 0 || lock.l_type != F_UNLCK;
 }
 
-static uint8_t *shared_memory_map_private(int loan, size_t size)
-{
-    uint8_t *bytes = mmap(NULL, size, PROT_READ | PROT_WRITE, MAP_PRIVATE, loan, 0);
-    return bytes != MAP_FAILED ? bytes : NULL;
-}
-
 const uint8_t *trp_shared_memory_map(int loan, size_t size, trp_view_t tail)
 {
     const size_t whole = size + tail.size;
@@ -121,7 +164,7 @@ const uint8_t *trp_shared_memory_map(int loan, size_t size, trp_view_t tail)
         return NULL;
     }
 
-    uint8_t *bytes = shared_memory_map_private(loan, whole);
+    uint8_t *bytes = shared_memory_map_file(loan, whole, MAP_PRIVATE);
     if (bytes != NULL && tail.size > 0) {
         memcpy(bytes + size, tail.data, tail.size);
     }
@@ -136,7 +179,7 @@ const uint8_t *trp_shared_memory_map_own(int fd, size_t size)
         return NULL;
     }
 
-    const uint8_t *bytes = shared_memory_map_private(loan, size);
+    const uint8_t *bytes = shared_memory_map_file(loan, size, MAP_PRIVATE);
     (void)close(loan);
     return bytes;
 }
