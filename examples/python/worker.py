@@ -10,11 +10,11 @@ import troupe
 
 
 def find_spot(message: troupe.Message) -> dict[str, int]:
-    frame = message.array()  # A read-only view; with shared memory, of the camera's own copy.
+    frame = message.array()  # A read-only view; on the camera's host, of shared memory.
     row, column = divmod(int(frame.argmax()), frame.shape[1])
     return {"row": row, "column": column, "worker": os.getpid()}
 
 
-with troupe.Node({"link.shared_memory": True}, seeds=sys.argv[1]) as node:
+with troupe.Node(seeds=sys.argv[1]) as node:
     node.subscribe("frames", find_spot, group="workers")
     node.run()

@@ -13,8 +13,6 @@ import threading
 from harness import (COUNTER, PATIENCE, SANITIZER, Count, case, descriptors, eventually, join, main, need_module,
                      raises, resident_kib, script, take, troupe)
 
-SHARED = {"link.shared_memory": True}
-
 
 def threads():
     return len(os.listdir("/proc/self/task"))
@@ -102,9 +100,9 @@ def a_close_ends_the_calls_of_other_threads():
 @case
 def a_view_outlives_its_node_and_its_sender():
     numpy = need_module("numpy")
-    with join(SHARED) as node:
+    with join() as node:
         subscription = node.subscribe("f")
-        sender = script(f"import numpy; troupe.Node({SHARED}, seeds=SEED).publish('f', numpy.arange(1 << 19))")
+        sender = script("import numpy; troupe.Node(seeds=SEED).publish('f', numpy.arange(1 << 19))")
         array = subscription.receive(PATIENCE).array()
         assert sender.wait() == 0
     del node, subscription
@@ -112,11 +110,60 @@ def a_view_outlives_its_node_and_its_sender():
     assert (array == numpy.arange(1 << 19)).all() and not array.flags.writeable and not array.flags.owndata
 
 
+def is_shared(array):
+    with open("/proc/self/maps", encoding="utf-8") as maps:
+        ranges = [[int(end, 16) for end in line.split()[0].split("-")] for line in maps if "/memfd:troupe" in line]
+    return any(first <= array.ctypes.data < end for first, end in ranges)
+
+
+@case
+def frames_are_shared_unless_the_option_is_off():
+    numpy = need_module("numpy")
+    for options in {}, {"link.shared_memory": False}:
+        with join(options) as receiver, join() as sender:
+            subscription = receiver.subscribe("f")
+
+            def arrives_shared():
+                sender.publish("f", numpy.arange(1 << 19))
+                return is_shared(subscription.receive(PATIENCE).array())
+
+            if options:
+                assert not any(arrives_shared() for _ in range(20))
+            else:
+                eventually(arrives_shared)
+
+
+@case
+def a_forked_child_keeps_its_view_while_the_parent_publishes_more():
+    numpy = need_module("numpy")
+    with join() as receiver, join() as sender:
+        subscriptions = [node.subscribe("f") for node in (sender, receiver)]
+
+        def pass_frame(number):
+            sender.publish("f", numpy.full(1 << 19, number))
+            return [subscription.receive(PATIENCE).array() for subscription in subscriptions][0]
+
+        eventually(lambda: is_shared(pass_frame(0)))
+        array = pass_frame(1)
+        wait_end, go_end = os.pipe()
+        if (child := os.fork()) == 0:
+            os.read(wait_end, 1)
+            os._exit(0 if (array == 1).all() else 1)
+
+        del array
+        for number in range(2, 20):
+            pass_frame(number)
+        os.write(go_end, b"x")
+        assert os.waitpid(child, 0)[1] == 0
+        os.close(wait_end)
+        os.close(go_end)
+
+
 @case
 def kept_frames_do_not_stop_the_intake():
-    with join({**SHARED, "limits.memory": "128MiB"}) as node:
+    with join({"limits.memory": "128MiB"}) as node:
         subscription = node.subscribe("f")
-        script(f"node = troupe.Node({SHARED}, seeds=SEED)\nfor _ in range(50): node.publish('f', bytes(4 << 20))")
+        script("node = troupe.Node(seeds=SEED)\nfor _ in range(50): node.publish('f', bytes(4 << 20))")
         assert [type(message.data) for message in take(subscription, 50)] == [memoryview] * 8 + [bytes] * 42
 
 

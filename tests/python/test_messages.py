@@ -480,8 +480,8 @@ def the_readmes_program_runs():
 def the_examples_workers_share_the_frames():
     need_module("numpy")
     address = f"127.0.0.1:{free_port()}"
-    camera = subprocess.Popen([BUILD / "tests/troupe-camera", f"--node.bind={address}", "--link.shared_memory=true",
-                               "--admin.socket=none"], stdout=subprocess.PIPE, text=True)
+    camera = subprocess.Popen([BUILD / "tests/troupe-camera", f"--node.bind={address}", "--admin.socket=none"],
+                              stdout=subprocess.PIPE, text=True)
     workers = [subprocess.Popen([sys.executable, SOURCE / "examples/python/worker.py", address]) for _ in "12"]
     unseen = {worker.pid for worker in workers}
     while unseen:

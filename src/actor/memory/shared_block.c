@@ -56,7 +56,7 @@ void trp_depot_remove_reader(trp_depot_t *depot, uint64_t uid)
 
 bool trp_depot_may_share(const trp_depot_t *depot, size_t size)
 {
-    return size > TRP_SHARED_BODY_SIZE_MIN && size <= depot->ceiling / TRP_SHARED_BLOCKS_CEILING_SHARE &&
+    return size >= TRP_SHARED_BODY_SIZE_MIN && size <= depot->ceiling / TRP_SHARED_BLOCKS_CEILING_SHARE &&
            atomic_load_explicit(&depot->heap.shared.has_readers, memory_order_relaxed);
 }
 

@@ -18,8 +18,8 @@
 
 #include "actor/memory/pool.h"
 
-/* Only larger bodies are put in shared memory. */
-#define TRP_SHARED_BODY_SIZE_MIN TRP_POOL_BLOCK_MAX
+/* A smaller body crosses a socket in less time than lending, mapping and unmapping it take. */
+#define TRP_SHARED_BODY_SIZE_MIN ((size_t)256 * 1024)
 
 /* The bounds of all shared blocks together. Each block takes a descriptor. */
 #define TRP_SHARED_BLOCKS_MAX 128u

@@ -36,6 +36,7 @@
 #define KIB ((size_t)1024)
 #define MIB (1024 * KIB)
 #define BODY_SIZE_MAX (24 * MIB)
+#define SMALLEST TRP_SHARED_BODY_SIZE_MIN
 #define READERS_MAX 4u
 
 typedef struct party {
@@ -217,7 +218,7 @@ static void a_body_with_headers_is_not_copied_for_them(void)
 
 static void every_size_arrives_on_both_ways_as_a_publish_and_as_a_reply(void)
 {
-    static const size_t sizes[] = {64 * KIB - 1, 64 * KIB, 64 * KIB + 1, 128 * KIB - 1, 128 * KIB,
+    static const size_t sizes[] = {64 * KIB - 1, 64 * KIB, 64 * KIB + 1, 128 * KIB,     SMALLEST - 1,  SMALLEST,
                                    MIB - 20,     MIB,      MIB + 1,      4 * MIB - 144, 4 * MIB + 4095};
     static const size_t value_sizes[] = {0, 2, sizeof(long_value)};
     begin(true, 0);
@@ -230,7 +231,7 @@ static void every_size_arrives_on_both_ways_as_a_publish_and_as_a_reply(void)
         const troupe_message_t reply = {.type = writer.type, .body = pattern + n, .size = size};
         publish(n, size, value_size);
         for (uint32_t i = 0; i < 2; i++) {
-            const bool is_expected = i == 0 && size > 64 * KIB;
+            const bool is_expected = i == 0 && size >= SMALLEST;
             CHECK(consume(&readers[i], n, size, value_size) == is_expected);
             CHECK_OK(troupe_inbox_reply_with_headers(writer.inbox, troupe_inbox_ref(readers[i].inbox),
                                                      (troupe_header_list_t){&header, value_size > 0}, &reply, WAIT_MS));
@@ -400,6 +401,28 @@ static void a_body_for_no_reader_takes_no_shared_memory(void)
     finish();
 }
 
+static void each_member_of_a_group_gets_its_jobs_in_blocks_of_its_own(void)
+{
+    const troupe_subscribe_options_t in_group = {
+        .size = sizeof(in_group), .cluster = true, .group = "g", .group_size = 1};
+    const troupe_publish_options_t in_turn = {.size = sizeof(in_turn), .routing = TROUPE_ROUTING_ROUND_ROBIN};
+    begin(true, 0);
+    for (uint32_t i = 0; i < 2; i++) {
+        start(&readers[i], true, 0);
+        REQUIRE_OK(troupe_inbox_subscribe(readers[i].inbox, "frames", &in_group));
+        REQUIRE(CHECK_WAIT(link_to(&readers[i]).shares_memory, WAIT_MS));
+    }
+
+    for (uint32_t n = 0; n < 4; n++) {
+        REQUIRE_OK(troupe_port_publish_with(port, topic, &in_turn, writer.type, pattern + n, MIB, WAIT_MS));
+        REQUIRE_OK(troupe_port_publish_with(port, topic, &in_turn, writer.type, pattern + n, MIB, WAIT_MS));
+        CHECK(consume(&readers[0], n, MIB, 0) && consume(&readers[1], n, MIB, 0));
+        CHECK_EVENTUALLY(has_no_loans(), WAIT_MS);
+    }
+    CHECK_EQ_U64(atomic_load(&writer_depot()->heap.shared.len), 2);
+    finish();
+}
+
 static void the_subscribers_of_a_publish_read_one_copy(void)
 {
     begin(true, 0);
@@ -492,6 +515,13 @@ static void a_process_that_takes_a_peers_name_gets_no_body_and_passes_none(void)
 
 /* ---- readers that keep bodies ---------------------------------------------------------------- */
 
+static bool shares_with_the_first_of_two(void)
+{
+    publish(0, MIB, 0);
+    CHECK(consume(&readers[1], 0, MIB, 0));
+    return consume(&readers[0], 0, MIB, 0);
+}
+
 static void a_reader_that_keeps_bodies_gets_chunks_and_the_others_do_not(void)
 {
     enum { LEN = 40 };
@@ -512,8 +542,32 @@ static void a_reader_that_keeps_bodies_gets_chunks_and_the_others_do_not(void)
     }
     troupe_letters_free(kept, LEN);
     CHECK_EVENTUALLY(has_no_loans(), WAIT_MS);
+    CHECK_EVENTUALLY(shares_with_the_first_of_two(), WAIT_MS);
+    finish();
+}
+
+static bool publishes_without_sharing(void)
+{
+    const uint64_t uid = troupe_node_uid(readers[0].node);
     publish(0, MIB, 0);
-    CHECK(consume(&readers[0], 0, MIB, 0));
+    CHECK_FALSE(consume(&readers[0], 0, MIB, 0));
+
+    trp_body_t *body = trp_body_for(writer_depot(), writer.type.id, trp_view_make(pattern, MIB), trp_view_make(NULL, 0),
+                                    (trp_receivers_t){&uid, 1});
+    const bool is_plain = body != NULL && !trp_body_is_shared(body);
+    trp_body_unref(body);
+    return is_plain;
+}
+
+static void a_reader_that_always_declines_gets_no_new_blocks(void)
+{
+    begin(true, 0);
+    add_reader(&readers[0], true, 32 * MIB);
+    publish(0, 4 * MIB, 0);
+    troupe_letter_t *kept = receive(&readers[0], 0, 4 * MIB, 0);
+
+    CHECK_EVENTUALLY(publishes_without_sharing(), WAIT_MS);
+    troupe_letter_free(&kept);
     finish();
 }
 
@@ -548,7 +602,7 @@ static void kept_bodies_take_a_bounded_part_of_the_writers_memory_and_outlive_it
 
 static void kept_bodies_take_a_bounded_number_of_descriptors(void)
 {
-    keep_more_than_the_writer_shares(256 * MIB, 65 * KIB, 2 * TRP_SHARED_BLOCKS_MAX);
+    keep_more_than_the_writer_shares(256 * MIB, SMALLEST, 2 * TRP_SHARED_BLOCKS_MAX);
 }
 
 /* The link to the reader is gone, but its bodies are still in use. */
@@ -588,8 +642,8 @@ static size_t remembered(const party_t *reader)
 
 static bool forgets_all_but_the_last(party_t *reader)
 {
-    publish(0, 70000, 0);
-    (void)consume(reader, 0, 70000, 0);
+    publish(0, SMALLEST, 0);
+    (void)consume(reader, 0, SMALLEST, 0);
     return remembered(reader) == 1;
 }
 
@@ -601,8 +655,8 @@ static void a_body_that_is_too_large_for_the_reader_leaves_nothing_behind(void)
     for (uint32_t round = 0; round < 10; round++) {
         publish(0, 20 * MIB, 0);
         for (uint32_t n = 0; n < 8; n++) {
-            publish(n, 70000, 0);
-            (void)consume(&readers[0], n, 70000, 0);
+            publish(n, SMALLEST, 0);
+            (void)consume(&readers[0], n, SMALLEST, 0);
         }
     }
     CHECK_EVENTUALLY(forgets_all_but_the_last(&readers[0]), WAIT_MS);
@@ -615,7 +669,7 @@ static troupe_err_t count_mail(troupe_actor_t *self, void *state, const troupe_m
 {
     (void)self;
     (void)state;
-    atomic_fetch_add(&entity_mail_len, message->size == 70000 && memcmp(message->body, pattern, 70000) == 0);
+    atomic_fetch_add(&entity_mail_len, message->size == SMALLEST && memcmp(message->body, pattern, SMALLEST) == 0);
     return TROUPE_OK;
 }
 
@@ -635,12 +689,12 @@ static void large_mail_follows_entities_from_a_node_that_leaves(void)
         REQUIRE_OK(troupe_kind_offer(readers[i].node, &options, NULL));
     }
     for (uint32_t i = 0; i < READERS_MAX; i++) {
-        for (uint32_t n = 0; n < 1000; n++, sent++) {
+        for (uint32_t n = 0; n < 400; n++, sent++) {
             char key[16];
             (void)snprintf(key, sizeof(key), "k%u", n % 50);
-            REQUIRE_OK(
-                troupe_inbox_entity_tell(writer.inbox, troupe_entity(kind, key), writer.type, pattern, 70000, WAIT_MS));
-            if (n == 300) {
+            REQUIRE_OK(troupe_inbox_entity_tell(writer.inbox, troupe_entity(kind, key), writer.type, pattern, SMALLEST,
+                                                WAIT_MS));
+            if (n == 120) {
                 REQUIRE_OK(troupe_node_leave(readers[i].node));
             }
         }
@@ -855,6 +909,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_body_does_not_change_in_a_forked_child_of_a_reader),
     CHECK_CASE(a_reader_that_keeps_its_pages_sees_no_body_for_others),
     CHECK_CASE(a_body_for_no_reader_takes_no_shared_memory),
+    CHECK_CASE(each_member_of_a_group_gets_its_jobs_in_blocks_of_its_own),
     CHECK_CASE(the_subscribers_of_a_publish_read_one_copy),
     CHECK_CASE(a_process_that_takes_a_peers_name_gets_no_body_and_passes_none),
     CHECK_CASE(a_sandbox_without_memfd_gets_chunks_and_a_warning_only_on_request),
@@ -862,6 +917,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_body_with_headers_is_not_copied_for_them),
     CHECK_CASE(every_size_arrives_on_both_ways_as_a_publish_and_as_a_reply),
     CHECK_CASE(a_reader_that_keeps_bodies_gets_chunks_and_the_others_do_not),
+    CHECK_CASE(a_reader_that_always_declines_gets_no_new_blocks),
     CHECK_CASE(kept_bodies_take_a_bounded_part_of_the_writers_memory_and_outlive_it),
     CHECK_CASE(kept_bodies_take_a_bounded_number_of_descriptors),
     CHECK_CASE(a_body_does_not_change_after_its_readers_node_has_stopped),

@@ -23,6 +23,9 @@
 #include "net/link/socket/watch.h"
 
 #define SHM_PENDING_MAX 32u /* Accepted sockets that have sent no OPEN. */
+/* A declined body costs more than one that was never shared. After so many in a row, a peer gets no new blocks until
+ * the next trp_shm_check. */
+#define SHM_DECLINED_MAX 8u
 
 /* The start of every message, in the host's byte order. */
 typedef struct shm_head {
@@ -44,6 +47,8 @@ struct trp_shm_socket {
     trp_peer_t *peer;     /* Its session owns the socket. */
     int fd;
     bool is_outbound;
+    bool is_reader;        /* The depot makes blocks for the peer. */
+    uint32_t declined_len; /* Offers in a row, up to SHM_DECLINED_MAX. */
 };
 
 struct trp_shm {
@@ -101,20 +106,19 @@ static bool shm_is_used(const trp_peer_t *peer)
     return atomic_load_explicit(&peer->stats.shares_memory, memory_order_relaxed);
 }
 
-/* The peer stays unused if the depot has too many readers. */
-static void shm_set_used(trp_link_t *link, trp_peer_t *peer, bool is_used)
+/* The peer does not become a reader if the depot has too many. */
+static void shm_set_reader(trp_link_t *link, trp_shm_socket_t *socket, bool is_reader)
 {
-    if (is_used == shm_is_used(peer)) {
+    if (is_reader == socket->is_reader) {
         return;
     }
 
-    if (!is_used) {
-        trp_depot_remove_reader(link->budget.depot, peer->uid);
-    } else if (!trp_depot_add_reader(link->budget.depot, peer->uid)) {
-        peer->session.lacks_shm = true;
-        return;
+    if (is_reader) {
+        socket->is_reader = trp_depot_add_reader(link->budget.depot, socket->peer->uid);
+    } else {
+        trp_depot_remove_reader(link->budget.depot, socket->peer->uid);
+        socket->is_reader = false;
     }
-    atomic_store_explicit(&peer->stats.shares_memory, is_used, memory_order_relaxed);
 }
 
 static void shm_close_socket(trp_link_t *link, trp_shm_socket_t *socket)
@@ -127,7 +131,8 @@ static void shm_close_socket(trp_link_t *link, trp_shm_socket_t *socket)
         link->shm->pending_len--;
     } else if (socket->is_outbound) {
         socket->peer->session.shm_out = NULL;
-        shm_set_used(link, socket->peer, false);
+        shm_set_reader(link, socket, false);
+        atomic_store_explicit(&socket->peer->stats.shares_memory, false, memory_order_relaxed);
     } else {
         socket->peer->session.shm_in = NULL;
     }
@@ -282,7 +287,7 @@ void trp_shm_check(trp_link_t *link, trp_peer_t *peer)
 {
     trp_shm_connect(link, peer);
     if (shm_is_used(peer)) {
-        atomic_store_explicit(&peer->stats.has_declined, false, memory_order_relaxed);
+        shm_set_reader(link, peer->session.shm_out, true);
         trp_depot_reclaim_lent(link->budget.depot);
     }
 }
@@ -328,7 +333,30 @@ static bool shm_on_open(trp_link_t *link, trp_shm_socket_t *socket, const shm_he
 
 /* ---- events ---------------------------------------------------------------------------------- */
 
-/* Handles OPEN and ACCEPT. Returns false if the message is not valid on this socket. */
+static bool shm_on_accept(trp_link_t *link, trp_shm_socket_t *socket, const shm_head_t *head)
+{
+    trp_peer_t *peer = socket->peer;
+    if (!shm_is_proved(link, peer, head)) {
+        return false;
+    }
+
+    shm_set_reader(link, socket, true);
+    peer->session.lacks_shm = !socket->is_reader;
+    atomic_store_explicit(&peer->stats.shares_memory, socket->is_reader, memory_order_relaxed);
+    return socket->is_reader;
+}
+
+static void shm_on_declined(trp_link_t *link, trp_shm_socket_t *socket)
+{
+    if (socket->declined_len < SHM_DECLINED_MAX) {
+        socket->declined_len++;
+    }
+    if (socket->declined_len == SHM_DECLINED_MAX) {
+        shm_set_reader(link, socket, false);
+    }
+}
+
+/* Handles the socket's own part of a message. Returns false if the message is not valid on this socket. */
 static bool shm_validate(trp_link_t *link, trp_shm_socket_t *socket, const shm_head_t *head)
 {
     trp_peer_t *peer = socket->peer;
@@ -339,14 +367,16 @@ static bool shm_validate(trp_link_t *link, trp_shm_socket_t *socket, const shm_h
         return head->kind == TRP_SHM_OFFER && head->size > TRP_LINK_ORDINARY_SIZE_MAX &&
                head->size <= TROUPE_BULK_SIZE_MAX;
     }
-    if (shm_is_used(peer)) {
-        if (head->kind == TRP_SHM_DECLINED) {
-            atomic_store_explicit(&peer->stats.has_declined, true, memory_order_relaxed);
-        }
-        return head->kind == TRP_SHM_TAKEN || head->kind == TRP_SHM_DECLINED;
+    if (!shm_is_used(peer)) {
+        return head->kind == TRP_SHM_ACCEPT && shm_on_accept(link, socket, head);
     }
-    shm_set_used(link, peer, head->kind == TRP_SHM_ACCEPT && shm_is_proved(link, peer, head));
-    return shm_is_used(peer);
+
+    if (head->kind == TRP_SHM_TAKEN) {
+        socket->declined_len = 0;
+    } else if (head->kind == TRP_SHM_DECLINED) {
+        shm_on_declined(link, socket);
+    }
+    return head->kind == TRP_SHM_TAKEN || head->kind == TRP_SHM_DECLINED;
 }
 
 bool trp_shm_poll(trp_link_t *link, trp_shm_event_t *ret_event)
@@ -381,9 +411,8 @@ bool trp_shm_poll(trp_link_t *link, trp_shm_event_t *ret_event)
 trp_body_t *trp_shm_copy_for(trp_link_t *link, trp_peer_t *peer, const trp_body_t *body, trp_view_t bytes)
 {
     trp_depot_t *depot = link->runtime->depot;
-    /* A peer that has just declined an offer would probably decline this one too, and the copy would be wasted. */
-    if (!shm_is_used(peer) || atomic_load_explicit(&peer->stats.has_declined, memory_order_relaxed) ||
-        !trp_depot_may_share(depot, bytes.size) || (body != NULL && trp_body_shared_fd(body, peer->uid) >= 0)) {
+    const bool can_read = body != NULL && trp_body_shared_fd(body, peer->uid) >= 0;
+    if (can_read || !shm_is_used(peer) || !trp_depot_may_share(depot, bytes.size)) {
         return NULL;
     }
     return trp_body_share(depot, bytes, trp_view_make(NULL, 0), (trp_receivers_t){&peer->uid, 1});
