@@ -12,6 +12,7 @@
 #include <openssl/kdf.h>
 #include <zmq.h>
 
+#include "base/bytes.h"
 #include "base/random.h"
 
 #define KEY_RAW_SIZE 32u
@@ -116,4 +117,10 @@ bool trp_link_key_derive(const trp_link_key_t *own_public, const trp_link_key_t 
     explicit_bzero(secret, sizeof(secret));
     explicit_bzero(agreed, sizeof(agreed));
     return is_done;
+}
+
+uint64_t trp_link_key_digest(trp_view_t bytes)
+{
+    uint8_t digest[EVP_MAX_MD_SIZE];
+    return EVP_Digest(bytes.data, bytes.size, digest, NULL, EVP_sha256(), NULL) == 1 ? trp_load_le64(digest) : 0;
 }

@@ -48,4 +48,7 @@ troupe_err_t trp_link_key_public(const trp_link_key_t *secret, trp_link_key_t *r
 bool trp_link_key_derive(const trp_link_key_t *own_public, const trp_link_key_t *own_secret,
                          const trp_link_key_t *peer_public, trp_link_shared_t *ret_shared);
 
+/* Returns the first 8 bytes of SHA-256, as little-endian. Returns 0 if OpenSSL fails. */
+uint64_t trp_link_key_digest(trp_view_t bytes);
+
 #endif

@@ -7,7 +7,6 @@
 
 #include <errno.h>
 #include <fcntl.h>
-#include <openssl/evp.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/epoll.h>
@@ -16,10 +15,10 @@
 #include <sys/un.h>
 #include <unistd.h>
 
-#include "base/bytes.h"
 #include "base/hash.h"
 #include "base/memory.h"
 #include "base/shared_memory.h"
+#include "net/link/keys/key.h"
 #include "net/link/socket/watch.h"
 
 #define SHM_PENDING_MAX 32u /* Accepted sockets that have sent no OPEN. */
@@ -225,8 +224,7 @@ static uint64_t shm_proof(const trp_link_t *link, const trp_peer_t *peer, trp_sh
     if (!link->has_keys) {
         return trp_hash_stable(&input, sizeof(input), 0);
     }
-    uint8_t digest[EVP_MAX_MD_SIZE];
-    return EVP_Digest(&input, sizeof(input), digest, NULL, EVP_sha256(), NULL) == 1 ? trp_load_le64(digest) : 0;
+    return trp_link_key_digest(trp_view_make(&input, sizeof(input)));
 }
 
 static bool shm_is_proved(const trp_link_t *link, const trp_peer_t *peer, const shm_head_t *head)
