@@ -5,7 +5,6 @@
 
 #include <errno.h>
 #include <fcntl.h>
-#include <glob.h>
 #include <linux/filter.h>
 #include <linux/seccomp.h>
 #include <pthread.h>
@@ -326,18 +325,18 @@ static void a_body_does_not_change_in_a_forked_child_of_a_reader(void)
 /* Maps the only shared memory of this process without a lock, as a reader can that opens its loan again. */
 static void *map_without_lock(size_t size)
 {
-    glob_t found;
     void *bytes = MAP_FAILED;
-    REQUIRE(glob("/proc/self/fd/*", 0, NULL, &found) == 0);
-    for (size_t i = 0; i < found.gl_pathc && bytes == MAP_FAILED; i++) {
+    for (int number = 0; number < 1024 && bytes == MAP_FAILED; number++) {
+        char path[64];
         char target[64] = "";
-        if (readlink(found.gl_pathv[i], target, sizeof(target) - 1) > 0 && strstr(target, "/memfd:troupe") != NULL) {
-            const int fd = open(found.gl_pathv[i], O_RDONLY | O_CLOEXEC);
+        (void)snprintf(path, sizeof(path), "/proc/self/fd/%d", number);
+        if (readlink(path, target, sizeof(target) - 1) > 0 && strstr(target, "/memfd:troupe") != NULL) {
+            const int fd = open(path, O_RDONLY | O_CLOEXEC);
             bytes = mmap(NULL, size, PROT_READ, MAP_PRIVATE, fd, 0);
             (void)close(fd);
         }
     }
-    globfree(&found);
+
     REQUIRE(bytes != MAP_FAILED);
     return bytes;
 }
