@@ -220,6 +220,8 @@ trp_dispatcher_t *trp_dispatcher_borrow(trp_runtime_t *runtime, uint32_t index);
 trp_dispatcher_t *trp_dispatcher_borrow_to_send(trp_runtime_t *runtime, uint32_t index);
 /* Flushes the borrower's sends, and wakes the dispatcher if work is left. */
 void trp_dispatcher_give_back(trp_dispatcher_t *d);
+/* The same for a thread that will send more. Open frames stay open, for at most about two milliseconds. */
+void trp_dispatcher_give_back_unflushed(trp_dispatcher_t *d);
 /* Runs the tasks at the front of the channel from channel set `from`, as long as their function is `fn`. */
 void trp_dispatcher_take_tasks(trp_dispatcher_t *d, uint32_t from, trp_task_fn fn);
 /* The same for the tasks at the front of the injector. */
@@ -263,5 +265,10 @@ static inline void trp_parking_cancel(trp_dispatcher_t *d)
 
 /* Resumes all actors that wait there. */
 void trp_parking_release(trp_dispatcher_t *d, trp_parking_t *parking);
+
+/* Parks the running actor for a fraction of a millisecond, which an alarm is too coarse for. Not for a borrower. */
+void trp_dispatcher_nap(trp_dispatcher_t *d);
+/* Resumes the actors that nap. */
+void trp_dispatcher_end_nap(trp_dispatcher_t *d);
 
 #endif

@@ -16,6 +16,9 @@ static struct fixture {
     trp_link_wait_t *wait;
     int epoll_fd;
     int answer_fd;
+    trp_link_waiter_t waiter;
+    bool wants_read; /* The link's answer to the begin of a spin. */
+    uint32_t reads;
 } fixture;
 
 static void begin(bool has_two_processors)
@@ -38,7 +41,7 @@ static void end(void)
 static int poll_once(void)
 {
     struct epoll_event event;
-    return trp_link_wait_poll(fixture.runtime, fixture.epoll_fd, &event, 1, 1);
+    return trp_link_wait_poll(fixture.runtime, fixture.epoll_fd, &event, 1, 1, fixture.waiter);
 }
 
 /* Every spin writes the end of the pause. */
@@ -89,11 +92,71 @@ static void a_node_does_not_spin_in_a_long_pause(void)
     end();
 }
 
+static void take_answer(void)
+{
+    eventfd_t value = 0;
+    REQUIRE(eventfd_read(fixture.answer_fd, &value) == 0);
+}
+
+static void an_asker_spins_twice_as_long(void)
+{
+    begin(true);
+    fixture.waiter = TRP_LINK_WAITER_ASKER;
+    take_answer();
+
+    const uint64_t before = trp_clock_now();
+    CHECK(spins_after_send(100, 0));
+    CHECK_GE_U64(atomic_load(&fixture.wait->pause_end_ns), before + 12 * TRP_NS_PER_MS);
+    end();
+}
+
+static bool link_read(void *context TRP_UNUSED, trp_dispatcher_t *borrowed TRP_UNUSED, bool is_flooded TRP_UNUSED)
+{
+    fixture.reads++;
+    return false;
+}
+
+static bool link_begin_spin(void *context TRP_UNUSED, bool is_dispatcher TRP_UNUSED)
+{
+    return fixture.wants_read;
+}
+
+static uint32_t reads_after_spin(int events_len)
+{
+    fixture.reads = 0;
+    CHECK(spins_after_send(100, events_len));
+    return fixture.reads;
+}
+
+/* Until that read, no sleeper would notice a frame. */
+static void a_spinner_reads_the_link_unless_its_caller_will(void)
+{
+    static trp_poll_t link_poll, other_poll;
+    begin(true);
+    REQUIRE(trp_runtime_open_link_wait(fixture.runtime, (trp_link_reading_t){NULL, link_read, link_begin_spin}) >= 0);
+    atomic_store(&trp_runtime_core(fixture.runtime)->shared_poll, &link_poll);
+    CHECK_EQ_U64(reads_after_spin(1), 0);
+
+    fixture.wants_read = true;
+    trp_poll_t *const sources[] = {NULL, &other_poll, &link_poll};
+    for (size_t i = 0; i < TRP_ARRAY_LEN(sources); i++) {
+        struct epoll_event event = {EPOLLIN, {.ptr = sources[i]}};
+        REQUIRE(epoll_ctl(fixture.epoll_fd, EPOLL_CTL_MOD, fixture.answer_fd, &event) == 0);
+        CHECK_EQ_U64(reads_after_spin(1), sources[i] != &link_poll);
+    }
+
+    take_answer();
+    CHECK_EQ_U64(reads_after_spin(0), 1);
+    end();
+}
+
 static const check_case_t cases[] = {
     CHECK_CASE(only_a_send_that_follows_another_closely_leads_to_a_spin),
     CHECK_CASE(a_node_with_less_than_two_processors_never_spins),
     CHECK_CASE(a_failed_spin_adds_many_times_its_duration_to_the_pause),
     CHECK_CASE(a_node_does_not_spin_in_a_long_pause),
+    CHECK_CASE(an_asker_spins_twice_as_long),
+    CHECK_CASE(a_spinner_reads_the_link_unless_its_caller_will),
 };
 
 CHECK_MAIN("unit.actor.link_wait", cases)

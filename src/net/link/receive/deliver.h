@@ -24,6 +24,10 @@ void trp_deliver_post_bulk(trp_link_t *link, trp_peer_t *peer, uint64_t bulk_id,
 
 /* Replaces a small frame by a copy, because it would pin ZeroMQ's whole read buffer while it waits. */
 void trp_deliver_unpin(zmq_msg_t *message);
+/* Wraps ZeroMQ's message in a body, which counts as message memory until its last slice is freed. Returns NULL if the
+ * bytes should be copied: they fit the pool, are misaligned, or must be hidden from ThreadSanitizer (trp_zmq_isolate), or
+ * the node holds much memory already. */
+trp_body_t *trp_deliver_adopt(trp_link_t *link, zmq_msg_t *message);
 /* Returns a posted frame's credit now, and charges the frame to the node's memory instead, if that fits. */
 void trp_deliver_advance_credit(trp_link_t *link, trp_received_t *received);
 
