@@ -80,6 +80,7 @@ bool bench_node_open(const troupe_node_options_t *options, uint64_t dispatchers,
     }
     node.dispatchers = dispatchers > 0 ? (uint32_t)dispatchers : (uint32_t)processors;
     given.dispatchers = node.dispatchers;
+    given.link_no_shared_memory = true; /* Loopback stands for the network. */
     if (node_failed(troupe_node_create(&given, &node.node), "node create")) {
         return false;
     }

@@ -16,6 +16,7 @@ CASE, SYSTEM, COUNT = sys.argv[1], sys.argv[2], int(sys.argv[3])
 SERVER = sys.argv[4] if len(sys.argv) > 4 else None
 IS_FLOOD = CASE.startswith("flood")
 OPTIONS: dict[str, Any] = {"node.bind": None if SERVER else "127.0.0.1:0", "cluster.seeds": SERVER,
+                           "link.shared_memory": False,  # Loopback stands for the network.
                            **({SYSTEM: True} if SYSTEM.startswith("link.") else {})}
 SMALL = bytes(64)
 numpy: Any = __import__("numpy") if CASE == "array" else None

@@ -41,7 +41,6 @@ SOURCE = pathlib.Path(__file__).resolve().parents[3]
 LAST_RELEASE = max((path.parent.name for path in SOURCE.glob("tests/compat/*/commit")),
                    key=lambda version: [int(number) for number in version.split(".")])
 AGAIN = ":again"  # Ends the name of a system that runs a second time in each round.
-SOURCE_BUILD = "troupe:source"  # With --tarball, this system alone keeps the library that was built here.
 MISSING = {
     "troupe": "its program is not built",
     LAST_RELEASE: f"release {LAST_RELEASE} is not built; that needs the git history",
@@ -249,9 +248,9 @@ def release_case(summary: str, load: Callable[[Run], Results] | str, flags: list
     return Case(summary, load, flags, {LAST_RELEASE: flags})
 
 
-def other_builds(flags: list[str]) -> dict[str, list[str]]:
-    """With default options, Troupe also runs without the tarball, and with link.direct, in the same rounds."""
-    return {SOURCE_BUILD: flags, "troupe:direct": [*flags, "direct=1"]} if "direct=0" in flags else {}
+def direct_peer(flags: list[str]) -> dict[str, list[str]]:
+    """With default options, Troupe also runs with link.direct, in the same rounds."""
+    return {"troupe:direct": [*flags, "direct=1"]} if "direct=0" in flags else {}
 
 
 def keys_cases() -> Iterator[tuple[str, Case]]:
@@ -262,7 +261,7 @@ def keys_cases() -> Iterator[tuple[str, Case]]:
             peers = {peer: [*flags, f"backlog={backlogs.get(peer, 0)}"] for peer in MIX_PEERS}
             for actors, ends in enumerate(("threads", "actors")):
                 own = [*flags, f"actors={actors}", f"direct={direct}"]
-                case = Case(f"{text}: {summary} between {ends}", "mix", own, peers | other_builds(own))
+                case = Case(f"{text}: {summary} between {ends}", "mix", own, peers | direct_peer(own))
                 if load == "1k":
                     case.peers["zenoh:low-latency"] = [*flags, "low_latency=1"]
                 yield f"{name}-{load}-{ends}", case
@@ -276,7 +275,7 @@ def keys_cases() -> Iterator[tuple[str, Case]]:
         own = [*flags, *ROUND_TRIP]
         peers = {"zenoh": own, "zeromq": [*own, "short_queue=1"]}
         yield f"{name}-round-trip", Case(f"{text}: request and reply between threads", load_round_trip, own,
-                                         peers | other_builds(own) | {"zenoh:low-latency": [*own, "low_latency=1"]})
+                                         peers | direct_peer(own) | {"zenoh:low-latency": [*own, "low_latency=1"]})
         yield f"{name}-sparse-requests", release_case(f"{text}: 1,000 such requests a second",
                                                       load_sparse_requests, own)
         yield f"{name}-requests-flood", Case(f"{text}: the same beside a flood of 1 MiB", load_requests_beside_flood,
@@ -359,7 +358,7 @@ def run_program(folder: str, system: str, harness: str, flags: list[str]) -> Res
     ports = free_ports(MIX_PROCESSES_MAX)
     words = [program_path(folder, system, harness), *flags]
     environment = dict(os.environ)
-    if tarball and system.partition(":")[0] == "troupe" and system != SOURCE_BUILD:
+    if tarball and system.partition(":")[0] == "troupe":
         environment["LD_PRELOAD"] = str(tarball / "lib/libtroupe.so")  # The programs' RPATH outranks LD_LIBRARY_PATH.
     system = system.partition(":")[0]
     if harness in ("mix", "peer"):
