@@ -31,16 +31,19 @@
 /* Nobody can change the size, and only the mapping that exists already can write. */
 #define SHARED_MEMORY_SEALS (F_SEAL_SHRINK | F_SEAL_GROW | F_SEAL_FUTURE_WRITE | F_SEAL_SEAL)
 
+size_t trp_shared_memory_descriptor_limit(void)
+{
+    struct rlimit limit;
+    return getrlimit(RLIMIT_NOFILE, &limit) == 0 ? (size_t)trp_min(limit.rlim_cur, INT_MAX) : 0;
+}
+
 /* New descriptors get the lowest free number, so the highest numbers are the last to be taken. */
 bool trp_shared_memory_has_spare_descriptors(void)
 {
     struct pollfd highest[TRP_SHARED_MEMORY_SPARE_DESCRIPTORS];
-    struct rlimit limit;
-    if (getrlimit(RLIMIT_NOFILE, &limit) != 0) {
-        return false;
-    }
+    const int limit = (int)trp_shared_memory_descriptor_limit();
     for (size_t i = 0; i < TRP_ARRAY_LEN(highest); i++) {
-        highest[i] = (struct pollfd){.fd = (int)trp_min(limit.rlim_cur, INT_MAX) - 1 - (int)i};
+        highest[i] = (struct pollfd){.fd = limit - 1 - (int)i};
     }
     bool are_free = poll(highest, TRP_ARRAY_LEN(highest), 0) > 0;
     for (size_t i = 0; i < TRP_ARRAY_LEN(highest); i++) {

@@ -23,6 +23,8 @@
 /* Memory is made only while so many descriptors are free. Connections need them more. */
 #define TRP_SHARED_MEMORY_SPARE_DESCRIPTORS 128u
 
+/* Returns how many descriptors the process may have, or 0 if that is unknown. */
+size_t trp_shared_memory_descriptor_limit(void);
 bool trp_shared_memory_has_spare_descriptors(void);
 
 /* Returns the only mapping that can write to `size` new, resident bytes, or NULL. */

@@ -9,6 +9,7 @@
 
 #include "base/assert.h"
 #include "base/memory.h"
+#include "base/number.h"
 #include "base/shared_memory.h"
 
 /* A new block costs more than sending its body through a socket. If the bounds cannot hold all sizes and sets of
@@ -110,7 +111,8 @@ void trp_depot_reclaim_lent(trp_depot_t *depot)
 static bool shared_block_fits(const trp_depot_t *depot, size_t size)
 {
     const trp_shared_blocks_t *blocks = &depot->heap.shared;
-    return atomic_load_explicit(&blocks->len, memory_order_relaxed) < TRP_SHARED_BLOCKS_MAX &&
+    const size_t descriptors = trp_shared_memory_descriptor_limit() / TRP_SHARED_BLOCKS_DESCRIPTOR_SHARE;
+    return atomic_load_explicit(&blocks->len, memory_order_relaxed) < trp_min(descriptors, TRP_SHARED_BLOCKS_MAX) &&
            atomic_load_explicit(&blocks->size, memory_order_relaxed) + size <=
                depot->ceiling / TRP_SHARED_BLOCKS_CEILING_SHARE;
 }

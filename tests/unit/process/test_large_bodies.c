@@ -570,7 +570,8 @@ static void a_reader_that_always_declines_gets_no_new_blocks(void)
     finish();
 }
 
-static void keep_more_than_the_writer_shares(size_t ceiling, size_t size, uint32_t len)
+/* Returns how many of the bodies were shared. */
+static uint32_t keep_more_than_the_writer_shares(size_t ceiling, size_t size, uint32_t len)
 {
     troupe_letter_t *kept[2 * TRP_SHARED_BLOCKS_MAX];
     begin(true, ceiling);
@@ -592,16 +593,27 @@ static void keep_more_than_the_writer_shares(size_t ceiling, size_t size, uint32
     }
     troupe_letters_free(kept, len);
     finish();
+    return shared;
 }
 
 static void kept_bodies_take_a_bounded_part_of_the_writers_memory_and_outlive_it(void)
 {
-    keep_more_than_the_writer_shares(32 * MIB, MIB, 48);
+    (void)keep_more_than_the_writer_shares(32 * MIB, MIB, 48);
 }
 
 static void kept_bodies_take_a_bounded_number_of_descriptors(void)
 {
-    keep_more_than_the_writer_shares(256 * MIB, SMALLEST, 2 * TRP_SHARED_BLOCKS_MAX);
+    (void)keep_more_than_the_writer_shares(256 * MIB, SMALLEST, 2 * TRP_SHARED_BLOCKS_MAX);
+}
+
+static void kept_bodies_leave_most_of_a_low_limit_of_descriptors_to_the_program(void)
+{
+    struct rlimit before;
+    REQUIRE(getrlimit(RLIMIT_NOFILE, &before) == 0);
+    REQUIRE(setrlimit(RLIMIT_NOFILE, &(struct rlimit){1024, before.rlim_max}) == 0);
+
+    CHECK_LE_U64(keep_more_than_the_writer_shares(256 * MIB, SMALLEST, 64), 32);
+    REQUIRE(setrlimit(RLIMIT_NOFILE, &before) == 0);
 }
 
 /* The link to the reader is gone, but its bodies are still in use. */
@@ -919,6 +931,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_reader_that_always_declines_gets_no_new_blocks),
     CHECK_CASE(kept_bodies_take_a_bounded_part_of_the_writers_memory_and_outlive_it),
     CHECK_CASE(kept_bodies_take_a_bounded_number_of_descriptors),
+    CHECK_CASE(kept_bodies_leave_most_of_a_low_limit_of_descriptors_to_the_program),
     CHECK_CASE(a_body_does_not_change_after_its_readers_node_has_stopped),
     CHECK_CASE(a_forked_child_that_releases_a_body_leaves_the_parents_reference),
     CHECK_CASE(a_body_that_is_too_large_for_the_reader_leaves_nothing_behind),
