@@ -138,8 +138,10 @@ def every_message_arrives_in_chunks():
     check_messages(lambda link: link["bodies_chunked"] > 0, **{"link.shared_memory": "false"})
 
 
-def every_message_arrives_with_shared_memory():
-    check_messages(lambda link: link["bodies_shared"] > 0, **{"link.shared_memory": "true"})
+def every_message_arrives_in_chunks_if_both_ask_for_shared_memory():
+    """The last release lends its memory by other rules, so the two share none."""
+    check_messages(lambda link: link["bodies_chunked"] > 0 and link["bodies_shared"] == 0,
+                   **{"link.shared_memory": "true"})
 
 
 def check_bytes(sender, receiver):
@@ -199,7 +201,7 @@ sys.exit(run([
     every_message_arrives_with_default_options,
     every_message_arrives_over_direct_lanes,
     every_message_arrives_in_chunks,
-    every_message_arrives_with_shared_memory,
+    every_message_arrives_in_chunks_if_both_ask_for_shared_memory,
     bodies_of_every_size_keep_their_bytes,
     the_command_serves_an_old_node,
     a_rolling_upgrade_and_its_roll_back_keep_the_durable_topics,
