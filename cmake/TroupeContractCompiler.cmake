@@ -29,6 +29,13 @@ target_include_directories(troupec_objects PUBLIC "${troupec_folder}" "${PROJECT
 target_include_directories(troupec_objects PRIVATE "${troupec_generated}")
 target_link_libraries(troupec_objects PRIVATE troupe_flags)
 
+# ccache does not see the files of #embed. A definition that changes with the file keeps it from reusing an old object.
+set(troupec_client "${troupec_folder}/nats_client.mts.in")
+file(SHA256 "${troupec_client}" troupec_client_hash)
+set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS "${troupec_client}")
+set_property(SOURCE "${troupec_folder}/generate_ts.c" APPEND PROPERTY COMPILE_DEFINITIONS
+                                                                      "TRC_CLIENT_HASH=${troupec_client_hash}")
+
 add_executable(troupec "${troupec_folder}/main.c" $<TARGET_OBJECTS:troupec_objects>)
 add_executable(troupe::troupec ALIAS troupec)
 target_include_directories(troupec PRIVATE "${troupec_folder}" "${PROJECT_SOURCE_DIR}/src")

@@ -29,7 +29,7 @@ troupe_add_manual(troupe.1 "${man1}" troupe troupe help --man)
 troupe_add_manual(troupe "${CMAKE_INSTALL_DATADIR}/bash-completion/completions" troupe troupe help --bash)
 troupe_add_manual(_troupe "${CMAKE_INSTALL_DATADIR}/zsh/site-functions" troupe troupe help --zsh)
 
-set(summary_troupec "compile contracts of Troupe to C, C++ and TypeScript")
+set(summary_troupec "compile contracts of Troupe to C, C++, Python and TypeScript")
 set(summary_troupe-bench "measure the speed of Troupe")
 foreach(program troupec troupe-bench)
     if(TARGET ${program})

@@ -40,6 +40,7 @@ troupe_contract(test_simulator_return "${folder}/load.troupe")
 troupe_contract(test_simulator_failover "${folder}/load.troupe")
 troupe_contract(test_simulator_handlers "${folder}/load.troupe")
 troupe_contract(test_simulator_interference "${folder}/archive.troupe")
+troupe_contract(test_simulator_last_values "${folder}/archive.troupe" "${folder}/load.troupe")
 troupe_contract(test_simulator_named_types "${PROJECT_SOURCE_DIR}/tests/contracts/kinds.troupe")
 troupe_contract(test_simulator_typed "${PROJECT_SOURCE_DIR}/tests/contracts/kinds.troupe")
 

@@ -5,7 +5,7 @@
 # (src/layers/store/load.c). They do not link libtroupe, but have hidden copies of what they use of src/base.
 
 set(troupe_engines "")
-set(engine_base address assert clock file_path hash memory random text thread)
+set(engine_base address assert clock file_path fork hash memory random text thread)
 list(TRANSFORM engine_base REPLACE ".+" "${PROJECT_SOURCE_DIR}/src/base/\\0.c")
 
 function(troupe_add_engine name)

@@ -77,6 +77,7 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations: {summary: "Dispatcher {{ $labels.dispatcher }} of {{ $labels.instance }} is always busy."}
+      # A subscriber that drops by a policy holds nobody up, and is not counted.
       - alert: TroupeSlowSubscriber
         expr: troupe_slow_receivers > 0
         for: 5m
@@ -125,7 +126,7 @@ groups:
         expr: troupe_cluster_lease_age_seconds > 15
         for: 1m
         labels: {severity: critical}
-        annotations: {summary: "{{ $labels.instance }} sees no renewal of the lease, so it cannot replace a dead member."}
+        annotations: {summary: "{{ $labels.instance }} sees no renewal of the lease, so a crash can stop the cluster."}
       - alert: TroupeShardsUnclaimed
         expr: troupe_shards_owned < troupe_shards_wanted
         for: 2m

@@ -189,7 +189,19 @@ def bank(troupe: str, program: str, customer: str) -> None:
             check(output(customer, server.address()), "sign in first\n3000 left\n4000 missing\n")
 
 
-def quotes(troupe: str, program: str, watcher: str) -> None:
+def quotes(troupe: str, program: str, screen: str) -> None:
+    with serving(troupe, program) as server:
+        paces: list[list[str]] = [[], ["slow"]]
+        for pace in paces:
+            before, live = output(screen, server.address(), *pace).split("That is every share.\n")
+            check({line.split()[0] for line in before.splitlines()}, {"quotes.JAM", "quotes.OIL", "quotes.TEA"})
+            assert "quotes.JAM 4200 at tick 0\n" in before, before
+            for share in "TEA", "OIL":
+                ticks = [int(tick) for tick in re.findall(rf"{share} \d+ at tick (\d+)", before + live)]
+                assert ticks == sorted(ticks) and share in live, before + live
+
+
+def ticker(troupe: str, program: str, watcher: str) -> None:
     with serving(troupe, program) as server:
         lines = output(watcher, server.address()).splitlines()
         check((lines[0], len(lines)), ("TRP 10001", 5))
@@ -260,8 +272,8 @@ def time_out(*_: object) -> None:
     raise TimeoutError(f"the test has taken {DEADLINE_S} s")
 
 
-TESTS: list[Callable[..., None]] = [hello, workers, cpp, chat, lobby, rejoin, bank, quotes, protocol, telemetry,
-                                    hubclient, webchat, dashboard]
+TESTS: list[Callable[..., None]] = [hello, workers, cpp, chat, lobby, rejoin, bank, quotes, ticker, protocol,
+                                    telemetry, hubclient, webchat, dashboard]
 
 if __name__ == "__main__":
     signal.signal(signal.SIGALRM, time_out)

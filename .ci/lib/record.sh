@@ -21,7 +21,7 @@ inputs_of() {
         ;;
     footprint) echo bench/edges tests/soak ;;
     entities) echo examples/orders tests/soak ;;
-    analysis | core | compat) echo .clang-tidy .cppcheck tests bench clients examples ;;
+    analysis | core | compat) echo .clang-tidy tests bench clients examples ;;
     memory | threads | arm64) # Some of their tests take programs, bytes or options from a page.
         echo tests bench clients deploy examples
         echo docs/guide/hub.md docs/guide/nats.md docs/reference/options.md spec

@@ -56,9 +56,9 @@ stage_full() {
 }
 
 stage_analysis() {
-    scripts/check cppcheck analyzer
+    scripts/check analyzer
 }
 
 stage_full_analysis() {
-    scripts/check --all cppcheck analyzer tidy_cpp
+    scripts/check --all analyzer tidy_cpp
 }

@@ -81,7 +81,7 @@ static const option_word_t option_ways[] = {{"process", BENCH_WAY_PROCESS},
 #define OPTION_MEASURING                                                                           \
     (BENCH_COMMAND_PUBSUB | BENCH_COMMAND_ACTOR | BENCH_COMMAND_LINK | BENCH_COMMAND_GATEWAY |     \
      BENCH_COMMAND_RPC | BENCH_COMMAND_HUB | BENCH_COMMAND_ENTITIES)
-#define OPTION_WITH_CASES (OPTION_MEASURING | BENCH_COMMAND_CLUSTER | BENCH_COMMAND_PRESENCE)
+#define OPTION_WITH_CASES (OPTION_MEASURING | BENCH_COMMAND_CLUSTER | BENCH_COMMAND_PRESENCE | BENCH_COMMAND_LAST)
 #define OPTION_ALL (OPTION_WITH_CASES | BENCH_COMMAND_BOX)
 
 static const option_spec_t option_specs[] = {
@@ -93,12 +93,14 @@ static const option_spec_t option_specs[] = {
     {"case", "NAME,...", "run only these cases", OPTION_TEXT, OPTION_WITH_CASES,
      OPTION_FIELD(cases), 0, NULL},
     {"runs", "N", "measured runs of each case, after a warm-up (5)", OPTION_COUNT,
-     OPTION_MEASURING | BENCH_COMMAND_PRESENCE, OPTION_FIELD(runs), BENCH_RUNS_MAX, NULL},
+     OPTION_MEASURING | BENCH_COMMAND_PRESENCE | BENCH_COMMAND_LAST, OPTION_FIELD(runs), BENCH_RUNS_MAX, NULL},
     {"seconds", "S", "length of a run (1)", OPTION_SECONDS, OPTION_MEASURING, OPTION_FIELD(seconds),
      0, NULL},
     {"messages", "N", "messages a client (or a run) instead of a length", OPTION_COUNT,
      OPTION_MEASURING, OPTION_FIELD(messages), OPTIONS_MESSAGES_MAX, NULL},
     {"names", "N", "present names (100,000)", OPTION_COUNT, BENCH_COMMAND_PRESENCE,
+     OPTION_FIELD(messages), OPTIONS_MESSAGES_MAX, NULL},
+    {"topics", "N", "topics with a value (5,000 or 100,000)", OPTION_COUNT, BENCH_COMMAND_LAST,
      OPTION_FIELD(messages), OPTIONS_MESSAGES_MAX, NULL},
     {"patience", "S", "wait so long for messages before they count as lost (60, and 10 runs)",
      OPTION_SECONDS, BENCH_COMMAND_PUBSUB, OPTION_FIELD(patience), 0, NULL},

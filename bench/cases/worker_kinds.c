@@ -15,6 +15,7 @@
 #include "cases/gateway/visitors.h"
 #include "cases/hub/hub_clients.h"
 #include "cases/hub/redis_peer.h"
+#include "cases/last/last_feed.h"
 #include "cases/link/link_pair.h"
 #include "cases/link/raw_zmq.h"
 #include "cases/presence/presence_node.h"
@@ -46,6 +47,7 @@ static const struct {
     {BENCH_ENTITY_NODE_KIND, bench_entity_node_worker},
     {BENCH_ENTITY_STORE_KIND, bench_entity_store_worker},
     {BENCH_PRESENCE_KIND, bench_presence_worker},
+    {BENCH_FEED_KIND, bench_feed_worker},
 };
 
 int bench_worker_main(const char *kind)

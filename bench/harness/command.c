@@ -31,6 +31,7 @@ static const bench_command_t command_table[] = {
      BENCH_COMMAND_ENTITIES, bench_entity_cases},
     {"presence", "Presence and followed topics, on three servers and a guest.",
      BENCH_COMMAND_PRESENCE, bench_presence_cases},
+    {"last", "Last values, between a feed and a guest.", BENCH_COMMAND_LAST, bench_last_cases},
     {"box", "What the bare machine costs at this moment.", BENCH_COMMAND_BOX, NULL},
 };
 

@@ -38,7 +38,8 @@ enum {
     BENCH_COMMAND_HUB = 64,
     BENCH_COMMAND_CLUSTER = 128,
     BENCH_COMMAND_ENTITIES = 256,
-    BENCH_COMMAND_PRESENCE = 512
+    BENCH_COMMAND_PRESENCE = 512,
+    BENCH_COMMAND_LAST = 1024
 };
 
 typedef struct bench_command {
@@ -71,6 +72,7 @@ extern const bench_case_t bench_gateway_cases[];
 extern const bench_case_t bench_hub_cases[];
 extern const bench_case_t bench_link_cases[];
 extern const bench_case_t bench_presence_cases[];
+extern const bench_case_t bench_last_cases[];
 extern const bench_case_t bench_pubsub_cases[];
 extern const bench_case_t bench_rpc_cases[];
 extern const bench_case_t bench_stress_cases[];

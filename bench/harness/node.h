@@ -14,7 +14,6 @@
 #include <troupe/error.h>
 #include <troupe/inbox.h>
 #include <troupe/node.h>
-#include <troupe/ref.h>
 #include <troupe/type.h>
 
 #include "alloc_count.h"

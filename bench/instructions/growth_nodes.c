@@ -503,7 +503,7 @@ static troupe_err_t hub_leave(uint32_t i)
 
 #define ROUTER(route)                                                                                                  \
     routee_add, target_tell, routee_remove, routee_remove, router_set_up, .variant = TROUPE_ROUTE_##route,             \
-                                                                          .flags = MEMBERS
+        .flags = MEMBERS
 #define BY_NAME(name) subscribe, publish, publish, unsubscribe, .text = (name)
 #define ON_ONE_TOPIC(use) subscribe, use, unsubscribe, unsubscribe, .text = "t"
 #define MAILBOX(state) target_tell, NULL, NULL, backlog_take, backlog_set_up, .variant = (state)

@@ -478,6 +478,9 @@ int main(int argc, char **argv)
     run.body = body;
     paths_set_up();
     paths_send();
+    if (run.path->way == WAY_PORT) {
+        paths_send(); /* Its bursts follow each other without a pause, so its pools need longer to reach their size. */
+    }
     count_begin();
     paths_send();
     count_end();

@@ -61,7 +61,7 @@ static troupe_err_t withdraw(troupe_actor_t *self, void *state, troupe_call_t *c
 static const bank_teller_methods_t methods = {
     .sign_in = sign_in, .deposit = deposit, .withdraw = withdraw};
 static const troupe_behavior_t teller = {
-    .size = sizeof(troupe_behavior_t), .name = "teller", .state_size = sizeof(account_t)};
+    .name = "teller", .state_size = sizeof(account_t)};
 
 static troupe_err_t setup(troupe_node_t *node, troupe_config_t *config, void *user)
 {

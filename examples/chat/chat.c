@@ -46,7 +46,6 @@ static troupe_err_t display_receive(troupe_actor_t *self, void *state,
 }
 
 static const troupe_behavior_t display = {
-    .size = sizeof(troupe_behavior_t),
     .name = "display",
     .init = display_init,
     .receive = display_receive,

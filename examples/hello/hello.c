@@ -27,7 +27,6 @@ static troupe_err_t greeter_receive(troupe_actor_t *self, void *state,
 }
 
 static const troupe_behavior_t greeter_behavior = {
-    .size = sizeof(troupe_behavior_t),
     .name = "greeter",
     .state_size = sizeof(greeter_t),
     .receive = greeter_receive,

@@ -49,7 +49,6 @@ static troupe_err_t session_receive(troupe_actor_t *self, void *state, const tro
 }
 
 static const troupe_behavior_t session = {
-    .size = sizeof(troupe_behavior_t),
     .name = "session",
     .init = session_init,
     .receive = session_receive,

@@ -38,11 +38,8 @@ static troupe_err_t greeter_receive(troupe_actor_t *self, void *state, const tro
 
 static troupe_err_t setup(troupe_node_t *node, troupe_config_t *config, void *user)
 {
-    static const troupe_behavior_t greeter = {.size = sizeof(greeter),
-                                              .name = "greeter",
-                                              .state_size = sizeof(unsigned),
-                                              .init = greeter_init,
-                                              .receive = greeter_receive};
+    static const troupe_behavior_t greeter = {
+        .name = "greeter", .state_size = sizeof(unsigned), .init = greeter_init, .receive = greeter_receive};
     (void)config;
     (void)user;
     return troupe_node_spawn(node, &greeter, NULL, NULL);

@@ -284,8 +284,7 @@ troupe_err_t nats_backplane_create(const char *url, const char *subject,
         return TROUPE_ENOMEM;
     }
     *nats = (nats_t){
-        .backplane = {.size = sizeof(troupe_backplane_t),
-                      .start = nats_start,
+        .backplane = {.start = nats_start,
                       .publish = nats_publish,
                       .stop = nats_stop,
                       .destroy = nats_destroy},

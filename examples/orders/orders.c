@@ -92,10 +92,8 @@ static troupe_err_t order_receive(troupe_actor_t *self, void *state, const troup
 
 static troupe_err_t offer_scheduler(troupe_node_t *node)
 {
-    static const troupe_behavior_t behavior = {.size = sizeof(behavior),
-                                               .name = "scheduler",
-                                               .state_size = sizeof(shop_order_t),
-                                               .receive = scheduler_receive};
+    static const troupe_behavior_t behavior = {
+        .name = "scheduler", .state_size = sizeof(shop_order_t), .receive = scheduler_receive};
     const troupe_kind_options_t *kind = TROUPE_WITH(kind, .name = "scheduler", .behavior = &behavior,
                                                     .is_durable = true, .is_singleton = true, .restore = restore);
     return troupe_kind_offer(node, kind, &scheduler);
@@ -105,7 +103,7 @@ static troupe_err_t offer_scheduler(troupe_node_t *node)
 static troupe_err_t serve_orders(troupe_node_t *node)
 {
     static const troupe_behavior_t behavior = {
-        .size = sizeof(behavior), .name = "order", .state_size = sizeof(shop_order_t), .receive = order_receive};
+        .name = "order", .state_size = sizeof(shop_order_t), .receive = order_receive};
     static const shop_orders_methods_t methods = {.place = order_place, .show = order_show};
     const troupe_servant_t servant = shop_orders_servant(&methods, &behavior);
     const troupe_kind_options_t *kind = TROUPE_WITH(kind, .is_durable = true, .restore = restore);

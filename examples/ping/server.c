@@ -46,8 +46,7 @@ static void stop(troupe_actor_t *self, void *state, troupe_err_t reason)
 static troupe_err_t setup(troupe_node_t *node, troupe_config_t *config, void *user)
 {
     static const ping_host_methods_t methods = {.ping1 = ping1, .ping2 = ping2};
-    static const troupe_behavior_t behavior = {.size = sizeof(troupe_behavior_t),
-                                               .name = "host",
+    static const troupe_behavior_t behavior = {.name = "host",
                                                .state_size = sizeof(counts_t),
                                                .stop = stop};
     (void)config;

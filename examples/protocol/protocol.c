@@ -62,15 +62,13 @@ static const troupe_field_t login_fields[] = {{"name", TROUPE_KIND_TEXT, false, 
 static const troupe_field_t say_fields[] = {{"text", TROUPE_KIND_TEXT, false, 0}};
 
 static const troupe_handler_t handlers[] = {
-    {.size = sizeof(troupe_handler_t),
-     .name = "login",
+    {.name = "login",
      .codec = TROUPE_CODEC_JSON,
      .states = TROUPE_STATE_NEW,
      .fields = login_fields,
      .field_len = 1,
      .handle = on_login},
-    {.size = sizeof(troupe_handler_t),
-     .name = "say",
+    {.name = "say",
      .codec = TROUPE_CODEC_JSON,
      .states = STATE_USER,
      .fields = say_fields,
@@ -102,7 +100,6 @@ static void guest_stop(troupe_actor_t *self, void *state, troupe_err_t reason)
 }
 
 static const troupe_behavior_t guest_behavior = {
-    .size = sizeof(troupe_behavior_t),
     .name = "guest",
     .state_size = sizeof(guest_t),
     .receive = guest_receive,

@@ -48,11 +48,8 @@ static troupe_err_t start_ticking(troupe_actor_t *self, void *state, const void 
 
 static troupe_err_t setup(troupe_node_t *node, troupe_config_t *config, void *user)
 {
-    static const troupe_behavior_t camera = {.size = sizeof(camera),
-                                             .name = "camera",
-                                             .state_size = sizeof(size_t),
-                                             .init = start_ticking,
-                                             .receive = on_tick};
+    static const troupe_behavior_t camera = {
+        .name = "camera", .state_size = sizeof(size_t), .init = start_ticking, .receive = on_tick};
     (void)config;
     (void)user;
     return troupe_node_spawn(node, &camera, NULL, NULL);

@@ -1,83 +1,60 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* A feed of quotes: one call, any number of replies. A caller who is slow misses quotes, and slows nobody; one who has
- * heard enough cancels, and the feed hears of that. watcher.c calls it, and so can the command line:
+/* A feed of quotes, for screens that come late or are slow. TEA and OIL change at every tick, and JAM keeps its opening
+ * price. screen.c shows them, and so can the command line:
  *
  *     $ quotes --node.bind=127.0.0.1:7001 &
- *     $ troupe call market.feed.watch '{"name": "TRP"}' */
-
-#include <stdio.h>
-#include <string.h>
+ *     $ troupe sub 'quotes.*' --last --once
+ *
+ * The feed knows nothing of its screens. With `retain`, its node keeps each share's last quote for them. */
 
 #include <troupe/troupe.h>
 
 #include "market.troupe.h"
 
-#define TICK_MS 20
+constexpr uint32_t TICK_MS = 10;
 
-/* Each caller has an actor of his own: this is its state. */
-typedef struct watch {
-    troupe_due_t due; /* The call, which stays open. */
-    char name[9];
-    int64_t cents;
-} watch_t;
+typedef struct feed {
+    uint64_t tick;
+} feed_t;
 
-static troupe_err_t watch_share(troupe_actor_t *self, void *state, troupe_call_t *call,
-                                const market_share_t *share)
+static troupe_err_t feed_publish(troupe_actor_t *self, const feed_t *feed, const char *topic, int64_t opening_cents)
 {
-    watch_t *watch = state;
-    memcpy(watch->name, share->name.data, share->name.size); /* The contract bounds it. */
-    watch->cents = 10000;
-    TROUPE_TRY(troupe_timer_every(self, 1, TICK_MS, TROUPE_TYPE_TEXT, "tick", 4));
-    return troupe_call_defer(call, &watch->due);
+    const market_quote_t quote = {.cents = opening_cents + (int64_t)(feed->tick * 7 % 50), .tick = feed->tick};
+    return troupe_topic_publish(self, topic, TROUPE_WITH(publish, .retain = true),
+                                TROUPE_BODY(self, market_quote, &quote));
 }
 
-/* A tick. */
-static troupe_err_t watch_receive(troupe_actor_t *self, void *state,
-                                  const troupe_message_t *message)
+static troupe_err_t feed_publish_busy(troupe_actor_t *self, const feed_t *feed)
 {
-    watch_t *watch = state;
-    troupe_call_t *call = troupe_call_due(self, watch->due);
-    (void)message;
-    if (call == NULL) { /* The caller has gone, and so will this actor. */
-        return TROUPE_OK;
-    }
-    watch->cents += watch->cents % 7 - 3;
-    const market_quote_t quote = {troupe_text_from(watch->name), watch->cents};
-    troupe_err_t err = market_feed_watch_reply(call, &quote);
-    return err == TROUPE_EFULL ? TROUPE_OK : err; /* He is behind: the next one is newer. */
+    TROUPE_TRY(feed_publish(self, feed, "quotes.TEA", 25000));
+    return feed_publish(self, feed, "quotes.OIL", 8000);
 }
 
-static troupe_err_t watch_on_due(troupe_actor_t *self, void *state, troupe_due_t due,
-                                 troupe_due_event_t event)
+/* Last values end with their node, so a feed publishes all of them when it starts. */
+static troupe_err_t feed_init(troupe_actor_t *self, void *state, const void *)
 {
-    const watch_t *watch = state;
-    (void)self;
-    (void)due;
-    if (event == TROUPE_DUE_ENDED) {
-        printf("nobody listens to %s any more\n", watch->name);
-        fflush(stdout);
-    }
-    return TROUPE_OK;
+    TROUPE_TRY(feed_publish(self, state, "quotes.JAM", 4200));
+    TROUPE_TRY(feed_publish_busy(self, state));
+    return troupe_timer_every(self, 1, TICK_MS, TROUPE_TYPE_TEXT, "tick", 4);
 }
 
-static troupe_err_t setup(troupe_node_t *node, troupe_config_t *config, void *user)
+static troupe_err_t feed_receive(troupe_actor_t *self, void *state, const troupe_message_t *)
 {
-    static const market_feed_methods_t methods = {.watch = watch_share};
-    static const troupe_behavior_t behavior = {.size = sizeof(troupe_behavior_t),
-                                               .name = "watch",
-                                               .state_size = sizeof(watch_t),
-                                               .receive = watch_receive};
-    (void)config;
-    (void)user;
-    troupe_servant_t servant = market_feed_servant(&methods, &behavior);
-    servant.on_due = watch_on_due;
-    return troupe_serve(node, &servant, TROUPE_WITH(serve, .instances = TROUPE_INSTANCE_CALL),
-                        NULL);
+    feed_t *feed = state;
+    feed->tick++;
+    return feed_publish_busy(self, feed);
+}
+
+static troupe_err_t setup(troupe_node_t *node, troupe_config_t *, void *)
+{
+    static const troupe_behavior_t feed = {
+        .name = "feed", .state_size = sizeof(feed_t), .init = feed_init, .receive = feed_receive};
+    return troupe_node_spawn(node, &feed, nullptr, nullptr);
 }
 
 int main(int argc, char **argv)
 {
-    return troupe_main(argc, argv, setup, NULL);
+    return troupe_main(argc, argv, setup, nullptr);
 }

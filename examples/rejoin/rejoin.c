@@ -37,7 +37,6 @@ static troupe_err_t worker_receive(troupe_actor_t *self, void *state,
 }
 
 static const troupe_behavior_t worker_behavior = {
-    .size = sizeof(troupe_behavior_t),
     .name = "worker",
     .init = worker_init,
     .receive = worker_receive,

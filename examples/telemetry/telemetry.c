@@ -85,7 +85,6 @@ static troupe_err_t collector_receive(troupe_actor_t *self, void *state,
 }
 
 static const troupe_behavior_t collector_behavior = {
-    .size = sizeof(troupe_behavior_t),
     .name = "collector",
     .state_size = sizeof(collector_t),
     .receive = collector_receive,
@@ -151,7 +150,6 @@ static troupe_err_t device_receive(troupe_actor_t *self, void *state,
 }
 
 static const troupe_behavior_t device_behavior = {
-    .size = sizeof(troupe_behavior_t),
     .name = "device",
     .state_size = sizeof(device_t),
     .init = device_init,

@@ -22,7 +22,6 @@ static troupe_err_t cart_receive(troupe_actor_t *self, void *state, const troupe
 }
 
 const troupe_behavior_t cart_behavior = {
-    .size = sizeof(troupe_behavior_t),
     .name = "cart",
     .state_size = sizeof(troupe_ref_t),
     .receive = cart_receive,

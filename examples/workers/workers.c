@@ -98,7 +98,6 @@ static troupe_err_t worker_receive(troupe_actor_t *self, void *state,
 }
 
 static const troupe_behavior_t worker_behavior = {
-    .size = sizeof(troupe_behavior_t),
     .name = "worker",
     .receive = worker_receive,
 };
@@ -169,7 +168,6 @@ static troupe_err_t boss_receive(troupe_actor_t *self, void *state, const troupe
 }
 
 static const troupe_behavior_t boss_behavior = {
-    .size = sizeof(troupe_behavior_t),
     .name = "boss",
     .state_size = sizeof(boss_t),
     .init = boss_init,

@@ -37,7 +37,7 @@ FOREIGN = [
     (r"zenoh\.h", r"bench/peers/"),
     (r"uthash\.h", r"src/base/table\.h"),
     (r"libfyaml\.h", r"src/node/"),
-    (r"cjson/", r"src/node/|src/layers/protocol/|tools/|bench/|tests/|examples/"),
+    (r"cjson/", r"src/node/|src/layers/(protocol|modules/trace)/|tools/|bench/|tests/|examples/"),
     (r"troupe/troupe\.h", r"examples/|tests/|tools/|bench/|include/troupe/cpp/|README"),
 ]
 
@@ -49,7 +49,9 @@ TABLE_HEADERS = {"src/node/config/option_table.h"}
 PARAMETERS_MAX = 6
 # On the path of every message: a struct of options would have to be filled for each.
 PARAMETERS_ALLOWED = {"troupe_ask", "troupe_inbox_ask", "troupe_port_tell", "troupe_entity_ask", "troupe_producer_ask",
-                      "troupe_producer_ask_with",
+                      "troupe_producer_ask_with", "troupe_inbox_ask_with", "troupe_inbox_entity_ask_with",
+                      "troupe_inbox_tell_with_headers", "troupe_inbox_reply_with_headers",
+                      "troupe_inbox_entity_tell_with_headers",
                       "troupe_inbox_entity_ask", "troupe_timer_repeat",
                       "troupe_request", "troupe_inbox_request", "troupe_port_publish_with",
                       "troupe_port_publish_confirmed", "troupe_port_history_append", "troupe_port_request",
@@ -260,7 +262,8 @@ def check_lengths(errors):
             errors.append(f"{place} has {parameters} parameters, more than {PARAMETERS_MAX}")
     for path in files("include", "src", "tools", "bench", "tests"):
         count = sum(code_lines(str(path)))
-        limit = HEADER_LINES_MAX if path.suffix == ".h" and str(path) not in TABLE_HEADERS else FILE_LINES_MAX
+        is_inner_header = path.suffix == ".h" and path.parts[0] != "include" and str(path) not in TABLE_HEADERS
+        limit = HEADER_LINES_MAX if is_inner_header else FILE_LINES_MAX
         if count >= limit and path.parts[0] != "tests":
             errors.append(f"{path}: {count} lines of code, the bound is {limit}")
     lengths.sort()

@@ -10,7 +10,7 @@
 #include <pthread.h>
 #include <stdatomic.h>
 
-#include <troupe/events.h>
+#include <troupe/monitor.h>
 
 #include "actor/api/stats.h"
 #include "actor/scheduler/dispatcher.h"
@@ -29,6 +29,8 @@ struct trp_event_hub {
     trp_event_subscriber_t subscribers[TRP_EVENT_SUBSCRIBERS_MAX];
     trp_incidents_t incidents;
     trp_log_limit_t incident_limits[TRP_INCIDENT_KINDS];
+    trp_log_limit_t repeat_limit;
+    trp_log_limit_t keeps_failing_limit;
     trp_log_limit_t dead_letter_limit;
     trp_log_limit_t refusal_limit;
     trp_log_limit_t stall_limit;
@@ -42,6 +44,7 @@ void trp_events_destroy(trp_event_hub_t **hub);
 /* Logs and records an incident of the actor. */
 void trp_events_incident(const troupe_actor_t *cell, trp_incident_kind_t kind, troupe_err_t error);
 void trp_events_failure(trp_dispatcher_t *d, troupe_actor_t *cell, troupe_err_t error);
+void trp_events_keeps_failing(trp_dispatcher_t *d, const troupe_actor_t *parent, uint64_t child);
 void trp_events_mailbox_full(trp_dispatcher_t *d, troupe_actor_t *cell);
 /* Reports a stalled receiver, for which senders no longer wait. `text` may come from another node. */
 void trp_events_stalled(trp_dispatcher_t *d, troupe_ref_t receiver, trp_view_t text);

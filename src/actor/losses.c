@@ -24,6 +24,14 @@ void trp_runtime_note_loss(trp_runtime_t *runtime, const trp_remote_mail_t *mail
     }
 }
 
+void trp_runtime_note_late_publish(trp_runtime_t *runtime, const trp_remote_mail_t *mail)
+{
+    if (trp_mail_is_one_way(runtime, mail)) {
+        atomic_store(&runtime->last_loss_ns, trp_clock_now());
+        atomic_fetch_add(&runtime->late_publishes, mail->len);
+    }
+}
+
 void trp_runtime_report_losses(trp_runtime_t *runtime, uint64_t total)
 {
     total = trp_min(total, atomic_load(&runtime->lost_tells)); /* Anybody can send such a message. */

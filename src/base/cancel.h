@@ -30,7 +30,7 @@ static inline void trp_cancel_restore(const int *state)
 /* The thread is not cancelled before the end of the enclosing block. */
 #define TRP_DEFER_CANCEL()                                                                                             \
     TRP_CLEANUP(trp_cancel_restore)                                                                                    \
-    __attribute__((unused)) const int cancel_state = trp_cancel_disable()
+    TRP_UNUSED const int cancel_state = trp_cancel_disable()
 
 /* Begins a public function that waits. A pending cancellation takes effect here, so that a loop of such calls ends. */
 #define TRP_CANCEL_ON_ENTRY()                                                                                          \

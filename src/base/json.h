@@ -11,7 +11,7 @@
 
 #include <stdint.h>
 
-#include <troupe/layout.h>
+#include <troupe/contract.h>
 
 #include "base/buf.h"
 

@@ -5,7 +5,7 @@
  *
  *     head <-> a <-> b <-> c <-> (head)
  *
- * An element embeds a trp_node_link_t and is found again with TRP_CONTAINER_OF. A link that is in no
+ * An element embeds a trp_list_link_t and is found again with TRP_CONTAINER_OF. A link that is in no
  * list has next == NULL. Nothing allocates.
  *
  * Thread rule: a list belongs to its thread. */
@@ -18,13 +18,13 @@
 #include "base/assert.h"
 #include "base/attr.h"
 
-typedef struct trp_node_link {
-    struct trp_node_link *next;
-    struct trp_node_link *prev;
-} trp_node_link_t;
+typedef struct trp_list_link {
+    struct trp_list_link *next;
+    struct trp_list_link *prev;
+} trp_list_link_t;
 
 typedef struct trp_list {
-    trp_node_link_t head;
+    trp_list_link_t head;
 } trp_list_t;
 
 static inline void trp_list_init(trp_list_t *list)
@@ -33,13 +33,13 @@ static inline void trp_list_init(trp_list_t *list)
     list->head.prev = &list->head;
 }
 
-static inline void trp_list_link_init(trp_node_link_t *link)
+static inline void trp_list_link_init(trp_list_link_t *link)
 {
     link->next = NULL;
     link->prev = NULL;
 }
 
-static inline bool trp_list_is_linked(const trp_node_link_t *link)
+static inline bool trp_list_is_linked(const trp_list_link_t *link)
 {
     return link->next != NULL;
 }
@@ -50,7 +50,7 @@ static inline bool trp_list_is_empty(const trp_list_t *list)
 }
 
 /* Puts `link` before `place`, which is in a list. */
-static inline void trp_list_insert_before(trp_node_link_t *place, trp_node_link_t *link)
+static inline void trp_list_insert_before(trp_list_link_t *place, trp_list_link_t *link)
 {
     TRP_ASSERT_DEBUG(!trp_list_is_linked(link));
     link->next = place;
@@ -59,18 +59,18 @@ static inline void trp_list_insert_before(trp_node_link_t *place, trp_node_link_
     place->prev = link;
 }
 
-static inline void trp_list_push_back(trp_list_t *list, trp_node_link_t *link)
+static inline void trp_list_push_back(trp_list_t *list, trp_list_link_t *link)
 {
     trp_list_insert_before(&list->head, link);
 }
 
-static inline void trp_list_push_front(trp_list_t *list, trp_node_link_t *link)
+static inline void trp_list_push_front(trp_list_t *list, trp_list_link_t *link)
 {
     trp_list_insert_before(list->head.next, link);
 }
 
 /* Takes `link` out of the list it is in. */
-static inline void trp_list_remove(trp_node_link_t *link)
+static inline void trp_list_remove(trp_list_link_t *link)
 {
     TRP_ASSERT_DEBUG(trp_list_is_linked(link));
     link->prev->next = link->next;
@@ -79,7 +79,7 @@ static inline void trp_list_remove(trp_node_link_t *link)
 }
 
 /* The same for a link that may be in no list. */
-static inline void trp_list_unlink(trp_node_link_t *link)
+static inline void trp_list_unlink(trp_list_link_t *link)
 {
     if (trp_list_is_linked(link)) {
         trp_list_remove(link);
@@ -87,20 +87,20 @@ static inline void trp_list_unlink(trp_node_link_t *link)
 }
 
 /* The first or last link; NULL when the list is empty. */
-static inline trp_node_link_t *trp_list_first(trp_list_t *list)
+static inline trp_list_link_t *trp_list_first(trp_list_t *list)
 {
     return trp_list_is_empty(list) ? NULL : list->head.next;
 }
 
-static inline trp_node_link_t *trp_list_last(trp_list_t *list)
+static inline trp_list_link_t *trp_list_last(trp_list_t *list)
 {
     return trp_list_is_empty(list) ? NULL : list->head.prev;
 }
 
 /* Takes the first link out; NULL when the list is empty. */
-static inline trp_node_link_t *trp_list_pop_front(trp_list_t *list)
+static inline trp_list_link_t *trp_list_pop_front(trp_list_t *list)
 {
-    trp_node_link_t *link = trp_list_first(list);
+    trp_list_link_t *link = trp_list_first(list);
     if (link != NULL) {
         trp_list_remove(link);
     }
@@ -122,11 +122,11 @@ static inline void trp_list_append(trp_list_t *list, trp_list_t *from)
 
 /* Walks over the links; the body must not take `link` out. */
 #define TRP_LIST_FOREACH(link, list)                                                                                   \
-    for (trp_node_link_t *link = (list)->head.next; link != &(list)->head; link = link->next)
+    for (trp_list_link_t *link = (list)->head.next; link != &(list)->head; link = link->next)
 
 /* As above; the body may take `link`, and no other, out or free it. */
 #define TRP_LIST_FOREACH_SAFE(link, list)                                                                              \
-    for (trp_node_link_t *link = (list)->head.next, *link##_next = link->next; link != &(list)->head;                  \
+    for (trp_list_link_t *link = (list)->head.next, *link##_next = link->next; link != &(list)->head;                  \
          link = link##_next, link##_next = link->next)
 
 #endif

@@ -3,7 +3,7 @@
 
 /* References as text: "#", 16 hexadecimal digits of the node, ".", 16 of the id. */
 
-#include <troupe/ref.h>
+#include <troupe/actor.h>
 
 #include <inttypes.h>
 

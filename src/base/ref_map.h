@@ -8,7 +8,7 @@
 #ifndef TROUPE_BASE_REF_MAP_H
 #define TROUPE_BASE_REF_MAP_H
 
-#include <troupe/ref.h>
+#include <troupe/actor.h>
 
 #include "base/hash_table.h"
 

@@ -63,7 +63,7 @@ size_t trp_text_printable_size(const char *text, size_t size);
 const char *trp_text_printable(char *out, size_t capacity, const char *text);
 
 /* The most bytes that percent-encoding makes of `size`. */
-#define TRP_TEXT_PERCENT_SIZE_MAX(size) ((size)*3)
+#define TRP_TEXT_PERCENT_SIZE_MAX(size) ((size) * 3)
 
 /* Writes `data` with everything but letters, digits and -._~!$&'()+,;=:@ as %HH, and a zero. So what
  * means something in paths and patterns (/ * > # % ?) never stands unencoded. One meaning, one

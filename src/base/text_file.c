@@ -219,11 +219,11 @@ static char *text_unquote(char *word)
     return word;
 }
 
-char *trp_text_file_next_word(trp_text_file_t *file, size_t key_size)
+char *trp_text_file_next_word(trp_text_file_t *file)
 {
     while (file->words != NULL || (file->words = trp_text_file_next_line(file)) != NULL) {
         char *word = trp_text_trim(strsep(&file->words, TEXT_FILE_SEPARATORS));
-        if (word[0] == '#' && strlen(word) != key_size) {
+        if (word[0] == '#') {
             file->words = NULL;
         } else if (word[0] != '\0' && strcmp(word, "-") != 0) {
             return text_unquote(word);

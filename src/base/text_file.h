@@ -39,8 +39,8 @@ void trp_text_file_fini(trp_text_file_t *file);
 char *trp_text_file_next_line(trp_text_file_t *file);
 
 /* The next item of a list. Items are separated by lines, blanks or commas, and may have quotes or YAML's dash. A word
- * that begins with "#" starts a comment, unless it has `key_size` bytes: keys can begin so. NULL at the end. */
-char *trp_text_file_next_word(trp_text_file_t *file, size_t key_size);
+ * that begins with "#" starts a comment. NULL at the end. */
+char *trp_text_file_next_word(trp_text_file_t *file);
 
 /* Writes "path:line: problem", and shortens a long path in front. With a NULL `problem`, it is the file's own. */
 const char *trp_text_file_explain(const trp_text_file_t *file, const char *path, const char *problem, char *out,

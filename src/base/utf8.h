@@ -13,6 +13,9 @@
 
 #define TRP_UTF8_HIGH_BITS UINT64_C(0x8080808080808080)
 
+/* Up to this size, a search for other bytes than ASCII is worth its time. */
+#define TRP_UTF8_SHORT_SIZE_MAX 256u
+
 /* The last word overlaps the one before it, so that no byte is looked at alone. */
 static inline bool trp_utf8_is_ascii(const char *data, size_t size)
 {
@@ -32,7 +35,7 @@ static inline bool trp_utf8_is_ascii(const char *data, size_t size)
 
 static inline bool trp_utf8_check(const void *data, size_t size)
 {
-    return trp_utf8_is_ascii(data, size) || trp_text_is_utf8(data, size);
+    return (size <= TRP_UTF8_SHORT_SIZE_MAX && trp_utf8_is_ascii(data, size)) || trp_text_is_utf8(data, size);
 }
 
 #endif

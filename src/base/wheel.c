@@ -127,10 +127,10 @@ static bool wheel_find(trp_wheel_t *wheel, wheel_place_t *ret_place)
  * to move timers down; the slot's start when it has more timers than are worth a look. */
 static uint64_t wheel_first_tick(trp_wheel_t *wheel, const wheel_place_t *place)
 {
-    trp_node_link_t *head = &wheel->slots[place->level][place->slot].head;
+    trp_list_link_t *head = &wheel->slots[place->level][place->slot].head;
     uint64_t first = UINT64_MAX;
     unsigned looked = 0;
-    for (trp_node_link_t *link = head->next; link != head; link = link->next) {
+    for (trp_list_link_t *link = head->next; link != head; link = link->next) {
         if (place->level == 0 || looked++ == WHEEL_LOOKS_MAX) {
             return place->start;
         }
@@ -161,7 +161,7 @@ uint64_t trp_wheel_next(trp_wheel_t *wheel)
 static size_t wheel_fire(trp_wheel_t *wheel, trp_wheel_fire_fn fire, void *user)
 {
     size_t fired = 0;
-    trp_node_link_t *link = NULL;
+    trp_list_link_t *link = NULL;
     while ((link = trp_list_pop_front(&wheel->firing)) != NULL) {
         wheel->len--;
         fired++;
@@ -178,7 +178,7 @@ static void wheel_cascade(trp_wheel_t *wheel, const wheel_place_t *place)
     trp_list_append(&moving, &wheel->slots[place->level][place->slot]);
     wheel->used[place->level] &= ~(UINT64_C(1) << place->slot);
     wheel->base = place->start;
-    trp_node_link_t *link = NULL;
+    trp_list_link_t *link = NULL;
     while ((link = trp_list_pop_front(&moving)) != NULL) {
         wheel_place(wheel, TRP_CONTAINER_OF(link, trp_wheel_timer_t, link));
     }

@@ -32,7 +32,7 @@
 
 /* Embedded in its owner, found again with TRP_CONTAINER_OF. Zeroed memory is a timer not armed. */
 typedef struct trp_wheel_timer {
-    trp_node_link_t link;
+    trp_list_link_t link;
     uint64_t deadline_ns;
 } trp_wheel_timer_t;
 

@@ -5,8 +5,7 @@
 
 #include <string.h>
 
-#include <troupe/cluster.h>
-#include <troupe/outage.h>
+#include <troupe/node.h>
 
 #include "actor/api/actor.h"
 #include "actor/api/send.h"

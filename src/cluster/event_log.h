@@ -12,7 +12,7 @@
 #ifndef TROUPE_CLUSTER_EVENT_LOG_H
 #define TROUPE_CLUSTER_EVENT_LOG_H
 
-#include <troupe/cluster.h>
+#include <troupe/node.h>
 
 #include "actor/api/dispatcher.h"
 #include "base/log.h"

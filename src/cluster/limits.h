@@ -6,7 +6,7 @@
 #ifndef TROUPE_CLUSTER_LIMITS_H
 #define TROUPE_CLUSTER_LIMITS_H
 
-#include <troupe/cluster.h>
+#include <troupe/node.h>
 
 /* Limits of a member's record, without terminating zeros. */
 #define TRP_ADDRESS_SIZE_MAX (TROUPE_MEMBER_ADDRESS_SIZE - 1)

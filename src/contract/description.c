@@ -43,19 +43,20 @@ static const troupe_layout_enum_t forms = {
 #define PLAIN(n, owner, member, kind) FIELD(n, #member, owner, member, TROUPE_VALUE_##kind), .form = TROUPE_FORM_PLAIN
 #define OPTIONAL(n, label, owner, member, kind)                                                                        \
     FIELD(n, label, owner, member, TROUPE_VALUE_##kind), .form = TROUPE_FORM_OPTIONAL,                                 \
-                                                         .side_offset = offsetof(OWNER_OF(owner), has_##member)
+        .side_offset = offsetof(OWNER_OF(owner), has_##member)
 #define LIST(n, owner, member, kind)                                                                                   \
     FIELD(n, #member, owner, member, TROUPE_VALUE_##kind), .form = TROUPE_FORM_LIST,                                   \
-                                                           .side_offset = offsetof(OWNER_OF(owner), member##_len),     \
-                                                           .element_size = sizeof(*((OWNER_OF(owner) *)0)->member)
+        .side_offset = offsetof(OWNER_OF(owner), member##_len),                                                        \
+        .element_size = sizeof(*((OWNER_OF(owner) *)0)->member)
 #define NAMED .type.size_max = TRP_DESCRIPTION_NAME_SIZE_MAX
 
 /* The layout of a struct with `owner##_fields` and `owner##_defaults`. */
 #define LAYOUT(owner)                                                                                                  \
-    {                                                                                                                  \
-        .name = "troupe." #owner, .fields = owner##_fields, .field_len = TRP_ARRAY_LEN(owner##_fields),                \
-        .defaults = &owner##_defaults, .size = sizeof(OWNER_OF(owner))                                                 \
-    }
+    {.name = "troupe." #owner,                                                                                         \
+     .fields = owner##_fields,                                                                                         \
+     .field_len = TRP_ARRAY_LEN(owner##_fields),                                                                       \
+     .defaults = &owner##_defaults,                                                                                    \
+     .size = sizeof(OWNER_OF(owner))}
 
 static const trp_description_type_t type_defaults;
 static const troupe_layout_field_t type_fields[] = {

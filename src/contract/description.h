@@ -27,7 +27,7 @@
 #ifndef TROUPE_CONTRACT_DESCRIPTION_H
 #define TROUPE_CONTRACT_DESCRIPTION_H
 
-#include <troupe/layout.h>
+#include <troupe/contract.h>
 
 #define TRP_DESCRIPTION_SIZE_MAX (1024u * 1024u)
 #define TRP_DESCRIPTION_LEN_MAX 4096u /* Enums, messages, services. */

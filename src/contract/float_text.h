@@ -3,7 +3,7 @@
 
 /* Floating-point numbers as text, with a point whatever the program's locale says.
  *
- * Thread rule: pure functions; the calling thread's locale is changed within them. */
+ * Thread rule: pure functions; the calling thread's locale is changed while it parses. */
 
 #ifndef TROUPE_CONTRACT_FLOAT_TEXT_H
 #define TROUPE_CONTRACT_FLOAT_TEXT_H

@@ -9,7 +9,7 @@
 #include <math.h>
 #include <stdckdint.h>
 
-#include <troupe/ref.h>
+#include <troupe/actor.h>
 
 #include "base/assert.h"
 #include "base/attr.h"

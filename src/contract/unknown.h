@@ -9,7 +9,7 @@
 #ifndef TROUPE_CONTRACT_UNKNOWN_H
 #define TROUPE_CONTRACT_UNKNOWN_H
 
-#include <troupe/layout.h>
+#include <troupe/contract.h>
 
 #include "base/buf.h"
 

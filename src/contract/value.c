@@ -7,7 +7,7 @@
 
 #include <inttypes.h>
 
-#include <troupe/ref.h>
+#include <troupe/actor.h>
 
 #include "base/array.h"
 #include "contract/error_path.h"

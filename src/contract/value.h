@@ -78,7 +78,7 @@ static inline uint64_t trp_value_integer(troupe_value_t value, const void *at)
     case TROUPE_VALUE_U8:
         return *(const uint8_t *)at;
     case TROUPE_VALUE_I8:
-        return (uint64_t)(int64_t) * (const int8_t *)at;
+        return (uint64_t)(int64_t)*(const int8_t *)at;
     case TROUPE_VALUE_U16: {
         uint16_t number;
         memcpy(&number, at, sizeof(number));

@@ -8,7 +8,7 @@
 #ifndef TROUPE_NODE_MODULE_H
 #define TROUPE_NODE_MODULE_H
 
-#include <troupe/cluster.h>
+#include <troupe/node.h>
 
 #include "base/histogram.h"
 #include "base/json_writer.h"

@@ -10,7 +10,6 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include <troupe/cluster.h>
 #include <troupe/error.h>
 #include <troupe/node.h>
 

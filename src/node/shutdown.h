@@ -20,4 +20,9 @@ void trp_node_lose_servers(trp_node_t *node, trp_dispatcher_t *d);
  * timeout that the program has chosen bounds this wait. ECANCELED: a stop takes over from the leave. */
 troupe_err_t trp_node_finish_jobs(trp_node_t *node, uint32_t timeout_ms);
 
+/* Call this before a stop that a signal has asked for. A deploy must not fail for what the log has reported, perhaps months
+ * ago: the losses of the outages that are over. It also logs the jobs that were lost so far. Neither then fails the
+ * stop, unless the log takes no warnings. Any thread. */
+void trp_node_accept_logged_losses(trp_node_t *node);
+
 #endif

@@ -12,7 +12,7 @@
 #include <pthread.h>
 #include <stdatomic.h>
 
-#include <troupe/publish.h>
+#include <troupe/topics.h>
 
 #include "base/map.h"
 
@@ -42,8 +42,8 @@ troupe_err_t trp_missing_set(trp_missing_t *missing, uint64_t uid, trp_missing_k
 trp_missing_kind_t trp_missing_kind(trp_missing_t *missing, uint64_t uid);
 
 /* Adds a member to the report, once. */
-void trp_missing_name(troupe_publish_report_t *report, uint64_t uid);
+void trp_missing_name(troupe_published_t *report, uint64_t uid);
 /* Adds all missing members to the report, the unlinked ones first. Returns whether a server is unlinked. */
-bool trp_missing_name_all(trp_missing_t *missing, troupe_publish_report_t *report);
+bool trp_missing_name_all(trp_missing_t *missing, troupe_published_t *report);
 
 #endif

@@ -3,7 +3,7 @@
 
 /* Publishes to other nodes.
  *
- * A *viewer* is a subscriber that needs only each topic's last value. No publisher waits for a link to a node that has
+ * A *viewer* is a subscriber that needs only each topic's newest message. No publisher waits for a link to a node that has
  * only viewers, and none does with `never_wait`. If the link refuses such a publish, its dispatcher keeps it, until it
  * fits or a later one replaces it. The topics take turns:
  *
@@ -28,6 +28,10 @@ bool trp_publish_remote(trp_pubsub_shard_t *shard, const trp_route_cache_topic_t
  * the groups', 8 bytes each, little-endian. */
 void trp_publish_remote_groups(trp_pubsub_shard_t *shard, const trp_route_cache_topic_t *topic, uint64_t node,
                                const trp_publication_t *what, const trp_routing_words_t *words, trp_view_t keys);
+/* Sends a last value, or a request to clear one, with the token of last/page_codec.h. Returns TROUPE_DROP_LEN, or why the link
+ * has refused it. A refusal is not counted. */
+troupe_drop_t trp_remote_send_value(trp_pubsub_shard_t *shard, const trp_route_cache_topic_t *topic, uint64_t node,
+                                    const trp_publication_t *what, uint64_t token);
 /* Queues the kept values for that node as lossless publishes, so that a marker can follow them. */
 void trp_remote_flush_newest(trp_pubsub_shard_t *shard, uint64_t node);
 void trp_remote_fini(trp_pubsub_shard_t *shard);

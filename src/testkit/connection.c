@@ -34,7 +34,7 @@ typedef struct trp_mock_connection_end {
     struct trp_mock_connection_end *peer;
     trp_world_host_t *host;
     connection_state_t state;
-    trp_node_link_t link;         /* In the list of its ROUTER. */
+    trp_list_link_t link;         /* In the list of its ROUTER. */
     trp_mock_socket_t *socket;    /* NULL while it is unused or closed. */
     trp_descriptor_t *descriptor; /* From TCP's handshake until it is closed. */
     bool is_within_message;       /* The last part that it received has more behind it. */
@@ -53,7 +53,7 @@ typedef struct trp_mock_connection_end {
 } connection_end_t;
 
 typedef struct connection {
-    trp_node_link_t link;
+    trp_list_link_t link;
     uint32_t id; /* Also its routing id. */
     uint16_t port;
     bool is_silenced;
@@ -172,7 +172,7 @@ static void connection_drop_unsent(connection_end_t *end)
 {
     trp_mock_packets_clear(&end->unsent);
     end->busy_until = 0;
-    for (trp_node_link_t *at; (at = trp_list_last(&end->under_way)) != NULL;) {
+    for (trp_list_link_t *at; (at = trp_list_last(&end->under_way)) != NULL;) {
         trp_mock_packet_t *packet = TRP_CONTAINER_OF(at, trp_mock_packet_t, link);
         if (packet->leaves_at <= trp_world.now) {
             return;
@@ -307,7 +307,7 @@ static bool connection_is_passable(const connection_end_t *end)
 /* With what has arrived of a packet that is slow for lack of bandwidth. */
 static uint64_t connection_received(connection_end_t *end)
 {
-    trp_node_link_t *at = trp_list_first(&end->peer->under_way);
+    trp_list_link_t *at = trp_list_first(&end->peer->under_way);
     if (at == NULL || !connection_is_passable(end->peer)) {
         return end->counts.received;
     }
@@ -419,7 +419,7 @@ static void connection_end_greeting(connection_end_t *end)
     }
     trp_mock_socket_report(end->socket, ZMQ_EVENT_HANDSHAKE_SUCCEEDED, 0);
     connection_set_timer(end, end->socket->keepalive_ns, connection_on_keepalive);
-    for (trp_node_link_t *at; (at = trp_list_pop_front(&end->unsent)) != NULL;) {
+    for (trp_list_link_t *at; (at = trp_list_pop_front(&end->unsent)) != NULL;) {
         connection_put(end, TRP_CONTAINER_OF(at, trp_mock_packet_t, link));
     }
 }
@@ -491,7 +491,7 @@ static void connection_on_reading(trp_sim_alarm_t *alarm)
             trp_sim_alarm_set(alarm, connection_ready_at(end), connection_on_reading);
             return;
         }
-        trp_node_link_t *at = trp_list_pop_front(&end->unread);
+        trp_list_link_t *at = trp_list_pop_front(&end->unread);
         trp_mock_packet_t *packet = TRP_CONTAINER_OF(at, trp_mock_packet_t, link);
         end->counts.unread -= connection_size(packet);
         if (end->state != CONNECTION_CLOSED) {

@@ -37,7 +37,7 @@ typedef enum trp_mock_packet_kind {
 
 /* Data that is in flight on a connection, or waits in a socket. */
 typedef struct trp_mock_packet {
-    trp_node_link_t link;
+    trp_list_link_t link;
     trp_mock_packet_kind_t kind;
     uint64_t begins_at; /* Its first byte leaves, */
     uint64_t leaves_at; /* and its last. */
@@ -52,7 +52,7 @@ typedef struct trp_mock_context {
 } trp_mock_context_t;
 
 typedef struct trp_mock_socket {
-    trp_node_link_t link; /* In its context. */
+    trp_list_link_t link; /* In its context. */
     trp_mock_context_t *context;
     int type;
     bool is_stream;           /* A TCP socket without ZeroMQ. `signal` is its descriptor. */
@@ -72,7 +72,7 @@ typedef struct trp_mock_socket {
     struct trp_mock_socket *monitor;
     struct trp_mock_socket *watched; /* The socket whose monitor this one is. */
 
-    trp_node_link_t bound_link;          /* ROUTER: in the list of those that listen. */
+    trp_list_link_t bound_link;          /* ROUTER: in the list of those that listen. */
     trp_list_t accepted;                 /* ROUTER: its ends of connections. */
     bool is_sending;                     /* ROUTER: it has been given a routing id. */
     struct trp_mock_connection_end *end; /* Where a send goes; NULL: nowhere. */

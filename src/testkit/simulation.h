@@ -16,7 +16,7 @@
 
 /* One run of a process, from its start to its exit. It may have several incarnations of a node. */
 typedef struct trp_program {
-    trp_node_link_t link; /* In the simulation's list. */
+    trp_list_link_t link; /* In the simulation's list. */
     trp_process_t process;
     troupe_sim_t *sim;
     troupe_node_t *node;           /* NULL unless it has started and is not stopping. */

@@ -3,7 +3,8 @@
 
 /* A program on troupe_main whose dispatchers a test can block. It has an actor /user/GROUP in each of the groups
  * `default` and `blocking`. At a message, the actor prints a line, and waits for a byte on standard input. With
- * the variable BLOCKER_AT_STOP, its `stop` callback waits for a byte too. */
+ * the variable BLOCKER_AT_STOP, its `stop` callback waits for a byte too. With BLOCKER_IN_SETUP, its setup waits
+ * for the join, and then for a byte. */
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -50,6 +51,13 @@ static troupe_err_t blocker_setup(troupe_node_t *node, troupe_config_t *config, 
 {
     (void)config;
     (void)user;
+    if (getenv("BLOCKER_IN_SETUP") != nullptr) { /* NOLINT(concurrency-mt-unsafe): nobody sets one. */
+        (void)puts("setup");
+        (void)fflush(stdout);
+        TROUPE_TRY(troupe_node_wait_up(node, UINT32_MAX));
+        (void)getchar();
+    }
+
     troupe_err_t err = blocker_spawn(node, "default");
     return err == TROUPE_OK ? blocker_spawn(node, "blocking") : err;
 }

@@ -14,7 +14,7 @@ NODES=()
 # The environment must not decide a test.
 for variable in $(compgen -e | grep '^TROUPE_'); do
     case $variable in
-    TROUPE_TOOL | TROUPE_SOURCE_DIR | TROUPE_BUILD_DIR | TROUPE_BENCH | TROUPE_PUPPET | TROUPE_CHATSERVER | TROUPE_BANK | TROUPE_QUOTES | TROUPEC | TROUPE_TEST_*) ;;
+    TROUPE_TOOL | TROUPE_SOURCE_DIR | TROUPE_BUILD_DIR | TROUPE_BENCH | TROUPE_PUPPET | TROUPE_CHATSERVER | TROUPE_BANK | TROUPE_TICKER | TROUPEC | TROUPE_TEST_*) ;;
     *) unset "$variable" ;;
     esac
 done

@@ -157,6 +157,12 @@ if [ "${TROUPE_TEST_FULL:-0}" != 0 ]; then
     has OUT '"unit":"messages","median":120,'
 fi
 
+# ---- last values
+run 0 "$BENCH" last --case few --topics 300 --runs 1 --json
+has_cases last marker retain retain-last
+run 0 "$BENCH" last --case many --topics 300 --runs 1 --json
+has_cases last memory memory-topic replay subscribe bystander
+
 # ---- presence; its downing of a killed server takes seconds
 run 0 "$BENCH" presence --case follow --runs 1 --json
 has_cases presence follow

@@ -95,7 +95,7 @@ has CALLS "-DTROUPE_CORE_ONLY=ON"
 has CALLS "ctest full=0 seed=42 --test-dir build/core"
 has CALLS "demo full=0 seed=42 --release"
 has CALLS "growth --full"
-has CALLS "cppcheck analyzer"
+has CALLS "analyzer"
 [ "$(grep -c -- '--build build/core' "$WORK/log")" -eq 1 ] || fail "a stage is built twice: $CALLS"
 
 ci 0 none nightly coverage full-sanitizers
@@ -119,7 +119,7 @@ run 1 test -e .ci/passed.tsv
 
 # ---- a stage that waits runs beside the others, and its failure counts
 mkfifo "$WORK/meeting"
-CI_HOOKED='*' CI_HOOK="case \$* in *troupe-ledger*) timeout 60 sh -c 'echo >$WORK/meeting' ;; cppcheck*) timeout 60 cat '$WORK/meeting' || exit 1 ;; esac" \
+CI_HOOKED='*' CI_HOOK="case \$* in *troupe-ledger*) timeout 60 sh -c 'echo >$WORK/meeting' ;; analyzer*) timeout 60 cat '$WORK/meeting' || exit 1 ;; esac" \
     ci 1 'cmake *troupe-ledger*' nightly entities analysis
 has OUT "replay: TROUPE_TEST_SEED=42 .ci/nightly entities"
 ends_with "1 passed, 1 failed"

@@ -12,6 +12,8 @@ durable 0 schedule night report --cron '30 2 * * *' --zone Asia/Kathmandu
 has OUT "T20:45:00Z"
 durable 0 schedule launch --at 2100-01-31T09:00:00+01:00
 has OUT "next: 2100-01-31T08:00:00Z"
+durable 0 schedule launch --at 2100-01-31T09:00:00.0004+01:00
+has OUT "next: 2100-01-31T08:00:00Z"
 durable 0 schedule past --at 2020-01-01T00:00:00Z
 has OUT "next: never"
 durable 0 schedule often tick --every 15m

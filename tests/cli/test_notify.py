@@ -6,6 +6,7 @@
 
 import contextlib
 import os
+import re
 import select
 import signal
 import socket
@@ -18,7 +19,6 @@ from fleet import SLOWNESS, TOOL, Fleet, Node, run, wait  # noqa: E402
 BLOCKER = os.path.join(os.environ["TROUPE_BUILD_DIR"], "tests", "troupe-blocker")
 TIMEOUT_US = 80000
 QUIET_SECONDS = 2 * TIMEOUT_US / 1e6  # Eight probes.
-EXTEND = "EXTEND_TIMEOUT_USEC=30000000"
 STUCK = "STATUS=up, but a dispatcher does not answer"
 
 
@@ -132,14 +132,26 @@ def blocker(variables=(), **options):
         yield node
 
 
-def a_default_stop_extends_the_managers_timeout_until_it_returns():
-    with blocker() as node:
+def a_stop_that_has_given_up_ends_the_process_although_a_callback_is_blocked():
+    with blocker(**{"node.stop_timeout_ms": 1000}) as node:
         node.block("blocking")
         node.signal(signal.SIGTERM)
         node.hear("STOPPING=1")
-        node.hear(EXTEND, 3)
-        node.process.stdin.close()
-        node.process.wait(60 * SLOWNESS)
+        assert node.process.wait(60 * SLOWNESS) == 4 and "node.stop_given_up" in node.log()
+
+
+def a_signal_ends_a_setup_that_waits():
+    with Fleet(2, Service, **{"node.stop_timeout_ms": 1000}) as fleet:
+        seed, node = fleet.nodes
+        seed.seeds = node.seeds = [seed.address]
+        for program, code in (node, 0), (seed, 4):  # The first waits for its seed, and the second for a byte.
+            program.command = [BLOCKER]
+            program.variables["BLOCKER_IN_SETUP"] = "1"
+            assert program.listen().start().process.stdout.readline() == b"setup\n"
+            if program is seed:
+                wait(20, "the seed is up", lambda: "node.up" in seed.log() or "state=up" in seed.log())
+            program.signal(signal.SIGTERM)
+            assert program.process.wait(20 * SLOWNESS) == code, program.log()
 
 
 def stop_until_cut_short(node):
@@ -156,14 +168,6 @@ def stop_until_cut_short(node):
     wait(60, "the stop is cut short", is_cut_short)
     node.process.stdin.close()
     return node.process.wait(60 * SLOWNESS)
-
-
-def a_stop_with_a_chosen_timeout_extends_nothing():
-    with blocker(**{"node.stop_timeout_ms": 1000}) as node:
-        node.block("blocking")
-        node.heard.clear()
-        stop_until_cut_short(node)
-        assert EXTEND not in node.heard, node.heard
 
 
 def a_server_whose_stop_has_lost_mail_exits_with_4():
@@ -189,6 +193,45 @@ def a_guest_that_meets_another_cluster_after_an_outage_exits_with_5():
         server.options = {"cluster.name": "another"}
         server.start()
         assert guest.process.wait(60 * SLOWNESS) == 5 and "node.away" in guest.log()
+
+
+def a_setup_that_waits_for_a_cluster_that_refuses_it_exits_with_5():
+    with Fleet(2, Service) as fleet:
+        server, guest = fleet.nodes
+        server.options = {"cluster.name": "another"}
+        server.start()
+        guest.command, guest.seeds = [BLOCKER], [server.address]
+        guest.options = {**guest.options, "cluster.guest": "true"}
+        guest.variables["BLOCKER_IN_SETUP"] = "1"
+        assert guest.start().process.wait(60 * SLOWNESS) == 5, guest.log()
+        assert "the cluster refused this node" in guest.log()
+
+
+def the_jobs_that_an_outside_client_has_left_fail_no_later_leave():
+    with Fleet(1, Service, **{"nats.address": "127.0.0.1:0"}) as fleet:
+        node = fleet[0].start()
+        node.tool("ready", "--wait=60s")
+
+        def publish(topic):
+            subprocess.run([TOOL, "replay", "--socket", node.admin], check=True, stdout=subprocess.DEVNULL, timeout=60,
+                           input=b'{"topic":"%s","body":"job"}\n' % topic * 20)
+
+        with subprocess.Popen([TOOL, "sub", "jobs", "--group=workers", "--count=1", "--socket", node.admin],
+                              stdout=subprocess.DEVNULL, stderr=subprocess.PIPE) as command:
+            assert command.stderr.readline() == b"subscribed\n"
+            command.send_signal(signal.SIGSTOP)
+            publish(b"jobs")
+            command.send_signal(signal.SIGCONT)
+
+        port = int(re.search(r"nats.*127\.0\.0\.1:(\d+)", node.log())[1])
+        with socket.create_connection(("127.0.0.1", port), 60) as client, client.makefile("rb") as lines:
+            client.sendall(b'CONNECT {"verbose":false}\r\nSUB tasks workers 1\r\nUNSUB 1 1\r\nPING\r\n')
+            assert b"PONG\r\n" in iter(lines.readline, b"")
+            client.sendall(b"PUB tasks 0\r\n\r\n" * 20)
+            assert lines.readline().startswith(b"MSG tasks")
+
+        node.tool("leave")
+        assert node.process.wait(60 * SLOWNESS) == 0 and "node.jobs_lost" in node.log(), node.log()
 
 
 def the_watchdog_of_another_process_is_not_fed():
@@ -224,11 +267,13 @@ CASES = [
     a_node_reports_to_a_path_and_to_an_abstract_name,
     a_node_is_ready_once_it_has_joined_and_is_not_stopping_when_it_rejoins,
     only_a_stuck_dispatcher_of_the_default_group_starves_the_watchdog,
-    a_default_stop_extends_the_managers_timeout_until_it_returns,
-    a_stop_with_a_chosen_timeout_extends_nothing,
+    a_stop_that_has_given_up_ends_the_process_although_a_callback_is_blocked,
+    a_signal_ends_a_setup_that_waits,
     a_server_whose_stop_has_lost_mail_exits_with_4,
     a_stop_that_gives_up_on_a_stop_callback_exits_with_4,
     a_guest_that_meets_another_cluster_after_an_outage_exits_with_5,
+    a_setup_that_waits_for_a_cluster_that_refuses_it_exits_with_5,
+    the_jobs_that_an_outside_client_has_left_fail_no_later_leave,
     the_watchdog_of_another_process_is_not_fed,
     readiness_is_repeated_if_the_managers_queue_was_full,
     wrong_variables_are_logged_and_stop_nothing,

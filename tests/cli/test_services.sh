@@ -86,27 +86,27 @@ kill -TERM "$BANK"
 ended 0 "$BANK"
 
 # ---- streams: a reply a line, until there are enough, or nobody reads
-Q=(--socket "$WORK/quotes.sock")
-"${TROUPE_QUOTES:?the path of the example}" "--admin.socket=$WORK/quotes.sock" >"$WORK/quotes.out" 2>&1 &
-QUOTES=$!
-NODES+=("$QUOTES")
+Q=(--socket "$WORK/ticker.sock")
+"${TROUPE_TICKER:?the path of the example}" "--admin.socket=$WORK/ticker.sock" >"$WORK/ticker.out" 2>&1 &
+TICKER=$!
+NODES+=("$TICKER")
 run 0 "$TROUPE" ready --wait 20s "${Q[@]}"
 run 0 "$TROUPE" call market.feed.watch '{"name": "TRP"}' --count 3 "${Q[@]}"
 [ "$(wc -l <"$WORK/out")" -eq 3 ] || fail "not three quotes: $OUT"
 has OUT '{"name":"TRP","cents":10001}'
-wait_line "$WORK/quotes.out" "nobody listens to TRP any more"
+wait_line "$WORK/ticker.out" "nobody listens to TRP any more"
 "$TROUPE" call market.feed.watch '{"name": "GONE"}' "${Q[@]}" >"$WORK/gone" &
 LISTENER=$!
 wait_line "$WORK/gone" GONE
 kill "$LISTENER"
-wait_line "$WORK/quotes.out" "nobody listens to GONE any more"
+wait_line "$WORK/ticker.out" "nobody listens to GONE any more"
 
 # A node that stops doesn't wait for who listens.
 "$TROUPE" call market.feed.watch '{"name": "LAST"}' "${Q[@]}" >"$WORK/last" 2>&1 &
 LISTENER=$!
 wait_line "$WORK/last" LAST
-kill -TERM "$QUOTES"
-ended 0 "$QUOTES"
+kill -TERM "$TICKER"
+ended 0 "$TICKER"
 wait "$LISTENER" && fail "a stream that was cut ends well"
 
 # ---- by an endpoint, without a node

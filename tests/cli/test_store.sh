@@ -33,6 +33,14 @@ readonly REMOTE="postgresql://ann:$PASSWORD@db..invalid/shop"
 refused 2 "$REMOTE" "add sslmode=verify-full"
 run 2 "$TROUPE" node --check "--store.url=$REMOTE" --security.insecure=true
 has ERR "add sslmode=verify-full"
+export HOME=$WORK/home
+refused 2 "$REMOTE?sslmode=verify-full" ".postgresql/root.crt"
+run 2 "$TROUPE" node --check "--store.url=$REMOTE?sslmode=verify-ca&sslrootcert=$WORK/missing.crt"
+has ERR "root certificate file does not exist"
+run 2 env PGSSLMODE=verify_full "$TROUPE" node --check "--store.url=$REMOTE"
+has ERR "PGSSLMODE"
+run 2 env PGSERVICEFILE=/dev/null "$TROUPE" node --check --store.url=service=missing
+install -D /dev/null "$HOME/.postgresql/root.crt"
 run 0 "$TROUPE" node --check "--store.url=$REMOTE?sslmode=verify-full"
 run 0 env PGSSLMODE=prefer "$TROUPE" node --check "--store.url=$REMOTE"
 run 2 env PGHOST=db..invalid "$TROUPE" node --check --store.url=postgresql:///shop

@@ -25,6 +25,16 @@ has ERR "--out can't be given"
 run 2 "$T" c a --out
 has ERR "--out wants a value"
 
+# ---- Python
+run 2 "$T" py
+run 2 "$T" py a --topic news
+run 3 "$T" py --out nowhere "$here/bank.troupe"
+has ERR "nowhere/bank_troupe.py can't be written"
+mkdir modules
+echo 'contract shop;' >modules/2nd-shop.troupe
+run 3 "$T" py modules/missing.troupe modules/2nd-shop.troupe
+run 0 test -e modules/shop_troupe.py
+
 # ---- TypeScript
 run 2 "$T" ts a --methods open
 has ERR "--methods can't be given here"
@@ -43,6 +53,15 @@ run 0 "$T" ts --out types --depfile types/bank.d "$here/bank.troupe"
 run 0 cat types/bank.d
 has OUT "types/bank.troupe.d.ts:"
 has OUT "market.troupe"
+run 2 "$T" ts --out types "$here/bank.troupe" --topic a --message account --reply entry
+has ERR "--reply needs --nats"
+run 2 "$T" ts --nats --out types "$here/bank.troupe" --topic a
+has ERR "each --topic needs --message"
+run 2 "$T" ts --nats --out types "$here/bank.troupe" --service teller --name desk
+has ERR "do not go with --nats"
+run 3 "$T" ts --nats --out types "$here/bank.troupe" --topic a --message account --reply none
+has ERR "there is no message \`none\`"
+run 1 test -e types/bank.troupe.mts
 
 # ---- files
 run 3 "$T" check none.troupe

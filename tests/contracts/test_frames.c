@@ -161,8 +161,12 @@ static void a_handler_gets_a_message_from_json(void)
 {
     int client = begin(TROUPE_KEY_NAME);
     frames_check(client, "point", "{\"x\":3,\"y\":4}", "{\"x\":4,\"y\":3}");
-    frames_check(client, "point", " { \"new\" : [1, {}], \"x\" : 3 } ", "{\"x\":-7,\"y\":3}");
-    end(client, 2, 0);
+    frames_check(client, "point", " { \"x\" : 3 } ", "{\"x\":-7,\"y\":3}");
+
+    frames_send(client, "point", "{\"x\":3,\"z\":4}", 13);
+    const troupe_bytes_t error = frames_receive(client, "error");
+    CHECK(memmem(error.data, error.size, "has no \"z\"", 10) != NULL);
+    end(client, 2, 1);
 }
 
 static void a_handler_gets_a_message_from_messagepack(void)

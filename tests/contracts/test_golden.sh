@@ -22,6 +22,10 @@ for contract in *.troupe; do
     done
 done
 
+run 0 "$TROUPEC" py --out "$WORK" bank.troupe
+[ "${1:-}" = --renew ] && cp "$WORK/bank_troupe.py" golden/
+run 0 diff -u golden/bank_troupe.py "$WORK/bank_troupe.py"
+
 run 0 "$TROUPEC" ts --out "$WORK" bank.troupe --service teller --methods "open ping1 ping2 note" \
     --service bank.teller --methods "open ping2" --name desk --key-member id \
     --topic 'quotes.*.>' --message market.quote --topic news --topic 'accounts.>' --action changed --message account

@@ -157,7 +157,7 @@ static void a_failed_join_says_why(void)
     check_fails("no port", QUIET, TROUPE_ECONFIG, "cluster.seeds");
     check_fails(NULL, "cluster.nmae: x", TROUPE_ECONFIG, "cluster.name");
     CHECK_ERR(troupe_join(NULL, NULL), TROUPE_EINVAL);
-    CHECK_ERR(troupe_join(&(troupe_join_options_t){0}, &guest), TROUPE_EINVAL);
+    CHECK_ERR(troupe_join(&(troupe_join_options_t){.size = 1}, &guest), TROUPE_EINVAL);
     CHECK_OK(troupe_leave(&server));
 }
 
@@ -203,6 +203,49 @@ static void a_guest_waits_for_a_route_within_its_joins_time(void)
     const uint64_t since = trp_clock_now();
     CHECK_ERR(join_late("127.0.0.1:1", 2000, 4000), TROUPE_ETIMEOUT);
     CHECK_LT_U64(trp_clock_now() - since, trp_clock_from_ms(6400));
+}
+
+static troupe_err_t join_at_once(const char *seeds, const char *defaults)
+{
+    return troupe_join(TROUPE_WITH(join, .seeds = seeds, .defaults = defaults, .log = note_failure, .log_user = failure,
+                                   .no_wait = true),
+                       &guest);
+}
+
+static void check_join_is_answered(const char *seeds, const char *defaults, troupe_err_t expected)
+{
+    troupe_letter_t *letter = nullptr;
+    troupe_err_t err = TROUPE_EINTERNAL;
+    REQUIRE_OK(join_at_once(seeds, defaults));
+    REQUIRE_OK(troupe_inbox_receive(guest->inbox, WAIT_MS, &letter));
+    CHECK(troupe_letter_answer(letter, nullptr, &err));
+    CHECK_ERR(err, expected);
+    troupe_letter_free(&letter);
+    CHECK_OK(troupe_leave(&guest));
+}
+
+static void a_join_that_does_not_wait_is_answered_by_a_letter(void)
+{
+    REQUIRE_OK(join(NULL, SERVER, &server));
+    const char *seed = troupe_node_address(server->node);
+    check_join_is_answered(seed, QUIET, TROUPE_OK);
+    check_join_is_answered(seed, QUIET "cluster.name: shop", TROUPE_ECLUSTER);
+    check_join_is_answered(nullptr, QUIET, TROUPE_OK); /* A lone node is up before its inbox is open. */
+    CHECK_OK(troupe_leave(&server));
+}
+
+static void a_join_that_does_not_wait_needs_no_server(void)
+{
+    troupe_letter_t *letter = nullptr;
+    CHECK_ERR(join_at_once(NO_ROUTE, QUIET), TROUPE_ECONFIG);
+
+    REQUIRE_OK(join_at_once("127.0.0.1:1", QUIET));
+    CHECK_ERR(troupe_inbox_receive(guest->inbox, 0, &letter), TROUPE_EAGAIN);
+    CHECK_ERR(troupe_port_publish(guest->port, "news", TROUPE_TYPE_TEXT, "a", 1, 0), TROUPE_EFULL);
+    CHECK_ERR(
+        troupe_port_history_append(guest->port, "news", &(troupe_history_retention_t){0}, TROUPE_TYPE_TEXT, "a", 1, 0),
+        TROUPE_EFULL);
+    CHECK_OK(troupe_leave(&guest));
 }
 
 static void a_guest_avoids_its_servers_direct_port_and_socket(void)
@@ -361,29 +404,49 @@ static void rejoin_and_reconnect_are_two_names_of_one_option(void)
     REQUIRE_OK(troupe_join(TROUPE_WITH(join, .defaults = SERVER), &server));
     const char *const defaults[] = {QUIET, QUIET "node.reconnect: false", QUIET "node.rejoin: false"};
     for (size_t i = 0; i < TRP_ARRAY_LEN(defaults); i++) {
-        REQUIRE_OK(troupe_join(
-            TROUPE_WITH(join, .seeds = troupe_node_address(server->node), .defaults = defaults[i], .reconnect = true),
-            &guest));
+        REQUIRE_OK(troupe_join(TROUPE_WITH(join, .seeds = troupe_node_address(server->node), .defaults = defaults[i]),
+                               &guest));
         CHECK(in_force(guest)->no_rejoin == (i != 0));
         CHECK_OK(troupe_leave(&guest));
     }
     CHECK_OK(troupe_leave(&server));
 }
 
-static void options_in_place_have_all_their_sizes(void)
+static bool matches(const char *pattern, const char *topic)
 {
-    const troupe_endpoint_options_t *endpoint = TROUPE_WITH(endpoint, .listener.name = "a");
-    CHECK(endpoint->size == sizeof(*endpoint) && endpoint->listener.size == sizeof(endpoint->listener));
-    const troupe_session_options_t *sessions[] = {
-        &endpoint->listener.session,
-        &TROUPE_WITH(listener, .session.framing.kind = TROUPE_FRAMING_LINE)->session,
-        &TROUPE_WITH(connect, .address = "a")->session,
-        TROUPE_WITH(session, .behavior = NULL),
-    };
-    for (size_t i = 0; i < TRP_ARRAY_LEN(sessions); i++) {
-        CHECK(sessions[i]->size == sizeof(*sessions[i]) && sessions[i]->framing.size == sizeof(troupe_framing_t));
-    }
-    CHECK(TROUPE_WITH(audience, .framing.kind = TROUPE_FRAMING_LINE)->framing.size == sizeof(troupe_framing_t));
+    return troupe_topic_matches(pattern, troupe_text_from(topic));
+}
+
+static void a_pattern_matches_as_a_subscription_does(void)
+{
+    CHECK(matches("a.*.c", "a.b.c") && matches("a.>", "a.b.c") && matches("a.b", "a.b") && matches(">", "a"));
+    CHECK(!matches("a.*", "a.b.c") && !matches("a.>", "a") && !matches("a.b", "a.bc") && !matches("a.b", "a.*"));
+    CHECK(!matches("a.>.c", "a.b.c") && !matches("a*", "a*") && !matches("", "a") && !matches(nullptr, "a"));
+    CHECK(!matches(">", "") && !matches(">", nullptr));
+    CHECK(troupe_topic_matches("a.b", (troupe_text_t){.data = "a.b.c", .size = 3}));
+}
+
+static void a_thread_spawns_a_router(void)
+{
+    troupe_ref_t router;
+    troupe_ref_t found;
+    troupe_letter_t *letter = nullptr;
+    REQUIRE_OK(join(NULL, QUIET, &server));
+    const troupe_ref_t routee = troupe_inbox_ref(server->inbox);
+    const troupe_router_options_t options = {
+        .route = TROUPE_ROUTE_BROADCAST, .name = "all", .routees = &routee, .routees_len = 1};
+
+    REQUIRE_OK(troupe_node_router_spawn(server->node, &options, &router));
+    CHECK_OK(troupe_node_lookup(server->node, "/user/all", &found));
+    CHECK(troupe_ref_equal(found, router));
+    CHECK_OK(troupe_port_tell(server->port, router, troupe_ref_none(), TROUPE_TYPE_TEXT, "a", 1, WAIT_MS));
+    CHECK_OK(troupe_inbox_receive(server->inbox, WAIT_MS, &letter));
+    troupe_letter_free(&letter);
+
+    CHECK_ERR(troupe_node_router_spawn(server->node, &options, &router), TROUPE_EEXIST);
+    CHECK_ERR(troupe_node_router_spawn(server->node, nullptr, &router), TROUPE_EINVAL);
+    CHECK_ERR(troupe_node_router_spawn(nullptr, &options, &router), TROUPE_EINVAL);
+    CHECK_OK(troupe_leave(&server));
 }
 
 static const check_case_t cases[] = {
@@ -394,6 +457,10 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_join_needs_no_folder_for_its_admin_socket),
     CHECK_CASE(a_failed_join_says_why),
     CHECK_CASE(a_guest_waits_for_a_route_within_its_joins_time),
+    CHECK_CASE(a_join_that_does_not_wait_is_answered_by_a_letter),
+    CHECK_CASE(a_join_that_does_not_wait_needs_no_server),
+    CHECK_CASE(a_pattern_matches_as_a_subscription_does),
+    CHECK_CASE(a_thread_spawns_a_router),
     CHECK_CASE(a_guest_avoids_its_servers_direct_port_and_socket),
     CHECK_CASE(a_join_without_memory_leaks_nothing),
     CHECK_CASE(typed_messages_cross_nodes_that_number_them_differently),
@@ -401,7 +468,6 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_leave_reports_lost_jobs_but_no_unread_news),
     CHECK_CASE(a_leave_reports_a_job_with_a_key_beside_a_plain_subscription),
     CHECK_CASE(rejoin_and_reconnect_are_two_names_of_one_option),
-    CHECK_CASE(options_in_place_have_all_their_sizes),
 };
 
 CHECK_MAIN("contracts.joined", cases)

@@ -144,9 +144,7 @@ int main() // NOLINT(bugprone-exception-escape): an exception fails the test.
     a_loss_of_which_the_program_has_heard_fails_no_stop(seed.c_str());
     std::string words[] = {"reconnect", "--cluster.seeds=" + seed, "--cluster.guest=true", "--admin.socket=none"};
     char *argv[] = {words[0].data(), words[1].data(), words[2].data(), words[3].data(), nullptr};
-    troupe_main_options_t options = TROUPE_MAIN_OPTIONS_INIT;
-    options.reconnect = true; // It has no effect, but programs that set it must still compile.
-    return troupe::program().run(4, argv, options, [&](troupe::node &node) {
+    return troupe::program().run(4, argv, troupe_main_options_t{}, [&](troupe::node &node) {
         return std::jthread([&] {
             guests_outlive_their_server(node, seed.c_str());
             kill(getpid(), SIGTERM);

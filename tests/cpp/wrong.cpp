@@ -69,5 +69,7 @@ void mistake(troupe::node &node, troupe::context &self, troupe::ref<Deaf::protoc
     node.register_types<troupe::borrowed<kinds::tree>>();
 #elif MISTAKE == 13 /* must be public callbacks */
     node.spawn<Shy>();
+#elif MISTAKE == 14 /* does not take this message */
+    self.tell(troupe::at_path<Deaf::protocol>("/user/deaf"), Quiz{});
 #endif
 }

@@ -43,7 +43,7 @@ extern void *state, *shop, *job, *line;
 extern const char *token, **seeds, page[64];
 extern char **environ;
 extern size_t size, seeds_len;
-extern uint64_t order_id;
+extern uint64_t order_id, screen_id;
 
 typedef struct my_claims {
     troupe_text_t user;
@@ -60,6 +60,7 @@ bool my_is_staff(void *context, troupe_text_t principal);
 bool my_keys_are_loaded(void);
 bool my_verify(troupe_text_t signed_claims, my_claims_t *ret_claims);
 bool my_quota_take(void *context, troupe_text_t tenant, char *ret_left);
+void open_screen(uint64_t id, uint32_t error);
 bool orders_add_up(void);
 void process(void *work);
 void serve(troupe_node_t *created);

@@ -92,9 +92,8 @@ static troupe_err_t guest_receive(troupe_actor_t *self, void *state,
 }
 
 static const troupe_behavior_t shop_behavior = {
-    .size = sizeof(troupe_behavior_t), .name = "shop", .receive = shop_receive};
-static const troupe_behavior_t guest_behavior = {.size = sizeof(troupe_behavior_t),
-                                                 .name = "guest",
+    .name = "shop", .receive = shop_receive};
+static const troupe_behavior_t guest_behavior = {.name = "guest",
                                                  .state_size = sizeof(troupe_protocol_session_t),
                                                  .receive = guest_receive};
 
@@ -133,7 +132,7 @@ int main(void)
     troupe_node_options_t options = TROUPE_NODE_OPTIONS_INIT;
     troupe_listener_options_t door = TROUPE_LISTENER_OPTIONS_INIT;
     troupe_node_t *node = NULL;
-    troupe_listener_info_t info = {.size = sizeof(info)};
+    troupe_listener_info_t info = {0};
     troupe_ref_t listener;
     struct sockaddr_in place = {.sin_family = AF_INET};
     const int client = socket(AF_INET, SOCK_STREAM, 0);

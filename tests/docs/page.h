@@ -6,7 +6,7 @@
 #ifndef TROUPE_TESTS_DOCS_PAGE_H
 #define TROUPE_TESTS_DOCS_PAGE_H
 
-#include <troupe/websocket.h>
+#include <troupe/gateway.h>
 
 #define PAGE_FILE_LEN 1u
 

@@ -26,7 +26,7 @@ CONTRACTS = {
     "contracts.md": ["tests/contracts/bank.troupe", "tests/contracts/market.troupe"],
     "durable-topics.md": ["examples/orders/shop.troupe"],
     "hub.md": ["examples/bank/bank.troupe", "examples/hubclient/talk.troupe"],
-    "services.md": ["examples/bank/bank.troupe", "examples/quotes/market.troupe"],
+    "services.md": ["examples/bank/bank.troupe", "examples/ticker/market.troupe"],
 }
 
 

@@ -5,6 +5,7 @@
 """The shell sessions of the manual print what their pages show. Arguments select pages by a part of their names.
 
     <!-- file: NAME -->       The fenced block below is saved as NAME.
+    <!-- files: PAGE -->      The files of that page, which is in the same folder, are saved too.
     <!-- session -->          The indented block below has commands, each behind `$ ` and followed by its output.
     <!-- session: retry -->   The same, but each command is repeated until its output matches.
 
@@ -33,6 +34,7 @@ from fleet import SLOWNESS, free_port, run  # noqa: E402
 from skips import Skip  # noqa: E402
 
 FILE = re.compile(r"^<!-- file: (\S+) -->\n+```\w*\n(.*?)^```", re.M | re.S)
+FILES = re.compile(r"^<!-- files: (\S+) -->$", re.M)
 SESSION = re.compile(r"^<!-- session(: retry|: hidden)?(?: -->)?\n((?:    .*\n|\n)+)", re.M)
 COMMAND = re.compile(r"^    \$ ((?:.*\\\n)*.*)\n((?:(?!    \$ ).*\n)*)", re.M)
 PATIENCE_S = 40 * SLOWNESS
@@ -98,7 +100,8 @@ def check(page: Path) -> None:
         raise Skip("this build lacks a program or a library that the manual uses")
     with tempfile.TemporaryDirectory() as scratch, shell_in(folder := Path(scratch)) as shell:
         text = localized(page.read_text(), folder)
-        for name, content in FILE.findall(text):
+        others = "".join((page.parent / name).read_text() for name in FILES.findall(text))
+        for name, content in FILE.findall(others + text):
             (folder / name).write_text(content)
         if "\nimport troupe" in text:
             if os.environ.get("TROUPE_TEST_SANITIZER"):

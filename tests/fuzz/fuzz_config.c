@@ -10,7 +10,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include <troupe/config.h>
+#include <troupe/main.h>
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 

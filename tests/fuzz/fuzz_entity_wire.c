@@ -1,9 +1,10 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Fuzzes the control messages, envelopes and pages of entities. What is read must be written back as the same bytes. */
+/* Fuzzes the control messages, calls to a proxy, envelopes and pages of entities. What is read must be written back as
+ * the same bytes. */
 
-/* Must reach: trp_control_read trp_control_write_offer trp_envelope_is_valid trp_trailer_put trp_page_read */
+/* Must reach: trp_control_read trp_control_write_offer trp_envelope_is_valid trp_trailer_put trp_page_read trp_store_call_write_row */
 
 #include <stdlib.h>
 
@@ -27,6 +28,29 @@ static void check_control(trp_view_t data)
                                                                   : TROUPE_EPROTOCOL;
     }
     if (err != TROUPE_OK || memcmp(out.data, data.data, out.size) != 0) {
+        abort();
+    }
+    trp_buf_fini(&out);
+}
+
+static void check_store_call(trp_view_t data)
+{
+    trp_store_call_t call;
+    if (trp_store_call_read(data, &call) != TROUPE_OK) {
+        return;
+    }
+
+    trp_buf_t out;
+    trp_buf_init(&out, data.size);
+    troupe_err_t err = trp_store_call_write(&out, &call);
+
+    uint64_t tag = 0;
+    troupe_store_row_t row;
+    while (err == TROUPE_OK && trp_store_call_take_row(&call.rows, &tag, &row)) {
+        err = trp_store_call_write_row(&out, tag, &row);
+    }
+
+    if (err != TROUPE_OK || call.rows.size > 0 || memcmp(out.data, data.data, out.size) != 0) {
         abort();
     }
     trp_buf_fini(&out);
@@ -60,6 +84,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
     check_listing(trp_view_make(data, size));
     check_control(trp_view_make(data, size));
+    check_store_call(trp_view_make(data, size));
     if (trp_envelope_is_valid(trp_view_make(data, size))) {
         uint8_t bytes[TRP_TRAILER_SIZE];
         const trp_trailer_t trailer = trp_trailer_get(data + size - sizeof(bytes));

@@ -10,7 +10,7 @@
  *     input:  step ...
  *     step:   kind | a | b | size | bytes */
 
-/* Must reach: gate_judge gate_has_password trp_gate_choose_next_keys outbound_try_again tls_client_take_key
+/* Must reach: gate_judge gate_has_password trp_gate_choose_next_keys outbound_try_other_keys tls_client_take_key
  * tls_client_send_held tls_server_begin tls_server_step tls_server_fail tls_server_sweep seal_init_plain
  * handshake_self */
 
@@ -69,7 +69,7 @@ static void on_send(mock_socket_t *socket, trp_view_t bytes, bool has_more)
 /* The control lane of the node's attempt, or NULL. */
 static trp_socket_t *find_dealer(void)
 {
-    trp_node_link_t *first = trp_list_first(&node->conns);
+    trp_list_link_t *first = trp_list_first(&node->conns);
     trp_outbound_t *conn = TRP_CONTAINER_OR_NULL(first, trp_outbound_t, link);
     return conn != NULL && conn->lanes[0].dealer != NULL ? &conn->lanes[0] : NULL;
 }

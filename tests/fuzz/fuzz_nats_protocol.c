@@ -4,13 +4,34 @@
 /* Fuzzes NATS clients' input: an operation is whole only with its last byte, and headers survive the way out and in. */
 
 /* Must reach: protocol_publish protocol_option trp_nats_headers_read trp_nats_headers_write request_consumer_setting
- * request_ack trp_nats_subject_covers protocol_bad */
+ * request_ack trp_nats_subject_covers protocol_bad trp_nats_headers_take */
 
 #include "base/assert.h"
 #include "nats/jetstream/js_request.h"
 #include "pubsub/subscribe/pattern.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
+
+/* A typed client finds the node's type first. Without the headers of that name, what remains can still be sent. */
+static void check_type(trp_view_t text)
+{
+    uint8_t texts[2][2 * TRP_NATS_HEADERS_SIZE_MAX];
+    uint8_t room[2 * TROUPE_PUBLISH_HEADERS_SIZE_MAX];
+    trp_buf_t typed = trp_buf_fixed(texts[0], sizeof(texts[0]));
+    trp_buf_t headers = trp_buf_fixed(room, sizeof(room));
+    const bool is_read = trp_nats_headers_with_type(&typed, text, TRP_NATS_TEXT("a.b")) == TROUPE_OK &&
+                         trp_nats_headers_read(&headers, trp_buf_view(&typed));
+    TRP_ASSERT(is_read);
+
+    const char first[] = "\r\n" TRP_NATS_TYPE_HEADER ": a.b\r\n";
+    TRP_ASSERT(memcmp(memchr(typed.data, '\r', typed.size), first, strlen(first)) == 0);
+
+    char name[8];
+    const size_t taken = trp_nats_headers_take(&headers, TRP_NATS_TYPE_HEADER, name, sizeof(name));
+    const size_t left = trp_nats_headers_take(&headers, TRP_NATS_TYPE_HEADER, name, sizeof(name));
+    const bool is_written = trp_nats_headers_write(trp_buf_view(&headers), texts[1], &(trp_nats_message_t){});
+    TRP_ASSERT(taken > 0 && left == 0 && is_written);
+}
 
 /* Returns whether a client could be sent these headers. */
 static bool check_headers(trp_view_t headers)
@@ -24,6 +45,10 @@ static bool check_headers(trp_view_t headers)
         return false;
     }
     const bool is_raw = first.headers.data != texts[0];
+    TRP_ASSERT(is_raw == first.has_raw_headers);
+    if (!is_raw) {
+        check_type(first.headers);
+    }
     const bool is_same = (is_raw ? trp_nats_headers_keep : trp_nats_headers_read)(&again, first.headers) &&
                          trp_nats_headers_write(trp_buf_view(&again), texts[1], &second) &&
                          trp_view_equal(first.headers, second.headers);

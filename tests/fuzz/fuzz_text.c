@@ -8,7 +8,7 @@
 #include <stdint.h>
 #include <string.h>
 
-#include <troupe/ref.h>
+#include <troupe/actor.h>
 
 #include "base/assert.h"
 #include "base/text.h"

@@ -5,7 +5,7 @@
  * formatted, and means the same then; and all that is made of it can be written. */
 
 /* Must reach: trc_format trc_generate_source trc_generate_cpp trc_generate_ts trc_report_print yyreport_syntax_error
- * types_complain */
+ * types_complain trc_generate_py */
 
 #include <stddef.h>
 #include <stdint.h>
@@ -13,6 +13,7 @@
 #include <string.h>
 
 #include "format.h"
+#include "generate_py.h"
 #include "generate_ts.h"
 #include "json.h"
 #include "session.h"
@@ -79,7 +80,9 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
         trc_generate_header(&session, session.contracts, &code);
         trc_generate_source(&session, session.contracts, &code);
         trc_generate_cpp(&session, session.contracts, &code);
+        trc_generate_py(&(trc_generator_t){&session, session.contracts, &code}, false);
         trc_generate_ts(&(trc_generator_t){&session, session.contracts, &code}, NULL, 0);
+        trc_generate_ts_nats(&(trc_generator_t){&session, session.contracts, &code}, NULL, 0);
     } else {
         FILE *nowhere = fopen("/dev/null", "we");
         fuzz_require(nowhere != NULL);

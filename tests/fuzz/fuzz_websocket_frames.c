@@ -10,7 +10,7 @@
 
 #include <stdlib.h>
 
-#include <troupe/framing.h>
+#include <troupe/gateway.h>
 
 #include "base/text.h"
 #include "gateway/websocket/websocket_frame.h"

@@ -88,6 +88,11 @@ def only_a_drop_that_may_hide_a_ban_rechecks_and_so_does_a_login_that_was_runnin
             await_recheck(late)
 
 
+def outlast_a_probe(client):
+    for _ in range(2):
+        check(client.call("test:broadcast", {"confirmed": True, "group": "none"})["error"], "TROUPE_ETIMEOUT")
+
+
 def a_ban_that_may_have_missed_a_member_makes_it_recheck():
     node = {"node.bind": "127.0.0.1:0", "cluster.split_brain": "keep-all"}
     with Hubgate(node=node) as first, Hubgate(node=node | {"cluster.seeds": first.node_address}) as second, \
@@ -98,16 +103,38 @@ def a_ban_that_may_have_missed_a_member_makes_it_recheck():
         check(ann.event()["action"], "test:event")
         check((ann.command("ping"), len(ann.events)), ("pong", 0))  # Without an outage, nobody logs in again.
         second.process.send_signal(signal.SIGSTOP)
+        os.waitpid(second.process.pid, os.WUNTRACED)  # On a busy machine, its threads may go on for a moment.
         try:
             admin.call("test:ban", {"session": "s-eve"})
-            for _ in range(2):  # Two receipts outlast the probe that follows the ban.
-                check(admin.call("test:broadcast", {"confirmed": True, "group": "none"})["error"], "TROUPE_ETIMEOUT")
+            outlast_a_probe(admin)
         finally:
             second.process.send_signal(signal.SIGCONT)
         await_recheck(ann)
 
 
+def a_missed_member_rechecks_although_the_node_of_the_ban_has_crashed_and_stays_absent():
+    node = {"node.bind": "127.0.0.1:0", "cluster.split_brain": "keep-all"}
+    with Hubgate(node=node) as witness, witness.client() as watcher:
+        node |= {"cluster.seeds": witness.node_address}
+        with Hubgate(node=node) as issuer, Hubgate(node=node) as missed, missed.client(token="ann") as ann:
+            with issuer.client() as admin:
+                check(admin.call("test:broadcast", {"confirmed": True})["error"], "TROUPE_OK")
+                check(ann.event()["action"], "test:event")
+                missed.process.send_signal(signal.SIGSTOP)
+                os.waitpid(missed.process.pid, os.WUNTRACED)
+                try:
+                    admin.call("test:ban", {"session": "s-eve"})
+                    outlast_a_probe(admin)
+                    issuer.process.kill()
+                    issuer.code = -signal.SIGKILL
+                    outlast_a_probe(watcher)
+                finally:
+                    missed.process.send_signal(signal.SIGCONT)
+            await_recheck(ann)
+
+
 if __name__ == "__main__":
     sys.exit(run([a_ban_survives_a_restart_of_redis,
                   only_a_drop_that_may_hide_a_ban_rechecks_and_so_does_a_login_that_was_running,
-                  a_ban_that_may_have_missed_a_member_makes_it_recheck]))
+                  a_ban_that_may_have_missed_a_member_makes_it_recheck,
+                  a_missed_member_rechecks_although_the_node_of_the_ban_has_crashed_and_stays_absent]))

@@ -49,6 +49,7 @@ run 0 cmake --build "$examples"
 run 0 ctest --test-dir "$examples" --output-on-failure --no-tests=error --timeout 240
 rejoin_and_stop bank/bank
 rejoin_and_stop quotes/quotes
+rejoin_and_stop ticker/ticker
 rejoin_and_stop ping/ping-server --endpoint.address=127.0.0.1:0
 rejoin_and_stop hubclient/talk-hub --talk.listen=127.0.0.1:0
 for name in dashboard protocol telemetry webchat; do

@@ -18,12 +18,12 @@ HANDLE = re.compile(r"(?:const )?troupe_(node|actor|inbox|port|hub|hub_probe)_t 
 # The arguments besides the handles: all zero; outputs and texts; also unlikely numbers and blank structs.
 ZERO, PLAIN, ODD = range(3)
 REFUSALS_MIN = 400
-# Blank memory cannot stand for these.
-OPAQUE = re.compile(r"troupe_(hub_client|audience|protocol|body|config|layout|service)_t \*\w")
+# Blank memory cannot stand for these. A problem would get the reason instead of the log.
+OPAQUE = re.compile(r"troupe_(hub_client|audience|protocol|body|config|layout|service|problem)_t \*\w")
 # These pass their arguments on to another public function, and the record names that one.
-PASSED_ON = {"troupe_ask_fail": "troupe_ask_refuse", "troupe_reply_error": "troupe_ask_refuse",
+PASSED_ON = {"troupe_inbox_ask_with": "troupe_inbox_ask", "troupe_reply_error": "troupe_ask_refuse",
              "troupe_cluster_self": "troupe_cluster_member", "troupe_local_type": "troupe_type_register",
-             "troupe_inbox_receive": "troupe_inbox_receive_many", "troupe_inbox_reply_error": "troupe_inbox_refuse",
+             "troupe_inbox_receive": "troupe_inbox_receive_many",
              "troupe_inbox_history_subscribe": "troupe_history_subscribe",
              "troupe_port_history_append": "troupe_history_append",
              "troupe_port_publish_confirmed": "troupe_body_create"}
@@ -70,7 +70,7 @@ def write_source(path, attempts):
 def is_explained(name, warnings):
     """A check that several functions share gives a pattern for their names, or names the operation in words."""
     calls = re.findall(r'api\.refused call=("[^"]*"|\S+) ', warnings)
-    return ".options " in warnings or any(
+    return ".options " in warnings or "schedule.refused " in warnings or any(
         call[0] == '"' or fnmatch.fnmatch(name, call) or call == PASSED_ON.get(name) for call in calls)
 
 

@@ -167,6 +167,17 @@ def a_slow_subscriber_is_blamed_for_its_busy_topic_only():
         views.look("slow")
 
 
+def a_screen_that_keeps_the_latest_is_no_finding_and_no_alert():
+    with cluster(2) as fleet:
+        fleet[1].order("screen prices px.> 5000")
+        fleet[0].order("market feed px 5000")
+        views = Views(fleet[1])
+        views.expect_row("mailboxes", Actor="/user/shop/prices", State="skipping")
+        wait(30, "its drops are counted", lambda: "subscriber too slow" in fleet[1].tool("top"))
+        views.expect(HEALTHY)
+        assert not any(value for name, value in fleet[1].metrics().items() if name.startswith("troupe_slow_receivers"))
+
+
 def a_backlog_of_tells_is_not_blamed_on_an_idle_topic():
     with cluster(1) as (node,):
         node.order("subscriber billing orders 300000")
@@ -273,6 +284,7 @@ with SHARED:
         stored_jobs_and_dead_letters_show_as_soon_as_their_node_is_up,
         an_outage_of_postgresql_is_named_and_blames_no_worker,
         a_slow_subscriber_is_blamed_for_its_busy_topic_only,
+        a_screen_that_keeps_the_latest_is_no_finding_and_no_alert,
         a_backlog_of_tells_is_not_blamed_on_an_idle_topic,
         long_topics_keep_their_own_rows_and_their_rates_in_view,
         a_stuck_troupe_sub_is_named_with_its_process,

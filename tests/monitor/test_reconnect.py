@@ -48,19 +48,41 @@ def readiness_the_dashboard_and_the_metrics_show_that_a_guest_is_away():
         assert stop(guest) == 0
 
 
-def a_guest_that_has_dropped_publishes_while_away_exits_with_4():
+@contextlib.contextmanager
+def guest_that_drops_publishes():
     with server_and_guest() as (server, guest):
         server.order("subscriber worker jobs 0")
         guest.tool("pub", "jobs", "first", "--confirm", "--wait", "20s")
         assert stop(server) == 0
         wait(30, "it is away", lambda: "node.away" in guest.log())
-        guest.order("publisher feed jobs 0")
+        guest.order("ticker feed jobs 10")
         wait(15, "it drops publishes", lambda: any(
             value for series, value in guest.metrics().items() if "dropped" in series and "unreachable" in series))
-        server.start()
-        wait(30, "it is back", lambda: "node.back" in guest.log())
-        assert "dropped=0" not in guest.log()
+        yield server, guest
+
+
+def bring_back(server, guest):
+    server.start()
+    wait(30, "it is back", lambda: "node.back" in guest.log())
+    assert "dropped=0" not in guest.log()
+
+
+def a_signal_after_an_outage_that_the_log_has_reported_exits_with_0():
+    with guest_that_drops_publishes() as (server, guest):
+        bring_back(server, guest)
+        assert stop(guest) == 0 and "node.tells_lost" not in guest.log(), guest.log()
+
+
+def a_signal_during_an_outage_that_drops_publishes_exits_with_4():
+    with guest_that_drops_publishes() as (_, guest):
         assert stop(guest) == 4 and "node.tells_lost" in guest.log()
+
+
+def a_leave_after_an_outage_that_has_dropped_publishes_exits_with_4():
+    with guest_that_drops_publishes() as (server, guest):
+        bring_back(server, guest)
+        guest.tool("leave")
+        assert guest.process.wait(30 * SLOWNESS) == 4 and "node.tells_lost" in guest.log()
 
 
 def a_guest_whose_stop_leaves_jobs_undone_exits_with_4():
@@ -85,6 +107,8 @@ def a_subscriber_whose_stop_only_waits_in_vain_for_its_server_exits_with_0():
 sys.exit(run([
     a_subscriber_whose_stop_only_waits_in_vain_for_its_server_exits_with_0,
     readiness_the_dashboard_and_the_metrics_show_that_a_guest_is_away,
-    a_guest_that_has_dropped_publishes_while_away_exits_with_4,
+    a_signal_after_an_outage_that_the_log_has_reported_exits_with_0,
+    a_signal_during_an_outage_that_drops_publishes_exits_with_4,
+    a_leave_after_an_outage_that_has_dropped_publishes_exits_with_4,
     a_guest_whose_stop_leaves_jobs_undone_exits_with_4,
 ]))

@@ -6,8 +6,10 @@
  *
  *     subscriber NAME TOPIC MICROSECONDS   starts /user/shop/NAME, which takes so long for each message
  *                                          TOPIC may be several, with commas between them
+ *     screen NAME PATTERN MICROSECONDS     the same, but it keeps only the latest message of each topic
  *     ticker NAME TOPIC MILLISECONDS       starts /user/shop/NAME, which publishes at that interval
  *     publisher NAME TOPIC 0               starts /user/shop/NAME, which publishes as fast as it may
+ *     market NAME PREFIX COUNT             the same, but to so many topics, 20 times a second
  *     worker NAME TOPIC MICROSECONDS       starts a thread as a worker of that consumer, which takes so long for a job
  *     rejecter NAME TOPIC 0                the same, but each job becomes a dead letter
  *     retrier NAME TOPIC 0                 the same, but each job fails and is tried again
@@ -41,6 +43,11 @@ static _Atomic bool is_unready;
 static troupe_err_t subscriber_init(troupe_actor_t *self, void *state, const void *args)
 {
     order_t *order = memcpy(state, args, sizeof(*order));
+    if (strcmp(order->verb, "screen") == 0) {
+        return troupe_subscribe_pattern(self, order->topic, strlen(order->topic),
+                                        TROUPE_WITH(subscribe, .slow = TROUPE_SLOW_KEEP_LATEST));
+    }
+
     char *rest = order->topic;
     for (const char *name = NULL; (name = strsep(&rest, ",")) != NULL;) {
         troupe_topic_t topic;
@@ -66,10 +73,15 @@ static troupe_err_t publisher_receive(troupe_actor_t *self, void *state, const t
 {
     const order_t *order = state;
     (void)message;
-    for (int i = 0; i < 100; i++) {
+    for (unsigned long i = 0; i < order->number; i++) {
+        char name[sizeof(order->topic) + 24];
+        const int size = snprintf(name, sizeof(name), "%s.%lu", order->topic, i);
+        (void)!troupe_publish_name(self, name, (size_t)size, TROUPE_TYPE_TEXT, "x", 1);
+    }
+    for (int i = 0; order->number == 0 && i < 100; i++) {
         (void)!troupe_publish_name(self, order->topic, strlen(order->topic), TROUPE_TYPE_TEXT, "x", 1);
     }
-    (void)usleep(2000);
+    (void)usleep(order->number > 0 ? 50000 : 2000);
     return troupe_tell(self, troupe_self(self), TROUPE_TYPE_TEXT, "", 0);
 }
 

@@ -241,10 +241,11 @@ class Client:
 NO_RESPONDERS = block(status=" 503")
 
 
-def sync(source, target):
+def sync(source, target, **options):
     """Waits until `target` knows the subscriptions that `source` has now."""
     subject = "sync." + os.urandom(6).hex()
-    with contextlib.closing(Client(source)) as listener, contextlib.closing(Client(target)) as speaker:
+    with (contextlib.closing(Client(source, **options)) as listener,
+          contextlib.closing(Client(target, **options)) as speaker):
         listener.flush(f"SUB {subject} 1\r\n")
         until(lambda: speaker.flush(pub(subject)) or listener.flush())
 

@@ -202,6 +202,8 @@ CAUSES = {
     "publish denied": pub("troupe.a"),
     "reply subject denied": pub("a", "", "troupe.a"),
     "subscription denied": "SUB troupe.a 9\r\n",
+    "type denied": connect(troupe_types=True) + pub("a", headers=block("Troupe-Type: troupe.call")),
+    "bad typed message": connect(troupe_types=True) + pub("a", headers=block("Troupe-Type: no.such")),
 }
 # The other errors take long to cause, so the relay says the node's words, and closes.
 WORDS = {

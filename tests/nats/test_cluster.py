@@ -234,6 +234,8 @@ def test_a_client_asks_actors(a, b):
         equal(client.request("c.echo", "hi", block("trace: 7"))[3:], (block("trace: 7"), "hi"))
         equal(len(client.request("c.echo", "x" * (1 << 20)).body), 1 << 20)
         assert "Nats-Service-Error-Code: 403\r\n" in client.request("c.fail").headers
+        for text, shown in ("sold out", "sold out"), ("gr\xc3\xbcn\r\na: b", "gr\xc3\xbcn\\x0d\\x0aa: b"):
+            assert f"\r\nNats-Service-Error: {shown}\r\n" in client.request("c.refuse", text).headers
         client.send("SUB same 1\r\n" + pub("c.echo", "x", "same") * 50)
         equal([client.read().body for _ in range(50)], ["x"] * 50)
         client.flush("UNSUB 1\r\n")

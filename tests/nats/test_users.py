@@ -49,6 +49,32 @@ def test_only_the_right_credentials_are_admitted():
     assert "r00t" not in node.log()
 
 
+def test_last_values_come_with_the_rights_of_their_subjects():
+    node = Node(users_file=scratch_file(USERS.replace("news.>\n", "news.>\n    deny-subscribe news.secret\n")))
+    for topic in ("news.tea", "news.secret", "work.1"):
+        node.tool("pub", "--retain", topic, "old")
+    ann, plain = Client(node, **ANN), Client(node, **ANN)
+    equal(plain.flush("SUB news.> 1\r\n"), [])
+    equal(ann.flush("SUB troupe.last.work.* 1\r\n"), [denied("Subscription to", "work.*")])
+
+    ann.send("SUB troupe.last.news.* 2\r\n")
+    equal([ann.read(), ann.read()], [("news.tea", "2", "", "", "old"), ("troupe.caught_up", "2", "", "", "")])
+
+    node.tool("pub", "--clear", "news.tea")
+    node.tool("pub", "news.rum", "new")
+    equal([ann.read(), ann.read()],
+          [("news.tea", "2", "", "NATS/1.0\r\nTroupe-Cleared: true\r\n\r\n", ""), ("news.rum", "2", "", "", "new")])
+    equal(plain.read(), ("news.rum", "1", "", "", "new"))
+
+
+def test_a_value_that_a_client_cannot_get_shows_in_its_marker():
+    node = Node()
+    node.tool("pub", "--retain", "--type", "troupe.bulk", "large", stdin="x" * 9_000_000)
+    client = Client(node)
+    client.send("SUB troupe.last.large 1\r\n")
+    equal(client.read(), ("troupe.caught_up", "1", "", "NATS/1.0\r\nTroupe-Missed: true\r\n\r\n", ""))
+
+
 def test_one_user_leaves_names_for_the_program_and_for_other_users():
     users = scratch_file(USERS)
     first = Node("--pubsub.names_max=1024", users_file=users, seed=True)
@@ -328,7 +354,10 @@ def test_a_mistake_in_the_file_is_named_by_its_line_and_not_quoted():
                          ("user a\ndeny-publish [a, b]", ":2: expected subjects"),
                          ("user a\ndeny-publish a*", ":2: expected subjects"),
                          *((f"user a\npublish x{slip} s3cret", ":2: each rule needs") for slip in (
-                             " deny-publish", " Deny_Publish:", " deny", " subscribe", " except", " //", "#")),
+                             " deny-publish", " Deny_Publish:", " deny", " subscribe", " except", " //", "#",
+                             " allow-type")),
+                         *((f"user a\nallow-type {name}", ":2: expected your contracts' messages") for name in (
+                             "", "order", "shop.*", "shop.order >", "troupe.call", "troupe.text")),
                          ("user a\ncertificate CN=a", "needs nats.ca_file")]:
         said = complaint("--nats.address=127.0.0.1:0", f"--nats.users_file={scratch_file(text)}")
         assert wanted in said and "s3cret" not in said, (text, said)

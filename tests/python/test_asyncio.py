@@ -8,6 +8,7 @@ import itertools
 import logging.handlers
 import resource
 import time
+import unittest.mock
 
 from harness import COUNTER, PATIENCE, SEED, Count, case, descriptors, main, raises, script, troupe
 
@@ -167,8 +168,8 @@ async def a_cancelled_handler_is_logged_and_gets_the_next_message():
     running, records = asyncio.Queue(), logging.handlers.BufferingHandler(100)
     records.setLevel(logging.ERROR)
     logging.getLogger("troupe").addHandler(records)
-    for reconnect in False, True:
-        async with troupe.aio.Node(seeds=SEED, reconnect=reconnect) as node:
+    for rejoin in False, True:
+        async with troupe.aio.Node({"node.rejoin": rejoin}, seeds=SEED) as node:
             await node.subscribe("handler", Job().receive, queue="q")
             await node.spawn("actor", Job, topic="actor")
             for topic in "handler", "actor":
@@ -208,6 +209,45 @@ def a_shutdown_ends_running_and_idle_handlers():
                 {in_main}
             asyncio.run(main())""")
         assert process.wait(PATIENCE) == code, (in_job, in_main)
+
+
+@case
+async def a_receive_with_a_timeout_sets_a_timer_only_while_it_waits():
+    loop, timers = asyncio.get_running_loop(), []
+    async with troupe.aio.Node() as node:
+        messages = await node.subscribe("t")
+        for timeout in 0, 0.01:
+            with raises(troupe.Timeout, f"no message on t within {timeout} s"):
+                await messages.receive(timeout)
+
+        call_at = loop.call_at
+        loop.call_at = lambda *args, **keywords: timers.append(call_at(*args, **keywords)) or timers[-1]
+        waiting = asyncio.create_task(messages.receive(PATIENCE))
+        while not timers:
+            await asyncio.sleep(0)
+        await node.publish("t", "first")
+        assert (await waiting).text == "first" and all(timer.cancelled() for timer in timers)
+
+        with raises(troupe.Timeout):
+            await messages.receive(0)
+        await node.publish("t", "second")
+        await messages._poll(messages._inbox).wait()
+        timers.clear()
+        assert (await messages.receive(PATIENCE)).text == "second" and not timers
+
+
+@case
+async def a_subscribe_starts_no_thread():
+    with troupe.Node(seeds=SEED) as blocking:
+        async with troupe.aio.Node(seeds=SEED) as node:
+            with unittest.mock.patch("threading.Thread.start", side_effect=AssertionError("a thread starts")):
+                subscriptions = await asyncio.gather(*(node.subscribe(f"t.{i}") for i in range(100)))
+                pattern = blocking.subscribe("t.*")
+                with raises(troupe.Invalid, "a.>.b"):
+                    await node.subscribe("a.>.b")
+
+            blocking.publish("t.99", "tea")
+            assert (await subscriptions[99].receive(PATIENCE)).text == pattern.receive(PATIENCE).text == "tea"
 
 
 if __name__ == "__main__":

@@ -196,8 +196,8 @@ def a_drained_subscription_works_off_its_jobs_and_takes_no_more():
         is_released.set()
         assert [message.json() for message in read] == list(range(100))
         assert [done.get(timeout=PATIENCE) for _ in range(100)] == list(range(100))
-        assert has_ended(boss, "jobs") and has_ended(boss, "o.eu")
         eventually(lambda: not any(thread.name == "troupe jobs" for thread in threading.enumerate()))
+        assert has_ended(boss, "jobs") and has_ended(boss, "o.eu")
 
 
 @case

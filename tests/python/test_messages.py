@@ -15,11 +15,12 @@ import queue
 import subprocess
 import sys
 import threading
+import types
 import uuid
 from pathlib import Path
 
 from harness import (BUILD, COUNTER, PATIENCE, SEED, SOURCE, Count, Point, case, eventually, free_port, join, main,
-                     need_module, raises, take, troupe)
+                     need_module, raises, script, take, troupe)
 
 KINDS = SOURCE / "tests/contracts/kinds.troupe"
 SCALARS = {"truth": True, "u8": 255, "u16": 65535, "u32": 2**32 - 1, "u64": 2**64 - 1, "i8": -128, "i16": -32768,
@@ -53,6 +54,31 @@ def keep_latest_has_the_last_message_of_each_topic():
         assert values == {"prices.first": 0, "prices.busy": 2000, "prices.last": 2001}
         with raises(TypeError):
             b.subscribe("prices.*", keep="newest")
+
+
+@case
+def a_publish_that_never_waits_passes_a_subscriber_that_does_not_read():
+    body, count = bytes(60000), 3000  # Much more than the 64 MiB at which the subscriber would slow its publisher.
+
+    with troupe.Node() as node, node.subscribe("ticks") as ticks:
+        for data in *[body] * count, b"last":
+            node.publish("ticks", data, never_wait=True)
+        received = 1
+        while ticks.receive(PATIENCE).data != b"last":
+            received += 1
+        assert received < count
+
+    async def run():
+        async with troupe.aio.Node() as node:
+            with await node.subscribe("ticks") as ticks:
+                for data in *[body] * count, b"last":
+                    await node.publish("ticks", data, never_wait=True)
+                received = 1
+                while (await ticks.receive(PATIENCE)).data != b"last":
+                    received += 1
+                assert received < count
+
+    asyncio.run(run())
 
 
 @case
@@ -491,6 +517,53 @@ def the_examples_workers_share_the_frames():
     for process in *workers, camera:
         process.terminate()
         assert process.wait() == 0
+
+
+@case
+def bytes_keep_their_headers_and_their_key():
+    """Bytes take a shorter way than other bodies, which must end the same."""
+    many = {f"h{i}": str(i) for i in range(17)}
+    with troupe.Node() as node:
+        plain, first, second = node.subscribe("t"), node.subscribe("t", group="g"), node.subscribe("t", group="g")
+        for headers in {}, {"é": "", "b": "\0ü"}, dict(list(many.items())[:16]), many, types.MappingProxyType(many):
+            node.publish("t", b"tea", headers=headers)
+            assert plain.receive(PATIENCE).headers == headers
+
+        for arguments, error in (({"headers": {"": "a"}}, troupe.Invalid), ({"headers": {"a\0": "a"}}, troupe.Invalid),
+                                 ({"headers": {"a": 1}}, TypeError), ({"headers": [("a", "b")]}, TypeError),
+                                 ({"headers": {"a": "\ud800"}}, UnicodeError), ({"key": "7"}, TypeError),
+                                 ({"headers": {"a": "b" * 9000}}, troupe.Invalid), ({"key": -1}, troupe.Invalid),
+                                 ({"key": 2**64}, troupe.Invalid)):
+            with raises(error):
+                node.publish("t", b"tea", **arguments)
+
+        for key in *range(20), 2**64 - 1:
+            node.publish("t", b"%d" % key, key=key, headers={"keyed": ""})
+            node.publish("t", str(key), key=key, headers={"keyed": ""})
+        node.publish("t", b"end", groups=False)
+        assert plain.receive(PATIENCE).text == "end"
+
+        shares = []
+        for member in first, second:
+            member.drain()
+            shares.append([message.text for message in member if "keyed" in message.headers])
+        assert sum(map(len, shares)) == 42 and all(share[::2] == share[1::2] for share in shares), shares
+
+
+@case
+def a_subscription_that_begins_in_a_flood_gets_only_messages():
+    flood = script("""
+        node = troupe.Node(seeds=SEED)
+        print()
+        while True:
+            node.publish("t", b"tea", never_wait=True)
+            time.sleep(0)""", waits=True)
+    with join() as node:
+        for options in [{}, {"keep": 1}, {"keep": "latest"}] * 5:
+            with node.subscribe("t", **options) as messages:
+                assert messages.receive(PATIENCE).text == "tea"
+        flood.kill()
+        flood.wait()
 
 
 if __name__ == "__main__":

@@ -3,6 +3,7 @@
 
 """A node in a process: signals, exits, forks, pauses, and other libraries."""
 
+import _imp
 import asyncio
 import contextlib
 import ctypes
@@ -17,6 +18,7 @@ import subprocess
 import sys
 import threading
 import time
+import types
 from pathlib import Path
 
 from harness import (COUNTER, PATIENCE, SEED, case, eventually, freeze, join, main, need_module, only_server, raises,
@@ -152,10 +154,14 @@ def a_fork_in_c_is_noticed_too() -> None:
     with join() as node:
         subscription = node.subscribe("m")
         for runs_hooks in False, True:  # uWSGI can run the child's hooks, but never the parent's.
-            if (pid := ctypes.PyDLL(None).fork()) == 0:
-                if runs_hooks:
-                    sys.unraisablehook = lambda _: os._exit(1)
-                    ctypes.pythonapi.PyOS_AfterFork_Child()
+            _imp.acquire_lock()  # From Python 3.13 on, PyOS_AfterFork_Child aborts unless it can release this lock.
+            if (pid := ctypes.PyDLL(None).fork()) == 0 and runs_hooks:
+                sys.unraisablehook = lambda _: os._exit(1)
+                ctypes.pythonapi.PyOS_AfterFork_Child()
+            else:
+                _imp.release_lock()
+
+            if pid == 0:
                 for use in lambda: node.publish("m"), lambda: list(subscription), node.run:
                     with raises(troupe.Stopped, "fork"):
                         use()
@@ -190,6 +196,37 @@ def the_log_reaches_logging_and_counts_what_it_drops():
         while not (record := records.get(timeout=PATIENCE)).getMessage().startswith("log.dropped"):
             pass
         assert int(record.troupe["records"]) > 0
+
+
+@case
+async def a_name_neither_forges_a_line_of_the_log_nor_steers_a_terminal():
+    name, shown = "a\x1b[2J\nERROR:forged\u202e\u2028é", r"a\x1b[2J\nERROR:forged\u202e\u2028é"
+    logging.basicConfig(filename="log", encoding="utf-8", format="%(levelname)s:%(threadName)s:%(message)s")
+
+    def fail(*_):
+        raise ValueError(name)
+
+    def count_failures():
+        return Path("log").read_text(encoding="utf-8").count("\nValueError: a")
+
+    async with troupe.aio.Node(seeds=SEED) as other:
+        with join() as node:
+            node.subscribe("chat.*", fail)
+            await other.subscribe("chat.*", fail)
+            node.watch_presence("online." + name, fail)
+            await other.watch_presence("online." + name, fail)
+            node.spawn(name, lambda: types.SimpleNamespace(receive=fail)).tell()
+            node.consume(name, name, fail, tries=1)
+            node.follow(name, fail)
+
+            node.publish("chat." + name)
+            node.append(name, "", id=name, key=name)
+            with node.subscribe("online." + name):
+                await asyncio.to_thread(eventually, lambda: count_failures() >= 7)
+
+    text = Path("log").read_text(encoding="utf-8")
+    assert all(line.isprintable() for line in text.split("\n")) and "\nERROR:forged" not in text, text
+    assert f"the handler of chat.{shown} has raised" in text and f"id='{shown}' key='{shown}'" in text, text
 
 
 def is_gone(node, address):

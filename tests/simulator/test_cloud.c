@@ -127,8 +127,7 @@ static void a_set_that_is_scaled_to_one_survives_a_restart(void)
 
 static void a_confirmed_publish_names_the_member_without_a_link(void)
 {
-    const troupe_confirm_options_t options = {.size = sizeof(options), .wants_report = 1};
-    troupe_publish_report_t report;
+    troupe_published_t report;
     troupe_member_t member;
     troupe_topic_t topic;
     troupe_port_t *port = NULL;
@@ -140,7 +139,7 @@ static void a_confirmed_publish_names_the_member_without_a_link(void)
         REQUIRE_OK(troupe_sim_cut(sim, 1, 2, is_cut));
         REQUIRE_OK(troupe_sim_cut(sim, 2, 1, is_cut));
         troupe_sim_sleep(sim, 20000);
-        CHECK_ERR(troupe_port_publish_confirmed(port, topic, &options, TROUPE_TYPE_TEXT, "hi", 2, &report.published),
+        CHECK_ERR(troupe_port_publish_confirmed(port, topic, NULL, TROUPE_TYPE_TEXT, "hi", 2, &report),
                   is_cut ? TROUPE_EUNREACHABLE : TROUPE_ENOSUBSCRIBER);
         CHECK_EQ_U64(report.missed_len, is_cut);
         CHECK_EQ_U64(report.missed[0], is_cut ? uid_of(2) : 0);

@@ -3,7 +3,7 @@
 
 /* The asks of entities and to entities: their deadlines, and the askers that an entity keeps when it moves. */
 
-#include <troupe/async.h>
+#include <troupe/inbox.h>
 
 #include "simulator/counter.h"
 

@@ -3,9 +3,9 @@
 
 /* Whatever a durable entity sends waits for its commit, stays behind its earlier tells, and ends with a failed callback. */
 
-#include <troupe/audience.h>
 #include <troupe/backplane.h>
-#include <troupe/hub_kit.h>
+#include <troupe/gateway.h>
+#include <troupe/hub.h>
 
 #include "simulator/counter.h"
 
@@ -18,7 +18,6 @@ typedef enum form {
     BY_NAME,
     LARGE,
     WITH_HEADERS,
-    COMMITTED,
     SHARED,
     TO_GROUPS,
     CONFIRMED,
@@ -93,7 +92,8 @@ static troupe_err_t send_shared(troupe_actor_t *self)
     if (seen.form == SHARED) {
         err = troupe_publish_shared(self, seen.topic, body);
     } else if (seen.form == TO_GROUPS) {
-        err = troupe_publish_to_groups(self, seen.topic, TROUPE_ROUTING_DEFAULT, 0, body);
+        err = troupe_publish_with(self, seen.topic, TROUPE_WITH(publish, .to = TROUPE_TO_GROUPS), TROUPE_TYPE_TEXT,
+                                  "paid", 4);
     } else {
         err = troupe_publish_confirmed(self, seen.topic, NULL, body);
     }
@@ -118,8 +118,6 @@ static troupe_err_t send_news(troupe_actor_t *self)
     case WITH_HEADERS:
         return troupe_publish_with(self, seen.topic, TROUPE_WITH(publish, .headers = &header, .headers_len = 1), text,
                                    "paid", 4);
-    case COMMITTED:
-        return troupe_publish_committed(self, TOPIC, NULL, text, "paid", 4);
     case REQUEST:
         return troupe_request(self, TOPIC, NULL, text, "paid", 4, 5000, ignore_reply, NULL);
     case HISTORY:

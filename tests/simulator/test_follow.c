@@ -3,7 +3,7 @@
 
 /* Following a durable topic. */
 
-#include <troupe/follow.h>
+#include <troupe/durable.h>
 #include <troupe/inbox.h>
 
 #include "simulator/topic.h"
@@ -219,6 +219,33 @@ static void after_a_restore_it_gets_the_value_that_the_database_has(void)
     }
 }
 
+static uint64_t bytes_sent_in(uint32_t time_ms)
+{
+    troupe_sim_stats_t before = {};
+    troupe_sim_stats_t after = {};
+    REQUIRE_OK(troupe_sim_stats(sim, &before));
+    troupe_sim_sleep(sim, time_ms);
+    REQUIRE_OK(troupe_sim_stats(sim, &after));
+    return after.bytes_sent - before.bytes_sent;
+}
+
+static void it_keeps_its_page_while_its_parent_is_slow(void)
+{
+    troupe_node_t *node = begin(check_seed());
+    publish(node, 1, 3000);
+    troupe_sim_sleep(sim, 1000);
+    const uint64_t idle_size = bytes_sent_in(2000);
+
+    /* Nobody reads the inbox. A follower that asked for its page again and again would keep the link busy. */
+    follow(node, UINT64_MAX, 0);
+    troupe_sim_sleep(sim, 1000);
+    CHECK_LE_U64(bytes_sent_in(2000), 4 * idle_size);
+
+    read_all(node, 1000);
+    check_run(&seen, 1, 3000);
+    end();
+}
+
 static void wrong_options_are_refused(void)
 {
     troupe_node_t *node = begin(check_seed());
@@ -238,6 +265,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(an_actor_follows_through_a_move_a_crash_and_an_outage),
     CHECK_CASE(it_gets_new_entries_and_waits_without_reading_the_log),
     CHECK_CASE(after_a_restore_it_gets_the_value_that_the_database_has),
+    CHECK_CASE(it_keeps_its_page_while_its_parent_is_slow),
     CHECK_CASE(wrong_options_are_refused),
 };
 

@@ -52,7 +52,7 @@ static troupe_err_t finish_work(troupe_actor_t *self, void *state, const troupe_
 static troupe_err_t waiter_receive(troupe_actor_t *self, void *state, const troupe_message_t *message)
 {
     if (memchr(message->body, '!', message->size) != NULL) {
-        CHECK_OK(troupe_publish_committed(self, TOPIC, NULL, message->type, message->body, message->size));
+        CHECK_OK(troupe_topic_publish(self, TOPIC, NULL, message->type, message->body, message->size));
     }
     if (is_command(message, "arm")) {
         CHECK_OK(troupe_entity_timer_once(self, 1, 100, TROUPE_TYPE_TEXT, "work", 4));
@@ -108,13 +108,14 @@ static void a_timer_comes_again_unless_its_whole_handler_succeeds(void)
 
 static void check_refusal(uint32_t node, const char *command)
 {
-    troupe_letter_t *letter = (void *)&letter;
-    CHECK_ERR(troupe_inbox_entity_ask(scene.inboxes[node], troupe_entity(scene.kinds[node], "a"), TROUPE_TYPE_TEXT,
-                                      command, strlen(command), PATIENCE_MS, &letter),
+    troupe_letter_t *letter = NULL;
+    troupe_refusal_t refusal;
+    CHECK_ERR(troupe_inbox_entity_ask_with(scene.inboxes[node], troupe_entity(scene.kinds[node], "a"),
+                                           TROUPE_WITH(ask, .timeout_ms = PATIENCE_MS, .refusal = &refusal),
+                                           TROUPE_TYPE_TEXT, command, strlen(command), &letter),
               TROUPE_EREFUSED);
-    CHECK(letter != (void *)&letter && troupe_letter_message(letter)->size == 8 &&
-          is_command(troupe_letter_message(letter), "sold out"));
-    troupe_letter_free(&letter);
+    CHECK(letter == NULL);
+    CHECK_EQ_STR(refusal.text, "sold out");
 }
 
 static void a_refusal_keeps_its_text_and_stores_nothing(void)
@@ -123,7 +124,6 @@ static void a_refusal_keeps_its_text_and_stores_nothing(void)
     scene_begin();
     (void)scene_do(0, "a", "add?");
     for (uint32_t node = 0; node < 2; node++) {
-        troupe_inbox_keep_refusals(scene.inboxes[node]);
         check_refusal(node, "deny");
         check_refusal(node, "undo");
         CHECK_EQ_U64(scene_do(node, "a", "get?").count, 1);
@@ -156,7 +156,7 @@ static void a_publish_can_wait_for_the_commit(void)
 
 static troupe_err_t pass_error(troupe_actor_t *self, void *state, const troupe_reply_t *reply, void *context TRP_UNUSED)
 {
-    CHECK_OK(troupe_ask_fail(self, ((waiter_t *)state)->asker, TROUPE_EAGAIN));
+    CHECK_OK(troupe_ask_refuse(self, ((waiter_t *)state)->asker, TROUPE_EAGAIN, NULL));
     return reply->error;
 }
 

@@ -161,8 +161,9 @@ static void a_policy_leaves_other_subscriptions_alone(void)
     publish("price", 1000, 1010);
     publish("orders", 51, 100);
     publish("price", 1011, 1020);
-    expect(1, 100);
+    expect(1, 50);
     expect(1020, 1020);
+    expect(51, 100);
     expect_nothing();
     finish();
 }
@@ -396,7 +397,7 @@ static void server_run(troupe_node_t *on, void *user)
         server->disorder += number_of(letter) < server->last ? 1 : 0;
         server->last = number_of(letter);
         if (server->last == REFUSED) {
-            (void)!troupe_inbox_reply_error(own, message->sender, TROUPE_EBUSY);
+            (void)!troupe_inbox_refuse(own, message->sender, TROUPE_EBUSY, NULL);
         } else if (server->last != IGNORED && message->type.id == TROUPE_TYPE_TEXT.id) {
             server->replies += troupe_inbox_reply(own, message->sender, message->type, message->body, message->size,
                                                   PATIENCE_MS) == TROUPE_OK;
@@ -474,16 +475,13 @@ static troupe_err_t shop_receive(troupe_actor_t *self, void *state TRP_UNUSED, c
     return troupe_ask_refuse(self, message->sender, TROUPE_EREFUSED, "sold out");
 }
 
-static void an_inbox_that_keeps_refusals_gets_their_text_from_a_port(void)
+static void a_request_gets_the_text_of_a_refusal(void)
 {
     static const troupe_behavior_t shop = {sizeof(shop), .init = shop_init, .receive = shop_receive};
     for (uint32_t index = 0; index < 2; index++) {
         start(0);
         REQUIRE_OK(troupe_node_spawn(troupe_sim_node(sim, index), &shop, NULL, &(troupe_ref_t){0}));
         troupe_sim_sleep(sim, 500);
-        request("buy.tea", 1, 4, false);
-        expect_answer(1, TROUPE_EREFUSED, 0);
-        troupe_inbox_keep_refusals(inbox);
         request("nobody", 2, 4, false);
         expect_answer(2, TROUPE_ENOSUBSCRIBER, 0);
         request("buy.tea", 3, 4, false);
@@ -495,6 +493,18 @@ static void an_inbox_that_keeps_refusals_gets_their_text_from_a_port(void)
         CHECK_EQ_U64(text->type.id, TROUPE_TYPE_TEXT.id);
         CHECK_TRUE(text->size == strlen("sold out") && memcmp(text->body, "sold out", text->size) == 0);
         troupe_letter_free(&letter);
+
+        troupe_refusal_t refusal;
+        const troupe_request_options_t options = {.refusal = &refusal};
+        CHECK_ERR(troupe_inbox_request(inbox, "buy.tea", &options, TROUPE_TYPE_TEXT, "", 0, PATIENCE_MS, &letter,
+                                       &(size_t){1}),
+                  TROUPE_EREFUSED);
+        CHECK_EQ_STR(refusal.text, "sold out");
+        CHECK_ERR(troupe_inbox_request(inbox, "nobody", &options, TROUPE_TYPE_TEXT, "", 0, PATIENCE_MS, &letter,
+                                       &(size_t){1}),
+                  TROUPE_ENOSUBSCRIBER);
+        CHECK_EQ_STR(refusal.text, "");
+        CHECK(letter == NULL);
         finish();
     }
 }
@@ -650,8 +660,8 @@ static void wrong_requests_and_replies_are_refused(void)
     CHECK_ERR(troupe_port_request(port, inbox, "t", NULL, (troupe_type_t){999}, "", 0, 1), TROUPE_ETYPE);
     CHECK_ERR(troupe_inbox_reply(NULL, troupe_inbox_ref(inbox), type, "", 0, 0), TROUPE_EINVAL);
     CHECK_ERR(troupe_inbox_reply(inbox, troupe_ref_none(), type, "", 0, 0), TROUPE_EINVAL);
-    CHECK_ERR(troupe_inbox_reply_error(inbox, troupe_inbox_ref(inbox), TROUPE_OK), TROUPE_EINVAL);
-    CHECK_ERR(troupe_inbox_reply_error(inbox, troupe_inbox_ref(inbox), TROUPE_EBUSY), TROUPE_ENOENT);
+    CHECK_ERR(troupe_inbox_refuse(inbox, troupe_inbox_ref(inbox), TROUPE_OK, NULL), TROUPE_EINVAL);
+    CHECK_ERR(troupe_inbox_refuse(inbox, troupe_inbox_ref(inbox), TROUPE_EBUSY, NULL), TROUPE_ENOENT);
     CHECK_ERR(troupe_port_fd(NULL, &fd), TROUPE_EINVAL);
     CHECK_ERR(troupe_port_fd(port, NULL), TROUPE_EINVAL);
     CHECK_FALSE(troupe_letter_answer(NULL, NULL, NULL));
@@ -709,7 +719,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_stuck_dispatcher_delays_no_time_out),
     CHECK_CASE(callbacks_may_close),
     CHECK_CASE(each_request_of_a_port_gets_its_last_answer),
-    CHECK_CASE(an_inbox_that_keeps_refusals_gets_their_text_from_a_port),
+    CHECK_CASE(a_request_gets_the_text_of_a_refusal),
     CHECK_CASE(a_stop_waits_only_for_letters_that_are_not_kept),
     CHECK_CASE(a_stop_waits_for_an_answer_that_is_not_kept),
     CHECK_CASE(a_request_stays_behind_the_publishes_of_its_port),

@@ -26,7 +26,7 @@ static troupe_inbox_t *inbox;
 static troupe_subscribe_options_t policy;
 static troupe_ref_t silent; /* The inbox, which answers no ask. */
 static troupe_ref_t asker;  /* Answering it lets the actor take one message. */
-static item_t model[NAMES];
+static item_t model[NAMES + 1];
 static uint32_t model_len;
 static uint32_t published;
 static trp_random_t dice;
@@ -61,17 +61,47 @@ static void model_remove(uint32_t at)
     memmove(model + at, model + at + 1, (--model_len - at) * sizeof(*model));
 }
 
+/* The first place of the topic from `at` on, or `model_len`. */
+static uint32_t model_find(uint32_t topic, uint32_t at)
+{
+    while (at < model_len && model[at].topic != topic) {
+        at++;
+    }
+    return at;
+}
+
+/* The new message is the model's last. Its own topic loses a message if it has several, else the first such topic. */
+static void model_drop(void)
+{
+    uint32_t topic = model[model_len - 1].topic;
+    if (model_find(topic, 0) == model_len - 1) {
+        uint32_t at = 0;
+        while (at < model_len && model_find(model[at].topic, 0) == at) {
+            at++;
+        }
+        if (at == model_len) {
+            model_remove(0);
+            return;
+        }
+        topic = model[at].topic;
+    }
+
+    const uint32_t first = model_find(topic, 0);
+    const uint32_t second = model_find(topic, first + 1);
+    model[first] = model[second];
+    model_remove(second);
+}
+
 static void model_publish(uint32_t names)
 {
     const item_t item = {(uint32_t)trp_random_below(&dice, names), ++published};
-    uint32_t at = 0;
-    while (at < model_len && model[at].topic != item.topic) {
-        at++;
-    }
-    if (policy.slow == TROUPE_SLOW_KEEP_LATEST ? at < model_len : model_len == QUEUE_LEN) {
-        model_remove(at < model_len ? at : 0);
-    }
+    const bool must_drop =
+        policy.slow == TROUPE_SLOW_KEEP_LATEST ? model_find(item.topic, 0) < model_len : model_len == QUEUE_LEN;
     model[model_len++] = item;
+    if (must_drop) {
+        model_drop();
+    }
+
     CHECK_OK(troupe_port_publish(port, name_of(item.topic), TROUPE_TYPE_BYTES, &item, sizeof(item), PATIENCE_MS));
 }
 
@@ -170,7 +200,7 @@ static void follow_the_model(troupe_slow_t slow, void (*take)(void))
     finish();
 }
 
-static void keep_latest_keeps_the_newest_of_each_topic_in_order(void)
+static void keep_latest_keeps_the_newest_of_each_topic_in_its_place(void)
 {
     follow_the_model(TROUPE_SLOW_KEEP_LATEST, take_by_actor);
     follow_the_model(TROUPE_SLOW_KEEP_LATEST, take_by_inbox);
@@ -251,7 +281,7 @@ static void all_subscriptions_of_a_departed_node_go(void)
 }
 
 static const check_case_t cases[] = {
-    CHECK_CASE(keep_latest_keeps_the_newest_of_each_topic_in_order),
+    CHECK_CASE(keep_latest_keeps_the_newest_of_each_topic_in_its_place),
     CHECK_CASE(drop_oldest_on_a_pattern_never_drops_the_newest),
     CHECK_CASE(a_pattern_is_acknowledged_when_all_topics_know_it),
     CHECK_CASE(all_subscriptions_of_a_departed_node_go),

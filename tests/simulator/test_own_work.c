@@ -581,6 +581,135 @@ static void a_due_timer_fires_after_a_restart_although_start_sets_it_again(void)
     }
 }
 
+/* ---- consumers ------------------------------------------------------------------------------- */
+
+static void begin_consumers(uint32_t nodes, bool is_durable)
+{
+    prepare(nodes, is_durable, CONSUMER);
+    scene.options.has_store = true;
+    scene_begin();
+    for (char key[] = "a"; key[0] < 'a' + (int)KEYS; key[0]++) {
+        (void)scene_do(0, key, "get?");
+    }
+    troupe_sim_sleep(scene.sim, 500);
+}
+
+/* Returns how many handlers one job begins. Each entity has a consumer of its own. */
+static uint64_t count_consumers(void)
+{
+    const uint64_t begun = feed(1);
+    return begun + count_work(5000);
+}
+
+static void crash_and_restart(void)
+{
+    REQUIRE_OK(troupe_sim_crash(scene.sim, 0));
+    troupe_sim_sleep(scene.sim, 1000);
+    REQUIRE_OK(troupe_sim_start_all(scene.sim));
+    troupe_sim_sleep(scene.sim, 10000);
+}
+
+static void an_entity_that_consumes_is_not_idle(void)
+{
+    for (uint32_t is_durable = 0; is_durable <= 1; is_durable++) {
+        begin_consumers(1, is_durable);
+        troupe_sim_sleep(scene.sim, 700000);
+        CHECK_EQ_U64(scene.starts, KEYS);
+        CHECK_EQ_U64(count_consumers(), KEYS);
+        scene_end();
+    }
+}
+
+static void a_consumer_starts_again_after_a_crash_of_its_server(void)
+{
+    begin_consumers(3, true);
+    const uint32_t victim = scene_info(2).entities > 0 ? 2 : 1;
+    REQUIRE_OK(troupe_sim_crash(scene.sim, victim));
+    troupe_sim_sleep(scene.sim, 30000);
+    CHECK_EQ_U64(count_consumers(), KEYS);
+    scene_end();
+}
+
+static void a_consumer_starts_again_after_each_restart_of_the_only_server(void)
+{
+    begin_consumers(1, true);
+    scene_stop(0);
+    REQUIRE_OK(troupe_sim_start_all(scene.sim));
+    troupe_sim_sleep(scene.sim, 3000);
+    CHECK_EQ_U64(count_consumers(), KEYS);
+
+    /* These are more crashes than a quarantine takes. */
+    for (uint32_t i = 0; i < 4; i++) {
+        crash_and_restart();
+        CHECK_EQ_U64(scene_info(0).entities, KEYS);
+    }
+    CHECK_EQ_U64(count_consumers(), KEYS);
+    scene_end();
+}
+
+static troupe_err_t count_key(void *user, const troupe_store_row_t *)
+{
+    ++*(uint64_t *)user;
+    return TROUPE_OK;
+}
+
+/* The shard has more restart cells than fit a page. */
+static void many_consumers_of_one_shard_start_again_and_are_not_listed(void)
+{
+    constexpr uint32_t len = 200;
+    prepare(1, true, CONSUMER);
+    scene_begin();
+    for (uint32_t i = 0; scene.starts < len; i++) {
+        char key[KEY_SIZE];
+        (void)snprintf(key, sizeof(key), "k%u", i);
+        if (trp_shard_of_key(troupe_text_from(key)) == 7) {
+            (void)scene_do(0, key, scene.starts == 0 ? "add?" : "get?");
+        }
+    }
+
+    crash_and_restart();
+    CHECK_EQ_U64(scene_info(0).entities, len);
+
+    uint64_t listed = 0;
+    CHECK_OK(troupe_entity_list(troupe_entity(scene.kinds[0], ""), PATIENCE_MS, count_key, &listed));
+    CHECK_EQ_U64(listed, 1);
+    scene_end();
+}
+
+static void a_consumer_that_has_ended_for_good_does_not_start_again(void)
+{
+    begin_consumers(1, true);
+    (void)scene_do(0, "a", "stop?");
+    (void)scene_do(0, "b", "delete?");
+    CHECK_OK(troupe_inbox_entity_delete(scene.inboxes[0], troupe_entity(scene.kinds[0], "c"), PATIENCE_MS));
+    troupe_sim_sleep(scene.sim, 3000);
+
+    /* The others start once more, but are idle without a worker. */
+    seen.source = NONE;
+    scene.kind.idle_ms = 20000;
+    crash_and_restart();
+    CHECK_EQ_U64(scene_info(0).entities, KEYS - 3);
+    troupe_sim_sleep(scene.sim, 40000);
+
+    crash_and_restart();
+    CHECK_EQ_U64(scene_info(0).started, 0);
+    scene_end();
+}
+
+static void a_consumer_outlasts_an_hour_of_failing_starts(void)
+{
+    begin_consumers(1, true);
+    seen.bad_starts = UINT32_MAX;
+    crash_and_restart();
+    troupe_sim_sleep(scene.sim, 3600000);
+    CHECK_LT_U64(scene.starts, KEYS * 300);
+
+    seen.bad_starts = 0;
+    troupe_sim_sleep(scene.sim, 15000);
+    CHECK_EQ_U64(count_consumers(), KEYS);
+    scene_end();
+}
+
 static const check_case_t cases[] = {
     CHECK_CASE(a_failed_entity_is_replaced_without_mail),
     CHECK_CASE(replacements_slow_down_and_speed_up_again),
@@ -602,6 +731,12 @@ static const check_case_t cases[] = {
     CHECK_CASE(an_entity_with_work_of_its_own_starts_again_after_a_move),
     CHECK_CASE(a_save_in_stop_survives_a_move_and_a_restart),
     CHECK_CASE(a_due_timer_fires_after_a_restart_although_start_sets_it_again),
+    CHECK_CASE(an_entity_that_consumes_is_not_idle),
+    CHECK_CASE(a_consumer_starts_again_after_a_crash_of_its_server),
+    CHECK_CASE(a_consumer_starts_again_after_each_restart_of_the_only_server),
+    CHECK_CASE(many_consumers_of_one_shard_start_again_and_are_not_listed),
+    CHECK_CASE(a_consumer_that_has_ended_for_good_does_not_start_again),
+    CHECK_CASE(a_consumer_outlasts_an_hour_of_failing_starts),
 };
 
 CHECK_MAIN("simulator.own_work", cases)

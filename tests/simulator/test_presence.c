@@ -3,7 +3,7 @@
 
 /* Presence: lists and watches, on three servers and their guests. */
 
-#include <troupe/presence.h>
+#include <troupe/topics.h>
 
 #include "simulator/reconnecting.h"
 

@@ -3,7 +3,7 @@
 
 /* A received message of a contract can be sent on as it is, also to a history. A history's readers learn of its loss. */
 
-#include <troupe/async.h>
+#include <troupe/inbox.h>
 
 #include "load.troupe.h"
 #include "simulator/stage.h"
@@ -82,7 +82,8 @@ static troupe_err_t relay_receive(troupe_actor_t *self, void *state, const troup
     CHECK_OK(troupe_topic_publish(self, TOPIC, NULL, m->type, m->body, m->size));
     CHECK_OK(troupe_topic_publish(self, TOPIC, TROUPE_WITH(publish, .headers = &header, .headers_len = 1), m->type,
                                   m->body, m->size));
-    CHECK_OK(troupe_publish_committed(self, TOPIC, NULL, m->type, m->body, m->size));
+    CHECK_OK(troupe_topic_publish(self, TOPIC, TROUPE_WITH(publish, .to = TROUPE_TO_SUBSCRIBERS), m->type, m->body,
+                                  m->size));
     CHECK_OK(troupe_send(self, "/user/receiver", NULL, m->type, m->body, m->size));
     CHECK_OK(troupe_send_all(self, "/user/receiver", false, m->type, m->body, m->size));
     CHECK_OK(to.node == troupe_self(self).node ? troupe_tell_selection(self, "/user/rec*", m->type, m->body, m->size)
@@ -137,7 +138,7 @@ static void relay_on_a_thread(troupe_inbox_t *inbox, const troupe_message_t *m)
     CHECK_OK(troupe_port_publish_with(port, topic, NULL, m->type, m->body, m->size, 1000));
     CHECK_OK(troupe_port_publish_confirmed(port, topic, NULL, m->type, m->body, m->size, &published));
     CHECK_OK(troupe_inbox_tell(inbox, to, m->type, m->body, m->size, 1000));
-    CHECK_OK(troupe_inbox_tell_with_headers(inbox, to, headers, m, 1000));
+    CHECK_OK(troupe_inbox_tell_with_headers(inbox, to, headers, m->type, m->body, m->size, 1000));
     CHECK_OK(troupe_inbox_ask(inbox, to, m->type, m->body, m->size, 1000, &reply));
     troupe_letter_free(&reply);
     CHECK_OK(troupe_inbox_request(inbox, TOPIC, NULL, m->type, m->body, m->size, 1000, &reply, &len));

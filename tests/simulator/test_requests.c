@@ -102,8 +102,8 @@ static bool serve_letter(const troupe_letter_t *letter, void *inbox)
     serve(troupe_letter_time_left_ms(letter));
     const troupe_message_t *question = troupe_letter_message(letter);
     CHECK_FALSE(troupe_letter_answer(letter, NULL, NULL));
-    (void)!troupe_inbox_reply_with_headers(inbox, question->sender, (troupe_header_list_t){&header, 1}, question,
-                                           TIMEOUT_MS);
+    (void)!troupe_inbox_reply_with_headers(inbox, question->sender, (troupe_header_list_t){&header, 1}, question->type,
+                                           question->body, question->size, TIMEOUT_MS);
     return true;
 }
 
@@ -255,7 +255,7 @@ static troupe_err_t echo_receive(troupe_actor_t *self, void *state, const troupe
 {
     (void)state;
     if (message->type.id == TROUPE_TYPE_BYTES.id) {
-        return troupe_ask_fail(self, *(const troupe_ref_t *)message->body, TROUPE_EPERM);
+        return troupe_ask_refuse(self, *(const troupe_ref_t *)message->body, TROUPE_EPERM, NULL);
     }
     CHECK_LE_U64(troupe_time_left_ms(self), TIMEOUT_MS + 1);
     if (message->type.id == TROUPE_TYPE_TEXT.id) {
@@ -294,7 +294,7 @@ static troupe_err_t caller_init(troupe_actor_t *self, void *state, const void *a
     const troupe_ref_t last = troupe_ask_last(self);
     CHECK_OK(troupe_ask_cancel(self, last));
     CHECK_ERR(troupe_ask_cancel(self, last), TROUPE_ENOENT);
-    CHECK_ERR(troupe_ask_fail(self, troupe_self(self), TROUPE_EPERM), TROUPE_ENOENT);
+    CHECK_ERR(troupe_ask_refuse(self, troupe_self(self), TROUPE_EPERM, NULL), TROUPE_ENOENT);
     return TROUPE_OK;
 }
 

@@ -3,7 +3,7 @@
 
 /* The results of jobs: values, errors and states, through crashes, and until they expire. */
 
-#include <troupe/job.h>
+#include <troupe/durable.h>
 #include <troupe/store.h>
 #include <troupe/timer.h>
 
@@ -208,6 +208,64 @@ static void results_outlast_their_entries_and_expire(void)
     stage_end();
 }
 
+static constexpr uint64_t swept_len = 30000;
+static troupe_store_t real_store;
+static uint32_t sweeps;
+
+/* A sweep begins at the name that is all zeros. */
+static troupe_err_t read_and_count_sweeps(troupe_store_t *store, const troupe_store_query_t *queries, size_t len,
+                                          troupe_store_row_fn fn, void *context)
+{
+    for (size_t i = 0; i < len; i++) {
+        const troupe_store_row_t *from = &queries[i].from;
+        if (from->shard == TRP_STORE_RESULTS_SHARD && from->name.size > 0 &&
+            memcmp(from->name.data, zeros, from->name.size) == 0) {
+            sweeps++;
+        }
+    }
+    return real_store.read(store, queries, len, fn, context);
+}
+
+static troupe_err_t finish_at_once(const troupe_entry_t *entry, void *)
+{
+    return entry->seq == swept_len ? TROUPE_EEND : TROUPE_OK;
+}
+
+static void a_sweep_that_outlasts_its_pause_gets_no_second_one_beside_it(void)
+{
+    begin((troupe_consumer_options_t){.results = true, .result_age_ms = 300000});
+    troupe_producer_t *producer = NULL;
+    REQUIRE_OK(troupe_producer_open(stage_node(SERVER), TOPIC, 0, &producer));
+    for (uint64_t i = 0; i < swept_len; i++) {
+        REQUIRE_OK(troupe_producer_send(producer, TROUPE_TYPE_BYTES, "", 0, PATIENCE_MS));
+    }
+    REQUIRE_OK(troupe_producer_flush(producer, PATIENCE_MS, NULL));
+    troupe_producer_close(&producer);
+    REQUIRE_OK(troupe_consumer_run(stage_node(SERVER), &work.options, PATIENCE_MS, finish_at_once, NULL));
+
+    /* The first sweep comes a minute after the first result, and finds that none has expired. */
+    stage_sleep(200000);
+    REQUIRE_EQ_U64(stored_len(), swept_len);
+    real_store = *troupe_sim_store(stage.sim);
+    troupe_sim_store(stage.sim)->read = read_and_count_sweeps;
+    sweeps = 0;
+    REQUIRE_OK(troupe_sim_store_delay(stage.sim, SERVER, 2000));
+
+    /* The timer of the next sweep fires a minute after this one has begun. */
+    while (sweeps == 0) {
+        stage_sleep(1000);
+    }
+    stage_sleep(75000);
+    CHECK(stored_len() > 0);
+    CHECK_EQ_U64(sweeps, 1);
+
+    REQUIRE_OK(troupe_sim_store_delay(stage.sim, SERVER, 0));
+    stage_sleep(200000);
+    CHECK_EQ_U64(stored_len(), 0);
+    troupe_sim_store(stage.sim)->read = real_store.read;
+    stage_end();
+}
+
 static void results_go_with_their_consumer_or_topic(void)
 {
     begin(with_results);
@@ -284,12 +342,13 @@ static troupe_err_t actor_on_entry(const troupe_entry_t *entry, void *self)
     }
     if (entry->seq == 2) {
         const troupe_header_t header = {TROUPE_TEXT("unit"), TROUPE_TEXT("kg")};
-        return troupe_entry_set_result_with(entry, (troupe_header_list_t){&header, 1},
-                                            &(troupe_message_t){.type = TROUPE_TYPE_TEXT, .body = "7", .size = 1});
+        return troupe_entry_set_result_with(
+            entry, &(troupe_job_value_t){
+                       .headers = &header, .headers_len = 1, .type = TROUPE_TYPE_TEXT, .body = "7", .size = 1});
     }
     CHECK_OK(troupe_entry_keep(entry, &leases[entry->seq]));
-    return entry->seq == 3 ? troupe_consumer_tell_with(self, &work.options, leases[3], TROUPE_TYPE_TEXT, "told", 4)
-                           : TROUPE_OK;
+    const troupe_job_value_t told = {.type = TROUPE_TYPE_TEXT, .body = "told", .size = 4};
+    return entry->seq == 3 ? troupe_consumer_tell_with(self, &work.options, leases[3], &told) : TROUPE_OK;
 }
 
 static troupe_err_t actor_init(troupe_actor_t *self, void *state TRP_UNUSED, const void *args TRP_UNUSED)
@@ -338,8 +397,8 @@ static void actors_leases_and_inboxes_give_and_get_results(void)
     CHECK_EQ_STR(result_of(3, PATIENCE_MS), "done:told");
     stage_sleep(1000);
     CHECK_EQ_STR(awaited, "done:held");
-    CHECK_OK(troupe_consumer_settle_with(stage_node(GUEST), &work.options, leases[4], (troupe_header_list_t){0},
-                                         &(troupe_message_t){.type = TROUPE_TYPE_TEXT, .body = "late", .size = 4},
+    CHECK_OK(troupe_consumer_settle_with(stage_node(GUEST), &work.options, leases[4],
+                                         &(troupe_job_value_t){.type = TROUPE_TYPE_TEXT, .body = "late", .size = 4},
                                          PATIENCE_MS));
     CHECK_EQ_STR(result_of(4, 0), "done:late");
     troupe_inbox_t *inbox = stage_inbox(OTHER_GUEST, NULL);
@@ -356,6 +415,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(waiters_get_every_value_through_moves_and_crashes),
     CHECK_CASE(a_parked_or_resent_job_keeps_its_number),
     CHECK_CASE(results_outlast_their_entries_and_expire),
+    CHECK_CASE(a_sweep_that_outlasts_its_pause_gets_no_second_one_beside_it),
     CHECK_CASE(results_go_with_their_consumer_or_topic),
     CHECK_CASE(the_largest_values_arrive_and_a_larger_one_fails_its_job),
     CHECK_CASE(a_value_waits_for_room_in_a_full_store),

@@ -251,6 +251,41 @@ static void a_router_takes_back_no_routee_whose_node_has_crashed(void)
     stage_end();
 }
 
+static troupe_ref_t crowd[5000];
+
+static troupe_err_t crowd_receive(troupe_actor_t *, void *, const troupe_message_t *)
+{
+    scene.taken[0]++;
+    return TROUPE_OK;
+}
+
+static troupe_err_t crowd_owner_init(troupe_actor_t *self, void *, const void *)
+{
+    return troupe_router_spawn(
+        self,
+        TROUPE_WITH(router, .route = TROUPE_ROUTE_BROADCAST, .routees = crowd, .routees_len = TRP_ARRAY_LEN(crowd)),
+        &program.child);
+}
+
+static void a_router_takes_back_thousands_of_routees(void)
+{
+    static const troupe_behavior_t routee = {.receive = crowd_receive};
+    static const troupe_behavior_t owner = {.init = crowd_owner_init, .receive = crowd_receive};
+    begin(1);
+    for (size_t i = 0; i < TRP_ARRAY_LEN(crowd); i++) {
+        crowd[i] = stage_spawn(0, &routee, nullptr);
+    }
+    (void)stage_spawn(scene.guest, &owner, nullptr);
+    stage_sleep(1000);
+
+    (void)scene_outlive(PAUSED);
+    scene.taken[0] = 0;
+    REQUIRE_OK(stage_tell(0, program.child, 0));
+    stage_sleep(1000);
+    CHECK_EQ_U64(scene.taken[0], TRP_ARRAY_LEN(crowd));
+    stage_end();
+}
+
 static troupe_err_t foreman_init(troupe_actor_t *self, void *state TRP_UNUSED, const void *args TRP_UNUSED)
 {
     return troupe_router_spawn(self,
@@ -490,6 +525,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_publish_that_has_waited_finds_the_subscriptions_of_slow_guests),
     CHECK_CASE(a_reader_of_a_history_catches_up_without_a_further_entry),
     CHECK_CASE(a_router_takes_back_its_routee_even_if_its_owner_adds_it_too),
+    CHECK_CASE(a_router_takes_back_thousands_of_routees),
     CHECK_CASE(a_router_takes_back_no_routee_whose_node_has_crashed),
     CHECK_CASE(a_servers_router_takes_back_a_guests_actor_and_the_guest_warns_of_the_watch),
     CHECK_CASE(a_service_is_found_again_and_a_session_begins_anew),

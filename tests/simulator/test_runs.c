@@ -35,6 +35,7 @@ static struct {
     troupe_type_t type;
     size_t size;
     uint32_t uses;     /* Not 0: it publishes so often to each of many names. */
+    bool is_thread;    /* It does so through a port. */
     uint64_t names[2]; /* Interned on each node in the end. */
 } sender;
 
@@ -129,6 +130,7 @@ static void start(size_t size)
     sender.type = TROUPE_TYPE_BYTES;
     sender.size = size;
     sender.uses = 0;
+    sender.is_thread = false;
 }
 
 static void spawn(receiver_t *receiver, uint32_t dispatcher)
@@ -144,6 +146,21 @@ static void spawn(receiver_t *receiver, uint32_t dispatcher)
     REQUIRE_OK(troupe_node_spawn(troupe_sim_node(sim, 1), &behavior, &options, &receiver->ref));
 }
 
+static void sender_run(troupe_node_t *node, void *)
+{
+    troupe_port_t *port = nullptr;
+    REQUIRE_OK(troupe_port_open(node, &port));
+
+    for (uint32_t i = 0; i < SENT; i++) {
+        char name[16];
+        uint8_t body[BODY_MAX];
+        (void)snprintf(name, sizeof(name), "once.%u", i / sender.uses);
+        fill(body, i);
+        CHECK_OK(troupe_port_publish(port, name, sender.type, body, sender.size, 5000));
+    }
+    troupe_port_close(&port);
+}
+
 /* Sends all, ends the simulation, and returns the drops of the receiving node. */
 static uint64_t send_all(void)
 {
@@ -152,7 +169,11 @@ static uint64_t send_all(void)
     troupe_stats_t stats = {.size = sizeof(stats)};
     uint64_t dropped = 0;
     troupe_sim_sleep(sim, 1000);
-    REQUIRE_OK(troupe_node_spawn(troupe_sim_node(sim, 0), &behavior, NULL, NULL));
+    if (sender.is_thread) {
+        REQUIRE_OK(troupe_sim_thread(sim, 0, sender_run, nullptr));
+    } else {
+        REQUIRE_OK(troupe_node_spawn(troupe_sim_node(sim, 0), &behavior, NULL, NULL));
+    }
     troupe_sim_sleep(sim, 5000);
     REQUIRE_OK(troupe_node_stats(troupe_sim_node(sim, 1), 5000, &stats));
     for (size_t i = 0; i < TROUPE_DROP_LEN; i++) {
@@ -228,11 +249,13 @@ static void each_message_of_a_run_without_a_receiver_is_counted(void)
 
 static void a_name_is_interned_at_its_second_use(void)
 {
-    for (uint32_t uses = 1; uses <= 3; uses++) {
+    for (uint32_t round = 0; round < 6; round++) {
+        const uint32_t uses = 1 + round / 2;
         receiver_t receiver = {.pattern = "once.*"};
         start(32);
         spawn(&receiver, 1);
         sender.uses = uses;
+        sender.is_thread = round % 2 == 1;
         CHECK_EQ_U64(send_all(), 0);
         CHECK_EQ_U64(receiver.received, SENT);
         CHECK_EQ_U64(sender.names[0] >= SENT / uses, uses > 1);

@@ -3,7 +3,7 @@
 
 /* Schedules: each due time appends once, through crashes and moves, whoever sets the schedule again. */
 
-#include <troupe/schedule.h>
+#include <troupe/durable.h>
 
 #include "simulator/workers.h"
 

@@ -91,7 +91,7 @@ static void a_rate_limiter_keeps_its_back_pressure(void)
         .size = sizeof(limiter), .init = wake_up_later, .receive = limiter_receive};
     static const struct run runs[] = {
         {BY_PERIODIC_TIMER, .period_ms = 1000}, {BY_PERIODIC_TIMER, .period_ms = 5000}, {BY_TIMER, .period_ms = 2000},
-        {BY_SLEEP, .period_ms = 1000},          {BY_OFFLOAD, .period_ms = 1000},
+        {BY_SLEEP, .period_ms = 1000},          {BY_OFFLOAD, .period_ms = 1000},        {BY_OFFLOAD, .period_ms = 4000},
     };
     for (size_t i = 0; i < TRP_ARRAY_LEN(runs); i++) {
         run = runs[i];

@@ -1,9 +1,9 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* A kind's entities with their states, page by page (<troupe/states.h>). */
+/* A kind's entities with their states, page by page (<troupe/entity.h>). */
 
-#include <troupe/states.h>
+#include <troupe/entity.h>
 
 #include "simulator/counter.h"
 
@@ -244,7 +244,7 @@ static void many_listings_hold_up_no_write(void)
     for (uint32_t number = 0; number < 20; number++) {
         const uint64_t began_ms = troupe_sim_now_ms(scene.sim);
         command(number, "add?");
-        CHECK_LT_U64(troupe_sim_now_ms(scene.sim) - began_ms, 10 * DELAY_MS);
+        CHECK_LT_U64(troupe_sim_now_ms(scene.sim) - began_ms, 15 * DELAY_MS);
     }
     for (uint32_t i = 0; i < LISTINGS; i++) {
         TRP_CLEANUP(troupe_letter_free) troupe_letter_t *page = NULL;

@@ -3,10 +3,13 @@
 
 /* A stop returns an error if it has lost mail, returns none if it has not, and warns of what it cannot know. */
 
-#include <troupe/async.h>
 #include <troupe/entity.h>
+#include <troupe/inbox.h>
 
+#include "actor/api/actor.h"
+#include "actor/api/threads.h"
 #include "node/node_private.h"
+#include "node/shutdown.h"
 #include "simulator/stage.h"
 
 enum { SOURCE, TARGET, OWN, NODES };
@@ -417,16 +420,16 @@ static troupe_inbox_t **read_jobs(uint32_t len)
     return &stage.inboxes[0];
 }
 
-static void a_stop_warns_of_the_jobs_that_the_last_worker_has_not_read(void)
+static void a_stop_fails_for_the_jobs_that_the_last_worker_has_not_read(void)
 {
     troupe_inbox_close(read_jobs(5));
     stage_sleep(1000);
-    CHECK_OK(stop());
+    CHECK_ERR(stop(), TROUPE_ETIMEOUT);
     CHECK(has_warned("node.jobs_lost count=95 "));
     stage_end();
 
     (void)read_jobs(5);
-    CHECK_OK(stop());
+    CHECK_ERR(stop(), TROUPE_ETIMEOUT);
     CHECK(has_warned("node.jobs_unread count=95"));
     stage_end();
 
@@ -434,6 +437,65 @@ static void a_stop_warns_of_the_jobs_that_the_last_worker_has_not_read(void)
     CHECK_OK(stop());
     CHECK(!has_warned("node."));
     stage_end();
+}
+
+static void only_the_jobs_among_unread_letters_fail_the_stop(void)
+{
+    for (uint32_t unread = 0; unread < 2; unread++) {
+        troupe_inbox_t *inbox = *read_jobs(TELLS - unread);
+        REQUIRE_OK(troupe_inbox_subscribe(inbox, "ticks", TROUPE_WITH(subscribe, .cluster = true)));
+        REQUIRE_OK(stage_publish(SOURCE, "ticks", 100));
+        REQUIRE_OK(stage_tell(SOURCE, troupe_inbox_ref(inbox), 100));
+        stage_sleep(500);
+
+        CHECK_ERR(stop(), unread > 0 ? TROUPE_ETIMEOUT : TROUPE_OK);
+        CHECK(unread > 0 ? has_warned("node.jobs_unread count=1") : !has_warned("node."));
+        stage_end();
+    }
+}
+
+static void an_unread_job_with_a_key_fails_the_stop(void)
+{
+    troupe_topic_t topic;
+    begin((struct results_scene){0});
+    REQUIRE_OK(troupe_inbox_subscribe(stage_inbox(OWN, nullptr), "jobs",
+                                      TROUPE_WITH(subscribe, .group = "workers", .cluster = true)));
+    REQUIRE_OK(troupe_topic_open(stage_node(SOURCE), "jobs", strlen("jobs"), nullptr, &topic));
+    REQUIRE_OK(troupe_port_publish_with(stage.ports[SOURCE], topic,
+                                        TROUPE_WITH(publish, .routing = TROUPE_ROUTING_HASH, .key = 7),
+                                        TROUPE_TYPE_BYTES, "", 0, 1000));
+    stage_sleep(500);
+
+    CHECK_ERR(stop(), TROUPE_ETIMEOUT);
+    CHECK(has_warned("node.jobs_unread count=1"));
+    stage_end();
+}
+
+/* The worker's inbox stands for that of `troupe sub --group`. */
+static troupe_err_t serve_a_command(troupe_actor_t *self, const void *, troupe_ref_t *)
+{
+    trp_cell_set_command(self);
+    return TROUPE_OK;
+}
+
+static void a_job_that_arrives_after_the_last_worker_fails_only_the_stop_of_its_program(void)
+{
+    for (uint32_t is_command = 0; is_command < 2; is_command++) {
+        begin((struct results_scene){0});
+        troupe_inbox_t *inbox = stage_inbox(OWN, nullptr);
+        REQUIRE_OK(is_command ? trp_inbox_spawn(inbox, serve_a_command, nullptr, nullptr) : TROUPE_OK);
+        REQUIRE_OK(troupe_inbox_subscribe(inbox, "jobs", TROUPE_WITH(subscribe, .group = "workers", .cluster = true)));
+
+        REQUIRE_OK(troupe_sim_delay(stage.sim, SOURCE, OWN, 200));
+        REQUIRE_OK(stage_publish(SOURCE, "jobs", 1));
+        stage_sleep(50);
+        troupe_inbox_close(&stage.inboxes[0]);
+        stage_sleep(2000);
+
+        CHECK_ERR(stop(), is_command ? TROUPE_OK : TROUPE_ETIMEOUT);
+        CHECK(has_warned("node.jobs_lost count=1 "));
+        stage_end();
+    }
 }
 
 /* ---- open asks ------------------------------------------------------------------------------- */
@@ -622,7 +684,88 @@ static void publishes_that_a_stop_finds_in_their_port_have_no_subscriber(void)
     }
 }
 
+/* ---- a slowed port --------------------------------------------------------------------------- */
+
+static troupe_err_t join_feeds(troupe_actor_t *self, void *, const void *args)
+{
+    const char *group = *(const char *const *)args;
+    return troupe_topic_subscribe(self, "feed.*", TROUPE_WITH(subscribe, .group = group, .no_ack = true));
+}
+
+/* Floods a slow link, so that the last publishes wait in the port. `group` may be NULL. */
+static void fill_port(const char *group)
+{
+    static const troupe_behavior_t subscriber = {.init = join_feeds, .receive = count};
+    begin((struct results_scene){0});
+    REQUIRE_OK(troupe_node_spawn(stage_node(TARGET), &subscriber,
+                                 TROUPE_WITH(spawn, .args = &group, .args_size = sizeof(group)), nullptr));
+    stage_sleep(1000);
+    REQUIRE_OK(troupe_sim_bandwidth(stage.sim, OWN, TARGET, 12000000));
+
+    for (; scene.sent < 6000; scene.sent++) {
+        REQUIRE_OK(stage_publish(OWN, scene.sent % 2 == 0 ? "feed.even" : "feed.odd", 10000));
+        REQUIRE_OK(stage_publish(OWN, "unwanted", 1));
+    }
+}
+
+static bool has_lost_the_rest(void)
+{
+    char record[64];
+    (void)snprintf(record, sizeof(record), "node.tells_lost count=%u ", (unsigned)(scene.sent - scene.got));
+    return has_warned(record);
+}
+
+static void a_stop_fails_if_the_receiver_has_left_while_publishes_waited_in_a_port(void)
+{
+    static const char *const groups[] = {nullptr, "workers"};
+    for (size_t i = 0; i < TRP_ARRAY_LEN(groups); i++) {
+        fill_port(groups[i]);
+        CHECK_OK(troupe_node_stop(stage_node(TARGET), TROUPE_STOP_DEFAULT));
+        REQUIRE(scene.got < scene.sent);
+        CHECK_ERR(stop(), TROUPE_ETIMEOUT);
+        CHECK(has_lost_the_rest());
+        stage_end();
+    }
+}
+
+static void after_a_signal_the_earlier_loss_of_a_port_is_only_logged(void)
+{
+    fill_port(nullptr);
+    CHECK_OK(troupe_node_stop(stage_node(TARGET), TROUPE_STOP_DEFAULT));
+    stage_sleep(10000);
+
+    trp_node_accept_logged_losses(trp_node_of(stage_node(OWN)));
+    CHECK(has_lost_the_rest());
+    CHECK_OK(stop());
+    stage_end();
+}
+
+static void publishes_after_the_receiver_has_left_are_no_loss_of_a_port_that_was_slowed(void)
+{
+    fill_port(nullptr);
+    REQUIRE_OK(troupe_port_flush(stage.ports[OWN], 60000));
+    CHECK_OK(troupe_node_stop(stage_node(TARGET), TROUPE_STOP_DEFAULT));
+    CHECK_EQ_U64(scene.got, scene.sent);
+
+    REQUIRE_OK(stage_publish(OWN, "feed.even", 1));
+    CHECK_OK(stop());
+    stage_end();
+}
+
+static void a_stop_without_time_reports_the_publishes_that_it_leaves_in_a_port(void)
+{
+    fill_port(nullptr);
+    stage.warnings[0] = '\0';
+    CHECK_ERR(troupe_node_stop(stage_node(OWN), 0), TROUPE_ETIMEOUT);
+    CHECK(has_warned("node.tells_lost"));
+    stage_end();
+}
+
 static const check_case_t cases[] = {
+    CHECK_CASE(a_stop_fails_if_the_receiver_has_left_while_publishes_waited_in_a_port),
+    CHECK_CASE(after_a_signal_the_earlier_loss_of_a_port_is_only_logged),
+    CHECK_CASE(publishes_after_the_receiver_has_left_are_no_loss_of_a_port_that_was_slowed),
+    CHECK_CASE(a_stop_without_time_reports_the_publishes_that_it_leaves_in_a_port),
     CHECK_CASE(beside_a_silent_owner_a_stop_loses_mail_only_if_a_tell_waits_for_it),
     CHECK_CASE(a_stop_that_cuts_off_an_arriving_body_has_lost_mail),
     CHECK_CASE(a_default_stop_waits_for_the_publishes_on_a_slow_link),
@@ -640,7 +783,10 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_bulk_load_leaves_a_backlog_that_a_stop_can_finish),
     CHECK_CASE(a_stop_names_the_busy_actor_that_it_gives_up),
     CHECK_CASE(a_stop_does_not_warn_of_an_entity_that_others_keep_busy),
-    CHECK_CASE(a_stop_warns_of_the_jobs_that_the_last_worker_has_not_read),
+    CHECK_CASE(a_stop_fails_for_the_jobs_that_the_last_worker_has_not_read),
+    CHECK_CASE(only_the_jobs_among_unread_letters_fail_the_stop),
+    CHECK_CASE(an_unread_job_with_a_key_fails_the_stop),
+    CHECK_CASE(a_job_that_arrives_after_the_last_worker_fails_only_the_stop_of_its_program),
     CHECK_CASE(a_stop_answers_the_open_asks_of_all_inboxes),
     CHECK_CASE(a_node_that_is_downed_answers_an_inboxs_own_asks),
     CHECK_CASE(whoever_keeps_a_question_can_learn_that_its_ask_has_ended),

@@ -136,14 +136,12 @@ static void large_states_after_many_small_ones_are_loaded_in_steps(void)
 }
 
 /* The counts that an export gives, for the keys "0" to "99". */
-typedef struct export
-{
+typedef struct export {
     uint64_t counts[100];
     uint64_t seqs[100];
     uint32_t states;
     bool compacts; /* At the first event, the entity moves on and removes its events. */
-}
-export_t;
+} export_t;
 
 static troupe_err_t replay_row(void *user, const troupe_store_row_t *row)
 {

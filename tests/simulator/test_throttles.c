@@ -3,7 +3,7 @@
 
 /* Senders remember that no throttle limits a topic, and dispatchers that a channel is idle. Neither may miss a change. */
 
-#include <troupe/async.h>
+#include <troupe/inbox.h>
 
 #include "actor/flow/notice.h"
 #include "actor/flow/sender/throttle.h"

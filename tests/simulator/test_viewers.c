@@ -269,11 +269,12 @@ static void a_priority_topic_passes_the_full_queue(void)
     troupe_inbox_t *alarms = view("alarm", &latest);
     fill_without_viewers();
     const uint64_t refused = refusals();
+    const uint64_t dropped = drops(TROUPE_DROP_SLOW_SUBSCRIBER);
     publish("alarm");
     publish("alarm");
     stage_sleep(SETTLE_MS);
     CHECK_EQ_U64(refusals(), refused); /* The retries of the last price do not count either. */
-    CHECK_EQ_U64(drops(TROUPE_DROP_SLOW_SUBSCRIBER), 0);
+    CHECK_EQ_U64(drops(TROUPE_DROP_SLOW_SUBSCRIBER), dropped);
     CHECK_EQ_U64(take(alarms).len, 1);
     stage_end();
 }
@@ -426,8 +427,8 @@ static void the_memory_bounds_the_values_that_never_wait(void)
     scene.never_wait = true;
     CHECK(publish_topics(400));
     settle();
-    CHECK_GT_U64(drops(TROUPE_DROP_LINK_QUEUE_FULL), 0);
-    CHECK_EQ_U64(take(viewer).len + drops(TROUPE_DROP_LINK_QUEUE_FULL), scene.sent);
+    CHECK_GT_U64(drops(TROUPE_DROP_SLOW_SUBSCRIBER), 0);
+    CHECK_EQ_U64(take(viewer).len + drops(TROUPE_DROP_SLOW_SUBSCRIBER), scene.sent);
     stage_end();
 }
 

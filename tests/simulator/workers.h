@@ -9,7 +9,7 @@
 
 #include <stdio.h>
 
-#include <troupe/abort.h>
+#include <troupe/actor.h>
 #include <troupe/durable.h>
 
 #include "simulator/stage.h"

@@ -369,15 +369,23 @@ def keys_answer_on_all_nodes_while_a_link_is_cut():
         cluster.check()
 
 
-def either_node_of_two_carries_on_with_the_lease():
-    with Cluster(size=2, **LEASE) as cluster:
+def lose_either_node_of_two(strategy):
+    with Cluster(size=2, **{"cluster.split_brain": strategy}) as cluster:
         for node, other in (cluster.nodes, cluster.nodes[::-1]):
             clients = uids_of([other])
             for fault in (kill, pause):  # A paused process closes no connection, like a machine without power.
                 with fault(cluster, node):
-                    measure_wait(cluster, f"node {node.index} of two dies ({fault.__name__}), with lease", clients, 10)
+                    measure_wait(cluster, f"node {node.index} of two dies ({fault.__name__}), {strategy}", clients, 10)
                 cluster.recover()
         cluster.check()
+
+
+def either_node_of_two_carries_on():
+    lose_either_node_of_two("keep-majority")
+
+
+def either_node_of_two_carries_on_with_the_lease():
+    lose_either_node_of_two("lease")
 
 
 def one_node_of_three_carries_on_with_the_lease():
@@ -566,6 +574,7 @@ if __name__ == "__main__":
         keys_answer_on_all_nodes_while_a_link_is_cut,
         writes_resume_by_option_after_a_failover_to_a_lagging_standby,
         writes_resume_after_a_promotion_behind_pgbouncer,
+        either_node_of_two_carries_on,
         either_node_of_two_carries_on_with_the_lease,
         one_node_of_three_carries_on_with_the_lease,
         a_holder_that_stalls_in_its_renewal_does_not_block_the_lease,

@@ -22,12 +22,8 @@
 #include <stdint.h>
 
 #include <troupe/actor.h>
-#include <troupe/ask.h>
-#include <troupe/events.h>
 #include <troupe/inbox.h>
-#include <troupe/offload.h>
-#include <troupe/router.h>
-#include <troupe/stats.h>
+#include <troupe/monitor.h>
 #include <troupe/timer.h>
 
 #include "actor/runtime.h"

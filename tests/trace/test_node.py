@@ -280,7 +280,7 @@ def the_log_has_the_path_and_the_reason_of_a_refusal() -> None:
 
 
 def an_answer_is_read_whole_however_it_is_framed_and_split() -> None:
-    body = '{"partialSuccess":\r\n0\r\n\r\n{"rejectedSpans":"1"}}'  # Its middle looks like a last chunk.
+    body = '{"a":\r\n0\r\n\r\n,"partialSuccess":{"rejectedSpans":1}}'  # Its middle looks like a last chunk.
     chunks = "".join(f"1;a=b\r\n{letter}\r\n" for letter in body) + "00\r\nTrailer: x\r\n\r\n"
     good = "HTTP/1.1 200 OK\r\n"
     lasting = [good + with_length(body), good + chunked(body), good + "Transfer-Encoding: chunked\r\n\r\n" + chunks,

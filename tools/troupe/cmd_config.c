@@ -8,7 +8,7 @@
 #include <string.h>
 
 #include <cjson/cJSON.h>
-#include <troupe/config.h>
+#include <troupe/main.h>
 
 #include "allocation.h"
 #include "base/text.h"

@@ -70,7 +70,7 @@ static cJSON *entities_print_page(trp_view_t frame, uint64_t *left)
     if (array == NULL) {
         return cJSON_ParseWithLength(text, frame.size);
     }
-    for (const char *row = array + 1; row<last && * left> 0; --*left) {
+    for (const char *row = array + 1; row < last && *left > 0; --*left) {
         const char *end = memchr(row, '\n', (size_t)(last + 1 - row));
         print_json_text(row, (size_t)(end - row));
         putchar('\n');

@@ -3,6 +3,7 @@
 
 /* The actions of `troupe durable` for results and schedules. */
 
+#include <ctype.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -27,14 +28,28 @@ static troupe_err_t jobs_parse_seq(const char *text, uint64_t *ret_seq)
 static troupe_err_t jobs_parse_date(const char *text, uint64_t *ret_ms)
 {
     struct tm date = {0};
-    const char *end = strptime(text, "%Y-%m-%dT%H:%M:%S%z", &date);
+    const char *rest = strptime(text, "%Y-%m-%dT%H:%M:%S", &date);
+    if (rest == nullptr) {
+        return TROUPE_EINVAL;
+    }
+
+    uint64_t fraction_ms = 0;
+    if (rest[0] == '.' && isdigit((unsigned char)rest[1])) {
+        rest++;
+        for (uint64_t digit_ms = 100; isdigit((unsigned char)*rest); digit_ms /= 10) {
+            fraction_ms += digit_ms * (uint64_t)(*rest - '0');
+            rest++;
+        }
+    }
+
+    const char *end = strptime(rest, "%z", &date);
     const long offset_s = date.tm_gmtoff;
     const int month = date.tm_mon;
     const time_t time_s = timegm(&date) - offset_s;
     if (end == NULL || *end != '\0' || date.tm_mon != month || time_s <= 0) {
         return TROUPE_EINVAL;
     }
-    *ret_ms = 1000 * (uint64_t)time_s;
+    *ret_ms = 1000 * (uint64_t)time_s + fraction_ms;
     return TROUPE_OK;
 }
 

@@ -103,6 +103,8 @@ static const tool_flag_t tool_pub_flags[] = {
     {TOOL_FLAG_BOOL, "subscribers", "", "only to the plain subscribers, and to no group"},
     {TOOL_FLAG_BOOL, "confirm", "", "wait for how many took it"},
     {TOOL_FLAG_MS, "wait", "MS", "wait this long for a subscriber"},
+    {TOOL_FLAG_BOOL, "retain", "", "the node keeps it as the topic's last value"},
+    {TOOL_FLAG_BOOL, "clear", "", "remove the topic's last value, on all nodes"},
     {TOOL_FLAG_BOOL, "durable", "", "store it in the durable topic, and print its number"},
     {TOOL_FLAG_TEXT, "id", "ID", "with --durable: store it only once within an hour"},
     {TOOL_FLAG_TEXT, "key", "KEY", "with --durable: workers get the entries of one key in turn"},
@@ -115,6 +117,8 @@ static const tool_flag_t tool_pub_flags[] = {
 static const tool_flag_t tool_sub_flags[] = {
     {TOOL_FLAG_TEXT, "group", "NAME", "subscribe as a member of this group"},
     {TOOL_FLAG_TEXT, "consumer", "NAME", "read the durable topic as a worker of this consumer"},
+    {TOOL_FLAG_BOOL, "last", "", "also print the last value of each topic"},
+    {TOOL_FLAG_BOOL, "once", "", "with --last: end after the values, and fail if some may be missing"},
     {TOOL_FLAG_BOOL, "pattern", "", "refuse a TOPIC that is no valid pattern"},
     {TOOL_FLAG_BOOL, "hex", "", "TOPIC is in hexadecimal"},
     {TOOL_FLAG_BOOL, "drop", "", "lose messages rather than slow the publishers, as on a terminal"},
@@ -168,10 +172,7 @@ static const tool_flag_t tool_reply_flags[] = {
     {TOOL_FLAG_END, "", "", ""},
 };
 
-#define TOOL_KEY_FLAG                                                                                                  \
-    {                                                                                                                  \
-        TOOL_FLAG_TEXT, "key", "KEY", "ACTOR is a kind, and this is its entity; '': a singleton"                       \
-    }
+#define TOOL_KEY_FLAG {TOOL_FLAG_TEXT, "key", "KEY", "ACTOR is a kind, and this is its entity; '': a singleton"}
 
 static const tool_flag_t tool_tell_flags[] = {
     TOOL_KEY_FLAG,

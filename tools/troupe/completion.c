@@ -6,7 +6,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include <troupe/config.h>
+#include <troupe/main.h>
 
 #include "tool.h"
 

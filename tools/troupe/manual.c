@@ -6,7 +6,7 @@
 #include <ctype.h>
 #include <stdio.h>
 
-#include <troupe/config.h>
+#include <troupe/main.h>
 #include <troupe/version.h>
 
 #include "tool.h"

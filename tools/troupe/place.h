@@ -7,7 +7,7 @@
 #define TROUPE_TOOL_PLACE_H
 
 #include <troupe/call.h>
-#include <troupe/client.h>
+#include <troupe/gateway.h>
 
 #include "tool.h"
 
@@ -18,9 +18,7 @@
         {TOOL_FLAG_TEXT, "certificate-file", "FILE", "TLS: your own certificate"},                                     \
         {TOOL_FLAG_TEXT, "key-file", "FILE", "TLS: and its key"},                                                      \
         {TOOL_FLAG_TEXT, "crl-file", "FILE", "TLS: certificates that were revoked"},                                   \
-    {                                                                                                                  \
-        TOOL_FLAG_TEXT, "server-name", "NAME", "TLS: whose certificate it must be; without it the address's host"      \
-    }
+        {TOOL_FLAG_TEXT, "server-name", "NAME", "TLS: whose certificate it must be; without it the address's host"}
 
 typedef struct tool_place {
     troupe_proxy_options_t where; /* Points to `tls`; without an address when --at wasn't given. */

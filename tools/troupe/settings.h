@@ -6,7 +6,7 @@
 #ifndef TROUPE_TOOL_SETTINGS_H
 #define TROUPE_TOOL_SETTINGS_H
 
-#include <troupe/config.h>
+#include <troupe/main.h>
 
 #include "tool.h"
 

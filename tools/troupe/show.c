@@ -94,6 +94,12 @@ tool_exit_t tool_show_join(tool_client_t *client, cJSON *first)
     return TOOL_OK;
 }
 
+static bool show_is_cleared(const cJSON *reply)
+{
+    const char *type = cJSON_GetStringValue(cJSON_GetObjectItemCaseSensitive(reply, "type"));
+    return type != nullptr && strcmp(type, TOOL_CLEARED_TYPE_NAME) == 0;
+}
+
 bool tool_show_message(const tool_show_t *show, cJSON *reply)
 {
     const cJSON *lost = cJSON_GetObjectItemCaseSensitive(reply, "lost_before");
@@ -124,6 +130,10 @@ bool tool_show_message(const tool_show_t *show, cJSON *reply)
     } else if (show->is_raw) {
         print_raw(reply, "body");
         (void)fputs(is_complete && show->has_newline ? "\n" : "", stdout);
+    } else if (show_is_cleared(reply)) {
+        char *topic = print_cell(reply, "topic");
+        printf("%s is cleared\n", topic);
+        free(topic);
     } else {
         show_pair(reply, "topic", "body");
     }

@@ -10,6 +10,8 @@
 
 #include "client.h"
 
+#define TOOL_CLEARED_TYPE_NAME "troupe.cleared"
+
 /* The form that the command's flags choose. */
 typedef struct tool_show {
     bool is_json;

@@ -9,6 +9,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
+#include "base/attr.h"
 #include "node/program/program.h"
 
 /* Documented in docs/reference/commands.md; scripts rely on them. */
@@ -124,7 +125,7 @@ void tool_write_bash_completion(void);
 void tool_write_zsh_completion(void);
 
 /* Words on standard error, after "troupe: ". */
-void tool_complain(const char *format, ...) __attribute__((format(printf, 1, 2)));
+void tool_complain(const char *format, ...) TRP_PRINTF(1, 2);
 
 /* The commands, by file. */
 tool_exit_t tool_run_node(const tool_args_t *args);

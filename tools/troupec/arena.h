@@ -10,6 +10,7 @@
 #define TROUPEC_ARENA_H
 
 #include "base/arena.h"
+#include "base/attr.h"
 
 /* Zeroed and aligned for any type; never NULL. */
 void *trc_arena_take(trp_arena_t *arena, size_t size);
@@ -18,6 +19,6 @@ void *trc_arena_take(trp_arena_t *arena, size_t size);
 char *trc_arena_text(trp_arena_t *arena, const char *text, size_t size);
 
 /* As printf, into the arena. */
-char *trc_arena_format(trp_arena_t *arena, const char *format, ...) __attribute__((format(printf, 2, 3)));
+char *trc_arena_format(trp_arena_t *arena, const char *format, ...) TRP_PRINTF(2, 3);
 
 #endif

@@ -5,7 +5,7 @@
 
 #include <string.h>
 
-#include <troupe/ref.h>
+#include <troupe/actor.h>
 
 const trc_builtin_t trc_builtins[TRC_BUILTINS_LEN] = {
     {"bool", TROUPE_VALUE_BOOL, "bool", sizeof(bool)},

@@ -10,7 +10,7 @@
 
 #include <stdint.h>
 
-#include <troupe/layout.h>
+#include <troupe/contract.h>
 
 typedef struct trc_builtin {
     const char *name;

@@ -30,6 +30,7 @@ typedef struct trc_arguments {
     const char *out;     /* --out; NULL: not given. */
     const char *depfile; /* --depfile */
     bool is_check;       /* --check */
+    bool is_nats;        /* --nats */
     bool is_cpp;         /* --cpp */
 } trc_arguments_t;
 
@@ -52,6 +53,7 @@ trc_exit_t trc_command_fmt(const trc_arguments_t *arguments);
 trc_exit_t trc_command_check(const trc_arguments_t *arguments);
 trc_exit_t trc_command_json(const trc_arguments_t *arguments);
 trc_exit_t trc_command_describe(const trc_arguments_t *arguments);
+trc_exit_t trc_command_py(const trc_arguments_t *arguments);
 trc_exit_t trc_command_c(const trc_arguments_t *arguments);
 trc_exit_t trc_command_ts(const trc_arguments_t *arguments);
 

@@ -92,10 +92,18 @@ static bool command_c_write(trc_session_t *session, const trc_arguments_t *argum
 static bool command_c_write_ts(trc_session_t *session, const trc_arguments_t *arguments, const trc_contract_t *contract,
                                trc_out_t *depfile)
 {
-    const char *path = trc_arena_format(&session->arena, "%s.d.ts", command_c_base(session, arguments, contract));
+    const char *path = trc_arena_format(&session->arena, "%s.%s", command_c_base(session, arguments, contract),
+                                        arguments->is_nats ? "mts" : "d.ts");
     trc_out_t out;
     trc_out_init(&out);
-    trc_generate_ts(&(trc_generator_t){session, contract, &out}, arguments->exposed, arguments->exposed_len);
+
+    trc_generator_t generator = {.session = session, .contract = contract, .out = &out};
+    if (arguments->is_nats) {
+        trc_generate_ts_nats(&generator, arguments->exposed, arguments->exposed_len);
+    } else {
+        trc_generate_ts(&generator, arguments->exposed, arguments->exposed_len);
+    }
+
     trc_out_put(depfile, path);
     const bool is_good = session->report.len == 0 && command_c_save(session, &out, path);
     trc_out_fini(&out);
@@ -139,7 +147,28 @@ trc_exit_t trc_command_c(const trc_arguments_t *arguments)
     return command_c_run(arguments, command_c_write);
 }
 
+/* Returns what is wrong with the flags of a service or a topic, or NULL. */
+static const char *command_c_check_exposed(const trc_exposed_t *exposed, bool is_nats)
+{
+    if (!is_nats) {
+        return exposed->reply != nullptr ? "--reply needs --nats" : nullptr;
+    }
+    if (exposed->name != nullptr || exposed->key_member != nullptr) {
+        return "--name, --key-member and --action describe a hub, and do not go with --nats";
+    }
+    return exposed->topic != nullptr && exposed->message == nullptr ? "with --nats, each --topic needs --message"
+                                                                    : nullptr;
+}
+
 trc_exit_t trc_command_ts(const trc_arguments_t *arguments)
 {
+    for (size_t i = 0; i < arguments->exposed_len; i++) {
+        const char *problem = command_c_check_exposed(&arguments->exposed[i], arguments->is_nats);
+        if (problem != nullptr) {
+            (void)fprintf(stderr, "troupec ts: %s\n", problem);
+            return TRC_EXIT_USAGE;
+        }
+    }
+
     return command_c_run(arguments, command_c_write_ts);
 }

@@ -192,7 +192,7 @@ static void servant_make(trc_generator_t *generator, const char *name, bool has_
     trc_out_t *out = generator->out;
     trc_out_put(out, "\n");
     trc_generate_servant_head(generator, name, "");
-    trc_out_put(out, "{\n    troupe_servant_t servant = {.size = sizeof(servant)};\n");
+    trc_out_put(out, "{\n    troupe_servant_t servant = {0};\n");
     trc_out_format(out, "    servant.service = &%s_service;\n", name);
     if (has_methods) {
         trc_out_format(out, "    servant.functions = %s_functions;\n", name);

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The source of a contract: the constant tables that <troupe/layout.h> describes. */
+/* The source of a contract: the constant tables that <troupe/contract.h> describes. */
 
 #include <string.h>
 

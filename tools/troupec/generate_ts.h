@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The generator of TypeScript declarations, which describe what a hub sends and accepts.
+/* The generator of TypeScript: declarations of what a hub sends and accepts, or a client for the NATS listener.
  *
  * Thread rule: works on its session. */
 
@@ -18,9 +18,11 @@ typedef struct trc_exposed {
     const char *methods;
     const char *key_member;
     const char *message;
+    const char *reply;
 } trc_exposed_t;
 
 /* Names that the contracts do not have go to the session's report. */
 void trc_generate_ts(trc_generator_t *generator, const trc_exposed_t *exposed, size_t len);
+void trc_generate_ts_nats(trc_generator_t *generator, const trc_exposed_t *exposed, size_t len);
 
 #endif

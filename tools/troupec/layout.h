@@ -9,7 +9,7 @@
 #ifndef TROUPEC_LAYOUT_H
 #define TROUPEC_LAYOUT_H
 
-#include <troupe/layout.h>
+#include <troupe/contract.h>
 
 #include "session.h"
 

@@ -18,11 +18,17 @@ static const trc_command_t main_commands[] = {
      "writes CONTRACT.h and CONTRACT.c beside the contract, or into DIR;\n"
      "           with --cpp also CONTRACT.hpp, for C++20",
      "cpp out import depfile ", 1, TRC_ARGUMENTS_MAX, trc_command_c},
-    {"ts", "[--out DIR] [--import DIR] [--depfile FILE] CONTRACT [EXPOSED...]",
+    {"ts", "[--nats] [--out DIR] [--import DIR] [--depfile FILE] CONTRACT [EXPOSED...]",
      "writes CONTRACT.d.ts, the types of a hub's JavaScript client. EXPOSED is\n"
      "           --service SERVICE [--methods \"A B\"] [--name NAME] [--key-member MEMBER]\n"
-     "           or --topic PATTERN [--message MESSAGE] [--action ACTION]",
-     "out import depfile service methods name key-member topic message action ", 1, 1, trc_command_ts},
+     "           or --topic PATTERN [--message MESSAGE] [--action ACTION].\n"
+     "           With --nats it writes CONTRACT.mts, a typed NATS client, and EXPOSED is\n"
+     "           --service SERVICE [--methods \"A B\"] or --topic PATTERN --message MESSAGE [--reply MESSAGE]",
+     "nats out import depfile service methods name key-member topic message action reply ", 1, 1, trc_command_ts},
+    {"py", "[--out DIR] [--import DIR] CONTRACT...",
+     "writes NAME_troupe.py beside the contract NAME, or into DIR: a Python dataclass for\n"
+     "           each message. Give the imported contracts too",
+     "out import ", 1, TRC_ARGUMENTS_MAX, trc_command_py},
     {"check", "[--import DIR] CONTRACT [NEW]",
      "says whether the contract is right; with NEW, whether programs with either version\n"
      "           work together, so that one can be rolled over to the other",
@@ -86,6 +92,7 @@ static const char **main_find_exposed(const char *flag, trc_arguments_t *argumen
         {"key-member", &last->key_member, last->service != NULL},
         {"topic", &last->topic, true},
         {"message", &last->message, last->topic != NULL},
+        {"reply", &last->reply, last->topic != NULL},
         {"action", &last->name, last->topic != NULL},
     };
     for (size_t i = 0; i < TRP_ARRAY_LEN(options); i++) {
@@ -125,6 +132,10 @@ static bool main_take_flag(const trc_command_t *command, char **argv, int *at, t
     }
     if (strcmp(flag, "cpp") == 0 && strstr(command->flags, "cpp ") != NULL) {
         arguments->is_cpp = true;
+        return true;
+    }
+    if (strcmp(flag, "nats") == 0 && strstr(command->flags, "nats ") != NULL) {
+        arguments->is_nats = true;
         return true;
     }
     const char **value = main_find_value(command, flag, arguments);

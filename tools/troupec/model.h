@@ -14,7 +14,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include <troupe/layout.h>
+#include <troupe/contract.h>
 
 #include "source.h"
 

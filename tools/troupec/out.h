@@ -11,6 +11,7 @@
 #include <stddef.h>
 #include <stdio.h>
 
+#include "base/attr.h"
 #include "base/buf.h"
 
 /* All of a contract's code; a contract is at most 1 MiB. */
@@ -26,7 +27,7 @@ void trc_out_fini(trc_out_t *out);
 /* Without memory for it the program ends. */
 void trc_out_put(trc_out_t *out, const char *text);
 void trc_out_put_bytes(trc_out_t *out, const char *text, size_t size);
-void trc_out_format(trc_out_t *out, const char *format, ...) __attribute__((format(printf, 2, 3)));
+void trc_out_format(trc_out_t *out, const char *format, ...) TRP_PRINTF(2, 3);
 
 /* Writes it to a file; one that has the same bytes is left as it is, so that what depends on it isn't built
  * again. NULL, or why it failed. */

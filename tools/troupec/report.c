@@ -14,8 +14,7 @@
 #define REPORT_BEFORE_MAX 80
 #define REPORT_LINE_MAX 120
 
-static const char *report_format(trp_arena_t *arena, const char *format, va_list args)
-    __attribute__((format(printf, 2, 0)));
+static const char *report_format(trp_arena_t *arena, const char *format, va_list args) TRP_PRINTF(2, 0);
 
 static const char *report_format(trp_arena_t *arena, const char *format, va_list args)
 {

@@ -19,6 +19,7 @@
 #include <stdio.h>
 
 #include "arena.h"
+#include "base/attr.h"
 #include "source.h"
 
 #define TRC_ERRORS_MAX 30
@@ -41,11 +42,10 @@ typedef struct trc_report {
 } trc_report_t;
 
 /* An error at a place; a place without a source is none in particular. */
-void trc_report_error(trc_report_t *report, trc_place_t place, const char *format, ...)
-    __attribute__((format(printf, 3, 4)));
+void trc_report_error(trc_report_t *report, trc_place_t place, const char *format, ...) TRP_PRINTF(3, 4);
 
 /* Adds to the last error what may help. */
-void trc_report_hint(trc_report_t *report, const char *format, ...) __attribute__((format(printf, 2, 3)));
+void trc_report_hint(trc_report_t *report, const char *format, ...) TRP_PRINTF(2, 3);
 
 /* Adds "did you mean `...`?" when one of the candidates is near. Returns whether it was. */
 bool trc_report_suggest(trc_report_t *report, const char *word, const char *const *candidates, size_t len);

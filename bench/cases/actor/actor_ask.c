@@ -7,7 +7,7 @@
 
 #include <string.h>
 
-#include <troupe/ask.h>
+#include <troupe/actor.h>
 
 #include "actor_cases.h"
 #include "harness/clock.h"

@@ -9,8 +9,8 @@
 #include <stdio.h>
 #include <string.h>
 
-#include <troupe/pubsub.h>
 #include <troupe/timer.h>
+#include <troupe/topics.h>
 
 #include "harness/clock.h"
 #include "harness/node.h"

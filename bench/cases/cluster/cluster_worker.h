@@ -11,7 +11,6 @@
 
 #include <stdint.h>
 
-#include <troupe/cluster.h>
 #include <troupe/node.h>
 
 #define BENCH_CLUSTER_KIND "cluster"

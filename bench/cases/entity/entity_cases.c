@@ -6,8 +6,8 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include <troupe/cluster.h>
 #include <troupe/durable.h>
+#include <troupe/node.h>
 
 #include "base/hash.h"
 #include "entity_load.h"

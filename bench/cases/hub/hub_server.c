@@ -5,7 +5,7 @@
 
 #include <stdio.h>
 
-#include <troupe/redis.h>
+#include <troupe/backplane.h>
 
 #include "harness/clock.h"
 #include "hub_wire.h"

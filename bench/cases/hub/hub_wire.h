@@ -17,7 +17,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include <troupe/layout.h>
+#include <troupe/contract.h>
 
 #define BENCH_HUB_GROUP "everybody"
 #define BENCH_HUB_NEWS_ACTION "bench:announcement"

@@ -8,8 +8,8 @@
 
 #include <stdint.h>
 
+#include <troupe/actor.h>
 #include <troupe/node.h>
-#include <troupe/ref.h>
 
 enum { BENCH_LINK_OPEN = 1, BENCH_LINK_ARM = 2, BENCH_LINK_WAIT = 3 };
 

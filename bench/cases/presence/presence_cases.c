@@ -8,9 +8,9 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include <troupe/cluster.h>
 #include <troupe/durable.h>
-#include <troupe/presence.h>
+#include <troupe/inbox.h>
+#include <troupe/node.h>
 #include <troupe/topics.h>
 
 #include "base/number.h"

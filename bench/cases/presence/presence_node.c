@@ -8,9 +8,9 @@
 #include <stdatomic.h>
 #include <stdio.h>
 
-#include <troupe/cluster.h>
-#include <troupe/follow.h>
-#include <troupe/messages.h>
+#include <troupe/durable.h>
+#include <troupe/node.h>
+#include <troupe/typed.h>
 
 #include "cases/entity/entity_workers.h"
 #include "harness/clock.h"

@@ -8,7 +8,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include <troupe/object.h>
+#include <troupe/type.h>
 
 #include "harness/clock.h"
 #include "harness/settings.h"

@@ -8,7 +8,7 @@
 
 #include <stdint.h>
 
-#include <troupe/pubsub.h>
+#include <troupe/topics.h>
 
 #include "harness/histogram.h"
 #include "harness/node.h"

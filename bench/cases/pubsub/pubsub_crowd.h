@@ -9,7 +9,7 @@
 
 #include <stdint.h>
 
-#include <troupe/pubsub.h>
+#include <troupe/topics.h>
 
 #include "harness/node.h"
 

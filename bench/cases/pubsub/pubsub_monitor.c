@@ -12,7 +12,7 @@
 #include <unistd.h>
 
 #include <troupe/monitor.h>
-#include <troupe/pubsub.h>
+#include <troupe/topics.h>
 
 #include "harness/clock.h"
 #include "harness/measure.h"

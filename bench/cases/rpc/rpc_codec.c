@@ -8,8 +8,8 @@
 
 #include <string.h>
 
+#include <troupe/actor.h>
 #include <troupe/contract.h>
-#include <troupe/ref.h>
 
 #include "harness/alloc_count.h"
 #include "harness/clock.h"

@@ -6,8 +6,8 @@
 #ifndef TROUPE_BENCH_RPC_SERVANT_H
 #define TROUPE_BENCH_RPC_SERVANT_H
 
+#include <troupe/actor.h>
 #include <troupe/node.h>
-#include <troupe/ref.h>
 
 #define BENCH_SERVANT_HERE "counter-here" /* A name for one that no other node is to find. */
 

@@ -7,7 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include <troupe/endpoint.h>
+#include <troupe/service.h>
 
 #include "cases/link/link_wire.h"
 #include "harness/node.h"

@@ -1,7 +1,8 @@
 # SPDX-FileCopyrightText: The Troupe authors
 # SPDX-License-Identifier: Apache-2.0
 
-"""Loads `troupe node` and nats-server in turn with the same client. Each run has a new server with default options."""
+"""Loads `troupe node` and nats-server in turn with the same client. Each run has a new server with default options.
+The cases `typed-*` compare a node's publish of a contract's message with that of its JSON as a text."""
 
 import argparse
 import json
@@ -24,6 +25,8 @@ CASES = {
     "idle": ("idle 1 10000", "bytes for each of 10,000 idle clients"),
     # With smaller batches, libnats itself limits the rate for both servers.
     "pull": ("500 200000", "entries a second for a pull consumer, 500 at a time"),
+    "typed-one": ("1 100000", "ns of processor time for a typed publish to 1 client"),
+    "typed-hundred": ("100 3000", "ns of processor time for a typed publish to 100"),
 }
 
 
@@ -44,6 +47,9 @@ def run_once(command: list[str], load: str, case: str) -> float:
 
 def run_case(commands: list[list[str]], programs: str, case: str) -> list[float]:
     """Returns a figure for each server. Their stores lie in the build folder, because /tmp may be in memory."""
+    if case.startswith("typed-"):
+        figures = subprocess.check_output([os.path.join(programs, "troupe-bench-typed"), *CASES[case][0].split()])
+        return [float(figure) for figure in figures.split()]
     if case != "pull":
         return [run_once(command, os.path.join(programs, "troupe-bench-nats"), case) for command in commands]
     with tempfile.TemporaryDirectory(dir=programs) as folder:
@@ -79,7 +85,8 @@ def main() -> None:
         rows.append({"bench": "nats", "case": case, "params": {}, "runs": len(own), "median": median, "min": min(own),
                      "max": max(own), "ratio": median / baseline})
         if not arguments.json:
-            print(f"{CASES[case][1]:55} Troupe {median:7,.0f}  nats-server {baseline:7,.0f}  {median / baseline:5.2f}")
+            name = "as a text" if case.startswith("typed-") else "nats-server"
+            print(f"{CASES[case][1]:55} Troupe {median:7,.0f}  {name:11} {baseline:7,.0f}  {median / baseline:5.2f}")
     if arguments.json:
         print(json.dumps(rows))
 

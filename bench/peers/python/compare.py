@@ -11,6 +11,12 @@ Cases:
   trip           requests of 64 bytes, one at a time
   trip-asyncio   the same with asyncio
   array          requests with an array of 4 MiB, of which the receiver reads each page
+  flood-headers          a flood with two headers, which the receiver reads, beside one without
+  flood-asyncio-timeout  `receive` with a timeout, beside one without; only the receiver counts
+  subscribe              a guest subscribes and waits for its server, beside a C thread that does not wait for it
+  subscribe-asyncio      the same with asyncio
+
+The last four have another of Troupe's own paths as their baseline.
 """
 
 import argparse
@@ -27,7 +33,12 @@ from typing import Any
 # The number of messages, and the options that are measured beside the defaults.
 CASES: dict[str, tuple[int, list[str]]] = {
     "flood": (500000, []), "flood-asyncio": (100000, []), "trip": (5000, ["link.direct"]),
-    "trip-asyncio": (3000, ["link.direct"]), "array": (300, ["link.shared_memory"])}
+    "trip-asyncio": (3000, ["link.direct"]), "array": (300, ["link.shared_memory"]),
+    "flood-headers": (200000, []), "flood-asyncio-timeout": (100000, []), "subscribe": (2000, []),
+    "subscribe-asyncio": (2000, [])}
+# The case and the system of each baseline that is not pyzmq.
+BASELINES = {"flood-headers": ("flood", "defaults"), "flood-asyncio-timeout": ("flood-asyncio", "defaults"),
+             "subscribe": ("subscribe", "c"), "subscribe-asyncio": ("subscribe", "c")}
 SETTLE_S = 0.3  # For direct lanes and shared memory to be set up.
 
 
@@ -42,9 +53,9 @@ def read_line(side: Any) -> str:
     return line.strip()
 
 
-def measure(python: str, case: str, system: str) -> float:
-    """Returns microseconds."""
-    command = [python, str(Path(__file__).with_name("side.py")), case, system, str(CASES[case][0])]
+def measure(python: str, case: str, load: str, system: str) -> float:
+    """Runs the case, or the load of its baseline. Returns microseconds."""
+    command = [python, str(Path(__file__).with_name("side.py")), load, system, str(CASES[case][0])]
     sides: list[Any] = []
     with contextlib.ExitStack() as stack:
         for _ in "server", "client":
@@ -53,24 +64,26 @@ def measure(python: str, case: str, system: str) -> float:
             stack.callback(sides[-1].kill)
             command = [*command, read_line(sides[-1])]
         time.sleep(SETTLE_S)
-        began = processor_time(sides)
+        counted = sides[:1] if case.endswith("timeout") else sides
+        began = processor_time(counted)
         for side in sides:
             print(file=side.stdin, flush=True)
         for side in sides:
             read_line(side)
-        used = processor_time(sides) - began
+        used = processor_time(counted) - began
     return used / CASES[case][0] * 1e6
 
 
 def compare(python: str, case: str, runs: int) -> list[dict[str, Any]]:
     systems = ["defaults", *CASES[case][1]]
-    rounds = [{system: measure(python, case, system) for system in ("pyzmq", *systems)} for _ in range(runs)]
+    loads = {"baseline": BASELINES.get(case, (case, "pyzmq")), **{system: (case, system) for system in systems}}
+    rounds = [{name: measure(python, case, *load) for name, load in loads.items()} for _ in range(runs)]
     rows = []
     for system in systems:
-        own, ratios = [one[system] for one in rounds], [one[system] / one["pyzmq"] for one in rounds]
+        own, ratios = [one[system] for one in rounds], [one[system] / one["baseline"] for one in rounds]
         rows.append({"bench": "python", "case": case, "params": {"options": system, "metric": "cpu-us"}, "runs": runs,
                      "median": statistics.median(own), "min": min(own), "max": max(own),
-                     "baseline": statistics.median(one["pyzmq"] for one in rounds),
+                     "baseline": statistics.median(one["baseline"] for one in rounds),
                      "ratio": statistics.median(ratios), "spread": [min(ratios), max(ratios)]})
     return rows
 
@@ -88,8 +101,9 @@ def main() -> None:
     if arguments.json:
         return print(json.dumps(rows))
     for row in rows:
-        print(f"{row['case']:14} {row['params']['options']:19} {row['median']:9.2f} us, pyzmq {row['baseline']:9.2f} us"
-              f", ratio {row['ratio']:.2f} ({row['spread'][0]:.2f} to {row['spread'][1]:.2f})")
+        print(f"{row['case']:21} {row['params']['options']:19} {row['median']:9.2f} us, "
+              f"baseline {row['baseline']:9.2f} us, ratio {row['ratio']:.2f} "
+              f"({row['spread'][0]:.2f} to {row['spread'][1]:.2f})")
 
 
 if __name__ == "__main__":

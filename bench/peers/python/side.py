@@ -7,6 +7,9 @@ It prints its address when it is ready, begins after a line of input, and prints
 """
 
 import asyncio
+import ctypes
+import functools
+import resource
 import signal
 import sys
 from collections.abc import Awaitable, Callable
@@ -19,6 +22,9 @@ OPTIONS: dict[str, Any] = {"node.bind": None if SERVER else "127.0.0.1:0", "clus
                            "link.shared_memory": False,  # Loopback stands for the network.
                            **({SYSTEM: True} if SYSTEM.startswith("link.") else {})}
 SMALL = bytes(64)
+HEADERS = {"trace-id": "0123456789abcdef", "by": "ann"}
+TOPICS = (f"user.{number}" for number in range(COUNT))
+CONFIG_FLAG = 3  # TROUPE_CONFIG_FLAG
 numpy: Any = __import__("numpy") if CASE == "array" else None
 BODY = numpy.ones(1 << 19) if numpy else SMALL
 
@@ -64,7 +70,60 @@ async def run_troupe_in_loop() -> None:
             send: Callable[..., Awaitable[object]] = node.publish if IS_FLOOD else node.request
             return await repeat_in_loop("", lambda: send("t", BODY))
         subscription = await node.subscribe("t")
+        if CASE.endswith("timeout"):
+            return await repeat_in_loop(node.address, functools.partial(subscription.receive, 30))
         await repeat_in_loop(node.address, subscription.receive if IS_FLOOD else serve)
+
+
+def run_headers() -> None:
+    node = __import__("troupe").Node(OPTIONS)
+    if SERVER:
+        return repeat("", lambda: node.publish("t", BODY, headers=HEADERS))
+    subscription = node.subscribe("t")
+    repeat(node.address, lambda: subscription.receive().headers)
+
+
+def subscribe_in_c() -> None:
+    """Calls the library's C functions, which the package has loaded. ctypes adds about a microsecond."""
+    def call(name: str, *args: object) -> None:
+        if error := getattr(library, "troupe_" + name)(*args):
+            sys.exit(f"troupe_{name} has returned {error}")
+
+    library = ctypes.CDLL(__import__("troupe")._native.__file__)
+    config, node, inbox = ctypes.c_void_p(), ctypes.c_void_p(), ctypes.c_void_p()
+    call("config_create", ctypes.byref(config))
+    for key, value in {**OPTIONS, "cluster.guest": True, "admin.socket": "none", "log.level": "error"}.items():
+        if value is not None:
+            call("config_set", config, CONFIG_FLAG, key.encode(), str(value).lower().encode())
+
+    call("node_create_from_config", config, ctypes.byref(node))
+    call("node_start", node)
+    call("node_wait_up", node, 20000)
+    call("inbox_open", node, None, ctypes.byref(inbox))
+    repeat("", lambda: call("inbox_subscribe", inbox, next(TOPICS).encode(), None))
+
+
+async def subscribe_in_loop() -> None:
+    async def subscribe() -> None:
+        subscriptions.append(await node.subscribe(next(TOPICS)))
+
+    subscriptions: list[object] = []
+    async with __import__("troupe.aio").aio.Node(OPTIONS) as node:
+        await repeat_in_loop("", subscribe)
+
+
+def run_subscribe() -> None:
+    """Each subscription takes a descriptor, and under asyncio two."""
+    resource.setrlimit(resource.RLIMIT_NOFILE, (resource.getrlimit(resource.RLIMIT_NOFILE)[1],) * 2)
+    if SERVER and SYSTEM == "c":
+        return subscribe_in_c()
+    if SERVER and CASE.endswith("asyncio"):
+        return asyncio.run(subscribe_in_loop())
+
+    node, subscriptions = __import__("troupe").Node(OPTIONS), []
+    if SERVER:
+        return repeat("", lambda: subscriptions.append(node.subscribe(next(TOPICS))))
+    repeat(node.address, lambda: None)
 
 
 def open_socket(zmq: Any, context: Any) -> tuple[Any, str]:
@@ -112,7 +171,11 @@ async def run_zmq_in_loop() -> None:
 
 
 signal.alarm(120)  # A lost message fails the run.
-if CASE.endswith("asyncio"):
+if CASE.startswith("subscribe"):
+    run_subscribe()
+elif CASE == "flood-headers":
+    run_headers()
+elif "asyncio" in CASE:
     asyncio.run(run_zmq_in_loop() if SYSTEM == "pyzmq" else run_troupe_in_loop())
 else:
     (run_zmq if SYSTEM == "pyzmq" else run_troupe)()

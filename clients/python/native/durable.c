@@ -48,7 +48,7 @@ static void durable_note_lag(const troupe_consumer_info_t *info, void *context)
 PyObject *py_lag(PyObject *object, PyObject *args)
 {
     py_node_t *node = (py_node_t *)object;
-    troupe_durable_info_t info = {.size = sizeof(info)};
+    troupe_durable_info_t info = {0};
     py_lags_t lags;
     const char *topic = NULL;
     unsigned timeout_ms = 0;
@@ -118,9 +118,12 @@ static PyObject *durable_begin_job(py_consumer_t *consumer, const troupe_entry_t
     return job;
 }
 
+/* The library's stop ends a moment before the count rises, and takes no verdict then. */
 static bool durable_has_outlived_node(const py_consumer_t *consumer)
 {
-    return consumer->node->stops != consumer->stops || py_node_is_lost(consumer->node);
+    const py_node_t *node = consumer->node;
+    return node->stops != consumer->stops || py_node_is_lost(node) ||
+           (node->is_running && troupe_node_state(node->node) == TROUPE_NODE_STOPPED);
 }
 
 static PyObject *durable_call(py_consumer_t *consumer, const troupe_entry_t *entry)
@@ -149,13 +152,22 @@ static PyObject *durable_call(py_consumer_t *consumer, const troupe_entry_t *ent
     return verdict;
 }
 
+static troupe_job_value_t durable_job_value(const py_body_t *body)
+{
+    return (troupe_job_value_t){.headers = body->headers,
+                                .headers_len = body->headers_len,
+                                .type = body->message.type,
+                                .body = body->message.body,
+                                .size = body->message.size};
+}
+
 /* Inside the node. A value that cannot be encoded makes a dead letter, as one that the library refuses does. */
 static troupe_err_t durable_set_result(py_consumer_t *consumer, const troupe_entry_t *entry, PyObject *value)
 {
     py_body_t body;
     if (py_body_open(consumer->node, value, &body)) {
-        const troupe_err_t err =
-            troupe_entry_set_result_with(entry, (troupe_header_list_t){body.headers, body.headers_len}, &body.message);
+        const troupe_job_value_t result = durable_job_value(&body);
+        const troupe_err_t err = troupe_entry_set_result_with(entry, &result);
         py_body_close(&body);
         return err;
     }
@@ -250,11 +262,10 @@ static troupe_err_t durable_repeat_verdict(const py_consumer_t *consumer, troupe
     if (has_value && !is_open) {
         PyErr_Clear();
     }
+    const troupe_job_value_t result = is_open ? durable_job_value(&body) : (troupe_job_value_t){0};
     PyThreadState *thread = PyEval_SaveThread();
     const troupe_err_t err =
-        is_open ? troupe_consumer_settle_with(incarnation, &consumer->options, job->lease,
-                                              (troupe_header_list_t){body.headers, body.headers_len}, &body.message,
-                                              DURABLE_SETTLE_MS)
+        is_open ? troupe_consumer_settle_with(incarnation, &consumer->options, job->lease, &result, DURABLE_SETTLE_MS)
                 : troupe_consumer_settle(incarnation, &consumer->options, job->lease,
                                          has_value ? TROUPE_LEASE_GIVE_UP : job->verdict, DURABLE_SETTLE_MS);
     PyEval_RestoreThread(thread);
@@ -297,7 +308,7 @@ static void durable_renew(py_node_t *node, const py_consumer_t *consumer, uint32
 {
     char topic[TROUPE_DURABLE_NAME_SIZE_MAX + 1];
     char name[TROUPE_DURABLE_NAME_SIZE_MAX + 1];
-    const troupe_consumer_options_t options = {.size = sizeof(options), .topic = topic, .name = name};
+    const troupe_consumer_options_t options = {.topic = topic, .name = name};
     const troupe_lease_t lease = consumer->job.lease;
     (void)snprintf(topic, sizeof(topic), "%s", consumer->options.topic);
     (void)snprintf(name, sizeof(name), "%s", consumer->options.name);

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Converts between dictionaries and the structs of <troupe/layout.h>. The library packs and validates the structs.
+/* Converts between dictionaries and the structs of <troupe/contract.h>. The library packs and validates the structs.
  * Its JSON would not do, because that has bytes, large integers and the keys of maps as strings. */
 
 #include "native.h"
@@ -13,19 +13,22 @@
 
 /* ---- to Python ------------------------------------------------------------------------------- */
 
-static PyObject *read_message(const troupe_layout_t *layout, const char *message);
+/* In these functions, `make` is that of py_fields_unpack. */
+static PyObject *read_message(const troupe_layout_t *layout, const char *message, PyObject *make);
 
-static PyObject *read_enum(const troupe_layout_enum_t *choices, uint32_t number)
+static PyObject *read_enum(const troupe_layout_enum_t *choices, uint32_t number, PyObject *make)
 {
     for (uint32_t i = 0; i < choices->choice_len; i++) {
         if (choices->choices[i].number == number) {
             return PyUnicode_FromString(choices->choices[i].name);
         }
     }
-    return py_none();
+
+    /* In a dataclass, None would pass for an absent field, and be sent on as the default. JSON has this text too. */
+    return make != NULL ? PyUnicode_FromString("?0") : py_none();
 }
 
-static PyObject *read_value(const troupe_layout_type_t *type, const void *at)
+static PyObject *read_value(const troupe_layout_type_t *type, const void *at, PyObject *make)
 {
     char text[TROUPE_REF_TEXT_SIZE];
     switch (type->value) {
@@ -59,13 +62,13 @@ static PyObject *read_value(const troupe_layout_type_t *type, const void *at)
     case TROUPE_VALUE_REF:
         return PyUnicode_FromString(troupe_ref_format(*(const troupe_ref_t *)at, text));
     case TROUPE_VALUE_ENUM:
-        return read_enum(type->choices, *(const uint32_t *)at);
+        return read_enum(type->choices, *(const uint32_t *)at, make);
     default:
-        return read_message(type->message, at);
+        return read_message(type->message, at, make);
     }
 }
 
-static PyObject *read_elements(const troupe_layout_field_t *field, const char *message)
+static PyObject *read_elements(const troupe_layout_field_t *field, const char *message, PyObject *make)
 {
     const char *at = NULL;
     uint32_t len = 0;
@@ -74,9 +77,9 @@ static PyObject *read_elements(const troupe_layout_field_t *field, const char *m
     const bool is_map = field->form == TROUPE_FORM_MAP;
     PyObject *all = is_map ? PyDict_New() : PyList_New(len);
     for (uint32_t i = 0; i < len && all != NULL; i++, at += field->element_size) {
-        PyObject *value = read_value(&field->type, is_map ? at + field->value_offset : at);
-        if (value == NULL ||
-            (is_map ? !py_dict_put(all, read_value(field->key, at), value) : PyList_SetItem(all, i, value) != 0)) {
+        PyObject *value = read_value(&field->type, is_map ? at + field->value_offset : at, make);
+        if (value == NULL || (is_map ? !py_dict_put(all, read_value(field->key, at, make), value)
+                                     : PyList_SetItem(all, i, value) != 0)) {
             Py_CLEAR(all);
         }
     }
@@ -96,7 +99,7 @@ static const char *read_place(const troupe_layout_field_t *field, const char *me
     return message[field->side_offset] != 0 ? at : NULL;
 }
 
-static PyObject *read_message(const troupe_layout_t *layout, const char *message)
+static PyObject *read_message(const troupe_layout_t *layout, const char *message, PyObject *make)
 {
     PyObject *fields = PyDict_New();
     for (uint32_t i = 0; i < layout->field_len && fields != NULL; i++) {
@@ -106,15 +109,16 @@ static PyObject *read_message(const troupe_layout_t *layout, const char *message
             continue;
         }
         PyObject *value =
-            field->form >= TROUPE_FORM_LIST ? read_elements(field, message) : read_value(&field->type, at);
+            field->form >= TROUPE_FORM_LIST ? read_elements(field, message, make) : read_value(&field->type, at, make);
         if (value == NULL || !py_dict_put(fields, PyUnicode_FromString(field->name), value)) {
             Py_CLEAR(fields);
         }
     }
-    return fields;
+
+    return fields != NULL && make != NULL ? PyObject_CallFunction(make, "sN", layout->name, fields) : fields;
 }
 
-PyObject *py_fields_unpack(const troupe_layout_t *layout, troupe_bytes_t packed, bool is_json)
+PyObject *py_fields_unpack(const troupe_layout_t *layout, troupe_bytes_t packed, bool is_json, PyObject *make)
 {
     troupe_memory_t memory = TROUPE_MEMORY_INIT(NULL, 0, (size_t)TROUPE_MESSAGE_MEMORY_MAX);
     troupe_problem_t problem = {"out of memory"};
@@ -126,7 +130,10 @@ PyObject *py_fields_unpack(const troupe_layout_t *layout, troupe_bytes_t packed,
     } else if (err == TROUPE_OK) {
         err = troupe_layout_unpack(layout, packed.data, packed.size, &memory, message, &problem);
     }
-    PyObject *fields = err == TROUPE_OK ? read_message(layout, message) : py_text(troupe_text_from(problem.text));
+
+    /* The library skips an unknown member of JSON, and names it. It may be a misspelt field that has a default. */
+    const bool is_read = err == TROUPE_OK && (!is_json || problem.text[0] == '\0');
+    PyObject *fields = is_read ? read_message(layout, message, make) : py_text(troupe_text_from(problem.text));
     troupe_memory_free(&memory);
     return fields;
 }

@@ -106,8 +106,7 @@ PyObject *py_service_open(PyObject *node, PyObject *description)
     }
     self->service = contract->services[0];
     /* The Python half does the waiting, so that it sees Ctrl-C and blocks no event loop. */
-    const troupe_proxy_options_t options = {
-        .size = sizeof(options), .service = self->service, .dispatch_timeout_ms = 1};
+    const troupe_proxy_options_t options = {.service = self->service, .dispatch_timeout_ms = 1};
     troupe_err_t err = contract_register(self->node, contract);
     if (err == TROUPE_OK) {
         err = troupe_proxy_open(self->node->node, &options, &self->proxy);
@@ -216,7 +215,8 @@ troupe_err_t py_service_call(const py_handle_t *handle, const char *name, troupe
         return TROUPE_EINVAL;
     }
     troupe_memory_t memory = TROUPE_MEMORY_INIT(NULL, 0, (size_t)TROUPE_BULK_SIZE_MAX);
-    const troupe_call_options_t options = {sizeof(options), ask->timeout_ms, key, ask->headers, ask->headers_len, NULL};
+    const troupe_call_options_t options = {
+        .timeout_ms = ask->timeout_ms, .key = key, .headers = ask->headers, .header_len = ask->headers_len};
     troupe_request_t request = {handle->proxy, method, NULL, &options};
     troupe_err_t err = TROUPE_EBODY;
     if (method->request != NULL) {
@@ -251,5 +251,5 @@ PyObject *py_service_read(PyObject *handle, PyObject *args)
     if (layout == NULL || json.size == 0) {
         return Py_BuildValue("sO", layout != NULL ? layout->name : "", Py_None);
     }
-    return Py_BuildValue("sN", layout->name, py_fields_unpack(layout, json, true));
+    return Py_BuildValue("sN", layout->name, py_fields_unpack(layout, json, true, NULL));
 }

@@ -25,10 +25,11 @@ from ._errors import Duplicate, Error, Failed, IdInUse, Invalid, NotFound, Retry
 from ._feeds import escape, unescape
 from ._jobs import DeadLetter, Schedule
 from ._message import Entry, Message, Outage, State, StatePage
+from ._typed import Typed, define_contract
 
 __all__ = ["Actor", "Consumer", "DeadLetter", "Duplicate", "Entry", "Error", "Failed", "IdInUse", "Invalid", "Message",
            "Node", "NotFound", "Outage", "Ref", "Retry", "Schedule", "State", "StatePage", "Stopped", "Subscription",
-           "Timeout", "escape", "unescape"]
+           "Timeout", "Typed", "define_contract", "escape", "unescape"]
 __version__ = _native.version
 
 for _error in Duplicate, Error, Failed, IdInUse, Invalid, NotFound, Retry, Stopped, Timeout:

@@ -13,7 +13,8 @@ from typing import TYPE_CHECKING, Any, Literal, Self, cast
 
 from ._errors import (GRACE, Error, Invalid, Retry, Stopped, check_integer, check_key, check_milliseconds, check_name,
                       check_timeout, wrong_type)
-from ._handlers import check_handler, check_result, log
+from ._handlers import check_handler, check_result
+from ._log import log
 from ._message import EMPTY, END, Body, Entry, encode
 
 if TYPE_CHECKING:
@@ -119,8 +120,9 @@ class Consumer:
     def _log_failure(self, entry: Entry, error: BaseException) -> None:
         fields = {"topic": self._topic, "consumer": self._name, "seq": str(entry.seq), "id": entry.id, "key": entry.key,
                   "try": str(entry.failures + 1)}
-        log.error("the consumer %s of %s has raised: seq=%d id=%r key=%r try=%d", self._name, self._topic,
-                  entry.seq, entry.id, entry.key, entry.failures + 1, exc_info=error, extra={"troupe": fields})
+        log.error("the consumer %s of %s has raised: seq=%d id=%s key=%s try=%d", self._name, self._topic,
+                  entry.seq, repr(entry.id), repr(entry.key), entry.failures + 1, exc_info=error,
+                  extra={"troupe": fields})
 
     def close(self) -> None:
         """Takes no further entries. Handlers that are running may finish. The consumer keeps its position."""

@@ -14,12 +14,10 @@ from typing import TYPE_CHECKING, Any
 
 from . import _native
 from ._errors import check_integer, check_key, check_name, check_text
-from ._message import Entry, Message
+from ._message import CAUGHT_UP, Entry, Message
 
 if TYPE_CHECKING:
     from ._node import BaseNode
-
-CAUGHT_UP = "troupe.caught_up"  # TROUPE_CAUGHT_UP_TYPE_NAME
 
 Call = tuple[Callable[..., Any], tuple[Any, ...]]  # A handler, and its arguments.
 

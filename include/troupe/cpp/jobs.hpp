@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The results of jobs, and schedules. See <troupe/job.h> and <troupe/schedule.h>. */
+/* The results of jobs, and schedules. See <troupe/durable.h> and <troupe/durable.h>. */
 
 #ifndef TROUPE_CPP_JOBS_HPP
 #define TROUPE_CPP_JOBS_HPP

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Presence, and the other messages that a watcher or a follower sends. See <troupe/presence.h> and <troupe/follow.h>. */
+/* Presence, and the other messages that a watcher or a follower sends. See <troupe/topics.h> and <troupe/durable.h>. */
 
 #ifndef TROUPE_CPP_PRESENCE_HPP
 #define TROUPE_CPP_PRESENCE_HPP
@@ -17,7 +17,8 @@ struct presence {
     uint64_t subscribers = 0;
 };
 
-/* The marker of `watch_presence` and `follow`, as troupe_caught_up_t. An actor's protocol need not have it. */
+/* The marker of `watch_presence`, `follow` and a subscription with `last`, as troupe_caught_up_t. An actor's protocol
+ * need not have it. */
 struct caught_up {
     std::string topic;
     uint64_t seq = 0;

@@ -14,7 +14,7 @@
 
 #include <string.h>
 
-#include <troupe/offload.h>
+#include <troupe/actor.h>
 
 #include "actor/api/dispatcher.h"
 
@@ -49,6 +49,7 @@ enum {
     TRP_CELL_LOADING = 1 << 26,    /* An entity that has not started yet. */
     TRP_CELL_CLIENT = 1 << 27,     /* See trp_cell_set_client. */
     TRP_CELL_DEFERRED = 1 << 28,   /* Publishes for it may wait in the expander (send.h). */
+    TRP_CELL_COMMAND = 1 << 29,    /* See trp_cell_set_command. */
 
     /* The actor takes no mail while one of these is set. */
     TRP_CELL_BLOCKED = TRP_CELL_PARKED | TRP_CELL_HELD | TRP_CELL_SUSPENDED | TRP_CELL_RESTARTING | TRP_CELL_STOPPING |
@@ -184,6 +185,8 @@ static inline troupe_err_t trp_here_error(const troupe_actor_t *self)
 /* troupe_spawn, also outside the parent's callbacks. */
 troupe_err_t trp_spawn(troupe_actor_t *parent, const troupe_behavior_t *behavior, const troupe_spawn_options_t *options,
                        troupe_ref_t *ret_ref);
+/* In an init that returns `error`: if this is the actor's first, an error ends the actor instead of restarting it. */
+troupe_err_t trp_init_end_on_error(troupe_actor_t *self, troupe_err_t error);
 /* Spawns under /system on the system dispatcher. Any thread but a dispatcher's; waits for its init. */
 troupe_err_t trp_runtime_spawn_system(trp_runtime_t *runtime, const troupe_behavior_t *behavior,
                                       const troupe_spawn_options_t *options, troupe_ref_t *ret_ref);
@@ -208,7 +211,7 @@ troupe_err_t trp_offload_job(troupe_actor_t *cell, troupe_work_fn work, troupe_d
 
 /* ---- handlers -------------------------------------------------------------------------------- */
 
-/* The handler: the work of an actor for one request (<troupe/abort.h>). It is one callback, or several if the actor
+/* The handler: the work of an actor for one request (<troupe/actor.h>). It is one callback, or several if the actor
  * holds in between.
  *
  *     d->handler --> the record of the running callback, which a layer sets around the program's code; or NULL
@@ -318,6 +321,12 @@ static inline void trp_cell_attach(troupe_actor_t *cell)
 static inline void trp_cell_set_client(troupe_actor_t *cell, bool is_client)
 {
     trp_cell_set(cell, TRP_CELL_CLIENT, is_client);
+}
+
+/* Declares that an inbox works for a command such as `troupe sub`, and not for the program. */
+static inline void trp_cell_set_command(troupe_actor_t *cell)
+{
+    cell->flags |= TRP_CELL_COMMAND;
 }
 
 static inline void *trp_cell_attachment(const troupe_actor_t *cell)

@@ -6,7 +6,7 @@
 #ifndef TROUPE_ACTOR_BEHAVIOR_ASK_REPLY_H
 #define TROUPE_ACTOR_BEHAVIOR_ASK_REPLY_H
 
-#include <troupe/ask.h>
+#include <troupe/actor.h>
 
 #include "actor/delivery/send.h"
 

@@ -22,7 +22,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include <troupe/ask.h>
+#include <troupe/actor.h>
 
 #include "actor/api/send.h"
 #include "base/histogram.h"
@@ -56,7 +56,7 @@ typedef struct trp_ask {
     void *context;
     uint64_t target_node;
     trp_alarm_t alarm;          /* Its deadline. */
-    trp_node_link_t owner_link; /* In the asker's list. */
+    trp_list_link_t owner_link; /* In the asker's list. */
     union {
         struct trp_ask *next_free;
         const void *later_owner; /* This and the next are only prefetched, and may dangle. */

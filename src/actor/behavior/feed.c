@@ -3,9 +3,9 @@
 
 /* Feeds: how a watcher of presence and a follower of a durable topic pass their messages to their parent. */
 
-#include <troupe/caught_up.h>
-#include <troupe/messages.h>
 #include <troupe/timer.h>
+#include <troupe/topics.h>
+#include <troupe/typed.h>
 
 #include "actor/api/send.h"
 #include "actor/api/stats.h"
@@ -80,14 +80,23 @@ static bool feed_is_from(trp_message_t *message, const void *child)
     return (message->flags & TRP_MESSAGE_SYSTEM) == 0 && message->sender == ((const troupe_actor_t *)child)->id;
 }
 
+/* Returns whether there was such a message. */
+static bool feed_withdraw_all(troupe_actor_t *cell, trp_message_match_fn matches, const void *context)
+{
+    trp_message_t *message = trp_mailbox_take_oldest(cell, matches, context, UINT32_MAX);
+    const bool is_found = message != nullptr;
+    for (; message != nullptr; message = trp_mailbox_take_oldest(cell, matches, context, UINT32_MAX)) {
+        trp_balance_take(cell->dispatcher, TRP_USER);
+        trp_message_free(&cell->dispatcher->pool, message);
+    }
+    return is_found;
+}
+
 void trp_feed_withdraw(troupe_actor_t *self)
 {
-    trp_dispatcher_t *d = self->dispatcher;
-    troupe_actor_t *parent = trp_cell_find(d, self->parent);
-    trp_message_t *message = NULL;
-    while (parent != NULL && (message = trp_mailbox_take_oldest(parent, feed_is_from, self, UINT32_MAX)) != NULL) {
-        trp_balance_take(d, TRP_USER);
-        trp_message_free(&d->pool, message);
+    troupe_actor_t *parent = trp_cell_find(self->dispatcher, self->parent);
+    if (parent != nullptr) {
+        (void)feed_withdraw_all(parent, feed_is_from, self);
     }
 }
 
@@ -98,16 +107,62 @@ static troupe_err_t feed_marker_type(troupe_node_t *node, troupe_type_t *ret_typ
     return troupe_type_register(node, TROUPE_WITH(type, .name = TROUPE_CAUGHT_UP_TYPE_NAME, .version = 1), ret_type);
 }
 
+typedef struct feed_marker {
+    troupe_type_t type;
+    size_t size;
+    uint8_t body[FEED_MARKER_HEAD_SIZE + TROUPE_TOPIC_SIZE_MAX + 1];
+} feed_marker_t;
+
+static void feed_make_marker(const trp_dispatcher_t *d, trp_view_t topic, uint64_t seq, uint64_t missed,
+                             feed_marker_t *ret_marker)
+{
+    ret_marker->type = troupe_type_resolve(d->runtime->node, feed_marker_type);
+    ret_marker->size = FEED_MARKER_HEAD_SIZE + topic.size + 1;
+    trp_store_le64(ret_marker->body, seq);
+    trp_store_le64(ret_marker->body + sizeof(uint64_t), missed);
+    memcpy(ret_marker->body + FEED_MARKER_HEAD_SIZE, topic.data, topic.size);
+    ret_marker->body[FEED_MARKER_HEAD_SIZE + topic.size] = '\0';
+}
+
 troupe_err_t trp_feed_send_caught_up(troupe_actor_t *self, trp_feed_t *feed, trp_view_t topic, uint64_t seq,
                                      uint64_t missed)
 {
-    uint8_t body[FEED_MARKER_HEAD_SIZE + TROUPE_TOPIC_SIZE_MAX + 1];
-    trp_store_le64(body, seq);
-    trp_store_le64(body + sizeof(uint64_t), missed);
-    memcpy(body + FEED_MARKER_HEAD_SIZE, topic.data, topic.size);
-    body[FEED_MARKER_HEAD_SIZE + topic.size] = '\0';
-    return trp_feed_send(self, feed, troupe_type_resolve(troupe_actor_node(self), feed_marker_type),
-                         trp_view_make(body, FEED_MARKER_HEAD_SIZE + topic.size + 1));
+    feed_marker_t marker;
+    feed_make_marker(self->dispatcher, topic, seq, missed, &marker);
+    return trp_feed_send(self, feed, marker.type, trp_view_make(marker.body, marker.size));
+}
+
+troupe_err_t trp_caught_up_send(trp_dispatcher_t *d, uint64_t id, const troupe_caught_up_t *caught_up)
+{
+    feed_marker_t marker;
+    const trp_view_t topic = trp_view_make(caught_up->topic.data, caught_up->topic.size);
+    feed_make_marker(d, topic, caught_up->seq, caught_up->missed, &marker);
+    if (marker.type.id == 0) {
+        return TROUPE_ENOMEM;
+    }
+
+    const trp_letter_spec_t spec = {
+        .to = trp_dispatcher_ref(d, id), .type = marker.type, .body = marker.body, .size = marker.size};
+    trp_send_state_change(d, &spec);
+    return TROUPE_OK;
+}
+
+/* The marker's `missed` may differ. */
+static bool feed_is_like(trp_message_t *message, const void *context)
+{
+    const feed_marker_t *marker = context;
+    const uint8_t *body = trp_message_payload(message);
+    const bool is_marker = message->flags == 0 && message->sender == 0 && message->type == marker->type.id;
+    return is_marker && message->size == marker->size && trp_load_le64(body) == trp_load_le64(marker->body) &&
+           memcmp(body + FEED_MARKER_HEAD_SIZE, marker->body + FEED_MARKER_HEAD_SIZE,
+                  marker->size - FEED_MARKER_HEAD_SIZE) == 0;
+}
+
+bool trp_caught_up_withdraw(troupe_actor_t *cell, trp_view_t topic, uint64_t seq)
+{
+    feed_marker_t marker;
+    feed_make_marker(cell->dispatcher, topic, seq, 0, &marker);
+    return feed_withdraw_all(cell, feed_is_like, &marker);
 }
 
 bool troupe_caught_up_read(troupe_node_t *node, const troupe_message_t *message, troupe_caught_up_t *ret_caught_up)

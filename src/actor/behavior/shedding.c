@@ -3,7 +3,7 @@
 
 #include "actor/behavior/shedding.h"
 
-#include <troupe/ask.h>
+#include <troupe/actor.h>
 
 #include "base/number.h"
 

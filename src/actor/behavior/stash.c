@@ -7,7 +7,7 @@
 #include "actor/delivery/mailbox.h"
 #include "actor/flow/receiver/congestion.h"
 
-/* An ask, an offload or a one-shot timer gets this fraction of `flow.stall_ms` to end a stash. It gets no more, because
+/* An ask or a one-shot timer gets this fraction of `flow.stall_ms` to end a stash. It gets no more, because
  * it may be the timeout of the very message that is held back. */
 #define STASH_EVENT_SHARE 4u
 
@@ -130,9 +130,12 @@ static bool stash_may_end(const troupe_actor_t *cell, uint64_t stall_ns)
     if (now >= since + stall_ns) {
         return false;
     }
+    if (cell->extra->offloads > 0) {
+        return true; /* An offload ends without a further message from the senders. */
+    }
+
     const trp_timers_summary_t timers = trp_timers_summarize(cell, stall_ns);
-    const bool awaits_event =
-        timers.first_once_ns < events_until || cell->extra->offloads > 0 || !trp_list_is_empty(&cell->extra->asks);
+    const bool awaits_event = timers.first_once_ns < events_until || !trp_list_is_empty(&cell->extra->asks);
     return (awaits_event && now < events_until) || now < since + timers.longest_period_ns + TRP_CONTROLLER_IDLE_NS;
 }
 

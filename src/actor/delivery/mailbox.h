@@ -28,6 +28,11 @@ void trp_mailbox_promote_answers(trp_dispatcher_t *d, troupe_actor_t *cell);
 /* Frees the index of the backlog, if there is one. Requires `cell->extra`. */
 void trp_mail_index_drop(troupe_actor_t *cell);
 
+/* Takes the message behind `before` out of the mailbox, or the first if that is NULL. */
+trp_message_t *trp_mailbox_unlink(troupe_actor_t *cell, trp_message_t *before);
+/* Whether a new message may take the place of `old`, without the checks of trp_mailbox_offer. */
+bool trp_mailbox_may_replace(const troupe_actor_t *cell, const trp_message_t *old, const trp_message_t *message);
+
 bool trp_mailbox_is_half_full(const troupe_actor_t *cell);
 
 /* Schedules the cell when it has something to do. */

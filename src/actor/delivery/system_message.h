@@ -9,15 +9,14 @@
 
 #include <stdint.h>
 
-#include <troupe/ref.h>
+#include <troupe/actor.h>
 
 #include "actor/api/dispatcher.h"
 
 typedef struct trp_child_ended {
     uint64_t child;
     uint32_t child_index;
-    uint32_t reason;       /* troupe_err_t */
-    struct trp_name *name; /* Released by the parent. NULL if the child was unnamed. */
+    uint32_t reason; /* troupe_err_t */
 } trp_child_ended_t;
 
 typedef struct trp_suspended {
@@ -28,9 +27,12 @@ typedef struct trp_suspended {
 typedef struct trp_child_failed {
     uint64_t child;
     uint32_t child_index;
-    uint32_t error;   /* troupe_err_t */
-    uint32_t taken;   /* The messages since its last failure. */
-    bool is_expected; /* Its restart is not counted, so that callers cannot stop the child. */
+    uint32_t error;       /* troupe_err_t */
+    uint32_t taken;       /* The messages since its last failure. */
+    bool is_expected;     /* Its restart is not counted, so that callers cannot stop the child. */
+    bool has_taken_input; /* See lifecycle/failing.h. */
+    bool must_hurry;      /* It mostly works, and has so much mail that a pause would slow its senders. */
+    bool lacks_state;     /* Its init has failed. */
 } trp_child_failed_t;
 
 /* Crosses links: fixed layout. */

@@ -10,7 +10,8 @@
  * A lone receiver gets no overdraft: no other subscriber would gain, and a sender with a timeout would not learn of the
  * hang before it loses messages. Mailboxes (receiver/congestion.c), channels (sender/channel_stall.c) and links
  * (net/link/receive/blocked.c) share the overdraft and the pinning below. Each has its own clock, because each sees
- * progress in another way: in samples of the backlog, in the ring's head, and through the watchdog.
+ * progress in another way: in samples of the backlog, in the ring's head, and through the watchdog. Once a receiver
+ * limits its senders, they also have its loan (notice_format.h). A subscriber that may drop counts as sharing its topic.
  *
  * These rules are complete. A new one would help one program and harm another, so state a trade in the manual instead. */
 

@@ -6,10 +6,15 @@
 #include <string.h>
 
 #include "base/assert.h"
+#include "base/memory.h"
+#include "base/number.h"
 
 #define CAPACITY_MIN 12u /* With the marks, less than two cache lines. */
 #define ENTRY_SIZE (sizeof(uint64_t) + sizeof(uint8_t))
 #define FREE_ENTRY_MARK (UINT64_MAX << 32) /* Never an actor's id: there is no dispatcher 255. */
+
+/* Each name is an allocation of its own, so a search fetches the names of this many children ahead. */
+constexpr uint32_t CHILDREN_PREFETCH_LEN = 16;
 
 static bool entry_is_free(uint64_t entry)
 {
@@ -23,6 +28,21 @@ static void children_free(const trp_children_t *children, trp_cell_slab_t *cells
     }
 }
 
+static troupe_err_t children_reserve_names(trp_children_t *children, uint32_t capacity)
+{
+    trp_name_t **names = trp_calloc(capacity, sizeof(*names));
+    if (names == nullptr) {
+        return TROUPE_ENOMEM;
+    }
+
+    if (children->names != nullptr) {
+        memcpy(names, children->names, children->len * sizeof(*names));
+    }
+    trp_free(children->names);
+    children->names = names;
+    return TROUPE_OK;
+}
+
 /* Ids and marks lie in one block: ids first. */
 static troupe_err_t children_grow(trp_children_t *children, trp_cell_slab_t *cells)
 {
@@ -30,6 +50,10 @@ static troupe_err_t children_grow(trp_children_t *children, trp_cell_slab_t *cel
     if (capacity > TRP_CHILDREN_MAX) {
         return TROUPE_EFULL;
     }
+    if (children->names != nullptr) {
+        TROUPE_TRY(children_reserve_names(children, capacity));
+    }
+
     uint64_t *ids = trp_cell_slab_take(cells, capacity * ENTRY_SIZE);
     if (ids == NULL) {
         return TROUPE_ENOMEM;
@@ -65,6 +89,18 @@ troupe_err_t trp_children_add(trp_children_t *children, trp_cell_slab_t *cells, 
     return TROUPE_OK;
 }
 
+troupe_err_t trp_children_add_named(trp_children_t *children, trp_cell_slab_t *cells, trp_name_t *name,
+                                    uint32_t *ret_index)
+{
+    if (children->names == nullptr) {
+        TROUPE_TRY(children_reserve_names(children, (uint32_t)trp_max(children->capacity, CAPACITY_MIN)));
+    }
+
+    TROUPE_TRY(trp_children_add(children, cells, name->id, ret_index));
+    children->names[*ret_index] = trp_names_ref(name);
+    return TROUPE_OK;
+}
+
 bool trp_children_has(const trp_children_t *children, uint64_t id, uint32_t index)
 {
     return index < children->len && children->ids[index] == id;
@@ -82,11 +118,24 @@ bool trp_children_remove(trp_children_t *children, uint64_t id, uint32_t index)
         children->len = 0;
         children->free_first = 0;
     }
+
+    if (children->names != nullptr) {
+        trp_name_t *name = children->names[index];
+        children->names[index] = nullptr;
+        trp_names_unref(name);
+    }
     return true;
 }
 
 void trp_children_fini(trp_children_t *children, trp_cell_slab_t *cells)
 {
+    if (children->names != nullptr) {
+        for (uint32_t i = 0; i < children->len; i++) {
+            trp_names_unref(children->names[i]);
+        }
+        trp_free(children->names);
+    }
+
     children_free(children, cells);
     *children = (trp_children_t){0};
 }
@@ -97,6 +146,21 @@ uint64_t trp_children_next(const trp_children_t *children, uint32_t *index)
         uint64_t entry = children->ids[(*index)++];
         if (!entry_is_free(entry)) {
             return entry;
+        }
+    }
+    return 0;
+}
+
+uint64_t trp_children_next_match(const trp_children_t *children, const trp_name_pattern_t *pattern, uint32_t *index)
+{
+    for (uint64_t child = 0; (child = trp_children_next(children, index)) != 0;) {
+        const trp_name_t *name = children->names != nullptr ? children->names[*index - 1] : nullptr;
+        if (children->names != nullptr && *index + CHILDREN_PREFETCH_LEN < children->len) {
+            trp_names_prefetch(children->names[*index + CHILDREN_PREFETCH_LEN]);
+        }
+
+        if (trp_names_match_actor(pattern, name, child)) {
+            return child;
         }
     }
     return 0;

@@ -5,7 +5,7 @@
  *
  * Every actor that has a name, or has had a child, owns a trp_name_t that points to its parent's. A parent outlives
  * its children, so the chain is valid while the actor lives. Unnamed actors are called "$<id in hexadecimal>".
- * Removed names go on a retired list. The watchdog frees them, because it is the only reader on another thread.
+ * Removed names go on a retired list. The watchdog releases them, because it reads names on another thread.
  *
  * Thread rule: any thread; one mutex. Not on the path of a message. */
 
@@ -27,9 +27,10 @@
 typedef struct trp_name {
     const struct trp_name *parent; /* NULL: a child of the root (/user, /system, ...). */
     struct trp_name *retired_next;
-    uint64_t id;      /* The owner. */
-    const char *text; /* Raw, not percent-encoded; NULL: unnamed. */
-    uint32_t size;    /* Bytes of text. */
+    uint64_t id;           /* The owner. */
+    const char *text;      /* Raw, not percent-encoded; NULL: unnamed. */
+    uint32_t size;         /* Bytes of text. */
+    _Atomic uint32_t refs; /* The directory's, until the sweep, and that of the parent's list of children. */
 } trp_name_t;
 
 typedef struct trp_names {
@@ -50,6 +51,8 @@ void trp_names_fini(trp_names_t *names);
  * too long, or starting with '$'; ENOMEM; EFULL. */
 troupe_err_t trp_names_add(trp_names_t *names, const trp_name_t *parent, uint64_t id, const char *text,
                            trp_name_t **ret_name);
+/* Makes an actor's name available again, if it has one. Its trp_name_t stays valid. */
+void trp_names_release(trp_names_t *names, uint64_t id);
 /* Makes the name available again, and sets the pointer to NULL. *name may be NULL. */
 void trp_names_remove(trp_names_t *names, trp_name_t **name);
 /* Frees the retired names. Watchdog only. */
@@ -57,8 +60,9 @@ void trp_names_sweep(trp_names_t *names);
 /* From now on nothing is swept. */
 void trp_names_close(trp_names_t *names);
 
-/* Writes the name of that child (TROUPE_NAME_SIZE_MAX + 1 bytes); false when it has none. */
-bool trp_names_child_text(trp_names_t *names, uint64_t parent_id, uint64_t id, char *ret_text);
+/* A reference keeps a name's text, but not its `parent`. The second function accepts NULL. */
+trp_name_t *trp_names_ref(trp_name_t *name);
+void trp_names_unref(trp_name_t *name);
 
 /* Looks up one child. ENOENT. */
 troupe_err_t trp_names_find(trp_names_t *names, uint64_t parent_id, const char *text, size_t size, uint64_t *ret_id);
@@ -77,5 +81,21 @@ troupe_err_t trp_names_format(const trp_name_t *name, uint64_t child_id, char *r
 /* True when `text` matches the first component of `pattern`, in which `*` is any run of bytes and `?` any one.
  * Percent-encoded bytes are literal: %2A matches a star. */
 bool trp_names_match(const char *pattern, const char *text);
+
+/* A pattern's first component, with the facts that rule out most names before a match. */
+typedef struct trp_name_pattern {
+    const char *text;   /* Borrowed. */
+    size_t prefix_size; /* The bytes at its start that stand for themselves. */
+    size_t size_min;    /* The size of the shortest name that matches. */
+    bool has_run;       /* It has a `*`, so longer names may match too. */
+} trp_name_pattern_t;
+
+trp_name_pattern_t trp_names_pattern(const char *text);
+
+/* Whether the actor `id` matches. Its name has a text, or is NULL. Without a name that is still its own, the actor
+ * matches as "$<id>". Takes no lock. */
+bool trp_names_match_actor(const trp_name_pattern_t *pattern, const trp_name_t *name, uint64_t id);
+/* Fetches the memory that trp_names_match_actor will read. Accepts NULL. */
+void trp_names_prefetch(const trp_name_t *name);
 
 #endif

@@ -15,11 +15,14 @@
 #include "base/backoff.h"
 #include "base/table.h"
 
-/* Without `restarts_max`, each restart beyond this many in a window waits, so that a failing child keeps no dispatcher
- * busy. The wait does not grow, because good messages may be queued behind the bad ones. It is divided by the number of
- * messages since the last failure, or a subscriber that fails now and then would slow its topic for all. */
+/* Without `restarts_max`, each restart beyond this many in a window pauses, so that a failing child keeps no dispatcher
+ * busy. The pause doubles while the child fails by itself, and starts again once the child has run for the longest one.
+ * It does not grow while the child works through its input, because good messages may be queued behind the bad ones. It
+ * is divided by the number of messages since the last failure. A child that mostly works does not pause at all while
+ * its backlog is long, or it would slow its topic for all. */
 #define TRP_PROMPT_RESTARTS_MAX 10u
-#define TRP_FREQUENT_BACKOFF_MS 100u
+#define TRP_PAUSE_MIN_MS 100u
+#define TRP_PAUSE_MAX_MS 5000u
 #define TRP_WINDOW_MS_DEFAULT 60000u
 #define TRP_BACKOFF_MAX_MS_DEFAULT 60000u
 #define TRP_RESTARTS_LEN_MAX (1u << 24) /* Children with a history of restarts. */
@@ -56,6 +59,7 @@ typedef struct trp_restart_window {
     uint32_t capacity;
     uint32_t last_len; /* Restarts that share the last time. */
     trp_backoff_t backoff;
+    uint64_t pause_ns;       /* The last pause, undivided; 0: restarts are prompt. */
     uint64_t due_ns;         /* When the last restart's wait was over. */
     uint64_t quiet_until_ns; /* No `actor.keeps_failing` is logged before this time. */
 } trp_restart_window_t;

@@ -9,7 +9,7 @@
 
 #include <stdint.h>
 
-#include <troupe/ref.h>
+#include <troupe/actor.h>
 
 #include "actor/api/dispatcher.h"
 #include "actor/memory/cell_extra.h"
@@ -49,7 +49,7 @@ typedef struct trp_remote_watch_key {
 
 typedef struct trp_remote_watch_pair {
     trp_table_entry_t entry;
-    trp_node_link_t link; /* In its node's list. */
+    trp_list_link_t link; /* In its node's list. */
     trp_remote_watch_key_t key;
     uint32_t pending; /* TRP_SYSTEM_WATCH, TRP_SYSTEM_UNWATCH or 0. */
 } trp_remote_watch_pair_t;

@@ -14,6 +14,7 @@
 
 #include "actor/api/actor.h"
 #include "actor/behavior/shedding.h"
+#include "actor/lifecycle/failing.h"
 #include "actor/lifecycle/names.h"
 #include "actor/scheduler/dispatcher.h"
 #include "base/list.h"
@@ -23,8 +24,9 @@
 /* lifecycle/children.c: ids by index; a free entry holds the next free index + 1. */
 typedef struct trp_children {
     uint64_t *ids;
-    uint8_t *marks; /* TRP_CHILD_*. In the same block as `ids`. */
-    uint32_t len;   /* Entries ever used. */
+    uint8_t *marks;          /* TRP_CHILD_*. In the same block as `ids`. */
+    struct trp_name **names; /* References, by index; NULL for an unnamed child. NULL until a child has a name. */
+    uint32_t len;            /* Entries ever used. */
     uint32_t capacity;
     uint32_t free_first; /* Index + 1; 0: none. */
     uint32_t alive;
@@ -88,6 +90,7 @@ struct trp_extra {
     uint32_t taken_at_failure;
     bool is_escalated;
     trp_alarm_t backoff;
+    trp_failing_t failing;
     /* lifecycle/watch.c */
     trp_watchers_t watchers;
     trp_table_t watching; /* trp_watching_t by reference. */
@@ -122,6 +125,8 @@ struct trp_extra {
     struct trp_congestion *congestion;
     trp_pause_t pause;
     /* events.c */
+    uint64_t repeats_until_ns; /* A failure before this time is a repeat. */
+    bool has_repeated;         /* The last failure was one. */
     bool is_event_subscriber;
     /* threads/inbox.c */
     struct trp_letter_queue *queue; /* NULL unless the actor is an inbox. */

@@ -18,8 +18,8 @@
 #define HEAP_SLACK_SHARE 8u  /* A cached block may be 1/8 too large. */
 
 typedef struct heap_slab {
-    trp_node_link_t link; /* In `partial` or `empty`, unless the slab is full. */
-    trp_node_link_t idle_link;
+    trp_list_link_t link; /* In `partial` or `empty`, unless the slab is full. */
+    trp_list_link_t idle_link;
     struct heap_region *region;
     char *bytes;
     size_t used;
@@ -29,7 +29,7 @@ typedef struct heap_slab {
 } heap_slab_t;
 
 typedef struct heap_region {
-    trp_node_link_t link;
+    trp_list_link_t link;
     char *bytes;
     uint32_t len;
     heap_slab_t slabs[];
@@ -206,7 +206,7 @@ void trp_heap_put(trp_heap_t *heap, uint32_t class_index, void *const *blocks, u
 
 size_t trp_heap_release_pages(trp_heap_t *heap)
 {
-    trp_node_link_t *oldest = trp_list_last(&heap->idle_slabs);
+    trp_list_link_t *oldest = trp_list_last(&heap->idle_slabs);
     if (oldest == NULL) {
         return 0;
     }
@@ -237,7 +237,7 @@ size_t trp_heap_release_pages(trp_heap_t *heap)
 
 /* ---- large blocks ---------------------------------------------------------------------------- */
 
-static trp_large_t *heap_uncache(trp_heap_t *heap, trp_node_link_t *link)
+static trp_large_t *heap_uncache(trp_heap_t *heap, trp_list_link_t *link)
 {
     trp_large_t *large = TRP_CONTAINER_OF(link, trp_large_t, link);
     trp_list_remove(link);
@@ -246,7 +246,7 @@ static trp_large_t *heap_uncache(trp_heap_t *heap, trp_node_link_t *link)
     return large;
 }
 
-static bool heap_fits(trp_node_link_t *link, size_t size)
+static bool heap_fits(trp_list_link_t *link, size_t size)
 {
     const size_t own = TRP_CONTAINER_OF(link, trp_large_t, link)->size;
     return own >= size && own - size <= size / HEAP_SLACK_SHARE;
@@ -288,13 +288,13 @@ void trp_heap_put_large(trp_heap_t *heap, trp_large_t *large)
 
 trp_large_t *trp_heap_evict_large(trp_heap_t *heap)
 {
-    trp_node_link_t *oldest = trp_list_last(&heap->cache);
+    trp_list_link_t *oldest = trp_list_last(&heap->cache);
     return oldest != NULL ? heap_uncache(heap, oldest) : trp_heap_evict_shared(heap);
 }
 
 trp_large_t *trp_heap_evict_shared(trp_heap_t *heap)
 {
-    trp_node_link_t *oldest = trp_list_last(&heap->shared.cache);
+    trp_list_link_t *oldest = trp_list_last(&heap->shared.cache);
     return oldest != NULL ? heap_uncache(heap, oldest) : NULL;
 }
 

@@ -23,7 +23,7 @@
 
 /* Precedes a large block. */
 typedef struct trp_large {
-    alignas(TRP_CACHE_LINE) trp_node_link_t link;
+    alignas(TRP_CACHE_LINE) trp_list_link_t link;
     size_t size;    /* Including this header. */
     bool is_shared; /* This is the start of a trp_shared_block_t, and no bytes follow. */
 } trp_large_t;

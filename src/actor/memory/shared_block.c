@@ -103,7 +103,7 @@ void trp_depot_reclaim_lent(trp_depot_t *depot)
     trp_list_append(&lent, &depot->heap.shared.lent);
     pthread_mutex_unlock(&depot->mutex);
 
-    for (trp_node_link_t *link = NULL; (link = trp_list_pop_front(&lent)) != NULL;) {
+    for (trp_list_link_t *link = NULL; (link = trp_list_pop_front(&lent)) != NULL;) {
         trp_shared_block_put(TRP_CONTAINER_OF(link, trp_shared_block_t, large.link));
     }
 }

@@ -24,13 +24,36 @@ static uint64_t queue_size_before(const trp_letter_queue_t *queue, uint64_t at)
     return at < queue->tail ? trp_letter_queue_at(queue, at)->size_before : queue->size_total;
 }
 
+static uint64_t queue_slot_size(const trp_letter_queue_t *queue, uint64_t at)
+{
+    return queue_size_before(queue, at + 1) - queue_size_before(queue, at);
+}
+
+static uint64_t queue_resized_key(const trp_letter_queue_t *queue, uint64_t at)
+{
+    return at - queue->skew + 1;
+}
+
+/* The slot counts with the size of its push again. */
+static void queue_forget_resize(trp_letter_queue_t *queue, uint64_t at)
+{
+    uint64_t excess = 0;
+    if (queue->resized.len > 0 && trp_map_remove(&queue->resized, queue_resized_key(queue, at), &excess)) {
+        queue->changed_len--;
+        queue->excess_size -= excess;
+    }
+}
+
 static TRP_NOINLINE void queue_pass_holes(trp_letter_queue_t *queue, uint64_t head)
 {
-    for (uint64_t at = queue->holes_from; queue->holes_len > 0 && at < head; at++) {
-        if (trp_letter_queue_at(queue, at)->message == NULL) {
+    for (uint64_t at = queue->holes_from; queue->changed_len > 0 && at < head; at++) {
+        if (queue->holes_len > 0 && trp_letter_queue_at(queue, at)->message == NULL) {
             queue->holes_len--;
-            queue->holes_size -= queue_size_before(queue, at + 1) - queue_size_before(queue, at);
+            queue->changed_len--;
+            queue->excess_size -= queue_slot_size(queue, at);
             queue->removed++;
+        } else {
+            queue_forget_resize(queue, at);
         }
     }
     queue->holes_from = head;
@@ -39,12 +62,12 @@ static TRP_NOINLINE void queue_pass_holes(trp_letter_queue_t *queue, uint64_t he
 trp_backlog_t trp_letter_queue_backlog(trp_letter_queue_t *queue)
 {
     const uint64_t head = trp_letter_queue_head(queue);
-    if (TRP_UNLIKELY(queue->holes_len > 0)) {
+    if (TRP_UNLIKELY(queue->changed_len > 0)) {
         queue_pass_holes(queue, head);
     }
     return (trp_backlog_t){.len = (uint32_t)(queue->tail - head - queue->holes_len),
                            .taken = (uint32_t)(head - queue->removed),
-                           .size = queue->size_total - queue_size_before(queue, head) - queue->holes_size};
+                           .size = queue->size_total - queue_size_before(queue, head) - queue->excess_size};
 }
 
 static TRP_NOINLINE bool queue_grow(trp_letter_queue_t *queue)
@@ -91,8 +114,9 @@ static uint64_t queue_turn(trp_letter_queue_t *queue)
 uint64_t trp_letter_queue_lock(trp_letter_queue_t *queue)
 {
     pthread_mutex_lock(&queue->mutex);
+    const uint64_t head = queue_turn(queue);
     queue->skew += queue->capacity;
-    return queue_turn(queue);
+    return head;
 }
 
 static void queue_close_holes(trp_letter_queue_t *queue)
@@ -100,7 +124,8 @@ static void queue_close_holes(trp_letter_queue_t *queue)
     const uint64_t head = queue_turn(queue);
     const uint64_t end = queue->tail;
     queue->tail = head;
-    queue->holes_len = queue->holes_size = 0;
+    queue->holes_len = queue->changed_len = queue->excess_size = 0;
+    trp_map_fini(&queue->resized);
     for (uint64_t at = head; at < end; at++) {
         trp_message_t *message = trp_letter_queue_at(queue, at)->message;
         if (message != NULL) {
@@ -113,12 +138,11 @@ trp_message_t *trp_letter_queue_remove(trp_letter_queue_t *queue, uint64_t posit
 {
     trp_message_t *found = trp_letter_queue_at(queue, position)->message;
     uint64_t head = trp_letter_queue_head(queue);
-    if (found == NULL) {
-        return NULL;
-    }
     trp_letter_queue_at(queue, position)->message = NULL;
+    queue_forget_resize(queue, position);
     queue->holes_len++;
-    queue->holes_size += queue_size_before(queue, position + 1) - queue_size_before(queue, position);
+    queue->changed_len++;
+    queue->excess_size += queue_slot_size(queue, position);
     while (head < queue->tail && trp_letter_queue_at(queue, head)->message == NULL) {
         head++;
     }
@@ -129,6 +153,20 @@ trp_message_t *trp_letter_queue_remove(trp_letter_queue_t *queue, uint64_t posit
     }
     queue->was_emptied = len == 0;
     return found;
+}
+
+void trp_letter_queue_replace(trp_letter_queue_t *queue, uint64_t position, trp_message_t *message)
+{
+    trp_letter_queue_at(queue, position)->message = message;
+    queue_forget_resize(queue, position);
+
+    /* Without memory, the slot counts with its old size. */
+    const size_t headers_size = (message->shape & TRP_SHAPE_HEADERS) != 0 ? trp_message_headers(message).size : 0;
+    const uint64_t excess = queue_slot_size(queue, position) - message->size - headers_size;
+    if (excess != 0 && trp_map_put(&queue->resized, queue_resized_key(queue, position), excess) == TROUPE_OK) {
+        queue->changed_len++;
+        queue->excess_size += excess;
+    }
 }
 
 uint32_t trp_letter_queue_remove_all(trp_letter_queue_t *queue, trp_message_t **ret_first, trp_message_t **ret_last)

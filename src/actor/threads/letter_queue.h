@@ -11,6 +11,9 @@
  *
  * A removal from the middle leaves a hole, which is a slot without a message. Readers take holes too, and skip them.
  *
+ * A slot's size is the difference of two sums, and so cannot change. If a hole or a replacement makes it wrong, the
+ * error is kept in `excess_size` until `head` has passed the slot.
+ *
  * Thread rule: under the mutex, unless a function says otherwise. Only the inbox's dispatcher writes slots and `tail`,
  * so it reads them without the mutex. */
 
@@ -21,6 +24,7 @@
 #include <stdatomic.h>
 
 #include "actor/api/mailbox.h"
+#include "base/map.h"
 
 typedef struct trp_letter_slot {
     trp_message_t *message;
@@ -39,7 +43,9 @@ typedef struct trp_letter_queue {
     uint64_t removed;    /* Positions before `head` that no reader has taken. */
     uint64_t skew;       /* A message's position minus this stays the same, until the holes are closed. */
     uint64_t holes_from; /* The holes from this position on are not in `removed` yet. */
-    uint64_t holes_len, holes_size;
+    uint64_t holes_len;
+    uint64_t changed_len;     /* Holes, and entries of `resized`. */
+    uint64_t excess_size;     /* It wraps below 0. */
     uint64_t counted;         /* Taken messages that the balance knows of. */
     pthread_t reader;         /* The thread that has taken a message last. */
     uint32_t batches;         /* Batches that troupe_inbox_run is handling. */
@@ -52,6 +58,7 @@ typedef struct trp_letter_queue {
     _Atomic uint64_t kept;    /* Letters that are not freed yet, and are no work: troupe_letter_keep. */
     _Atomic size_t held_size; /* The bodies of the letters that are not freed yet. */
     struct trp_handle *owner; /* Its last reference frees the queue. */
+    trp_map_t resized;        /* Position - `skew` + 1 -> the slot's part of `excess_size`. Not for holes. */
 } trp_letter_queue_t;
 
 static inline void trp_letter_prefetch(const trp_message_t *message)
@@ -95,8 +102,10 @@ bool trp_letter_queue_push(trp_letter_queue_t *queue, uint32_t len, trp_message_
 
 /* On the dispatcher. Takes the mutex and voids the readers' copies, so the queue stands still. Returns the head. */
 uint64_t trp_letter_queue_lock(trp_letter_queue_t *queue);
-/* After trp_letter_queue_lock. Returns NULL for a hole. Otherwise, the other messages may get new positions. */
+/* After trp_letter_queue_lock. The slot must be no hole. The other messages may get new positions. */
 trp_message_t *trp_letter_queue_remove(trp_letter_queue_t *queue, uint64_t position);
+/* After trp_letter_queue_lock. The caller gets the slot's old message, which must exist. */
+void trp_letter_queue_replace(trp_letter_queue_t *queue, uint64_t position, trp_message_t *message);
 /* Takes out all messages, as a list from `*ret_first` to `*ret_last`. Returns their number. */
 uint32_t trp_letter_queue_remove_all(trp_letter_queue_t *queue, trp_message_t **ret_first, trp_message_t **ret_last);
 

@@ -7,7 +7,7 @@
 #ifndef TROUPE_ACTOR_THREADS_OFFLOAD_H
 #define TROUPE_ACTOR_THREADS_OFFLOAD_H
 
-#include <troupe/offload.h>
+#include <troupe/actor.h>
 
 #include "actor/memory/cell_extra.h"
 

@@ -9,7 +9,7 @@
 
 #include <stdint.h>
 
-#include <troupe/cluster.h>
+#include <troupe/node.h>
 
 #define TRP_LAST_VIEW_MAX 64u
 
@@ -32,6 +32,9 @@ typedef struct trp_last_view {
     uint32_t unlisted;                            /* Further members, which always count as out of reach. */
     trp_promise_t promise;                        /* Given since the split, and still binding. */
     bool has_wrong_store; /* The members have refused this node's database. It is not saved in a file. */
+    /* The uid with which this node gave up a tie that the database may still decide, or 0. It is not saved in a file,
+     * because a new process cannot tell whether the last one has met the other voter since. */
+    uint64_t tied_uid;
 } trp_last_view_t;
 
 #endif

@@ -8,7 +8,7 @@
 
 #include <string.h>
 
-#include <troupe/cluster.h>
+#include <troupe/node.h>
 
 #include "base/array.h"
 #include "base/assert.h"

@@ -10,7 +10,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include <troupe/cluster.h>
+#include <troupe/node.h>
 
 #include "cluster/core/identity.h"
 

@@ -77,6 +77,8 @@ bool trp_quorum_wins(trp_quorum_strategy_t strategy, uint32_t quorum_len, const 
         return side_len >= quorum_len && side_len * 2 > len;
     case TRP_QUORUM_OLDEST:
         return quorum_oldest(voters, len, side_len);
+    case TRP_QUORUM_WITNESS:
+        return side_len * 2 >= len;
     case TRP_QUORUM_DOWN_ALL:
         return false;
     case TRP_QUORUM_KEEP_ALL:

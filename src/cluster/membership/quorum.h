@@ -3,9 +3,10 @@
 
 /* Decides which side of a split survives.
  *
- * Every strategy but keep-all guarantees that at most one of any disjoint sides wins in a given set. The set holds
- * all voters from before the split, including those downed since. It excludes processes that have certainly stopped.
- * They are on no side, so omitting them cannot produce two winners, even if the sides know of different ones.
+ * Every strategy but keep-all and the witness guarantees that at most one of any disjoint sides wins in a given set.
+ * The set holds all voters from before the split, including those downed since. It excludes processes that have
+ * certainly stopped. They are on no side, so omitting them cannot produce two winners, even if the sides know of
+ * different ones.
  *
  * Thread rule: pure functions. */
 
@@ -24,6 +25,8 @@ typedef enum trp_quorum_strategy {
     TRP_QUORUM_DOWN_ALL = 4, /* Every side stops. */
     TRP_QUORUM_KEEP_ALL = 5, /* Every side survives: see split_brain.h. */
     TRP_QUORUM_LEASE = 6,    /* See split_lease.h. Beside other strategies, it counts as the majority. */
+    TRP_QUORUM_WITNESS = 7,  /* keep-majority with a shared database. Both halves of a tie pass here, and the
+                                lease's record admits one. */
 } trp_quorum_strategy_t;
 
 /* One member of the set. */

@@ -9,6 +9,8 @@
  * has not just heard from a target. Only votes count as the side, so a member that has silently changed sides is not
  * counted on both.
  *
+ * With the witness, a side with exactly half of the voters must also write its verdict to the database (split_lease.h).
+ *
  * Newcomers follow their side. If all settled members are gone for good, the cluster has ended, and the newcomers
  * restart.
  *
@@ -30,6 +32,9 @@ void trp_split_brain_on_vote(trp_cluster_core_t *core, uint64_t from, const trp_
 /* A seeker has called. Returns whether it may be admitted now. If not, this node may have stopped, unless the
  * seeker is a guest. */
 bool trp_split_brain_on_seeker(trp_cluster_core_t *core, bool is_guest);
+
+/* Whether this side has been in a tie for so long that the other half may have won it in the database. */
+bool trp_split_brain_awaits_witness(const trp_cluster_core_t *core);
 
 /* ---- keep all -------------------------------------------------------------------------------- */
 

@@ -10,6 +10,10 @@
  * one write, and only one side of a split can make it. A seeker founds a cluster only by replacing a record that has
  * stood still. src/cluster/README.md has the reasons.
  *
+ * The *witness* is keep-majority with a shared database. Its members keep the same record, but need it only in a tie:
+ * for the verdict of exactly half of the voters, and for one seed of two that was its cluster's last member, or that
+ * gave up a tie while the database was away.
+ *
  * Thread rule: the core's thread. */
 
 #ifndef TROUPE_CLUSTER_MEMBERSHIP_SPLIT_LEASE_H

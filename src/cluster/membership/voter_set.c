@@ -292,7 +292,10 @@ void trp_voters_on_proposed(trp_cluster_core_t *core, uint64_t from, const trp_m
         core->stats.malformed++;
         return;
     }
+
     if (is_relayed) {
+        /* Its proposer may be down already. The successor must then take it over, although no view changes. */
+        core->settle.checked_at = 0;
         trp_view_gossip(core, TRP_RUMOR_PROPOSED, 0, 0, 0);
     }
 }

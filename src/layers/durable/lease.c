@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* A program's verdicts on kept entries (<troupe/lease.h>). */
+/* A program's verdicts on kept entries (<troupe/durable.h>). */
 
 #include "actor/api/send.h"
 #include "base/cancel.h"
@@ -12,8 +12,7 @@
 typedef struct lease_verdict {
     troupe_lease_t lease;
     troupe_lease_verdict_t verdict;
-    troupe_header_list_t headers;
-    const troupe_message_t *value;
+    const troupe_job_value_t *value;
 } lease_verdict_t;
 
 /* The frame points into the worker, which must be zeroed before the call, and finished after it. */
@@ -29,7 +28,7 @@ static troupe_err_t lease_prepare_verdict(trp_worker_t *worker, troupe_node_t *n
     trp_durable_settlement_t settlement = {.lease = given->lease, .verdict = given->verdict};
     if (given->value != NULL) {
         worker->attempt.lease = given->lease;
-        const troupe_err_t err = trp_durable_try_set_result(&worker->attempt, node, given->headers, given->value);
+        const troupe_err_t err = trp_durable_try_set_result(&worker->attempt, node, given->value);
         if (err == TROUPE_EPERM || err == TROUPE_ENOMEM) {
             return err;
         }
@@ -86,11 +85,10 @@ troupe_err_t troupe_consumer_settle(troupe_node_t *node, const troupe_consumer_o
 }
 
 troupe_err_t troupe_consumer_settle_with(troupe_node_t *node, const troupe_consumer_options_t *options,
-                                         troupe_lease_t lease, troupe_header_list_t headers,
-                                         const troupe_message_t *value, uint32_t timeout_ms)
+                                         troupe_lease_t lease, const troupe_job_value_t *value, uint32_t timeout_ms)
 {
     TRP_REFUSE_NULL(node, value);
-    return lease_settle(node, options, &(lease_verdict_t){lease, TROUPE_LEASE_DONE, headers, value}, timeout_ms);
+    return lease_settle(node, options, &(lease_verdict_t){lease, TROUPE_LEASE_DONE, .value = value}, timeout_ms);
 }
 
 troupe_err_t troupe_consumer_tell(troupe_actor_t *self, const troupe_consumer_options_t *options, troupe_lease_t lease,
@@ -100,8 +98,8 @@ troupe_err_t troupe_consumer_tell(troupe_actor_t *self, const troupe_consumer_op
 }
 
 troupe_err_t troupe_consumer_tell_with(troupe_actor_t *self, const troupe_consumer_options_t *options,
-                                       troupe_lease_t lease, troupe_type_t type, const void *body, size_t size)
+                                       troupe_lease_t lease, const troupe_job_value_t *value)
 {
-    const troupe_message_t value = {.type = type, .body = body, .size = size};
-    return lease_tell(self, options, &(lease_verdict_t){lease, TROUPE_LEASE_DONE, .value = &value});
+    TRP_REFUSE_NULL(self, value);
+    return lease_tell(self, options, &(lease_verdict_t){lease, TROUPE_LEASE_DONE, .value = value});
 }

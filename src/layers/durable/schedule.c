@@ -1,9 +1,9 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The functions of <troupe/schedule.h>. */
+/* The calls that set, cancel and list schedules. */
 
-#include <troupe/schedule.h>
+#include <troupe/durable.h>
 
 #include "base/cancel.h"
 #include "base/clock.h"
@@ -75,7 +75,7 @@ static troupe_err_t schedule_encode(troupe_node_t *node, const troupe_schedule_o
 {
     TRP_CLEANUP(trp_buf_fini) trp_buf_t scratch = {.limit = TRP_DURABLE_FRAME_SIZE_MAX};
     const troupe_entry_options_t extras = {
-        .size = sizeof(extras), .headers = options->headers, .headers_len = options->headers_len, .key = options->key};
+        .headers = options->headers, .headers_len = options->headers_len, .key = options->key};
     const trp_typed_body_t body = {options->type.id != 0 ? options->type : TROUPE_TYPE_BYTES, options->body,
                                    options->body_size};
     TROUPE_TRY(trp_producer_encode(node, &extras, &body, NULL, &scratch, out));
@@ -97,7 +97,15 @@ static troupe_err_t schedule_set(troupe_node_t *node, const troupe_schedule_opti
                                               .cron = schedule_view(options->cron),
                                               .zone = schedule_view(options->zone)}};
     TROUPE_TRY(schedule_check(options, &frame.schedule, &rules, problem));
-    TROUPE_TRY(schedule_encode(node, options, &entry, &frame.schedule.entry));
+
+    const troupe_err_t err = schedule_encode(node, options, &entry, &frame.schedule.entry);
+    if (err == TROUPE_ETOOBIG) {
+        const size_t size = options->body_size != TROUPE_SIZE_OBJECT ? options->body_size : entry.size;
+        (void)trp_text_format(problem->text, sizeof(problem->text),
+                              "the body has %zu bytes; an entry may have 1 MiB, or less if its type says so", size);
+    }
+    TROUPE_TRY(err);
+
     TROUPE_TRY(trp_reader_open(&reader, node, options->topic, timeout_ms));
     frame.schedule.rules = trp_buf_view(&rules);
     frame.schedule.setter = reader.client.id;

@@ -8,7 +8,7 @@
 #ifndef TROUPE_DURABLE_WIRE_ITEMS_H
 #define TROUPE_DURABLE_WIRE_ITEMS_H
 
-#include <troupe/lease.h>
+#include <troupe/durable.h>
 
 #include "base/bytes.h"
 #include "base/number.h"

@@ -8,7 +8,7 @@
 #ifndef TROUPE_DURABLE_WIRE_JOBS_H
 #define TROUPE_DURABLE_WIRE_JOBS_H
 
-#include <troupe/job.h>
+#include <troupe/durable.h>
 
 #include "durable/entry.h"
 

@@ -65,6 +65,7 @@ typedef struct trp_shard {
     uint8_t state;
     bool is_rescanning; /* The scan reads all timers, and not only the due ones. */
     bool is_scanning;   /* The store is being asked for its timers. */
+    bool has_restarted; /* No further scan needs to read the restart cells (state/restart.h). */
     uint8_t senders;    /* RESTORING: nodes whose last saved state is still to come. */
     uint64_t epoch;
     uint64_t generation; /* The writer's generation at the claim. */
@@ -121,6 +122,7 @@ typedef struct trp_entity_extra {
     bool holds_up_move;   /* It begins no more work of its own (region/move.h). */
     bool must_restart;    /* It had work of its own when its move began, so its next owner starts it. */
     bool is_consumer;     /* It has spawned a worker of a durable topic. */
+    bool was_consumer;    /* An earlier entity of its key had done that (state/restart.h). */
     bool is_starting;     /* The handler of `start` is open. Set only if timers may have been loaded. */
     uint8_t guard;        /* trp_guard_state_t */
     /* Parts that a newer program has stored, and this one cannot read (stored.h). */
@@ -148,7 +150,7 @@ typedef struct trp_entity {
     uint64_t position; /* Its messages wait until the writer confirms this position. */
     uint64_t seq;
     trp_entity_extra_t *extra;
-    trp_node_link_t link; /* In its shard. */
+    trp_list_link_t link; /* In its shard. */
 } trp_entity_t;
 
 static inline trp_entity_t *trp_entity_of(const troupe_actor_t *cell)

@@ -3,6 +3,8 @@
 
 #include "entity/wire.h"
 
+#include "base/number.h"
+
 #define WIRE_HEAD_SIZE 10u /* Kind, flags and id. */
 #define WIRE_OFFER_SIZE 6u /* Without the name. */
 #define WIRE_CLAIM_SIZE 16u
@@ -36,10 +38,17 @@ static void wire_get_set(const uint8_t *in, trp_shard_set_t *ret_set)
     }
 }
 
+static bool wire_is_part(uint8_t kind)
+{
+    return kind == TRP_CONTROL_CALL || kind == TRP_CONTROL_ANSWER;
+}
+
 static size_t wire_fields_size(uint8_t kind)
 {
     switch (kind) {
     case TRP_CONTROL_CHALLENGE:
+    case TRP_CONTROL_CALL:
+    case TRP_CONTROL_ANSWER:
         return sizeof(uint64_t);
     case TRP_CONTROL_STATUS:
         return 2 * sizeof(uint64_t);
@@ -62,7 +71,7 @@ troupe_err_t trp_control_write(trp_buf_t *out, const trp_control_t *control)
     if (control->kind == TRP_CONTROL_STATUS) {
         trp_store_le64(fields, control->serial);
         trp_store_le64(fields + 8, control->rollback);
-    } else if (control->kind == TRP_CONTROL_CHALLENGE) {
+    } else if (control->kind == TRP_CONTROL_CHALLENGE || wire_is_part(control->kind)) {
         trp_store_le64(fields, control->serial);
     } else if (control->kind == TRP_CONTROL_LAST_WRITE) {
         trp_store_le64(fields, control->serial);
@@ -77,7 +86,8 @@ troupe_err_t trp_control_write(trp_buf_t *out, const trp_control_t *control)
         wire_put_set(fields + WIRE_CLAIM_SIZE, &control->free);
         wire_put_set(fields + WIRE_CLAIM_SIZE + WIRE_SET_SIZE, &control->states);
     }
-    return trp_buf_append(out, bytes, WIRE_HEAD_SIZE + wire_fields_size(control->kind));
+    TROUPE_TRY(trp_buf_append(out, bytes, WIRE_HEAD_SIZE + wire_fields_size(control->kind)));
+    return trp_buf_append(out, control->bytes.data, control->bytes.size);
 }
 
 troupe_err_t trp_control_write_offer(trp_buf_t *out, const trp_wire_offer_t *offer)
@@ -115,15 +125,14 @@ troupe_err_t trp_control_read(trp_view_t data, trp_control_t *ret_control)
     }
     trp_control_t control = {.kind = head[0], .flags = head[1], .id = trp_load_le64(head + 2)};
     if (control.kind == TRP_CONTROL_STATUS) {
-        trp_wire_offer_t offer;
         control.offers = data;
         control.serial = trp_load_le64(fields);
         control.rollback = trp_load_le64(fields + 8);
-        while (data.size > 0) {
-            if (!trp_control_take_offer(&data, &offer)) {
-                return TROUPE_EPROTOCOL;
-            }
-        }
+    } else if (control.kind == TRP_CONTROL_WITHHELD) {
+        control.offers = data;
+    } else if (wire_is_part(control.kind)) {
+        control.serial = trp_load_le64(fields);
+        control.bytes = data;
     } else if (control.kind == TRP_CONTROL_CHALLENGE) {
         control.serial = trp_load_le64(fields);
     } else if (control.kind == TRP_CONTROL_LAST_WRITE) {
@@ -139,6 +148,99 @@ troupe_err_t trp_control_read(trp_view_t data, trp_control_t *ret_control)
         wire_get_set(fields + WIRE_CLAIM_SIZE, &control.free);
         wire_get_set(fields + WIRE_CLAIM_SIZE + WIRE_SET_SIZE, &control.states);
     }
+
+    trp_wire_offer_t offer;
+    for (trp_view_t offers = control.offers; offers.size > 0;) {
+        if (!trp_control_take_offer(&offers, &offer)) {
+            return TROUPE_EPROTOCOL;
+        }
+    }
+
     *ret_control = control;
+    return TROUPE_OK;
+}
+
+/* ---- calls through a proxy ------------------------------------------------------------------- */
+
+trp_control_t trp_control_part(trp_control_kind_t kind, uint64_t id, trp_view_t whole, size_t at)
+{
+    const size_t size = trp_min(whole.size - at, TRP_PART_SIZE_MAX);
+    return (trp_control_t){.kind = kind,
+                           .flags = at + size < whole.size ? TRP_PART_MORE : 0,
+                           .id = id,
+                           .serial = at,
+                           .bytes = trp_view_make(whole.data + at, size)};
+}
+
+troupe_err_t trp_store_call_write(trp_buf_t *out, const trp_store_call_t *call)
+{
+    uint8_t head[1 + 3 * sizeof(uint64_t)] = {call->code};
+    trp_store_le64(head + 1, call->connection);
+    trp_store_le64(head + 9, call->first);
+    trp_store_le64(head + 17, call->second);
+    return trp_buf_append(out, head, sizeof(head));
+}
+
+troupe_err_t trp_store_call_write_row(trp_buf_t *out, uint64_t tag, const troupe_store_row_t *row)
+{
+    const uint64_t numbers[] = {tag, row->shard, row->seq, row->time_ms, row->version};
+    for (size_t i = 0; i < TRP_ARRAY_LEN(numbers); i++) {
+        TROUPE_TRY(trp_buf_append_u64(out, numbers[i]));
+    }
+
+    const troupe_text_t texts[] = {row->key, row->name, row->type, row->body};
+    for (size_t i = 0; i < TRP_ARRAY_LEN(texts); i++) {
+        TROUPE_TRY(trp_buf_append_block(out, texts[i].data, texts[i].size));
+    }
+    return TROUPE_OK;
+}
+
+bool trp_store_call_take_row(trp_view_t *rows, uint64_t *ret_tag, troupe_store_row_t *ret_row)
+{
+    trp_view_t in = *rows;
+    troupe_store_row_t row = {};
+    uint64_t tag = 0;
+    uint64_t *numbers[] = {&tag, &row.shard, &row.seq, &row.time_ms, &row.version};
+    for (size_t i = 0; i < TRP_ARRAY_LEN(numbers); i++) {
+        if (trp_view_take_u64(&in, numbers[i]) != TROUPE_OK) {
+            return false;
+        }
+    }
+
+    /* A query begins after a key or a name by adding a byte to it. */
+    troupe_text_t *texts[] = {&row.key, &row.name, &row.type, &row.body};
+    const size_t sizes_max[] = {TROUPE_STORE_KEY_SIZE_MAX + 1, TROUPE_STORE_KEY_SIZE_MAX + 1, in.size, in.size};
+    for (size_t i = 0; i < TRP_ARRAY_LEN(texts); i++) {
+        trp_view_t text;
+        if (trp_view_take_block(&in, sizes_max[i], &text) != TROUPE_OK) {
+            return false;
+        }
+        *texts[i] = (troupe_text_t){.data = (const char *)text.data, .size = text.size};
+    }
+
+    *rows = in;
+    *ret_tag = tag;
+    *ret_row = row;
+    return true;
+}
+
+troupe_err_t trp_store_call_read(trp_view_t data, trp_store_call_t *ret_call)
+{
+    trp_store_call_t call = {};
+    if (trp_view_take_u8(&data, &call.code) != TROUPE_OK || trp_view_take_u64(&data, &call.connection) != TROUPE_OK ||
+        trp_view_take_u64(&data, &call.first) != TROUPE_OK || trp_view_take_u64(&data, &call.second) != TROUPE_OK) {
+        return TROUPE_EPROTOCOL;
+    }
+
+    uint64_t tag = 0;
+    troupe_store_row_t row;
+    call.rows = data;
+    while (data.size > 0) {
+        if (!trp_store_call_take_row(&data, &tag, &row)) {
+            return TROUPE_EPROTOCOL;
+        }
+    }
+
+    *ret_call = call;
     return TROUPE_OK;
 }

@@ -8,12 +8,15 @@
  *
  *     body | key | type 8 | origin's kind 2 | shard 2 | origin's dispatcher 1 | op 1 | flags 1 | key size 1
  *
- * Nodes place kinds with control messages: status, heard, ping, pong, claim, grant, challenge, proof and resume.
+ * Nodes place kinds with control messages: status, heard, ping, pong, claim, grant, challenge, proof and resume. Further
+ * ones carry the calls that a writer makes through a proxy.
  *
  * Thread rule: pure functions. */
 
 #ifndef TROUPE_ENTITY_WIRE_H
 #define TROUPE_ENTITY_WIRE_H
+
+#include <troupe/store.h>
 
 #include "actor/api/message.h"
 #include "base/buf.h"
@@ -98,7 +101,7 @@ static inline uint32_t trp_ticket_tenure(uint64_t ticket)
 
 /* ---- control messages ------------------------------------------------------------------------ */
 
-typedef enum trp_control_kind {
+typedef enum trp_control_kind : uint8_t {
     TRP_CONTROL_STATUS = 1,
     TRP_CONTROL_PING = 2,
     TRP_CONTROL_PONG = 3,
@@ -110,6 +113,9 @@ typedef enum trp_control_kind {
     TRP_CONTROL_RESUME = 9,
     TRP_CONTROL_ASK_WRITE = 10,
     TRP_CONTROL_LAST_WRITE = 11,
+    TRP_CONTROL_WITHHELD = 12,
+    TRP_CONTROL_CALL = 13,
+    TRP_CONTROL_ANSWER = 14,
 } trp_control_kind_t;
 
 /* The flags of a RESUME. */
@@ -119,6 +125,15 @@ enum {
     TRP_STATUS_LEASED = 1 << 0,  /* The node may run entities on a lease from its peers. */
     TRP_STATUS_WRITES = 1 << 1,  /* Its writer must not be ended, and it answers a CHALLENGE. */
     TRP_STATUS_STOPPED = 1 << 2, /* Its writer has failed, and waits for a RESUME. */
+    TRP_STATUS_PROXY = 1 << 3,   /* Its own engine works, and it takes a CALL. */
+    TRP_STATUS_UNSAVED = 1 << 4, /* Ending its writer could lose writes or mail, which it can still save. */
+};
+
+/* The flags of a CALL and of an ANSWER. A message has at most one. */
+enum : uint8_t {
+    TRP_PART_MORE = 1 << 0,   /* Further parts follow. In the reply to such a part of a call: send the next one. */
+    TRP_PART_FETCH = 1 << 1,  /* CALL: send this part of the answer. */
+    TRP_PART_FAILED = 1 << 2, /* ANSWER: there is none. */
 };
 
 enum {
@@ -142,13 +157,15 @@ typedef struct trp_control {
     /* STATUS. PROOF: 1 if the sender's database has that turn. LAST_WRITE: 1 if the sender is active. */
     uint8_t flags;
     /* STATUS: the store's, or 0. PING, PONG: the pinger's clock. CLAIM, GRANT: the kind's. HEARD: a status's serial.
-     * CHALLENGE, PROOF: a writer's. ASK_WRITE, LAST_WRITE: the asker's round. */
+     * CHALLENGE, PROOF: a writer's. ASK_WRITE, LAST_WRITE: the asker's round. WITHHELD: the serial of the status
+     * that follows. CALL, ANSWER: the call's number. */
     uint64_t id;
-    uint64_t serial;        /* STATUS. CHALLENGE, LAST_WRITE: the writer's turn. */
+    uint64_t serial;        /* STATUS. CHALLENGE, LAST_WRITE: the writer's turn. CALL, ANSWER: an offset. */
     uint64_t writer;        /* LAST_WRITE. */
     uint64_t mark_turn;     /* LAST_WRITE. */
     uint64_t rollback;      /* STATUS: see fence/loss/losses.h. */
-    trp_view_t offers;      /* STATUS. */
+    trp_view_t offers;      /* STATUS, WITHHELD. */
+    trp_view_t bytes;       /* CALL, ANSWER. */
     uint64_t epoch;         /* CLAIM, GRANT. */
     uint64_t digest;        /* CLAIM: of the offers that the claimant sees. */
     uint64_t floor;         /* GRANT: the epoch must be above it. */
@@ -164,5 +181,37 @@ troupe_err_t trp_control_write_offer(trp_buf_t *out, const trp_wire_offer_t *off
 troupe_err_t trp_control_read(trp_view_t data, trp_control_t *ret_control);
 /* Takes the next offer. False at the end, or if it is malformed. */
 bool trp_control_take_offer(trp_view_t *offers, trp_wire_offer_t *ret_offer);
+
+/* ---- calls through a proxy ------------------------------------------------------------------- */
+
+constexpr size_t TRP_PART_SIZE_MAX = (size_t)256 * 1024;
+
+typedef enum trp_store_call_op : uint8_t {
+    TRP_STORE_CALL_COMMIT = 1,
+    TRP_STORE_CALL_READ = 2,
+    TRP_STORE_CALL_LOOK = 3
+} trp_store_call_op_t;
+
+/* A call to the store, or its answer. */
+typedef struct trp_store_call {
+    uint8_t code;        /* A call's trp_store_call_op_t, or an answer's result. */
+    uint64_t connection; /* The proxy raises this after each failure. In a call, 0 accepts any. */
+    uint64_t first;
+    uint64_t second;
+    trp_view_t rows;
+} trp_store_call_t;
+
+/* The CALL or ANSWER with the part of `whole` that begins at the offset `at`. */
+trp_control_t trp_control_part(trp_control_kind_t kind, uint64_t id, trp_view_t whole, size_t at);
+
+/* Writes the head, without the rows. ETOOBIG, ENOMEM. */
+troupe_err_t trp_store_call_write(trp_buf_t *out, const trp_store_call_t *call);
+/* The tag replaces the row's `op`. */
+troupe_err_t trp_store_call_write_row(trp_buf_t *out, uint64_t tag, const troupe_store_row_t *row);
+
+/* Also checks all rows. EPROTOCOL. */
+troupe_err_t trp_store_call_read(trp_view_t data, trp_store_call_t *ret_call);
+/* Takes the next row, whose texts point into the bytes. False at the end, or if it is malformed. */
+bool trp_store_call_take_row(trp_view_t *rows, uint64_t *ret_tag, troupe_store_row_t *ret_row);
 
 #endif

@@ -8,7 +8,6 @@
 
 #include <pthread.h>
 
-#include <troupe/client.h>
 #include <troupe/gateway.h>
 
 #include "base/list.h"

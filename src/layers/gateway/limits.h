@@ -64,6 +64,10 @@
 #define TRP_GATEWAY_TLS_IDLE_MS 1000u
 /* How long accepting pauses when descriptors run out. */
 #define TRP_GATEWAY_PAUSE_MS 100u
+/* From the first client that finds its node without a cluster, until the listener turns all clients away. */
+#define TRP_GATEWAY_CLUSTER_WAIT_MS 5000u
+/* It listens again so soon after the cluster is back, because the node then reports that it is ready. */
+#define TRP_GATEWAY_OUTAGE_POLL_MS 10u
 
 /* The requested kernel buffer size of a UDP socket, which absorbs bursts while actors work. */
 #define TRP_GATEWAY_DATAGRAMS_SIZE (4 * 1024 * 1024)

@@ -3,7 +3,7 @@
 
 /* The variants of troupe_session_send, which is in api.c. */
 
-#include <troupe/send.h>
+#include <troupe/gateway.h>
 
 #include "gateway/output/writer.h"
 #include "gateway/session_origin.h"

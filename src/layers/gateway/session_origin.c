@@ -55,11 +55,11 @@ static const char *origin_transport_validate(const troupe_session_options_t *opt
 /* Checks the options that do not depend on the framing. Returns an error text, or NULL. */
 static const char *origin_options_validate(const troupe_session_options_t *options)
 {
-    if (!TRP_SIZED_IS_CURRENT(options)) {
-        return "session.size is wrong; start from TROUPE_SESSION_OPTIONS_INIT";
+    if (!TRP_SIZED_IS_VALID(options)) {
+        return "session.size is wrong; zero the struct first";
     }
-    if (options->behavior == NULL || !TRP_SIZED_IS_CURRENT(options->behavior) || options->behavior->receive == NULL) {
-        return "behavior is missing or invalid; give one with its size and a receive function";
+    if (!TRP_SIZED_IS_VALID(options->behavior) || options->behavior->receive == NULL) {
+        return "behavior is missing or invalid; give one with a receive function";
     }
     if (options->args_size > TROUPE_SESSION_ARGS_SIZE_MAX || (options->args == NULL && options->args_size > 0)) {
         return "args are too large, or missing";

@@ -12,9 +12,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include <troupe/session.h>
-#include <troupe/traffic.h>
-#include <troupe/websocket.h>
+#include <troupe/gateway.h>
 
 #include "base/counter.h"
 #include "base/token_bucket.h"

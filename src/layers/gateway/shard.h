@@ -22,14 +22,14 @@ typedef void (*trp_session_fn)(trp_gateway_session_t *session, void *context);
 
 /* Output that is sent for many sessions at once. Embedded in its owner. */
 typedef struct trp_gateway_outbox {
-    trp_node_link_t link; /* In the shard's list. */
+    trp_list_link_t link; /* In the shard's list. */
     void (*send)(struct trp_gateway_outbox *outbox);
     void (*drop)(struct trp_gateway_outbox *outbox); /* Replaces `send` if the shard ends first. May be NULL. */
 } trp_gateway_outbox_t;
 
 /* The handle through which a drain reaches an acceptor or connector. Embedded in its owner. */
 typedef struct trp_entrance {
-    trp_node_link_t link; /* In the shard's list. */
+    trp_list_link_t link; /* In the shard's list. */
     trp_session_origin_t *source;
     /* Stops admitting clients. Idempotent. */
     void (*close)(struct trp_entrance *entrance);

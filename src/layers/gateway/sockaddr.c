@@ -3,8 +3,9 @@
 
 #include "gateway/sockaddr.h"
 
-#include <troupe/session.h>
+#include <troupe/gateway.h>
 
+#include "base/fork.h"
 #include "gateway/limits.h"
 
 #include <arpa/inet.h>
@@ -270,7 +271,7 @@ static void sockaddr_set_options(const trp_sockaddr_t *endpoint, const trp_gatew
 troupe_err_t trp_sockaddr_listen(trp_sockaddr_t *endpoint, const trp_gateway_listening_t *how, int *ret_fd)
 {
     int type = SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK;
-    int fd = socket(endpoint->address.ss_family, type, 0);
+    int fd = trp_fork_claim(socket(endpoint->address.ss_family, type, 0));
     if (fd < 0) {
         return trp_sockaddr_error();
     }
@@ -293,7 +294,7 @@ troupe_err_t trp_sockaddr_listen(trp_sockaddr_t *endpoint, const trp_gateway_lis
 int trp_sockaddr_connect(const trp_sockaddr_t *endpoint, uint32_t stall_ms, uint32_t keepalive_ms, uint32_t buffer_size)
 {
     int on = 1;
-    int fd = socket(endpoint->address.ss_family, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
+    int fd = trp_fork_claim(socket(endpoint->address.ss_family, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0));
     if (fd < 0) {
         return -1;
     }

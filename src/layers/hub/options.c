@@ -120,7 +120,7 @@ static const char *words_validate(const troupe_hub_options_t *options)
 
 static bool backplane_check(const troupe_backplane_t *backplane)
 {
-    return TRP_SIZED_IS_CURRENT(backplane) && backplane->start != NULL && backplane->publish != NULL &&
+    return TRP_SIZED_IS_VALID(backplane) && backplane->start != NULL && backplane->publish != NULL &&
            backplane->stop != NULL && backplane->destroy != NULL &&
            trp_or(backplane->policy.envelope_size_max, UINT32_MAX) >= OPTIONS_ENVELOPE_SIZE_MIN;
 }
@@ -132,7 +132,7 @@ static const char *options_validate(const troupe_hub_options_t *options)
         return "handlers, filters or group_rules are missing";
     }
     if (options->backplane != NULL && !backplane_check(options->backplane)) {
-        return "backplane lacks its size or a function, or its envelope_size_max is below 1 KiB";
+        return "backplane has a wrong size or lacks a function, or its envelope_size_max is below 1 KiB";
     }
     if (options->state_size > OPTIONS_STATE_SIZE_MAX) {
         return "state_size is more than 4,096";
@@ -144,7 +144,7 @@ static const char *options_validate(const troupe_hub_options_t *options)
 troupe_err_t trp_hub_options_complete(const troupe_hub_options_t *given, troupe_hub_options_t *ret_options,
                                       troupe_problem_t *ret_problem)
 {
-    const char *text = "size is wrong; start from TROUPE_HUB_OPTIONS_INIT";
+    const char *text = "size is wrong; zero the struct first";
     given = TRP_SIZED_READ(given);
     if (given != NULL) {
         *ret_options = *given;

@@ -5,13 +5,15 @@
  * the node *rechecks* all its logins: they expire soon, and the authenticator decides about each renewal.
  *
  * With a backplane, the node that has a gap rechecks. Over the cluster, only the sender can notice a loss. So it follows
- * its orders with a confirmed publish, the probe. If that misses a member, the sender probes until all are back, and then
- * orders a recheck.
+ * its orders with a confirmed publish, the probe. If that misses a member, all hubs that the sender reaches
+ * probe until all members are back. Each return causes a recheck.
  *
  * Thread rule: in the callbacks of the shard's actor, or of `self`. */
 
 #ifndef TROUPE_HUB_RECHECK_H
 #define TROUPE_HUB_RECHECK_H
+
+#include <troupe/topics.h>
 
 #include "hub/codec/broadcast_message.h"
 #include "hub/state.h"
@@ -23,14 +25,16 @@ void trp_hub_recheck_cancel(trp_hub_shard_t *shard);
 
 /* Orders a recheck on each node that the hub's topic reaches. With a backplane, that is only this one. */
 troupe_err_t trp_hub_recheck_order(troupe_actor_t *self, troupe_hub_t *hub);
-/* False: the order is neither a recheck nor a probe. */
-bool trp_hub_recheck_take_order(trp_hub_shard_t *shard, const trp_hub_broadcast_t *broadcast);
+/* In a shard actor. False: the order does not concern rechecks. */
+bool trp_hub_recheck_take_order(troupe_actor_t *self, troupe_hub_t *hub, const trp_hub_broadcast_t *broadcast);
 
 /* The root actor's state of probing. Zeroed memory is idle. */
 typedef struct trp_hub_prober {
-    bool is_waiting; /* For the answer to a probe. */
-    bool is_due;     /* An order has left since that probe. */
-    bool has_missed; /* A member may have missed an order since the last recheck. */
+    bool is_waiting;         /* For the answer to a probe. */
+    bool is_due;             /* An order has left since that probe. */
+    bool has_missed;         /* A member may have missed an order since the last recheck. */
+    bool has_own_order;      /* No probe has confirmed an order of this node, and the other hubs do not know that. */
+    troupe_published_t last; /* The last report that has named missed members. */
 } trp_hub_prober_t;
 
 /* Call this after sending an order over the cluster, with the result of sending it. */

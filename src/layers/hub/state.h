@@ -10,7 +10,7 @@
 
 #include <troupe/hub.h>
 #include <troupe/inbox.h>
-#include <troupe/pubsub.h>
+#include <troupe/topics.h>
 
 #include "base/latch.h"
 #include "base/table.h"

@@ -51,7 +51,7 @@ trp_view_t trp_nats_inbox_write(const trp_nats_inbox_t *inbox, uint8_t room[TRP_
     const uint64_t words[] = {inbox->signer, inbox->asker.node, inbox->asker.id, inbox->signature};
     uint8_t *digits = trp_nats_put(room, TRP_NATS_TEXT(TRP_NATS_INBOX));
     for (size_t i = 0; i < 64; i++) {
-        digits[i] = (uint8_t) "0123456789abcdef"[words[i / 16] >> (60 - i % 16 * 4) & 15];
+        digits[i] = (uint8_t)"0123456789abcdef"[words[i / 16] >> (60 - i % 16 * 4) & 15];
     }
     return trp_view_make(room, TRP_NATS_INBOX_SIZE);
 }

@@ -11,7 +11,7 @@
 #ifndef TROUPE_NATS_INBOX_H
 #define TROUPE_NATS_INBOX_H
 
-#include <troupe/ref.h>
+#include <troupe/actor.h>
 
 #include "nats/protocol.h"
 

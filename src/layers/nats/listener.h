@@ -8,7 +8,7 @@
 #ifndef TROUPE_NATS_LISTENER_H
 #define TROUPE_NATS_LISTENER_H
 
-#include <troupe/tls.h>
+#include <troupe/gateway.h>
 
 #include "nats/options.h"
 

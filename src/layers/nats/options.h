@@ -8,6 +8,7 @@
 #ifndef TROUPE_NATS_OPTIONS_H
 #define TROUPE_NATS_OPTIONS_H
 
+#include <troupe/contract.h>
 #include <troupe/node.h>
 
 #include "nats/protocol.h"
@@ -21,6 +22,9 @@ typedef struct trp_nats_options {
     const char *host;                      /* The host at which other members reach this node. */
     const _Atomic uint32_t *state;         /* The node's troupe_node_state_t. */
     uint64_t uid;
+    /* Asks the members for their definitions of a type, which the node then adopts. It blocks. */
+    void (*fetch_type)(troupe_node_t *node, const char *name);
+    void (*report_skipped_field)(troupe_node_t *node, const troupe_problem_t *problem);
 } trp_nats_options_t;
 
 /* Indexes of the counters. Those below TRP_NATS_ERROR_LEN count errors, by trp_nats_error_t. */
@@ -30,6 +34,7 @@ enum {
     TRP_NATS_RECEIVED,
     TRP_NATS_SENT,
     TRP_NATS_WITHHELD,
+    TRP_NATS_TYPE_FETCHES,
     TRP_NATS_COUNTER_LEN,
 };
 

@@ -5,6 +5,7 @@
 
 #include "nats/protocol.h"
 
+#include "base/ascii.h"
 #include "base/json.h"
 #include "base/number.h"
 #include "base/text.h"
@@ -224,6 +225,7 @@ static bool protocol_option(trp_json_reader_t *json, trp_view_t key, trp_nats_co
         {"echo", &connect->modes.has_echo, NULL},
         {"headers", &connect->modes.has_headers, NULL},
         {"no_responders", &connect->modes.has_no_responders, NULL},
+        {"troupe_types", &connect->modes.is_typed, NULL},
         {"user", NULL, connect->user},
         {"pass", NULL, connect->password},
         {"auth_token", NULL, connect->token},
@@ -260,6 +262,8 @@ bool trp_nats_parse_connect(trp_view_t text, trp_nats_connect_t *ret_connect)
             return false;
         }
     }
+
+    ret_connect->modes.is_typed = ret_connect->modes.is_typed && ret_connect->modes.has_headers;
     return trp_json_take(&json, '}') && trp_json_peek(&json) == 0 && json.at == json.end;
 }
 
@@ -345,6 +349,37 @@ bool trp_nats_headers_keep(trp_buf_t *out, trp_view_t text)
     return protocol_is_block(text) && trp_nats_headers_add(out, TRP_NATS_TEXT(TRP_NATS_RAW_HEADER), text);
 }
 
+size_t trp_nats_headers_take(trp_buf_t *headers, const char *name, char *out, size_t capacity)
+{
+    trp_view_t rest = trp_buf_view(headers);
+    const uint8_t *start = rest.data;
+    size_t len = 0;
+    trp_buf_clear(headers);
+
+    for (troupe_header_t header; trp_publish_headers_next(&rest, &header); start = rest.data) {
+        if (header.name.size == strlen(name) && trp_ascii_ncasecmp(header.name.data, name, header.name.size) == 0) {
+            (void)trp_text_format(out, capacity, "%.*s", (int)header.value.size, header.value.data);
+            len++;
+        } else {
+            memmove(headers->data + headers->size, start, (size_t)(rest.data - start));
+            headers->size += (size_t)(rest.data - start);
+        }
+    }
+    return len;
+}
+
+troupe_err_t trp_nats_headers_with_type(trp_buf_t *out, trp_view_t text, trp_view_t type)
+{
+    trp_view_t rest = text.size > 0 ? text : TRP_NATS_TEXT("NATS/1.0\r\n\r\n");
+    const trp_view_t first_line = protocol_cut(&rest, '\n');
+    const trp_view_t parts[] = {first_line, TRP_NATS_TEXT("\n" TRP_NATS_TYPE_HEADER ": "), type, PROTOCOL_CRLF, rest};
+
+    for (size_t i = 0; i < TRP_ARRAY_LEN(parts); i++) {
+        TROUPE_TRY(trp_buf_append(out, parts[i].data, parts[i].size));
+    }
+    return TROUPE_OK;
+}
+
 bool trp_nats_headers_write(trp_view_t headers, uint8_t room[TRP_NATS_HEADERS_SIZE_MAX], trp_nats_message_t *message)
 {
     uint8_t *at = room;
@@ -357,6 +392,10 @@ bool trp_nats_headers_write(trp_view_t headers, uint8_t room[TRP_NATS_HEADERS_SI
         const trp_view_t value = trp_view_make(header.value.data, header.value.size);
         if (trp_view_equal(name, TRP_NATS_TEXT(TRP_NATS_REPLY_HEADER))) {
             message->reply = value;
+            continue;
+        }
+        if (trp_view_equal(name, TRP_NATS_TEXT(TRP_NATS_REPLY_TYPE_HEADER)) && protocol_is_one_line(value)) {
+            message->type = value;
             continue;
         }
         if (trp_view_equal(name, TRP_NATS_TEXT(TRP_NATS_RAW_HEADER)) && protocol_is_block(value)) {
@@ -383,6 +422,7 @@ bool trp_nats_headers_write(trp_view_t headers, uint8_t room[TRP_NATS_HEADERS_SI
         at = trp_nats_put(at, TRP_NATS_TEXT("\r\n\r\n"));
     }
     message->headers = at != room ? trp_view_make(room, (size_t)(at - room)) : raw;
+    message->has_raw_headers = at == room && raw.size > 0;
     return message->reply.size == 0 || trp_nats_subject_kind(message->reply) != TRP_NATS_SUBJECT_INVALID;
 }
 
@@ -402,7 +442,7 @@ trp_nats_subject_kind_t trp_nats_subject_kind(trp_view_t subject)
     const uint8_t *end = subject.data + subject.size;
     for (const uint8_t *start = subject.data, *at = start;; at++) {
         at = protocol_find_below(at, end, '.' + 1);
-        if (at<end && * at> ' ' && *at != '.') {
+        if (at < end && *at > ' ' && *at != '.') {
             continue;
         }
         const trp_view_t token = {start, (size_t)(at - start)};

@@ -8,7 +8,7 @@
 #ifndef TROUPE_NATS_PROTOCOL_H
 #define TROUPE_NATS_PROTOCOL_H
 
-#include <troupe/publish.h>
+#include <troupe/topics.h>
 
 #include "base/buf.h"
 #include "base/copy.h"
@@ -19,7 +19,11 @@
 /* The bound for headers as text. An encoded header has at least four bytes, and its text is one byte longer. */
 #define TRP_NATS_HEADERS_SIZE_MAX (TROUPE_PUBLISH_HEADERS_SIZE_MAX / 4 * 5 + 16)
 #define TRP_NATS_REPLY_HEADER ":reply"
-#define TRP_NATS_RAW_HEADER ":raw" /* All headers as text, if a line is not `Name: value`. */
+#define TRP_NATS_RAW_HEADER ":raw"         /* All headers as text, if a line is not `Name: value`. */
+#define TRP_NATS_REPLY_TYPE_HEADER ":type" /* The type that a reply to a typed client had before it became bytes. */
+#define TRP_NATS_TYPE_HEADER "Troupe-Type"
+#define TRP_NATS_ERROR_HEADER "Troupe-Error"
+#define TRP_NATS_ERROR_TEXT_HEADER "Nats-Service-Error"
 
 #define TRP_NATS_TEXT(literal) trp_view_make(literal, sizeof(literal) - 1)
 
@@ -46,6 +50,8 @@
     X(LONG_SUBJECT, "subject too long", TRP_NATS_NO_PUBLISH, ": the subject is too long")                              \
     X(SUBSCRIPTIONS, "too many subscriptions", TRP_NATS_NO_SUBSCRIPTION, ": too many subscriptions")                   \
     X(PUBLISH, "publish denied", TRP_NATS_NO_PUBLISH, "")                                                              \
+    X(TYPE, "type denied", TRP_NATS_NO_PUBLISH, "")                                                                    \
+    X(BODY, "bad typed message", TRP_NATS_NO_PUBLISH, "")                                                              \
     X(REPLY, "reply subject denied", "Permissions Violation for Publish with Reply of", "")                            \
     X(SUBSCRIBE, "subscription denied", TRP_NATS_NO_SUBSCRIPTION, "")
 
@@ -79,6 +85,9 @@ typedef struct trp_nats_message {
     trp_view_t reply;
     trp_view_t headers;
     trp_view_t body;
+    /* These two are set only on the way to a client. */
+    trp_view_t type;      /* The name of the type that the body had; empty: bytes. */
+    bool has_raw_headers; /* The headers are a sender's text, which may hide any line. */
 } trp_nats_message_t;
 
 /* Only the fields of its kind are set. The views point into the input. */
@@ -101,6 +110,7 @@ typedef struct trp_nats_modes {
     bool has_headers;
     bool has_no_responders;
     bool takes_info;
+    bool is_typed; /* TRP_NATS_TYPE_HEADER names each message's type. This implies `has_headers`. */
 } trp_nats_modes_t;
 
 /* The modes of a client whose CONNECT has no options. */
@@ -128,8 +138,15 @@ bool trp_nats_headers_read(trp_buf_t *out, trp_view_t text);
 /* Replaces the content of `out` by TRP_NATS_RAW_HEADER. False: the text lacks its first or last line, or is too long. */
 bool trp_nats_headers_keep(trp_buf_t *out, trp_view_t text);
 
-/* Decodes headers. Sets the message's `reply`, and its `headers`, which lie in `room` unless they are raw. False: a header
- * would break the protocol. */
+/* Removes the headers of that name, in any case, from encoded headers, and returns their number. Unless that is 0, `out`
+ * gets the last value, which is cut to fit. */
+size_t trp_nats_headers_take(trp_buf_t *headers, const char *name, char *out, size_t capacity);
+
+/* Appends headers as text, which may be empty but not raw, with the type as the first one. The errors of the buffer. */
+troupe_err_t trp_nats_headers_with_type(trp_buf_t *out, trp_view_t text, trp_view_t type);
+
+/* Decodes headers. Sets the message's `reply` and `type`, and its `headers`, which lie in `room` unless they are raw.
+ * False: a header would break the protocol. */
 bool trp_nats_headers_write(trp_view_t headers, uint8_t room[TRP_NATS_HEADERS_SIZE_MAX], trp_nats_message_t *message);
 
 /* ---- subjects -------------------------------------------------------------------------------- */

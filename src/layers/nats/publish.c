@@ -5,13 +5,15 @@
 
 #include "pubsub/publish/publish.h"
 #include "base/array.h"
+#include "base/number.h"
 #include "base/text.h"
 #include "nats/state.h"
+#include "nats/typed.h"
 #include "pubsub/publish/headers.h"
 #include "pubsub/publish/request.h"
 #include "pubsub/remote.h"
 
-#define PUBLISH_TEXT_SIZE 512u
+#define PUBLISH_TEXT_SIZE 1024u   /* Fits a refusal in which every byte is escaped. */
 #define PUBLISH_KEPT_LEN_MAX 256u /* A client's answered requests that take more answers. */
 /* Once a dispatcher's clients hold a quarter of its asks, each keeps only a few. Actors need the rest. */
 #define PUBLISH_SHARD_ASKS (1u << 18)
@@ -22,9 +24,11 @@ typedef struct publish {
     trp_view_t subject;
     trp_view_t headers; /* In the form of pubsub/publish/headers.h. */
     trp_view_t body;
+    trp_body_t *object; /* Borrowed. If it is set, it replaces `body` and `headers`. */
     uint64_t sender;
     /* The requester's node, which gets the reply even if no subscriber is known there yet. 0: none. */
     uint64_t requester;
+    troupe_type_t type; /* 0: bytes. */
     /* The first reply to a requester on this node. Its subject is probably never used again. */
     bool is_first_reply;
     bool is_private; /* A request whose ask takes all answers. */
@@ -51,10 +55,14 @@ const trp_snapshot_t *trp_nats_subscribers(trp_nats_client_t *client, trp_view_t
     return topic != NULL ? topic->targets : NULL;
 }
 
+static uint16_t publish_type(const publish_t *publish)
+{
+    return publish->type.id != 0 ? publish->type.id : trp_nats_type_of(publish->body).id;
+}
+
 static void publish_drop(trp_dispatcher_t *d, const publish_t *publish, troupe_drop_t reason)
 {
-    trp_drop_new(d, TRP_MADE, reason, troupe_ref_none(), trp_dispatcher_ref(d, publish->sender),
-                 trp_nats_type_of(publish->body).id);
+    trp_drop_new(d, TRP_MADE, reason, troupe_ref_none(), trp_dispatcher_ref(d, publish->sender), publish_type(publish));
 }
 
 static void publish_to_topic(trp_nats_client_t *client, const publish_t *publish, trp_publication_t *what)
@@ -92,8 +100,11 @@ static void publish_send(trp_nats_client_t *client, const publish_t *publish)
     trp_publication_t what = {.sender = publish->sender,
                               .data = publish->body.data,
                               .size = (uint32_t)publish->body.size,
-                              .type = trp_nats_type_of(publish->body).id,
+                              .type = publish_type(publish),
                               .headers = publish->headers};
+    if (publish->object != nullptr) {
+        what = (trp_publication_t){.sender = what.sender, .shared = trp_body_ref(publish->object), .type = what.type};
+    }
     if (!trp_publication_fit(d, &what)) {
         publish_drop(d, publish, TROUPE_DROP_OVERLOAD);
         return;
@@ -108,8 +119,9 @@ static void publish_send(trp_nats_client_t *client, const publish_t *publish)
 
 static void publish_tell_asker(trp_dispatcher_t *d, troupe_ref_t asker, const publish_t *publish)
 {
-    trp_body_t *body =
-        trp_body_with_headers(d->runtime->depot, trp_nats_type_of(publish->body).id, publish->body, publish->headers);
+    trp_body_t *body = publish->object != nullptr ? trp_body_ref(publish->object)
+                                                  : trp_body_with_headers(d->runtime->depot, publish_type(publish),
+                                                                          publish->body, publish->headers);
     if (body == NULL || trp_send_shared(d, asker, publish->sender, body) != TROUPE_OK) {
         publish_drop(d, publish, TROUPE_DROP_OVERLOAD);
     }
@@ -166,18 +178,24 @@ const char *trp_nats_status_of(troupe_err_t error)
     }
 }
 
-void trp_nats_answer(trp_nats_client_t *client, trp_view_t reply, troupe_err_t error, const char *text, trp_view_t body)
+/* `text` may be NULL. */
+static void publish_add_error(trp_buf_t *headers, troupe_err_t error, const char *text)
 {
     char shown[PUBLISH_TEXT_SIZE];
+    (void)trp_text_printable(shown, sizeof(shown), text != NULL && text[0] != '\0' ? text : troupe_err_text(error));
+    (void)trp_nats_headers_add(headers, TRP_NATS_TEXT(TRP_NATS_ERROR_TEXT_HEADER), trp_view_from_string(shown));
+    (void)trp_nats_headers_add(headers, TRP_NATS_TEXT("Nats-Service-Error-Code"),
+                               trp_view_from_string(trp_nats_status_of(error)));
+    (void)trp_nats_headers_add(headers, TRP_NATS_TEXT(TRP_NATS_ERROR_HEADER),
+                               trp_view_from_string(troupe_err_name(error)));
+}
+
+void trp_nats_answer(trp_nats_client_t *client, trp_view_t reply, troupe_err_t error, const char *text, trp_view_t body)
+{
     uint8_t room[2 * PUBLISH_TEXT_SIZE];
     trp_buf_t headers = trp_buf_fixed(room, sizeof(room));
     if (error != TROUPE_OK) {
-        (void)trp_text_printable(shown, sizeof(shown), text != NULL && text[0] != '\0' ? text : troupe_err_text(error));
-        (void)trp_nats_headers_add(&headers, TRP_NATS_TEXT("Nats-Service-Error"), trp_view_from_string(shown));
-        (void)trp_nats_headers_add(&headers, TRP_NATS_TEXT("Nats-Service-Error-Code"),
-                                   trp_view_from_string(trp_nats_status_of(error)));
-        (void)trp_nats_headers_add(&headers, TRP_NATS_TEXT("Troupe-Error"),
-                                   trp_view_from_string(troupe_err_name(error)));
+        publish_add_error(&headers, error, text);
     }
     publish_answer(
         client,
@@ -198,21 +216,41 @@ bool trp_nats_answer_elsewhere(trp_nats_client_t *client, trp_view_t reply, cons
     return true;
 }
 
+/* The reply stays bytes, and a header carries its type to the client's session. As a contract's message, it would reach
+ * the actors on any subject that the user names as its reply subject, without the right to that type. */
+static TRP_NOINLINE void publish_answer_typed(trp_nats_client_t *client, trp_view_t type, publish_t publish)
+{
+    uint8_t room[TROUPE_PUBLISH_HEADERS_SIZE_MAX];
+    trp_buf_t headers = trp_buf_fixed(room, sizeof(room));
+    if (trp_buf_append(&headers, publish.headers.data, publish.headers.size) != TROUPE_OK ||
+        !trp_nats_headers_add(&headers, TRP_NATS_TEXT(TRP_NATS_REPLY_TYPE_HEADER), type)) {
+        trp_nats_answer(client, publish.subject, TROUPE_ETOOBIG, "the reply's headers leave no room for its type",
+                        TRP_NATS_TEXT(""));
+        return;
+    }
+
+    publish.headers = trp_buf_view(&headers);
+    publish_answer(client, &publish);
+}
+
 static void publish_pass_reply(trp_nats_client_t *client, trp_view_t subject, const troupe_message_t *message)
 {
     trp_message_t *cell = client->self->dispatcher->message;
-    publish_t publish = {.subject = subject, .is_first_reply = true};
-    trp_buf_t json;
-    publish.headers = trp_message_headers(cell);
-    if (trp_nats_body_of(client, message, &json, &publish.body)) {
-        publish_answer(client, &publish);
-    } else {
+    publish_t publish = {.subject = subject, .headers = trp_message_headers(cell), .is_first_reply = true};
+    if (!trp_nats_body_of(client, message, nullptr, &publish.body)) {
         trp_nats_count(client, TRP_NATS_WITHHELD, 1);
         trp_drop_taken(client->self, message, TROUPE_DROP_UNKNOWN_TYPE);
         trp_nats_answer(client, subject, TROUPE_ETYPE, "the reply is neither bytes nor a message of a contract",
                         TRP_NATS_TEXT(""));
+        return;
     }
-    trp_buf_fini(&json);
+
+    const trp_view_t type = trp_nats_type_name(client, message->type);
+    if (type.size > 0) {
+        publish_answer_typed(client, type, publish);
+    } else {
+        publish_answer(client, &publish);
+    }
 }
 
 static void publish_forget_oldest(trp_nats_client_t *client)
@@ -237,11 +275,13 @@ static troupe_err_t publish_on_reply(troupe_actor_t *self, void *state, const tr
             }
             return TROUPE_OK;
         }
-    } else if (!request->is_answered && reply->error == TROUPE_ENOSUBSCRIBER) {
+    } else if (!request->is_answered && reply->error == TROUPE_ENOSUBSCRIBER && reply->message.size == 0) {
         trp_nats_deliver_no_responders(client, subject);
     } else if (!request->is_answered && trp_dispatcher_now(self->dispatcher) - request->since_ns <
                                             trp_clock_from_ms(TRP_NATS_REQUEST_MS - TRP_NATS_RETRY_MS)) {
-        trp_nats_answer(client, subject, reply->error, NULL, TRP_NATS_TEXT(""));
+        char text[TROUPE_REFUSAL_SIZE_MAX + 1] = "";
+        trp_copy(text, reply->message.body, trp_min(reply->message.size, TROUPE_REFUSAL_SIZE_MAX));
+        trp_nats_answer(client, subject, reply->error, text, TRP_NATS_TEXT(""));
     }
     trp_nats_requests_remove(&client->asked, request);
     return TROUPE_OK;
@@ -271,13 +311,38 @@ static uint64_t publish_open_ask(trp_nats_client_t *client, trp_view_t reply, bo
     return request->asker.id;
 }
 
+static bool publish_may_reply_to(const trp_nats_client_t *client, trp_view_t reply)
+{
+    return trp_nats_subject_kind(reply) != TRP_NATS_SUBJECT_INVALID && trp_nats_may(client, TRP_NATS_SUBSCRIBE, reply);
+}
+
 bool trp_nats_check_reply(trp_nats_client_t *client, trp_view_t reply)
 {
-    if (trp_nats_subject_kind(reply) == TRP_NATS_SUBJECT_INVALID || !trp_nats_may(client, TRP_NATS_SUBSCRIBE, reply)) {
+    if (!publish_may_reply_to(client, reply)) {
         trp_nats_refuse(client, TRP_NATS_ERROR_REPLY, reply);
         return false;
     }
     return true;
+}
+
+/* -ERR names only the subject, so a library would fail its oldest request to that subject, which may have succeeded. A
+ * typed client's request therefore gets a reply instead. That goes to this connection alone. */
+void trp_nats_refuse_publish(trp_nats_client_t *client, const trp_nats_message_t *message, trp_nats_error_t error,
+                             troupe_err_t code, const char *text)
+{
+    if (!client->modes.is_typed || !publish_may_reply_to(client, message->reply)) {
+        char remark[PUBLISH_TEXT_SIZE];
+        (void)trp_text_format(remark, sizeof(remark), ": %s", text != nullptr ? text : "");
+        trp_nats_refuse_with(client, error, message->subject, text != nullptr ? remark : trp_nats_error_remark(error));
+        return;
+    }
+
+    uint8_t room[2 * PUBLISH_TEXT_SIZE];
+    trp_buf_t headers = trp_buf_fixed(room, sizeof(room));
+    publish_add_error(&headers, code, text != nullptr ? text : trp_nats_error_label(error));
+    trp_nats_note_refusal(client, error, message->subject);
+    publish_privately(
+        client, &(publish_t){.subject = message->reply, .headers = trp_buf_view(&headers), .body = TRP_NATS_TEXT("")});
 }
 
 bool trp_nats_may_request(trp_nats_client_t *client, trp_view_t reply)
@@ -295,41 +360,135 @@ bool trp_nats_may_request(trp_nats_client_t *client, trp_view_t reply)
            troupe_hold(client->self, TRP_NATS_RETRY_MS) != TROUPE_OK;
 }
 
-/* `answered` is the request that the message replies to, and `asker` the ask that its subject names. Both may be NULL. */
-static TRP_NOINLINE void publish_convert(trp_nats_client_t *client, const trp_nats_message_t *message,
-                                         trp_nats_request_t *answered, const troupe_ref_t *asker)
+/* What a client's message replies to. Both may be NULL. */
+typedef struct publish_cause {
+    trp_nats_request_t *request; /* The request that the client was given. */
+    const troupe_ref_t *asker;   /* The ask that the subject names. */
+} publish_cause_t;
+
+static void publish_route(trp_nats_client_t *client, trp_view_t reply, publish_cause_t cause, publish_t *publish)
+{
+    trp_nats_request_t *answered = cause.request;
+    if (answered != NULL) {
+        publish->is_first_reply =
+            !answered->is_answered && reply.size == 0 && answered->asker.node == client->nats->options.uid;
+        answered->is_answered = true;
+        publish->requester = answered->asker.node;
+    }
+    if (cause.asker != NULL) {
+        publish_tell_asker(client->self->dispatcher, *cause.asker, publish);
+        return;
+    }
+
+    if (reply.size > 0) {
+        publish->sender = publish_open_ask(client, reply, publish->is_private);
+    }
+    if (publish->is_private && !trp_id_is_ask(publish->sender) && !client->is_stopping) {
+        publish_drop(client->self->dispatcher, publish, TROUPE_DROP_OVERLOAD);
+        trp_nats_answer(client, reply, TROUPE_EOVERLOAD, NULL, TRP_NATS_TEXT(""));
+        return;
+    }
+    publish_send(client, publish);
+}
+
+/* Fails an ask with the error that a typed client's reply names. False: it names none. */
+static bool publish_fail_ask(trp_nats_client_t *client, publish_cause_t cause, trp_buf_t *headers)
+{
+    char name[TROUPE_NAME_SIZE_MAX];
+    if (trp_nats_headers_take(headers, TRP_NATS_ERROR_HEADER, name, sizeof(name)) == 0) {
+        return false;
+    }
+
+    troupe_err_t error = TROUPE_EFAILED;
+    for (int code = TROUPE_OK + 1; code <= TROUPE_EINTERNAL; code++) {
+        if (strcmp(troupe_err_name((troupe_err_t)code), name) == 0) {
+            error = (troupe_err_t)code;
+        }
+    }
+
+    char text[PUBLISH_TEXT_SIZE] = "";
+    (void)trp_nats_headers_take(headers, TRP_NATS_ERROR_TEXT_HEADER, text, sizeof(text));
+    (void)troupe_ask_refuse(client->self, *cause.asker, error, trp_text_is_utf8(text, strlen(text)) ? text : nullptr);
+    if (cause.request != nullptr) {
+        cause.request->is_answered = true;
+    }
+    return true;
+}
+
+/* Decodes the packed message if this node's actors take its type as a struct. The caller releases `object`. */
+static troupe_err_t publish_make_object(trp_runtime_t *runtime, publish_t *publish)
+{
+    const trp_type_t *type = trp_types_at(&runtime->types, publish->type.id);
+    if (type == nullptr || type->decode == nullptr) {
+        return TROUPE_OK;
+    }
+
+    publish->object = trp_body_with_headers(runtime->depot, type->id, publish->body, publish->headers);
+    return publish->object != nullptr ? trp_object_from_bytes(runtime, &publish->object) : TROUPE_EOVERLOAD;
+}
+
+/* False: the message has to wait for its type. */
+static TRP_NOINLINE bool publish_typed(trp_nats_client_t *client, const trp_nats_message_t *message,
+                                       publish_cause_t cause, trp_buf_t *headers, publish_t *publish)
+{
+    if (cause.asker != nullptr && publish_fail_ask(client, cause, headers)) {
+        return true;
+    }
+
+    TRP_CLEANUP(trp_nats_typed_fini) trp_nats_typed_t typed = {};
+    troupe_err_t err = trp_nats_typed_read(client, message, headers, &typed);
+    if (err == TROUPE_EAGAIN) {
+        return false;
+    }
+    if (err != TROUPE_OK) {
+        const trp_nats_error_t error = err == TROUPE_EPERM ? TRP_NATS_ERROR_TYPE : TRP_NATS_ERROR_BODY;
+        trp_nats_refuse_publish(client, message, error, err, typed.text);
+        return true;
+    }
+
+    publish->type = typed.type;
+    publish->body = typed.body;
+    publish->headers = trp_buf_view(headers);
+    err = publish_make_object(client->nats->runtime, publish);
+    if (err != TROUPE_OK) {
+        trp_nats_refuse_publish(client, message, TRP_NATS_ERROR_BODY, err, troupe_err_text(err));
+        return true;
+    }
+
+    publish_route(client, message->reply, cause, publish);
+    trp_body_unref(publish->object);
+    return true;
+}
+
+/* Publishes a message that has headers, is a request, or is a reply. False: it has to wait. */
+static TRP_NOINLINE bool publish_convert(trp_nats_client_t *client, const trp_nats_message_t *message,
+                                         publish_cause_t cause)
 {
     uint8_t room[TROUPE_PUBLISH_HEADERS_SIZE_MAX];
     trp_buf_t headers = trp_buf_fixed(room, sizeof(room));
     const bool is_private = message->reply.size > 0 && trp_nats_reply_is_private(client, message->reply);
-    if ((message->headers.size > 0 && !trp_nats_headers_read(&headers, message->headers) &&
-         !trp_nats_headers_keep(&headers, message->headers)) ||
-        (message->reply.size > 0 && !is_private &&
-         !trp_nats_headers_add(&headers, TRP_NATS_TEXT(TRP_NATS_REPLY_HEADER), message->reply))) {
-        trp_nats_refuse(client, TRP_NATS_ERROR_HEADERS, message->subject);
-        return;
+
+    /* Malformed headers might name a type, so a typed client cannot send any. */
+    bool is_fit = message->headers.size == 0 || trp_nats_headers_read(&headers, message->headers) ||
+                  (!client->modes.is_typed && trp_nats_headers_keep(&headers, message->headers));
+    if (is_fit && message->reply.size > 0 && !is_private) {
+        is_fit = trp_nats_headers_add(&headers, TRP_NATS_TEXT(TRP_NATS_REPLY_HEADER), message->reply);
     }
-    publish_t publish = {message->subject, trp_buf_view(&headers), message->body, client->self->id, 0, false,
-                         is_private};
-    if (answered != NULL) {
-        publish.is_first_reply =
-            !answered->is_answered && message->reply.size == 0 && answered->asker.node == client->nats->options.uid;
-        answered->is_answered = true;
-        publish.requester = answered->asker.node;
+    if (!is_fit) {
+        trp_nats_refuse_publish(client, message, TRP_NATS_ERROR_HEADERS, TROUPE_EINVAL, nullptr);
+        return true;
     }
-    if (asker != NULL) {
-        publish_tell_asker(client->self->dispatcher, *asker, &publish);
-        return;
+
+    publish_t publish = {.subject = message->subject,
+                         .headers = trp_buf_view(&headers),
+                         .body = message->body,
+                         .sender = client->self->id,
+                         .is_private = is_private};
+    if (client->modes.is_typed) {
+        return publish_typed(client, message, cause, &headers, &publish);
     }
-    if (message->reply.size > 0) {
-        publish.sender = publish_open_ask(client, message->reply, is_private);
-    }
-    if (is_private && !trp_id_is_ask(publish.sender) && !client->is_stopping) {
-        publish_drop(client->self->dispatcher, &publish, TROUPE_DROP_OVERLOAD);
-        trp_nats_answer(client, message->reply, TROUPE_EOVERLOAD, NULL, TRP_NATS_TEXT(""));
-        return;
-    }
-    publish_send(client, &publish);
+    publish_route(client, message->reply, cause, &publish);
+    return true;
 }
 
 bool trp_nats_publish(trp_nats_client_t *client, const trp_nats_message_t *message)
@@ -340,18 +499,19 @@ bool trp_nats_publish(trp_nats_client_t *client, const trp_nats_message_t *messa
     const bool is_invented = subject.size == TRP_NATS_INBOX_SIZE && trp_nats_find_asker(client->nats, subject, &asker);
     const bool is_reply = answered != NULL || is_invented;
     if (subject.size > TROUPE_TOPIC_SIZE_MAX) {
-        trp_nats_refuse(client, TRP_NATS_ERROR_LONG_SUBJECT, subject);
+        trp_nats_refuse_publish(client, message, TRP_NATS_ERROR_LONG_SUBJECT, TROUPE_ETOOBIG, nullptr);
     } else if (client->modes.is_pedantic && trp_nats_subject_kind(subject) != TRP_NATS_SUBJECT_LITERAL) {
         trp_nats_refuse(client, TRP_NATS_ERROR_PUBLISH_SUBJECT, TRP_NATS_TEXT(""));
     } else if (client->user != NULL && (is_reply ? trp_nats_user_is_denied(client->user, TRP_NATS_PUBLISH, subject)
                                                  : !trp_nats_user_may(client->user, TRP_NATS_PUBLISH, subject))) {
-        trp_nats_refuse(client, TRP_NATS_ERROR_PUBLISH, subject);
+        trp_nats_refuse_publish(client, message, TRP_NATS_ERROR_PUBLISH, TROUPE_EPERM, nullptr);
     } else if (!is_reply && message->reply.size + message->headers.size == 0) {
         publish_send(client, &(publish_t){.subject = subject, .body = message->body, .sender = client->self->id});
     } else if (message->reply.size > 0 && !trp_nats_may_request(client, message->reply)) {
         return false;
     } else if (message->reply.size == 0 || trp_nats_check_reply(client, message->reply)) {
-        publish_convert(client, message, answered, is_invented ? &asker : NULL);
+        return publish_convert(client, message,
+                               (publish_cause_t){.request = answered, .asker = is_invented ? &asker : NULL});
     }
     return true;
 }

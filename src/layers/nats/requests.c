@@ -85,14 +85,14 @@ trp_nats_request_t *trp_nats_requests_find(const trp_nats_requests_t *requests, 
 
 trp_nats_request_t *trp_nats_requests_oldest(trp_nats_requests_t *requests)
 {
-    trp_node_link_t *link = trp_list_first(requests->kept_len > 0 ? &requests->kept : &requests->by_age);
+    trp_list_link_t *link = trp_list_first(requests->kept_len > 0 ? &requests->kept : &requests->by_age);
     return TRP_CONTAINER_OR_NULL(link, trp_nats_request_t, link);
 }
 
 bool trp_nats_requests_has_open(const trp_nats_requests_t *requests, uint64_t now, uint64_t age_ns)
 {
-    const trp_node_link_t *end = &requests->by_age.head;
-    for (trp_node_link_t *link = end->prev; link != end; link = link->prev) {
+    const trp_list_link_t *end = &requests->by_age.head;
+    for (trp_list_link_t *link = end->prev; link != end; link = link->prev) {
         const trp_nats_request_t *request = TRP_CONTAINER_OF(link, trp_nats_request_t, link);
         if (!request->is_answered) {
             return now - request->since_ns < age_ns;

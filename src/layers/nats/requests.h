@@ -10,7 +10,7 @@
 #ifndef TROUPE_NATS_REQUESTS_H
 #define TROUPE_NATS_REQUESTS_H
 
-#include <troupe/ref.h>
+#include <troupe/actor.h>
 
 #include "base/hash.h"
 #include "base/list.h"
@@ -22,7 +22,7 @@
 #define TRP_NATS_REQUESTS_SIZE_MAX (8u << 20)
 
 typedef struct trp_nats_request {
-    trp_node_link_t link;
+    trp_list_link_t link;
     uint64_t hash;
     troupe_ref_t asker;
     uint64_t since_ns;

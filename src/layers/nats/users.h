@@ -23,6 +23,7 @@ typedef enum trp_nats_action {
     TRP_NATS_JOIN,    /* The patterns match names of queue groups. */
     TRP_NATS_CONSUME, /* The patterns match TOPIC.CONSUMER. */
     TRP_NATS_DELETE,  /* The same. It has no denials, because a deletion also needs CONSUME. */
+    TRP_NATS_TYPE,    /* The patterns are exact names of contracts' messages. It has no denials. */
     TRP_NATS_ACTION_LEN,
 } trp_nats_action_t;
 

@@ -209,7 +209,7 @@ static const char *builder_check_middleware(const troupe_protocol_t *protocol, c
         return "its middleware and their number don't fit";
     }
     for (size_t i = 0; i < handler->middleware_len; i++) {
-        if (!TRP_SIZED_IS_CURRENT(&handler->middleware[i])) {
+        if (!TRP_SIZED_IS_VALID(&handler->middleware[i])) {
             return "a middleware has another size";
         }
     }
@@ -245,7 +245,7 @@ static const char *builder_check_handler(const troupe_protocol_t *protocol, cons
 
 troupe_err_t troupe_protocol_add(troupe_protocol_t *protocol, const troupe_handler_t *handler)
 {
-    if (protocol == NULL || handler == NULL || !TRP_SIZED_IS_CURRENT(handler)) {
+    if (protocol == NULL || !TRP_SIZED_IS_VALID(handler)) {
         return TROUPE_EINVAL;
     }
     if (protocol->is_built || protocol->error != TROUPE_OK) {
@@ -287,7 +287,7 @@ troupe_err_t trp_protocol_add_step(troupe_protocol_t *protocol, const trp_step_t
 
 troupe_err_t troupe_protocol_use(troupe_protocol_t *protocol, const troupe_middleware_t *middleware)
 {
-    if (protocol == NULL || middleware == NULL || !TRP_SIZED_IS_CURRENT(middleware)) {
+    if (protocol == NULL || !TRP_SIZED_IS_VALID(middleware)) {
         return TROUPE_EINVAL;
     }
     trp_step_t step = {middleware->begin, middleware->end, middleware->context, middleware->is_early};
@@ -299,7 +299,7 @@ troupe_err_t troupe_protocol_use(troupe_protocol_t *protocol, const troupe_middl
 /* Compiles a protocol's handlers and middleware into flat tables. */
 
 /* A placeholder for frames that match no handler. */
-static const troupe_handler_t compile_no_handler = {.size = sizeof(troupe_handler_t), .name = NULL};
+static const troupe_handler_t compile_no_handler = {.name = NULL};
 
 /* ---- keys ------------------------------------------------------------------------------------ */
 

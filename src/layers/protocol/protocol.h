@@ -30,8 +30,8 @@ typedef struct trp_step {
 } trp_step_t;
 
 typedef struct trp_protocol_row {
-    troupe_handler_t handler; /* The `size` field is unused. */
-    trp_view_t name;          /* Empty if the handler has no name. */
+    troupe_handler_t handler;
+    trp_view_t name; /* Empty if the handler has no name. */
     const trp_step_t *steps;
     uint32_t step_len;
     uint32_t early_len; /* How many of the steps are early. */

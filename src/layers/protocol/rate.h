@@ -7,7 +7,7 @@
 #ifndef TROUPE_PROTOCOL_RATE_H
 #define TROUPE_PROTOCOL_RATE_H
 
-#include <troupe/handler.h>
+#include <troupe/protocol.h>
 
 #include "base/token_bucket.h"
 

@@ -9,7 +9,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include <troupe/handler.h>
+#include <troupe/protocol.h>
 
 /* Why a frame is malformed. Both strings are static, or belong to the program. */
 typedef struct trp_trouble {

@@ -26,7 +26,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include <troupe/intercept.h>
+#include <troupe/call.h>
 
 #include "actor/api/dispatcher.h"
 #include "base/clock.h"
@@ -158,7 +158,7 @@ static inline void trp_call_window_on_probe_ended(trp_call_window_t *window, boo
 
 /* Part of the owner's record of a call. The owner may unlink a waiting call. */
 typedef struct trp_paced_call {
-    trp_node_link_t link;
+    trp_list_link_t link;
     uint64_t key;
 } trp_paced_call_t;
 
@@ -174,7 +174,7 @@ typedef struct trp_call_queue {
     trp_call_probe_t probes[TRP_CALL_WINDOW_PROBES]; /* The oldest first. */
     trp_list_t calls;
     trp_multimap_link_t by_key; /* Only a key's queue has these two. */
-    trp_node_link_t link;
+    trp_list_link_t link;
 } trp_call_queue_t;
 
 typedef struct trp_call_pacer {

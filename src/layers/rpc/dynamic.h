@@ -11,7 +11,6 @@
 #include <stdint.h>
 
 #include <troupe/call.h>
-#include <troupe/services.h>
 
 #include "base/buf.h"
 

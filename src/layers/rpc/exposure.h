@@ -9,7 +9,7 @@
 #ifndef TROUPE_RPC_EXPOSURE_H
 #define TROUPE_RPC_EXPOSURE_H
 
-#include <troupe/layout.h>
+#include <troupe/contract.h>
 
 #include "base/log.h"
 

@@ -5,7 +5,7 @@
 
 #include <string.h>
 
-#include <troupe/intercept.h>
+#include <troupe/call.h>
 
 #include "base/assert.h"
 

@@ -8,7 +8,7 @@
 #ifndef TROUPE_RPC_INTERCEPTORS_H
 #define TROUPE_RPC_INTERCEPTORS_H
 
-#include <troupe/intercept.h>
+#include <troupe/call.h>
 
 #include "actor/api/runtime.h"
 #include "rpc/frame.h"

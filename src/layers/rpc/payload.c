@@ -108,7 +108,7 @@ troupe_err_t trp_request_pack(const troupe_layout_t *layout, trp_view_t request,
         return TROUPE_ENOMEM;
     }
     memcpy(ret_request->data, request.data, at);
-    ret_request->data[TRP_REQUEST_FLAGS_OFFSET] &= (uint8_t) ~(TRP_REQUEST_LOCAL | TRP_REQUEST_OBJECT);
+    ret_request->data[TRP_REQUEST_FLAGS_OFFSET] &= (uint8_t)~(TRP_REQUEST_LOCAL | TRP_REQUEST_OBJECT);
     err = troupe_layout_pack(layout, message, ret_request->data + at, size, &size, NULL);
     ret_request->size = (uint32_t)(at + size);
     return err;

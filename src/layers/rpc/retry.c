@@ -3,7 +3,7 @@
 
 #include "rpc/retry.h"
 
-#include <troupe/intercept.h>
+#include <troupe/call.h>
 
 static_assert(TROUPE_ATTEMPTS_MAX == 9, "the header has one digit");
 

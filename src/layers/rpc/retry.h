@@ -8,7 +8,7 @@
 #ifndef TROUPE_RPC_RETRY_H
 #define TROUPE_RPC_RETRY_H
 
-#include <troupe/ref.h>
+#include <troupe/actor.h>
 
 #include "rpc/buffer.h"
 #include "rpc/frame.h"

@@ -14,7 +14,7 @@
 
 #include <stdint.h>
 
-#include <troupe/ref.h>
+#include <troupe/actor.h>
 
 typedef struct trp_deadline_hook {
     uint16_t type; /* 0: no hook. */

@@ -7,7 +7,7 @@
 #define TROUPE_NODE_ADMIN_ADMIN_JSON_H
 
 #include <troupe/contract.h>
-#include <troupe/object.h>
+#include <troupe/type.h>
 
 #include "node/admin/admin_session.h"
 

@@ -17,8 +17,8 @@
 #include <stdint.h>
 
 #include <troupe/error.h>
+#include <troupe/inbox.h>
 #include <troupe/node.h>
-#include <troupe/topics.h>
 
 #include "base/arena.h"
 #include "base/view.h"
@@ -120,6 +120,8 @@ typedef struct trp_admin_request {
     bool is_durable;
     bool to_groups;
     bool to_subscribers;
+    bool retains;
+    bool wants_values; /* For `sub`: its option `last`. */
     bool is_pattern;
     bool may_drop;
     bool is_off;

@@ -78,11 +78,15 @@ troupe_err_t trp_admin_rows_end(trp_admin_session_t *session, bool is_cut);
 
 /* ---- messages -------------------------------------------------------------------------------- */
 
+/* Passes on the error with which a receiver has failed a question. Its own text, if any, follows the standard one. */
+troupe_err_t trp_admin_pass_refusal(trp_admin_session_t *session, troupe_err_t err, const troupe_refusal_t *refusal);
+
 typedef struct trp_admin_mail {
     troupe_ref_t to;
     const char *pattern; /* Not NULL: a tell goes to all actors whose path matches. */
     troupe_type_t type;
-    trp_view_t body; /* Its size may be TROUPE_SIZE_OBJECT. */
+    trp_view_t body;          /* Its size may be TROUPE_SIZE_OBJECT. */
+    troupe_refusal_t refusal; /* Set by an ask. */
 } trp_admin_mail_t;
 
 /* Asks, or tells if `ret_reply` is NULL. Errors as troupe_ask; ECANCELED: the node stops, or the client has gone. */

@@ -11,8 +11,8 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include <troupe/config.h>
 #include <troupe/error.h>
+#include <troupe/main.h>
 #include <troupe/node.h>
 
 #include "base/arena.h"

@@ -28,8 +28,8 @@
 #include <stddef.h>
 
 #include <troupe/actor.h>
-#include <troupe/cluster.h>
 #include <troupe/error.h>
+#include <troupe/node.h>
 
 #include "cluster/core/last_view.h"
 #include "cluster/driver.h"

@@ -7,7 +7,7 @@
 #ifndef TROUPE_NODE_MONITOR_CLUSTER_VIEW_H
 #define TROUPE_NODE_MONITOR_CLUSTER_VIEW_H
 
-#include <troupe/websocket.h>
+#include <troupe/gateway.h>
 
 #include "base/json_writer.h"
 #include "node/node_private.h"

@@ -32,9 +32,7 @@ typedef struct trp_field {
 
 /* The rows of a table, for the struct that the macro RECORD names. */
 #define TRP_FIELD(kind, field, reason, ...)                                                                            \
-    {                                                                                                                  \
-        kind, __VA_ARGS__, offsetof(RECORD, field), sizeof(typeof(((RECORD *)0)->field)), reason                       \
-    }
+    {kind, __VA_ARGS__, offsetof(RECORD, field), sizeof(typeof(((RECORD *)0)->field)), reason}
 #define TRP_SUM(field, key, metric, help) TRP_FIELD(TRP_FIELD_SUM, field, NULL, key, metric, help)
 #define TRP_MAXIMUM(field, key, metric, help) TRP_FIELD(TRP_FIELD_MAXIMUM, field, NULL, key, metric, help)
 #define TRP_TIMES(field, metric, help) TRP_FIELD(TRP_FIELD_TIMES, field, NULL, NULL, metric, help)

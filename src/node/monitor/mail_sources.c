@@ -8,6 +8,7 @@
 #include "base/number.h"
 #include "base/text.h"
 #include "pubsub/publish/fanout.h"
+#include "pubsub/publish/slow_subscriber.h"
 #include "pubsub/subscribe/pattern.h"
 
 /* An estimate compares each subscription with each sampled topic, so it looks only at so many. */
@@ -143,21 +144,27 @@ void trp_mail_sources_write(const troupe_actor_t *cell, const trp_mail_sources_t
 {
     sources_list_t list = {.text = out};
     for (const trp_subscription_t *next = sources_first_subscription(cell); next != NULL; next = next->actor_next) {
-        if (next->is_slow_told || sources_is_named(sources, next->number)) {
+        if (trp_slow_subscriber_is_dropping(next) || sources_is_named(sources, next->number)) {
             sources_list_add(&list, next);
         }
     }
     sources_list_end(&list);
 }
 
-bool trp_mail_sources_write_all(const troupe_actor_t *cell, char out[TRP_MAIL_TOPICS_SIZE])
+void trp_mail_sources_write_all(const troupe_actor_t *cell, char out[TRP_MAIL_TOPICS_SIZE])
 {
     sources_list_t list = {.text = out};
-    bool is_dropping = false;
     for (const trp_subscription_t *next = sources_first_subscription(cell); next != NULL; next = next->actor_next) {
         sources_list_add(&list, next);
-        is_dropping = is_dropping || next->is_slow_told;
     }
     sources_list_end(&list);
-    return is_dropping;
+}
+
+bool trp_mail_sources_are_skipped(const troupe_actor_t *cell)
+{
+    const trp_subscription_t *next = sources_first_subscription(cell);
+    while (next != nullptr && !trp_slow_subscriber_is_dropping(next)) {
+        next = next->actor_next;
+    }
+    return next != nullptr && !trp_mailbox_hinders_senders(cell);
 }

@@ -40,7 +40,10 @@ trp_mail_sources_t trp_mail_sources_estimate(const troupe_actor_t *cell, const t
 void trp_mail_sources_write(const troupe_actor_t *cell, const trp_mail_sources_t *sources,
                             char out[TRP_MAIL_TOPICS_SIZE]);
 
-/* Lists all subscriptions of the actor. Returns whether one drops messages because the actor is too slow. */
-bool trp_mail_sources_write_all(const troupe_actor_t *cell, char out[TRP_MAIL_TOPICS_SIZE]);
+/* Lists all subscriptions of the actor. */
+void trp_mail_sources_write_all(const troupe_actor_t *cell, char out[TRP_MAIL_TOPICS_SIZE]);
+
+/* Whether the actor is behind only as its program has chosen: a policy drops its messages, and no sender waits. */
+bool trp_mail_sources_are_skipped(const troupe_actor_t *cell);
 
 #endif

@@ -11,7 +11,7 @@
 #ifndef TROUPE_NODE_MONITOR_PROMETHEUS_H
 #define TROUPE_NODE_MONITOR_PROMETHEUS_H
 
-#include <troupe/meter.h>
+#include <troupe/monitor.h>
 
 #include "node/monitor/counters.h"
 

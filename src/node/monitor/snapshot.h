@@ -9,7 +9,7 @@
 #ifndef TROUPE_NODE_MONITOR_SNAPSHOT_H
 #define TROUPE_NODE_MONITOR_SNAPSHOT_H
 
-#include <troupe/stats.h>
+#include <troupe/monitor.h>
 
 #include "actor/api/actor.h"
 #include "actor/api/mailbox.h"
@@ -78,7 +78,7 @@ typedef struct trp_snapshot_row {
     char behavior[TRP_SNAPSHOT_TEXT_SIZE];
     char topics[TRP_MAIL_TOPICS_SIZE];  /* Its subscriptions, */
     char sources[TRP_MAIL_TOPICS_SIZE]; /* and those that have filled its mailbox. */
-    const char *state;                  /* Static: "waiting", "dropping", "slow" or "". */
+    const char *state;                  /* Static: "waiting", "dropping", "skipping", "slow" or "". */
     uint32_t children;                  /* For a behavior: its actors. */
     uint64_t wait_ns;
     uint64_t mail_size; /* The part of a behavior's weight that is mail. */
@@ -147,7 +147,7 @@ typedef struct trp_node_record {
     const trp_histogram_t *request_times;
     uint64_t started_ns, names_max, memory_limit;
     uint64_t process_bytes, message_bytes, link_bytes, other_bytes;
-    uint64_t reconnects;
+    uint64_t reconnects, skipped_fields;
     bool is_up, is_away;
 } trp_node_record_t;
 

@@ -16,7 +16,6 @@
 #include <stdatomic.h>
 
 #include <troupe/gateway.h>
-#include <troupe/meter.h>
 #include <troupe/monitor.h>
 
 #include "actor/api/stats.h"

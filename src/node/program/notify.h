@@ -44,7 +44,5 @@ uint64_t trp_notify_update(trp_notify_t *notify, troupe_node_t *node);
 
 /* The process is about to end. The manager kills a process that says so and stays. */
 void trp_notify_stopping(trp_notify_t *notify);
-/* Asks the manager for more time. Returns the time of the next call, or TRP_CLOCK_NEVER. */
-uint64_t trp_notify_extend(trp_notify_t *notify);
 
 #endif

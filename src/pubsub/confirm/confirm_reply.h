@@ -31,7 +31,7 @@ void trp_confirm_reply_decline(trp_pubsub_shard_t *shard, const trp_routing_word
 
 /* The publishes that wait at a topic. Created on first use, and freed when it is empty. */
 typedef struct trp_waiting {
-    trp_node_link_t link; /* In the route cache's `waiting`. */
+    trp_list_link_t link; /* In the route cache's `waiting`. */
     trp_route_cache_topic_t *topic;
     trp_list_t confirms; /* See confirm.c. */
     uint32_t len;

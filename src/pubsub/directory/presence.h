@@ -14,7 +14,7 @@
 #ifndef TROUPE_PUBSUB_DIRECTORY_PRESENCE_H
 #define TROUPE_PUBSUB_DIRECTORY_PRESENCE_H
 
-#include <troupe/presence.h>
+#include <troupe/topics.h>
 
 #include "pubsub/directory/topic.h"
 

@@ -31,7 +31,7 @@ static bool scan_index(trp_directory_t *directory, trp_topic_t *topic)
  * topics. */
 static void scan_prepare(trp_directory_t *directory, trp_scan_t *scan)
 {
-    trp_node_link_t *link = trp_list_first(&directory->unindexed);
+    trp_list_link_t *link = trp_list_first(&directory->unindexed);
     if (link != NULL && --scan->to_index > 0) {
         if (!scan_index(directory, TRP_CONTAINER_OF(link, trp_topic_t, unindexed_link))) {
             scan->to_index = 0;

@@ -70,6 +70,12 @@ size_t trp_note_size(const trp_history_note_t *note)
     return WIRE_NOTE_HEAD_SIZE + wire_padded(note->topic.size) + note->entries.size;
 }
 
+void trp_note_write_origin(troupe_ref_t origin, uint8_t *out)
+{
+    trp_store_le64(out + 48, origin.node);
+    trp_store_le64(out + 56, origin.id);
+}
+
 void trp_note_write(const trp_history_note_t *note, uint8_t *out)
 {
     out[0] = (uint8_t)note->kind;
@@ -82,8 +88,7 @@ void trp_note_write(const trp_history_note_t *note, uint8_t *out)
     trp_store_le64(out + 24, note->position.seq);
     trp_store_le64(out + 32, note->tag);
     trp_store_le64(out + 40, note->count);
-    trp_store_le64(out + 48, note->origin.node);
-    trp_store_le64(out + 56, note->origin.id);
+    trp_note_write_origin(note->origin, out);
     (void)wire_put(out, wire_put(out, WIRE_NOTE_HEAD_SIZE, note->topic), note->entries);
 }
 

@@ -11,7 +11,7 @@
 #ifndef TROUPE_PUBSUB_HISTORY_HISTORY_WIRE_H
 #define TROUPE_PUBSUB_HISTORY_HISTORY_WIRE_H
 
-#include <troupe/history.h>
+#include <troupe/topics.h>
 
 #include "base/view.h"
 
@@ -35,6 +35,9 @@ typedef enum trp_note_kind {
     TRP_NOTE_RESUME = 11,
 } trp_note_kind_t;
 
+/* The tag of an APPEND whose sender has also published the message. */
+constexpr uint64_t TRP_APPEND_PUBLISHED = 1;
+
 typedef struct trp_history_note {
     trp_note_kind_t kind;
     uint8_t hops; /* Links that a request has crossed. */
@@ -57,6 +60,8 @@ typedef struct trp_history_entry {
 size_t trp_note_size(const trp_history_note_t *note);
 /* Writes the note. If `entries` has a size but no data, that much space is left at the end. */
 void trp_note_write(const trp_history_note_t *note, uint8_t *out);
+/* Changes the origin of the note that is written at `out`. */
+void trp_note_write_origin(troupe_ref_t origin, uint8_t *out);
 /* Validates the note and its entries. The result points into the bytes. EPROTOCOL. */
 troupe_err_t trp_note_read(trp_view_t bytes, trp_history_note_t *ret_note);
 

@@ -8,8 +8,8 @@
 #include "base/clock.h"
 
 typedef struct kept {
-    trp_node_link_t in_history;
-    trp_node_link_t in_store;
+    trp_list_link_t in_history;
+    trp_list_link_t in_store;
     trp_history_t *history;
     /* Modulo 2^64, because a transferred entry may be older than this node's clock. */
     uint64_t born;
@@ -19,7 +19,7 @@ typedef struct kept {
 
 /* ---- entries --------------------------------------------------------------------------------- */
 
-static kept_t *kept_at(trp_node_link_t *link)
+static kept_t *kept_at(trp_list_link_t *link)
 {
     return TRP_CONTAINER_OF(link, kept_t, in_history);
 }
@@ -51,7 +51,7 @@ static bool store_push(trp_history_store_t *store, trp_history_t *history, const
 
 static void store_pop(trp_history_store_t *store, trp_history_t *history)
 {
-    trp_node_link_t *oldest = trp_list_pop_front(&history->entries);
+    trp_list_link_t *oldest = trp_list_pop_front(&history->entries);
     TRP_ASSERT(oldest != NULL);
     kept_t *kept = kept_at(oldest);
     trp_list_remove(&kept->in_store);
@@ -240,7 +240,7 @@ trp_excerpt_t trp_history_store_excerpt(trp_history_store_t *store, trp_history_
 void trp_excerpt_write(const trp_excerpt_t *excerpt, uint64_t now, uint8_t *out)
 {
     const uint8_t *end = out + excerpt->size;
-    for (trp_node_link_t *link = excerpt->first; out < end; link = link->next) {
+    for (trp_list_link_t *link = excerpt->first; out < end; link = link->next) {
         const kept_t *kept = kept_at(link);
         trp_view_t packed = trp_view_make(kept->packed, kept->size);
         trp_history_entry_t entry;

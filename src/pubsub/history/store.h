@@ -29,7 +29,7 @@ typedef struct trp_history_store_lru {
 
 typedef struct trp_history {
     trp_table_entry_t by_topic;
-    trp_node_link_t by_use;
+    trp_list_link_t by_use;
     trp_history_store_lru_t *lru;
     trp_list_t entries;
     uint32_t len;
@@ -64,7 +64,7 @@ typedef struct trp_history_store {
 /* The newest entries of a history; valid until the store changes. */
 typedef struct trp_excerpt {
     troupe_history_position_t start; /* Before the first. */
-    trp_node_link_t *first;
+    trp_list_link_t *first;
     size_t size; /* Packed. */
 } trp_excerpt_t;
 

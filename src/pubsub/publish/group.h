@@ -24,6 +24,8 @@
 typedef struct trp_choice {
     troupe_routing_t routing;
     bool never_wait; /* As in troupe_publish_options_t. */
+    bool retain;     /* Likewise. Only a port's record has it. */
+    bool is_entity;  /* With `retain`: an entity publishes, so it may have left values on other nodes. */
     uint64_t key;
 } trp_choice_t;
 
@@ -62,6 +64,8 @@ const trp_target_member_t *trp_group_choose_other(trp_pubsub_shard_t *shard, con
 /* The runtime's hooks `shed` and `unread`. */
 void trp_group_shed_fn(void *context, trp_dispatcher_t *d, troupe_actor_t *cell);
 bool trp_group_unread_fn(void *context, trp_dispatcher_t *d, uint64_t id, trp_message_t *message);
+/* Whether the message is a job of that actor whose loss nobody would notice, because it is no request. */
+bool trp_group_is_one_way_job(uint64_t id, trp_message_t *message);
 /* Sends the job to the chosen member. True: it is in flight. */
 bool trp_group_send(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *topic, const trp_target_member_t *member,
                     const trp_publication_t *what, const trp_routing_words_t *words);

@@ -9,11 +9,13 @@
 #include "actor/api/stats.h"
 #include "base/bytes.h"
 #include "base/copy.h"
+#include "base/number.h"
+#include "base/sized.h"
 
 #define HEADER_FIXED_SIZE 3u
 
-troupe_err_t trp_publish_headers_encode(const troupe_header_t *headers, size_t len,
-                                        uint8_t buffer[TROUPE_PUBLISH_HEADERS_SIZE_MAX], trp_view_t *ret_encoded)
+troupe_err_t trp_publish_headers_encode_some(const troupe_header_t *headers, size_t len,
+                                             uint8_t buffer[TROUPE_PUBLISH_HEADERS_SIZE_MAX], trp_view_t *ret_encoded)
 {
     size_t size = 0;
     for (size_t i = 0; i < len; i++) {
@@ -34,6 +36,21 @@ troupe_err_t trp_publish_headers_encode(const troupe_header_t *headers, size_t l
     }
     *ret_encoded = (trp_view_t){buffer, size};
     return TROUPE_OK;
+}
+
+troupe_err_t trp_publish_headers_prepare_ask(trp_caller_t caller, const troupe_ask_options_t *options,
+                                             uint8_t buffer[TROUPE_PUBLISH_HEADERS_SIZE_MAX], trp_question_t *question)
+{
+    options = TRP_SIZED_READ_OPTIONAL(options);
+    TRP_REFUSE_IF(caller, options == nullptr, TRP_RULE_SIZED(options));
+
+    trp_ask_clear_refusal(options->refusal);
+    question->refusal = options->refusal;
+    question->timeout_ms = (uint32_t)trp_or(options->timeout_ms, TRP_ASK_TIMEOUT_MS);
+
+    const troupe_err_t err =
+        trp_publish_headers_encode(options->headers, options->headers_len, buffer, &question->headers);
+    return err == TROUPE_OK ? TROUPE_OK : trp_refusal_of_rule(caller, err, TRP_PUBLISH_HEADERS_RULE);
 }
 
 troupe_err_t trp_publish_headers_body_new(trp_runtime_t *runtime, uint16_t type, trp_view_t bytes,

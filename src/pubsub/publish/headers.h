@@ -10,17 +10,35 @@
 #ifndef TROUPE_PUBSUB_PUBLISH_HEADERS_H
 #define TROUPE_PUBSUB_PUBLISH_HEADERS_H
 
-#include <troupe/publish.h>
+#include <troupe/topics.h>
 
 #include "actor/api/message.h"
 #include "actor/api/runtime.h"
+#include "actor/api/threads.h"
 #include "base/view.h"
 
 #define TRP_PUBLISH_HEADERS_RULE "a header needs a name of 1 to 255 bytes, and its texts must not be NULL"
 
-/* Encodes a program's headers into `buffer`. EINVAL, ETOOBIG. */
-troupe_err_t trp_publish_headers_encode(const troupe_header_t *headers, size_t len,
-                                        uint8_t buffer[TROUPE_PUBLISH_HEADERS_SIZE_MAX], trp_view_t *ret_encoded);
+troupe_err_t trp_publish_headers_encode_some(const troupe_header_t *headers, size_t len,
+                                             uint8_t buffer[TROUPE_PUBLISH_HEADERS_SIZE_MAX], trp_view_t *ret_encoded);
+
+/* Encodes a program's headers into `buffer`. Most messages have none, and make no call. EINVAL, ETOOBIG. */
+static inline troupe_err_t trp_publish_headers_encode(const troupe_header_t *headers, size_t len,
+                                                      uint8_t buffer[TROUPE_PUBLISH_HEADERS_SIZE_MAX],
+                                                      trp_view_t *ret_encoded)
+{
+    if (len > 0) {
+        return trp_publish_headers_encode_some(headers, len, buffer, ret_encoded);
+    }
+
+    *ret_encoded = (trp_view_t){.data = buffer};
+    return TROUPE_OK;
+}
+
+/* Gives the question the timeout, the headers and the refusal of a program's options, which may be NULL. The headers are
+ * encoded into `buffer`. EINVAL, ETOOBIG. */
+troupe_err_t trp_publish_headers_prepare_ask(trp_caller_t caller, const troupe_ask_options_t *options,
+                                             uint8_t buffer[TROUPE_PUBLISH_HEADERS_SIZE_MAX], trp_question_t *question);
 /* A shared body with copies of the bytes and of a program's headers. EINVAL, ETOOBIG, EOVERLOAD. */
 troupe_err_t trp_publish_headers_body_new(trp_runtime_t *runtime, uint16_t type, trp_view_t body,
                                           const troupe_header_t *headers, size_t len, trp_body_t **ret_body);

@@ -30,7 +30,7 @@ typedef struct trp_registry_entry {
     const trp_atom_t *group; /* Referenced; NULL: plain. */
     uint64_t version;
     uint64_t removed_at;  /* Set in a tombstone. */
-    trp_node_link_t tomb; /* In the tombstones, oldest first; in a copy, in `told` or `stale`. */
+    trp_list_link_t tomb; /* In the tombstones, oldest first; in a copy, in `told` or `stale`. */
     uint32_t weight;      /* 0: a tombstone. */
     size_t log_at;
 } trp_registry_entry_t;

@@ -12,7 +12,7 @@
 #include "base/number.h"
 
 typedef struct acks_entry {
-    trp_node_link_t link;
+    trp_list_link_t link;
     uint64_t sequence; /* The newest sequence number when the request was added. */
     trp_ack_request_t request;
 } acks_entry_t;
@@ -26,7 +26,7 @@ void trp_acks_init(trp_acks_t *acks, const trp_acks_sink_t *sink)
     trp_list_init(&acks->cluster);
 }
 
-static acks_entry_t *acks_entry(trp_node_link_t *link)
+static acks_entry_t *acks_entry(trp_list_link_t *link)
 {
     return TRP_CONTAINER_OR_NULL(link, acks_entry_t, link);
 }

@@ -18,7 +18,7 @@
 #include <stdint.h>
 
 #include <troupe/error.h>
-#include <troupe/pubsub.h>
+#include <troupe/topics.h>
 
 #include "base/list.h"
 #include "pubsub/directory/snapshot.h"

@@ -16,6 +16,8 @@
 /* Made before the start; begins to work when the system dispatcher's hook attaches. */
 troupe_err_t trp_mediator_create(trp_pubsub_t *pubsub, trp_mediator_t **ret_mediator);
 void trp_mediator_destroy(trp_mediator_t **mediator_p);
+/* See trp_pubsub_know_only. */
+troupe_err_t trp_mediator_set_filter(trp_mediator_t *mediator, trp_view_t topic);
 void trp_mediator_attach(trp_mediator_t *mediator, trp_dispatcher_t *d);
 void trp_mediator_detach(trp_mediator_t *mediator);
 
@@ -23,6 +25,9 @@ void trp_mediator_detach(trp_mediator_t *mediator);
 void trp_mediator_receive(trp_mediator_t *mediator, uint64_t uid, trp_view_t bytes);
 /* A session with that node has begun. */
 void trp_mediator_on_session(trp_mediator_t *mediator, uint64_t uid);
+
+/* Whether that version of a member's subscriptions is in effect on this node. */
+bool trp_mediator_has_applied(const trp_mediator_t *mediator, uint64_t uid, uint64_t version);
 
 /* Sends a FLUSH to each member that understands it, since an unreachable one may return. Returns their number. */
 uint32_t trp_mediator_request_flush(trp_mediator_t *mediator, trp_view_t bytes);

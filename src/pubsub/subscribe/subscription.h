@@ -21,6 +21,8 @@
 typedef enum trp_subscription_state {
     TRP_SUBSCRIPTION_PENDING = 1,
     TRP_SUBSCRIPTION_ACTIVE = 2,
+    TRP_SUBSCRIPTION_NOTING = 3,    /* Active with `last`. It takes no shortcut, because its messages must be noted. */
+    TRP_SUBSCRIPTION_FOLLOWING = 4, /* Active with `is_follower`. It takes only a history's entries. */
 } trp_subscription_state_t;
 
 /* Why a group prefers its other members. */
@@ -38,6 +40,8 @@ typedef struct trp_subscription_sink {
                  const struct trp_publication *what);
 } trp_subscription_sink_t;
 
+typedef struct trp_notes trp_notes_t;
+
 struct trp_subscription {
     uint64_t actor;
     const trp_atom_t *name;  /* A topic, path or pattern; referenced. */
@@ -46,6 +50,8 @@ struct trp_subscription {
     trp_subscription_t *actor_prev;
     trp_subscription_sink_t *sink; /* Borrowed; NULL: none. */
     void *op;                      /* The trp_op_t that will acknowledge it, or NULL. */
+    trp_notes_t *notes;            /* With `last`; they belong to its replay (last/replay.h). */
+    uint64_t mail_key;             /* Marks the messages that its policy may drop. */
     uint32_t at;                   /* Its index in the list of subscribers. */
     uint32_t queue_len_max;        /* With a slow policy. */
     uint32_t number;               /* Unique among the dispatcher's recent subscriptions. */
@@ -57,6 +63,7 @@ struct trp_subscription {
     bool with_topic;
     bool no_echo;
     bool is_viewer;    /* See remote.h. */
+    bool is_follower;  /* It belongs to the follower of a history. */
     bool is_slow_told; /* The first drop of this episode was reported. */
 };
 
@@ -93,10 +100,15 @@ trp_subscription_t *trp_subscription_first(const trp_route_cache_t *cache, uint6
 /* From now on it takes messages. */
 void trp_subscription_activate(trp_route_cache_t *cache, trp_subscription_t *subscription);
 
+/* From now on, its new messages replace none of those that wait. */
+void trp_subscription_renew_mail_key(trp_subscription_t *subscription);
+
 /* Sets or clears a reason to avoid it. Returns whether that changes trp_subscription_is_busy. */
 bool trp_subscription_avoid(trp_route_cache_t *cache, trp_subscription_t *subscription, uint8_t reason, bool is_on);
 /* Whether the name has plain subscribers on this dispatcher, and all are viewers. */
 bool trp_subscription_are_viewers(const trp_route_cache_t *cache, const trp_atom_t *name);
+/* Whether the first of them has a policy that drops. One is enough, because a second makes the topic shared anyway. */
+bool trp_subscription_may_drop(const trp_route_cache_t *cache, const trp_atom_t *name);
 /* Whether the group has members on this dispatcher, and avoids them all. */
 bool trp_subscription_is_busy(const trp_route_cache_t *cache, const trp_atom_t *name, const trp_atom_t *group);
 

@@ -8,7 +8,7 @@
 #ifndef TROUPE_PUBSUB_THREADS_PORT_PUBLISH_H
 #define TROUPE_PUBSUB_THREADS_PORT_PUBLISH_H
 
-#include <troupe/topics.h>
+#include <troupe/inbox.h>
 
 #include "actor/api/threads.h"
 

@@ -522,8 +522,7 @@ troupe_err_t trp_memory_store_create(uint64_t id, troupe_store_t **ret_store)
         return TROUPE_ENOMEM;
     }
     self->id = id;
-    self->base = (troupe_store_t){.size = sizeof(troupe_store_t),
-                                  .open = memory_open,
+    self->base = (troupe_store_t){.open = memory_open,
                                   .commit = memory_commit,
                                   .read = memory_read,
                                   .look = memory_look,

@@ -383,7 +383,7 @@ static const troupe_method_fn bank_teller_functions[] = {
 troupe_servant_t bank_teller_servant(const bank_teller_methods_t *methods,
     const troupe_behavior_t *behavior)
 {
-    troupe_servant_t servant = {.size = sizeof(servant)};
+    troupe_servant_t servant = {0};
     servant.service = &bank_teller_service;
     servant.functions = bank_teller_functions;
     servant.methods = methods;

@@ -17,7 +17,7 @@
 #include "base/copy.h"
 
 typedef struct mock_part {
-    trp_node_link_t link;
+    trp_list_link_t link;
     zmq_msg_t message;
     bool has_more;
     int source_fd;
@@ -176,7 +176,7 @@ int zmq_msg_send(zmq_msg_t *message, void *handle, int flags)
 int zmq_msg_recv(zmq_msg_t *message, void *handle, int flags TRP_UNUSED)
 {
     mock_socket_t *socket = handle;
-    trp_node_link_t *at = trp_list_pop_front(&socket->parts);
+    trp_list_link_t *at = trp_list_pop_front(&socket->parts);
     if (at == NULL) {
         mock_drain(socket);
         errno = EAGAIN;

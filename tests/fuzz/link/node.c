@@ -26,6 +26,7 @@ static uint64_t node_now_ns;
 #define trp_link_note_gone_before_stop node_link_note_gone_before_stop
 #define trp_loop_main node_loop_main
 #define trp_loop_take node_loop_take
+#define trp_loop_take_returned node_loop_take_returned
 #include "net/link/loop.c"
 #undef trp_clock_now
 /* NOLINTEND(bugprone-suspicious-include,readability-identifier-naming) */

@@ -6,7 +6,7 @@
 #ifndef TROUPE_TESTS_HUBGATE_ADMISSION_H
 #define TROUPE_TESTS_HUBGATE_ADMISSION_H
 
-#include <troupe/hub_request.h>
+#include <troupe/hub.h>
 
 troupe_err_t admission_authenticate(troupe_hub_request_t *request);
 bool admission_may_join(troupe_actor_t *self, troupe_text_t group, void *context);

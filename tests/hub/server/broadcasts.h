@@ -8,7 +8,7 @@
 
 #include <cjson/cJSON.h>
 
-#include <troupe/hub_broadcast.h>
+#include <troupe/hub.h>
 
 #define BROADCASTS_ACTION "test:event"
 

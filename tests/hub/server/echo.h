@@ -6,7 +6,7 @@
 #ifndef TROUPE_TESTS_HUBGATE_ECHO_H
 #define TROUPE_TESTS_HUBGATE_ECHO_H
 
-#include <troupe/websocket.h>
+#include <troupe/gateway.h>
 
 void echo_install(troupe_session_options_t *session, troupe_websocket_options_t *websocket);
 

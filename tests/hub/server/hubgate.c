@@ -81,7 +81,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include <troupe/redis.h>
+#include <troupe/backplane.h>
 
 #include "actions.h"
 #include "broadcasts.h"

@@ -6,7 +6,7 @@
 #ifndef TROUPE_TESTS_HUBGATE_LATER_H
 #define TROUPE_TESTS_HUBGATE_LATER_H
 
-#include <troupe/hub_request.h>
+#include <troupe/hub.h>
 
 /* Defers the request, and has `finish` answer it then. */
 troupe_err_t later_start(troupe_hub_request_t *request, uint32_t delay_ms,

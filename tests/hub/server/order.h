@@ -8,7 +8,7 @@
 
 #include <cjson/cJSON.h>
 
-#include <troupe/hub_request.h>
+#include <troupe/hub.h>
 
 /* Lies in the order, with a zero behind it; `data` is NULL if there is none. */
 static inline troupe_text_t order_text(const cJSON *order, const char *name)

@@ -6,8 +6,8 @@
 #ifndef TROUPE_TESTS_HUBGATE_SETTINGS_H
 #define TROUPE_TESTS_HUBGATE_SETTINGS_H
 
-#include <troupe/config.h>
 #include <troupe/hub.h>
+#include <troupe/main.h>
 
 /* It points into itself and into the arguments, and outlives the node. */
 typedef struct settings {

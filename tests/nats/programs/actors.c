@@ -5,6 +5,7 @@
  *
  *     c.echo     replies with the body, and with the header "trace"
  *     c.fail     refuses
+ *     c.refuse   refuses with the body as its text
  *     c.typed    replies with a contract's message
  *     c.opaque   replies with a type that clients cannot get
  *     c.ask      sends a request to the topic in the body, and passes on the answer
@@ -24,12 +25,12 @@ typedef struct actor {
     troupe_ref_t asker;
 } actor_t;
 
-enum { ECHO, FAIL, TYPED, OPAQUE, ASK, PUBLISH, STORE, FLOOD, TOPICS };
+enum { ECHO, FAIL, TYPED, OPAQUE, ASK, PUBLISH, STORE, FLOOD, REFUSE, TOPICS };
 
 static troupe_err_t actor_init(troupe_actor_t *self, void *state, const void *args)
 {
-    static const char *const topics[TOPICS] = {"c.echo", "c.fail",    "c.typed", "c.opaque",
-                                               "c.ask",  "c.publish", "c.store", "c.flood"};
+    static const char *const topics[TOPICS] = {"c.echo",    "c.fail",  "c.typed", "c.opaque", "c.ask",
+                                               "c.publish", "c.store", "c.flood", "c.refuse"};
     const troupe_type_options_t opaque = {.size = sizeof(opaque), .name = "opaque"};
     troupe_subscribe_options_t options = {.size = sizeof(options), .no_ack = true};
     actor_t *actor = state;
@@ -47,7 +48,7 @@ static troupe_err_t actor_on_reply(troupe_actor_t *self, void *state, const trou
     const actor_t *actor = state;
     (void)context;
     return reply->error != TROUPE_OK
-               ? troupe_ask_fail(self, actor->asker, reply->error)
+               ? troupe_ask_refuse(self, actor->asker, reply->error, NULL)
                : troupe_tell(self, actor->asker, reply->message.type, reply->message.body, reply->message.size);
 }
 
@@ -115,6 +116,8 @@ static troupe_err_t actor_receive(troupe_actor_t *self, void *state, const troup
     case ASK:
         actor->asker = message->sender;
         return troupe_request(self, topic, NULL, TROUPE_TYPE_TEXT, "from C", 6, 10000, actor_on_reply, NULL);
+    case REFUSE:
+        return troupe_ask_refuse(self, message->sender, TROUPE_EREFUSED, topic);
     case STORE:
         return actor_store(self, actor, topic);
     case FLOOD:

@@ -22,6 +22,7 @@ static troupe_err_t setup(troupe_node_t *node, troupe_config_t *config, void *us
 {
     static const troupe_behavior_t basket = {.size = sizeof(basket), .name = "basket", .state_size = sizeof(uint32_t)};
     static const cart_basket_methods_t methods = {.add = add};
+    TROUPE_TRY(TROUPE_REGISTER(node, cart_items));
     const troupe_servant_t servant = cart_basket_servant(&methods, &basket);
     const troupe_serve_options_t options = {.size = sizeof(options), .instances = TROUPE_INSTANCE_CALLER};
     troupe_ref_t ref;

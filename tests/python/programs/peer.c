@@ -11,10 +11,29 @@
 
 static troupe_type_t money_type;
 
+/* The table of test_readers.py. */
+static troupe_err_t send_kinds(troupe_actor_t *self)
+{
+    const troupe_history_retention_t retention = {.len_max = 1};
+    const bank_money_t money = {42};
+    troupe_topic_t retained;
+    TROUPE_TRY(troupe_topic_open(troupe_actor_node(self), "kind.retained", 13, NULL, &retained));
+
+    TROUPE_TRY(troupe_publish_name(self, "kind.text", 9, TROUPE_TYPE_TEXT, "tea", 3));
+    TROUPE_TRY(troupe_publish_name(self, "kind.bytes", 10, TROUPE_TYPE_BYTES, "jam", 3));
+    TROUPE_TRY(troupe_publish_name(self, "kind.typed", 10, money_type, &money, TROUPE_SIZE_OBJECT));
+    TROUPE_TRY(troupe_publish_with(self, retained, TROUPE_WITH(publish, .retain = true), money_type, &money,
+                                   TROUPE_SIZE_OBJECT));
+    TROUPE_TRY(
+        troupe_history_append(self, troupe_text_from("kind.appended.text"), &retention, TROUPE_TYPE_TEXT, "tea", 3));
+    return troupe_history_append(self, troupe_text_from("kind.appended.typed"), &retention, money_type, &money,
+                                 TROUPE_SIZE_OBJECT);
+}
+
 /* Any other message comes back, with its headers. */
 static troupe_err_t counter_receive(troupe_actor_t *self, void *state, const troupe_message_t *m)
 {
-    const bool is_text = m->type.id == TROUPE_TYPE_TEXT.id;
+    const bool is_text = m->type.id == TROUPE_TYPE_TEXT.id || m->type.id == TROUPE_TYPE_BYTES.id;
     const troupe_text_t word = {m->body, is_text ? m->size : 0};
     long *count = state;
     char text[32];
@@ -38,6 +57,12 @@ static troupe_err_t counter_receive(troupe_actor_t *self, void *state, const tro
     }
     if (troupe_text_equal(word, troupe_text_from("money"))) {
         return troupe_publish_name(self, "money", 5, money_type, &(bank_money_t){42}, TROUPE_SIZE_OBJECT);
+    }
+    if (troupe_text_equal(word, troupe_text_from("kinds"))) {
+        return send_kinds(self);
+    }
+    if (troupe_text_equal(word, troupe_text_from("subscribe"))) {
+        return troupe_subscribe_pattern(self, "counter", 7, TROUPE_WITH(subscribe, .no_ack = true));
     }
     while (len < 4 && troupe_message_header_at(self, len, &headers[len])) {
         len++;

@@ -89,6 +89,7 @@ typedef struct cell_life {
     troupe_err_t stop_error;
     bool has_lost_cluster; /* Its state has shown that to the program. */
     uint64_t dropped[TROUPE_DROP_LEN];
+    uint64_t logged_losses; /* The sum of its records `node.back`. */
 } cell_life_t;
 
 typedef struct cell_process {

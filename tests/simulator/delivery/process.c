@@ -7,6 +7,7 @@
 
 #include <signal.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "base/text.h"
@@ -60,6 +61,9 @@ static void process_log(const troupe_log_record_t *record, void *user)
         char line[1024];
         (void)troupe_log_format_text(record, line, sizeof(line));
         printf("%7llu host %u%s\n", (unsigned long long)cell_now_ms(), process->host, strchr(line, ' '));
+    }
+    if (life != NULL && life->ended_ms == 0 && strcmp(record->event, "node.back") == 0) {
+        life->logged_losses += strtoull(record->fields[2].value, NULL, 10);
     }
     if (life == NULL || life->node == NULL || strcmp(record->event, "node.state") != 0) {
         return;

@@ -6,6 +6,7 @@
  * 1. Each accepted message arrives, or the stop of its sender or receiver returns an error. A message with an answer is
  *    accepted if that answer is OK. Publishes are exempt as far as their own node counts them as `no subscriber`.
  *    A receiver that the servers have removed learns that from its state, and its senders must count what it misses.
+ *    A signal ends troupe_main, so there the log's count of an earlier outage's losses stands for the error.
  * 2. Without a fault, no call and no stop fails, and no drop is counted.
  * 3. A bystander's calls and its stop do not fail.
  * 4. If both sides still run at the end, messages arrive again.
@@ -55,11 +56,10 @@ static const char *verdict_excuse(const cell_message_t *message)
     if (what == WHAT_TELL && message->sent_ms + VERDICT_FLIGHT_MS >= receiver->ended_ms) {
         return "a tell has no answer, so only a watch tells its sender that the receiver has ended";
     }
-    /* Another worker takes a job or an entry. If none does, troupe_leave says so. */
+    /* Another worker takes a job or an entry. If none does, the stop says so. */
     const cell_process_t *process = receiver->process;
-    const bool calls_leave = process->uses_thread && process->host >= CELL_SERVERS;
-    const bool is_only_for_it = what == WHAT_PUBLISH || what == WHAT_CONFIRMED || what == WHAT_TELL ||
-                                what == WHAT_ONE_WAY_CALL || (what == WHAT_SOLE_JOB && !calls_leave);
+    const bool is_only_for_it =
+        what == WHAT_PUBLISH || what == WHAT_CONFIRMED || what == WHAT_TELL || what == WHAT_ONE_WAY_CALL;
     const uint64_t backlog_ms = VERDICT_BACKLOG_MS + (cell_run.cell.reach != REACH_OPEN ? VERDICT_DIAL_MS : 0);
     if (process->closes_first && is_only_for_it && message->sent_ms + backlog_ms >= receiver->ended_ms) {
         return "a program that closes its inbox, or ends its actor, declines the mail that only it "
@@ -86,6 +86,9 @@ static const char *verdict_on_losses(const cell_life_t *sender, const char **ret
     const cell_what_t what = cell_run.cell.what;
     const bool is_publish = what == WHAT_PUBLISH || what == WHAT_JOB || what == WHAT_SOLE_JOB;
     uint64_t exempt = is_publish ? sender->dropped[TROUPE_DROP_NO_SUBSCRIBER] : 0;
+    if (sender->process->uses_main) {
+        exempt += sender->logged_losses;
+    }
     if (is_receiver_removed() && (is_publish || what == WHAT_TELL || what == WHAT_ONE_WAY_CALL)) {
         exempt += sender->dropped[TROUPE_DROP_LINK_LOST] + sender->dropped[TROUPE_DROP_NODE_UNREACHABLE] +
                   sender->dropped[TROUPE_DROP_STALE] + sender->dropped[TROUPE_DROP_UNKNOWN_NODE];

@@ -130,6 +130,12 @@ static bool database_has_copy(uint32_t host)
     return copy != NULL && (copy->from >> host & 1) != 0 && record_now() >= copy->at_ms;
 }
 
+bool database_is_healthy(void)
+{
+    return database_fault(TRP_FAULT_STORE_OUTAGE) == nullptr && database_fault(TRP_FAULT_STORE_DELAY) == nullptr &&
+           database_fault(TRP_FAULT_STORE_COPY) == nullptr && database_fault(TRP_FAULT_STORE_RESTORE) == nullptr;
+}
+
 excuse_t database_may_lose(void)
 {
     return excuse_either(excuse_if(record.is_copy_harmful, EXCUSE_COPY),
@@ -271,8 +277,9 @@ static void database_resume(troupe_node_t *node)
         const life_t *life = record.hosts[i].life;
         const bool is_stopping =
             other == NULL && life != NULL && !life->has_failed && life->was_up && life->state != TROUPE_NODE_STOPPED;
-        if (is_stopping || (other != NULL && (record.hosts[i].is_paused ||
-                                              (troupe_store_info(other, &info) == TROUPE_OK && info.losses > 0)))) {
+        const bool is_stopped_by_loss =
+            other != NULL && troupe_store_info(other, &info) == TROUPE_OK && info.losses > 0 && info.has_failed;
+        if (is_stopping || is_stopped_by_loss || (other != NULL && record.hosts[i].is_paused)) {
             return;
         }
     }

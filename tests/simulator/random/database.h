@@ -37,6 +37,9 @@ bool database_was_hindered(const life_t *life, uint64_t since_ms);
 /* Whether a life may have written to a copy, or the database was restored. */
 excuse_t database_may_lose(void);
 
+/* Whether the plan has no fault that keeps a verdict from the database, or undoes one. */
+bool database_is_healthy(void);
+
 /* Checks that the node has a reason if it has given its store up. True: the operator restarts it now. */
 bool database_must_restart(const trp_plan_player_t *player, uint32_t index);
 

@@ -9,9 +9,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include <troupe/follow.h>
-#include <troupe/messages.h>
-#include <troupe/presence.h>
+#include <troupe/durable.h>
+#include <troupe/topics.h>
+#include <troupe/typed.h>
 
 #include "base/hash.h"
 #include "base/number.h"

@@ -124,7 +124,8 @@ static excuse_t may_overlap(const account_t *account, const life_t *life)
         const trp_fault_t *fault = &record.plan->faults.items[i];
         drift += fault->kind == TRP_FAULT_DRIFT ? abs(fault->value) : 0;
     }
-    const bool needs_store = account_is_durable(account) || record.plan->strategy == TROUPE_SPLIT_LEASE;
+    const bool has_lease = record.plan->strategy == TROUPE_SPLIT_LEASE;
+    const bool needs_store = account_is_durable(account) || has_lease || record.has_tied;
     if (needs_store && database_may_lose() != EXCUSE_NONE &&
         (record.is_copy_harmful || record_now() < record.restored_ms + LEDGER_LEASE_MS)) {
         return database_may_lose(); /* The database does not know of the other owner. */
@@ -140,7 +141,7 @@ static excuse_t may_overlap(const account_t *account, const life_t *life)
     }
     if (!account_is_durable(account) && account->owner != NULL && !membership_are_one_cluster(life, account->owner)) {
         const excuse_t why_apart = membership_why_apart(life, account->owner);
-        if (!needs_store || why_apart == EXCUSE_LEASE_EXPIRED) {
+        if (!has_lease || why_apart == EXCUSE_LEASE_EXPIRED) {
             return why_apart;
         }
     }
@@ -410,8 +411,9 @@ static void store_check_reply(const account_t *account, const item_t *item)
     const life_t *handler = record.lives[item->handler];
     const bool is_before_restore = item->handled_ms <= record.restored_ms;
     const bool is_stored = store_has_event(troupe_sim_store(record.sim), &event);
-    if (record_check("durable",
-                     !is_stored && !database_any(1u << handler->host, item->handled_ms, store_has_event, &event),
+
+    /* A node may commit through another member, so the event can be in any host's copy. */
+    if (record_check("durable", !is_stored && !database_any(UINT32_MAX, item->handled_ms, store_has_event, &event),
                      EXCUSE_NONE)) {
         record_fail("durable", "event %" PRIu64 " of book/%s is confirmed, but is not in the store", item->count,
                     account->key);

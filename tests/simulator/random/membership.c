@@ -36,6 +36,18 @@ static bool has_lease(void)
     return record.plan->strategy == TROUPE_SPLIT_LEASE;
 }
 
+/* Whether the database has had a say in who goes on. A majority does not depend on it. */
+static bool has_database_decided(void)
+{
+    return has_lease() || record.has_tied;
+}
+
+/* A copy or a restore can let both sides of a split win. */
+static excuse_t verdict_may_be_undone(void)
+{
+    return excuse_if(has_database_decided(), database_may_lose());
+}
+
 static uint32_t cluster_of(const life_t *life)
 {
     while (life->cluster != life->index) {
@@ -207,10 +219,26 @@ static bool has_shrunk(const life_t *life)
     return len + record.plan->form_quorum <= plan_servers(record.plan);
 }
 
+/* One seed of two founds a cluster if the record lists only its own address. That record is behind if the other has not
+ * reached the database since it came up. */
+static excuse_t lone_seed_excuse(const life_t *founder, const life_t *other)
+{
+    if (!plan_has_witness(record.plan) || record.plan->seeds != 2 ||
+        record_now() < founder->began_ms + MEMBERSHIP_REFOUND_MS) {
+        return EXCUSE_NONE;
+    }
+
+    const bool has_never_renewed = other->could_renew_ms <= other->up_ms && has_lease_expired(founder, other);
+    return has_never_renewed ? EXCUSE_LEASE_EXPIRED : database_may_lose();
+}
+
 static excuse_t founding_excuse(const life_t *founder, const life_t *other)
 {
     if (has_lease()) {
         return has_lease_expired(founder, other) ? EXCUSE_LEASE_EXPIRED : database_may_lose();
+    }
+    if (record.plan->form_quorum == 1 && lone_seed_excuse(founder, other) != EXCUSE_NONE) {
+        return lone_seed_excuse(founder, other);
     }
     if (has_safe_quorum()) {
         return excuse_if(has_shrunk(other) && was_out_of_reach(founder, other), EXCUSE_SHRUNK);
@@ -299,18 +327,23 @@ static bool loses_among(const life_t *life, bool counts_downed)
     const life_t *oldest = life;
     uint32_t members = 0;
     uint32_t side = 0;
+    uint32_t rivals = 0;
     for (uint32_t i = 0; i < record.lives_len; i++) {
         const life_t *member = record.lives[i];
         const opinion_t *opinion = &life->opinions[i];
         if (opinion->is_up && !(counts_downed ? opinion->is_removed : opinion->is_down)) {
             members++;
             side += !opinion->is_down && can_talk(life, member);
+            rivals += !can_talk(life, member) && (!member->has_ended || member->opinions[life->index].is_down);
             lowest = strcmp(member->address, lowest->address) < 0 ? member : lowest;
             oldest = member->up_number < oldest->up_number ? member : oldest;
         }
     }
     if (side == members) {
         return false;
+    }
+    if (plan_has_witness(record.plan) && 2 * side == members) {
+        return rivals > 0 || !database_is_healthy();
     }
     switch (record.plan->strategy) {
     case TROUPE_SPLIT_KEEP_MAJORITY:
@@ -343,6 +376,23 @@ static bool is_orphan(const life_t *life)
     return !life->was_up;
 }
 
+/* Among the members that this one knows to be up, how many more it reaches than it does not. */
+static int32_t side_lead(const life_t *life)
+{
+    int32_t lead = 0;
+    for (uint32_t i = 0; i < record.lives_len; i++) {
+        if (life->opinions[i].is_up && !life->opinions[i].is_down) {
+            lead += can_talk(life, record.lives[i]) ? 1 : -1;
+        }
+    }
+    return lead;
+}
+
+static bool is_in_tie(const life_t *life)
+{
+    return plan_has_witness(record.plan) && life->was_up && !life->has_ended && side_lead(life) == 0;
+}
+
 static void follow_side(life_t *life, uint64_t elapsed_ms)
 {
     bool is_split = false;
@@ -350,6 +400,7 @@ static void follow_side(life_t *life, uint64_t elapsed_ms)
         is_split |= life->opinions[i].is_up && !life->opinions[i].is_removed && !can_talk(life, record.lives[i]);
     }
     life->split_for_ms = is_split ? life->split_for_ms + elapsed_ms : 0;
+    record.has_tied |= life->split_for_ms >= MEMBERSHIP_SPLIT_MS && is_in_tie(life);
     if (life->split_for_ms >= MEMBERSHIP_SPLIT_MS && (is_on_losing_side(life) || is_orphan(life))) {
         life->must_lose_ms = record_now();
     }
@@ -386,10 +437,12 @@ static excuse_t side_may_not_serve(const life_t *life)
 {
     uint32_t side = 0;
     uint32_t dead = 0;
+    uint32_t failed = 0;
     uint32_t cut_off = 0;
     for (uint32_t i = 0; i < record.lives_len; i++) {
         const life_t *other = record.lives[i];
         if (life->opinions[i].is_up && !life->opinions[i].is_down) {
+            failed += other->has_failed;
             side += can_talk(life, other);
             dead += !can_talk(life, other) && other->has_ended;
             cut_off += !can_talk(life, other) && !other->has_ended;
@@ -408,7 +461,11 @@ static excuse_t side_may_not_serve(const life_t *life)
     if (has_lease()) {
         return excuse_if(cut_off > 0 && side <= cut_off + dead, EXCUSE_LOSING_SIDE);
     }
-    return excuse_if(is_on_losing_side(life) || (side == 1 && dead + cut_off > 0), EXCUSE_LOSING_SIDE);
+
+    /* A lone node waits out a blackout, unless the database shows that its only partner is dead. A partner that
+     * stops in order renews the record until its stop ends. */
+    const bool is_survivor = plan_has_witness(record.plan) && dead == 1 && failed == 1 && cut_off == 0;
+    return excuse_if(is_on_losing_side(life) || (side == 1 && dead + cut_off > 0 && !is_survivor), EXCUSE_LOSING_SIDE);
 }
 
 /* A guest that reaches both sides of a split depends on the servers of both. */
@@ -463,6 +520,12 @@ static excuse_t lease_limit_excuse(const life_t *life)
                          excuse_if(database_has_failed_in_blackout(), EXCUSE_BLACKOUT_STORE));
 }
 
+/* An outage of the database delays the verdict on a tie. A node that has joined the loser meanwhile is then left alone. */
+static excuse_t late_down_excuse(const life_t *life)
+{
+    return has_lease() ? lease_limit_excuse(life) : excuse_if(record.has_tied && is_orphan(life), EXCUSE_MEMBERS_GONE);
+}
+
 /* A fault that is long over explains nothing. */
 static void check_down(const life_t *life)
 {
@@ -471,8 +534,7 @@ static void check_down(const life_t *life)
     const bool must_lose =
         excuse != EXCUSE_NONE && (must_yield(life) || is_orphan(life) ||
                                   (life->must_lose_ms != 0 && record_now() <= life->must_lose_ms + RECORD_RECOVERY_MS));
-    if (record_check("needless-down", !must_lose,
-                     excuse == EXCUSE_NONE && has_lease() ? lease_limit_excuse(life) : excuse)) {
+    if (record_check("needless-down", !must_lose, excuse == EXCUSE_NONE ? late_down_excuse(life) : excuse)) {
         record_fail("needless-down", "node %u is down, and no fault explains it", life->host);
     }
 }
@@ -623,11 +685,13 @@ static void on_member_down(life_t *life, life_t *member)
     const bool is_verdict = is_present(member, opinion->uid) && cluster_of(member) == cluster_of(life);
     member->is_given_up |= is_verdict;
     /* A node that is still joining reads the winners' verdicts in the lease, but is no side of the split. */
-    const bool are_sides = !life->is_guest && !member->is_guest && (!has_lease() || (life->was_up && member->was_up));
+    const bool are_sides =
+        !life->is_guest && !member->is_guest && (!has_database_decided() || (life->was_up && member->was_up));
     const bool do_both_go_on = are_sides && other->is_down && !member->has_ended && !life->has_ended;
     const bool was_cut = other->may_be_lost || repeats_lost_verdict(life, member) || repeats_lost_verdict(member, life);
-    if (member != life && record_check("split-brain", do_both_go_on,
-                                       has_lease() ? database_may_lose() : excuse_if(was_cut, EXCUSE_VERDICT_CUT))) {
+    const excuse_t excuse =
+        excuse_either(verdict_may_be_undone(), excuse_if(was_cut && !has_lease(), EXCUSE_VERDICT_CUT));
+    if (member != life && record_check("split-brain", do_both_go_on, excuse)) {
         record_fail("split-brain", "nodes %u and %u have downed each other, and both go on", life->host, member->host);
     }
 }
@@ -680,7 +744,7 @@ void membership_on_event(life_t *life, const troupe_member_event_t *event)
 /* Two primaries have each let one side win, and the sides still use different ones. */
 static bool has_won_on_another_primary(const life_t *life, const life_t *other)
 {
-    return has_lease() && life->opinions[other->index].is_down &&
+    return has_database_decided() && life->opinions[other->index].is_down &&
            trp_world.hosts[life->host].store_copy != trp_world.hosts[other->host].store_copy;
 }
 
@@ -699,13 +763,7 @@ static bool is_down_for_a_running_node(const life_t *life)
 
 static bool awaits_failover(const life_t *life)
 {
-    int32_t lead = 0;
-    for (uint32_t i = 0; i < record.lives_len; i++) {
-        if (life->opinions[i].is_up && !life->opinions[i].is_down) {
-            lead += can_talk(life, record.lives[i]) ? 1 : -1;
-        }
-    }
-    return life->store_for_ms == 0 && lead >= 0;
+    return life->store_for_ms == 0 && (has_lease() ? side_lead(life) >= 0 : is_in_tie(life));
 }
 
 /* The database keeps a verdict of the lease, unless that was written to a copy or lost in a restore. */
@@ -717,7 +775,7 @@ static excuse_t loser_excuse(const life_t *life)
     if (life->is_guest && keeps_all()) {
         return EXCUSE_KEEP_ALL;
     }
-    if (has_lease() && awaits_failover(life)) {
+    if (awaits_failover(life)) {
         return EXCUSE_STORE;
     }
     return excuse_if(!is_down_for_a_running_node(life), has_lease() ? database_may_lose() : EXCUSE_VERDICT_GONE);

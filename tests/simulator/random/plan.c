@@ -19,7 +19,8 @@
 #include "simulator/random/program/program.h"
 #include "simulator/random/restarts.h"
 
-static const char *const step_names[] = {"reader", "sender", "quit", "watcher", "client", "feeder", "crowd", NULL};
+static const char *const step_names[] = {"reader", "sender", "quit",   "watcher", "client",
+                                         "feeder", "crowd",  "screen", NULL};
 
 static const struct {
     const char *name;
@@ -43,6 +44,7 @@ static const struct {
     {"reach", offsetof(plan_t, reach), 0, UINT32_MAX},
     {"jobs", offsetof(plan_t, jobs), 0, 1},
     {"feeds", offsetof(plan_t, feeds), 0, 1},
+    {"last", offsetof(plan_t, last), 0, 1},
 };
 
 /* ---- reach ----------------------------------------------------------------------------------- */
@@ -175,6 +177,7 @@ static plan_t draw_servers(uint64_t seed, plan_lease_t lease)
                    .direct = draw_direct(seed),
                    .jobs = seed % 3 == 1,
                    .feeds = seed % 3 == 2,
+                   .last = seed % 3 == 0,
                    .nodes = trp_plan_between(&random, 3, PLAN_NODES_MAX)};
     plan.seeds = trp_plan_one_in(&random, 2) ? 3 : trp_plan_between(&random, 1, plan.nodes);
     if (seed % 10 == 2) {
@@ -219,7 +222,9 @@ static plan_t draw_servers(uint64_t seed, plan_lease_t lease)
     if (lease == PLAN_LEASE_ALWAYS || (lease == PLAN_LEASE_SOMETIMES && trp_plan_one_in(&random, 4))) {
         plan.strategy = TROUPE_SPLIT_LEASE;
     }
-    if (seed % 10 == 3 || seed % 10 == 5) {
+    if (seed % 10 == 7 && plan.strategy == TROUPE_SPLIT_KEEP_MAJORITY) {
+        restarts_draw_tie(&random, &plan);
+    } else if (seed % 10 == 3 || seed % 10 == 5) {
         restarts_draw(&random, &plan);
     } else if (trp_plan_one_in(&random, 24)) {
         draw_moved_address(&random, &plan);
@@ -386,6 +391,9 @@ plan_t plan_draw_program(uint64_t seed)
     }
     if (trp_plan_one_in(&random, 20)) {
         draw_step(&random, &plan, PLAN_FEEDER, trp_plan_between(&random, 0, plan.nodes - 1));
+    }
+    if (trp_plan_one_in(&random, 4)) {
+        draw_step(&random, &plan, PLAN_SCREEN, 0);
     }
     return plan;
 }

@@ -21,7 +21,16 @@
 #define PLAN_NAMES_FOREIGN 4u   /* As 0, but another cluster gets an address that is given up. */
 
 /* The steps of a program. program/program.h explains their VALUE. */
-enum { PLAN_READER = TRP_FAULT_KINDS, PLAN_SENDER, PLAN_QUIT, PLAN_WATCHER, PLAN_CLIENT, PLAN_FEEDER, PLAN_CROWD };
+enum {
+    PLAN_READER = TRP_FAULT_KINDS,
+    PLAN_SENDER,
+    PLAN_QUIT,
+    PLAN_WATCHER,
+    PLAN_CLIENT,
+    PLAN_FEEDER,
+    PLAN_CROWD,
+    PLAN_SCREEN
+};
 
 #define PLAN_DIRECT_ALL ((1u << PLAN_NODES_MAX) - 1)
 
@@ -54,11 +63,18 @@ typedef struct plan {
     uint32_t reach;      /* A decimal digit for each guest, which is a plan_reach_t. The last is the last node's. */
     uint32_t jobs;       /* Not 0: nodes with a store also run a job queue (jobs.h). */
     uint32_t feeds;      /* Not 0: the nodes also watch presence, and follow a durable topic (feeds.h). */
+    uint32_t last;       /* Not 0: the nodes also retain last values, and subscribe to them (last_values.h). */
     trp_plan_t faults;
 } plan_t;
 
 /* In which seeds the strategy is `lease`. */
 typedef enum plan_lease { PLAN_LEASE_SOMETIMES, PLAN_LEASE_ALWAYS, PLAN_LEASE_NEVER } plan_lease_t;
+
+/* Whether the database decides a tie. */
+static inline bool plan_has_witness(const plan_t *plan)
+{
+    return plan->strategy == TROUPE_SPLIT_KEEP_MAJORITY && plan->store;
+}
 
 static inline uint32_t plan_servers(const plan_t *plan)
 {

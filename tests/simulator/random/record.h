@@ -135,6 +135,7 @@ typedef struct record {
     uint64_t fault_ms;        /* When the latest fault began. A slow start of a node delays the plan. */
     uint64_t restored_ms;     /* When the store went back to a backup; 0: it has not. */
     bool is_copy_harmful;     /* A node may run durable kinds on a copy of the store. */
+    bool has_tied;            /* With keep-majority and a store, a server has reached exactly half of the voters. */
     host_t hosts[PLAN_NODES_MAX];
     life_t *lives[RECORD_LIVES_MAX];
     uint32_t lives_len;

@@ -77,6 +77,47 @@ static void draw_stale_dump(trp_random_t *random, plan_t *plan)
     add(plan, TRP_FAULT_STOP, moved, restart_ms - 3000, restart_ms);
 }
 
+/* Half of the servers are cut off or crash. The database may fail for some, and a server of either half may restart. */
+void restarts_draw_tie(trp_random_t *random, plan_t *plan)
+{
+    plan->nodes = trp_plan_one_in(random, 2) ? 2 : trp_plan_between(random, 3, 4);
+    plan->seeds = trp_plan_one_in(random, 3) ? 2 : plan->nodes;
+    plan->form_quorum = 1;
+    plan->names = 0;
+    plan->faults.len = 0;
+
+    const uint32_t split_ms = trp_plan_between(random, 12000, 16000);
+    const uint32_t end_ms = split_ms + trp_plan_between(random, 3000, 45000);
+    uint32_t voters = all_of(plan);
+    if (plan->nodes == 3) {
+        const uint32_t third = draw_host(random, voters);
+        add(plan, trp_plan_one_in(random, 2) ? TRP_FAULT_STOP : TRP_FAULT_CRASH, third, 5000, end_ms);
+        voters &= ~third;
+    }
+
+    uint32_t half = draw_host(random, voters);
+    if (plan->nodes == 4) {
+        half |= draw_host(random, voters & ~half);
+    }
+    const bool is_crash = trp_plan_one_in(random, 3);
+    if (is_crash) {
+        add(plan, TRP_FAULT_CRASH, half, split_ms + 1, end_ms);
+    }
+    if (!is_crash || trp_plan_one_in(random, 2)) {
+        add(plan, TRP_FAULT_PARTITION, half, split_ms, end_ms);
+    }
+
+    if (trp_plan_one_in(random, 2)) {
+        const uint32_t hosts = trp_plan_one_in(random, 2) ? half : trp_plan_between(random, 1, all_of(plan));
+        add(plan, TRP_FAULT_STORE_OUTAGE, hosts, trp_plan_between(random, 1000, split_ms + 5000),
+            trp_plan_between(random, split_ms + 6000, split_ms + 50000));
+    }
+    if (trp_plan_one_in(random, 2)) {
+        const uint32_t start_ms = trp_plan_one_in(random, 2) ? end_ms : trp_plan_between(random, split_ms, end_ms);
+        add_restart(random, plan, draw_host(random, voters & ~half), start_ms);
+    }
+}
+
 void restarts_draw(trp_random_t *random, plan_t *plan)
 {
     plan->nodes = trp_plan_one_in(random, 2) ? 3 : trp_plan_between(random, 2, 5);

@@ -11,4 +11,7 @@
 /* Replaces the plan's faults and servers. */
 void restarts_draw(trp_random_t *random, plan_t *plan);
 
+/* The same, for a tie between two halves of the servers. */
+void restarts_draw_tie(trp_random_t *random, plan_t *plan);
+
 #endif

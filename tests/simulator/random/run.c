@@ -13,6 +13,7 @@
 #include "simulator/random/database.h"
 #include "simulator/random/feeds.h"
 #include "simulator/random/flood.h"
+#include "simulator/random/last_values.h"
 #include "simulator/random/ledger.h"
 #include "simulator/random/membership.h"
 #include "simulator/random/tracking.h"
@@ -109,6 +110,7 @@ static troupe_err_t run_on_start(uint32_t index, troupe_node_t *node, void *user
     flood_start(record_find_life(troupe_node_uid(node)), node);
     ledger_start(record_find_life(troupe_node_uid(node)), node);
     feeds_start(record_find_life(troupe_node_uid(node)), node);
+    last_values_start(record_find_life(troupe_node_uid(node)), node);
     return TROUPE_OK;
 }
 
@@ -245,6 +247,7 @@ static void run_judge_faults(void)
         if (!run.player.is_active[i]) {
             continue;
         }
+        last_values_on_fault(fault);
         delay_ms += fault->kind == TRP_FAULT_DELAY ? fault->value : 0;
         const excuse_t excuse = run_severity(fault, delay_ms);
         const uint32_t to = fault->kind < TRP_FAULT_PAUSE ? fault->to : UINT32_MAX;
@@ -270,12 +273,14 @@ static void run_judge_end(bool is_crash)
 {
     run.crashes += is_crash;
     run.stops += !is_crash;
+
+    const bool has_database = database_is_healthy() && database_fault(TRP_FAULT_BLACKOUT) == NULL;
+    const uint32_t servers_min = plan_has_witness(record.plan) && has_database ? 2 : 3;
     bool is_survivable = record.plan->strategy == TROUPE_SPLIT_KEEP_MAJORITY && run.crashes == 1 && run.stops == 0 &&
-                         count_up() >= 3 && !is_anybody_joining();
+                         count_up() >= servers_min && !is_anybody_joining();
     /* With the lease, any member outlives any crashes, if it has the database. */
-    is_survivable |= record.plan->strategy == TROUPE_SPLIT_LEASE && database_fault(TRP_FAULT_STORE_OUTAGE) == NULL &&
-                     database_fault(TRP_FAULT_STORE_DELAY) == NULL && database_fault(TRP_FAULT_STORE_COPY) == NULL &&
-                     database_fault(TRP_FAULT_STORE_RESTORE) == NULL && database_fault(TRP_FAULT_BLACKOUT) == NULL;
+    is_survivable |= record.plan->strategy == TROUPE_SPLIT_LEASE && has_database;
+
     record_allow_down(excuse_if(run.crashes > 0 && !is_survivable, EXCUSE_CRASH));
     /* A newcomer goes down if the members that it has joined all leave. */
     record_allow_down(excuse_if(is_anybody_joining(), EXCUSE_END_WHILE_JOINING));
@@ -307,6 +312,7 @@ static void run_on_begin(const trp_fault_t *fault)
     }
     record.fault_ms = record_now();
     database_on_begin(fault);
+    last_values_on_fault(fault);
     for (uint32_t from = 0; from < record.plan->nodes; from++) {
         if (has(fault->from, from) && (fault->kind == TRP_FAULT_REPLACE || fault->kind == TRP_FAULT_SCALE)) {
             record.hosts[from].loses_files = true;
@@ -427,6 +433,7 @@ static void run_converge(void)
         problem = problem != NULL ? problem : workload_divergence();
         problem = problem != NULL ? problem : ledger_divergence();
         problem = problem != NULL ? problem : feeds_divergence();
+        problem = problem != NULL ? problem : last_values_divergence();
         const bool is_late = problem != NULL && record_now() > begin + RUN_CONVERGE_MS;
         if (is_late && run.player.lost != 0 && cloud_must_wait()) {
             run_replace_lost_hosts();

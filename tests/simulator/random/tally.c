@@ -13,13 +13,14 @@
 static_assert(EXCUSE_LEN <= 32, "an excuse is a bit of a word");
 
 static const char *const invariants[TALLY_INVARIANTS] = {
-    "split-brain", "second-cluster", "needless-down",  "membership", "refused",      "order",
-    "no-loss",     "delivery-time",  "flow",           "one-result", "at-most-once", "history",
-    "one-owner",   "entity-order",   "entity-no-loss", "durable",    "fence",        "outbox",
-    "consumer",    "jobs",           "presence",       "follow",     "balance",      "convergence",
-    "waiting",     "availability",   "determinism",    "crash",      "error",        "publish-no-loss",
-    "job-no-loss", "drops-counted",  "latest",         "gap",        "free-member",  "goodput",
-    "progress",    "watch",          "fair-client",    "memory",     "crowd-no-loss"};
+    "split-brain", "second-cluster", "needless-down",  "membership",   "refused",       "order",
+    "no-loss",     "delivery-time",  "flow",           "one-result",   "at-most-once",  "history",
+    "one-owner",   "entity-order",   "entity-no-loss", "durable",      "fence",         "outbox",
+    "consumer",    "jobs",           "presence",       "follow",       "last-order",    "last-complete",
+    "last-no-gap", "last-converges", "last-marker",    "last-bounded", "balance",       "convergence",
+    "waiting",     "availability",   "determinism",    "crash",        "error",         "publish-no-loss",
+    "job-no-loss", "drops-counted",  "latest",         "gap",          "free-member",   "goodput",
+    "progress",    "watch",          "fair-client",    "memory",       "crowd-no-loss", "fair"};
 
 static const char *const reasons[EXCUSE_LEN] = {
     [EXCUSE_PARTITION] = "a partition or a cut",
@@ -48,6 +49,9 @@ static const char *const reasons[EXCUSE_LEN] = {
     [EXCUSE_ENDED] = "a node had ended or was downed",
     [EXCUSE_RECENT_FAULT] = "a fault within 10 s",
     [EXCUSE_FULL] = "the record of entries was full",
+    [EXCUSE_SAME_MOMENT] = "two senders published within 200 ms",
+    [EXCUSE_MOVED] = "the topic was cleared or moved during the replay",
+    [EXCUSE_DROPPED] = "the policy had dropped live messages",
     [EXCUSE_NO_STORE] = "the plan has no store",
     [EXCUSE_NOT_SAMPLED] = "only some seeds run this check",
 };

@@ -8,8 +8,8 @@
 
 #include <stdint.h>
 
-#define TALLY_INVARIANTS 41u
-#define TALLY_OF_PROGRAMS 27u /* Only programs check the invariants from this one on. */
+#define TALLY_INVARIANTS 48u
+#define TALLY_OF_PROGRAMS 33u /* Only programs check the invariants from this one on. */
 
 /* Why a check may not fail. The most severe faults come first. */
 typedef enum excuse {
@@ -40,6 +40,9 @@ typedef enum excuse {
     EXCUSE_ENDED,
     EXCUSE_RECENT_FAULT,
     EXCUSE_FULL,
+    EXCUSE_SAME_MOMENT,
+    EXCUSE_MOVED,
+    EXCUSE_DROPPED,
     EXCUSE_NO_STORE,
     EXCUSE_NOT_SAMPLED,
     EXCUSE_LEN,

@@ -162,7 +162,8 @@ void tracking_on_log(const life_t *life, const troupe_log_record_t *line)
     }
     /* If two primaries have each let one side win, both sides hand a state to a newcomer, which keeps the first. */
     const bool may_be_second = stream >= TRACKING_KEYS && is_reason(reason, TROUPE_DROP_STALE) &&
-                               record.plan->strategy == TROUPE_SPLIT_LEASE && record.is_copy_harmful;
+                               (record.plan->strategy == TROUPE_SPLIT_LEASE || record.has_tied) &&
+                               record.is_copy_harmful;
     if (record_check("entity-no-loss", !tracking_reason_holds(life, stream, reason),
                      excuse_if(may_be_second, EXCUSE_COPY))) {
         record_fail("entity-no-loss", "node %u drops %s as \"%s\" without need", life->host, type, reason);

@@ -9,8 +9,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include <troupe/publish.h>
+#include <troupe/topics.h>
 
+#include "actor/api/send.h"
 #include "base/number.h"
 #include "base/random.h"
 #include "load.troupe.h"
@@ -258,14 +259,13 @@ static void worker_publish(troupe_actor_t *self, worker_t *worker, uint64_t topi
 /* One at a time, to the topic that every worker subscribes to. */
 static void worker_confirm(troupe_actor_t *self, worker_t *worker)
 {
-    const troupe_confirm_options_t options = {.size = sizeof(options), .wants_report = 1};
     troupe_body_t *body = NULL;
     if (worker->confirming.stamp != 0) {
         return;
     }
     worker->confirming = worker_note(worker, NOTE_PUBLISH, 0);
     MUST(troupe_body_create(self, worker->note_type, &worker->confirming, sizeof(note_t), &body));
-    MUST(troupe_publish_confirmed(self, worker->life->topics[0], &options, body));
+    MUST(troupe_publish_confirmed(self, worker->life->topics[0], NULL, body));
     troupe_body_unref(&body);
 }
 
@@ -404,9 +404,8 @@ static void worker_on_note(troupe_actor_t *self, worker_t *worker, const note_t 
 }
 
 /* A success names every member that it has missed. */
-static void worker_on_published(worker_t *worker, const troupe_publish_report_t *report)
+static void worker_on_published(worker_t *worker, const troupe_published_t *published)
 {
-    const troupe_published_t *published = &report->published;
     const life_t *life = worker->life;
     uint64_t members = 0;
     for (uint32_t i = 0; i < record.lives_len; i++) {
@@ -414,7 +413,8 @@ static void worker_on_published(worker_t *worker, const troupe_publish_report_t 
         members += opinion->is_up && !opinion->is_down && are_well(life, record.lives[i], worker->confirming.sent_ms) &&
                    opinion->up_ms + WORKLOAD_KNOWN_MS < worker->confirming.sent_ms;
     }
-    if (record_check("no-loss", published->error == TROUPE_OK && published->subscribers + report->missed_len < members,
+    if (record_check("no-loss",
+                     published->error == TROUPE_OK && published->subscribers + published->missed_len < members,
                      EXCUSE_NONE)) {
         record_fail("no-loss", "a publish of node %u is confirmed by %" PRIu64 " of %" PRIu64 " members", life->host,
                     published->subscribers, members);
@@ -471,7 +471,8 @@ static troupe_err_t worker_receive(troupe_actor_t *self, void *state, const trou
         worker_on_published(worker, message->body);
     } else if (troupe_history_read(self, message, &event)) {
         worker_on_history(worker, &event);
-    } else if (record_may_send(worker->life)) {
+    } else if (record_may_send(worker->life) && !trp_send_is_closed(self->dispatcher)) {
+        /* A node closes its sends a moment before it reports why. */
         worker_tick(self, worker);
     }
     return TROUPE_OK;

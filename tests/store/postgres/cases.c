@@ -338,8 +338,12 @@ static void nobody_waits_for_a_start_that_libpq_blocks_in(void)
 {
     char path[256];
     trp_text_format(path, sizeof(path), "%s/services", getenv("POSTGRES_DIR")); /* NOLINT(concurrency-mt-unsafe) */
-    REQUIRE(mkfifo(path, 0600) == 0 && setenv("PGSERVICEFILE", path, 1) == 0);  /* NOLINT(concurrency-mt-unsafe) */
+    FILE *file = fopen(path, "we");
+    REQUIRE(file != nullptr && fputs("[shop]\n", file) >= 0 && fclose(file) == 0);
+    REQUIRE(setenv("PGSERVICEFILE", path, 1) == 0); /* NOLINT(concurrency-mt-unsafe) */
     troupe_store_t *store = create_with("service=shop");
+
+    REQUIRE(unlink(path) == 0 && mkfifo(path, 0600) == 0);
     store->interrupt(store);
     check_refusal(store, TROUPE_EUNREACHABLE, "stopping");
     (void)close(open(path, O_WRONLY | O_CLOEXEC));
@@ -395,6 +399,23 @@ static void a_writer_ends_its_own_stalled_backend(void)
     writer_t writer = open_behind(&proxy);
     stall(&proxy, &writer, ROWS(ROW(APPEND, .seq = 1)));
     CHECK_OK(writer_commit(&writer, ROWS(ROW(APPEND, .seq = 1))));
+    writer.store->destroy(writer.store);
+    proxy_stop(&proxy);
+}
+
+static void another_engine_commits_the_batch_in_which_a_writer_has_stalled(void)
+{
+    proxy_t proxy;
+    writer_t writer = open_behind(&proxy);
+    writer_t member = writer_open(create(server_url), 2);
+    stall(&proxy, &writer, ROWS(ROW(APPEND, .seq = 1)));
+
+    writer_t detour = {.store = member.store, .id = writer.id, .turn = writer.turn};
+    CHECK_OK(writer_commit(&detour, ROWS(ROW(APPEND, .seq = 1))));
+    CHECK_OK(writer_commit(&member, ROWS(ROW(APPEND, .seq = 2))));
+    CHECK_STR(show_look(member.store, 0, 0), "w1@2 w2@2");
+
+    member.store->destroy(member.store);
     writer.store->destroy(writer.store);
     proxy_stop(&proxy);
 }
@@ -590,7 +611,8 @@ static void hosts_and_ports_may_come_from_any_source(void)
         }
         (void)close(fd);
     }
-    check_refusal(create_with("service=missing"), TROUPE_EUNREACHABLE, "\"missing\" not found");
+    troupe_store_t *missing = nullptr;
+    CHECK_ERR(troupe_postgres_create("service=missing", &missing), TROUPE_ECONFIG);
     CHECK(unsetenv("PGSERVICEFILE") == 0 && unsetenv("PGPASSWORD") == 0 && unsetenv("PGUSER") == 0 &&
           unsetenv("PGDATABASE") == 0);
 }
@@ -779,6 +801,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_server_that_stops_reading_blocks_nobody),
     CHECK_CASE(a_batch_whose_answer_was_lost_is_stored_once),
     CHECK_CASE(a_writer_ends_its_own_stalled_backend),
+    CHECK_CASE(another_engine_commits_the_batch_in_which_a_writer_has_stalled),
     CHECK_CASE(a_stalled_writer_keeps_its_shards_until_it_is_ended),
     CHECK_CASE(logins_that_assume_a_role_end_stalled_sessions),
     CHECK_CASE(a_stalled_first_claim_fails_no_other_batch),

@@ -175,13 +175,9 @@ static troupe_err_t puppet_confirm(troupe_actor_t *self, const puppet_t *puppet,
 static troupe_err_t puppet_publish_to_groups(troupe_actor_t *self, const puppet_t *puppet,
                                              const puppet_order_t *order, size_t size)
 {
-    troupe_body_t *body = NULL;
-    troupe_err_t err = troupe_body_create(self, puppet->number, puppet->body, size, &body);
-    if (err == TROUPE_OK) {
-        err = troupe_publish_to_groups(self, order->topic, TROUPE_ROUTING_ROUND_ROBIN, 0, body);
-        troupe_body_unref(&body);
-    }
-    return err;
+    const troupe_publish_options_t *options =
+        TROUPE_WITH(publish, .to = TROUPE_TO_GROUPS, .routing = TROUPE_ROUTING_ROUND_ROBIN);
+    return troupe_publish_with(self, order->topic, options, puppet->number, puppet->body, size);
 }
 
 static troupe_err_t puppet_send_one(troupe_actor_t *self, const puppet_t *puppet,

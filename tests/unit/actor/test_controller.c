@@ -6,6 +6,7 @@
 #include "actor/api/budget.h"
 #include "actor/flow/receiver/controller.h"
 #include "actor/flow/sender/credits.h"
+#include "base/memory.h"
 #include "base/number.h"
 #include "support/check.h"
 
@@ -280,6 +281,48 @@ static void a_half_full_member_limits_its_group_alone(void)
     CHECK(credit_after((trp_notice_t){.members = 2, .flags = TRP_NOTICE_HARD}, 1) == 0);
 }
 
+/* Returns the messages that a sender which uses all of its credit sends in that time. */
+static int64_t credit_spend(trp_credits_t *credits, uint64_t *now, uint64_t ms)
+{
+    int64_t sent = 0;
+    for (const uint64_t end = *now + ms * TRP_NS_PER_MS; *now < end;) {
+        *now += 100 * TRP_NS_PER_MS;
+        trp_credits_settle(credits, *now);
+        credits->spent = trp_credits_left(credits);
+        sent += credits->spent;
+    }
+    return sent;
+}
+
+static void a_loan_is_taken_evenly_and_only_once_until_it_is_repaid(void)
+{
+    trp_notice_t notice = {.kind = TRP_NOTICE_CREDIT, .loan = trp_notice_loan_encode(1000)};
+    uint64_t now = 0;
+    trp_credits_t credits;
+    trp_credits_init(&credits, 1, now);
+    trp_credits_update(&credits, 1, &notice, now);
+    CHECK(credit_spend(&credits, &now, 500) == 0);
+    CHECK(credit_spend(&credits, &now, 1000) == 96);
+    CHECK(credit_spend(&credits, &now, 60000) == 31 * 31 - 96);
+
+    notice.credits = 600;
+    trp_credits_update(&credits, 1, &notice, now);
+    CHECK(credit_spend(&credits, &now, 60000) == 600 + 100);
+    trp_credits_fini(&credits);
+}
+
+static void a_notice_that_finds_no_memory_sets_no_limit(void)
+{
+    trp_credits_t credits;
+    trp_credits_init(&credits, 1, 0);
+    trp_memory_fail_after(0);
+    trp_credits_update(&credits, 1, &(trp_notice_t){.kind = TRP_NOTICE_CREDIT}, 0);
+    (void)trp_memory_fail_off();
+
+    CHECK_EQ_U64(trp_table_len(&credits.receivers), 0);
+    trp_credits_fini(&credits);
+}
+
 static void a_chain_of_waits_gets_new_roots_and_counts_as_a_cycle_at_255(void)
 {
     const trp_payer_t payer = {.ref = {2, 2}, .is_congested = true};
@@ -311,6 +354,8 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_receiver_sends_at_most_20000_notices_a_second),
     CHECK_CASE(unused_credit_does_not_add_up_to_a_burst),
     CHECK_CASE(a_half_full_member_limits_its_group_alone),
+    CHECK_CASE(a_loan_is_taken_evenly_and_only_once_until_it_is_repaid),
+    CHECK_CASE(a_notice_that_finds_no_memory_sets_no_limit),
     CHECK_CASE(a_chain_of_waits_gets_new_roots_and_counts_as_a_cycle_at_255),
 };
 

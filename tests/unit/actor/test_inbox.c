@@ -160,6 +160,17 @@ static void more_letters_than_the_queue_holds_are_dead_letters(void)
     end();
 }
 
+static void the_name_of_a_closed_inbox_is_free(void)
+{
+    const troupe_inbox_options_t options = {.name = "room"};
+    begin(&options);
+    for (int i = 0; i < 3000; i++) {
+        troupe_inbox_close(&inbox);
+        REQUIRE_OK(troupe_inbox_open(&stage.node, &options, &inbox));
+    }
+    end();
+}
+
 static troupe_err_t send_without_memory(troupe_actor_t *self, probe_t *probe, void *argument)
 {
     trp_memory_fail_after(0);
@@ -648,6 +659,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(the_descriptor_is_readable_while_a_letter_waits),
     CHECK_CASE(a_descriptor_that_is_first_asked_for_late_shows_what_waits),
     CHECK_CASE(more_letters_than_the_queue_holds_are_dead_letters),
+    CHECK_CASE(the_name_of_a_closed_inbox_is_free),
     CHECK_CASE(a_letter_needs_no_memory_of_its_own),
     CHECK_CASE(more_bytes_than_the_queue_holds_are_dead_letters),
     CHECK_CASE(an_inbox_may_be_closed_while_it_is_full),

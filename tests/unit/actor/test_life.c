@@ -346,6 +346,12 @@ static troupe_err_t refuse(troupe_actor_t *self, probe_t *probe)
     return TROUPE_EFAILED;
 }
 
+static troupe_err_t give_up(troupe_actor_t *self, probe_t *)
+{
+    troupe_stop(self);
+    return TROUPE_EFAILED;
+}
+
 static troupe_err_t spawn_and_tell(troupe_actor_t *self, probe_t *probe, void *argument)
 {
     troupe_spawn_options_t options = TROUPE_SPAWN_OPTIONS_INIT;
@@ -358,11 +364,11 @@ static troupe_err_t spawn_and_tell(troupe_actor_t *self, probe_t *probe, void *a
     return TROUPE_OK;
 }
 
-static void mail_of_an_actor_whose_init_fails_is_dropped_and_the_parent_told(void)
+static void mail_of_an_actor_whose_init_gives_up_is_dropped_and_the_parent_told(void)
 {
     for (uint32_t place = 0; place < STAGE_DISPATCHERS; place++) {
         begin(NULL);
-        child.on_init = refuse;
+        child.on_init = give_up;
         troupe_ref_t who = stage_puppet_at(&stage, &parent, 0);
         CHECK_OK(stage_do(&stage, who, spawn_and_tell, &place));
         CHECK_EVENTUALLY(probe_count(&parent, PROBE_SIGNAL) == 1, STAGE_PATIENCE_MS);
@@ -737,7 +743,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(only_children_are_spread_by_who_spawns_them),
     CHECK_CASE(the_system_s_dispatcher_takes_its_own_actors_only),
     CHECK_CASE(a_name_is_taken_until_the_end_is_acknowledged),
-    CHECK_CASE(mail_of_an_actor_whose_init_fails_is_dropped_and_the_parent_told),
+    CHECK_CASE(mail_of_an_actor_whose_init_gives_up_is_dropped_and_the_parent_told),
     CHECK_CASE(a_plain_thread_gets_the_error_of_init),
     CHECK_CASE(who_waits_for_an_init_has_the_reference_before_it),
     CHECK_CASE(mail_that_comes_before_the_spawn_waits_for_it),

@@ -231,14 +231,22 @@ static void paths_have_a_greatest_depth(void)
     close_names();
 }
 
-static void a_child_is_found_by_its_id(void)
+static void an_actor_matches_by_its_id_once_its_name_is_gone(void)
 {
-    char text[TROUPE_NAME_SIZE_MAX + 1];
+    const trp_name_pattern_t by_name = trp_names_pattern("hall-?/rest");
+    const trp_name_pattern_t by_id = trp_names_pattern("$a?");
+    trp_name_t *name = nullptr;
     open_names();
-    CHECK_TRUE(trp_names_child_text(&names, 2, 3, text));
-    CHECK_EQ_STR(text, "room-7");
-    CHECK_FALSE(trp_names_child_text(&names, 1, 3, text)); /* Not of that parent. */
-    CHECK_FALSE(trp_names_child_text(&names, 2, 4, text));
+    REQUIRE_OK(trp_names_add(&names, nullptr, 0xab, "hall-1", &name));
+    trp_name_t *kept = trp_names_ref(name);
+    CHECK_TRUE(trp_names_match_actor(&by_name, kept, 0xab));
+    CHECK_FALSE(trp_names_match_actor(&by_id, kept, 0xab));
+
+    trp_names_remove(&names, &name);
+    trp_names_sweep(&names);
+    CHECK_FALSE(trp_names_match_actor(&by_name, kept, 0xab));
+    CHECK_TRUE(trp_names_match_actor(&by_id, kept, 0xab));
+    trp_names_unref(kept);
     close_names();
 }
 
@@ -363,7 +371,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(any_bytes_but_zero_make_a_name),
     CHECK_CASE(a_path_that_does_not_fit_is_too_big),
     CHECK_CASE(paths_have_a_greatest_depth),
-    CHECK_CASE(a_child_is_found_by_its_id),
+    CHECK_CASE(an_actor_matches_by_its_id_once_its_name_is_gone),
     CHECK_CASE(wildcards_match_as_a_plain_model_says),
     CHECK_CASE(what_is_encoded_in_a_pattern_is_no_wildcard),
     CHECK_CASE(a_hostile_pattern_takes_no_time),

@@ -194,10 +194,46 @@ static void a_selection_under_way_to_one_that_dies_leaks_nothing(void)
     }
 }
 
+static troupe_err_t spawn_unnamed(troupe_actor_t *self, probe_t *, void *ret_ref)
+{
+    return puppet_spawn(self, &kids[0][0], &(troupe_spawn_options_t){}, ret_ref);
+}
+
+static troupe_err_t kill_actor(troupe_actor_t *self, probe_t *, void *ref)
+{
+    troupe_kill(self, *(const troupe_ref_t *)ref);
+    return TROUPE_OK;
+}
+
+static void an_unnamed_child_in_the_place_of_a_named_one_matches_by_its_id(void)
+{
+    troupe_ref_t north = troupe_ref_none();
+    troupe_ref_t child = troupe_ref_none();
+    begin();
+    CHECK_OK(troupe_node_lookup(&stage.node, "/user/north", &north));
+    CHECK_OK(troupe_node_lookup(&stage.node, "/user/north/anna", &child));
+    CHECK_OK(stage_do(&stage, other_ref, kill_actor, &child));
+    STAGE_QUIET(&stage);
+    CHECK_OK(stage_do(&stage, north, spawn_unnamed, &child));
+    STAGE_QUIET(&stage);
+
+    char path[64];
+    (void)snprintf(path, sizeof(path), "/user/north/$%" PRIx64, child.id);
+    check_selection(path, 1);
+    check_selection("/user/north/an*", 1);
+    check_selection("/user/north/%24*", 1);
+    check_selection("/user/north/anton*", 1);
+    check_selection("/user/north/a%6Eto?", 1);
+    check_selection("/user/north/anton?", 0);
+    check_selection("/user/north/?*", KIDS);
+    stage_close(&stage);
+}
+
 static const check_case_t cases[] = {
     CHECK_CASE(all_whose_path_matches_get_the_message),
     CHECK_CASE(nobody_matching_is_a_dead_letter_that_names_the_pattern),
     CHECK_CASE(what_is_encoded_in_a_pattern_stands_for_itself),
+    CHECK_CASE(an_unnamed_child_in_the_place_of_a_named_one_matches_by_its_id),
     CHECK_CASE(malformed_patterns_are_refused),
     CHECK_CASE(a_selection_under_way_to_one_that_dies_leaks_nothing),
 };

@@ -3,7 +3,7 @@
 
 /* Nothing is lost silently: made and received is taken, handed over, dropped or in flight. */
 
-#include <troupe/stats.h>
+#include <troupe/monitor.h>
 
 #include <string.h>
 

@@ -6,7 +6,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include <troupe/events.h>
+#include <troupe/monitor.h>
 
 #include "actor/api/message.h"
 #include "base/memory.h"
@@ -91,7 +91,7 @@ static void options_that_make_no_sense_are_refused(void)
     for (size_t i = 0; i < TRP_ARRAY_LEN(bad); i++) {
         bad[i] = named("some");
     }
-    bad[0].size = 0;
+    bad[0].size = 1;
     bad[1].size = sizeof(bad[0]) + 1;
     bad[2].name = NULL;
     bad[3].name = "";

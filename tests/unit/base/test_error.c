@@ -3,8 +3,8 @@
 
 /* Errors, references as text, the version. */
 
+#include <troupe/actor.h>
 #include <troupe/error.h>
-#include <troupe/ref.h>
 #include <troupe/version.h>
 
 #include <stdio.h>

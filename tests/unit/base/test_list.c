@@ -9,10 +9,10 @@
 
 typedef struct item {
     int number;
-    trp_node_link_t link;
+    trp_list_link_t link;
 } item_t;
 
-static int item_number(trp_node_link_t *link)
+static int item_number(trp_list_link_t *link)
 {
     return TRP_CONTAINER_OF(link, item_t, link)->number;
 }
@@ -46,7 +46,7 @@ static void elements_come_out_in_order(void)
     CHECK_EQ_I64(item_number(trp_list_first(&list)), 0);
     CHECK_EQ_I64(item_number(trp_list_last(&list)), 3);
     for (int i = 0; i < 4; i++) {
-        trp_node_link_t *link = trp_list_pop_front(&list);
+        trp_list_link_t *link = trp_list_pop_front(&list);
         REQUIRE_NOT_NULL(link);
         CHECK_EQ_I64(item_number(link), i);
         CHECK(!trp_list_is_linked(link));

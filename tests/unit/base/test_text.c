@@ -58,6 +58,9 @@ static void numbers_are_read_whole_or_not_at_all(void)
 
 static void foreign_bytes_become_printable(void)
 {
+    CHECK_EQ_U64(trp_text_printable_size("\xe2\x80\xae", 3), 0);
+    CHECK_EQ_U64(trp_text_printable_size("\xe2\x80\xa6", 3), 3);
+
     char out[64];
     CHECK_EQ_STR(trp_text_escape(out, sizeof(out), "a b", 3), "a b");
     CHECK_EQ_STR(trp_text_escape(out, sizeof(out), "\n\t\r\"\\", 5), "\\n\\t\\r\\\"\\\\");
@@ -242,6 +245,58 @@ static void only_whole_words_of_printable_ascii_are_skipped(void)
     }
 }
 
+/* Decodes each character, and judges its code point. */
+static bool decodes_as_utf8(const uint8_t *text, size_t size)
+{
+    static const uint32_t code_min[] = {[2] = 0x80, [3] = 0x800, [4] = 0x10000};
+    for (size_t at = 0; at < size;) {
+        const size_t len = (size_t)__builtin_clz(~((uint32_t)text[at] << 24));
+        uint32_t code = text[at] & (0x7fu >> len);
+        if (len == 1 || len > 4 || len > size - at) {
+            return false;
+        }
+
+        at++;
+        for (size_t i = 1; i < len; i++, at++) {
+            if (text[at] >> 6 != 2) {
+                return false;
+            }
+            code = code << 6 | (text[at] & 0x3fu);
+        }
+        if (code < code_min[len] || code > 0x10ffff || (code >= 0xd800 && code <= 0xdfff)) {
+            return false;
+        }
+    }
+    return true;
+}
+
+static void all_first_and_second_bytes_are_judged_as_by_a_decoder(void)
+{
+    for (unsigned pair = 0; pair <= UINT16_MAX; pair++) {
+        const uint8_t text[] = {(uint8_t)(pair >> 8), (uint8_t)pair, 0x80, 0xbf};
+        for (size_t size = 1; size <= sizeof(text); size++) {
+            REQUIRE(trp_text_is_utf8(text, size) == decodes_as_utf8(text, size));
+        }
+    }
+}
+
+/* The validator works in blocks and spans. */
+static void a_sequence_is_judged_alike_at_every_place_of_every_text(void)
+{
+    static const char *const sequences[] = {"\x80", "\xc3", "\xc3\xa4", "\xe2\x82", "\xe2\x82\xac", "\xed\xa0\x80", "\xf0\x9f\x98", "\xf0\x9f\x98\x80", "\xf0\x9f\x98\x80\x80"};
+    uint8_t text[170];
+    for (size_t i = 0; i < TRP_ARRAY_LEN(sequences); i++) {
+        for (size_t at = 0; at + strlen(sequences[i]) <= sizeof(text); at++) {
+            memset(text, 'a', sizeof(text));
+            memcpy(text + at, sequences[i], strlen(sequences[i]));
+
+            for (size_t size = at; size <= sizeof(text); size++) {
+                REQUIRE(trp_text_is_utf8(text, size) == decodes_as_utf8(text, size));
+            }
+        }
+    }
+}
+
 static const check_case_t cases[] = {
     CHECK_CASE(only_whole_words_of_printable_ascii_are_skipped),
     CHECK_CASE(formatting_is_cut_off_to_fit),
@@ -251,6 +306,8 @@ static const check_case_t cases[] = {
     CHECK_CASE(letters_of_all_scripts_stay_and_invisible_characters_show),
     CHECK_CASE(what_does_not_fit_ends_in_dots),
     CHECK_CASE(utf8_is_told_from_other_bytes),
+    CHECK_CASE(all_first_and_second_bytes_are_judged_as_by_a_decoder),
+    CHECK_CASE(a_sequence_is_judged_alike_at_every_place_of_every_text),
     CHECK_CASE(percent_encoding_leaves_no_meaning_behind),
     CHECK_CASE(percent_encoding_round_trips),
     CHECK_CASE(percent_encoding_needs_room),

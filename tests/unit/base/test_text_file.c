@@ -13,7 +13,7 @@
 #include "base/text.h"
 #include "support/check.h"
 
-#define KEY "#234567890123456789012345678901234567890"
+#define KEY "1#34567890123456789012345678901234567890"
 #define BYTES(literal) literal, sizeof(literal) - 1
 
 /* Each word as "line=word;". */
@@ -26,7 +26,7 @@ static const char *words_of(const char *data, size_t size)
     if (trp_text_file_decode(&file, data, size) != TROUPE_OK) {
         trp_text_file_explain(&file, "f", NULL, out, sizeof(out));
     }
-    for (const char *word = NULL; (word = trp_text_file_next_word(&file, 40)) != NULL;) {
+    for (const char *word = NULL; (word = trp_text_file_next_word(&file)) != NULL;) {
         used += trp_text_format(out + used, sizeof(out) - used, "%u=%s;", file.line, word);
     }
     trp_text_file_fini(&file);

@@ -147,6 +147,32 @@ static void options_are_checked(void)
     trp_cluster_core_destroy(&core);
 }
 
+static void the_late_proposal_of_a_dead_proposer_is_taken_over(void)
+{
+    trp_cluster_core_t *core = formed();
+    wanted_t wanted;
+    let_in(core, START, 7, "a:1", &wanted);
+    let_in(core, START, 8, "c:1", &wanted);
+    trp_cluster_core_tick(core, START + 100 * MS);
+    REQUIRE(trp_cluster_core_settled_len(core) == 3);
+
+    REQUIRE_OK(trp_cluster_core_down(core, START + 200 * MS, 7));
+    trp_cluster_core_tick(core, START + 300 * MS);
+    trp_cluster_core_tick(core, START + 400 * MS);
+    REQUIRE(core->settle.has_proposal && core->settle.change.proposer == SELF);
+
+    trp_item_t higher = {.kind = TRP_ITEM_PROPOSED, .change = core->settle.change};
+    higher.change.proposer = 7;
+    higher.change.ballot++;
+    say(core, START + 401 * MS, 8, (trp_wire_t){.type = TRP_WIRE_CHANGE, .cluster = core->cluster}, &higher);
+    trp_cluster_core_tick(core, START + 430 * MS);
+    CHECK_EQ_U64(core->settle.change.proposer, SELF);
+    CHECK(core->settle.change.ballot > higher.change.ballot);
+
+    drain(core, &wanted);
+    trp_cluster_core_destroy(&core);
+}
+
 static void a_new_session_repeats_the_first_sync(void)
 {
     const char *seed = "a:1";
@@ -754,6 +780,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(contacts_that_are_silent_make_room_for_new_seeds),
     CHECK_CASE(a_node_that_waits_in_a_crowd_makes_few_calls),
     CHECK_CASE(a_cluster_is_formed_by_as_many_nodes_as_the_quorum_says),
+    CHECK_CASE(the_late_proposal_of_a_dead_proposer_is_taken_over),
     CHECK_CASE(a_new_session_repeats_the_first_sync),
     CHECK_CASE(a_first_sync_ends_if_the_node_is_ready_before),
     CHECK_CASE(the_public_view_shows_a_member),

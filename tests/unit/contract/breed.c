@@ -8,7 +8,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include <troupe/ref.h>
+#include <troupe/actor.h>
 
 #include "contract/value.h"
 #include "support/check.h"

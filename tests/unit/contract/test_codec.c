@@ -3,12 +3,15 @@
 
 /* Messages to MessagePack, JSON, text and copies, and back; every limit. */
 
+#include <stdlib.h>
 #include <string.h>
 
 #include <troupe/contract.h>
 
 #include "base/memory.h"
 #include "contract/flat_copy.h"
+#include "base/json.h"
+#include "contract/value.h"
 #include "support/check.h"
 #include "zoo.h"
 
@@ -313,6 +316,118 @@ static void a_whole_message_has_a_limit(void)
               TROUPE_ETOOBIG);
 }
 
+static void json_respects_the_limit_of_the_packed_size(void)
+{
+    troupe_layout_t layout = zoo_animal_layout;
+    const zoo_animal_t animal = zoo_animal_full();
+    size_t size = 0;
+
+    layout.size_max = (uint32_t)pack(&layout, &animal).size;
+    CHECK_OK(troupe_layout_pack_json(&layout, &animal, nullptr, 0, &size, nullptr));
+    layout.size_max -= 1;
+    CHECK_ERR(troupe_layout_pack_json(&layout, &animal, nullptr, 0, &size, nullptr), TROUPE_ETOOBIG);
+}
+
+static void a_message_that_contains_itself_has_no_json(void)
+{
+    zoo_animal_t animal = zoo_animal_new();
+    animal.parent = &animal;
+    animal.children = &animal;
+    animal.children_len = 1;
+    CHECK_ERR(troupe_layout_pack_json(&zoo_animal_layout, &animal, nullptr, 0, &(size_t){0}, nullptr), TROUPE_EBODY);
+}
+
+static void json_grows_its_buffer_up_to_the_limit(void)
+{
+    const zoo_animal_t children[] = {zoo_animal_full(), zoo_animal_full(), zoo_animal_full()};
+    zoo_animal_t animal = zoo_animal_new();
+    animal.children = children;
+    animal.children_len = TRP_ARRAY_LEN(children);
+    char json[8192];
+    size_t size = 0;
+    REQUIRE_OK(troupe_layout_pack_json(&zoo_animal_layout, &animal, json, sizeof(json), &size, nullptr));
+    REQUIRE(size > 1024 && size < sizeof(json));
+
+    for (size_t limit = 1; limit <= size + 1; limit++) {
+        trp_buf_t buf = {.limit = limit};
+        CHECK_ERR(trp_layout_write_json(&zoo_animal_layout, &animal, &buf), limit < size ? TROUPE_ETOOBIG : TROUPE_OK);
+        CHECK_EQ_BYTES(buf.data, buf.size, json, limit < size ? 0 : size);
+        trp_buf_fini(&buf);
+    }
+}
+
+static void each_byte_is_escaped_wherever_it_stands(void)
+{
+    const troupe_layout_field_t field = {.name = "t", .number = 1, .form = TROUPE_FORM_PLAIN, .type.value = TROUPE_VALUE_TEXT};
+    const troupe_layout_t layout = {.name = "note", .fields = &field, .field_len = 1, .size = sizeof(troupe_text_t)};
+
+    for (size_t at = 0; at < 19; at++) {
+        for (char byte = 0x7f; byte > 0; byte--) {
+            char text[] = "!!!!!!!!!!!!!!!!!!!\xc3\xa4";
+            text[at] = byte;
+            const troupe_text_t message = troupe_text_from(text);
+
+            char json[64];
+            char expected[64];
+            size_t size = 0;
+            REQUIRE_OK(troupe_layout_pack_json(&layout, &message, json, sizeof(json), &size, nullptr));
+            const size_t expected_size = trp_json_quote(expected, trp_view_from_string(text), TRP_JSON_SHORT_QUOTES | TRP_JSON_SHORT_CONTROLS | TRP_JSON_ESCAPE_DEL);
+            CHECK_EQ_BYTES(json + strlen("{\"t\":"), size - strlen("{\"t\":}"), expected, expected_size);
+        }
+    }
+}
+
+typedef struct reals {
+    const void *data;
+    uint32_t len;
+} reals_t;
+
+static troupe_layout_t reals_layout(troupe_value_t value, troupe_layout_field_t *ret_field)
+{
+    static const reals_t none;
+    *ret_field = (troupe_layout_field_t){.name = "list", .number = 1, .form = TROUPE_FORM_LIST, .type.value = value,
+        .side_offset = offsetof(reals_t, len), .element_size = trp_value_kinds[value].size};
+    return (troupe_layout_t){.name = "reals", .fields = ret_field, .field_len = 1, .size = sizeof(none), .defaults = &none};
+}
+
+/* The list is the same in any buffer that it fits, is cut off safely, and may mix the forms of numbers. */
+static void check_list_of_reals(troupe_value_t value, const void *elements, trp_view_t expected)
+{
+    static const uint8_t mixed[] = "\x81\x01\x93\xca\x3f\xc0\0\0\xcb\xc0\0\0\0\0\0\0\0\x03";
+    troupe_layout_field_t field;
+    const troupe_layout_t layout = reals_layout(value, &field);
+    const reals_t reals = {.data = elements, .len = 3};
+
+    for (size_t capacity = 1; capacity < 64; capacity++) {
+        uint8_t *out = malloc(capacity);
+        size_t size = 0;
+        REQUIRE_NOT_NULL(out);
+        CHECK_OK(troupe_layout_pack(&layout, &reals, out, capacity, &size, nullptr));
+        CHECK_EQ_U64(size, expected.size);
+        CHECK(capacity < size || memcmp(out, expected.data, size) == 0);
+        free(out);
+    }
+
+    troupe_memory_t memory = TROUPE_MEMORY_INIT(nullptr, 0, 100000);
+    reals_t read;
+    for (size_t size = 0; size < expected.size; size++) {
+        CHECK_ERR(troupe_layout_unpack(&layout, expected.data, size, &memory, &read, nullptr), TROUPE_EBODY);
+    }
+    REQUIRE_OK(troupe_layout_unpack(&layout, expected.data, expected.size, &memory, &read, nullptr));
+    CHECK_EQ_BYTES(read.data, (size_t)read.len * field.element_size, elements, (size_t)3 * field.element_size);
+    REQUIRE_OK(troupe_layout_unpack(&layout, mixed, sizeof(mixed) - 1, &memory, &read, nullptr));
+    CHECK_EQ_BYTES(read.data, (size_t)read.len * field.element_size, elements, (size_t)3 * field.element_size);
+    troupe_memory_free(&memory);
+}
+
+static void lists_of_floats_and_doubles_survive_messagepack(void)
+{
+    static const char floats[] = "\x81\x01\x93\xca\x3f\xc0\0\0\xca\xc0\0\0\0\xca\x40\x40\0\0";
+    static const char doubles[] = "\x81\x01\x93\xcb\x3f\xf8\0\0\0\0\0\0\xcb\xc0\0\0\0\0\0\0\0\xcb\x40\x08\0\0\0\0\0\0";
+    check_list_of_reals(TROUPE_VALUE_F32, (float[]){1.5f, -2, 3}, trp_view_make(floats, sizeof(floats) - 1));
+    check_list_of_reals(TROUPE_VALUE_F64, (double[]){1.5, -2, 3}, trp_view_make(doubles, sizeof(doubles) - 1));
+}
+
 static void misuse_is_an_error(void)
 {
     zoo_animal_t animal = zoo_animal_new();
@@ -349,6 +464,11 @@ static const check_case_t cases[] = {
     CHECK_CASE(an_unknown_choice_has_a_form_in_json),
     CHECK_CASE(levels_are_bounded),
     CHECK_CASE(a_whole_message_has_a_limit),
+    CHECK_CASE(json_respects_the_limit_of_the_packed_size),
+    CHECK_CASE(a_message_that_contains_itself_has_no_json),
+    CHECK_CASE(json_grows_its_buffer_up_to_the_limit),
+    CHECK_CASE(each_byte_is_escaped_wherever_it_stands),
+    CHECK_CASE(lists_of_floats_and_doubles_survive_messagepack),
     CHECK_CASE(misuse_is_an_error),
 };
 

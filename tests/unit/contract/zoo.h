@@ -7,8 +7,8 @@
 #ifndef TROUPE_TESTS_CONTRACT_ZOO_H
 #define TROUPE_TESTS_CONTRACT_ZOO_H
 
+#include <troupe/actor.h>
 #include <troupe/contract.h>
-#include <troupe/ref.h>
 
 typedef enum zoo_color { ZOO_RED = 1, ZOO_GREEN = 2, ZOO_BLUE = 7 } zoo_color_t;
 

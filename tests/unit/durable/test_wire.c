@@ -7,10 +7,7 @@
 
 #include "support/check.h"
 
-#define VIEW(text)                                                                                                     \
-    {                                                                                                                  \
-        (const uint8_t *)(text), sizeof(text) - 1                                                                      \
-    }
+#define VIEW(text) {(const uint8_t *)(text), sizeof(text) - 1}
 
 /* One item of each kind. */
 #define ENTRY "\x01\x02\x03\x04\x05\x06\x01w\x01t\x01x"

@@ -19,7 +19,7 @@
 #include <sys/un.h>
 #include <unistd.h>
 
-#include <troupe/traffic.h>
+#include <troupe/gateway.h>
 
 #include "base/memory.h"
 #include "gateway/gateway.h"

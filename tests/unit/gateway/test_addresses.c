@@ -9,7 +9,7 @@
 #include <pthread.h>
 #include <stdio.h>
 
-#include <troupe/client.h>
+#include <troupe/gateway.h>
 
 #include "base/clock.h"
 #include "gateway/connector/connector.h"

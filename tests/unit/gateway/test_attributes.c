@@ -3,7 +3,7 @@
 
 /* What parts that don't know the actor's state keep for each session. */
 
-#include <troupe/attribute.h>
+#include <troupe/gateway.h>
 #include <troupe/protocol.h>
 
 #include "lobby.h"

@@ -6,7 +6,7 @@
 #include <pthread.h>
 #include <stdio.h>
 
-#include <troupe/audience.h>
+#include <troupe/gateway.h>
 
 #include "gateway/listener/listener.h"
 #include "gateway/output/audience.h"

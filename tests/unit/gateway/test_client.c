@@ -6,7 +6,7 @@
 
 #include <dirent.h>
 
-#include <troupe/client.h>
+#include <troupe/gateway.h>
 
 #include "base/clock.h"
 #include "lobby.h"

@@ -5,7 +5,7 @@
 
 #include <stdio.h>
 
-#include <troupe/audience.h>
+#include <troupe/gateway.h>
 
 #include "base/random.h"
 #include "udp.h"

@@ -3,8 +3,7 @@
 
 /* Forged addresses: what a client of datagrams is sent before it has shown that it is there. */
 
-#include <troupe/audience.h>
-#include <troupe/send.h>
+#include <troupe/gateway.h>
 
 #include "udp.h"
 

@@ -3,7 +3,7 @@
 
 /* Who may come in by datagrams, who stays, and how both sides know that the other is there. */
 
-#include <troupe/client.h>
+#include <troupe/gateway.h>
 
 #include "udp.h"
 

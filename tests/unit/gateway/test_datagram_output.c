@@ -3,7 +3,7 @@
 
 /* Datagrams that the socket does not take: which of them wait, and what becomes of the others. */
 
-#include <troupe/send.h>
+#include <troupe/gateway.h>
 
 #include "udp.h"
 

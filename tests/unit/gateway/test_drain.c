@@ -7,7 +7,7 @@
 #include <stdio.h>
 #include <sys/ioctl.h>
 
-#include <troupe/client.h>
+#include <troupe/gateway.h>
 
 #include "base/clock.h"
 #include "lobby.h"

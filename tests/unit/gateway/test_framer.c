@@ -720,9 +720,9 @@ static const struct {
     troupe_framing_t framing;
     const char *text;
 } refused[] = {
-    {{.size = 0}, "framing.size is not that of troupe_framing_t (see TROUPE_FRAMING_INIT)"},
+    {{.size = 1}, "framing.size is wrong; zero the struct first"},
     {{.size = sizeof(troupe_framing_t) + 8},
-     "framing.size is not that of troupe_framing_t (see TROUPE_FRAMING_INIT)"},
+     "framing.size is wrong; zero the struct first"},
     {{.size = sizeof(troupe_framing_t), .frame_size_max = (size_t)TROUPE_FRAME_SIZE_MAX + 1},
      "framing.frame_size_max is more than 256 MiB"},
     {{.size = sizeof(troupe_framing_t), .kind = (troupe_framing_kind_t)77},

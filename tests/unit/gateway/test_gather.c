@@ -3,7 +3,7 @@
 
 /* What clients are sent in several turns leaves together while actors wait for theirs, and nothing waits for long. */
 
-#include <troupe/audience.h>
+#include <troupe/gateway.h>
 
 #include "actor/scheduler/dispatcher.h"
 #include "gateway/limits.h"

@@ -3,7 +3,7 @@
 
 /* A session's functions work in its own callbacks, and say so anywhere else. */
 
-#include <troupe/audience.h>
+#include <troupe/gateway.h>
 #include <troupe/protocol.h>
 
 #include "lobby.h"

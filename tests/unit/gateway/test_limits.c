@@ -441,8 +441,8 @@ static void fewer_may_come_in_a_second_than_there_are_dispatchers(void)
     prepare();
     lobby.runtime.dispatchers = 4;
     lobby.options.accepts_per_second_max = 2;
+    uint64_t begin = check_now_ms(); /* A dispatcher's clock may be as old as its start. */
     lobby_start(&lobby);
-    uint64_t begin = check_now_ms();
     for (uint32_t i = 0; i < TRP_ARRAY_LEN(fds); i++) {
         fds[i] = client_connect(&lobby);
     }

@@ -5,7 +5,7 @@
 
 #include <stdio.h>
 
-#include <troupe/client.h>
+#include <troupe/gateway.h>
 
 #include "gateway/udp/udp.h"
 #include "lobby.h"

@@ -3,7 +3,7 @@
 
 /* Sessions that others tell a lot, too: what their clients send waits until there is room for it. */
 
-#include <troupe/client.h>
+#include <troupe/gateway.h>
 
 #include "gateway/udp/udp.h"
 #include "lobby.h"

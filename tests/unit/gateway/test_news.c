@@ -3,7 +3,7 @@
 
 /* What actors are told of: single failures of handshakes and connectors, and the episodes of a listener. */
 
-#include <troupe/client.h>
+#include <troupe/gateway.h>
 
 #include "base/clock.h"
 #include "tls_client.h"

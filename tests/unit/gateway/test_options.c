@@ -7,6 +7,7 @@
 
 #include "gateway/connector/connector.h"
 #include "gateway/listener/listener.h"
+#include "gateway/session/state.h"
 #include "support/check.h"
 
 static troupe_err_t guest_receive(troupe_actor_t *self, void *state,
@@ -227,7 +228,17 @@ static void a_bound_between_attempts_that_is_not_given_makes_room_for_the_other(
     CHECK_EQ_U64(connector.config.connect_ms, 10000);
 }
 
+static void states_and_reasons_have_names(void)
+{
+    CHECK_EQ_STR(trp_connector_state_name(TROUPE_CONNECTOR_RESOLVING), "resolving");
+    CHECK_EQ_STR(trp_connector_state_name((troupe_connector_state_t)99), "?");
+    CHECK_EQ_STR(trp_session_unsent_name(TROUPE_UNSENT_SLOW), "slow");
+    CHECK_EQ_STR(trp_session_unsent_name(TROUPE_UNSENT_LEN), "?");
+    CHECK_EQ_STR(troupe_drop_text(TROUPE_DROP_MAILBOX_FULL), "mailbox full");
+}
+
 static const check_case_t cases[] = {
+    CHECK_CASE(states_and_reasons_have_names),
     CHECK_CASE(listeners_and_connectors_make_the_same_of_a_session_s_options),
     CHECK_CASE(a_session_s_options_have_their_size),
     CHECK_CASE(datagrams_are_asked_for_nothing_that_only_streams_have),

@@ -6,8 +6,7 @@
 
 #include <stdio.h>
 
-#include <troupe/audience.h>
-#include <troupe/send.h>
+#include <troupe/gateway.h>
 
 #include "base/clock.h"
 #include "gateway/listener/listener.h"

@@ -6,7 +6,7 @@
 #include <net/if.h>
 #include <stdio.h>
 
-#include <troupe/client.h>
+#include <troupe/gateway.h>
 
 #include "gateway/listener/address_limit.h"
 #include "lobby.h"

@@ -168,7 +168,7 @@ static void the_slowest_of_the_node_is_found(void)
     static trp_slow_clients_board_t board;
     trp_slow_clients_t here;
     trp_slow_clients_t there;
-    trp_node_link_t links[3] = {{NULL, NULL}};
+    trp_list_link_t links[3] = {{NULL, NULL}};
     trp_slow_clients_init(&here, &board, 0);
     trp_slow_clients_init(&there, &board, 5);
     CHECK_NULL(trp_slow_clients_slowest(&here, TRP_SLOW_CLIENT_SESSION));

@@ -5,7 +5,7 @@
 
 #include <stdio.h>
 
-#include <troupe/send.h>
+#include <troupe/gateway.h>
 
 #include "lobby.h"
 

@@ -5,7 +5,7 @@
 
 #include <stdio.h>
 
-#include <troupe/traffic.h>
+#include <troupe/gateway.h>
 
 #include "base/clock.h"
 #include "gateway/stats/top_sessions.h"
@@ -139,7 +139,6 @@ typedef struct search {
 static bool search_visit(troupe_ref_t session, const troupe_session_info_t *info, void *context)
 {
     search_t *search = context;
-    CHECK_EQ_U64(info->size, sizeof(*info));
     CHECK_EQ_I64(info->end, TROUPE_SESSION_OPEN);
     search->len++;
     search->frames += info->frames_in;

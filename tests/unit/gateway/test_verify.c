@@ -5,7 +5,7 @@
 
 #include <sys/stat.h>
 
-#include <troupe/client.h>
+#include <troupe/gateway.h>
 
 #include "gateway/tls/tls_client.h"
 #include "gateway/tls/tls_context.h"

@@ -6,11 +6,9 @@
 
 #include <stdio.h>
 
-#include <troupe/audience.h>
+#include <troupe/gateway.h>
 #include <troupe/protocol.h>
-#include <troupe/pubsub.h>
-#include <troupe/send.h>
-#include <troupe/websocket.h>
+#include <troupe/topics.h>
 
 #include "gateway/websocket/deflate.h"
 #include "gateway/websocket/websocket_frame.h"

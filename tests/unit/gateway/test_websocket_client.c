@@ -3,8 +3,7 @@
 
 /* WebSocket as a connector speaks it, with servers that keep to the rules and some that don't. */
 
-#include <troupe/client.h>
-#include <troupe/websocket.h>
+#include <troupe/gateway.h>
 
 #include "stand_in.h"
 

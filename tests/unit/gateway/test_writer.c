@@ -3,8 +3,7 @@
 
 /* Who is slow, and who is not: whoever reads what it is sent gets all of it, however much leaves in one turn. */
 
-#include <troupe/audience.h>
-#include <troupe/send.h>
+#include <troupe/gateway.h>
 
 #include "gateway/output/writer.h"
 #include "tls_client.h"

@@ -9,7 +9,7 @@
 
 #include <stdatomic.h>
 
-#include <troupe/hub_client.h>
+#include <troupe/hub.h>
 #include <troupe/node.h>
 
 #include "base/memory.h"

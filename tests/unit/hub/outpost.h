@@ -11,9 +11,9 @@
 #include <stdio.h>
 
 #include <troupe/backplane.h>
-#include <troupe/hub_kit.h>
+#include <troupe/hub.h>
+#include <troupe/monitor.h>
 #include <troupe/node.h>
-#include <troupe/stats.h>
 
 #include "support/check.h"
 

@@ -442,7 +442,7 @@ static void wrong_options_and_calls_are_refused(void)
 {
     const troupe_tls_client_options_t tls = TROUPE_TLS_CLIENT_OPTIONS_INIT;
     const troupe_hub_client_options_t wrong[] = {
-        {.url = url},
+        {.size = 1, .url = url},
         {.size = sizeof(options)},
         {.size = sizeof(options), .url = "http://a"},
         {.size = sizeof(options), .url = "ws://a:port"},

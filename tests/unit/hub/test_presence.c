@@ -7,10 +7,9 @@
 #include <stdio.h>
 #include <sys/wait.h>
 
-#include <troupe/cluster.h>
-#include <troupe/hub_kit.h>
+#include <troupe/backplane.h>
+#include <troupe/hub.h>
 #include <troupe/node.h>
-#include <troupe/redis.h>
 
 #include "hub/presence/presence_state.h"
 #include "redis_server.h"

@@ -5,7 +5,7 @@
 
 #include <sys/stat.h>
 
-#include <troupe/redis.h>
+#include <troupe/backplane.h>
 
 #include "../gateway/papers.h"
 #include "redis_server.h"

@@ -9,6 +9,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "pubsub/history/history.h"
 #include "support/check.h"
 
 #define PATIENCE_MS 30000u
@@ -45,8 +46,12 @@ static troupe_err_t on_say(troupe_hub_request_t *request)
 static troupe_err_t on_spoil(troupe_hub_request_t *request)
 {
     const troupe_history_retention_t retention = {.len_max = 3};
-    return troupe_history_append(request->self, troupe_text_from("troupe.hub.hub.room%2E%257"),
-                                 &retention, TROUPE_TYPE_TEXT, "no cast", 7);
+    const trp_history_append_t append = {.topic = troupe_text_from("troupe.hub.hub.room%2E%257"),
+                                         .retention = &retention,
+                                         .type = TROUPE_TYPE_TEXT,
+                                         .body = trp_view_from_string("no cast"),
+                                         .is_only_note = true};
+    return trp_history_append(request->self, &append);
 }
 
 static troupe_err_t on_message(troupe_actor_t *self, const troupe_message_t *message, void *context)

@@ -3,7 +3,7 @@
 
 /* Tests of the configuration: files, environment, flags, precedence, and what the errors say. */
 
-#include <troupe/config.h>
+#include <troupe/main.h>
 
 #include <stdio.h>
 #include <string.h>
@@ -365,7 +365,7 @@ static void options_that_do_not_go_together_are_refused(void)
                   "together\n");
     CHECK_REFUSED("log.levels: {lnik: debug}\n",
                   "configuration: log.levels: no such room; base, actor, link, gateway, cluster, "
-                  "pubsub, reliable, entity, rpc, hub, node or user\n");
+                  "pubsub, entity, rpc, hub, node or user\n");
     CHECK_REFUSED("log.levels: {link: loud}\n",
                   "configuration: log.levels: no such level; trace, debug, info, warn, error or "
                   "off\n");
@@ -375,6 +375,14 @@ static void options_that_do_not_go_together_are_refused(void)
     CHECK_REFUSED("security.allowed_keys: [abc]\n",
                   "configuration: security.allowed_keys: is of no use without a key; set "
                   "security.secret_key_file\n");
+}
+
+static void a_stored_file_may_name_the_module_reliable(void)
+{
+    troupe_config_t *config = config_new();
+    CHECK_OK(load(config, "log.levels: {reliable: debug, link: debug}\n"));
+    CHECK_OK(troupe_config_check(config));
+    troupe_config_destroy(&config);
 }
 
 static void misuse_is_an_error(void)
@@ -439,6 +447,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_file_is_read_from_disk),
     CHECK_CASE(listening_beyond_loopback_needs_keys),
     CHECK_CASE(options_that_do_not_go_together_are_refused),
+    CHECK_CASE(a_stored_file_may_name_the_module_reliable),
     CHECK_CASE(misuse_is_an_error),
     CHECK_CASE(running_out_of_memory_is_an_error),
 };

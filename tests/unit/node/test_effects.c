@@ -130,10 +130,8 @@ static troupe_err_t act_publish(troupe_actor_t *self, probe_t *probe, void *argu
     (void)probe;
     (void)argument;
     for (uint64_t i = 0; i < PUBLISHES; i++) {
-        troupe_body_t *body = NULL;
-        CHECK_OK(troupe_body_create(self, TROUPE_TYPE_BYTES, &i, sizeof(i), &body));
-        CHECK_OK(troupe_publish_to_groups(self, topic, TROUPE_ROUTING_DEFAULT, 7, body));
-        troupe_body_unref(&body);
+        CHECK_OK(troupe_publish_with(self, topic, TROUPE_WITH(publish, .to = TROUPE_TO_GROUPS, .key = 7),
+                                     TROUPE_TYPE_BYTES, &i, sizeof(i)));
     }
     return TROUPE_OK;
 }
@@ -196,6 +194,12 @@ static void no_ack_takes_the_answer_away_and_nothing_else(void)
     CHECK_EVENTUALLY(received() == PUBLISHES, STAGE_PATIENCE_MS);
     probe_clear(&probes[0]);
     do_silently(act_unsubscribe);
+
+    /* After this answer the group has left the topic's targets. Earlier jobs would count as lost, and fail the stop. */
+    member_do(0, act_subscribe, &(troupe_subscribe_options_t){});
+    CHECK_EVENTUALLY(received() == 1, STAGE_PATIENCE_MS);
+    probe_clear(&probes[0]);
+
     member_do(0, act_publish, NULL);
     do_silently(act_unsubscribe); /* None of these has come before its answer. */
     finish();

@@ -111,6 +111,10 @@ static troupe_err_t player_receive(troupe_actor_t *self, void *state,
         player_note(player, &event);
     } else if (message->type.id == TROUPE_TYPE_PUBSUB_ACK.id) {
         player->caught_up++;
+    } else if (message->size == sizeof(uint64_t)) {
+        player_note(player, &(troupe_history_event_t){.kind = TROUPE_HISTORY_ENTRY,
+                                                      .type = message->type,
+                                                      .body = message->body});
     } else {
         CHECK_OK(player->act(self, player));
     }
@@ -301,7 +305,7 @@ static troupe_err_t act_misuse(troupe_actor_t *self, player_t *player)
     CHECK_ERR(troupe_history_append(self, topic, one, bytes, NULL, 1), TROUPE_EINVAL);
     CHECK_ERR(troupe_history_append(self, topic, one, bytes, "", huge.size_max), TROUPE_ETOOBIG);
     CHECK_ERR(troupe_history_append(self, topic, one, (troupe_type_t){999}, "", 0), TROUPE_ETYPE);
-    CHECK_ERR(troupe_history_subscribe(self, topic, &player->options, NULL), TROUPE_EINVAL);
+    CHECK_ERR(troupe_history_subscribe(self, topic, &(troupe_history_options_t){.size = 1}, NULL), TROUPE_EINVAL);
     CHECK_ERR(troupe_history_subscribe(self, too_long, NULL, NULL), TROUPE_EINVAL);
     return TROUPE_OK;
 }

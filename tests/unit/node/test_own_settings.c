@@ -3,7 +3,7 @@
 
 /* The settings that a program declares. */
 
-#include <troupe/settings.h>
+#include <troupe/main.h>
 
 #include <string.h>
 

@@ -53,12 +53,13 @@ static troupe_err_t client_receive(troupe_actor_t *self, void *state TRP_UNUSED,
         return report(self, (troupe_text_t){message->body, message->size});
     }
     if (strcmp(message->body, "publish") == 0) {
-        troupe_publish_options_t options = {.headers = &header, .headers_len = 1};
+        troupe_publish_options_t options = {.size = 1, .headers = &header, .headers_len = 1};
         CHECK_ERR(troupe_publish_with(self, topic, &options, TROUPE_TYPE_TEXT, "no", 2), TROUPE_EINVAL);
         options.size = sizeof(options);
         return troupe_publish_with(self, topic, &options, TROUPE_TYPE_TEXT, "news", 4);
     }
-    troupe_request_options_t options = {0, strcmp(message->body, "many") == 0, &header, 1, 0, NULL};
+    troupe_request_options_t options = {
+        .size = 1, .many = strcmp(message->body, "many") == 0, .headers = &header, .headers_len = 1};
     CHECK_ERR(troupe_request(self, "prices", &options, TROUPE_TYPE_TEXT, "", 0, 1, client_on_reply, NULL),
               TROUPE_EINVAL);
     options.size = sizeof(options);

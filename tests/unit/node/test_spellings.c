@@ -3,7 +3,7 @@
 
 /* Configuration values as people, templates and shells write them. */
 
-#include <troupe/config.h>
+#include <troupe/main.h>
 
 #include <stdio.h>
 #include <stdlib.h>

@@ -233,7 +233,8 @@ static void every_size_arrives_on_both_ways_as_a_publish_and_as_a_reply(void)
             const bool is_expected = i == 0 && size >= SMALLEST;
             CHECK(consume(&readers[i], n, size, value_size) == is_expected);
             CHECK_OK(troupe_inbox_reply_with_headers(writer.inbox, troupe_inbox_ref(readers[i].inbox),
-                                                     (troupe_header_list_t){&header, value_size > 0}, &reply, WAIT_MS));
+                                                     (troupe_header_list_t){&header, value_size > 0}, reply.type,
+                                                     reply.body, reply.size, WAIT_MS));
             CHECK(consume(&readers[i], n, size, value_size) == is_expected);
         }
     }

@@ -6,7 +6,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include <troupe/events.h>
+#include <troupe/monitor.h>
 
 #include "town.h"
 

@@ -484,7 +484,9 @@ troupe_err_t act_publish_to_groups(troupe_actor_t *self, citizen_t *citizen, voi
     body_call_t b = {{0, 0, 0}, NULL};
     troupe_err_t err = body_open(self, citizen, c, &b);
     if (err == TROUPE_OK) {
-        err = troupe_publish_to_groups(self, b.topic, c->routing, c->key, b.body);
+        err = troupe_publish_with(self, b.topic,
+                                  TROUPE_WITH(publish, .to = TROUPE_TO_GROUPS, .routing = c->routing, .key = c->key),
+                                  citizen->home->number_type, &c->value, sizeof(c->value));
     }
     body_close(self, &b);
     return err;

@@ -14,10 +14,9 @@
 #include <stdatomic.h>
 #include <stdint.h>
 
-#include <troupe/events.h>
 #include <troupe/inbox.h>
-#include <troupe/pubsub.h>
-#include <troupe/stats.h>
+#include <troupe/monitor.h>
+#include <troupe/topics.h>
 
 #include "actor/runtime.h"
 #include "net/link/link.h"

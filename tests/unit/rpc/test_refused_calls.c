@@ -127,7 +127,7 @@ static void ordinary_mistakes_name_the_call_and_the_rule(void)
                TROUPE_EINVAL, "call=troupe_inbox_ask text=\"timeout_ms must be");
     CHECK_TOLD(troupe_node_lookup(scene.node, "shop", &ref), TROUPE_EINVAL, "a path begins with /");
     CHECK_TOLD(troupe_node_spawn(scene.node, &deaf, NULL, &ref), TROUPE_EINVAL, "behavior.receive is NULL");
-    CHECK_TOLD(troupe_node_stats(scene.node, 0, &(troupe_stats_t){0}), TROUPE_EINVAL,
+    CHECK_TOLD(troupe_node_stats(scene.node, 0, &(troupe_stats_t){.size = 1}), TROUPE_EINVAL,
                "ret_stats is NULL or has a wrong `size`");
     scene_close();
 }

@@ -13,7 +13,7 @@ static troupe_err_t load(const char *url, troupe_store_create_fn create)
     troupe_store_t *store = NULL;
     troupe_err_t err = trp_store_load(url, create, &store, problem);
     if (err == TROUPE_OK) {
-        CHECK_EQ_U64(store->size, sizeof(*store));
+        CHECK_NOT_NULL(store->open);
         store->destroy(store);
     }
     return err;

@@ -7,10 +7,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include <troupe/audience.h>
 #include <troupe/gateway.h>
 #include <troupe/protocol.h>
-#include <troupe/pubsub.h>
+#include <troupe/topics.h>
 
 #include "cases/gateway/echo/echo_channel.h"
 #include "harness/node.h"

@@ -9,7 +9,7 @@
 #include <unistd.h>
 
 #include <troupe/gateway.h>
-#include <troupe/stats.h>
+#include <troupe/monitor.h>
 
 #include "cases/gateway/fanout/fanout_server.h"
 #include "cases/gateway/fanout/fanout_twin.h"

@@ -8,7 +8,6 @@
 
 #include <stdint.h>
 
-#include <troupe/audience.h>
 #include <troupe/gateway.h>
 
 #include "harness/node.h"

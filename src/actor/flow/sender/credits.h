@@ -50,6 +50,9 @@ void trp_credits_fini(trp_credits_t *credits);
  * and the bound of the mailbox takes over. */
 void trp_credits_update(trp_credits_t *credits, uint64_t node, const trp_notice_t *notice, uint64_t now);
 
+/* The group has grown. Its members announce that too, unless they block their dispatchers. */
+void trp_credits_raise_members(trp_credits_t *credits, uint32_t members);
+
 /* Forgets the receivers whose lease has ended, or whose node has not been connected for a moment. */
 void trp_credits_expire(trp_credits_t *credits, trp_dispatcher_t *d);
 

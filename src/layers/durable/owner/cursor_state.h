@@ -14,7 +14,7 @@
 #define TRP_CURSOR_LOADED_SIZE_MAX ((size_t)4 * 1024 * 1024) /* The copies of entries. */
 
 typedef struct trp_cursor_waiter {
-    trp_node_link_t link;
+    trp_list_link_t link;
     trp_multimap_link_t by_worker;
     troupe_ref_t asker;
     uint64_t worker;
@@ -61,7 +61,7 @@ typedef struct trp_cursor_results {
 } trp_cursor_results_t;
 
 typedef struct trp_cursor {
-    trp_node_link_t link;
+    trp_list_link_t link;
     uintptr_t id; /* Lets a page find its cursor, unless that was removed or moved. */
     trp_window_t window;
     trp_cursor_parking_t parking;

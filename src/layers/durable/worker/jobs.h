@@ -41,7 +41,7 @@ typedef struct trp_job_worker {
 
 /* The state of one worker's running job. */
 typedef struct trp_job {
-    trp_node_link_t link; /* The fields up to `thread` never change. */
+    trp_list_link_t link; /* The fields up to `thread` never change. */
     trp_jobs_t *jobs;
     trp_job_worker_t worker;
     bool is_renewed; /* The program has chosen no timeout. */

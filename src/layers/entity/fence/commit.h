@@ -24,6 +24,9 @@ troupe_err_t trp_commit_next(trp_writer_t *writer);
  * writer's turn in the database, or 0. */
 void trp_commit_on_members_loss(trp_writer_t *writer, uint64_t turn);
 
+/* Counts an append that is discarded, if it has the program's data. That fails the node's stop. Any thread. */
+void trp_commit_note_loss(const trp_writer_t *writer, uint64_t owner, trp_view_t rows);
+
 /* Lets a writer that has failed begin again, with the database as it is. */
 void trp_commit_resume(trp_writer_t *writer);
 

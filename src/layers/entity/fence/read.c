@@ -30,6 +30,7 @@ trp_read_t *trp_read_create(const troupe_store_query_t *query)
 void trp_read_destroy(trp_read_t *read)
 {
     if (read != NULL) {
+        trp_buf_fini(&read->call);
         trp_buf_fini(&read->rows);
         trp_free(read);
     }

@@ -8,7 +8,7 @@
 #ifndef TROUPE_ENTITY_FENCE_READ_H
 #define TROUPE_ENTITY_FENCE_READ_H
 
-#include <troupe/ref.h>
+#include <troupe/actor.h>
 #include <troupe/store.h>
 
 #include "base/buf.h"
@@ -21,11 +21,12 @@ typedef struct trp_dispatcher trp_dispatcher_t;
  * includes everything that was appended before the request. */
 typedef struct trp_read trp_read_t;
 struct trp_read {
-    trp_node_link_t link;
+    trp_list_link_t link;
     /* With the range 0, a look at the kind whose id is `from.shard`. Each shard becomes a row with its epoch as `seq`.
      * `op` is CLAIM if this writer owns it, FREE if nobody does, and otherwise 0, with the owner's node as `version`.
      * If `from.version` is set, the look is at the writer with that id instead: a row with its turn as `seq`, or none. */
     troupe_store_query_t query;
+    trp_buf_t call; /* If it is not empty, the read is a member's call instead, and `rows` gets the answer (proxy.h). */
     /* Runs in a task of the dispatcher, and takes the read over. NULL: a thread waits at `answered` instead. */
     void (*done)(trp_dispatcher_t *d, trp_read_t *read);
     trp_latch_t answered;

@@ -3,7 +3,7 @@
 
 #include "entity/listing/page.h"
 
-#include <troupe/states.h>
+#include <troupe/entity.h>
 
 #include "base/view.h"
 

@@ -5,7 +5,7 @@
 
 #include <inttypes.h>
 
-#include <troupe/states.h>
+#include <troupe/entity.h>
 
 #include "actor/api/threads.h"
 #include "base/cancel.h"
@@ -119,10 +119,16 @@ troupe_err_t troupe_inbox_states_ask(troupe_inbox_t *inbox, const char *kind, co
 {
     TRP_DEFER_CANCEL();
     TRP_REFUSE_NULL(NULL, inbox);
+    troupe_refusal_t *refusal = TRP_SIZED_IS_VALID(options) ? options->refusal : nullptr;
+    trp_ask_clear_refusal(refusal);
+
     TRP_CLEANUP(states_question_fini) states_question_t question = {0};
     TROUPE_TRY(states_prepare(trp_inbox_runtime(inbox), kind, options, &question));
-    return troupe_inbox_entity_ask(inbox, question.to, question.type, question.body.data, question.body.size,
-                                   question.timeout_ms, ret_page);
+    const trp_question_t asked = {.type = question.type,
+                                  .body = trp_buf_view(&question.body),
+                                  .timeout_ms = question.timeout_ms,
+                                  .refusal = refusal};
+    return trp_inbox_entity_ask(inbox, question.to, asked, ret_page);
 }
 
 troupe_err_t troupe_inbox_states_ask_begin(troupe_inbox_t *inbox, const char *kind,

@@ -8,8 +8,9 @@
 #ifndef TROUPE_ENTITY_MAIL_SEND_H
 #define TROUPE_ENTITY_MAIL_SEND_H
 
-#include <troupe/async.h>
+#include <troupe/inbox.h>
 
+#include "actor/api/threads.h"
 #include "entity/mail/envelope.h"
 #include "entity/mail/router.h"
 
@@ -31,9 +32,12 @@ troupe_err_t trp_entity_ask_without_deadline(troupe_actor_t *self, troupe_entity
 /* Tells an entity from a task. A failure is counted as a drop. */
 void trp_entity_notify(trp_dispatcher_t *d, const troupe_entity_t *to, troupe_type_t type, trp_view_t body);
 
-/* The functions of <troupe/async.h>, with encoded headers. Any thread but a dispatcher. */
+/* A thread's sends, with encoded headers. Any thread but a dispatcher. */
 troupe_err_t trp_inbox_entity_tell(troupe_inbox_t *inbox, troupe_entity_t to, const trp_typed_body_t *body,
                                    trp_view_t headers, uint32_t timeout_ms);
+/* Ignores the receiver in `question`. */
+troupe_err_t trp_inbox_entity_ask(troupe_inbox_t *inbox, troupe_entity_t to, trp_question_t question,
+                                  troupe_letter_t **ret_reply);
 troupe_err_t trp_inbox_entity_ask_begin(troupe_inbox_t *inbox, troupe_entity_t to, const trp_typed_body_t *body,
                                         trp_view_t headers, const troupe_ask_options_t *options);
 

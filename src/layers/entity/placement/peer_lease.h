@@ -20,6 +20,9 @@ uint64_t trp_peer_lease_step(trp_entities_t *entities, uint64_t now);
 void trp_peer_lease_on_ping(trp_entities_t *entities, trp_entity_peer_t *peer, uint64_t stamp);
 void trp_peer_lease_on_pong(trp_entities_t *entities, trp_entity_peer_t *peer, uint64_t stamp);
 
+/* Notes the strategy that a member announces, which tells whether the database can decide a tie. */
+void trp_peer_lease_on_strategy(trp_entities_t *entities, uint64_t uid, trp_quorum_strategy_t strategy);
+
 /* Until then, a member that is down may still run entities. */
 uint64_t trp_peer_lease_vacant_until(const trp_entities_t *entities);
 

@@ -21,6 +21,8 @@ trp_entity_peer_t *trp_peers_find(trp_entities_t *entities, uint64_t uid);
 trp_entity_peer_t *trp_peers_add(trp_entities_t *entities, uint64_t uid);
 /* Forgets a node that is gone for good, with its offers. */
 void trp_peers_remove(trp_entities_t *entities, trp_entity_peer_t *peer);
+/* Only frees it. */
+void trp_peers_forget(trp_entities_t *entities, trp_entity_peer_t *peer);
 
 /* Whether it is a member other than a guest. */
 static inline bool trp_peer_is_server(const trp_entity_peer_t *peer)
@@ -39,6 +41,9 @@ static inline bool trp_peer_is_older(const trp_entity_peer_t *peer, const trp_en
     /* Up number 0 becomes the highest. */
     return peer->up_number != other->up_number ? peer->up_number - 1 < other->up_number - 1 : peer->uid < other->uid;
 }
+
+/* Keeps the offers of a WITHHELD for the status that follows it. ENOMEM. */
+troupe_err_t trp_peers_take_withheld(trp_entity_peer_t *peer, const trp_control_t *withheld);
 
 /* Replaces a node's offers with those of its status, which may be this node's own. ENOMEM, EFULL: some are missing. */
 troupe_err_t trp_peers_take_status(trp_entities_t *entities, trp_entity_peer_t *peer, const trp_control_t *status);

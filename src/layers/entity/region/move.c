@@ -16,6 +16,7 @@
 #define MOVE_HANDLER_NS (60 * TRP_NS_PER_S) /* For a handler that serves neither a call nor a job. */
 #define MOVE_SLOW_NS (100 * TRP_NS_PER_MS)  /* Other keys wait this long for a handler. */
 #define MOVE_POLL_NS (2 * TRP_NS_PER_MS)
+#define MOVE_PAUSED_POLL_NS (100 * TRP_NS_PER_MS)
 #define MOVE_REOPENED_POLL_NS (10 * TRP_NS_PER_MS)
 /* The most times that one move reopens a shard. New handlers begin each time, so there must be a bound. */
 #define MOVE_REOPENINGS_MAX 3u
@@ -166,12 +167,12 @@ static bool move_must_stop(const trp_local_t *local, trp_entity_t *entity)
     return is_done;
 }
 
-static void move_stop_entities(trp_local_t *local, trp_shard_t *shard)
+static void move_stop_entities(trp_local_t *local, trp_shard_t *shard, uint64_t poll_at)
 {
     troupe_kind_t *kind = shard->region->config->kind;
     trp_instance_stop_each(local, shard, move_must_stop);
     if (!trp_list_is_empty(&shard->entities)) {
-        trp_shard_wake(local->d, shard, local->d->now + MOVE_POLL_NS);
+        trp_shard_wake(local->d, shard, poll_at);
         return;
     }
     shard->state = TRP_SHARD_ABSENT;
@@ -210,11 +211,20 @@ void trp_move_step(trp_local_t *local, trp_shard_t *shard)
         return;
     }
     TRP_ASSERT(shard->state == TRP_SHARD_CLOSING && shard->tenure == 0);
+
+    /* Without the database, the entities cannot work off their mail. So their time begins again when it is back. */
+    const bool is_paused =
+        shard->region->config->options.is_durable && !trp_shard_is_lost(local, shard) && !trp_lease_held(local, shard);
+    const uint64_t poll_at = now + (is_paused ? MOVE_PAUSED_POLL_NS : MOVE_POLL_NS);
+    if (is_paused) {
+        shard->until_ns = now + MOVE_CLOSE_NS;
+    }
+
     if (now >= shard->until_ns - MOVE_CLOSE_NS + MOVE_SLOW_NS) {
         move_end_own_work(local, shard, oldest_ns != TRP_CLOCK_NEVER);
     }
     if (oldest_ns == TRP_CLOCK_NEVER) {
-        move_stop_entities(local, shard);
+        move_stop_entities(local, shard, poll_at);
         return;
     }
     if (shard->reopenings_left > 0 && now >= trp_max(oldest_ns, shard->until_ns - MOVE_CLOSE_NS) + MOVE_SLOW_NS) {
@@ -224,5 +234,5 @@ void trp_move_step(trp_local_t *local, trp_shard_t *shard)
         shard->until_ns = 0;
         trp_shard_begin_tenure(local, shard);
     }
-    trp_shard_wake(local->d, shard, now + MOVE_POLL_NS);
+    trp_shard_wake(local->d, shard, poll_at);
 }

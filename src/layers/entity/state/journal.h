@@ -8,7 +8,7 @@
 #ifndef TROUPE_ENTITY_STATE_JOURNAL_H
 #define TROUPE_ENTITY_STATE_JOURNAL_H
 
-#include <troupe/cluster.h>
+#include <troupe/node.h>
 
 #include "entity/local.h"
 #include "store/rows.h"

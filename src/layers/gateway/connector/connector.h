@@ -8,8 +8,8 @@
 
 #include <pthread.h>
 
-#include <troupe/client.h>
-#include <troupe/offload.h>
+#include <troupe/actor.h>
+#include <troupe/gateway.h>
 
 #include "base/list.h"
 #include "gateway/gateway.h"
@@ -91,7 +91,7 @@ typedef struct trp_connector {
     trp_gateway_drops_t drops;
     /* The actor's state, on its dispatcher; NULL: it has ended. */
     struct trp_connector_actor *actor;
-    trp_node_link_t link;  /* In the gateway's list, under its mutex. */
+    trp_list_link_t link;  /* In the gateway's list, under its mutex. */
     pthread_mutex_t mutex; /* Guards `info`. */
     troupe_connector_info_t info;
 } trp_connector_t;

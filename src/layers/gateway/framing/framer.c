@@ -308,8 +308,8 @@ static const char *validate_kind(const troupe_framing_t *framing, size_t frame_s
 
 static const char *validate(const troupe_framing_t *framing, size_t frame_size_max)
 {
-    if (!TRP_SIZED_IS_CURRENT(framing)) {
-        return "framing.size is not that of troupe_framing_t (see TROUPE_FRAMING_INIT)";
+    if (!TRP_SIZED_IS_VALID(framing)) {
+        return "framing.size is wrong; zero the struct first";
     }
     if (frame_size_max > TROUPE_FRAME_SIZE_MAX) {
         return "framing.frame_size_max is more than 256 MiB";

@@ -20,7 +20,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include <troupe/framing.h>
+#include <troupe/gateway.h>
 
 #include "base/attr.h"
 #include "base/bytes.h"

@@ -94,7 +94,7 @@ typedef struct trp_gateway_listener {
     _Atomic int sockets[TRP_DISPATCHERS_MAX];        /* -1: an acceptor has taken it over. */
     _Atomic uint64_t acceptors[TRP_DISPATCHERS_MAX]; /* Actor ids; 0: not started. */
     uint64_t id;                                     /* The actor's id. */
-    trp_node_link_t link;                            /* In the gateway's list, under its mutex. */
+    trp_list_link_t link;                            /* In the gateway's list, under its mutex. */
     pthread_mutex_t tls_mutex;
     trp_tls_context_t *tls;   /* For new connections. Reference; guarded by `tls_mutex`. */
     _Atomic bool must_verify; /* Open connections have yet to be checked against `tls`. */

@@ -8,7 +8,7 @@
 #ifndef TROUPE_GATEWAY_LISTENER_TRUSTED_PROXIES_H
 #define TROUPE_GATEWAY_LISTENER_TRUSTED_PROXIES_H
 
-#include <troupe/websocket.h>
+#include <troupe/gateway.h>
 
 #include "base/view.h"
 #include "gateway/sockaddr.h"

@@ -18,7 +18,7 @@
 #include <stdatomic.h>
 #include <stdint.h>
 
-#include <troupe/audience.h>
+#include <troupe/gateway.h>
 
 #include "base/counter.h"
 #include "base/list.h"
@@ -60,7 +60,7 @@ struct troupe_audience {
 
 /* A session in an audience. */
 struct trp_membership {
-    trp_node_link_t link; /* In the part. */
+    trp_list_link_t link; /* In the part. */
     struct trp_membership *next;
     trp_audience_part_t *part;
     trp_gateway_session_t *session;

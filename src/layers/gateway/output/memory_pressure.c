@@ -51,8 +51,8 @@ static size_t pressure_evict_udp(trp_datagram_socket_t *udp_socket)
  * `size`. Returns false if no client is slow. */
 static bool pressure_evict_one(trp_gateway_shard_t *shard, size_t *size)
 {
-    trp_node_link_t *udp_socket = trp_slow_clients_slowest(&shard->slow_clients, TRP_SLOW_CLIENT_UDP);
-    trp_node_link_t *session = trp_slow_clients_slowest(&shard->slow_clients, TRP_SLOW_CLIENT_SESSION);
+    trp_list_link_t *udp_socket = trp_slow_clients_slowest(&shard->slow_clients, TRP_SLOW_CLIENT_UDP);
+    trp_list_link_t *session = trp_slow_clients_slowest(&shard->slow_clients, TRP_SLOW_CLIENT_SESSION);
     if (udp_socket != NULL) {
         *size += pressure_evict_udp(TRP_CONTAINER_OF(udp_socket, trp_datagram_socket_t, slow_client_link));
     } else if (session != NULL) {

@@ -47,7 +47,7 @@ static void slow_clients_publish(trp_slow_clients_t *slow_clients)
     }
 }
 
-uint8_t trp_slow_clients_place(trp_slow_clients_t *slow_clients, trp_slow_client_kind_t kind, trp_node_link_t *link,
+uint8_t trp_slow_clients_place(trp_slow_clients_t *slow_clients, trp_slow_client_kind_t kind, trp_list_link_t *link,
                                uint8_t rank, size_t size)
 {
     uint8_t next = rank_of(size);
@@ -64,7 +64,7 @@ uint8_t trp_slow_clients_place(trp_slow_clients_t *slow_clients, trp_slow_client
     return next;
 }
 
-trp_node_link_t *trp_slow_clients_slowest(trp_slow_clients_t *slow_clients, trp_slow_client_kind_t kind)
+trp_list_link_t *trp_slow_clients_slowest(trp_slow_clients_t *slow_clients, trp_slow_client_kind_t kind)
 {
     return slow_clients->top > 0 ? trp_list_first(&slow_clients->ranks[kind][slow_clients->top]) : NULL;
 }

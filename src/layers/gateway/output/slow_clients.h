@@ -50,10 +50,10 @@ typedef struct trp_slow_clients {
 void trp_slow_clients_init(trp_slow_clients_t *slow_clients, trp_slow_clients_board_t *board, uint32_t index);
 
 /* Moves a client from `rank` (0: none) to where `size` waiting bytes belong, and returns that rank. */
-uint8_t trp_slow_clients_place(trp_slow_clients_t *slow_clients, trp_slow_client_kind_t kind, trp_node_link_t *link,
+uint8_t trp_slow_clients_place(trp_slow_clients_t *slow_clients, trp_slow_client_kind_t kind, trp_list_link_t *link,
                                uint8_t rank, size_t size);
 /* A client of that kind in the highest occupied rank, or NULL. */
-trp_node_link_t *trp_slow_clients_slowest(trp_slow_clients_t *slow_clients, trp_slow_client_kind_t kind);
+trp_list_link_t *trp_slow_clients_slowest(trp_slow_clients_t *slow_clients, trp_slow_client_kind_t kind);
 /* Returns the dispatcher with the highest rank. A tie goes to the caller's. */
 uint32_t trp_slow_clients_find(const trp_slow_clients_t *slow_clients);
 

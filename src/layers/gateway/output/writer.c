@@ -5,7 +5,7 @@
 
 #include <errno.h>
 
-#include <troupe/send.h>
+#include <troupe/gateway.h>
 
 #include "base/assert.h"
 #include "gateway/limits.h"

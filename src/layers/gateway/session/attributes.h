@@ -7,7 +7,7 @@
 #ifndef TROUPE_GATEWAY_SESSION_ATTRIBUTES_H
 #define TROUPE_GATEWAY_SESSION_ATTRIBUTES_H
 
-#include <troupe/attribute.h>
+#include <troupe/gateway.h>
 
 #include "actor/api/memory.h"
 

@@ -14,8 +14,7 @@
 #include <stdint.h>
 #include <sys/socket.h>
 
-#include <troupe/session.h>
-#include <troupe/traffic.h>
+#include <troupe/gateway.h>
 
 #include "actor/api/dispatcher.h"
 #include "base/list.h"
@@ -77,7 +76,7 @@ struct trp_gateway_session {
     const trp_output_hooks_t *output_hooks; /* May be NULL. */
     trp_membership_t *memberships;
     trp_attribute_value_t *attributes;
-    trp_node_link_t link; /* In a list of the shard or the UDP socket. */
+    trp_list_link_t link; /* In a list of the shard or the UDP socket. */
     union {
         struct { /* Streams only. */
             trp_input_t input;
@@ -87,9 +86,9 @@ struct trp_gateway_session {
                 uint32_t frames_at_check; /* Broken: `frames_in` at the last check; wraps. */
                 uint32_t left_at_check;   /* Closing: unsent bytes at the last check; wraps. */
             };
-            trp_node_link_t dirty_link;       /* Linked while a flush is scheduled. */
-            trp_node_link_t resume_link;      /* Linked while a read is scheduled. */
-            trp_node_link_t slow_client_link; /* See output/slow_clients.h. */
+            trp_list_link_t dirty_link;       /* Linked while a flush is scheduled. */
+            trp_list_link_t resume_link;      /* Linked while a read is scheduled. */
+            trp_list_link_t slow_client_link; /* See output/slow_clients.h. */
             uint64_t alarm_ns;                /* When the timeout alarm fires, or TRP_CLOCK_NEVER. */
             /* The end of a timed pause in reading, or TRP_CLOCK_NEVER. */
             uint64_t resume_ns;

@@ -22,7 +22,7 @@
 
 #include <stdint.h>
 
-#include <troupe/session.h>
+#include <troupe/gateway.h>
 
 typedef enum trp_session_phase {
     TRP_SESSION_HANDSHAKE, /* No actor exists yet. */

@@ -12,7 +12,7 @@
 
 #include <stdint.h>
 
-#include <troupe/session.h>
+#include <troupe/gateway.h>
 
 #include "base/clock.h"
 #include "base/number.h"

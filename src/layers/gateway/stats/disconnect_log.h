@@ -13,7 +13,7 @@
 
 #include <sys/socket.h>
 
-#include <troupe/traffic.h>
+#include <troupe/gateway.h>
 
 #include "actor/api/dispatcher.h"
 #include "base/token_bucket.h"

@@ -6,8 +6,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include <troupe/gateway.h>
 #include <troupe/node.h>
-#include <troupe/traffic.h>
 
 #include "actor/api/stats.h"
 #include "actor/api/threads.h"

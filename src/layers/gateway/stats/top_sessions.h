@@ -10,8 +10,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include <troupe/session.h>
-#include <troupe/traffic.h>
+#include <troupe/gateway.h>
 
 #include "gateway/gateway.h"
 

@@ -10,7 +10,7 @@
 
 #include <stddef.h>
 
-#include <troupe/handler.h>
+#include <troupe/protocol.h>
 
 #include "gateway/gateway.h"
 #include "gateway/session_origin.h"

@@ -32,7 +32,7 @@ static const char *config_copy(const troupe_tls_client_options_t *options, trp_t
 {
     options = TRP_SIZED_READ(options);
     if (options == NULL) {
-        return "tls.size is wrong; start from the TLS options' _INIT macro";
+        return "tls.size is wrong; zero the struct first";
     }
     if ((unsigned)options->version_min > TROUPE_TLS_1_3) {
         return "tls.version_min must be TROUPE_TLS_1_2 or TROUPE_TLS_1_3";

@@ -12,7 +12,7 @@
 
 #include <openssl/ssl.h>
 
-#include <troupe/client.h>
+#include <troupe/gateway.h>
 
 #include "gateway/tls/tls_config.h"
 #include "gateway/tls/tls_context.h"

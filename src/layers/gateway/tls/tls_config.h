@@ -10,7 +10,7 @@
 
 #include <openssl/ssl.h>
 
-#include <troupe/tls.h>
+#include <troupe/gateway.h>
 
 typedef struct trp_tls_config_identity {
     char server_name[TROUPE_TLS_NAME_SIZE]; /* Case-insensitive; "" is the default identity. */

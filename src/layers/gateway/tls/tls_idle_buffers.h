@@ -21,7 +21,7 @@ typedef struct trp_tls_idle_buffers {
 
 /* Embedded in a connection. */
 typedef struct trp_tls_idle_entry {
-    trp_node_link_t link;
+    trp_list_link_t link;
     SSL *ssl;
     bool was_used; /* Since the last sweep. */
 } trp_tls_idle_entry_t;

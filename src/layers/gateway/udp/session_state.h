@@ -15,10 +15,10 @@ typedef struct trp_udp_session_state {
     uint64_t seen;                          /* When it last moved to the end of the socket's `open` list. */
     uint64_t busy, bad, hasty, unconfirmed; /* As in troupe_datagram_drops_t. */
     uint64_t credit;                        /* Bytes that it may be sent: see amplification.h. */
-    trp_node_link_t unconfirmed_link;       /* In the socket's list until confirmed. */
+    trp_list_link_t unconfirmed_link;       /* In the socket's list until confirmed. */
     struct trp_datagram_run *run_first;     /* Queued output: see udp.h. */
     struct trp_datagram_run *run_last;
-    trp_node_link_t conflated_link; /* Linked while it has conflated frames. */
+    trp_list_link_t conflated_link; /* Linked while it has conflated frames. */
     uint32_t last_in;               /* Frames received and sent, as of the last heartbeat check. */
     uint32_t last_out;
     uint64_t asked_ns; /* The first unanswered heartbeat, or 0. */

@@ -163,7 +163,7 @@ struct trp_datagram_socket {
     size_t conflated_size; /* Bytes of those frames. */
     /* Drops queued datagrams when all output together exceeds its limit: trp_datagram_shed. */
     void (*shed)(trp_datagram_socket_t *udp_socket, size_t size);
-    trp_node_link_t slow_client_link;
+    trp_list_link_t slow_client_link;
     uint8_t slow_client_rank;    /* See output/slow_clients.h; 0: no backlog. */
     trp_gateway_outbox_t outbox; /* Asks for a flush. */
     trp_datagram_tally_t tally;  /* Since the last turn. */

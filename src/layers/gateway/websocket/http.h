@@ -8,7 +8,7 @@
 #ifndef TROUPE_GATEWAY_WEBSOCKET_HTTP_H
 #define TROUPE_GATEWAY_WEBSOCKET_HTTP_H
 
-#include <troupe/websocket.h>
+#include <troupe/gateway.h>
 
 typedef struct trp_http_field {
     troupe_text_t name;

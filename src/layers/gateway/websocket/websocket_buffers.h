@@ -7,7 +7,7 @@
 #ifndef TROUPE_GATEWAY_WEBSOCKET_WEBSOCKET_BUFFERS_H
 #define TROUPE_GATEWAY_WEBSOCKET_WEBSOCKET_BUFFERS_H
 
-#include <troupe/framing.h>
+#include <troupe/gateway.h>
 
 #include "gateway/websocket/deflate.h"
 

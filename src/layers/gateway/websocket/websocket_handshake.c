@@ -458,8 +458,8 @@ static const char *route_validate(const troupe_websocket_route_t *route)
     if (route->path != NULL && route->path[0] != '/') {
         return "websocket.routes: a path does not begin with /";
     }
-    const bool is_good = behavior == NULL || (TRP_SIZED_IS_CURRENT(behavior) && behavior->receive != NULL);
-    return is_good ? NULL : "websocket.routes: a behavior is invalid; give it its size and a receive function";
+    const bool is_good = behavior == NULL || (TRP_SIZED_IS_VALID(behavior) && behavior->receive != NULL);
+    return is_good ? NULL : "websocket.routes: a behavior is invalid; give it a receive function";
 }
 
 static const char *file_validate(const troupe_http_file_t *file)
@@ -474,7 +474,7 @@ static const char *file_validate(const troupe_http_file_t *file)
 static const char *handshake_options_validate(const troupe_websocket_options_t *given)
 {
     if (given == NULL) {
-        return "websocket.size is wrong; start from TROUPE_WEBSOCKET_OPTIONS_INIT";
+        return "websocket.size is wrong; zero the struct first";
     }
     if (given->subprotocols != NULL && !fits_header(given->subprotocols)) {
         return "websocket.subprotocols must be one line of at most 255 bytes";

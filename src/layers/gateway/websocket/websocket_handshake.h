@@ -8,7 +8,7 @@
 #ifndef TROUPE_GATEWAY_WEBSOCKET_WEBSOCKET_HANDSHAKE_H
 #define TROUPE_GATEWAY_WEBSOCKET_WEBSOCKET_HANDSHAKE_H
 
-#include <troupe/websocket.h>
+#include <troupe/gateway.h>
 
 #include "base/buf.h"
 #include "gateway/websocket/http.h"

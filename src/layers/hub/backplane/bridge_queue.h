@@ -20,7 +20,7 @@
 #include "hub/state.h"
 
 typedef struct trp_bridge_item {
-    trp_node_link_t link;
+    trp_list_link_t link;
     uint32_t gap; /* The causes of a gap before this item; 0: none. */
     size_t size;
     uint8_t broadcast[];

@@ -4,7 +4,7 @@
 /* The Redis backplane: its options, and the thread that runs one session after another. It uses the hub only through
  * <troupe/backplane.h>. */
 
-#include <troupe/redis.h>
+#include <troupe/backplane.h>
 
 #include "base/backoff.h"
 #include "base/cancel.h"
@@ -171,11 +171,8 @@ static void options_fill(troupe_redis_options_t *options)
 static troupe_err_t redis_init(redis_t *redis, const troupe_redis_options_t *options)
 {
     trp_redis_client_t *client = &redis->client;
-    redis->backplane = (troupe_backplane_t){.size = sizeof(troupe_backplane_t),
-                                            .start = redis_start,
-                                            .publish = redis_publish,
-                                            .stop = redis_stop,
-                                            .destroy = redis_destroy};
+    redis->backplane = (troupe_backplane_t){
+        .start = redis_start, .publish = redis_publish, .stop = redis_stop, .destroy = redis_destroy};
     trp_backoff_init(&redis->backoff, trp_clock_from_ms(options->backoff_min_ms),
                      trp_clock_from_ms(options->backoff_max_ms), REDIS_BACKOFF_JITTER);
     client->timeout_ms = options->timeout_ms;

@@ -18,7 +18,7 @@
 
 #include <pthread.h>
 
-#include <troupe/redis.h>
+#include <troupe/backplane.h>
 
 #include "base/buf.h"
 #include "hub/backplane/redis_connection.h"

@@ -38,7 +38,7 @@ struct trp_hub_client_call {
     bool is_overruled;        /* A later LOGOUT or LEAVE has ended first, and must not be undone. */
     troupe_hub_phase_t phase; /* WAIT: it is in the list `waiting`; ANSWER: in the table `sent`. */
     trp_alarm_t alarm;        /* The phase's timeout. */
-    trp_node_link_t link;
+    trp_list_link_t link;
     uint64_t turn;
     trp_table_entry_t entry;
     char id[sizeof("18446744073709551615")];

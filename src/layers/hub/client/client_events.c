@@ -79,7 +79,7 @@ static troupe_err_t queue_pop_loss(uint64_t *lost, troupe_hub_event_t **ret_even
 /* EAGAIN: there is none. */
 static troupe_err_t events_queue_pop(trp_hub_client_queue_t *queue, troupe_hub_event_t **ret_event)
 {
-    trp_node_link_t *link = trp_list_first(&queue->events);
+    trp_list_link_t *link = trp_list_first(&queue->events);
     if (link == NULL) {
         return queue->lost > 0 ? queue_pop_loss(&queue->lost, ret_event) : TROUPE_EAGAIN;
     }

@@ -8,7 +8,7 @@
 #ifndef TROUPE_HUB_CLIENT_CLIENT_EVENTS_H
 #define TROUPE_HUB_CLIENT_CLIENT_EVENTS_H
 
-#include <troupe/hub_client.h>
+#include <troupe/hub.h>
 
 static inline troupe_hub_event_t trp_hub_client_event_make(troupe_hub_event_kind_t kind)
 {

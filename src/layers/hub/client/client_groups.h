@@ -9,7 +9,7 @@
 #ifndef TROUPE_HUB_CLIENT_CLIENT_GROUPS_H
 #define TROUPE_HUB_CLIENT_CLIENT_GROUPS_H
 
-#include <troupe/hub_client.h>
+#include <troupe/hub.h>
 
 #include "base/table.h"
 

@@ -11,7 +11,7 @@
 #include "hub/client/client_events.h"
 #include "hub/client/client_wire.h"
 
-static trp_hub_client_call_t *pending_of_link(trp_node_link_t *link)
+static trp_hub_client_call_t *pending_of_link(trp_list_link_t *link)
 {
     return TRP_CONTAINER_OF(link, trp_hub_client_call_t, link);
 }
@@ -34,7 +34,7 @@ static trp_hub_client_group_t *pending_group(const trp_hub_client_call_t *call)
 
 trp_hub_client_call_t *trp_hub_client_pending_first(troupe_hub_client_t *client)
 {
-    trp_node_link_t *link = trp_list_first(&client->waiting);
+    trp_list_link_t *link = trp_list_first(&client->waiting);
     return link != NULL ? pending_of_link(link) : NULL;
 }
 
@@ -75,8 +75,8 @@ static void pending_leave(trp_hub_client_call_t *call)
 
 void trp_hub_client_pending_wait(trp_hub_client_call_t *call)
 {
-    trp_node_link_t *end = &call->client->waiting.head;
-    trp_node_link_t *place = end;
+    trp_list_link_t *end = &call->client->waiting.head;
+    trp_list_link_t *place = end;
     while (place->prev != end && pending_of_link(place->prev)->turn > call->turn) {
         place = place->prev;
     }

@@ -15,7 +15,7 @@
 #ifndef TROUPE_HUB_CLIENT_CLIENT_STATE_H
 #define TROUPE_HUB_CLIENT_CLIENT_STATE_H
 
-#include <troupe/hub_client.h>
+#include <troupe/hub.h>
 
 #include "base/list.h"
 #include "base/space_wait.h"
@@ -89,7 +89,7 @@ static inline void trp_hub_client_unlock(troupe_hub_client_t *client)
 /* A queued event, followed by its strings. */
 typedef struct trp_hub_client_queued {
     troupe_hub_event_t event; /* Must be first: the program frees this pointer. */
-    trp_node_link_t link;
+    trp_list_link_t link;
     uint64_t lost; /* Events dropped just before this one. */
     char strings[];
 } trp_hub_client_queued_t;

@@ -8,7 +8,7 @@
 #ifndef TROUPE_HUB_CLIENT_CLIENT_URL_H
 #define TROUPE_HUB_CLIENT_CLIENT_URL_H
 
-#include <troupe/hub_client.h>
+#include <troupe/hub.h>
 
 typedef struct trp_hub_client_url {
     bool is_secure;

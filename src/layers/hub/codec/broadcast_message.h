@@ -13,7 +13,7 @@
 #ifndef TROUPE_HUB_CODEC_BROADCAST_MESSAGE_H
 #define TROUPE_HUB_CODEC_BROADCAST_MESSAGE_H
 
-#include <troupe/hub_broadcast.h>
+#include <troupe/hub.h>
 
 #include "hub/codec/json.h"
 

@@ -8,7 +8,7 @@
 #ifndef TROUPE_HUB_CODEC_JSON_H
 #define TROUPE_HUB_CODEC_JSON_H
 
-#include <troupe/hub_request.h>
+#include <troupe/hub.h>
 
 #include "base/buf.h"
 #include "base/json.h"

@@ -54,7 +54,7 @@ typedef struct trp_hub_connection {
     bool is_renewing; /* If the running authenticator has no verdict, the session stays. */
     bool is_woken;    /* TRP_HUB_MAIL_WAKE is on its way. */
     bool is_outdated; /* The request resumed last belongs to a previous session. */
-    trp_node_link_t lagging;
+    trp_list_link_t lagging;
     trp_hub_deadline_t oldest_deadline;
     trp_hub_deadline_t newest_deadline;
     uint64_t lag_offset; /* The socket's `bytes_out` when its time began. */

@@ -9,7 +9,7 @@
 #ifndef TROUPE_HUB_CONNECTION_IDENTITY_H
 #define TROUPE_HUB_CONNECTION_IDENTITY_H
 
-#include <troupe/hub_request.h>
+#include <troupe/hub.h>
 
 #include "rpc/login.h"
 

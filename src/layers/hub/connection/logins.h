@@ -17,7 +17,7 @@
 #include "hub/state.h"
 
 typedef struct trp_hub_login_entry {
-    trp_node_link_t link;
+    trp_list_link_t link;
     trp_hub_identity_t *change; /* NULL: the entry is a login. */
     bool is_ban;
 } trp_hub_login_entry_t;

@@ -91,7 +91,7 @@ static TRP_NOINLINE bool socket_send_packed(trp_hub_connection_t *connection, co
 static bool output_send(trp_hub_connection_t *connection, trp_hub_pieces_t *pieces, bool is_packed)
 {
     const bool is_sent = connection->socket == NULL ? sink_send(connection, pieces)
-                         : is_packed                ? socket_send_packed(connection, pieces)
+                         : is_packed ? socket_send_packed(connection, pieces)
                                      : trp_ws_send_views(connection->socket, TRP_WS_TEXT, pieces->views, pieces->len,
                                                          pieces->size) == TROUPE_OK;
     connection->own_size += pieces->size;

@@ -4,11 +4,10 @@
 /* An exposed topic. On each node, an actor subscribes to it, and passes its messages to that node's shard actors.
  * So a message crosses each link once, and no node's clients depend on another node's hub. */
 
-#include <troupe/hub_expose.h>
+#include <troupe/hub.h>
 
-#include <troupe/object.h>
-#include <troupe/packed.h>
-#include <troupe/publish.h>
+#include <troupe/topics.h>
+#include <troupe/type.h>
 #include <troupe/typed.h>
 
 #include "base/cancel.h"
@@ -32,7 +31,7 @@ typedef struct exposed_topic {
 
 static troupe_err_t topic_init(troupe_actor_t *self, void *state, const void *args)
 {
-    const troupe_subscribe_options_t options = {.size = sizeof(options), .cluster = true};
+    const troupe_subscribe_options_t options = {.cluster = true};
     const exposed_topic_t *exposed = *(exposed_topic_t **)memcpy(state, args, sizeof(exposed_topic_t *));
     return troupe_subscribe_pattern(self, exposed->pattern, strlen(exposed->pattern), &options);
 }
@@ -96,6 +95,9 @@ static troupe_err_t topic_receive(troupe_actor_t *self, void *state, const troup
         }
         return TROUPE_OK;
     }
+    if (message->type.id == TROUPE_TYPE_CLEARED.id) {
+        return TROUPE_OK; /* Browsers get only live messages, so they have no value to clear. */
+    }
     const troupe_err_t err = trp_hub_is_name(topic)
                                  ? topic_forward(self, exposed, memcpy(name, topic.data, topic.size), message)
                                  : TROUPE_EINVAL;
@@ -109,7 +111,6 @@ static troupe_err_t topic_receive(troupe_actor_t *self, void *state, const troup
 }
 
 static const troupe_behavior_t topic_behavior = {
-    .size = sizeof(troupe_behavior_t),
     .name = "hub relay",
     .state_size = sizeof(exposed_topic_t *),
     .init = topic_init,

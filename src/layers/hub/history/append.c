@@ -8,6 +8,7 @@
 #include "hub/broadcast/membership.h"
 #include "hub/broadcast/target_index.h"
 #include "hub/options.h"
+#include "pubsub/history/history.h"
 #include "pubsub/history/history_wire.h"
 
 /* A history's size limit: small enough for a socket's output to hold all of it in any encoding. */
@@ -47,8 +48,12 @@ troupe_err_t trp_hub_numbered_append(troupe_actor_t *self, const troupe_hub_t *h
     char buffer[TRP_HUB_GROUP_TOPIC_SIZE];
     const troupe_hub_group_rule_t *rule = trp_hub_options_rule(&hub->options, group);
     const troupe_history_retention_t retention = {rule->history_len, rule->history_ms, NUMBERED_SIZE_MAX};
-    return troupe_history_append(self, trp_hub_numbered_topic(hub, group, buffer), &retention,
-                                 hub->types[TRP_HUB_MAIL_BROADCAST], packed.data, packed.size);
+    const trp_history_append_t append = {.topic = trp_hub_numbered_topic(hub, group, buffer),
+                                         .retention = &retention,
+                                         .type = hub->types[TRP_HUB_MAIL_BROADCAST],
+                                         .body = packed,
+                                         .is_only_note = true};
+    return trp_history_append(self, &append);
 }
 
 troupe_err_t trp_hub_numbered_subscribe(troupe_actor_t *self, const troupe_hub_t *hub)

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Broadcasts to a group with a history are appended to the group's own topic, below the hub's (<troupe/history.h>).
+/* Broadcasts to a group with a history are appended to the group's own topic, below the hub's (<troupe/topics.h>).
  * Each shard actor subscribes to all of these topics once, by a pattern. So a join needs no subscription, and cannot
  * race with an entry.
  *

@@ -16,7 +16,7 @@
 #ifndef TROUPE_HUB_HISTORY_REPLAYS_H
 #define TROUPE_HUB_HISTORY_REPLAYS_H
 
-#include <troupe/history.h>
+#include <troupe/topics.h>
 
 #include "hub/connection/connection.h"
 #include "pubsub/history/history_wire.h"

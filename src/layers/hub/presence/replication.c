@@ -28,7 +28,7 @@ static peer_t *peer_of(trp_table_entry_t *entry)
     return TRP_CONTAINER_OF(entry, peer_t, entry);
 }
 
-static trp_presence_entry_t *entry_of(trp_node_link_t *link)
+static trp_presence_entry_t *entry_of(trp_list_link_t *link)
 {
     return TRP_CONTAINER_OF(link, trp_presence_entry_t, in_origin);
 }
@@ -38,7 +38,7 @@ static trp_sync_message_item_t item_of(trp_sync_message_verb_t verb, trp_presenc
     return (trp_sync_message_item_t){verb, record.connection.id, record.group, record.user};
 }
 
-static void link_move(trp_node_link_t *link, trp_list_t *to)
+static void link_move(trp_list_link_t *link, trp_list_t *to)
 {
     trp_list_remove(link);
     trp_list_push_back(to, link);

@@ -13,7 +13,7 @@
 #ifndef TROUPE_HUB_PRESENCE_TABLE_H
 #define TROUPE_HUB_PRESENCE_TABLE_H
 
-#include <troupe/hub_presence.h>
+#include <troupe/hub.h>
 
 #include "base/list.h"
 #include "base/table.h"
@@ -35,7 +35,7 @@ typedef struct trp_presence_group {
 } trp_presence_group_t;
 
 typedef struct trp_presence_change {
-    trp_node_link_t link; /* In a queue of the caller's. */
+    trp_list_link_t link; /* In a queue of the caller's. */
     bool is_join;
 } trp_presence_change_t;
 
@@ -47,8 +47,8 @@ typedef struct trp_presence_entry_key {
 typedef struct trp_presence_entry {
     trp_table_entry_t entry;
     trp_presence_entry_key_t key;
-    trp_node_link_t in_group;
-    trp_node_link_t in_origin; /* For the caller's use. */
+    trp_list_link_t in_group;
+    trp_list_link_t in_origin; /* For the caller's use. */
     trp_presence_change_t join;
     trp_presence_change_t leave;
     uint8_t user_size;

@@ -5,8 +5,7 @@
 
 #include "modules/durable/admin_jobs.h"
 
-#include <troupe/job.h>
-#include <troupe/schedule.h>
+#include <troupe/durable.h>
 
 #include "base/clock.h"
 #include "base/number.h"
@@ -86,8 +85,7 @@ static troupe_err_t jobs_schedule(trp_admin_session_t *session, const trp_admin_
     if (request->order_key.size > TROUPE_ENTRY_KEY_SIZE_MAX) {
         return jobs_explain(problem, TROUPE_EINVAL, "a key has at most 255 bytes");
     }
-    const troupe_schedule_options_t options = {.size = sizeof(options),
-                                               .topic = topic,
+    const troupe_schedule_options_t options = {.topic = topic,
                                                .name = request->schedule,
                                                .at_ms = request->at_ms,
                                                .delay_ms = request->delay_ms,

@@ -17,17 +17,18 @@ static void admin_mail_find_kind(void *user, const troupe_kind_info_t *info)
 }
 
 static troupe_err_t admin_mail_send(trp_admin_session_t *session, const trp_admin_request_t *request,
-                                    troupe_letter_t **ret_reply)
+                                    troupe_letter_t **ret_reply, troupe_refusal_t *ret_refusal)
 {
     const troupe_message_t *message = session->entry;
     troupe_entity_t to = {.key = {(const char *)request->key.data, request->key.size}};
     troupe_inbox_t *inbox = NULL;
     TROUPE_TRY(troupe_kind_open(&session->node->base, request->target, &to.kind));
     TROUPE_TRY(troupe_inbox_open(&session->node->base, NULL, &inbox));
+
+    const troupe_ask_options_t options = {.timeout_ms = request->timeout_ms, .refusal = ret_refusal};
     const troupe_err_t err =
         request->op == TRP_ADMIN_ASK
-            ? troupe_inbox_entity_ask(inbox, to, message->type, message->body, message->size, request->timeout_ms,
-                                      ret_reply)
+            ? troupe_inbox_entity_ask_with(inbox, to, &options, message->type, message->body, message->size, ret_reply)
             : troupe_inbox_entity_tell(inbox, to, message->type, message->body, message->size, request->timeout_ms);
     troupe_inbox_close(&inbox);
     return err;
@@ -46,11 +47,13 @@ troupe_err_t trp_entity_module_send(trp_admin_session_t *session, const trp_admi
     if (wanted.nodes == 0) {
         return trp_admin_refuse(session, TROUPE_ENOENT, "no member offers this kind; see `troupe entities`");
     }
-    troupe_err_t err = admin_mail_send(session, request, &reply);
+
+    troupe_refusal_t refusal = {};
+    troupe_err_t err = admin_mail_send(session, request, &reply, &refusal);
     if (err == TROUPE_OK) {
         err = trp_admin_reply_message(session, reply);
     } else if (!trp_admin_is_over(err)) {
-        err = trp_admin_refuse(session, err, NULL);
+        err = trp_admin_pass_refusal(session, err, &refusal);
     }
     troupe_letter_free(&reply);
     return err;

@@ -8,16 +8,25 @@
 #include "pubsub/publish/headers.h"
 
 troupe_err_t troupe_inbox_entity_tell_with_headers(troupe_inbox_t *inbox, troupe_entity_t to,
-                                                   troupe_header_list_t headers, const troupe_message_t *message,
-                                                   uint32_t timeout_ms)
+                                                   troupe_header_list_t headers, troupe_type_t type, const void *body,
+                                                   size_t size, uint32_t timeout_ms)
 {
     uint8_t buffer[TROUPE_PUBLISH_HEADERS_SIZE_MAX];
     trp_view_t encoded;
-    TRP_REFUSE_NULL(inbox, message);
-    const trp_typed_body_t body = {message->type, message->body, message->size};
+    const trp_typed_body_t typed = {type, body, size};
     const troupe_err_t err = trp_publish_headers_encode(headers.items, headers.len, buffer, &encoded);
-    return err == TROUPE_OK ? trp_inbox_entity_tell(inbox, to, &body, encoded, timeout_ms)
+    return err == TROUPE_OK ? trp_inbox_entity_tell(inbox, to, &typed, encoded, timeout_ms)
                             : trp_refusal_of_rule(TRP_CALLER(inbox), err, TRP_PUBLISH_HEADERS_RULE);
+}
+
+troupe_err_t troupe_inbox_entity_ask_with(troupe_inbox_t *inbox, troupe_entity_t to,
+                                          const troupe_ask_options_t *options, troupe_type_t type, const void *body,
+                                          size_t size, troupe_letter_t **ret_reply)
+{
+    uint8_t buffer[TROUPE_PUBLISH_HEADERS_SIZE_MAX];
+    trp_question_t question = {.type = type, .body = {body, size}};
+    TROUPE_TRY(trp_publish_headers_prepare_ask(TRP_CALLER(inbox), options, buffer, &question));
+    return trp_inbox_entity_ask(inbox, to, question, ret_reply);
 }
 
 troupe_err_t troupe_inbox_entity_ask_begin(troupe_inbox_t *inbox, troupe_entity_t to,

@@ -6,7 +6,7 @@
 #ifndef TROUPE_MODULES_GATEWAY_MODULE_H
 #define TROUPE_MODULES_GATEWAY_MODULE_H
 
-#include <troupe/tls.h>
+#include <troupe/gateway.h>
 
 #include "node/module.h"
 

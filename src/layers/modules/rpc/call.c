@@ -5,7 +5,7 @@
 
 #include <string.h>
 
-#include <troupe/services.h>
+#include <troupe/call.h>
 
 #include "base/clock.h"
 #include "base/memory.h"

@@ -79,7 +79,7 @@ static bool setting_reaches(const trp_service_setting_t *setting, const trp_clie
     case CLIENT_ENDPOINT:
         return client->address != NULL;
     case CLIENT_TLS:
-        return client->tls.size != 0;
+        return client->has_tls;
     case CLIENT_CLUSTER:
         return client->address == NULL;
     case CLIENT_ANY:
@@ -166,11 +166,10 @@ static bool clients_is_setting(const troupe_string_list_t *pairs, const char *na
 
 static troupe_err_t clients_add(clients_job_t *job, const char *name, const char *address)
 {
-    static const troupe_tls_client_options_t defaults = TROUPE_TLS_CLIENT_OPTIONS_INIT;
     trp_client_t client = {.service = name};
     const char *dot = strrchr(name, '.');
     if (strncmp(address, "troupe+tls://", 13) == 0) {
-        client.tls = defaults;
+        client.has_tls = true;
         client.address = address;
     } else if (strncmp(address, "troupe+tcp://", 13) == 0) {
         client.address = address;

@@ -209,7 +209,7 @@ troupe_err_t troupe_config_serve(troupe_config_t *config, troupe_node_t *node, c
     TRP_REFUSE_NULL(node, config);
     TRP_REFUSE_IF(node, servants == NULL && len > 0, "servants is NULL");
     for (size_t i = 0; i < len; i++) {
-        TRP_REFUSE_IF(node, !TRP_SIZED_IS_CURRENT(&servants[i]) || servants[i].service == NULL,
+        TRP_REFUSE_IF(node, !TRP_SIZED_IS_VALID(&servants[i]) || servants[i].service == NULL,
                       "a servant has a wrong `size`, or no service");
     }
     trp_config_begin(config);

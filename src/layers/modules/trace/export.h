@@ -9,7 +9,7 @@
 #ifndef TROUPE_MODULES_TRACE_EXPORT_H
 #define TROUPE_MODULES_TRACE_EXPORT_H
 
-#include <troupe/client.h>
+#include <troupe/gateway.h>
 
 #include "gateway/drain_gate.h"
 #include "node/node_private.h"

@@ -21,7 +21,7 @@ troupe_proxy_options_t trp_client_complete(const trp_client_t *client, const tro
 {
     troupe_proxy_options_t whole = *options;
     whole.address = client->address;
-    if (whole.tls == NULL && client->tls.size != 0) {
+    if (whole.tls == NULL && client->has_tls) {
         whole.tls = &client->tls;
     }
     if (whole.principal == NULL) {

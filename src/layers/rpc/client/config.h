@@ -12,13 +12,14 @@
 #include <stdint.h>
 
 #include <troupe/call.h>
-#include <troupe/client.h>
+#include <troupe/gateway.h>
 
 /* All pointers are borrowed. 0 and NULL mean unset. */
 typedef struct trp_client {
     const char *service;
-    const char *address;             /* An endpoint; NULL: look for the service in the cluster. */
-    troupe_tls_client_options_t tls; /* `size` is 0 if the address does not use TLS. */
+    const char *address; /* An endpoint; NULL: look for the service in the cluster. */
+    bool has_tls;
+    troupe_tls_client_options_t tls;
     const char *principal;
     const char *token; /* Sent with each call as TRP_HEADER_TOKEN. */
     uint32_t timeout_ms;

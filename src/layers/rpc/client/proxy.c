@@ -7,8 +7,8 @@
 
 #include <string.h>
 
+#include <troupe/actor.h>
 #include <troupe/inbox.h>
-#include <troupe/lookup.h>
 
 #include "actor/api/actor.h"
 #include "actor/api/threads.h"

@@ -14,8 +14,8 @@
 #include <stdatomic.h>
 #include <stdint.h>
 
+#include <troupe/actor.h>
 #include <troupe/node.h>
-#include <troupe/ref.h>
 
 #include "base/thread.h"
 #include "rpc/connection/state.h"

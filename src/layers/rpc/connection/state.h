@@ -16,7 +16,7 @@
 
 #include <stdint.h>
 
-#include <troupe/client.h>
+#include <troupe/gateway.h>
 
 #include "actor/api/threads.h"
 #include "base/backoff.h"

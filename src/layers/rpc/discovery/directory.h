@@ -16,7 +16,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include <troupe/services.h>
+#include <troupe/call.h>
 
 #include "base/list.h"
 #include "base/view.h"
@@ -61,7 +61,7 @@ typedef struct trp_verdict_on {
 typedef struct trp_entry {
     struct trp_entry *next;
     struct trp_entry *next_alike; /* In its bucket. */
-    trp_node_link_t changed_link;
+    trp_list_link_t changed_link;
     char *name;
     uint64_t contract; /* Our version's hash. */
     void *description;

@@ -31,7 +31,7 @@ typedef troupe_err_t (*trp_forward_fn)(troupe_actor_t *self, void *state, const 
 
 /* The client's traffic to one servant. */
 typedef struct trp_client_route {
-    trp_node_link_t link;
+    trp_list_link_t link;
     troupe_ref_t servant;
     uint64_t contract;
     bool has_session;  /* The servant is a host that was called with the client's own key. */

@@ -8,7 +8,7 @@
 #ifndef TROUPE_RPC_ENDPOINT_EXPOSED_H
 #define TROUPE_RPC_ENDPOINT_EXPOSED_H
 
-#include <troupe/endpoint.h>
+#include <troupe/service.h>
 
 #include "rpc/endpoint/client_state.h"
 #include "rpc/exposure.h"

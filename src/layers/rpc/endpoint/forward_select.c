@@ -36,7 +36,7 @@ static trp_client_route_t *route_open(trp_endpoint_client_t *client, const trp_b
 /* Checks one route for each request, in turn. */
 static void routes_sweep(trp_endpoint_client_t *client, uint64_t now_ns)
 {
-    trp_node_link_t *link = trp_list_first(&client->routes);
+    trp_list_link_t *link = trp_list_first(&client->routes);
     if (link == trp_list_last(&client->routes)) {
         return;
     }

@@ -26,7 +26,7 @@ typedef enum trp_forward_kind {
 
 /* A request that waits for its window or its answer, or a stream between two pulls. */
 struct trp_forward {
-    trp_node_link_t link;   /* In the client's `asked` or `streams`, if the client expects an answer. */
+    trp_list_link_t link;   /* In the client's `asked` or `streams`, if the client expects an answer. */
     trp_paced_call_t paced; /* Linked while it waits in the route's pacer. */
     trp_multimap_link_t by_id, by_number;
     trp_forward_t *next_free;

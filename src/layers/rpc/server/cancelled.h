@@ -18,7 +18,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include <troupe/ref.h>
+#include <troupe/actor.h>
 
 #include "base/table.h"
 

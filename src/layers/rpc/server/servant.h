@@ -96,7 +96,7 @@ struct troupe_call {
 /* A deferred call. It lives in a chunk of its shard, and is found by index and generation. */
 struct trp_due {
     trp_table_entry_t entry; /* By call.caller. */
-    trp_node_link_t link;    /* In its instance's list. */
+    trp_list_link_t link;    /* In its instance's list. */
     uint32_t index;
     uint32_t generation;
     uint32_t next_free; /* Index + 1. */

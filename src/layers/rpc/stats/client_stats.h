@@ -14,7 +14,7 @@
 #include <pthread.h>
 #include <stdint.h>
 
-#include <troupe/services.h>
+#include <troupe/call.h>
 
 #include "base/log.h"
 

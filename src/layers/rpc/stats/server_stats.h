@@ -11,7 +11,7 @@
 #include <stdatomic.h>
 #include <stdint.h>
 
-#include <troupe/services.h>
+#include <troupe/call.h>
 
 #include "actor/api/runtime.h"
 #include "base/histogram.h"

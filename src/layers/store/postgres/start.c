@@ -3,7 +3,10 @@
 
 #include "store/postgres/start.h"
 
+#include <errno.h>
+#include <limits.h>
 #include <netdb.h>
+#include <pwd.h>
 #include <stdatomic.h>
 #include <stdlib.h>
 #include <string.h>
@@ -18,6 +21,9 @@
 
 #define START_OPTIONS_LEN_MAX 96 /* libpq has about 50. */
 #define START_DEFAULT_PORT "5432"
+
+/* The first libpq that knows sslrootcert=system. */
+static constexpr int START_SYSTEM_AUTHORITIES_VERSION = 160000;
 
 struct trp_pg_start {
     _Atomic uint32_t refs; /* The engine and the thread each hold one. */
@@ -185,10 +191,9 @@ troupe_err_t trp_pg_check_sslmode(const PQconninfoOption *url)
     }
     PQconninfoOption *merged[2];
     PGconn *failed = NULL;
-    if (!start_merge(url, merged, &failed)) { /* A connection fails in the same way, and gives the reason. */
-        const troupe_err_t err = failed != NULL ? TROUPE_OK : TROUPE_ENOMEM;
+    if (!start_merge(url, merged, &failed)) { /* trp_pg_effective_options has found any other cause. */
         PQfinish(failed);
-        return err;
+        return TROUPE_ENOMEM;
     }
     /* libpq does not tell its default from a `prefer` in a service file. */
     const bool is_chosen = strcmp(trp_pg_option(merged[0], "sslmode"), "prefer") != 0;
@@ -201,6 +206,56 @@ troupe_err_t trp_pg_check_sslmode(const PQconninfoOption *url)
     PQconninfoFree(merged[0]);
     PQconninfoFree(merged[1]);
     return err;
+}
+
+troupe_err_t trp_pg_effective_options(const PQconninfoOption *url, PQconninfoOption **ret_options)
+{
+    PQconninfoOption *merged[2];
+    PGconn *failed = nullptr;
+    if (!start_merge(url, merged, &failed)) {
+        const troupe_err_t err = failed != nullptr ? TROUPE_ECONFIG : TROUPE_ENOMEM;
+        PQfinish(failed);
+        return err;
+    }
+
+    PQconninfoFree(merged[1]);
+    *ret_options = merged[0];
+    return TROUPE_OK;
+}
+
+/* libpq's default file of authorities. */
+static void start_default_authorities(char out[PATH_MAX])
+{
+    const char *home = getenv("HOME"); /* NOLINT(concurrency-mt-unsafe): libpq reads it too. */
+    char texts[PATH_MAX];
+    struct passwd user;
+    struct passwd *found = nullptr;
+    if (home == nullptr || home[0] == '\0') {
+        (void)getpwuid_r(geteuid(), &user, texts, sizeof(texts), &found);
+        home = found != nullptr ? found->pw_dir : "";
+    }
+    trp_text_format(out, PATH_MAX, "%s/.postgresql/root.crt", home);
+}
+
+troupe_err_t trp_pg_check_authorities(const PQconninfoOption *effective)
+{
+    /* libpq uses no TLS on a local socket, or beneath GSSAPI's encryption. */
+    const char *host = trp_pg_option(effective, "host");
+    const bool is_socket = strchr("/@", host[0]) != nullptr && trp_pg_option(effective, "hostaddr")[0] == '\0';
+    const bool uses_tls = !is_socket && strcmp(trp_pg_option(effective, "gssencmode"), "require") != 0;
+    if (!uses_tls || !trp_text_matches(trp_pg_option(effective, "sslmode"), "^verify-")) {
+        return TROUPE_OK;
+    }
+
+    char usual[PATH_MAX];
+    const char *path = trp_pg_option(effective, "sslrootcert");
+    if (path[0] == '\0') {
+        start_default_authorities(usual);
+        path = usual;
+    }
+
+    const bool is_system = strcmp(path, "system") == 0 && PQlibVersion() >= START_SYSTEM_AUTHORITIES_VERSION;
+    return is_system || access(path, F_OK) == 0 || errno != ENOENT ? TROUPE_OK : TROUPE_ENOENT;
 }
 
 static PGconn *start_connect(trp_pg_start_t *start, const PQconninfoOption *url)

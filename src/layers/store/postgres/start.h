@@ -52,6 +52,13 @@ void trp_pg_start_destroy(trp_pg_start_t **start_p);
  * network, but may read the service file. */
 troupe_err_t trp_pg_check_sslmode(const PQconninfoOption *url);
 
+/* Merges the URL with the service file and the environment. The caller frees the result. ECONFIG: the service is not
+ * defined, or its file is malformed; ENOMEM. */
+troupe_err_t trp_pg_effective_options(const PQconninfoOption *url, PQconninfoOption **ret_options);
+
+/* ENOENT: the server's certificate must be verified, but the file of authorities does not exist. */
+troupe_err_t trp_pg_check_authorities(const PQconninfoOption *effective);
+
 /* An option's value, or "". `options` may be NULL. */
 const char *trp_pg_option(const PQconninfoOption *options, const char *keyword);
 

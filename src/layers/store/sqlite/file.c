@@ -13,6 +13,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "base/fork.h"
 #include "base/text.h"
 
 /* The bytes that SQLite locks are part of its file format. The node's byte follows them. */
@@ -30,11 +31,12 @@ static int file_lock(int fd, short type, off_t at, off_t size)
     return fcntl(fd, F_OFD_SETLK, &lock) == 0 ? 0 : errno;
 }
 
-/* A forked child shares the description, so closing alone would leave its locks. */
+/* A new child may still share the description, so closing alone could leave its locks. */
 static void file_close(int *fd)
 {
     if (*fd >= 0) {
         (void)file_lock(*fd, F_UNLCK, 0, 0);
+        trp_fork_release(*fd);
         (void)close(*fd);
         *fd = -1;
     }
@@ -51,13 +53,13 @@ void trp_sqlite_file_create(const char *path)
 
 int trp_sqlite_file_open(trp_sqlite_file_t *file, const char *path)
 {
-    file->fd = open(path, O_RDWR | O_CREAT | O_CLOEXEC, FILE_MODE);
+    file->fd = trp_fork_claim(open(path, O_RDWR | O_CREAT | O_CLOEXEC, FILE_MODE));
     return file->fd < 0 ? errno : file_lock(file->fd, F_WRLCK, FILE_NODE_AT, 1);
 }
 
 int trp_sqlite_file_open_to_read(trp_sqlite_file_t *file, const char *path)
 {
-    file->fd = open(path, O_RDONLY | O_CLOEXEC);
+    file->fd = trp_fork_claim(open(path, O_RDONLY | O_CLOEXEC));
     return file->fd < 0 ? errno : file_lock(file->fd, F_RDLCK, FILE_NODE_AT, 1);
 }
 
@@ -65,7 +67,7 @@ int trp_sqlite_file_share(trp_sqlite_file_t *file, const char *path)
 {
     char shm[PATH_MAX];
     trp_text_format(shm, sizeof(shm), "%s-shm", path);
-    file->shm_fd = open(shm, O_RDONLY | O_CLOEXEC);
+    file->shm_fd = trp_fork_claim(open(shm, O_RDONLY | O_CLOEXEC));
     if (file->shm_fd < 0 && errno != ENOENT) { /* A program's own VFS may have no such file. */
         return errno;
     }
@@ -211,7 +213,7 @@ bool trp_sqlite_file_lacks_turn(const trp_sqlite_file_t *file, uint64_t writer, 
 
 static int file_sync(const char *path)
 {
-    const int fd = open(path, O_RDONLY | O_CLOEXEC);
+    const int fd = trp_fork_claim(open(path, O_RDONLY | O_CLOEXEC));
     const int error = fd >= 0 && fsync(fd) == 0 ? 0 : errno;
     if (fd >= 0) {
         (void)close(fd);

@@ -22,7 +22,7 @@ bool trp_dial_queue_has_any(const trp_dial_queue_t *queue)
  * nodes which know the same members do not all dial the same one. */
 trp_dial_t *trp_dial_queue_next(trp_dial_queue_t *queue, trp_random_t *random)
 {
-    trp_node_link_t *next = trp_list_first(&queue->failed);
+    trp_list_link_t *next = trp_list_first(&queue->failed);
     uint64_t best = 0;
     TRP_LIST_FOREACH (at, &queue->fresh) {
         const trp_dial_t *dial = TRP_CONTAINER_OF(at, trp_dial_t, link);

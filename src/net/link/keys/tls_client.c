@@ -7,7 +7,7 @@
 #include "net/link/socket/zmq_calls.h"
 
 typedef struct tls_client_part {
-    trp_node_link_t link; /* In the socket's `held`. */
+    trp_list_link_t link; /* In the socket's `held`. */
     zmq_msg_t part;
     bool has_more;
 } tls_client_part_t;

@@ -35,7 +35,7 @@ static void reorder_entry_count_lost(trp_dispatcher_t *d, const trp_envelope_t *
 
 void trp_reorder_fini(trp_reorder_t *holds, trp_dispatcher_t *d)
 {
-    trp_node_link_t *at = NULL;
+    trp_list_link_t *at = NULL;
     while ((at = trp_list_pop_front(&holds->list)) != NULL) {
         trp_reorder_entry_t *hold = TRP_CONTAINER_OF(at, trp_reorder_entry_t, link);
         reorder_entry_count_lost(d, &hold->envelope, hold->is_first);
@@ -88,7 +88,7 @@ static bool reorder_is_barrier(const trp_envelope_t *envelope)
 
 trp_reorder_entry_t *trp_reorder_match(trp_reorder_t *holds, uint64_t uid, const trp_envelope_t *envelope)
 {
-    for (trp_node_link_t *at = holds->list.head.prev; at != &holds->list.head; at = at->prev) {
+    for (trp_list_link_t *at = holds->list.head.prev; at != &holds->list.head; at = at->prev) {
         trp_reorder_entry_t *hold = TRP_CONTAINER_OF(at, trp_reorder_entry_t, link);
         if (hold->uid == uid && (holds->releasing == 0 || hold->arrival < holds->releasing) &&
             (reorder_is_same_pair(holds, hold, envelope) || reorder_is_barrier(envelope))) {
@@ -113,7 +113,7 @@ troupe_err_t trp_reorder_begin(trp_reorder_t *holds, uint64_t uid, const trp_env
     hold->any_target = reorder_has_any_target(envelope);
     hold->any_sender = reorder_has_any_sender(holds, envelope);
     trp_list_init(&hold->held);
-    trp_node_link_t *next = &holds->list.head;
+    trp_list_link_t *next = &holds->list.head;
     while (next->prev != &holds->list.head &&
            TRP_CONTAINER_OF(next->prev, trp_reorder_entry_t, link)->arrival > hold->arrival) {
         next = next->prev;
@@ -177,7 +177,7 @@ void trp_reorder_add(trp_reorder_t *holds, trp_reorder_entry_t *hold, trp_held_t
     if (held->arrival == 0) {
         held->arrival = ++holds->arrivals;
     }
-    trp_node_link_t *next = &hold->held.head;
+    trp_list_link_t *next = &hold->held.head;
     while (next->prev != &hold->held.head && TRP_CONTAINER_OF(next->prev, trp_held_t, link)->arrival > held->arrival) {
         next = next->prev;
     }

@@ -32,8 +32,8 @@ typedef struct trp_dispatcher trp_dispatcher_t;
 
 /* A held envelope with its body. */
 typedef struct trp_held {
-    trp_node_link_t link;
-    trp_node_link_t placeholder; /* In `placeholders`, if this is a placeholder. */
+    trp_list_link_t link;
+    trp_list_link_t placeholder; /* In `placeholders`, if this is a placeholder. */
     uint64_t uid;                /* The sending link's node. */
     trp_peer_t *peer;            /* The peer that is charged for the memory. Reference. */
     uint64_t arrival;
@@ -46,7 +46,7 @@ typedef struct trp_held {
 } trp_held_t;
 
 typedef struct trp_reorder_entry {
-    trp_node_link_t link;
+    trp_list_link_t link;
     uint64_t uid; /* The sending link's node. */
     uint64_t bulk_id;
     uint64_t arrival;        /* The placeholder's arrival number. */

@@ -17,7 +17,7 @@
 #include "net/link/wire/relay_record.h"
 
 typedef struct trp_hop_frame {
-    trp_node_link_t link;
+    trp_list_link_t link;
     trp_peer_t *hop; /* Reference. */
     uint32_t size, capacity;
     bool is_data;

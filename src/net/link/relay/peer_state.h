@@ -65,7 +65,7 @@ typedef enum trp_standby {
 
 /* A guest's route to a peer without a session (relay/route.h). */
 typedef struct trp_peer_route {
-    trp_node_link_t link; /* In the link's `routes`, from the first search on. */
+    trp_list_link_t link; /* In the link's `routes`, from the first search on. */
     uint64_t via;         /* The server in the states FOUND and INTRODUCED, and otherwise 0. */
     uint64_t asked;       /* The server that was asked last, or 0. */
     uint64_t sent_ns;     /* When the last message left. */

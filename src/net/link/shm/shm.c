@@ -15,6 +15,7 @@
 #include <sys/un.h>
 #include <unistd.h>
 
+#include "base/fork.h"
 #include "base/hash.h"
 #include "base/memory.h"
 #include "base/shared_memory.h"
@@ -42,7 +43,7 @@ typedef struct shm_place {
 } shm_place_t;
 
 struct trp_shm_socket {
-    trp_node_link_t link; /* In `pending`, while `peer` is NULL. */
+    trp_list_link_t link; /* In `pending`, while `peer` is NULL. */
     trp_peer_t *peer;     /* Its session owns the socket. */
     int fd;
     bool is_outbound;
@@ -75,7 +76,7 @@ static socklen_t shm_address(uint64_t uid, struct sockaddr_un *ret_address)
 
 static int shm_new_fd(void)
 {
-    return socket(AF_UNIX, SOCK_SEQPACKET | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
+    return trp_fork_claim(socket(AF_UNIX, SOCK_SEQPACKET | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
 }
 
 /* Another user could keep pages that count towards this user's limits. */
@@ -145,7 +146,7 @@ static void shm_close_socket(trp_link_t *link, trp_shm_socket_t *socket)
 static void shm_limit_pending(trp_link_t *link, uint32_t len_max)
 {
     while (link->shm->pending_len > len_max) {
-        trp_node_link_t *oldest = trp_list_first(&link->shm->pending);
+        trp_list_link_t *oldest = trp_list_first(&link->shm->pending);
         shm_close_socket(link, TRP_CONTAINER_OF(oldest, trp_shm_socket_t, link));
     }
 }
@@ -293,7 +294,7 @@ void trp_shm_check(trp_link_t *link, trp_peer_t *peer)
 static void shm_accept(trp_link_t *link)
 {
     trp_shm_t *shm = link->shm;
-    const int fd = accept4(shm->listener, NULL, NULL, SOCK_NONBLOCK | SOCK_CLOEXEC);
+    const int fd = trp_fork_claim(accept4(shm->listener, NULL, NULL, SOCK_NONBLOCK | SOCK_CLOEXEC));
     if (fd < 0) {
         shm->lacked_descriptors = errno != EAGAIN;
         return;

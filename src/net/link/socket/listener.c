@@ -16,6 +16,7 @@
 
 #include "base/address.h"
 #include "base/assert.h"
+#include "base/fork.h"
 #include "base/text.h"
 
 #define LISTENER_BACKLOG 256
@@ -40,7 +41,7 @@ static troupe_err_t listener_error(int code)
 
 static troupe_err_t listener_listen(const struct addrinfo *info, int *ret_fd)
 {
-    int fd = socket(info->ai_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, IPPROTO_TCP);
+    int fd = trp_fork_claim(socket(info->ai_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, IPPROTO_TCP));
     if (fd < 0) {
         return listener_error(errno);
     }
@@ -90,7 +91,7 @@ static troupe_err_t listener_port(int fd, uint16_t *ret_port)
 /* Duplicates the listening descriptor, and opens the reserve. */
 static troupe_err_t listener_keep(trp_listener_fd_t *listener, int fd)
 {
-    listener->fd = fcntl(fd, F_DUPFD_CLOEXEC, 0);
+    listener->fd = trp_fork_claim(fcntl(fd, F_DUPFD_CLOEXEC, 0));
     listener->reserve = eventfd(0, EFD_CLOEXEC);
     if (listener->fd < 0 || listener->reserve < 0) {
         trp_listener_close(listener);

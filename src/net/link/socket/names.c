@@ -32,7 +32,7 @@ typedef struct names_lookup {
 
 typedef struct names_entry {
     trp_table_entry_t entry; /* By address. */
-    trp_node_link_t link;    /* In `idle`, or in `busy` while a lookup runs. */
+    trp_list_link_t link;    /* In `idle`, or in `busy` while a lookup runs. */
     char address[TRP_LINK_ADDRESS_SIZE_MAX + 1];
     trp_address_list_t cached; /* The last targets that were found, and the last problem. */
     trp_detached_job_t job;
@@ -136,7 +136,7 @@ void trp_link_names_collect(trp_link_names_t *names, uint64_t now)
 {
     names->now = now;
     for (uint32_t left = names->busy_len; left > 0; left--) {
-        trp_node_link_t *first = trp_list_first(&names->busy);
+        trp_list_link_t *first = trp_list_first(&names->busy);
         TRP_ASSERT(first != NULL);
         (void)names_poll(names, TRP_CONTAINER_OF(first, names_entry_t, link), 0);
     }

@@ -39,4 +39,8 @@ trp_tcp_counts_t trp_system_tcp_counts(int fd);
 /* Whether ZeroMQ has read more than `size` bytes from the connection. */
 bool trp_system_has_read(int fd, uint64_t size);
 
+/* Lets a forked child close a connection that ZeroMQ has accepted at, or dialled to, the numeric address `listener`.
+ * ZeroMQ may have closed `fd` since its event, and the program may have got the number, so this checks the address. */
+void trp_system_claim_connection(int fd, const char *listener, bool is_accepted);
+
 #endif

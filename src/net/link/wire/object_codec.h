@@ -12,7 +12,7 @@
 #include <pthread.h>
 #include <stdint.h>
 
-#include <troupe/events.h>
+#include <troupe/monitor.h>
 
 #include "actor/api/memory.h"
 #include "actor/api/message.h"

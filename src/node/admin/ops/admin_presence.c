@@ -3,7 +3,7 @@
 
 /* The operation `presence`: lists or watches the present topics of a pattern. */
 
-#include <troupe/presence.h>
+#include <troupe/topics.h>
 
 #include "node/admin/ops/admin_ops.h"
 #include "pubsub/subscribe/pattern.h"

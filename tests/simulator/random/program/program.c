@@ -27,6 +27,7 @@ uint32_t step_choices(uint32_t kind, uint32_t digit)
         {PROGRAM_NODES, 1, 2, 1, 1, 1},
         {PROGRAM_NODES, 1, 1, 1, 1, 1},
         {PROGRAM_NODES + 1, CROWD_STYLES, PACES, CROWD_SIZES, CROWD_SHAPES, ROUTES},
+        {1, 2, 3, 3, 1, 1},
     };
     return choices[kind - PLAN_READER][digit];
 }
@@ -105,6 +106,8 @@ static void step_run(troupe_node_t *node, void *user)
         MUST(step->choices[STEP_STYLE] ? troupe_node_leave(node) : troupe_node_stop(node, PROGRAM_PATIENCE_MS));
     } else if (step->kind == PLAN_CROWD) {
         crowd_run(step, node);
+    } else if (step->kind == PLAN_SCREEN) {
+        screen_run(step, node);
     } else if (step->kind >= PLAN_WATCHER) {
         (step->kind == PLAN_WATCHER ? watcher_run : step->kind == PLAN_CLIENT ? client_run : feeder_run)(step, node);
     } else if (STEP_TRY(step, troupe_topic_open(node, name, strlen(name), &options, &step->topic))) {

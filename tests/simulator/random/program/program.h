@@ -13,6 +13,7 @@
  *     client   server's node                 1: slow
  *     feeder   source's node
  *     crowd    readers' node   CROWD_*       PACE_*    body size        shape      ROUTE_*
+ *     screen                   1: an inbox   its rate  0: latest; 1: oldest; 2: never_wait
  *
  * The duration of a crowd is the load that it offers, in MiB. If its readers' node is 3, they are on all nodes. */
 
@@ -107,6 +108,7 @@ void server_start(uint32_t host);
 void client_run(step_t *step, troupe_node_t *node);
 void feeder_run(step_t *step, troupe_node_t *node);
 void crowd_run(step_t *step, troupe_node_t *node);
+void screen_run(step_t *step, troupe_node_t *node);
 
 /* As run_plan. */
 void program_run(const plan_t *plan, bool is_verbose, outcome_t *outcome);

@@ -19,7 +19,7 @@
 
 /* The parked entries that wait for one key. None lies outside `first` to `last`. */
 typedef struct trp_parked_queue {
-    trp_node_link_t ready;
+    trp_list_link_t ready;
     uint64_t key;
     uint64_t first;
     uint64_t last;
