@@ -407,12 +407,9 @@ void measure_selection()
 
 int main(int argc, char **argv)
 try {
-    const std::pair<std::string_view, Load> cases[] = {{"json", measure_json},
-                                                       {"typed", measure_typed},
-                                                       {"names", measure_names},
-                                                       {"history", measure_history},
-                                                       {"commands", measure_commands},
-                                                       {"selection", measure_selection}};
+    const std::pair<std::string_view, Load> cases[] = {
+        {"json", measure_json},       {"typed", measure_typed},       {"names", measure_names},
+        {"history", measure_history}, {"commands", measure_commands}, {"selection", measure_selection}};
     const std::string_view wanted = argc > 1 ? argv[1] : "";
     if (argc > 2 || (argc == 2 && !std::ranges::contains(cases | std::views::keys, wanted))) {
         std::println("Usage: troupe-bench-costs [json | typed | names | history | commands | selection]");

@@ -250,7 +250,7 @@ static void encode_enum(encode_t *encoder, const troupe_layout_type_t *type, con
     } else {
         encoder->is_invalid |= encoder->is_json && number != 0;
         (void)trp_text_format(text, sizeof(text), "?%" PRIu32, number);
-        encode_words(encoder, text);
+        encode_put_slowly(encoder, text, strlen(text));
     }
     encode_either(encoder, "\"", "");
 }
@@ -304,7 +304,6 @@ static void encode_elements(encode_t *encoder, const troupe_layout_field_t *fiel
     uint32_t len = trp_field_len(field, message);
     uint32_t shown = encoder->is_json || len < ENCODE_ELEMENTS_MAX ? len : ENCODE_ELEMENTS_MAX;
     const char *element = trp_value_pointer(message + field->offset);
-    char text[32];
     if (encoder->is_json && (element == NULL || !trp_field_check_len(field, len, nullptr))) {
         encoder->is_invalid = true;
         return;
@@ -330,8 +329,9 @@ static void encode_elements(encode_t *encoder, const troupe_layout_field_t *fiel
         encode_value(encoder, &field->type, element + field->value_offset);
     }
     if (shown < len) {
+        char text[32];
         (void)trp_text_format(text, sizeof(text), ", %" PRIu32 " more", len - shown);
-        encode_words(encoder, text);
+        encode_put_slowly(encoder, text, strlen(text));
     }
     encode_words(encoder, is_map ? "}" : "]");
 }

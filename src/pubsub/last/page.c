@@ -3,7 +3,7 @@
 
 #include "pubsub/last/page.h"
 
-#include "pubsub/last/replay.h"
+#include "pubsub/last/fetch.h"
 #include "pubsub/last/values.h"
 #include "pubsub/publish/publish.h"
 #include "pubsub/remote.h"
@@ -25,7 +25,7 @@ static void page_on_end(trp_dispatcher_t *d, void *payload, size_t size)
 {
     trp_pubsub_shard_t *shard = trp_pubsub_shard_of(d);
     if (shard != nullptr) {
-        trp_replay_take_end(shard, &TRP_PAYLOAD(trp_last_page_t, payload, size));
+        trp_fetch_take_end(shard, &TRP_PAYLOAD(trp_last_page_t, payload, size));
     }
 }
 
@@ -66,7 +66,7 @@ static troupe_drop_t page_send(trp_pubsub_shard_t *shard, const trp_last_page_t 
 
     const uint8_t index = (uint8_t)(page->key >> TRP_PAGE_INDEX_SHIFT);
     if (index == shard->d->index) {
-        trp_replay_take_value(shard, topic, &what, token);
+        trp_fetch_take_value(shard, topic, &what, token);
         return TROUPE_DROP_LEN;
     }
 
@@ -179,7 +179,7 @@ static void page_pass_on(trp_pubsub_shard_t *shard, trp_last_page_t *page)
 
 /* ---- receiving ------------------------------------------------------------------------------- */
 
-void trp_page_serve_own(trp_dispatcher_t *d, void *payload, size_t size)
+void trp_last_page_serve_own(trp_dispatcher_t *d, void *payload, size_t size)
 {
     trp_pubsub_shard_t *shard = trp_pubsub_shard_of(d);
     trp_last_page_t page = TRP_PAYLOAD(trp_last_page_t, payload, size);
@@ -202,7 +202,7 @@ static void page_answer(trp_pubsub_shard_t *shard, trp_page_message_t *message)
     }
 }
 
-void trp_page_receive(trp_dispatcher_t *d, uint64_t node, trp_view_t bytes)
+void trp_last_page_receive(trp_dispatcher_t *d, uint64_t node, trp_view_t bytes)
 {
     trp_pubsub_shard_t *shard = trp_pubsub_shard_of(d);
     trp_page_message_t message;

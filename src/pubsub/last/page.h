@@ -18,6 +18,6 @@
 #include "pubsub/shard.h"
 
 /* On the system dispatcher: handles another node's PAGE or END, and ignores other messages. */
-void trp_page_receive(trp_dispatcher_t *d, uint64_t node, trp_view_t bytes);
+void trp_last_page_receive(trp_dispatcher_t *d, uint64_t node, trp_view_t bytes);
 
 #endif

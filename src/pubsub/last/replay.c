@@ -3,9 +3,8 @@
 
 #include "pubsub/last/replay.h"
 
-#include "base/backoff.h"
 #include "base/memory.h"
-#include "pubsub/last/notes.h"
+#include "pubsub/last/fetch.h"
 #include "pubsub/publish/fanout.h"
 
 /* A *round* asks each source for a page, and the sources share its values. It grows while the subscriber keeps up, and
@@ -18,203 +17,14 @@ constexpr uint32_t REPLAY_QUICK_PAUSES_MAX = 5;
 /* Two rounds may wait in a mailbox, and they leave half of its room to other mail. */
 constexpr uint32_t REPLAY_MAILBOX_SHARE = 4;
 
-constexpr uint64_t REPLAY_PAUSE_FIRST_NS = TRP_NS_PER_MS / 2;
-constexpr uint32_t REPLAY_DOUBLINGS_MAX = 6;
 /* An actor that fails on a value asks for that value again at each restart. So its replays back off. */
 constexpr uint64_t REPLAY_REPEAT_FIRST_NS = 100 * TRP_NS_PER_MS;
-/* After a page's END, its values are in a link's queue, perhaps behind many others. They get so many timeouts. */
-constexpr uint32_t REPLAY_TRANSIT_TIMEOUTS = 8;
-
-typedef enum replay_stage : uint8_t {
-    REPLAY_WAITING,
-    REPLAY_PLACING,
-    REPLAY_AWAITING_MEMBERS,
-    REPLAY_CATCHING_UP,
-    REPLAY_LIVE,
-} replay_stage_t;
-
-typedef struct replay_state {
-    trp_notes_t notes;
-    trp_alarm_t alarm;
-    trp_subscription_t *subscription;
-    trp_list_t sources; /* Those that have more to send. */
-    uint64_t token;     /* Its key in the shard's `replays`, and the token of its acknowledgements. */
-    uint64_t tag;
-    uint64_t version;     /* The registry's version that has the subscription. */
-    uint64_t sync_due_ns; /* Until then, the marker waits for the entries of new members. */
-    uint64_t begin_ns;    /* It does not begin before this time. */
-    uint32_t repeats;     /* The replays in a row that were replaced before their marker was read. */
-    uint32_t timeout_ms;
-    uint32_t missed;
-    uint32_t round_len;
-    uint32_t round_end; /* The subscriber's `taken` after the mail that waited when the last round began. */
-    uint32_t pauses;
-    replay_stage_t stage;
-    bool has_new_values; /* Since the last round began. */
-} replay_t;
-
-typedef struct replay_source {
-    trp_list_link_t link;
-    replay_t *replay;
-    uint64_t node; /* 0: this node. */
-    uint32_t cursor;
-    uint32_t timeouts;
-    uint32_t refusals;   /* Pages in a row that have ended where they began. */
-    uint64_t refused_ns; /* The pauses after them. */
-    uint64_t due_ns;     /* When its page is overdue. Without a page, when it may be asked. */
-    bool is_missed;      /* It counts in `missed`. */
-    bool is_given_up;    /* The marker does not wait for it. */
-    struct {
-        uint32_t key; /* 0: no page is open. */
-        uint32_t arrived;
-        uint32_t len; /* This and the cursor are from its END. */
-        uint32_t next_cursor;
-        uint64_t asked_ns;
-        bool has_end;
-    } page;
-} replay_source_t;
-
-static void replay_step(trp_pubsub_shard_t *shard, replay_t *replay);
-
-static replay_t *replay_of(const trp_subscription_t *subscription)
+static trp_replay_t *replay_of(const trp_subscription_t *subscription)
 {
-    return TRP_CONTAINER_OR_NULL(subscription->notes, replay_t, notes);
-}
-
-static uint64_t replay_pause_ns(uint32_t earlier_pauses)
-{
-    return trp_backoff_doubled(REPLAY_PAUSE_FIRST_NS, earlier_pauses, REPLAY_DOUBLINGS_MAX);
-}
-
-/* ---- sources --------------------------------------------------------------------------------- */
-
-static void replay_miss(replay_source_t *source)
-{
-    if (!source->is_missed) {
-        source->is_missed = true;
-        source->replay->missed++;
-    }
-}
-
-static void replay_give_up(replay_source_t *source)
-{
-    replay_miss(source);
-    source->is_given_up = true;
-}
-
-static void replay_close_page(trp_pubsub_shard_t *shard, replay_source_t *source)
-{
-    if (source->page.key != 0) {
-        (void)trp_map_remove(&shard->pages, source->page.key, nullptr);
-    }
-    memset(&source->page, 0, sizeof(source->page));
-    source->due_ns = 0;
-}
-
-static void replay_remove_source(trp_pubsub_shard_t *shard, replay_source_t *source)
-{
-    replay_close_page(shard, source);
-    trp_list_remove(&source->link);
-    trp_free(source);
-}
-
-static void replay_remove_sources(trp_pubsub_shard_t *shard, replay_t *replay)
-{
-    TRP_LIST_FOREACH_SAFE (link, &replay->sources) {
-        replay_remove_source(shard, TRP_CONTAINER_OF(link, replay_source_t, link));
-    }
-}
-
-static void replay_add_source(replay_t *replay, uint64_t node)
-{
-    replay_source_t *source = trp_calloc(1, sizeof(*source));
-    if (source == nullptr) {
-        replay->missed++;
-        return;
-    }
-
-    source->replay = replay;
-    source->node = node;
-    trp_list_push_back(&replay->sources, &source->link);
-}
-
-/* The others are counted with the members that do not acknowledge. */
-static void replay_add_reachable_sources(const trp_pubsub_shard_t *shard, replay_t *replay)
-{
-    replay_add_source(replay, 0);
-    TRP_MAP_FOREACH (entry, &shard->sources) {
-        if (entry->value == TRP_SOURCE_REACHABLE) {
-            replay_add_source(replay, entry->key);
-        }
-    }
-}
-
-/* A source that returns is asked from its start, because its publishes may have been dropped meanwhile. */
-static void replay_change_source(trp_pubsub_shard_t *shard, replay_t *replay, const trp_source_message_t *change)
-{
-    TRP_LIST_FOREACH_SAFE (link, &replay->sources) {
-        replay_source_t *source = TRP_CONTAINER_OF(link, replay_source_t, link);
-        if (source->node != change->node) {
-            continue;
-        }
-        if (change->state != TRP_SOURCE_REACHABLE) {
-            replay_miss(source);
-        }
-        replay_remove_source(shard, source);
-    }
-
-    if (change->state == TRP_SOURCE_REACHABLE) {
-        replay_add_source(replay, change->node);
-    }
-    trp_alarm_set(shard->d, &replay->alarm, shard->d->now);
-}
-
-void trp_replay_source_changed(trp_dispatcher_t *d, void *payload, size_t size)
-{
-    const trp_source_message_t change = TRP_PAYLOAD(trp_source_message_t, payload, size);
-    trp_pubsub_shard_t *shard = trp_pubsub_shard_of(d);
-    if (shard == nullptr) {
-        return;
-    }
-
-    if (change.state == TRP_SOURCE_GONE) {
-        (void)trp_map_remove(&shard->sources, change.node, nullptr);
-    } else if (trp_map_put(&shard->sources, change.node, change.state) != TROUPE_OK) {
-        TRP_LOG(shard->pubsub->options.log, TROUPE_LOG_PUBSUB, TROUPE_LOG_ERROR, "registry.entry_lost",
-                "owner=%llx error=%s", (unsigned long long)change.node, troupe_err_name(TROUPE_ENOMEM));
-    }
-
-    TRP_MAP_FOREACH (entry, &shard->replays) {
-        replay_t *replay = (replay_t *)(uintptr_t)entry->value;
-        if (replay->stage >= REPLAY_AWAITING_MEMBERS) {
-            replay_change_source(shard, replay, &change);
-        }
-    }
+    return TRP_CONTAINER_OR_NULL(subscription->notes, trp_replay_t, notes);
 }
 
 /* ---- pages ----------------------------------------------------------------------------------- */
-
-/* Each value that arrives renews the timeout, so it runs only while the source is silent. */
-static void replay_renew_timeout(const trp_pubsub_shard_t *shard, replay_source_t *source)
-{
-    const uint32_t factor = source->page.has_end ? REPLAY_TRANSIT_TIMEOUTS : 1;
-    const uint64_t timeout_ns = factor * trp_clock_from_ms(source->replay->timeout_ms);
-    source->due_ns = shard->d->now + trp_backoff_doubled(timeout_ns, source->timeouts, REPLAY_DOUBLINGS_MAX);
-}
-
-/* The source could not serve a page yet. It is asked again after a pause. */
-static void replay_defer(trp_pubsub_shard_t *shard, replay_source_t *source)
-{
-    const uint64_t pause_ns = replay_pause_ns(source->refusals);
-    replay_close_page(shard, source);
-    source->due_ns = shard->d->now + pause_ns;
-    source->refusals++;
-    source->refused_ns += pause_ns;
-
-    if (source->refused_ns > trp_clock_from_ms(source->replay->timeout_ms)) {
-        replay_give_up(source);
-    }
-}
 
 static uint32_t replay_next_key(trp_pubsub_shard_t *shard)
 {
@@ -238,7 +48,8 @@ static troupe_err_t replay_send_page(trp_pubsub_shard_t *shard, trp_last_page_t 
     }
 
     page.name = trp_intern_ref(&shard->pubsub->names, page.name);
-    const troupe_err_t err = trp_dispatcher_post(shard->d, shard->d->index, trp_page_serve_own, &page, sizeof(page));
+    const troupe_err_t err =
+        trp_dispatcher_post(shard->d, shard->d->index, trp_last_page_serve_own, &page, sizeof(page));
     if (err != TROUPE_OK) {
         trp_intern_unref(&shard->pubsub->names, &page.name);
     }
@@ -246,103 +57,26 @@ static troupe_err_t replay_send_page(trp_pubsub_shard_t *shard, trp_last_page_t 
 }
 
 /* `page` has the name and the bounds. */
-static void replay_ask(trp_pubsub_shard_t *shard, replay_source_t *source, trp_last_page_t page)
+static void replay_ask(trp_pubsub_shard_t *shard, trp_replay_source_t *source, trp_last_page_t page)
 {
     page.node = source->node;
     page.key = replay_next_key(shard);
     page.cursor = source->cursor;
     source->page.key = page.key;
     source->page.asked_ns = shard->d->now;
-    replay_renew_timeout(shard, source);
+    trp_fetch_renew_timeout(shard, source);
 
     if (trp_map_put(&shard->pages, page.key, (uintptr_t)source) != TROUPE_OK ||
         replay_send_page(shard, page, source->replay->version) != TROUPE_OK) {
-        replay_defer(shard, source);
+        trp_fetch_defer(shard, source);
     }
-}
-
-static void replay_finish_page(trp_pubsub_shard_t *shard, replay_source_t *source)
-{
-    replay_t *replay = source->replay;
-    if (!source->page.has_end || source->page.arrived < source->page.len) {
-        return;
-    }
-
-    if (source->page.next_cursor == TRP_PAGE_CURSOR_END) {
-        replay_remove_source(shard, source);
-    } else if (source->page.next_cursor == source->cursor) {
-        replay_defer(shard, source);
-    } else {
-        source->cursor = source->page.next_cursor;
-        source->refusals = 0;
-        source->refused_ns = 0;
-        replay_close_page(shard, source);
-    }
-    replay_step(shard, replay);
-}
-
-static replay_source_t *replay_find_page(const trp_pubsub_shard_t *shard, uint32_t key)
-{
-    return key != 0 ? trp_map_get(&shard->pages, key) : nullptr;
-}
-
-static void replay_count_value(trp_pubsub_shard_t *shard, replay_source_t *source, bool is_missed)
-{
-    if (is_missed) {
-        replay_miss(source);
-    }
-    source->page.arrived++;
-    source->replay->has_new_values = true;
-    replay_renew_timeout(shard, source);
-    replay_finish_page(shard, source);
-}
-
-void trp_replay_take_value(trp_pubsub_shard_t *shard, const trp_route_cache_topic_t *topic,
-                           const trp_publication_t *what, uint64_t token)
-{
-    replay_source_t *source = replay_find_page(shard, trp_page_token_key(token));
-    if (source == nullptr) {
-        return;
-    }
-
-    replay_t *replay = source->replay;
-    bool is_missed = false;
-    if (trp_notes_take_value(&replay->notes, topic, what, source->page.asked_ns, trp_page_token_age_ns(token))) {
-        is_missed = !trp_fanout_value(shard, topic, replay->subscription, what);
-    }
-    replay_count_value(shard, source, is_missed);
-}
-
-void trp_replay_miss_value(trp_pubsub_shard_t *shard, uint64_t token)
-{
-    replay_source_t *source = replay_find_page(shard, trp_page_token_key(token));
-    if (source != nullptr) {
-        replay_count_value(shard, source, true);
-    }
-}
-
-void trp_replay_take_end(trp_pubsub_shard_t *shard, const trp_last_page_t *end)
-{
-    replay_source_t *source = replay_find_page(shard, end->key);
-    if (source == nullptr || source->node != end->node) {
-        return;
-    }
-
-    if (end->lacks_value) {
-        replay_miss(source);
-    }
-    source->page.has_end = true;
-    source->page.len = end->len;
-    source->page.next_cursor = end->cursor;
-    replay_renew_timeout(shard, source);
-    replay_finish_page(shard, source);
 }
 
 /* ---- rounds ---------------------------------------------------------------------------------- */
 
 /* Returns the bounds of each page of the next round. */
-static trp_last_page_t replay_plan_round(const trp_pubsub_shard_t *shard, replay_t *replay, const troupe_actor_t *cell,
-                                         uint32_t sources)
+static trp_last_page_t replay_plan_round(const trp_pubsub_shard_t *shard, trp_replay_t *replay,
+                                         const troupe_actor_t *cell, uint32_t sources)
 {
     const trp_subscription_t *subscription = replay->subscription;
     trp_mailbox_room_t room = trp_mailbox_room(cell);
@@ -366,14 +100,14 @@ static trp_last_page_t replay_plan_round(const trp_pubsub_shard_t *shard, replay
                              .size_max = (uint32_t)trp_max(size / sources, 1)};
 }
 
-static bool replay_may_ask(const trp_pubsub_shard_t *shard, const replay_source_t *source)
+static bool replay_may_ask(const trp_pubsub_shard_t *shard, const trp_replay_source_t *source)
 {
     return source->page.key == 0 && shard->d->now >= source->due_ns;
 }
 
 /* Begins a round if the subscriber has taken the values of the last but one. So it has work while a page is on its way.
  * False: the subscriber is behind. */
-static bool replay_ask_round(trp_pubsub_shard_t *shard, replay_t *replay, uint32_t sources)
+static bool replay_ask_round(trp_pubsub_shard_t *shard, trp_replay_t *replay, uint32_t sources)
 {
     const troupe_actor_t *cell = trp_cell_find(shard->d, replay->subscription->actor);
     if (cell == nullptr) {
@@ -389,7 +123,7 @@ static bool replay_ask_round(trp_pubsub_shard_t *shard, replay_t *replay, uint32
     replay->pauses = 0;
 
     TRP_LIST_FOREACH (link, &replay->sources) {
-        replay_source_t *source = TRP_CONTAINER_OF(link, replay_source_t, link);
+        trp_replay_source_t *source = TRP_CONTAINER_OF(link, trp_replay_source_t, link);
         if (replay_may_ask(shard, source)) {
             replay_ask(shard, source, page);
         }
@@ -398,16 +132,16 @@ static bool replay_ask_round(trp_pubsub_shard_t *shard, replay_t *replay, uint32
 }
 
 /* Repeats overdue pages, and asks for further ones. False: the subscriber is behind. */
-static bool replay_fetch(trp_pubsub_shard_t *shard, replay_t *replay)
+static bool replay_fetch(trp_pubsub_shard_t *shard, trp_replay_t *replay)
 {
     uint32_t sources = 0;
     bool may_ask = false;
     TRP_LIST_FOREACH (link, &replay->sources) {
-        replay_source_t *source = TRP_CONTAINER_OF(link, replay_source_t, link);
+        trp_replay_source_t *source = TRP_CONTAINER_OF(link, trp_replay_source_t, link);
         if (source->page.key != 0 && shard->d->now >= source->due_ns) {
             source->timeouts++;
-            replay_give_up(source);
-            replay_close_page(shard, source);
+            trp_fetch_give_up(source);
+            trp_fetch_close_page(shard, source);
         }
         may_ask = may_ask || replay_may_ask(shard, source);
         sources++;
@@ -419,7 +153,7 @@ static bool replay_fetch(trp_pubsub_shard_t *shard, replay_t *replay)
 /* ---- stages ---------------------------------------------------------------------------------- */
 
 /* Asks the mediator to say when the subscription is in effect on this node, or on all members. */
-static troupe_err_t replay_await(trp_pubsub_shard_t *shard, const replay_t *replay, bool is_cluster)
+static troupe_err_t replay_await(trp_pubsub_shard_t *shard, const trp_replay_t *replay, bool is_cluster)
 {
     const trp_place_message_t request = {
         .token = replay->token, .timeout_ms = replay->timeout_ms, .cache = shard->d->index, .is_cluster = is_cluster};
@@ -428,7 +162,7 @@ static troupe_err_t replay_await(trp_pubsub_shard_t *shard, const replay_t *repl
 }
 
 /* Gives the replay a new token, so that it ignores the answers to an earlier beginning. */
-static troupe_err_t replay_renew_token(trp_pubsub_shard_t *shard, replay_t *replay)
+static troupe_err_t replay_renew_token(trp_pubsub_shard_t *shard, trp_replay_t *replay)
 {
     shard->next_token++;
     TROUPE_TRY(trp_map_put(&shard->replays, shard->next_token, (uintptr_t)replay));
@@ -440,7 +174,7 @@ static troupe_err_t replay_renew_token(trp_pubsub_shard_t *shard, replay_t *repl
 }
 
 /* False: it must be tried again. A node outside its cluster would know no source. */
-static bool replay_place(trp_pubsub_shard_t *shard, replay_t *replay)
+static bool replay_place(trp_pubsub_shard_t *shard, trp_replay_t *replay)
 {
     if (shard->d->now < replay->begin_ns || atomic_load(&shard->pubsub->is_joining) || trp_send_is_away(shard->d)) {
         return false;
@@ -449,15 +183,15 @@ static bool replay_place(trp_pubsub_shard_t *shard, replay_t *replay)
         return false;
     }
 
-    replay->stage = REPLAY_PLACING;
+    replay->stage = TRP_REPLAY_PLACING;
     return true;
 }
 
 /* Sends the marker once no source is awaited. False: it must be tried again. */
-static bool replay_catch_up(trp_pubsub_shard_t *shard, replay_t *replay)
+static bool replay_catch_up(trp_pubsub_shard_t *shard, trp_replay_t *replay)
 {
     TRP_LIST_FOREACH (link, &replay->sources) {
-        if (!TRP_CONTAINER_OF(link, replay_source_t, link)->is_given_up) {
+        if (!TRP_CONTAINER_OF(link, trp_replay_source_t, link)->is_given_up) {
             return true;
         }
     }
@@ -474,12 +208,12 @@ static bool replay_catch_up(trp_pubsub_shard_t *shard, replay_t *replay)
     if (trp_caught_up_send(shard->d, subscription->actor, &marker) != TROUPE_OK) {
         return false;
     }
-    replay->stage = REPLAY_LIVE;
+    replay->stage = TRP_REPLAY_LIVE;
     return true;
 }
 
 /* Does all that can be done now, and sets the alarm for the rest. */
-static void replay_step(trp_pubsub_shard_t *shard, replay_t *replay)
+static void replay_step(trp_pubsub_shard_t *shard, trp_replay_t *replay)
 {
     trp_dispatcher_t *d = shard->d;
     trp_alarm_cancel(d, &replay->alarm);
@@ -488,18 +222,18 @@ static void replay_step(trp_pubsub_shard_t *shard, replay_t *replay)
     }
 
     const uint64_t now = trp_dispatcher_now_exact(d);
-    bool must_pause = replay->stage == REPLAY_WAITING ? !replay_place(shard, replay) : !replay_fetch(shard, replay);
-    if (replay->stage == REPLAY_CATCHING_UP && !replay_catch_up(shard, replay)) {
+    bool must_pause = replay->stage == TRP_REPLAY_WAITING ? !replay_place(shard, replay) : !replay_fetch(shard, replay);
+    if (replay->stage == TRP_REPLAY_CATCHING_UP && !replay_catch_up(shard, replay)) {
         must_pause = true;
     }
 
     uint64_t next_ns = UINT64_MAX;
     if (must_pause) {
-        next_ns = now + replay_pause_ns(replay->pauses);
+        next_ns = now + trp_replay_pause_ns(replay->pauses);
         replay->pauses++;
     }
     TRP_LIST_FOREACH (link, &replay->sources) {
-        const uint64_t due_ns = TRP_CONTAINER_OF(link, replay_source_t, link)->due_ns;
+        const uint64_t due_ns = TRP_CONTAINER_OF(link, trp_replay_source_t, link)->due_ns;
         if (due_ns > now) {
             next_ns = trp_min(next_ns, due_ns);
         }
@@ -511,19 +245,19 @@ static void replay_step(trp_pubsub_shard_t *shard, replay_t *replay)
 
 static void replay_on_alarm(trp_dispatcher_t *d, trp_alarm_t *alarm)
 {
-    replay_step(trp_pubsub_shard_of(d), TRP_CONTAINER_OF(alarm, replay_t, alarm));
+    replay_step(trp_pubsub_shard_of(d), TRP_CONTAINER_OF(alarm, trp_replay_t, alarm));
 }
 
 /* The subscription is in effect on this node, and all notices of an outage are in its subscriber's mailbox. */
-static void replay_start_asking(trp_pubsub_shard_t *shard, replay_t *replay, const trp_acked_message_t *acked)
+static void replay_start_asking(trp_pubsub_shard_t *shard, trp_replay_t *replay, const trp_acked_message_t *acked)
 {
     if (acked->error != TROUPE_OK || replay_await(shard, replay, true) != TROUPE_OK) {
-        replay->stage = REPLAY_WAITING;
+        replay->stage = TRP_REPLAY_WAITING;
         return;
     }
 
     const troupe_actor_t *cell = trp_cell_find(shard->d, replay->subscription->actor);
-    replay->stage = REPLAY_AWAITING_MEMBERS;
+    replay->stage = TRP_REPLAY_AWAITING_MEMBERS;
     replay->version = acked->version;
     replay->sync_due_ns = shard->d->now + trp_clock_from_ms(replay->timeout_ms);
     replay->round_len = REPLAY_ROUND_LEN_FIRST;
@@ -533,21 +267,21 @@ static void replay_start_asking(trp_pubsub_shard_t *shard, replay_t *replay, con
 
     /* No value may take the place of a message that waits ahead of such a notice. */
     trp_subscription_renew_mail_key(replay->subscription);
-    replay_add_reachable_sources(shard, replay);
+    trp_fetch_add_reachable_sources(shard, replay);
 }
 
 void trp_replay_take_ack(trp_pubsub_shard_t *shard, const trp_acked_message_t *acked)
 {
-    replay_t *replay = trp_map_get(&shard->replays, acked->token);
+    trp_replay_t *replay = trp_map_get(&shard->replays, acked->token);
     if (replay == nullptr) {
         return;
     }
 
-    if (replay->stage == REPLAY_PLACING) {
+    if (replay->stage == TRP_REPLAY_PLACING) {
         replay_start_asking(shard, replay, acked);
-    } else if (replay->stage == REPLAY_AWAITING_MEMBERS) {
+    } else if (replay->stage == TRP_REPLAY_AWAITING_MEMBERS) {
         /* A member that is silent or out of reach may have become a source meanwhile. */
-        replay->stage = REPLAY_CATCHING_UP;
+        replay->stage = TRP_REPLAY_CATCHING_UP;
         replay->missed += acked->members - acked->nodes + (acked->error == TROUPE_ENOMEM);
     }
     replay_step(shard, replay);
@@ -556,17 +290,17 @@ void trp_replay_take_ack(trp_pubsub_shard_t *shard, const trp_acked_message_t *a
 /* ---- life ------------------------------------------------------------------------------------ */
 
 /* The subscriber may have lost or emptied its view, so it gets all values again. */
-static void replay_reset(trp_pubsub_shard_t *shard, replay_t *replay)
+static void replay_reset(trp_pubsub_shard_t *shard, trp_replay_t *replay)
 {
-    replay_remove_sources(shard, replay);
+    trp_fetch_remove_sources(shard, replay);
     trp_notes_clear(&replay->notes);
-    replay->stage = REPLAY_WAITING;
+    replay->stage = TRP_REPLAY_WAITING;
     replay->pauses = 0;
 }
 
 static troupe_err_t replay_create(trp_pubsub_shard_t *shard, trp_subscription_t *subscription)
 {
-    replay_t *replay = trp_calloc(1, sizeof(*replay));
+    trp_replay_t *replay = trp_calloc(1, sizeof(*replay));
     if (replay == nullptr || replay_renew_token(shard, replay) != TROUPE_OK) {
         trp_free(replay);
         return TROUPE_ENOMEM;
@@ -580,14 +314,14 @@ static troupe_err_t replay_create(trp_pubsub_shard_t *shard, trp_subscription_t 
 }
 
 /* The subscriber asks again, as after a restart. It would take an unread marker for that of its new replay. */
-static void replay_replace(const trp_pubsub_shard_t *shard, replay_t *replay, troupe_actor_t *cell)
+static void replay_replace(const trp_pubsub_shard_t *shard, trp_replay_t *replay, troupe_actor_t *cell)
 {
     const bool was_unread = trp_caught_up_withdraw(cell, trp_atom_view(replay->subscription->name), replay->tag);
-    if (replay->stage == REPLAY_LIVE && !was_unread) {
+    if (replay->stage == TRP_REPLAY_LIVE && !was_unread) {
         replay->repeats = 0;
-    } else if (replay->stage >= REPLAY_AWAITING_MEMBERS) {
+    } else if (replay->stage >= TRP_REPLAY_AWAITING_MEMBERS) {
         replay->begin_ns =
-            shard->d->now + trp_backoff_doubled(REPLAY_REPEAT_FIRST_NS, replay->repeats, REPLAY_DOUBLINGS_MAX);
+            shard->d->now + trp_backoff_doubled(REPLAY_REPEAT_FIRST_NS, replay->repeats, TRP_REPLAY_DOUBLINGS_MAX);
         replay->repeats++;
     }
 }
@@ -603,7 +337,7 @@ troupe_err_t trp_replay_begin(trp_pubsub_shard_t *shard, trp_subscription_t *sub
         replay_replace(shard, replay_of(subscription), cell);
     }
 
-    replay_t *replay = replay_of(subscription);
+    trp_replay_t *replay = replay_of(subscription);
     replay_reset(shard, replay);
     replay->tag = tag;
     replay->timeout_ms = timeout_ms;
@@ -621,7 +355,7 @@ void trp_replay_wake(trp_pubsub_shard_t *shard, trp_subscription_t *subscription
     }
 }
 
-static void replay_free(trp_pubsub_shard_t *shard, replay_t *replay)
+static void replay_free(trp_pubsub_shard_t *shard, trp_replay_t *replay)
 {
     replay_reset(shard, replay);
     trp_alarm_cancel(shard->d, &replay->alarm);
@@ -631,7 +365,7 @@ static void replay_free(trp_pubsub_shard_t *shard, replay_t *replay)
 
 void trp_replay_end(trp_pubsub_shard_t *shard, trp_subscription_t *subscription)
 {
-    replay_t *replay = replay_of(subscription);
+    trp_replay_t *replay = replay_of(subscription);
     if (replay != nullptr) {
         (void)trp_map_remove(&shard->replays, replay->token, nullptr);
         replay_free(shard, replay);
@@ -641,7 +375,7 @@ void trp_replay_end(trp_pubsub_shard_t *shard, trp_subscription_t *subscription)
 void trp_replay_restart_all(trp_pubsub_shard_t *shard)
 {
     TRP_MAP_FOREACH (entry, &shard->replays) {
-        replay_t *replay = (replay_t *)(uintptr_t)entry->value;
+        trp_replay_t *replay = (trp_replay_t *)(uintptr_t)entry->value;
         replay_reset(shard, replay);
         trp_alarm_set(shard->d, &replay->alarm, shard->d->now);
     }
@@ -650,7 +384,7 @@ void trp_replay_restart_all(trp_pubsub_shard_t *shard)
 void trp_replay_fini(trp_pubsub_shard_t *shard)
 {
     TRP_MAP_FOREACH (entry, &shard->replays) {
-        replay_free(shard, (replay_t *)(uintptr_t)entry->value);
+        replay_free(shard, (trp_replay_t *)(uintptr_t)entry->value);
     }
     trp_map_fini(&shard->replays);
     trp_map_fini(&shard->pages);

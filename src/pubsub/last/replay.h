@@ -13,8 +13,7 @@
 #ifndef TROUPE_PUBSUB_LAST_REPLAY_H
 #define TROUPE_PUBSUB_LAST_REPLAY_H
 
-#include "pubsub/last/page_codec.h"
-#include "pubsub/publish/outgoing.h"
+#include "pubsub/shard.h"
 #include "pubsub/tasks.h"
 
 /* Gives the subscription a replay, or begins its replay anew. `tag` comes back in the marker. ENOMEM. */
@@ -28,12 +27,7 @@ void trp_replay_end(trp_pubsub_shard_t *shard, trp_subscription_t *subscription)
 void trp_replay_restart_all(trp_pubsub_shard_t *shard);
 void trp_replay_fini(trp_pubsub_shard_t *shard);
 
-/* These ignore a token or a key that no replay of this dispatcher waits for. */
+/* Ignores a token that no replay of this dispatcher waits for. */
 void trp_replay_take_ack(trp_pubsub_shard_t *shard, const trp_acked_message_t *acked);
-void trp_replay_take_value(trp_pubsub_shard_t *shard, const trp_route_cache_topic_t *topic,
-                           const trp_publication_t *what, uint64_t token);
-/* The value has arrived, but was dropped. */
-void trp_replay_miss_value(trp_pubsub_shard_t *shard, uint64_t token);
-void trp_replay_take_end(trp_pubsub_shard_t *shard, const trp_last_page_t *end);
 
 #endif

@@ -3,7 +3,7 @@
 
 #include "pubsub/last/sources.h"
 
-void trp_sources_announce(trp_last_sources_t *sources, trp_registry_t *registry, uint64_t now)
+void trp_last_sources_announce(trp_last_sources_t *sources, trp_registry_t *registry, uint64_t now)
 {
     const uint8_t path[] = {TRP_SOURCES_PATH};
     const trp_atom_t *name = nullptr;
@@ -23,7 +23,7 @@ static void sources_tell(trp_dispatcher_t *d, uint64_t uid, trp_source_state_t s
 {
     const trp_source_message_t change = {.node = uid, .state = state};
     for (uint32_t i = 0; i < d->runtime->len; i++) {
-        (void)trp_dispatcher_post(d, i, trp_replay_source_changed, &change, sizeof(change));
+        (void)trp_dispatcher_post(d, i, trp_fetch_source_changed, &change, sizeof(change));
     }
 }
 
@@ -49,22 +49,22 @@ static trp_source_state_t sources_state(bool is_reachable)
     return is_reachable ? TRP_SOURCE_REACHABLE : TRP_SOURCE_UNREACHABLE;
 }
 
-troupe_err_t trp_sources_set(trp_last_sources_t *sources, const trp_registry_t *registry, trp_dispatcher_t *d,
-                             uint64_t uid, bool has_entry)
+troupe_err_t trp_last_sources_set(trp_last_sources_t *sources, const trp_registry_t *registry, trp_dispatcher_t *d,
+                                  uint64_t uid, bool has_entry)
 {
     const trp_registry_peer_t *peer = trp_registry_peer(registry, uid);
     return sources_change(sources, d, uid,
                           has_entry && peer != nullptr ? sources_state(peer->is_reachable) : TRP_SOURCE_GONE);
 }
 
-void trp_sources_set_reachable(trp_last_sources_t *sources, trp_dispatcher_t *d, uint64_t uid, bool is_reachable)
+void trp_last_sources_set_reachable(trp_last_sources_t *sources, trp_dispatcher_t *d, uint64_t uid, bool is_reachable)
 {
     if (trp_map_find(&sources->states, uid) != nullptr) {
         (void)sources_change(sources, d, uid, sources_state(is_reachable)); /* A known key needs no memory. */
     }
 }
 
-void trp_sources_repeat(const trp_last_sources_t *sources, trp_dispatcher_t *d, uint64_t uid)
+void trp_last_sources_repeat(const trp_last_sources_t *sources, trp_dispatcher_t *d, uint64_t uid)
 {
     const uint64_t *state = trp_map_find(&sources->states, uid);
     if (state != nullptr && *state == TRP_SOURCE_REACHABLE) {

@@ -21,21 +21,21 @@ typedef struct trp_last_sources {
     bool must_announce; /* This node is a source, but may lack its entry. */
 } trp_last_sources_t;
 
-static inline bool trp_sources_is_entry(const trp_atom_t *name)
+static inline bool trp_last_sources_is_entry(const trp_atom_t *name)
 {
     return name->space == TRP_SPACE_PATH && name->size == 1 && name->bytes[0] == TRP_SOURCES_PATH;
 }
 
 /* Makes this node's entry if `must_announce` is set. Without memory, the flag stays. */
-void trp_sources_announce(trp_last_sources_t *sources, trp_registry_t *registry, uint64_t now);
+void trp_last_sources_announce(trp_last_sources_t *sources, trp_registry_t *registry, uint64_t now);
 
 /* Another node's entry has come or gone. ENOMEM. */
-troupe_err_t trp_sources_set(trp_last_sources_t *sources, const trp_registry_t *registry, trp_dispatcher_t *d,
-                             uint64_t uid, bool has_entry);
+troupe_err_t trp_last_sources_set(trp_last_sources_t *sources, const trp_registry_t *registry, trp_dispatcher_t *d,
+                                  uint64_t uid, bool has_entry);
 
 /* The next two ignore a node that is no source. */
-void trp_sources_set_reachable(trp_last_sources_t *sources, trp_dispatcher_t *d, uint64_t uid, bool is_reachable);
+void trp_last_sources_set_reachable(trp_last_sources_t *sources, trp_dispatcher_t *d, uint64_t uid, bool is_reachable);
 /* Makes all replays ask the node again. */
-void trp_sources_repeat(const trp_last_sources_t *sources, trp_dispatcher_t *d, uint64_t uid);
+void trp_last_sources_repeat(const trp_last_sources_t *sources, trp_dispatcher_t *d, uint64_t uid);
 
 #endif
