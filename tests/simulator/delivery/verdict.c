@@ -140,13 +140,27 @@ static bool verdict_allows_drop(troupe_drop_t reason)
            reason == TROUPE_DROP_LATE_REPLY || reason == TROUPE_DROP_TIMER_CANCELLED;
 }
 
+static bool has_lost_messages(const cell_life_t *sender)
+{
+    for (uint32_t i = 0; i < cell_run.messages_len; i++) {
+        const cell_message_t *message = &cell_run.messages[i];
+        if (message->sender == sender && message->result == TROUPE_OK && message->arrivals == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static const char *verdict_on_life(const cell_life_t *life)
 {
     const cell_t *cell = &cell_run.cell;
     const uint32_t host = life->process->host;
     const bool is_last_worker = cell->what == WHAT_SOLE_JOB && life->process->receives && life->process->closes_first;
+    /* Jobs that were on their way to the last worker are lost on their sender's node, whose stop must say so. */
+    const bool has_lost_jobs =
+        cell->what == WHAT_SOLE_JOB && cell->when == WHEN_CLOSES_FIRST && lacks_receiver() && has_lost_messages(life);
     const bool lacks_database = cell->when == WHEN_LEAVES_WITHOUT_DATABASE && host == 1;
-    if (life->stop_error != TROUPE_OK && !is_last_worker && !lacks_database) {
+    if (life->stop_error != TROUPE_OK && !is_last_worker && !has_lost_jobs && !lacks_database) {
         (void)snprintf(problem, sizeof(problem), "a stop fails: %s, on host %u", troupe_err_name(life->stop_error),
                        host);
         return problem;
