@@ -17,7 +17,8 @@ troupe_err_t trp_node_shut_down(trp_node_t *node, uint32_t timeout_ms);
 void trp_node_lose_servers(trp_node_t *node, trp_dispatcher_t *d);
 
 /* The first step of a stop or a leave. A job may need all of its node, so nothing ends before the jobs have. Only a
- * timeout that the program has chosen bounds this wait. ECANCELED: a stop takes over from the leave. */
+ * timeout that the program has chosen bounds this wait. ETIMEOUT: a job is still running; ECANCELED: a stop takes over
+ * from the leave. */
 troupe_err_t trp_node_finish_jobs(trp_node_t *node, uint32_t timeout_ms);
 
 /* Call this before a stop that a signal has asked for. A deploy must not fail for what the log has reported, perhaps months

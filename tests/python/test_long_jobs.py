@@ -79,6 +79,47 @@ def a_second_signal_ends_a_worker_that_waits_for_its_job() -> None:
 
 
 @case
+def a_sigterm_that_arrives_twice_counts_once() -> None:
+    """The worker repeats the signal itself, so that a busy machine cannot delay the second one."""
+    with join() as node:
+        for index, start in enumerate(("node.run()", "asyncio.run(troupe.aio.Node.run(node))")):
+            node.append(topic := f"twice{index}", "")
+            worker = script(f"""
+                import os, signal
+                def job(entry):
+                    while signal.getsignal(signal.SIGTERM) == signal.SIG_DFL:
+                        time.sleep(0.01)
+                    os.kill(os.getpid(), signal.SIGTERM)
+                    while not node._is_closing:
+                        time.sleep(0.01)
+                    print("finished")
+                with troupe.Node(seeds=SEED) as node:
+                    node.consume({topic!r}, "c", job)
+                    {start}
+                    signal.raise_signal(signal.SIGTERM)""")
+            assert worker.stdout.read() == "finished\n" and worker.wait() == 0
+
+
+@case
+def a_job_sees_followed_values_while_its_node_closes() -> None:
+    begun, values, seen = threading.Event(), queue.Queue(), []
+
+    def job(_: troupe.Entry) -> None:
+        begun.set()
+        eventually(lambda: any("node.stop_waits_for_jobs" in problem for problem in node._problems.copy()))
+        for value in "a", "b", "c":
+            other.append("limits", value)
+            seen.append(values.get(timeout=PATIENCE).text)
+
+    with join() as other, join() as node:
+        node.follow("limits", values.put)
+        node.append("followed", "")
+        node.consume("followed", "c", job)
+        assert begun.wait(PATIENCE)
+    assert seen == ["a", "b", "c"]
+
+
+@case
 async def jobs_outlast_their_leases_and_a_close_even_after_an_outage() -> None:
     def job(entry: troupe.Entry) -> None:
         begun.put(entry.text)

@@ -222,7 +222,7 @@ static void a_default_stop_waits_for_a_hung_job_only_until_its_chosen_timeout(vo
     work_add((job_t){.ms = 100000}, 1);
     start(GUEST, THREAD);
     const uint64_t begin_ms = work_now_ms();
-    CHECK_OK(troupe_node_stop(stage_node(GUEST), TROUPE_STOP_DEFAULT));
+    CHECK_ERR(troupe_node_stop(stage_node(GUEST), TROUPE_STOP_DEFAULT), TROUPE_ETIMEOUT);
     CHECK_LE_U64(work_now_ms() - begin_ms, 22000);
     stage_sleep(100000);
     stage_end();
@@ -257,7 +257,7 @@ static void a_chosen_stop_gives_a_hung_job_its_time_only_once(void)
     work_add((job_t){.ms = 100000}, 1);
     start(GUEST, THREAD);
     const uint64_t begin_ms = work_now_ms();
-    CHECK_OK(troupe_node_stop(stage_node(GUEST), 10000));
+    CHECK_ERR(troupe_node_stop(stage_node(GUEST), 10000), TROUPE_ETIMEOUT);
     CHECK_LE_U64(work_now_ms() - begin_ms, 10500);
     stage_sleep(100000);
     stage_end();

@@ -13,6 +13,8 @@ enum { SERVER, GUEST, NODES };
 static struct consumers_scene {
     uint32_t job_ms;
     uint32_t batch_len;
+    uint32_t ack_timeout_ms;
+    uint64_t followed_seq;
     bool stops_in_job;
     troupe_ref_t next_stage; /* Each job ends with a tell to this actor, if there is one. */
     uint32_t stop_callback_ms;
@@ -49,7 +51,8 @@ static troupe_err_t handle(const troupe_entry_t *entry, void *node)
 
 static void consume(troupe_node_t *node, void *user TRP_UNUSED)
 {
-    const troupe_consumer_options_t options = {sizeof(options), "orders", "shipping", .batch_len = scene.batch_len};
+    const troupe_consumer_options_t options = {sizeof(options), "orders", "shipping", .batch_len = scene.batch_len,
+                                               .ack_timeout_ms = scene.ack_timeout_ms};
     scene.run_result = troupe_consumer_run(node, &options, 40000, handle, node);
 }
 
@@ -170,14 +173,66 @@ static void a_stop_finishes_the_work_that_the_job_passes_on(void)
     CHECK_EQ_U64(end(), 0);
 }
 
-static void a_job_that_outlasts_the_stop_comes_again_and_takes_no_time_from_later_steps(void)
+static void a_job_that_outlasts_the_stop_fails_it_and_takes_no_time_from_later_steps(void)
 {
     begin((struct consumers_scene){.job_ms = 20000, .stop_callback_ms = 3000});
     (void)stage_spawn(GUEST, &next_stage, NULL);
     start_first_job(GUEST);
-    CHECK_LE_U64(stop(GUEST), STOP_MS + 3500);
+    const uint64_t begin_ms = troupe_sim_now_ms(stage.sim);
+    CHECK_ERR(troupe_node_stop(stage_node(GUEST), STOP_MS), TROUPE_ETIMEOUT);
+    CHECK_LE_U64(troupe_sim_now_ms(stage.sim) - begin_ms, STOP_MS + 3500);
     CHECK(strstr(stage.warnings, "node.entries_unfinished") != NULL);
+    CHECK(strstr(stage.warnings, "node.stop_cut_short") == NULL);
     CHECK_EQ_U64(end(), 1);
+}
+
+static void a_job_that_outlasts_its_own_timeout_fails_the_stop(void)
+{
+    begin((struct consumers_scene){.job_ms = 20000, .ack_timeout_ms = 3000});
+    start_first_job(GUEST);
+    CHECK_ERR(troupe_node_stop(stage_node(GUEST), TROUPE_STOP_DEFAULT), TROUPE_ETIMEOUT);
+    CHECK(strstr(stage.warnings, "node.entries_unfinished") != nullptr);
+    CHECK_EQ_U64(end(), 1);
+}
+
+static troupe_err_t note_value(const troupe_entry_t *entry, void *)
+{
+    scene.followed_seq = entry->seq;
+    return TROUPE_OK;
+}
+
+static troupe_err_t reader_init(troupe_actor_t *self, void *, const void *)
+{
+    return troupe_durable_follow(self, TROUPE_WITH(follow, .topic = "limits", .last = 1), nullptr);
+}
+
+static troupe_err_t reader_receive(troupe_actor_t *self, void *, const troupe_message_t *message)
+{
+    return troupe_follower_receive(troupe_actor_node(self), message, note_value, nullptr);
+}
+
+/* Goes on beyond the guest's stop, which the values must not hold up. */
+static void publish_values(troupe_node_t *node, void *)
+{
+    troupe_producer_t *producer = nullptr;
+    REQUIRE_OK(troupe_producer_open(node, "limits", 0, &producer));
+    for (uint32_t i = 0; i < 300; i++) {
+        CHECK_OK(troupe_producer_publish(producer, TROUPE_TYPE_BYTES, "", 0, 5000, nullptr));
+        stage_sleep(100);
+    }
+    troupe_producer_close(&producer);
+}
+
+static void a_job_in_a_stopping_node_sees_the_values_that_the_node_follows(void)
+{
+    static const troupe_behavior_t reader = {.init = reader_init, .receive = reader_receive};
+    begin((struct consumers_scene){.job_ms = 8000});
+    (void)stage_spawn(GUEST, &reader, nullptr);
+    start_first_job(GUEST);
+    REQUIRE_OK(troupe_sim_thread(stage.sim, SERVER, publish_values, nullptr));
+    CHECK_LE_U64(stop(GUEST), 9000);
+    CHECK_GE_U64(scene.followed_seq, 50);
+    CHECK_EQ_U64(end(), 0);
 }
 
 static void a_stop_in_a_cut_fails_because_the_verdict_cannot_be_sent(void)
@@ -262,7 +317,9 @@ static const check_case_t cases[] = {
     CHECK_CASE(the_topics_own_server_waits_for_the_job_too),
     CHECK_CASE(a_leave_waits_for_the_job_and_ends_the_call_only_afterwards),
     CHECK_CASE(a_stop_finishes_the_work_that_the_job_passes_on),
-    CHECK_CASE(a_job_that_outlasts_the_stop_comes_again_and_takes_no_time_from_later_steps),
+    CHECK_CASE(a_job_that_outlasts_the_stop_fails_it_and_takes_no_time_from_later_steps),
+    CHECK_CASE(a_job_that_outlasts_its_own_timeout_fails_the_stop),
+    CHECK_CASE(a_job_in_a_stopping_node_sees_the_values_that_the_node_follows),
     CHECK_CASE(a_stop_in_a_cut_fails_because_the_verdict_cannot_be_sent),
     CHECK_CASE(an_idle_thread_in_a_cut_fails_no_stop),
     CHECK_CASE(a_stop_in_a_cut_fails_if_it_loses_a_producers_entry),

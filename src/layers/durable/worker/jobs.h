@@ -27,6 +27,7 @@ typedef struct trp_jobs {
     _Atomic uint64_t tick_ns;
     _Atomic uint64_t woken_ns;
     _Atomic bool is_stopping; /* Workers begin no further job. */
+    _Atomic bool has_stopped; /* The stop no longer waits for jobs. */
 } trp_jobs_t;
 
 /* A worker, and the address of its topic. */
@@ -46,6 +47,7 @@ typedef struct trp_job {
     trp_job_worker_t worker;
     bool is_renewed; /* The program has chosen no timeout. */
     pthread_t thread;
+    _Atomic bool is_relayed;   /* Another process does the work, as behind `troupe sub`. */
     _Atomic uint64_t begun_ns; /* When the batch began; 0: none runs. */
     _Atomic uint64_t until_ns; /* A stop waits until then. */
     _Atomic uint64_t serial;   /* The serial of the FETCH that has brought the batch. */
@@ -63,6 +65,8 @@ void trp_jobs_fini(trp_jobs_t *jobs);
 /* The number of jobs that a stop must wait for. A handler that stops its own node cannot end before the stop has, so
  * the job of the calling thread no longer counts. */
 size_t trp_jobs_count(trp_jobs_t *jobs);
+/* The number of the program's handlers that are still running, apart from those that stop the node themselves. */
+size_t trp_jobs_count_running(trp_jobs_t *jobs);
 
 /* Whether the process has been paused since `since_ns` for so long that other workers may have got its entries. Both
  * times are by trp_clock_boot. A woken worker can run before the alarm does, so a missing tick counts too. */
