@@ -19,7 +19,7 @@
 #define TRP_STORE_CLOCK_SHARD (TRP_STORE_OWN_SHARD + 2)
 #define TRP_STORE_TRIMS_SHARD (TRP_STORE_OWN_SHARD + 3)   /* See entity/fence/trims.h. */
 #define TRP_STORE_DELAYED_SHARD (TRP_STORE_OWN_SHARD + 4) /* See durable/owner/delayed.h. */
-#define TRP_STORE_IDS_SHARD (TRP_STORE_OWN_SHARD + 5)     /* See durable/owner/ids.h. */
+#define TRP_STORE_IDS_SHARD (TRP_STORE_OWN_SHARD + 5)     /* See durable/owner/ids/ids.h. */
 #define TRP_STORE_RESULTS_SHARD (TRP_STORE_OWN_SHARD + 6) /* See durable/owner/jobs/results.h. */
 
 /* The name of an APPEND that replaces another row. The log stores no names. */

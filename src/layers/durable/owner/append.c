@@ -6,10 +6,10 @@
 #include "durable/owner/append.h"
 
 #include "base/text.h"
-#include "durable/owner/cursor.h"
+#include "durable/owner/consumer/cursor.h"
 #include "durable/owner/delayed.h"
 #include "durable/owner/followers.h"
-#include "durable/owner/ids.h"
+#include "durable/owner/ids/ids.h"
 #include "durable/owner/queue.h"
 #include "entity/state/journal.h"
 

@@ -5,13 +5,10 @@
 
 #include "durable/owner/followers.h"
 
-#include <troupe/timer.h>
-
 #include "base/array.h"
 #include "base/clock.h"
 
 #define FOLLOWERS_WAITING_MAX (1u << 20)
-#define FOLLOWERS_TIMER 2u /* The cursors have the key 1. */
 
 typedef struct trp_durable_waiting_follower {
     troupe_ref_t asker;
@@ -103,23 +100,20 @@ static bool followers_has_lost_place(const trp_durable_topic_t *topic, const trp
     return before_ms != follow->seen_ms;
 }
 
-/* All waits end together, so that one timer is enough. */
+/* All waits end together. */
 static troupe_err_t followers_wait(trp_durable_topic_t *topic, troupe_ref_t asker, uint64_t next_seq)
 {
     trp_durable_followers_t *followers = &topic->followers;
-    uint8_t bytes[TRP_DURABLE_SIGNAL_SIZE_MAX];
     if (followers->len == FOLLOWERS_WAITING_MAX ||
         TRP_ARRAY_RESERVE(followers->waiting, followers->capacity, followers->len + 1, 4) != TROUPE_OK) {
         trp_durable_refuse(topic, asker, TROUPE_EBUSY);
         return TROUPE_OK;
     }
     followers->waiting[followers->len++] = (trp_durable_waiting_follower_t){asker, next_seq};
-    if (followers->len > 1) {
-        return TROUPE_OK;
+    if (followers->len == 1) {
+        followers->until_ns = troupe_now(topic->self) + trp_clock_from_ms(TRP_DURABLE_WAIT_MAX_MS);
     }
-    const trp_view_t wake = trp_durable_signal(&(trp_durable_frame_t){.op = TRP_DURABLE_WAKE}, bytes);
-    followers->until_ns = troupe_now(topic->self) + trp_clock_from_ms(TRP_DURABLE_WAIT_MAX_MS);
-    return troupe_timer_once(topic->self, FOLLOWERS_TIMER, TRP_DURABLE_WAIT_MAX_MS, topic->type, wake.data, wake.size);
+    return trp_durable_wake_by(topic, followers->until_ns);
 }
 
 static bool followers_is_at_end(const trp_durable_topic_t *topic, uint64_t next_seq)
@@ -160,10 +154,13 @@ void trp_followers_offer(trp_durable_topic_t *topic, const trp_durable_entry_t *
 troupe_err_t trp_followers_serve(trp_durable_topic_t *topic)
 {
     trp_durable_followers_t *followers = &topic->followers;
-    if (followers->len == 0 ||
-        (followers_is_at_end(topic, followers->waiting[0].next_seq) && troupe_now(topic->self) < followers->until_ns)) {
+    if (followers->len == 0) {
         return TROUPE_OK;
     }
+    if (followers_is_at_end(topic, followers->waiting[0].next_seq) && troupe_now(topic->self) < followers->until_ns) {
+        return trp_durable_wake_by(topic, followers->until_ns);
+    }
+
     while (followers->len > 0) {
         const trp_durable_waiting_follower_t *follower = &followers->waiting[--followers->len];
         TROUPE_TRY(followers_answer(topic, follower->asker, (trp_durable_follow_t){.next_seq = follower->next_seq}));

@@ -5,7 +5,16 @@
 
 #include "durable/owner/queue.h"
 
+#include "durable/owner/cell.h"
+
 /* ---- the cell -------------------------------------------------------------------------------- */
+
+static const trp_durable_field_t queue_fields[] = {
+    TRP_DURABLE_FIELD(trp_durable_queue_t, deleted_last), TRP_DURABLE_FIELD(trp_durable_queue_t, serial),
+    TRP_DURABLE_FIELD(trp_durable_queue_t, era),          TRP_DURABLE_FIELD(trp_durable_queue_t, delayed_len),
+    TRP_DURABLE_FIELD(trp_durable_queue_t, has_stale),    TRP_DURABLE_FIELD(trp_durable_queue_t, removes_finished),
+    TRP_DURABLE_FIELD(trp_durable_queue_t, handled),      TRP_DURABLE_FIELD(trp_durable_queue_t, skipped),
+};
 
 troupe_err_t trp_durable_queue_save(trp_durable_topic_t *topic)
 {
@@ -13,25 +22,24 @@ troupe_err_t trp_durable_queue_save(trp_durable_topic_t *topic)
     if (!queue->is_changed) {
         return TROUPE_OK;
     }
-    const uint64_t numbers[] = {topic->deleted_last, queue->serial,           queue->era,     queue->delayed_len,
-                                queue->has_stale,    queue->removes_finished, queue->handled, queue->skipped};
+
+    queue->deleted_last = topic->deleted_last;
     queue->is_changed = false;
     atomic_store(&topic->gauge.waiting, queue->delayed_len);
-    return trp_durable_log_put(topic, trp_durable_view(TRP_DURABLE_QUEUE_CELL), numbers, TRP_ARRAY_LEN(numbers),
-                               trp_view_make(NULL, 0));
+    return trp_durable_cell_save(topic, TRP_DURABLE_CELL_CONSUMER, trp_view_make("", 1),
+                                 TRP_DURABLE_LAYOUT(queue_fields), queue);
 }
 
-troupe_err_t trp_durable_queue_restore(trp_durable_topic_t *topic, trp_view_t body)
+troupe_err_t trp_durable_queue_restore(trp_durable_topic_t *topic, const troupe_store_row_t *row)
 {
     trp_durable_queue_t *queue = &topic->queue;
-    uint64_t deleted_last = 0;
-    uint64_t *const numbers[] = {&deleted_last,     &queue->serial,           &queue->era,     &queue->delayed_len,
-                                 &queue->has_stale, &queue->removes_finished, &queue->handled, &queue->skipped};
-    if (!trp_durable_take_numbers(&body, numbers, TRP_ARRAY_LEN(numbers)) || queue->era > queue->serial) {
+    TROUPE_TRY(trp_durable_cell_restore(row, TRP_DURABLE_LAYOUT(queue_fields), queue));
+    if (queue->era > queue->serial) {
         return TROUPE_EBODY;
     }
+
     /* A release before 0.9 leaves this cell behind when it deletes the topic. */
-    if (deleted_last != topic->deleted_last) {
+    if (queue->deleted_last != topic->deleted_last) {
         trp_durable_queue_reset(topic);
     }
     atomic_store(&topic->gauge.waiting, queue->delayed_len);
@@ -44,7 +52,7 @@ void trp_durable_queue_reset(trp_durable_topic_t *topic)
     topic->queue = (trp_durable_queue_t){.serial = old.serial,
                                          .era = old.serial,
                                          .has_stale = old.serial > 0,
-                                         .is_changed = (old.serial | old.removes_finished | old.skipped) != 0};
+                                         .is_changed = old.serial != 0 || old.removes_finished || old.skipped != 0};
 }
 
 /* ---- finished entries ------------------------------------------------------------------------ */

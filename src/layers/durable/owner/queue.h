@@ -23,7 +23,7 @@
 /* Writes the cell if it has changed. */
 troupe_err_t trp_durable_queue_save(trp_durable_topic_t *topic);
 /* Takes the cell, after the state cell. EBODY. */
-troupe_err_t trp_durable_queue_restore(trp_durable_topic_t *topic, trp_view_t body);
+troupe_err_t trp_durable_queue_restore(trp_durable_topic_t *topic, const troupe_store_row_t *row);
 /* The topic is deleted, which voids its delayed entries and its setting. Follow it with trp_durable_queue_save. */
 void trp_durable_queue_reset(trp_durable_topic_t *topic);
 

@@ -17,7 +17,7 @@
 #ifndef TROUPE_DURABLE_OWNER_JOBS_RESULTS_H
 #define TROUPE_DURABLE_OWNER_JOBS_RESULTS_H
 
-#include "durable/owner/cursor_state.h"
+#include "durable/owner/consumer/cursor_state.h"
 
 void trp_results_init(trp_durable_topic_t *topic);
 /* Fails the requests that are open, so that they ask the next owner. */

@@ -15,7 +15,7 @@
 #ifndef TROUPE_DURABLE_OWNER_PARK_PARK_H
 #define TROUPE_DURABLE_OWNER_PARK_PARK_H
 
-#include "durable/owner/cursor_state.h"
+#include "durable/owner/consumer/cursor_state.h"
 
 /* Takes a cell of either kind at the load. EBODY, ENOMEM. */
 troupe_err_t trp_park_restore(trp_durable_topic_t *topic, const troupe_store_row_t *row);

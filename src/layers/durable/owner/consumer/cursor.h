@@ -8,8 +8,8 @@
  *
  * Thread rule: as log.h. */
 
-#ifndef TROUPE_DURABLE_OWNER_CURSOR_H
-#define TROUPE_DURABLE_OWNER_CURSOR_H
+#ifndef TROUPE_DURABLE_OWNER_CONSUMER_CURSOR_H
+#define TROUPE_DURABLE_OWNER_CONSUMER_CURSOR_H
 
 #include "durable/owner/log.h"
 

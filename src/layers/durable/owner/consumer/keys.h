@@ -10,10 +10,10 @@
  *
  * Thread rule: as log.h. */
 
-#ifndef TROUPE_DURABLE_OWNER_KEYS_H
-#define TROUPE_DURABLE_OWNER_KEYS_H
+#ifndef TROUPE_DURABLE_OWNER_CONSUMER_KEYS_H
+#define TROUPE_DURABLE_OWNER_CONSUMER_KEYS_H
 
-#include "durable/owner/window.h"
+#include "durable/owner/consumer/window.h"
 
 static inline bool trp_keys_has_key(const trp_window_slot_t *slot)
 {

@@ -1,12 +1,13 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-#include "durable/owner/window.h"
+#include "durable/owner/consumer/window.h"
 
 #include "base/backoff.h"
 #include "base/bytes.h"
 #include "base/copy.h"
 #include "base/memory.h"
+#include "durable/owner/cell.h"
 #include "entity/state/journal.h"
 
 #define WINDOW_SPAN TROUPE_CONSUMER_WINDOW_MAX /* The numbers that the first cell covers. */
@@ -338,12 +339,12 @@ static troupe_err_t window_put_records(const trp_durable_topic_t *topic, const t
     return err;
 }
 
-/* Stores `cell` as the archive. */
-static troupe_err_t window_put_archive(trp_durable_topic_t *topic, trp_view_t name)
+/* An empty body removes the archive. */
+static troupe_err_t window_put_archive(trp_durable_topic_t *topic, trp_view_t name, trp_view_t body)
 {
-    uint8_t bytes[2 + sizeof(uint64_t)] = {TRP_DURABLE_CELL_CONSUMER, 0};
-    trp_store_be64(bytes + 2, trp_hash_bytes(name.data, name.size, 0));
-    return trp_durable_log_put_cell(topic, trp_view_make(bytes, sizeof(bytes)), name);
+    uint8_t bytes[1 + sizeof(uint64_t)] = {};
+    trp_store_be64(bytes + 1, trp_hash_bytes(name.data, name.size, 0));
+    return trp_durable_cell_put(topic, TRP_DURABLE_CELL_CONSUMER, trp_view_make(bytes, sizeof(bytes)), name, body);
 }
 
 /* Leaves the records for the first cell in `out`, and writes or removes the archive. */
@@ -376,7 +377,7 @@ static troupe_err_t window_save_records(trp_durable_topic_t *topic, trp_window_t
     }
     window->has_archive = topic->cell.size > 0;
     TROUPE_TRY(err);
-    return window_put_archive(topic, name);
+    return window_put_archive(topic, name, trp_buf_view(&topic->cell));
 }
 
 static trp_window_state_t window_stored_state(uint64_t worker, uint64_t flags)
@@ -497,57 +498,59 @@ static troupe_err_t window_encode_second(const trp_window_t *window, bool has_sl
     return err;
 }
 
-/* Stores `cell` as the first or the second cell. */
-static troupe_err_t window_put_cell(trp_durable_topic_t *topic, uint8_t kind, trp_view_t name, trp_view_t type)
+static const trp_durable_field_t window_stated_fields[] = {
+    TRP_DURABLE_FIELD(trp_window_options_t, start_seq),
+    TRP_DURABLE_FIELD(trp_window_options_t, stated_len),
+    TRP_DURABLE_FIELD(trp_window_options_t, stated_timeout_ns),
+    TRP_DURABLE_FIELD(trp_window_options_t, stated_waiting),
+};
+
+static troupe_err_t window_save_second(trp_durable_topic_t *topic, const trp_window_t *window, trp_view_t name,
+                                       bool has_slots)
 {
-    uint8_t bytes[1 + TROUPE_DURABLE_NAME_SIZE_MAX];
-    bytes[0] = kind;
-    trp_copy(bytes + 1, name.data, name.size);
-    return trp_durable_log_put_cell(topic, trp_view_make(bytes, 1 + name.size), type);
+    const trp_window_options_t *options = &window->options;
+    uint8_t room[TRP_ARRAY_LEN(window_stated_fields) * TRP_VARINT_SIZE_MAX + TRP_DURABLE_DESCRIPTION_SIZE];
+    trp_buf_t stated = trp_buf_fixed(room, sizeof(room));
+    const size_t text_size = strlen(options->description);
+    if ((options->start_seq | options->stated_len | options->stated_timeout_ns | options->stated_waiting | text_size) !=
+        0) {
+        TROUPE_TRY(trp_durable_cell_encode(&stated, TRP_DURABLE_LAYOUT(window_stated_fields), options));
+        TROUPE_TRY(trp_buf_append(&stated, options->description, text_size));
+    }
+
+    trp_buf_clear(&topic->cell);
+    TROUPE_TRY(window_encode_second(window, has_slots, &topic->cell));
+    return trp_durable_cell_put(topic, TRP_DURABLE_CELL_CONSUMER, name, trp_buf_view(&stated),
+                                trp_buf_view(&topic->cell));
 }
 
 troupe_err_t trp_window_save(trp_durable_topic_t *topic, trp_window_t *window, trp_view_t name, bool is_stopping)
 {
-    uint8_t room[4 * TRP_VARINT_SIZE_MAX + TRP_DURABLE_DESCRIPTION_SIZE];
-    trp_buf_t stated = trp_buf_fixed(room, sizeof(room));
-    bool is_whole = false;
     if (!window->is_changed && !is_stopping) {
         return TROUPE_OK;
     }
-    troupe_err_t err = window_save_records(topic, window, name, is_stopping);
-    if (err != TROUPE_OK || (!window->is_changed && topic->out.size == 0)) {
-        return err;
+    TROUPE_TRY(window_save_records(topic, window, name, is_stopping));
+    if (!window->is_changed && topic->out.size == 0) {
+        return TROUPE_OK;
     }
+
+    bool is_whole = false;
     trp_buf_clear(&topic->cell);
-    err = window_encode_first(window, &topic->cell, &is_whole);
-    if (err == TROUPE_OK) {
-        err = window_put_cell(topic, TRP_DURABLE_CELL_CURSOR, name, trp_buf_view(&topic->out));
-    }
-    const bool is_needless = is_whole && !window->has_second_cell;
+    TROUPE_TRY(window_encode_first(window, &topic->cell, &is_whole));
+    TROUPE_TRY(trp_durable_cell_put(topic, TRP_DURABLE_CELL_CURSOR, name, trp_buf_view(&topic->out),
+                                    trp_buf_view(&topic->cell)));
+
+    const bool needs_second = !is_whole || window->has_second_cell;
     window->is_changed = false;
     window->has_second_cell = !is_whole;
-    if (err != TROUPE_OK || is_needless) {
-        return err;
-    }
-    const uint64_t numbers[] = {window->options.start_seq, window->options.stated_len,
-                                window->options.stated_timeout_ns, window->options.stated_waiting};
-    const size_t text_size = strlen(window->options.description);
-    if ((numbers[0] | numbers[1] | numbers[2] | numbers[3] | text_size) != 0) {
-        (void)trp_durable_put_numbers(&stated, numbers, TRP_ARRAY_LEN(numbers));
-        (void)trp_buf_append(&stated, window->options.description, text_size);
-    }
-    trp_buf_clear(&topic->cell);
-    TROUPE_TRY(window_encode_second(window, !is_whole, &topic->cell));
-    return window_put_cell(topic, TRP_DURABLE_CELL_CONSUMER, name, trp_buf_view(&stated));
+    return needs_second ? window_save_second(topic, window, name, !is_whole) : TROUPE_OK;
 }
 
 troupe_err_t trp_window_remove(trp_durable_topic_t *topic, trp_view_t name)
 {
-    const trp_view_t none = trp_view_make(NULL, 0);
-    trp_buf_clear(&topic->cell);
-    TROUPE_TRY(window_put_cell(topic, TRP_DURABLE_CELL_CURSOR, name, none));
-    TROUPE_TRY(window_put_cell(topic, TRP_DURABLE_CELL_CONSUMER, name, none));
-    return window_put_archive(topic, name);
+    TROUPE_TRY(trp_durable_cell_delete(topic, TRP_DURABLE_CELL_CURSOR, name));
+    TROUPE_TRY(trp_durable_cell_delete(topic, TRP_DURABLE_CELL_CONSUMER, name));
+    return window_put_archive(topic, name, (trp_view_t){});
 }
 
 troupe_err_t trp_window_restore(trp_window_t *window, trp_view_t body)
@@ -606,9 +609,12 @@ static troupe_err_t window_merge_slots(trp_window_t *window, uint64_t high, trp_
     return TROUPE_OK;
 }
 
-troupe_err_t trp_window_merge(trp_window_t *window, trp_view_t body)
+troupe_err_t trp_window_merge(trp_window_t *window, trp_view_t body, trp_view_t type)
 {
     trp_window_options_t *options = &window->options;
+    (void)trp_durable_cell_decode(&type, TRP_DURABLE_LAYOUT(window_stated_fields), options);
+    trp_copy(options->description, type.data, trp_min(type.size, sizeof(options->description) - 1));
+
     uint64_t generation = 0;
     uint64_t high = 0;
     uint64_t *const numbers[] = {

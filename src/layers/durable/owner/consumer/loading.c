@@ -3,9 +3,9 @@
 
 /* Copies entries into a consumer's window: new ones from memory, and the others by paged reads. */
 
-#include "durable/owner/cursor.h"
-#include "durable/owner/cursor_state.h"
-#include "durable/owner/keys.h"
+#include "durable/owner/consumer/cursor.h"
+#include "durable/owner/consumer/cursor_state.h"
+#include "durable/owner/consumer/keys.h"
 #include "entity/state/journal.h"
 
 #define LOADING_REREAD_NS TRP_NS_PER_S
@@ -75,7 +75,7 @@ static troupe_err_t loading_take_page(troupe_actor_t *self, void *state, trp_vie
     }
     cursor->reading = 0;
     TROUPE_TRY(err);
-    return trp_cursor_serve(topic, cursor);
+    return cursor->on_pages(topic, cursor);
 }
 
 /* The length of a page that begins at the first of these slots, and takes along the next ones that lack their entry. */

@@ -20,8 +20,8 @@
  *
  * Thread rule: as log.h. */
 
-#ifndef TROUPE_DURABLE_OWNER_WINDOW_H
-#define TROUPE_DURABLE_OWNER_WINDOW_H
+#ifndef TROUPE_DURABLE_OWNER_CONSUMER_WINDOW_H
+#define TROUPE_DURABLE_OWNER_CONSUMER_WINDOW_H
 
 #include "durable/owner/log.h"
 #include "durable/owner/park/parked.h"
@@ -203,7 +203,7 @@ troupe_err_t trp_window_save(trp_durable_topic_t *topic, trp_window_t *window, t
 troupe_err_t trp_window_remove(trp_durable_topic_t *topic, trp_view_t name);
 /* These take the first cell, and then the second. EBODY, ENOMEM. */
 troupe_err_t trp_window_restore(trp_window_t *window, trp_view_t body);
-troupe_err_t trp_window_merge(trp_window_t *window, trp_view_t body);
+troupe_err_t trp_window_merge(trp_window_t *window, trp_view_t body, trp_view_t type);
 
 /* Takes the records, after both cells, and leaves out any that is malformed. ENOMEM. */
 troupe_err_t trp_window_restore_records(const trp_durable_topic_t *topic, trp_window_t *window, trp_view_t recent,

@@ -5,10 +5,10 @@
 
 #include "base/clock.h"
 #include "base/memory.h"
-#include "durable/owner/cursor.h"
-#include "durable/owner/cursor_state.h"
+#include "durable/owner/consumer/cursor.h"
+#include "durable/owner/consumer/cursor_state.h"
+#include "durable/owner/consumer/keys.h"
 #include "durable/owner/jobs/results.h"
-#include "durable/owner/keys.h"
 #include "durable/owner/park/park.h"
 #include "durable/owner/queue.h"
 #include "entity/state/journal.h"

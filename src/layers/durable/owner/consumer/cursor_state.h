@@ -1,15 +1,15 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* A cursor's state, and the functions of cursor.c and loading.c that the other files of consumers use.
+/* A cursor's state, and the functions of cursors.c, cursor.c and loading.c that the other files of consumers use.
  *
  * Thread rule: as log.h. */
 
-#ifndef TROUPE_DURABLE_OWNER_CURSOR_STATE_H
-#define TROUPE_DURABLE_OWNER_CURSOR_STATE_H
+#ifndef TROUPE_DURABLE_OWNER_CONSUMER_CURSOR_STATE_H
+#define TROUPE_DURABLE_OWNER_CONSUMER_CURSOR_STATE_H
 
 #include "base/multimap.h"
-#include "durable/owner/window.h"
+#include "durable/owner/consumer/window.h"
 
 #define TRP_CURSOR_LOADED_SIZE_MAX ((size_t)4 * 1024 * 1024) /* The copies of entries. */
 
@@ -57,12 +57,14 @@ typedef struct trp_cursor_parking {
 typedef struct trp_cursor_results {
     uint64_t id; /* Begins the names of its results; 0: no worker has asked for any. */
     uint64_t age_ms;
-    uint64_t is_on; /* 0 or 1: the last worker has asked for them. */
+    bool is_on; /* The last worker has asked for them. */
 } trp_cursor_results_t;
 
 typedef struct trp_cursor {
     trp_list_link_t link;
     uintptr_t id; /* Lets a page find its cursor, unless that was removed or moved. */
+    /* Serves the cursor when the pages that it has read have arrived. */
+    troupe_err_t (*on_pages)(trp_durable_topic_t *topic, struct trp_cursor *cursor);
     trp_window_t window;
     trp_cursor_parking_t parking;
     trp_cursor_results_t results;
@@ -100,9 +102,23 @@ typedef struct trp_cursor {
 #define TRP_WAITER_OF(at) TRP_CONTAINER_OF(at, trp_cursor_waiter_t, link)
 
 /* NULL: the topic has no such consumer. */
-trp_cursor_t *trp_cursor_find(const trp_durable_topic_t *topic, trp_view_t name);
+static inline trp_cursor_t *trp_cursor_find(const trp_durable_topic_t *topic, trp_view_t name)
+{
+    trp_table_entry_t *entry = trp_table_find(&topic->cursors_by_name, name.data, name.size);
+    return TRP_CONTAINER_OR_NULL(entry, trp_cursor_t, by_name);
+}
+
 /* NULL: the consumer with that `id` was removed or moved. */
-trp_cursor_t *trp_cursor_find_id(const trp_durable_topic_t *topic, uintptr_t id);
+static inline trp_cursor_t *trp_cursor_find_id(const trp_durable_topic_t *topic, uintptr_t id)
+{
+    TRP_LIST_FOREACH (link, &topic->cursors) {
+        if (TRP_CURSOR_OF(link)->id == id) {
+            return TRP_CURSOR_OF(link);
+        }
+    }
+    return NULL;
+}
+
 /* NULL: no memory. */
 trp_cursor_t *trp_cursor_create(trp_durable_topic_t *topic, trp_view_t name);
 void trp_cursor_remove_waiter(trp_cursor_t *cursor, trp_cursor_waiter_t *waiter);

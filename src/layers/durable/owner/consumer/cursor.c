@@ -3,31 +3,25 @@
 
 /* Hands a topic's entries to the workers of its consumers. */
 
-#include "durable/owner/cursor.h"
-
-#include <troupe/timer.h>
+#include "durable/owner/consumer/cursor.h"
 
 #include "base/clock.h"
-#include "base/copy.h"
 #include "base/memory.h"
 #include "base/text.h"
-#include "durable/owner/cursor_state.h"
+#include "durable/owner/consumer/cursor_state.h"
+#include "durable/owner/consumer/keys.h"
 #include "durable/owner/jobs/results.h"
-#include "durable/owner/keys.h"
 #include "durable/owner/park/park.h"
 #include "durable/owner/queue.h"
 #include "entity/state/journal.h"
 
 #define CURSOR_RECENT_NS TRP_NS_PER_S
 #define CURSOR_GRACE_NS (5 * TRP_NS_PER_S)
-#define CURSOR_WAKE_TIMER 1u
 /* A consumer has no worker once none has waited or held an entry for this long. */
 #define CURSOR_ATTENDED_NS (5 * TRP_NS_PER_S)
 /* How often to check for workers whose node is down, and for room in the store. */
 #define CURSOR_LOOK_NS (100 * TRP_NS_PER_MS)
 #define CURSOR_SAVE_NS (100 * TRP_NS_PER_MS) /* A new lease waits this long for another write. */
-/* After a restart of all servers, guests have this long to return to their entries. */
-#define CURSOR_CLAIM_NS (10 * TRP_NS_PER_S)
 /* Once a callback has written this many bytes, further dead letters wait. */
 #define CURSOR_ROWS_SIZE_MAX ((size_t)2 * 1024 * 1024)
 
@@ -46,118 +40,11 @@ static const char *cursor_escape(char out[TRP_LOG_TEXT_SIZE_MAX / 4], trp_view_t
     return trp_text_escape(out, TRP_LOG_TEXT_SIZE_MAX / 4, text.data, text.size);
 }
 
-/* ---- life ------------------------------------------------------------------------------------ */
-
-trp_cursor_t *trp_cursor_find(const trp_durable_topic_t *topic, trp_view_t name)
-{
-    trp_table_entry_t *entry = trp_table_find(&topic->cursors_by_name, name.data, name.size);
-    return TRP_CONTAINER_OR_NULL(entry, trp_cursor_t, by_name);
-}
-
-trp_cursor_t *trp_cursor_find_id(const trp_durable_topic_t *topic, uintptr_t id)
-{
-    TRP_LIST_FOREACH (link, &topic->cursors) {
-        if (TRP_CURSOR_OF(link)->id == id) {
-            return TRP_CURSOR_OF(link);
-        }
-    }
-    return NULL;
-}
-
-bool trp_durable_cursor_exists(const trp_durable_topic_t *topic, trp_view_t name)
-{
-    return trp_cursor_find(topic, name) != NULL;
-}
+/* ---- waiting workers ------------------------------------------------------------------------- */
 
 static void cursor_attend(trp_cursor_t *cursor, uint64_t until_ns)
 {
     atomic_store_explicit(&cursor->gauge.attended_ns, until_ns + CURSOR_ATTENDED_NS, memory_order_relaxed);
-}
-
-trp_cursor_t *trp_cursor_create(trp_durable_topic_t *topic, trp_view_t name)
-{
-    trp_cursor_t *cursor = trp_calloc(1, sizeof(*cursor) + name.size);
-    if (cursor != NULL) {
-        trp_copy(cursor->name, name.data, name.size);
-        if (trp_table_add(&topic->cursors_by_name, &cursor->by_name, cursor->name, name.size) != TROUPE_OK) {
-            trp_free(cursor);
-            return NULL;
-        }
-        cursor->id = ++topic->cursors_made;
-        trp_window_init(&cursor->window, 0);
-        cursor->gauge.topic = topic->gauge.topic;
-        cursor->gauge.consumer = trp_view_make(cursor->name, name.size);
-        cursor->attended_ns = troupe_now(topic->self); /* After a move, workers need a moment. */
-        cursor_attend(cursor, cursor->attended_ns);
-        trp_durable_add_gauge(troupe_actor_node(topic->self), &cursor->gauge);
-        trp_list_init(&cursor->waiters);
-        trp_list_push_back(&topic->cursors, &cursor->link);
-        topic->cursors_len++;
-    }
-    return cursor;
-}
-
-static troupe_err_t cursor_copy(trp_buf_t *copy, troupe_text_t text)
-{
-    trp_buf_fini(copy);
-    trp_buf_init(copy, text.size + 1);
-    return trp_buf_append(copy, text.data, text.size);
-}
-
-/* Stores of releases up to 0.4 may have the second cell or the archive of a deleted consumer. */
-troupe_err_t trp_durable_cursor_restore(trp_durable_topic_t *topic, const troupe_store_row_t *row)
-{
-    const trp_view_t name = trp_durable_view(row->name);
-    const trp_view_t body = trp_durable_view(row->body);
-    const trp_view_t consumer = trp_view_make(name.data + 1, name.size - 1);
-    if (consumer.size == 0 || consumer.size > TROUPE_DURABLE_NAME_SIZE_MAX) {
-        return TROUPE_EBODY;
-    }
-    if (name.data[0] == TRP_DURABLE_CELL_CONSUMER && consumer.data[0] == 0) {
-        trp_cursor_t *cursor = trp_cursor_find(topic, trp_durable_view(row->type));
-        if (cursor == NULL) {
-            return TROUPE_OK;
-        }
-        cursor->window.has_archive = true;
-        return cursor_copy(&cursor->archive, row->body);
-    }
-    if (name.data[0] == TRP_DURABLE_CELL_CONSUMER) {
-        trp_cursor_t *cursor = trp_cursor_find(topic, consumer);
-        trp_view_t stated = trp_durable_view(row->type);
-        if (cursor == NULL) {
-            return TROUPE_OK;
-        }
-        trp_window_options_t *options = &cursor->window.options;
-        uint64_t *const numbers[] = {&options->start_seq, &options->stated_len, &options->stated_timeout_ns,
-                                     &options->stated_waiting};
-        (void)trp_durable_take_numbers(&stated, numbers, TRP_ARRAY_LEN(numbers));
-        trp_copy(options->description, stated.data, trp_min(stated.size, sizeof(options->description) - 1));
-        return trp_window_merge(&cursor->window, body);
-    }
-    trp_cursor_t *cursor = trp_cursor_create(topic, consumer);
-    if (cursor == NULL) {
-        return TROUPE_ENOMEM;
-    }
-    cursor->loaded_epoch = row->version;
-    TROUPE_TRY(cursor_copy(&cursor->recent, row->type));
-    return trp_window_restore(&cursor->window, body);
-}
-
-troupe_err_t trp_durable_cursors_start(trp_durable_topic_t *topic)
-{
-    troupe_err_t err = TROUPE_OK;
-    TRP_LIST_FOREACH (link, &topic->cursors) {
-        trp_cursor_t *cursor = TRP_CURSOR_OF(link);
-        cursor->claims_until_ns = troupe_now(topic->self) + CURSOR_CLAIM_NS;
-        if (err == TROUPE_OK) {
-            err = trp_window_restore_records(topic, &cursor->window, trp_buf_view(&cursor->recent),
-                                             trp_buf_view(&cursor->archive));
-        }
-        cursor->finished = trp_window_finished(&cursor->window);
-        trp_buf_fini(&cursor->recent);
-        trp_buf_fini(&cursor->archive);
-    }
-    return err;
 }
 
 void trp_cursor_remove_waiter(trp_cursor_t *cursor, trp_cursor_waiter_t *waiter)
@@ -184,56 +71,6 @@ void trp_cursor_dismiss_waiters(trp_durable_topic_t *topic, trp_cursor_t *cursor
     TRP_LIST_FOREACH_SAFE (link, &cursor->waiters) {
         (void)trp_cursor_answer_empty(topic, cursor, TRP_WAITER_OF(link));
         trp_cursor_remove_waiter(cursor, TRP_WAITER_OF(link));
-    }
-}
-
-static void cursor_destroy(trp_durable_topic_t *topic, trp_cursor_t *cursor)
-{
-    trp_cursor_dismiss_waiters(topic, cursor);
-    TRP_ASSERT(cursor->waiters_len == 0 && topic->cursors_len > 0);
-    trp_window_fini(&cursor->window);
-    trp_buf_fini(&cursor->recent);
-    trp_buf_fini(&cursor->archive);
-    trp_durable_remove_gauge(troupe_actor_node(topic->self), &cursor->gauge);
-    trp_list_remove(&cursor->link);
-    trp_table_remove(&topic->cursors_by_name, &cursor->by_name);
-    trp_hash_table_fini(&cursor->by_worker);
-    topic->cursors_len--;
-    trp_free(cursor);
-}
-
-troupe_err_t trp_cursor_delete(trp_durable_topic_t *topic, trp_cursor_t *cursor)
-{
-    troupe_err_t err = trp_window_remove(topic, cursor->gauge.consumer);
-    if (err == TROUPE_OK) {
-        err = trp_park_clear(topic, cursor);
-    }
-    if (err == TROUPE_OK) {
-        err = trp_results_clear(topic, cursor);
-    }
-    cursor_destroy(topic, cursor);
-    return err;
-}
-
-troupe_err_t trp_durable_cursors_delete(trp_durable_topic_t *topic)
-{
-    troupe_err_t err = TROUPE_OK;
-    TRP_LIST_FOREACH_SAFE (link, &topic->cursors) {
-        if (err == TROUPE_OK) {
-            err = trp_cursor_delete(topic, TRP_CURSOR_OF(link));
-        }
-    }
-    return err;
-}
-
-void trp_durable_cursors_fini(trp_durable_topic_t *topic)
-{
-    TRP_LIST_FOREACH_SAFE (link, &topic->cursors) {
-        trp_cursor_t *cursor = TRP_CURSOR_OF(link);
-        if (topic->bad_cells.size == 0) {
-            (void)trp_window_save(topic, &cursor->window, cursor->gauge.consumer, true);
-        }
-        cursor_destroy(topic, cursor);
     }
 }
 
@@ -338,7 +175,7 @@ static troupe_err_t cursor_make_dead_letter(trp_durable_topic_t *topic, trp_curs
 static bool cursor_has_room_for_letter(const trp_durable_topic_t *topic, const trp_window_slot_t *slot)
 {
     return !trp_journal_is_full(topic->self) ||
-           (topic->queue.removes_finished != 0 && slot->seq <= topic->entries.expired + 1 &&
+           (topic->queue.removes_finished && slot->seq <= topic->entries.expired + 1 &&
             trp_durable_log_may_move(topic));
 }
 
@@ -610,18 +447,6 @@ static troupe_err_t cursor_write_batch(trp_durable_topic_t *topic, trp_cursor_t 
     return err;
 }
 
-static troupe_err_t cursor_wake_at(trp_durable_topic_t *topic, uint64_t wake_ns)
-{
-    uint8_t bytes[TRP_DURABLE_SIGNAL_SIZE_MAX];
-    if (topic->wake_ns != 0 && topic->wake_ns <= wake_ns) {
-        return TROUPE_OK;
-    }
-    const trp_view_t frame = trp_durable_signal(&(trp_durable_frame_t){.op = TRP_DURABLE_WAKE}, bytes);
-    topic->wake_ns = wake_ns;
-    return troupe_timer_once(topic->self, CURSOR_WAKE_TIMER, trp_clock_left_ms(wake_ns), topic->type, frame.data,
-                             frame.size);
-}
-
 static troupe_err_t cursor_serve_waiters(trp_durable_topic_t *topic, trp_cursor_t *cursor, uint64_t wake_ns)
 {
     const uint64_t now = troupe_now(topic->self);
@@ -658,7 +483,7 @@ static troupe_err_t cursor_serve_waiters(trp_durable_topic_t *topic, trp_cursor_
     if (err == TROUPE_OK) {
         err = trp_park_serve(topic, cursor, len == 0, &wake_ns);
     }
-    return err == TROUPE_OK && cursor->waiters_len > 0 ? cursor_wake_at(topic, wake_ns) : err;
+    return err == TROUPE_OK && cursor->waiters_len > 0 ? trp_durable_wake_by(topic, wake_ns) : err;
 }
 
 uint64_t trp_cursor_lag(const trp_durable_topic_t *topic, const trp_cursor_t *cursor)
@@ -670,7 +495,7 @@ uint64_t trp_cursor_lag(const trp_durable_topic_t *topic, const trp_cursor_t *cu
 
 troupe_err_t trp_durable_cursors_trim(trp_durable_topic_t *topic)
 {
-    if (topic->queue.removes_finished == 0 || topic->cursors_len == 0) {
+    if (!topic->queue.removes_finished || topic->cursors_len == 0) {
         return trp_durable_queue_trim(topic, 0);
     }
     uint64_t finished = topic->entries.last;
@@ -683,7 +508,7 @@ troupe_err_t trp_durable_cursors_trim(trp_durable_topic_t *topic)
 troupe_err_t trp_cursor_save(trp_durable_topic_t *topic, trp_cursor_t *cursor)
 {
     if (!cursor->window.is_changed && troupe_now(topic->self) < cursor->save_ns) {
-        return cursor_wake_at(topic, cursor->save_ns);
+        return trp_durable_wake_by(topic, cursor->save_ns);
     }
     cursor->window.is_changed |= cursor->save_ns != 0;
     cursor->save_ns = 0;

@@ -10,8 +10,8 @@
  *
  * Thread rule: as log.h. */
 
-#ifndef TROUPE_DURABLE_OWNER_IDS_H
-#define TROUPE_DURABLE_OWNER_IDS_H
+#ifndef TROUPE_DURABLE_OWNER_IDS_IDS_H
+#define TROUPE_DURABLE_OWNER_IDS_IDS_H
 
 #include "durable/owner/log.h"
 

@@ -1,18 +1,19 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-#include "durable/owner/ids.h"
+#include "durable/owner/ids/ids.h"
 
 #include "base/bytes.h"
 #include "base/clock.h"
 #include "base/copy.h"
 #include "base/memory.h"
+#include "durable/owner/cell.h"
+#include "durable/owner/sweep.h"
 #include "entity/fence/rows.h"
 #include "entity/state/journal.h"
 
 #define IDS_IN_MEMORY_MAX 262144u
 #define IDS_EXPIRE_LEN 2048u /* The most blocks that one callback removes. A batch cannot push out more. */
-#define IDS_SWEEP_LEN 1000u
 #define IDS_LOOKUPS_SIZE_MAX ((size_t)16 * 1024 * 1024)
 #define IDS_SEED UINT64_C(0x9e3779b97f4a7c15)
 
@@ -20,6 +21,17 @@
 enum { IDS_KEY = 0, IDS_CHECK = 8, IDS_SEQ = 16, IDS_TIME = 24, IDS_RECORD_SIZE = 32 };
 /* The name of a spilled record. It begins with the hour, so that expired records are the first cells. */
 enum { IDS_NAME_HOUR = 0, IDS_NAME_KEY = 8, IDS_NAME_CHECK = 16, IDS_NAME_SIZE = 24 };
+
+static const trp_durable_field_t ids_spilled_fields[] = {
+    TRP_DURABLE_FIELD(trp_durable_ids_t, spilled_hour),
+    TRP_DURABLE_FIELD(trp_durable_ids_t, spilled_ms),
+};
+
+static const trp_durable_field_t ids_record_fields[] = {
+    TRP_DURABLE_FIELD(trp_ids_record_t, seq),
+    TRP_DURABLE_FIELD(trp_ids_record_t, time_ms),
+    TRP_DURABLE_FIELD(trp_ids_record_t, content),
+};
 
 typedef struct ids_block {
     trp_list_link_t link;
@@ -160,12 +172,13 @@ static troupe_err_t ids_index_block(trp_durable_ids_t *ids, const ids_block_t *b
     return TROUPE_OK;
 }
 
-/* Stores the topic's `cell` as the block, or removes the block if that is empty. */
-static troupe_err_t ids_put_block(trp_durable_topic_t *topic, const ids_block_t *block, trp_view_t contents)
+/* An empty body removes the block. */
+static troupe_err_t ids_put_block(trp_durable_topic_t *topic, const ids_block_t *block, trp_view_t contents,
+                                  trp_view_t body)
 {
-    uint8_t name[1 + sizeof(uint64_t)] = {TRP_DURABLE_CELL_IDS};
-    trp_store_be64(name + 1, block->position);
-    return trp_durable_log_put_cell(topic, trp_view_make(name, sizeof(name)), contents);
+    uint8_t name[sizeof(uint64_t)];
+    trp_store_be64(name, block->position);
+    return trp_durable_cell_put(topic, TRP_DURABLE_CELL_IDS, trp_view_make(name, sizeof(name)), contents, body);
 }
 
 static troupe_err_t ids_write_block(trp_durable_topic_t *topic, const ids_block_t *block)
@@ -184,7 +197,7 @@ static troupe_err_t ids_write_block(trp_durable_topic_t *topic, const ids_block_
         trp_store_le64(topic->out.data + topic->out.size, at->content);
         topic->out.size += sizeof(uint64_t);
     }
-    return ids_put_block(topic, block, trp_buf_view(&topic->out));
+    return ids_put_block(topic, block, trp_buf_view(&topic->out), trp_buf_view(&topic->cell));
 }
 
 static troupe_err_t ids_restore_block(trp_durable_ids_t *ids, const troupe_store_row_t *row)
@@ -212,12 +225,10 @@ static troupe_err_t ids_restore_block(trp_durable_ids_t *ids, const troupe_store
 
 troupe_err_t trp_ids_restore(trp_durable_topic_t *topic, const troupe_store_row_t *row)
 {
-    trp_view_t body = trp_durable_view(row->body);
-    uint64_t *const numbers[] = {&topic->ids.spilled_hour, &topic->ids.spilled_ms};
     if (row->name.data[0] == TRP_DURABLE_CELL_IDS) {
         return ids_restore_block(&topic->ids, row);
     }
-    return trp_durable_take_numbers(&body, numbers, TRP_ARRAY_LEN(numbers)) ? TROUPE_OK : TROUPE_EBODY;
+    return trp_durable_cell_restore(row, TRP_DURABLE_LAYOUT(ids_spilled_fields), &topic->ids);
 }
 
 /* ---- spilled records ------------------------------------------------------------------------- */
@@ -238,11 +249,10 @@ static troupe_err_t ids_spill(trp_durable_topic_t *topic, const trp_ids_record_t
 {
     trp_durable_ids_t *ids = &topic->ids;
     const uint64_t hour = ids_hour(record->time_ms);
-    const uint64_t numbers[] = {record->seq, record->time_ms, record->content};
     uint8_t name[IDS_NAME_SIZE];
-    uint8_t bytes[TRP_ARRAY_LEN(numbers) * TRP_VARINT_SIZE_MAX];
+    uint8_t bytes[TRP_ARRAY_LEN(ids_record_fields) * TRP_VARINT_SIZE_MAX];
     trp_buf_t body = trp_buf_fixed(bytes, sizeof(bytes));
-    TROUPE_TRY(trp_durable_put_numbers(&body, numbers, TRP_ARRAY_LEN(numbers)));
+    TROUPE_TRY(trp_durable_cell_encode(&body, TRP_DURABLE_LAYOUT(ids_record_fields), record));
     troupe_store_row_t row = ids_spilled_row(topic, hour, record, name);
     row.op = TROUPE_STORE_PUT;
     row.body = trp_durable_text(trp_buf_view(&body));
@@ -255,40 +265,32 @@ static troupe_err_t ids_spill(trp_durable_topic_t *topic, const trp_ids_record_t
 static troupe_err_t ids_save_spilled(trp_durable_topic_t *topic)
 {
     const trp_durable_ids_t *ids = &topic->ids;
-    const uint8_t name = TRP_DURABLE_CELL_SPILLED_IDS;
-    const uint64_t numbers[] = {ids->spilled_hour, ids->spilled_ms};
-    TROUPE_TRY(trp_durable_log_put(topic, trp_view_make(&name, 1), numbers,
-                                   ids->spilled_ms != 0 ? TRP_ARRAY_LEN(numbers) : 0, trp_view_make(NULL, 0)));
     if (ids->spilled_ms == 0) {
         (void)troupe_entity_timer_cancel(topic->self, TRP_DURABLE_TIMER_IDS);
-        return TROUPE_OK;
+        return trp_durable_cell_delete(topic, TRP_DURABLE_CELL_SPILLED_IDS, (trp_view_t){});
     }
+
+    TROUPE_TRY(trp_durable_cell_save(topic, TRP_DURABLE_CELL_SPILLED_IDS, (trp_view_t){},
+                                     TRP_DURABLE_LAYOUT(ids_spilled_fields), ids));
     if (troupe_entity_timer_is_active(topic->self, TRP_DURABLE_TIMER_IDS)) {
         return TROUPE_OK;
     }
     return trp_durable_log_wake_later(topic, TRP_DURABLE_TIMER_IDS, TRP_DURABLE_ID_AGE_MS);
 }
 
-static troupe_err_t ids_read_oldest(trp_durable_topic_t *topic);
-
-/* The sweep ends at a recent hour, or at a corrupt page, whose cells do no harm. */
-static troupe_err_t ids_sweep_page(troupe_actor_t *self, void *state, trp_view_t rows, bool, void *)
+static troupe_err_t ids_judge(trp_durable_topic_t *, const troupe_store_row_t *cell,
+                              trp_durable_sweep_verdict_t *ret_verdict)
 {
-    trp_durable_topic_t *topic = state;
+    const bool has_expired =
+        cell->name.size != IDS_NAME_SIZE || trp_load_be64(cell->name.data + IDS_NAME_HOUR) < ids_first_hour();
+    *ret_verdict = has_expired ? TRP_DURABLE_SWEEP_DELETE : TRP_DURABLE_SWEEP_END;
+    return TROUPE_OK;
+}
+
+static troupe_err_t ids_end_sweep(trp_durable_topic_t *topic, bool)
+{
     trp_durable_ids_t *ids = &topic->ids;
     const uint64_t first_hour = ids_first_hour();
-    troupe_store_row_t cell;
-    bool has_deleted = false;
-    while (trp_rows_take(&rows, &cell) && cell.name.size == IDS_NAME_SIZE &&
-           trp_load_be64(cell.name.data + IDS_NAME_HOUR) < first_hour) {
-        troupe_store_row_t row = {TROUPE_STORE_DELETE, TRP_STORE_IDS_SHARD, cell.key, .name = cell.name};
-        TROUPE_TRY(trp_journal_write(self, &row));
-        has_deleted = true;
-    }
-    if (has_deleted) {
-        return ids_read_oldest(topic);
-    }
-    ids->is_sweeping = false;
     ids->spilled_hour = trp_max(ids->spilled_hour, first_hour);
     if (ids_hour(ids->spilled_ms) < first_hour) {
         ids->spilled_ms = 0;
@@ -296,14 +298,7 @@ static troupe_err_t ids_sweep_page(troupe_actor_t *self, void *state, trp_view_t
     return ids_save_spilled(topic);
 }
 
-static troupe_err_t ids_read_oldest(trp_durable_topic_t *topic)
-{
-    uint8_t name[IDS_NAME_SIZE];
-    const troupe_store_query_t query = {TROUPE_STORE_CELLS, ids_spilled_row(topic, 0, &(trp_ids_record_t){0}, name),
-                                        IDS_SWEEP_LEN, TRP_DURABLE_BATCH_SIZE};
-    topic->ids.is_sweeping = true;
-    return trp_journal_read_partly(topic->self, &query, ids_sweep_page, NULL);
-}
+static const trp_durable_sweep_rule_t ids_sweep_rule = {.judge = ids_judge, .end = ids_end_sweep};
 
 troupe_err_t trp_ids_sweep(trp_durable_topic_t *topic)
 {
@@ -312,7 +307,7 @@ troupe_err_t trp_ids_sweep(trp_durable_topic_t *topic)
         return TROUPE_OK;
     }
     TROUPE_TRY(ids_save_spilled(topic));
-    return ids->is_sweeping ? TROUPE_OK : ids_read_oldest(topic);
+    return trp_durable_sweep_begin(topic, &topic->ids.sweep, &ids_sweep_rule, TRP_STORE_IDS_SHARD, (trp_view_t){});
 }
 
 /* ---- saving ---------------------------------------------------------------------------------- */
@@ -340,8 +335,7 @@ static troupe_err_t ids_remove_block(trp_durable_topic_t *topic, ids_block_t *bl
             TROUPE_TRY(ids_spill(topic, at));
         }
     }
-    trp_buf_clear(&topic->cell);
-    TROUPE_TRY(ids_put_block(topic, block, trp_view_make(NULL, 0)));
+    TROUPE_TRY(ids_put_block(topic, block, (trp_view_t){}, (trp_view_t){}));
     ids->len -= block->len;
     trp_list_remove(&block->link);
     trp_free(block);
@@ -441,13 +435,9 @@ static troupe_err_t ids_lookup_take_page(troupe_actor_t *, void *state, trp_view
     trp_ids_lookup_t *lookup = context;
     troupe_store_row_t cell;
     if (trp_rows_take(&rows, &cell) && cell.name.size == IDS_NAME_SIZE) {
-        trp_view_t body = trp_durable_view(cell.body);
         trp_ids_record_t record = {.key = trp_load_be64(cell.name.data + IDS_NAME_KEY) | 1u,
                                    .check = trp_load_be64(cell.name.data + IDS_NAME_CHECK)};
-        uint64_t *const numbers[] = {&record.seq, &record.time_ms, &record.content};
-        if (!trp_durable_take_numbers(&body, numbers, TRP_ARRAY_LEN(numbers))) {
-            return TROUPE_EBODY;
-        }
+        TROUPE_TRY(trp_durable_cell_restore(&cell, TRP_DURABLE_LAYOUT(ids_record_fields), &record));
         TROUPE_TRY(ids_lookup_keep(topic, lookup, &record));
     }
     lookup->reads_len--;

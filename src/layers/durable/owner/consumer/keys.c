@@ -3,7 +3,7 @@
 
 /* Finds the entries of a window that wait for their key. */
 
-#include "durable/owner/keys.h"
+#include "durable/owner/consumer/keys.h"
 
 #define KEYS_HASH_MARK (UINT64_C(1) << 63) /* Keeps a hash apart from the values that are none. */
 #define KEYS_SET_LEN (2 * TROUPE_CONSUMER_WINDOW_MAX)

@@ -1,0 +1,242 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Stores batches, and keeps the marks of their producers. */
+
+#include "durable/owner/publish.h"
+
+#include "base/bytes.h"
+#include "base/clock.h"
+#include "base/memory.h"
+#include "durable/owner/append.h"
+#include "durable/owner/cell.h"
+#include "durable/owner/ids/ids.h"
+#include "durable/owner/watch.h"
+#include "entity/state/journal.h"
+
+constexpr size_t PUBLISH_MARKS_MAX = 65536;
+constexpr size_t PUBLISH_MARKS_SWEEP_LEN = 16; /* Marks that are checked for each new producer. */
+constexpr uint64_t PUBLISH_GRACE_NS = 60 * TRP_NS_PER_S;
+
+typedef struct publish_mark {
+    trp_list_link_t link;
+    uint64_t producer;
+    uint64_t batch;
+    uint64_t last;
+    uint64_t time_ms;
+    uint64_t before;        /* The topic's last entry before the batch, */
+    uint64_t serial_before; /* and the serial of its last delayed one. */
+} publish_mark_t;
+
+const trp_durable_field_t publish_mark_fields[] = {
+    TRP_DURABLE_FIELD(publish_mark_t, batch),         TRP_DURABLE_FIELD(publish_mark_t, last),
+    TRP_DURABLE_FIELD(publish_mark_t, time_ms),       TRP_DURABLE_FIELD(publish_mark_t, before),
+    TRP_DURABLE_FIELD(publish_mark_t, serial_before),
+};
+
+/* Stores of 0.2 lack the others, and those of 0.9 the last. */
+constexpr size_t PUBLISH_MARK_FIELDS_MIN = 3;
+
+#define MARK_OF(at) TRP_CONTAINER_OF(at, publish_mark_t, link)
+
+/* ---- marks ----------------------------------------------------------------------------------- */
+
+static publish_mark_t *publish_find_mark(const trp_durable_topic_t *topic, uint64_t producer)
+{
+    return trp_map_get(&topic->marks_by_id, producer);
+}
+
+/* NULL: no memory. */
+static publish_mark_t *publish_add_mark(trp_durable_topic_t *topic, uint64_t producer)
+{
+    publish_mark_t *mark = trp_calloc(1, sizeof(*mark));
+    if (mark == NULL || trp_map_put(&topic->marks_by_id, producer, (uintptr_t)mark) != TROUPE_OK) {
+        trp_free(mark);
+        return NULL;
+    }
+    mark->producer = producer;
+    trp_list_push_back(&topic->marks, &mark->link);
+    return mark;
+}
+
+static troupe_err_t publish_write_mark(trp_durable_topic_t *topic, const publish_mark_t *mark, bool is_kept)
+{
+    uint8_t bytes[sizeof(uint64_t)];
+    trp_store_be64(bytes, mark->producer);
+    const trp_view_t name = trp_view_make(bytes, sizeof(bytes));
+
+    if (!is_kept) {
+        return trp_durable_cell_delete(topic, TRP_DURABLE_CELL_MARK, name);
+    }
+    return trp_durable_cell_save(topic, TRP_DURABLE_CELL_MARK, name, TRP_DURABLE_LAYOUT(publish_mark_fields), mark);
+}
+
+static troupe_err_t publish_forget(trp_durable_topic_t *topic, publish_mark_t *mark)
+{
+    if (mark == NULL) {
+        return TROUPE_OK;
+    }
+    troupe_err_t err = publish_write_mark(topic, mark, false);
+    trp_map_remove(&topic->marks_by_id, mark->producer, NULL);
+    trp_list_remove(&mark->link);
+    trp_free(mark);
+    return err;
+}
+
+/* After a load or a long gap, such as an outage of the store, old retries may still wait in the mailbox. Their marks
+ * must stay until those retries are handled. */
+void trp_durable_publish_note_mail(trp_durable_topic_t *topic)
+{
+    const uint64_t now_ns = trp_clock_boot();
+    if (topic->sweep_ns == 0 || now_ns - topic->mail_ns > PUBLISH_GRACE_NS) {
+        topic->sweep_ns = now_ns + PUBLISH_GRACE_NS;
+    }
+    topic->mail_ns = now_ns;
+}
+
+/* Checks the next few marks in turn, and removes those that have expired. */
+static troupe_err_t publish_sweep_marks(trp_durable_topic_t *topic, uint64_t now_ms)
+{
+    troupe_err_t err = TROUPE_OK;
+    uint64_t left = trp_min(topic->marks_by_id.len, PUBLISH_MARKS_SWEEP_LEN);
+    for (; left > 0 && err == TROUPE_OK; left--) {
+        publish_mark_t *mark = MARK_OF(trp_list_pop_front(&topic->marks));
+        trp_list_push_back(&topic->marks, &mark->link);
+        err = mark->time_ms + TRP_DURABLE_MARK_MS < now_ms ? publish_forget(topic, mark) : TROUPE_OK;
+    }
+    return err;
+}
+
+troupe_err_t trp_durable_publish_restore(trp_durable_topic_t *topic, const troupe_store_row_t *row)
+{
+    const trp_view_t name = trp_durable_cell_name(row);
+    if (name.size != sizeof(uint64_t) || trp_load_be64(name.data) == 0) {
+        return TROUPE_EBODY;
+    }
+    publish_mark_t *mark = publish_add_mark(topic, trp_load_be64(name.data));
+    if (mark == NULL) {
+        return TROUPE_ENOMEM;
+    }
+
+    trp_view_t body = trp_durable_view(row->body);
+    const size_t len = trp_durable_cell_decode(&body, TRP_DURABLE_LAYOUT(publish_mark_fields), mark);
+    return len >= PUBLISH_MARK_FIELDS_MIN ? TROUPE_OK : TROUPE_EBODY;
+}
+
+troupe_err_t trp_durable_publish_forget(trp_durable_topic_t *topic, uint64_t producer)
+{
+    return publish_forget(topic, publish_find_mark(topic, producer));
+}
+
+void trp_durable_publish_fini(trp_durable_topic_t *topic)
+{
+    TRP_LIST_FOREACH_SAFE (link, &topic->marks) {
+        trp_free(MARK_OF(link));
+    }
+    trp_map_fini(&topic->marks_by_id);
+}
+
+/* ---- publishing ------------------------------------------------------------------------------ */
+
+/* The receipts are computed from the mark and the ids, which gives a retried batch the same ones. `entries` is empty if
+ * no entry needs one. */
+static troupe_err_t publish_confirm(trp_durable_topic_t *topic, const publish_mark_t *mark, troupe_ref_t asker,
+                                    trp_view_t entries)
+{
+    const trp_durable_frame_t answer = {.op = TRP_DURABLE_PUBLISHED, .published.last_seq = mark->last};
+    trp_durable_new_entry_t entry;
+    trp_durable_next_t next = {mark->before + 1, mark->serial_before + 1};
+    TROUPE_TRY(trp_durable_answer_begin(topic, &answer));
+    while (trp_durable_take_new_entry(&entries, &entry)) {
+        const trp_durable_receipt_t receipt = trp_durable_append_recall(topic, &entry, &next);
+        TROUPE_TRY(trp_durable_put_receipt(&topic->out, &receipt));
+    }
+    trp_durable_answer_send(topic, asker);
+    return TROUPE_OK;
+}
+
+/* Stores a new batch, and answers it. */
+static troupe_err_t publish_append(trp_durable_topic_t *topic, publish_mark_t *mark, troupe_ref_t asker,
+                                   const trp_durable_publish_t *publish, uint64_t now_ms)
+{
+    trp_view_t entries = publish->new_entries;
+    trp_durable_new_entry_t entry;
+    trp_durable_receipt_t receipt;
+    uint64_t len = 0;
+    mark->before = topic->entries.last;
+    mark->serial_before = topic->queue.serial;
+    for (; trp_durable_take_new_entry(&entries, &entry); len++) {
+        TROUPE_TRY(trp_durable_append(topic, &entry, now_ms, &receipt));
+    }
+    mark->batch = publish->batch;
+    mark->last = topic->entries.last;
+    mark->time_ms = now_ms;
+    TROUPE_TRY(publish_write_mark(topic, mark, true));
+    const bool are_all_appended = mark->last - mark->before == len;
+    TROUPE_TRY(publish_confirm(topic, mark, asker, are_all_appended ? trp_view_make(NULL, 0) : publish->new_entries));
+    return trp_durable_append_finish(topic);
+}
+
+/* A rejected write would fail the topic, and with it the retention that can make room. */
+troupe_err_t trp_durable_publish_refuse_full(trp_durable_topic_t *topic, troupe_ref_t asker)
+{
+    trp_durable_log_t *log = &topic->entries;
+    trp_durable_refuse(topic, asker, TROUPE_EFULL);
+    return trp_durable_log_is_too_big(topic, log) && log->trim_len == 0 ? trp_durable_log_trim(topic, log) : TROUPE_OK;
+}
+
+static troupe_err_t publish_take_batch(trp_durable_topic_t *topic, troupe_ref_t asker,
+                                       const trp_durable_publish_t *publish)
+{
+    const uint64_t now_ms = trp_clock_wall_ms();
+    publish_mark_t *mark = publish_find_mark(topic, publish->producer);
+    if ((mark == NULL || publish->batch > mark->batch) && trp_journal_is_full(topic->self)) {
+        return trp_durable_publish_refuse_full(topic, asker);
+    }
+    bool must_sweep = mark == NULL && topic->mail_ns >= topic->sweep_ns;
+    if (must_sweep) {
+        TROUPE_TRY(publish_sweep_marks(topic, now_ms));
+    }
+    if (mark == NULL && topic->marks_by_id.len >= PUBLISH_MARKS_MAX) {
+        trp_durable_refuse(topic, asker, TROUPE_EBUSY);
+        return TROUPE_OK;
+    }
+    if (mark == NULL) {
+        mark = publish_add_mark(topic, publish->producer);
+    }
+    if (mark == NULL) {
+        return TROUPE_ENOMEM;
+    }
+    /* A batch that is older than the mark is a stale retry, and nobody waits for its answer. */
+    return publish->batch > mark->batch ? publish_append(topic, mark, asker, publish, now_ms)
+                                        : publish_confirm(topic, mark, asker, publish->new_entries);
+}
+
+static troupe_err_t publish_on_batch_ids(trp_durable_topic_t *topic, troupe_ref_t asker, trp_view_t request)
+{
+    trp_durable_frame_t frame;
+    TROUPE_TRY(trp_durable_read_frame(request, &frame));
+    TROUPE_TRY(publish_take_batch(topic, asker, &frame.publish));
+    return trp_durable_watch(topic);
+}
+
+troupe_err_t trp_durable_publish_receive(trp_durable_topic_t *topic, const trp_durable_frame_t *frame)
+{
+    const troupe_ref_t asker = troupe_sender(topic->self);
+    if (!trp_ids_need_lookup(topic)) {
+        return publish_take_batch(topic, asker, &frame->publish);
+    }
+    if (trp_ids_are_busy(topic)) {
+        trp_durable_refuse(topic, asker, TROUPE_EBUSY);
+        return TROUPE_OK;
+    }
+    trp_ids_lookup_t *lookup = NULL;
+    trp_durable_new_entry_t entry;
+    trp_buf_clear(&topic->out);
+    TROUPE_TRY(trp_durable_put_frame(&topic->out, frame));
+    TROUPE_TRY(trp_ids_lookup_begin(topic, asker, trp_buf_view(&topic->out), publish_on_batch_ids, &lookup));
+    for (trp_view_t rest = frame->publish.new_entries; trp_durable_take_new_entry(&rest, &entry);) {
+        TROUPE_TRY(trp_ids_lookup_add(topic, lookup, &entry));
+    }
+    return trp_ids_lookup_end(topic, lookup);
+}
