@@ -218,7 +218,7 @@ static troupe_err_t read_and_count_sweeps(troupe_store_t *store, const troupe_st
 {
     for (size_t i = 0; i < len; i++) {
         const troupe_store_row_t *from = &queries[i].from;
-        if (from->shard == TRP_STORE_RESULTS_SHARD && from->name.size == 0) {
+        if (from->shard == TRP_STORE_RESULTS_SHARD && from->name.size == 0 && queries[i].len_max != UINT32_MAX) {
             sweeps++;
         }
     }
