@@ -262,7 +262,8 @@ function showTables(members) {
     showTable("running", gather(members, "running", "busy_percent").slice(0, ROWS),
         [actor, node, column("Busy %", "busy_percent"), behavior]);
     showTable("drops", gather(members, "drops", "per_s"),
-        [column("Reason", "reason"), node, column("Drops/s", "per_s"), column("Total", "total")]);
+        [column("Reason", "reason"), node, column("Drops/s", "per_s"), column("Total", "total"),
+            column("Topic", "topic")]);
     showBalance(members);
     showEntities(members);
     showConsumers(members);
@@ -280,13 +281,19 @@ function showTables(members) {
  * findings.json, which `troupe top` reads too. It lists causes before effects. A rule takes the rows of its `list` that
  * have one of its `states`, none of `unless`, and at least `min` in `field`, with the largest first. A value of `unique`
  * gets only one line, from the first rule that takes it. In `text`, {key} or {key|fallback} stands for a value of the
- * row. A rule with `advice` names nothing that is wrong now, so its line comes last, and does not replace the line of a
- * healthy cluster.
+ * row. A part in [brackets] is left out if its first value is empty or 0. A rule with `advice` names nothing that is wrong
+ * now, so its line comes last, and does not replace the line of a healthy cluster.
  * @type {Row[]}
  */
 let rules = [];
 
 /** @typedef {{text: string, kind: "good" | "bad" | "none", isFolded?: boolean}} Line */
+
+/** @param {string} text @param {Row} row */
+const fill = (text, row) => text
+    .replace(/\[([^{]*\{(\w+)[^\]]*)\]/g, (_, part, key) => (row[key] ? part : ""))
+    .replace(/\{(\w+)\|?([^}]*)\}/g,
+        (_, key, fallback) => (typeof row[key] === "number" ? exact.format(row[key]) : row[key] || fallback));
 
 /** @param {Member[]} members @returns {Line[]} */
 function diagnose(members) {
@@ -297,8 +304,7 @@ function diagnose(members) {
         .filter((row) => (row[field] ?? 0) >= (min ?? 0))
         .filter((row) => !unique || (!named.has(row[unique]) && named.add(row[unique])))
         .map((row, i) => ({
-            text: String(text).replace(/\{(\w+)\|?([^}]*)\}/g,
-                (_, key, fallback) => (typeof row[key] === "number" ? exact.format(row[key]) : row[key] || fallback)),
+            text: fill(text, row),
             kind: advice ? "none" : "bad",
             isFolded: i >= LINES_OF_RULE,
         })));

@@ -41,6 +41,8 @@ struct trp_event_hub {
 troupe_err_t trp_events_create(trp_event_hub_t **ret_hub);
 void trp_events_destroy(trp_event_hub_t **hub);
 
+/* Records that the reader of this inbox has failed. `text` is a label. */
+void trp_events_inbox_failure(const troupe_actor_t *cell, const char *text);
 /* Logs and records an incident of the actor. */
 void trp_events_incident(const troupe_actor_t *cell, trp_incident_kind_t kind, troupe_err_t error);
 void trp_events_failure(trp_dispatcher_t *d, troupe_actor_t *cell, troupe_err_t error);

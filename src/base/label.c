@@ -14,7 +14,7 @@
 
 static_assert(LABEL_HEAD_SIZE + LABEL_TAIL_SIZE + sizeof("... #01234567") <= TRP_LABEL_SIZE, "a shortened label fits");
 
-/* Decodes one percent-encoded character beyond ASCII. Returns its size, or 0 if the text begins with none. */
+/* Decodes one percent-encoded character. Returns its size, or 0 if the text begins with none that may be decoded. */
 static size_t label_decode(trp_view_t text, char piece[LABEL_PIECE_SIZE])
 {
     size_t len = 0;
@@ -24,7 +24,9 @@ static size_t label_decode(trp_view_t text, char piece[LABEL_PIECE_SIZE])
         len++;
     }
     size = trp_text_printable_size(piece, len);
-    return size > 1 ? size : 0;
+
+    /* These characters have a meaning in a path, a selection or a label, or would split a table's cell. */
+    return size == 1 && strchr("/%*?\\ ", piece[0]) != nullptr ? 0 : size;
 }
 
 /* Takes the next character off `rest`, and writes how it is shown. Returns the size of that. */

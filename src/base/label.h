@@ -18,7 +18,7 @@
 /* Control characters and bytes that are not UTF-8 become \xhh. Returns `out`. */
 const char *trp_label_of_name(char out[TRP_LABEL_SIZE], trp_view_t name);
 
-/* The same for an actor's path. Percent-encoded characters beyond ASCII are decoded, which leaves the path valid. */
+/* The same for an actor's path. Percent-encoded characters are decoded, as far as that leaves the path valid. */
 const char *trp_label_of_path(char out[TRP_LABEL_SIZE], const char *path);
 
 #endif

@@ -22,12 +22,13 @@ static trp_top_key_t *top_place(trp_top_keys_t *top, uint64_t key)
     return place;
 }
 
-void trp_top_keys_add(trp_top_keys_t *top, uint64_t key, uint64_t weight)
+const trp_top_key_t *trp_top_keys_add(trp_top_keys_t *top, uint64_t key, uint64_t weight)
 {
     trp_top_key_t *item = top_place(top, key);
     item->weight += weight;
     item->additions++;
     top->total += weight;
+    return item;
 }
 
 static int top_compare(const void *a, const void *b)

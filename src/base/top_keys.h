@@ -26,7 +26,8 @@ typedef struct trp_top_keys {
     trp_top_key_t items[TRP_TOP_KEYS_LEN];
 } trp_top_keys_t;
 
-void trp_top_keys_add(trp_top_keys_t *top, uint64_t key, uint64_t weight);
+/* Returns the key's item. It keeps its place until a sort, or until another key takes it. */
+const trp_top_key_t *trp_top_keys_add(trp_top_keys_t *top, uint64_t key, uint64_t weight);
 /* Puts the heaviest first. */
 void trp_top_keys_sort(trp_top_keys_t *top);
 

@@ -108,7 +108,7 @@ def the_loss_of_the_only_store_is_named_on_the_other_nodes():
         views.expect(HEALTHY)
         fleet[2].signal(signal.SIGTERM)
         assert fleet[2].process.wait(60) == 0
-        views.expect("! The store is gone", ".")
+        views.expect("! The store is gone", "!", "shop-3 left the cluster")
         views.expect_row("stores", Node="shop-1", State="gone")
         assert views.page.texts("#consumers-panel:not([hidden]) p") == ["Not known without the store"]
         fleet[2].start()

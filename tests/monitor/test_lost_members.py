@@ -36,7 +36,7 @@ def a_server_is_back_under_another_name():
         views.expect(r"! shop-3 crashed or was cut off \d+ s ago, and is not back\.")
         fleet[2].options["node.name"] = "renamed"
         fleet[2].start()
-        views.expect(HEALTHY, r"shop-3 crashed or was cut off from shop-\d \d+ s ago, and is back\.")
+        views.expect(HEALTHY, r"shop-3 crashed or was cut off \d+ s ago, and is back\.")
 
 
 def killed_and_frozen_guests_are_remembered_but_not_one_that_leaves():
@@ -90,7 +90,7 @@ def each_side_of_a_split_names_the_other():
                 with network.inside(2), chromium() as other:
                     Views(fleet[2], other).expect("! shop-3 is not up", "! shop-1 crashed or was cut off .* not back",
                                                   "! shop-2 crashed or was cut off .* not back", seconds=90)
-            majority.expect(HEALTHY, "shop-3 crashed or was cut off from shop-[12] .* is back",
+            majority.expect(HEALTHY, "shop-3 crashed or was cut off [0-9]+ s ago, and is back",
                             "shop-1 crashed or was cut off from shop-3 .* is back", seconds=90)
             with network.cut(2, [0, 1]), network.inside(2):
                 wait(90, "it has lost again", lambda: len(fleet[2].members()) <= 1)

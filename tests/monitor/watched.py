@@ -10,9 +10,11 @@ import os
 import subprocess
 import sys
 import tempfile
+from collections.abc import Iterator
 
 sys.path.insert(0, os.path.join(os.environ["TROUPE_SOURCE_DIR"], "tests", "support"))
 from fleet import SLOWNESS, TOOL, Fleet, Node, are_whole, free_port, wait  # noqa: E402
+from skips import SYSTEM_PYTHON, Skip  # noqa: E402
 
 PROGRAM = os.path.join(os.environ["TROUPE_BUILD_DIR"], "tests", "troupe-watched")
 ABSENT_SERVER = "postgresql://ann:s3cr3t@/shop?host={folder}"  # No server has its socket in that folder.
@@ -84,6 +86,24 @@ def node_with_store(url="{folder}/shop.db", **options):
     with tempfile.TemporaryDirectory() as folder:
         with cluster(1, **{"store.url": url.format(folder=folder)} | options) as (node,):
             yield node
+
+
+@contextlib.contextmanager
+def python_guest(server: Watched, name: str, code: str) -> Iterator[subprocess.Popen[bytes]]:
+    """A guest that runs the code, in which `node` has joined. It is ready when the code has ended or printed a line."""
+    package = os.path.join(os.environ["TROUPE_BUILD_DIR"], "python")
+    if not os.path.exists(f"{package}/troupe/_native.abi3.so") or os.environ.get("TROUPE_TEST_SANITIZER"):
+        raise Skip("this needs the Python package, built without a sanitizer")
+
+    program = (f"import asyncio, logging, time, troupe, troupe.aio\nlogging.disable()\nSEED = {server.address!r}\n"
+               f"node = troupe.Node({{'node.name': {name!r}}}, seeds=SEED)\n{code}\nprint(flush=True)\ntime.sleep(600)")
+    with subprocess.Popen([SYSTEM_PYTHON, "-c", program], env=os.environ | {"PYTHONPATH": package},
+                          stdout=subprocess.PIPE) as process:
+        try:
+            assert process.stdout is not None and process.stdout.readline(), "the guest has not started"
+            yield process
+        finally:
+            process.kill()
 
 
 def overload(fleet, topic="orders"):

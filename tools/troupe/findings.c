@@ -123,15 +123,31 @@ static bool findings_is_news(const cJSON *rule, const cJSON *row, cJSON *named)
     return true;
 }
 
+/* `text` is at the bracket that opens an optional part. Whether the part's first value is neither empty nor 0. */
+static bool findings_has_part(const char *text, const cJSON *row)
+{
+    char key[64];
+    const char *name = strchr(text, '{') + 1;
+    (void)trp_text_format(key, sizeof(key), "%.*s", (int)strcspn(name, "|}"), name);
+    return findings_text(row, key)[0] != '\0' || findings_number(row, key) > 0;
+}
+
 static cJSON *findings_fill(const char *text, const cJSON *row)
 {
     char out[2048] = "";
     for (size_t size = 0; *text != '\0' && size + 1 < sizeof(out); text++) {
-        char key[64];
+        if (*text == '[' && !findings_has_part(text, row)) {
+            text = strchr(text, ']');
+        }
+        if (*text == '[' || *text == ']') {
+            continue;
+        }
         if (*text != '{') {
             out[size++] = *text;
             continue;
         }
+
+        char key[64];
         text += 1 + trp_text_format(key, sizeof(key), "%.*s", (int)strcspn(text + 1, "}"), text + 1);
         char *fallback = key + strcspn(key, "|");
         if (*fallback != '\0') {

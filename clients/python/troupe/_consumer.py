@@ -7,13 +7,12 @@ from __future__ import annotations
 
 import functools
 import math
-import traceback
 from collections.abc import Callable
 from typing import TYPE_CHECKING, Any, Literal, Self, cast
 
 from ._errors import (GRACE, Error, Invalid, Retry, Stopped, check_integer, check_key, check_milliseconds, check_name,
                       check_timeout, wrong_type)
-from ._handlers import check_handler, check_result
+from ._handlers import check_handler, check_result, describe_error
 from ._log import log
 from ._message import EMPTY, END, Body, Entry, encode
 
@@ -113,7 +112,7 @@ class Consumer:
             text, delay_ms = str(error), max(error._delay_ms, 1)
         elif error is not None:
             self._log_failure(entry, error)
-            text = "".join(traceback.format_exception_only(type(error), error)).strip()
+            text = describe_error(error)
         text = (entry._given_up or text).replace("\0", "")
         return text.encode(errors="replace"), delay_ms, entry._given_up is not None
 

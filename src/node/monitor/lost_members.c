@@ -40,6 +40,16 @@ void trp_lost_members_on_up(const trp_node_t *node, const troupe_member_t *membe
 {
     const trp_incident_subject_t subject = lost_subject(node, member);
     trp_events_end_incident(node->base.runtime, TRP_INCIDENT_MEMBER_LOST, &subject);
+    trp_events_end_incident(node->base.runtime, TRP_INCIDENT_MEMBER_LEFT, &subject);
+}
+
+void trp_lost_members_on_leave(const trp_node_t *node, const troupe_member_t *member)
+{
+    /* Guests come and go all the time. */
+    if (!lost_is_guest(member)) {
+        const trp_incident_subject_t subject = lost_subject(node, member);
+        trp_events_add_incident(node->base.runtime, TRP_INCIDENT_MEMBER_LEFT, &subject, TROUPE_OK);
+    }
 }
 
 void trp_lost_members_on_down(const trp_node_t *node, const troupe_member_t *member, const troupe_member_t *members,

@@ -116,7 +116,8 @@ struct trp_snapshot_part {
     uint32_t waits_len;
     uint32_t behaviors_len;
     trp_snapshot_behavior_t behaviors[TRP_SNAPSHOT_BEHAVIORS_MAX];
-    /* Only with details: open handlers, deferred calls, and the lists, one after the other. */
+    /* Only with details: the topics of drops, open handlers, deferred calls, and the lists, one after the other. */
+    char dropped_topics[TROUPE_DROP_LEN][TRP_LABEL_SIZE];
     trp_snapshot_handlers_t handlers;
     trp_snapshot_handlers_t deferred;
     uint32_t lens[TRP_SNAPSHOT_LISTS];

@@ -29,9 +29,10 @@ static void only_unprintable_bytes_are_escaped(void)
     check_name("a\0\n\xff\xc3", 5, "a\\x00\\x0a\\xff\\xc3");
 }
 
-static void a_path_is_decoded_only_beyond_ascii(void)
+static void a_path_is_decoded_as_far_as_it_stays_valid(void)
 {
     check_path("/user/caf%C3%A9%F0%9F%8E%AD", "/user/caf\xc3\xa9\xf0\x9f\x8e\xad");
+    check_path("/user/%3Cb%3E%20%3F%5C", "/user/<b>%20%3F%5C");
     check_path("/user/a%2Fb%25%2A%0A", "/user/a%2Fb%25%2A%0A");
     check_path("/user/%C2%9B%FF%C3%zz%C3%", "/user/%C2%9B%FF%C3%zz%C3%");
 }
@@ -67,7 +68,7 @@ static void long_names_that_differ_anywhere_have_different_labels(void)
 
 static const check_case_t cases[] = {
     CHECK_CASE(only_unprintable_bytes_are_escaped),
-    CHECK_CASE(a_path_is_decoded_only_beyond_ascii),
+    CHECK_CASE(a_path_is_decoded_as_far_as_it_stays_valid),
     CHECK_CASE(a_long_name_is_marked_and_cut_between_characters),
     CHECK_CASE(long_names_that_differ_anywhere_have_different_labels),
 };
