@@ -240,17 +240,20 @@ def hubclient(troupe: str, hub: str, program: str) -> None:
 
 def webchat(troupe: str, program: str) -> None:
     command = program, f"--webchat.listen={ANY_PORT}"
-    with serving(troupe, *command) as one, serving(troupe, *command, f"--cluster.seeds={one.address()}") as two:
+    with (tempfile.TemporaryDirectory() as folder, serving(troupe, *command, f"--store.url={folder}/chat.db") as one,
+          serving(troupe, *command, f"--cluster.seeds={one.address()}") as two):
         with contextlib.closing(Page(one, "ada")) as ada:
-            ada.call("@join", {"group": "lobby", "last": 10})
-            ada.call("chat:say", {"room": "stage", "text": "Hello?"}, "chat:error:not-in-room")
+            ada.call("@join", {"group": "lobby"})
+            ada.call("chat:follow", {"room": "lobby"})
+            ada.call("chat:say", {"room": "attic", "text": "Hello?"}, "chat:error:no-such-room")
             ada.call("chat:say", {"room": "lobby", "text": 7}, "troupe:error:invalid-request")
             ada.call("chat:say", {"room": "lobby", "text": " \t"}, "chat:error:blank")
             ada.call("chat:say", {"room": "lobby", "text": "Good evening."})
             ada.hear("Good evening.")
             with contextlib.closing(Page(two, "ben")) as ben:
-                ben.call("@join", {"group": "lobby", "last": 10})
-                ben.hear("Good evening.")  # From the history.
+                ben.call("@join", {"group": "lobby"})
+                ben.call("chat:follow", {"room": "lobby"})
+                ben.hear("Good evening.")  # From the store.
                 ada.hear("ben")  # That he is there.
 
 

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: Apache-2.0
 
 """In Chromium, which is started once: WebSocket as a browser speaks it, the JavaScript client, and the pages of the
-examples. Their screenshots are left in the build folder, as webchat.png and dashboard.png."""
+examples. Their screenshots are left in the build folder, as webchat*.png and dashboard.png."""
 
 import contextlib
 import functools
@@ -175,9 +175,17 @@ def example(program, *flags):
             process.kill()
 
 
-def webchat(port, node_port, seed_port):
-    return example(WEBCHAT, f"--webchat.listen=127.0.0.1:{port}", f"--node.bind=127.0.0.1:{node_port}",
-                   f"--cluster.seeds=127.0.0.1:{seed_port}")
+def webchat(port: int, node_port: int, *flags: str):
+    return example(WEBCHAT, f"--webchat.listen=127.0.0.1:{port}", f"--node.bind=127.0.0.1:{node_port}", *flags)
+
+
+@contextlib.contextmanager
+def chat_servers():
+    """Gives the ports of two servers' pages, and a function that starts each, as the head of webchat.c says."""
+    first, second, seed, other = free_ports(4)
+    with tempfile.TemporaryDirectory() as folder:
+        yield (first, second, lambda: webchat(first, seed, f"--store.url={folder}/chat.db"),
+               lambda: webchat(second, other, f"--cluster.seeds=127.0.0.1:{seed}"))
 
 
 def visit(port, height):
@@ -189,6 +197,7 @@ def visit(port, height):
 def guest(port, name):
     client = Client(("127.0.0.1", port)).open(f"/hub?token={name}")
     client.call("@join", {"group": "lobby"})
+    client.call("chat:follow", {"room": "lobby"})
     return client
 
 
@@ -198,7 +207,7 @@ def say(client, text):
 
 
 def hear(client, text):
-    while client.event()["data"].get("text") != text:
+    while (client.event().get("data") or {}).get("text") != text:
         pass
 
 
@@ -206,8 +215,7 @@ def the_chat_has_rooms_presence_and_history_across_two_nodes():
     lines = ["Rehearsal is at seven. Who has the key?", "I do.", "Good. I am on the other node, by the way.",
              "Ada has gone offline. Will she get this?", "She will, and <b>this</b> stays text.", "Got both."]
     page = browser()
-    here, there, seed, other = free_ports(4)
-    with webchat(there, seed, seed), webchat(here, other, seed), guest(there, "Ben") as ben:
+    with chat_servers() as (there, here, first, second), first(), second(), guest(there, "Ben") as ben:
         say(ben, lines[0])
         visit(here, 520)
         page.enter("#name", "Ada")
@@ -225,6 +233,7 @@ def the_chat_has_rooms_presence_and_history_across_two_nodes():
             page.expect("#members li", "Ada", "Ben", "Chloe")
             page.enter("#text", lines[5])
             page.expect("#log p", *lines)
+            page.expect("#log small", "", "", "", "while you were away", "while you were away", "")
             page.screenshot(f"{BUILD}/webchat.png")
         page.expect("#members li", "Ada", "Ben")
         page.click("[value=stage]")
@@ -234,12 +243,12 @@ def the_chat_has_rooms_presence_and_history_across_two_nodes():
 
 
 def expect_log(page, *lines):
-    """Each line is a message's text, and a pattern for the remark beside it."""
+    """Each line is a message's text, and a pattern for the remark beside it. Unconfirmed messages come last."""
     def is_shown():
-        shown[:] = page.call("""() => [...document.querySelectorAll("#log li:has(p)")]
+        shown[:] = page.call("""() => [...document.querySelectorAll(".lines li:has(p)")]
             .map((line) => [line.querySelector("p").textContent, line.querySelector("small").textContent])""")
         return len(shown) == len(lines) and all(
-            any(text == got and re.fullmatch(pattern, remark) for got, remark in shown) for text, pattern in lines)
+            text == got and re.fullmatch(pattern, remark) for (got, remark), (text, pattern) in zip(shown, lines))
 
     shown = []
     try:
@@ -248,51 +257,90 @@ def expect_log(page, *lines):
         raise AssertionError(f"{error}, but {shown}") from None
 
 
-@contextlib.contextmanager
-def chat_whose_history_is_elsewhere():
-    """Ada's page is on the server with the lower address, which outlives the other. That one keeps the lobby's history."""
-    here, there, low, high = free_ports(4)
-    with webchat(there, high, high) as keeper, guest(there, "Ben") as ben:
-        say(ben, "Hello.")
-        with webchat(here, low, high):
-            visit(here, 520)
-            browser().enter("#name", "Ada")
-            expect_log(browser(), ("Hello.", "while you were away"))
-            yield keeper, here
-
-
-def a_message_arrives_once_although_the_keeper_of_its_room_has_died():
+def messages_arrive_once_and_in_order_although_their_server_restarts() -> None:
+    """The first server has no seeds, so after its restart it is a cluster of its own for a moment."""
     page = browser()
-    with chat_whose_history_is_elsewhere() as (keeper, port), guest(port, "Chloe") as chloe:
-        keeper.kill()
-        keeper.wait()
+    lines = [(f"Line {number}.", "") for number in range(4)]
+    with chat_servers() as (here, there, first, second), first() as server, second(), guest(there, "Ben") as ben:
+        visit(here, 520)
+        page.call("() => { Math.random = () => 0.01; }")  # The page reconnects at once.
+        page.enter("#name", "Ada")
+        say(ben, "Hello.")
+        expect_log(page, ("Hello.", ".*"))
+        server.terminate()
+        server.wait()
+        for text, _ in lines:
+            page.enter("#text", text)
+        with first():
+            expect_log(page, ("Hello.", ".*"), *lines)
+            for text, _ in lines:
+                hear(ben, text)
+            for _ in range(2):
+                ben.call("chat:say", {"room": "lobby", "text": "Twice.", "id": "7"})
+            say(ben, "Last.")
+            expect_log(page, ("Hello.", ".*"), *lines, ("Twice.", ""), ("Last.", ""))
+
+
+def the_history_outlasts_a_crash_and_what_was_read_is_not_marked() -> None:
+    page = browser()
+    with chat_servers() as (port, _, first, _):
+        with first() as server, guest(port, "Ben") as ben:
+            say(ben, "Read.")
+            visit(port, 520)
+            page.enter("#name", "Ada")
+            expect_log(page, ("Read.", ""))
+            wait(30, "the page has caught up", lambda: page.call("() => waiting.hidden"))
+            page.visit("about:blank")
+            say(ben, "Missed.")
+            server.kill()
+            server.wait()
+        with first():
+            visit(port, 520)
+            expect_log(page, ("Read.", ""), ("Missed.", "while you were away"))
+            wait(30, "the page has caught up", lambda: page.call("() => waiting.hidden"))
+            visit(port, 520)
+            expect_log(page, ("Read.", ""), ("Missed.", ""))
+
+
+def the_sender_sees_that_messages_have_failed_and_sends_them_again() -> None:
+    page = browser()
+    old = [(f"Line {number}.", "") for number in range(20)]
+    with chat_servers() as (there, here, first, second), first() as server, second():
+        with guest(there, "Ben") as ben:
+            for text, _ in old:
+                say(ben, text)
+        visit(here, 520)
+        page.enter("#name", "Ada")
+        expect_log(page, *old)
+        server.terminate()
+        server.wait()
+
+        page.call("() => { log.scrollTop = 0; }")
         page.enter("#text", "One.")
         page.enter("#text", "Two.")
-        expect_log(page, ("Hello.", ".*"), ("One.", ""), ("Two.", ""))
-        hear(chloe, "Two.")
-        for _ in range(2):
-            chloe.call("chat:say", {"room": "lobby", "text": "Twice.", "id": "7"})
-        say(chloe, "Last.")
-        expect_log(page, ("Hello.", ".*"), ("One.", ""), ("Two.", ""), ("Twice.", ""), ("Last.", ""))
+        expect_log(page, *old, ("One.", "may not have arrived: the store does not answer"), ("Two.", "was not sent: .*"))
+        page.resize(375, 700)
+        assert page.call("""() => [...document.querySelectorAll(".failed small, #again")].every((each) => {
+            const { x, y } = each.getClientRects()[0];
+            return document.elementFromPoint(x + 5, y + 5) === each;
+        })"""), "the failures are in sight"
+        page.screenshot(f"{BUILD}/webchat-phone.png")
+
+        with first():
+            page.click("#again")
+            expect_log(page, *old, ("One.", ""), ("Two.", ""))
 
 
-def the_sender_is_told_of_a_message_that_never_comes_back():
-    page = browser()
-    with chat_whose_history_is_elsewhere() as (keeper, port):
-        page.call("() => { const wait = setTimeout; setTimeout = (run, ms) => wait(run, ms === 3000 ? 50 : ms); }")
-        keeper.kill()
-        keeper.wait()
-        page.enter("#text", "Lost.")
-        expect_log(page, ("Hello.", ".*"), ("Lost.", "may not have arrived: the room does not answer"))
-        page.visit(f"http://127.0.0.1:{port}/")
-        page.enter("#text", "Later.")
-        expect_log(page, ("Later.", ""))
+def a_chat_without_a_store_says_so() -> None:
+    with chat_servers() as (port, _, _, _), webchat(port, 0):
+        visit(port, 520)
+        browser().enter("#name", "Ada")
+        wait(30, "the page says so", lambda: browser().call("() => waiting.checkVisibility({ visibilityProperty: true })"))
 
 
 def the_chat_outlasts_a_reload_and_a_reconnect_and_posts_no_blanks():
     page = browser()
-    port, seed = free_ports(2)
-    with webchat(port, seed, seed), Forwarder(port) as network:
+    with chat_servers() as (port, _, first, _), first(), Forwarder(port) as network:
         visit(network.port, 520)
         page.enter("#name", "Ada")
         page.click("[value=stage]")
@@ -382,8 +430,10 @@ CASES = [
     the_client_works_as_it_does_in_node,
     the_client_follows_the_network_events_of_the_browser,
     the_chat_has_rooms_presence_and_history_across_two_nodes,
-    a_message_arrives_once_although_the_keeper_of_its_room_has_died,
-    the_sender_is_told_of_a_message_that_never_comes_back,
+    messages_arrive_once_and_in_order_although_their_server_restarts,
+    the_history_outlasts_a_crash_and_what_was_read_is_not_marked,
+    the_sender_sees_that_messages_have_failed_and_sends_them_again,
+    a_chat_without_a_store_says_so,
     the_chat_outlasts_a_reload_and_a_reconnect_and_posts_no_blanks,
     the_dashboard_draws_the_benchmark_as_it_runs_and_for_who_comes_late,
     the_chat_of_the_guide_serves_its_page,

@@ -1,13 +1,14 @@
 // SPDX-FileCopyrightText: The Troupe authors
 // SPDX-License-Identifier: Apache-2.0
 
-// What the chat does. Reconnecting, logging in again and catching up are the client's affair.
+// The chat's behaviour. The client reconnects and logs in again by itself.
 
 import { HubClient } from "./troupe/index.js";
-import { $, showMembers, showNote, showRoom, showSaid, showState, showUnconfirmed } from "./view.js";
+import { $, showMembers, showNote, showOutbox, showRoom, showSaid, showState, showWaiting } from "./view.js";
 
-const TRIES = 5;
-const ECHO_MS = 3000; // After this time without its echo, a message is sent again.
+/** @typedef {import("./view.js").Said} Said @typedef {import("./view.js").Draft} Draft */
+
+const SENDING = { retriesOnClose: 5, answerMs: 20000 }; // A copy does no harm, because the room stores each id once.
 
 const name = () => $("#name").value.trim();
 const hub = new HubClient({ url: "/hub", token: name, backoffMaxMs: 5000 });
@@ -15,7 +16,11 @@ const hub = new HubClient({ url: "/hub", token: name, backoffMaxMs: 5000 });
 let room = sessionStorage.room ?? "lobby";
 let needsJoin = true;
 let members = new Map(); // Users by connection.
-const unconfirmed = new Map(); // This page's messages that have not come back yet, by id.
+let lastSeq = 0; // The number of the last message on the page.
+let isCaughtUp = false;
+/** @type {Map<string, Draft>} This page's messages that are not known to be stored, by id and in their order. */
+const outbox = new Map();
+let isSending = false;
 
 function complain(error) {
     if (error.kind !== "aborted") {
@@ -51,7 +56,7 @@ function joinRoom() {
     members.clear();
     if (needsJoin && hub.state === "connected") {
         needsJoin = false;
-        hub.join(room, { last: 50 }).then(listMembers, onJoinFailure).catch(complain);
+        hub.join(room).then(listMembers, onJoinFailure).catch(complain);
     }
 }
 
@@ -65,41 +70,87 @@ function changeRoom({ target }) {
         hub.leave(room).catch(complain);
         room = sessionStorage.room = target.value;
         needsJoin = true;
+        lastSeq = 0;
         showRoom(room);
-        unconfirmed.forEach(({ text }) => showNote(`"${text}" may not have arrived: you have left its room.`));
-        unconfirmed.clear();
         joinRoom();
+        followRoom();
     }
 }
 
-function onSaid(said, { replay }) {
+// Each connection asks for the messages after those that the page has.
+function followRoom() {
+    if (hub.state === "connected") {
+        isCaughtUp = false;
+        showWaiting(true);
+        hub.request("chat:follow", { room, after: lastSeq }).catch(complain);
+    }
+}
+
+function onCaughtUp() {
+    isCaughtUp = true;
+    showWaiting(false);
+    sessionStorage[`read ${room}`] = lastSeq;
+}
+
+/** @param {Said} said */
+function onSaid(said) {
     const isOwn = said.user === name();
-    if (isOwn) {
-        unconfirmed.delete(said.id);
+    if (isOwn && outbox.delete(said.id)) {
+        showOutbox(outbox.values());
     }
-    showSaid(said, replay && !isOwn ? "while you were away" : "");
+    if (said.room !== room) {
+        return;
+    }
+
+    // A first visitor has no such number, and has not been away.
+    const isMissed = !isCaughtUp && !isOwn && said.seq > Number(sessionStorage[`read ${room}`]);
+    showSaid(said, isMissed ? "while you were away" : "");
+    lastSeq = said.seq;
+    if (isCaughtUp) {
+        sessionStorage[`read ${room}`] = lastSeq;
+    }
 }
 
-// A message has arrived when it comes back from the room. A copy does no harm, because each id is shown once.
-async function deliver(message) {
-    const mine = { ...message, user: name() };
-    let isSent = false;
-    let reason = "the room does not answer";
-    unconfirmed.set(message.id, message);
-    showUnconfirmed(mine, "sending");
+/** @param {Draft} draft @param {{sent: boolean, code?: string, message: string}} error */
+function onSendFailure(draft, error) {
+    const isUnconfirmed = error.code === "chat:error:unconfirmed";
+    const mayBeStored = isUnconfirmed || (error.sent && !error.code);
+    const reason = isUnconfirmed ? "the store does not answer" : error.message;
+    draft.problem = `${mayBeStored ? "may not have arrived" : "was not sent"}: ${reason}`;
+    for (const later of outbox.values()) {
+        later.problem ||= "was not sent: an earlier message has failed";
+    }
+}
+
+// A message leaves only when the one before it is stored. So they arrive in order, whatever has to be repeated.
+async function sendOutbox() {
+    showOutbox(outbox.values());
+    const draft = [...outbox.values()].find(({ problem }) => !problem);
+    if (isSending || !draft) {
+        return;
+    }
+
+    isSending = true;
     try {
-        for (let i = 0; i < TRIES && unconfirmed.has(message.id); i++) {
-            await hub.request("chat:say", message, { retriesOnClose: TRIES });
-            isSent = true;
-            await new Promise((resolve) => setTimeout(resolve, ECHO_MS));
-        }
+        await hub.request("chat:say", { room: draft.room, text: draft.text, id: draft.id }, SENDING);
+        outbox.delete(draft.id);
     } catch (error) {
-        isSent ||= error.sent && !error.code;
-        reason = error.message;
+        if (outbox.has(draft.id)) {
+            onSendFailure(draft, error);
+        }
     }
-    if (unconfirmed.delete(message.id)) {
-        showUnconfirmed(mine, `${isSent ? "may not have arrived" : "was not sent"}: ${reason}`, "failed");
-    }
+    isSending = false;
+    sendOutbox();
+}
+
+function sendAgain() {
+    outbox.forEach((draft) => { draft.problem = ""; });
+    sendOutbox();
+}
+
+function discardFailed() {
+    outbox.forEach(({ id, problem }) => problem && outbox.delete(id));
+    showOutbox(outbox.values());
 }
 
 function say(event) {
@@ -107,7 +158,9 @@ function say(event) {
     event.preventDefault();
     $("#text").value = "";
     if (text) {
-        deliver({ room, text, id: crypto.getRandomValues(new BigUint64Array(1))[0].toString(36) });
+        const id = crypto.getRandomValues(new BigUint64Array(1))[0].toString(36);
+        outbox.set(id, { room, user: name(), text, id, problem: "" });
+        sendOutbox();
     }
 }
 
@@ -120,22 +173,25 @@ function enter() {
     $("#whoami").textContent = `${name()} at ${location.host}`;
     $("#text").focus();
     hub.subscribe("chat:said", onSaid); // Connects.
+    hub.subscribe("chat:caught-up", onCaughtUp);
 }
 
 hub.on("state", showState);
 hub.on("state", joinRoom);
+hub.on("state", followRoom);
 hub.on("members", onMembers);
 hub.on("presence", onPresence);
 hub.on("resumed", listMembers);
-hub.on("gap", ({ missed }) => showNote(`Messages that are no longer kept: ${missed ?? "unknown"}`));
 hub.on("error", complain);
 
 $("dialog").onclose = enter;
 $("nav").onclick = changeRoom;
 $("#say").onsubmit = say;
+$("#again").onclick = sendAgain;
+$("#discard").onclick = discardFailed;
 $("#plug").onclick = () => (hub.state === "closed" ? hub.connect().catch(complain) : hub.close());
 window.onbeforeunload = (event) => {
-    if (unconfirmed.size > 0) {
+    if (outbox.size > 0) {
         event.preventDefault();
     }
 };

@@ -3,6 +3,11 @@
 
 // What the chat looks like. What others have written becomes text, and never markup.
 
+/**
+ * @typedef {{room: string, user: string, text: string, id: string, seq: number, at_s: number}} Said
+ * @typedef {{room: string, user: string, text: string, id: string, problem: string}} Draft
+ */
+
 const LINES_MAX = 500;
 const CLOCK = new Intl.DateTimeFormat([], { timeStyle: "short" });
 
@@ -12,28 +17,29 @@ function item(textContent, className = "") {
     return Object.assign(document.createElement("li"), { textContent, className });
 }
 
-function append(line) {
+/** If the log shows its end, it still does so after the change. @param {() => void} change */
+function keepEnd(change) {
     const log = $("#log");
     const isAtEnd = log.scrollHeight - log.scrollTop - log.clientHeight < 40;
-    log.append(line);
-    if (log.childElementCount > LINES_MAX) {
-        log.firstElementChild.remove();
-    }
+    change();
     if (isAtEnd) {
         log.scrollTop = log.scrollHeight;
     }
 }
 
-function find({ user, id }) {
-    return id ? [...$("#log").children].find(({ dataset }) => dataset.id === id && dataset.user === user) : undefined;
+function append(line) {
+    const log = $("#log");
+    keepEnd(() => log.append(line));
+    if (log.childElementCount > LINES_MAX) {
+        log.firstElementChild.remove();
+    }
 }
 
-function makeLine({ user, text, id, at_s = Date.now() / 1000 }, remark) {
+function makeLine({ user, text, at_s = Date.now() / 1000 }, remark) {
     const line = $("#said").content.firstElementChild.cloneNode(true);
     const letters = [...user];
     const hue = letters.reduce((sum, letter) => (sum * 31 + letter.codePointAt(0)) % 360, 0);
     line.style.setProperty("--hue", hue);
-    Object.assign(line.dataset, { user, id });
     $(".avatar", line).textContent = letters[0].toUpperCase();
     $("b", line).textContent = user;
     $("time", line).textContent = CLOCK.format(at_s * 1000);
@@ -42,20 +48,27 @@ function makeLine({ user, text, id, at_s = Date.now() / 1000 }, remark) {
     return line;
 }
 
-// An own message moves to its place in the room's order. A second copy of a message is left out.
+/** @param {Said} said @param {string} remark */
 export function showSaid(said, remark) {
-    const earlier = find(said);
-    if (!earlier || earlier.classList.contains("unconfirmed")) {
-        earlier?.remove();
-        append(makeLine(said, remark));
-    }
+    append(makeLine(said, remark));
 }
 
-export function showUnconfirmed(message, remark, state = "sending") {
-    const line = makeLine(message, remark);
-    line.classList.add("unconfirmed", state);
-    find(message)?.remove();
-    append(line);
+/** These lines lie outside the log, so they stay in sight however it is scrolled. @param {Iterable<Draft>} drafts */
+export function showOutbox(drafts) {
+    const lines = [...drafts].map((draft) => {
+        const line = makeLine(draft, draft.problem || "sending");
+        line.classList.toggle("failed", draft.problem !== "");
+        return line;
+    });
+    keepEnd(() => {
+        $("#outbox").replaceChildren(...lines);
+        $("#failures").hidden = !$("#outbox .failed");
+    });
+}
+
+/** @param {boolean} isWaiting */
+export function showWaiting(isWaiting) {
+    $("#waiting").hidden = !isWaiting;
 }
 
 export function showNote(text) {
