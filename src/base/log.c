@@ -34,18 +34,12 @@ void trp_log_set_level(trp_log_t *log, troupe_log_room_t room, troupe_log_level_
     atomic_store_explicit(&log->levels[room], (uint8_t)level, memory_order_relaxed);
 }
 
-/* Some readers of logs end a line at Unicode's separators of lines and paragraphs. */
-static bool log_is_line_end(const char *text)
-{
-    return strncmp(text, "\u2028", 3) == 0 || strncmp(text, "\u2029", 3) == 0;
-}
-
 /* The last line of defence: whatever a caller forgot to escape leaves no mark in a log. */
 static void log_make_printable(char *value)
 {
     for (size_t left = strlen(value); left > 0;) {
         size_t size = trp_text_printable_size(value, left);
-        if (size == 0 || (size == 3 && log_is_line_end(value))) {
+        if (size == 0) {
             *value = '?';
             size = 1;
         }

@@ -55,7 +55,8 @@ bool trp_text_is_utf8(const void *data, size_t size);
 /* Writes a code point as UTF-8, and returns its size of 1 to 4 bytes. */
 size_t trp_text_put_utf8(char *out, uint32_t code);
 
-/* The size of the first character, if it is valid UTF-8 and no control character (C0, DEL or C1); otherwise 0. */
+/* The size of the first character. It is 0 for invalid UTF-8, for a control character (C0, DEL or C1), and for a
+ * character that ends a line or overrides the direction of writing. */
 size_t trp_text_printable_size(const char *text, size_t size);
 
 /* Copies a string for a terminal: the bytes of all other characters become \xhh. Cuts between characters to fit, and

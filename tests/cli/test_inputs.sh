@@ -47,5 +47,7 @@ has OUT 'a\x1b\xc2\x9b\xff'
 has ERR "has a control character"
 run 0 "$TROUPE" config --changed --json --node.name $'a\e\xc2\x9b\xff'
 has OUT 'a\u001b\u009b\ufffd'
+run 0 "$TROUPE" config --changed --json --node.name $'a\xe2\x80\xa8\xe2\x80\xae\xe2\x81\xa9b\xe2\x80'
+has OUT 'a\u2028\u202e\u2069b\ufffd\ufffd'
 
 finish

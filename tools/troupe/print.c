@@ -39,6 +39,10 @@ void print_json_text(const char *text, size_t size)
         } else if (byte == 0xc2 && at + 1 < size && ((unsigned char)text[at + 1] & 0xe0) == 0x80) {
             printf("\\u%04x", (unsigned char)text[at + 1]);
             step = 2;
+        } else if (byte == 0xe2 && size - at >= 3 && trp_text_is_utf8(text + at, 3)) { /* From U+2028 to U+2069. */
+            printf("\\u%04x",
+                   0x2000u | ((unsigned char)text[at + 1] & 0x3fu) << 6 | ((unsigned char)text[at + 2] & 0x3fu));
+            step = 3;
         } else {
             printf("\\u%04x", byte < 0x80 ? byte : 0xfffdu);
             step = 1;

@@ -40,18 +40,6 @@ const char *trc_c_type(trp_arena_t *arena, const trc_type_t *type)
 
 /* ---- comments ---------------------------------------------------------------------------------- */
 
-/* The size of the first character if C source can hold it as it is; otherwise 0. Compilers take a carriage return for
- * the end of a line, and warn of the characters that change the direction of writing. */
-static size_t c_plain_size(const char *text, size_t size)
-{
-    const unsigned char *at = (const unsigned char *)text;
-    size_t plain = trp_text_printable_size(text, size);
-    bool is_directional =
-        plain == 3 && at[0] == 0xe2 &&
-        ((at[1] == 0x80 && at[2] >= 0xaa && at[2] <= 0xae) || (at[1] == 0x81 && at[2] >= 0xa6 && at[2] <= 0xa9));
-    return is_directional ? 0 : plain;
-}
-
 bool trc_c_can_include(const char *path)
 {
     size_t size = strlen(path);
@@ -59,7 +47,7 @@ bool trc_c_can_include(const char *path)
         return false;
     }
     for (size_t step = 1; size > 0 && step > 0; path += step, size -= step) {
-        step = c_plain_size(path, size);
+        step = trp_text_printable_size(path, size);
     }
     return size == 0;
 }
@@ -68,7 +56,7 @@ bool trc_c_can_include(const char *path)
 static void c_comment_text(trc_out_t *out, const char *text, size_t size)
 {
     for (size_t i = 0; i < size;) {
-        size_t plain = text[i] == '\t' ? 1 : c_plain_size(text + i, size - i);
+        size_t plain = text[i] == '\t' ? 1 : trp_text_printable_size(text + i, size - i);
         bool is_mark = i > 0 && ((text[i - 1] == '*' && text[i] == '/') || (text[i - 1] == '/' && text[i] == '*') ||
                                  (i > 1 && text[i - 2] == '?' && text[i - 1] == '?' && text[i] == '/'));
         trc_out_put(out, is_mark || plain == 0 ? " " : "");
@@ -115,7 +103,7 @@ void trc_c_string(trc_out_t *out, const char *text, size_t size)
     trc_out_put(out, "\"");
     for (size_t i = 0; i < size; i++) {
         unsigned char byte = (unsigned char)text[i];
-        size_t plain = c_plain_size(text + i, size - i);
+        size_t plain = trp_text_printable_size(text + i, size - i);
         if (byte == '"' || byte == '\\' || (byte == '?' && i > 0 && text[i - 1] == '?')) {
             /* Two question marks begin what C once had for keyboards without braces. */
             trc_out_format(out, "\\%c", byte);
