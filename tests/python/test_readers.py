@@ -6,6 +6,7 @@
 import contextlib
 import socket
 import subprocess
+from pathlib import Path
 
 from harness import (BUILD, COUNTER, PATIENCE, SEED, case, eventually, free_port, join, main, only_server, raises, take,
                      troupe)
@@ -91,6 +92,20 @@ def each_asker_gets_the_text_of_a_refusal():
         client.subscribe(b"answer")
         client.send(b"PUB counter answer 6\r\nrefuse")
         assert b"out of stock" in client.receive()[1]
+
+
+@case
+def a_contract_that_only_python_has_serves_clients_and_commands():
+    Path("shop.troupe").write_text("contract shop; message order { 1 id: u32; } message cancel { 1 id: u32; }")
+    with edge() as client, join(contracts=["shop.troupe"]) as node, node.subscribe("orders") as orders:
+        eventually(lambda: command("pub", "orders", "--confirm", "first").returncode == 0)
+        assert "shop.order" in command("topics", "--types").stdout
+
+        assert command("pub", "orders", "--type", "shop.order", '{"id":7}').returncode == 0
+        client.send(b'CONNECT {"verbose":false,"headers":true,"troupe_types":true}')
+        client.send(b'HPUB orders 38 46\r\nNATS/1.0\r\nTroupe-Type: shop.cancel\r\n\r\n{"id":8}')
+        got = {message.type: message.json() for message in take(orders, 3) if message.data != b"first"}
+        assert got == {"shop.order": {"id": 7}, "shop.cancel": {"id": 8}}
 
 
 main()
