@@ -168,12 +168,14 @@ def test_a_type_needs_its_line():
     assert is_refused(client.flush(pub("m.a", ORDER, headers=named("market.order"))), reason)
     equal(refusal(client.request("m.order", ORDER, named("market.order"))), ("EPERM", reason))
     job = client.request("m.ask", "jobs")
-    assert is_refused(client.flush(pub(job.reply, FILL, headers=named("market.fill"))), "allow-type")
-    client.send(pub(job.reply, "bytes"))
+    client.send(pub(job.reply, FILL, headers=named("market.fill")))
+    assert is_refused([client.read()], "allow-type")
+    equal(client.read().body, "TROUPE_EPERM the reply was refused: market.fill: the user has no allow-type line for it")
+    client.send(pub(client.request("m.ask", "jobs").reply, "bytes"))
     equal(client.read().body, "TROUPE_OK bytes")
     for name in "market.orde", "market.order.x", "market.*", ">", "MARKET.ORDER":
         assert is_refused(typed(cluster.edge).flush(pub("m.a", ORDER, headers=named(name))), "allow-type")
-    cluster.expect("m.ask troupe.bytes")
+    cluster.expect(*["m.ask troupe.bytes"] * 2)
     equal((cluster.fetches(), cluster.edge.errors("type denied")), (0, 8))
 
 

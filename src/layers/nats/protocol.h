@@ -29,6 +29,8 @@
 
 #define TRP_NATS_NO_PUBLISH "Permissions Violation for Publish to"
 #define TRP_NATS_NO_SUBSCRIPTION "Permissions Violation for Subscription to"
+/* At "Publish to", a library fails an open request to that subject, although the request may succeed. */
+#define TRP_NATS_NO_MESSAGE "Permissions Violation for Message to"
 
 /* X(name, label of its counter, text of -ERR or NULL for none, remark behind the subject). Client libraries close for
  * good on a text that they do not know. So a limit that nats-server lacks is a permissions error, or a silent close. */
@@ -50,8 +52,8 @@
     X(LONG_SUBJECT, "subject too long", TRP_NATS_NO_PUBLISH, ": the subject is too long")                              \
     X(SUBSCRIPTIONS, "too many subscriptions", TRP_NATS_NO_SUBSCRIPTION, ": too many subscriptions")                   \
     X(PUBLISH, "publish denied", TRP_NATS_NO_PUBLISH, "")                                                              \
-    X(TYPE, "type denied", TRP_NATS_NO_PUBLISH, "")                                                                    \
-    X(BODY, "bad typed message", TRP_NATS_NO_PUBLISH, "")                                                              \
+    X(TYPE, "type denied", TRP_NATS_NO_MESSAGE, "")                                                                    \
+    X(BODY, "bad typed message", TRP_NATS_NO_MESSAGE, "")                                                              \
     X(REPLY, "reply subject denied", "Permissions Violation for Publish with Reply of", "")                            \
     X(SUBSCRIBE, "subscription denied", TRP_NATS_NO_SUBSCRIPTION, "")
 

@@ -240,8 +240,8 @@ static void publish_pass_reply(trp_nats_client_t *client, trp_view_t subject, co
     if (!trp_nats_body_of(client, message, nullptr, &publish.body)) {
         trp_nats_count(client, TRP_NATS_WITHHELD, 1);
         trp_drop_taken(client->self, message, TROUPE_DROP_UNKNOWN_TYPE);
-        trp_nats_answer(client, subject, TROUPE_ETYPE, "the reply is neither bytes nor a message of a contract",
-                        TRP_NATS_TEXT(""));
+        trp_nats_answer(client, subject, TROUPE_ETYPE,
+                        "the reply exceeds 1 MiB, or is neither bytes nor a message of a contract", TRP_NATS_TEXT(""));
         return;
     }
 
@@ -391,6 +391,14 @@ static void publish_route(trp_nats_client_t *client, trp_view_t reply, publish_c
     publish_send(client, publish);
 }
 
+static void publish_refuse_ask(trp_nats_client_t *client, publish_cause_t cause, troupe_err_t error, const char *text)
+{
+    (void)troupe_ask_refuse(client->self, *cause.asker, error, trp_text_is_utf8(text, strlen(text)) ? text : nullptr);
+    if (cause.request != nullptr) {
+        cause.request->is_answered = true;
+    }
+}
+
 /* Fails an ask with the error that a typed client's reply names. False: it names none. */
 static bool publish_fail_ask(trp_nats_client_t *client, publish_cause_t cause, trp_buf_t *headers)
 {
@@ -408,10 +416,7 @@ static bool publish_fail_ask(trp_nats_client_t *client, publish_cause_t cause, t
 
     char text[PUBLISH_TEXT_SIZE] = "";
     (void)trp_nats_headers_take(headers, TRP_NATS_ERROR_TEXT_HEADER, text, sizeof(text));
-    (void)troupe_ask_refuse(client->self, *cause.asker, error, trp_text_is_utf8(text, strlen(text)) ? text : nullptr);
-    if (cause.request != nullptr) {
-        cause.request->is_answered = true;
-    }
+    publish_refuse_ask(client, cause, error, text);
     return true;
 }
 
@@ -425,6 +430,29 @@ static troupe_err_t publish_make_object(trp_runtime_t *runtime, publish_t *publi
 
     publish->object = trp_body_with_headers(runtime->depot, type->id, publish->body, publish->headers);
     return publish->object != nullptr ? trp_object_from_bytes(runtime, &publish->object) : TROUPE_EOVERLOAD;
+}
+
+/* Refuses a typed message. If that was a reply, its request fails, since the asker would otherwise wait until its timeout. */
+static void publish_refuse_typed(trp_nats_client_t *client, const trp_nats_message_t *message, publish_cause_t cause,
+                                 troupe_err_t code, const char *text)
+{
+    trp_nats_refuse_publish(client, message, code == TROUPE_EPERM ? TRP_NATS_ERROR_TYPE : TRP_NATS_ERROR_BODY, code,
+                            text);
+
+    char reason[PUBLISH_TEXT_SIZE];
+    (void)trp_text_format(reason, sizeof(reason), "the reply was refused: %s", text);
+    if (cause.asker != nullptr) {
+        publish_refuse_ask(client, cause, code, reason);
+    } else if (cause.request != nullptr && !cause.request->is_answered) {
+        uint8_t room[2 * PUBLISH_TEXT_SIZE];
+        trp_buf_t headers = trp_buf_fixed(room, sizeof(room));
+        publish_add_error(&headers, code, reason);
+        publish_t publish = {.subject = message->subject,
+                             .headers = trp_buf_view(&headers),
+                             .body = TRP_NATS_TEXT(""),
+                             .sender = client->self->id};
+        publish_route(client, TRP_NATS_TEXT(""), cause, &publish);
+    }
 }
 
 /* False: the message has to wait for its type. */
@@ -441,8 +469,7 @@ static TRP_NOINLINE bool publish_typed(trp_nats_client_t *client, const trp_nats
         return false;
     }
     if (err != TROUPE_OK) {
-        const trp_nats_error_t error = err == TROUPE_EPERM ? TRP_NATS_ERROR_TYPE : TRP_NATS_ERROR_BODY;
-        trp_nats_refuse_publish(client, message, error, err, typed.text);
+        publish_refuse_typed(client, message, cause, err, typed.text);
         return true;
     }
 
@@ -451,7 +478,7 @@ static TRP_NOINLINE bool publish_typed(trp_nats_client_t *client, const trp_nats
     publish->headers = trp_buf_view(headers);
     err = publish_make_object(client->nats->runtime, publish);
     if (err != TROUPE_OK) {
-        trp_nats_refuse_publish(client, message, TRP_NATS_ERROR_BODY, err, troupe_err_text(err));
+        publish_refuse_typed(client, message, cause, err, troupe_err_text(err));
         return true;
     }
 

@@ -53,6 +53,11 @@ guest.publish("px.tea", { symbol: "tea", cents: 1 });
 await assert.rejects(guest.flush(), { name: "Refusal", message: /market.tick: the user has no allow-type/ });
 await guest.flush();
 
+// A refused publish fails no request to its topic.
+market.publish("m.order", { id: "x".repeat(17) });
+assert.deepEqual(await market.request("m.order", { id: "7" }), { id: "7", count: 1 });
+await assert.rejects(market.flush(), { name: "Refusal", message: /market.order: id/ });
+
 // A subscriber gets only its type.
 const ticks = market.subscribe("px.>");
 await market.flush();
@@ -88,6 +93,17 @@ const untyped = await market.connection.request("jobs", "{}", { timeout: 20000 }
 assert.equal(untyped.headers?.get("Troupe-Error"), "TROUPE_ETYPE");
 jobs.unsubscribe();
 await worker;
+
+// Neither a reply that breaks its contract nor a very long refusal leaves the asker waiting.
+const bad = market.subscribe("jobs")[Symbol.asyncIterator]();
+const broken = market.request("jobs", { id: "8" });
+(await bad.next()).value.reply({ id: "8", count: -1 });
+await assert.rejects(broken, { code: "TROUPE_EBODY", message: /the reply was refused: market.fill: count/ });
+await assert.rejects(market.flush(), { name: "Refusal", message: /market.fill: count/ });
+const wordy = market.request("jobs", { id: "8" });
+(await bad.next()).value.refuse("ü".repeat(5000));
+await assert.rejects(wordy, { code: "TROUPE_EREFUSED", message: "ü".repeat(255) });
+await bad.return?.();
 
 // Services.
 assert.equal((await market.call("desk.front.who", undefined, { key: "k" })).words, "trader;k;;");
