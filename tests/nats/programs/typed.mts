@@ -4,6 +4,9 @@
 // Uses the client that `troupec ts --nats` generates. The argument is the address of a node beside market.c and actors.c.
 
 import assert from "node:assert/strict";
+import { once } from "node:events";
+import net from "node:net";
+import { pipeline } from "node:stream";
 import { connect, Refusal } from "./all.troupe.mts";
 
 const servers = process.argv[2];
@@ -127,4 +130,17 @@ for await (const status of statuses) {
     }
 }
 assert.deepEqual(await market.request("m.order", { id: "9" }), { id: "9", count: 1 });
+
+// A close in an outage fails, but still ends the connection, which would otherwise keep the process alive.
+const proxy = net.createServer((socket) => {
+    proxy.close(); // It takes one connection.
+    const node = net.connect(Number(servers.split(":")[1]), "127.0.0.1");
+    pipeline(socket, node, socket, () => {});
+}).listen(0, "127.0.0.1");
+await once(proxy, "listening");
+const away = await connect({ servers: `127.0.0.1:${(proxy.address() as net.AddressInfo).port}`, token: "guest",
+    ignoreClusterUpdates: true, maxReconnectAttempts: -1, reconnectTimeWait: 10 });
+await away.connection.reconnect();
+await assert.rejects(away.close());
+assert(away.connection.isClosed());
 console.log("done");
