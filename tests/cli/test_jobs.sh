@@ -36,6 +36,7 @@ durable 1 cancel often
 has ERR "no such schedule"
 durable 0 schedules --json
 has OUT '"body":"report"'
+has OUT '"skipped":0'
 lacks OUT often
 
 durable 2 schedule wrong --cron '0 0 32 * *'

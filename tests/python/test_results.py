@@ -150,6 +150,30 @@ def schedules_are_set_listed_run_and_cancelled():
 
 
 @case
+def a_schedule_counts_skipped_times_and_its_entry_has_a_time() -> None:
+    with only_server(STORE) as (address, _), troupe.Node(seeds=address) as node:
+        node.remove_finished("digests")
+        first = node.schedule("digests", "digest", every=0.05)
+        eventually(lambda: node.schedules("digests")[0].skipped >= 3)
+        [schedule] = node.schedules("digests")
+        node.cancel("digests", "digest")
+
+        node.follow("digests", (got := queue.Queue()).put)
+        followed = got.get(timeout=PATIENCE)
+        node.consume("digests", "c", got.put)
+        assert followed.seq == 1 and first <= schedule.last == followed.time == got.get(timeout=PATIENCE).time
+
+
+@case
+def a_topic_without_room_for_a_schedule_raises_no_timeout() -> None:
+    with only_server(STORE) as (address, _), troupe.Node(seeds=address) as node:
+        with raises(troupe.Error, "64 MiB") as caught:
+            for number in range(70):
+                node.schedule("large", str(number), bytes(1_000_000), every=3600, timeout=PATIENCE)
+        assert not isinstance(caught[0], troupe.Timeout)
+
+
+@case
 async def many_tasks_wait_without_threads():
     async def double(entry):
         return 2 * entry.json() if entry.json() != 7 else entry.give_up("seven")

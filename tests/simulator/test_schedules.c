@@ -5,9 +5,14 @@
 
 #include <troupe/durable.h>
 
+#include "base/file.h"
+#include "base/memory.h"
+#include "base/view.h"
 #include "simulator/workers.h"
+#include "testkit/world.h"
 
 #define MINUTE_MS UINT64_C(60000)
+#define DAY_S UINT64_C(86400)
 
 static uint32_t caller; /* The node that sets and reads. */
 
@@ -53,8 +58,12 @@ static const char *read_entries(void)
     return appended.bodies;
 }
 
+static troupe_schedule_t listed; /* The numbers of the last schedule in a list. */
+
 static troupe_err_t count_schedule(const troupe_schedule_t *schedule, void *len)
 {
+    listed = *schedule;
+    CHECK(schedule->entry->seq == 0 && schedule->entry->time_ms == 0 && schedule->entry->missed == 0);
     CHECK(schedule->next_ms != 0);
     ++*(uint32_t *)len;
     return TROUPE_OK;
@@ -180,6 +189,184 @@ static void many_schedules_are_listed_and_served_and_go_with_their_topic(void)
     stage_end();
 }
 
+/* ---- runs that have not begun ---------------------------------------------------------------- */
+
+static void set_job(uint64_t every_ms, job_t job, const char *key)
+{
+    const troupe_schedule_options_t options = {.topic = TOPIC,
+                                               .name = "job",
+                                               .every_ms = every_ms,
+                                               .type = work.type,
+                                               .body = &job,
+                                               .body_size = sizeof(job),
+                                               .key = troupe_text_from(key)};
+    REQUIRE_OK(troupe_schedule_set(stage_node(caller), &options, PATIENCE_MS, nullptr, nullptr));
+}
+
+static void one_run_waits_for_absent_workers_and_the_others_are_counted(void)
+{
+    for (uint32_t has_consumer = 0; has_consumer < 2; has_consumer++) {
+        begin();
+        REQUIRE_OK(has_consumer ? troupe_consumer_seek(stage_node(caller), TOPIC, "work", 1, PATIENCE_MS)
+                                : troupe_durable_remove_finished(stage_node(caller), TOPIC, true, PATIENCE_MS));
+        set_job(MINUTE_MS, (job_t){}, "");
+        stage_sleep(5 * MINUTE_MS + 1000);
+        work_restart_server(true);
+        set_job(MINUTE_MS, (job_t){.ms = 1}, "");
+        stage_sleep(5 * MINUTE_MS);
+        CHECK_EQ_U64(listed_len(), 1);
+        CHECK_EQ_U64(listed.skipped, 9);
+        CHECK_EQ_U64(work_count_warnings("schedule.skipped"), 1);
+
+        work_start_threads(GUEST, 1);
+        stage_sleep(2 * MINUTE_MS);
+        CHECK_EQ_U64(work.done, 3);
+        stage_end();
+    }
+}
+
+static void a_job_that_is_slower_than_its_period_never_lags(void)
+{
+    for (uint32_t threads = 1; threads <= 2; threads++) {
+        begin();
+        work_start_threads(GUEST, threads);
+        set_job(10000, (job_t){.ms = 35000}, threads > 1 ? "k" : "");
+        stage_sleep(10 * MINUTE_MS);
+        CHECK_LE_U64(work_consumer().lag, 2);
+        CHECK_GE_U64(work.done, 16);
+        stage_end();
+    }
+}
+
+static void an_abandoned_consumer_makes_no_other_lose_a_run(void)
+{
+    begin();
+    REQUIRE_OK(troupe_consumer_seek(stage_node(caller), TOPIC, "abandoned", 1, PATIENCE_MS));
+    work_start_threads(GUEST, 1);
+    set_job(10000, (job_t){}, "");
+    stage_sleep(MINUTE_MS + 5000);
+    CHECK_EQ_U64(work.done, 6);
+    stage_end();
+}
+
+/* ---- a corrected clock ----------------------------------------------------------------------- */
+
+/* No request comes after the correction, so only the topic's timer can notice it. */
+static void schedules_go_on_after_the_clock_is_set_back(void)
+{
+    static const troupe_schedule_options_t examples[] = {{.name = "a", .every_ms = MINUTE_MS},
+                                                         {.name = "a", .cron = "* * * * *"},
+                                                         {.name = "a", .cron = "0-59 0-23 * * *"}};
+    for (size_t i = 0; i < 3 * TRP_ARRAY_LEN(examples); i++) {
+        const bool has_run = i % 3 != 0;
+        begin();
+        trp_world.wall_ahead_s = 365 * DAY_S;
+        set(examples[i / 3]);
+        stage_sleep(has_run ? 2 * MINUTE_MS : 0);
+        const size_t before = strlen(read_entries());
+
+        trp_world.wall_ahead_s = 0;
+        if (i % 3 == 2) {
+            work_restart_server(false);
+        }
+        stage_sleep(10 * MINUTE_MS);
+        CHECK_GE_U64(strlen(read_entries()), before + 6);
+        CHECK_LE_U64(appended.len, before + 11);
+        stage_end();
+    }
+}
+
+static void a_small_step_back_repeats_no_time_of_the_day(void)
+{
+    const troupe_schedule_options_t options = {.name = "a", .cron = "30 0-23 * * *"};
+    begin();
+    trp_world.wall_ahead_s = 7200;
+    const uint64_t first_ms = set(options);
+    stage_sleep(HOUR_MS);
+    trp_world.wall_ahead_s = 0;
+    work_restart_server(false);
+    CHECK_EQ_U64(set(options), first_ms + HOUR_MS);
+    stage_sleep(HOUR_MS);
+    CHECK_EQ_STR(read_entries(), "-");
+    stage_end();
+}
+
+/* ---- limits and zones ------------------------------------------------------------------------ */
+
+static void spent_schedules_leave_room_and_still_run_only_once(void)
+{
+    begin();
+    caller = SERVER;
+    const uint64_t at_ms = set((troupe_schedule_options_t){.name = "0", .delay_ms = HOUR_MS});
+    for (uint32_t i = 0; i < TROUPE_SCHEDULES_LEN_MAX; i++) {
+        char name[16];
+        (void)snprintf(name, sizeof(name), "%u", i);
+        set((troupe_schedule_options_t){.name = name, .at_ms = at_ms});
+    }
+    const troupe_schedule_options_t further = {.name = "further", .delay_ms = HOUR_MS};
+    CHECK_ERR(try_set(further, nullptr, nullptr), TROUPE_EFULL);
+
+    stage_sleep(HOUR_MS);
+    work_restart_server(true);
+    CHECK_OK(try_set(further, nullptr, nullptr));
+    CHECK_EQ_U64(set((troupe_schedule_options_t){.name = "7", .at_ms = at_ms}), 0);
+    CHECK_EQ_U64(listed_len(), 1);
+    stage_end();
+}
+
+#define ZONE "Etc/GMT"
+#define ZONES "/usr/share/zoneinfo/"
+
+static void write_zone(troupe_node_t *, void *file)
+{
+    const trp_view_t *bytes = file;
+    REQUIRE_OK(trp_file_replace(ZONES ZONE, bytes->data, bytes->size));
+}
+
+/* Gives the server's ZONE the rules of that real file. The test itself goes on setting schedules with the real ZONE. */
+static void update_zone(const char *path)
+{
+    char *bytes = nullptr;
+    size_t size = 0;
+    REQUIRE_OK(trp_file_read(path, MIB, &bytes, &size));
+    trp_view_t file = trp_view_make(bytes, size);
+    REQUIRE_OK(troupe_sim_thread(stage.sim, SERVER, write_zone, &file));
+    stage_sleep(10);
+    trp_free(bytes);
+}
+
+static void a_schedule_follows_its_servers_zone_and_serves_no_local_time_twice(void)
+{
+    const troupe_schedule_options_t options = {.name = "a", .cron = "30 12 * * *", .zone = ZONE};
+    begin();
+    const uint64_t now_ms = set((troupe_schedule_options_t){.name = "a", .delay_ms = HOUR_MS}) - HOUR_MS;
+    const uint64_t first_ms = set(options);
+    REQUIRE(first_ms > now_ms + 6 * HOUR_MS);
+
+    /* The zone moves two hours east, while nothing asks the topic. */
+    stage_sleep(first_ms - now_ms - 4 * HOUR_MS);
+    update_zone(ZONES "Etc/GMT-2");
+    stage_sleep(3 * HOUR_MS);
+    CHECK_EQ_STR(read_entries(), "-");
+    CHECK_EQ_U64(appended.times_ms[0] / MINUTE_MS, (first_ms - 2 * HOUR_MS) / MINUTE_MS);
+
+    /* By the setter's old rules, that time is still to come today. */
+    set(options);
+    stage_sleep(1000);
+    CHECK_EQ_U64(listed_len(), 1);
+    CHECK_EQ_U64(listed.next_ms, first_ms + 22 * HOUR_MS);
+
+    /* A server without the zone keeps the stored rules, until a program sets others. */
+    REQUIRE_OK(troupe_sim_write_file(stage.sim, SERVER, ZONES ZONE, nullptr));
+    work_restart_server(false);
+    CHECK_EQ_U64(listed_len(), 1);
+    CHECK_EQ_U64(listed.next_ms, first_ms + 22 * HOUR_MS);
+    CHECK_EQ_U64(set(options), first_ms + 24 * HOUR_MS);
+    stage_sleep(2 * HOUR_MS);
+    CHECK_EQ_STR(read_entries(), "-");
+    stage_end();
+}
+
 static void wrong_options_are_named(void)
 {
     static const struct {
@@ -210,6 +397,13 @@ static const check_case_t cases[] = {
     CHECK_CASE(setting_again_changes_nothing_and_other_times_replace),
     CHECK_CASE(a_time_runs_once_however_late_a_worker_sets_it_again),
     CHECK_CASE(many_schedules_are_listed_and_served_and_go_with_their_topic),
+    CHECK_CASE(one_run_waits_for_absent_workers_and_the_others_are_counted),
+    CHECK_CASE(a_job_that_is_slower_than_its_period_never_lags),
+    CHECK_CASE(an_abandoned_consumer_makes_no_other_lose_a_run),
+    CHECK_CASE(schedules_go_on_after_the_clock_is_set_back),
+    CHECK_CASE(a_small_step_back_repeats_no_time_of_the_day),
+    CHECK_CASE(spent_schedules_leave_room_and_still_run_only_once),
+    CHECK_CASE(a_schedule_follows_its_servers_zone_and_serves_no_local_time_twice),
     CHECK_CASE(wrong_options_are_named),
 };
 

@@ -143,9 +143,9 @@ static const char *jobs_format_period(char out[JOBS_TIME_SIZE], uint64_t time_ms
 
 static void jobs_print_schedules(const cJSON *reply)
 {
-    static const print_column_t columns[] = {{"NAME", "name", false}, {"NEXT", "next", false},
-                                             {"LAST", "last", false}, {"EVERY", "every", false},
-                                             {"CRON", "cron", false}, {"ZONE", "zone", false}};
+    static const print_column_t columns[] = {
+        {"NAME", "name", false}, {"NEXT", "next", false}, {"LAST", "last", false},     {"EVERY", "every", false},
+        {"CRON", "cron", false}, {"ZONE", "zone", false}, {"SKIPPED", "skipped", true}};
     const cJSON *rows = cJSON_GetObjectItemCaseSensitive(reply, "schedules");
     char text[JOBS_TIME_SIZE];
     cJSON *row = NULL;

@@ -107,9 +107,9 @@ static PyObject *durable_begin_job(py_consumer_t *consumer, const troupe_entry_t
     py_node_t *node = consumer->node;
     troupe_lease_t lease = {0};
     (void)!troupe_entry_lease(entry, &lease);
-    PyObject *job =
-        Py_BuildValue("NKINKK", py_entry_new(node, entry), (unsigned long long)entry->seq, entry->failures,
-                      py_text(troupe_entry_id(entry)), (unsigned long long)entry->missed, (unsigned long long)lease.id);
+    PyObject *job = Py_BuildValue("NKINKKK", py_entry_new(node, entry), (unsigned long long)entry->seq, entry->failures,
+                                  py_text(troupe_entry_id(entry)), (unsigned long long)entry->missed,
+                                  (unsigned long long)entry->time_ms, (unsigned long long)lease.id);
     if (job == NULL || !node->is_running) {
         Py_XDECREF(job);
         return NULL;

@@ -65,8 +65,9 @@ typedef struct feed_entry {
 static troupe_err_t feed_read_entry(const troupe_entry_t *entry, void *context)
 {
     feed_entry_t *read = context;
-    read->fields = Py_BuildValue("NKNK", py_entry_new(read->node, entry), (unsigned long long)entry->seq,
-                                 py_text(troupe_entry_id(entry)), (unsigned long long)entry->missed);
+    read->fields = Py_BuildValue("NKNKK", py_entry_new(read->node, entry), (unsigned long long)entry->seq,
+                                 py_text(troupe_entry_id(entry)), (unsigned long long)entry->missed,
+                                 (unsigned long long)entry->time_ms);
     return TROUPE_EEND;
 }
 

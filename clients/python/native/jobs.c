@@ -122,12 +122,12 @@ static troupe_err_t jobs_add_schedule(const troupe_schedule_t *schedule, void *c
 {
     py_call_t *call = context;
     PyEval_RestoreThread(call->thread);
-    return jobs_add_row(call,
-                        Py_BuildValue("NNKKKNNKK", py_content_new(call->node, call->type, schedule->entry),
-                                      py_text(schedule->name), (unsigned long long)schedule->at_ms,
-                                      (unsigned long long)schedule->delay_ms, (unsigned long long)schedule->every_ms,
-                                      py_text(schedule->cron), py_text(schedule->zone),
-                                      (unsigned long long)schedule->next_ms, (unsigned long long)schedule->last_ms));
+    return jobs_add_row(
+        call, Py_BuildValue("NNKKKNNKKK", py_content_new(call->node, call->type, schedule->entry),
+                            py_text(schedule->name), (unsigned long long)schedule->at_ms,
+                            (unsigned long long)schedule->delay_ms, (unsigned long long)schedule->every_ms,
+                            py_text(schedule->cron), py_text(schedule->zone), (unsigned long long)schedule->next_ms,
+                            (unsigned long long)schedule->last_ms, (unsigned long long)schedule->skipped));
 }
 
 PyObject *py_schedules(PyObject *node, PyObject *args)

@@ -24,7 +24,7 @@ RESULT_AGE_MS = 86400 * 1000
 TRIES_MAX, TRIES_UNLIMITED = 254, 2**32 - 1
 
 Start = int | Literal["end"]
-Job = tuple[Entry, int, int, str, int, int]  # The entry, its seq, failures, id and missed, and the id of its lease.
+Job = tuple[Entry, int, int, str, int, int, int]  # The entry, its seq, failures, id, missed and time, and its lease.
 Failure = tuple[bytes, int, bool]  # The text, the delay in milliseconds or 0, and whether the entry is given up.
 Verdict = Failure | list[Body] | bool | None  # True or its result acknowledges the entry, and None gives it back.
 
@@ -91,7 +91,7 @@ class Consumer:
 
     def _entry_of(self, job: Job) -> Entry:
         entry = job[0]
-        _, entry.seq, entry.failures, entry.id, entry.missed, lease = job
+        _, entry.seq, entry.failures, entry.id, entry.missed, entry._time_ms, lease = job
         entry._given_up, entry._progress = None, functools.partial(self._node._native.progress, lease, entry.seq)
         return entry
 

@@ -108,6 +108,6 @@ class FollowFeed(Feed):
             yield from self.mark(*fields)
         elif fields is not None:
             entry, self.first = fields[0], fields[1] + 1
-            entry.seq, entry.id, entry.missed = fields[1:]
+            entry.seq, entry.id, entry.missed, entry._time_ms = fields[1:]
             entry.failures, entry._given_up, entry._progress = 0, None, lambda: None
             yield self.handler, (entry,)

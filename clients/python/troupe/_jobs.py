@@ -12,13 +12,13 @@ import functools
 import math
 from collections.abc import Callable
 from concurrent.futures import Future
-from datetime import UTC, datetime, timedelta, tzinfo
+from datetime import datetime, tzinfo
 from time import monotonic, sleep
 
 from ._errors import (EBUSY, EFAILED, EFULL, ENOACTOR, ENODE, EOVERLOAD, ETIMEOUT, EUNREACHABLE, Error, Failed, Invalid,
                       NotFound, Stopped, Timeout, check_integer, check_key, check_milliseconds, check_name,
                       check_timeout, make_error)
-from ._message import APPEND, DELAY_MAX_MS, END, KEY_HEADER, RESULT, Body, Content, Message, Route
+from ._message import APPEND, DELAY_MAX_MS, END, KEY_HEADER, RESULT, Body, Content, Message, Route, to_time
 from ._node import BaseNode, T, in_background
 
 WAIT = 2  # The topic waits so long for a job's end. Its answer may take as long again.
@@ -26,16 +26,16 @@ PATIENCE = 5  # After the caller's time, the topic has this long to name the job
 RETRY_PAUSE = 0.1
 PASSING = EFULL, ETIMEOUT, EUNREACHABLE, ENODE, ENOACTOR, EFAILED, EBUSY, EOVERLOAD  # The errors of a topic that moves.
 TIME_MAX_MS = 253402300799999  # The end of the year 9999.
-EPOCH = datetime.fromtimestamp(0, UTC)
 
 
 class Schedule(Content):
     """A schedule with the body that it appends. `at`, `delay`, `every`, `cron` and `zone` are as they were set.
 
-    `next` is its next time, and `last` the time at which it has last appended, or None.
+    `next` is its next time, and `last` the time at which it has last appended, or None. `skipped` counts the times at
+    which no worker had begun its last entry.
     """
 
-    __slots__ = ("name", "at", "delay", "every", "cron", "zone", "next", "last")
+    __slots__ = ("name", "at", "delay", "every", "cron", "zone", "next", "last", "skipped")
     name: str
     at: datetime | None
     delay: float | None
@@ -44,6 +44,7 @@ class Schedule(Content):
     zone: str | None
     next: datetime
     last: datetime | None
+    skipped: int
 
     def __repr__(self) -> str:
         return f"<Schedule {self.name!r}, next at {self.next:%Y-%m-%dT%H:%M:%SZ}>"
@@ -75,10 +76,6 @@ class DeadLetter(Content):
 
 def checked(what: str, name: str) -> str:
     return check_key(what, check_name(what, name))
-
-
-def to_time(time_ms: int) -> datetime:
-    return EPOCH + timedelta(milliseconds=time_ms)
 
 
 class Waiting:
@@ -129,8 +126,7 @@ def operate(node: BaseNode, topic: str, timeout: float, call: Callable[[int], T]
                     raise
             except Timeout as error:
                 if error.code == EFULL:
-                    raise make_error(EFULL, f"the store is full, or {topic} has its 10,000 schedules or their 64 MiB"
-                                     ) from None
+                    raise make_error(EFULL, f"the store of {topic} is full") from None
                 node._check_offered((APPEND, topic, None, ""), error.code)
                 raise
             sleep(RETRY_PAUSE)
@@ -162,7 +158,15 @@ def schedule(node: BaseNode, topic: str, name: str, body: Body, at: datetime | f
                  None if zone is None else checked("zone", str(zone) if isinstance(zone, tzinfo) else zone))
 
     def call(timeout_ms: int) -> datetime | None:
-        next_ms = node._native.schedule(topic, *arguments, timeout_ms)
+        try:
+            next_ms = node._native.schedule(topic, *arguments, timeout_ms)
+        except Timeout as error:
+            if error.code != EFULL:
+                raise
+            full = Error(f"the store is full, or {topic} has 10,000 schedules, 64 MiB of them, or 100,000 that have "
+                         "run once in the last hour")
+            full.code = EFULL
+            raise full from None
         return to_time(next_ms) if next_ms else None
 
     return operate(node, topic, timeout, call)
@@ -183,9 +187,9 @@ def cancel(node: BaseNode, topic: str, name: str, timeout: float) -> Future[bool
 def schedules(node: BaseNode, topic: str, timeout: float) -> Future[list[Schedule]]:
     def call(timeout_ms: int) -> list[Schedule]:
         rows = node._native.schedules(topic, Schedule, timeout_ms) or []
-        for it, name, at_ms, delay_ms, every_ms, cron, zone, next_ms, last_ms in rows:
+        for it, name, at_ms, delay_ms, every_ms, cron, zone, next_ms, last_ms, skipped in rows:
             it.name, it.cron, it.zone, it.next = name, cron or None, zone or None, to_time(next_ms)
-            it.delay, it.every = delay_ms / 1000 or None, every_ms / 1000 or None
+            it.delay, it.every, it.skipped = delay_ms / 1000 or None, every_ms / 1000 or None, skipped
             it.at, it.last = to_time(at_ms) if at_ms else None, to_time(last_ms) if last_ms else None
         return [row[0] for row in rows]
 

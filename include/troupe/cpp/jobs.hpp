@@ -37,6 +37,7 @@ struct schedule_info {
     schedule_options options;
     schedule_time next;
     std::optional<schedule_time> last;
+    uint64_t skipped = 0;
 };
 
 namespace detail
@@ -125,7 +126,8 @@ inline std::vector<schedule_info> list_schedules(troupe_node_t *node, const std:
                                  time_of_ms(next->every_ms).time_since_epoch(), to_string(next->cron),
                                  to_string(next->zone), to_string(key)},
                                 time_of_ms(next->next_ms),
-                                next->last_ms != 0 ? std::optional(time_of_ms(next->last_ms)) : std::nullopt});
+                                next->last_ms != 0 ? std::optional(time_of_ms(next->last_ms)) : std::nullopt,
+                                next->skipped});
         });
         return to.thrown ? TROUPE_EFAILED : TROUPE_OK;
     };

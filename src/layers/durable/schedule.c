@@ -64,7 +64,7 @@ static troupe_err_t schedule_check(const troupe_schedule_options_t *options, con
     }
     (void)trp_text_format(problem->text, sizeof(problem->text),
                           "the zone \"%s\" is unknown; give a name such as Europe/Berlin, on a "
-                          "machine with the package tzdata",
+                          "machine with the package tzdata; older names such as US/Eastern may need tzdata-legacy",
                           trp_text_escape(shown, sizeof(shown), form->zone.data, form->zone.size));
     return TROUPE_EINVAL;
 }
@@ -164,7 +164,8 @@ static troupe_err_t schedule_give(const troupe_entry_t *entry, void *context)
                                         .zone = trp_durable_text(form->zone),
                                         .next_ms = form->next_ms,
                                         .last_ms = form->last_ms,
-                                        .entry = entry};
+                                        .entry = entry,
+                                        .skipped = form->entry.missed};
     return listing->fn(&schedule, listing->context);
 }
 
@@ -182,8 +183,10 @@ troupe_err_t troupe_schedule_list(troupe_node_t *node, const char *topic, uint32
     do {
         TROUPE_TRY(trp_reader_call(&reader, &frame));
         for (trp_view_t items = reader.answer.frame.schedules; trp_durable_take_schedule(&items, &listing.form);) {
+            const trp_durable_entry_t *stored = &listing.form.entry;
+            const trp_durable_entry_t entry = {.version = stored->version, .type = stored->type, .body = stored->body};
             troupe_err_t err = TROUPE_OK;
-            TROUPE_TRY(trp_durable_deliver(node, &listing.form.entry, &delivery, &err));
+            TROUPE_TRY(trp_durable_deliver(node, &entry, &delivery, &err));
             TROUPE_TRY(err);
             memcpy(after, listing.form.name.data, listing.form.name.size);
             frame.named.name.size = listing.form.name.size;

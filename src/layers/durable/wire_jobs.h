@@ -33,7 +33,11 @@ typedef struct trp_durable_outcome {
 } trp_durable_outcome_t;
 
 /* A SCHEDULE, an item of a SCHEDULE_PAGE, and the body of a stored cell, so its form must not change. The fields are as
- * in troupe_schedule_t. */
+ * in troupe_schedule_t. The numbers of the entry have no meaning of their own, so the topic uses three of them:
+ *
+ *     seq      the entry that the schedule has last appended, or 0
+ *     time_ms  the time from which `next_ms` was computed, or 0
+ *     missed   the times that it has skipped */
 typedef struct trp_durable_schedule {
     trp_view_t name;
     uint64_t setter; /* A random number of the call that has set it, by which a retry is known. */

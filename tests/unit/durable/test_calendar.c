@@ -81,6 +81,34 @@ static void a_time_that_the_clock_repeats_is_due_once(void)
                  "2025-04-04 14:45;2025-04-05 14:45;2025-04-06 15:15;");
 }
 
+static void new_rules_keep_the_local_time_that_comes_next(void)
+{
+    static const struct {
+        const char *line, *old_zone, *zone, *next, *converted;
+    } examples[] = {{"30 2 * * *", "Etc/GMT-1", "UTC", "2025-03-30 01:30", "2025-03-30 02:30"},
+                    {"30 2 * * *", "UTC", "Etc/GMT-3", "2025-03-29 02:30", "2025-03-28 23:30"},
+                    {"30 2 * * *", "Europe/Berlin", "Etc/GMT-1", "2025-03-30 01:00", "2025-03-30 01:30"},
+                    {"30 2 * * *", "Etc/GMT-1", "Europe/Berlin", "2025-03-30 01:30", "2025-03-30 01:00"},
+                    {"30 2 * * *", "Europe/Berlin", "Europe/Paris", "2025-10-26 00:30", "2025-10-26 00:30"},
+                    {"0 3 * * *", "Europe/Berlin", "Europe/Paris", "2025-10-26 02:00", "2025-10-26 02:00"},
+                    {"0 3 * * *", "Europe/Berlin", "Europe/Paris", "2025-03-30 01:00", "2025-03-30 01:00"},
+                    {"0 2 * * *", "Europe/Berlin", "Europe/Paris", "2025-03-30 01:00", "2025-03-30 01:00"},
+                    {"0 * * * *", "UTC", "Asia/Kathmandu", "2025-03-29 01:00", "2025-03-29 00:15"}};
+    for (size_t i = 0; i < TRP_ARRAY_LEN(examples); i++) {
+        TRP_CLEANUP(trp_buf_fini) trp_buf_t old_rules = {.limit = TRP_ZONE_RULES_SIZE_MAX};
+        TRP_CLEANUP(trp_buf_fini) trp_buf_t rules = {.limit = TRP_ZONE_RULES_SIZE_MAX};
+        const time_t now_s = time_of("2025-03-29 00:00");
+        trp_cron_t cron;
+        REQUIRE_OK(trp_cron_parse(trp_view_from_string(examples[i].line), &cron, &(troupe_problem_t){}));
+        REQUIRE_OK(trp_zone_load(examples[i].old_zone, now_s, &old_rules));
+        REQUIRE_OK(trp_zone_load(examples[i].zone, now_s, &rules));
+
+        CHECK_EQ_U64(trp_cron_convert(&cron, trp_buf_view(&old_rules), trp_buf_view(&rules),
+                                      1000 * (uint64_t)time_of(examples[i].next), 1000 * (uint64_t)now_s),
+                     1000 * (uint64_t)time_of(examples[i].converted));
+    }
+}
+
 /* The years after 2037 come from a file's last line. */
 static void zones_have_the_offsets_of_the_c_library_for_fifty_years(void)
 {
@@ -150,6 +178,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(lines_have_the_meaning_of_crontab),
     CHECK_CASE(a_time_that_the_clock_skips_is_due_once_at_the_change),
     CHECK_CASE(a_time_that_the_clock_repeats_is_due_once),
+    CHECK_CASE(new_rules_keep_the_local_time_that_comes_next),
     CHECK_CASE(zones_have_the_offsets_of_the_c_library_for_fifty_years),
     CHECK_CASE(a_malformed_line_names_its_field),
     CHECK_CASE(only_a_whole_file_in_the_folder_is_a_zone),

@@ -22,10 +22,21 @@ typedef struct trp_cron {
 /* EINVAL: the problem names the field. */
 troupe_err_t trp_cron_parse(trp_view_t line, trp_cron_t *ret_cron, troupe_problem_t *ret_problem);
 
+/* Whether the line names times of the day. Otherwise its minute or its hour has a star. */
+static inline bool trp_cron_is_fixed(const trp_cron_t *cron)
+{
+    return !cron->has_star[TRP_CRON_MINUTE] && !cron->has_star[TRP_CRON_HOUR];
+}
+
 /* The first time after `after_ms`, in a zone with those rules (zone.h). 0: there is none.
  *
  * If the minute or the hour has a star, the line follows the clock through its changes. Otherwise a time that the clock
  * skips is due at the change, and one that it repeats is due only the first time. */
 uint64_t trp_cron_next(const trp_cron_t *cron, trp_view_t rules, uint64_t after_ms);
+
+/* The time that takes the place of `next_ms` when the zone gets new rules. A fixed line keeps that local time, even if it
+ * is now in the past, so it neither repeats nor loses one. Any other line follows the clock from `now_ms` on. */
+uint64_t trp_cron_convert(const trp_cron_t *cron, trp_view_t old_rules, trp_view_t rules, uint64_t next_ms,
+                          uint64_t now_ms);
 
 #endif

@@ -58,6 +58,18 @@ trp_zone_span_t trp_zone_span(trp_view_t rules, int64_t time_s)
     return span;
 }
 
+int64_t trp_zone_find(trp_view_t rules, int64_t local_s)
+{
+    for (int64_t start_s = local_s - ZONE_BIAS_S;;) {
+        const trp_zone_span_t span = trp_zone_span(rules, start_s);
+        const int64_t time_s = local_s - span.offset_s;
+        if (time_s < span.end_s) {
+            return time_s > start_s ? time_s : start_s;
+        }
+        start_s = span.end_s;
+    }
+}
+
 /* ---- the last line, such as CET-1CEST,M3.5.0,M10.5.0/3 --------------------------------------- */
 
 static bool zone_skip(const char **at, char wanted)

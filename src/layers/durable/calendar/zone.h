@@ -4,8 +4,9 @@
 /* Time zones. The C library knows only one zone for each process, and the packaged libraries need C++, so this reads
  * the system's TZif files (RFC 9636) itself.
  *
- * The program that sets a schedule turns the file into *rules*, which the topic stores. So a topic reads no file, and
- * all servers agree. The rules are pairs of varints, and no rules mean UTC:
+ * The program that sets a schedule turns the file into *rules*, which the topic stores. So the schedule also runs on a
+ * server that lacks the file. A server that has the file renews the rules. They are pairs of varints, and no rules mean
+ * UTC:
  *
  *     a time in Unix seconds | the offset from UTC from then on, in seconds, plus two days
  *
@@ -34,5 +35,7 @@ typedef struct trp_zone_span {
 
 /* Malformed rules end early. */
 trp_zone_span_t trp_zone_span(trp_view_t rules, int64_t time_s);
+/* The first time at which the zone's clock shows `local_s`, or skips it. */
+int64_t trp_zone_find(trp_view_t rules, int64_t local_s);
 
 #endif

@@ -109,8 +109,12 @@ typedef struct trp_durable_schedules {
     struct trp_durable_stored_schedule **items; /* By name. */
     uint32_t len;
     uint32_t capacity;
-    size_t size; /* The size of their cells. */
-    size_t turn; /* The index at which the next TICK begins. */
+    uint32_t spent_len;
+    size_t size;       /* The size of the cells that are not spent. */
+    size_t turn;       /* The index at which the next TICK begins. */
+    uint64_t renew_ns; /* The zones are read again from this time on. */
+    uint64_t hold_ms;  /* While they are read, their schedules wait until this time; 0: they are not being read. */
+    trp_log_limit_t log_limit;
 } trp_durable_schedules_t;
 
 /* The reading of the outbox (outbox.h). */

@@ -99,7 +99,9 @@ static troupe_err_t jobs_schedule(trp_admin_session_t *session, const trp_admin_
     const troupe_err_t err =
         troupe_schedule_set(&session->node->base, &options, request->timeout_ms, &next_ms, problem);
     if (err == TROUPE_EFULL) {
-        return jobs_explain(problem, err, "the store is full, or the topic has its 10,000 schedules or their 64 MiB");
+        return jobs_explain(problem, err,
+                            "the store is full, or the topic has 10,000 schedules, 64 MiB of them, or 100,000 that "
+                            "have run once in the last hour");
     }
     TROUPE_TRY(err);
     trp_admin_reply_begin(session);
@@ -122,6 +124,7 @@ static troupe_err_t jobs_send_schedule(const troupe_schedule_t *schedule, void *
     trp_json_bytes(json, "zone", schedule->zone.data, schedule->zone.size);
     trp_json_u64(json, "next_ms", schedule->next_ms);
     trp_json_u64(json, "last_ms", schedule->last_ms);
+    trp_json_u64(json, "skipped", schedule->skipped);
     jobs_write_body(session, schedule->entry);
     trp_json_object_end(json);
     trp_json_array_end(json);

@@ -18,6 +18,26 @@
 
 /* ---- describing ------------------------------------------------------------------------------ */
 
+/* One consumer that has begun the entry is enough, so that an abandoned consumer does not silence the others. */
+bool trp_durable_cursors_await(const trp_durable_topic_t *topic, uint64_t seq)
+{
+    if (seq <= topic->entries.expired) {
+        return false;
+    }
+
+    TRP_LIST_FOREACH (link, &topic->cursors) {
+        const trp_window_t *window = &TRP_CURSOR_OF(link)->window;
+        const trp_window_slot_t *slot = trp_window_find(window, seq);
+        const bool is_untried = slot != nullptr && slot->state == TRP_WINDOW_DUE && slot->failures == 0;
+        if (seq <= window->high && !is_untried && !trp_seq_set_has(&window->parked.blocked, seq)) {
+            return false;
+        }
+    }
+
+    /* Without a consumer, only the entries of a queue are jobs. */
+    return topic->cursors_len > 0 || topic->queue.removes_finished;
+}
+
 bool trp_durable_cursors_lag(const trp_durable_topic_t *topic)
 {
     bool has_lag = false;

@@ -28,6 +28,8 @@ troupe_err_t trp_durable_cursors_serve(trp_durable_topic_t *topic);
 bool trp_durable_cursor_exists(const trp_durable_topic_t *topic, trp_view_t name);
 /* Whether any consumer has entries to finish. */
 bool trp_durable_cursors_lag(const trp_durable_topic_t *topic);
+/* Whether that entry is a job that still waits for its first worker. False for 0. */
+bool trp_durable_cursors_await(const trp_durable_topic_t *topic, uint64_t seq);
 /* If finished entries are to be removed, tells retention which ones all consumers have finished. Call it whenever that may
  * have changed. */
 troupe_err_t trp_durable_cursors_trim(trp_durable_topic_t *topic);

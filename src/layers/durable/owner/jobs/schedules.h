@@ -8,6 +8,9 @@
  * A schedule for one time is *spent* when it has run. Its cell stays for an hour, so that neither a retried request nor
  * another worker with the same time runs it again.
  *
+ * A zone's rules come with the request. The topic replaces them with those of its own server when it starts, after each
+ * such request, and at least every hour.
+ *
  * Thread rule: as log.h. */
 
 #ifndef TROUPE_DURABLE_OWNER_JOBS_SCHEDULES_H
@@ -17,6 +20,8 @@
 
 /* Takes a cell at the load. EBODY, ENOMEM. */
 troupe_err_t trp_schedules_restore(trp_durable_topic_t *topic, const troupe_store_row_t *row);
+/* After the consumers have started. */
+troupe_err_t trp_schedules_start(trp_durable_topic_t *topic);
 void trp_schedules_fini(trp_durable_topic_t *topic);
 /* For a deletion of the topic. */
 troupe_err_t trp_schedules_clear(trp_durable_topic_t *topic);
