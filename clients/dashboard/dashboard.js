@@ -20,7 +20,7 @@ const LINES_OF_RULE = 3; // A rule's further findings are folded away.
 const NAME_LEN_MAX = 24; // A longer text may wrap in its cell.
 const COLUMNS_OF_PHONE = 3; // On a phone, a table with more shows each row as a block.
 const BAD_STATES = new Set(["slow", "dropping", "stalled", "lost", "dead", "unreachable", "unlinked", "down",
-    "unavailable", "failing", "full", "stopped", "failed", "away", "guest lost", "gone", "no worker"]);
+    "unavailable", "failing", "full", "stopped", "failed", "away", "guest lost", "gone", "no worker", "retrying"]);
 const HEALTHY = "All members are up. No slow subscriber, no current drops, no failing actor, and no job without a worker.";
 
 const exact = new Intl.NumberFormat("en");
@@ -176,12 +176,18 @@ function showEntities(members) {
     byId("stores-panel").hidden = stores.length === 0;
 }
 
+/** @param {Row} row */
+const describeJob = ({ running_seq, running_s, worker }) =>
+    running_seq && `${running_seq}, for ${exact.format(running_s)} s${worker && ` on ${worker}`}`;
+/** @param {Row} row */
+const describeError = ({ error, error_age_s }) => error && `${exact.format(error_age_s)} s ago: ${error}`;
+
 /** Each consumer has its topic's dead letters beside it. @param {Member[]} members */
 function showConsumers(members) {
     const dead = new Map(gather(members, "durable_topics", "dead_letters").map((row) => [row.topic, row]));
     /** @type {Row[]} */
     const listed = [...gather(members, "consumers", "lag"), ...gather(members, "unconsumed", "entries")
-        .map((row) => ({ ...row, lag: row.entries, state: row.state || "no consumer" }))];
+        .map((row) => ({ ...row, lag: row.entries, state: row.state === "no worker" ? row.state : "no consumer" }))];
     const topics = new Set(listed.map((row) => row.topic));
     const rows = [
         ...listed.slice(0, 10 * ROWS).map((row) => ({ ...row, dead_letters: dead.get(row.topic)?.dead_letters ?? 0 })),
@@ -190,6 +196,7 @@ function showConsumers(members) {
     const lacksStore = gather(members, "store", "errors").some(({ state }) => state === "gone" || state === "unavailable");
     showTable("consumers", rows, [
         column("Topic", "topic"), column("Consumer", "consumer"), column("State", "state"), column("Lag", "lag"),
+        column("Retrying", "retrying"), ["Oldest running job", describeJob], ["Latest error", describeError],
         column("Dead letters of the topic", "dead_letters"), column("Node", "node"),
     ], "Not known without the store");
     byId("consumers-panel").hidden = rows.length === 0 && !lacksStore;

@@ -221,7 +221,7 @@ def many_findings_can_be_opened_and_hide_no_other_kind():
         views = Views(node)
         dead = "The durable topic jobs has dead letters: 3."
         views.expect(f"! {dead}")
-        assert dead in views.page.texts("#findings li") and len(views.page.texts("#findings li")) == 4
+        assert [line.startswith(dead) for line in views.page.texts("#findings li")] == [False] * 3 + [True]
         assert views.page.texts("#more-count") == ["And 5 more of the same kinds"]
         views.page.click("#more-count")
         assert views.page.call("() => [...folded.children].map((line) => line.checkVisibility())") == [True] * 5

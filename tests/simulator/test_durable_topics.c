@@ -371,6 +371,7 @@ static void a_topic_with_an_unreadable_state_can_be_deleted(void)
     troupe_node_t *node = begin(20);
     troupe_producer_t *producer = NULL;
     publish(node, 1, 5);
+    read_log(node, 0); /* A topic that nobody has read would not become idle. */
     troupe_sim_sleep(sim, 600000);
     plant_row((troupe_store_row_t){.op = TROUPE_STORE_PUT, .key = {TOPIC, sizeof(TOPIC) - 1}, .name = {"s", 1}});
     CHECK_ERR(troupe_durable_read(node, TOPIC, 0, PATIENCE_MS, note, &seen), TROUPE_EBODY);

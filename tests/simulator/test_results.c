@@ -86,7 +86,7 @@ static void a_job_gives_its_state_and_then_its_value_or_error(void)
     CHECK_EQ_STR(result_of(2, 0), "waiting:");
     CHECK_EQ_STR(result_of(1, PATIENCE_MS), "done:value 1");
     CHECK_LE_U64(work_now_ms(), work.end_ms[1] + 200);
-    CHECK_EQ_STR(result_of(2, 1000), "retrying:");
+    CHECK_EQ_STR(result_of(2, 1000), "retrying:no price");
     CHECK_EQ_STR(result_of(2, PATIENCE_MS), "dead:no price");
     work_restart_server(true);
     CHECK_EQ_STR(result_of(1, PATIENCE_MS), "done:value 1");

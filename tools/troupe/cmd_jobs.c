@@ -172,7 +172,8 @@ static tool_exit_t jobs_judge_result(const tool_args_t *args, const cJSON *reply
         tool_complain("durable: there is no such job, its result has expired, or its consumer "
                       "stores no results");
     } else {
-        tool_complain("durable: the job has not ended; its state is %s", state);
+        tool_complain("durable: the job has not ended; its state is %s%s%s", state,
+                      error[0] != '\0' ? ", after this error: " : "", error);
         code = TOOL_TIMEOUT;
     }
     if (!args->is_json && cJSON_HasObjectItem(reply, "type")) {

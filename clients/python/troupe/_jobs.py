@@ -106,6 +106,7 @@ class Waiting:
             return None
         else:
             why = "no worker with that name has run" if state == "no_consumer" else f"it is {state}"
+            why += f", after this error: {text}" if text else ""
             error = Timeout(f"{job} has not ended within {self.timeout} s; {why}")
         error.state = state
         raise error

@@ -58,6 +58,9 @@ template <class R, class F> R read_job(troupe_node_t *node, F read)
             to.text = ended->state == TROUPE_JOB_DEAD
                           ? to_string(ended->error)
                           : std::string("the job's state is ") + troupe_job_state_name(ended->state);
+            if (ended->state != TROUPE_JOB_DEAD && ended->error.size > 0) {
+                to.text += ", after this error: " + to_string(ended->error);
+            }
             if constexpr (!std::is_void_v<R>) {
                 if (ended->value != nullptr &&
                     reads_as<R>(ended->value->message, to.types.template get<R>(), to.types.node())) {

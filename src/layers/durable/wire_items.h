@@ -88,16 +88,32 @@ typedef struct trp_durable_consumer_info {
     trp_durable_stated_t stated;
 } trp_durable_consumer_info_t;
 
+#define TRP_DURABLE_WORKER_SIZE 128u /* The name of a worker's node, with its zero. */
+
+/* In an INSPECTED, it follows each consumer's info. The fields are as in troupe_consumer_info_t. */
+typedef struct trp_durable_consumer_status {
+    bool has_no_timeout;
+    bool has_default_tries;
+    uint64_t running_seq;
+    uint64_t running_ms;
+    trp_view_t worker;
+    uint64_t error_seq;
+    uint64_t error_age_ms;
+    trp_view_t error;
+} trp_durable_consumer_status_t;
+
 /* These append all or nothing. ETOOBIG, ENOMEM. */
 troupe_err_t trp_durable_put_settlement(trp_buf_t *out, const trp_durable_settlement_t *settlement);
 troupe_err_t trp_durable_put_receipt(trp_buf_t *out, const trp_durable_receipt_t *receipt);
 troupe_err_t trp_durable_put_dead_letter(trp_buf_t *out, const trp_durable_dead_letter_t *letter);
 troupe_err_t trp_durable_put_consumer_info(trp_buf_t *out, const trp_durable_consumer_info_t *info);
+troupe_err_t trp_durable_put_consumer_status(trp_buf_t *out, const trp_durable_consumer_status_t *status);
 
 /* These take an item from the front. False: there is none, it is cut off, or a field is out of range. */
 bool trp_durable_take_settlement(trp_view_t *in, trp_durable_settlement_t *ret_settlement);
 bool trp_durable_take_receipt(trp_view_t *in, trp_durable_receipt_t *ret_receipt);
 bool trp_durable_take_dead_letter(trp_view_t *in, trp_durable_dead_letter_t *ret_letter);
 bool trp_durable_take_consumer_info(trp_view_t *in, trp_durable_consumer_info_t *ret_info);
+bool trp_durable_take_consumer_status(trp_view_t *in, trp_durable_consumer_status_t *ret_status);
 
 #endif

@@ -19,6 +19,7 @@
 #define SCHEDULE "\x01n\x01\0\0\0\x02\x03\x01*\x01z\x01r" ENTRY
 #define RECEIPT "\x09\x01"
 #define CONSUMER "\x01w\x01\x02\x03\x04\x05\x06\x07\x08\x09\x0a\x0b\x0c\x0d\x0e\x0f\x10\0"
+#define STATUS "\x01\0\x02\x03\x01n\x04\x05\x01x"
 
 typedef struct example {
     trp_durable_frame_t frame;
@@ -75,6 +76,9 @@ static const example_t examples[] = {
     {{TRP_DURABLE_DELETED, .deleted = {true}}, VIEW("\x48\x01")},
     {{TRP_DURABLE_DESCRIBED, .described = {2, {VIEW("w"), 1, 2, 3, 4, 5, 6, 7, 8, 9, {10, 11, 12, 13}, {14, 15, 16, VIEW("")}}}},
      VIEW("\x49\x02" CONSUMER)},
+    {{.op = TRP_DURABLE_INSPECT}, VIEW("\x12")},
+    {{TRP_DURABLE_INSPECTED, .topic_info = {2, 3, 4, 5, 6, 7, 8, {9, 10}, 11, 12, 13, true, 14, VIEW(CONSUMER STATUS)}},
+     VIEW("\x4e\x02\x03\x04\x05\x06\x07\x08\x09\x0a\x0b\x0c\x0d\x01\x0e" CONSUMER STATUS)},
 };
 
 /* The stored timers of topics hold these bytes. */

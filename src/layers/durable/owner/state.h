@@ -183,6 +183,7 @@ typedef struct trp_durable_topic {
     uint64_t wake_ns; /* See trp_durable_wake_by; 0: the timer is not set. */
     trp_durable_gauge_t gauge;
     bool has_gauge;    /* The monitor shows it. */
+    bool has_reader;   /* Somebody has read or followed it since the load. */
     bool is_caught_up; /* No consumer has lag. False: that is not known. */
     trp_log_limit_t log_limit;
     /* Each kind of warning has its own, so that none hides another. */

@@ -5,15 +5,30 @@
 
 #include "durable/owner/watch.h"
 
+#include "base/clock.h"
 #include "durable/owner/consumer/cursor.h"
 #include "entity/state/journal.h"
+
+constexpr uint64_t WATCH_UNREAD_MS = 24 * 3600 * 1000;
 
 static trp_durable_use_t watch_use(const trp_durable_topic_t *topic)
 {
     if (topic->cursors_len > 0 || topic->entries.last == topic->entries.expired) {
         return TRP_DURABLE_CONSUMED;
     }
-    return topic->queue.removes_finished ? TRP_DURABLE_UNCONSUMED_QUEUE : TRP_DURABLE_UNCONSUMED_LOG;
+    if (topic->queue.removes_finished) {
+        return TRP_DURABLE_UNCONSUMED_QUEUE;
+    }
+    return topic->has_reader ? TRP_DURABLE_UNCONSUMED_LOG : TRP_DURABLE_UNREAD;
+}
+
+/* Entries that nobody reads may be jobs whose worker was never started. But a program may also write any number of logs
+ * that it rarely reads, so only a few such topics stay running, and only while their entries are new. */
+static bool watch_awaits_first_worker(trp_durable_topic_t *topic)
+{
+    const bool is_wanted =
+        watch_use(topic) == TRP_DURABLE_UNREAD && trp_clock_wall_ms() < topic->last_ms + WATCH_UNREAD_MS;
+    return trp_durable_pin_gauge(troupe_actor_node(topic->self), &topic->gauge, is_wanted);
 }
 
 void trp_durable_watch_show(trp_durable_topic_t *topic)
@@ -33,8 +48,9 @@ troupe_err_t trp_durable_watch(trp_durable_topic_t *topic)
         return TROUPE_OK;
     }
     topic->is_caught_up = topic->is_caught_up || !trp_durable_cursors_lag(topic);
-    if (topic->is_caught_up && topic->dead.last == topic->dead.expired && topic->queue.delayed_len == 0 &&
-        watch_use(topic) != TRP_DURABLE_UNCONSUMED_QUEUE) {
+    const bool awaits_worker = watch_awaits_first_worker(topic);
+    if (topic->is_caught_up && !awaits_worker && topic->dead.last == topic->dead.expired &&
+        topic->queue.delayed_len == 0 && watch_use(topic) != TRP_DURABLE_UNCONSUMED_QUEUE) {
         return TROUPE_OK;
     }
     trp_entity_touch(trp_entity_of(topic->self));

@@ -46,7 +46,7 @@ static void jobs_write_result(const troupe_job_result_t *result, void *context)
     if (result->value != NULL) {
         jobs_write_body(wait->session, result->value);
     }
-    if (result->state == TROUPE_JOB_DEAD) {
+    if (result->state == TROUPE_JOB_DEAD || result->error.size > 0) {
         trp_json_bytes(json, "last_error", result->error.data, result->error.size);
     }
 }

@@ -8,6 +8,7 @@
 #include "durable/owner/consumer/cursor.h"
 #include "durable/owner/consumer/cursor_state.h"
 #include "durable/owner/consumer/keys.h"
+#include "durable/owner/consumer/status.h"
 #include "durable/owner/jobs/results.h"
 #include "durable/owner/park/park.h"
 #include "durable/owner/queue.h"
@@ -75,11 +76,15 @@ static trp_durable_consumer_info_t consumer_describe(const trp_durable_topic_t *
     return info;
 }
 
-troupe_err_t trp_durable_cursors_describe(trp_durable_topic_t *topic)
+troupe_err_t trp_durable_cursors_describe(trp_durable_topic_t *topic, bool has_status)
 {
     TRP_LIST_FOREACH (link, &topic->cursors) {
         const trp_durable_consumer_info_t info = consumer_describe(topic, TRP_CURSOR_OF(link));
         TROUPE_TRY(trp_durable_put_consumer_info(&topic->out, &info));
+        if (has_status) {
+            const trp_durable_consumer_status_t status = trp_status_describe(topic, TRP_CURSOR_OF(link));
+            TROUPE_TRY(trp_durable_put_consumer_status(&topic->out, &status));
+        }
     }
     return TROUPE_OK;
 }
@@ -131,6 +136,7 @@ static void consumer_fail(const trp_durable_topic_t *topic, trp_cursor_t *cursor
     /* A late text must not stand for the try of another worker. */
     if (counts || gives_up || (!trp_window_is_held(slot) && slot->error == NULL)) {
         trp_window_set_error(slot, settlement->text);
+        trp_status_note_failure(topic, cursor, slot, settlement->delay_ms > 0);
     }
     slot->spent = settlement->lease.id;
     trp_window_set_state(slot, gives_up ? TRP_WINDOW_DEAD_LETTER : slot->state);
@@ -231,6 +237,8 @@ static troupe_err_t consumer_add_waiter(const trp_durable_topic_t *topic, trp_cu
         return TROUPE_ENOMEM;
     }
     *waiter = *request;
+    cursor->status.knows_options = true;
+    cursor->status.workers_renew = request->renews;
     trp_list_push_back(&cursor->waiters, &waiter->link);
     trp_multimap_add(&cursor->by_worker, &waiter->by_worker, waiter->worker);
     cursor->waits_until_ns = trp_min(cursor->waits_until_ns, waiter->until_ns);
@@ -392,6 +400,7 @@ static void consumer_seek(trp_durable_topic_t *topic, trp_cursor_t *cursor, uint
     trp_cursor_dismiss_waiters(topic, cursor);
     cursor->id = ++topic->cursors_made;
     cursor->reading = 0;
+    cursor->status = (trp_cursor_status_t){};
     trp_window_fini(window);
     trp_window_init(window, seq == 0 ? topic->entries.expired : trp_min(seq - 1, topic->entries.last));
     window->options = options;
@@ -483,6 +492,8 @@ static troupe_err_t consumer_open(trp_durable_topic_t *topic, trp_cursor_t *curs
     }
     if (frame->op == TRP_DURABLE_CONFIGURE) {
         consumer_configure(&cursor->window, &frame->configure, is_new);
+        cursor->status.knows_options = true;
+        cursor->status.workers_renew = false;
         cursor->window.has_default_tries &= frame->configure.options.tries_max == 0;
         return consumer_answer_described(topic, cursor);
     }

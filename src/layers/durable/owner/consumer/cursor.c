@@ -10,6 +10,7 @@
 #include "base/text.h"
 #include "durable/owner/consumer/cursor_state.h"
 #include "durable/owner/consumer/keys.h"
+#include "durable/owner/consumer/status.h"
 #include "durable/owner/jobs/results.h"
 #include "durable/owner/park/park.h"
 #include "durable/owner/queue.h"
@@ -145,13 +146,9 @@ void trp_cursor_fail(const trp_durable_topic_t *topic, trp_cursor_t *cursor, trp
 
 static troupe_err_t cursor_make_dead_letter(trp_durable_topic_t *topic, trp_cursor_t *cursor, trp_window_slot_t *slot)
 {
-    static const char reasons[][10] = {[TRP_WINDOW_FAILED] = "failed",
-                                       [TRP_WINDOW_GIVEN_UP] = "given_up",
-                                       [TRP_WINDOW_TIMED_OUT] = "timed_out",
-                                       [TRP_WINDOW_NODE_LOST] = "node_lost"};
     TRP_ASSERT(slot->state == TRP_WINDOW_DEAD_LETTER);
     char text[TRP_LOG_TEXT_SIZE_MAX / 4];
-    const trp_view_t error = trp_view_from_string(slot->error != NULL ? slot->error : reasons[slot->cause]);
+    const trp_view_t error = trp_view_from_string(trp_status_slot_error(slot));
     trp_durable_entry_t letter = *slot->entry;
     trp_durable_entry_t inner = letter;
     (void)trp_durable_unwrap(&inner); /* A resent job keeps its first number. */
@@ -161,8 +158,10 @@ static troupe_err_t cursor_make_dead_letter(trp_durable_topic_t *topic, trp_curs
     letter.missed = 0;
     letter.consumer = cursor->gauge.consumer;
     CURSOR_WARN(topic, cursor, log_limit, "consumer.gave_up", "seq=%llu failures=%u reason=%s error=%s",
-                (unsigned long long)slot->seq, slot->failures, reasons[slot->cause], cursor_escape(text, error));
+                (unsigned long long)slot->seq, slot->failures, trp_window_cause_name(slot->cause),
+                cursor_escape(text, error));
     trp_durable_count_dead_letter(troupe_actor_node(topic->self));
+    trp_status_note_dead_letter(topic, trp_status_slot_error(slot));
     troupe_err_t err = trp_durable_log_append_dead(topic, letter, error);
     if (err == TROUPE_OK) {
         err = trp_results_note_dead(topic, cursor, slot->seq, error);
@@ -205,6 +204,7 @@ static bool cursor_check_worker(trp_durable_topic_t *topic, trp_cursor_t *cursor
             trp_cursor_give_back(topic, cursor, slot);
         } else {
             trp_cursor_fail(topic, cursor, slot, TRP_WINDOW_NODE_LOST, false);
+            trp_status_note_failure(topic, cursor, slot, false);
         }
         return false;
     }
@@ -225,6 +225,7 @@ static bool cursor_check_worker(trp_durable_topic_t *topic, trp_cursor_t *cursor
                     (unsigned long long)slot->seq, trp_journal_find_member(topic->self, slot->node).address,
                     (unsigned long long)cursor->window.options.ack_timeout_ms);
         trp_cursor_fail(topic, cursor, slot, TRP_WINDOW_TIMED_OUT, slot->node == 0);
+        trp_status_note_failure(topic, cursor, slot, false);
     }
     return is_remote && trp_window_is_held(slot);
 }
@@ -348,6 +349,7 @@ static troupe_err_t cursor_hand_out(trp_durable_topic_t *topic, trp_cursor_t *cu
     slot->node = waiter->is_pull ? 0 : waiter->asker.node;
     slot->worker = waiter->worker;
     slot->serial = waiter->serial;
+    slot->held_ns = troupe_now(topic->self);
     slot->is_alone = false;
     slot->is_renewed = waiter->renews;
     slot->is_on_guest = waiter->is_on_guest;
@@ -610,6 +612,7 @@ troupe_err_t trp_cursor_serve(trp_durable_topic_t *topic, trp_cursor_t *cursor)
     cursor_show_lag(topic, cursor, lag);
     topic->is_caught_up = topic->is_caught_up && lag == 0;
     TROUPE_TRY(err);
+    TROUPE_TRY(trp_status_show(topic, cursor));
     const uint64_t before = cursor->finished;
     cursor->finished = trp_window_finished(&cursor->window);
     if (cursor->finished != before) {

@@ -33,8 +33,8 @@ bool trp_durable_cursors_await(const trp_durable_topic_t *topic, uint64_t seq);
 /* If finished entries are to be removed, tells retention which ones all consumers have finished. Call it whenever that may
  * have changed. */
 troupe_err_t trp_durable_cursors_trim(trp_durable_topic_t *topic);
-/* Adds an item for each consumer to the answer to an INFO. */
-troupe_err_t trp_durable_cursors_describe(trp_durable_topic_t *topic);
+/* Adds an item for each consumer to the answer to an INFO or an INSPECT. */
+troupe_err_t trp_durable_cursors_describe(trp_durable_topic_t *topic, bool has_status);
 /* After a purge: drops the copies of removed entries. Follow it with trp_durable_cursors_serve. */
 void trp_durable_cursors_purge(trp_durable_topic_t *topic);
 troupe_err_t trp_durable_cursors_delete(trp_durable_topic_t *topic);

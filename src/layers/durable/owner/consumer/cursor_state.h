@@ -60,6 +60,14 @@ typedef struct trp_cursor_results {
     bool is_on; /* The last worker has asked for them. */
 } trp_cursor_results_t;
 
+/* The state of status.h. */
+typedef struct trp_cursor_status {
+    trp_durable_status_t now;
+    uint64_t due_ns;    /* The gauge gets no newer copy before this time. */
+    bool knows_options; /* A worker has asked for entries since the load, or a NATS client has set the options. */
+    bool workers_renew; /* The last worker renews its jobs, so they have no timeout. */
+} trp_cursor_status_t;
+
 typedef struct trp_cursor {
     trp_list_link_t link;
     uintptr_t id; /* Lets a page find its cursor, unless that was removed or moved. */
@@ -68,6 +76,7 @@ typedef struct trp_cursor {
     trp_window_t window;
     trp_cursor_parking_t parking;
     trp_cursor_results_t results;
+    trp_cursor_status_t status;
     trp_buf_t recent; /* These two are the stored records, until the topic starts. */
     trp_buf_t archive;
     uint64_t save_ns;                /* When the new leases must be stored; 0: there are none. */

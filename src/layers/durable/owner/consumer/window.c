@@ -81,6 +81,15 @@ void trp_window_take_worker_options(trp_window_t *window, const trp_durable_opti
 
 /* ---- failures -------------------------------------------------------------------------------- */
 
+const char *trp_window_cause_name(trp_window_cause_t cause)
+{
+    static const char names[][10] = {[TRP_WINDOW_FAILED] = "failed",
+                                     [TRP_WINDOW_GIVEN_UP] = "given_up",
+                                     [TRP_WINDOW_TIMED_OUT] = "timed_out",
+                                     [TRP_WINDOW_NODE_LOST] = "node_lost"};
+    return names[cause];
+}
+
 void trp_window_count_failure(trp_window_slot_t *slot, trp_window_cause_t cause)
 {
     slot->cause = (uint8_t)cause;

@@ -52,8 +52,9 @@ enum { TRP_WINDOW_KEY_UNKNOWN, TRP_WINDOW_KEY_NONE };
 
 typedef struct trp_window_slot {
     uint64_t seq;
-    uint64_t due_ns; /* The timeout of a held entry, or else the end of its back-off. */
-    uint64_t worker; /* The worker or lease that holds the entry; 0 in the other states. */
+    uint64_t due_ns;  /* The timeout of a held entry, or else the end of its back-off. */
+    uint64_t held_ns; /* When a held entry went to its worker. It is not stored. */
+    uint64_t worker;  /* The worker or lease that holds the entry; 0 in the other states. */
     /* The worker's node; 0: the worker is outside the cluster, and has pulled the entry. */
     uint64_t node;
     uint64_t serial; /* The serial of the FETCH that took the entry. */
@@ -171,6 +172,8 @@ void trp_window_take_options(trp_window_t *window, const trp_durable_options_t *
  * depends. */
 void trp_window_take_worker_options(trp_window_t *window, const trp_durable_options_t *given);
 
+/* Such as "timed_out". */
+const char *trp_window_cause_name(trp_window_cause_t cause);
 void trp_window_count_failure(trp_window_slot_t *slot, trp_window_cause_t cause);
 /* How often the entry may still fail. The last of these failures makes it a dead letter. */
 uint64_t trp_window_tries_left(const trp_window_t *window, const trp_window_slot_t *slot);
