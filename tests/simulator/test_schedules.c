@@ -311,6 +311,12 @@ static void spent_schedules_leave_room_and_still_run_only_once(void)
     CHECK_OK(try_set(further, nullptr, nullptr));
     CHECK_EQ_U64(set((troupe_schedule_options_t){.name = "7", .at_ms = at_ms}), 0);
     CHECK_EQ_U64(listed_len(), 1);
+
+    /* A deletion forgets them too. */
+    CHECK_OK(troupe_durable_delete(stage_node(caller), TOPIC, PATIENCE_MS));
+    stage_sleep(5000);
+    work_restart_server(true);
+    CHECK_EQ_U64(set((troupe_schedule_options_t){.name = "0", .at_ms = at_ms}), at_ms);
     stage_end();
 }
 

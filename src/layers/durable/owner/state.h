@@ -104,16 +104,21 @@ typedef struct trp_durable_results {
     trp_seq_set_t written; /* The numbers whose cells may be newer than the sweep's pages. */
 } trp_durable_results_t;
 
-/* The schedules (jobs/schedules.h). */
-typedef struct trp_durable_schedules {
+typedef struct trp_durable_schedule_table {
     struct trp_durable_stored_schedule **items; /* By name. */
     uint32_t len;
     uint32_t capacity;
-    uint32_t spent_len;
-    size_t size;       /* The size of the cells that are not spent. */
-    size_t turn;       /* The index at which the next TICK begins. */
-    uint64_t renew_ns; /* The zones are read again from this time on. */
-    uint64_t hold_ms;  /* While they are read, their schedules wait until this time; 0: they are not being read. */
+    size_t size; /* The size of their cells. */
+} trp_durable_schedule_table_t;
+
+/* The schedules (jobs/schedules.h). Each request and each TICK walks the active ones, so the spent ones lie apart. */
+typedef struct trp_durable_schedules {
+    trp_durable_schedule_table_t active;
+    trp_durable_schedule_table_t spent;
+    uint64_t expire_ms; /* When the spent ones are next looked at, if there are any. */
+    size_t turn;        /* The index at which the next TICK begins. */
+    uint64_t renew_ns;  /* The zones are read again from this time on. */
+    uint64_t hold_ms;   /* While they are read, their schedules wait until this time; 0: they are not being read. */
     trp_log_limit_t log_limit;
 } trp_durable_schedules_t;
 
