@@ -189,7 +189,7 @@ static void a_large_import_can_be_repeated_for_an_hour(void)
 {
     begin();
     CHECK_OK(import(IMPORT_LEN, "row"));
-    CHECK_GE_U64(spilled_ids(), 30000);
+    CHECK_EQ_U64(spilled_ids(), 256); /* The pages of one run. */
     work_restart_server(true);
     stage_sleep(HOUR_MS - 300000);
     CHECK_OK(import(IMPORT_LEN, "row"));

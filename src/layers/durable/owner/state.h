@@ -62,8 +62,10 @@ typedef struct trp_durable_ids {
     size_t len;        /* Their records. */
     trp_buf_t added;   /* The records that are in no block yet. */
     trp_map_t by_key;
-    uint64_t spilled_hour; /* No spilled record is from an earlier hour, */
-    uint64_t spilled_ms;   /* or from a later time; 0: there are none. */
+    trp_list_t runs;        /* The oldest first. */
+    uint64_t runs_position; /* The blocks up to here are in runs. */
+    uint64_t spilled_hour;  /* No single record of 0.10 is from an earlier hour, */
+    uint64_t spilled_ms;    /* or from a later time; 0: there are none. */
     trp_durable_sweep_t sweep;
     trp_list_t lookups; /* The oldest first. */
     size_t lookups_size;
@@ -196,6 +198,9 @@ typedef struct trp_durable_topic {
     trp_log_limit_t missed_log_limit;
     trp_log_limit_t key_log_limit;
     trp_log_limit_t id_log_limit;
+    /* The large answers since the dispatcher has read its clock. They wait for a commit, so no link knows of them yet. */
+    size_t unsent_size;
+    uint64_t unsent_ns;
     trp_buf_t out;  /* The frame that is being written. */
     trp_buf_t cell; /* The body of the row that is being written. */
 } trp_durable_topic_t;

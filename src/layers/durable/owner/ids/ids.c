@@ -12,14 +12,17 @@
 #include "entity/fence/rows.h"
 #include "entity/state/journal.h"
 
-#define IDS_IN_MEMORY_MAX 262144u
-#define IDS_EXPIRE_LEN 2048u /* The most blocks that one callback removes. A batch cannot push out more. */
+#define IDS_EXPIRE_LEN 2048u /* The most blocks that one callback removes. */
 #define IDS_LOOKUPS_SIZE_MAX ((size_t)16 * 1024 * 1024)
 #define IDS_SEED UINT64_C(0x9e3779b97f4a7c15)
 
+/* Memory keeps 262,144 ids on average. */
+constexpr size_t IDS_RUN_LEN = 65536;
+constexpr size_t IDS_IN_MEMORY_MAX = 262144 + IDS_RUN_LEN / 2;
+
 /* In the body of a block's cell. The cell's `type` has the hashes of the contents. */
 enum { IDS_KEY = 0, IDS_CHECK = 8, IDS_SEQ = 16, IDS_TIME = 24, IDS_RECORD_SIZE = 32 };
-/* The name of a spilled record. It begins with the hour, so that expired records are the first cells. */
+/* The name of a single record of 0.10. It begins with the hour, so that expired records are the first cells. */
 enum { IDS_NAME_HOUR = 0, IDS_NAME_KEY = 8, IDS_NAME_CHECK = 16, IDS_NAME_SIZE = 24 };
 
 static const trp_durable_field_t ids_spilled_fields[] = {
@@ -46,6 +49,8 @@ struct trp_ids_lookup {
     troupe_ref_t asker;
     uint64_t position; /* The topic's position at the beginning. Later blocks stay in memory. */
     size_t reads_len;
+    trp_map_t pages;  /* The pages of runs that it has asked for, */
+    trp_map_t wanted; /* and the keys that it wants of them. */
     trp_buf_t records;
     trp_map_t by_key; /* The index of a record. */
     size_t size;
@@ -228,10 +233,13 @@ troupe_err_t trp_ids_restore(trp_durable_topic_t *topic, const troupe_store_row_
     if (row->name.data[0] == TRP_DURABLE_CELL_IDS) {
         return ids_restore_block(&topic->ids, row);
     }
+    if (trp_durable_cell_name(row).size > 0) {
+        return trp_runs_restore(topic, row);
+    }
     return trp_durable_cell_restore(row, TRP_DURABLE_LAYOUT(ids_spilled_fields), &topic->ids);
 }
 
-/* ---- spilled records ------------------------------------------------------------------------- */
+/* ---- the single records of 0.10 -------------------------------------------------------------- */
 
 /* The row's name points into `name`. */
 static troupe_store_row_t ids_spilled_row(const trp_durable_topic_t *topic, uint64_t hour, const trp_ids_record_t *id,
@@ -245,44 +253,11 @@ static troupe_store_row_t ids_spilled_row(const trp_durable_topic_t *topic, uint
                                 .name = {(const char *)name, IDS_NAME_SIZE}};
 }
 
-static troupe_err_t ids_spill(trp_durable_topic_t *topic, const trp_ids_record_t *record)
-{
-    trp_durable_ids_t *ids = &topic->ids;
-    const uint64_t hour = ids_hour(record->time_ms);
-    uint8_t name[IDS_NAME_SIZE];
-    uint8_t bytes[TRP_ARRAY_LEN(ids_record_fields) * TRP_VARINT_SIZE_MAX];
-    trp_buf_t body = trp_buf_fixed(bytes, sizeof(bytes));
-    TROUPE_TRY(trp_durable_cell_encode(&body, TRP_DURABLE_LAYOUT(ids_record_fields), record));
-    troupe_store_row_t row = ids_spilled_row(topic, hour, record, name);
-    row.op = TROUPE_STORE_PUT;
-    row.body = trp_durable_text(trp_buf_view(&body));
-    ids->spilled_hour = ids->spilled_ms != 0 ? trp_min(ids->spilled_hour, hour) : hour;
-    ids->spilled_ms = trp_max(ids->spilled_ms, record->time_ms);
-    return trp_journal_write(topic->self, &row);
-}
-
-/* Writes the range of the spilled records, and sets the timer for their sweep. */
-static troupe_err_t ids_save_spilled(trp_durable_topic_t *topic)
-{
-    const trp_durable_ids_t *ids = &topic->ids;
-    if (ids->spilled_ms == 0) {
-        (void)troupe_entity_timer_cancel(topic->self, TRP_DURABLE_TIMER_IDS);
-        return trp_durable_cell_delete(topic, TRP_DURABLE_CELL_SPILLED_IDS, (trp_view_t){});
-    }
-
-    TROUPE_TRY(trp_durable_cell_save(topic, TRP_DURABLE_CELL_SPILLED_IDS, (trp_view_t){},
-                                     TRP_DURABLE_LAYOUT(ids_spilled_fields), ids));
-    if (troupe_entity_timer_is_active(topic->self, TRP_DURABLE_TIMER_IDS)) {
-        return TROUPE_OK;
-    }
-    return trp_durable_log_wake_later(topic, TRP_DURABLE_TIMER_IDS, TRP_DURABLE_ID_AGE_MS);
-}
-
 static troupe_err_t ids_judge(trp_durable_topic_t *, const troupe_store_row_t *cell,
                               trp_durable_sweep_verdict_t *ret_verdict)
 {
     const bool has_expired =
-        cell->name.size != IDS_NAME_SIZE || trp_load_be64(cell->name.data + IDS_NAME_HOUR) < ids_first_hour();
+        cell->name.size == IDS_NAME_SIZE && trp_load_be64(cell->name.data + IDS_NAME_HOUR) < ids_first_hour();
     *ret_verdict = has_expired ? TRP_DURABLE_SWEEP_DELETE : TRP_DURABLE_SWEEP_END;
     return TROUPE_OK;
 }
@@ -290,88 +265,124 @@ static troupe_err_t ids_judge(trp_durable_topic_t *, const troupe_store_row_t *c
 static troupe_err_t ids_end_sweep(trp_durable_topic_t *topic, bool)
 {
     trp_durable_ids_t *ids = &topic->ids;
-    const uint64_t first_hour = ids_first_hour();
-    ids->spilled_hour = trp_max(ids->spilled_hour, first_hour);
-    if (ids_hour(ids->spilled_ms) < first_hour) {
-        ids->spilled_ms = 0;
+    if (ids_hour(ids->spilled_ms) >= ids_first_hour()) {
+        return TROUPE_OK;
     }
-    return ids_save_spilled(topic);
+
+    ids->spilled_ms = 0;
+    return trp_durable_cell_delete(topic, TRP_DURABLE_CELL_SPILLED_IDS, (trp_view_t){});
 }
 
 static const trp_durable_sweep_rule_t ids_sweep_rule = {.judge = ids_judge, .end = ids_end_sweep};
 
+/* ---- spilling -------------------------------------------------------------------------------- */
+
 troupe_err_t trp_ids_sweep(trp_durable_topic_t *topic)
 {
-    const trp_durable_ids_t *ids = &topic->ids;
-    if (ids->spilled_ms == 0 || troupe_entity_timer_is_active(topic->self, TRP_DURABLE_TIMER_IDS)) {
+    trp_durable_ids_t *ids = &topic->ids;
+    const bool has_spilled = ids->spilled_ms != 0 || !trp_list_is_empty(&ids->runs);
+    if (!has_spilled || troupe_entity_timer_is_active(topic->self, TRP_DURABLE_TIMER_IDS)) {
         return TROUPE_OK;
     }
-    TROUPE_TRY(ids_save_spilled(topic));
-    return trp_durable_sweep_begin(topic, &topic->ids.sweep, &ids_sweep_rule, TRP_STORE_IDS_SHARD, (trp_view_t){});
+
+    if (ids->spilled_ms != 0) {
+        TROUPE_TRY(trp_durable_log_wake_later(topic, TRP_DURABLE_TIMER_IDS, TRP_DURABLE_ID_AGE_MS));
+        TROUPE_TRY(trp_durable_sweep_begin(topic, &ids->sweep, &ids_sweep_rule, TRP_STORE_IDS_SHARD, (trp_view_t){}));
+    }
+    return trp_runs_expire(topic);
 }
 
-/* ---- saving ---------------------------------------------------------------------------------- */
+/* Makes a run of the oldest blocks. They leave memory afterwards, a few in each callback. */
+static troupe_err_t ids_spill(trp_durable_topic_t *topic)
+{
+    trp_durable_ids_t *ids = &topic->ids;
+    TRP_CLEANUP(trp_buf_fini) trp_buf_t records = {.limit = SIZE_MAX};
+    uint64_t position = 0;
+    size_t len = 0;
+    for (trp_list_link_t *link = trp_list_first(&ids->blocks); len < IDS_RUN_LEN; link = link->next) {
+        const ids_block_t *block = IDS_BLOCK_OF(link);
+        TROUPE_TRY(trp_buf_append(&records, block->records, block->len * sizeof(trp_ids_record_t)));
+        position = trp_max(position, block->position);
+        len += block->len;
+    }
 
-static bool ids_must_leave(trp_durable_topic_t *topic, const ids_block_t *block)
+    TROUPE_TRY(trp_runs_add(topic, position, ids_record_at(&records, 0), len));
+    return trp_ids_sweep(topic);
+}
+
+static bool ids_may_leave(trp_durable_topic_t *topic, const ids_block_t *block)
 {
     trp_durable_ids_t *ids = &topic->ids;
     trp_list_link_t *lookup = trp_list_first(&ids->lookups);
     if (lookup != NULL && block->position > IDS_LOOKUP_OF(lookup)->position) {
         return false;
     }
-    return ids->len - block->len >= IDS_IN_MEMORY_MAX || !ids_is_recent(topic, &block->records[block->len - 1]);
+    return block->position <= ids->runs_position || !ids_is_recent(topic, &block->records[block->len - 1]);
 }
 
-/* Spills the records that are recent, and that no later one has replaced. */
 static troupe_err_t ids_remove_block(trp_durable_topic_t *topic, ids_block_t *block)
 {
     trp_durable_ids_t *ids = &topic->ids;
     for (const trp_ids_record_t *at = block->records; at < block->records + block->len; at++) {
-        if (ids_find_in_memory(ids, at->key) != at) {
-            continue;
-        }
-        (void)trp_map_remove(&ids->by_key, at->key, NULL);
-        if (ids_is_recent(topic, at)) {
-            TROUPE_TRY(ids_spill(topic, at));
+        if (ids_find_in_memory(ids, at->key) == at) {
+            (void)trp_map_remove(&ids->by_key, at->key, NULL);
         }
     }
     TROUPE_TRY(ids_put_block(topic, block, (trp_view_t){}, (trp_view_t){}));
+
     ids->len -= block->len;
     trp_list_remove(&block->link);
     trp_free(block);
     return TROUPE_OK;
 }
 
+static troupe_err_t ids_save_added(trp_durable_topic_t *topic)
+{
+    trp_durable_ids_t *ids = &topic->ids;
+    ids_block_t *block = ids_add_block(ids, ids_position(topic), ids->added.size / sizeof(trp_ids_record_t));
+    if (block == NULL) {
+        return TROUPE_ENOMEM;
+    }
+
+    memcpy(block->records, ids->added.data, ids->added.size);
+    trp_buf_clear(&ids->added);
+    TROUPE_TRY(ids_index_block(ids, block));
+    return ids_write_block(topic, block);
+}
+
 troupe_err_t trp_ids_save(trp_durable_topic_t *topic)
 {
     trp_durable_ids_t *ids = &topic->ids;
     if (ids->added.size > 0) {
-        ids_block_t *block = ids_add_block(ids, ids_position(topic), ids->added.size / sizeof(trp_ids_record_t));
-        if (block == NULL) {
-            return TROUPE_ENOMEM;
-        }
-        memcpy(block->records, ids->added.data, ids->added.size);
-        trp_buf_clear(&ids->added);
-        TROUPE_TRY(ids_index_block(ids, block));
-        TROUPE_TRY(ids_write_block(topic, block));
+        TROUPE_TRY(ids_save_added(topic));
     }
-    const uint64_t before[] = {ids->spilled_hour, ids->spilled_ms};
+
     for (uint32_t i = 0; i < IDS_EXPIRE_LEN && ids->len > 0; i++) {
         ids_block_t *block = IDS_BLOCK_OF(trp_list_first(&ids->blocks));
-        if (!ids_must_leave(topic, block)) {
+        if (ids_may_leave(topic, block)) {
+            TROUPE_TRY(ids_remove_block(topic, block));
+            continue;
+        }
+
+        const bool must_spill = ids->len >= IDS_IN_MEMORY_MAX && block->position > ids->runs_position;
+        if (!must_spill) {
             break;
         }
-        TROUPE_TRY(ids_remove_block(topic, block));
+        TROUPE_TRY(ids_spill(topic));
     }
-    const bool is_changed = ids->spilled_hour != before[0] || ids->spilled_ms != before[1];
-    return is_changed ? ids_save_spilled(topic) : TROUPE_OK;
+    return TROUPE_OK;
 }
 
 /* ---- lookups --------------------------------------------------------------------------------- */
 
+static bool ids_has_single_records(const trp_durable_ids_t *ids)
+{
+    return ids->spilled_ms != 0 && ids->spilled_ms + TRP_DURABLE_ID_AGE_MS > trp_clock_wall_ms();
+}
+
 bool trp_ids_need_lookup(const trp_durable_topic_t *topic)
 {
-    return topic->ids.spilled_ms != 0 && topic->ids.spilled_ms + TRP_DURABLE_ID_AGE_MS > trp_clock_wall_ms();
+    return !trp_list_is_empty(&topic->ids.runs) || ids_has_single_records(&topic->ids);
 }
 
 bool trp_ids_are_busy(const trp_durable_topic_t *topic)
@@ -401,6 +412,8 @@ static void ids_lookup_destroy(trp_durable_ids_t *ids, trp_ids_lookup_t *lookup)
     trp_list_remove(&lookup->link);
     trp_buf_fini(&lookup->records);
     trp_map_fini(&lookup->by_key);
+    trp_map_fini(&lookup->pages);
+    trp_map_fini(&lookup->wanted);
     trp_free(lookup);
 }
 
@@ -428,18 +441,36 @@ troupe_err_t trp_ids_lookup_end(trp_durable_topic_t *topic, trp_ids_lookup_t *lo
     return err;
 }
 
-/* If the id is not stored, the page has the next cell, which is some other id's true record. */
+static troupe_err_t ids_lookup_take_cell(const trp_durable_topic_t *topic, trp_ids_lookup_t *lookup,
+                                         const troupe_store_row_t *cell)
+{
+    trp_ids_record_t record = {};
+    if (cell->name.size == IDS_NAME_SIZE) {
+        record.key = trp_load_be64(cell->name.data + IDS_NAME_KEY) | 1u;
+        record.check = trp_load_be64(cell->name.data + IDS_NAME_CHECK);
+        TROUPE_TRY(trp_durable_cell_restore(cell, TRP_DURABLE_LAYOUT(ids_record_fields), &record));
+        return ids_lookup_keep(topic, lookup, &record);
+    }
+
+    trp_view_t page = trp_runs_is_page(cell) ? trp_durable_view(cell->body) : (trp_view_t){};
+    while (trp_runs_take_record(&page, &record)) {
+        if (record.key != 0 && trp_map_find(&lookup->wanted, record.key) != nullptr) {
+            TROUPE_TRY(ids_lookup_keep(topic, lookup, &record));
+        }
+    }
+    return TROUPE_OK;
+}
+
+/* If the wanted cell is not stored, the store gives the next one, whose records are true too. */
 static troupe_err_t ids_lookup_take_page(troupe_actor_t *, void *state, trp_view_t rows, bool, void *context)
 {
     trp_durable_topic_t *topic = state;
     trp_ids_lookup_t *lookup = context;
     troupe_store_row_t cell;
-    if (trp_rows_take(&rows, &cell) && cell.name.size == IDS_NAME_SIZE) {
-        trp_ids_record_t record = {.key = trp_load_be64(cell.name.data + IDS_NAME_KEY) | 1u,
-                                   .check = trp_load_be64(cell.name.data + IDS_NAME_CHECK)};
-        TROUPE_TRY(trp_durable_cell_restore(&cell, TRP_DURABLE_LAYOUT(ids_record_fields), &record));
-        TROUPE_TRY(ids_lookup_keep(topic, lookup, &record));
+    if (trp_rows_take(&rows, &cell)) {
+        TROUPE_TRY(ids_lookup_take_cell(topic, lookup, &cell));
     }
+
     lookup->reads_len--;
     return trp_ids_lookup_end(topic, lookup);
 }
@@ -457,6 +488,17 @@ troupe_err_t trp_ids_lookup_add(trp_durable_topic_t *topic, trp_ids_lookup_t *lo
     if (record != NULL) {
         return ids_lookup_keep(topic, lookup, record);
     }
+
+    const size_t pages_len = lookup->pages.len;
+    TROUPE_TRY(trp_runs_read(topic, &id, &lookup->pages, ids_lookup_take_page, lookup));
+    lookup->reads_len += lookup->pages.len - pages_len;
+    if (lookup->pages.len > 0) {
+        TROUPE_TRY(trp_map_put(&lookup->wanted, id.key, 1));
+    }
+    if (!ids_has_single_records(ids)) {
+        return TROUPE_OK;
+    }
+
     /* If the clock was set back, the last records lie in the future. Only their last two hours are read. */
     const uint64_t last_hour = ids_hour(ids->spilled_ms);
     uint64_t hour = trp_max(trp_max(ids->spilled_hour, ids_first_hour()), trp_max(last_hour, 1) - 1);
@@ -474,6 +516,7 @@ troupe_err_t trp_ids_lookup_add(trp_durable_topic_t *topic, trp_ids_lookup_t *lo
 void trp_ids_init(trp_durable_topic_t *topic)
 {
     trp_list_init(&topic->ids.blocks);
+    trp_list_init(&topic->ids.runs);
     trp_list_init(&topic->ids.lookups);
     trp_buf_init(&topic->ids.added, TRP_DURABLE_FRAME_SIZE_MAX);
 }
@@ -487,6 +530,7 @@ void trp_ids_fini(trp_durable_topic_t *topic)
     TRP_LIST_FOREACH_SAFE (link, &ids->blocks) {
         trp_free(IDS_BLOCK_OF(link));
     }
+    trp_runs_fini(topic);
     trp_map_fini(&ids->by_key);
     trp_buf_fini(&ids->added);
 }

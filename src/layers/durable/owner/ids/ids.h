@@ -4,27 +4,16 @@
 /* The ids of a topic's entries of the last hour. An id is a *record* of two hashes of the id, a hash of the entry's
  * content, the entry's number and the time. The records that one callback adds form a *block*, which is one cell.
  *
- * Memory has the newest blocks. If there are too many ids, the oldest block is *spilled*: each record becomes a cell of
- * a shard that no entity loads. For the following hour, a *lookup* must read a request's ids before the request is
- * handled.
+ * Memory has the newest blocks. If there are too many ids, the oldest blocks are *spilled* into a run (runs.h). For the
+ * following hour, a *lookup* must read those ids of a request that a run may have, before the request is handled.
+ * Stores of 0.10 have a cell for each spilled record instead, which a lookup reads too.
  *
  * Thread rule: as log.h. */
 
 #ifndef TROUPE_DURABLE_OWNER_IDS_IDS_H
 #define TROUPE_DURABLE_OWNER_IDS_IDS_H
 
-#include "durable/owner/log.h"
-
-/* Marks the serial of a delayed entry, which stands in a record for the number that the entry does not have yet. */
-#define TRP_IDS_DELAYED (UINT64_C(1) << 63)
-
-typedef struct trp_ids_record {
-    uint64_t key; /* 0: the entry has no id. */
-    uint64_t check;
-    uint64_t seq;
-    uint64_t time_ms;
-    uint64_t content; /* 0 in stores of 0.9 and earlier, and then it matches any content. */
-} trp_ids_record_t;
+#include "durable/owner/ids/runs.h"
 
 void trp_ids_init(trp_durable_topic_t *topic);
 void trp_ids_fini(trp_durable_topic_t *topic);
@@ -42,7 +31,7 @@ const trp_ids_record_t *trp_ids_find(const trp_durable_topic_t *topic, const trp
 troupe_err_t trp_ids_add(trp_durable_topic_t *topic, trp_ids_record_t record, uint64_t seq);
 /* Writes the new block, and removes or spills some old ones. */
 troupe_err_t trp_ids_save(trp_durable_topic_t *topic);
-/* Starts to delete the spilled records that have expired. */
+/* Deletes the spilled records that have expired, or starts to. */
 troupe_err_t trp_ids_sweep(trp_durable_topic_t *topic);
 
 /* ---- lookups --------------------------------------------------------------------------------- */
