@@ -320,6 +320,50 @@ static void a_value_waits_for_room_in_a_full_store(void)
     stage_end();
 }
 
+static void begin_full_queue(job_t first)
+{
+    begin(with_results);
+    REQUIRE_OK(troupe_durable_remove_finished(stage_node(SERVER), TOPIC, true, PATIENCE_MS));
+    work_add_with(first, 1, 1000, NULL);
+    work_add_with((job_t){.ms = 1}, 500, 1000, NULL);
+
+    /* The node learns that the store is full when another topic's write is rejected. */
+    troupe_producer_t *producer = NULL;
+    REQUIRE_OK(troupe_sim_store_full(stage.sim, true));
+    REQUIRE_OK(troupe_producer_open(stage_node(SERVER), "other", 0, &producer));
+    CHECK_ERR(troupe_producer_publish(producer, TROUPE_TYPE_TEXT, "", 0, 10000, NULL), TROUPE_ETIMEOUT);
+    troupe_producer_close(&producer);
+}
+
+static void a_full_queue_with_results_empties_behind_a_retry(void)
+{
+    begin_full_queue((job_t){.end = JOB_RETRIES, .delay_ms = 20000, .good_try = 3});
+    start_workers(4);
+    stage_sleep(50000);
+    CHECK_LT_U64(stored_len(), 100); /* No entry can be removed yet, so values must not take the reserve. */
+
+    stage_sleep(120000);
+    CHECK_EQ_U64(work_consumer().lag, 0);
+    CHECK_EQ_STR(result_of(1, 0), "done:value 1");
+    CHECK_EQ_STR(result_of(501, 0), "done:value 501");
+    CHECK_EQ_U64(work.done, 501);
+    stage_end();
+}
+
+static void values_that_exceed_their_jobs_leave_the_reserve_alone(void)
+{
+    begin_full_queue((job_t){0});
+    value_size = 2000;
+    start_workers(4);
+    stage_sleep(30000);
+    CHECK_EQ_U64(stored_len(), 0);
+
+    REQUIRE_OK(troupe_sim_store_full(stage.sim, false));
+    stage_sleep(30000);
+    CHECK_EQ_U64(stored_len(), 501);
+    stage_end();
+}
+
 /* ---- actors and leases ----------------------------------------------------------------------- */
 
 static troupe_lease_t leases[5];
@@ -418,6 +462,8 @@ static const check_case_t cases[] = {
     CHECK_CASE(results_go_with_their_consumer_or_topic),
     CHECK_CASE(the_largest_values_arrive_and_a_larger_one_fails_its_job),
     CHECK_CASE(a_value_waits_for_room_in_a_full_store),
+    CHECK_CASE(a_full_queue_with_results_empties_behind_a_retry),
+    CHECK_CASE(values_that_exceed_their_jobs_leave_the_reserve_alone),
     CHECK_CASE(actors_leases_and_inboxes_give_and_get_results),
 };
 

@@ -24,6 +24,8 @@
 
 /* The name of an APPEND that replaces another row. The log stores no names. */
 #define TRP_STORE_MOVED "moved"
+/* The `seq` of a job's value whose entry is about to be removed in its place. */
+#define TRP_STORE_MOVED_SEQ 1u
 
 #define TRP_STORE_OUTBOX_NAME_SIZE 24u
 
@@ -67,7 +69,7 @@ static inline bool trp_store_rows_grow(const troupe_store_row_t *rows, size_t le
     for (const troupe_store_row_t *row = rows; len > 0; row++, len--) {
         if ((row->op == TROUPE_STORE_APPEND && row->name.size == 0) || trp_store_row_fills_outbox(row) ||
             (row->op == TROUPE_STORE_PUT && row->shard == TRP_STORE_DELAYED_SHARD) ||
-            (row->shard == TRP_STORE_RESULTS_SHARD && row->type.size > 0)) {
+            (row->shard == TRP_STORE_RESULTS_SHARD && row->type.size > 0 && row->seq != TRP_STORE_MOVED_SEQ)) {
             return true;
         }
         has_trim |= row->op == TROUPE_STORE_TRIM || row->shard == TRP_STORE_TRIMS_SHARD;

@@ -20,6 +20,9 @@ troupe_err_t trp_journal_write(troupe_actor_t *self, troupe_store_row_t *row);
 /* Whether the store would reject a write that adds data. */
 bool trp_journal_is_full(const troupe_actor_t *self);
 
+/* Whether this node's memory, and its link to that node, can take a large answer beside `unsent_size` bytes of others. */
+bool trp_journal_may_answer(const troupe_actor_t *self, uint64_t node, size_t unsent_size);
+
 /* A number that rises whenever the database has gone back, to at least the wall clock in milliseconds; 0: never. */
 uint64_t trp_journal_rollback(const troupe_actor_t *self);
 

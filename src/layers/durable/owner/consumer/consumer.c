@@ -252,6 +252,23 @@ static void consumer_allow_parking(trp_cursor_t *cursor, uint64_t chosen_len)
     cursor->parking.is_allowed = chosen_len == 0 && cursor->window.options.len == TROUPE_CONSUMER_WINDOW_MAX;
 }
 
+/* Refuses the request if its values must wait for room in the store. Their entries then must not time out. */
+static bool consumer_refuse_values(const trp_durable_topic_t *topic, trp_cursor_t *cursor, trp_view_t settlements)
+{
+    if (!trp_results_lack_room(topic, cursor, settlements)) {
+        return false;
+    }
+
+    for (trp_durable_settlement_t settlement; trp_durable_take_settlement(&settlements, &settlement);) {
+        trp_window_slot_t *slot = trp_window_find(&cursor->window, settlement.lease.seq);
+        if (slot != nullptr && trp_window_is_held(slot)) {
+            slot->due_ns = trp_max(slot->due_ns, trp_cursor_deadline(topic, cursor, false));
+        }
+    }
+    trp_durable_refuse(topic, troupe_sender(topic->self), TROUPE_EBUSY);
+    return true;
+}
+
 /* The entries that an earlier copy of this FETCH took have the next lease, so the verdicts do not fail them. */
 static troupe_err_t consumer_fetch(trp_durable_topic_t *topic, trp_cursor_t *cursor, const trp_durable_fetch_t *fetch)
 {
@@ -264,8 +281,7 @@ static troupe_err_t consumer_fetch(trp_durable_topic_t *topic, trp_cursor_t *cur
                                          .is_by_speed = fetch->is_by_speed,
                                          .is_watched = fetch->is_watched,
                                          .is_on_guest = fetch->is_on_guest};
-    if (trp_results_lack_room(topic, fetch->settlements)) {
-        trp_durable_refuse(topic, request.asker, TROUPE_EBUSY);
+    if (consumer_refuse_values(topic, cursor, fetch->settlements)) {
         return TROUPE_OK;
     }
     if (!fetch->keeps_options) {
@@ -364,8 +380,7 @@ static troupe_err_t consumer_renew(trp_durable_topic_t *topic, trp_cursor_t *cur
 /* `cursor` is NULL if the consumer has been deleted, which leaves nothing to settle. */
 static troupe_err_t consumer_settle(trp_durable_topic_t *topic, trp_cursor_t *cursor, const trp_durable_frame_t *frame)
 {
-    if (trp_results_lack_room(topic, frame->settle.settlements)) {
-        trp_durable_refuse(topic, troupe_sender(topic->self), TROUPE_EBUSY);
+    if (cursor != nullptr && consumer_refuse_values(topic, cursor, frame->settle.settlements)) {
         return TROUPE_OK;
     }
     if (cursor != NULL) {

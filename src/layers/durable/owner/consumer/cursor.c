@@ -130,7 +130,7 @@ void trp_cursor_fail(const trp_durable_topic_t *topic, trp_cursor_t *cursor, trp
     if (trp_window_is_retry(slot) && trp_window_is_held(slot) && slot->node != 0) {
         cursor_yield_retries(topic, cursor, slot);
     }
-    trp_window_count_failure(slot, cause);
+    trp_window_count_failure(window, slot, cause);
     atomic_store_explicit(&cursor->gauge.is_failing, true, memory_order_relaxed);
     const bool is_dead_letter = slot->state == TRP_WINDOW_DEAD_LETTER || cause == TRP_WINDOW_GIVEN_UP ||
                                 ((is_blamed || slot->is_alone) && trp_window_tries_left(window, slot) == 0);
@@ -388,6 +388,12 @@ static troupe_err_t cursor_begin_batch(trp_durable_topic_t *topic, const trp_cur
     return trp_durable_answer_begin(topic, &answer);
 }
 
+/* Whether a batch must begin with the topic's oldest entry (trp_results_lack_room). */
+static bool cursor_is_short_of_room(const trp_durable_topic_t *topic, const trp_cursor_t *cursor)
+{
+    return cursor->results.is_short && trp_journal_is_full(topic->self);
+}
+
 /* Returns the index of the slot at which the next batch begins. While retries yield, that is the first new entry. */
 static size_t cursor_take_turn(trp_cursor_t *cursor, uint64_t now)
 {
@@ -420,7 +426,8 @@ static troupe_err_t cursor_write_batch(trp_durable_topic_t *topic, trp_cursor_t 
     trp_window_slot_t *last = NULL;
     uint64_t len = 0;
     troupe_err_t err = cursor_begin_batch(topic, cursor, waiter);
-    for (size_t i = cursor_take_turn(cursor, now);
+    const bool needs_front = cursor_is_short_of_room(topic, cursor);
+    for (size_t i = needs_front ? 0 : cursor_take_turn(cursor, now);
          i < trp_min(trp_window_len(window), window->options.len) && err == TROUPE_OK; i++) {
         trp_window_slot_t *slot = &trp_window_slots(window)[i];
         const bool goes_alone = slot->failures > 0 && !waiter->is_pull;
@@ -428,7 +435,7 @@ static troupe_err_t cursor_write_batch(trp_durable_topic_t *topic, trp_cursor_t 
             cursor_awaits_turn(window, slot)) {
             continue;
         }
-        if (slot->entry == NULL) {
+        if (slot->entry == NULL || (needs_front && len == 0 && slot->seq > topic->entries.expired + 1)) {
             break;
         }
         last = slot;
@@ -449,6 +456,15 @@ static troupe_err_t cursor_write_batch(trp_durable_topic_t *topic, trp_cursor_t 
     return err;
 }
 
+/* No batch fits the worker's link now, so the entries go to other workers. */
+static void cursor_pass_over(trp_durable_topic_t *topic, trp_cursor_t *cursor, trp_cursor_waiter_t *waiter)
+{
+    if (waiter->until_ns <= troupe_now(topic->self)) {
+        (void)trp_cursor_answer_empty(topic, cursor, waiter);
+        trp_cursor_remove_waiter(cursor, waiter);
+    }
+}
+
 static troupe_err_t cursor_serve_waiters(trp_durable_topic_t *topic, trp_cursor_t *cursor, uint64_t wake_ns)
 {
     const uint64_t now = troupe_now(topic->self);
@@ -467,6 +483,12 @@ static troupe_err_t cursor_serve_waiters(trp_durable_topic_t *topic, trp_cursor_
             trp_cursor_remove_waiter(cursor, waiter);
             continue;
         }
+        if (len > 0 && !trp_journal_may_answer(topic->self, waiter->asker.node, 0)) {
+            wake_ns = trp_min(wake_ns, now + CURSOR_LOOK_NS);
+            until_ns = trp_min(until_ns, waiter->until_ns);
+            cursor_pass_over(topic, cursor, waiter);
+            continue;
+        }
         if (err == TROUPE_OK && (len > 0 || is_over)) {
             err = cursor_write_batch(topic, cursor, waiter, &len);
         }
@@ -482,6 +504,9 @@ static troupe_err_t cursor_serve_waiters(trp_durable_topic_t *topic, trp_cursor_
         }
     }
     cursor->waits_until_ns = until_ns;
+    if (cursor_is_short_of_room(topic, cursor)) {
+        wake_ns = trp_min(wake_ns, now + CURSOR_LOOK_NS);
+    }
     if (err == TROUPE_OK) {
         err = trp_park_serve(topic, cursor, len == 0, &wake_ns);
     }

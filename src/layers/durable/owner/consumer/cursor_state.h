@@ -57,7 +57,8 @@ typedef struct trp_cursor_parking {
 typedef struct trp_cursor_results {
     uint64_t id; /* Begins the names of its results; 0: no worker has asked for any. */
     uint64_t age_ms;
-    bool is_on; /* The last worker has asked for them. */
+    bool is_on;    /* The last worker has asked for them. */
+    bool is_short; /* See trp_results_lack_room. It is not stored. */
 } trp_cursor_results_t;
 
 /* The state of status.h. */

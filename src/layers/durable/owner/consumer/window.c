@@ -28,6 +28,7 @@ enum {
     WINDOW_CAUSE_MASK = 3,
     WINDOW_RUN_SHIFT = 5, /* Counts the following entries that share the record. */
     WINDOW_LOSSES_SHIFT = 32,
+    WINDOW_SINCE_SHIFT = 40,
 };
 
 void trp_window_init(trp_window_t *window, uint64_t finished)
@@ -90,8 +91,19 @@ const char *trp_window_cause_name(trp_window_cause_t cause)
     return names[cause];
 }
 
-void trp_window_count_failure(trp_window_slot_t *slot, trp_window_cause_t cause)
+/* The result wraps around after 194 days. */
+static uint32_t window_seconds_since(uint32_t since)
 {
+    constexpr uint32_t mask = (UINT32_C(1) << (64 - WINDOW_SINCE_SHIFT)) - 1;
+    return ((uint32_t)(trp_clock_wall_ms() / 1000) - since) & mask;
+}
+
+void trp_window_count_failure(const trp_window_t *window, trp_window_slot_t *slot, trp_window_cause_t cause)
+{
+    if (slot->failing_since == 0 && window->has_default_tries && window->has_default_backoff) {
+        slot->failing_since = trp_or(window_seconds_since(0), 1);
+    }
+
     slot->cause = (uint8_t)cause;
     if (slot->failures == UINT32_MAX - 1) {
         return;
@@ -107,12 +119,16 @@ void trp_window_count_failure(trp_window_slot_t *slot, trp_window_cause_t cause)
 uint64_t trp_window_tries_left(const trp_window_t *window, const trp_window_slot_t *slot)
 {
     const uint64_t tries_max = window->options.tries_max;
-    if (!window->has_default_tries) {
+    /* The time is set only under the defaults, which a new owner learns of only with the first FETCH. */
+    const bool has_time_left = slot->failing_since != 0 && tries_max == TRP_DURABLE_TRIES &&
+                               window_seconds_since(slot->failing_since) < TRP_DURABLE_TRIES_S;
+    if (!window->has_default_tries && !has_time_left) {
         return tries_max - trp_min(tries_max, slot->failures);
     }
+
     const uint64_t others = slot->failures - trp_min(slot->failures, slot->losses);
-    return trp_min(tries_max - trp_min(tries_max, others),
-                   TRP_DURABLE_LOSSES - trp_min(TRP_DURABLE_LOSSES, slot->losses));
+    const uint64_t others_left = has_time_left ? tries_max : tries_max - trp_min(tries_max, others);
+    return trp_min(others_left, TRP_DURABLE_LOSSES - trp_min(TRP_DURABLE_LOSSES, slot->losses));
 }
 
 uint64_t trp_window_backoff_ms(const trp_window_t *window, const trp_window_slot_t *slot)
@@ -304,8 +320,9 @@ static troupe_err_t window_put_record(trp_buf_t *out, const trp_window_slot_t *s
 {
     const uint64_t left_ms = trp_clock_left_ms(slot->due_ns) - 1;
     const uint64_t run = (len - 1) << WINDOW_RUN_SHIFT;
-    const uint64_t failure = (uint64_t)slot->losses << WINDOW_LOSSES_SHIFT | (uint64_t)slot->cause
-                                                                                 << WINDOW_CAUSE_SHIFT;
+    const uint64_t failure = (uint64_t)slot->failing_since << WINDOW_SINCE_SHIFT |
+                             (uint64_t)slot->losses << WINDOW_LOSSES_SHIFT |
+                             (uint64_t)slot->cause << WINDOW_CAUSE_SHIFT;
     if (!trp_window_is_held(slot)) {
         const uint64_t dead_letter = slot->state == TRP_WINDOW_DEAD_LETTER ? WINDOW_DEAD_LETTER : 0;
         const uint64_t numbers[] = {
@@ -324,7 +341,8 @@ static bool window_continues_run(const trp_window_slot_t *slot)
     const trp_window_slot_t *before = slot - 1;
     return slot->seq == before->seq + 1 && slot->worker == before->worker && slot->serial == before->serial &&
            slot->due_ns == before->due_ns && slot->state == before->state && slot->is_archived == before->is_archived &&
-           slot->cause == before->cause && slot->losses == before->losses;
+           slot->cause == before->cause && slot->losses == before->losses &&
+           slot->failing_since == before->failing_since;
 }
 
 /* Appends all records, or with `is_update` those that replace the archive's. A topic that stops writes no runs. */
@@ -336,7 +354,8 @@ static troupe_err_t window_put_records(const trp_durable_topic_t *topic, const t
     troupe_err_t err = TROUPE_OK;
     for (size_t i = 0, len = 1; i < trp_window_len(window) && err == TROUPE_OK; i += len, len = 1) {
         const trp_window_slot_t *slot = &slots[i];
-        const bool is_plain = slot->state == TRP_WINDOW_DUE && slot->due_ns <= now && slot->losses == 0;
+        const bool is_plain =
+            slot->state == TRP_WINDOW_DUE && slot->due_ns <= now && slot->losses == 0 && slot->failing_since == 0;
         if (is_update ? slot->is_archived : is_plain) {
             continue;
         }
@@ -418,6 +437,7 @@ static troupe_err_t window_take_records(const trp_durable_topic_t *topic, trp_wi
         taken.is_on_guest = (flags & WINDOW_ON_GUEST) != 0 && taken.worker != 0;
         taken.cause = (uint8_t)(flags >> WINDOW_CAUSE_SHIFT & WINDOW_CAUSE_MASK);
         taken.losses = (uint8_t)(flags >> WINDOW_LOSSES_SHIFT);
+        taken.failing_since = (uint32_t)(flags >> WINDOW_SINCE_SHIFT);
         for (; err == TROUPE_OK && seq <= trp_min(last, topic->entries.last); seq++) {
             err = trp_window_reach(window, seq);
             trp_window_slot_t *slot = trp_window_find(window, seq);
@@ -455,7 +475,7 @@ troupe_err_t trp_window_restore_records(const trp_durable_topic_t *topic, trp_wi
         const bool is_lost = has_crashed && slot->node == owner && owner != troupe_self(topic->self).node;
         const bool is_awaited = slot->is_on_guest && !trp_journal_is_gone(topic->self, slot->node);
         if (is_lost) {
-            trp_window_count_failure(slot, TRP_WINDOW_NODE_LOST);
+            trp_window_count_failure(window, slot, TRP_WINDOW_NODE_LOST);
         }
         if (is_lost || slot->state == TRP_WINDOW_IN_BATCH ||
             (slot->node != 0 && !is_awaited && !trp_journal_is_alive(topic->self, slot->node))) {

@@ -11,7 +11,7 @@
  * options, and all slots if the first cannot hold them. Neither calls an unfinished entry done, so the two can be
  * merged even if the first is newer.
  *
- * A slot that is held or delayed, is to become a dead letter, or has lost a node, also has a *record*. The records are
+ * A slot that is held or delayed, is to become a dead letter, or has failed, also has a *record*. The records are
  * the `type` of the first cell, so each write of the position also replaces or clears them. If they outgrow
  * WINDOW_RECENT_SIZE_MAX, they move to a third cell, the *archive*, and later saves hold only the records that have
  * changed since.
@@ -61,6 +61,8 @@ typedef struct trp_window_slot {
     uint64_t spent;  /* The last lease whose worker has reported a failure. */
     uint64_t key;    /* A hash of the entry's key (keys.h). */
     uint32_t failures;
+    /* With the default tries and back-off: the first failure, in the low 24 bits of Unix seconds; 0: not known. */
+    uint32_t failing_since;
     uint8_t losses;             /* The failures in which the worker's node was lost. */
     uint8_t state;              /* A trp_window_state_t. */
     uint8_t cause;              /* A trp_window_cause_t, for the last failure. */
@@ -174,7 +176,7 @@ void trp_window_take_worker_options(trp_window_t *window, const trp_durable_opti
 
 /* Such as "timed_out". */
 const char *trp_window_cause_name(trp_window_cause_t cause);
-void trp_window_count_failure(trp_window_slot_t *slot, trp_window_cause_t cause);
+void trp_window_count_failure(const trp_window_t *window, trp_window_slot_t *slot, trp_window_cause_t cause);
 /* How often the entry may still fail. The last of these failures makes it a dead letter. */
 uint64_t trp_window_tries_left(const trp_window_t *window, const trp_window_slot_t *slot);
 /* The wait after the entry's next failure. */

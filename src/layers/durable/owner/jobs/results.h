@@ -30,8 +30,12 @@ troupe_err_t trp_results_configure(trp_durable_topic_t *topic, trp_cursor_t *cur
 /* For a deletion of the consumer. */
 troupe_err_t trp_results_clear(trp_durable_topic_t *topic, trp_cursor_t *cursor);
 
-/* Whether these settlements must wait, because they have a value for which the store has no room. */
-bool trp_results_lack_room(const trp_durable_topic_t *topic, trp_view_t settlements);
+/* Whether these settlements must wait, because they have values for which the store has no room.
+ *
+ * Only acknowledgements can empty a full queue, so values may use the store's reserve if they are no larger than their
+ * entries. But a log shrinks only at its front. So the consumer then gets `is_short`, and begins only batches with the
+ * oldest entry. Other values wait, unless that entry needs their worker. */
+bool trp_results_lack_room(const trp_durable_topic_t *topic, trp_cursor_t *cursor, trp_view_t settlements);
 
 /* Call these in the callback that acknowledges or resends the job, or makes it a dead letter. `result` is that of the
  * settlement. */
