@@ -154,7 +154,7 @@ int main(int argc, char **argv)
     const troupe_node_options_t options = {.nats_address = text, .log_level = TROUPE_LOG_WARN};
     troupe_node_t *node = nullptr;
     troupe_port_t *port = nullptr;
-    troupe_type_t order;
+    troupe_type_t order = {};
     must(troupe_node_create(&options, &node) == TROUPE_OK && shop_order_type(node, &order) == TROUPE_OK &&
              troupe_node_start(node) == TROUPE_OK && troupe_port_open(node, &port) == TROUPE_OK,
          "start a node");
