@@ -23,6 +23,7 @@ from ._node import BaseNode, T, in_background
 
 WAIT = 2  # The topic waits so long for a job's end. Its answer may take as long again.
 PATIENCE = 5  # After the caller's time, the topic has this long to name the job's state.
+LONGEST_QUESTION = 600
 RETRY_PAUSE = 0.1
 PASSING = EFULL, ETIMEOUT, EUNREACHABLE, ENODE, ENOACTOR, EFAILED, EBUSY, EOVERLOAD  # The errors of a topic that moves.
 TIME_MAX_MS = 253402300799999  # The end of the year 9999.
@@ -86,10 +87,11 @@ class Waiting:
         self.seq, self.timeout = check_integer("seq", seq, 64), check_timeout(timeout)
         self.end = monotonic() + self.timeout
 
-    def question(self) -> tuple[Route, Body, float]:
-        wait = min(max(self.end - monotonic(), 0), WAIT)
-        body = (self.consumer, self.seq, math.ceil(wait * 1000)), None, ()
-        return (RESULT, self.topic, None, ""), body, wait + WAIT
+    def question(self) -> tuple[Route, Body, float, float]:
+        """The last number is the time for which a slow link may keep the question open."""
+        left = min(max(self.end - monotonic(), 0), LONGEST_QUESTION)
+        body = (self.consumer, self.seq, math.ceil(left * 1000)), None, ()
+        return (RESULT, self.topic, None, ""), body, min(left, WAIT) + WAIT, left
 
     def read(self, answer: Message) -> Message | None:
         """None: ask again."""

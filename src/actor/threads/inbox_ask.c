@@ -11,6 +11,7 @@
 
 typedef struct inbox_ask {
     trp_runtime_t *runtime;
+    const trp_question_t *question;
     uint64_t inbox;
     trp_letter_spec_t letter;
     trp_body_t *with_headers; /* A copy of the body with its headers, or NULL if there are none. */
@@ -46,11 +47,16 @@ static troupe_err_t inbox_ask_send(troupe_actor_t *self, uint64_t ask_id, void *
     inbox_ask_t *ask = context;
     trp_dispatcher_t *d = self->dispatcher;
     if (ask->with_headers != nullptr) {
-        return trp_send_shared_question(d, ask->letter.to, ask_id, ask->with_headers, trp_ask_deadline(d, ask_id));
+        TROUPE_TRY(trp_send_shared_question(d, ask->letter.to, ask_id, ask->with_headers, trp_ask_deadline(d, ask_id)));
+    } else {
+        ask->letter.sender = ask_id;
+        TROUPE_TRY(trp_send_question(d, &ask->letter, trp_ask_deadline(d, ask_id)));
     }
 
-    ask->letter.sender = ask_id;
-    return trp_send_question(d, &ask->letter, trp_ask_deadline(d, ask_id));
+    if (ask->question->on_sent != nullptr) {
+        ask->question->on_sent(d, ask_id, ask->question->context);
+    }
+    return TROUPE_OK;
 }
 
 static troupe_err_t inbox_ask_check(trp_runtime_t *runtime, const trp_question_t *question, troupe_letter_t **ret_reply)
@@ -85,6 +91,7 @@ troupe_err_t trp_inbox_ask(troupe_inbox_t *inbox, const trp_question_t *question
     TRP_CLEANUP(inbox_ask_fini)
     inbox_ask_t ask = {
         .runtime = runtime,
+        .question = question,
         .inbox = troupe_inbox_ref(inbox).id,
         .letter = {.to = to, .type = question->type, .body = question->body.data, .size = question->body.size},
     };

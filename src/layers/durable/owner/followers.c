@@ -82,7 +82,9 @@ static troupe_err_t followers_answer(trp_durable_topic_t *topic, troupe_ref_t as
     const trp_durable_frame_t answer = {
         .op = TRP_DURABLE_FOLLOWED,
         .followed = {follow.next_seq, log->last, followers_newest(topic, first, &before_ms)}};
-    return trp_durable_answer(topic, asker, &answer);
+    TROUPE_TRY(trp_durable_answer_begin(topic, &answer));
+    trp_durable_answer_offer(topic, asker);
+    return TROUPE_OK;
 }
 
 /* A follower that is ahead of the log, or has had another entry under its last number, has seen commits that the database

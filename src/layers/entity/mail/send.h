@@ -32,6 +32,14 @@ troupe_err_t trp_entity_ask_without_deadline(troupe_actor_t *self, troupe_entity
 /* Tells an entity from a task. A failure is counted as a drop. */
 void trp_entity_notify(trp_dispatcher_t *d, const troupe_entity_t *to, troupe_type_t type, trp_view_t body);
 
+/* The same for the question of an ask that the caller has opened. A failure is an answer to it. */
+void trp_entity_send_question(trp_dispatcher_t *d, uint64_t ask, const troupe_entity_t *to, troupe_type_t type,
+                              trp_view_t body);
+
+/* The bytes of messages that have ever come from other nodes, and those that wait to reach them. */
+uint64_t trp_entity_bytes_in(trp_dispatcher_t *d);
+uint64_t trp_entity_bytes_undelivered(trp_dispatcher_t *d);
+
 /* A thread's sends, with encoded headers. Any thread but a dispatcher. */
 troupe_err_t trp_inbox_entity_tell(troupe_inbox_t *inbox, troupe_entity_t to, const trp_typed_body_t *body,
                                    trp_view_t headers, uint32_t timeout_ms);
