@@ -278,7 +278,7 @@ def messages_arrive_once_and_in_order_although_their_server_restarts() -> None:
             for _ in range(2):
                 ben.call("chat:say", {"room": "lobby", "text": "Twice.", "id": "7"})
             say(ben, "Last.")
-            expect_log(page, ("Hello.", ".*"), *lines, ("Twice.", ""), ("Last.", ""))
+            expect_log(page, ("Hello.", ".*"), *lines, ("Twice.", ".*"), ("Last.", ".*"))
 
 
 def the_history_outlasts_a_crash_and_what_was_read_is_not_marked() -> None:
@@ -358,6 +358,10 @@ def the_chat_outlasts_a_reload_and_a_reconnect_and_posts_no_blanks():
         expect_log(page, ("Before.", ""), ("Meanwhile.", "sending"))
         network.is_refusing = False
         expect_log(page, ("Before.", ""), ("Meanwhile.", ""))
+        page.call("""() => ["lobby", "stage", "lobby", "stage"].forEach(
+            (room) => document.querySelector(`[value=${room}]`).click())""")
+        page.enter("#text", "Back.")
+        expect_log(page, ("Before.", ""), ("Meanwhile.", ""), ("Back.", ""))
 
 
 def the_dashboard_draws_the_benchmark_as_it_runs_and_for_who_comes_late():

@@ -18,6 +18,7 @@ let needsJoin = true;
 let members = new Map(); // Users by connection.
 let lastSeq = 0; // The number of the last message on the page.
 let isCaughtUp = false;
+let openFollows = 0; // Until these requests are answered, messages come from an earlier follower.
 /** @type {Map<string, Draft>} This page's messages that are not known to be stored, by id and in their order. */
 const outbox = new Map();
 let isSending = false;
@@ -82,11 +83,16 @@ function followRoom() {
     if (hub.state === "connected") {
         isCaughtUp = false;
         showWaiting(true);
-        hub.request("chat:follow", { room, after: lastSeq }).catch(complain);
+        openFollows++;
+        hub.request("chat:follow", { room, after: lastSeq }).catch(complain).finally(() => openFollows--);
     }
 }
 
 function onCaughtUp() {
+    if (openFollows > 0) {
+        return;
+    }
+
     isCaughtUp = true;
     showWaiting(false);
     sessionStorage[`read ${room}`] = lastSeq;
@@ -98,7 +104,7 @@ function onSaid(said) {
     if (isOwn && outbox.delete(said.id)) {
         showOutbox(outbox.values());
     }
-    if (said.room !== room) {
+    if (openFollows > 0 || said.room !== room) {
         return;
     }
 
