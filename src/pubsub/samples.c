@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-#include "pubsub/publish/samples.h"
+#include "pubsub/samples.h"
 
 #include <string.h>
 

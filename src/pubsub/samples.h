@@ -10,8 +10,8 @@
  *
  * Thread rule: the shard's dispatcher. */
 
-#ifndef TROUPE_PUBSUB_PUBLISH_SAMPLES_H
-#define TROUPE_PUBSUB_PUBLISH_SAMPLES_H
+#ifndef TROUPE_PUBSUB_SAMPLES_H
+#define TROUPE_PUBSUB_SAMPLES_H
 
 #include "actor/api/mailbox.h"
 #include "base/label.h"

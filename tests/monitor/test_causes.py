@@ -107,7 +107,7 @@ while True:
         fleet[0].order("ticker checkout orders.new 200")
         with python_guest(fleet[0], "feed", "print(flush=True)" + program):
             views = Views(fleet[0])
-            wait(30, "the prefix comes first", lambda: [row["Topic"] for row in views.rows("topics")][:1] == ["px.eu.>"])
+            wait(30, "the prefix is first", lambda: [row["Topic"] for row in views.rows("topics")][:1] == ["px.eu.>"])
             wait(30, "top has it too", lambda: " px.eu.>\n" in fleet[0].tool("top"))
             assert "orders.>" not in str(views.rows("topics"))
 

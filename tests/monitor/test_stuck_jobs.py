@@ -2,7 +2,7 @@
 # SPDX-FileCopyrightText: The Troupe authors
 # SPDX-License-Identifier: Apache-2.0
 
-"""An operator sees every stuck job: on the page in Chromium, in the commands and in the metrics. The workers are Python's."""
+"""An operator sees every stuck job: in Chromium, in the commands and in the metrics. The workers are Python's."""
 
 import json
 import re
@@ -38,7 +38,8 @@ while True:
         assert re.fullmatch(r"2, for \d+ s on py", views.rows("consumers")[0]["Oldest running job"])
         assert node.metrics()[f'troupe_durable_oldest_job_seconds{{{LABELS},worker="py"}}'] >= 30
         assert re.search(r"Oldest running jobs\n.*\n +2 +\d+ +py +billing +jobs\n", node.tool("top"))
-        assert re.search(r" none +default +1000 +0\n\nbilling: job 2 has run on py for \d+ s\n", node.tool("durable", "jobs"))
+        assert re.search(r" none +default +1000 +0\n\nbilling: job 2 has run on py for \d+ s\n",
+                         node.tool("durable", "jobs"))
         views.look("hung")
 
         # No other worker waits, so no request makes the topic look at the job.
