@@ -149,6 +149,18 @@ static troupe_err_t listener_receive(troupe_actor_t *, void *, const troupe_mess
     return TROUPE_OK;
 }
 
+/* The topic has one dead letter. */
+static void begin_with_busy_links(void)
+{
+    static const troupe_behavior_t listener = {.name = "listener", .init = listener_init, .receive = listener_receive};
+    begin((troupe_consumer_options_t){0});
+    work_add((job_t){.end = JOB_GIVES_UP}, 1);
+    work_start_threads(SERVER, 1);
+    REQUIRE_OK(troupe_node_spawn(stage_node(GUEST), &listener, NULL, NULL));
+    REQUIRE_OK(troupe_sim_thread(stage.sim, OTHER_GUEST, flood_guest, NULL));
+    stage_sleep(3000);
+}
+
 static troupe_store_t real_store;
 
 static uint64_t corrupt_until_ms;
@@ -162,14 +174,7 @@ static troupe_err_t read_corrupt(troupe_store_t *store, const troupe_store_query
 
 static void a_lost_request_is_repeated_although_the_links_are_busy(void)
 {
-    static const troupe_behavior_t listener = {.name = "listener", .init = listener_init, .receive = listener_receive};
-    begin((troupe_consumer_options_t){0});
-    work_add((job_t){.end = JOB_GIVES_UP}, 1);
-    work_start_threads(SERVER, 1);
-    REQUIRE_OK(troupe_node_spawn(stage_node(GUEST), &listener, NULL, NULL));
-    REQUIRE_OK(troupe_sim_thread(stage.sim, OTHER_GUEST, flood_guest, NULL));
-    stage_sleep(3000);
-
+    begin_with_busy_links();
     real_store = *troupe_sim_store(stage.sim);
     troupe_sim_store(stage.sim)->read = read_corrupt;
     const uint64_t began_ms = work_now_ms();
@@ -181,10 +186,36 @@ static void a_lost_request_is_repeated_although_the_links_are_busy(void)
     stage_end();
 }
 
+static uint32_t pages;
+
+static troupe_err_t read_and_count(troupe_store_t *store, const troupe_store_query_t *queries, size_t len,
+                                   troupe_store_row_fn fn, void *context)
+{
+    for (size_t i = 0; i < len; i++) {
+        pages += queries[i].range == TROUPE_STORE_LOG && queries[i].from.seq == 1;
+    }
+    return real_store.read(store, queries, len, fn, context);
+}
+
+static void a_request_that_waits_for_a_slow_store_is_not_taken_for_lost(void)
+{
+    begin_with_busy_links();
+    real_store = *troupe_sim_store(stage.sim);
+    troupe_sim_store(stage.sim)->read = read_and_count;
+    REQUIRE_OK(troupe_sim_store_delay(stage.sim, SERVER, 1500));
+    stage_sleep(2000);
+
+    CHECK_OK(troupe_durable_read_dead(stage_node(GUEST), TOPIC, 0, PATIENCE_MS, work_note_dead, NULL));
+    CHECK_EQ_U64(pages, 1);
+    troupe_sim_store(stage.sim)->read = real_store.read;
+    stage_end();
+}
+
 static const check_case_t cases[] = {
     CHECK_CASE(each_large_job_crosses_once_and_does_not_time_out),
     CHECK_CASE(many_followers_catch_up_and_delay_no_other_node),
     CHECK_CASE(a_large_result_crosses_once_in_each_direction),
+    CHECK_CASE(a_request_that_waits_for_a_slow_store_is_not_taken_for_lost),
     CHECK_CASE(a_lost_request_is_repeated_although_the_links_are_busy),
 };
 
