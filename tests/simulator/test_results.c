@@ -350,6 +350,16 @@ static void a_full_queue_with_results_empties_behind_a_retry(void)
     stage_end();
 }
 
+static void a_full_queue_with_results_empties_without_pauses(void)
+{
+    begin_full_queue((job_t){});
+    work.options.batch_len = 1;
+    start_workers(4);
+    stage_sleep(60000);
+    CHECK_EQ_U64(work_consumer().lag, 0);
+    stage_end();
+}
+
 static void values_that_exceed_their_jobs_leave_the_reserve_alone(void)
 {
     begin_full_queue((job_t){0});
@@ -463,6 +473,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(the_largest_values_arrive_and_a_larger_one_fails_its_job),
     CHECK_CASE(a_value_waits_for_room_in_a_full_store),
     CHECK_CASE(a_full_queue_with_results_empties_behind_a_retry),
+    CHECK_CASE(a_full_queue_with_results_empties_without_pauses),
     CHECK_CASE(values_that_exceed_their_jobs_leave_the_reserve_alone),
     CHECK_CASE(actors_leases_and_inboxes_give_and_get_results),
 };
