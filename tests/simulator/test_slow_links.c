@@ -211,12 +211,91 @@ static void a_request_that_waits_for_a_slow_store_is_not_taken_for_lost(void)
     stage_end();
 }
 
+static void a_busy_node_without_a_store_says_so_in_time(void)
+{
+    static const troupe_behavior_t listener = {.name = "listener", .init = listener_init, .receive = listener_receive};
+    work_begin_with((troupe_consumer_options_t){}, true);
+    REQUIRE_OK(troupe_node_spawn(stage_node(GUEST), &listener, nullptr, nullptr));
+    REQUIRE_OK(troupe_sim_thread(stage.sim, OTHER_GUEST, flood_guest, nullptr));
+    stage_sleep(3000);
+
+    const uint64_t began_ms = work_now_ms();
+    CHECK_ERR(troupe_consumer_run(stage_node(GUEST), &work.options, 1000, work_handle, nullptr), TROUPE_ETIMEOUT);
+    CHECK_LT_U64(work_now_ms() - began_ms, 5000);
+    CHECK_EQ_U64(work_count_warnings("consumer.no_store"), 1);
+    stage_end();
+}
+
+static void saturate_guest(troupe_node_t *node, void *size)
+{
+    troupe_port_t *port = nullptr;
+    REQUIRE_OK(troupe_port_open(node, &port));
+    while (!stage.is_over) {
+        (void)troupe_port_publish(port, "noise", TROUPE_TYPE_BULK, zeros, *(size_t *)size, 1000);
+    }
+    troupe_port_close(&port);
+}
+
+static void a_feed_that_fills_a_link_starves_no_worker_and_delays_no_other_node(void)
+{
+    static const troupe_behavior_t listener = {.name = "listener", .init = listener_init, .receive = listener_receive};
+
+    /* The feed fills the ordinary lane, or the bulk lane. */
+    static size_t sizes[] = {10000, 300000};
+    for (size_t i = 0; i < TRP_ARRAY_LEN(sizes); i++) {
+        begin((troupe_consumer_options_t){});
+        slow_down(4 * SLOW_RATE);
+        REQUIRE_OK(troupe_node_spawn(stage_node(GUEST), &listener, nullptr, nullptr));
+        stage_sleep(1000);
+        REQUIRE_OK(troupe_sim_thread(stage.sim, SERVER, saturate_guest, &sizes[i]));
+        stage_sleep(20000);
+
+        work_add((job_t){}, 100);
+        work_start_threads(GUEST, 2);
+        for (uint32_t second = 0; second < 100 && work.done < 100; second++) {
+            troupe_durable_info_t info = {};
+            REQUIRE_OK(troupe_durable_info(stage_node(OTHER_GUEST), TOPIC, 500, nullptr, nullptr, &info));
+            stage_sleep(1000);
+        }
+        CHECK_EQ_U64(work.done, 100);
+        stage_end();
+    }
+}
+
+static void jobs_run_while_other_mail_holds_half_of_the_memory(void)
+{
+    troupe_inbox_t *inboxes[8] = {};
+    begin((troupe_consumer_options_t){});
+    work_add_with((job_t){}, 100, 1000, nullptr);
+
+    for (size_t i = 0; i < TRP_ARRAY_LEN(inboxes); i++) {
+        REQUIRE_OK(troupe_inbox_open(stage_node(SERVER), nullptr, &inboxes[i]));
+        const troupe_ref_t to = troupe_inbox_ref(inboxes[i]);
+        while (troupe_inbox_tell(inboxes[0], to, TROUPE_TYPE_BULK, zeros, LARGE_SIZE, 10) == TROUPE_OK) {
+        }
+    }
+
+    work_start_threads(GUEST, 1);
+    work_start_threads(SERVER, 1);
+    stage_sleep(2000);
+    CHECK_EQ_U64(work.done, 100);
+    CHECK_OK(troupe_durable_read(stage_node(OTHER_GUEST), TOPIC, 0, 2000, work_handle, nullptr));
+
+    for (size_t i = 0; i < TRP_ARRAY_LEN(inboxes); i++) {
+        troupe_inbox_close(&inboxes[i]);
+    }
+    stage_end();
+}
+
 static const check_case_t cases[] = {
     CHECK_CASE(each_large_job_crosses_once_and_does_not_time_out),
     CHECK_CASE(many_followers_catch_up_and_delay_no_other_node),
     CHECK_CASE(a_large_result_crosses_once_in_each_direction),
     CHECK_CASE(a_request_that_waits_for_a_slow_store_is_not_taken_for_lost),
     CHECK_CASE(a_lost_request_is_repeated_although_the_links_are_busy),
+    CHECK_CASE(a_busy_node_without_a_store_says_so_in_time),
+    CHECK_CASE(a_feed_that_fills_a_link_starves_no_worker_and_delays_no_other_node),
+    CHECK_CASE(jobs_run_while_other_mail_holds_half_of_the_memory),
 };
 
 CHECK_MAIN("simulator.slow_links", cases)
