@@ -10,7 +10,7 @@
 #include "pubsub/shard.h"
 #include "pubsub/subscribe/pattern.h"
 
-constexpr uint64_t SAMPLES_GAP_SHARE = 128; /* Gaps are up to this fraction of the deliveries so far. */
+constexpr uint64_t SAMPLES_GAP_SHARE = 64; /* Gaps are up to this fraction of the deliveries so far. */
 /* If the monitor does not reset the samples, their gaps would grow until a whole backlog fits between two of them. */
 constexpr uint64_t SAMPLES_AGE_MAX_NS = 10 * TRP_NS_PER_S;
 constexpr uint32_t SAMPLES_SUBSCRIPTIONS_MAX = 4096; /* A sample looks at so many subscriptions of its actor. */
@@ -96,11 +96,11 @@ static const trp_subscription_t *samples_find_subscription(const trp_pubsub_shar
     return nullptr;
 }
 
-/* A new source takes the place of the smallest. */
+/* If all places are taken, a new source replaces the smallest. */
 static void samples_add_source(trp_sampled_backlog_t *entry, uint32_t subscription, float len)
 {
     trp_sampled_source_t *smallest = &entry->sources[0];
-    for (size_t i = 0; i < TRP_SAMPLES_SOURCES_LEN; i++) {
+    for (size_t i = 0; i < entry->sources_len; i++) {
         trp_sampled_source_t *source = &entry->sources[i];
         if (source->subscription == subscription) {
             source->len += len;
@@ -109,6 +109,11 @@ static void samples_add_source(trp_sampled_backlog_t *entry, uint32_t subscripti
         if (source->len < smallest->len) {
             smallest = source;
         }
+    }
+
+    if (entry->sources_len < TRP_SAMPLES_SOURCES_LEN) {
+        smallest = &entry->sources[entry->sources_len];
+        entry->sources_len++;
     }
     *smallest = (trp_sampled_source_t){.subscription = subscription, .len = len};
 }
@@ -128,7 +133,7 @@ static void samples_add_mail(trp_pubsub_shard_t *shard, const trp_atom_t *topic,
     /* The earlier mail shrinks in proportion. It can only be what the sample's deliveries leave of the backlog. */
     const uint32_t delivered = (uint32_t)trp_min(shard->samples.gap + 1, now.len);
     const float rest = samples_rest(entry, (trp_backlog_t){.len = now.len - delivered, .taken = now.taken});
-    for (size_t i = 0; i < TRP_SAMPLES_SOURCES_LEN; i++) {
+    for (size_t i = 0; i < entry->sources_len; i++) {
         entry->sources[i].len *= rest;
     }
 
@@ -146,7 +151,7 @@ float trp_samples_share(const trp_samples_t *samples, const troupe_actor_t *cell
 
     const trp_sampled_backlog_t *entry = &samples->backlogs[at];
     const trp_backlog_t now = trp_mailbox_backlog(cell);
-    for (size_t i = 0; i < TRP_SAMPLES_SOURCES_LEN; i++) {
+    for (size_t i = 0; i < entry->sources_len; i++) {
         if (entry->sources[i].subscription == subscription->number) {
             return entry->sources[i].len * samples_rest(entry, now) / (float)trp_max(now.len, 1u);
         }

@@ -36,6 +36,7 @@ typedef struct trp_sampled_source {
 typedef struct trp_sampled_backlog {
     uint64_t actor; /* 0: the entry is free. */
     trp_backlog_t backlog;
+    uint32_t sources_len;
     trp_sampled_source_t sources[TRP_SAMPLES_SOURCES_LEN];
 } trp_sampled_backlog_t;
 
