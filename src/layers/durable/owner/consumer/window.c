@@ -98,6 +98,12 @@ static uint32_t window_seconds_since(uint32_t since)
     return ((uint32_t)(trp_clock_wall_ms() / 1000) - since) & mask;
 }
 
+/* If the clock was set back, or the topic has moved to a server with a slower one, the time lies ahead. */
+static bool window_is_recent(uint32_t since)
+{
+    return window_seconds_since(since - TRP_DURABLE_TRIES_S) < 2 * TRP_DURABLE_TRIES_S;
+}
+
 void trp_window_count_failure(const trp_window_t *window, trp_window_slot_t *slot, trp_window_cause_t cause)
 {
     if (slot->failing_since == 0 && window->has_default_tries && window->has_default_backoff) {
@@ -120,8 +126,8 @@ uint64_t trp_window_tries_left(const trp_window_t *window, const trp_window_slot
 {
     const uint64_t tries_max = window->options.tries_max;
     /* The time is set only under the defaults, which a new owner learns of only with the first FETCH. */
-    const bool has_time_left = slot->failing_since != 0 && tries_max == TRP_DURABLE_TRIES &&
-                               window_seconds_since(slot->failing_since) < TRP_DURABLE_TRIES_S;
+    const bool has_time_left =
+        slot->failing_since != 0 && tries_max == TRP_DURABLE_TRIES && window_is_recent(slot->failing_since);
     if (!window->has_default_tries && !has_time_left) {
         return tries_max - trp_min(tries_max, slot->failures);
     }
