@@ -38,7 +38,7 @@ while True:
         assert re.fullmatch(r"2, for \d+ s on py", views.rows("consumers")[0]["Oldest running job"])
         assert node.metrics()[f'troupe_durable_oldest_job_seconds{{{LABELS},worker="py"}}'] >= 30
         assert re.search(r"Oldest running jobs\n.*\n +2 +\d+ +py +billing +jobs\n", node.tool("top"))
-        assert re.search(r" none +default +1000 +0\n\nbilling: job 2 has run on py for \d+ s\n",
+        assert re.search(r"\nbilling: job 2 has run on py for \d+ s\n\n.*\n.* none +default +1000 +0\n",
                          node.tool("durable", "jobs"))
         views.look("hung")
 
