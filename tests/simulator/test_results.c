@@ -320,19 +320,38 @@ static void a_value_waits_for_room_in_a_full_store(void)
     stage_end();
 }
 
+/* The node learns that the store is full when another topic's write is rejected. */
+static void fill_store(void)
+{
+    troupe_producer_t *producer = NULL;
+    REQUIRE_OK(troupe_sim_store_full(stage.sim, true));
+    REQUIRE_OK(troupe_producer_open(stage_node(SERVER), "other", 0, &producer));
+    CHECK_ERR(troupe_producer_publish(producer, TROUPE_TYPE_TEXT, "", 0, 10000, NULL), TROUPE_ETIMEOUT);
+    troupe_producer_close(&producer);
+}
+
 static void begin_full_queue(job_t first)
 {
     begin(with_results);
     REQUIRE_OK(troupe_durable_remove_finished(stage_node(SERVER), TOPIC, true, PATIENCE_MS));
     work_add_with(first, 1, 1000, NULL);
     work_add_with((job_t){.ms = 1}, 500, 1000, NULL);
+    fill_store();
+}
 
-    /* The node learns that the store is full when another topic's write is rejected. */
-    troupe_producer_t *producer = NULL;
-    REQUIRE_OK(troupe_sim_store_full(stage.sim, true));
-    REQUIRE_OK(troupe_producer_open(stage_node(SERVER), "other", 0, &producer));
-    CHECK_ERR(troupe_producer_publish(producer, TROUPE_TYPE_TEXT, "", 0, 10000, NULL), TROUPE_ETIMEOUT);
-    troupe_producer_close(&producer);
+static void a_value_does_not_hold_the_only_worker_of_the_oldest_job(void)
+{
+    begin(with_results);
+    REQUIRE_OK(troupe_durable_remove_finished(stage_node(SERVER), TOPIC, true, PATIENCE_MS));
+    work_add_with((job_t){.end = JOB_RETRIES, .delay_ms = 30000, .good_try = 1}, 1, 1000, nullptr);
+    work_add_with((job_t){.ms = 20000}, 1, 1000, nullptr);
+    start_workers(1);
+    stage_sleep(1000);
+
+    fill_store();
+    stage_sleep(60000);
+    CHECK_EQ_U64(work_consumer().lag, 0);
+    stage_end();
 }
 
 static void a_full_queue_with_results_empties_behind_a_retry(void)
@@ -472,6 +491,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(results_go_with_their_consumer_or_topic),
     CHECK_CASE(the_largest_values_arrive_and_a_larger_one_fails_its_job),
     CHECK_CASE(a_value_waits_for_room_in_a_full_store),
+    CHECK_CASE(a_value_does_not_hold_the_only_worker_of_the_oldest_job),
     CHECK_CASE(a_full_queue_with_results_empties_behind_a_retry),
     CHECK_CASE(a_full_queue_with_results_empties_without_pauses),
     CHECK_CASE(values_that_exceed_their_jobs_leave_the_reserve_alone),

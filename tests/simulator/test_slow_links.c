@@ -43,6 +43,21 @@ static void each_large_job_crosses_once_and_does_not_time_out(void)
     stage_end();
 }
 
+static void a_job_on_its_way_does_not_go_to_an_idle_worker(void)
+{
+    begin((troupe_consumer_options_t){});
+    work_add_with((job_t){}, 4, LARGE_SIZE, nullptr);
+    slow_down(SLOW_RATE / 4);
+    work_start_threads(GUEST, 4);
+    stage_sleep(5000);
+    work_start_threads(OTHER_GUEST, 1);
+
+    sleep_for_load(4 * LARGE_SIZE, SLOW_RATE / 4);
+    CHECK(work.done == 4 && work.begun == 4);
+    CHECK_EQ_U64(work_count_warnings("consumer.timed_out"), 0);
+    stage_end();
+}
+
 static troupe_err_t follower_init(troupe_actor_t *self, void *, const void *)
 {
     return troupe_durable_follow(self, TROUPE_WITH(follow, .topic = TOPIC, .last = 1000), NULL);
@@ -289,6 +304,7 @@ static void jobs_run_while_other_mail_holds_half_of_the_memory(void)
 
 static const check_case_t cases[] = {
     CHECK_CASE(each_large_job_crosses_once_and_does_not_time_out),
+    CHECK_CASE(a_job_on_its_way_does_not_go_to_an_idle_worker),
     CHECK_CASE(many_followers_catch_up_and_delay_no_other_node),
     CHECK_CASE(a_large_result_crosses_once_in_each_direction),
     CHECK_CASE(a_request_that_waits_for_a_slow_store_is_not_taken_for_lost),
