@@ -3,6 +3,7 @@
 
 /* Floods through a port take short paths to another node, and arrive as if each message had been published alone. */
 
+#include "pubsub/threads/port_publisher.h"
 #include "stage.h"
 
 #define TOPICS_LEN 2u
@@ -264,6 +265,12 @@ static void a_close_or_a_stop_during_a_nap_loses_nothing(void)
     }
 }
 
+static uint64_t count_buffers(void)
+{
+    const trp_port_publisher_t *publisher = atomic_load(&stage.ports[0]->publisher);
+    return publisher != NULL ? publisher->begun : 0;
+}
+
 /* Fills the link and the port. Returns whether the last bodies have bypassed the port's buffers. */
 static bool bypasses_after(const series_t *flood)
 {
@@ -271,11 +278,13 @@ static bool bypasses_after(const series_t *flood)
     series_t one = *flood;
     one.len = 1;
 
-    /* A thread also publishes a single record itself, but not several in a row. */
+    /* A thread also drains a buffer with a single record itself, so an empty port alone proves no bypass. */
     uint32_t unbuffered_len = 0;
     for (uint32_t i = 0; i < flood->len; i++) {
+        const uint64_t buffers = count_buffers();
         publish(&one);
-        unbuffered_len = troupe_port_flush(stage.ports[0], 0) == TROUPE_OK ? unbuffered_len + 1 : 0;
+        const bool has_bypassed = troupe_port_flush(stage.ports[0], 0) == TROUPE_OK && count_buffers() == buffers;
+        unbuffered_len = has_bypassed ? unbuffered_len + 1 : 0;
     }
     return unbuffered_len >= 3;
 }

@@ -27,7 +27,7 @@
 typedef struct wanted {
     size_t sends[TRP_WIRE_TYPE_LAST + 1]; /* By type. */
     size_t events[16];
-    size_t notes[16];
+    size_t notes[TRP_NOTE_ASKED_TO_DOWN + 1];
     size_t connects;
     size_t hangups;
     trp_stop_reason_t stop;
