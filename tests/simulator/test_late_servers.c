@@ -36,7 +36,7 @@ static void check_that_the_rest_outlast(uint32_t servers, uint32_t crashed)
             REQUIRE_OK(troupe_sim_crash(stage.sim, (seed + i) % servers));
         }
         lag(50, seed % 2 == 0 ? 1500 : 1800);
-        stage_sleep(20000);
+        stage_sleep(45000); /* A vote that the lag has spoilt is repeated late. */
         for (uint32_t i = crashed; i < servers; i++) {
             troupe_node_t *node = stage_node((seed + i) % servers);
             size_t len = 0;
