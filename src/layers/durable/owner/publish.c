@@ -28,7 +28,7 @@ typedef struct publish_mark {
     uint64_t serial_before; /* and the serial of its last delayed one. */
 } publish_mark_t;
 
-const trp_durable_field_t publish_mark_fields[] = {
+static const trp_durable_field_t publish_mark_fields[] = {
     TRP_DURABLE_FIELD(publish_mark_t, batch),         TRP_DURABLE_FIELD(publish_mark_t, last),
     TRP_DURABLE_FIELD(publish_mark_t, time_ms),       TRP_DURABLE_FIELD(publish_mark_t, before),
     TRP_DURABLE_FIELD(publish_mark_t, serial_before),
