@@ -153,7 +153,7 @@ static void fetch_finish_page(trp_pubsub_shard_t *shard, trp_replay_source_t *so
         source->refused_ns = 0;
         trp_fetch_close_page(shard, source);
     }
-    trp_alarm_set(shard->d, &replay->alarm, shard->d->now);
+    replay->step(shard, replay);
 }
 
 static trp_replay_source_t *fetch_find_page(const trp_pubsub_shard_t *shard, uint32_t key)

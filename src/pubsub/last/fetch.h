@@ -2,7 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 
 /* The fetching of one replay's values: the sources that have more to send, and what arrives for their open pages.
- * replay.c decides when to ask. This file lies on the path of incoming messages, so it only sets the replay's alarm.
+ * replay.c decides when to ask. This file lies on the path of incoming messages, so it knows replay.c only as `step`.
  *
  * Thread rule: the shard's dispatcher. */
 
@@ -28,6 +28,8 @@ typedef enum trp_replay_stage : uint8_t {
 typedef struct trp_replay_state {
     trp_notes_t notes;
     trp_alarm_t alarm;
+    /* Runs at the end of a page. The alarm would add a tick to each round. */
+    void (*step)(trp_pubsub_shard_t *shard, struct trp_replay_state *replay);
     trp_subscription_t *subscription;
     trp_list_t sources; /* Those that have more to send. */
     uint64_t token;     /* Its key in the shard's `replays`, and the token of its acknowledgements. */

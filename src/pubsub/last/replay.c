@@ -307,6 +307,7 @@ static troupe_err_t replay_create(trp_pubsub_shard_t *shard, trp_subscription_t 
     }
 
     replay->alarm.fn = replay_on_alarm;
+    replay->step = replay_step;
     replay->subscription = subscription;
     trp_list_init(&replay->sources);
     subscription->notes = &replay->notes;
