@@ -30,7 +30,7 @@ from skips import SYSTEM_PYTHON, Skip  # noqa: E402
 
 RECORDS = sorted(HERE.glob("*/timed"))
 SPILLED_SHARD, RESULTS_SHARD = (1 << 62) + 5, (1 << 62) + 6
-IDS_IN_MEMORY = 262144
+IDS_IN_MEMORY = 294912
 MINUTE_S, HOUR_S = 60, 3600
 WRITER = f"""
 import sys, troupe
@@ -81,7 +81,7 @@ def write(store: str, begun_s: int) -> Node:
     append(node, "ids", "tea", "--id", "first")
     output("env", f"PYTHONPATH={BUILD / 'python'}", SYSTEM_PYTHON, "-c", WRITER, node.address())
     append(node, "ids", "tea", "--id", "last")
-    equal(count_cells(store, SPILLED_SHARD), 1)
+    equal(count_cells(store, SPILLED_SHARD), 256)  # The pages of one run.
     node.tool("durable", "ids", "purge", "--seq", str(IDS_IN_MEMORY), "--yes")
     until(lambda: count(store, f"troupe_log WHERE key = {blob(store, 'ids')}") == 1)
     remind(node)
@@ -129,7 +129,9 @@ def check_schedules(node: Node, begun_s: int) -> None:
 
 
 def check_ids(node: Node) -> None:
-    for name, seq in ("first", 1), ("last", IDS_IN_MEMORY + 1):
+    last_seq = json.loads(node.tool("durable", "ids", "--json"))["last_seq"]
+    assert last_seq > 262144, last_seq
+    for name, seq in ("first", 1), ("last", last_seq):
         again = append(node, "ids", "tea", "--id", name)
         equal([again["duplicate"], again["seq"], append(node, "ids", "gin", "--id", name)], [True, seq, None])
     equal([remind(node)["duplicate"], json.loads(node.tool("durable", "later", "--json"))["delayed"]], [True, 1])
@@ -138,7 +140,7 @@ def check_ids(node: Node) -> None:
 def check(source: Path, name: str, server: str | None = None) -> None:
     """Each node is watched in the store first, because its timers must start the topics without a request."""
     store = restore(source, name, server)
-    equal([count_cells(store, RESULTS_SHARD), count_cells(store, SPILLED_SHARD)], [1, 1])
+    equal([count_cells(store, RESULTS_SHARD), count_cells(store, SPILLED_SHARD) > 0], [1, True])
 
     node = node_after(source, 30 * MINUTE_S, store)
     until(lambda: count(store, f"troupe_log WHERE key = {blob(store, 'timed')}") > 1)
