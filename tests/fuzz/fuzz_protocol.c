@@ -7,7 +7,7 @@
  * Input: the kind of key (1 byte), then frames, each behind its size (1 byte). */
 
 /* Must reach: pipeline_handle pipeline_refuse trp_json_scan trp_frame_put trp_frame_put_error trp_msgpack_decode
- * trp_msgpack_check_shape trp_layout_read_json */
+ * trp_msgpack_check_shape trp_layout_read_request */
 
 #include <cjson/cJSON.h>
 #include <msgpack.h>
