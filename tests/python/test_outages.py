@@ -53,7 +53,7 @@ def logged(level):
 
 def is_away(node):
     """The publish cannot be lost, because this node has its only subscriber."""
-    return not node._native.publish("probe", b"")
+    return not node._native.publish("probe", b"", None, None)
 
 
 @case
@@ -66,6 +66,7 @@ def sends_wait_for_a_server_and_all_receivers_stay():
         for send in sends[:-2]:
             send(PATIENCE)
         assert entries.get(timeout=PATIENCE).seq == 1 and node.call("bank.teller.deposit", {"cents": 1})
+        assert not is_away(node)
         server.crash()
         eventually(lambda: is_away(node))
         waiting = [pool.submit(send, PATIENCE) for send in sends]  # They begin with the old server's reference.
