@@ -15,14 +15,14 @@
 bool trp_address_has_brackets(const char *text)
 {
     const char *colon = strrchr(text, ':');
-    return colon != NULL && text[0] == '[' && colon[-1] == ']';
+    return colon != nullptr && text[0] == '[' && colon[-1] == ']';
 }
 
 bool trp_address_split(const char *text, char *ret_host, size_t capacity, uint16_t *ret_port)
 {
     const char *colon = strrchr(text, ':');
     uint64_t port = 0;
-    if (colon == NULL || colon == text || trp_text_parse_u64(colon + 1, UINT16_MAX, &port) != TROUPE_OK) {
+    if (colon == nullptr || colon == text || trp_text_parse_u64(colon + 1, UINT16_MAX, &port) != TROUPE_OK) {
         return false;
     }
     const size_t bracket = trp_address_has_brackets(text) ? 1 : 0;
@@ -57,15 +57,15 @@ bool trp_address_is_name(const char *host)
 
 void trp_address_format(char *out, size_t capacity, const char *host, uint16_t port)
 {
-    (void)trp_text_format(out, capacity, strchr(host, ':') != NULL ? "[%s]:%u" : "%s:%u", host, (unsigned)port);
+    (void)trp_text_format(out, capacity, strchr(host, ':') != nullptr ? "[%s]:%u" : "%s:%u", host, (unsigned)port);
 }
 
 static void address_add_family(trp_address_list_t *list, const struct addrinfo *found, int family, uint16_t port)
 {
-    for (; found != NULL && list->len < TRP_ADDRESS_LIST_LEN_MAX; found = found->ai_next) {
+    for (; found != nullptr && list->len < TRP_ADDRESS_LIST_LEN_MAX; found = found->ai_next) {
         char host[TRP_ADDRESS_NUMERIC_SIZE - sizeof("[]:65535") + 1];
         if ((family == AF_UNSPEC || found->ai_family == family) &&
-            getnameinfo(found->ai_addr, found->ai_addrlen, host, sizeof(host), NULL, 0, NI_NUMERICHOST) == 0) {
+            getnameinfo(found->ai_addr, found->ai_addrlen, host, sizeof(host), nullptr, 0, NI_NUMERICHOST) == 0) {
             trp_address_format(list->items[list->len++], TRP_ADDRESS_NUMERIC_SIZE, host, port);
         }
     }
@@ -75,8 +75,8 @@ void trp_address_look_up(const char *host, uint16_t port, int first_family, trp_
 {
     const struct addrinfo hints = {.ai_socktype = SOCK_STREAM,
                                    .ai_flags = first_family == AF_UNSPEC ? AI_ADDRCONFIG : 0};
-    struct addrinfo *found = NULL;
-    int error = getaddrinfo(host, NULL, &hints, &found);
+    struct addrinfo *found = nullptr;
+    int error = getaddrinfo(host, nullptr, &hints, &found);
     list->len = 0;
     list->is_denied = error == EAI_NONAME || error == EAI_NODATA;
     if (error != 0) {
@@ -88,5 +88,5 @@ void trp_address_look_up(const char *host, uint16_t port, int first_family, trp_
         address_add_family(list, found, first_family == AF_INET ? AF_INET6 : AF_INET, port);
     }
     freeaddrinfo(found);
-    list->problem = list->len == 0 ? "the name has no IP address" : NULL;
+    list->problem = list->len == 0 ? "the name has no IP address" : nullptr;
 }

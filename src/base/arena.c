@@ -47,7 +47,7 @@ static troupe_err_t arena_grow(troupe_memory_t *memory, size_t size)
     wanted = trp_max(wanted, size);
     wanted = trp_min(wanted, allowed);
     arena_block_t *block = trp_alloc(sizeof(*block) + wanted);
-    if (block == NULL) {
+    if (block == nullptr) {
         return TROUPE_ENOMEM;
     }
     block->next = memory->blocks;
@@ -60,14 +60,14 @@ static troupe_err_t arena_grow(troupe_memory_t *memory, size_t size)
 
 troupe_err_t troupe_memory_take(troupe_memory_t *memory, size_t size, void **ret_data)
 {
-    if (memory == NULL || ret_data == NULL) {
+    if (memory == nullptr || ret_data == nullptr) {
         return TROUPE_EINVAL;
     }
-    if (memory->at == NULL && memory->room != NULL) {
+    if (memory->at == nullptr && memory->room != nullptr) {
         memory->at = memory->room;
         memory->left = memory->room_size;
     }
-    if (memory->at != NULL && arena_take_here(memory, size, ret_data)) {
+    if (memory->at != nullptr && arena_take_here(memory, size, ret_data)) {
         return TROUPE_OK;
     }
     TROUPE_TRY(arena_grow(memory, size));
@@ -77,19 +77,19 @@ troupe_err_t troupe_memory_take(troupe_memory_t *memory, size_t size, void **ret
 
 void troupe_memory_free(troupe_memory_t *memory)
 {
-    if (memory == NULL) {
+    if (memory == nullptr) {
         return;
     }
     arena_block_t *block = memory->blocks;
-    while (block != NULL) {
+    while (block != nullptr) {
         arena_block_t *next = block->next;
         trp_free(block);
         block = next;
     }
-    memory->at = NULL;
+    memory->at = nullptr;
     memory->left = 0;
     memory->allocated = 0;
-    memory->blocks = NULL;
+    memory->blocks = nullptr;
 }
 
 void trp_arena_init(trp_arena_t *arena)
@@ -104,17 +104,17 @@ void trp_arena_fini(trp_arena_t *arena)
 
 void *trp_arena_take(trp_arena_t *arena, size_t len, size_t size)
 {
-    void *data = NULL;
+    void *data = nullptr;
     if (size == 0 || len <= SIZE_MAX / size) {
         (void)troupe_memory_take(arena, len * size, &data); /* An error leaves `data` NULL. */
     }
-    return data != NULL ? memset(data, 0, len * size) : NULL;
+    return data != nullptr ? memset(data, 0, len * size) : nullptr;
 }
 
 char *trp_arena_keep(trp_arena_t *arena, const char *text, size_t size)
 {
     char *kept = trp_arena_take(arena, size + 1, 1);
-    if (kept != NULL && size > 0) {
+    if (kept != nullptr && size > 0) {
         memcpy(kept, text, size);
     }
     return kept;

@@ -15,7 +15,7 @@
 
 typedef troupe_memory_t trp_arena_t;
 
-#define TRP_ARENA_INIT TROUPE_MEMORY_INIT(NULL, 0, PTRDIFF_MAX)
+#define TRP_ARENA_INIT TROUPE_MEMORY_INIT(nullptr, 0, PTRDIFF_MAX)
 
 void trp_arena_init(trp_arena_t *arena);
 /* Frees all that was taken. The arena can then be used again. */

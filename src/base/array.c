@@ -17,10 +17,10 @@ uint32_t trp_array_grow(void *items_p, size_t item_size, size_t capacity, size_t
         return (uint32_t)capacity;
     }
     /* The owner's pointer has another type than void *, so it is copied and not cast. */
-    void *items = NULL;
+    void *items = nullptr;
     memcpy(&items, items_p, sizeof(items));
     items = trp_realloc(items, wanted * item_size);
-    if (items == NULL) {
+    if (items == nullptr) {
         return (uint32_t)capacity;
     }
     memcpy(items_p, &items, sizeof(items));

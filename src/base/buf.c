@@ -16,14 +16,14 @@
 
 void trp_buf_init(trp_buf_t *buf, size_t limit)
 {
-    TRP_ASSERT(buf != NULL);
+    TRP_ASSERT(buf != nullptr);
     TRP_ASSERT(limit > 0);
     *buf = (trp_buf_t){.limit = limit};
 }
 
 void trp_buf_fini(trp_buf_t *buf)
 {
-    TRP_ASSERT(buf != NULL);
+    TRP_ASSERT(buf != nullptr);
     trp_free(buf->data);
     *buf = (trp_buf_t){.limit = buf->limit, .owner = buf->owner};
 }
@@ -59,11 +59,11 @@ troupe_err_t trp_buf_reserve(trp_buf_t *buf, size_t extra)
         return TROUPE_ETOOBIG;
     }
     size_t capacity = buf_next_capacity(buf, buf->size + extra);
-    if (buf->owner != NULL && capacity > TRP_BUF_SMALL_MAX && !buf->owner->on_grow(buf->owner, buf)) {
+    if (buf->owner != nullptr && capacity > TRP_BUF_SMALL_MAX && !buf->owner->on_grow(buf->owner, buf)) {
         return TROUPE_ENOMEM;
     }
     uint8_t *data = trp_realloc(buf->data, capacity);
-    if (data == NULL) {
+    if (data == nullptr) {
         return TROUPE_ENOMEM;
     }
     buf->data = data;
@@ -73,7 +73,7 @@ troupe_err_t trp_buf_reserve(trp_buf_t *buf, size_t extra)
 
 troupe_err_t trp_buf_append(trp_buf_t *buf, const void *data, size_t size)
 {
-    TRP_ASSERT(data != NULL || size == 0);
+    TRP_ASSERT(data != nullptr || size == 0);
     troupe_err_t err = trp_buf_reserve(buf, size);
     if (err != TROUPE_OK || size == 0) {
         return err;
@@ -124,7 +124,7 @@ troupe_err_t trp_buf_append_format(trp_buf_t *buf, const char *format, ...)
 {
     va_list args;
     va_start(args, format);
-    int size = vsnprintf(NULL, 0, format, args);
+    int size = vsnprintf(nullptr, 0, format, args);
     va_end(args);
     if (size < 0) {
         return TROUPE_EINVAL;

@@ -24,13 +24,12 @@ static inline int trp_cancel_disable(void)
 
 static inline void trp_cancel_restore(const int *state)
 {
-    (void)pthread_setcancelstate(*state, NULL);
+    (void)pthread_setcancelstate(*state, nullptr);
 }
 
 /* The thread is not cancelled before the end of the enclosing block. */
 #define TRP_DEFER_CANCEL()                                                                                             \
-    TRP_CLEANUP(trp_cancel_restore)                                                                                    \
-    TRP_UNUSED const int cancel_state = trp_cancel_disable()
+    [[maybe_unused]] TRP_CLEANUP(trp_cancel_restore) const int cancel_state = trp_cancel_disable()
 
 /* Begins a public function that waits. A pending cancellation takes effect here, so that a loop of such calls ends. */
 #define TRP_CANCEL_ON_ENTRY()                                                                                          \

@@ -57,7 +57,7 @@ static troupe_err_t file_read_all(int fd, size_t size_max, char *out, size_t *re
 static troupe_err_t file_read(const char *path, size_t size_max, mode_t forbidden, char **ret_text, size_t *ret_size)
 {
     TRP_DEFER_CANCEL();
-    TRP_ASSERT(path != NULL);
+    TRP_ASSERT(path != nullptr);
     TRP_CLEANUP(file_close)
     int fd = open(trp_file_path_usable(path), O_RDONLY | O_CLOEXEC | O_NOCTTY);
     struct stat about;
@@ -71,7 +71,7 @@ static troupe_err_t file_read(const char *path, size_t size_max, mode_t forbidde
     bool is_sized = S_ISREG(about.st_mode) && about.st_size > 0 && (size_t)about.st_size < size_max;
     size_t room = is_sized ? (size_t)about.st_size + 1 : size_max;
     char *text = trp_alloc(room + 1);
-    if (text == NULL) {
+    if (text == nullptr) {
         return TROUPE_ENOMEM;
     }
     troupe_err_t err = file_read_all(fd, room, text, ret_size);
@@ -126,11 +126,11 @@ static bool file_sync_folder(char *path)
 
 troupe_err_t trp_file_replace(const char *path, const void *data, size_t size)
 {
-    TRP_ASSERT(path != NULL);
+    TRP_ASSERT(path != nullptr);
     path = trp_file_path_usable(path);
     size_t room = strlen(path) + sizeof(FILE_BESIDE);
     char *beside = trp_alloc(room);
-    if (beside == NULL) {
+    if (beside == nullptr) {
         return TROUPE_ENOMEM;
     }
     trp_text_format(beside, room, "%s" FILE_BESIDE, path);

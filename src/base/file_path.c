@@ -20,10 +20,10 @@ void trp_file_path_absolute(char *out, size_t capacity, const char *folder, cons
     if (path[0] == '/' || path[0] == '\0') {
         return;
     }
-    if (folder == NULL) {
+    if (folder == nullptr) {
         folder = getcwd(working, sizeof(working));
     }
-    if (folder != NULL && strlen(folder) + strlen(path) + sizeof(FILE_PATH_JOINT) <= capacity &&
+    if (folder != nullptr && strlen(folder) + strlen(path) + sizeof(FILE_PATH_JOINT) <= capacity &&
         access(folder, X_OK) == 0) {
         (void)trp_text_format(out, capacity, "%s" FILE_PATH_JOINT "%s", folder, path);
     }
@@ -41,7 +41,7 @@ bool trp_file_path_existing(char *out, size_t capacity, const char *folder, cons
 const char *trp_file_path_given(const char *path)
 {
     const char *joint = strstr(path, FILE_PATH_JOINT);
-    return joint != NULL ? joint + strlen(FILE_PATH_JOINT) : path;
+    return joint != nullptr ? joint + strlen(FILE_PATH_JOINT) : path;
 }
 
 const char *trp_file_path_usable(const char *path)
@@ -59,7 +59,7 @@ int trp_file_path_check_folder(const char *path)
 {
     char folder[PATH_MAX + sizeof(".")];
     const char *slash = strrchr(path, '/');
-    (void)trp_text_format(folder, sizeof(folder), "%.*s.", slash != NULL ? (int)(slash - path) + 1 : 0, path);
+    (void)trp_text_format(folder, sizeof(folder), "%.*s.", slash != nullptr ? (int)(slash - path) + 1 : 0, path);
     return access(folder, W_OK | X_OK) == 0 ? 0 : errno;
 }
 

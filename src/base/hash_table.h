@@ -59,14 +59,14 @@ troupe_err_t trp_hash_table_resize(trp_hash_table_t *table, const trp_hash_kind_
 static TRP_ALWAYS_INLINE troupe_err_t trp_hash_table_reserve(trp_hash_table_t *table, const trp_hash_kind_t *kind,
                                                              size_t len, const void *context)
 {
-    return table->slots != NULL && len <= trp_hash_table_len_max(kind, table->mask + 1)
+    return table->slots != nullptr && len <= trp_hash_table_len_max(kind, table->mask + 1)
                ? TROUPE_OK
                : trp_hash_table_resize(table, kind, len, context);
 }
 
 static inline size_t trp_hash_table_capacity(const trp_hash_table_t *table)
 {
-    return table->slots != NULL ? table->mask + 1 : 0;
+    return table->slots != nullptr ? table->mask + 1 : 0;
 }
 
 static TRP_ALWAYS_INLINE void *trp_hash_table_at(const trp_hash_table_t *table, const trp_hash_kind_t *kind, size_t at)
@@ -88,7 +88,7 @@ static TRP_ALWAYS_INLINE void *trp_hash_table_probe(const trp_hash_table_t *tabl
 {
     for (size_t at = (size_t)hash & table->mask;; at = (at + 1) & table->mask) {
         void *slot = trp_hash_table_at(table, kind, at);
-        if (!trp_hash_table_is_used(kind, slot) || (matches != NULL && matches(slot, key))) {
+        if (!trp_hash_table_is_used(kind, slot) || (matches != nullptr && matches(slot, key))) {
             return slot;
         }
     }
@@ -98,8 +98,8 @@ static TRP_ALWAYS_INLINE void *trp_hash_table_probe(const trp_hash_table_t *tabl
 static TRP_ALWAYS_INLINE void *trp_hash_table_find(const trp_hash_table_t *table, const trp_hash_kind_t *kind,
                                                    uint64_t hash, trp_hash_match_fn matches, const void *key)
 {
-    void *slot = table->len > 0 ? trp_hash_table_probe(table, kind, hash, matches, key) : NULL;
-    return slot != NULL && trp_hash_table_is_used(kind, slot) ? slot : NULL;
+    void *slot = table->len > 0 ? trp_hash_table_probe(table, kind, hash, matches, key) : nullptr;
+    return slot != nullptr && trp_hash_table_is_used(kind, slot) ? slot : nullptr;
 }
 
 /* The slot for a key that is not in the table, which the caller must fill. Space must be reserved. */
@@ -107,7 +107,7 @@ static TRP_ALWAYS_INLINE void *trp_hash_table_add(trp_hash_table_t *table, const
 {
     TRP_ASSERT(table->len < table->mask);
     table->len++;
-    return trp_hash_table_probe(table, kind, hash, NULL, NULL);
+    return trp_hash_table_probe(table, kind, hash, nullptr, nullptr);
 }
 
 /* Frees a used slot. Each later entry of the run moves into the gap, unless its home lies behind it. */

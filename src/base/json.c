@@ -72,9 +72,9 @@ static int32_t json_hex(const char *at, const char *end)
  * A surrogate without its partner, as in a text that was cut inside an emoji, is U+FFFD. */
 static TRP_NOINLINE int32_t json_read_escape(const char *at, const char *end, size_t *ret_size)
 {
-    const char *name = at < end && *at != '\0' ? strchr(json_escape_names, *at) : NULL;
+    const char *name = at < end && *at != '\0' ? strchr(json_escape_names, *at) : nullptr;
     *ret_size = 1;
-    if (name != NULL) {
+    if (name != nullptr) {
         return json_escape_bytes[name - json_escape_names];
     }
     if (end - at < 5 || *at != 'u') {
@@ -159,7 +159,7 @@ size_t trp_json_unescape(const trp_json_string_t *string, char *out)
 void trp_json_replace_surrogates(char *text, size_t size)
 {
     char *end = text + size;
-    for (char *at = text; at < end && (at = memchr(at, '\\', (size_t)(end - at))) != NULL;) {
+    for (char *at = text; at < end && (at = memchr(at, '\\', (size_t)(end - at))) != nullptr;) {
         size_t escape_size = 0;
         if (json_read_escape(at + 1, end, &escape_size) == JSON_REPLACEMENT) {
             memset(at + 2, 'f', 3);
@@ -289,9 +289,9 @@ bool trp_json_skip(trp_json_reader_t *json, uint32_t depth)
 static TRP_NOINLINE size_t json_write_escape(char *out, char c, unsigned style)
 {
     static const char digits[] = "0123456789abcdef";
-    const char *special = c != '\0' ? strchr(json_escape_bytes, c) : NULL;
+    const char *special = c != '\0' ? strchr(json_escape_bytes, c) : nullptr;
     out[0] = '\\';
-    if (special != NULL && (style & (c < ' ' ? TRP_JSON_SHORT_CONTROLS : TRP_JSON_SHORT_QUOTES)) != 0) {
+    if (special != nullptr && (style & (c < ' ' ? TRP_JSON_SHORT_CONTROLS : TRP_JSON_SHORT_QUOTES)) != 0) {
         out[1] = json_escape_names[special - json_escape_bytes];
         return 2;
     }
@@ -324,7 +324,8 @@ TRP_FLATTEN troupe_err_t trp_json_append_quoted(trp_buf_t *out, trp_view_t text,
 {
     char escaped[TRP_JSON_ESCAPE_SIZE_MAX];
     size_t plain_size = trp_text_skip_ascii(text.data, text.size);
-    if (plain_size > 0 && (memchr(text.data, '"', plain_size) != NULL || memchr(text.data, '\\', plain_size) != NULL)) {
+    if (plain_size > 0 &&
+        (memchr(text.data, '"', plain_size) != nullptr || memchr(text.data, '\\', plain_size) != nullptr)) {
         plain_size = 0;
     }
     size_t size = 2 + plain_size;

@@ -14,8 +14,8 @@
 
 void trp_json_init(trp_json_t *json, trp_buf_t *out)
 {
-    TRP_ASSERT(json != NULL);
-    TRP_ASSERT(out != NULL);
+    TRP_ASSERT(json != nullptr);
+    TRP_ASSERT(out != nullptr);
     *json = (trp_json_t){.out = out, .style = TRP_JSON_ESCAPE_DEL};
 }
 
@@ -49,7 +49,7 @@ static void json_put_key(trp_json_t *json, const char *key, const char *suffix)
         json_put_line(json);
     }
     json->has_members |= bit;
-    if (key != NULL) {
+    if (key != nullptr) {
         json_put_string(json, "\"");
         json_put_string(json, key);
         json_put_string(json, suffix);
@@ -109,7 +109,7 @@ static void json_put_hex(trp_json_t *json, const unsigned char *data, size_t siz
 
 void trp_json_bytes(trp_json_t *json, const char *key, const void *data, size_t size)
 {
-    bool is_text = size == 0 || (memchr(data, '\0', size) == NULL && trp_text_is_utf8(data, size));
+    bool is_text = size == 0 || (memchr(data, '\0', size) == nullptr && trp_text_is_utf8(data, size));
     json_put_key(json, key, is_text ? "" : "_hex");
     if (!is_text) {
         json_put_hex(json, data, size);
@@ -120,7 +120,7 @@ void trp_json_bytes(trp_json_t *json, const char *key, const void *data, size_t 
 
 void trp_json_text(trp_json_t *json, const char *key, const char *text)
 {
-    TRP_ASSERT(text != NULL);
+    TRP_ASSERT(text != nullptr);
     trp_json_bytes(json, key, text, strlen(text));
 }
 

@@ -15,7 +15,7 @@ static_assert(sizeof(trp_latch_t) == sizeof(uint32_t), "a futex is a word of 32 
 
 void trp_latch_wake(const trp_latch_t *latch)
 {
-    (void)syscall(SYS_futex, latch, FUTEX_WAKE_PRIVATE, 1, NULL, NULL, 0);
+    (void)syscall(SYS_futex, latch, FUTEX_WAKE_PRIVATE, 1, nullptr, nullptr, 0);
 }
 
 void trp_latch_doze(trp_latch_t *latch, uint64_t deadline_ns)
@@ -30,7 +30,7 @@ void trp_latch_doze(trp_latch_t *latch, uint64_t deadline_ns)
     while ((state = atomic_load_explicit(&latch->state, memory_order_acquire)) == TRP_LATCH_SLEEPING) {
         /* With a bit set the time is absolute, on the monotonic clock. */
         (void)syscall(SYS_futex, latch, FUTEX_WAIT_BITSET_PRIVATE, TRP_LATCH_SLEEPING,
-                      deadline_ns == TRP_CLOCK_NEVER ? NULL : &deadline, NULL, FUTEX_BITSET_MATCH_ANY);
+                      deadline_ns == TRP_CLOCK_NEVER ? nullptr : &deadline, nullptr, FUTEX_BITSET_MATCH_ANY);
         if (trp_clock_now() >= deadline_ns) {
             return;
         }

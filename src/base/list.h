@@ -35,13 +35,13 @@ static inline void trp_list_init(trp_list_t *list)
 
 static inline void trp_list_link_init(trp_list_link_t *link)
 {
-    link->next = NULL;
-    link->prev = NULL;
+    link->next = nullptr;
+    link->prev = nullptr;
 }
 
 static inline bool trp_list_is_linked(const trp_list_link_t *link)
 {
-    return link->next != NULL;
+    return link->next != nullptr;
 }
 
 static inline bool trp_list_is_empty(const trp_list_t *list)
@@ -89,19 +89,19 @@ static inline void trp_list_unlink(trp_list_link_t *link)
 /* The first or last link; NULL when the list is empty. */
 static inline trp_list_link_t *trp_list_first(trp_list_t *list)
 {
-    return trp_list_is_empty(list) ? NULL : list->head.next;
+    return trp_list_is_empty(list) ? nullptr : list->head.next;
 }
 
 static inline trp_list_link_t *trp_list_last(trp_list_t *list)
 {
-    return trp_list_is_empty(list) ? NULL : list->head.prev;
+    return trp_list_is_empty(list) ? nullptr : list->head.prev;
 }
 
 /* Takes the first link out; NULL when the list is empty. */
 static inline trp_list_link_t *trp_list_pop_front(trp_list_t *list)
 {
     trp_list_link_t *link = trp_list_first(list);
-    if (link != NULL) {
+    if (link != nullptr) {
         trp_list_remove(link);
     }
     return link;

@@ -19,7 +19,7 @@
 
 void trp_log_init(trp_log_t *log, troupe_log_fn sink, void *user, troupe_log_level_t level)
 {
-    TRP_ASSERT(log != NULL);
+    TRP_ASSERT(log != nullptr);
     log->sink = sink;
     log->user = user;
     for (size_t room = 0; room < TROUPE_LOG_ROOM_COUNT; room++) {
@@ -85,11 +85,11 @@ static size_t log_print_fields(char text[TRP_LOG_TEXT_SIZE_MAX], const char *for
         at = log_field_end(format, at);
         size_t end = size;
         if (format[at] != '\0') {
-            end = trp_min(log_print(NULL, 0, format, at, args), size);
+            end = trp_min(log_print(nullptr, 0, format, at, args), size);
         }
         text[end] = '\0';
         char *equals = strchr(text + begin, '=');
-        if (equals != NULL) { /* Otherwise the text was cut off within the key. */
+        if (equals != nullptr) { /* Otherwise the text was cut off within the key. */
             *equals = '\0';
             log_make_printable(equals + 1);
             fields[len++] = (troupe_log_field_t){text + begin, equals + 1};
@@ -103,7 +103,7 @@ void trp_log_write(trp_log_t *log, troupe_log_room_t room, troupe_log_level_t le
                    const char *format, ...)
 {
     TRP_DEFER_CANCEL();
-    TRP_ASSERT(log->sink != NULL);
+    TRP_ASSERT(log->sink != nullptr);
     char text[TRP_LOG_TEXT_SIZE_MAX];
     troupe_log_field_t fields[TROUPE_LOG_FIELDS_MAX];
     va_list args;
@@ -117,7 +117,7 @@ void trp_log_write(trp_log_t *log, troupe_log_room_t room, troupe_log_level_t le
 /* Copies as much as fits behind `*used`. */
 static const char *log_copy(char text[TRP_LOG_TEXT_SIZE_MAX], size_t *used, const char *from)
 {
-    if (from == NULL || *used == TRP_LOG_TEXT_SIZE_MAX) {
+    if (from == nullptr || *used == TRP_LOG_TEXT_SIZE_MAX) {
         return "";
     }
     char *to = text + *used;
@@ -147,7 +147,7 @@ void trp_log_write_record(trp_log_t *log, const troupe_log_record_t *record)
 
 bool trp_log_limit_pass(trp_log_limit_t *limit, uint64_t now_ns, uint64_t interval_ns, uint64_t *ret_suppressed)
 {
-    TRP_ASSERT(limit != NULL);
+    TRP_ASSERT(limit != nullptr);
     /* All relaxed: the numbers order nothing but themselves. Of several threads at the end of an
      * interval the one whose exchange succeeds passes. */
     uint64_t open = atomic_load_explicit(&limit->open_ns, memory_order_relaxed);

@@ -47,7 +47,7 @@ void trp_log_set_level(trp_log_t *log, troupe_log_room_t room, troupe_log_level_
 /* Relaxed: a level is advice, it orders nothing. */
 static inline bool trp_log_is_on(trp_log_t *log, troupe_log_room_t room, troupe_log_level_t level)
 {
-    return log != NULL && log->sink != NULL &&
+    return log != nullptr && log->sink != nullptr &&
            (uint8_t)level >= atomic_load_explicit(&log->levels[room], memory_order_relaxed);
 }
 

@@ -34,7 +34,7 @@ const char *troupe_log_room_name(troupe_log_room_t room)
 
 troupe_err_t trp_log_level_parse(const char *name, troupe_log_level_t *ret_level)
 {
-    if (name == NULL || ret_level == NULL) {
+    if (name == nullptr || ret_level == nullptr) {
         return TROUPE_EINVAL;
     }
     for (size_t i = TROUPE_LOG_TRACE; i < TRP_ARRAY_LEN(log_level_names); i++) {
@@ -48,7 +48,7 @@ troupe_err_t trp_log_level_parse(const char *name, troupe_log_level_t *ret_level
 
 troupe_err_t trp_log_room_parse(const char *name, troupe_log_room_t *ret_room)
 {
-    if (name == NULL || ret_room == NULL) {
+    if (name == nullptr || ret_room == nullptr) {
         return TROUPE_EINVAL;
     }
     for (size_t i = 0; i < TRP_ARRAY_LEN(log_room_names); i++) {
@@ -107,7 +107,7 @@ static void log_line_time(log_line_t *line, uint64_t wall_ms)
     time_t seconds = (time_t)(wall_ms / 1000);
     struct tm parts;
     char day[LOG_TIME_SIZE] = "?";
-    if (gmtime_r(&seconds, &parts) != NULL) {
+    if (gmtime_r(&seconds, &parts) != nullptr) {
         (void)strftime(day, sizeof(day), "%Y-%m-%dT%H:%M:%S", &parts);
     }
     char text[LOG_TIME_SIZE + 8];
@@ -122,7 +122,7 @@ static bool log_needs_quotes(const char *value)
 
 static bool log_line_init(log_line_t *line, char *out, size_t capacity)
 {
-    if (out == NULL || capacity == 0) {
+    if (out == nullptr || capacity == 0) {
         return false;
     }
     out[0] = '\0';
@@ -133,7 +133,7 @@ static bool log_line_init(log_line_t *line, char *out, size_t capacity)
 size_t troupe_log_format_text(const troupe_log_record_t *record, char *out, size_t capacity)
 {
     log_line_t line;
-    if (record == NULL || !log_line_init(&line, out, capacity)) {
+    if (record == nullptr || !log_line_init(&line, out, capacity)) {
         return 0;
     }
     log_line_time(&line, record->wall_ms);
@@ -168,7 +168,7 @@ static void log_line_member(log_line_t *line, const char *key, const char *value
 size_t troupe_log_format_json(const troupe_log_record_t *record, char *out, size_t capacity)
 {
     log_line_t line;
-    if (record == NULL || !log_line_init(&line, out, capacity)) {
+    if (record == nullptr || !log_line_init(&line, out, capacity)) {
         return 0;
     }
     log_line_puts(&line, "{\"time\":\"");

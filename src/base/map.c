@@ -17,7 +17,7 @@ void trp_map_fini(trp_map_t *map)
 
 troupe_err_t trp_map_reserve(trp_map_t *map)
 {
-    return trp_hash_table_reserve(map, &trp_map_kind, map->len + 1, NULL);
+    return trp_hash_table_reserve(map, &trp_map_kind, map->len + 1, nullptr);
 }
 
 troupe_err_t trp_map_put(trp_map_t *map, uint64_t key, uint64_t value)
@@ -25,7 +25,7 @@ troupe_err_t trp_map_put(trp_map_t *map, uint64_t key, uint64_t value)
     TRP_ASSERT(key != 0);
     const uint64_t hash = trp_hash_u64(key);
     trp_map_entry_t *entry = trp_hash_table_find(map, &trp_map_kind, hash, trp_map_matches, &key);
-    if (entry == NULL) {
+    if (entry == nullptr) {
         TROUPE_TRY(trp_map_reserve(map));
         entry = trp_hash_table_add(map, &trp_map_kind, hash);
     }
@@ -36,12 +36,12 @@ troupe_err_t trp_map_put(trp_map_t *map, uint64_t key, uint64_t value)
 bool trp_map_remove(trp_map_t *map, uint64_t key, uint64_t *ret_value)
 {
     trp_map_entry_t *entry = trp_hash_table_find(map, &trp_map_kind, trp_hash_u64(key), trp_map_matches, &key);
-    if (entry == NULL) {
+    if (entry == nullptr) {
         return false;
     }
-    if (ret_value != NULL) {
+    if (ret_value != nullptr) {
         *ret_value = entry->value;
     }
-    trp_hash_table_remove(map, &trp_map_kind, entry, NULL);
+    trp_hash_table_remove(map, &trp_map_kind, entry, nullptr);
     return true;
 }

@@ -68,7 +68,7 @@ static bool memory_must_fail(void)
 
 static void *memory_count(void *block)
 {
-    if (block != NULL) {
+    if (block != nullptr) {
         atomic_fetch_add_explicit(&memory_live, 1, memory_order_relaxed);
     }
     return block;
@@ -76,7 +76,7 @@ static void *memory_count(void *block)
 
 static void memory_uncount(const void *block)
 {
-    if (block != NULL) {
+    if (block != nullptr) {
         atomic_fetch_sub_explicit(&memory_live, 1, memory_order_relaxed);
     }
 }
@@ -128,7 +128,7 @@ static size_t memory_at_least_one(size_t size)
 void *trp_alloc(size_t size)
 {
     if (memory_must_fail()) {
-        return NULL;
+        return nullptr;
     }
     return memory_count(malloc(memory_at_least_one(size)));
 }
@@ -136,7 +136,7 @@ void *trp_alloc(size_t size)
 void *trp_calloc(size_t len, size_t size)
 {
     if (memory_must_fail()) {
-        return NULL;
+        return nullptr;
     }
     return memory_count(calloc(memory_at_least_one(len), memory_at_least_one(size)));
 }
@@ -144,10 +144,10 @@ void *trp_calloc(size_t len, size_t size)
 void *trp_realloc(void *block, size_t size)
 {
     if (memory_must_fail()) {
-        return NULL;
+        return nullptr;
     }
     void *moved = realloc(block, memory_at_least_one(size));
-    if (block == NULL) {
+    if (block == nullptr) {
         return memory_count(moved);
     }
     return moved; /* The number of blocks is as before. */
@@ -156,9 +156,9 @@ void *trp_realloc(void *block, size_t size)
 void *trp_alloc_aligned(size_t align, size_t size)
 {
     TRP_ASSERT(align >= sizeof(void *) && (align & (align - 1)) == 0);
-    void *block = NULL;
+    void *block = nullptr;
     if (memory_must_fail() || posix_memalign(&block, align, memory_at_least_one(size)) != 0) {
-        return NULL;
+        return nullptr;
     }
     return memory_count(block);
 }
@@ -166,7 +166,7 @@ void *trp_alloc_aligned(size_t align, size_t size)
 void *trp_calloc_aligned(size_t size)
 {
     void *block = trp_alloc_aligned(TRP_CACHE_LINE, size);
-    return block != NULL ? memset(block, 0, size) : NULL;
+    return block != nullptr ? memset(block, 0, size) : nullptr;
 }
 
 void *trp_alloc_large(size_t size)
@@ -175,7 +175,7 @@ void *trp_alloc_large(size_t size)
         return trp_alloc_aligned(TRP_CACHE_LINE, size);
     }
     char *block = trp_alloc_aligned(MEMORY_HUGE_PAGE, size);
-    if (block != NULL) {
+    if (block != nullptr) {
         /* Whole huge pages only; a kernel that has none says so, and nothing is lost. */
         (void)madvise(block, size - size % MEMORY_HUGE_PAGE, MADV_HUGEPAGE);
     }
@@ -184,11 +184,11 @@ void *trp_alloc_large(size_t size)
 
 char *trp_strndup(const char *text, size_t size)
 {
-    TRP_ASSERT(text != NULL);
+    TRP_ASSERT(text != nullptr);
     size_t len = strnlen(text, size);
     char *copy = trp_alloc(len + 1);
-    if (copy == NULL) {
-        return NULL;
+    if (copy == nullptr) {
+        return nullptr;
     }
     memcpy(copy, text, len);
     copy[len] = '\0';
@@ -197,14 +197,14 @@ char *trp_strndup(const char *text, size_t size)
 
 char *trp_strdup(const char *text)
 {
-    TRP_ASSERT(text != NULL);
+    TRP_ASSERT(text != nullptr);
     return trp_strndup(text, strlen(text));
 }
 
 void *trp_memdup(const void *data, size_t size)
 {
     void *copy = trp_alloc(size);
-    if (copy != NULL && size > 0) {
+    if (copy != nullptr && size > 0) {
         memcpy(copy, data, size);
     }
     return copy;
@@ -254,7 +254,7 @@ void trp_memory_keep(size_t size)
 
 void trp_free_p(void *block_p)
 {
-    void *block = NULL;
+    void *block = nullptr;
     /* Copied as bytes: the caller's variable may be a pointer of any type. */
     memcpy(&block, block_p, sizeof(block));
     trp_free(block);

@@ -21,7 +21,7 @@ void *trp_alloc(size_t size) TRP_MALLOC;
 void *trp_calloc(size_t len, size_t size) TRP_MALLOC;
 
 /* As realloc: on NULL the old block is untouched and still the caller's. */
-void *trp_realloc(void *block, size_t size) TRP_MUST_USE;
+[[nodiscard]] void *trp_realloc(void *block, size_t size);
 
 /* `size` bytes, not zeroed, aligned to `align`, a power of two and a multiple of sizeof(void *). */
 void *trp_alloc_aligned(size_t align, size_t size) TRP_MALLOC;

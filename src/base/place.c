@@ -25,7 +25,7 @@ static bool place_is_fixed(const char *host, uint16_t port)
 uint64_t trp_place_make_uid(uint64_t random, const char *host, uint16_t port, const char *advertised)
 {
     struct stat network;
-    char *boot = NULL;
+    char *boot = nullptr;
     size_t size = 0;
     if (!place_is_fixed(host, port) || stat(TRP_PLACE_NAMESPACE_PATH, &network) != 0 ||
         trp_file_read(TRP_PLACE_BOOT_PATH, 2 * PLACE_BOOT_SIZE, &boot, &size) != TROUPE_OK) {

@@ -25,7 +25,7 @@ static uint64_t random_split(uint64_t *counter)
 
 void trp_random_seed(trp_random_t *random, uint64_t seed)
 {
-    TRP_ASSERT(random != NULL);
+    TRP_ASSERT(random != nullptr);
     for (size_t i = 0; i < 4; i++) {
         random->state[i] = random_split(&seed);
     }
@@ -70,7 +70,7 @@ void trp_random_shuffle(trp_random_t *random, void *array, size_t len, size_t si
 troupe_err_t trp_random_system(void *out, size_t size)
 {
     TRP_DEFER_CANCEL();
-    TRP_ASSERT(out != NULL || size == 0);
+    TRP_ASSERT(out != nullptr || size == 0);
     uint8_t *bytes = out;
     while (size > 0) {
         ssize_t got = getrandom(bytes, size, 0);

@@ -18,14 +18,14 @@ static_assert(REF_END + 1 <= TROUPE_REF_TEXT_SIZE, "a reference's text must fit"
 
 const char *troupe_ref_format(troupe_ref_t ref, char text[TROUPE_REF_TEXT_SIZE])
 {
-    TRP_ASSERT(text != NULL);
+    TRP_ASSERT(text != nullptr);
     (void)trp_text_format(text, TROUPE_REF_TEXT_SIZE, "#%016" PRIx64 ".%016" PRIx64, ref.node, ref.id);
     return text;
 }
 
 troupe_err_t troupe_ref_parse(const char *text, troupe_ref_t *ret_ref)
 {
-    if (text == NULL || ret_ref == NULL || text[0] != '#') {
+    if (text == nullptr || ret_ref == nullptr || text[0] != '#') {
         return TROUPE_EINVAL;
     }
     troupe_ref_t ref = {0, 0};

@@ -57,22 +57,22 @@ static uint8_t *shared_memory_map_file(int fd, size_t size, int flags)
 {
     const int access = PROT_READ | PROT_WRITE;
     if (size < SHARED_MEMORY_HUGE_PAGE) {
-        uint8_t *bytes = mmap(NULL, size, access, flags, fd, 0);
-        return bytes != MAP_FAILED ? bytes : NULL;
+        uint8_t *bytes = mmap(nullptr, size, access, flags, fd, 0);
+        return bytes != MAP_FAILED ? bytes : nullptr;
     }
 
     const size_t page = (size_t)getpagesize();
     const size_t whole = (size + page - 1) / page * page;
-    uint8_t *space = mmap(NULL, whole + SHARED_MEMORY_HUGE_PAGE, PROT_NONE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
+    uint8_t *space = mmap(nullptr, whole + SHARED_MEMORY_HUGE_PAGE, PROT_NONE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
     if (space == MAP_FAILED) {
-        return NULL;
+        return nullptr;
     }
 
     const size_t before = (0 - (uintptr_t)space) % SHARED_MEMORY_HUGE_PAGE;
     uint8_t *bytes = space + before;
     if (mmap(bytes, size, access, flags | MAP_FIXED, fd, 0) == MAP_FAILED) {
         (void)munmap(space, whole + SHARED_MEMORY_HUGE_PAGE);
-        return NULL;
+        return nullptr;
     }
 
     if (before > 0) {
@@ -105,25 +105,25 @@ void *trp_shared_memory_create(size_t size, int *ret_fd)
     const size_t file_size = size + TRP_SHARED_MEMORY_TAIL_MAX;
     struct rlimit limit;
     if (getrlimit(RLIMIT_FSIZE, &limit) != 0 || limit.rlim_cur < file_size) {
-        return NULL; /* A larger file would raise SIGXFSZ. */
+        return nullptr; /* A larger file would raise SIGXFSZ. */
     }
     if (!trp_shared_memory_has_spare_descriptors()) {
-        return NULL;
+        return nullptr;
     }
 
     const int fd = memfd_create("troupe", MFD_CLOEXEC | MFD_ALLOW_SEALING);
     if (fd < 0) {
-        return NULL;
+        return nullptr;
     }
 
-    uint8_t *bytes = ftruncate(fd, (off_t)file_size) == 0 ? shared_memory_map_file(fd, size, MAP_SHARED) : NULL;
-    if (bytes == NULL) {
+    uint8_t *bytes = ftruncate(fd, (off_t)file_size) == 0 ? shared_memory_map_file(fd, size, MAP_SHARED) : nullptr;
+    if (bytes == nullptr) {
         (void)close(fd);
-        return NULL;
+        return nullptr;
     }
     if (!shared_memory_allocate(fd, bytes, size) || fcntl(fd, F_ADD_SEALS, SHARED_MEMORY_SEALS) != 0) {
         trp_shared_memory_destroy(bytes, size, fd);
-        return NULL;
+        return nullptr;
     }
 
     *ret_fd = fd;
@@ -164,11 +164,11 @@ const uint8_t *trp_shared_memory_map(int loan, size_t size, trp_view_t tail)
     /* A read beyond the end of the file raises SIGBUS. */
     if (seals < 0 || (seals & SHARED_MEMORY_SEALS) != SHARED_MEMORY_SEALS || fstat(loan, &about) != 0 ||
         (uint64_t)about.st_size < whole) {
-        return NULL;
+        return nullptr;
     }
 
     uint8_t *bytes = shared_memory_map_file(loan, whole, MAP_PRIVATE);
-    if (bytes != NULL && tail.size > 0) {
+    if (bytes != nullptr && tail.size > 0) {
         memcpy(bytes + size, tail.data, tail.size);
     }
     return bytes;
@@ -179,7 +179,7 @@ const uint8_t *trp_shared_memory_map_own(int fd, size_t size)
     TRP_DEFER_CANCEL();
     const int loan = trp_shared_memory_lend(fd);
     if (loan < 0) {
-        return NULL;
+        return nullptr;
     }
 
     const uint8_t *bytes = shared_memory_map_file(loan, size, MAP_PRIVATE);
@@ -196,13 +196,13 @@ bool trp_shared_memory_works(void)
 {
     int fd = -1;
     void *bytes = trp_shared_memory_create(1, &fd);
-    if (bytes == NULL) {
+    if (bytes == nullptr) {
         return false;
     }
 
     const uint8_t *view = trp_shared_memory_map_own(fd, 1);
-    const bool works = view != NULL && trp_shared_memory_is_lent(fd);
-    if (view != NULL) {
+    const bool works = view != nullptr && trp_shared_memory_is_lent(fd);
+    if (view != nullptr) {
         trp_shared_memory_unmap(view, 1);
     }
     trp_shared_memory_destroy(bytes, 1, fd);

@@ -12,14 +12,14 @@
 
 void trp_table_init(trp_table_t *table, uint64_t seed, size_t len_max)
 {
-    TRP_ASSERT(table != NULL);
+    TRP_ASSERT(table != nullptr);
     TRP_ASSERT(len_max > 0);
-    *table = (trp_table_t){NULL, seed, len_max};
+    *table = (trp_table_t){nullptr, seed, len_max};
 }
 
 void trp_table_fini(trp_table_t *table)
 {
-    TRP_ASSERT(table != NULL);
+    TRP_ASSERT(table != nullptr);
     HASH_CLEAR(hh, table->head);
 }
 
@@ -31,17 +31,17 @@ static unsigned table_hash(const trp_table_t *table, const void *key, size_t key
 
 static trp_table_entry_t *table_find_hashed(const trp_table_t *table, const void *key, size_t key_size, unsigned hash)
 {
-    trp_table_entry_t *found = NULL;
+    trp_table_entry_t *found = nullptr;
     HASH_FIND_BYHASHVALUE(hh, table->head, key, key_size, hash, found);
     return found;
 }
 
 troupe_err_t trp_table_add(trp_table_t *table, trp_table_entry_t *entry, const void *key, size_t key_size)
 {
-    TRP_ASSERT(entry != NULL && key != NULL);
+    TRP_ASSERT(entry != nullptr && key != nullptr);
     TRP_ASSERT(key_size <= UINT_MAX);
     unsigned hash = table_hash(table, key, key_size);
-    if (table_find_hashed(table, key, key_size, hash) != NULL) {
+    if (table_find_hashed(table, key, key_size, hash) != nullptr) {
         return TROUPE_EEXIST;
     }
     if (trp_table_len(table) >= table->len_max) {
@@ -49,40 +49,40 @@ troupe_err_t trp_table_add(trp_table_t *table, trp_table_entry_t *entry, const v
     }
     /* uthash takes the entry back out when it can't grow, and says so by a table of NULL. */
     HASH_ADD_KEYPTR_BYHASHVALUE(hh, table->head, key, (unsigned)key_size, hash, entry);
-    return entry->hh.tbl == NULL ? TROUPE_ENOMEM : TROUPE_OK;
+    return entry->hh.tbl == nullptr ? TROUPE_ENOMEM : TROUPE_OK;
 }
 
 trp_table_entry_t *trp_table_find(const trp_table_t *table, const void *key, size_t key_size)
 {
-    TRP_ASSERT(table != NULL);
-    if (table->head == NULL) {
-        return NULL;
+    TRP_ASSERT(table != nullptr);
+    if (table->head == nullptr) {
+        return nullptr;
     }
     return table_find_hashed(table, key, key_size, table_hash(table, key, key_size));
 }
 
 void trp_table_remove(trp_table_t *table, trp_table_entry_t *entry)
 {
-    TRP_ASSERT(entry != NULL);
-    TRP_ASSERT(table->head != NULL && entry->hh.tbl == table->head->hh.tbl);
+    TRP_ASSERT(entry != nullptr);
+    TRP_ASSERT(table->head != nullptr && entry->hh.tbl == table->head->hh.tbl);
     HASH_DELETE(hh, table->head, entry);
-    entry->hh.tbl = NULL;
+    entry->hh.tbl = nullptr;
 }
 
 size_t trp_table_len(const trp_table_t *table)
 {
-    TRP_ASSERT(table != NULL);
+    TRP_ASSERT(table != nullptr);
     return HASH_COUNT(table->head);
 }
 
 trp_table_entry_t *trp_table_first(const trp_table_t *table)
 {
-    TRP_ASSERT(table != NULL);
+    TRP_ASSERT(table != nullptr);
     return table->head;
 }
 
 trp_table_entry_t *trp_table_next(const trp_table_entry_t *entry)
 {
-    TRP_ASSERT(entry != NULL);
+    TRP_ASSERT(entry != nullptr);
     return entry->hh.next;
 }

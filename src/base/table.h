@@ -59,7 +59,7 @@ trp_table_entry_t *trp_table_next(const trp_table_entry_t *entry);
 /* Walks over the entries; the body may remove `entry`, and no other. */
 #define TRP_TABLE_FOREACH(entry, table)                                                                                \
     for (trp_table_entry_t *entry = trp_table_first(table),                                                            \
-                           *entry##_next = entry != NULL ? trp_table_next(entry) : NULL;                               \
-         entry != NULL; entry = entry##_next, entry##_next = entry != NULL ? trp_table_next(entry) : NULL)
+                           *entry##_next = entry != nullptr ? trp_table_next(entry) : nullptr;                         \
+         entry != nullptr; entry = entry##_next, entry##_next = entry != nullptr ? trp_table_next(entry) : nullptr)
 
 #endif

@@ -75,7 +75,7 @@ troupe_err_t trp_text_file_decode(trp_text_file_t *file, const void *data, size_
     const uint8_t *bytes = data;
     /* Two bytes of UTF-16 become at most three. */
     *file = (trp_text_file_t){.text = trp_calloc(size + size / 2 + 1, 1)};
-    if (file->text == NULL) {
+    if (file->text == nullptr) {
         return text_file_fail(file, TROUPE_ENOMEM, "no memory");
     }
     if (size == 0) {
@@ -85,7 +85,7 @@ troupe_err_t trp_text_file_decode(trp_text_file_t *file, const void *data, size_
     bool is_big = size >= 2 && text_file_unit(bytes, true) == 0xfeff;
     troupe_err_t err =
         is_little || is_big ? text_file_take_utf16(file, bytes, size, is_big) : text_file_take_bytes(file, data, size);
-    file->rest = err == TROUPE_OK ? file->text : NULL;
+    file->rest = err == TROUPE_OK ? file->text : nullptr;
     return err;
 }
 
@@ -95,16 +95,16 @@ bool trp_text_is_path(const char *path)
 {
     char folder[PATH_MAX];
     const char *slash = strchr(path + strspn(path, "/"), '/');
-    (void)trp_text_format(folder, sizeof(folder), "%.*s", slash != NULL ? (int)(slash - path) : 0, path);
+    (void)trp_text_format(folder, sizeof(folder), "%.*s", slash != nullptr ? (int)(slash - path) : 0, path);
     return access(path, F_OK) == 0 || access(folder, F_OK) == 0 ||
-           (strpbrk(path, "/.") != NULL && path[strspn(path, "abcdefghijklmnopqrstuvwxyz0123456789/._-")] == '\0');
+           (strpbrk(path, "/.") != nullptr && path[strspn(path, "abcdefghijklmnopqrstuvwxyz0123456789/._-")] == '\0');
 }
 
 static troupe_err_t text_file_read(trp_text_file_t *file, const char *path, size_t size_max, bool is_secret)
 {
-    char *data = NULL;
+    char *data = nullptr;
     size_t size = 0;
-    *file = (trp_text_file_t){.text = NULL};
+    *file = (trp_text_file_t){.text = nullptr};
     troupe_err_t err = is_secret ? trp_file_read_secret(path, size_max + 1, &data, &size)
                                  : trp_file_read(path, size_max + 1, &data, &size);
     if (err == TROUPE_ESYSTEM) {
@@ -121,7 +121,7 @@ static troupe_err_t text_file_read(trp_text_file_t *file, const char *path, size
     } else {
         err = trp_text_file_decode(file, data, size);
     }
-    if (data != NULL) {
+    if (data != nullptr) {
         explicit_bzero(data, size);
     }
     trp_free(data);
@@ -140,11 +140,11 @@ troupe_err_t trp_text_file_read_secret(trp_text_file_t *file, const char *path, 
 
 void trp_text_file_fini(trp_text_file_t *file)
 {
-    if (file->text != NULL) {
+    if (file->text != nullptr) {
         explicit_bzero(file->text, file->size);
     }
     trp_free(file->text);
-    file->text = NULL;
+    file->text = nullptr;
 }
 
 const char *trp_text_file_explain(const trp_text_file_t *file, const char *path, const char *problem, char *out,
@@ -160,7 +160,7 @@ const char *trp_text_file_explain(const trp_text_file_t *file, const char *path,
         (void)trp_text_format(line, sizeof(line), ":%u", file->line);
     }
     (void)trp_text_format(out, capacity, "%s%s%s: %s", cut > 0 ? "..." : "", path + cut, line,
-                          problem != NULL ? problem : file->problem);
+                          problem != nullptr ? problem : file->problem);
     return out;
 }
 
@@ -195,18 +195,18 @@ char *trp_text_trim(char *text)
 
 char *trp_text_file_next_line(trp_text_file_t *file)
 {
-    while (file->rest != NULL) {
+    while (file->rest != nullptr) {
         char *line = file->rest;
         char *end = line + strcspn(line, "\r\n");
-        file->rest = *end == '\0' ? NULL : end + (end[0] == '\r' && end[1] == '\n' ? 2 : 1);
+        file->rest = *end == '\0' ? nullptr : end + (end[0] == '\r' && end[1] == '\n' ? 2 : 1);
         file->line += 1;
         *end = '\0';
         line = trp_text_trim(line);
-        if (line[0] != '\0' && (line[0] != '#' || strchr(" \t", line[1]) == NULL)) {
+        if (line[0] != '\0' && (line[0] != '#' || strchr(" \t", line[1]) == nullptr)) {
             return line;
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 static char *text_unquote(char *word)
@@ -221,15 +221,15 @@ static char *text_unquote(char *word)
 
 char *trp_text_file_next_word(trp_text_file_t *file)
 {
-    while (file->words != NULL || (file->words = trp_text_file_next_line(file)) != NULL) {
+    while (file->words != nullptr || (file->words = trp_text_file_next_line(file)) != nullptr) {
         char *word = trp_text_trim(strsep(&file->words, TEXT_FILE_SEPARATORS));
         if (word[0] == '#') {
-            file->words = NULL;
+            file->words = nullptr;
         } else if (word[0] != '\0' && strcmp(word, "-") != 0) {
             return text_unquote(word);
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 /* ---- values ---------------------------------------------------------------------------------- */
@@ -239,7 +239,7 @@ const char *trp_text_suspicion(const char *text)
     static const char *const placeholders[] = {"${", "$(", "{{", "<no value>", "<nil>"};
     size_t size = strlen(text);
     for (size_t i = 0; i < TRP_ARRAY_LEN(placeholders); i++) {
-        if (strstr(text, placeholders[i]) != NULL) {
+        if (strstr(text, placeholders[i]) != nullptr) {
             return "has a placeholder that was not filled in";
         }
     }
@@ -249,19 +249,19 @@ const char *trp_text_suspicion(const char *text)
     if (text[0] == '$' || (size > 2 && text[0] == '%' && text[size - 1] == '%') || strncmp(text, "~/", 2) == 0) {
         return "was not expanded by a shell";
     }
-    if (size > 0 && (strchr("\"'[", text[0]) != NULL || strncmp(text, "\xe2\x80\x9c", 3) == 0)) {
+    if (size > 0 && (strchr("\"'[", text[0]) != nullptr || strncmp(text, "\xe2\x80\x9c", 3) == 0)) {
         return "begins with a quote or a bracket, which is part of the value";
     }
-    if (strstr(text, "\xc2\xa0") != NULL) {
+    if (strstr(text, "\xc2\xa0") != nullptr) {
         return "has a no-break space, which is part of the value";
     }
-    if (strstr(text, " #") != NULL || strstr(text, " //") != NULL) {
+    if (strstr(text, " #") != nullptr || strstr(text, " //") != nullptr) {
         return "has a comment, which is part of the value";
     }
     for (size_t step = 1; size > 0 && step > 0; text += step, size -= step) {
         step = trp_text_printable_size(text, size);
     }
-    return size > 0 ? "has a control character, or is not UTF-8" : NULL;
+    return size > 0 ? "has a control character, or is not UTF-8" : nullptr;
 }
 
 const char *trp_text_hide_secret(char *out, size_t capacity, const char *text)
@@ -269,12 +269,12 @@ const char *trp_text_hide_secret(char *out, size_t capacity, const char *text)
     static const char *const labels[] = {"password", "pwd", "token", "secret_key", "-----BEGIN"};
     const char *colon = strchr(text, ':');
     const size_t size = strlen(text);
-    size_t shown = colon != NULL && strchr(colon, '@') != NULL ? (size_t)(colon - text) + 1 : size;
+    size_t shown = colon != nullptr && strchr(colon, '@') != nullptr ? (size_t)(colon - text) + 1 : size;
     for (size_t at = 0; at < shown; at++) {
         for (size_t i = 0; i < TRP_ARRAY_LEN(labels); i++) {
             const size_t end = at + strlen(labels[i]);
             if (end < shown && trp_ascii_ncasecmp(text + at, labels[i], end - at) == 0 &&
-                strchr("=: \t\"", text[end]) != NULL) {
+                strchr("=: \t\"", text[end]) != nullptr) {
                 shown = end + 1;
             }
         }

@@ -56,7 +56,7 @@ static void signals_on_signal(int number)
     }
     /* A forked child has no reader, and a reader that has unblocked the signal no longer reads it. */
     if (!is_sent && trp_clock_now() >= signals_ignored_until) {
-        (void)sigaction(number, &(struct sigaction){.sa_handler = SIG_DFL}, NULL);
+        (void)sigaction(number, &(struct sigaction){.sa_handler = SIG_DFL}, nullptr);
         (void)raise(number);
     }
 }
@@ -68,7 +68,7 @@ void trp_signals_forward(const sigset_t *signals)
     signals_ignored_until = 0;
     for (int number = 1; number < NSIG; number++) {
         if (sigismember(signals, number) == 1) {
-            (void)sigaction(number, &action, NULL);
+            (void)sigaction(number, &action, nullptr);
         }
     }
 }
@@ -79,7 +79,7 @@ int trp_signals_wait(const sigset_t *signals, uint64_t deadline_ns)
     const uint64_t now = trp_clock_now();
     const uint64_t left_ns = deadline_ns > now ? deadline_ns - now : 0;
     const struct timespec timeout = {0, (long)trp_min(left_ns, TRP_NS_PER_S - 1)};
-    const int number = sigtimedwait(signals, NULL, &timeout);
+    const int number = sigtimedwait(signals, nullptr, &timeout);
     return number > 0 ? number : 0;
 }
 
@@ -95,9 +95,9 @@ void trp_signals_restore(int number, const struct sigaction *before, uint64_t un
     if (is_late) {
         signals_ignored_until = until_ns;
     }
-    (void)sigaction(number, &(struct sigaction){.sa_handler = SIG_IGN}, NULL);
+    (void)sigaction(number, &(struct sigaction){.sa_handler = SIG_IGN}, nullptr);
     signals_reader = 0;
-    (void)sigaction(number, is_late ? &late : before, NULL);
+    (void)sigaction(number, is_late ? &late : before, nullptr);
 }
 
 /* Reads a thread's status file in /proc. Bit 0 is signal 1. */
@@ -110,7 +110,7 @@ static uint64_t signals_blocked_by(const char *path)
         (void)close(fd);
     }
     const char *line = strstr(text, "\nSigBlk:");
-    return line != NULL ? strtoull(line + strlen("\nSigBlk:"), NULL, 16) : 0;
+    return line != nullptr ? strtoull(line + strlen("\nSigBlk:"), nullptr, 16) : 0;
 }
 
 /* During sigwait, a thread's mask lacks the awaited signals. Jobs and early threads lack SIGTERM too. */
@@ -126,16 +126,16 @@ static bool signals_is_wanted_by(long thread, bool has_handler)
 void trp_signals_pass_hang_up(void)
 {
     struct sigaction action = {.sa_handler = SIG_DFL};
-    (void)sigaction(SIGHUP, NULL, &action);
+    (void)sigaction(SIGHUP, nullptr, &action);
     const bool has_handler =
         action.sa_handler != signals_on_signal && action.sa_handler != SIG_DFL && action.sa_handler != SIG_IGN;
     DIR *threads = opendir("/proc/self/task");
-    if (threads == NULL) {
+    if (threads == nullptr) {
         return;
     }
     // NOLINTNEXTLINE(concurrency-mt-unsafe): no other thread has this stream.
-    for (const struct dirent *entry = NULL; (entry = readdir(threads)) != NULL;) {
-        const long thread = strtol(entry->d_name, NULL, 10);
+    for (const struct dirent *entry = nullptr; (entry = readdir(threads)) != nullptr;) {
+        const long thread = strtol(entry->d_name, nullptr, 10);
         if (thread > 0 && thread != gettid() && signals_is_wanted_by(thread, has_handler)) {
             signals_passed_to = (pid_t)thread;
             (void)syscall(SYS_tgkill, getpid(), thread, SIGHUP);
@@ -159,13 +159,13 @@ void trp_signals_unblock(sigset_t blocked)
     uint64_t kept = signals_of_main_thread() | 1u << (SIGPIPE - 1) | 1u << (SIGXFSZ - 1);
     for (int number = 1; number < NSIG; number++, kept >>= 1) {
         struct sigaction action;
-        if (((kept & 1u) != 0 || sigismember(&blocked, number) == 1) && sigaction(number, NULL, &action) == 0) {
+        if (((kept & 1u) != 0 || sigismember(&blocked, number) == 1) && sigaction(number, nullptr, &action) == 0) {
             /* During system(), a job would discard SIGINT. */
             bool is_harmless = action.sa_handler == signals_on_signal && number != SIGINT;
             (void)(is_harmless ? sigdelset : sigaddset)(&blocked, number);
         }
     }
-    (void)pthread_sigmask(SIG_SETMASK, &blocked, NULL);
+    (void)pthread_sigmask(SIG_SETMASK, &blocked, nullptr);
 }
 
 int trp_thread_niceness(void)
@@ -185,8 +185,8 @@ troupe_err_t trp_thread_start(const char *name, void *(*run)(void *), void *cont
 {
     sigset_t before;
     trp_signals_block(&before);
-    int failed = pthread_create(ret_thread, NULL, run, context);
-    (void)pthread_sigmask(SIG_SETMASK, &before, NULL);
+    int failed = pthread_create(ret_thread, nullptr, run, context);
+    (void)pthread_sigmask(SIG_SETMASK, &before, nullptr);
     if (failed != 0) {
         return TROUPE_ESYSTEM;
     }

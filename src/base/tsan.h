@@ -29,7 +29,7 @@ static inline bool trp_tsan_is_marked(void)
 #ifdef TRP_TSAN
     return false;
 #else
-    return TRP_UNLIKELY(__tsan_acquire != NULL);
+    return TRP_UNLIKELY(__tsan_acquire != nullptr);
 #endif
 }
 
@@ -48,8 +48,8 @@ static inline void trp_tsan_take(const void *address)
 }
 
 /* The same for memory that passes through libzmq, which is never instrumented. */
-#define TRP_TSAN_GIVE(address) (__tsan_release != NULL ? __tsan_release(address) : (void)0)
-#define TRP_TSAN_TAKE(address) (__tsan_acquire != NULL ? __tsan_acquire(address) : (void)0)
+#define TRP_TSAN_GIVE(address) (__tsan_release != nullptr ? __tsan_release(address) : (void)0)
+#define TRP_TSAN_TAKE(address) (__tsan_acquire != nullptr ? __tsan_acquire(address) : (void)0)
 
 /* Hides this thread's memory accesses from the sanitizer, or shows them again. Calls come in pairs. */
 static inline void trp_tsan_hide(bool is_hidden)

@@ -51,7 +51,7 @@ static const struct {
 /* Takes a big-endian number. */
 static bool unpack_take_number(trp_view_t *rest, size_t width, uint64_t *ret_number)
 {
-    const uint8_t *data = NULL;
+    const uint8_t *data = nullptr;
     uint64_t number = 0;
     if (trp_view_take(rest, width, &data) != TROUPE_OK) {
         return false;
@@ -104,7 +104,7 @@ static TRP_ALWAYS_INLINE bool unpack_take_head(trp_view_t *rest, unpack_head_t *
 /* Takes one value off, without its children; NULL, or what is wrong. */
 static TRP_ALWAYS_INLINE const char *unpack_take_value(trp_view_t *rest, unpack_head_t *ret_head)
 {
-    const uint8_t *data = NULL;
+    const uint8_t *data = nullptr;
     if (!unpack_take_head(rest, ret_head)) {
         return "no MessagePack value";
     }
@@ -112,7 +112,7 @@ static TRP_ALWAYS_INLINE const char *unpack_take_value(trp_view_t *rest, unpack_
         return "a value is longer than the remaining data";
     }
     (void)trp_view_take(rest, (size_t)ret_head->payload, &data);
-    return NULL;
+    return nullptr;
 }
 
 bool trp_unpack_skip(trp_view_t *bytes)
@@ -120,7 +120,7 @@ bool trp_unpack_skip(trp_view_t *bytes)
     unpack_head_t head;
     /* Values still to come, on all levels together. Each takes a byte at least, which also bounds the sum. */
     for (uint64_t wanted = 1; wanted > 0; wanted += head.children - 1) {
-        if (wanted > bytes->size || unpack_take_value(bytes, &head) != NULL) {
+        if (wanted > bytes->size || unpack_take_value(bytes, &head) != nullptr) {
             return false;
         }
     }
@@ -135,7 +135,7 @@ const char *trp_unpack_scan(trp_view_t *bytes, uint32_t depth_max, uint32_t valu
     for (uint64_t values = 1; needed[depth] > 0; values++) {
         unpack_head_t head;
         const char *wrong = unpack_take_value(bytes, &head);
-        if (wrong != NULL) {
+        if (wrong != nullptr) {
             return wrong;
         }
         if (values > values_max || head.children > values_max) {
@@ -153,7 +153,7 @@ const char *trp_unpack_scan(trp_view_t *bytes, uint32_t depth_max, uint32_t valu
             depth -= 1;
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 /* ---- the tree -------------------------------------------------------------------------------- */
@@ -167,9 +167,9 @@ struct trp_unpack_zone {
 static trp_unpack_zone_t *unpack_zone_create(size_t kept_size)
 {
     trp_unpack_zone_t *zone = trp_calloc(1, sizeof(*zone));
-    if (zone == NULL || !msgpack_zone_init(&zone->zone, kept_size)) {
+    if (zone == nullptr || !msgpack_zone_init(&zone->zone, kept_size)) {
         trp_free(zone);
-        return NULL;
+        return nullptr;
     }
     zone->outer = (msgpack_object){.type = MSGPACK_OBJECT_ARRAY, .via.array = {1, &zone->object}};
     return zone;
@@ -178,15 +178,15 @@ static trp_unpack_zone_t *unpack_zone_create(size_t kept_size)
 troupe_err_t trp_unpack_zone_create(trp_unpack_zone_t **ret_zone)
 {
     *ret_zone = unpack_zone_create(UNPACK_ZONE_SIZE);
-    return *ret_zone != NULL ? TROUPE_OK : TROUPE_ENOMEM;
+    return *ret_zone != nullptr ? TROUPE_OK : TROUPE_ENOMEM;
 }
 
 void trp_unpack_zone_destroy(trp_unpack_zone_t **zone_p)
 {
-    if (*zone_p != NULL) {
+    if (*zone_p != nullptr) {
         msgpack_zone_destroy(&(*zone_p)->zone);
         trp_free(*zone_p);
-        *zone_p = NULL;
+        *zone_p = nullptr;
     }
 }
 
@@ -194,11 +194,11 @@ void trp_unpack_zone_destroy(trp_unpack_zone_t **zone_p)
 troupe_err_t trp_unpack_tree(trp_unpack_zone_t **zone_p, size_t kept_size, trp_view_t value,
                              const struct msgpack_object **ret_object)
 {
-    if (*zone_p == NULL) {
+    if (*zone_p == nullptr) {
         *zone_p = unpack_zone_create(kept_size);
     }
     trp_unpack_zone_t *zone = *zone_p;
-    if (zone == NULL) {
+    if (zone == nullptr) {
         return TROUPE_ENOMEM;
     }
     size_t end = 0;
@@ -217,8 +217,8 @@ troupe_err_t trp_unpack_tree(trp_unpack_zone_t **zone_p, size_t kept_size, trp_v
 troupe_err_t trp_unpack_open(trp_unpack_zone_t **zone_p, trp_view_t *bytes, trp_unpack_t *ret_reader)
 {
     trp_view_t value = *bytes;
-    const msgpack_object *object = NULL;
-    if (trp_unpack_scan(bytes, TRP_UNPACK_DEPTH_MAX, UINT32_MAX) != NULL) {
+    const msgpack_object *object = nullptr;
+    if (trp_unpack_scan(bytes, TRP_UNPACK_DEPTH_MAX, UINT32_MAX) != nullptr) {
         return TROUPE_EPROTOCOL;
     }
     value.size -= bytes->size;
@@ -231,7 +231,7 @@ troupe_err_t trp_unpack_open(trp_unpack_zone_t **zone_p, trp_view_t *bytes, trp_
 static const msgpack_object *unpack_peek(const trp_unpack_t *reader)
 {
     if (!trp_unpack_has_more(reader)) {
-        return NULL;
+        return nullptr;
     }
     if (reader->container->type == MSGPACK_OBJECT_ARRAY) {
         return &reader->container->via.array.ptr[reader->at];
@@ -250,7 +250,7 @@ static bool unpack_accept(trp_unpack_t *reader, bool fits)
 
 static bool unpack_is(const msgpack_object *object, msgpack_object_type type)
 {
-    return object != NULL && object->type == type;
+    return object != nullptr && object->type == type;
 }
 
 uint64_t trp_unpack_uint(trp_unpack_t *reader, uint64_t max)
@@ -269,7 +269,7 @@ bool trp_unpack_bool(trp_unpack_t *reader)
 trp_view_t trp_unpack_string(trp_unpack_t *reader, unsigned types, size_t size_max)
 {
     const msgpack_object *next = unpack_peek(reader);
-    trp_view_t string = {NULL, 0};
+    trp_view_t string = {nullptr, 0};
     if ((types & TRP_UNPACK_TEXT) != 0 && unpack_is(next, MSGPACK_OBJECT_STR)) {
         string = trp_view_make(next->via.str.ptr, next->via.str.size);
     } else if ((types & TRP_UNPACK_BYTES) != 0 && unpack_is(next, MSGPACK_OBJECT_BIN)) {
@@ -277,7 +277,7 @@ trp_view_t trp_unpack_string(trp_unpack_t *reader, unsigned types, size_t size_m
     } else {
         reader->is_bad = true;
     }
-    return unpack_accept(reader, !reader->is_bad && string.size <= size_max) ? string : trp_view_make(NULL, 0);
+    return unpack_accept(reader, !reader->is_bad && string.size <= size_max) ? string : trp_view_make(nullptr, 0);
 }
 
 bool trp_unpack_nil(trp_unpack_t *reader)

@@ -9,7 +9,7 @@
 
 troupe_err_t trp_view_take_varint(trp_view_t *view, uint64_t *ret_value)
 {
-    TRP_ASSERT(view != NULL);
+    TRP_ASSERT(view != nullptr);
     size_t used = trp_varint_get(view->data, view->size, ret_value);
     if (used == 0) {
         return TROUPE_EPROTOCOL;
@@ -22,7 +22,7 @@ troupe_err_t trp_view_take_varint(trp_view_t *view, uint64_t *ret_value)
 /* Works on no copy of the view, because loading a whole view just after its fields were stored stalls the processor. */
 troupe_err_t trp_view_take_block(trp_view_t *view, size_t size_max, trp_view_t *ret_view)
 {
-    TRP_ASSERT(view != NULL);
+    TRP_ASSERT(view != nullptr);
     uint64_t size = 0;
     const size_t used = trp_varint_get(view->data, view->size, &size);
     if (used != 0 && size > size_max) {

@@ -24,7 +24,7 @@ typedef struct wheel_place {
 
 void trp_wheel_init(trp_wheel_t *wheel, uint64_t now_ns)
 {
-    TRP_ASSERT(wheel != NULL);
+    TRP_ASSERT(wheel != nullptr);
     wheel->tick = now_ns >> TRP_WHEEL_TICK_BITS;
     wheel->base = wheel->tick + 1;
     wheel->len = 0;
@@ -161,8 +161,8 @@ uint64_t trp_wheel_next(trp_wheel_t *wheel)
 static size_t wheel_fire(trp_wheel_t *wheel, trp_wheel_fire_fn fire, void *user)
 {
     size_t fired = 0;
-    trp_list_link_t *link = NULL;
-    while ((link = trp_list_pop_front(&wheel->firing)) != NULL) {
+    trp_list_link_t *link = nullptr;
+    while ((link = trp_list_pop_front(&wheel->firing)) != nullptr) {
         wheel->len--;
         fired++;
         fire(wheel, TRP_CONTAINER_OF(link, trp_wheel_timer_t, link), user);
@@ -178,8 +178,8 @@ static void wheel_cascade(trp_wheel_t *wheel, const wheel_place_t *place)
     trp_list_append(&moving, &wheel->slots[place->level][place->slot]);
     wheel->used[place->level] &= ~(UINT64_C(1) << place->slot);
     wheel->base = place->start;
-    trp_list_link_t *link = NULL;
-    while ((link = trp_list_pop_front(&moving)) != NULL) {
+    trp_list_link_t *link = nullptr;
+    while ((link = trp_list_pop_front(&moving)) != nullptr) {
         wheel_place(wheel, TRP_CONTAINER_OF(link, trp_wheel_timer_t, link));
     }
 }
@@ -196,7 +196,7 @@ static void wheel_collect(trp_wheel_t *wheel, const wheel_place_t *place)
 size_t trp_wheel_advance(trp_wheel_t *wheel, uint64_t now_ns, trp_wheel_fire_fn fire, void *user)
 {
     TRP_ASSERT(!wheel->advancing);
-    TRP_ASSERT(fire != NULL);
+    TRP_ASSERT(fire != nullptr);
     uint64_t target = now_ns >> TRP_WHEEL_TICK_BITS;
     if (target < wheel->tick) {
         target = wheel->tick;
