@@ -19,7 +19,7 @@ static trp_guest_uid_t *guest_uids_first(const trp_runtime_t *runtime, uint64_t 
 
 uint64_t trp_runtime_resolve_other(const trp_runtime_t *runtime, uint64_t uid)
 {
-    for (const trp_guest_uid_t *at = guest_uids_first(runtime, uid); at != NULL; at = at->next) {
+    for (const trp_guest_uid_t *at = guest_uids_first(runtime, uid); at != nullptr; at = at->next) {
         const uint64_t newest = atomic_load_explicit(&at->uid, memory_order_relaxed);
         if (trp_uid_is_same_process(newest, uid)) {
             return newest;
@@ -30,19 +30,19 @@ uint64_t trp_runtime_resolve_other(const trp_runtime_t *runtime, uint64_t uid)
 
 troupe_err_t trp_runtime_add_guest(trp_runtime_t *runtime, uint64_t uid)
 {
-    trp_guest_uid_t *entry = NULL;
-    for (trp_guest_uid_t *at = guest_uids_first(runtime, uid); at != NULL; at = at->next) {
+    trp_guest_uid_t *entry = nullptr;
+    for (trp_guest_uid_t *at = guest_uids_first(runtime, uid); at != nullptr; at = at->next) {
         const uint64_t known = atomic_load_explicit(&at->uid, memory_order_relaxed);
         if (trp_uid_succeeds(known, uid)) {
             return TROUPE_OK; /* Gossip has brought the older membership last. */
         }
-        if (trp_uid_is_same_process(known, uid) || (known == 0 && entry == NULL)) {
+        if (trp_uid_is_same_process(known, uid) || (known == 0 && entry == nullptr)) {
             entry = at;
         }
     }
-    if (entry == NULL) {
+    if (entry == nullptr) {
         entry = trp_calloc(1, sizeof(*entry));
-        if (entry == NULL) {
+        if (entry == nullptr) {
             return TROUPE_ENOMEM;
         }
         entry->next = guest_uids_first(runtime, uid);
@@ -55,7 +55,7 @@ troupe_err_t trp_runtime_add_guest(trp_runtime_t *runtime, uint64_t uid)
 
 void trp_runtime_remove_guest(trp_runtime_t *runtime, uint64_t uid)
 {
-    for (trp_guest_uid_t *at = guest_uids_first(runtime, uid); at != NULL; at = at->next) {
+    for (trp_guest_uid_t *at = guest_uids_first(runtime, uid); at != nullptr; at = at->next) {
         if (atomic_load_explicit(&at->uid, memory_order_relaxed) == uid) {
             atomic_store_explicit(&at->uid, 0, memory_order_relaxed);
         }

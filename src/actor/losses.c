@@ -12,7 +12,7 @@ bool trp_mail_is_one_way(trp_runtime_t *runtime, const trp_remote_mail_t *mail)
 {
     const trp_type_t *type = trp_types_at(&runtime->types, mail->type);
     const bool is_housekeeping =
-        type != NULL && type->is_housekeeping != NULL && type->is_housekeeping(runtime, mail->body);
+        type != nullptr && type->is_housekeeping != nullptr && type->is_housekeeping(runtime, mail->body);
     return !trp_id_is_ask(mail->sender) && !trp_id_is_ask(mail->target) && !is_housekeeping;
 }
 

@@ -102,7 +102,7 @@ static inline size_t trp_cell_args_offset(const troupe_behavior_t *behavior)
 static inline void *trp_cell_args(troupe_actor_t *cell)
 {
     bool has_args = (cell->flags & TRP_CELL_ARGS) != 0;
-    return has_args ? cell->state + trp_cell_args_offset(cell->behavior) : NULL;
+    return has_args ? cell->state + trp_cell_args_offset(cell->behavior) : nullptr;
 }
 
 /* The bytes of the cell and its extra part. `ret_stash_size` gets the bytes of stashed bodies. */
@@ -127,17 +127,17 @@ bool trp_cell_is_idle(const troupe_actor_t *cell);
 static inline trp_slot_t *trp_slot_table_entry(trp_slots_t *slots, uint32_t slot)
 {
     if (slot >= TRP_SLOT_TABLE_MAX) {
-        return NULL;
+        return nullptr;
     }
     /* Acquire: pairs with the release in slot_table_chunk_new. */
     trp_slot_t *chunk = atomic_load_explicit(&slots->chunks[slot >> TRP_SLOT_CHUNK_BITS], memory_order_acquire);
-    return chunk == NULL ? NULL : &chunk[slot & (TRP_SLOT_CHUNK_LEN - 1)];
+    return chunk == nullptr ? nullptr : &chunk[slot & (TRP_SLOT_CHUNK_LEN - 1)];
 }
 
 /* Messages mostly come in runs for one actor, and a lookup is three dependent loads. */
 static TRP_ALWAYS_INLINE bool trp_cell_was_found(const trp_dispatcher_t *d, uint64_t id)
 {
-    return TRP_LIKELY(d->found != NULL && d->found->id == id);
+    return TRP_LIKELY(d->found != nullptr && d->found->id == id);
 }
 
 /* NULL if no living actor has that id. */
@@ -147,8 +147,8 @@ static TRP_ALWAYS_INLINE troupe_actor_t *trp_cell_find(trp_dispatcher_t *d, uint
         return d->found;
     }
     trp_slot_t *entry = trp_slot_table_entry(&d->slots, trp_id_slot(id));
-    if (TRP_UNLIKELY(entry == NULL || entry->actor == NULL || entry->actor->id != id)) {
-        return NULL;
+    if (TRP_UNLIKELY(entry == nullptr || entry->actor == nullptr || entry->actor->id != id)) {
+        return nullptr;
     }
     d->found = entry->actor;
     return d->found;
@@ -166,13 +166,13 @@ const trp_runtime_t *trp_here_runtime(void);
 /* Whether the caller is in a callback of `self`, which may dangle. Any thread. */
 static inline bool trp_is_here(const troupe_actor_t *self)
 {
-    return TRP_LIKELY(*trp_here == self) && TRP_LIKELY(self != NULL);
+    return TRP_LIKELY(*trp_here == self) && TRP_LIKELY(self != nullptr);
 }
 
 /* The error to return when trp_is_here fails. */
 static inline troupe_err_t trp_here_error(const troupe_actor_t *self)
 {
-    return self == NULL ? TROUPE_EINVAL : TROUPE_ETHREAD;
+    return self == nullptr ? TROUPE_EINVAL : TROUPE_ETHREAD;
 }
 
 /* ---- life cycle ------------------------------------------------------------------------------ */
@@ -331,7 +331,7 @@ static inline void trp_cell_set_command(troupe_actor_t *cell)
 
 static inline void *trp_cell_attachment(const troupe_actor_t *cell)
 {
-    void *attachment = NULL;
+    void *attachment = nullptr;
     if ((cell->flags & TRP_CELL_ATTACHED) != 0) {
         memcpy(&attachment, (const char *)cell + cell->cell_size - sizeof(attachment), sizeof(attachment));
     }

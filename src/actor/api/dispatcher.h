@@ -124,7 +124,7 @@ static inline troupe_actor_t *trp_dispatcher_next_runnable(const trp_dispatcher_
 
 static inline bool trp_dispatcher_has_runnable(const trp_dispatcher_t *d)
 {
-    return d->run_first != NULL;
+    return d->run_first != nullptr;
 }
 
 /* Lets up to `len_max` actors run in the middle of a long task, except those known to be slow. The
@@ -258,12 +258,12 @@ static inline void trp_parking_enter(trp_dispatcher_t *d, trp_parking_t *parking
 
 static inline bool trp_parking_is_entered(const trp_dispatcher_t *d)
 {
-    return d->park_on != NULL;
+    return d->park_on != nullptr;
 }
 
 static inline void trp_parking_cancel(trp_dispatcher_t *d)
 {
-    d->park_on = NULL;
+    d->park_on = nullptr;
 }
 
 /* Resumes all actors that wait there. */

@@ -31,15 +31,15 @@ void trp_ask_table_fini(trp_ask_table_t *asks)
 static TRP_NOINLINE trp_ask_t *ask_table_take_fresh(trp_ask_table_t *asks)
 {
     if (asks->fresh == TRP_ASK_TABLE_MAX) {
-        return NULL;
+        return nullptr;
     }
     trp_ask_t **chunk = &asks->chunks[asks->fresh >> TRP_ASK_CHUNK_BITS];
-    if (*chunk == NULL) {
+    if (*chunk == nullptr) {
         /* No huge page for the first chunk: most nodes touch little of it. */
         const size_t size = TRP_ASK_CHUNK_LEN * sizeof(**chunk);
         *chunk = asks->fresh == 0 ? trp_alloc_aligned(sizeof(**chunk), size) : trp_alloc_large(size);
-        if (*chunk == NULL) {
-            return NULL;
+        if (*chunk == nullptr) {
+            return nullptr;
         }
     }
     uint32_t index = asks->fresh++;
@@ -51,16 +51,16 @@ static TRP_NOINLINE trp_ask_t *ask_table_take_fresh(trp_ask_table_t *asks)
 trp_ask_t *trp_ask_table_take(trp_ask_table_t *asks)
 {
     trp_ask_t *ask = asks->free_first;
-    if (TRP_LIKELY(ask != NULL)) {
+    if (TRP_LIKELY(ask != nullptr)) {
         asks->free_first = ask->next_free;
     } else {
         ask = ask_table_take_fresh(asks);
     }
-    if (ask != NULL) {
+    if (ask != nullptr) {
         __atomic_store_n(&asks->len, asks->len + 1, __ATOMIC_RELAXED);
         ask->is_answered = false;
         ask->kind = TRP_ASK_PLAIN;
-        ask->on_abandon = NULL;
+        ask->on_abandon = nullptr;
         ask->later = 0;
         ask->copies = 0;
         ask->refusals = 0;
@@ -72,14 +72,14 @@ void trp_ask_table_put(trp_ask_table_t *asks, trp_ask_t *ask)
 {
     TRP_ASSERT_DEBUG(!trp_wheel_is_armed(&ask->alarm.timer));
     TRP_ASSERT_DEBUG(!trp_list_is_linked(&ask->owner_link));
-    ask->owner = NULL;
+    ask->owner = nullptr;
     __atomic_store_n(&asks->len, asks->len - 1, __ATOMIC_RELAXED);
     if (TRP_UNLIKELY(trp_id_generation(ask->id) == UINT32_MAX)) {
         return; /* Retired. */
     }
     ask->id++; /* Advances the generation. */
-    ask->next_free = NULL;
-    if (asks->free_first == NULL) {
+    ask->next_free = nullptr;
+    if (asks->free_first == nullptr) {
         asks->free_first = ask;
     } else {
         asks->free_last->next_free = ask;

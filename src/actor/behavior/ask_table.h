@@ -134,7 +134,7 @@ static inline void trp_ask_table_link_later(trp_ask_table_t *asks, trp_ask_t *as
     trp_ask_t *earlier = *place;
     *place = ask;
     asks->earlier = earlier;
-    if (earlier != NULL && earlier->owner != NULL) {
+    if (earlier != nullptr && earlier->owner != nullptr) {
         earlier->later = (trp_id_slot(ask->id) & (TRP_SLOT_ASK - 1)) + 1;
         earlier->later_owner = ask->owner;
         earlier->later_question = question;
@@ -144,7 +144,7 @@ static inline void trp_ask_table_link_later(trp_ask_table_t *asks, trp_ask_t *as
 /* Corrects the address of the newest ask's question. */
 static inline void trp_ask_table_set_question(trp_ask_table_t *asks, const void *question)
 {
-    if (asks->earlier != NULL) {
+    if (asks->earlier != nullptr) {
         asks->earlier->later_question = question;
     }
 }
@@ -156,7 +156,7 @@ static TRP_ALWAYS_INLINE void trp_ask_table_prefetch_later(trp_ask_table_t *asks
         __builtin_prefetch(later);
         __builtin_prefetch(&later->later);
         __builtin_prefetch(ask->later_owner);
-        if (ask->later_question != NULL) { /* Its deadline may lie in a second cache line. */
+        if (ask->later_question != nullptr) { /* Its deadline may lie in a second cache line. */
             __builtin_prefetch(ask->later_question);
             __builtin_prefetch((const char *)ask->later_question + TRP_CACHE_LINE);
         }
@@ -168,10 +168,10 @@ static inline trp_ask_t *trp_ask_table_find(trp_ask_table_t *asks, uint64_t id)
 {
     uint32_t index = trp_id_slot(id) & (TRP_SLOT_ASK - 1);
     if (index >= asks->fresh) {
-        return NULL;
+        return nullptr;
     }
     trp_ask_t *ask = trp_ask_table_at(asks, index);
-    return ask->id == id && ask->owner != NULL ? ask : NULL;
+    return ask->id == id && ask->owner != nullptr ? ask : nullptr;
 }
 
 #endif

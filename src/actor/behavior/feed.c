@@ -35,7 +35,7 @@ static bool feed_has_room(trp_feed_t *feed, const troupe_actor_t *parent)
 troupe_err_t trp_feed_send(troupe_actor_t *self, trp_feed_t *feed, troupe_type_t type, trp_view_t body)
 {
     const troupe_actor_t *parent = trp_cell_find(self->dispatcher, self->parent);
-    if (parent == NULL || !feed_has_room(feed, parent)) {
+    if (parent == nullptr || !feed_has_room(feed, parent)) {
         return TROUPE_EFULL;
     }
     TROUPE_TRY(troupe_tell(self, troupe_parent(self), type, body.data, body.size));
@@ -48,7 +48,7 @@ troupe_err_t trp_feed_send(troupe_actor_t *self, trp_feed_t *feed, troupe_type_t
 troupe_err_t trp_feed_pause(troupe_actor_t *self, trp_feed_t *feed)
 {
     const uint64_t pause_ms = trp_backoff_doubled(1, feed->pauses++, FEED_PAUSE_DOUBLINGS_MAX) / 2;
-    return troupe_timer_once(self, FEED_TIMER, pause_ms, TROUPE_TYPE_BYTES, NULL, 0);
+    return troupe_timer_once(self, FEED_TIMER, pause_ms, TROUPE_TYPE_BYTES, nullptr, 0);
 }
 
 static troupe_err_t feed_wake_type(troupe_node_t *node, troupe_type_t *ret_type)
@@ -66,7 +66,7 @@ troupe_err_t trp_feed_spawn(troupe_actor_t *parent, const troupe_behavior_t *beh
     }
     return troupe_spawn(parent, behavior,
                         TROUPE_WITH(spawn, .args = args.data, .args_size = args.size, .place = TROUPE_PLACE_SAME),
-                        ret_child != NULL ? ret_child : &child);
+                        ret_child != nullptr ? ret_child : &child);
 }
 
 void trp_feed_wake(trp_dispatcher_t *d, troupe_ref_t child)
@@ -167,12 +167,12 @@ bool trp_caught_up_withdraw(troupe_actor_t *cell, trp_view_t topic, uint64_t seq
 
 bool troupe_caught_up_read(troupe_node_t *node, const troupe_message_t *message, troupe_caught_up_t *ret_caught_up)
 {
-    if (!trp_node_is_usable(node) || message == NULL || message->size <= FEED_MARKER_HEAD_SIZE ||
+    if (!trp_node_is_usable(node) || message == nullptr || message->size <= FEED_MARKER_HEAD_SIZE ||
         message->type.id != troupe_type_resolve(node, feed_marker_type).id) {
         return false;
     }
     const char *body = message->body;
-    if (ret_caught_up != NULL) {
+    if (ret_caught_up != nullptr) {
         *ret_caught_up =
             (troupe_caught_up_t){.topic = {body + FEED_MARKER_HEAD_SIZE, message->size - FEED_MARKER_HEAD_SIZE - 1},
                                  .seq = trp_load_le64(body),

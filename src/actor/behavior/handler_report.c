@@ -16,7 +16,7 @@ const char *trp_handler_name_entity(const char *kind, troupe_text_t key, char ou
 {
     char raw[TRP_HANDLER_TEXT_SIZE];
     char escaped[TRP_HANDLER_TEXT_SIZE];
-    if (key.size > 0 && memchr(key.data, '\0', key.size) != NULL) {
+    if (key.size > 0 && memchr(key.data, '\0', key.size) != nullptr) {
         key = troupe_text_from(trp_text_escape(escaped, sizeof(escaped), key.data, key.size));
     }
     (void)trp_text_format(raw, sizeof(raw), "%s%s%.*s", kind, key.size > 0 ? "/" : "", (int)key.size,
@@ -29,7 +29,7 @@ static const char *report_ask(const trp_ask_t *ask, char out[TRP_HANDLER_TEXT_SI
     const trp_caller_port_t *callers = &ask->owner->dispatcher->runtime->callers;
     const trp_ask_target_t *target = trp_handler_is_open(ask->owner) ? &ask->owner->extra->handler->last_target
                                                                      : &trp_core(ask->owner->dispatcher)->last_target;
-    if (callers->context != NULL && callers->name_call(ask->on_reply, ask->context, out)) {
+    if (callers->context != nullptr && callers->name_call(ask->on_reply, ask->context, out)) {
         return out;
     }
     if (ask->id != target->ask) {
@@ -39,7 +39,7 @@ static const char *report_ask(const trp_ask_t *ask, char out[TRP_HANDLER_TEXT_SI
         static_assert(TROUPE_REF_TEXT_SIZE <= TRP_HANDLER_TEXT_SIZE, "a reference fits");
         return troupe_ref_format((troupe_ref_t){ask->target_node, target->actor}, out);
     }
-    return target->kind != NULL
+    return target->kind != nullptr
                ? trp_handler_name_entity(target->kind, (troupe_text_t){target->key, target->key_size}, out)
                : "a sleep";
 }
@@ -56,7 +56,7 @@ static void report_awaits(const troupe_actor_t *cell, char out[TRP_HANDLER_TEXT_
     char text[TRP_HANDLER_TEXT_SIZE];
     uint32_t len = 0;
     out[0] = '\0';
-    if (cell->extra == NULL) {
+    if (cell->extra == nullptr) {
         return;
     }
     TRP_LIST_FOREACH (link, &cell->extra->asks) {
@@ -80,8 +80,9 @@ static void report_fill(const troupe_actor_t *cell, const trp_handler_t *request
     char text[TRP_HANDLER_TEXT_SIZE];
     ret_report->age_ns = now - since_ns;
     ret_report->left_ns = request->deadline_ns != 0 ? trp_max(request->deadline_ns, now) - now : TRP_CLOCK_NEVER;
-    (void)trp_text_format(text, sizeof(text), "%s%s%s", request->subject != NULL ? request->subject : "",
-                          request->subject != NULL ? "." : "", request->action != NULL ? request->action : "message");
+    (void)trp_text_format(text, sizeof(text), "%s%s%s", request->subject != nullptr ? request->subject : "",
+                          request->subject != nullptr ? "." : "",
+                          request->action != nullptr ? request->action : "message");
     (void)trp_text_printable(ret_report->request, sizeof(ret_report->request), text);
     (void)trp_text_escape(ret_report->principal, sizeof(ret_report->principal), request->principal.data,
                           request->principal.size);

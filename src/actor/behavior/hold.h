@@ -18,7 +18,7 @@ void trp_hold_expired(trp_dispatcher_t *d, troupe_actor_t *cell);
 
 static inline bool trp_handler_is_open(const troupe_actor_t *cell)
 {
-    return cell->extra != NULL && cell->extra->handler != NULL;
+    return cell->extra != nullptr && cell->extra->handler != nullptr;
 }
 
 /* Notes the target of the running actor's ask. If the actor is held, the end of the callback keeps it. */

@@ -17,19 +17,19 @@ static trp_mailbox_depth_t *mailbox_depth_at(const trp_mailbox_depths_t *gauges,
 {
     uint32_t slot = trp_id_slot(id);
     if (slot >= TRP_SLOT_TABLE_MAX) {
-        return NULL;
+        return nullptr;
     }
     /* Acquire: pairs with the release in trp_mailbox_depth_begin. */
     trp_mailbox_depth_t *chunk =
         atomic_load_explicit(&gauges->chunks[slot >> TRP_SLOT_CHUNK_BITS], memory_order_acquire);
-    return chunk == NULL ? NULL : &chunk[slot & (TRP_SLOT_CHUNK_LEN - 1)];
+    return chunk == nullptr ? nullptr : &chunk[slot & (TRP_SLOT_CHUNK_LEN - 1)];
 }
 
 void trp_mailbox_depth_begin(trp_mailbox_depths_t *gauges, troupe_actor_t *cell)
 {
-    if (mailbox_depth_at(gauges, cell->id) == NULL) {
+    if (mailbox_depth_at(gauges, cell->id) == nullptr) {
         trp_mailbox_depth_t *chunk = trp_calloc(TRP_SLOT_CHUNK_LEN, sizeof(*chunk));
-        if (chunk == NULL) {
+        if (chunk == nullptr) {
             return;
         }
         atomic_store_explicit(&gauges->chunks[trp_id_slot(cell->id) >> TRP_SLOT_CHUNK_BITS], chunk,
@@ -48,5 +48,5 @@ void trp_mailbox_depth_write(trp_mailbox_depths_t *gauges, const troupe_actor_t 
 uint32_t trp_mailbox_depth_read(const trp_mailbox_depths_t *gauges, uint64_t id)
 {
     const trp_mailbox_depth_t *gauge = mailbox_depth_at(gauges, id);
-    return gauge == NULL ? 0 : atomic_load_explicit(gauge, memory_order_relaxed);
+    return gauge == nullptr ? 0 : atomic_load_explicit(gauge, memory_order_relaxed);
 }

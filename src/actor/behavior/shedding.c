@@ -35,7 +35,7 @@ bool trp_shedding_skips(trp_shedding_t *shedding, trp_deadline_t deadline, uint6
 
 uint32_t trp_shedding_time_left_ms(trp_message_t *message)
 {
-    const trp_deadline_t deadline = message != NULL ? trp_message_deadline(message) : 0;
+    const trp_deadline_t deadline = message != nullptr ? trp_message_deadline(message) : 0;
     if (deadline == 0) {
         return TROUPE_NO_DEADLINE;
     }

@@ -17,8 +17,8 @@ void trp_stash_put(troupe_actor_t *cell, trp_message_t *message)
     /* It comes back as a plain message: its timer has fired, its ask was answered. */
     message->flags &= (uint8_t)~TRP_MESSAGE_TIMER;
     message->target = cell->id;
-    message->next = NULL;
-    if (extra->stash_head == NULL) {
+    message->next = nullptr;
+    if (extra->stash_head == nullptr) {
         extra->stash_head = message;
     } else {
         extra->stash_tail->next = message;
@@ -37,8 +37,8 @@ void trp_stash_put(troupe_actor_t *cell, trp_message_t *message)
 trp_message_t *trp_stash_pop(troupe_actor_t *cell)
 {
     trp_extra_t *extra = cell->extra;
-    if (extra == NULL || extra->stash_head == NULL) {
-        return NULL;
+    if (extra == nullptr || extra->stash_head == nullptr) {
+        return nullptr;
     }
     trp_message_t *message = extra->stash_head;
     extra->stash_head = message->next;
@@ -50,11 +50,11 @@ trp_message_t *trp_stash_pop(troupe_actor_t *cell)
 void trp_stash_unstash(trp_dispatcher_t *d, troupe_actor_t *cell)
 {
     trp_extra_t *extra = cell->extra;
-    if (extra == NULL || extra->stash_head == NULL) {
+    if (extra == nullptr || extra->stash_head == nullptr) {
         return;
     }
     trp_message_t *first = extra->stash_head;
-    extra->stash_head = NULL;
+    extra->stash_head = nullptr;
     extra->bounds.stash_len = 0;
     extra->stash_size = 0;
     extra->bounds.stashed_frames = 0;
@@ -69,14 +69,14 @@ troupe_err_t troupe_stash(troupe_actor_t *self)
         return trp_here_error(self);
     }
     trp_dispatcher_t *d = self->dispatcher;
-    if (d->message == NULL) {
+    if (d->message == nullptr) {
         return TROUPE_EAGAIN;
     }
     if (d->fate != TRP_FATE_FREE) {
         return TROUPE_EBUSY;
     }
     trp_extra_t *extra = trp_extra_get(self);
-    if (extra == NULL) {
+    if (extra == nullptr) {
         return TROUPE_ENOMEM;
     }
     bool is_bounded = (self->flags & TRP_CELL_BOUNDED) != 0;

@@ -42,8 +42,8 @@ static trp_actor_timer_t *timer_of(trp_table_entry_t *entry)
 
 static trp_actor_timer_t *timer_find(const troupe_actor_t *cell, uint64_t key)
 {
-    if (cell->extra == NULL) {
-        return NULL;
+    if (cell->extra == nullptr) {
+        return nullptr;
     }
     return timer_of(trp_table_find(&cell->extra->timers, &key, sizeof(key)));
 }
@@ -61,8 +61,8 @@ static void timer_end(trp_dispatcher_t *d, trp_actor_timer_t *timer)
 static trp_message_t *firing_new(trp_dispatcher_t *d, const trp_actor_timer_t *timer)
 {
     trp_message_t *message = trp_message_take(&d->pool, FIRING_WORDS, timer->size, false);
-    if (message == NULL) {
-        return NULL;
+    if (message == nullptr) {
+        return nullptr;
     }
     message->flags |= TRP_MESSAGE_TIMER;
     message->target = timer->cell->id;
@@ -73,7 +73,7 @@ static trp_message_t *firing_new(trp_dispatcher_t *d, const trp_actor_timer_t *t
     if (timer->size > 0) {
         memcpy(trp_message_payload(message), timer->body, timer->size);
     }
-    if (timer->object != NULL) {
+    if (timer->object != nullptr) {
         message->flags |= TRP_MESSAGE_SHARED;
         message->size = trp_body_weight(trp_body_ref(timer->object));
     }
@@ -110,8 +110,8 @@ static void timer_fired(trp_dispatcher_t *d, trp_alarm_t *alarm)
         trp_alarm_set(d, alarm, d->now + TIMER_PAUSE_POLL_NS);
         return;
     }
-    trp_message_t *message = timer->is_queued || timer_is_stopped(d, timer) ? NULL : firing_new(d, timer);
-    if (message != NULL) {
+    trp_message_t *message = timer->is_queued || timer_is_stopped(d, timer) ? nullptr : firing_new(d, timer);
+    if (message != nullptr) {
         timer->is_queued = true;
         trp_balance_enter(d, TRP_USER, TRP_MADE);
         /* Bypasses the bounds: dropping a firing would silence the timer for good. */
@@ -130,7 +130,7 @@ static void timer_fired(trp_dispatcher_t *d, trp_alarm_t *alarm)
 troupe_err_t trp_timer_take(trp_dispatcher_t *d, troupe_actor_t *cell, trp_message_t *message)
 {
     trp_actor_timer_t *timer = timer_find(cell, trp_message_extension(message)[0]);
-    if (timer == NULL || timer->turn != trp_message_extension(message)[1]) {
+    if (timer == nullptr || timer->turn != trp_message_extension(message)[1]) {
         trp_balance_drop(d, TRP_USER, TROUPE_DROP_TIMER_CANCELLED);
         return TROUPE_OK;
     }
@@ -153,7 +153,7 @@ troupe_err_t trp_timer_take(trp_dispatcher_t *d, troupe_actor_t *cell, trp_messa
 
 bool trp_cell_has_timers(const troupe_actor_t *cell)
 {
-    return cell->extra != NULL && trp_table_len(&cell->extra->timers) > 0;
+    return cell->extra != nullptr && trp_table_len(&cell->extra->timers) > 0;
 }
 
 /* ---- starting and cancelling ----------------------------------------------------------------- */
@@ -181,14 +181,14 @@ static troupe_err_t timer_enter(trp_dispatcher_t *d, trp_extra_t *extra, trp_act
 static troupe_err_t timer_start(troupe_actor_t *self, trp_actor_timer_t spec, const void *body)
 {
     trp_dispatcher_t *d = self->dispatcher;
-    const trp_caller_t caller = {"troupe_timer_*", NULL};
+    const trp_caller_t caller = {"troupe_timer_*", nullptr};
     if (trp_types_means_object(d->types, spec.type, spec.size)) {
         spec.size = TROUPE_SIZE_OBJECT;
     }
     troupe_err_t err = timer_check(self, spec.type, spec.size);
-    TRP_REFUSE_IF(caller, err == TROUPE_OK && body == NULL && spec.size > 0, "body is NULL");
+    TRP_REFUSE_IF(caller, err == TROUPE_OK && body == nullptr && spec.size > 0, "body is NULL");
     if (err == TROUPE_OK && spec.size == TROUPE_SIZE_OBJECT) {
-        err = trp_object_copy(d->runtime, spec.type, body, trp_view_make(NULL, 0), &spec.object);
+        err = trp_object_copy(d->runtime, spec.type, body, trp_view_make(nullptr, 0), &spec.object);
     }
     if (err != TROUPE_OK) {
         return trp_refusal_of_body(caller, err, spec.type, body, spec.size);
@@ -199,7 +199,7 @@ static troupe_err_t timer_start(troupe_actor_t *self, trp_actor_timer_t spec, co
     }
     trp_extra_t *extra = trp_extra_get(self);
     trp_actor_timer_t *timer = trp_alloc(sizeof(*timer) + spec.size);
-    if (extra == NULL || timer == NULL) {
+    if (extra == nullptr || timer == nullptr) {
         trp_body_unref(spec.object);
         trp_free(timer);
         return TROUPE_ENOMEM;
@@ -208,7 +208,7 @@ static troupe_err_t timer_start(troupe_actor_t *self, trp_actor_timer_t spec, co
     *timer = spec;
     timer->cell = self;
     timer->turn = ++extra->timer_turn;
-    timer->is_ticker = spec.period_ns != 0 || (d->message != NULL && (d->message->flags & TRP_MESSAGE_TIMER) != 0);
+    timer->is_ticker = spec.period_ns != 0 || (d->message != nullptr && (d->message->flags & TRP_MESSAGE_TIMER) != 0);
     timer->alarm.fn = timer_fired;
     if (spec.size > 0) {
         memcpy(timer->body, body, spec.size);
@@ -263,7 +263,7 @@ bool troupe_timer_cancel(troupe_actor_t *self, uint64_t key)
         return false;
     }
     trp_actor_timer_t *timer = timer_find(self, key);
-    if (timer == NULL) {
+    if (timer == nullptr) {
         return false;
     }
     timer_end(self->dispatcher, timer);
@@ -275,7 +275,7 @@ bool troupe_timer_is_active(const troupe_actor_t *self, uint64_t key)
     if (!trp_is_here(self)) {
         return false;
     }
-    return timer_find(self, key) != NULL;
+    return timer_find(self, key) != nullptr;
 }
 
 trp_timers_summary_t trp_timers_summarize(const troupe_actor_t *cell, uint64_t period_limit_ns)
@@ -305,7 +305,7 @@ void troupe_timer_cancel_all(troupe_actor_t *self)
     if (!trp_is_here(self)) {
         return;
     }
-    if (self->extra != NULL) {
+    if (self->extra != nullptr) {
         keyed_cancel_all(self->dispatcher, self->extra);
     }
 }
@@ -313,7 +313,7 @@ void troupe_timer_cancel_all(troupe_actor_t *self)
 void trp_timers_cancel_all(trp_dispatcher_t *d, troupe_actor_t *cell)
 {
     trp_extra_t *extra = cell->extra;
-    if (extra == NULL) {
+    if (extra == nullptr) {
         return;
     }
     keyed_cancel_all(d, extra);
@@ -332,7 +332,7 @@ uint64_t troupe_wall_ms(void)
 static void idle_fired(trp_dispatcher_t *d, trp_alarm_t *alarm)
 {
     trp_extra_t *extra = TRP_CONTAINER_OF(alarm, trp_extra_t, idle);
-    if (extra->cell->head != NULL) { /* Mail waits: the actor is busy or held, not idle. */
+    if (extra->cell->head != nullptr) { /* Mail waits: the actor is busy or held, not idle. */
         trp_alarm_set(d, alarm, trp_clock_add(d->now, extra->idle_timeout_ns));
         return;
     }
@@ -365,7 +365,7 @@ troupe_err_t troupe_receive_timeout(troupe_actor_t *self, uint64_t timeout_ms)
     }
     trp_dispatcher_t *d = self->dispatcher;
     trp_extra_t *extra = trp_extra_get(self);
-    if (extra == NULL) {
+    if (extra == nullptr) {
         return TROUPE_ENOMEM;
     }
     trp_alarm_cancel(d, &extra->idle);

@@ -21,7 +21,7 @@
 /* The channels that a dispatcher polls: a bit for each channel set. A producer sets its bit if it finds it clear, and the
  * consumer clears the bit of a channel that stays empty. So a steady flow only reads these words. */
 typedef struct trp_active_channels {
-    TRP_ALIGNED(TRP_CACHE_LINE) _Atomic uint64_t words[(TRP_CHANNEL_SETS_MAX + 63) / 64];
+    alignas(TRP_CACHE_LINE) _Atomic uint64_t words[(TRP_CHANNEL_SETS_MAX + 63) / 64];
 } trp_active_channels_t;
 
 #define TRP_TASK_WORDS 2u /* Extension words: fn and abandon. */

@@ -34,7 +34,7 @@ troupe_err_t trp_early_mail_init(trp_dispatcher_t *d)
 {
     trp_dispatcher_core_t *core = trp_core(d);
     core->early_mail = trp_calloc(1, sizeof(*core->early_mail));
-    if (core->early_mail == NULL) {
+    if (core->early_mail == nullptr) {
         return TROUPE_ENOMEM;
     }
     trp_table_init(&core->early_mail->queues, trp_random_next(&d->random), TRP_EARLY_MAIL_LEN_MAX);
@@ -57,7 +57,7 @@ static trp_message_t *queue_end(trp_early_mail_t *early_mail, early_mail_queue_t
 {
     early_mail_source_t *source = queue->source;
     trp_message_t *first = queue->first;
-    for (const trp_message_t *at = first; at != NULL; at = at->next) {
+    for (const trp_message_t *at = first; at != nullptr; at = at->next) {
         early_mail->messages--;
         source->messages--;
         source->size -= at->size;
@@ -74,12 +74,12 @@ static trp_message_t *queue_end(trp_early_mail_t *early_mail, early_mail_queue_t
 void trp_early_mail_fini(trp_dispatcher_t *d)
 {
     trp_dispatcher_core_t *core = trp_core(d);
-    if (core->early_mail == NULL) {
+    if (core->early_mail == nullptr) {
         return;
     }
     TRP_TABLE_FOREACH (entry, &core->early_mail->queues) {
         trp_message_t *message = queue_end(core->early_mail, queue_of(entry));
-        while (message != NULL) {
+        while (message != nullptr) {
             trp_message_t *next = message->next;
             trp_leftover_free(d, message);
             message = next;
@@ -88,7 +88,7 @@ void trp_early_mail_fini(trp_dispatcher_t *d)
     trp_table_fini(&core->early_mail->queues);
     trp_table_fini(&core->early_mail->sources);
     trp_free(core->early_mail);
-    core->early_mail = NULL;
+    core->early_mail = nullptr;
 }
 
 /* ---- adding ---------------------------------------------------------------------------------- */
@@ -106,17 +106,17 @@ static uint64_t early_mail_node(trp_dispatcher_t *d, trp_message_t *message)
 static early_mail_source_t *source_get(trp_early_mail_t *early_mail, uint64_t node)
 {
     early_mail_source_t *source = source_of(trp_table_find(&early_mail->sources, &node, sizeof(node)));
-    if (source != NULL) {
+    if (source != nullptr) {
         return source;
     }
     source = trp_calloc(1, sizeof(*source));
-    if (source == NULL) {
-        return NULL;
+    if (source == nullptr) {
+        return nullptr;
     }
     source->node = node;
     if (trp_table_add(&early_mail->sources, &source->entry, &source->node, sizeof(source->node)) != TROUPE_OK) {
         trp_free(source);
-        return NULL;
+        return nullptr;
     }
     return source;
 }
@@ -126,18 +126,18 @@ static early_mail_queue_t *queue_get(trp_early_mail_t *early_mail, early_mail_so
 {
     const early_mail_key_t key = {id, source->node};
     early_mail_queue_t *queue = queue_of(trp_table_find(&early_mail->queues, &key, sizeof(key)));
-    if (queue != NULL) {
+    if (queue != nullptr) {
         return queue;
     }
     queue = trp_calloc(1, sizeof(*queue));
-    if (queue == NULL) {
-        return NULL;
+    if (queue == nullptr) {
+        return nullptr;
     }
     queue->key = key;
     queue->source = source;
     if (trp_table_add(&early_mail->queues, &queue->entry, &queue->key, sizeof(queue->key)) != TROUPE_OK) {
         trp_free(queue);
-        return NULL;
+        return nullptr;
     }
     return queue;
 }
@@ -153,12 +153,12 @@ static early_mail_queue_t *early_mail_admit(trp_dispatcher_t *d, trp_message_t *
 {
     trp_early_mail_t *early_mail = trp_core(d)->early_mail;
     early_mail_source_t *source = source_get(early_mail, early_mail_node(d, message));
-    if (source == NULL) {
-        return NULL;
+    if (source == nullptr) {
+        return nullptr;
     }
     early_mail_queue_t *queue =
-        source_has_space(early_mail, source) ? queue_get(early_mail, source, message->target) : NULL;
-    if (queue == NULL && source->messages == 0) {
+        source_has_space(early_mail, source) ? queue_get(early_mail, source, message->target) : nullptr;
+    if (queue == nullptr && source->messages == 0) {
         trp_table_remove(&early_mail->sources, &source->entry);
         trp_free(source);
     }
@@ -168,12 +168,12 @@ static early_mail_queue_t *early_mail_admit(trp_dispatcher_t *d, trp_message_t *
 void trp_early_mail_add(trp_dispatcher_t *d, trp_message_t *message)
 {
     early_mail_queue_t *queue = early_mail_admit(d, message);
-    if (queue == NULL) {
+    if (queue == nullptr) {
         trp_drop(d, message, TROUPE_DROP_MAILBOX_FULL);
         return;
     }
-    message->next = NULL;
-    if (queue->first == NULL) {
+    message->next = nullptr;
+    if (queue->first == nullptr) {
         queue->first = message;
     } else {
         queue->last->next = message;
@@ -190,11 +190,11 @@ void trp_early_mail_add(trp_dispatcher_t *d, trp_message_t *message)
  * are consistent. */
 static trp_message_t *early_mail_take(trp_early_mail_t *early_mail, uint64_t id)
 {
-    trp_message_t *all = NULL;
+    trp_message_t *all = nullptr;
     TRP_TABLE_FOREACH (entry, &early_mail->sources) {
         const early_mail_key_t key = {id, source_of(entry)->node};
         early_mail_queue_t *queue = queue_of(trp_table_find(&early_mail->queues, &key, sizeof(key)));
-        if (queue != NULL) {
+        if (queue != nullptr) {
             trp_message_t *last = queue->last;
             trp_message_t *first = queue_end(early_mail, queue);
             last->next = all;
@@ -207,7 +207,7 @@ static trp_message_t *early_mail_take(trp_early_mail_t *early_mail, uint64_t id)
 void trp_early_mail_claim(trp_dispatcher_t *d, uint64_t id)
 {
     trp_message_t *message = early_mail_take(trp_core(d)->early_mail, id);
-    while (message != NULL) {
+    while (message != nullptr) {
         trp_message_t *next = message->next;
         trp_deliver(d, message);
         message = next;
@@ -217,7 +217,7 @@ void trp_early_mail_claim(trp_dispatcher_t *d, uint64_t id)
 void trp_early_mail_count(const trp_dispatcher_t *d, uint64_t *user, uint64_t *system)
 {
     TRP_TABLE_FOREACH (entry, &trp_core(d)->early_mail->queues) {
-        for (trp_message_t *at = queue_of(entry)->first; at != NULL; at = at->next) {
+        for (trp_message_t *at = queue_of(entry)->first; at != nullptr; at = at->next) {
             *((at->flags & TRP_MESSAGE_SYSTEM) != 0 ? system : user) += 1;
         }
     }

@@ -18,7 +18,7 @@ static trp_message_t *next_load(trp_message_t *message)
 
 troupe_err_t trp_injector_init(trp_injector_t *injector)
 {
-    injector->stub.next = NULL;
+    injector->stub.next = nullptr;
     injector->head = &injector->stub;
     atomic_init(&injector->tail, &injector->stub);
     atomic_init(&injector->load, 0);
@@ -40,7 +40,7 @@ static uint32_t injector_load_of(const trp_message_t *message)
 
 static void injector_link(trp_injector_t *injector, trp_message_t *message)
 {
-    next_store(message, NULL);
+    next_store(message, nullptr);
     /* Acquire and release: the predecessor's contents are there before its `next` is set. */
     trp_message_t *before = atomic_exchange_explicit(&injector->tail, message, memory_order_acq_rel);
     next_store(before, message);
@@ -73,21 +73,21 @@ trp_message_t *trp_injector_pop(trp_injector_t *injector)
     trp_message_t *head = injector->head;
     trp_message_t *next = next_load(head);
     if (head == &injector->stub) {
-        if (next == NULL) {
-            return NULL;
+        if (next == nullptr) {
+            return nullptr;
         }
         injector->head = next;
         head = next;
         next = next_load(head);
     }
-    if (next == NULL) {
+    if (next == nullptr) {
         if (head != atomic_load_explicit(&injector->tail, memory_order_acquire)) {
-            return NULL; /* A producer is between its exchange and its link. */
+            return nullptr; /* A producer is between its exchange and its link. */
         }
         injector_link(injector, &injector->stub);
         next = next_load(head);
-        if (next == NULL) {
-            return NULL;
+        if (next == nullptr) {
+            return nullptr;
         }
     }
     injector->head = next;

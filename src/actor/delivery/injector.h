@@ -29,11 +29,10 @@
 #define TRP_INJECTOR_ROUTES 128u /* One for each dispatcher. */
 
 typedef struct trp_injector {
-    TRP_ALIGNED(TRP_CACHE_LINE)
-    trp_message_t *_Atomic tail; /* Producers swap themselves in here. */
+    alignas(TRP_CACHE_LINE) trp_message_t *_Atomic tail; /* Producers swap themselves in here. */
     _Atomic uint32_t load;
     _Atomic uint64_t blocked[TRP_INJECTOR_ROUTES / 64u]; /* One bit per route. The owner writes. */
-    TRP_ALIGNED(TRP_CACHE_LINE) trp_message_t *head;     /* Private to the owner. */
+    alignas(TRP_CACHE_LINE) trp_message_t *head;         /* Private to the owner. */
     trp_message_t stub;
     trp_space_wait_t space; /* Where ports wait. */
 } trp_injector_t;

@@ -82,19 +82,19 @@ static void index_skip(trp_mail_index_t *index, uint64_t head)
 
 void trp_mail_index_drop(troupe_actor_t *cell)
 {
-    trp_mail_index_t *index = cell->extra != NULL ? cell->extra->index : NULL;
-    if (index == NULL) {
+    trp_mail_index_t *index = cell->extra != nullptr ? cell->extra->index : nullptr;
+    if (index == nullptr) {
         return;
     }
     index_skip(index, index->end);
-    for (trp_message_t *at = cell->head; at != NULL && index->map.len > 0; at = at->next) {
+    for (trp_message_t *at = cell->head; at != nullptr && index->map.len > 0; at = at->next) {
         index_remove(index, (uintptr_t)at);
     }
     TRP_ASSERT(index->map.len == 0);
     trp_hash_table_fini(&index->map);
     trp_alarm_cancel(cell->dispatcher, &index->idle);
     trp_free(index);
-    cell->extra->index = NULL;
+    cell->extra->index = nullptr;
 }
 
 /* An unused index goes once most of its messages have gone, so that rare searches do not build it again each time. */
@@ -102,7 +102,7 @@ static void index_on_idle(trp_dispatcher_t *d, trp_alarm_t *alarm)
 {
     trp_mail_index_t *index = TRP_CONTAINER_OF(alarm, trp_mail_index_t, idle);
     const trp_letter_queue_t *queue = index->cell->extra->queue;
-    if (queue != NULL) {
+    if (queue != nullptr) {
         index_skip(index, trp_letter_queue_head(queue) - queue->skew);
     }
     if (index->is_used || index->map.len > index->map.mask / 8) {
@@ -116,11 +116,12 @@ static void index_on_idle(trp_dispatcher_t *d, trp_alarm_t *alarm)
 trp_mail_index_t *trp_mail_index_get(troupe_actor_t *cell, uint32_t len_min)
 {
     trp_extra_t *extra = cell->extra;
-    const uint32_t queued = extra != NULL && extra->queue != NULL ? trp_letter_queue_backlog(extra->queue).len : 0;
-    if (cell->mail_len + queued < len_min || (extra = trp_extra_get(cell)) == NULL) {
-        return NULL;
+    const uint32_t queued =
+        extra != nullptr && extra->queue != nullptr ? trp_letter_queue_backlog(extra->queue).len : 0;
+    if (cell->mail_len + queued < len_min || (extra = trp_extra_get(cell)) == nullptr) {
+        return nullptr;
     }
-    if (extra->index == NULL && (extra->index = trp_alloc(sizeof(trp_mail_index_t))) != NULL) {
+    if (extra->index == nullptr && (extra->index = trp_alloc(sizeof(trp_mail_index_t))) != nullptr) {
         *extra->index = (trp_mail_index_t){.cell = cell, .idle.fn = index_on_idle, .is_used = true};
         index_on_idle(cell->dispatcher, &extra->index->idle);
     }
@@ -158,23 +159,23 @@ TRP_NOINLINE void trp_mail_index_left(troupe_actor_t *cell, trp_message_t *befor
     if (extra->searched == message) {
         extra->searched = before;
     }
-    if (index != NULL && index->last != NULL) {
+    if (index != nullptr && index->last != nullptr) {
         if (index->last == message) {
             index->last = before;
         }
         index_remove(index, (uintptr_t)message);
         trp_mail_index_entry_t *next = trp_mail_index_find(index, (uintptr_t)message->next);
-        if (next != NULL) {
+        if (next != nullptr) {
             next->before = before;
         }
-    } else if (extra->searched == NULL) {
+    } else if (extra->searched == nullptr) {
         cell->flags &= ~(uint32_t)TRP_CELL_INDEXED;
     }
 }
 
 trp_message_t *trp_mailbox_unlink(troupe_actor_t *cell, trp_message_t *before)
 {
-    trp_message_t **link = before == NULL ? &cell->head : &before->next;
+    trp_message_t **link = before == nullptr ? &cell->head : &before->next;
     trp_message_t *message = *link;
     *link = message->next;
     if (cell->tail == message) {
@@ -201,28 +202,29 @@ trp_message_t *trp_mail_index_remove_letter(troupe_actor_t *cell, uint64_t posit
 static trp_message_t *index_search_mailbox(troupe_actor_t *cell, trp_message_match_fn matches, const void *context,
                                            uint32_t len_max)
 {
-    for (trp_message_t *before = NULL, *at = cell->head; at != NULL && len_max-- > 0; before = at, at = at->next) {
+    for (trp_message_t *before = nullptr, *at = cell->head; at != nullptr && len_max-- > 0;
+         before = at, at = at->next) {
         if (matches(at, context)) {
             return trp_mailbox_unlink(cell, before);
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 trp_message_t *trp_mailbox_take_oldest(troupe_actor_t *cell, trp_message_match_fn matches, const void *context,
                                        uint32_t len_max)
 {
-    trp_letter_queue_t *queue = cell->extra != NULL ? cell->extra->queue : NULL;
-    trp_message_t *found = NULL;
-    if (queue != NULL && trp_letter_queue_head(queue) != queue->tail) {
-        for (uint64_t at = trp_letter_queue_lock(queue); found == NULL && at < queue->tail && len_max > 0;
+    trp_letter_queue_t *queue = cell->extra != nullptr ? cell->extra->queue : nullptr;
+    trp_message_t *found = nullptr;
+    if (queue != nullptr && trp_letter_queue_head(queue) != queue->tail) {
+        for (uint64_t at = trp_letter_queue_lock(queue); found == nullptr && at < queue->tail && len_max > 0;
              at++, len_max--) {
             trp_message_t *message = trp_letter_queue_at(queue, at)->message;
-            found = message != NULL && matches(message, context) ? trp_mail_index_remove_letter(cell, at) : NULL;
+            found = message != nullptr && matches(message, context) ? trp_mail_index_remove_letter(cell, at) : nullptr;
         }
         pthread_mutex_unlock(&queue->mutex);
     }
-    return found != NULL ? found : index_search_mailbox(cell, matches, context, len_max);
+    return found != nullptr ? found : index_search_mailbox(cell, matches, context, len_max);
 }
 
 /* ---- replacing ------------------------------------------------------------------------------- */

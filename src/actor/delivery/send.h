@@ -23,7 +23,7 @@ void trp_send_note_entity_answer(troupe_actor_t *self, troupe_ref_t asker);
 /* Call this for each message of the running actor that may be an answer. `self` may be NULL. */
 static inline void trp_send_note_answer(troupe_actor_t *self, troupe_ref_t to)
 {
-    if (trp_id_is_ask(to.id) && self != NULL && trp_cell_is_entity(self)) {
+    if (trp_id_is_ask(to.id) && self != nullptr && trp_cell_is_entity(self)) {
         trp_send_note_entity_answer(self, to);
     }
 }

@@ -23,7 +23,7 @@ static bool entry_is_free(uint64_t entry)
 
 static void children_free(const trp_children_t *children, trp_cell_slab_t *cells)
 {
-    if (children->ids != NULL) {
+    if (children->ids != nullptr) {
         trp_cell_slab_put(cells, children->ids, children->capacity * ENTRY_SIZE);
     }
 }
@@ -55,7 +55,7 @@ static troupe_err_t children_grow(trp_children_t *children, trp_cell_slab_t *cel
     }
 
     uint64_t *ids = trp_cell_slab_take(cells, capacity * ENTRY_SIZE);
-    if (ids == NULL) {
+    if (ids == nullptr) {
         return TROUPE_ENOMEM;
     }
     uint8_t *marks = (uint8_t *)(ids + capacity);
@@ -168,7 +168,7 @@ uint64_t trp_children_next_match(const trp_children_t *children, const trp_name_
 
 void trp_children_tell(trp_dispatcher_t *d, troupe_actor_t *cell, trp_system_kind_t kind, const void *body, size_t size)
 {
-    if (cell->extra == NULL) {
+    if (cell->extra == nullptr) {
         return;
     }
     uint32_t index = 0;

@@ -9,21 +9,21 @@
 
 troupe_actor_t *trp_cell_next(trp_dispatcher_t *d, uint32_t *slot)
 {
-    const trp_slot_t *entry = NULL;
-    while ((entry = trp_slot_table_entry(&d->slots, ++*slot)) != NULL && entry->actor == NULL) {
+    const trp_slot_t *entry = nullptr;
+    while ((entry = trp_slot_table_entry(&d->slots, ++*slot)) != nullptr && entry->actor == nullptr) {
     }
     const trp_slot_t *ahead = trp_slot_table_entry(&d->slots, *slot + CELL_PREFETCH_SLOTS);
-    if (ahead != NULL && ahead->actor != NULL) {
+    if (ahead != nullptr && ahead->actor != nullptr) {
         __builtin_prefetch(ahead->actor);
         __builtin_prefetch(&ahead->actor->behavior);
     }
-    return entry != NULL ? entry->actor : NULL;
+    return entry != nullptr ? entry->actor : nullptr;
 }
 
 size_t trp_cell_size(const troupe_actor_t *cell, size_t *ret_stash_size)
 {
-    *ret_stash_size = cell->extra != NULL ? cell->extra->stash_size : 0;
-    return cell->cell_size + (cell->extra != NULL ? sizeof(*cell->extra) : 0);
+    *ret_stash_size = cell->extra != nullptr ? cell->extra->stash_size : 0;
+    return cell->cell_size + (cell->extra != nullptr ? sizeof(*cell->extra) : 0);
 }
 
 void trp_cell_count_taken(troupe_actor_t *cell)
@@ -33,32 +33,33 @@ void trp_cell_count_taken(troupe_actor_t *cell)
 
 uint32_t trp_cell_children(const troupe_actor_t *cell)
 {
-    return cell->extra != NULL ? cell->extra->children.alive : 0;
+    return cell->extra != nullptr ? cell->extra->children.alive : 0;
 }
 
 bool trp_cell_awaits_result(const troupe_actor_t *cell)
 {
-    return trp_cell_has_asks(cell) || (cell->extra != NULL && cell->extra->offloads > 0);
+    return trp_cell_has_asks(cell) || (cell->extra != nullptr && cell->extra->offloads > 0);
 }
 
 bool trp_cell_has_asks(const troupe_actor_t *cell)
 {
-    return cell->extra != NULL && !trp_list_is_empty(&cell->extra->asks);
+    return cell->extra != nullptr && !trp_list_is_empty(&cell->extra->asks);
 }
 
 bool trp_cell_owns_name(const troupe_actor_t *cell)
 {
-    return (cell->flags & TRP_CELL_NAMED) != 0 || (cell->name != NULL && cell->name->id == cell->id);
+    return (cell->flags & TRP_CELL_NAMED) != 0 || (cell->name != nullptr && cell->name->id == cell->id);
 }
 
 bool trp_cell_has_mail(const troupe_actor_t *cell)
 {
-    return cell->head != NULL || cell->urgent != NULL || (cell->extra != NULL && cell->extra->bounds.stash_len > 0);
+    return cell->head != nullptr || cell->urgent != nullptr ||
+           (cell->extra != nullptr && cell->extra->bounds.stash_len > 0);
 }
 
 bool trp_cell_is_idle(const troupe_actor_t *cell)
 {
-    const bool has_offloads = cell->extra != NULL && cell->extra->offloads > 0;
+    const bool has_offloads = cell->extra != nullptr && cell->extra->offloads > 0;
     return !trp_cell_has_mail(cell) && !trp_cell_has_asks(cell) && !has_offloads &&
            (cell->flags & (TRP_CELL_BLOCKED & ~(TRP_CELL_PARKED | TRP_CELL_PAUSED))) == 0;
 }

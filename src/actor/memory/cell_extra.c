@@ -7,10 +7,10 @@
 
 TRP_NOINLINE trp_extra_t *trp_extra_get(troupe_actor_t *cell)
 {
-    if (cell->extra == NULL) {
+    if (cell->extra == nullptr) {
         trp_extra_t *extra = trp_cell_slab_take(&trp_core(cell->dispatcher)->cells, sizeof(*extra));
-        if (extra == NULL) {
-            return NULL;
+        if (extra == nullptr) {
+            return nullptr;
         }
         memset(extra, 0, sizeof(*extra));
         extra->cell = cell;

@@ -17,7 +17,7 @@ void trp_cell_slab_init(trp_cell_slab_t *cells)
 
 void trp_cell_slab_fini(trp_cell_slab_t *cells)
 {
-    while (cells->slabs != NULL) {
+    while (cells->slabs != nullptr) {
         void *slab = cells->slabs;
         cells->slabs = *(void **)slab;
         trp_free(slab);
@@ -32,7 +32,7 @@ static size_t cell_lines(size_t size)
 static bool cell_slab_grow(trp_cell_slab_t *cells)
 {
     char *slab = trp_alloc_large(cells->slab_size);
-    if (slab == NULL) {
+    if (slab == nullptr) {
         return false;
     }
     *(void **)(void *)slab = cells->slabs;
@@ -52,17 +52,17 @@ void *trp_cell_slab_take(trp_cell_slab_t *cells, size_t size)
         return trp_alloc_aligned(TRP_CACHE_LINE, lines * TRP_CACHE_LINE);
     }
     void *block = cells->free[lines];
-    if (block != NULL) {
+    if (block != nullptr) {
         char *next = *(void **)block;
         cells->free[lines] = next;
-        for (size_t i = 0; next != NULL && i < lines; i++) { /* Spawns come in runs. */
+        for (size_t i = 0; next != nullptr && i < lines; i++) { /* Spawns come in runs. */
             trp_prefetch_write(next + i * TRP_CACHE_LINE);
         }
         return block;
     }
     /* The rest of the old slab is wasted, but it is less than one cell. */
     if (cells->cut_size < lines * TRP_CACHE_LINE && !cell_slab_grow(cells)) {
-        return NULL;
+        return nullptr;
     }
     block = cells->cut;
     cells->cut += lines * TRP_CACHE_LINE;
@@ -73,7 +73,7 @@ void *trp_cell_slab_take(trp_cell_slab_t *cells, size_t size)
 void trp_cell_slab_put(trp_cell_slab_t *cells, void *block, size_t size)
 {
     size_t lines = cell_lines(size);
-    TRP_ASSERT(block != NULL && lines > 0);
+    TRP_ASSERT(block != nullptr && lines > 0);
     if (lines >= TRP_CELL_CLASSES) {
         trp_free(block);
         return;

@@ -69,7 +69,7 @@ static void heap_set_idle(trp_heap_t *heap, heap_slab_t *slab, uint64_t idle)
 static void heap_free_region(trp_heap_t *heap, heap_region_t *region)
 {
     for (uint32_t i = 0; i < region->len; i++) {
-        (void)trp_map_remove(&heap->slabs, (uintptr_t)region->slabs[i].bytes, NULL);
+        (void)trp_map_remove(&heap->slabs, (uintptr_t)region->slabs[i].bytes, nullptr);
         trp_list_unlink(&region->slabs[i].link);
     }
     trp_list_remove(&region->link);
@@ -84,12 +84,12 @@ static bool heap_grow(trp_heap_t *heap)
     const uint32_t len = heap->slabs.len < HEAP_REGION_SLABS / 2 ? 1 : HEAP_REGION_SLABS;
     const size_t size = len * TRP_SLAB_SIZE;
     heap_region_t *region = trp_calloc(1, sizeof(*region) + len * sizeof(heap_slab_t));
-    if (region == NULL) {
+    if (region == nullptr) {
         return false;
     }
     trp_list_push_front(&heap->regions, &region->link);
     region->bytes = len == 1 ? trp_alloc_aligned(size, size) : trp_alloc_large(size);
-    for (; region->bytes != NULL && region->len < len; region->len++) {
+    for (; region->bytes != nullptr && region->len < len; region->len++) {
         heap_slab_t *slab = &region->slabs[region->len];
         slab->region = region;
         slab->bytes = region->bytes + region->len * TRP_SLAB_SIZE;
@@ -128,7 +128,7 @@ void trp_heap_fini(trp_heap_t *heap)
     TRP_LIST_FOREACH_SAFE (link, &heap->regions) {
         heap_free_region(heap, TRP_CONTAINER_OF(link, heap_region_t, link));
     }
-    for (trp_large_t *large = NULL; (large = trp_heap_evict_large(heap)) != NULL;) {
+    for (trp_large_t *large = nullptr; (large = trp_heap_evict_large(heap)) != nullptr;) {
         trp_heap_free_large(heap, large);
     }
     TRP_LIST_FOREACH_SAFE (link, &heap->shared.lent) {
@@ -184,7 +184,7 @@ void trp_heap_put(trp_heap_t *heap, uint32_t class_index, void *const *blocks, u
     for (uint32_t i = 0; i < len;) {
         const uintptr_t base = (uintptr_t)blocks[i] & ~(TRP_SLAB_SIZE - 1);
         const uint64_t *found = trp_map_find(&heap->slabs, base);
-        TRP_ASSERT(found != NULL);
+        TRP_ASSERT(found != nullptr);
         /* NOLINTNEXTLINE(performance-no-int-to-ptr) */
         heap_slab_t *slab = (heap_slab_t *)(uintptr_t)*found;
         uint64_t idle = slab->idle;
@@ -207,7 +207,7 @@ void trp_heap_put(trp_heap_t *heap, uint32_t class_index, void *const *blocks, u
 size_t trp_heap_release_pages(trp_heap_t *heap)
 {
     trp_list_link_t *oldest = trp_list_last(&heap->idle_slabs);
-    if (oldest == NULL) {
+    if (oldest == nullptr) {
         return 0;
     }
     heap_slab_t *slab = TRP_CONTAINER_OF(oldest, heap_slab_t, idle_link);
@@ -263,7 +263,7 @@ trp_large_t *trp_heap_take_large(trp_heap_t *heap, size_t size)
             break;
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 trp_shared_block_t *trp_heap_take_shared(trp_heap_t *heap, size_t size, const trp_readers_t *readers)
@@ -276,7 +276,7 @@ trp_shared_block_t *trp_heap_take_shared(trp_heap_t *heap, size_t size, const tr
             return block;
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 void trp_heap_put_large(trp_heap_t *heap, trp_large_t *large)
@@ -289,13 +289,13 @@ void trp_heap_put_large(trp_heap_t *heap, trp_large_t *large)
 trp_large_t *trp_heap_evict_large(trp_heap_t *heap)
 {
     trp_list_link_t *oldest = trp_list_last(&heap->cache);
-    return oldest != NULL ? heap_uncache(heap, oldest) : trp_heap_evict_shared(heap);
+    return oldest != nullptr ? heap_uncache(heap, oldest) : trp_heap_evict_shared(heap);
 }
 
 trp_large_t *trp_heap_evict_shared(trp_heap_t *heap)
 {
     trp_list_link_t *oldest = trp_list_last(&heap->shared.cache);
-    return oldest != NULL ? heap_uncache(heap, oldest) : NULL;
+    return oldest != nullptr ? heap_uncache(heap, oldest) : nullptr;
 }
 
 void trp_heap_free_large(trp_heap_t *heap, trp_large_t *large)

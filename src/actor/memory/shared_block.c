@@ -103,7 +103,7 @@ void trp_depot_reclaim_lent(trp_depot_t *depot)
     trp_list_append(&lent, &depot->heap.shared.lent);
     pthread_mutex_unlock(&depot->mutex);
 
-    for (trp_list_link_t *link = NULL; (link = trp_list_pop_front(&lent)) != NULL;) {
+    for (trp_list_link_t *link = nullptr; (link = trp_list_pop_front(&lent)) != nullptr;) {
         trp_shared_block_put(TRP_CONTAINER_OF(link, trp_shared_block_t, large.link));
     }
 }
@@ -147,17 +147,17 @@ static bool shared_block_reserve(trp_depot_t *depot, size_t size)
 static trp_shared_block_t *shared_block_create(trp_depot_t *depot, size_t size, const trp_readers_t *readers)
 {
     if (!shared_block_reserve(depot, size)) {
-        return NULL;
+        return nullptr;
     }
 
     int fd = -1;
     trp_shared_block_t *block = trp_calloc_aligned(sizeof(*block));
-    void *bytes = block != NULL ? trp_shared_memory_create(size, &fd) : NULL;
-    if (bytes == NULL) {
+    void *bytes = block != nullptr ? trp_shared_memory_create(size, &fd) : nullptr;
+    if (bytes == nullptr) {
         trp_free(block);
         atomic_fetch_sub_explicit(&depot->heap.shared.len, 1, memory_order_relaxed);
         atomic_fetch_sub_explicit(&depot->heap.shared.size, size, memory_order_relaxed);
-        return NULL;
+        return nullptr;
     }
 
     *block = (trp_shared_block_t){
@@ -178,29 +178,29 @@ trp_shared_block_t *trp_shared_block_take(trp_depot_t *depot, size_t size, size_
     trp_readers_t readers = {0};
     shared_block_find_readers(depot, receivers, &readers);
     if (readers.len == 0) {
-        return NULL;
+        return nullptr;
     }
 
     /* Reclaiming costs a system call for each lent block, so it comes second. */
     trp_shared_block_t *block = shared_block_take_idle(depot, size, &readers);
-    if (block == NULL) {
+    if (block == nullptr) {
         trp_depot_reclaim_lent(depot);
         block = shared_block_take_idle(depot, size, &readers);
     }
 
     /* The cache came first, or the charge could have released the block that fits. */
     if (!trp_depot_charge(depot, charge, false)) {
-        if (block != NULL) {
+        if (block != nullptr) {
             trp_heap_free_large(&depot->heap, &block->large);
         }
-        return NULL;
+        return nullptr;
     }
-    if (block == NULL) {
+    if (block == nullptr) {
         block = shared_block_create(depot, size, &readers);
     }
-    if (block == NULL) {
+    if (block == nullptr) {
         trp_depot_discharge(depot, charge);
-        return NULL;
+        return nullptr;
     }
 
     block->charge = charge;

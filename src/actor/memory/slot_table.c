@@ -11,14 +11,14 @@ troupe_err_t trp_slot_table_init(trp_slot_table_t *slots, trp_slots_t *entries, 
 {
     slots->entries = entries;
     for (uint32_t i = 0; i < TRP_SLOT_CHUNKS; i++) {
-        atomic_init(&slots->entries->chunks[i], NULL);
+        atomic_init(&slots->entries->chunks[i], nullptr);
     }
     slots->dispatcher = dispatcher;
     slots->fresh = 1; /* Slot 0 is the dispatcher itself. */
     slots->free_first = 0;
     slots->free_last = 0;
     slots->freed_len = 0;
-    return pthread_mutex_init(&slots->mutex, NULL) == 0 ? TROUPE_OK : TROUPE_ESYSTEM;
+    return pthread_mutex_init(&slots->mutex, nullptr) == 0 ? TROUPE_OK : TROUPE_ESYSTEM;
 }
 
 void trp_slot_table_fini(trp_slot_table_t *slots)
@@ -32,14 +32,14 @@ void trp_slot_table_fini(trp_slot_table_t *slots)
 static trp_slot_t *slot_table_at(trp_slot_table_t *slots, uint32_t slot)
 {
     trp_slot_t *entry = trp_slot_table_entry(slots->entries, slot);
-    TRP_ASSERT(entry != NULL);
+    TRP_ASSERT(entry != nullptr);
     return entry;
 }
 
 static bool slot_table_chunk_new(trp_slot_table_t *slots, uint32_t chunk_index)
 {
     trp_slot_t *chunk = trp_calloc(TRP_SLOT_CHUNK_LEN, sizeof(*chunk));
-    if (chunk == NULL) {
+    if (chunk == nullptr) {
         return false;
     }
     for (uint32_t i = 0; i < TRP_SLOT_CHUNK_LEN; i++) {
@@ -57,7 +57,7 @@ static uint32_t slot_table_take_fresh(trp_slot_table_t *slots)
         return 0;
     }
     uint32_t chunk_index = slots->fresh >> TRP_SLOT_CHUNK_BITS;
-    if (trp_slot_table_entry(slots->entries, slots->fresh) == NULL && !slot_table_chunk_new(slots, chunk_index)) {
+    if (trp_slot_table_entry(slots->entries, slots->fresh) == nullptr && !slot_table_chunk_new(slots, chunk_index)) {
         return 0;
     }
     return slots->fresh++;
@@ -137,7 +137,7 @@ void trp_slot_table_set_parent(trp_slot_t *entry, uint64_t parent)
 bool trp_slot_table_has_child(trp_slot_table_t *slots, uint64_t id, uint64_t parent)
 {
     const trp_slot_t *entry = trp_slot_table_entry(slots->entries, trp_id_slot(id));
-    if (entry == NULL || trp_id_generation(id) == 0) {
+    if (entry == nullptr || trp_id_generation(id) == 0) {
         return false;
     }
     /* Acquire: pairs with slot_table_leave. The first read of the generation rules out the previous occupant's
@@ -155,7 +155,7 @@ static uint32_t slot_table_leave(trp_slot_t *entry)
 {
     uint32_t generation = trp_slot_generation(entry);
     generation = generation == TRP_GENERATION_MAX ? 0 : generation + 1;
-    entry->actor = NULL;
+    entry->actor = nullptr;
     atomic_store_explicit(&entry->next, 0, memory_order_relaxed);
     /* Release: pairs with the acquire in trp_slot_table_has_child. */
     atomic_store_explicit(&entry->generation, generation, memory_order_release);

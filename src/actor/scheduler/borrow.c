@@ -56,15 +56,15 @@ static bool borrow_take(trp_dispatcher_t *d, bool is_sending)
 static trp_dispatcher_t *borrow(trp_runtime_t *runtime, uint32_t index, bool is_sending)
 {
     _Atomic uint32_t *posting = &trp_runtime_core(runtime)->posting;
-    if (*trp_here != NULL || trp_tsan_is_marked()) {
-        return NULL;
+    if (*trp_here != nullptr || trp_tsan_is_marked()) {
+        return nullptr;
     }
     atomic_fetch_add(posting, 1);
     if (atomic_load(&runtime->is_running) && borrow_take(runtime->dispatchers[index], is_sending)) {
         return runtime->dispatchers[index];
     }
     atomic_fetch_sub(posting, 1);
-    return NULL;
+    return nullptr;
 }
 
 trp_dispatcher_t *trp_dispatcher_borrow(trp_runtime_t *runtime, uint32_t index)
@@ -79,12 +79,12 @@ trp_dispatcher_t *trp_dispatcher_borrow_to_send(trp_runtime_t *runtime, uint32_t
 
 bool trp_dispatcher_is_borrowed(trp_dispatcher_t *d)
 {
-    return trp_core(d)->borrower_here != NULL;
+    return trp_core(d)->borrower_here != nullptr;
 }
 
 static bool borrow_is_task(trp_message_t *message, trp_task_fn fn)
 {
-    return message != NULL && (message->flags & TRP_MESSAGE_SYSTEM) != 0 && message->type == TRP_SYSTEM_TASK &&
+    return message != nullptr && (message->flags & TRP_MESSAGE_SYSTEM) != 0 && message->type == TRP_SYSTEM_TASK &&
            memcmp(trp_message_extension(message), &fn, sizeof(fn)) == 0;
 }
 
@@ -92,7 +92,7 @@ void trp_dispatcher_take_injected(trp_dispatcher_t *d, trp_task_fn fn)
 {
     trp_dispatcher_core_t *core = trp_core(d);
     const size_t backlog_max = d->backlog + TRP_BACKLOG_HIGH / 4;
-    for (uint32_t i = 0; i < BORROW_INJECTED_MAX && core->task_first == NULL && d->backlog < backlog_max &&
+    for (uint32_t i = 0; i < BORROW_INJECTED_MAX && core->task_first == nullptr && d->backlog < backlog_max &&
                          borrow_is_task(trp_injector_peek(&core->injector), fn);
          i++) {
         core->is_in_task = false; /* It is the only task that can run. */
@@ -106,7 +106,7 @@ void trp_dispatcher_take_tasks(trp_dispatcher_t *d, uint32_t from, trp_task_fn f
     trp_dispatcher_core_t *core = trp_core(d);
     /* Congested mail counts here. Otherwise a flood would keep the borrower from reading its inbox. */
     const size_t backlog_max = d->backlog + TRP_BACKLOG_HIGH / 4;
-    while (core->task_first == NULL && d->backlog < backlog_max &&
+    while (core->task_first == nullptr && d->backlog < backlog_max &&
            borrow_is_task(trp_round_peek_channel(d, from), fn)) {
         core->is_in_task = false; /* It is the only task that can run. */
         trp_round_take_channel(d, from);
@@ -116,8 +116,9 @@ void trp_dispatcher_take_tasks(trp_dispatcher_t *d, uint32_t from, trp_task_fn f
 
 void trp_dispatcher_run_helpers(trp_dispatcher_t *d)
 {
-    for (uint32_t i = 0; i < BORROW_TURNS && d->run_first != NULL && (d->run_first->flags & TRP_CELL_UNPAUSABLE) != 0 &&
-                         d->run_first->parent == d->runtime->guardian_user && d->run_first->urgent == NULL;
+    for (uint32_t i = 0;
+         i < BORROW_TURNS && d->run_first != nullptr && (d->run_first->flags & TRP_CELL_UNPAUSABLE) != 0 &&
+         d->run_first->parent == d->runtime->guardian_user && d->run_first->urgent == nullptr;
          i++) {
         trp_activation_run(d);
     }
@@ -129,11 +130,11 @@ void trp_dispatcher_give_back(trp_dispatcher_t *d)
     trp_runtime_t *runtime = d->runtime;
     trp_waker_t *waker = &core->channel_set.waker;
     trp_round_publish(d);
-    bool must_wake =
-        !core->keeps_frames_open && runtime->remote.flush != NULL && runtime->remote.flush(runtime->remote.context, d);
+    bool must_wake = !core->keeps_frames_open && runtime->remote.flush != nullptr &&
+                     runtime->remote.flush(runtime->remote.context, d);
     core->keeps_frames_open = false;
     trp_here = core->borrower_here;
-    core->borrower_here = NULL;
+    core->borrower_here = nullptr;
     core->is_in_task = false;
     if (core->is_sending) {
         atomic_store_explicit(&core->sent_at, trp_clock_now(), memory_order_relaxed);

@@ -21,7 +21,7 @@ void trp_dispatcher_fill_reserve(trp_dispatcher_t *d)
     trp_dispatcher_core_t *core = trp_core(d);
     while (core->reserve_len < TRP_SYSTEM_RESERVE) {
         trp_message_t *message = trp_pool_take(&d->pool, 0, true);
-        if (message == NULL) {
+        if (message == nullptr) {
             return;
         }
         message->next = core->reserve;
@@ -34,7 +34,7 @@ static troupe_err_t dispatcher_open(trp_dispatcher_t *d)
 {
     trp_dispatcher_core_t *core = trp_core(d);
     /* Edge-triggered, so the eventfd never has to be read. Its 64-bit counter cannot overflow. */
-    struct epoll_event event = {.events = EPOLLIN | EPOLLET, .data = {.ptr = NULL}};
+    struct epoll_event event = {.events = EPOLLIN | EPOLLET, .data = {.ptr = nullptr}};
     TROUPE_TRY(trp_pool_open(&d->pool, d->runtime->depot));
     TROUPE_TRY(trp_early_mail_init(d));
     TROUPE_TRY(trp_waker_init(&core->channel_set.waker));
@@ -53,7 +53,7 @@ troupe_err_t trp_dispatcher_create(trp_runtime_t *runtime, uint32_t index, trp_d
 {
     trp_dispatcher_t *d = trp_calloc_aligned(sizeof(trp_dispatcher_core_t));
     trp_dispatcher_core_t *core = trp_core(d);
-    if (d == NULL) {
+    if (d == nullptr) {
         return TROUPE_ENOMEM;
     }
     uint64_t seed = 0;
@@ -63,7 +63,7 @@ troupe_err_t trp_dispatcher_create(trp_runtime_t *runtime, uint32_t index, trp_d
     core->channel_set.index = index;
     core->channel_set.waker.fd = -1;
     core->epoll_fd = -1;
-    (void)pthread_mutex_init(&core->owner, NULL);
+    (void)pthread_mutex_init(&core->owner, nullptr);
     d->uid = runtime->uid;
     d->member_uid = runtime->uid;
     d->index = index;
@@ -90,7 +90,7 @@ troupe_err_t trp_dispatcher_create(trp_runtime_t *runtime, uint32_t index, trp_d
         err = trp_injector_init(&core->injector);
     }
     if (err == TROUPE_OK) {
-        err = core->leases == NULL || core->lap == NULL ? TROUPE_ENOMEM : dispatcher_open(d);
+        err = core->leases == nullptr || core->lap == nullptr ? TROUPE_ENOMEM : dispatcher_open(d);
     }
     if (err != TROUPE_OK) {
         trp_dispatcher_destroy(&d);
@@ -104,17 +104,17 @@ void trp_dispatcher_destroy(trp_dispatcher_t **d_p)
 {
     trp_dispatcher_t *d = *d_p;
     trp_dispatcher_core_t *core = trp_core(d);
-    if (d == NULL) {
+    if (d == nullptr) {
         return;
     }
-    *d_p = NULL;
+    *d_p = nullptr;
     if (core->epoll_fd >= 0) {
         (void)close(core->epoll_fd);
     }
     (void)pthread_mutex_destroy(&core->owner);
     trp_early_mail_fini(d);
     trp_watch_fini(d);
-    while (core->reserve != NULL) {
+    while (core->reserve != nullptr) {
         trp_message_t *message = core->reserve;
         core->reserve = message->next;
         trp_pool_put(&d->pool, 0, message);

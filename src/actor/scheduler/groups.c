@@ -22,12 +22,12 @@ static uint32_t group_find(const trp_groups_t *groups, const char *name)
 
 troupe_err_t trp_groups_choose(trp_groups_t *groups, const troupe_spawn_options_t *options, uint32_t *ret_index)
 {
-    uint32_t place = options == NULL ? TROUPE_PLACE_DEFAULT : options->place;
+    uint32_t place = options == nullptr ? TROUPE_PLACE_DEFAULT : options->place;
     if (place == TROUPE_PLACE_SAME) {
         *ret_index = groups->own;
         return TROUPE_OK;
     }
-    bool is_named = options != NULL && options->group != NULL;
+    bool is_named = options != nullptr && options->group != nullptr;
     uint32_t at = is_named ? group_find(groups, options->group) : 0;
     if (at == groups->len) {
         return TROUPE_ENOENT;

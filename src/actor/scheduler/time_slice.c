@@ -24,7 +24,7 @@ static void time_slice_blame(trp_time_slices_t *slices, uint64_t end)
     for (uint64_t at = are_kept ? slices->checked_turn : end - TRP_TIME_SLICES_KEPT; at != end; at++) {
         uint64_t id = atomic_load_explicit(&slices->ids[at % TRP_TIME_SLICES_KEPT], memory_order_relaxed);
         const trp_slot_t *entry = trp_slot_table_entry(slices->slots, trp_id_slot(id));
-        if (entry != NULL && entry->actor != NULL && entry->actor->id == id) {
+        if (entry != nullptr && entry->actor != nullptr && entry->actor->id == id) {
             entry->actor->flags |= TRP_CELL_TIMED;
         }
     }
@@ -66,7 +66,7 @@ void trp_time_slice_end_timed(trp_time_slices_t *slices, troupe_actor_t *cell)
     if (slices->checked_at >= slices->round_end) {
         slices->left = 1; /* Ends the round after this activation. */
     }
-    const bool is_inbox = cell->extra != NULL && cell->extra->queue != NULL; /* It runs no user code. */
+    const bool is_inbox = cell->extra != nullptr && cell->extra->queue != nullptr; /* It runs no user code. */
     if (is_inbox || slices->checked_at - slices->began < slices->slice_ns / SHORT_DIVISOR) {
         cell->flags &= ~(uint32_t)(TRP_CELL_TIMED | TRP_CELL_SLOW);
     } else {

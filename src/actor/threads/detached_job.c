@@ -31,14 +31,14 @@ static void *work_main(void *argument)
     } else if (trp_latch_set(&work->latch)) {
         trp_latch_wake(&work->latch);
     }
-    return NULL;
+    return nullptr;
 }
 
 static troupe_err_t job_start(trp_detached_job_t *job, troupe_work_fn fn, const void *context, size_t size)
 {
     pthread_t thread;
     work_t *work = trp_calloc(1, sizeof(*work) + size);
-    if (work == NULL) {
+    if (work == nullptr) {
         return TROUPE_ENOMEM;
     }
     atomic_init(&work->refs, 2);
@@ -75,11 +75,11 @@ static troupe_err_t job_wait(trp_detached_job_t *job, uint64_t deadline_ns)
 troupe_err_t trp_detached_job_ask(trp_detached_job_t *job, troupe_work_fn work, void *context, size_t size,
                                   uint64_t deadline_ns)
 {
-    if (job->work != NULL && trp_latch_is_set(&job->work->latch) &&
+    if (job->work != nullptr && trp_latch_is_set(&job->work->latch) &&
         trp_clock_now() > trp_clock_add(job->work->ended_ns, job->keep_ns)) {
         trp_detached_job_fini(job);
     }
-    troupe_err_t err = job->work == NULL ? job_start(job, work, context, size) : TROUPE_OK;
+    troupe_err_t err = job->work == nullptr ? job_start(job, work, context, size) : TROUPE_OK;
     if (err == TROUPE_OK) {
         err = job_wait(job, deadline_ns);
     }
@@ -93,12 +93,12 @@ troupe_err_t trp_detached_job_ask(trp_detached_job_t *job, troupe_work_fn work, 
 
 void trp_detached_job_fini(trp_detached_job_t *job)
 {
-    if (job->work != NULL && trp_refs_drop(&job->work->refs)) {
+    if (job->work != nullptr && trp_refs_drop(&job->work->refs)) {
         /* The thread has dropped its reference, so it is about to open the latch. */
         (void)trp_latch_wait(&job->work->latch, TRP_CLOCK_NEVER);
         trp_free(job->work);
     }
-    job->work = NULL;
+    job->work = nullptr;
 }
 
 troupe_err_t trp_detached_job_run(troupe_work_fn work, void *context, size_t size, const _Atomic bool *is_over)

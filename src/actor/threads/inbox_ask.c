@@ -83,7 +83,7 @@ static troupe_err_t inbox_ask_check(trp_runtime_t *runtime, const trp_question_t
 troupe_err_t trp_inbox_ask(troupe_inbox_t *inbox, const trp_question_t *question, troupe_letter_t **ret_reply)
 {
     TRP_CANCEL_ON_ENTRY();
-    TRP_REFUSE_NULL(NULL, inbox);
+    TRP_REFUSE_NULL(nullptr, inbox);
     trp_runtime_t *runtime = trp_inbox_runtime(inbox);
     TROUPE_TRY(inbox_ask_check(runtime, question, ret_reply));
 

@@ -47,7 +47,7 @@ static void queue_forget_resize(trp_letter_queue_t *queue, uint64_t at)
 static TRP_NOINLINE void queue_pass_holes(trp_letter_queue_t *queue, uint64_t head)
 {
     for (uint64_t at = queue->holes_from; queue->changed_len > 0 && at < head; at++) {
-        if (queue->holes_len > 0 && trp_letter_queue_at(queue, at)->message == NULL) {
+        if (queue->holes_len > 0 && trp_letter_queue_at(queue, at)->message == nullptr) {
             queue->holes_len--;
             queue->changed_len--;
             queue->excess_size -= queue_slot_size(queue, at);
@@ -73,8 +73,8 @@ trp_backlog_t trp_letter_queue_backlog(trp_letter_queue_t *queue)
 static TRP_NOINLINE bool queue_grow(trp_letter_queue_t *queue)
 {
     uint32_t capacity = queue->capacity == 0 ? QUEUE_CAPACITY_MIN : 2 * queue->capacity;
-    trp_letter_slot_t *slots = capacity > 0 ? trp_alloc(capacity * sizeof(*slots)) : NULL;
-    if (slots == NULL) {
+    trp_letter_slot_t *slots = capacity > 0 ? trp_alloc(capacity * sizeof(*slots)) : nullptr;
+    if (slots == nullptr) {
         return false;
     }
     for (uint64_t at = queue->holes_len > 0 ? queue->holes_from : trp_letter_queue_head(queue); at < queue->tail;
@@ -128,7 +128,7 @@ static void queue_close_holes(trp_letter_queue_t *queue)
     trp_map_fini(&queue->resized);
     for (uint64_t at = head; at < end; at++) {
         trp_message_t *message = trp_letter_queue_at(queue, at)->message;
-        if (message != NULL) {
+        if (message != nullptr) {
             (void)trp_letter_queue_push(queue, 0, message);
         }
     }
@@ -138,12 +138,12 @@ trp_message_t *trp_letter_queue_remove(trp_letter_queue_t *queue, uint64_t posit
 {
     trp_message_t *found = trp_letter_queue_at(queue, position)->message;
     uint64_t head = trp_letter_queue_head(queue);
-    trp_letter_queue_at(queue, position)->message = NULL;
+    trp_letter_queue_at(queue, position)->message = nullptr;
     queue_forget_resize(queue, position);
     queue->holes_len++;
     queue->changed_len++;
     queue->excess_size += queue_slot_size(queue, position);
-    while (head < queue->tail && trp_letter_queue_at(queue, head)->message == NULL) {
+    while (head < queue->tail && trp_letter_queue_at(queue, head)->message == nullptr) {
         head++;
     }
     atomic_store_explicit(&queue->head, head, memory_order_relaxed);
@@ -174,8 +174,8 @@ uint32_t trp_letter_queue_remove_all(trp_letter_queue_t *queue, trp_message_t **
     uint64_t first = 0;
     queue_close_holes(queue);
     const uint32_t len = trp_letter_queue_take(queue, SIZE_MAX, &first);
-    *ret_first = NULL;
-    *ret_last = len > 0 ? trp_letter_queue_at(queue, queue->tail - 1)->message : NULL;
+    *ret_first = nullptr;
+    *ret_last = len > 0 ? trp_letter_queue_at(queue, queue->tail - 1)->message : nullptr;
     for (uint64_t at = queue->tail; at > first; at--) {
         trp_message_t *message = trp_letter_queue_at(queue, at - 1)->message;
         message->next = *ret_first;

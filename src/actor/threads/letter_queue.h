@@ -52,7 +52,7 @@ typedef struct trp_letter_queue {
     _Atomic bool has_limited; /* Senders have had to wait for it. Relaxed: only for a hint. */
     _Atomic uint64_t dropped;
     /* The mutex passes the messages, and this decides who owns one. */
-    TRP_ALIGNED(TRP_CACHE_LINE) _Atomic uint64_t head;
+    alignas(TRP_CACHE_LINE) _Atomic uint64_t head;
     uint64_t lent;            /* Letters that were made of its messages. */
     _Atomic uint64_t freed;   /* See trp_letters_count_freed. */
     _Atomic uint64_t kept;    /* Letters that are not freed yet, and are no work: troupe_letter_keep. */

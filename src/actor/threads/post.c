@@ -25,7 +25,7 @@ trp_message_t *trp_post_block(trp_runtime_t *runtime, uint32_t words, size_t siz
     size_t need = sizeof(trp_message_t) + words * sizeof(uint64_t) + size;
     uint32_t class_index = trp_pool_class(need);
     trp_message_t *message = trp_depot_take(runtime->depot, class_index, is_system);
-    if (message != NULL) {
+    if (message != nullptr) {
         memset(message, 0, sizeof(*message));
         message->size = (uint32_t)size;
         message->flags = is_system ? TRP_MESSAGE_SYSTEM : 0;
@@ -40,7 +40,7 @@ static troupe_err_t post_task(trp_runtime_t *runtime, uint32_t target_index, con
         return TROUPE_ESTOPPED;
     }
     trp_message_t *message = trp_post_block(runtime, TRP_TASK_WORDS, task->size, true);
-    if (message == NULL) {
+    if (message == nullptr) {
         return TROUPE_ENOMEM;
     }
     trp_task_fill(message, task);
@@ -63,6 +63,6 @@ troupe_err_t trp_runtime_post_task(trp_runtime_t *runtime, uint32_t target_index
 troupe_err_t trp_runtime_post(trp_runtime_t *runtime, uint32_t target_index, trp_task_fn fn, const void *payload,
                               size_t size)
 {
-    trp_task_t task = {fn, NULL, payload, size};
+    trp_task_t task = {fn, nullptr, payload, size};
     return trp_runtime_post_task(runtime, target_index, &task);
 }

@@ -51,7 +51,7 @@ static bool sets_visit(void *context, const trp_paced_subscription_t *subscripti
     }
     const set_entry_t entry = {trp_subscription_key(by), (uint32_t)sets->names.size,
                                (uint16_t)(SET_NAME_HEAD_SIZE + by->name.size), sets_place(sets, subscription->members)};
-    if (sets->entries == NULL) {
+    if (sets->entries == nullptr) {
         const trp_view_t group = subscription->group;
         trp_topic_set_t *set = &sets->items[entry.set];
         set->id += group.size > 0 ? trp_hash_bytes(group.data, group.size, entry.key) : entry.key;
@@ -76,10 +76,10 @@ static void sets_fini(trp_topic_sets_t *sets)
 
 void trp_topic_sets_free(trp_topic_sets_t **sets_p)
 {
-    if (*sets_p != NULL) {
+    if (*sets_p != nullptr) {
         sets_fini(*sets_p);
         trp_free(*sets_p);
-        *sets_p = NULL;
+        *sets_p = nullptr;
     }
 }
 
@@ -88,22 +88,22 @@ bool trp_topic_sets_update(trp_dispatcher_t *d, trp_topic_sets_t **sets_p, uint6
     const trp_topic_hooks_t *topics = &d->runtime->topics;
     sets_walk_t walk = {.sets.len = 1, .len_max = len_max};
     trp_topic_sets_t *sets = &walk.sets;
-    if (topics->walk == NULL || !topics->walk(d, receiver, sets_visit, &walk)) {
+    if (topics->walk == nullptr || !topics->walk(d, receiver, sets_visit, &walk)) {
         return false;
     }
     for (trp_topic_set_t *set = sets->items; set < sets->items + sets->len; set++) {
         set->id -= set->id % TRP_TOPIC_SET_PAGE_LEN;
         set->id += trp_min(set->size / TRP_NOTICE_TEXT_SIZE_MAX, TRP_TOPIC_SET_PAGE_LEN - 1);
     }
-    if (*sets_p != NULL ? memcmp(sets->items, (*sets_p)->items, sizeof(sets->items)) == 0 : sets->entries_len == 0) {
+    if (*sets_p != nullptr ? memcmp(sets->items, (*sets_p)->items, sizeof(sets->items)) == 0 : sets->entries_len == 0) {
         return false;
     }
     trp_buf_init(&sets->names, UINT32_MAX);
     sets->entries = trp_calloc(sets->entries_len + 1, sizeof(set_entry_t));
     sets->entries_len = 0;
-    const bool is_filled = sets->entries != NULL && topics->walk(d, receiver, sets_visit, &walk);
-    trp_topic_sets_t *made = is_filled ? trp_alloc(sizeof(*made)) : NULL;
-    if (made == NULL) {
+    const bool is_filled = sets->entries != nullptr && topics->walk(d, receiver, sets_visit, &walk);
+    trp_topic_sets_t *made = is_filled ? trp_alloc(sizeof(*made)) : nullptr;
+    if (made == nullptr) {
         sets_fini(sets);
         return false;
     }
@@ -116,11 +116,11 @@ bool trp_topic_sets_update(trp_dispatcher_t *d, trp_topic_sets_t **sets_p, uint6
 const trp_topic_set_t *trp_topic_sets_find(const trp_topic_sets_t *sets, const trp_arrival_t *arrival)
 {
     if (arrival->by.space != TRP_FLOW_TOPIC) {
-        return NULL;
+        return nullptr;
     }
     const trp_destination_t by = trp_arrival_subscription(arrival);
     const uint64_t *index = trp_map_find(&sets->by_key, trp_subscription_key(&by));
-    return index != NULL ? &sets->items[*index] : NULL;
+    return index != nullptr ? &sets->items[*index] : nullptr;
 }
 
 /* ---- fetching -------------------------------------------------------------------------------- */
@@ -155,7 +155,7 @@ uint32_t trp_topic_sets_write(trp_topic_sets_t *sets, trp_notice_t *notice, trp_
 
 bool trp_topic_set_next(trp_view_t *text, trp_destination_t *ret_by)
 {
-    const uint8_t *head = NULL;
+    const uint8_t *head = nullptr;
     if (trp_view_take(text, SET_NAME_HEAD_SIZE, &head) != TROUPE_OK ||
         (head[0] != TRP_FLOW_TOPIC && head[0] != TRP_FLOW_PATTERN) || head[1] > TROUPE_TO_SUBSCRIBERS) {
         return false;

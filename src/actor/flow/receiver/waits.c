@@ -90,8 +90,8 @@ trp_wait_root_t trp_waits_root(trp_dispatcher_t *d, trp_congestion_t *congestion
 void trp_congestion_set_root(trp_dispatcher_t *d, troupe_actor_t *cell, trp_wait_root_t root)
 {
     trp_congestion_t *congestion = trp_congestion_of(cell);
-    if (congestion == NULL || (root.depth == congestion->root.depth && root.is_asked == congestion->root.is_asked &&
-                               troupe_ref_equal(root.actor, congestion->root.actor))) {
+    if (congestion == nullptr || (root.depth == congestion->root.depth && root.is_asked == congestion->root.is_asked &&
+                                  troupe_ref_equal(root.actor, congestion->root.actor))) {
         return;
     }
     congestion->root = root;
@@ -127,7 +127,7 @@ void trp_congestion_await(trp_dispatcher_t *d, troupe_actor_t *cell, troupe_ref_
 void trp_congestion_overdraw(trp_dispatcher_t *d, troupe_actor_t *cell, uint64_t key, trp_credit_verdict_t verdict)
 {
     trp_congestion_t *congestion = trp_congestion_measure(d, cell);
-    if (congestion == NULL) {
+    if (congestion == nullptr) {
         return;
     }
     congestion->overdrawn_key = key;
@@ -151,7 +151,7 @@ bool trp_congestion_take_blocking(const troupe_actor_t *cell)
 void trp_congestion_on_reader_wait(trp_dispatcher_t *d, void *payload, size_t size)
 {
     troupe_actor_t *cell = trp_cell_find(d, TRP_PAYLOAD(uint64_t, payload, size));
-    if (cell != NULL && trp_congestion_is_inbox(cell)) {
+    if (cell != nullptr && trp_congestion_is_inbox(cell)) {
         (void)trp_congestion_measure(d, cell);
     }
 }
