@@ -16,8 +16,8 @@
 static trp_cluster_t *api_cluster(troupe_node_t *node)
 {
     const trp_runtime_t *runtime = trp_node_runtime(node);
-    if (runtime == NULL || !atomic_load_explicit(&runtime->is_running, memory_order_acquire)) {
-        return NULL;
+    if (runtime == nullptr || !atomic_load_explicit(&runtime->is_running, memory_order_acquire)) {
+        return nullptr;
     }
     return trp_cluster_of(runtime->dispatchers[trp_runtime_system_index(runtime)]);
 }
@@ -26,9 +26,9 @@ troupe_err_t troupe_cluster_members(troupe_node_t *node, troupe_member_t *ret_me
 {
     TRP_REFUSE_UNUSABLE(node);
     TRP_REFUSE_NULL(node, ret_len);
-    TRP_REFUSE_IF(node, ret_members == NULL && capacity > 0, "ret_members is NULL");
+    TRP_REFUSE_IF(node, ret_members == nullptr && capacity > 0, "ret_members is NULL");
     trp_cluster_t *cluster = api_cluster(node);
-    return cluster == NULL ? TROUPE_ENOTREADY : trp_cluster_members(cluster, ret_members, capacity, ret_len);
+    return cluster == nullptr ? TROUPE_ENOTREADY : trp_cluster_members(cluster, ret_members, capacity, ret_len);
 }
 
 troupe_err_t troupe_cluster_member(troupe_node_t *node, uint64_t uid, troupe_member_t *ret_member)
@@ -38,7 +38,7 @@ troupe_err_t troupe_cluster_member(troupe_node_t *node, uint64_t uid, troupe_mem
     trp_cluster_t *cluster = api_cluster(node);
     const trp_runtime_t *runtime = trp_node_runtime(node);
     const uint64_t newest = trp_uid_outward(runtime, trp_runtime_resolve(runtime, uid));
-    return cluster == NULL ? TROUPE_ENOTREADY : trp_cluster_member(cluster, newest, ret_member);
+    return cluster == nullptr ? TROUPE_ENOTREADY : trp_cluster_member(cluster, newest, ret_member);
 }
 
 /* Looks up the holder of a role. `uid` is 0 if there is none. */
@@ -52,7 +52,7 @@ troupe_err_t troupe_cluster_leader(troupe_node_t *node, troupe_member_t *ret_mem
     TRP_REFUSE_UNUSABLE(node);
     TRP_REFUSE_NULL(node, ret_member);
     trp_cluster_t *cluster = api_cluster(node);
-    return cluster == NULL ? TROUPE_ENOTREADY : api_member(cluster, trp_cluster_leader(cluster), ret_member);
+    return cluster == nullptr ? TROUPE_ENOTREADY : api_member(cluster, trp_cluster_leader(cluster), ret_member);
 }
 
 troupe_err_t troupe_cluster_oldest(troupe_node_t *node, troupe_member_t *ret_member)
@@ -60,7 +60,7 @@ troupe_err_t troupe_cluster_oldest(troupe_node_t *node, troupe_member_t *ret_mem
     TRP_REFUSE_UNUSABLE(node);
     TRP_REFUSE_NULL(node, ret_member);
     trp_cluster_t *cluster = api_cluster(node);
-    return cluster == NULL ? TROUPE_ENOTREADY : api_member(cluster, trp_cluster_oldest(cluster), ret_member);
+    return cluster == nullptr ? TROUPE_ENOTREADY : api_member(cluster, trp_cluster_oldest(cluster), ret_member);
 }
 
 troupe_err_t troupe_cluster_self(troupe_node_t *node, troupe_member_t *ret_member)
@@ -72,33 +72,33 @@ troupe_err_t troupe_cluster_self(troupe_node_t *node, troupe_member_t *ret_membe
 troupe_err_t troupe_cluster_join(troupe_node_t *node, const char *const *addresses, size_t len)
 {
     TRP_REFUSE_UNUSABLE(node);
-    TRP_REFUSE_IF(node, addresses == NULL && len > 0, "addresses is NULL");
+    TRP_REFUSE_IF(node, addresses == nullptr && len > 0, "addresses is NULL");
     for (size_t i = 0; i < len; i++) {
-        TRP_REFUSE_IF(node, addresses[i] == NULL, "an element of addresses is NULL");
+        TRP_REFUSE_IF(node, addresses[i] == nullptr, "an element of addresses is NULL");
     }
     trp_cluster_t *cluster = api_cluster(node);
-    return cluster == NULL ? TROUPE_ENOTREADY : trp_cluster_join(cluster, addresses, len);
+    return cluster == nullptr ? TROUPE_ENOTREADY : trp_cluster_join(cluster, addresses, len);
 }
 
 troupe_err_t troupe_cluster_found(troupe_node_t *node)
 {
     TRP_REFUSE_UNUSABLE(node);
     trp_cluster_t *cluster = api_cluster(node);
-    return cluster == NULL ? TROUPE_ENOTREADY : trp_cluster_found(cluster);
+    return cluster == nullptr ? TROUPE_ENOTREADY : trp_cluster_found(cluster);
 }
 
 troupe_err_t troupe_cluster_leave(troupe_node_t *node, uint64_t uid)
 {
     TRP_REFUSE_UNUSABLE(node);
     trp_cluster_t *cluster = api_cluster(node);
-    return cluster == NULL ? TROUPE_ENOTREADY : trp_cluster_leave_member(cluster, uid);
+    return cluster == nullptr ? TROUPE_ENOTREADY : trp_cluster_leave_member(cluster, uid);
 }
 
 troupe_err_t troupe_cluster_down(troupe_node_t *node, uint64_t uid)
 {
     TRP_REFUSE_UNUSABLE(node);
     trp_cluster_t *cluster = api_cluster(node);
-    return cluster == NULL ? TROUPE_ENOTREADY : trp_cluster_down(cluster, uid);
+    return cluster == nullptr ? TROUPE_ENOTREADY : trp_cluster_down(cluster, uid);
 }
 
 troupe_err_t troupe_cluster_subscribe(troupe_actor_t *self, uint32_t mask)
@@ -107,7 +107,7 @@ troupe_err_t troupe_cluster_subscribe(troupe_actor_t *self, uint32_t mask)
         return trp_here_error(self);
     }
     trp_cluster_t *cluster = trp_cluster_of(self->dispatcher);
-    troupe_ref_t actor = cluster == NULL ? troupe_ref_none() : trp_cluster_actor(cluster);
+    troupe_ref_t actor = cluster == nullptr ? troupe_ref_none() : trp_cluster_actor(cluster);
     if (troupe_ref_is_none(actor)) {
         return TROUPE_ENOTREADY;
     }
@@ -121,7 +121,7 @@ troupe_err_t troupe_cluster_event_type(troupe_node_t *node, troupe_type_t *ret_t
     TRP_REFUSE_UNUSABLE(node);
     TRP_REFUSE_NULL(node, ret_type);
     trp_cluster_t *cluster = api_cluster(node);
-    if (cluster == NULL) {
+    if (cluster == nullptr) {
         return TROUPE_ENOTREADY;
     }
     *ret_type = trp_cluster_event_type(cluster);
@@ -134,7 +134,7 @@ static void api_subscribe_to_outages(trp_dispatcher_t *d, void *payload, size_t 
 {
     const trp_cluster_t *cluster = trp_cluster_of(d);
     const trp_subscribe_message_t request = TRP_PAYLOAD(trp_subscribe_message_t, payload, size);
-    if (cluster != NULL) {
+    if (cluster != nullptr) {
         trp_send_state_change(d, &(trp_letter_spec_t){.to = trp_cluster_actor(cluster),
                                                       .type = cluster->subscribe_type,
                                                       .body = &request,
@@ -151,7 +151,7 @@ troupe_err_t troupe_outage_subscribe(troupe_node_t *node, troupe_ref_t subscribe
                       !trp_uid_is_same_process(subscriber.node, runtime->uid),
                   "the subscriber is no actor or inbox of this node");
     const trp_cluster_t *cluster = api_cluster(node);
-    if (cluster == NULL) {
+    if (cluster == nullptr) {
         return atomic_load(&runtime->is_running) ? TROUPE_OK : TROUPE_ENOTREADY;
     }
     if (troupe_ref_is_none(trp_cluster_actor(cluster))) {
@@ -165,13 +165,13 @@ troupe_err_t troupe_outage_subscribe(troupe_node_t *node, troupe_ref_t subscribe
 /* An inbox keeps its letters after the cluster has stopped, so the type is known by its name. */
 bool troupe_outage_read(troupe_node_t *node, const troupe_message_t *message, troupe_outage_t *ret_outage)
 {
-    if (!trp_node_is_usable(node) || message == NULL || ret_outage == NULL || message->size != sizeof(*ret_outage) ||
-        message->sender.id != 0) {
+    if (!trp_node_is_usable(node) || message == nullptr || ret_outage == nullptr ||
+        message->size != sizeof(*ret_outage) || message->sender.id != 0) {
         return false;
     }
     trp_runtime_t *runtime = trp_node_runtime(node);
     const trp_type_t *type = trp_types_at(&runtime->types, message->type.id);
-    if (type == NULL || strcmp(type->name, TROUPE_OUTAGE_TYPE_NAME) != 0) {
+    if (type == nullptr || strcmp(type->name, TROUPE_OUTAGE_TYPE_NAME) != 0) {
         return false;
     }
     memcpy(ret_outage, message->body, sizeof(*ret_outage));

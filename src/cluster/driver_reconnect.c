@@ -21,7 +21,7 @@ troupe_err_t trp_driver_make_core(const trp_cluster_t *cluster, trp_cluster_opti
                                   trp_cluster_core_t **ret_core)
 {
     options.address = trp_link_address(cluster->link);
-    options.saves_promise = cluster->options.hooks.on_promise != NULL;
+    options.saves_promise = cluster->options.hooks.on_promise != nullptr;
     options.wall_ms = trp_clock_wall_ms();
     TROUPE_TRY(trp_random_system(&options.random_seed, sizeof(options.random_seed)));
     return trp_cluster_core_create(&options, trp_clock_now(), ret_core);
@@ -35,7 +35,7 @@ bool trp_driver_is_former_self(const trp_cluster_t *cluster, uint64_t uid)
 /* A node that leaves reports no change. */
 void trp_driver_check_away(trp_cluster_t *cluster)
 {
-    if (cluster->options.hooks.on_served == NULL) {
+    if (cluster->options.hooks.on_served == nullptr) {
         return;
     }
     pthread_mutex_lock(&cluster->mutex);
@@ -86,7 +86,7 @@ static troupe_err_t reconnect_replace_core(trp_cluster_t *cluster)
 {
     const char *seeds[TRP_CONTACTS_MAX];
     trp_cluster_options_t options = cluster->options.core;
-    trp_cluster_core_t *core = NULL;
+    trp_cluster_core_t *core = nullptr;
     trp_cluster_seed_t seed;
     TRP_ASSERT(options.uid == atomic_load(&cluster->runtime->member_uid));
     options.seeds = seeds;

@@ -17,7 +17,7 @@ static bool identity_text_is_valid(trp_view_t text, size_t size_max)
     if (text.size > size_max) {
         return false;
     }
-    return text.size == 0 || memchr(text.data, 0, text.size) == NULL;
+    return text.size == 0 || memchr(text.data, 0, text.size) == nullptr;
 }
 
 bool trp_identity_is_valid(const trp_identity_view_t *view)
@@ -73,7 +73,7 @@ troupe_err_t trp_identity_create(const trp_identity_view_t *view, trp_identity_t
 {
     TRP_ASSERT(trp_identity_is_valid(view));
     trp_identity_t *identity = trp_alloc(sizeof(*identity) + identity_text_size(view));
-    if (identity == NULL) {
+    if (identity == nullptr) {
         return TROUPE_ENOMEM;
     }
     memset(identity, 0, sizeof(*identity));
@@ -118,8 +118,8 @@ trp_identity_t *trp_identity_ref(trp_identity_t *identity)
 void trp_identity_unref(trp_identity_t **identity_p)
 {
     trp_identity_t *identity = *identity_p;
-    *identity_p = NULL;
-    if (identity == NULL) {
+    *identity_p = nullptr;
+    if (identity == nullptr) {
         return;
     }
     if (trp_refs_drop(&identity->refs)) {

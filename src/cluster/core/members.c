@@ -51,7 +51,7 @@ size_t trp_members_position(const trp_members_t *members, uint64_t uid)
 static trp_member_t *members_look_up(const trp_map_t *map, uint64_t key)
 {
     const uint64_t *value = trp_map_find(map, key);
-    return value == NULL ? NULL : (trp_member_t *)(uintptr_t)*value;
+    return value == nullptr ? nullptr : (trp_member_t *)(uintptr_t)*value;
 }
 
 /* The key must be in the map, or space must be reserved. */
@@ -73,11 +73,11 @@ trp_member_t *trp_members_find(const trp_members_t *members, uint64_t uid)
 
 trp_member_t *trp_members_find_address(const trp_members_t *members, const char *address, uint64_t except)
 {
-    trp_member_t *found = NULL;
+    trp_member_t *found = nullptr;
     trp_member_t *member = members_look_up(&members->by_address, members_address_key(address));
-    for (; member != NULL; member = member->next_at_address) {
+    for (; member != nullptr; member = member->next_at_address) {
         if (member->uid != except && member->state < TROUPE_MEMBER_DOWN &&
-            (found == NULL || member->uid < found->uid) && strcmp(member->identity->address, address) == 0) {
+            (found == nullptr || member->uid < found->uid) && strcmp(member->identity->address, address) == 0) {
             found = member;
         }
     }
@@ -90,12 +90,12 @@ static void members_unlink_address(trp_members_t *members, const trp_member_t *m
     trp_member_t *first = members_look_up(&members->by_address, key);
     trp_member_t **link = &first;
     while (*link != member) {
-        TRP_ASSERT(*link != NULL);
+        TRP_ASSERT(*link != nullptr);
         link = &(*link)->next_at_address;
     }
     *link = member->next_at_address;
-    if (first == NULL) {
-        (void)trp_map_remove(&members->by_address, key, NULL);
+    if (first == nullptr) {
+        (void)trp_map_remove(&members->by_address, key, nullptr);
     } else {
         members_index(&members->by_address, key, first);
     }
@@ -119,11 +119,11 @@ troupe_err_t trp_members_add(trp_members_t *members, trp_identity_t **identity_p
     size_t position = trp_members_position(members, uid);
     TRP_ASSERT(position == members->len || members->items[position]->uid != uid);
     trp_member_t *member = trp_calloc(1, sizeof(*member));
-    if (member == NULL) {
+    if (member == nullptr) {
         return TROUPE_ENOMEM;
     }
     member->identity = *identity_p;
-    *identity_p = NULL;
+    *identity_p = nullptr;
     member->uid = uid;
     member->state = TROUPE_MEMBER_JOINING;
     member->incarnation = 1;
@@ -147,7 +147,7 @@ void trp_members_remove(trp_members_t *members, trp_member_t *member)
     members->len--;
     memmove(members->items + position, members->items + position + 1,
             (members->len - position) * sizeof(trp_member_t *));
-    (void)trp_map_remove(&members->by_uid, member->uid, NULL);
+    (void)trp_map_remove(&members->by_uid, member->uid, nullptr);
     members_unlink_address(members, member);
     members_free(member);
 }

@@ -18,8 +18,8 @@ void trp_output_fini(trp_output_t *output)
     trp_identity_unref(&output->who);
     trp_free(output->data);
     trp_free(output->address);
-    output->data = NULL;
-    output->address = NULL;
+    output->data = nullptr;
+    output->address = nullptr;
 }
 
 void trp_outputs_fini(trp_outputs_t *outputs)
@@ -44,7 +44,7 @@ static bool outputs_grow(trp_outputs_t *outputs)
     }
     size_t capacity = outputs->capacity == 0 ? OUTPUTS_CAPACITY_MIN : outputs->capacity * 2;
     trp_output_t *items = trp_alloc(capacity * sizeof(*items));
-    if (items == NULL) {
+    if (items == nullptr) {
         return false;
     }
     for (size_t i = 0; i < outputs->len; i++) {

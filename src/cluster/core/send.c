@@ -18,7 +18,7 @@ bool trp_gossip_send(trp_cluster_core_t *core, uint64_t to, const trp_wire_t *wi
     TRP_ASSERT(to != core->self->uid);
     if (!trp_view_is_connected(core, to)) {
         trp_member_t *member = trp_members_find(&core->members, to);
-        if (member != NULL) {
+        if (member != nullptr) {
             trp_view_dial(core, member);
         }
         return false;
@@ -29,7 +29,7 @@ bool trp_gossip_send(trp_cluster_core_t *core, uint64_t to, const trp_wire_t *wi
     trp_output_t output = {.kind = TRP_OUTPUT_SEND, .uid = to};
     output.size = trp_wire_encode(&full, items, bytes);
     output.data = trp_memdup(bytes, output.size);
-    if (output.data == NULL) {
+    if (output.data == nullptr) {
         core->stats.out_of_memory++;
         return false;
     }
@@ -56,7 +56,7 @@ bool trp_gossip_send_self(trp_cluster_core_t *core, uint64_t to, const trp_wire_
 
 void trp_gossip_send_record(trp_cluster_core_t *core, const trp_member_t *to, const trp_member_t *about)
 {
-    if (to != NULL && to->state < TROUPE_MEMBER_DOWN && trp_view_is_connected(core, to->uid)) {
+    if (to != nullptr && to->state < TROUPE_MEMBER_DOWN && trp_view_is_connected(core, to->uid)) {
         (void)gossip_send_member(core, to->uid, &(trp_wire_t){.type = TRP_WIRE_GOSSIP}, about);
     }
 }
@@ -64,7 +64,7 @@ void trp_gossip_send_record(trp_cluster_core_t *core, const trp_member_t *to, co
 bool trp_gossip_send_plain(trp_cluster_core_t *core, uint64_t to, trp_wire_type_t type)
 {
     trp_wire_t wire = {.type = type};
-    return trp_gossip_send(core, to, &wire, NULL);
+    return trp_gossip_send(core, to, &wire, nullptr);
 }
 
 static void gossip_send_each(trp_cluster_core_t *core, trp_wire_type_t type, bool is_guest)
@@ -92,7 +92,7 @@ void trp_gossip_send_command(trp_cluster_core_t *core, uint64_t target, troupe_m
     for (size_t i = 0; i < core->members.len; i++) {
         const trp_member_t *member = core->members.items[i];
         if (member != core->self && (member->uid == target || !trp_member_is_guest(member))) {
-            (void)trp_gossip_send(core, member->uid, &wire, NULL);
+            (void)trp_gossip_send(core, member->uid, &wire, nullptr);
         }
     }
 }
@@ -135,7 +135,7 @@ void trp_gossip_removed_item(uint64_t uid, trp_item_t *ret_item)
 
 static bool gossip_send_suspect_item(const trp_rumor_t *rumor, const trp_member_t *member, trp_item_t *item)
 {
-    if (member == NULL || member->incarnation > rumor->incarnation) {
+    if (member == nullptr || member->incarnation > rumor->incarnation) {
         return false;
     }
     memset(item, 0, sizeof(*item));
@@ -167,7 +167,7 @@ static bool gossip_send_rumor_item(const trp_cluster_core_t *core, const trp_rum
     switch (rumor->kind) {
     case TRP_RUMOR_STATUS:
     case TRP_RUMOR_MEMBER:
-        if (member == NULL) {
+        if (member == nullptr) {
             trp_gossip_removed_item(rumor->uid, item);
         } else if (rumor->kind == TRP_RUMOR_MEMBER) {
             trp_gossip_member_item(member, item);

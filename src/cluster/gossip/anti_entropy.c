@@ -143,15 +143,15 @@ static void anti_entropy_answer_version(trp_cluster_core_t *core, uint64_t to, c
 {
     const trp_member_t *member = trp_members_find(&core->members, version->uid);
     trp_item_t item = {.kind = TRP_ITEM_UID, .uid = version->uid};
-    if (member == NULL && trp_tombstones_find(&core->tombstones, version->uid) != NULL) {
+    if (member == nullptr && trp_tombstones_find(&core->tombstones, version->uid) != nullptr) {
         trp_gossip_removed_item(version->uid, &item);
         anti_entropy_put(core, to, &item);
         return;
     }
-    if (member != NULL && trp_view_hash(member) == version->hash) {
+    if (member != nullptr && trp_view_hash(member) == version->hash) {
         return;
     }
-    if (member != NULL) {
+    if (member != nullptr) {
         anti_entropy_put_record(core, to, member);
     }
     anti_entropy_put(core, to, &item);
@@ -200,9 +200,9 @@ void trp_anti_entropy_on_wants(trp_cluster_core_t *core, uint64_t from, trp_unpa
         }
         len++;
         const trp_member_t *member = trp_members_find(&core->members, item.uid);
-        if (member != NULL) {
+        if (member != nullptr) {
             anti_entropy_put_record(core, from, member);
-        } else if (trp_tombstones_find(&core->tombstones, item.uid) != NULL) {
+        } else if (trp_tombstones_find(&core->tombstones, item.uid) != nullptr) {
             trp_gossip_removed_item(item.uid, &item);
             anti_entropy_put(core, from, &item);
         }
@@ -257,7 +257,7 @@ void trp_first_sync_tick(trp_cluster_core_t *core)
     if (sync->pings_left > 0) {
         *sync = (trp_first_sync_t){.is_open = true};
     }
-    if (leader == NULL || leader == core->self || leader->uid == sync->with) {
+    if (leader == nullptr || leader == core->self || leader->uid == sync->with) {
         sync->is_open = false;
         core->keep_all.welcomed_len = 0; /* Members may have left since the welcome. */
     } else if (trp_view_is_connected(core, leader->uid)) {

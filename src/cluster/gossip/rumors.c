@@ -30,12 +30,12 @@ static trp_rumor_t *rumors_find(const trp_rumors_t *rumors, trp_rumor_kind_t kin
             return rumor;
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 bool trp_rumors_has(const trp_rumors_t *rumors, trp_rumor_kind_t kind, uint64_t uid)
 {
-    return rumors_find(rumors, kind, uid, 0) != NULL;
+    return rumors_find(rumors, kind, uid, 0) != nullptr;
 }
 
 static void rumors_swap(trp_rumor_t *a, trp_rumor_t *b)
@@ -83,7 +83,7 @@ static trp_rumor_t *rumors_append(trp_rumors_t *rumors)
 {
     if (rumors->len == TRP_RUMORS_MAX ||
         TRP_ARRAY_RESERVE(rumors->items, rumors->capacity, rumors->len + 1, RUMORS_CAPACITY_MIN) != TROUPE_OK) {
-        return NULL;
+        return nullptr;
     }
     rumors->items[rumors->len].left = 0;
     return &rumors->items[rumors->len++];
@@ -94,10 +94,10 @@ void trp_rumors_add(trp_rumors_t *rumors, trp_rumor_kind_t kind, uint64_t uid, u
 {
     TRP_ASSERT(count > 0);
     trp_rumor_t *rumor = rumors_find(rumors, kind, uid, by);
-    if (rumor == NULL) {
+    if (rumor == nullptr) {
         rumor = rumors_append(rumors);
     }
-    if (rumor == NULL) {
+    if (rumor == nullptr) {
         rumors->dropped++;
         return;
     }

@@ -29,7 +29,7 @@ const trp_tombstone_t *trp_tombstones_find(const trp_tombstones_t *tombstones, u
             return &tombstones->items[i - 1];
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 static void tombstones_drop_first(trp_tombstones_t *tombstones, size_t len)
@@ -53,7 +53,7 @@ static troupe_err_t tombstones_reserve(trp_tombstones_t *tombstones)
 troupe_err_t trp_tombstones_add(trp_tombstones_t *tombstones, uint64_t uid, trp_identity_t *identity, uint64_t until)
 {
     TRP_ASSERT(uid != 0);
-    if (trp_tombstones_find(tombstones, uid) != NULL) {
+    if (trp_tombstones_find(tombstones, uid) != nullptr) {
         return TROUPE_OK;
     }
     TROUPE_TRY(tombstones_reserve(tombstones));
@@ -61,7 +61,7 @@ troupe_err_t trp_tombstones_add(trp_tombstones_t *tombstones, uint64_t uid, trp_
     tombstones->len++;
     tombstone->uid = uid;
     tombstone->until = until;
-    tombstone->identity = identity == NULL ? NULL : trp_identity_ref(identity);
+    tombstone->identity = identity == nullptr ? nullptr : trp_identity_ref(identity);
     return TROUPE_OK;
 }
 

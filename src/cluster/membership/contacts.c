@@ -24,7 +24,7 @@ trp_contact_t *trp_contacts_find(trp_cluster_core_t *core, const char *address)
             return &core->join.contacts[i];
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 trp_contact_t *trp_contacts_find_uid(trp_cluster_core_t *core, uint64_t uid)
@@ -34,16 +34,16 @@ trp_contact_t *trp_contacts_find_uid(trp_cluster_core_t *core, uint64_t uid)
             return &core->join.contacts[i];
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 void trp_contacts_set_result(trp_cluster_core_t *core, const char *address, troupe_err_t error, const char *problem)
 {
     trp_contact_t *contact = trp_contacts_find(core, address);
-    if (contact != NULL) {
+    if (contact != nullptr) {
         trp_free(contact->problem);
         contact->error = error;
-        contact->problem = problem != NULL && problem[0] != '\0' ? trp_strdup(problem) : NULL;
+        contact->problem = problem != nullptr && problem[0] != '\0' ? trp_strdup(problem) : nullptr;
     }
 }
 
@@ -93,7 +93,7 @@ static bool contact_is_gone(const trp_cluster_core_t *core, const trp_contact_t 
 {
     return !trp_contact_is_seed(contact) && !contact->is_self && contact->uid == 0 &&
            trp_contact_is_silent(core, contact) &&
-           trp_members_find_address(&core->members, contact->address, 0) == NULL;
+           trp_members_find_address(&core->members, contact->address, 0) == nullptr;
 }
 
 /* The address goes to the driver, which stops dialling it. */
@@ -149,7 +149,7 @@ static troupe_err_t contacts_append(trp_cluster_core_t *core, const char *addres
 {
     trp_join_t *join = &core->join;
     char *copy = trp_strdup(address);
-    if (copy == NULL) {
+    if (copy == nullptr) {
         return TROUPE_ENOMEM;
     }
     trp_contact_t *contact = &join->contacts[join->contacts_len];
@@ -169,7 +169,7 @@ static troupe_err_t contacts_append(trp_cluster_core_t *core, const char *addres
 troupe_err_t trp_contacts_add(trp_cluster_core_t *core, const char *address, trp_contact_origin_t origin)
 {
     trp_contact_t *contact = trp_contacts_find(core, address);
-    if (contact != NULL) {
+    if (contact != nullptr) {
         if (origin != TRP_CONTACT_MET) {
             contact->origin = origin;
         }
@@ -195,15 +195,15 @@ troupe_err_t trp_contacts_list(trp_cluster_core_t *core, const char *const *addr
     /* Mark the seeds that stay first, so that adding the new ones cannot evict them. */
     for (size_t i = 0; i < len; i++) {
         trp_contact_t *contact = trp_contacts_find(core, addresses[i]);
-        if (contact != NULL) {
+        if (contact != nullptr) {
             contact->origin = TRP_CONTACT_LISTED;
         }
     }
     for (size_t i = 0; i < len && err == TROUPE_OK; i++) {
         err = trp_contacts_add(core, addresses[i], TRP_CONTACT_LISTED);
     }
-    trp_contact_t *first = len > 0 ? trp_contacts_find(core, addresses[0]) : NULL;
-    if (first != NULL) {
+    trp_contact_t *first = len > 0 ? trp_contacts_find(core, addresses[0]) : nullptr;
+    if (first != nullptr) {
         first->is_first = true;
     }
     contacts_forget_delisted(core);

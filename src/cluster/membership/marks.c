@@ -62,7 +62,7 @@ static bool marks_is_shared(const trp_cluster_core_t *core, uint64_t mark)
             return true;
         }
     }
-    return trp_members_find(&core->members, mark) != NULL || trp_tombstones_find(&core->tombstones, mark) != NULL;
+    return trp_members_find(&core->members, mark) != nullptr || trp_tombstones_find(&core->tombstones, mark) != nullptr;
 }
 
 bool trp_marks_are_foreign(const trp_cluster_core_t *core, uint64_t from, trp_unpack_t items)
@@ -75,5 +75,5 @@ bool trp_marks_are_foreign(const trp_cluster_core_t *core, uint64_t from, trp_un
         }
         has_marks = has_marks || item.kind == TRP_ITEM_UID;
     }
-    return has_marks && !marks_is_seed(core, from) && trp_members_find(&core->members, from) == NULL;
+    return has_marks && !marks_is_seed(core, from) && trp_members_find(&core->members, from) == nullptr;
 }

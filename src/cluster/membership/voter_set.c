@@ -55,7 +55,8 @@ bool trp_voters_are_known(const trp_cluster_core_t *core)
 {
     for (size_t i = 0; i < core->settle.settled.len; i++) {
         const uint64_t uid = core->settle.settled.items[i];
-        if (trp_members_find(&core->members, uid) == NULL && trp_tombstones_find(&core->tombstones, uid) == NULL) {
+        if (trp_members_find(&core->members, uid) == nullptr &&
+            trp_tombstones_find(&core->tombstones, uid) == nullptr) {
             return false;
         }
     }
@@ -137,7 +138,7 @@ static void voters_raise_added(trp_cluster_core_t *core, const trp_member_change
 {
     for (size_t i = 0; i < change->added_len; i++) {
         trp_member_t *member = trp_members_find(&core->members, change->added[i]);
-        if (member != NULL) {
+        if (member != nullptr) {
             trp_view_set_up_number(core, member, trp_voters_up_number(change->epoch, i));
         }
     }
@@ -231,7 +232,7 @@ static void voters_accept(trp_cluster_core_t *core, bool is_relayed)
                        .seq = change->ballot,
                        .uid = change->proposer,
                        .digest = change->result};
-    bool sent = trp_gossip_send(core, change->proposer, &wire, NULL);
+    bool sent = trp_gossip_send(core, change->proposer, &wire, nullptr);
     if (!sent || is_relayed || voters_is_slow(core)) {
         trp_view_gossip(core, TRP_RUMOR_ACKED, core->self->uid, 0, 0);
     }
@@ -305,7 +306,7 @@ void trp_voters_on_accepted(trp_cluster_core_t *core, uint64_t uid, const trp_me
 {
     const trp_voters_t *settle = &core->settle;
     trp_member_t *member = trp_members_find(&core->members, uid);
-    if (member == NULL || !settle->has_proposal || change->epoch != settle->change.epoch ||
+    if (member == nullptr || !settle->has_proposal || change->epoch != settle->change.epoch ||
         voters_compare(change, &settle->change) != 0 || change->result != settle->change.result) {
         return;
     }
@@ -438,8 +439,8 @@ static bool propose_may_enter(const trp_member_t *member)
 static bool propose_must_go(const trp_cluster_core_t *core, uint64_t uid)
 {
     const trp_member_t *member = trp_members_find(&core->members, uid);
-    if (member == NULL) {
-        return trp_tombstones_find(&core->tombstones, uid) != NULL;
+    if (member == nullptr) {
+        return trp_tombstones_find(&core->tombstones, uid) != nullptr;
     }
     return member->state >= TROUPE_MEMBER_LEAVING;
 }
@@ -487,7 +488,7 @@ static void propose_send_open(trp_cluster_core_t *core)
     core->settle.resend_at = core->time.now + core->timings.settle_resend;
     for (size_t i = 0; i < core->settle.settled.len; i++) {
         trp_member_t *member = trp_members_find(&core->members, core->settle.settled.items[i]);
-        if (member != NULL && member != core->self && !member->acked && member->state < TROUPE_MEMBER_DOWN) {
+        if (member != nullptr && member != core->self && !member->acked && member->state < TROUPE_MEMBER_DOWN) {
             trp_voters_send_proposal(core, member->uid);
         }
     }
@@ -508,8 +509,8 @@ static void propose_change(trp_cluster_core_t *core, trp_member_change_t *change
 static bool propose_is_down(const trp_cluster_core_t *core, uint64_t uid)
 {
     const trp_member_t *member = trp_members_find(&core->members, uid);
-    if (member == NULL) {
-        return trp_tombstones_find(&core->tombstones, uid) != NULL;
+    if (member == nullptr) {
+        return trp_tombstones_find(&core->tombstones, uid) != nullptr;
     }
     return member->state >= TROUPE_MEMBER_DOWN;
 }
@@ -520,7 +521,7 @@ static uint64_t propose_awaited(const trp_cluster_core_t *core)
     for (size_t i = 0; i < core->settle.settled.len; i++) {
         uint64_t uid = core->settle.settled.items[i];
         const trp_member_t *member = trp_members_find(&core->members, uid);
-        if ((member == NULL || !member->acked) && !propose_is_down(core, uid)) {
+        if ((member == nullptr || !member->acked) && !propose_is_down(core, uid)) {
             return uid;
         }
     }
@@ -543,7 +544,7 @@ static void propose_fill_reasons(const trp_cluster_core_t *core, trp_items_t *it
     trp_items_clear(items);
     for (size_t i = 0; i < change->removed_len; i++) {
         const trp_member_t *member = trp_members_find(&core->members, change->removed[i]);
-        if (member != NULL) {
+        if (member != nullptr) {
             trp_gossip_status_item(member, &item);
             (void)trp_items_add(items, &item, TRP_ITEMS_SIZE_MAX);
         }
@@ -612,7 +613,7 @@ static void propose_push_on(trp_cluster_core_t *core)
  * will if the member was removed while a proposal that added it was held elsewhere, and was settled later. */
 static bool propose_is_unknown(const trp_cluster_core_t *core, uint64_t uid)
 {
-    return trp_members_find(&core->members, uid) == NULL && trp_tombstones_find(&core->tombstones, uid) == NULL;
+    return trp_members_find(&core->members, uid) == nullptr && trp_tombstones_find(&core->tombstones, uid) == nullptr;
 }
 
 /* Asks a random member for their records. After a long time, treats them as removed instead, because a living member
@@ -700,7 +701,7 @@ static bool propose_stands_in(const trp_cluster_core_t *core)
 {
     for (size_t i = 0; i < core->settle.settled.len; i++) {
         const trp_member_t *member = trp_members_find(&core->members, core->settle.settled.items[i]);
-        if (member != NULL && member->state < TROUPE_MEMBER_DOWN && member->reach != TRP_UNREACHABLE &&
+        if (member != nullptr && member->state < TROUPE_MEMBER_DOWN && member->reach != TRP_UNREACHABLE &&
             trp_identity_compare(member->identity, core->self->identity) < 0) {
             return false;
         }

@@ -21,8 +21,8 @@ size_t trp_wire_encode(const trp_wire_t *wire, const trp_items_t *items, uint8_t
     trp_pack_u64s(&pack, start, TRP_ARRAY_LEN(start));
     trp_pack_array(&pack, TRP_ARRAY_LEN(head));
     trp_pack_u64s(&pack, head, TRP_ARRAY_LEN(head));
-    trp_pack_array(&pack, items == NULL ? 0 : items->len);
-    if (items != NULL) {
+    trp_pack_array(&pack, items == nullptr ? 0 : items->len);
+    if (items != nullptr) {
         trp_pack_raw(&pack, items->data, items->size);
     }
     TRP_ASSERT(pack.err == TROUPE_OK);
