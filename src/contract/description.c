@@ -175,11 +175,11 @@ typedef struct describer {
 /* Allocates zeroed memory. On failure, returns NULL and sets `err`. */
 static void *describe_take(describer_t *describer, uint32_t len, size_t size)
 {
-    void *data = NULL;
+    void *data = nullptr;
     if (describer->err == TROUPE_OK) {
         describer->err = troupe_memory_take(&describer->memory, len * size, &data);
     }
-    if (data != NULL) {
+    if (data != nullptr) {
         memset(data, 0, len * size);
     }
     return data;
@@ -197,7 +197,7 @@ static const char *describe_name(const void *item)
 
 static void describe_find(describer_t *describer, describe_found_t *found, const void *item)
 {
-    if (describer->err != TROUPE_OK || trp_map_find(&describer->seen, (uintptr_t)item) != NULL) {
+    if (describer->err != TROUPE_OK || trp_map_find(&describer->seen, (uintptr_t)item) != nullptr) {
         return;
     }
     if (found->len == TRP_DESCRIPTION_LEN_MAX) {
@@ -219,10 +219,10 @@ static void describe_find_type(describer_t *describer, const troupe_layout_type_
 
 static void describe_find_method(describer_t *describer, const troupe_method_t *method)
 {
-    if (method->request != NULL) {
+    if (method->request != nullptr) {
         describe_find(describer, &describer->messages, method->request);
     }
-    if (method->reply != NULL) {
+    if (method->reply != nullptr) {
         describe_find(describer, &describer->messages, method->reply);
     }
     for (uint32_t i = 0; i < method->error_len; i++) {
@@ -268,7 +268,7 @@ static void describe_gather(describer_t *describer, const troupe_contract_t *con
         const troupe_layout_t *layout = describer->messages.items[i];
         for (uint32_t j = 0; j < layout->field_len; j++) {
             describe_find_type(describer, &layout->fields[j].type);
-            if (layout->fields[j].key != NULL) {
+            if (layout->fields[j].key != nullptr) {
                 describe_find_type(describer, layout->fields[j].key);
             }
         }
@@ -321,9 +321,9 @@ static void describe_field(describer_t *describer, const troupe_layout_t *layout
     to->type = describe_type(&field->type);
     to->has_len_max = field->len_max > 0;
     to->len_max = field->len_max;
-    if (field->key != NULL) {
+    if (field->key != nullptr) {
         trp_description_type_t *key = describe_take(describer, 1, sizeof(*key));
-        if (key != NULL) {
+        if (key != nullptr) {
             *key = describe_type(field->key);
         }
         to->key = key;
@@ -337,10 +337,10 @@ static const trp_description_layout_t *describe_messages(describer_t *describer)
 {
     uint32_t len = describer->messages.len;
     trp_description_layout_t *messages = describe_take(describer, len, sizeof(*messages));
-    for (uint32_t i = 0; i < len && messages != NULL; i++) {
+    for (uint32_t i = 0; i < len && messages != nullptr; i++) {
         const troupe_layout_t *layout = describer->messages.items[i];
         trp_description_field_t *fields = describe_take(describer, layout->field_len, sizeof(*fields));
-        for (uint32_t j = 0; j < layout->field_len && fields != NULL; j++) {
+        for (uint32_t j = 0; j < layout->field_len && fields != nullptr; j++) {
             describe_field(describer, layout, &layout->fields[j], &fields[j]);
         }
         messages[i] = (trp_description_layout_t){.name = troupe_text_from(layout->name),
@@ -362,10 +362,10 @@ static const trp_description_choices_t *describe_enums(describer_t *describer)
 {
     uint32_t len = describer->enums.len;
     trp_description_choices_t *enums = describe_take(describer, len, sizeof(*enums));
-    for (uint32_t i = 0; i < len && enums != NULL; i++) {
+    for (uint32_t i = 0; i < len && enums != nullptr; i++) {
         const troupe_layout_enum_t *from = describer->enums.items[i];
         trp_description_choice_t *choices = describe_take(describer, from->choice_len, sizeof(*choices));
-        for (uint32_t j = 0; j < from->choice_len && choices != NULL; j++) {
+        for (uint32_t j = 0; j < from->choice_len && choices != nullptr; j++) {
             choices[j].number = (uint16_t)from->choices[j].number;
             choices[j].name = troupe_text_from(from->choices[j].name);
         }
@@ -383,15 +383,15 @@ static const trp_description_choices_t *describe_enums(describer_t *describer)
 static void describe_method(describer_t *describer, const troupe_method_t *method, trp_description_method_t *to)
 {
     troupe_text_t *errors = describe_take(describer, method->error_len, sizeof(*errors));
-    for (uint32_t i = 0; i < method->error_len && errors != NULL; i++) {
+    for (uint32_t i = 0; i < method->error_len && errors != nullptr; i++) {
         errors[i] = troupe_text_from(method->errors[i]->name);
     }
     to->number = method->number;
     to->name = troupe_text_from(method->name);
-    to->has_request = method->request != NULL;
-    to->request = troupe_text_from(to->has_request ? method->request->name : NULL);
-    to->has_reply = method->reply != NULL;
-    to->reply = troupe_text_from(to->has_reply ? method->reply->name : NULL);
+    to->has_request = method->request != nullptr;
+    to->request = troupe_text_from(to->has_request ? method->request->name : nullptr);
+    to->has_reply = method->reply != nullptr;
+    to->reply = troupe_text_from(to->has_reply ? method->reply->name : nullptr);
     to->errors = errors;
     to->errors_len = method->error_len;
     to->oneway = (method->flags & TROUPE_METHOD_ONEWAY) != 0;
@@ -399,7 +399,7 @@ static void describe_method(describer_t *describer, const troupe_method_t *metho
     to->stream = (method->flags & TROUPE_METHOD_STREAM) != 0;
     to->has_deadline_ms = method->deadline_ms > 0;
     to->deadline_ms = method->deadline_ms;
-    to->has_permission = method->permission != NULL;
+    to->has_permission = method->permission != nullptr;
     to->permission = troupe_text_from(method->permission);
 }
 
@@ -407,14 +407,14 @@ static const trp_description_service_t *describe_services(describer_t *describer
 {
     describe_found_t sorted = {describe_take(describer, contract->service_len, sizeof(void *)), 0};
     trp_description_service_t *services = describe_take(describer, contract->service_len, sizeof(*services));
-    for (uint32_t i = 0; i < contract->service_len && services != NULL; i++) {
+    for (uint32_t i = 0; i < contract->service_len && services != nullptr; i++) {
         describe_find(describer, &sorted, contract->services[i]);
     }
     describe_sort(describer, &sorted);
     for (uint32_t i = 0; i < sorted.len; i++) {
         const troupe_service_t *from = sorted.items[i];
         trp_description_method_t *methods = describe_take(describer, from->method_len, sizeof(*methods));
-        for (uint32_t j = 0; j < from->method_len && methods != NULL; j++) {
+        for (uint32_t j = 0; j < from->method_len && methods != nullptr; j++) {
             describe_method(describer, &from->methods[j], &methods[j]);
         }
         services[i] = (trp_description_service_t){.name = troupe_text_from(from->name),
@@ -432,10 +432,10 @@ static const trp_description_service_t *describe_services(describer_t *describer
 
 troupe_err_t troupe_contract_describe(const troupe_contract_t *contract, void *out, size_t capacity, size_t *ret_size)
 {
-    if (contract == NULL || contract->name == NULL || (out == NULL && capacity > 0) || ret_size == NULL) {
+    if (contract == nullptr || contract->name == nullptr || (out == nullptr && capacity > 0) || ret_size == nullptr) {
         return TROUPE_EINVAL;
     }
-    describer_t describer = {.memory = TROUPE_MEMORY_INIT(NULL, 0, DESCRIBE_MEMORY_MAX)};
+    describer_t describer = {.memory = TROUPE_MEMORY_INIT(nullptr, 0, DESCRIBE_MEMORY_MAX)};
     describe_gather(&describer, contract);
     trp_description_t description = {.name = troupe_text_from(contract->name),
                                      .enums = describe_enums(&describer),
@@ -446,7 +446,7 @@ troupe_err_t troupe_contract_describe(const troupe_contract_t *contract, void *o
                                      .services_len = contract->service_len};
     troupe_err_t err = describer.err;
     if (err == TROUPE_OK) {
-        err = troupe_layout_pack(&trp_description_message, &description, out, capacity, ret_size, NULL);
+        err = troupe_layout_pack(&trp_description_message, &description, out, capacity, ret_size, nullptr);
     }
     trp_map_fini(&describer.seen);
     troupe_memory_free(&describer.memory);

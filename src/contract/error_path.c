@@ -13,7 +13,7 @@
 
 bool trp_problem_set(troupe_problem_t *problem, const char *format, ...)
 {
-    if (problem == NULL) {
+    if (problem == nullptr) {
         return false;
     }
     va_list args;
@@ -43,14 +43,14 @@ static void problem_prepend(troupe_problem_t *problem, const char *prefix)
 
 void trp_problem_in(troupe_problem_t *problem, const char *name)
 {
-    if (problem != NULL) {
+    if (problem != nullptr) {
         problem_prepend(problem, name);
     }
 }
 
 void trp_problem_at(troupe_problem_t *problem, uint32_t index)
 {
-    if (problem != NULL) {
+    if (problem != nullptr) {
         char place[PROBLEM_INDEX_SIZE];
         (void)trp_text_format(place, sizeof(place), "[%" PRIu32 "]", index);
         problem_prepend(problem, place);
@@ -59,7 +59,7 @@ void trp_problem_at(troupe_problem_t *problem, uint32_t index)
 
 void trp_problem_end(troupe_problem_t *problem)
 {
-    if (problem != NULL && problem->text[0] == ':') {
+    if (problem != nullptr && problem->text[0] == ':') {
         memmove(problem->text, problem->text + 2, strlen(problem->text + 2) + 1);
     }
 }

@@ -19,7 +19,7 @@
 
 static inline void trp_problem_clear(troupe_problem_t *problem)
 {
-    if (problem != NULL) {
+    if (problem != nullptr) {
         problem->text[0] = '\0';
     }
 }

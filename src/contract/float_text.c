@@ -107,7 +107,7 @@ bool trp_float_text_parse(const char *text, size_t size, double *ret_value)
     copy[size] = '\0';
     locale_t plain = newlocale(LC_ALL_MASK, "C", (locale_t)0);
     locale_t before = uselocale(plain);
-    *ret_value = strtod(copy, NULL);
+    *ret_value = strtod(copy, nullptr);
     (void)uselocale(before);
     if (plain != (locale_t)0) {
         freelocale(plain);

@@ -55,7 +55,7 @@ static bool decode_wrong(const decoder_t *decoder, const char *at, const char *w
         (void)trp_json_peek(&rest);
         at = rest.at;
     }
-    while (at + size < decoder->json.end && size < sizeof(shown) && (size == 0 || strchr(",}]", at[size]) == NULL)) {
+    while (at + size < decoder->json.end && size < sizeof(shown) && (size == 0 || strchr(",}]", at[size]) == nullptr)) {
         size += 1;
     }
     /* Quotes stay as they are, because whoever puts the text into JSON or a log escapes it. */
@@ -83,7 +83,7 @@ static void *decode_take(decoder_t *decoder, uint64_t size)
 static bool decode_string(decoder_t *decoder, troupe_text_t *ret_text)
 {
     const char *from = decoder->json.at;
-    trp_json_string_t string = {{NULL, 0}, false};
+    trp_json_string_t string = {{nullptr, 0}, false};
     if (!trp_json_take_string(&decoder->json, &string)) {
         return decode_wrong(decoder, from, "text", "a JSON string");
     }
@@ -92,7 +92,7 @@ static bool decode_string(decoder_t *decoder, troupe_text_t *ret_text)
         return true;
     }
     char *data = decode_take(decoder, string.raw.size);
-    if (data == NULL) {
+    if (data == nullptr) {
         return false;
     }
     *ret_text = (troupe_text_t){data, trp_json_unescape(&string, data)};
@@ -107,7 +107,7 @@ static bool decode_check_size(const decoder_t *decoder, const troupe_layout_type
 
 static bool decode_text(decoder_t *decoder, const troupe_layout_type_t *type, char *to)
 {
-    troupe_text_t text = {NULL, 0};
+    troupe_text_t text = {nullptr, 0};
     if (!decode_string(decoder, &text)) {
         return false;
     }
@@ -118,13 +118,13 @@ static bool decode_text(decoder_t *decoder, const troupe_layout_type_t *type, ch
 static bool decode_bytes(decoder_t *decoder, const troupe_layout_type_t *type, char *to)
 {
     const char *from = decoder->json.at;
-    troupe_text_t text = {NULL, 0};
-    troupe_bytes_t bytes = {NULL, 0};
+    troupe_text_t text = {nullptr, 0};
+    troupe_bytes_t bytes = {nullptr, 0};
     if (!decode_string(decoder, &text)) {
         return false;
     }
     uint8_t *data = decode_take(decoder, TRP_BASE64_SIZE_MAX(text.size));
-    if (data == NULL) {
+    if (data == nullptr) {
         return false;
     }
     if (!trp_base64_decode(text.data, text.size, data, &bytes.size)) {
@@ -172,14 +172,14 @@ static bool decode_enum(decoder_t *decoder, const troupe_layout_type_t *type, ch
         name.raw = (troupe_text_t){plain, trp_json_unescape(&name, plain)};
     }
     const troupe_layout_choice_t *choice = trp_enum_find_name(type->choices, name.raw);
-    if (choice == NULL && !decoder->has_unknown) {
+    if (choice == nullptr && !decoder->has_unknown) {
         char shown[DECODE_SHOWN_SIZE];
         (void)trp_problem_set(decoder->problem, "%s has no value \"%s\"", type->choices->name,
                               trp_text_escape(shown, sizeof(shown), name.raw.data, name.raw.size));
         decoder->has_unknown_choice = true;
         decoder->has_unknown = true;
     }
-    trp_value_set_integer(TROUPE_VALUE_ENUM, to, choice != NULL ? choice->number : 0);
+    trp_value_set_integer(TROUPE_VALUE_ENUM, to, choice != nullptr ? choice->number : 0);
     return true;
 }
 
@@ -213,13 +213,14 @@ static bool decode_digits(troupe_text_t text, uint64_t *ret_amount, bool *ret_ne
     const char *at = text.data + (*ret_negative ? 1 : 0);
     const char *end = text.data + text.size;
     const char *last = at; /* One past the mantissa. */
-    const char *point = NULL;
+    const char *point = nullptr;
     for (; last < end && *last != 'e' && *last != 'E'; last++) {
         if (*last == '.') {
             point = last;
         }
     }
-    int32_t whole = (int32_t)((point != NULL ? point : last) - at) + (last < end ? decode_exponent(last + 1, end) : 0);
+    int32_t whole =
+        (int32_t)((point != nullptr ? point : last) - at) + (last < end ? decode_exponent(last + 1, end) : 0);
     for (; at < last; at++) {
         if (at != point && (whole-- > 0 ? !decode_append_digit(ret_amount, (uint64_t)(*at - '0')) : *at != '0')) {
             return false;
@@ -239,7 +240,7 @@ static bool decode_integer(decoder_t *decoder, troupe_value_t value, char *to)
     const trp_value_kind_t *kind = &trp_value_kinds[value];
     const char *from = decoder->json.at;
     trp_json_string_t string;
-    troupe_text_t digits = {NULL, 0};
+    troupe_text_t digits = {nullptr, 0};
     uint64_t amount = 0;
     bool is_negative = false;
     bool is_there = false;
@@ -370,8 +371,8 @@ static bool decode_elements(decoder_t *decoder, const troupe_layout_field_t *fie
     if (!decode_count(decoder, is_map, &len) || !trp_field_check_len(field, len, decoder->problem)) {
         return false;
     }
-    char *element = len > 0 ? decode_take(decoder, (uint64_t)len * field->element_size) : NULL;
-    if (element == NULL && len > 0) {
+    char *element = len > 0 ? decode_take(decoder, (uint64_t)len * field->element_size) : nullptr;
+    if (element == nullptr && len > 0) {
         return false;
     }
     trp_field_set_elements(field, message, element, len);
@@ -388,7 +389,7 @@ static bool decode_elements(decoder_t *decoder, const troupe_layout_field_t *fie
 
 static bool decode_field(decoder_t *decoder, const troupe_layout_field_t *field, char *message)
 {
-    void *pointed = NULL;
+    void *pointed = nullptr;
     if (field->form == TROUPE_FORM_PLAIN) {
         return decode_value(decoder, &field->type, message + field->offset);
     }
@@ -401,7 +402,7 @@ static bool decode_field(decoder_t *decoder, const troupe_layout_field_t *field,
     }
     pointed = decode_take(decoder, field->type.message->size);
     memcpy(message + field->offset, &pointed, sizeof(pointed));
-    return pointed != NULL && decode_value(decoder, &field->type, pointed);
+    return pointed != nullptr && decode_value(decoder, &field->type, pointed);
 }
 
 /* ---- messages -------------------------------------------------------------------------------- */
@@ -412,8 +413,8 @@ static void decode_unknown(decoder_t *decoder, const troupe_layout_t *layout, tr
     const char *names[TROUPE_LAYOUT_FIELDS_MAX];
     char shown[DECODE_SHOWN_SIZE];
     const bool is_extra =
-        decoder->depth == 1 && decoder->extra != NULL && troupe_text_equal(name, troupe_text_from(decoder->extra));
-    if (decoder->problem == NULL || decoder->has_unknown || is_extra) {
+        decoder->depth == 1 && decoder->extra != nullptr && troupe_text_equal(name, troupe_text_from(decoder->extra));
+    if (decoder->problem == nullptr || decoder->has_unknown || is_extra) {
         return;
     }
     for (uint32_t i = 0; i < layout->field_len; i++) {
@@ -422,7 +423,8 @@ static void decode_unknown(decoder_t *decoder, const troupe_layout_t *layout, tr
     (void)trp_text_escape(shown, sizeof(shown), name.data, name.size);
     const char *near = trp_text_suggest(shown, names, layout->field_len);
     (void)trp_problem_set(decoder->problem, "%s has no \"%s\"%s%s%s", layout->name, shown,
-                          near != NULL ? ": is it \"" : "", near != NULL ? near : "", near != NULL ? "\"?" : "");
+                          near != nullptr ? ": is it \"" : "", near != nullptr ? near : "",
+                          near != nullptr ? "\"?" : "");
     decoder->has_unknown = true;
 }
 
@@ -431,7 +433,7 @@ static bool decode_member(decoder_t *decoder, const troupe_layout_t *layout, tro
                           char *message)
 {
     const troupe_layout_field_t *field = trp_layout_find_name(layout, name);
-    if (field == NULL) {
+    if (field == nullptr) {
         decode_unknown(decoder, layout, name);
         return trp_json_skip(&decoder->json, TROUPE_LAYOUT_DEPTH_MAX) ||
                decode_wrong(decoder, decoder->json.at, "value", "valid JSON");
@@ -504,7 +506,7 @@ static troupe_err_t decode_whole(decoder_t *decoder, const troupe_layout_t *layo
 {
     troupe_problem_t *problem = decoder->problem;
     trp_problem_clear(problem);
-    if (layout == NULL || (json.data == NULL && json.size > 0) || ret_message == NULL) {
+    if (layout == nullptr || (json.data == nullptr && json.size > 0) || ret_message == nullptr) {
         return TROUPE_EINVAL;
     }
     const char *from = json.size > 0 ? (const char *)json.data : "";

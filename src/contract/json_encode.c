@@ -245,7 +245,7 @@ static void encode_enum(encode_t *encoder, const troupe_layout_type_t *type, con
     const troupe_layout_choice_t *choice = trp_enum_find(type->choices, number);
     char text[16];
     encode_either(encoder, "\"", "");
-    if (choice != NULL) {
+    if (choice != nullptr) {
         encode_words(encoder, choice->name);
     } else {
         encoder->is_invalid |= encoder->is_json && number != 0;
@@ -304,11 +304,11 @@ static void encode_elements(encode_t *encoder, const troupe_layout_field_t *fiel
     uint32_t len = trp_field_len(field, message);
     uint32_t shown = encoder->is_json || len < ENCODE_ELEMENTS_MAX ? len : ENCODE_ELEMENTS_MAX;
     const char *element = trp_value_pointer(message + field->offset);
-    if (encoder->is_json && (element == NULL || !trp_field_check_len(field, len, nullptr))) {
+    if (encoder->is_json && (element == nullptr || !trp_field_check_len(field, len, nullptr))) {
         encoder->is_invalid = true;
         return;
     }
-    if (element == NULL) {
+    if (element == nullptr) {
         shown = 0; /* The short form shows an invalid message too. */
     }
 
@@ -417,7 +417,7 @@ troupe_err_t troupe_layout_pack_json(const troupe_layout_t *layout, const void *
                                      size_t *ret_size, troupe_problem_t *problem)
 {
     trp_problem_clear(problem);
-    if ((out == NULL && capacity > 0) || ret_size == NULL) {
+    if ((out == nullptr && capacity > 0) || ret_size == nullptr) {
         return TROUPE_EINVAL;
     }
 
@@ -430,7 +430,7 @@ troupe_err_t troupe_layout_pack_json(const troupe_layout_t *layout, const void *
 const char *troupe_layout_print(const troupe_layout_t *layout, const void *message, char *out, size_t capacity)
 {
     static const char dots[] = "...";
-    if (layout == NULL || message == NULL || out == NULL || capacity == 0) {
+    if (layout == nullptr || message == nullptr || out == nullptr || capacity == 0) {
         return "";
     }
     encode_t encoder = {.out = out, .capacity = capacity - 1};

@@ -34,12 +34,12 @@ typedef struct loader {
 /* Allocates zeroed memory. */
 static void *load_take(loader_t *loader, size_t len, size_t size)
 {
-    void *data = NULL;
+    void *data = nullptr;
     troupe_err_t err = troupe_memory_take(loader->memory, len * size, &data);
     if (err != TROUPE_OK) {
         loader->err = err;
         (void)trp_problem_set(loader->problem, "no memory for %zu bytes", len * size);
-        return NULL;
+        return nullptr;
     }
     memset(data, 0, len * size);
     return data;
@@ -49,7 +49,7 @@ static void *load_take(loader_t *loader, size_t len, size_t size)
 static const char *load_text(loader_t *loader, troupe_text_t text)
 {
     char *copy = load_take(loader, text.size + 1, 1);
-    if (copy != NULL && text.size > 0) {
+    if (copy != nullptr && text.size > 0) {
         memcpy(copy, text.data, text.size);
     }
     return copy;
@@ -60,9 +60,9 @@ static const char *load_name(loader_t *loader, troupe_text_t name)
 {
     static const char allowed[] = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_.";
     const char *copy = load_text(loader, name);
-    if (copy != NULL && (name.size == 0 || strspn(copy, allowed) != name.size)) {
+    if (copy != nullptr && (name.size == 0 || strspn(copy, allowed) != name.size)) {
         (void)trp_problem_set(loader->problem, "a name that is none");
-        return NULL;
+        return nullptr;
     }
     return copy;
 }
@@ -76,19 +76,19 @@ static bool load_is_named(const void *slot, const void *name)
  * is an address, so a peer cannot choose names that collide. */
 static bool load_unique(loader_t *loader, const void *items, uint32_t len, size_t size, size_t name_at)
 {
-    static const trp_hash_kind_t kind = {sizeof(char *), sizeof(char *), NULL, false};
+    static const trp_hash_kind_t kind = {sizeof(char *), sizeof(char *), nullptr, false};
     const size_t slot_len = trp_hash_table_slots_for(&kind, len);
     const trp_hash_table_t names = {load_take(loader, slot_len, kind.slot_size), slot_len - 1, 0};
-    for (uint32_t i = 0; i < len && names.slots != NULL; i++) {
+    for (uint32_t i = 0; i < len && names.slots != nullptr; i++) {
         const char *name = trp_value_pointer((const char *)items + i * size + name_at);
         uint64_t hash = trp_hash_bytes(name, strlen(name), (uintptr_t)names.slots);
         const char **slot = trp_hash_table_probe(&names, &kind, hash, load_is_named, name);
-        if (*slot != NULL) {
+        if (*slot != nullptr) {
             return trp_problem_set(loader->problem, "two are called %s", name);
         }
         *slot = name;
     }
-    return names.slots != NULL;
+    return names.slots != nullptr;
 }
 
 /* Checks that `number` exceeds `*last`, and updates `*last`. */
@@ -106,7 +106,7 @@ static bool load_reserved(loader_t *loader, const uint16_t *from, uint32_t len, 
 {
     uint16_t *reserved = load_take(loader, len, sizeof(*reserved));
     uint32_t last = 0;
-    for (uint32_t i = 0; i < len && reserved != NULL; i++) {
+    for (uint32_t i = 0; i < len && reserved != nullptr; i++) {
         reserved[i] = from[i];
         if (!load_ascends(loader, from[i], &last)) {
             return false;
@@ -114,7 +114,7 @@ static bool load_reserved(loader_t *loader, const uint16_t *from, uint32_t len, 
     }
     *ret_reserved = reserved;
     *ret_len = len;
-    return reserved != NULL;
+    return reserved != nullptr;
 }
 
 static int load_compare(troupe_text_t text, const char *name)
@@ -148,13 +148,13 @@ static uint32_t load_find(const void *items, uint32_t len, size_t size, troupe_t
 static const troupe_layout_t *load_find_message(const loader_t *loader, troupe_text_t name)
 {
     uint32_t index = load_find(loader->messages, loader->from->messages_len, sizeof(*loader->messages), name);
-    return index != UINT32_MAX ? &loader->messages[index] : NULL;
+    return index != UINT32_MAX ? &loader->messages[index] : nullptr;
 }
 
 static const troupe_layout_enum_t *load_find_enum(const loader_t *loader, troupe_text_t name)
 {
     uint32_t index = load_find(loader->enums, loader->from->enums_len, sizeof(*loader->enums), name);
-    return index != UINT32_MAX ? &loader->enums[index] : NULL;
+    return index != UINT32_MAX ? &loader->enums[index] : nullptr;
 }
 
 /* ---- layouts --------------------------------------------------------------------------------- */
@@ -180,9 +180,9 @@ static bool load_type(loader_t *loader, const trp_description_type_t *from, trou
     if (!is_message && from->kind != TROUPE_VALUE_ENUM) {
         return true;
     }
-    to->message = is_message ? load_find_message(loader, from->name) : NULL;
-    to->choices = is_message ? NULL : load_find_enum(loader, from->name);
-    return to->message != NULL || to->choices != NULL ||
+    to->message = is_message ? load_find_message(loader, from->name) : nullptr;
+    to->choices = is_message ? nullptr : load_find_enum(loader, from->name);
+    return to->message != nullptr || to->choices != nullptr ||
            trp_problem_set(loader->problem, "a type that is not described");
 }
 
@@ -214,10 +214,10 @@ static bool load_key(loader_t *loader, const trp_description_field_t *from, trou
 {
     troupe_layout_type_t *key = load_take(loader, 1, sizeof(*key));
     to->key = key;
-    if (from->key == NULL) {
+    if (from->key == nullptr) {
         return trp_problem_set(loader->problem, "a map without a key");
     }
-    if (key == NULL || !load_type(loader, from->key, key)) {
+    if (key == nullptr || !load_type(loader, from->key, key)) {
         return false;
     }
     return trp_value_is_signed(key->value) || trp_value_is_unsigned(key->value) || key->value == TROUPE_VALUE_TEXT ||
@@ -267,7 +267,7 @@ static bool load_default_integer(const loader_t *loader, const trp_description_f
                                 from->signed_value <= (int64_t)kind->max
                           : from->has_unsigned_value && from->unsigned_value <= kind->max;
     if (field->type.value == TROUPE_VALUE_ENUM) {
-        fits = fits && trp_enum_find(field->type.choices, from->unsigned_value) != NULL;
+        fits = fits && trp_enum_find(field->type.choices, from->unsigned_value) != nullptr;
     }
     if (!fits) {
         return trp_problem_set(loader->problem, "a default that does not fit");
@@ -285,7 +285,7 @@ static bool load_default(loader_t *loader, const trp_description_field_t *from, 
     case TROUPE_VALUE_TEXT:
         text.data = load_text(loader, text);
         memcpy(at, &text, sizeof(text));
-        return text.data != NULL;
+        return text.data != nullptr;
     case TROUPE_VALUE_F32:
         memcpy(at, &narrow, sizeof(narrow));
         return true;
@@ -305,18 +305,18 @@ static bool load_defaults(loader_t *loader, const trp_description_layout_t *from
 {
     char *defaults = load_take(loader, 1, to->size);
     to->defaults = defaults;
-    for (uint32_t i = 0; i < to->field_len && defaults != NULL; i++) {
+    for (uint32_t i = 0; i < to->field_len && defaults != nullptr; i++) {
         const troupe_layout_field_t *field = &to->fields[i];
         char *at = defaults + field->offset;
         if (field->has_default && !load_default(loader, &from->fields[i], field, at)) {
             trp_problem_in(loader->problem, field->name);
             return false;
         }
-        if (field->form == TROUPE_FORM_PLAIN && field->type.message != NULL) {
+        if (field->form == TROUPE_FORM_PLAIN && field->type.message != nullptr) {
             memcpy(at, field->type.message->defaults, field->type.message->size);
         }
     }
-    return defaults != NULL;
+    return defaults != nullptr;
 }
 
 /* ---- messages -------------------------------------------------------------------------------- */
@@ -325,9 +325,9 @@ static bool load_fields(loader_t *loader, const trp_description_layout_t *from, 
 {
     troupe_layout_field_t *fields = load_take(loader, from->fields_len, sizeof(*fields));
     uint32_t last = 0;
-    for (uint32_t i = 0; i < from->fields_len && fields != NULL; i++) {
+    for (uint32_t i = 0; i < from->fields_len && fields != nullptr; i++) {
         fields[i].name = load_name(loader, from->fields[i].name);
-        if (fields[i].name == NULL || !load_ascends(loader, from->fields[i].number, &last)) {
+        if (fields[i].name == nullptr || !load_ascends(loader, from->fields[i].number, &last)) {
             return false;
         }
         if (!load_field(loader, &from->fields[i], to, &fields[i])) {
@@ -339,7 +339,7 @@ static bool load_fields(loader_t *loader, const trp_description_layout_t *from, 
     loader->fields[to - loader->messages] = fields;
     to->field_len = from->fields_len;
     to->size += from->fields_len == 0 ? LOAD_ALIGN : 0;
-    return fields != NULL &&
+    return fields != nullptr &&
            load_unique(loader, fields, from->fields_len, sizeof(*fields), offsetof(troupe_layout_field_t, name)) &&
            load_defaults(loader, from, to);
 }
@@ -375,7 +375,7 @@ static void load_elements(troupe_layout_field_t *fields, uint32_t len)
     for (uint32_t i = 0; i < len; i++) {
         troupe_layout_field_t *field = &fields[i];
         const troupe_layout_type_t *type = &field->type;
-        uint32_t size = type->message != NULL ? type->message->size : trp_value_kinds[type->value].size;
+        uint32_t size = type->message != nullptr ? type->message->size : trp_value_kinds[type->value].size;
         if (field->form == TROUPE_FORM_MAP) {
             uint32_t key = trp_value_kinds[field->key->value].size;
             field->value_offset = (key + LOAD_ALIGN - 1) / LOAD_ALIGN * LOAD_ALIGN;
@@ -417,17 +417,17 @@ static bool load_enum(loader_t *loader, const trp_description_choices_t *from, t
 {
     troupe_layout_choice_t *choices = load_take(loader, from->choices_len, sizeof(*choices));
     uint32_t last = 0;
-    for (uint32_t i = 0; i < from->choices_len && choices != NULL; i++) {
+    for (uint32_t i = 0; i < from->choices_len && choices != nullptr; i++) {
         choices[i].number = from->choices[i].number;
         choices[i].name = load_name(loader, from->choices[i].name);
-        if (choices[i].name == NULL || !load_ascends(loader, choices[i].number, &last)) {
+        if (choices[i].name == nullptr || !load_ascends(loader, choices[i].number, &last)) {
             return false;
         }
     }
     to->choices = choices;
     to->choice_len = from->choices_len;
     to->revision = from->revision;
-    return choices != NULL &&
+    return choices != nullptr &&
            load_unique(loader, choices, from->choices_len, sizeof(*choices), offsetof(troupe_layout_choice_t, name)) &&
            load_reserved(loader, from->reserved, from->reserved_len, &to->reserved, &to->reserved_len);
 }
@@ -438,7 +438,7 @@ static bool load_names(loader_t *loader, const void *from, size_t from_size, uin
     const char *last = "";
     for (uint32_t i = 0; i < len; i++) {
         const char *name = load_name(loader, trp_value_text((const char *)from + (size_t)i * from_size));
-        if (name == NULL) {
+        if (name == nullptr) {
             return false;
         }
         if (strcmp(last, name) >= 0) {
@@ -454,8 +454,8 @@ static bool load_enums(loader_t *loader)
 {
     uint32_t len = loader->from->enums_len;
     loader->enums = load_take(loader, len, sizeof(*loader->enums));
-    if (loader->enums == NULL || !load_names(loader, loader->from->enums, sizeof(*loader->from->enums), len,
-                                             loader->enums, sizeof(*loader->enums))) {
+    if (loader->enums == nullptr || !load_names(loader, loader->from->enums, sizeof(*loader->from->enums), len,
+                                                loader->enums, sizeof(*loader->enums))) {
         return false;
     }
     for (uint32_t i = 0; i < len; i++) {
@@ -476,7 +476,7 @@ static bool load_messages(loader_t *loader, troupe_contract_t *contract)
     loader->messages = load_take(loader, len, sizeof(*loader->messages));
     loader->states = load_take(loader, len, sizeof(*loader->states));
     loader->fields = load_take(loader, len, sizeof(*loader->fields));
-    if (messages == NULL || loader->messages == NULL || loader->states == NULL || loader->fields == NULL ||
+    if (messages == nullptr || loader->messages == nullptr || loader->states == nullptr || loader->fields == nullptr ||
         !load_names(loader, loader->from->messages, sizeof(*loader->from->messages), len, loader->messages,
                     sizeof(*loader->messages))) {
         return false;
@@ -494,15 +494,15 @@ static bool load_messages(loader_t *loader, troupe_contract_t *contract)
 /* Resolves a method's message by name. Sets NULL if `has_name` is false. */
 static bool load_named(loader_t *loader, bool has_name, troupe_text_t name, const troupe_layout_t **ret_message)
 {
-    *ret_message = has_name ? load_find_message(loader, name) : NULL;
-    return !has_name || *ret_message != NULL || trp_problem_set(loader->problem, "a message that is not described");
+    *ret_message = has_name ? load_find_message(loader, name) : nullptr;
+    return !has_name || *ret_message != nullptr || trp_problem_set(loader->problem, "a message that is not described");
 }
 
 static bool load_errors(loader_t *loader, const trp_description_method_t *from, troupe_method_t *to)
 {
     const troupe_layout_t **errors = load_take(loader, from->errors_len, sizeof(*errors));
     uint32_t last = 0;
-    for (uint32_t i = 0; i < from->errors_len && errors != NULL; i++) {
+    for (uint32_t i = 0; i < from->errors_len && errors != nullptr; i++) {
         if (!load_named(loader, true, from->errors[i], &errors[i]) ||
             !load_ascends(loader, errors[i]->error_number, &last)) {
             return false;
@@ -510,7 +510,7 @@ static bool load_errors(loader_t *loader, const trp_description_method_t *from, 
     }
     to->errors = errors;
     to->error_len = from->errors_len;
-    return errors != NULL;
+    return errors != nullptr;
 }
 
 static bool load_method(loader_t *loader, const trp_description_method_t *from, troupe_method_t *to)
@@ -520,8 +520,8 @@ static bool load_method(loader_t *loader, const trp_description_method_t *from, 
     to->flags = (from->oneway ? TROUPE_METHOD_ONEWAY : 0) | (from->idempotent ? TROUPE_METHOD_IDEMPOTENT : 0) |
                 (from->stream ? TROUPE_METHOD_STREAM : 0);
     to->deadline_ms = from->deadline_ms;
-    to->permission = from->has_permission ? load_text(loader, from->permission) : NULL;
-    return to->name != NULL && (to->permission != NULL || !from->has_permission) &&
+    to->permission = from->has_permission ? load_text(loader, from->permission) : nullptr;
+    return to->name != nullptr && (to->permission != nullptr || !from->has_permission) &&
            load_named(loader, from->has_request, from->request, &to->request) &&
            load_named(loader, from->has_reply, from->reply, &to->reply) && load_errors(loader, from, to);
 }
@@ -530,7 +530,7 @@ static bool load_service(loader_t *loader, const trp_description_service_t *from
 {
     troupe_method_t *methods = load_take(loader, from->methods_len, sizeof(*methods));
     uint32_t last = 0;
-    for (uint32_t i = 0; i < from->methods_len && methods != NULL; i++) {
+    for (uint32_t i = 0; i < from->methods_len && methods != nullptr; i++) {
         if (!load_method(loader, &from->methods[i], &methods[i]) || !load_ascends(loader, methods[i].number, &last)) {
             return false;
         }
@@ -538,7 +538,7 @@ static bool load_service(loader_t *loader, const trp_description_service_t *from
     to->methods = methods;
     to->method_len = from->methods_len;
     to->revision = from->revision;
-    return methods != NULL &&
+    return methods != nullptr &&
            load_unique(loader, methods, from->methods_len, sizeof(*methods), offsetof(troupe_method_t, name)) &&
            load_reserved(loader, from->reserved, from->reserved_len, &to->reserved, &to->reserved_len);
 }
@@ -548,7 +548,7 @@ static bool load_services(loader_t *loader, troupe_contract_t *contract)
     const trp_description_t *from = loader->from;
     troupe_service_t *services = load_take(loader, from->services_len, sizeof(*services));
     const troupe_service_t **pointers = load_take(loader, from->services_len, sizeof(*pointers));
-    if (services == NULL || pointers == NULL ||
+    if (services == nullptr || pointers == nullptr ||
         !load_names(loader, from->services, sizeof(*from->services), from->services_len, services, sizeof(*services))) {
         return false;
     }
@@ -570,12 +570,12 @@ static bool load_services(loader_t *loader, troupe_contract_t *contract)
 static troupe_err_t load_from(const void *description, size_t size, load_contract_t *loaded, troupe_problem_t *problem)
 {
     trp_description_t from;
-    troupe_memory_t memory = TROUPE_MEMORY_INIT(NULL, 0, loaded->memory.size_max);
+    troupe_memory_t memory = TROUPE_MEMORY_INIT(nullptr, 0, loaded->memory.size_max);
     troupe_err_t err = troupe_layout_unpack(&trp_description_message, description, size, &memory, &from, problem);
     if (err == TROUPE_OK) {
         loader_t loader = {.memory = &loaded->memory, .from = &from, .err = TROUPE_EBODY, .problem = problem};
         loaded->contract.name = load_name(&loader, from.name);
-        bool is_good = loaded->contract.name != NULL && load_enums(&loader) &&
+        bool is_good = loaded->contract.name != nullptr && load_enums(&loader) &&
                        load_messages(&loader, &loaded->contract) && load_services(&loader, &loaded->contract);
         err = is_good ? TROUPE_OK : loader.err;
         trp_problem_end(problem);
@@ -588,10 +588,10 @@ troupe_err_t trp_contract_load(trp_view_t description, size_t memory_max, troupe
                                troupe_problem_t *problem)
 {
     load_contract_t *loaded = trp_calloc(1, sizeof(*loaded));
-    if (loaded == NULL) {
+    if (loaded == nullptr) {
         return TROUPE_ENOMEM;
     }
-    loaded->memory = (troupe_memory_t)TROUPE_MEMORY_INIT(NULL, 0, memory_max);
+    loaded->memory = (troupe_memory_t)TROUPE_MEMORY_INIT(nullptr, 0, memory_max);
     troupe_contract_t *contract = &loaded->contract;
     troupe_err_t err = load_from(description.data, description.size, loaded, problem);
     if (err != TROUPE_OK) {
@@ -614,12 +614,12 @@ static troupe_err_t load_describe(troupe_contract_t part, const char *name, trou
 {
     char declaring[LOAD_NAME_SIZE] = "";
     const char *dot = strrchr(name, '.');
-    void *data = NULL;
+    void *data = nullptr;
     size_t size = 0;
-    if (dot != NULL && (size_t)(dot - name) < sizeof(declaring)) {
+    if (dot != nullptr && (size_t)(dot - name) < sizeof(declaring)) {
         part.name = memcpy(declaring, name, (size_t)(dot - name));
     }
-    troupe_err_t err = troupe_contract_describe(&part, NULL, 0, &size);
+    troupe_err_t err = troupe_contract_describe(&part, nullptr, 0, &size);
     if (err == TROUPE_OK) {
         err = troupe_memory_take(memory, size, &data);
     }
@@ -638,7 +638,7 @@ static troupe_err_t load_set_hashes(load_contract_t *loaded)
     size_t total = 0;
     for (uint32_t i = 0; i < all->service_len && total < LOAD_DESCRIBED_SIZE_MAX; i++) {
         troupe_service_t *service = (troupe_service_t *)(uintptr_t)all->services[i];
-        const troupe_contract_t part = {all->name, NULL, 0, 1, &all->services[i]};
+        const troupe_contract_t part = {all->name, nullptr, 0, 1, &all->services[i]};
         TROUPE_TRY(load_describe(part, service->name, &loaded->memory, &text));
         service->description = text.data;
         service->description_size = text.size;
@@ -648,8 +648,8 @@ static troupe_err_t load_set_hashes(load_contract_t *loaded)
     troupe_err_t err = TROUPE_OK;
     for (uint32_t i = 0; i < all->message_len && total < LOAD_DESCRIBED_SIZE_MAX && err == TROUPE_OK; i++) {
         troupe_layout_t *layout = (troupe_layout_t *)(uintptr_t)all->messages[i];
-        const troupe_contract_t part = {all->name, &all->messages[i], 1, 0, NULL};
-        troupe_memory_t scratch = TROUPE_MEMORY_INIT(NULL, 0, LOAD_DESCRIBED_SIZE_MAX);
+        const troupe_contract_t part = {all->name, &all->messages[i], 1, 0, nullptr};
+        troupe_memory_t scratch = TROUPE_MEMORY_INIT(nullptr, 0, LOAD_DESCRIBED_SIZE_MAX);
         err = load_describe(part, layout->name, &scratch, &text);
         layout->hash = err == TROUPE_OK ? troupe_description_hash(text.data, text.size) : 0;
         total += text.size;
@@ -662,10 +662,10 @@ troupe_err_t troupe_contract_load(const void *description, size_t size, troupe_c
                                   troupe_problem_t *problem)
 {
     trp_problem_clear(problem);
-    if ((description == NULL && size > 0) || ret_contract == NULL) {
+    if ((description == nullptr && size > 0) || ret_contract == nullptr) {
         return TROUPE_EINVAL;
     }
-    troupe_contract_t *contract = NULL;
+    troupe_contract_t *contract = nullptr;
     TROUPE_TRY(trp_contract_load(trp_view_make(description, size), LOAD_MEMORY_MAX, &contract, problem));
     if (load_set_hashes((load_contract_t *)contract) == TROUPE_ENOMEM) {
         troupe_contract_destroy(&contract);
@@ -677,11 +677,11 @@ troupe_err_t troupe_contract_load(const void *description, size_t size, troupe_c
 
 void troupe_contract_destroy(troupe_contract_t **contract)
 {
-    if (contract == NULL || *contract == NULL) {
+    if (contract == nullptr || *contract == nullptr) {
         return;
     }
     load_contract_t *loaded = (load_contract_t *)*contract;
     troupe_memory_free(&loaded->memory);
     trp_free(loaded);
-    *contract = NULL;
+    *contract = nullptr;
 }

@@ -19,13 +19,13 @@ const uint8_t *trp_msgpack_read_rare(const uint8_t *at, const uint8_t *end, trp_
         return at + 1;
     }
     if (left == 0 || left > sizeof(uint64_t)) {
-        return NULL;
+        return nullptr;
     }
     /* Pads the input, so that the fast path can load eight bytes. */
     uint8_t padded[1 + sizeof(uint64_t)] = {0};
     memcpy(padded, at, left);
     const uint8_t *next = trp_msgpack_read_integer(padded, padded + sizeof(padded), ret_integer);
-    return next != NULL && (size_t)(next - padded) <= left ? at + (next - padded) : NULL;
+    return next != nullptr && (size_t)(next - padded) <= left ? at + (next - padded) : nullptr;
 }
 
 /* Reads an integer as a double, unless it could lose precision. */
@@ -33,12 +33,12 @@ static const uint8_t *msgpack_read_whole(const uint8_t *at, const uint8_t *end, 
 {
     trp_msgpack_integer_t integer;
     const uint8_t *next = trp_msgpack_read_integer(at, end, &integer);
-    if (next == NULL) {
-        return NULL;
+    if (next == nullptr) {
+        return nullptr;
     }
     uint64_t amount = integer.is_negative ? 0 - integer.bits : integer.bits;
     *ret_value = integer.is_negative ? -(double)amount : (double)amount;
-    return amount <= MSGPACK_REAL_MAX ? next : NULL;
+    return amount <= MSGPACK_REAL_MAX ? next : nullptr;
 }
 
 const uint8_t *trp_msgpack_read_real(const uint8_t *at, const uint8_t *end, double *ret_value)
@@ -66,7 +66,7 @@ static const uint8_t *msgpack_read_behind(const uint8_t *at, const uint8_t *end,
 {
     uint64_t number = 0;
     if ((size_t)(end - at) <= width) {
-        return NULL;
+        return nullptr;
     }
     for (size_t i = 1; i <= width; i++) {
         number = number << 8 | at[i];
@@ -80,14 +80,14 @@ static const uint8_t *msgpack_read_len(const uint8_t *at, const uint8_t *end, ui
                                        uint64_t *ret_len)
 {
     if (at == end) {
-        return NULL;
+        return nullptr;
     }
     if ((*at & 0xf0) == fix) {
         *ret_len = *at & 0x0f;
         return at + 1;
     }
     if (*at != head16 && *at != head16 + 1) {
-        return NULL;
+        return nullptr;
     }
     return msgpack_read_behind(at, end, *at == head16 ? 2 : 4, ret_len);
 }
@@ -97,7 +97,7 @@ const uint8_t *trp_msgpack_read_map(const uint8_t *at, const uint8_t *end, uint3
     uint64_t len = 0;
     const uint8_t *next = msgpack_read_len(at, end, 0x80, 0xde, &len);
     *ret_len = (uint32_t)len;
-    return next != NULL && 2 * len <= (size_t)(end - next) ? next : NULL;
+    return next != nullptr && 2 * len <= (size_t)(end - next) ? next : nullptr;
 }
 
 const uint8_t *trp_msgpack_read_list(const uint8_t *at, const uint8_t *end, uint32_t *ret_len)
@@ -105,7 +105,7 @@ const uint8_t *trp_msgpack_read_list(const uint8_t *at, const uint8_t *end, uint
     uint64_t len = 0;
     const uint8_t *next = msgpack_read_len(at, end, 0x90, 0xdc, &len);
     *ret_len = (uint32_t)len;
-    return next != NULL && len <= (size_t)(end - next) ? next : NULL;
+    return next != nullptr && len <= (size_t)(end - next) ? next : nullptr;
 }
 
 /* Reads a sized block. The size has 1, 2 or 4 bytes for the types `head8`, `head8` + 1 and `head8` + 2. */
@@ -113,11 +113,11 @@ static const uint8_t *msgpack_read_block(const uint8_t *at, const uint8_t *end, 
 {
     uint64_t size = 0;
     if (at == end || *at < head8 || *at > head8 + 2) {
-        return NULL;
+        return nullptr;
     }
     const uint8_t *next = msgpack_read_behind(at, end, (size_t)1 << (*at - head8), &size);
-    if (next == NULL || size > (size_t)(end - next)) {
-        return NULL;
+    if (next == nullptr || size > (size_t)(end - next)) {
+        return nullptr;
     }
     *ret_size = (size_t)size;
     return next + size;
@@ -138,7 +138,7 @@ const uint8_t *trp_msgpack_read_long_text(const uint8_t *at, const uint8_t *end,
 const uint8_t *trp_msgpack_skip(const uint8_t *at, const uint8_t *end)
 {
     trp_view_t rest = trp_view_make(at, (size_t)(end - at));
-    return trp_unpack_skip(&rest) ? end - rest.size : NULL;
+    return trp_unpack_skip(&rest) ? end - rest.size : nullptr;
 }
 
 const char *trp_msgpack_type_name(const uint8_t *at, const uint8_t *end)

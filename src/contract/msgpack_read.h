@@ -58,7 +58,7 @@ const uint8_t *trp_msgpack_read_real(const uint8_t *at, const uint8_t *end, doub
 static inline const uint8_t *trp_msgpack_read_bool(const uint8_t *at, const uint8_t *end, bool *ret_value)
 {
     if (at == end || (*at & 0xfe) != 0xc2) {
-        return NULL;
+        return nullptr;
     }
     *ret_value = *at == 0xc3;
     return at + 1;

@@ -48,8 +48,8 @@ static void put_number(idl_t *source, const char *before, uint64_t number, const
 /* Returns "bank" for "bank.account". */
 static troupe_text_t contract_of(troupe_text_t name)
 {
-    const char *dot = name.size > 0 ? memchr(name.data, '.', name.size) : NULL;
-    return (troupe_text_t){name.data, dot != NULL ? (size_t)(dot - name.data) : 0};
+    const char *dot = name.size > 0 ? memchr(name.data, '.', name.size) : nullptr;
+    return (troupe_text_t){name.data, dot != nullptr ? (size_t)(dot - name.data) : 0};
 }
 
 static bool is_own(const idl_t *source, troupe_text_t name)
@@ -103,7 +103,7 @@ static void put_type(idl_t *source, const trp_description_type_t *type)
 
 static void put_form(idl_t *source, const trp_description_field_t *field)
 {
-    bool is_map = field->form == TROUPE_FORM_MAP && field->key != NULL;
+    bool is_map = field->form == TROUPE_FORM_MAP && field->key != nullptr;
     bool is_many = is_map || field->form == TROUPE_FORM_LIST;
     if (is_map) {
         put(source, "{");
@@ -130,8 +130,8 @@ static void put_string(idl_t *source, troupe_text_t text)
     static const char letters[] = "\"\\nrt";
     put(source, "\"");
     for (size_t i = 0; i < text.size; i++) {
-        const char *special = text.data[i] != '\0' ? strchr(bytes, text.data[i]) : NULL;
-        if (special != NULL) {
+        const char *special = text.data[i] != '\0' ? strchr(bytes, text.data[i]) : nullptr;
+        if (special != nullptr) {
             put(source, "\\");
             put_text(source, (troupe_text_t){letters + (special - bytes), 1});
         } else {
@@ -288,7 +288,7 @@ static troupe_text_t declaration_name(const trp_description_t *description, uint
 /* The next contract after `last`, by name, that has declarations in the description; empty at the end. */
 static troupe_text_t contract_next(const trp_description_t *description, troupe_text_t last)
 {
-    troupe_text_t next = {NULL, 0};
+    troupe_text_t next = {nullptr, 0};
     uint32_t len = description->enums_len + description->messages_len;
     for (uint32_t i = 0; i < len; i++) {
         troupe_text_t contract = contract_of(declaration_name(description, i));
@@ -301,7 +301,7 @@ static troupe_text_t contract_next(const trp_description_t *description, troupe_
 
 static void write_imports(idl_t *source)
 {
-    troupe_text_t contract = contract_next(source->description, (troupe_text_t){NULL, 0});
+    troupe_text_t contract = contract_next(source->description, (troupe_text_t){nullptr, 0});
     bool is_first = true;
     for (; contract.size > 0; contract = contract_next(source->description, contract)) {
         if (!troupe_text_equal(contract, source->contract)) {
@@ -368,11 +368,11 @@ static void write_contract(idl_t *source, troupe_text_t contract)
 
 troupe_err_t trp_description_write(const trp_description_t *description, trp_buf_t *out)
 {
-    TRP_ASSERT(description != NULL);
-    TRP_ASSERT(out != NULL);
+    TRP_ASSERT(description != nullptr);
+    TRP_ASSERT(out != nullptr);
     idl_t source = {.description = description, .out = out, .error = TROUPE_OK};
     write_contract(&source, description->name);
-    troupe_text_t contract = contract_next(description, (troupe_text_t){NULL, 0});
+    troupe_text_t contract = contract_next(description, (troupe_text_t){nullptr, 0});
     for (; contract.size > 0; contract = contract_next(description, contract)) {
         if (!troupe_text_equal(contract, description->name)) {
             put(&source, "\n");

@@ -23,14 +23,14 @@ typedef struct unknown_field {
 
 static bool unknown_take_value(trp_view_t *in, trp_view_t *ret_value)
 {
-    const uint8_t *next = in->size > 0 ? trp_msgpack_skip(in->data, in->data + in->size) : NULL;
-    return next != NULL && trp_view_take_view(in, (size_t)(next - in->data), ret_value) == TROUPE_OK;
+    const uint8_t *next = in->size > 0 ? trp_msgpack_skip(in->data, in->data + in->size) : nullptr;
+    return next != nullptr && trp_view_take_view(in, (size_t)(next - in->data), ret_value) == TROUPE_OK;
 }
 
 static bool unknown_read_number(trp_view_t value, uint64_t *ret_number)
 {
     trp_msgpack_integer_t integer = {0};
-    const bool is_number = trp_msgpack_read_integer(value.data, value.data + value.size, &integer) != NULL;
+    const bool is_number = trp_msgpack_read_integer(value.data, value.data + value.size, &integer) != nullptr;
     *ret_number = integer.bits;
     return is_number;
 }
@@ -55,7 +55,7 @@ static trp_view_t unknown_items(trp_view_t value, bool is_map, uint32_t *ret_len
     }
     const uint8_t *end = value.data + value.size;
     const uint8_t *at = (is_map ? trp_msgpack_read_map : trp_msgpack_read_list)(value.data, end, ret_len);
-    return at != NULL ? trp_view_make(at, (size_t)(end - at)) : trp_view_make(end, 0);
+    return at != nullptr ? trp_view_make(at, (size_t)(end - at)) : trp_view_make(end, 0);
 }
 
 static bool unknown_is_reserved(const uint16_t *reserved, uint32_t len, uint64_t number)
@@ -71,12 +71,12 @@ static const troupe_layout_field_t *unknown_look_up(const troupe_layout_t *layou
 {
     size_t at = 0;
     TRP_ARRAY_SEARCH(at, layout->field_len, layout->fields[at].number < number);
-    return at < layout->field_len && layout->fields[at].number == number ? &layout->fields[at] : NULL;
+    return at < layout->field_len && layout->fields[at].number == number ? &layout->fields[at] : nullptr;
 }
 
 static bool unknown_is_new(const troupe_layout_t *layout, uint64_t number)
 {
-    return unknown_look_up(layout, number) == NULL &&
+    return unknown_look_up(layout, number) == nullptr &&
            !unknown_is_reserved(layout->reserved, layout->reserved_len, number);
 }
 
@@ -99,10 +99,10 @@ static const troupe_layout_t *unknown_take_element(trp_view_t *in, trp_view_t *r
 {
     unknown_element_t head;
     if (trp_view_take_view(in, sizeof(head), ret_message) != TROUPE_OK) {
-        return NULL;
+        return nullptr;
     }
     memcpy(&head, ret_message->data, sizeof(head));
-    return trp_view_take_view(in, head.size, ret_message) == TROUPE_OK ? head.layout : NULL;
+    return trp_view_take_view(in, head.size, ret_message) == TROUPE_OK ? head.layout : nullptr;
 }
 
 static bool unknown_is_list_of(const troupe_layout_field_t *field, const troupe_layout_t *layout)
@@ -123,7 +123,7 @@ static trp_unknown_t unknown_in_value(const troupe_layout_type_t *type, trp_view
         return trp_unknown_find(type->message, value);
     }
     const bool is_new = type->value == TROUPE_VALUE_ENUM && unknown_read_number(value, &number) && number != 0 &&
-                        trp_enum_find(choices, (uint32_t)number) == NULL &&
+                        trp_enum_find(choices, (uint32_t)number) == nullptr &&
                         !unknown_is_reserved(choices->reserved, choices->reserved_len, number);
     return is_new ? TRP_UNKNOWN_CHOICE : TRP_UNKNOWN_NONE;
 }
@@ -152,7 +152,7 @@ trp_unknown_t trp_unknown_find(const troupe_layout_t *layout, trp_view_t message
     unknown_field_t field;
     while (unknown_take_field(&items, &field)) {
         const troupe_layout_field_t *known = unknown_look_up(layout, field.number);
-        const trp_unknown_t found = known != NULL                          ? unknown_in_field(known, field.value)
+        const trp_unknown_t found = known != nullptr                       ? unknown_in_field(known, field.value)
                                     : unknown_is_new(layout, field.number) ? TRP_UNKNOWN_FIELD
                                                                            : TRP_UNKNOWN_NONE;
         worst = (trp_unknown_t)trp_max(worst, found);
@@ -169,7 +169,7 @@ size_t trp_unknown_count(const troupe_layout_t *layout, trp_view_t message, trp_
     for (trp_view_t fields = unknown_items(message, true, &len); unknown_take_field(&fields, &field);) {
         const troupe_layout_field_t *known = unknown_look_up(layout, field.number);
         count += unknown_is_new(layout, field.number);
-        if (known == NULL || known->type.value != TROUPE_VALUE_MESSAGE) {
+        if (known == nullptr || known->type.value != TROUPE_VALUE_MESSAGE) {
             continue;
         }
         trp_view_t items = known->form >= TROUPE_FORM_LIST
@@ -179,7 +179,7 @@ size_t trp_unknown_count(const troupe_layout_t *layout, trp_view_t message, trp_
             count += trp_unknown_count(known->type.message, message, none);
         }
     }
-    while ((layout = unknown_take_element(&elements, &message)) != NULL) {
+    while ((layout = unknown_take_element(&elements, &message)) != nullptr) {
         count += trp_unknown_count(layout, message, none);
     }
     return count;
@@ -197,7 +197,7 @@ static uint64_t unknown_hash(const troupe_layout_type_t *type, trp_view_t value,
     }
     for (trp_view_t fields = unknown_items(value, true, &len); unknown_take_field(&fields, &field);) {
         const troupe_layout_field_t *known = unknown_look_up(type->message, field.number);
-        if (known == NULL) {
+        if (known == nullptr) {
             continue;
         }
         const bool is_map = known->form == TROUPE_FORM_MAP;
@@ -213,11 +213,11 @@ static uint64_t unknown_hash(const troupe_layout_type_t *type, trp_view_t value,
 /* Only its name shows that a field is an id. Two different elements can share any other value, such as a count. */
 const troupe_layout_field_t *trp_unknown_id_field(const troupe_layout_t *layout)
 {
-    const troupe_layout_field_t *id = NULL;
+    const troupe_layout_field_t *id = nullptr;
     for (uint32_t i = 0; i < layout->field_len; i++) {
         const troupe_layout_field_t *field = &layout->fields[i];
-        if (field->form < TROUPE_FORM_LIST && field->name != NULL &&
-            (strcmp(field->name, "id") == 0 || (id == NULL && strcmp(field->name, "key") == 0))) {
+        if (field->form < TROUPE_FORM_LIST && field->name != nullptr &&
+            (strcmp(field->name, "id") == 0 || (id == nullptr && strcmp(field->name, "key") == 0))) {
             id = field;
         }
     }
@@ -230,7 +230,7 @@ static uint64_t unknown_id(const troupe_layout_field_t *id, trp_view_t element)
     uint32_t len = 0;
     trp_view_t fields = unknown_items(element, true, &len);
     unknown_field_t field;
-    while (id != NULL && unknown_take_field(&fields, &field)) {
+    while (id != nullptr && unknown_take_field(&fields, &field)) {
         if (field.number == id->number) {
             return unknown_hash(&id->type, field.value, 1) | 1u;
         }
@@ -263,7 +263,7 @@ static troupe_err_t unknown_add_items(unknown_match_t *match, trp_view_t in)
 {
     const troupe_layout_field_t *field = match->field;
     const bool is_map = field->form == TROUPE_FORM_MAP;
-    const troupe_layout_field_t *id = is_map ? NULL : trp_unknown_id_field(field->type.message);
+    const troupe_layout_field_t *id = is_map ? nullptr : trp_unknown_id_field(field->type.message);
     unknown_item_t item = {0};
     while ((!is_map || unknown_take_value(&in, &item.key)) && unknown_take_value(&in, &item.value)) {
         if (TRP_ARRAY_RESERVE(match->items, match->capacity, match->len + 1, 8) != TROUPE_OK) {
@@ -283,18 +283,18 @@ static troupe_err_t unknown_group(const unknown_match_t *match, bool is_by_id, t
     for (size_t i = match->old_len; err == TROUPE_OK && i-- > 0;) {
         unknown_item_t *old = &match->items[i];
         const uint64_t hash = is_by_id ? old->id : old->hash;
-        const uint64_t *first = hash != 0 ? trp_map_find(firsts, hash) : NULL;
-        const unknown_item_t *next = first != NULL ? &match->items[*first - 1] : NULL;
-        old->next = first != NULL ? *first : 0;
-        old->old_len = next != NULL ? next->old_len + 1 : 1;
-        old->is_mixed = next != NULL && (next->is_mixed || !trp_view_equal(next->value, old->value));
+        const uint64_t *first = hash != 0 ? trp_map_find(firsts, hash) : nullptr;
+        const unknown_item_t *next = first != nullptr ? &match->items[*first - 1] : nullptr;
+        old->next = first != nullptr ? *first : 0;
+        old->old_len = next != nullptr ? next->old_len + 1 : 1;
+        old->is_mixed = next != nullptr && (next->is_mixed || !trp_view_equal(next->value, old->value));
         old->new_len = 0;
         err = hash != 0 ? trp_map_put(firsts, hash, i + 1) : TROUPE_OK;
     }
     for (size_t i = match->old_len; i < match->len; i++) {
         const uint64_t hash = is_by_id ? match->items[i].id : match->items[i].hash;
-        const uint64_t *first = hash != 0 ? trp_map_find(firsts, hash) : NULL;
-        if (first != NULL) {
+        const uint64_t *first = hash != 0 ? trp_map_find(firsts, hash) : nullptr;
+        if (first != nullptr) {
             match->items[*first - 1].new_len++;
         }
     }
@@ -316,9 +316,9 @@ static troupe_err_t unknown_pair(const unknown_match_t *match, bool is_by_id)
     for (size_t i = match->old_len; err == TROUPE_OK && i < match->len; i++) {
         unknown_item_t *item = &match->items[i];
         const uint64_t hash = is_by_id ? item->id : item->hash;
-        uint64_t *first = hash != 0 && item->partner == NULL ? trp_map_find(&firsts, hash) : NULL;
-        unknown_item_t *old = first != NULL && *first != 0 ? &match->items[*first - 1] : NULL;
-        if (old != NULL && old->partner == NULL && !unknown_is_ambiguous(old, is_by_id)) {
+        uint64_t *first = hash != 0 && item->partner == nullptr ? trp_map_find(&firsts, hash) : nullptr;
+        unknown_item_t *old = first != nullptr && *first != 0 ? &match->items[*first - 1] : nullptr;
+        if (old != nullptr && old->partner == nullptr && !unknown_is_ambiguous(old, is_by_id)) {
             old->partner = item;
             item->partner = old;
             *first = old->next;
@@ -351,10 +351,10 @@ static troupe_err_t unknown_merge_field(const troupe_layout_field_t *field, trp_
     }
     uint32_t len = 0;
     const trp_view_t items = unknown_items(value, is_map, &len);
-    const troupe_layout_t *layout = NULL;
+    const troupe_layout_t *layout = nullptr;
     unknown_match_t match = {.field = field};
     troupe_err_t err = unknown_add_items(&match, unknown_items(old, is_map, &len));
-    while (err == TROUPE_OK && (layout = unknown_take_element(&elements, &old)) != NULL) {
+    while (err == TROUPE_OK && (layout = unknown_take_element(&elements, &old)) != nullptr) {
         err = unknown_is_list_of(field, layout) ? unknown_add_items(&match, old) : TROUPE_OK;
     }
     match.old_len = match.len;
@@ -372,7 +372,7 @@ static troupe_err_t unknown_merge_field(const troupe_layout_field_t *field, trp_
     }
     for (size_t i = match.old_len; err == TROUPE_OK && i < match.len; i++) {
         const unknown_item_t *item = &match.items[i];
-        const unknown_item_t before = item->partner != NULL ? *item->partner : (unknown_item_t){0};
+        const unknown_item_t before = item->partner != nullptr ? *item->partner : (unknown_item_t){0};
         err = is_map ? trp_buf_append(out, item->key.data, item->key.size) : TROUPE_OK;
         if (err == TROUPE_OK) {
             err = unknown_merge_value(&field->type, item->value, before.value, out);
@@ -384,10 +384,10 @@ static troupe_err_t unknown_merge_field(const troupe_layout_field_t *field, trp_
 
 static bool unknown_has_lists_for(const troupe_layout_t *layout, trp_view_t elements)
 {
-    const troupe_layout_t *element = NULL;
+    const troupe_layout_t *element = nullptr;
     trp_view_t message;
     bool has_list = true;
-    while (has_list && (element = unknown_take_element(&elements, &message)) != NULL) {
+    while (has_list && (element = unknown_take_element(&elements, &message)) != nullptr) {
         uint32_t lists = 0;
         for (uint32_t i = 0; i < layout->field_len; i++) {
             lists += unknown_is_list_of(&layout->fields[i], element);
@@ -428,7 +428,7 @@ troupe_err_t trp_unknown_merge(const troupe_layout_t *layout, trp_view_t message
             err = is_kept ? trp_buf_append(out, was.bytes.data, was.bytes.size) : TROUPE_OK;
             len -= is_kept;
             was = unknown_next_field(&old);
-        } else if (field != NULL) {
+        } else if (field != nullptr) {
             const trp_view_t before = was.number == is.number ? was.value : trp_view_make("", 0);
             err = trp_buf_append(out, is.bytes.data, is.bytes.size - is.value.size);
             if (err == TROUPE_OK) {

@@ -65,7 +65,7 @@ const troupe_layout_choice_t *trp_enum_find(const troupe_layout_enum_t *choices,
     size_t at = 0;
     TRP_ARRAY_SEARCH(at, choices->choice_len, choices->choices[at].number < number);
     bool is_it = at < choices->choice_len && choices->choices[at].number == number;
-    return is_it ? &choices->choices[at] : NULL;
+    return is_it ? &choices->choices[at] : nullptr;
 }
 
 static bool name_is(const char *name, troupe_text_t wanted)
@@ -80,7 +80,7 @@ const troupe_layout_choice_t *trp_enum_find_name(const troupe_layout_enum_t *cho
             return &choices->choices[i];
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 const troupe_layout_field_t *trp_layout_find_name(const troupe_layout_t *layout, troupe_text_t name)
@@ -90,7 +90,7 @@ const troupe_layout_field_t *trp_layout_find_name(const troupe_layout_t *layout,
             return &layout->fields[i];
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 const troupe_layout_t *trp_method_find_error(const troupe_method_t *method, uint64_t number)
@@ -100,14 +100,14 @@ const troupe_layout_t *trp_method_find_error(const troupe_method_t *method, uint
             return method->errors[i];
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 void *trp_value_take(troupe_memory_t *memory, uint64_t size, troupe_problem_t *problem, troupe_err_t *ret_err)
 {
-    void *data = NULL;
+    void *data = nullptr;
     troupe_err_t err = TROUPE_ETOOBIG;
-    if (memory != NULL && size <= PTRDIFF_MAX) {
+    if (memory != nullptr && size <= PTRDIFF_MAX) {
         err = troupe_memory_take(memory, (size_t)size, &data);
     }
     if (err != TROUPE_OK) {

@@ -143,7 +143,7 @@ static inline bool trp_field_is_set(const troupe_layout_field_t *field, const ch
         return true;
     case TROUPE_FORM_OPTIONAL:
         if (field->type.value == TROUPE_VALUE_MESSAGE) {
-            return trp_value_pointer(message + field->offset) != NULL;
+            return trp_value_pointer(message + field->offset) != nullptr;
         }
         return *(const uint8_t *)(message + field->side_offset) != 0;
     default:
