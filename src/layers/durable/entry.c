@@ -130,5 +130,5 @@ trp_view_t trp_durable_key(const trp_durable_extras_t *extras)
             return value;
         }
     }
-    return trp_view_make(NULL, 0);
+    return trp_view_make(nullptr, 0);
 }

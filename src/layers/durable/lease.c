@@ -26,7 +26,7 @@ static troupe_err_t lease_prepare_verdict(trp_worker_t *worker, troupe_node_t *n
                   "verdict is unknown");
     TROUPE_TRY(trp_worker_init(worker, node, options));
     trp_durable_settlement_t settlement = {.lease = given->lease, .verdict = given->verdict};
-    if (given->value != NULL) {
+    if (given->value != nullptr) {
         worker->attempt.lease = given->lease;
         const troupe_err_t err = trp_durable_try_set_result(&worker->attempt, node, given->value);
         if (err == TROUPE_EPERM || err == TROUPE_ENOMEM) {
@@ -72,7 +72,7 @@ static troupe_err_t lease_tell(troupe_actor_t *self, const troupe_consumer_optio
     }
     troupe_err_t err = lease_prepare_verdict(&worker, troupe_actor_node(self), options, given, &frame);
     if (err == TROUPE_OK) {
-        err = trp_durable_client_send(self, &worker.client, &frame, NULL);
+        err = trp_durable_client_send(self, &worker.client, &frame, nullptr);
     }
     trp_worker_fini(&worker);
     return err;
@@ -81,7 +81,7 @@ static troupe_err_t lease_tell(troupe_actor_t *self, const troupe_consumer_optio
 troupe_err_t troupe_consumer_settle(troupe_node_t *node, const troupe_consumer_options_t *options, troupe_lease_t lease,
                                     troupe_lease_verdict_t verdict, uint32_t timeout_ms)
 {
-    return lease_settle(node, options, &(lease_verdict_t){lease, verdict, .value = NULL}, timeout_ms);
+    return lease_settle(node, options, &(lease_verdict_t){lease, verdict, .value = nullptr}, timeout_ms);
 }
 
 troupe_err_t troupe_consumer_settle_with(troupe_node_t *node, const troupe_consumer_options_t *options,
@@ -94,7 +94,7 @@ troupe_err_t troupe_consumer_settle_with(troupe_node_t *node, const troupe_consu
 troupe_err_t troupe_consumer_tell(troupe_actor_t *self, const troupe_consumer_options_t *options, troupe_lease_t lease,
                                   troupe_lease_verdict_t verdict)
 {
-    return lease_tell(self, options, &(lease_verdict_t){lease, verdict, .value = NULL});
+    return lease_tell(self, options, &(lease_verdict_t){lease, verdict, .value = nullptr});
 }
 
 troupe_err_t troupe_consumer_tell_with(troupe_actor_t *self, const troupe_consumer_options_t *options,

@@ -18,7 +18,7 @@
 
 static trp_view_t schedule_view(const char *text)
 {
-    return trp_view_from_string(text != NULL ? text : "");
+    return trp_view_from_string(text != nullptr ? text : "");
 }
 
 /* NULL: the options are good, as far as that shows without parsing. */
@@ -41,7 +41,7 @@ static const char *schedule_find_fault(const troupe_schedule_options_t *options,
     if (trp_max(form->delay_ms, form->every_ms) > TROUPE_ENTRY_DELAY_MAX_MS) {
         return "a schedule's delay or period is at most 366 days";
     }
-    return form->at_ms > TRP_DURABLE_TIME_MAX_MS ? "a schedule's time is after the year 9999" : NULL;
+    return form->at_ms > TRP_DURABLE_TIME_MAX_MS ? "a schedule's time is after the year 9999" : nullptr;
 }
 
 /* Also loads the zone's rules. */
@@ -50,7 +50,7 @@ static troupe_err_t schedule_check(const troupe_schedule_options_t *options, con
 {
     char shown[64];
     const char *fault = schedule_find_fault(options, form);
-    if (fault != NULL) {
+    if (fault != nullptr) {
         (void)trp_text_copy(problem->text, sizeof(problem->text), fault);
         return TROUPE_EINVAL;
     }
@@ -78,7 +78,7 @@ static troupe_err_t schedule_encode(troupe_node_t *node, const troupe_schedule_o
         .headers = options->headers, .headers_len = options->headers_len, .key = options->key};
     const trp_typed_body_t body = {options->type.id != 0 ? options->type : TROUPE_TYPE_BYTES, options->body,
                                    options->body_size};
-    TROUPE_TRY(trp_producer_encode(node, &extras, &body, NULL, &scratch, out));
+    TROUPE_TRY(trp_producer_encode(node, &extras, &body, nullptr, &scratch, out));
     trp_view_t bytes = trp_buf_view(out);
     return trp_durable_take_entry(&bytes, ret_entry) ? TROUPE_OK : TROUPE_ETOOBIG;
 }
@@ -110,7 +110,7 @@ static troupe_err_t schedule_set(troupe_node_t *node, const troupe_schedule_opti
     frame.schedule.rules = trp_buf_view(&rules);
     frame.schedule.setter = reader.client.id;
     TROUPE_TRY(trp_reader_call(&reader, &frame));
-    if (ret_next_ms != NULL) {
+    if (ret_next_ms != nullptr) {
         *ret_next_ms = reader.answer.frame.scheduled.next_ms;
     }
     return TROUPE_OK;
@@ -124,7 +124,7 @@ troupe_err_t troupe_schedule_set(troupe_node_t *node, const troupe_schedule_opti
     TRP_REFUSE_UNUSABLE(node);
     TRP_REFUSE_IF(node, !TRP_SIZED_IS_VALID(options), TRP_RULE_SIZED(options));
     const troupe_err_t err = schedule_set(node, options, timeout_ms, ret_next_ms, &problem);
-    if (ret_problem != NULL) {
+    if (ret_problem != nullptr) {
         *ret_problem = problem;
     } else if (problem.text[0] != '\0') {
         TRP_LOG(trp_node_runtime(node)->log, TROUPE_LOG_ENTITY, TROUPE_LOG_WARN, "schedule.refused", "problem=%s",

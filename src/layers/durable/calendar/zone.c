@@ -159,7 +159,7 @@ static troupe_err_t zone_add_line(const zone_writer_t *writer, const char *at)
     struct tm today;
     zone_skip_name(&at);
     offsets_s[0] = -zone_take_time(&at);
-    if (*at == '\0' || gmtime_r(&(time_t){writer->from_s}, &today) == NULL) {
+    if (*at == '\0' || gmtime_r(&(time_t){writer->from_s}, &today) == nullptr) {
         return TROUPE_OK;
     }
     zone_skip_name(&at);
@@ -182,7 +182,7 @@ typedef struct zone_block {
 static troupe_err_t zone_take_block(trp_view_t *file, size_t time_size, zone_block_t *ret_block)
 {
     enum { UT_FLAGS, STANDARD_FLAGS, LEAP_SECONDS, TIMES, TYPES, LETTERS, COUNTS };
-    const uint8_t *bytes = NULL;
+    const uint8_t *bytes = nullptr;
     size_t lens[COUNTS];
     TROUPE_TRY(trp_view_take(file, ZONE_HEADER_SIZE, &bytes));
     for (size_t i = 0; i < COUNTS; i++) {
@@ -226,7 +226,7 @@ troupe_err_t trp_zone_load(const char *name, int64_t now_s, trp_buf_t *rules)
 {
     const char *folder = getenv("TZDIR"); /* NOLINT(concurrency-mt-unsafe): as libc reads it. */
     char path[PATH_MAX];
-    char *bytes = NULL;
+    char *bytes = nullptr;
     size_t size = 0;
     if (strcmp(name, "UTC") == 0) {
         return TROUPE_OK;
@@ -234,7 +234,7 @@ troupe_err_t trp_zone_load(const char *name, int64_t now_s, trp_buf_t *rules)
     if (name[strspn(name, ZONE_LETTERS "0123456789/_+-")] != '\0') {
         return TROUPE_ENOENT;
     }
-    (void)trp_text_format(path, sizeof(path), "%s/%s", folder != NULL && folder[0] != '\0' ? folder : ZONE_FOLDER,
+    (void)trp_text_format(path, sizeof(path), "%s/%s", folder != nullptr && folder[0] != '\0' ? folder : ZONE_FOLDER,
                           name);
     troupe_err_t err = trp_file_read(path, ZONE_FILE_SIZE_MAX, &bytes, &size);
     if (err == TROUPE_OK) {

@@ -50,7 +50,7 @@ troupe_err_t trp_durable_append(trp_durable_topic_t *topic, const trp_durable_ne
 {
     const trp_ids_record_t id = trp_ids_describe(entry);
     const trp_ids_record_t *first = trp_ids_find(topic, &id);
-    if (first != NULL) {
+    if (first != nullptr) {
         *ret_receipt = append_judge(entry, &id, first);
         if (ret_receipt->outcome == TRP_DURABLE_ID_IN_USE) {
             append_log_id(topic, "entry.id_in_use", trp_durable_entry_of(entry));
@@ -74,7 +74,7 @@ troupe_err_t trp_durable_append_due(trp_durable_topic_t *topic, trp_durable_new_
     const trp_ids_record_t id = trp_ids_describe(&entry);
     const trp_ids_record_t due = trp_ids_when_due(id);
     const trp_ids_record_t *plain = trp_ids_find(topic, &id);
-    if (trp_ids_find(topic, &due) != NULL || (plain != NULL && plain->content == 0)) {
+    if (trp_ids_find(topic, &due) != nullptr || (plain != nullptr && plain->content == 0)) {
         append_log_id(topic, "entry.due_twice", trp_durable_entry_of(&entry));
         return TROUPE_OK;
     }
@@ -87,7 +87,7 @@ trp_durable_receipt_t trp_durable_append_recall(const trp_durable_topic_t *topic
     const bool is_delayed = entry->delay_ms > 0;
     const trp_ids_record_t id = trp_ids_describe(entry);
     const trp_ids_record_t *first = trp_ids_find(topic, &id);
-    if (first != NULL) {
+    if (first != nullptr) {
         const trp_durable_receipt_t receipt = append_judge(entry, &id, first);
         if (receipt.outcome == TRP_DURABLE_ID_IN_USE ||
             first->seq != (is_delayed ? TRP_IDS_DELAYED | next->serial : next->seq)) {

@@ -27,7 +27,7 @@ static trp_view_t followers_newest(const trp_durable_topic_t *topic, uint64_t fi
     const trp_durable_followers_t *followers = &topic->followers;
     if (first > topic->entries.last) {
         *ret_before_ms = topic->last_ms;
-        return trp_view_make(NULL, 0);
+        return trp_view_make(nullptr, 0);
     }
     trp_view_t entries = trp_buf_view(&followers->newest);
     trp_durable_entry_t entry = {.time_ms = followers->before_ms};

@@ -40,7 +40,7 @@ static bool outbox_can_read(trp_durable_topic_t *topic, const troupe_store_row_t
     while (is_good && items.size > 0) {
         is_good = outbox_take_item(&items, &asker, &entry);
     }
-    TRP_LOG_LIMITED(is_good ? NULL : d->runtime->log, &topic->log_limit, d->now, TROUPE_LOG_ENTITY, TROUPE_LOG_ERROR,
+    TRP_LOG_LIMITED(is_good ? nullptr : d->runtime->log, &topic->log_limit, d->now, TROUPE_LOG_ENTITY, TROUPE_LOG_ERROR,
                     "outbox.unreadable", "topic=%s",
                     trp_text_escape(text, sizeof(text), cell->key.data, cell->key.size));
     return is_good;
@@ -86,7 +86,7 @@ static troupe_err_t outbox_take_cell(trp_durable_topic_t *topic, const troupe_st
 static bool outbox_is_next(trp_durable_topic_t *topic, const troupe_store_row_t *cell)
 {
     const uint64_t *taken = trp_map_find(&topic->outbox.taken, trp_store_outbox_source(cell));
-    const uint64_t needed = taken != NULL ? *taken : 0;
+    const uint64_t needed = taken != nullptr ? *taken : 0;
     if (needed < topic->outbox.from) {
         topic->outbox.next = trp_min(topic->outbox.next, needed);
         topic->outbox.is_due = true;
@@ -134,7 +134,7 @@ static troupe_err_t outbox_on_page(troupe_actor_t *, void *state, trp_view_t row
     if (!trp_ids_need_lookup(topic)) {
         return outbox_take_page(topic, troupe_ref_none(), rows);
     }
-    trp_ids_lookup_t *lookup = NULL;
+    trp_ids_lookup_t *lookup = nullptr;
     TROUPE_TRY(trp_ids_lookup_begin(topic, troupe_ref_none(), rows, outbox_take_page, &lookup));
     for (troupe_store_row_t cell; trp_rows_take(&rows, &cell);) {
         troupe_ref_t asker;
@@ -166,7 +166,7 @@ static troupe_err_t outbox_read(trp_durable_topic_t *topic)
                                          .name = {(const char *)name, topic->outbox.from > 0 ? sizeof(name) : 0}},
                                         OUTBOX_PAGE_LEN,
                                         OUTBOX_PAGE_SIZE};
-    return trp_journal_read(topic->self, &query, outbox_on_page, NULL);
+    return trp_journal_read(topic->self, &query, outbox_on_page, nullptr);
 }
 
 troupe_err_t trp_durable_outbox_receive(trp_durable_topic_t *topic, uint64_t clock)

@@ -50,9 +50,9 @@ static publish_mark_t *publish_find_mark(const trp_durable_topic_t *topic, uint6
 static publish_mark_t *publish_add_mark(trp_durable_topic_t *topic, uint64_t producer)
 {
     publish_mark_t *mark = trp_calloc(1, sizeof(*mark));
-    if (mark == NULL || trp_map_put(&topic->marks_by_id, producer, (uintptr_t)mark) != TROUPE_OK) {
+    if (mark == nullptr || trp_map_put(&topic->marks_by_id, producer, (uintptr_t)mark) != TROUPE_OK) {
         trp_free(mark);
-        return NULL;
+        return nullptr;
     }
     mark->producer = producer;
     trp_list_push_back(&topic->marks, &mark->link);
@@ -73,11 +73,11 @@ static troupe_err_t publish_write_mark(trp_durable_topic_t *topic, const publish
 
 static troupe_err_t publish_forget(trp_durable_topic_t *topic, publish_mark_t *mark)
 {
-    if (mark == NULL) {
+    if (mark == nullptr) {
         return TROUPE_OK;
     }
     troupe_err_t err = publish_write_mark(topic, mark, false);
-    trp_map_remove(&topic->marks_by_id, mark->producer, NULL);
+    trp_map_remove(&topic->marks_by_id, mark->producer, nullptr);
     trp_list_remove(&mark->link);
     trp_free(mark);
     return err;
@@ -114,7 +114,7 @@ troupe_err_t trp_durable_publish_restore(trp_durable_topic_t *topic, const troup
         return TROUPE_EBODY;
     }
     publish_mark_t *mark = publish_add_mark(topic, trp_load_be64(name.data));
-    if (mark == NULL) {
+    if (mark == nullptr) {
         return TROUPE_ENOMEM;
     }
 
@@ -173,7 +173,8 @@ static troupe_err_t publish_append(trp_durable_topic_t *topic, publish_mark_t *m
     mark->time_ms = now_ms;
     TROUPE_TRY(publish_write_mark(topic, mark, true));
     const bool are_all_appended = mark->last - mark->before == len;
-    TROUPE_TRY(publish_confirm(topic, mark, asker, are_all_appended ? trp_view_make(NULL, 0) : publish->new_entries));
+    TROUPE_TRY(
+        publish_confirm(topic, mark, asker, are_all_appended ? trp_view_make(nullptr, 0) : publish->new_entries));
     return trp_durable_append_finish(topic);
 }
 
@@ -190,21 +191,21 @@ static troupe_err_t publish_take_batch(trp_durable_topic_t *topic, troupe_ref_t 
 {
     const uint64_t now_ms = trp_clock_wall_ms();
     publish_mark_t *mark = publish_find_mark(topic, publish->producer);
-    if ((mark == NULL || publish->batch > mark->batch) && trp_journal_is_full(topic->self)) {
+    if ((mark == nullptr || publish->batch > mark->batch) && trp_journal_is_full(topic->self)) {
         return trp_durable_publish_refuse_full(topic, asker);
     }
-    bool must_sweep = mark == NULL && topic->mail_ns >= topic->sweep_ns;
+    bool must_sweep = mark == nullptr && topic->mail_ns >= topic->sweep_ns;
     if (must_sweep) {
         TROUPE_TRY(publish_sweep_marks(topic, now_ms));
     }
-    if (mark == NULL && topic->marks_by_id.len >= PUBLISH_MARKS_MAX) {
+    if (mark == nullptr && topic->marks_by_id.len >= PUBLISH_MARKS_MAX) {
         trp_durable_refuse(topic, asker, TROUPE_EBUSY);
         return TROUPE_OK;
     }
-    if (mark == NULL) {
+    if (mark == nullptr) {
         mark = publish_add_mark(topic, publish->producer);
     }
-    if (mark == NULL) {
+    if (mark == nullptr) {
         return TROUPE_ENOMEM;
     }
     /* A batch that is older than the mark is a stale retry, and nobody waits for its answer. */
@@ -230,7 +231,7 @@ troupe_err_t trp_durable_publish_receive(trp_durable_topic_t *topic, const trp_d
         trp_durable_refuse(topic, asker, TROUPE_EBUSY);
         return TROUPE_OK;
     }
-    trp_ids_lookup_t *lookup = NULL;
+    trp_ids_lookup_t *lookup = nullptr;
     trp_durable_new_entry_t entry;
     trp_buf_clear(&topic->out);
     TROUPE_TRY(trp_durable_put_frame(&topic->out, frame));

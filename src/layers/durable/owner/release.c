@@ -44,7 +44,7 @@ static troupe_err_t release_read(trp_durable_topic_t *topic, uint64_t era, uint6
     topic->delayed.is_reading = true;
     topic->delayed.page_ms = due_ms;
     topic->delayed.page_len = len;
-    return trp_journal_read_partly(topic->self, &query, fn, NULL);
+    return trp_journal_read_partly(topic->self, &query, fn, nullptr);
 }
 
 static bool release_is_unreadable(trp_view_t rows, bool is_full)
@@ -86,7 +86,7 @@ static troupe_err_t release_pass_damage(trp_durable_topic_t *topic, uint64_t now
         delayed->retry_ms = now_ms + TRP_DELAYED_RETRY_MS;
     }
     delayed->high_ms = now_ms + TRP_DELAYED_RETRY_MS;
-    return release_search(topic->self, topic, trp_view_make(NULL, 0), true, NULL);
+    return release_search(topic->self, topic, trp_view_make(nullptr, 0), true, nullptr);
 }
 
 static troupe_err_t release_take_page(troupe_actor_t *, void *state, trp_view_t rows, bool is_full, void *)

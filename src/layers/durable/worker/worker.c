@@ -19,7 +19,7 @@ troupe_err_t trp_worker_init(trp_worker_t *worker, troupe_node_t *node, const tr
 {
     options = TRP_SIZED_READ(options);
     const trp_caller_t caller = TRP_CALLER_AS("troupe_consumer_*", node);
-    TRP_REFUSE_IF(caller, options == NULL, TRP_RULE_SIZED(options));
+    TRP_REFUSE_IF(caller, options == nullptr, TRP_RULE_SIZED(options));
     TRP_REFUSE_IF(caller, options->window > TROUPE_CONSUMER_WINDOW_MAX, "options.window exceeds 1,024");
     TRP_REFUSE_IF(caller,
                   options->tries_max > TRP_DURABLE_TRIES_MAX && options->tries_max != TROUPE_CONSUMER_TRIES_UNLIMITED,
@@ -116,7 +116,7 @@ uint64_t trp_worker_batch_ns(const trp_worker_t *worker)
 
 uint64_t trp_worker_time_left(const trp_worker_t *worker)
 {
-    return worker != NULL && worker->fetch.is_by_speed
+    return worker != nullptr && worker->fetch.is_by_speed
                ? trp_worker_batch_ns(worker) - trp_min(worker->busy_ns, trp_worker_batch_ns(worker))
                : UINT64_MAX;
 }
@@ -134,7 +134,7 @@ void trp_worker_size_next_batch(trp_worker_t *worker)
     }
     const uint64_t by_speed = len * trp_worker_batch_ns(worker) / (worker->busy_ns + 1);
     const uint64_t len_max = trp_min(trp_max(2 * len, worker->fetch.len),
-                                     worker->confirm != NULL ? WORKER_CONFIRMED_LEN : TRP_DURABLE_BATCH_TIMER_LEN);
+                                     worker->confirm != nullptr ? WORKER_CONFIRMED_LEN : TRP_DURABLE_BATCH_TIMER_LEN);
     worker->fetch.len = trp_max(trp_min(by_speed, len_max), 1);
 }
 
@@ -223,7 +223,7 @@ static bool worker_begin_entry(trp_worker_round_t *round, trp_durable_entry_t *r
     if (trp_worker_rollback(round->node) != round->rollback || !trp_durable_take_entry(&round->items, ret_entry)) {
         return worker_end_round(round, TRP_WORKER_GOES_ON);
     }
-    if (worker != NULL) {
+    if (worker != nullptr) {
         if (trp_worker_is_node_stopping(worker)) {
             return worker_end_round(round, TRP_WORKER_NODE_STOPS);
         }
@@ -253,7 +253,7 @@ static bool worker_end_entry(trp_worker_round_t *round, troupe_err_t result)
     if (trp_durable_put_settlement(round->verdicts, &verdict) != TROUPE_OK) { /* For its result. */
         return worker_end_round(round, TRP_WORKER_LACKS_MEMORY);
     }
-    const bool is_cut = round->worker != NULL && !trp_durable_batch_timer_next(round->worker->batch_timer, &verdict);
+    const bool is_cut = round->worker != nullptr && !trp_durable_batch_timer_next(round->worker->batch_timer, &verdict);
     round->now_ns = trp_clock_boot();
     if (result == TROUPE_EEND) {
         return worker_end_round(round, TRP_WORKER_ENDS);
@@ -274,13 +274,13 @@ trp_worker_outcome_t trp_worker_handle(troupe_node_t *node, const trp_durable_ba
                                 .delivery = delivery,
                                 .verdicts = verdicts,
                                 .items = batch->entries,
-                                .rollback = worker != NULL ? worker->rollback : trp_worker_rollback(node),
+                                .rollback = worker != nullptr ? worker->rollback : trp_worker_rollback(node),
                                 .now_ns = now_ns,
                                 .until_ns = now_ns + trp_min(trp_worker_time_left(worker), part_ns)};
     trp_durable_entry_t entry;
     delivery->batch = batch;
     delivery->tracer = trp_node_runtime(node)->tracer;
-    delivery->round = worker != NULL && worker->inbox != NULL ? &round : NULL;
+    delivery->round = worker != nullptr && worker->inbox != nullptr ? &round : nullptr;
     while (!round.is_over && worker_begin_entry(&round, &entry)) {
         troupe_err_t result = TROUPE_OK;
         if (trp_durable_deliver(node, &entry, delivery, &result) != TROUPE_OK) {
@@ -289,16 +289,16 @@ trp_worker_outcome_t trp_worker_handle(troupe_node_t *node, const trp_durable_ba
             (void)worker_end_entry(&round, result);
         }
     }
-    delivery->round = NULL;
+    delivery->round = nullptr;
     return round.outcome;
 }
 
 troupe_err_t troupe_entry_next(const troupe_entry_t *entry, troupe_err_t result)
 {
-    TRP_REFUSE_NULL(NULL, entry);
+    TRP_REFUSE_NULL(nullptr, entry);
     trp_worker_round_t *round = trp_durable_delivery_of(entry)->round;
     trp_durable_entry_t next;
-    if (round == NULL) {
+    if (round == nullptr) {
         return TROUPE_EPERM;
     }
     if (round->is_over || !worker_end_entry(round, result) || !worker_begin_entry(round, &next)) {

@@ -134,7 +134,7 @@ static void consumer_fail(const trp_durable_topic_t *topic, trp_cursor_t *cursor
         slot->due_ns = is_held ? due_ns : trp_max(slot->due_ns, due_ns);
     }
     /* A late text must not stand for the try of another worker. */
-    if (counts || gives_up || (!trp_window_is_held(slot) && slot->error == NULL)) {
+    if (counts || gives_up || (!trp_window_is_held(slot) && slot->error == nullptr)) {
         trp_window_set_error(slot, settlement->text);
         trp_status_note_failure(topic, cursor, slot, settlement->delay_ms > 0);
     }
@@ -152,7 +152,7 @@ static troupe_err_t consumer_apply(trp_durable_topic_t *topic, trp_cursor_t *cur
     const troupe_lease_t lease = settlement->lease;
     const uint64_t verdict = settlement->verdict;
     trp_window_slot_t *slot = trp_window_find(&cursor->window, lease.seq);
-    const bool is_held = slot != NULL && trp_window_is_held(slot) && lease.generation >= cursor->window.generation &&
+    const bool is_held = slot != nullptr && trp_window_is_held(slot) && lease.generation >= cursor->window.generation &&
                          (slot->worker == lease.id || trp_durable_lease_id(slot->worker, slot->serial) == lease.id);
     if (lease.seq > consumer_last_known(topic, cursor, lease.generation) &&
         (!is_held || lease.seq > consumer_last_vouched(topic, cursor))) {
@@ -160,7 +160,7 @@ static troupe_err_t consumer_apply(trp_durable_topic_t *topic, trp_cursor_t *cur
     }
     const troupe_err_t err = trp_window_reach(&cursor->window, lease.seq);
     slot = trp_window_find(&cursor->window, lease.seq);
-    if (slot == NULL || (!is_held && verdict != TROUPE_LEASE_DONE && slot->spent == lease.id)) {
+    if (slot == nullptr || (!is_held && verdict != TROUPE_LEASE_DONE && slot->spent == lease.id)) {
         return err;
     }
     if (verdict == TROUPE_LEASE_DONE && !is_held && trp_window_is_held(slot) && trp_keys_has_key(slot)) {
@@ -214,7 +214,7 @@ static void consumer_take_back(const trp_durable_topic_t *topic, trp_cursor_t *c
     cursor->has_worker = true;
     cursor->attended_ns = troupe_now(topic->self);
     trp_cursor_waiter_t *earlier = consumer_find_waiter(cursor, worker);
-    if (earlier != NULL) {
+    if (earlier != nullptr) {
         trp_cursor_remove_waiter(cursor, earlier);
     }
     TRP_WINDOW_FOREACH (slot, &cursor->window) {
@@ -232,8 +232,8 @@ static troupe_err_t consumer_add_waiter(const trp_durable_topic_t *topic, trp_cu
         (void)troupe_reply_error(topic->self, TROUPE_EFULL);
         return TROUPE_OK;
     }
-    trp_cursor_waiter_t *waiter = trp_multimap_reserve(&cursor->by_worker, 1) ? trp_alloc(sizeof(*waiter)) : NULL;
-    if (waiter == NULL) {
+    trp_cursor_waiter_t *waiter = trp_multimap_reserve(&cursor->by_worker, 1) ? trp_alloc(sizeof(*waiter)) : nullptr;
+    if (waiter == nullptr) {
         return TROUPE_ENOMEM;
     }
     *waiter = *request;
@@ -301,7 +301,7 @@ static troupe_err_t consumer_count_pulls(trp_durable_topic_t *topic, trp_cursor_
                                          const trp_durable_pull_t *pull)
 {
     trp_cursor_waiter_t *waiter = consumer_find_waiter(cursor, pull->worker);
-    if (waiter == NULL) {
+    if (waiter == nullptr) {
         return TROUPE_OK;
     }
     cursor->pulls_len -= waiter->pulls_len;
@@ -329,7 +329,7 @@ static troupe_err_t consumer_pull(trp_durable_topic_t *topic, trp_cursor_t *curs
     if (pull->len == 0 && pull->pulls_len > 0) {
         return consumer_count_pulls(topic, cursor, pull);
     }
-    if (pull->len == 0 && earlier != NULL) {
+    if (pull->len == 0 && earlier != nullptr) {
         (void)trp_cursor_answer_empty(topic, cursor, earlier);
     }
     consumer_take_back(topic, cursor, pull->worker);
@@ -383,12 +383,12 @@ static troupe_err_t consumer_settle(trp_durable_topic_t *topic, trp_cursor_t *cu
     if (cursor != nullptr && consumer_refuse_values(topic, cursor, frame->settle.settlements)) {
         return TROUPE_OK;
     }
-    if (cursor != NULL) {
+    if (cursor != nullptr) {
         cursor->attended_ns = troupe_now(topic->self);
         TROUPE_TRY(consumer_apply_all(topic, cursor, frame->settle.settlements, true));
         TROUPE_TRY(trp_cursor_serve(topic, cursor));
     }
-    if (cursor != NULL && frame->op == TRP_DURABLE_SETTLE_MANY) {
+    if (cursor != nullptr && frame->op == TRP_DURABLE_SETTLE_MANY) {
         /* A PULL will follow, and need not wait for the store a second time. */
         TROUPE_TRY(trp_cursor_fill(topic, cursor));
     }
@@ -398,8 +398,8 @@ static troupe_err_t consumer_settle(trp_durable_topic_t *topic, trp_cursor_t *cu
 /* `cursor` may be NULL. */
 static troupe_err_t consumer_delete(trp_durable_topic_t *topic, trp_cursor_t *cursor)
 {
-    const trp_durable_frame_t answer = {.op = TRP_DURABLE_DELETED, .deleted.has_existed = cursor != NULL};
-    if (cursor != NULL) {
+    const trp_durable_frame_t answer = {.op = TRP_DURABLE_DELETED, .deleted.has_existed = cursor != nullptr};
+    if (cursor != nullptr) {
         TROUPE_TRY(trp_cursor_delete(topic, cursor));
     }
     TROUPE_TRY(trp_durable_cursors_trim(topic));
@@ -490,14 +490,14 @@ static void consumer_void_lost_work(trp_durable_topic_t *topic, trp_cursor_t *cu
 static troupe_err_t consumer_open(trp_durable_topic_t *topic, trp_cursor_t *cursor, const trp_durable_frame_t *frame,
                                   uint64_t start_seq)
 {
-    const bool is_new = cursor == NULL;
+    const bool is_new = cursor == nullptr;
     if (is_new && topic->cursors_len >= CONSUMERS_MAX) {
         (void)troupe_reply_error(topic->self, TROUPE_EFULL);
         return TROUPE_OK;
     }
     if (is_new) {
         cursor = trp_cursor_create(topic, frame->consumer);
-        if (cursor == NULL) {
+        if (cursor == nullptr) {
             return TROUPE_ENOMEM;
         }
         TROUPE_TRY(consumer_start(topic, cursor, start_seq));
@@ -523,7 +523,7 @@ static troupe_err_t consumer_open(trp_durable_topic_t *topic, trp_cursor_t *curs
 troupe_err_t trp_durable_cursor_receive(trp_durable_topic_t *topic, const trp_durable_frame_t *frame)
 {
     trp_cursor_t *cursor = trp_cursor_find(topic, frame->consumer);
-    if (cursor != NULL) {
+    if (cursor != nullptr) {
         consumer_void_lost_work(topic, cursor);
     }
     switch (frame->op) {
@@ -534,9 +534,9 @@ troupe_err_t trp_durable_cursor_receive(trp_durable_topic_t *topic, const trp_du
     case TRP_DURABLE_CONFIGURE:
         return consumer_open(topic, cursor, frame, frame->configure.start_seq);
     case TRP_DURABLE_PROGRESS:
-        return cursor != NULL ? consumer_note_progress(topic, cursor, &frame->progress) : TROUPE_OK;
+        return cursor != nullptr ? consumer_note_progress(topic, cursor, &frame->progress) : TROUPE_OK;
     case TRP_DURABLE_RENEW:
-        return cursor != NULL ? consumer_renew(topic, cursor, &frame->renew) : TROUPE_OK;
+        return cursor != nullptr ? consumer_renew(topic, cursor, &frame->renew) : TROUPE_OK;
     case TRP_DURABLE_SETTLE:
     case TRP_DURABLE_SETTLE_MANY:
         return consumer_settle(topic, cursor, frame);
@@ -547,7 +547,7 @@ troupe_err_t trp_durable_cursor_receive(trp_durable_topic_t *topic, const trp_du
     default:
         break;
     }
-    if (cursor == NULL) {
+    if (cursor == nullptr) {
         (void)troupe_reply_error(topic->self, TROUPE_ENOENT);
         return TROUPE_OK;
     }

@@ -253,7 +253,7 @@ static troupe_err_t cursor_review(trp_durable_topic_t *topic, trp_cursor_t *curs
         }
         cursor->has_leases |= trp_window_is_leased(slot);
         const bool is_dead_letter = slot->state == TRP_WINDOW_DEAD_LETTER;
-        if (err == TROUPE_OK && is_dead_letter && slot->entry != NULL) {
+        if (err == TROUPE_OK && is_dead_letter && slot->entry != nullptr) {
             must_look = !cursor_has_room_for_letter(topic, slot) || rows->size > CURSOR_ROWS_SIZE_MAX;
             err = must_look ? TROUPE_OK : cursor_make_dead_letter(topic, cursor, slot);
         } else if (err == TROUPE_OK && is_dead_letter) { /* A dead letter needs the body. */
@@ -354,7 +354,7 @@ static troupe_err_t cursor_hand_out(trp_durable_topic_t *topic, trp_cursor_t *cu
     slot->is_renewed = waiter->renews;
     slot->is_on_guest = waiter->is_on_guest;
     trp_window_set_state(slot, TRP_WINDOW_IN_BATCH);
-    trp_window_set_error(slot, trp_view_make(NULL, 0));
+    trp_window_set_error(slot, trp_view_make(nullptr, 0));
     window->is_changed |= cursor_is_local(topic, slot);
     slot->entry->failures = slot->failures;
     slot->entry->missed = slot->seq == window->missed_at ? window->missed : 0;
@@ -406,7 +406,7 @@ static size_t cursor_take_turn(trp_cursor_t *cursor, uint64_t now)
     }
     for (size_t i = 0; i < len; i++) {
         if (trp_window_is_due(&slots[i], now) && slots[i].failures == 0) {
-            return slots[i].entry != NULL ? i : 0;
+            return slots[i].entry != nullptr ? i : 0;
         }
     }
     cursor->parking.is_crowded = true;
@@ -423,7 +423,7 @@ static troupe_err_t cursor_write_batch(trp_durable_topic_t *topic, trp_cursor_t 
     const uint64_t deadline_ns = trp_cursor_deadline(topic, cursor, waiter->is_pull);
     const bool shares = waiter->is_pull || waiter->is_by_speed;
     const uint64_t len_max = shares ? trp_min(waiter->len, cursor_share(topic, cursor, waiter)) : waiter->len;
-    trp_window_slot_t *last = NULL;
+    trp_window_slot_t *last = nullptr;
     uint64_t len = 0;
     troupe_err_t err = cursor_begin_batch(topic, cursor, waiter);
     const bool needs_front = cursor_is_short_of_room(topic, cursor);
@@ -435,7 +435,7 @@ static troupe_err_t cursor_write_batch(trp_durable_topic_t *topic, trp_cursor_t 
             cursor_awaits_turn(window, slot)) {
             continue;
         }
-        if (slot->entry == NULL || (needs_front && len == 0 && slot->seq > topic->entries.expired + 1)) {
+        if (slot->entry == nullptr || (needs_front && len == 0 && slot->seq > topic->entries.expired + 1)) {
             break;
         }
         last = slot;
@@ -548,7 +548,7 @@ troupe_err_t trp_cursor_lease(trp_durable_topic_t *topic, trp_cursor_t *cursor, 
     trp_window_slot_t *slot = trp_window_find(&cursor->window, seq);
     const bool is_short = cursor->window.loaded_size > TRP_CURSOR_LOADED_SIZE_MAX / 2;
     /* A worker of this node ends with the topic, so it needs a lease only to free the entry's memory. */
-    if (slot == NULL || slot->worker != worker || (cursor_is_local(topic, slot) && !is_short)) {
+    if (slot == nullptr || slot->worker != worker || (cursor_is_local(topic, slot) && !is_short)) {
         return TROUPE_OK;
     }
     cursor_mark_kept(topic, cursor, slot);
@@ -581,8 +581,8 @@ static void cursor_log_full_window(trp_durable_topic_t *topic, trp_cursor_t *cur
     }
     const bool is_stalled = cursor->waiters_len > 0 && !cursor->parking.is_allowed &&
                             trp_window_len(window) >= window->options.len && window->high < topic->entries.last;
-    const trp_window_slot_t *first = is_stalled ? trp_keys_find_majority(window, &key) : NULL;
-    if (first != NULL && first->key != cursor->logged_key) {
+    const trp_window_slot_t *first = is_stalled ? trp_keys_find_majority(window, &key) : nullptr;
+    if (first != nullptr && first->key != cursor->logged_key) {
         cursor->logged_key = first->key;
         CURSOR_WARN(topic, cursor, key_log_limit, "consumer.key_fills_window", "key=%s seq=%llu blocked=%zu",
                     cursor_escape(text, key), (unsigned long long)first->seq, window->blocked_len);

@@ -126,7 +126,7 @@ static inline trp_cursor_t *trp_cursor_find_id(const trp_durable_topic_t *topic,
             return TRP_CURSOR_OF(link);
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 /* NULL: no memory. */

@@ -17,7 +17,7 @@ constexpr uint64_t CURSORS_CLAIM_NS = 10 * TRP_NS_PER_S;
 
 bool trp_durable_cursor_exists(const trp_durable_topic_t *topic, trp_view_t name)
 {
-    return trp_cursor_find(topic, name) != NULL;
+    return trp_cursor_find(topic, name) != nullptr;
 }
 
 trp_cursor_t *trp_cursor_create(trp_durable_topic_t *topic, trp_view_t name)
@@ -65,7 +65,7 @@ troupe_err_t trp_durable_cursor_restore(trp_durable_topic_t *topic, const troupe
     }
     if (name.data[0] == TRP_DURABLE_CELL_CONSUMER && consumer.data[0] == 0) {
         trp_cursor_t *cursor = trp_cursor_find(topic, trp_durable_view(row->type));
-        if (cursor == NULL) {
+        if (cursor == nullptr) {
             return TROUPE_OK;
         }
         cursor->window.has_archive = true;
@@ -73,13 +73,13 @@ troupe_err_t trp_durable_cursor_restore(trp_durable_topic_t *topic, const troupe
     }
     if (name.data[0] == TRP_DURABLE_CELL_CONSUMER) {
         trp_cursor_t *cursor = trp_cursor_find(topic, consumer);
-        if (cursor == NULL) {
+        if (cursor == nullptr) {
             return TROUPE_OK;
         }
         return trp_window_merge(&cursor->window, body, trp_durable_view(row->type));
     }
     trp_cursor_t *cursor = trp_cursor_create(topic, consumer);
-    if (cursor == NULL) {
+    if (cursor == nullptr) {
         return TROUPE_ENOMEM;
     }
     cursor->loaded_epoch = row->version;

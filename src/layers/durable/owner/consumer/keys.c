@@ -33,23 +33,23 @@ static bool keys_add(uint64_t set[KEYS_SET_LEN], uint64_t hash)
 const trp_window_slot_t *trp_keys_block(trp_window_t *window, uint64_t expired, size_t size_max)
 {
     if (!window->has_keys) {
-        return NULL;
+        return nullptr;
     }
     uint64_t seen[KEYS_SET_LEN] = {0};
     const size_t len = trp_min(trp_window_len(window), window->options.len);
-    const trp_window_slot_t *unknown = NULL;
-    const trp_window_slot_t *blocking = NULL;
+    const trp_window_slot_t *unknown = nullptr;
+    const trp_window_slot_t *blocking = nullptr;
     const bool has_parked = trp_parked_len(&window->parked) > 0;
     window->blocked_len = 0;
     for (size_t i = 0; i < len; i++) {
         trp_window_slot_t *slot = &trp_window_slots(window)[i];
-        if (slot->key == TRP_WINDOW_KEY_UNKNOWN && unknown == NULL && slot->seq > expired) {
+        if (slot->key == TRP_WINDOW_KEY_UNKNOWN && unknown == nullptr && slot->seq > expired) {
             unknown = slot;
         }
         if (!trp_keys_has_key(slot)) {
             continue;
         }
-        const bool must_wait = keys_add(seen, slot->key) || unknown != NULL ||
+        const bool must_wait = keys_add(seen, slot->key) || unknown != nullptr ||
                                (has_parked && trp_parked_blocks(&window->parked, slot->seq, slot->key));
         blocking = unknown;
         slot->is_blocked = must_wait && slot->state == TRP_WINDOW_DUE;
@@ -72,7 +72,7 @@ const trp_window_slot_t *trp_keys_find_majority(const trp_window_t *window, trp_
         }
         lead = slot->key == candidate ? lead + 1 : lead - 1;
     }
-    const trp_window_slot_t *first = NULL;
+    const trp_window_slot_t *first = nullptr;
     size_t len = 0;
     *ret_key = trp_view_make("", 0);
     TRP_WINDOW_FOREACH (slot, window) {
@@ -82,11 +82,11 @@ const trp_window_slot_t *trp_keys_find_majority(const trp_window_t *window, trp_
         if (len++ == 0) {
             first = slot;
         }
-        if (ret_key->size == 0 && slot->entry != NULL) {
+        if (ret_key->size == 0 && slot->entry != nullptr) {
             trp_durable_entry_t entry = *slot->entry;
             const trp_durable_extras_t extras = trp_durable_unwrap(&entry);
             *ret_key = trp_durable_key(&extras);
         }
     }
-    return len > trp_window_len(window) / 2 ? first : NULL;
+    return len > trp_window_len(window) / 2 ? first : nullptr;
 }

@@ -26,15 +26,15 @@ static troupe_err_t loading_entry(const trp_durable_topic_t *topic, trp_cursor_t
                                   const trp_durable_entry_t *entry)
 {
     trp_window_t *window = &cursor->window;
-    trp_window_slot_t *slot = NULL;
+    trp_window_slot_t *slot = nullptr;
     if (entry->seq <= window->high) {
         slot = trp_window_find(window, entry->seq);
-        if (slot == NULL || slot->entry != NULL) {
+        if (slot == nullptr || slot->entry != nullptr) {
             return TROUPE_OK;
         }
     } else if (entry->seq != window->high + 1 || !loading_has_room(cursor)) {
         return TROUPE_OK;
-    } else if ((slot = trp_window_extend(window)) == NULL) {
+    } else if ((slot = trp_window_extend(window)) == nullptr) {
         return TROUPE_ENOMEM;
     }
     trp_durable_entry_t inner = *entry;
@@ -59,7 +59,7 @@ static troupe_err_t loading_take_page(troupe_actor_t *self, void *state, trp_vie
     trp_durable_topic_t *topic = state;
     trp_durable_entry_t entry;
     trp_cursor_t *cursor = trp_cursor_find_id(topic, (uintptr_t)context);
-    if (cursor == NULL) {
+    if (cursor == nullptr) {
         return TROUPE_OK;
     }
     const uint64_t expired = topic->entries.expired;
@@ -82,7 +82,7 @@ static troupe_err_t loading_take_page(troupe_actor_t *self, void *state, trp_vie
 static uint64_t loading_page_len(const trp_window_slot_t *slots, size_t len)
 {
     size_t last = 0;
-    while (last + 1 < len && slots[last + 1].entry == NULL && !slots[last + 1].is_blocked &&
+    while (last + 1 < len && slots[last + 1].entry == nullptr && !slots[last + 1].is_blocked &&
            slots[last + 1].seq - slots[last].seq <= LOADING_GAP_MAX) {
         last++;
     }
@@ -99,7 +99,7 @@ static uint64_t loading_plan_read(const trp_durable_topic_t *topic, const trp_cu
     const size_t len = trp_min(trp_window_len(window), window->options.len);
     bool may_read = true;
     for (size_t i = 0; i < len; i++) {
-        if (trp_window_is_due(&slots[i], now) && slots[i].entry == NULL) {
+        if (trp_window_is_due(&slots[i], now) && slots[i].entry == nullptr) {
             *ret_len = loading_page_len(&slots[i], len - i);
             return may_read || window->loaded_size < TRP_CURSOR_LOADED_SIZE_MAX ? slots[i].seq : 0;
         }
@@ -137,7 +137,7 @@ troupe_err_t trp_cursor_fill(trp_durable_topic_t *topic, trp_cursor_t *cursor)
 {
     const trp_window_slot_t *unknown = trp_cursor_block(topic, cursor);
     /* A slot that is due is read anyway. */
-    if (unknown != NULL && !trp_window_is_due(unknown, troupe_now(topic->self))) {
+    if (unknown != nullptr && !trp_window_is_due(unknown, troupe_now(topic->self))) {
         TROUPE_TRY(trp_cursor_read(topic, cursor, unknown->seq, cursor->window.options.len));
     }
     uint64_t len = 0;

@@ -168,7 +168,7 @@ trp_window_slot_t *trp_window_find(const trp_window_t *window, uint64_t seq)
     while (low < high) {
         const size_t middle = low + (high - low) / 2;
         if (slots[middle].seq == seq) {
-            return slots[middle].state == TRP_WINDOW_DONE ? NULL : &slots[middle];
+            return slots[middle].state == TRP_WINDOW_DONE ? nullptr : &slots[middle];
         }
         if (slots[middle].seq < seq) {
             low = middle + 1;
@@ -176,14 +176,14 @@ trp_window_slot_t *trp_window_find(const trp_window_t *window, uint64_t seq)
             high = middle;
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 trp_window_slot_t *trp_window_extend(trp_window_t *window)
 {
     const trp_window_slot_t slot = {.seq = window->high + 1};
     if (trp_buf_append(&window->slots, &slot, sizeof(slot)) != TROUPE_OK) {
-        return NULL;
+        return nullptr;
     }
     window->high++;
     return &trp_window_slots(window)[trp_window_len(window) - 1];
@@ -207,7 +207,7 @@ troupe_err_t trp_window_insert(trp_window_t *window, const trp_window_slot_t *sl
 troupe_err_t trp_window_reach(trp_window_t *window, uint64_t seq)
 {
     while (window->high < seq && seq - window->high + trp_window_len(window) <= TROUPE_CONSUMER_WINDOW_MAX) {
-        if (trp_window_extend(window) == NULL) {
+        if (trp_window_extend(window) == nullptr) {
             return TROUPE_ENOMEM;
         }
     }
@@ -216,9 +216,9 @@ troupe_err_t trp_window_reach(trp_window_t *window, uint64_t seq)
 
 troupe_err_t trp_window_load(trp_window_t *window, trp_window_slot_t *slot, const trp_durable_entry_t *entry)
 {
-    TRP_ASSERT(slot->entry == NULL && slot->state != TRP_WINDOW_DONE && slot->seq == entry->seq);
+    TRP_ASSERT(slot->entry == nullptr && slot->state != TRP_WINDOW_DONE && slot->seq == entry->seq);
     trp_durable_entry_t *copy = trp_alloc(sizeof(*copy) + entry->type.size + entry->body.size);
-    if (copy == NULL) {
+    if (copy == nullptr) {
         return TROUPE_ENOMEM;
     }
     uint8_t *bytes = (uint8_t *)(copy + 1);
@@ -234,29 +234,29 @@ troupe_err_t trp_window_load(trp_window_t *window, trp_window_slot_t *slot, cons
 
 void trp_window_unload(trp_window_t *window, trp_window_slot_t *slot)
 {
-    if (slot->entry != NULL) {
+    if (slot->entry != nullptr) {
         TRP_ASSERT(window->loaded_size >= slot->entry->body.size);
         window->loaded_size -= slot->entry->body.size;
         trp_free(slot->entry);
-        slot->entry = NULL;
+        slot->entry = nullptr;
     }
 }
 
 void trp_window_set_error(trp_window_slot_t *slot, trp_view_t text)
 {
     const size_t size = trp_min(text.size, TROUPE_ENTRY_ERROR_SIZE_MAX);
-    if (slot->error != NULL) {
+    if (slot->error != nullptr) {
         trp_free(slot->error);
     }
-    slot->error = size > 0 ? trp_calloc(1, size + 1) : NULL;
-    if (slot->error != NULL) {
+    slot->error = size > 0 ? trp_calloc(1, size + 1) : nullptr;
+    if (slot->error != nullptr) {
         memcpy(slot->error, text.data, size);
     }
 }
 
 void trp_window_release(trp_window_t *window, trp_window_slot_t *slot)
 {
-    trp_window_set_error(slot, trp_view_make(NULL, 0));
+    trp_window_set_error(slot, trp_view_make(nullptr, 0));
     trp_window_unload(window, slot);
     trp_window_set_state(slot, TRP_WINDOW_DONE);
     window->is_changed = true;
@@ -276,7 +276,7 @@ void trp_window_compact(trp_window_t *window)
     uint64_t before = 0;
     TRP_WINDOW_FOREACH (slot, window) {
         TRP_ASSERT(slot->seq > before && slot->seq <= window->high);
-        TRP_ASSERT(slot->state != TRP_WINDOW_DONE || slot->entry == NULL);
+        TRP_ASSERT(slot->state != TRP_WINDOW_DONE || slot->entry == nullptr);
         before = slot->seq;
         if (slot->state != TRP_WINDOW_DONE) {
             trp_window_slots(window)[len++] = *slot;
@@ -290,7 +290,7 @@ void trp_window_compact(trp_window_t *window)
 /* A worker may still finish its entry, and a dead letter needs only the copy. */
 static bool window_outlasts_its_row(const trp_window_slot_t *slot)
 {
-    return trp_window_is_leased(slot) || (slot->entry != NULL && slot->state != TRP_WINDOW_DUE);
+    return trp_window_is_leased(slot) || (slot->entry != nullptr && slot->state != TRP_WINDOW_DUE);
 }
 
 void trp_window_skip(trp_window_t *window, uint64_t expired)
@@ -447,7 +447,7 @@ static troupe_err_t window_take_records(const trp_durable_topic_t *topic, trp_wi
         for (; err == TROUPE_OK && seq <= trp_min(last, topic->entries.last); seq++) {
             err = trp_window_reach(window, seq);
             trp_window_slot_t *slot = trp_window_find(window, seq);
-            if (slot != NULL) {
+            if (slot != nullptr) {
                 taken.seq = seq;
                 taken.failures = slot->failures;
                 *slot = taken;
@@ -598,7 +598,7 @@ troupe_err_t trp_window_restore(trp_window_t *window, trp_view_t body)
     window->missed_at = window->high + 1;
     for (size_t i = 0; i < body.size; i++) {
         trp_window_slot_t *slot = trp_window_extend(window);
-        if (slot == NULL) {
+        if (slot == nullptr) {
             return TROUPE_ENOMEM;
         }
         slot->failures = body.data[i];
@@ -630,7 +630,7 @@ static troupe_err_t window_merge_slots(trp_window_t *window, uint64_t high, trp_
         }
         if (!is_end && seq > known) {
             window->high = seq - 1;
-            if (trp_window_extend(window) == NULL) {
+            if (trp_window_extend(window) == nullptr) {
                 return TROUPE_ENOMEM;
             }
         }

@@ -110,7 +110,7 @@ typedef struct trp_window {
 
 #define TRP_WINDOW_FOREACH(slot, window)                                                                               \
     for (trp_window_slot_t *slot = (void *)(window)->slots.data, *slot##_first = slot;                                 \
-         slot != NULL && slot < slot##_first + trp_window_len(window); slot++)
+         slot != nullptr && slot < slot##_first + trp_window_len(window); slot++)
 
 static inline size_t trp_window_len(const trp_window_t *window)
 {

@@ -121,8 +121,8 @@ static bool ids_is_recent(const trp_durable_topic_t *topic, const trp_ids_record
 static const trp_ids_record_t *ids_find_in_memory(const trp_durable_ids_t *ids, uint64_t key)
 {
     const uint64_t *value = trp_map_find(&ids->by_key, key);
-    if (value == NULL) {
-        return NULL;
+    if (value == nullptr) {
+        return nullptr;
     }
     return *value % 2 == 1 ? ids_record_at(&ids->added, *value / 2) : (const trp_ids_record_t *)(uintptr_t)*value;
 }
@@ -130,15 +130,15 @@ static const trp_ids_record_t *ids_find_in_memory(const trp_durable_ids_t *ids, 
 const trp_ids_record_t *trp_ids_find(const trp_durable_topic_t *topic, const trp_ids_record_t *id)
 {
     if (id->key == 0) {
-        return NULL;
+        return nullptr;
     }
     const trp_ids_lookup_t *lookup = topic->ids.finished_lookup;
     const trp_ids_record_t *record = ids_find_in_memory(&topic->ids, id->key);
-    if (record == NULL && lookup != NULL) {
+    if (record == nullptr && lookup != nullptr) {
         const uint64_t *index = trp_map_find(&lookup->by_key, id->key);
-        record = index != NULL ? ids_record_at(&lookup->records, *index) : NULL;
+        record = index != nullptr ? ids_record_at(&lookup->records, *index) : nullptr;
     }
-    return record != NULL && record->check == id->check && ids_is_recent(topic, record) ? record : NULL;
+    return record != nullptr && record->check == id->check && ids_is_recent(topic, record) ? record : nullptr;
 }
 
 troupe_err_t trp_ids_add(trp_durable_topic_t *topic, trp_ids_record_t record, uint64_t seq)
@@ -160,7 +160,7 @@ troupe_err_t trp_ids_add(trp_durable_topic_t *topic, trp_ids_record_t record, ui
 static ids_block_t *ids_add_block(trp_durable_ids_t *ids, uint64_t position, size_t len)
 {
     ids_block_t *block = trp_calloc(1, sizeof(*block) + len * sizeof(trp_ids_record_t));
-    if (block != NULL) {
+    if (block != nullptr) {
         block->position = position;
         block->len = len;
         trp_list_push_back(&ids->blocks, &block->link);
@@ -215,7 +215,7 @@ static troupe_err_t ids_restore_block(trp_durable_ids_t *ids, const troupe_store
         return TROUPE_EBODY;
     }
     ids_block_t *block = ids_add_block(ids, trp_load_be64(row->name.data + 1), len);
-    if (block == NULL) {
+    if (block == nullptr) {
         return TROUPE_ENOMEM;
     }
     for (size_t i = 0; i < len; i++) {
@@ -314,7 +314,7 @@ static bool ids_may_leave(trp_durable_topic_t *topic, const ids_block_t *block)
 {
     trp_durable_ids_t *ids = &topic->ids;
     trp_list_link_t *lookup = trp_list_first(&ids->lookups);
-    if (lookup != NULL && block->position > IDS_LOOKUP_OF(lookup)->position) {
+    if (lookup != nullptr && block->position > IDS_LOOKUP_OF(lookup)->position) {
         return false;
     }
     return block->position <= ids->runs_position || !ids_is_recent(topic, &block->records[block->len - 1]);
@@ -325,7 +325,7 @@ static troupe_err_t ids_remove_block(trp_durable_topic_t *topic, ids_block_t *bl
     trp_durable_ids_t *ids = &topic->ids;
     for (const trp_ids_record_t *at = block->records; at < block->records + block->len; at++) {
         if (ids_find_in_memory(ids, at->key) == at) {
-            (void)trp_map_remove(&ids->by_key, at->key, NULL);
+            (void)trp_map_remove(&ids->by_key, at->key, nullptr);
         }
     }
     TROUPE_TRY(ids_put_block(topic, block, (trp_view_t){}, (trp_view_t){}));
@@ -340,7 +340,7 @@ static troupe_err_t ids_save_added(trp_durable_topic_t *topic)
 {
     trp_durable_ids_t *ids = &topic->ids;
     ids_block_t *block = ids_add_block(ids, ids_position(topic), ids->added.size / sizeof(trp_ids_record_t));
-    if (block == NULL) {
+    if (block == nullptr) {
         return TROUPE_ENOMEM;
     }
 
@@ -394,7 +394,7 @@ troupe_err_t trp_ids_lookup_begin(trp_durable_topic_t *topic, troupe_ref_t asker
                                   trp_ids_request_fn fn, trp_ids_lookup_t **ret_lookup)
 {
     trp_ids_lookup_t *lookup = trp_alloc(sizeof(*lookup) + request.size);
-    if (lookup == NULL) {
+    if (lookup == nullptr) {
         return TROUPE_ENOMEM;
     }
     *lookup = (trp_ids_lookup_t){.fn = fn, .asker = asker, .position = ids_position(topic), .size = request.size};
@@ -485,7 +485,7 @@ troupe_err_t trp_ids_lookup_add(trp_durable_topic_t *topic, trp_ids_lookup_t *lo
         return TROUPE_OK;
     }
     const trp_ids_record_t *record = ids_find_in_memory(ids, id.key);
-    if (record != NULL) {
+    if (record != nullptr) {
         return ids_lookup_keep(topic, lookup, record);
     }
 

@@ -38,9 +38,9 @@ troupe_err_t trp_parked_add_retry(trp_parked_t *parked, uint64_t seq, uint64_t k
 troupe_err_t trp_parked_add_blocked(trp_parked_t *parked, uint64_t seq, uint64_t key)
 {
     trp_parked_queue_t *queue = trp_map_get(&parked->queue_of_key, key);
-    if (queue == NULL) {
+    if (queue == nullptr) {
         queue = trp_alloc(sizeof(*queue));
-        if (queue == NULL || trp_map_put(&parked->queue_of_key, key, (uintptr_t)queue) != TROUPE_OK) {
+        if (queue == nullptr || trp_map_put(&parked->queue_of_key, key, (uintptr_t)queue) != TROUPE_OK) {
             trp_free(queue);
             return TROUPE_ENOMEM;
         }
@@ -55,7 +55,7 @@ troupe_err_t trp_parked_add_blocked(trp_parked_t *parked, uint64_t seq, uint64_t
 static void parked_remove_queue(trp_parked_t *parked, trp_parked_queue_t *queue)
 {
     trp_list_unlink(&queue->ready);
-    (void)trp_map_remove(&parked->queue_of_key, queue->key, NULL);
+    (void)trp_map_remove(&parked->queue_of_key, queue->key, nullptr);
     trp_free(queue);
 }
 
@@ -63,7 +63,7 @@ bool trp_parked_take_retry(trp_parked_t *parked, uint64_t seq, uint64_t key)
 {
     const bool was_parked = trp_seq_set_remove(&parked->retries, seq);
     if (was_parked && key != 0) {
-        (void)trp_map_remove(&parked->retry_of_key, key, NULL);
+        (void)trp_map_remove(&parked->retry_of_key, key, nullptr);
     }
     return was_parked;
 }
@@ -71,7 +71,7 @@ bool trp_parked_take_retry(trp_parked_t *parked, uint64_t seq, uint64_t key)
 bool trp_parked_take_blocked(trp_parked_t *parked, uint64_t seq, uint64_t key)
 {
     trp_parked_queue_t *queue = trp_map_get(&parked->queue_of_key, key);
-    if (queue == NULL || !trp_seq_set_remove(&parked->blocked, seq)) {
+    if (queue == nullptr || !trp_seq_set_remove(&parked->blocked, seq)) {
         return false;
     }
     queue->first = seq + 1;
@@ -85,13 +85,13 @@ bool trp_parked_blocks(const trp_parked_t *parked, uint64_t seq, uint64_t key)
 {
     const uint64_t *retry = trp_map_find(&parked->retry_of_key, key);
     const trp_parked_queue_t *queue = trp_map_get(&parked->queue_of_key, key);
-    return (retry != NULL && *retry < seq) || (queue != NULL && queue->first <= seq);
+    return (retry != nullptr && *retry < seq) || (queue != nullptr && queue->first <= seq);
 }
 
 void trp_parked_wake(trp_parked_t *parked, uint64_t key)
 {
     trp_parked_queue_t *queue = trp_map_get(&parked->queue_of_key, key);
-    if (queue != NULL && !trp_list_is_linked(&queue->ready)) {
+    if (queue != nullptr && !trp_list_is_linked(&queue->ready)) {
         trp_list_push_back(&parked->ready, &queue->ready);
     }
 }

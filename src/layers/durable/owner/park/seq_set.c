@@ -28,7 +28,7 @@ static uint64_t seq_set_find_next(const trp_seq_set_t *set)
     const uint64_t first = seq_set_key(set->lowest);
     for (uint64_t key = first; key <= first + set->words.len; key++) {
         const uint64_t *word = trp_map_find(&set->words, key);
-        if (word != NULL) {
+        if (word != nullptr) {
             return seq_set_lowest_of(key, *word);
         }
     }
@@ -48,13 +48,13 @@ void trp_seq_set_fini(trp_seq_set_t *set)
 bool trp_seq_set_has(const trp_seq_set_t *set, uint64_t seq)
 {
     const uint64_t *word = trp_map_find(&set->words, seq_set_key(seq));
-    return word != NULL && (*word & seq_set_bit(seq)) != 0;
+    return word != nullptr && (*word & seq_set_bit(seq)) != 0;
 }
 
 troupe_err_t trp_seq_set_add(trp_seq_set_t *set, uint64_t seq)
 {
     const uint64_t *found = trp_map_find(&set->words, seq_set_key(seq));
-    const uint64_t word = found != NULL ? *found : 0;
+    const uint64_t word = found != nullptr ? *found : 0;
     TROUPE_TRY(trp_map_put(&set->words, seq_set_key(seq), word | seq_set_bit(seq)));
     set->lowest = trp_min(trp_seq_set_lowest(set), seq);
     if ((word & seq_set_bit(seq)) == 0) {
@@ -66,12 +66,12 @@ troupe_err_t trp_seq_set_add(trp_seq_set_t *set, uint64_t seq)
 bool trp_seq_set_remove(trp_seq_set_t *set, uint64_t seq)
 {
     uint64_t *word = trp_map_find(&set->words, seq_set_key(seq));
-    if (word == NULL || (*word & seq_set_bit(seq)) == 0) {
+    if (word == nullptr || (*word & seq_set_bit(seq)) == 0) {
         return false;
     }
     *word &= ~seq_set_bit(seq);
     if (*word == 0) {
-        (void)trp_map_remove(&set->words, seq_set_key(seq), NULL);
+        (void)trp_map_remove(&set->words, seq_set_key(seq), nullptr);
     }
     if (--set->len == 0) {
         trp_seq_set_fini(set);
