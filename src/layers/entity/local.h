@@ -34,15 +34,15 @@ typedef struct trp_mail_queue {
 
 static inline void trp_mail_queue_push(trp_mail_queue_t *queue, trp_message_t *message)
 {
-    message->next = NULL;
-    *(queue->first == NULL ? &queue->first : &queue->last->next) = message;
+    message->next = nullptr;
+    *(queue->first == nullptr ? &queue->first : &queue->last->next) = message;
     queue->last = message;
 }
 
 static inline trp_message_t *trp_mail_queue_pop(trp_mail_queue_t *queue)
 {
     trp_message_t *message = queue->first;
-    if (message != NULL) {
+    if (message != nullptr) {
         queue->first = message->next;
     }
     return message;
@@ -96,12 +96,12 @@ struct trp_kind_region {
 
 static inline bool trp_region_is_running(const trp_kind_region_t *region)
 {
-    return region->host != NULL && (region->host->flags & (TRP_CELL_STOPPING | TRP_CELL_RESTARTING)) == 0;
+    return region->host != nullptr && (region->host->flags & (TRP_CELL_STOPPING | TRP_CELL_RESTARTING)) == 0;
 }
 
 static inline trp_shard_t *trp_region_shard(trp_kind_region_t *region, uint32_t number)
 {
-    return region->places[number] != 0 ? &region->shards[region->places[number] - 1] : NULL;
+    return region->places[number] != 0 ? &region->shards[region->places[number] - 1] : nullptr;
 }
 
 /* State that only some entities need. It is allocated on first use. */
@@ -208,12 +208,12 @@ static inline bool trp_entity_is_unused(const trp_dispatcher_t *d, const trp_ent
 {
     return entity->used_ms != 0 &&
            trp_entity_now_ms(d) - entity->used_ms >= trp_kind_idle_ms(trp_entity_config(entity)) &&
-           (entity->extra == NULL || entity->extra->saved.size == 0);
+           (entity->extra == nullptr || entity->extra->saved.size == 0);
 }
 
 static inline bool trp_entity_holds_up_move(const trp_entity_t *entity)
 {
-    return entity->extra != NULL && entity->extra->holds_up_move;
+    return entity->extra != nullptr && entity->extra->holds_up_move;
 }
 
 /* Whether the entity's timers must not fire, even if its shard is open. */

@@ -102,11 +102,11 @@ troupe_err_t trp_control_write_offer(trp_buf_t *out, const trp_wire_offer_t *off
 bool trp_control_take_offer(trp_view_t *offers, trp_wire_offer_t *ret_offer)
 {
     trp_view_t rest = *offers;
-    const uint8_t *head = NULL;
+    const uint8_t *head = nullptr;
     trp_view_t name;
     if (trp_view_take(&rest, WIRE_OFFER_SIZE, &head) != TROUPE_OK ||
         trp_view_take_view(&rest, head[5], &name) != TROUPE_OK || name.size == 0 ||
-        memchr(name.data, '\0', name.size) != NULL || trp_load_le16(head) >= TRP_KINDS_MAX || head[4] == 0 ||
+        memchr(name.data, '\0', name.size) != nullptr || trp_load_le16(head) >= TRP_KINDS_MAX || head[4] == 0 ||
         head[3] + head[4] >= UINT8_MAX) {
         return false;
     }
@@ -117,8 +117,8 @@ bool trp_control_take_offer(trp_view_t *offers, trp_wire_offer_t *ret_offer)
 
 troupe_err_t trp_control_read(trp_view_t data, trp_control_t *ret_control)
 {
-    const uint8_t *head = NULL;
-    const uint8_t *fields = NULL;
+    const uint8_t *head = nullptr;
+    const uint8_t *fields = nullptr;
     if (trp_view_take(&data, WIRE_HEAD_SIZE, &head) != TROUPE_OK ||
         trp_view_take(&data, wire_fields_size(head[0]), &fields) != TROUPE_OK) {
         return TROUPE_EPROTOCOL;

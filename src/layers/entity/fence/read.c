@@ -11,8 +11,8 @@ trp_read_t *trp_read_create(const troupe_store_query_t *query)
 {
     const troupe_store_row_t *from = &query->from;
     trp_read_t *read = trp_calloc(1, sizeof(*read) + from->key.size + from->name.size);
-    if (read == NULL) {
-        return NULL;
+    if (read == nullptr) {
+        return nullptr;
     }
     read->query = *query;
     read->query.from.key.data = read->texts;
@@ -29,7 +29,7 @@ trp_read_t *trp_read_create(const troupe_store_query_t *query)
 
 void trp_read_destroy(trp_read_t *read)
 {
-    if (read != NULL) {
+    if (read != nullptr) {
         trp_buf_fini(&read->call);
         trp_buf_fini(&read->rows);
         trp_free(read);

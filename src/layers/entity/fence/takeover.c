@@ -45,7 +45,7 @@ static bool takeover_spares(trp_writer_t *writer, uint64_t node)
 {
     pthread_mutex_lock(&writer->mutex);
     const uint64_t *nodes = (void *)writer->spared.data;
-    bool spares = nodes == NULL || atomic_load(&writer->options.status->is_stop_stored);
+    bool spares = nodes == nullptr || atomic_load(&writer->options.status->is_stop_stored);
     for (size_t i = 0; i < writer->spared.size / sizeof(*nodes) && !spares; i++) {
         spares = nodes[i] == node;
     }

@@ -103,8 +103,8 @@ bool trp_page_take_row(trp_view_t *rows, troupe_store_row_t *ret_row)
 
 troupe_err_t trp_page_write_end(trp_buf_t *out, const trp_inspect_position_t *next)
 {
-    TROUPE_TRY(trp_buf_append_u8(out, next != NULL ? PAGE_MORE : PAGE_LAST));
-    return next != NULL ? page_write_position(out, next) : TROUPE_OK;
+    TROUPE_TRY(trp_buf_append_u8(out, next != nullptr ? PAGE_MORE : PAGE_LAST));
+    return next != nullptr ? page_write_position(out, next) : TROUPE_OK;
 }
 
 troupe_err_t trp_page_read(trp_view_t data, trp_page_t *ret_page)

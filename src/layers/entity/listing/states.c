@@ -83,16 +83,16 @@ static troupe_err_t states_prepare(trp_runtime_t *runtime, const char *kind, con
 {
     const trp_caller_t caller = {"troupe_*states_ask*", runtime};
     options = TRP_SIZED_READ_OPTIONAL(options);
-    TRP_REFUSE_IF(caller, options == NULL, TRP_RULE_SIZED(options));
-    TRP_REFUSE_IF(caller, kind == NULL || kind[0] == '\0' || strlen(kind) > TROUPE_KIND_NAME_SIZE_MAX,
+    TRP_REFUSE_IF(caller, options == nullptr, TRP_RULE_SIZED(options));
+    TRP_REFUSE_IF(caller, kind == nullptr || kind[0] == '\0' || strlen(kind) > TROUPE_KIND_NAME_SIZE_MAX,
                   "kind must have 1 to 255 bytes");
     TRP_REFUSE_IF(caller, options->len > TROUPE_STATES_LEN_MAX, "len must be at most 4096");
     trp_page_request_t request = {.kind = trp_view_from_string(kind),
-                                  .key = trp_view_from_string(options->prefix != NULL ? options->prefix : ""),
+                                  .key = trp_view_from_string(options->prefix != nullptr ? options->prefix : ""),
                                   .subject = TRP_INSPECT_STATES,
                                   .len = options->len != 0 ? options->len : STATES_LEN};
     TRP_REFUSE_IF(caller,
-                  options->after != NULL && options->after[0] != '\0' &&
+                  options->after != nullptr && options->after[0] != '\0' &&
                       !states_read_cursor(options->after, &request.from),
                   "after must be the cursor of a page");
     if (request.key.size > TROUPE_ENTITY_KEY_SIZE_MAX) {
@@ -118,7 +118,7 @@ troupe_err_t troupe_inbox_states_ask(troupe_inbox_t *inbox, const char *kind, co
                                      troupe_letter_t **ret_page)
 {
     TRP_DEFER_CANCEL();
-    TRP_REFUSE_NULL(NULL, inbox);
+    TRP_REFUSE_NULL(nullptr, inbox);
     troupe_refusal_t *refusal = TRP_SIZED_IS_VALID(options) ? options->refusal : nullptr;
     trp_ask_clear_refusal(refusal);
 
@@ -134,9 +134,9 @@ troupe_err_t troupe_inbox_states_ask(troupe_inbox_t *inbox, const char *kind, co
 troupe_err_t troupe_inbox_states_ask_begin(troupe_inbox_t *inbox, const char *kind,
                                            const troupe_states_options_t *options, const troupe_ask_options_t *ask)
 {
-    TRP_REFUSE_NULL(NULL, inbox);
+    TRP_REFUSE_NULL(nullptr, inbox);
     ask = TRP_SIZED_READ_OPTIONAL(ask);
-    TRP_REFUSE_IF(inbox, ask == NULL, TRP_RULE_SIZED(ask));
+    TRP_REFUSE_IF(inbox, ask == nullptr, TRP_RULE_SIZED(ask));
     TRP_CLEANUP(states_question_fini) states_question_t question = {0};
     TROUPE_TRY(states_prepare(trp_inbox_runtime(inbox), kind, options, &question));
     const trp_typed_body_t body = {question.type, question.body.data, question.body.size};
@@ -204,7 +204,7 @@ static troupe_err_t states_inspect_page(troupe_inbox_t *inbox, const trp_inspect
                                         trp_view_make(inspection->entity.key.data, inspection->entity.key.size),
                                         inspection->subject, TROUPE_STATES_LEN_MAX, page->next};
     TRP_CLEANUP(states_question_fini) states_question_t question = {0};
-    TRP_CLEANUP(troupe_letter_free) troupe_letter_t *answer = NULL;
+    TRP_CLEANUP(troupe_letter_free) troupe_letter_t *answer = nullptr;
     troupe_store_row_t row;
     TROUPE_TRY(states_address(kind->entities, &request, &question));
     TROUPE_TRY(troupe_inbox_entity_ask(inbox, question.to, question.type, question.body.data, question.body.size,
@@ -221,8 +221,8 @@ troupe_err_t trp_states_inspect(const trp_inspection_t *inspection)
     if (inspection->entity.key.size > TROUPE_ENTITY_KEY_SIZE_MAX) {
         return TROUPE_ETOOBIG;
     }
-    TRP_CLEANUP(troupe_inbox_close) troupe_inbox_t *inbox = NULL;
-    TROUPE_TRY(troupe_inbox_open(inspection->entity.kind->entities->runtime->node, NULL, &inbox));
+    TRP_CLEANUP(troupe_inbox_close) troupe_inbox_t *inbox = nullptr;
+    TROUPE_TRY(troupe_inbox_open(inspection->entity.kind->entities->runtime->node, nullptr, &inbox));
     for (trp_page_t page = {.has_more = true}; page.has_more;) {
         TROUPE_TRY(states_inspect_page(inbox, inspection, &page));
     }

@@ -34,7 +34,7 @@ static void askers_prune(const trp_dispatcher_t *d, trp_entity_extra_t *extra)
 void trp_askers_add(troupe_actor_t *cell, troupe_ref_t asker, trp_deadline_t deadline)
 {
     trp_entity_t *entity = trp_entity_of(cell);
-    if (trp_kind_has_topics(trp_entity_config(entity)->kind) || trp_entity_extra(entity) == NULL) {
+    if (trp_kind_has_topics(trp_entity_config(entity)->kind) || trp_entity_extra(entity) == nullptr) {
         return;
     }
     trp_entity_extra_t *extra = entity->extra;
@@ -49,7 +49,7 @@ void trp_askers_add(troupe_actor_t *cell, troupe_ref_t asker, trp_deadline_t dea
 void trp_askers_remove(troupe_actor_t *cell, troupe_ref_t asker)
 {
     trp_entity_extra_t *extra = trp_entity_of(cell)->extra;
-    if (extra != NULL && extra->askers.len > 0) {
+    if (extra != nullptr && extra->askers.len > 0) {
         (void)trp_ref_map_set(&extra->askers, asker, 0);
     }
 }
@@ -58,7 +58,7 @@ void trp_askers_end(trp_entity_t *entity, bool is_moving)
 {
     trp_dispatcher_t *d = entity->cell->dispatcher;
     trp_entity_extra_t *extra = entity->extra;
-    if (extra == NULL) {
+    if (extra == nullptr) {
         return;
     }
     for (size_t i = 0; is_moving && i < trp_hash_table_capacity(&extra->askers); i++) {

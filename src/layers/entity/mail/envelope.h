@@ -53,7 +53,7 @@ static TRP_ALWAYS_INLINE trp_message_t *trp_envelope_make_question(trp_local_t *
     trp_message_t *message = TRP_LIKELY(size + words * sizeof(uint64_t) <= TRP_INLINE_SIZE_MAX)
                                  ? trp_message_take(&local->d->pool, words, size + trp_deadline_size(deadline), false)
                                  : trp_envelope_take_large(local, words, size);
-    if (TRP_LIKELY(message != NULL)) {
+    if (TRP_LIKELY(message != nullptr)) {
         if (deadline != 0) {
             message->size = (uint32_t)size;
             trp_message_set_deadline(message, deadline);

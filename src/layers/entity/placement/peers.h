@@ -12,8 +12,8 @@
 
 #define TRP_PEERS_FOREACH(peer, entities)                                                                              \
     TRP_TABLE_FOREACH (peer##_entry, &(entities)->peers)                                                               \
-        for (trp_entity_peer_t *peer = TRP_CONTAINER_OF(peer##_entry, trp_entity_peer_t, entry); peer != NULL;         \
-             peer = NULL)
+        for (trp_entity_peer_t *peer = TRP_CONTAINER_OF(peer##_entry, trp_entity_peer_t, entry); peer != nullptr;      \
+             peer = nullptr)
 
 /* NULL: it is unknown. */
 trp_entity_peer_t *trp_peers_find(trp_entities_t *entities, uint64_t uid);

@@ -54,11 +54,11 @@ static uint64_t move_oldest_handler(const trp_local_t *local, trp_shard_t *shard
         const trp_entity_t *entity = TRP_CONTAINER_OF(link, trp_entity_t, link);
         troupe_actor_t *cell = entity->cell;
         /* A job that was cut short would run again, perhaps beside its offloaded work. */
-        const bool is_consumer = entity->extra != NULL && entity->extra->is_consumer;
+        const bool is_consumer = entity->extra != nullptr && entity->extra->is_consumer;
         if (is_consumer || trp_clock_add(trp_handler_since(cell), MOVE_HANDLER_NS) > now) {
             oldest = trp_min(oldest, trp_handler_since(cell));
         }
-        if (may_serve && extension->deferred_since != NULL) {
+        if (may_serve && extension->deferred_since != nullptr) {
             oldest = trp_min(oldest, extension->deferred_since(cell));
         }
     }
@@ -77,8 +77,8 @@ static bool move_may_need_own_work(const trp_entity_t *entity)
     const trp_kind_extension_t *extension = &shard->region->config->extension;
     troupe_actor_t *cell = entity->cell;
     return trp_mailbox_has_stash(cell) ||
-           (extension->deferred_since != NULL && extension->deferred_since(cell) != TRP_CLOCK_NEVER) ||
-           (extension->is_busy != NULL && extension->is_busy(cell) &&
+           (extension->deferred_since != nullptr && extension->deferred_since(cell) != TRP_CLOCK_NEVER) ||
+           (extension->is_busy != nullptr && extension->is_busy(cell) &&
             cell->dispatcher->now + MOVE_CLOSE_NS - MOVE_WAIT_NS < shard->until_ns);
 }
 
@@ -117,7 +117,7 @@ static void move_note_own_work(const trp_local_t *local, trp_entity_t *entity)
     const bool has_own_work =
         trp_cell_has_timers(cell) || trp_cell_children(cell) > 0 || trp_instance_is_subscribed(local->d, entity);
     if (has_own_work && !config->options.is_singleton && !trp_kind_has_topics(config->kind) &&
-        !trp_entity_is_unused(local->d, entity) && trp_entity_extra(entity) != NULL) {
+        !trp_entity_is_unused(local->d, entity) && trp_entity_extra(entity) != nullptr) {
         entity->extra->must_restart = true;
     }
 }
@@ -129,12 +129,12 @@ static void move_end_own_work(trp_local_t *local, trp_shard_t *shard, bool has_h
     TRP_LIST_FOREACH (link, &shard->entities) {
         trp_entity_t *entity = TRP_CONTAINER_OF(link, trp_entity_t, link);
         if (!move_is_held_up_by(local, entity, has_handlers) || move_may_need_own_work(entity) ||
-            trp_entity_extra(entity) == NULL) {
+            trp_entity_extra(entity) == nullptr) {
             continue;
         }
         entity->extra->holds_up_move = true;
         move_note_own_work(local, entity);
-        if (topics->ended != NULL && !move_spares_subscriptions(entity)) {
+        if (topics->ended != nullptr && !move_spares_subscriptions(entity)) {
             topics->ended(topics->context, local->d, entity->cell->id);
         }
     }

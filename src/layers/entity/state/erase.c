@@ -24,7 +24,7 @@ static troupe_err_t erase_read(trp_entity_t *entity, troupe_ref_t asker, troupe_
     query.len_max = entity->has_started ? 1 : ERASE_PAGE_LEN;
     query.size_max = ERASE_PAGE_SIZE;
     trp_read_t *read = trp_read_create(&query);
-    if (read == NULL) {
+    if (read == nullptr) {
         return TROUPE_ENOMEM;
     }
     read->done = erase_on_page;
@@ -37,7 +37,7 @@ static troupe_err_t erase_read(trp_entity_t *entity, troupe_ref_t asker, troupe_
 static troupe_err_t erase_finish(troupe_actor_t *self, troupe_ref_t asker)
 {
     TROUPE_TRY(troupe_entity_delete(self));
-    return troupe_tell(self, asker, TROUPE_TYPE_BYTES, NULL, 0);
+    return troupe_tell(self, asker, TROUPE_TYPE_BYTES, nullptr, 0);
 }
 
 /* The log comes first, for its last number. The state is deleted last, so the entity never loads with a part of its data. */
@@ -82,7 +82,7 @@ static void erase_take_page(troupe_actor_t *self, void *context)
 
 static bool erase_is_ending(const troupe_actor_t *cell)
 {
-    return cell == NULL || (cell->flags & TRP_CELL_STOPPING) != 0 || trp_entity_of(cell)->has_failed;
+    return cell == nullptr || (cell->flags & TRP_CELL_STOPPING) != 0 || trp_entity_of(cell)->has_failed;
 }
 
 static void erase_on_page(trp_dispatcher_t *d, trp_read_t *read)
@@ -105,7 +105,7 @@ void trp_erase_take(trp_local_t *local, trp_entity_t *entity, trp_message_t *req
     troupe_err_t err = TROUPE_OK;
     trp_balance_take(d, TRP_USER);
     trp_message_free(&d->pool, request);
-    if (!config->options.is_durable || config->extension.on_cell != NULL) {
+    if (!config->options.is_durable || config->extension.on_cell != nullptr) {
         err = TROUPE_EPERM;
     } else if (erase_is_ending(entity->cell) || entity->is_deleted) {
         err = TROUPE_EBUSY;

@@ -11,7 +11,7 @@
 
 trp_entity_extra_t *trp_entity_extra(trp_entity_t *entity)
 {
-    if (entity->extra == NULL && (entity->extra = trp_calloc(1, sizeof(*entity->extra))) != NULL) {
+    if (entity->extra == nullptr && (entity->extra = trp_calloc(1, sizeof(*entity->extra))) != nullptr) {
         entity->extra->entity = entity;
         trp_buf_init(&entity->extra->saved, TRP_TRANSACTION_SIZE_MAX);
         trp_buf_init(&entity->extra->unknown, TRP_TRANSACTION_SIZE_MAX);
@@ -27,18 +27,18 @@ troupe_err_t trp_stored_decode(trp_types_t *types, const troupe_store_row_t *row
         return TROUPE_ETYPE;
     }
     const trp_type_t *type = trp_types_at(types, message.type.id);
-    if (type->layout == NULL && type->version != row->version) {
+    if (type->layout == nullptr && type->version != row->version) {
         return TROUPE_ETYPE;
     }
-    void *body = NULL;
-    if (type->decode != NULL) {
+    void *body = nullptr;
+    if (type->decode != nullptr) {
         if (type->decode(row->body.data, row->body.size, &body) != TROUPE_OK) {
             return TROUPE_EBODY;
         }
         message.size = 0;
     } else if (!trp_types_fits(types, message.type, message.size)) {
         return TROUPE_EBODY;
-    } else if ((body = trp_memdup(row->body.data, row->body.size)) == NULL) { /* A row is not aligned. */
+    } else if ((body = trp_memdup(row->body.data, row->body.size)) == nullptr) { /* A row is not aligned. */
         return TROUPE_ENOMEM;
     }
     message.body = body;
@@ -49,7 +49,7 @@ troupe_err_t trp_stored_decode(trp_types_t *types, const troupe_store_row_t *row
 void trp_stored_free(trp_types_t *types, const troupe_message_t *message)
 {
     const trp_type_t *type = trp_types_at(types, message->type.id);
-    (type->decode != NULL ? type->free_object : trp_free)((void *)(uintptr_t)message->body);
+    (type->decode != nullptr ? type->free_object : trp_free)((void *)(uintptr_t)message->body);
 }
 
 troupe_err_t trp_stored_deliver(troupe_actor_t *self, troupe_receive_fn fn, const troupe_store_row_t *row)
@@ -68,13 +68,13 @@ troupe_err_t trp_stored_note_unknown(trp_entity_t *entity, const troupe_store_ro
     troupe_type_t id;
     const troupe_layout_t *layout = trp_types_find(types, row->type.data, row->type.size, &id) == TROUPE_OK
                                         ? trp_types_at(types, id.id)->layout
-                                        : NULL;
-    const trp_unknown_t unknown = layout != NULL ? trp_unknown_find(layout, body) : TRP_UNKNOWN_NONE;
+                                        : nullptr;
+    const trp_unknown_t unknown = layout != nullptr ? trp_unknown_find(layout, body) : TRP_UNKNOWN_NONE;
     if (unknown == TRP_UNKNOWN_NONE) {
         return TROUPE_OK;
     }
     trp_entity_extra_t *extra = trp_entity_extra(entity);
-    if (extra == NULL) {
+    if (extra == nullptr) {
         return TROUPE_ENOMEM;
     }
     extra->would_erase |= unknown == TRP_UNKNOWN_CHOICE;
@@ -120,7 +120,7 @@ static void stored_report_dropped(const trp_entity_t *entity, const troupe_layou
 troupe_err_t trp_stored_keep_unknown(const trp_entity_t *entity, troupe_type_t type, troupe_store_row_t *row)
 {
     trp_entity_extra_t *extra = entity->extra;
-    if (extra == NULL || extra->unknown.size + extra->unknown_events.size == 0) {
+    if (extra == nullptr || extra->unknown.size + extra->unknown_events.size == 0) {
         return TROUPE_OK;
     }
     trp_buf_t *out = &trp_local_of(entity->cell->dispatcher)->entry;
@@ -128,7 +128,7 @@ troupe_err_t trp_stored_keep_unknown(const trp_entity_t *entity, troupe_type_t t
     const uint16_t id = trp_types_first_id(entity->cell->dispatcher->types, type.id);
     troupe_err_t err = TROUPE_EVERSION;
     trp_buf_clear(out);
-    if (layout != NULL && !extra->would_erase && (extra->unknown.size == 0 || extra->unknown_type == id)) {
+    if (layout != nullptr && !extra->would_erase && (extra->unknown.size == 0 || extra->unknown_type == id)) {
         err = trp_unknown_merge(layout, trp_view_make(row->body.data, row->body.size), trp_buf_view(&extra->unknown),
                                 trp_buf_view(&extra->unknown_events), out);
     }
@@ -176,7 +176,7 @@ void trp_stored_report_handler(const trp_entity_t *entity, troupe_err_t error, c
     trp_dispatcher_t *d = entity->cell->dispatcher;
     trp_local_t *local = trp_local_of(d);
     const troupe_text_t key = trp_entity_key(entity);
-    if (text == NULL) {
+    if (text == nullptr) {
         text = troupe_err_text(error);
     }
     TRP_LOG_LIMITED(local->entities->log, &local->handler_limit, d->now, TROUPE_LOG_ENTITY, TROUPE_LOG_WARN,
