@@ -12,7 +12,7 @@
 
 static troupe_err_t send_body(trp_gateway_session_t *session, trp_body_t *body)
 {
-    if (session->transport->put != NULL) {
+    if (session->transport->put != nullptr) {
         return session->transport->put(session, trp_view_make(trp_body_bytes(body), body->size));
     }
     return trp_writer_schedule(session, trp_writer_put_shared(session, body));
@@ -24,7 +24,7 @@ troupe_err_t troupe_session_send_shared(troupe_actor_t *self, troupe_body_t *bod
         return trp_here_error(self);
     }
     trp_gateway_session_t *session = trp_gateway_session_of(self);
-    TRP_REFUSE_IF(self, session == NULL, "the actor is no session");
+    TRP_REFUSE_IF(self, session == nullptr, "the actor is no session");
     TRP_REFUSE_NULL(self, body);
     TRP_REFUSE_IF(self, body->is_object, "the body is an object");
     return send_body(session, body);
@@ -36,7 +36,7 @@ troupe_err_t troupe_session_send_shared(troupe_actor_t *self, troupe_body_t *bod
 static troupe_err_t send_gathered(trp_gateway_session_t *session, const trp_view_t *views, size_t len, size_t size)
 {
     trp_body_t *body = trp_body_new(session->shard->d->pool.depot, size, false);
-    if (body == NULL) {
+    if (body == nullptr) {
         session->frames_refused++;
         return TROUPE_EOVERLOAD;
     }
@@ -54,7 +54,7 @@ static bool parts_view(const troupe_part_t *parts, size_t len, trp_view_t *ret_v
 {
     size_t size = 0;
     for (size_t i = 0; i < len; i++) {
-        if ((parts[i].data == NULL && parts[i].size > 0) || parts[i].size > SIZE_MAX / 2 - size) {
+        if ((parts[i].data == nullptr && parts[i].size > 0) || parts[i].size > SIZE_MAX / 2 - size) {
             return false;
         }
         size += parts[i].size;
@@ -72,8 +72,8 @@ troupe_err_t troupe_session_send_parts(troupe_actor_t *self, const troupe_part_t
     trp_gateway_session_t *session = trp_gateway_session_of(self);
     trp_view_t views[TROUPE_PARTS_MAX];
     size_t size = 0;
-    TRP_REFUSE_IF(self, session == NULL, "the actor is no session");
-    TRP_REFUSE_IF(self, parts == NULL && len > 0, "parts is NULL");
+    TRP_REFUSE_IF(self, session == nullptr, "the actor is no session");
+    TRP_REFUSE_IF(self, parts == nullptr && len > 0, "parts is NULL");
     TRP_REFUSE_IF(self, len > TROUPE_PARTS_MAX, "len exceeds 64");
     TRP_REFUSE_IF(self, !parts_view(parts, len, views, &size), "a part's data is NULL, or its size is absurd");
     const trp_framer_t *framer = &session->source->framer;
@@ -81,7 +81,7 @@ troupe_err_t troupe_session_send_parts(troupe_actor_t *self, const troupe_part_t
         session->frames_refused++;
         return TROUPE_ETOOBIG;
     }
-    if (session->transport->put != NULL || framer->delimiter_size > 0 || framer->opcode != 0) {
+    if (session->transport->put != nullptr || framer->delimiter_size > 0 || framer->opcode != 0) {
         return send_gathered(session, views, len, size);
     }
     return trp_writer_schedule(session, trp_writer_put_views(session, views, len));
@@ -95,9 +95,9 @@ troupe_err_t troupe_session_send_latest(troupe_actor_t *self, uint64_t key, cons
         return trp_here_error(self);
     }
     trp_gateway_session_t *session = trp_gateway_session_of(self);
-    TRP_REFUSE_IF(self, session == NULL, "the actor is no session");
-    TRP_REFUSE_IF(self, body == NULL && size > 0, "body is NULL");
-    if (session->transport->put_latest != NULL) {
+    TRP_REFUSE_IF(self, session == nullptr, "the actor is no session");
+    TRP_REFUSE_IF(self, body == nullptr && size > 0, "body is NULL");
+    if (session->transport->put_latest != nullptr) {
         return session->transport->put_latest(session, key, trp_view_make(body, size));
     }
     return trp_writer_schedule(session, trp_writer_put_latest(session, key, trp_view_make(body, size)));

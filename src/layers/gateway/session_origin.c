@@ -41,7 +41,7 @@ static const char *origin_datagram_validate(const troupe_session_options_t *opti
             return wrong[i].text;
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 static const char *origin_transport_validate(const troupe_session_options_t *options)
@@ -49,7 +49,7 @@ static const char *origin_transport_validate(const troupe_session_options_t *opt
     if ((unsigned)options->transport > TROUPE_TRANSPORT_DATAGRAM) {
         return "transport must be one of the TROUPE_TRANSPORT_ values";
     }
-    return options->transport == TROUPE_TRANSPORT_DATAGRAM ? origin_datagram_validate(options) : NULL;
+    return options->transport == TROUPE_TRANSPORT_DATAGRAM ? origin_datagram_validate(options) : nullptr;
 }
 
 /* Checks the options that do not depend on the framing. Returns an error text, or NULL. */
@@ -58,21 +58,21 @@ static const char *origin_options_validate(const troupe_session_options_t *optio
     if (!TRP_SIZED_IS_VALID(options)) {
         return "session.size is wrong; zero the struct first";
     }
-    if (!TRP_SIZED_IS_VALID(options->behavior) || options->behavior->receive == NULL) {
+    if (!TRP_SIZED_IS_VALID(options->behavior) || options->behavior->receive == nullptr) {
         return "behavior is missing or invalid; give one with a receive function";
     }
-    if (options->args_size > TROUPE_SESSION_ARGS_SIZE_MAX || (options->args == NULL && options->args_size > 0)) {
+    if (options->args_size > TROUPE_SESSION_ARGS_SIZE_MAX || (options->args == nullptr && options->args_size > 0)) {
         return "args are too large, or missing";
     }
     if ((unsigned)options->slow_client > TROUPE_SLOW_CLIENT_DROP_OLDEST) {
         return "slow_client must be one of the TROUPE_SLOW_CLIENT_ values";
     }
     const char *text = origin_transport_validate(options);
-    if (text == NULL && options->keepalive_ms != TROUPE_KEEPALIVE_NEVER &&
+    if (text == nullptr && options->keepalive_ms != TROUPE_KEEPALIVE_NEVER &&
         options->keepalive_ms >= trp_or(options->stall_ms, TRP_GATEWAY_STALL_MS)) {
         text = "keepalive_ms must be less than stall_ms";
     }
-    return text != NULL ? text : trp_ws_options_validate(options);
+    return text != nullptr ? text : trp_ws_options_validate(options);
 }
 
 /* A heartbeat must be a valid frame. Returns an error text, or NULL. */
@@ -84,9 +84,9 @@ static const char *heartbeat_validate(const troupe_session_options_t *options, c
     size_t head_size = 0;
     trp_view_t tail;
     if (heartbeat->after_ms == 0) {
-        return heartbeat->answer_ms != 0 || heartbeat->size != 0 ? "heartbeat has no after_ms" : NULL;
+        return heartbeat->answer_ms != 0 || heartbeat->size != 0 ? "heartbeat has no after_ms" : nullptr;
     }
-    if (heartbeat->size > TROUPE_HEARTBEAT_SIZE_MAX || (heartbeat->body == NULL && heartbeat->size > 0)) {
+    if (heartbeat->size > TROUPE_HEARTBEAT_SIZE_MAX || (heartbeat->body == nullptr && heartbeat->size > 0)) {
         return "heartbeat is too large, or missing";
     }
     const trp_view_t body = trp_view_make(heartbeat->body, heartbeat->size);
@@ -94,7 +94,7 @@ static const char *heartbeat_validate(const troupe_session_options_t *options, c
         (head_size + body.size + tail.size == 0 && !is_datagram)) {
         return "heartbeat is not a valid frame; give bytes that fit the framing";
     }
-    return NULL;
+    return nullptr;
 }
 
 /* Datagrams can be lost, so by default a UDP heartbeat needs no answer, and idle_ms detects a dead client. */
@@ -145,12 +145,12 @@ troupe_err_t trp_session_rules_init(const troupe_session_options_t *options, trp
 {
     trp_framer_t framer;
     *ret_text = origin_options_validate(options);
-    if (*ret_text != NULL) {
+    if (*ret_text != nullptr) {
         return TROUPE_EINVAL;
     }
     TROUPE_TRY(trp_framer_init(&options->framing, &framer, ret_text));
     *ret_text = heartbeat_validate(options, &framer);
-    if (*ret_text != NULL) {
+    if (*ret_text != nullptr) {
         return TROUPE_EINVAL;
     }
     memset(ret_rules, 0, sizeof(*ret_rules));
@@ -171,7 +171,7 @@ troupe_err_t trp_session_rules_init(const troupe_session_options_t *options, trp
 void trp_session_origin_init(trp_session_origin_t *source, trp_drain_gate_t *drain_gate,
                              const trp_session_origin_ops_t *ops, const trp_session_rules_t *rules)
 {
-    const char *text = NULL;
+    const char *text = nullptr;
     atomic_init(&source->refs, 1);
     source->drain_gate = drain_gate;
     source->ops = ops;

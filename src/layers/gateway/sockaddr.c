@@ -45,8 +45,8 @@ static uint32_t sockaddr_find_interface(const char *zone)
     char name[IF_NAMESIZE];
     uint32_t index = if_nametoindex(zone);
     if (index == 0 && strspn(zone, "0123456789") == strlen(zone)) {
-        index = (uint32_t)strtoul(zone, NULL, 10);
-        if (if_indextoname(index, name) == NULL) {
+        index = (uint32_t)strtoul(zone, nullptr, 10);
+        if (if_indextoname(index, name) == nullptr) {
             index = 0;
         }
     }
@@ -58,17 +58,17 @@ static troupe_err_t sockaddr_set_6(char *host, uint16_t port, trp_sockaddr_t *re
 {
     struct sockaddr_in6 *address = (struct sockaddr_in6 *)&ret_endpoint->address;
     char *zone = strchr(host, '%');
-    if (zone != NULL) {
+    if (zone != nullptr) {
         *zone++ = '\0';
     }
     address->sin6_family = AF_INET6;
     address->sin6_port = htons(port);
     ret_endpoint->size = sizeof(*address);
     if (inet_pton(AF_INET6, host, &address->sin6_addr) != 1 ||
-        (zone == NULL ? IN6_IS_ADDR_LINKLOCAL(&address->sin6_addr) : *zone == '\0')) {
+        (zone == nullptr ? IN6_IS_ADDR_LINKLOCAL(&address->sin6_addr) : *zone == '\0')) {
         return TROUPE_EINVAL;
     }
-    if (zone != NULL) {
+    if (zone != nullptr) {
         address->sin6_scope_id = sockaddr_find_interface(zone);
         return address->sin6_scope_id != 0 ? TROUPE_OK : TROUPE_ENOENT;
     }
@@ -111,7 +111,7 @@ troupe_err_t trp_sockaddr_parse(const char *text, trp_sockaddr_t *ret_endpoint)
 
 bool trp_sockaddr_from_host(const char *host, uint16_t port, trp_gateway_address_t *ret_address)
 {
-    if (strchr(host, ':') == NULL) {
+    if (strchr(host, ':') == nullptr) {
         ret_address->in = (struct sockaddr_in){.sin_family = AF_INET, .sin_port = htons(port)};
         return inet_pton(AF_INET, host, &ret_address->in.sin_addr) == 1;
     }
@@ -126,7 +126,7 @@ static void sockaddr_format_6(const struct sockaddr_in6 *in, char *ret_text, siz
     (void)inet_ntop(AF_INET6, &in->sin6_addr, host, sizeof(host));
     if (in->sin6_scope_id != 0) {
         zone[0] = '%';
-        if (if_indextoname(in->sin6_scope_id, zone + 1) == NULL) { /* The interface was removed. */
+        if (if_indextoname(in->sin6_scope_id, zone + 1) == nullptr) { /* The interface was removed. */
             (void)trp_text_format(zone, sizeof(zone), "%%%u", (unsigned)in->sin6_scope_id);
         }
     }
@@ -166,9 +166,9 @@ void trp_sockaddr_format_own(int fd, const void *host, char *ret_text, size_t ca
     if (getsockname(fd, &own.any, &size) != 0) {
         return;
     }
-    if (host != NULL && own.any.sa_family == AF_INET) {
+    if (host != nullptr && own.any.sa_family == AF_INET) {
         memcpy(&own.in.sin_addr, host, sizeof(own.in.sin_addr));
-    } else if (host != NULL && own.any.sa_family == AF_INET6) {
+    } else if (host != nullptr && own.any.sa_family == AF_INET6) {
         memcpy(&own.in6.sin6_addr, host, sizeof(own.in6.sin6_addr));
     }
     trp_sockaddr_format(&own.any, size, ret_text, capacity);

@@ -198,7 +198,7 @@ static trp_framer_result_t next_delimited(const trp_framer_t *framer, trp_framer
     bytes.size = trp_min(bytes.size, size_max);
     const uint8_t *found =
         memmem(bytes.data + state->searched, bytes.size - state->searched, framer->delimiter, framer->delimiter_size);
-    if (found != NULL) {
+    if (found != nullptr) {
         state->searched = 0;
         return delimited_found(framer, bytes, (size_t)(found - bytes.data), ret_frame);
     }
@@ -265,14 +265,14 @@ static const char *validate_length(const troupe_framing_t *framing)
 {
     uint32_t size = framing->length_size;
     bool is_good = size == 1 || size == 2 || size == 4 || size == 8;
-    return is_good ? NULL : "framing.length_size is not 1, 2, 4 or 8";
+    return is_good ? nullptr : "framing.length_size is not 1, 2, 4 or 8";
 }
 
 static const char *validate_delimiter(const troupe_framing_t *framing)
 {
     uint32_t size = framing->delimiter_size;
     bool is_good = size >= 1 && size <= TROUPE_DELIMITER_SIZE_MAX;
-    return is_good ? NULL : "framing.delimiter_size is not 1 to 16";
+    return is_good ? nullptr : "framing.delimiter_size is not 1 to 16";
 }
 
 static const char *validate_fixed(const troupe_framing_t *framing, size_t frame_size_max)
@@ -281,7 +281,7 @@ static const char *validate_fixed(const troupe_framing_t *framing, size_t frame_
         return "framing.fixed_size is 0";
     }
     bool is_good = framing->fixed_size <= frame_size_max;
-    return is_good ? NULL : "framing.fixed_size is more than framing.frame_size_max";
+    return is_good ? nullptr : "framing.fixed_size is more than framing.frame_size_max";
 }
 
 /* Returns an error text, or NULL. */
@@ -293,7 +293,7 @@ static const char *validate_kind(const troupe_framing_t *framing, size_t frame_s
     case TROUPE_FRAMING_WEBSOCKET_TEXT:
     case TROUPE_FRAMING_WEBSOCKET_BINARY:
     case TROUPE_FRAMING_LINE:
-        return NULL;
+        return nullptr;
     case TROUPE_FRAMING_LENGTH:
         return validate_length(framing);
     case TROUPE_FRAMING_DELIMITER:
@@ -301,7 +301,7 @@ static const char *validate_kind(const troupe_framing_t *framing, size_t frame_s
     case TROUPE_FRAMING_FIXED:
         return validate_fixed(framing, frame_size_max);
     case TROUPE_FRAMING_CUSTOM:
-        return framing->cut != NULL ? NULL : "framing.cut is missing";
+        return framing->cut != nullptr ? nullptr : "framing.cut is missing";
     }
     return "framing.kind is not one of troupe_framing_kind_t";
 }
@@ -370,10 +370,10 @@ static void init_kind(const troupe_framing_t *framing, trp_framer_t *framer)
 
 troupe_err_t trp_framer_init(const troupe_framing_t *framing, trp_framer_t *ret_framer, const char **ret_text)
 {
-    TRP_ASSERT(framing != NULL);
+    TRP_ASSERT(framing != nullptr);
     size_t max = framing->frame_size_max != 0 ? framing->frame_size_max : TROUPE_FRAME_SIZE_DEFAULT;
     const char *text = validate(framing, max);
-    if (text != NULL) {
+    if (text != nullptr) {
         *ret_text = text;
         return TROUPE_EINVAL;
     }
@@ -433,11 +433,11 @@ static troupe_err_t head_custom(const trp_framer_t *framer, size_t body_size, ui
 {
     size_t size = 0;
     troupe_err_t err = TROUPE_OK;
-    if (framer->head != NULL) {
+    if (framer->head != nullptr) {
         err = framer->head(framer->context, body_size, ret_head, &size);
     }
     if (err == TROUPE_OK && size > TRP_FRAMER_HEAD_MAX) {
-        err = TRP_REFUSAL(TRP_CALLER_AS("a send to a client", NULL), "the framing's head exceeds 32");
+        err = TRP_REFUSAL(TRP_CALLER_AS("a send to a client", nullptr), "the framing's head exceeds 32");
     }
     if (err == TROUPE_OK) {
         *ret_size = size;
@@ -448,7 +448,7 @@ static troupe_err_t head_custom(const trp_framer_t *framer, size_t body_size, ui
 troupe_err_t trp_framer_head(const trp_framer_t *framer, size_t body_size, uint8_t ret_head[TRP_FRAMER_HEAD_MAX],
                              size_t *ret_size)
 {
-    const trp_caller_t caller = {"a send to a client", NULL};
+    const trp_caller_t caller = {"a send to a client", nullptr};
     size_t size = 0;
     if (body_size > framer->frame_size_max) {
         return TROUPE_ETOOBIG;
@@ -482,7 +482,7 @@ troupe_err_t trp_framer_head(const trp_framer_t *framer, size_t body_size, uint8
 
 static bool check_holds(trp_view_t bytes, const trp_framer_t *framer)
 {
-    return bytes.size > 0 && memmem(bytes.data, bytes.size, framer->delimiter, framer->delimiter_size) != NULL;
+    return bytes.size > 0 && memmem(bytes.data, bytes.size, framer->delimiter, framer->delimiter_size) != nullptr;
 }
 
 /* Whether the body's end and the delimiter form an earlier match, as with body "a" and delimiter "aa". */
@@ -507,7 +507,7 @@ static troupe_err_t framer_check(const trp_framer_t *framer, trp_view_t body)
     if (framer->opcode == TRP_WS_TEXT) {
         return trp_utf8_check(body.data, body.size)
                    ? TROUPE_OK
-                   : TRP_REFUSAL(TRP_CALLER_AS("a send to a client", NULL), "a text frame must be UTF-8");
+                   : TRP_REFUSAL(TRP_CALLER_AS("a send to a client", nullptr), "a text frame must be UTF-8");
     }
     if (framer->delimiter_size == 0) {
         return TROUPE_OK;
@@ -515,7 +515,7 @@ static troupe_err_t framer_check(const trp_framer_t *framer, trp_view_t body)
     bool loses_cr = framer->kind == TROUPE_FRAMING_LINE && body.size > 0 && body.data[body.size - 1] == '\r';
     bool is_good = !loses_cr && !check_holds(body, framer) && !check_ends_early(framer, body);
     return is_good ? TROUPE_OK
-                   : TRP_REFUSAL(TRP_CALLER_AS("a send to a client", NULL),
+                   : TRP_REFUSAL(TRP_CALLER_AS("a send to a client", nullptr),
                                  "the body contains the framing's delimiter, or ends with a part of it");
 }
 

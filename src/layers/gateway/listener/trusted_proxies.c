@@ -57,7 +57,7 @@ bool trp_trusted_proxies_add(trp_trusted_proxies_t *proxies, const char *text)
         return false;
     }
     char *prefix = strchr(host, '/');
-    if (prefix != NULL) {
+    if (prefix != nullptr) {
         *prefix++ = '\0';
     }
     if (!host_parse(host, 0, &address)) {
@@ -65,7 +65,7 @@ bool trp_trusted_proxies_add(trp_trusted_proxies_t *proxies, const char *text)
     }
     const unsigned skipped = address.any.sa_family == AF_INET ? PROXIES_MAPPED_BITS : 0;
     uint64_t bits = PROXIES_BITS - skipped;
-    if (prefix != NULL && trp_text_parse_u64(prefix, bits, &bits) != TROUPE_OK) {
+    if (prefix != nullptr && trp_text_parse_u64(prefix, bits, &bits) != TROUPE_OK) {
         return false;
     }
     trp_network_t *network = &proxies->networks[proxies->len++];
@@ -148,12 +148,12 @@ static troupe_err_t v1_parse_words(char *line, trp_gateway_address_t *ret_client
     const char *words[V1_WORDS];
     uint64_t port = 0;
     for (size_t i = 0; i < V1_WORDS; i++) {
-        words[i] = line != NULL ? strsep(&line, " ") : "";
+        words[i] = line != nullptr ? strsep(&line, " ") : "";
     }
     if (strcmp(words[0], "UNKNOWN") == 0) {
         return TROUPE_OK;
     }
-    const bool is_good = (strcmp(words[0], "TCP4") == 0 || strcmp(words[0], "TCP6") == 0) && line == NULL &&
+    const bool is_good = (strcmp(words[0], "TCP4") == 0 || strcmp(words[0], "TCP6") == 0) && line == nullptr &&
                          words[4][0] != '\0' && trp_text_parse_u64(words[3], UINT16_MAX, &port) == TROUPE_OK &&
                          trp_sockaddr_from_host(words[1], (uint16_t)port, ret_client);
     return is_good ? TROUPE_OK : TROUPE_EPROTOCOL;
@@ -163,7 +163,7 @@ static troupe_err_t v1_parse(trp_view_t bytes, trp_proxy_header_t *header)
 {
     char line[V1_SIZE_MAX];
     const uint8_t *end = memmem(bytes.data, bytes.size < V1_SIZE_MAX ? bytes.size : V1_SIZE_MAX, "\r\n", 2);
-    if (end == NULL) {
+    if (end == nullptr) {
         return bytes.size < V1_SIZE_MAX ? TROUPE_EAGAIN : TROUPE_EPROTOCOL;
     }
     const size_t size = (size_t)(end - bytes.data);

@@ -21,24 +21,24 @@ static bool piece_is_of(const void *piece, const void *key)
 
 static trp_piece_t *conflation_find(const trp_conflation_t *conflation, uint64_t key)
 {
-    return conflation == NULL
-               ? NULL
+    return conflation == nullptr
+               ? nullptr
                : trp_peer_table_find(&conflation->keys, conflation_hash(conflation, key), piece_is_of, &key);
 }
 
 size_t trp_conflation_size(const trp_conflation_t *conflation, uint64_t key)
 {
     const trp_piece_t *piece = conflation_find(conflation, key);
-    return piece == NULL ? 0 : piece->end;
+    return piece == nullptr ? 0 : piece->end;
 }
 
 /* ---- life ------------------------------------------------------------------------------------ */
 
 static troupe_err_t conflation_reserve(trp_conflation_t **conflation, trp_random_t *random)
 {
-    if (*conflation == NULL) {
+    if (*conflation == nullptr) {
         *conflation = trp_calloc(1, sizeof(**conflation));
-        if (*conflation == NULL) {
+        if (*conflation == nullptr) {
             return TROUPE_ENOMEM;
         }
         (*conflation)->seed = trp_random_next(random);
@@ -48,10 +48,10 @@ static troupe_err_t conflation_reserve(trp_conflation_t **conflation, trp_random
 
 static void conflation_free_if_empty(trp_conflation_t **conflation)
 {
-    if (*conflation != NULL && (*conflation)->first == NULL) {
+    if (*conflation != nullptr && (*conflation)->first == nullptr) {
         trp_hash_table_fini(&(*conflation)->keys);
         trp_free(*conflation);
-        *conflation = NULL;
+        *conflation = nullptr;
     }
 }
 
@@ -62,8 +62,8 @@ static trp_piece_t *frame_copy(trp_output_memory_t *memory, const trp_parts_t *p
 {
     size_t size = trp_parts_size(parts);
     trp_body_t *body = trp_body_new(memory->pool->depot, size, false);
-    if (body == NULL) {
-        return NULL;
+    if (body == nullptr) {
+        return nullptr;
     }
     uint8_t *to = trp_output_copy(body->data, parts->head);
     to = trp_output_copy(to, parts->body);
@@ -86,7 +86,7 @@ static void conflation_replace(trp_conflation_t *conflation, trp_piece_t *old, t
 
 static void conflation_append(trp_conflation_t *conflation, trp_piece_t *piece)
 {
-    if (conflation->last == NULL) {
+    if (conflation->last == nullptr) {
         conflation->first = piece;
     } else {
         conflation->last->next = piece;
@@ -101,10 +101,10 @@ trp_piece_t *trp_conflation_take(trp_conflation_t **conflation)
     trp_conflation_t *own = *conflation;
     trp_piece_t *piece = own->first;
     own->first = piece->next;
-    if (own->first == NULL) {
-        own->last = NULL;
+    if (own->first == nullptr) {
+        own->last = nullptr;
     }
-    piece->next = NULL;
+    piece->next = nullptr;
     own->size -= piece->end;
     trp_peer_table_remove(&own->keys, conflation_hash(own, piece->key), piece);
     conflation_free_if_empty(conflation);
@@ -115,15 +115,15 @@ troupe_err_t trp_conflation_put(trp_conflation_t **conflation, trp_output_memory
                                 uint64_t key, const trp_parts_t *parts)
 {
     trp_piece_t *old = conflation_find(*conflation, key);
-    trp_piece_t *piece = NULL;
-    if (old != NULL || conflation_reserve(conflation, random) == TROUPE_OK) {
+    trp_piece_t *piece = nullptr;
+    if (old != nullptr || conflation_reserve(conflation, random) == TROUPE_OK) {
         piece = frame_copy(memory, parts);
     }
-    if (piece == NULL) {
+    if (piece == nullptr) {
         conflation_free_if_empty(conflation);
         return TROUPE_EOVERLOAD;
     }
-    if (old != NULL) {
+    if (old != nullptr) {
         conflation_replace(*conflation, old, piece);
         trp_output_release(memory, piece);
         return TROUPE_OK;
@@ -137,7 +137,7 @@ troupe_err_t trp_conflation_put(trp_conflation_t **conflation, trp_output_memory
 void trp_conflation_join(trp_conflation_t **conflation, trp_output_queue_t *output, trp_output_memory_t *memory,
                          size_t size)
 {
-    while (*conflation != NULL && output->size < size) {
+    while (*conflation != nullptr && output->size < size) {
         trp_output_join(output, memory, trp_conflation_take(conflation));
     }
 }
@@ -145,7 +145,7 @@ void trp_conflation_join(trp_conflation_t **conflation, trp_output_queue_t *outp
 uint64_t trp_conflation_clear(trp_conflation_t **conflation, trp_output_memory_t *memory)
 {
     uint64_t frames = 0;
-    while (*conflation != NULL && (*conflation)->first != NULL) {
+    while (*conflation != nullptr && (*conflation)->first != nullptr) {
         trp_piece_t *piece = (*conflation)->first;
         (*conflation)->first = piece->next;
         trp_output_release(memory, piece);

@@ -38,7 +38,7 @@ typedef struct trp_conflation {
 /* The number of frames. */
 static inline size_t trp_conflation_len(const trp_conflation_t *conflation)
 {
-    return conflation == NULL ? 0 : conflation->keys.len;
+    return conflation == nullptr ? 0 : conflation->keys.len;
 }
 /* The size of the frame with that key, or 0. */
 size_t trp_conflation_size(const trp_conflation_t *conflation, uint64_t key);

@@ -53,12 +53,12 @@ static bool pressure_evict_one(trp_gateway_shard_t *shard, size_t *size)
 {
     trp_list_link_t *udp_socket = trp_slow_clients_slowest(&shard->slow_clients, TRP_SLOW_CLIENT_UDP);
     trp_list_link_t *session = trp_slow_clients_slowest(&shard->slow_clients, TRP_SLOW_CLIENT_SESSION);
-    if (udp_socket != NULL) {
+    if (udp_socket != nullptr) {
         *size += pressure_evict_udp(TRP_CONTAINER_OF(udp_socket, trp_datagram_socket_t, slow_client_link));
-    } else if (session != NULL) {
+    } else if (session != nullptr) {
         *size += pressure_evict_session(TRP_CONTAINER_OF(session, trp_gateway_session_t, slow_client_link));
     }
-    return udp_socket != NULL || session != NULL;
+    return udp_socket != nullptr || session != nullptr;
 }
 
 /* Evicts while the limit is exceeded and no other dispatcher has a slower client. */
@@ -75,7 +75,7 @@ static void eviction_arrive(trp_dispatcher_t *d, void *payload, size_t size)
 {
     trp_slow_clients_board_t *const *board = payload;
     TRP_ASSERT(size == sizeof(*board));
-    if (trp_gateway_shard_of(d) != NULL) {
+    if (trp_gateway_shard_of(d) != nullptr) {
         pressure_evict(trp_gateway_shard_of(d));
     }
     atomic_store_explicit(&(*board)->is_eviction_pending, false, memory_order_relaxed);
@@ -86,7 +86,7 @@ static void eviction_arrive(trp_dispatcher_t *d, void *payload, size_t size)
 static bool shard_request_eviction(trp_gateway_shard_t *shard, uint32_t index)
 {
     trp_slow_clients_board_t *board = shard->slow_clients.board;
-    const trp_task_t task = {eviction_arrive, NULL, &board, sizeof(board)};
+    const trp_task_t task = {eviction_arrive, nullptr, &board, sizeof(board)};
     if (atomic_exchange_explicit(&board->is_eviction_pending, true, memory_order_relaxed)) {
         return false;
     }
@@ -130,7 +130,7 @@ static void session_push(trp_gateway_session_t *session)
 /* Offers this turn's output to the kernel, since only refused output makes a client slow. */
 static void shard_push(trp_gateway_shard_t *shard)
 {
-    if (shard->current != NULL) {
+    if (shard->current != nullptr) {
         session_push(shard->current);
     }
     TRP_LIST_FOREACH (at, &shard->dirty) {

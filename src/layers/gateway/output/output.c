@@ -22,7 +22,7 @@ static trp_piece_t *piece_new(const trp_output_queue_t *output, trp_output_memor
 {
     uint32_t block = output->unit_block != 0 ? output->unit_block : PIECE_BLOCK;
     trp_piece_t *piece = trp_output_memory_take(memory, block);
-    if (piece != NULL) {
+    if (piece != nullptr) {
         *piece = (trp_piece_t){.bytes = piece->data,
                                .capacity = (uint32_t)(trp_pool_block_size(block) - offsetof(trp_piece_t, data)),
                                .block = (uint8_t)block};
@@ -35,7 +35,7 @@ static trp_piece_t *piece_copy(trp_output_memory_t *memory, trp_view_t view)
 {
     uint32_t block = trp_pool_class(offsetof(trp_piece_t, data) + view.size);
     trp_piece_t *piece = trp_output_memory_take(memory, block);
-    if (piece != NULL) {
+    if (piece != nullptr) {
         *piece = (trp_piece_t){
             .bytes = piece->data, .end = (uint32_t)view.size, .capacity = (uint32_t)view.size, .block = (uint8_t)block};
         (void)trp_output_copy(piece->data, view);
@@ -47,7 +47,7 @@ trp_piece_t *trp_output_refer(trp_output_memory_t *memory, trp_body_t *body)
 {
     TRP_ASSERT(body->size > 0 && body->size <= UINT32_MAX);
     trp_piece_t *piece = trp_output_memory_take(memory, SHARED_BLOCK);
-    if (piece != NULL) {
+    if (piece != nullptr) {
         if (trp_body_enter_output(body)) {
             trp_output_memory_check(memory);
         }
@@ -62,7 +62,7 @@ trp_piece_t *trp_output_refer(trp_output_memory_t *memory, trp_body_t *body)
 
 void trp_output_release(trp_output_memory_t *memory, trp_piece_t *piece)
 {
-    if (piece->body != NULL) {
+    if (piece->body != nullptr) {
         trp_body_leave_output(piece->body);
         trp_body_unref(piece->body);
     }
@@ -73,7 +73,7 @@ void trp_output_release(trp_output_memory_t *memory, trp_piece_t *piece)
 static uint64_t pieces_free(trp_piece_t *piece, trp_output_memory_t *memory)
 {
     uint64_t frames = 0;
-    while (piece != NULL) {
+    while (piece != nullptr) {
         trp_piece_t *next = piece->next;
         frames += piece->frames;
         trp_output_release(memory, piece);
@@ -95,13 +95,13 @@ void trp_output_keep_units(trp_output_queue_t *output, size_t size_max)
 
 static size_t output_space(const trp_output_queue_t *output)
 {
-    return output->last == NULL ? 0 : output->last->capacity - output->last->end;
+    return output->last == nullptr ? 0 : output->last->capacity - output->last->end;
 }
 
 /* The next frame begins a unit. */
 static void output_end_unit(trp_output_queue_t *output)
 {
-    if (output->unit_block != 0 && output->last != NULL) {
+    if (output->unit_block != 0 && output->last != nullptr) {
         output->last->capacity = output->last->end;
     }
 }
@@ -109,7 +109,7 @@ static void output_end_unit(trp_output_queue_t *output)
 /* Links pieces after `last`, without advancing it. */
 static void output_link(trp_output_queue_t *output, trp_piece_t *first)
 {
-    if (output->last == NULL) {
+    if (output->last == nullptr) {
         output->first = first;
         output->last = first;
     } else {
@@ -121,11 +121,11 @@ static void output_link(trp_output_queue_t *output, trp_piece_t *first)
 static bool output_reserve(trp_output_queue_t *output, trp_output_memory_t *memory, size_t size)
 {
     size_t space = output_space(output);
-    trp_piece_t *first = NULL;
+    trp_piece_t *first = nullptr;
     trp_piece_t **end = &first;
     while (space < size) {
         trp_piece_t *piece = piece_new(output, memory);
-        if (piece == NULL) {
+        if (piece == nullptr) {
             (void)pieces_free(first, memory);
             return false;
         }
@@ -134,7 +134,7 @@ static bool output_reserve(trp_output_queue_t *output, trp_output_memory_t *memo
         *end = piece;
         end = &piece->next;
     }
-    if (first != NULL) {
+    if (first != nullptr) {
         output_link(output, first);
     }
     return true;
@@ -145,7 +145,7 @@ static void output_put(trp_output_queue_t *output, trp_view_t view)
     while (view.size > 0) {
         if (output_space(output) == 0) {
             output->last = output->last->next;
-            TRP_ASSERT(output->last != NULL);
+            TRP_ASSERT(output->last != nullptr);
         }
         trp_piece_t *piece = output->last;
         size_t space = piece->capacity - piece->end;
@@ -201,10 +201,10 @@ bool trp_output_append_shared(trp_output_queue_t *output, trp_output_memory_t *m
 {
     bool has_head = parts->head.size > 0;
     bool has_tail = parts->tail.size > 0;
-    trp_piece_t *head = has_head ? piece_copy(memory, parts->head) : NULL;
-    trp_piece_t *tail = has_tail ? piece_copy(memory, parts->tail) : NULL;
+    trp_piece_t *head = has_head ? piece_copy(memory, parts->head) : nullptr;
+    trp_piece_t *tail = has_tail ? piece_copy(memory, parts->tail) : nullptr;
     trp_piece_t *shared = trp_output_refer(memory, body);
-    if (shared == NULL || has_head != (head != NULL) || has_tail != (tail != NULL)) {
+    if (shared == nullptr || has_head != (head != nullptr) || has_tail != (tail != nullptr)) {
         (void)pieces_free(head, memory);
         (void)pieces_free(tail, memory);
         (void)pieces_free(shared, memory);
@@ -243,7 +243,7 @@ void trp_output_join(trp_output_queue_t *output, trp_output_memory_t *memory, tr
 size_t trp_output_peek(const trp_output_queue_t *output, struct iovec *ret_pieces, size_t capacity)
 {
     size_t len = 0;
-    for (trp_piece_t *piece = output->first; piece != NULL && len < capacity; piece = piece->next) {
+    for (trp_piece_t *piece = output->first; piece != nullptr && len < capacity; piece = piece->next) {
         if (piece->end > piece->begin) {
             /* The cast is safe: the bytes are only read. */
             ret_pieces[len] =
@@ -281,7 +281,7 @@ void trp_output_consume(trp_output_queue_t *output, trp_output_memory_t *memory,
 uint64_t trp_output_frames(const trp_output_queue_t *output)
 {
     uint64_t frames = 0;
-    for (const trp_piece_t *piece = output->first; piece != NULL; piece = piece->next) {
+    for (const trp_piece_t *piece = output->first; piece != nullptr; piece = piece->next) {
         frames += piece->frames;
     }
     return frames;
@@ -292,17 +292,17 @@ uint64_t trp_output_drop(trp_output_queue_t *output, trp_output_memory_t *memory
     uint64_t frames = 0;
     size_t size_after = output->size - (size < output->size ? size : output->size);
     trp_piece_t *kept = output->first;
-    while (kept != NULL && kept->next != NULL && kept->next->is_inner) {
+    while (kept != nullptr && kept->next != nullptr && kept->next->is_inner) {
         kept = kept->next;
     }
-    while (kept != NULL && kept->next != NULL && (output->size > size_after || kept->next->is_inner)) {
+    while (kept != nullptr && kept->next != nullptr && (output->size > size_after || kept->next->is_inner)) {
         trp_piece_t *piece = kept->next;
         kept->next = piece->next;
         output->size -= piece->end;
         frames += piece->frames;
         trp_output_release(memory, piece);
     }
-    if (kept != NULL && kept->next == NULL) {
+    if (kept != nullptr && kept->next == nullptr) {
         output->last = kept;
     }
     return frames;
@@ -311,8 +311,8 @@ uint64_t trp_output_drop(trp_output_queue_t *output, trp_output_memory_t *memory
 uint64_t trp_output_clear(trp_output_queue_t *output, trp_output_memory_t *memory)
 {
     uint64_t frames = pieces_free(output->first, memory);
-    output->first = NULL;
-    output->last = NULL;
+    output->first = nullptr;
+    output->last = nullptr;
     output->size = 0;
     return frames;
 }

@@ -72,7 +72,7 @@ static inline void trp_output_memory_report(trp_output_memory_t *memory)
 static inline void *trp_output_memory_take(trp_output_memory_t *memory, uint32_t block)
 {
     void *taken = trp_pool_take(memory->pool, block, false);
-    if (taken != NULL) {
+    if (taken != nullptr) {
         memory->unreported += (ptrdiff_t)trp_pool_block_size(block);
         if (TRP_UNLIKELY(memory->unreported >= TRP_OUTPUT_STEP_SIZE)) {
             trp_output_memory_report(memory);
@@ -148,7 +148,7 @@ static inline bool trp_output_append(trp_output_queue_t *output, trp_output_memo
 {
     size_t size = trp_parts_size(parts);
     trp_piece_t *piece = output->last;
-    if (TRP_UNLIKELY(piece == NULL || piece->capacity - piece->end < size)) {
+    if (TRP_UNLIKELY(piece == nullptr || piece->capacity - piece->end < size)) {
         return trp_output_append_slow(output, memory, parts);
     }
     uint8_t *to = trp_output_copy(piece->data + piece->end, parts->head);

@@ -35,7 +35,7 @@ static TRP_NOINLINE troupe_err_t writer_check_slow(trp_gateway_session_t *sessio
     }
     switch (rules->slow_client) {
     case TROUPE_SLOW_CLIENT_DROP_OLDEST:
-        if (session->conflation != NULL) { /* Conflated frames must become droppable too. */
+        if (session->conflation != nullptr) { /* Conflated frames must become droppable too. */
             writer_join(session, SIZE_MAX);
         }
         session->frames_overtaken += trp_output_drop(&session->output, &session->shard->memory,
@@ -66,10 +66,10 @@ static inline troupe_err_t writer_check(trp_gateway_session_t *session, size_t s
 /* Earlier audience frames and conflated frames go first. */
 static inline void writer_settle(trp_gateway_session_t *session)
 {
-    if (TRP_UNLIKELY(session->output_hooks != NULL)) {
+    if (TRP_UNLIKELY(session->output_hooks != nullptr)) {
         session->output_hooks->settle(session);
     }
-    if (TRP_UNLIKELY(session->conflation != NULL)) {
+    if (TRP_UNLIKELY(session->conflation != nullptr)) {
         writer_join(session, SIZE_MAX);
     }
 }
@@ -88,7 +88,7 @@ static inline troupe_err_t writer_count(trp_gateway_session_t *session, troupe_e
 static inline troupe_err_t writer_wrap(trp_gateway_session_t *session, trp_ws_opcode_t opcode,
                                        uint8_t head[TRP_FRAMER_HEAD_MAX], trp_parts_t *parts)
 {
-    if (session->transport->wrap != NULL) {
+    if (session->transport->wrap != nullptr) {
         return session->transport->wrap(session, opcode, head, parts);
     }
     parts->head.data = head;
@@ -109,7 +109,7 @@ static inline troupe_err_t writer_put(trp_gateway_session_t *session, trp_ws_opc
     trp_parts_t parts = {.body = body, .frames = 1};
     trp_output_memory_t *memory = &session->shard->memory;
     troupe_err_t err = writer_wrap(session, opcode, head, &parts);
-    const bool is_copied = shared == NULL || parts.body.data != body.data;
+    const bool is_copied = shared == nullptr || parts.body.data != body.data;
     if (err == TROUPE_OK) {
         writer_settle(session);
         err = writer_check(session, trp_parts_size(&parts));
@@ -128,13 +128,13 @@ troupe_err_t trp_writer_put(trp_gateway_session_t *session, trp_view_t body)
 
 troupe_err_t trp_writer_put_as(trp_gateway_session_t *session, trp_ws_opcode_t opcode, trp_view_t body)
 {
-    return writer_put(session, opcode, body, NULL);
+    return writer_put(session, opcode, body, nullptr);
 }
 
 troupe_err_t trp_writer_put_shared(trp_gateway_session_t *session, trp_body_t *body)
 {
     return writer_put(session, writer_opcode(session), trp_view_make(trp_body_bytes(body), body->size),
-                      body->size >= TRP_GATEWAY_SHARED_SIZE ? body : NULL);
+                      body->size >= TRP_GATEWAY_SHARED_SIZE ? body : nullptr);
 }
 
 troupe_err_t trp_writer_put_views(trp_gateway_session_t *session, const trp_view_t *views, size_t len)
@@ -174,7 +174,7 @@ troupe_err_t trp_writer_put_body(trp_gateway_session_t *session, trp_body_t *bod
 {
     trp_output_memory_t *memory = &session->shard->memory;
     const trp_parts_t parts = {.body = trp_view_make(trp_body_bytes(body), body->size), .frames = frames};
-    if (TRP_UNLIKELY(session->conflation != NULL)) {
+    if (TRP_UNLIKELY(session->conflation != nullptr)) {
         writer_join(session, SIZE_MAX);
     }
     troupe_err_t err = writer_check(session, body->size);
@@ -222,7 +222,7 @@ troupe_err_t trp_writer_put_latest(trp_gateway_session_t *session, uint64_t key,
 {
     uint8_t head[TRP_FRAMER_HEAD_MAX];
     trp_parts_t parts = {.body = body, .frames = 1};
-    if (session->output_hooks != NULL) {
+    if (session->output_hooks != nullptr) {
         session->output_hooks->settle(session);
     }
     if (!trp_gateway_session_lags(session)) {
@@ -256,7 +256,7 @@ static bool writer_send(trp_gateway_session_t *session)
 /* Conflated frames follow once the output is empty. */
 static bool writer_has_more(trp_gateway_session_t *session)
 {
-    if (TRP_UNLIKELY(session->output.size == 0 && session->conflation != NULL)) {
+    if (TRP_UNLIKELY(session->output.size == 0 && session->conflation != nullptr)) {
         writer_join(session, TRP_GATEWAY_LATEST_SIZE);
     }
     return session->output.size > 0;
@@ -284,7 +284,7 @@ static void writer_send_all(trp_gateway_session_t *session)
     if (TRP_UNLIKELY(session->output.size > 0)) {
         trp_memory_pressure_check(session->shard);
     }
-    if (TRP_UNLIKELY(session->output_hooks != NULL)) {
+    if (TRP_UNLIKELY(session->output_hooks != nullptr)) {
         session->output_hooks->sent(session);
     }
 }
@@ -292,7 +292,7 @@ static void writer_send_all(trp_gateway_session_t *session)
 void trp_writer_flush(trp_gateway_session_t *session)
 {
     writer_send_all(session);
-    if (session->cell == NULL) {
+    if (session->cell == nullptr) {
         trp_gateway_session_finish(session);
         return;
     }
@@ -338,8 +338,8 @@ size_t trp_batch_space(const trp_batch_t *batch)
 
 static void frame_batch_note_cut(trp_batch_t *batch, size_t size)
 {
-    frame_batch_cut_t *last = batch->notes_len > 0 ? frame_batch_cut(batch, batch->notes_len - 1) : NULL;
-    if (last != NULL && last->size == size) {
+    frame_batch_cut_t *last = batch->notes_len > 0 ? frame_batch_cut(batch, batch->notes_len - 1) : nullptr;
+    if (last != nullptr && last->size == size) {
         last->frames++;
         return;
     }
@@ -395,7 +395,7 @@ bool trp_batch_next(const trp_batch_t *batch, trp_batch_span_t *span)
     if (span->next == batch->notes_len) {
         return false;
     }
-    TRP_ASSERT(span->next < batch->notes_len && batch->body->external == NULL);
+    TRP_ASSERT(span->next < batch->notes_len && batch->body->external == nullptr);
     if (batch->notes == TRP_BATCH_KEYS) {
         span_of_keys(batch, span);
     } else {

@@ -24,9 +24,9 @@ troupe_err_t trp_writer_put_as(trp_gateway_session_t *session, trp_ws_opcode_t o
 static TRP_ALWAYS_INLINE bool trp_writer_has_space(const trp_gateway_session_t *session, size_t size)
 {
     const trp_piece_t *piece = session->output.last;
-    return !TRP_UNLIKELY(session->output_hooks != NULL || session->conflation != NULL ||
+    return !TRP_UNLIKELY(session->output_hooks != nullptr || session->conflation != nullptr ||
                          !trp_session_takes_output(&session->state) ||
-                         session->output.size + size > session->source->rules.send_size_max || piece == NULL ||
+                         session->output.size + size > session->source->rules.send_size_max || piece == nullptr ||
                          piece->capacity - piece->end < size);
 }
 

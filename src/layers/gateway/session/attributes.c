@@ -24,7 +24,7 @@ static troupe_err_t value_create(trp_attribute_value_t **values, trp_pool_t *poo
                                  void **ret_value)
 {
     trp_attribute_value_t *value = trp_pool_take(pool, value_class(attribute), false);
-    if (value == NULL) {
+    if (value == nullptr) {
         return TROUPE_EOVERLOAD;
     }
     value->attribute = attribute;
@@ -39,14 +39,14 @@ troupe_err_t trp_attributes_get(trp_attribute_value_t **values, trp_pool_t *pool
                                 void **ret_value)
 {
     uint32_t len = 0;
-    for (trp_attribute_value_t *value = *values; value != NULL; value = value->next) {
+    for (trp_attribute_value_t *value = *values; value != nullptr; value = value->next) {
         if (value->attribute == attribute) {
             *ret_value = value->bytes;
             return TROUPE_OK;
         }
         len++;
     }
-    const trp_caller_t caller = {"troupe_attribute_*", NULL};
+    const trp_caller_t caller = {"troupe_attribute_*", nullptr};
     TRP_REFUSE_IF(caller, attribute->value_size == 0 || attribute->value_size > TROUPE_ATTRIBUTE_SIZE_MAX,
                   "attribute.value_size must be 1 to 4,096");
     return len < TROUPE_ATTRIBUTES_MAX ? value_create(values, pool, attribute, ret_value) : TROUPE_EFULL;
@@ -54,10 +54,10 @@ troupe_err_t trp_attributes_get(trp_attribute_value_t **values, trp_pool_t *pool
 
 void trp_attributes_end(trp_attribute_value_t **values, trp_pool_t *pool)
 {
-    while (*values != NULL) {
+    while (*values != nullptr) {
         trp_attribute_value_t *value = *values;
         *values = value->next;
-        if (value->attribute->end != NULL) {
+        if (value->attribute->end != nullptr) {
             value->attribute->end(value->bytes);
         }
         trp_pool_put(pool, value_class(value->attribute), value);

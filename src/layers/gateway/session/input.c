@@ -17,7 +17,7 @@ static uint8_t *block_take(trp_pool_t *pool, size_t capacity, bool may_use_reser
 
 static void block_put(trp_pool_t *pool, uint8_t *block, size_t capacity)
 {
-    if (block == NULL) {
+    if (block == nullptr) {
         return;
     }
     if (capacity <= TRP_POOL_BLOCK_MAX) {
@@ -44,7 +44,7 @@ static bool input_reserve(trp_input_t *input, trp_pool_t *pool, size_t space, bo
     }
     size_t capacity = capacity_for(input->size + space);
     uint8_t *block = block_take(pool, capacity, may_use_reserve);
-    if (block == NULL) {
+    if (block == nullptr) {
         return false;
     }
     if (input->size > 0) {
@@ -87,5 +87,5 @@ void trp_input_consume(trp_input_t *input, trp_pool_t *pool, size_t size)
 void trp_input_clear(trp_input_t *input, trp_pool_t *pool)
 {
     block_put(pool, input->data, input->capacity);
-    *input = (trp_input_t){NULL, 0, 0};
+    *input = (trp_input_t){nullptr, 0, 0};
 }

@@ -26,21 +26,21 @@ typedef struct trp_mail_mark {
 static inline bool trp_mail_mark_is_reached(const trp_mail_mark_t *mark, const troupe_actor_t *cell)
 {
     const trp_mailbox_bounds_t *bounds = (const void *)cell->extra;
-    return cell->mail_len + (bounds != NULL ? bounds->stashed_frames : 0) >= mark->len ||
-           cell->mail_size + (bounds != NULL ? bounds->stashed_frames_size : 0) >= mark->size;
+    return cell->mail_len + (bounds != nullptr ? bounds->stashed_frames : 0) >= mark->len ||
+           cell->mail_size + (bounds != nullptr ? bounds->stashed_frames_size : 0) >= mark->size;
 }
 
 /* Whether another frame fits. The stash can fill the mailbox below the mark; only actors with `extra` have one. */
 static inline bool trp_mail_mark_has_space(const trp_mail_mark_t *mark, const troupe_actor_t *cell)
 {
-    return !trp_mail_mark_is_reached(mark, cell) && (cell->extra == NULL || !trp_mailbox_is_full(cell));
+    return !trp_mail_mark_is_reached(mark, cell) && (cell->extra == nullptr || !trp_mailbox_is_full(cell));
 }
 
 /* Whether reading may resume. An empty mailbox is best, because frames are then handled inline. Other senders may
  * keep it from emptying, so reading also resumes when the next message is not a frame. */
 static inline bool trp_mail_mark_has_eased(const trp_mail_mark_t *mark, const troupe_actor_t *cell)
 {
-    return (cell->head == NULL || (cell->head->flags & TRP_MESSAGE_FRAME) == 0) &&
+    return (cell->head == nullptr || (cell->head->flags & TRP_MESSAGE_FRAME) == 0) &&
            !trp_mail_mark_is_reached(mark, cell);
 }
 

@@ -96,7 +96,7 @@ void trp_failure_events_raise(trp_failure_events_t *limit, trp_dispatcher_t *d, 
     if (!trp_events_wanted(d, TROUPE_EVENT_GATEWAY)) {
         return;
     }
-    if (limit != NULL && !trp_token_bucket_take(&rate, &limit->fill, 1, trp_dispatcher_now(d))) {
+    if (limit != nullptr && !trp_token_bucket_take(&rate, &limit->fill, 1, trp_dispatcher_now(d))) {
         limit->unreported++;
         return;
     }
@@ -105,7 +105,7 @@ void trp_failure_events_raise(trp_failure_events_t *limit, trp_dispatcher_t *d, 
     event.reason = item->kind;
     event.count = 1;
     event.target = trp_dispatcher_ref(d, item->who);
-    if (limit != NULL) {
+    if (limit != nullptr) {
         event.count += limit->unreported;
         limit->unreported = 0;
     }

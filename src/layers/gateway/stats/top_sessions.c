@@ -78,12 +78,12 @@ static void row_write(const trp_gateway_session_t *session, trp_top_sessions_row
     const troupe_actor_t *cell = session->cell;
     trp_sockaddr_format(&session->client.any, session->client_size, row->client, sizeof(row->client));
     (void)trp_text_copy(row->source, sizeof(row->source), session->source->address);
-    row->who = cell != NULL ? trp_dispatcher_ref(d, cell->id) : troupe_ref_none();
+    row->who = cell != nullptr ? trp_dispatcher_ref(d, cell->id) : troupe_ref_none();
     const trp_gateway_t *gateway = trp_gateway_of(d->runtime);
     (void)trp_text_printable(row->user, sizeof(row->user),
-                             cell != NULL && gateway->user_of != NULL ? gateway->user_of(cell) : "");
+                             cell != nullptr && gateway->user_of != nullptr ? gateway->user_of(cell) : "");
     (void)trp_text_printable(row->name, sizeof(row->name),
-                             cell != NULL && gateway->name_of != NULL ? gateway->name_of(cell) : "");
+                             cell != nullptr && gateway->name_of != nullptr ? gateway->name_of(cell) : "");
     row->id = session->actor;
     row->age_ns = d->now > session->since_ns ? d->now - session->since_ns : 0;
     row->traffic = trp_gateway_session_traffic(session);
@@ -132,18 +132,19 @@ troupe_err_t trp_top_sessions_take(trp_gateway_t *gateway, const char *source, s
 {
     TRP_ASSERT(len_max > 0 && len_max <= TRP_TOP_SESSIONS_LEN_MAX);
     top_sessions_gather_t *gather = trp_scatter_gather_new(sizeof(*gather), top_sessions_visit, top_sessions_free);
-    if (gather == NULL) {
+    if (gather == nullptr) {
         return TROUPE_ENOMEM;
     }
-    (void)trp_text_copy(gather->source, sizeof(gather->source), source != NULL ? source : "");
+    (void)trp_text_copy(gather->source, sizeof(gather->source), source != nullptr ? source : "");
     gather->len_max = len_max;
     gather->top.rows = trp_calloc(len_max, sizeof(*gather->top.rows));
-    troupe_err_t err = gather->top.rows != NULL ? trp_scatter_gather_take(&gather->base, gateway->runtime, deadline_ns)
-                                                : TROUPE_ENOMEM;
+    troupe_err_t err = gather->top.rows != nullptr
+                           ? trp_scatter_gather_take(&gather->base, gateway->runtime, deadline_ns)
+                           : TROUPE_ENOMEM;
     if (err == TROUPE_OK) {
         qsort(gather->top.rows, gather->top.len, sizeof(*gather->top.rows), top_sessions_compare);
         *ret_top = gather->top;
-        gather->top = (trp_top_sessions_t){.rows = NULL};
+        gather->top = (trp_top_sessions_t){.rows = nullptr};
     }
     trp_scatter_gather_unref(&gather->base);
     return err;
@@ -152,7 +153,7 @@ troupe_err_t trp_top_sessions_take(trp_gateway_t *gateway, const char *source, s
 void trp_top_sessions_fini(trp_top_sessions_t *top)
 {
     trp_free(top->rows);
-    *top = (trp_top_sessions_t){.rows = NULL};
+    *top = (trp_top_sessions_t){.rows = nullptr};
 }
 
 /* ---- comparing snapshots --------------------------------------------------------------------------------- */
@@ -172,7 +173,7 @@ void trp_top_sessions_index(trp_top_sessions_t *top)
 const trp_top_sessions_row_t *trp_top_sessions_find(const trp_top_sessions_t *earlier,
                                                     const trp_top_sessions_row_t *row)
 {
-    return row->id == 0 ? NULL
+    return row->id == 0 ? nullptr
                         : bsearch(row, earlier->rows, earlier->len, sizeof(*earlier->rows), top_sessions_compare_ids);
 }
 
@@ -202,7 +203,7 @@ typedef struct sessions_gather {
 static void sessions_add(trp_gateway_session_t *session, void *context)
 {
     sessions_gather_t *gather = context;
-    if (session->source != gather->source || session->cell == NULL) {
+    if (session->source != gather->source || session->cell == nullptr) {
         return;
     }
     if (gather->len == gather->capacity) {
@@ -232,7 +233,7 @@ static troupe_err_t sessions_take(trp_gateway_t *gateway, const trp_session_orig
                                   sessions_gather_t **ret_gather)
 {
     sessions_gather_t *gather = trp_scatter_gather_new(sizeof(*gather), sessions_visit, sessions_free);
-    if (gather == NULL) {
+    if (gather == nullptr) {
         return TROUPE_ENOMEM;
     }
     const uint64_t now = atomic_load_explicit(&source->connections, memory_order_relaxed);
@@ -241,7 +242,7 @@ static troupe_err_t sessions_take(trp_gateway_t *gateway, const trp_session_orig
     gather->capacity = now + now / 8 + SESSIONS_MORE;
     gather->rows = trp_calloc(gather->capacity, sizeof(*gather->rows));
     troupe_err_t err =
-        gather->rows != NULL ? trp_scatter_gather_take(&gather->base, gateway->runtime, deadline_ns) : TROUPE_ENOMEM;
+        gather->rows != nullptr ? trp_scatter_gather_take(&gather->base, gateway->runtime, deadline_ns) : TROUPE_ENOMEM;
     if (err != TROUPE_OK) {
         trp_scatter_gather_unref(&gather->base);
         return err;
@@ -281,15 +282,15 @@ troupe_err_t troupe_sessions_visit(troupe_node_t *node, troupe_ref_t who, uint32
                                    troupe_session_visit_fn visit, void *context)
 {
     TRP_DEFER_CANCEL();
-    sessions_gather_t *gather = NULL;
+    sessions_gather_t *gather = nullptr;
     TRP_REFUSE_UNUSABLE(node);
     TRP_REFUSE_NULL(node, visit);
     trp_gateway_t *gateway = trp_gateway_of(trp_node_runtime(node));
-    if (gateway != NULL && trp_external_is_inside(gateway->runtime)) {
+    if (gateway != nullptr && trp_external_is_inside(gateway->runtime)) {
         return TROUPE_ETHREAD;
     }
-    trp_gateway_listener_t *listener = gateway == NULL ? NULL : trp_gateway_find(gateway, who.id);
-    if (listener == NULL) {
+    trp_gateway_listener_t *listener = gateway == nullptr ? nullptr : trp_gateway_find(gateway, who.id);
+    if (listener == nullptr) {
         return TROUPE_ENOENT;
     }
     uint64_t deadline = trp_clock_add(trp_clock_now(), trp_clock_from_ms(timeout_ms));

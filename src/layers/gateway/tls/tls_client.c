@@ -19,25 +19,25 @@
 /* False: it is too long. */
 static bool config_text(char *out, size_t capacity, const char *text)
 {
-    return text == NULL || trp_text_copy(out, capacity, text) == strlen(text);
+    return text == nullptr || trp_text_copy(out, capacity, text) == strlen(text);
 }
 
 /* The same for a file, which is read again when it changes. */
 static bool config_path(char *out, size_t capacity, const char *path)
 {
-    return path == NULL || trp_file_path_existing(out, capacity, NULL, path);
+    return path == nullptr || trp_file_path_existing(out, capacity, nullptr, path);
 }
 
 static const char *config_copy(const troupe_tls_client_options_t *options, trp_tls_client_config_t *config)
 {
     options = TRP_SIZED_READ(options);
-    if (options == NULL) {
+    if (options == nullptr) {
         return "tls.size is wrong; zero the struct first";
     }
     if ((unsigned)options->version_min > TROUPE_TLS_1_3) {
         return "tls.version_min must be TROUPE_TLS_1_2 or TROUPE_TLS_1_3";
     }
-    if ((options->certificate_file == NULL) != (options->key_file == NULL)) {
+    if ((options->certificate_file == nullptr) != (options->key_file == nullptr)) {
         return "tls: a certificate_file needs its key_file, and the other way round";
     }
     if (!config_text(config->server_name, sizeof(config->server_name), options->server_name) ||
@@ -50,8 +50,8 @@ static const char *config_copy(const troupe_tls_client_options_t *options, trp_t
     config->version_min = options->version_min;
     const char *text = trp_tls_config_verifier(options->crl_file, options->verify_fn, options->verify_context,
                                                !options->is_unverified, &config->verifier);
-    return text != NULL ? text
-                        : trp_tls_config_protocols(options->protocols, config->protocols, &config->protocols_size);
+    return text != nullptr ? text
+                           : trp_tls_config_protocols(options->protocols, config->protocols, &config->protocols_size);
 }
 
 troupe_err_t trp_tls_client_configure(const troupe_tls_client_options_t *options, trp_tls_client_config_t *ret_config,
@@ -59,7 +59,7 @@ troupe_err_t trp_tls_client_configure(const troupe_tls_client_options_t *options
 {
     memset(ret_config, 0, sizeof(*ret_config));
     *ret_text = config_copy(options, ret_config);
-    return *ret_text == NULL ? TROUPE_OK : TROUPE_EINVAL;
+    return *ret_text == nullptr ? TROUPE_OK : TROUPE_EINVAL;
 }
 
 /* ---- the context ------------------------------------------------------------------------------ */
@@ -92,7 +92,7 @@ static bool client_set_rules(trp_tls_client_t *client, SSL_CTX *context)
     SSL_CTX_sess_set_new_cb(context, client_on_ticket);
     SSL_CTX_set_read_ahead(context, 1);
     SSL_CTX_set_app_data(context, client);
-    SSL_CTX_set_verify(context, config->is_unverified ? SSL_VERIFY_NONE : SSL_VERIFY_PEER, NULL);
+    SSL_CTX_set_verify(context, config->is_unverified ? SSL_VERIFY_NONE : SSL_VERIFY_PEER, nullptr);
     return SSL_CTX_set_min_proto_version(context, version) == 1 &&
            SSL_CTX_set_cipher_list(context, TRP_TLS_CIPHERS) == 1 &&
            (config->protocols_size == 0 ||
@@ -124,7 +124,7 @@ static troupe_err_t client_make_context(trp_tls_client_t *client, char *ret_text
 {
     ERR_clear_error();
     SSL_CTX *context = SSL_CTX_new(TLS_client_method());
-    if (context == NULL) {
+    if (context == nullptr) {
         (void)trp_text_copy(ret_text, TRP_TLS_TEXT_SIZE, "no memory");
         return TROUPE_ENOMEM;
     }
@@ -155,7 +155,7 @@ static uint64_t client_stamp(const trp_tls_client_config_t *config)
 troupe_err_t trp_tls_client_renew(trp_tls_client_t *client, char ret_text[TRP_TLS_TEXT_SIZE])
 {
     const uint64_t stamp = client_stamp(&client->config);
-    SSL_CTX *context = NULL;
+    SSL_CTX *context = nullptr;
     if (stamp == client->stamp) {
         return TROUPE_OK;
     }
@@ -164,7 +164,7 @@ troupe_err_t trp_tls_client_renew(trp_tls_client_t *client, char ret_text[TRP_TL
     SSL_CTX_free(client->context); /* Open connections hold their own references. */
     SSL_SESSION_free(client->ticket);
     client->context = context;
-    client->ticket = NULL;
+    client->ticket = nullptr;
     (void)pthread_mutex_unlock(&client->mutex);
     client->stamp = stamp;
     return TROUPE_OK;
@@ -177,12 +177,12 @@ troupe_err_t trp_tls_client_create(const trp_tls_client_config_t *config, const 
 {
     const char *name = config->server_name[0] != '\0' ? config->server_name : server_name;
     trp_tls_client_t *client = trp_calloc(1, sizeof(*client));
-    if (client == NULL) {
+    if (client == nullptr) {
         (void)trp_text_copy(ret_text, TRP_TLS_TEXT_SIZE, "no memory");
         return TROUPE_ENOMEM;
     }
     client->config = *config;
-    (void)pthread_mutex_init(&client->mutex, NULL);
+    (void)pthread_mutex_init(&client->mutex, nullptr);
     troupe_err_t err = TROUPE_EINVAL;
     if (name[0] == '\0' && !config->is_unverified) {
         (void)trp_text_copy(ret_text, TRP_TLS_TEXT_SIZE, "tls.server_name is needed for a unix socket");
@@ -203,8 +203,8 @@ troupe_err_t trp_tls_client_create(const trp_tls_client_config_t *config, const 
 void trp_tls_client_destroy(trp_tls_client_t **client_p)
 {
     trp_tls_client_t *client = *client_p;
-    *client_p = NULL;
-    if (client != NULL) {
+    *client_p = nullptr;
+    if (client != nullptr) {
         SSL_SESSION_free(client->ticket);
         SSL_CTX_free(client->context);
         (void)pthread_mutex_destroy(&client->mutex);
@@ -232,16 +232,16 @@ SSL *trp_tls_client_connect(trp_tls_client_t *client)
 {
     ERR_clear_error();
     SSL *ssl = SSL_new(client->context);
-    if (ssl != NULL && !connection_set_name(ssl, client->server_name)) {
+    if (ssl != nullptr && !connection_set_name(ssl, client->server_name)) {
         SSL_free(ssl);
-        return NULL;
+        return nullptr;
     }
     (void)pthread_mutex_lock(&client->mutex);
-    if (ssl != NULL && client->ticket != NULL) {
+    if (ssl != nullptr && client->ticket != nullptr) {
         (void)SSL_set_session(ssl, client->ticket); /* On failure, a full handshake follows. */
     }
     (void)pthread_mutex_unlock(&client->mutex);
-    if (ssl != NULL) {
+    if (ssl != nullptr) {
         SSL_set_connect_state(ssl);
     }
     return ssl;

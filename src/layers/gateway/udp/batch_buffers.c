@@ -30,7 +30,7 @@ trp_datagram_buffers_t *trp_datagram_buffers_create(void)
 {
     size_t data_size = (size_t)TRP_DATAGRAM_IN_LEN * TRP_DATAGRAM_BUFFER_STRIDE;
     trp_datagram_buffers_t *buffers = trp_alloc_aligned(64, sizeof(*buffers) + data_size);
-    if (buffers != NULL) {
+    if (buffers != nullptr) {
         buffers_init(buffers);
     }
     return buffers;
@@ -39,7 +39,7 @@ trp_datagram_buffers_t *trp_datagram_buffers_create(void)
 void trp_datagram_buffers_destroy(trp_datagram_buffers_t **buffers)
 {
     trp_free(*buffers);
-    *buffers = NULL;
+    *buffers = nullptr;
 }
 
 /* recvmmsg overwrites the lengths. */

@@ -87,7 +87,7 @@ static uint32_t peer_put(trp_datagram_peer_t *peer, const trp_batch_t *batch)
 {
     trp_batch_span_t span = {.next = 0};
     uint32_t taken = 0;
-    if (peer->udp_socket == NULL) {
+    if (peer->udp_socket == nullptr) {
         return 0;
     }
     if (batch->notes == TRP_BATCH_KEYS && peer->udp_socket->is_full) {

@@ -36,7 +36,7 @@ static bool peer_is(const void *peer, const void *key)
 static void peer_begin_credit(trp_datagram_socket_t *udp_socket, trp_datagram_peer_t *peer)
 {
     const trp_datagram_plan_t *plan = &udp_socket->plan;
-    if (plan->admits == NULL) { /* A connector chose the address itself, so it is not forged. */
+    if (plan->admits == nullptr) { /* A connector chose the address itself, so it is not forged. */
         peer->session.peer.credit = TRP_AMPLIFICATION_ANY;
         return;
     }
@@ -66,8 +66,8 @@ static trp_datagram_peer_t *peer_new(trp_datagram_socket_t *udp_socket, const pe
 {
     trp_gateway_shard_t *shard = udp_socket->shard;
     trp_datagram_peer_t *peer = trp_pool_take(&shard->d->pool, PEER_CLASS, false);
-    if (peer == NULL) {
-        return NULL;
+    if (peer == nullptr) {
+        return nullptr;
     }
     memset(peer, 0, sizeof(*peer));
     peer->udp_socket = udp_socket;
@@ -102,17 +102,17 @@ static void peer_enter(trp_datagram_socket_t *udp_socket, trp_datagram_peer_t *p
 static trp_datagram_peer_t *peer_open(trp_datagram_socket_t *udp_socket, const peer_key_t *key, uint64_t hash)
 {
     troupe_actor_t *cell = trp_cell_find(udp_socket->shard->d, udp_socket->id);
-    if (cell == NULL || udp_socket->closing_ns != 0 || trp_peer_table_reserve(&udp_socket->peers) != TROUPE_OK) {
-        return NULL;
+    if (cell == nullptr || udp_socket->closing_ns != 0 || trp_peer_table_reserve(&udp_socket->peers) != TROUPE_OK) {
+        return nullptr;
     }
     trp_datagram_peer_t *peer = peer_new(udp_socket, key);
-    if (peer == NULL) {
-        return NULL;
+    if (peer == nullptr) {
+        return nullptr;
     }
-    if (trp_gateway_session_spawn(&peer->session, cell, NULL) != TROUPE_OK) {
+    if (trp_gateway_session_spawn(&peer->session, cell, nullptr) != TROUPE_OK) {
         peer_unlink_unconfirmed(peer);
         trp_datagram_peer_release(peer);
-        return NULL;
+        return nullptr;
     }
     peer_enter(udp_socket, peer, hash);
     return peer;
@@ -122,11 +122,11 @@ static trp_datagram_peer_t *peer_admit(trp_datagram_socket_t *udp_socket, const 
 {
     const trp_datagram_plan_t *plan = &udp_socket->plan;
     const struct sockaddr *address = &key->address->any;
-    if (plan->admits == NULL || !plan->admits(udp_socket, address, key->size)) {
-        return NULL;
+    if (plan->admits == nullptr || !plan->admits(udp_socket, address, key->size)) {
+        return nullptr;
     }
     trp_datagram_peer_t *peer = peer_open(udp_socket, key, hash);
-    if (peer == NULL) {
+    if (peer == nullptr) {
         plan->dismiss(udp_socket, address);
     } else {
         peer->session.is_counted = true;
@@ -147,16 +147,16 @@ trp_datagram_peer_t *trp_datagram_peer_at(trp_datagram_socket_t *udp_socket, con
     const peer_key_t key = {address, size};
     uint64_t hash = 0;
     trp_datagram_peer_t *peer = udp_socket->last;
-    if (peer == NULL || !peer_is(peer, &key)) {
+    if (peer == nullptr || !peer_is(peer, &key)) {
         hash = trp_hash_bytes(address, size, udp_socket->seed);
         peer = trp_peer_table_find(&udp_socket->peers, hash, peer_is, &key);
     }
-    if (peer != NULL) {
+    if (peer != nullptr) {
         trp_amplification_earn(peer, udp_socket->credit);
     } else {
         peer = peer_admit(udp_socket, &key, hash);
     }
-    if (peer != NULL) {
+    if (peer != nullptr) {
         udp_socket->last = peer;
     }
     return peer;
@@ -178,7 +178,7 @@ void trp_datagram_peer_close(trp_datagram_peer_t *peer)
         udp_socket->plan.dismiss(udp_socket, &peer->session.client.any);
     }
     if (udp_socket->last == peer) {
-        udp_socket->last = NULL;
+        udp_socket->last = nullptr;
     }
     trp_peer_table_remove(&udp_socket->peers, peer->session.peer.hash, peer);
     trp_list_remove(&peer->session.link);
@@ -201,8 +201,8 @@ static void peer_free(trp_datagram_peer_t *peer)
 
 void trp_datagram_peer_release(trp_datagram_peer_t *peer)
 {
-    bool is_current = peer->udp_socket != NULL && peer->udp_socket->current == peer;
-    if (peer->session.cell == NULL && peer->runs_len == 0 && !is_current) {
+    bool is_current = peer->udp_socket != nullptr && peer->udp_socket->current == peer;
+    if (peer->session.cell == nullptr && peer->runs_len == 0 && !is_current) {
         peer_free(peer);
     }
 }
@@ -212,7 +212,7 @@ void trp_datagram_peer_detach(trp_datagram_peer_t *peer)
     trp_datagram_peer_close(peer);
     trp_datagram_forget(peer);
     trp_list_remove(&peer->session.link);
-    peer->udp_socket = NULL;
+    peer->udp_socket = nullptr;
     trp_session_state_apply(&peer->session.state, TRP_SESSION_ON_BREAK);
     trp_datagram_peer_release(peer);
 }
@@ -223,7 +223,7 @@ static void peer_ended(trp_gateway_session_t *session)
     if (trp_datagram_join(peer, SIZE_MAX) != TROUPE_OK) {
         trp_datagram_forget(peer);
     }
-    session->cell = NULL;
+    session->cell = nullptr;
     trp_session_state_apply(&session->state, TRP_SESSION_ON_ACTOR_ENDED);
     trp_alarm_cancel(session->shard->d, &session->deadline); /* A closed peer may be poisoned. */
     if (session->end == TROUPE_SESSION_OPEN) {

@@ -157,11 +157,11 @@ static void peer_handle(trp_datagram_peer_t *peer, entry_t *entry)
     const trp_dispatcher_t *d = peer->session.shard->d;
     bool has_more = true;
     bool may_take = true;
-    while (has_more && may_take && peer->session.cell != NULL && trp_inline_is_possible(peer->session.cell)) {
+    while (has_more && may_take && peer->session.cell != nullptr && trp_inline_is_possible(peer->session.cell)) {
         has_more = peer_hand_over(peer, entry);
         may_take = !trp_dispatcher_has_runnable(d);
     }
-    if (has_more && peer->session.cell != NULL) {
+    if (has_more && peer->session.cell != nullptr) {
         peer_queue(peer, entry);
     }
 }
@@ -202,7 +202,7 @@ static void udp_socket_handle(trp_datagram_socket_t *udp_socket, entry_t *entry)
         udp_socket->plan.amplification_max * trp_amplification_cost(entry->address, entry->size, entry->left);
     while (entry->left > 0 || entry->frames.size > 0) {
         trp_datagram_peer_t *peer = trp_datagram_peer_at(udp_socket, entry->address, entry->address_size);
-        if (peer == NULL) {
+        if (peer == nullptr) {
             udp_socket->tally.refused += entry->left + (entry->frames.size > 0 ? 1 : 0);
             return;
         }
@@ -214,7 +214,7 @@ static void udp_socket_handle(trp_datagram_socket_t *udp_socket, entry_t *entry)
         }
         udp_socket->current = peer;
         peer_handle(peer, entry);
-        udp_socket->current = NULL;
+        udp_socket->current = nullptr;
         if (udp_socket->credit > peer->session.peer.credit) {
             udp_socket->credit = peer->session.peer.credit;
         }
@@ -250,7 +250,7 @@ static void entry_set_local(entry_t *entry, int level, const void *data)
 
 static void entry_read_control(trp_datagram_socket_t *udp_socket, struct msghdr *header, entry_t *entry)
 {
-    for (struct cmsghdr *at = CMSG_FIRSTHDR(header); at != NULL; at = CMSG_NXTHDR(header, at)) {
+    for (struct cmsghdr *at = CMSG_FIRSTHDR(header); at != nullptr; at = CMSG_NXTHDR(header, at)) {
         if (at->cmsg_level == SOL_UDP && at->cmsg_type == UDP_GRO) {
             int cut = 0;
             memcpy(&cut, CMSG_DATA(at), sizeof(cut));
@@ -303,7 +303,7 @@ static void udp_socket_answer(trp_datagram_socket_t *udp_socket)
 /* Returns whether to read again. An error belongs to an earlier sent datagram, so reading continues. */
 static bool udp_socket_receive_batch(trp_datagram_socket_t *udp_socket, trp_datagram_buffers_t *buffers)
 {
-    int len = recvmmsg(udp_socket->poll.fd, buffers->in, TRP_DATAGRAM_IN_LEN, MSG_DONTWAIT, NULL);
+    int len = recvmmsg(udp_socket->poll.fd, buffers->in, TRP_DATAGRAM_IN_LEN, MSG_DONTWAIT, nullptr);
     if (len < 0) {
         bool is_error = errno != EAGAIN && errno != EINTR;
         if (is_error) {
@@ -328,7 +328,7 @@ static bool udp_socket_receive_batch(trp_datagram_socket_t *udp_socket, trp_data
 void trp_datagram_read(trp_datagram_socket_t *udp_socket)
 {
     trp_datagram_buffers_t *buffers = trp_gateway_shard_buffers(udp_socket->shard);
-    if (buffers == NULL) {
+    if (buffers == nullptr) {
         trp_datagram_socket_pause(udp_socket);
         return;
     }

@@ -34,8 +34,8 @@ troupe_text_t trp_http_take(troupe_text_t *list, char separator)
         return *list;
     }
     const char *end = memchr(list->data, separator, list->size);
-    const troupe_text_t item = {list->data, end != NULL ? (size_t)(end - list->data) : list->size};
-    const size_t taken = item.size + (end != NULL ? 1 : 0);
+    const troupe_text_t item = {list->data, end != nullptr ? (size_t)(end - list->data) : list->size};
+    const size_t taken = item.size + (end != nullptr ? 1 : 0);
     *list = (troupe_text_t){list->data + taken, list->size - taken};
     return text_trim(item);
 }
@@ -222,7 +222,7 @@ static troupe_text_t fields_find(const trp_http_fields_t *fields, troupe_text_t 
             return fields->items[i].value;
         }
     }
-    return troupe_text_from(NULL);
+    return troupe_text_from(nullptr);
 }
 
 troupe_text_t trp_http_parameter(const trp_http_head_t *head, troupe_text_t name)
@@ -232,29 +232,29 @@ troupe_text_t trp_http_parameter(const trp_http_head_t *head, troupe_text_t name
 
 troupe_text_t troupe_http_path(const troupe_http_request_t *request)
 {
-    return request != NULL ? request->path : troupe_text_from(NULL);
+    return request != nullptr ? request->path : troupe_text_from(nullptr);
 }
 
 troupe_text_t troupe_http_header(const troupe_http_request_t *request, const char *name)
 {
-    return request != NULL ? fields_find(&request->headers, troupe_text_from(name), trp_http_same)
-                           : troupe_text_from(NULL);
+    return request != nullptr ? fields_find(&request->headers, troupe_text_from(name), trp_http_same)
+                              : troupe_text_from(nullptr);
 }
 
 troupe_text_t troupe_http_cookie(const troupe_http_request_t *request, const char *name)
 {
     trp_http_items_t cookies = {.head = request, .name = "Cookie", .separator = ';'};
-    for (troupe_text_t cookie; request != NULL && trp_http_next(&cookies, &cookie);) {
+    for (troupe_text_t cookie; request != nullptr && trp_http_next(&cookies, &cookie);) {
         if (troupe_text_equal(trp_http_take(&cookie, '='), troupe_text_from(name))) {
             return cookie;
         }
     }
-    return troupe_text_from(NULL);
+    return troupe_text_from(nullptr);
 }
 
 troupe_text_t troupe_http_query(const troupe_http_request_t *request, const char *name)
 {
-    return request != NULL ? trp_http_parameter(request, troupe_text_from(name)) : troupe_text_from(NULL);
+    return request != nullptr ? trp_http_parameter(request, troupe_text_from(name)) : troupe_text_from(nullptr);
 }
 
 bool trp_http_is_address(troupe_text_t authority)

@@ -65,7 +65,7 @@ typedef struct trp_websocket {
 /* NULL if the session is not a WebSocket. */
 static inline trp_websocket_t *trp_websocket_of(const trp_gateway_session_t *session)
 {
-    return session->transport->wrap != NULL ? (trp_websocket_t *)(uintptr_t)session->transport : NULL;
+    return session->transport->wrap != nullptr ? (trp_websocket_t *)(uintptr_t)session->transport : nullptr;
 }
 
 /* ---- reading --------------------------------------------------------------------------------- */

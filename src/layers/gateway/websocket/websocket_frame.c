@@ -62,7 +62,7 @@ static troupe_err_t head_check(const trp_ws_decoder_t *decoder, const trp_ws_rul
 {
     const unsigned opcode = head->bits & TRP_WS_OPCODE;
     const bool begins = opcode == TRP_WS_TEXT || opcode == TRP_WS_BINARY;
-    const unsigned forbidden = TRP_WS_RESERVED | (begins && rules->deflate != NULL ? 0 : TRP_WS_DEFLATED);
+    const unsigned forbidden = TRP_WS_RESERVED | (begins && rules->deflate != nullptr ? 0 : TRP_WS_DEFLATED);
     if ((head->bits & forbidden) != 0 || head->is_masked != rules->is_masked || !head->is_shortest) {
         return TROUPE_EPROTOCOL;
     }
@@ -211,7 +211,7 @@ static troupe_err_t decode_frame(trp_ws_decoder_t *decoder, const trp_ws_rules_t
 troupe_err_t trp_ws_decode(trp_ws_decoder_t *decoder, const trp_ws_rules_t *rules, trp_ws_bytes_t *bytes,
                            trp_ws_message_t *message)
 {
-    if (TRP_UNLIKELY(decoder->message.data != NULL && decoder->fragments == 0)) {
+    if (TRP_UNLIKELY(decoder->message.data != nullptr && decoder->fragments == 0)) {
         trp_input_clear(&decoder->message, rules->pool);
     }
     troupe_err_t err = TROUPE_EAGAIN;

@@ -32,7 +32,7 @@ static bool key_prove(const char *key, char ret_proof[PROOF_SIZE + 1])
     uint8_t digest[SHA_DIGEST_LENGTH];
     memcpy(text, key, KEY_SIZE);
     memcpy(text + KEY_SIZE, KEY_SUFFIX, sizeof(KEY_SUFFIX));
-    return SHA1(text, sizeof(text) - 1, digest) != NULL &&
+    return SHA1(text, sizeof(text) - 1, digest) != nullptr &&
            EVP_EncodeBlock((uint8_t *)ret_proof, digest, sizeof(digest)) > 0;
 }
 
@@ -52,7 +52,7 @@ static troupe_text_t list_find(const char *list, troupe_text_t wanted,
             return item;
         }
     }
-    return troupe_text_from(NULL);
+    return troupe_text_from(nullptr);
 }
 
 /* The parameters of permessage-deflate (RFC 7692, 7.1); 0 means absent. */
@@ -115,7 +115,7 @@ static bool offer_parse(troupe_text_t text, offer_t *ret_offer)
 
 /* ---- servers --------------------------------------------------------------------------------- */
 
-const troupe_http_file_t trp_ws_health_page = {NULL, "text/plain", "ok\n", 3};
+const troupe_http_file_t trp_ws_health_page = {nullptr, "text/plain", "ok\n", 3};
 
 static trp_ws_verdict_t refusal(uint32_t status, const char *text)
 {
@@ -139,7 +139,7 @@ static const troupe_http_file_t *file_find(const troupe_websocket_options_t *opt
             return &options->files[i];
         }
     }
-    return troupe_text_equal(path, troupe_text_from(options->health_path)) ? &trp_ws_health_page : NULL;
+    return troupe_text_equal(path, troupe_text_from(options->health_path)) ? &trp_ws_health_page : nullptr;
 }
 
 static bool path_matches(troupe_text_t path, troupe_text_t pattern)
@@ -148,7 +148,7 @@ static bool path_matches(troupe_text_t path, troupe_text_t pattern)
         pattern.size--;
         path.size = trp_min(path.size, pattern.size);
     }
-    return pattern.data == NULL || troupe_text_equal(path, pattern);
+    return pattern.data == nullptr || troupe_text_equal(path, pattern);
 }
 
 static bool query_matches(const trp_http_head_t *request, troupe_text_t expected)
@@ -157,7 +157,7 @@ static bool query_matches(const trp_http_head_t *request, troupe_text_t expected
         return true;
     }
     const troupe_text_t value = trp_http_parameter(request, trp_http_take(&expected, '='));
-    return value.data != NULL && (expected.size == 0 || troupe_text_equal(value, expected));
+    return value.data != nullptr && (expected.size == 0 || troupe_text_equal(value, expected));
 }
 
 static const troupe_websocket_route_t *route_find(const troupe_websocket_options_t *options,
@@ -170,7 +170,7 @@ static const troupe_websocket_route_t *route_find(const troupe_websocket_options
             return route;
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 static bool request_has_key(const trp_http_head_t *request)
@@ -190,8 +190,8 @@ typedef struct authority {
 
 static authority_t authority_parse(troupe_text_t text, troupe_text_t port)
 {
-    const char *colon = text.size > 0 ? memrchr(text.data, ':', text.size) : NULL;
-    if (colon == NULL || text.data[text.size - 1] == ']') {
+    const char *colon = text.size > 0 ? memrchr(text.data, ':', text.size) : nullptr;
+    if (colon == nullptr || text.data[text.size - 1] == ']') {
         return (authority_t){text, port};
     }
     const size_t size = (size_t)(colon - text.data);
@@ -226,10 +226,10 @@ static bool origin_is_listed_as(troupe_text_t listed, troupe_text_t origin)
 static bool origin_is_allowed(const char *origins, const trp_http_head_t *request)
 {
     troupe_text_t origin = troupe_http_header(request, "Origin");
-    if (origin.data == NULL) {
+    if (origin.data == nullptr) {
         return true;
     }
-    if (origins != NULL) {
+    if (origins != nullptr) {
         return strcmp(origins, "*") == 0 || list_find(origins, origin, origin_is_listed_as).size > 0;
     }
     /* Without TLS, nothing proves that a name belongs to this server. */
@@ -265,7 +265,7 @@ static trp_ws_verdict_t check_upgrade(const troupe_websocket_options_t *options,
                                                        : refusal(400, "the query is not percent-encoded");
     }
     const troupe_websocket_route_t *route = route_find(options, request);
-    if (route == NULL) {
+    if (route == nullptr) {
         return refusal(404, "there is nothing at this path");
     }
     if (request->method != TRP_HTTP_GET || !head_upgrades(request)) {
@@ -285,7 +285,7 @@ static trp_ws_verdict_t check_upgrade(const troupe_websocket_options_t *options,
 
 trp_ws_verdict_t trp_ws_check_request(const troupe_websocket_options_t *options, const trp_http_head_t *request)
 {
-    static const troupe_http_file_t nothing = {NULL, "text/plain", "", 0};
+    static const troupe_http_file_t nothing = {nullptr, "text/plain", "", 0};
     if (request->method == TRP_HTTP_OTHER) {
         return refusal(405, "the method must be GET, HEAD or OPTIONS");
     }
@@ -296,8 +296,8 @@ trp_ws_verdict_t trp_ws_check_request(const troupe_websocket_options_t *options,
         return refusal(400, "the request has a body");
     }
     const troupe_http_file_t *file =
-        trp_http_lists(request, "Upgrade", "websocket") ? NULL : file_find(options, request->path);
-    return file != NULL ? (trp_ws_verdict_t){.status = TRP_HTTP_OK, .file = file} : check_upgrade(options, request);
+        trp_http_lists(request, "Upgrade", "websocket") ? nullptr : file_find(options, request->path);
+    return file != nullptr ? (trp_ws_verdict_t){.status = TRP_HTTP_OK, .file = file} : check_upgrade(options, request);
 }
 
 size_t trp_ws_write_accept(const trp_http_head_t *request, const trp_ws_terms_t *terms, char out[TRP_WS_ANSWER_SIZE])
@@ -368,8 +368,8 @@ troupe_err_t trp_ws_write_request(const troupe_websocket_options_t *options, con
         out,
         "GET %s HTTP/1.1\r\nHost: %s\r\n" UPGRADE_LINES "Sec-WebSocket-Version: 13\r\nSec-WebSocket-Key: %s\r\n%s%s",
         options->target, host, key, options->deflate.is_on ? DEFLATE_LINE "\r\n" : "",
-        options->headers != NULL ? options->headers : "");
-    if (err == TROUPE_OK && options->subprotocols != NULL) {
+        options->headers != nullptr ? options->headers : "");
+    if (err == TROUPE_OK && options->subprotocols != nullptr) {
         err = trp_buf_append_format(out, "Sec-WebSocket-Protocol: %s\r\n", options->subprotocols);
     }
     TROUPE_TRY(err);
@@ -404,7 +404,7 @@ static const char *terms_accept(const troupe_websocket_options_t *options, const
         terms.deflates = true;
     }
     *ret_terms = terms;
-    return NULL;
+    return nullptr;
 }
 
 const char *trp_ws_check_response(const troupe_websocket_options_t *options, const uint8_t nonce[TRP_WS_NONCE_SIZE],
@@ -436,7 +436,7 @@ const char *trp_ws_check_response(const troupe_websocket_options_t *options, con
 
 static bool fits_header(const char *text)
 {
-    return strlen(text) <= TRP_WS_HEADER_VALUE_SIZE_MAX && strpbrk(text, "\r\n") == NULL;
+    return strlen(text) <= TRP_WS_HEADER_VALUE_SIZE_MAX && strpbrk(text, "\r\n") == nullptr;
 }
 
 /* An unterminated or empty line would corrupt the request head. */
@@ -455,44 +455,44 @@ static bool are_lines(const char *text)
 static const char *route_validate(const troupe_websocket_route_t *route)
 {
     const troupe_behavior_t *behavior = route->behavior;
-    if (route->path != NULL && route->path[0] != '/') {
+    if (route->path != nullptr && route->path[0] != '/') {
         return "websocket.routes: a path does not begin with /";
     }
-    const bool is_good = behavior == NULL || (TRP_SIZED_IS_VALID(behavior) && behavior->receive != NULL);
-    return is_good ? NULL : "websocket.routes: a behavior is invalid; give it a receive function";
+    const bool is_good = behavior == nullptr || (TRP_SIZED_IS_VALID(behavior) && behavior->receive != nullptr);
+    return is_good ? nullptr : "websocket.routes: a behavior is invalid; give it a receive function";
 }
 
 static const char *file_validate(const troupe_http_file_t *file)
 {
-    if (file->path == NULL || file->path[0] != '/' || file->type == NULL || !fits_header(file->type)) {
+    if (file->path == nullptr || file->path[0] != '/' || file->type == nullptr || !fits_header(file->type)) {
         return "websocket.files: each file needs a type, and a path that begins with /";
     }
-    const bool is_good = file->size <= OPTIONS_FILE_SIZE_MAX && (file->data != NULL || file->size == 0);
-    return is_good ? NULL : "websocket.files: each file needs data, of at most 1 MiB";
+    const bool is_good = file->size <= OPTIONS_FILE_SIZE_MAX && (file->data != nullptr || file->size == 0);
+    return is_good ? nullptr : "websocket.files: each file needs data, of at most 1 MiB";
 }
 
 static const char *handshake_options_validate(const troupe_websocket_options_t *given)
 {
-    if (given == NULL) {
+    if (given == nullptr) {
         return "websocket.size is wrong; zero the struct first";
     }
-    if (given->subprotocols != NULL && !fits_header(given->subprotocols)) {
+    if (given->subprotocols != nullptr && !fits_header(given->subprotocols)) {
         return "websocket.subprotocols must be one line of at most 255 bytes";
     }
-    if ((given->routes == NULL && given->route_len > 0) || (given->files == NULL && given->file_len > 0)) {
+    if ((given->routes == nullptr && given->route_len > 0) || (given->files == nullptr && given->file_len > 0)) {
         return "websocket.routes or files are missing";
     }
-    if (given->target != NULL && (given->target[0] != '/' || strpbrk(given->target, " \r\n") != NULL)) {
+    if (given->target != nullptr && (given->target[0] != '/' || strpbrk(given->target, " \r\n") != nullptr)) {
         return "websocket.target does not begin with /, or is not percent-encoded";
     }
-    if (given->headers != NULL && !are_lines(given->headers)) {
+    if (given->headers != nullptr && !are_lines(given->headers)) {
         return "websocket.headers has an empty line, or one that does not end with CR LF";
     }
-    const char *text = NULL;
-    for (size_t i = 0; text == NULL && i < given->route_len; i++) {
+    const char *text = nullptr;
+    for (size_t i = 0; text == nullptr && i < given->route_len; i++) {
         text = route_validate(&given->routes[i]);
     }
-    for (size_t i = 0; text == NULL && i < given->file_len; i++) {
+    for (size_t i = 0; text == nullptr && i < given->file_len; i++) {
         text = file_validate(&given->files[i]);
     }
     return text;
@@ -502,9 +502,9 @@ const char *trp_ws_options_validate(const troupe_session_options_t *session)
 {
     const troupe_framing_kind_t kind = session->framing.kind;
     if (kind != TROUPE_FRAMING_WEBSOCKET_TEXT && kind != TROUPE_FRAMING_WEBSOCKET_BINARY) {
-        return session->websocket != NULL ? "websocket is set, but framing.kind is not a WebSocket "
-                                            "framing; set both or neither"
-                                          : NULL;
+        return session->websocket != nullptr ? "websocket is set, but framing.kind is not a WebSocket "
+                                               "framing; set both or neither"
+                                             : nullptr;
     }
     if (session->transport != TROUPE_TRANSPORT_STREAM || session->half_closed_ms != 0) {
         return "a WebSocket cannot use datagrams or half_closed_ms; leave both unset";
@@ -514,7 +514,7 @@ const char *trp_ws_options_validate(const troupe_session_options_t *session)
 
 troupe_websocket_options_t trp_ws_options_complete(const troupe_websocket_options_t *given)
 {
-    static const troupe_websocket_route_t any_path = {NULL, NULL, NULL, false};
+    static const troupe_websocket_route_t any_path = {nullptr, nullptr, nullptr, false};
     troupe_websocket_options_t options = *TRP_SIZED_READ_OPTIONAL(given);
     if (options.route_len == 0) {
         options.routes = &any_path;
@@ -526,10 +526,10 @@ troupe_websocket_options_t trp_ws_options_complete(const troupe_websocket_option
 #endif
     TRP_DEFAULT(options.deflate.size_min, OPTIONS_DEFLATE_SIZE_MIN);
     TRP_DEFAULT(options.deflate.ratio_max, TRP_DEFLATE_RATIO_MAX);
-    if (options.health_path == NULL) {
+    if (options.health_path == nullptr) {
         options.health_path = "/healthz";
     }
-    if (options.target == NULL) {
+    if (options.target == nullptr) {
         options.target = "/";
     }
     return options;
