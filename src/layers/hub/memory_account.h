@@ -13,9 +13,9 @@
 static inline void *trp_hub_charge(const troupe_hub_t *hub, size_t size)
 {
     void *block = trp_alloc(size);
-    if (block != NULL && !trp_depot_charge(hub->runtime->depot, size, false)) {
+    if (block != nullptr && !trp_depot_charge(hub->runtime->depot, size, false)) {
         trp_free(block);
-        return NULL;
+        return nullptr;
     }
     return block;
 }

@@ -21,7 +21,7 @@
 
 static const char *text_or(const char *given, const char *otherwise)
 {
-    return given != NULL ? given : otherwise;
+    return given != nullptr ? given : otherwise;
 }
 
 static troupe_hub_limits_t limits_complete(const troupe_hub_limits_t *given)
@@ -54,7 +54,7 @@ static void options_complete(troupe_hub_options_t *options)
 
 static bool is_array(const void *items, size_t len)
 {
-    return items != NULL || len == 0;
+    return items != nullptr || len == 0;
 }
 
 /* Whether `first`, `glue` and `second` together form a valid name. */
@@ -66,7 +66,7 @@ static bool make_name(const char *first, const char *glue, const char *second)
 
 static bool is_plain(const char *name)
 {
-    return name[0] != '@' && strchr(name, ':') == NULL;
+    return name[0] != '@' && strchr(name, ':') == nullptr;
 }
 
 static const char *action_validate(const troupe_hub_handler_t *handler, const troupe_hub_action_t *action)
@@ -77,19 +77,19 @@ static const char *action_validate(const troupe_hub_handler_t *handler, const tr
     if (!is_plain(handler->name) || !is_plain(action->name)) {
         return "a name has a colon, or begins with @";
     }
-    return action->run == NULL ? "it has no `run`" : NULL;
+    return action->run == nullptr ? "it has no `run`" : nullptr;
 }
 
 static bool handler_check(const troupe_hub_handler_t *handler, size_t index, troupe_problem_t *ret_problem)
 {
-    if (handler->actions == NULL || handler->action_len == 0 || !is_array(handler->filters, handler->filter_len)) {
+    if (handler->actions == nullptr || handler->action_len == 0 || !is_array(handler->filters, handler->filter_len)) {
         (void)trp_text_format(ret_problem->text, sizeof(ret_problem->text),
                               "handlers[%zu]: actions or filters are missing", index);
         return false;
     }
     for (size_t i = 0; i < handler->action_len; i++) {
         const char *text = action_validate(handler, &handler->actions[i]);
-        if (text != NULL) {
+        if (text != nullptr) {
             (void)trp_text_format(ret_problem->text, sizeof(ret_problem->text), "handlers[%zu].actions[%zu]: %s", index,
                                   i, text);
             return false;
@@ -111,17 +111,17 @@ static const char *words_validate(const troupe_hub_options_t *options)
     }
     for (size_t i = 0; i < options->group_rule_len; i++) {
         const troupe_hub_group_rule_t *rule = &options->group_rules[i];
-        if (rule->prefix == NULL || (rule->history_ms != 0 && rule->history_len == 0)) {
+        if (rule->prefix == nullptr || (rule->history_ms != 0 && rule->history_len == 0)) {
             return "one of group_rules has no prefix, or a history_ms and no history_len";
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 static bool backplane_check(const troupe_backplane_t *backplane)
 {
-    return TRP_SIZED_IS_VALID(backplane) && backplane->start != NULL && backplane->publish != NULL &&
-           backplane->stop != NULL && backplane->destroy != NULL &&
+    return TRP_SIZED_IS_VALID(backplane) && backplane->start != nullptr && backplane->publish != nullptr &&
+           backplane->stop != nullptr && backplane->destroy != nullptr &&
            trp_or(backplane->policy.envelope_size_max, UINT32_MAX) >= OPTIONS_ENVELOPE_SIZE_MIN;
 }
 
@@ -131,7 +131,7 @@ static const char *options_validate(const troupe_hub_options_t *options)
         !is_array(options->group_rules, options->group_rule_len)) {
         return "handlers, filters or group_rules are missing";
     }
-    if (options->backplane != NULL && !backplane_check(options->backplane)) {
+    if (options->backplane != nullptr && !backplane_check(options->backplane)) {
         return "backplane has a wrong size or lacks a function, or its envelope_size_max is below 1 KiB";
     }
     if (options->state_size > OPTIONS_STATE_SIZE_MAX) {
@@ -146,12 +146,12 @@ troupe_err_t trp_hub_options_complete(const troupe_hub_options_t *given, troupe_
 {
     const char *text = "size is wrong; zero the struct first";
     given = TRP_SIZED_READ(given);
-    if (given != NULL) {
+    if (given != nullptr) {
         *ret_options = *given;
         options_complete(ret_options);
         text = options_validate(ret_options);
     }
-    if (text != NULL) {
+    if (text != nullptr) {
         (void)trp_text_copy(ret_problem->text, sizeof(ret_problem->text), text);
         return TROUPE_EINVAL;
     }

@@ -133,9 +133,9 @@ void trp_hub_leave(troupe_hub_t *const *hub_p);
 
 /* Begins a public function that any thread may call. It returns from that function if the hub cannot be used. */
 #define TRP_HUB_ENTER(hub)                                                                                             \
-    TRP_REFUSE_NULL(NULL, hub);                                                                                        \
+    TRP_REFUSE_NULL(nullptr, hub);                                                                                     \
     TRP_CLEANUP(trp_hub_leave) troupe_hub_t *const entered = trp_hub_enter(hub);                                       \
-    if (entered == NULL) {                                                                                             \
+    if (entered == nullptr) {                                                                                          \
         return TROUPE_ESTOPPED;                                                                                        \
     }                                                                                                                  \
     TRP_REFUSE_FORKED(entered->runtime)

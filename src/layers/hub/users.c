@@ -12,13 +12,13 @@ troupe_hub_t *trp_hub_enter(const troupe_hub_t *hub)
     uint32_t users = atomic_load(&entered->users);
     while (users != 0 && !atomic_compare_exchange_weak(&entered->users, &users, users + 1)) {
     }
-    return users != 0 ? entered : NULL;
+    return users != 0 ? entered : nullptr;
 }
 
 void trp_hub_leave(troupe_hub_t *const *hub_p)
 {
     troupe_hub_t *hub = *hub_p;
-    if (hub != NULL && trp_refs_drop(&hub->users)) {
+    if (hub != nullptr && trp_refs_drop(&hub->users)) {
         troupe_port_close(&hub->port);
     }
 }

@@ -62,7 +62,7 @@ static void host_read(trp_bridge_t *bridge, troupe_text_t envelope)
     trp_bridge_names_t names;
     trp_hub_broadcast_t broadcast;
     const char *problem = trp_bridge_envelope_read(envelope, &names, &broadcast);
-    if (problem != NULL) {
+    if (problem != nullptr) {
         host_drop(bridge, TROUPE_BACKPLANE_DROP_MALFORMED, problem);
     } else if (!host_is_sync_message(&broadcast) && !trp_hub_broadcast_fits(bridge->hub, &broadcast)) {
         host_drop(bridge, TROUPE_BACKPLANE_DROP_OVERSIZE, "the message is larger than message_size_max");
@@ -145,7 +145,7 @@ static void host_on_lost(troupe_backplane_host_t *host, uint64_t count, const ch
 {
     trp_bridge_t *bridge = bridge_of(host);
     char buffer[HOST_WHY_SIZE];
-    trp_bridge_owe_notice(bridge, trp_bridge_is_connected(bridge) ? host_escape(why, buffer) : NULL);
+    trp_bridge_owe_notice(bridge, trp_bridge_is_connected(bridge) ? host_escape(why, buffer) : nullptr);
     atomic_fetch_add(&bridge->lost, count);
 }
 

@@ -56,7 +56,7 @@ static bool redis_run_any(redis_t *redis, const trp_resolve_t *target, bool take
 static void redis_attempt(redis_t *redis)
 {
     trp_redis_client_t *client = &redis->client;
-    const bool takes_replica = client->discovery.master == NULL;
+    const bool takes_replica = client->discovery.master == nullptr;
     trp_resolve_t target;
     if (!trp_redis_discovery_find(&client->discovery, &client->is_stopping, &target, client->why)) {
         return;
@@ -102,7 +102,7 @@ static void *redis_run(void *context)
         redis_report(&redis->client);
         redis_back_off(redis);
     }
-    return NULL;
+    return nullptr;
 }
 
 /* ---- the backplane --------------------------------------------------------------------------- */
@@ -134,7 +134,7 @@ static void redis_stop(troupe_backplane_t *backplane)
     /* Release: pairs with the acquire in trp_redis_is_stopping. */
     atomic_store_explicit(&redis->client.is_stopping, true, memory_order_release);
     trp_redis_outbox_wake(&redis->client.outbox);
-    (void)pthread_join(redis->thread, NULL);
+    (void)pthread_join(redis->thread, nullptr);
 }
 
 static void redis_destroy(troupe_backplane_t *backplane)
@@ -150,13 +150,14 @@ static void redis_destroy(troupe_backplane_t *backplane)
 
 static bool options_are_good(const troupe_redis_options_t *options)
 {
-    return options != NULL && options->channel != NULL && options->channel[0] != '\0' &&
-           (options->sentinel_master == NULL || (options->sentinel_master[0] != '\0' && options->address != NULL));
+    return options != nullptr && options->channel != nullptr && options->channel[0] != '\0' &&
+           (options->sentinel_master == nullptr ||
+            (options->sentinel_master[0] != '\0' && options->address != nullptr));
 }
 
 static void options_fill(troupe_redis_options_t *options)
 {
-    if (options->address == NULL) {
+    if (options->address == nullptr) {
         options->address = REDIS_ADDRESS;
     }
     options->timeout_ms = trp_or(options->timeout_ms, REDIS_TIMEOUT_MS);
@@ -178,20 +179,20 @@ static troupe_err_t redis_init(redis_t *redis, const troupe_redis_options_t *opt
     client->timeout_ms = options->timeout_ms;
     TROUPE_TRY(trp_redis_outbox_init(&client->outbox, options->outbox_size_max));
     client->channel = trp_strdup(options->channel);
-    return client->channel != NULL ? trp_redis_discovery_init(&client->discovery, options) : TROUPE_ENOMEM;
+    return client->channel != nullptr ? trp_redis_discovery_init(&client->discovery, options) : TROUPE_ENOMEM;
 }
 
 troupe_err_t troupe_redis_create(const troupe_redis_options_t *options, troupe_backplane_t **ret_backplane)
 {
     TRP_DEFER_CANCEL();
     options = TRP_SIZED_READ(options);
-    if (!options_are_good(options) || ret_backplane == NULL) {
+    if (!options_are_good(options) || ret_backplane == nullptr) {
         return TROUPE_EINVAL;
     }
     troupe_redis_options_t own = *options;
     options_fill(&own);
     redis_t *redis = trp_calloc(1, sizeof(*redis));
-    if (redis == NULL) {
+    if (redis == nullptr) {
         return TROUPE_ENOMEM;
     }
     troupe_err_t err = redis_init(redis, &own);

@@ -39,13 +39,13 @@ typedef struct trp_redis_guard {
 troupe_err_t trp_redis_append(trp_buf_t *commands, const trp_view_t *words, size_t len)
 {
     TRP_ASSERT(len <= TRP_REDIS_WORDS_MAX);
-    const char *texts[TRP_REDIS_WORDS_MAX] = {NULL};
+    const char *texts[TRP_REDIS_WORDS_MAX] = {nullptr};
     size_t sizes[TRP_REDIS_WORDS_MAX] = {0};
     for (size_t i = 0; i < len; i++) {
         texts[i] = (const char *)words[i].data;
         sizes[i] = words[i].size;
     }
-    char *command = NULL;
+    char *command = nullptr;
     long long size = redisFormatCommandArgv(&command, (int)len, texts, sizes);
     troupe_err_t err = size < 0 ? TROUPE_ENOMEM : trp_buf_append(commands, command, (size_t)size);
     redisFreeCommand(command);
@@ -61,7 +61,7 @@ bool trp_redis_connection_fail(trp_redis_connection_t *connection, const char *w
 static bool connection_lose(trp_redis_connection_t *connection)
 {
     const char *problem = connection->socket.tls_problem;
-    return trp_redis_connection_fail(connection, problem != NULL ? problem : "the server has closed the connection");
+    return trp_redis_connection_fail(connection, problem != nullptr ? problem : "the server has closed the connection");
 }
 
 static void connection_set_due(trp_redis_connection_t *connection)
@@ -75,18 +75,18 @@ static void *connection_make_array(const redisReadTask *task, connection_array_l
 {
     trp_redis_guard_t *guard = task->privdata;
     int depth = 0;
-    for (const redisReadTask *at = task; at != NULL; at = at->parent) {
+    for (const redisReadTask *at = task; at != nullptr; at = at->parent) {
         depth++;
     }
     guard->has_refused = depth > CONNECTION_DEPTH_MAX || len > CONNECTION_ARRAY_LEN_MAX;
-    return guard->has_refused ? NULL : guard->plain->createArray(task, len);
+    return guard->has_refused ? nullptr : guard->plain->createArray(task, len);
 }
 
 static bool connection_create_reader(trp_redis_connection_t *connection)
 {
     trp_redis_guard_t *guard = trp_alloc(sizeof(*guard));
-    connection->reader = guard != NULL ? redisReaderCreate() : NULL;
-    if (connection->reader == NULL) {
+    connection->reader = guard != nullptr ? redisReaderCreate() : nullptr;
+    if (connection->reader == nullptr) {
         trp_free(guard);
         return false;
     }
@@ -112,12 +112,12 @@ bool trp_redis_connection_open(trp_redis_connection_t *connection, const trp_red
         return connection->why[0] == '\0' && trp_redis_connection_fail(connection, troupe_err_text(err));
     }
     connection_set_due(connection);
-    return server->password == NULL || trp_redis_connection_ask(connection, "AUTH", server->user, server->password);
+    return server->password == nullptr || trp_redis_connection_ask(connection, "AUTH", server->user, server->password);
 }
 
 void trp_redis_connection_close(trp_redis_connection_t *connection)
 {
-    if (connection->reader == NULL) {
+    if (connection->reader == nullptr) {
         return;
     }
     if (connection->socket.fd >= 0) {
@@ -127,7 +127,7 @@ void trp_redis_connection_close(trp_redis_connection_t *connection)
     }
     trp_client_socket_fini(&connection->socket);
     redisReaderFree(connection->reader);
-    connection->reader = NULL;
+    connection->reader = nullptr;
     trp_free_p(&connection->guard);
     trp_buf_fini(&connection->output);
 }
@@ -136,10 +136,10 @@ bool trp_redis_connection_ask(trp_redis_connection_t *connection, const char *co
                               const char *second)
 {
     const char *const texts[TRP_REDIS_WORDS_MAX] = {command, first, second};
-    trp_view_t words[TRP_REDIS_WORDS_MAX] = {{NULL, 0}};
+    trp_view_t words[TRP_REDIS_WORDS_MAX] = {{nullptr, 0}};
     size_t len = 0;
     for (size_t i = 0; i < TRP_REDIS_WORDS_MAX; i++) {
-        if (texts[i] != NULL) {
+        if (texts[i] != nullptr) {
             words[len++] = trp_view_from_string(texts[i]);
         }
     }
@@ -157,7 +157,7 @@ struct pollfd trp_redis_connection_interest(const trp_redis_connection_t *connec
 
 static bool reply_says(const redisReply *reply, const char *word)
 {
-    return reply->str != NULL && strcmp(reply->str, word) == 0;
+    return reply->str != nullptr && strcmp(reply->str, word) == 0;
 }
 
 /* A subscriber's push has three elements: the kind, the channel and a value. */
@@ -189,7 +189,7 @@ static trp_redis_reply_kind_t reply_role(const redisReply *hello)
 static bool reply_format_address(const redisReply *reply, char address[TROUPE_CONNECT_ADDRESS_SIZE])
 {
     uint64_t port = 0;
-    if (reply->elements != 2 || reply->element[0]->str == NULL || reply->element[1]->str == NULL ||
+    if (reply->elements != 2 || reply->element[0]->str == nullptr || reply->element[1]->str == nullptr ||
         trp_text_parse_u64(reply->element[1]->str, UINT16_MAX, &port) != TROUPE_OK) {
         return false;
     }
@@ -199,7 +199,7 @@ static bool reply_format_address(const redisReply *reply, char address[TROUPE_CO
 
 static trp_redis_reply_t reply_classify(redisReply *reply, char buffer[TROUPE_CONNECT_ADDRESS_SIZE])
 {
-    if (reply_is_push(reply, "message") && reply->element[2]->str != NULL) {
+    if (reply_is_push(reply, "message") && reply->element[2]->str != nullptr) {
         const redisReply *body = reply->element[2];
         return (trp_redis_reply_t){TRP_REDIS_MESSAGE, body->str, body->len};
     }
@@ -222,9 +222,9 @@ static trp_redis_reply_t reply_classify(redisReply *reply, char buffer[TROUPE_CO
 
 static bool connection_take_replies(trp_redis_connection_t *connection)
 {
-    void *whole = NULL;
+    void *whole = nullptr;
     while (redisReaderGetReply(connection->reader, &whole) == REDIS_OK) {
-        if (whole == NULL) {
+        if (whole == nullptr) {
             return connection->reply_size <= connection->reply_size_max ||
                    trp_redis_connection_fail(connection, "a message is too large even to be skipped");
         }
@@ -265,7 +265,7 @@ static bool connection_read(trp_redis_connection_t *connection)
             return false;
         }
         /* TLS gives one record at a time, and may have read ahead. */
-        connection->has_more = size == sizeof(bytes) || connection->socket.ssl != NULL;
+        connection->has_more = size == sizeof(bytes) || connection->socket.ssl != nullptr;
     }
     return true;
 }
@@ -287,7 +287,7 @@ static bool connection_write(trp_redis_connection_t *connection)
     const trp_view_t share = {connection->output.data + connection->written,
                               left < CONNECTION_WRITE_SIZE_MAX ? left : CONNECTION_WRITE_SIZE_MAX};
     size_t size = 0;
-    if (trp_client_socket_write(&connection->socket, share, trp_view_make(NULL, 0), &size) != TROUPE_OK) {
+    if (trp_client_socket_write(&connection->socket, share, trp_view_make(nullptr, 0), &size) != TROUPE_OK) {
         /* The server's last reply may give the reason. */
         return connection_read(connection) && connection_lose(connection);
     }
@@ -306,7 +306,7 @@ static bool connection_on_silence(trp_redis_connection_t *connection)
     }
     connection->is_pinged = true;
     connection_set_due(connection);
-    return connection->ping == NULL || connection->ping(connection);
+    return connection->ping == nullptr || connection->ping(connection);
 }
 
 bool trp_redis_connection_serve(trp_redis_connection_t *connection, short events, uint64_t now_ns)

@@ -12,12 +12,12 @@
 
 static troupe_err_t server_replace(char **field, const char *text)
 {
-    if (text == NULL) {
+    if (text == nullptr) {
         return TROUPE_OK;
     }
     trp_free(*field);
     *field = trp_strdup(text);
-    return *field != NULL ? TROUPE_OK : TROUPE_ENOMEM;
+    return *field != nullptr ? TROUPE_OK : TROUPE_ENOMEM;
 }
 
 troupe_err_t trp_redis_server_set_login(trp_redis_server_t *server, const char *user, const char *password)
@@ -26,7 +26,7 @@ troupe_err_t trp_redis_server_set_login(trp_redis_server_t *server, const char *
     if (err == TROUPE_OK) {
         err = server_replace(&server->password, password);
     }
-    return err == TROUPE_OK && server->user != NULL && server->password == NULL ? TROUPE_EINVAL : err;
+    return err == TROUPE_OK && server->user != nullptr && server->password == nullptr ? TROUPE_EINVAL : err;
 }
 
 /* ---- URLs ------------------------------------------------------------------------------------ */
@@ -36,18 +36,19 @@ static troupe_err_t url_take_part(char **field, char *text)
 {
     const size_t encoded = strlen(text);
     size_t size = 0;
-    if (trp_text_percent_decode(text, encoded, text, encoded, &size) != TROUPE_OK || memchr(text, '\0', size) != NULL) {
+    if (trp_text_percent_decode(text, encoded, text, encoded, &size) != TROUPE_OK ||
+        memchr(text, '\0', size) != nullptr) {
         return TROUPE_EINVAL;
     }
     text[size] = '\0';
-    return server_replace(field, size > 0 ? text : NULL);
+    return server_replace(field, size > 0 ? text : nullptr);
 }
 
 /* As in redis-cli, a single word is the password. */
 static troupe_err_t url_take_login(trp_redis_server_t *server, char *login)
 {
     char *colon = strchr(login, ':');
-    if (colon == NULL) {
+    if (colon == nullptr) {
         return url_take_part(&server->password, login);
     }
     *colon = '\0';
@@ -61,21 +62,21 @@ static troupe_err_t url_parse(trp_redis_server_t *server, char *rest, uint16_t d
 {
     char *host = strrchr(rest, '@');
     troupe_err_t err = TROUPE_OK;
-    if (host != NULL) {
+    if (host != nullptr) {
         *host++ = '\0';
         err = url_take_login(server, rest);
     } else {
         host = rest;
     }
     char *database = strchr(host, '/');
-    if (database != NULL) {
+    if (database != nullptr) {
         *database++ = '\0';
         if (database[strspn(database, "0123456789")] != '\0') {
             err = TROUPE_EINVAL;
         }
     }
     const char *colon = strrchr(host, ':');
-    if (colon != NULL && strchr(colon, ']') == NULL) {
+    if (colon != nullptr && strchr(colon, ']') == nullptr) {
         (void)trp_text_copy(server->name, sizeof(server->name), host);
     } else {
         (void)trp_text_format(server->name, sizeof(server->name), "%s:%u", host, (unsigned)default_port);

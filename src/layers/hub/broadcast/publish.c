@@ -27,7 +27,7 @@ troupe_err_t trp_hub_publish(troupe_actor_t *self, troupe_hub_t *hub, const trp_
 void trp_hub_pace_sender(trp_hub_shard_t *shard)
 {
     const troupe_actor_t *shard_actor = shard->shard_actor_cell;
-    if (shard_actor != NULL &&
+    if (shard_actor != nullptr &&
         (shard_actor->mail_len >= BACKPRESSURE_MAIL_LEN || shard_actor->mail_size >= BACKPRESSURE_MAIL_SIZE)) {
         trp_parking_enter(shard->d, &shard->senders);
     }

@@ -45,11 +45,11 @@ static troupe_err_t send_after_commit(troupe_actor_t *self, troupe_hub_t *hub, c
 
 troupe_err_t trp_hub_send(troupe_actor_t *self, troupe_hub_t *hub, const trp_hub_broadcast_t *broadcast)
 {
-    if (hub->bridge != NULL && trp_cell_is_stateful(self)) {
+    if (hub->bridge != nullptr && trp_cell_is_stateful(self)) {
         return send_after_commit(self, hub, broadcast);
     }
     troupe_err_t err =
-        hub->bridge != NULL ? trp_bridge_send(self, hub->bridge, broadcast) : trp_hub_publish(self, hub, broadcast);
+        hub->bridge != nullptr ? trp_bridge_send(self, hub->bridge, broadcast) : trp_hub_publish(self, hub, broadcast);
     trp_hub_count(trp_hub_shard_of(hub, self), TRP_HUB_BROADCASTS,
                   err == TROUPE_OK && broadcast->action.data[0] != '@');
     return err;
@@ -61,7 +61,7 @@ static troupe_err_t actor_broadcast_of(const troupe_actor_t *self, troupe_hub_t 
     if (!trp_is_here(self)) {
         return trp_here_error(self);
     }
-    const trp_caller_t caller = {"troupe_hub_broadcast*", NULL};
+    const trp_caller_t caller = {"troupe_hub_broadcast*", nullptr};
     TRP_REFUSE_NULL(caller, hub);
     TRP_REFUSE_NULL(caller, broadcast);
     TRP_REFUSE_IF(caller, hub->runtime != self->dispatcher->runtime, "the hub belongs to another node");
@@ -91,9 +91,9 @@ troupe_err_t troupe_hub_broadcast_confirmed(troupe_actor_t *self, troupe_hub_t *
 
 const troupe_hub_receipt_t *troupe_hub_receipt(const troupe_hub_t *hub, const troupe_message_t *message)
 {
-    const bool is_one = hub != NULL && message != NULL && trp_hub_is_mail(hub, message, TRP_HUB_MAIL_RECEIPT) &&
+    const bool is_one = hub != nullptr && message != nullptr && trp_hub_is_mail(hub, message, TRP_HUB_MAIL_RECEIPT) &&
                         message->size == sizeof(troupe_hub_receipt_t);
-    return is_one ? message->body : NULL;
+    return is_one ? message->body : nullptr;
 }
 
 /* A plain thread can't publish: the root actor does it for all of them. */
@@ -101,7 +101,7 @@ troupe_err_t trp_hub_post(troupe_hub_t *hub, const trp_hub_broadcast_t *broadcas
 {
     const size_t size_max = hub->options.limits.message_size_max;
     TRP_CLEANUP(trp_buf_fini) trp_buf_t packed = {.limit = size_max + TRP_HUB_BROADCAST_OVERHEAD};
-    if (hub->bridge != NULL) {
+    if (hub->bridge != nullptr) {
         TROUPE_TRY(trp_bridge_check(hub->bridge, broadcast));
     }
     TROUPE_TRY(trp_hub_broadcast_pack(broadcast, &packed));

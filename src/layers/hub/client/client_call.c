@@ -38,10 +38,10 @@ static bool call_check(const troupe_hub_call_t *given, const char **ret_subject)
     switch (given->kind) {
     case TROUPE_HUB_CALL_REQUEST:
         *ret_subject = given->action;
-        return given->action != NULL && given->action[0] != '@' && call_is_name(given->action);
+        return given->action != nullptr && given->action[0] != '@' && call_is_name(given->action);
     case TROUPE_HUB_CALL_AUTHENTICATE:
         *ret_subject = given->token;
-        return given->token != NULL && given->token[0] != '\0' && trp_hub_client_is_token(given->token);
+        return given->token != nullptr && given->token[0] != '\0' && trp_hub_client_is_token(given->token);
     case TROUPE_HUB_CALL_JOIN:
     case TROUPE_HUB_CALL_LEAVE:
     case TROUPE_HUB_CALL_PRESENCE:
@@ -60,18 +60,18 @@ static bool call_check(const troupe_hub_call_t *given, const char **ret_subject)
 /* A struct is encoded directly into `call->data`, so only raw JSON needs a copy. */
 static troupe_err_t call_keep_data(trp_hub_client_call_t *call, const troupe_hub_data_t *data)
 {
-    troupe_text_t json = {NULL, 0};
+    troupe_text_t json = {nullptr, 0};
     troupe_err_t err = trp_hub_json_of(data, &call->data, &json);
     if (err != TROUPE_OK) {
         return trp_refusal_of_message(TRP_CALLER_AS("troupe_hub_client_*", call->client->runtime), err, data->layout,
                                       data->message);
     }
-    return data->layout == NULL ? trp_buf_append(&call->data, json.data, json.size) : TROUPE_OK;
+    return data->layout == nullptr ? trp_buf_append(&call->data, json.data, json.size) : TROUPE_OK;
 }
 
 static troupe_err_t call_init(trp_hub_client_call_t *call, troupe_hub_client_t *client, const troupe_hub_call_t *given)
 {
-    const char *subject = NULL;
+    const char *subject = nullptr;
     *call = (trp_hub_client_call_t){
         .client = client,
         .kind = given->kind,
@@ -87,8 +87,8 @@ static troupe_err_t call_init(trp_hub_client_call_t *call, troupe_hub_client_t *
     TRP_REFUSE_IF(caller, !call_check(given, &subject),
                   "the call's kind is unknown, or its action, token or group is not valid text; an "
                   "action must not begin with @");
-    call->subject = subject != NULL ? trp_strdup(subject) : NULL;
-    if (subject != NULL && call->subject == NULL) {
+    call->subject = subject != nullptr ? trp_strdup(subject) : nullptr;
+    if (subject != nullptr && call->subject == nullptr) {
         return TROUPE_ENOMEM;
     }
     return call_keep_data(call, &given->data);
@@ -98,7 +98,7 @@ troupe_err_t trp_hub_client_call_create(troupe_hub_client_t *client, const troup
                                         trp_hub_client_call_t **ret_call)
 {
     trp_hub_client_call_t *call = trp_alloc(sizeof(*call));
-    troupe_err_t err = call != NULL ? call_init(call, client, given) : TROUPE_ENOMEM;
+    troupe_err_t err = call != nullptr ? call_init(call, client, given) : TROUPE_ENOMEM;
     if (err != TROUPE_OK) {
         trp_hub_client_call_destroy(&call);
         return err;
@@ -131,7 +131,7 @@ troupe_err_t trp_hub_client_call_admit(trp_hub_client_call_t *call, const trp_hu
 void trp_hub_client_call_destroy(trp_hub_client_call_t **call_p)
 {
     trp_hub_client_call_t *call = *call_p;
-    if (call == NULL) {
+    if (call == nullptr) {
         return;
     }
     if (!trp_hub_client_call_is_own(call)) {
@@ -147,7 +147,7 @@ void trp_hub_client_call_destroy(trp_hub_client_call_t **call_p)
 
 static troupe_err_t reply_keep(troupe_hub_reply_t *reply, troupe_text_t text, const char **ret_kept)
 {
-    void *buffer = NULL;
+    void *buffer = nullptr;
     TROUPE_TRY(troupe_memory_take(&reply->memory, text.size + 1, &buffer));
     char *kept = text.size > 0 ? memcpy(buffer, text.data, text.size) : buffer;
     kept[text.size] = '\0';
@@ -160,12 +160,12 @@ static troupe_err_t reply_unpack(troupe_hub_reply_t *reply, const troupe_layout_
 {
     bool is_empty = reply->data.size == 0 || strcmp(reply->data.data, "null") == 0;
     troupe_text_t json = is_empty ? troupe_text_from("{}") : reply->data;
-    void *message = NULL;
+    void *message = nullptr;
     troupe_err_t err = troupe_memory_take(&reply->memory, layout->size, &message);
     if (err == TROUPE_OK) {
         err = troupe_layout_unpack_json(layout, json.data, json.size, &reply->memory, message, problem);
     }
-    reply->message = err == TROUPE_OK ? message : NULL;
+    reply->message = err == TROUPE_OK ? message : nullptr;
     return err;
 }
 
@@ -179,14 +179,14 @@ static troupe_err_t reply_fill(troupe_hub_reply_t *reply, const troupe_layout_t 
     if (outcome->error == TROUPE_ERAISED) {
         return reply_keep(reply, troupe_text_from(outcome->text), &reply->code);
     }
-    return outcome->error == TROUPE_OK && layout != NULL ? reply_unpack(reply, layout, problem) : TROUPE_OK;
+    return outcome->error == TROUPE_OK && layout != nullptr ? reply_unpack(reply, layout, problem) : TROUPE_OK;
 }
 
 static void reply_fail(troupe_hub_reply_t *reply, troupe_err_t error, const char *text)
 {
     reply->error = error;
     (void)trp_text_copy(reply->problem.text, sizeof(reply->problem.text),
-                        text != NULL && text[0] != '\0' ? text : troupe_err_text(error));
+                        text != nullptr && text[0] != '\0' ? text : troupe_err_text(error));
 }
 
 static void reply_make(const trp_hub_client_call_t *call, const trp_hub_client_outcome_t *outcome,
@@ -211,10 +211,10 @@ void trp_hub_client_call_reply(trp_dispatcher_t *d, trp_hub_client_call_t *call,
     troupe_hub_reply_t reply;
     reply_make(call, outcome, &reply);
     trp_hub_client_call_destroy(&call); /* First, so that the receiver can make another call. */
-    if (receiver.borrow != NULL) {
+    if (receiver.borrow != nullptr) {
         receiver.borrow(receiver.context, &reply);
     }
-    if (receiver.keep != NULL) {
+    if (receiver.keep != nullptr) {
         receiver.keep(d, receiver.context, &reply);
     } else {
         troupe_hub_reply_fini(&reply);
@@ -232,10 +232,10 @@ void trp_hub_client_reply_init(troupe_hub_reply_t *reply, troupe_err_t error, co
 
 void troupe_hub_reply_fini(troupe_hub_reply_t *reply)
 {
-    if (reply != NULL) {
+    if (reply != nullptr) {
         troupe_memory_free(&reply->memory);
         reply->code = "";
         reply->data = troupe_text_from("");
-        reply->message = NULL;
+        reply->message = nullptr;
     }
 }

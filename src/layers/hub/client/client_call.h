@@ -53,7 +53,7 @@ typedef struct trp_hub_client_outcome {
 
 static inline bool trp_hub_client_call_is_own(const trp_hub_client_call_t *call)
 {
-    return call->receiver.borrow == NULL && call->receiver.keep == NULL;
+    return call->receiver.borrow == nullptr && call->receiver.keep == nullptr;
 }
 
 static inline bool trp_hub_client_call_is_command(const trp_hub_client_call_t *call)

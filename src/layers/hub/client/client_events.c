@@ -31,8 +31,8 @@ static trp_hub_client_queued_t *queued_create(const troupe_hub_event_t *event)
     size_t size =
         (strlen(event->action) + 1) + (event->data.size + 1) + (strlen(event->group) + 1) + (strlen(event->text) + 1);
     trp_hub_client_queued_t *queued = trp_alloc(sizeof(*queued) + size);
-    if (queued == NULL) {
-        return NULL;
+    if (queued == nullptr) {
+        return nullptr;
     }
     char *at = queued->strings;
     *queued = (trp_hub_client_queued_t){.event = *event};
@@ -50,8 +50,8 @@ static void events_queue_push(troupe_hub_client_t *client, const troupe_hub_even
     trp_hub_client_queue_t *queue = &client->queue;
     bool has_space =
         queue->len < client->options.events_max && queue->size / EVENTS_LARGEST_MAX < client->options.message_size_max;
-    trp_hub_client_queued_t *queued = has_space ? queued_create(event) : NULL;
-    if (queued == NULL) {
+    trp_hub_client_queued_t *queued = has_space ? queued_create(event) : nullptr;
+    if (queued == nullptr) {
         queue->lost++;
         client->info.lost_events++;
         return;
@@ -68,7 +68,7 @@ static troupe_err_t queue_pop_loss(uint64_t *lost, troupe_hub_event_t **ret_even
     troupe_hub_event_t event = trp_hub_client_event_make(TROUPE_HUB_EVENT_OVERFLOW);
     event.missed = *lost;
     troupe_hub_event_t *copy = trp_memdup(&event, sizeof(event));
-    if (copy == NULL) {
+    if (copy == nullptr) {
         return TROUPE_ENOMEM;
     }
     *lost = 0;
@@ -80,7 +80,7 @@ static troupe_err_t queue_pop_loss(uint64_t *lost, troupe_hub_event_t **ret_even
 static troupe_err_t events_queue_pop(trp_hub_client_queue_t *queue, troupe_hub_event_t **ret_event)
 {
     trp_list_link_t *link = trp_list_first(&queue->events);
-    if (link == NULL) {
+    if (link == nullptr) {
         return queue->lost > 0 ? queue_pop_loss(&queue->lost, ret_event) : TROUPE_EAGAIN;
     }
     trp_hub_client_queued_t *first = TRP_CONTAINER_OF(link, trp_hub_client_queued_t, link);
@@ -105,12 +105,12 @@ void trp_hub_client_emit(troupe_hub_client_t *client, const troupe_hub_event_t *
         client->info.state = event->state;
         client->info.connections += event->state == TROUPE_HUB_CLIENT_CONNECTED;
     }
-    if (client->options.on_event == NULL) {
+    if (client->options.on_event == nullptr) {
         events_queue_push(client, event);
     }
     trp_hub_client_unlock(client);
     trp_space_wait_tell(&client->wait);
-    if (client->options.on_event != NULL) {
+    if (client->options.on_event != nullptr) {
         client->options.on_event(client->options.context, event);
     }
 }
@@ -147,10 +147,11 @@ static bool taking_must_wait(void *context)
 troupe_err_t troupe_hub_client_next(troupe_hub_client_t *client, uint32_t timeout_ms, troupe_hub_event_t **ret_event)
 {
     TRP_CANCEL_ON_ENTRY();
-    TRP_REFUSE_NULL(NULL, client);
+    TRP_REFUSE_NULL(nullptr, client);
     TRP_REFUSE_FORKED(client->runtime);
     TRP_REFUSE_NULL(client->runtime, ret_event);
-    TRP_REFUSE_IF(client->runtime, client->options.on_event != NULL, "the client has on_event, which gets its events");
+    TRP_REFUSE_IF(client->runtime, client->options.on_event != nullptr,
+                  "the client has on_event, which gets its events");
     if (timeout_ms > 0 && trp_external_is_inside(client->runtime)) {
         return TROUPE_ETHREAD;
     }
@@ -163,7 +164,7 @@ troupe_err_t troupe_hub_client_next(troupe_hub_client_t *client, uint32_t timeou
 
 void troupe_hub_event_free(troupe_hub_event_t **event)
 {
-    if (event != NULL) {
+    if (event != nullptr) {
         trp_free_p(event);
     }
 }

@@ -29,7 +29,7 @@ void trp_hub_client_groups_fini(trp_hub_client_groups_t *groups)
 trp_hub_client_group_t *trp_hub_client_groups_find(const trp_hub_client_groups_t *groups, const char *name)
 {
     trp_table_entry_t *entry = trp_table_find(&groups->table, name, strlen(name));
-    return entry != NULL ? group_of(entry) : NULL;
+    return entry != nullptr ? group_of(entry) : nullptr;
 }
 
 /* The hub does not say when it takes a client out of a group, so positions pile up. */
@@ -37,7 +37,7 @@ static void groups_evict(trp_hub_client_groups_t *groups)
 {
     TRP_TABLE_FOREACH (entry, &groups->table) {
         trp_hub_client_group_t *group = group_of(entry);
-        if (!group->is_joined && !group->is_due && group->call == NULL) {
+        if (!group->is_joined && !group->is_due && group->call == nullptr) {
             trp_hub_client_groups_remove(groups, group);
             return;
         }
@@ -48,7 +48,7 @@ static troupe_err_t groups_add(trp_hub_client_groups_t *groups, const char *name
 {
     size_t size = strlen(name);
     trp_hub_client_group_t *group = trp_calloc(1, sizeof(*group) + size + 1);
-    if (group == NULL) {
+    if (group == nullptr) {
         return TROUPE_ENOMEM;
     }
     memcpy(group->name, name, size + 1);
@@ -65,7 +65,7 @@ troupe_err_t trp_hub_client_groups_enter(trp_hub_client_groups_t *groups, const 
                                          trp_hub_client_group_t **ret_group)
 {
     trp_hub_client_group_t *group = trp_hub_client_groups_find(groups, name);
-    if (group != NULL) {
+    if (group != nullptr) {
         *ret_group = group;
         return TROUPE_OK;
     }
@@ -93,7 +93,7 @@ void trp_hub_client_groups_rejoin(trp_hub_client_groups_t *groups)
 {
     TRP_TABLE_FOREACH (entry, &groups->table) {
         trp_hub_client_group_t *group = group_of(entry);
-        if (group->is_joined || group->call != NULL) {
+        if (group->is_joined || group->call != nullptr) {
             group_set_due(groups, group);
         }
     }
@@ -102,21 +102,21 @@ void trp_hub_client_groups_rejoin(trp_hub_client_groups_t *groups)
 trp_hub_client_group_t *trp_hub_client_groups_due(trp_hub_client_groups_t *groups)
 {
     if (!groups->has_due) {
-        return NULL;
+        return nullptr;
     }
     TRP_TABLE_FOREACH (entry, &groups->table) {
         trp_hub_client_group_t *group = group_of(entry);
-        if (group->is_due && group->call == NULL) {
+        if (group->is_due && group->call == nullptr) {
             return group;
         }
     }
     groups->has_due = false;
-    return NULL;
+    return nullptr;
 }
 
 void trp_hub_client_group_begin(trp_hub_client_group_t *group, const struct trp_hub_client_call *call)
 {
-    TRP_ASSERT(group->call == NULL);
+    TRP_ASSERT(group->call == nullptr);
     group->call = call;
     group->is_due = false;
     group->early = (troupe_hub_position_t){0};
@@ -130,10 +130,10 @@ static bool group_has_reached(const trp_hub_client_group_t *group, const troupe_
 void trp_hub_client_group_end(trp_hub_client_groups_t *groups, trp_hub_client_group_t *group,
                               const troupe_hub_position_t *answer)
 {
-    TRP_ASSERT(group->call != NULL);
-    group->call = NULL;
+    TRP_ASSERT(group->call != nullptr);
+    group->call = nullptr;
     /* A group that the program did not join catches up at its next broadcast. */
-    if (answer == NULL) {
+    if (answer == nullptr) {
         group->is_due = group->is_joined;
     } else {
         if (!trp_hub_client_is_position(&group->position)) {
@@ -149,7 +149,7 @@ void trp_hub_client_group_end(trp_hub_client_groups_t *groups, trp_hub_client_gr
 static bool group_is_next(const trp_hub_client_group_t *group, const troupe_hub_event_t *event)
 {
     if (!trp_hub_client_is_position(&group->position)) {
-        return group->call == NULL || event->is_replay;
+        return group->call == nullptr || event->is_replay;
     }
     return strcmp(group->position.epoch, event->position.epoch) == 0 && event->position.seq == group->position.seq + 1;
 }
@@ -167,7 +167,7 @@ bool trp_hub_client_group_take(trp_hub_client_groups_t *groups, trp_hub_client_g
         return true;
     }
     group->early = event->position;
-    if (group->call == NULL) {
+    if (group->call == nullptr) {
         group_set_due(groups, group);
     }
     return false;

@@ -29,26 +29,26 @@ static bool pending_changes_group(const trp_hub_client_call_t *call)
 /* The group that the call joins or leaves. NULL for another kind of call, or an unknown group. */
 static trp_hub_client_group_t *pending_group(const trp_hub_client_call_t *call)
 {
-    return pending_changes_group(call) ? trp_hub_client_groups_find(&call->client->groups, call->subject) : NULL;
+    return pending_changes_group(call) ? trp_hub_client_groups_find(&call->client->groups, call->subject) : nullptr;
 }
 
 trp_hub_client_call_t *trp_hub_client_pending_first(troupe_hub_client_t *client)
 {
     trp_list_link_t *link = trp_list_first(&client->waiting);
-    return link != NULL ? pending_of_link(link) : NULL;
+    return link != nullptr ? pending_of_link(link) : nullptr;
 }
 
 trp_hub_client_call_t *trp_hub_client_pending_find(const troupe_hub_client_t *client, const char *id)
 {
     trp_table_entry_t *entry = trp_table_find(&client->sent, id, strlen(id));
-    trp_hub_client_call_t *call = entry != NULL ? pending_of_entry(entry) : NULL;
-    return call != client->socket.command ? call : NULL; /* A command's id is never sent. */
+    trp_hub_client_call_t *call = entry != nullptr ? pending_of_entry(entry) : nullptr;
+    return call != client->socket.command ? call : nullptr; /* A command's id is never sent. */
 }
 
 bool trp_hub_client_pending_is_blocked(const trp_hub_client_call_t *call)
 {
     const trp_hub_client_group_t *group = pending_group(call);
-    return group != NULL && group->call != NULL;
+    return group != nullptr && group->call != nullptr;
 }
 
 /* ---- phases ---------------------------------------------------------------------------------- */
@@ -69,7 +69,7 @@ static void pending_leave(trp_hub_client_call_t *call)
         trp_list_remove(&call->link);
     }
     if (client->socket.command == call) {
-        client->socket.command = NULL;
+        client->socket.command = nullptr;
     }
 }
 
@@ -98,7 +98,7 @@ static troupe_err_t pending_write(trp_hub_client_call_t *call)
 
 static troupe_err_t pending_write_for_group(trp_hub_client_call_t *call)
 {
-    trp_hub_client_group_t *group = NULL;
+    trp_hub_client_group_t *group = nullptr;
     TROUPE_TRY(trp_hub_client_groups_enter(&call->client->groups, call->subject, &group));
     if (trp_hub_client_is_position(&group->position)) {
         call->after = group->position;
@@ -166,7 +166,7 @@ static void pending_settle_join(const trp_hub_client_call_t *call, trp_hub_clien
         pending_tell_refusal(call, group, outcome->text);
         trp_hub_client_groups_remove(groups, group);
     } else {
-        trp_hub_client_group_end(groups, group, NULL);
+        trp_hub_client_group_end(groups, group, nullptr);
     }
 }
 
@@ -199,9 +199,9 @@ static void pending_settle(trp_hub_client_call_t *call, const trp_hub_client_out
     }
     if (trp_hub_client_call_is_command(call)) {
         pending_settle_token(call, outcome->error);
-    } else if (group != NULL && call->kind == TROUPE_HUB_CALL_LEAVE) {
+    } else if (group != nullptr && call->kind == TROUPE_HUB_CALL_LEAVE) {
         trp_hub_client_groups_remove(&call->client->groups, group);
-    } else if (group != NULL && group->call == call) {
+    } else if (group != nullptr && group->call == call) {
         pending_settle_join(call, group, outcome);
     }
 }

@@ -8,7 +8,7 @@
 troupe_err_t trp_hub_client_create(trp_runtime_t *runtime, troupe_hub_client_t **ret_client)
 {
     troupe_hub_client_t *client = trp_calloc(1, sizeof(*client));
-    troupe_err_t err = client != NULL ? trp_space_wait_init(&client->wait) : TROUPE_ENOMEM;
+    troupe_err_t err = client != nullptr ? trp_space_wait_init(&client->wait) : TROUPE_ENOMEM;
     if (err != TROUPE_OK) {
         trp_free(client);
         return err;

@@ -18,10 +18,10 @@ static bool url_is_encoded(const char *text)
 
 static bool url_set_address(trp_hub_client_url_t *url, const char *authority, size_t size)
 {
-    if (size == 0 || size + sizeof(":443") > sizeof(url->address) || memchr(authority, '@', size) != NULL) {
+    if (size == 0 || size + sizeof(":443") > sizeof(url->address) || memchr(authority, '@', size) != nullptr) {
         return false;
     }
-    bool has_port = authority[size - 1] != ']' && memchr(authority, ':', size) != NULL;
+    bool has_port = authority[size - 1] != ']' && memchr(authority, ':', size) != nullptr;
     const char *port = url->is_secure ? ":443" : ":80";
     trp_text_format(url->address, sizeof(url->address), "%.*s%s", (int)size, authority, has_port ? "" : port);
     return true;

@@ -11,7 +11,7 @@ static_assert(TROUPE_HUB_NAME_SIZE_MAX <= UINT8_MAX, "a byte says the size of a 
 
 bool trp_hub_groups_check(const troupe_text_t *groups, size_t len)
 {
-    bool is_good = len <= TROUPE_HUB_GROUPS_MAX && (groups != NULL || len == 0);
+    bool is_good = len <= TROUPE_HUB_GROUPS_MAX && (groups != nullptr || len == 0);
     for (size_t i = 0; is_good && i < len; i++) {
         is_good = trp_hub_is_name(groups[i]);
     }
@@ -34,7 +34,7 @@ static bool is_name_or_none(troupe_text_t text)
 /* A name with TROUPE_HUB_ALL means that the program forgot to set the kind, so it must not reach all clients. */
 bool trp_hub_target_check(const troupe_hub_target_t *target)
 {
-    const troupe_text_t *names = NULL;
+    const troupe_text_t *names = nullptr;
     const size_t len = target_names(target, &names);
     if (target->kind == TROUPE_HUB_ALL && (target->id.size > 0 || target->group_len > 0)) {
         return false;
@@ -47,7 +47,7 @@ bool trp_hub_target_check(const troupe_hub_target_t *target)
 
 static size_t target_size(const troupe_hub_target_t *target)
 {
-    const troupe_text_t *names = NULL;
+    const troupe_text_t *names = nullptr;
     const size_t len = target_names(target, &names);
     size_t size = 3 + target->except_connection.size + target->except_session.size + sizeof(uint16_t);
     for (size_t i = 0; i < len; i++) {
@@ -78,7 +78,7 @@ static void message_put_name(trp_buf_t *out, troupe_text_t name)
 
 static void message_put_target(trp_buf_t *out, const troupe_hub_target_t *target)
 {
-    const troupe_text_t *names = NULL;
+    const troupe_text_t *names = nullptr;
     const size_t len = target_names(target, &names);
     *message_put(out, 1) = (uint8_t)target->kind;
     message_put_name(out, target->except_connection);
@@ -158,7 +158,7 @@ static bool take_target(trp_view_t *bytes, trp_hub_names_t *names, troupe_hub_ta
 static bool take_receipt_to(trp_view_t *bytes, trp_hub_receipt_to_t *ret_receipt_to)
 {
     uint8_t has_receipt = 0;
-    const uint8_t *at = NULL;
+    const uint8_t *at = nullptr;
     *ret_receipt_to = (trp_hub_receipt_to_t){.token = 0};
     if (trp_view_take_u8(bytes, &has_receipt) != TROUPE_OK || has_receipt > 1 ||
         trp_view_take(bytes, has_receipt * RECEIPT_TO_SIZE, &at) != TROUPE_OK) {

@@ -11,8 +11,8 @@
 
 bool trp_hub_is_name(troupe_text_t text)
 {
-    return text.data != NULL && text.size > 0 && text.size <= TROUPE_HUB_NAME_SIZE_MAX &&
-           memchr(text.data, '\0', text.size) == NULL && trp_utf8_check(text.data, text.size);
+    return text.data != nullptr && text.size > 0 && text.size <= TROUPE_HUB_NAME_SIZE_MAX &&
+           memchr(text.data, '\0', text.size) == nullptr && trp_utf8_check(text.data, text.size);
 }
 
 /* ---- reading --------------------------------------------------------------------------------- */
@@ -25,7 +25,7 @@ static bool json_is_at_end(trp_json_reader_t *json)
 
 bool trp_hub_json_check(troupe_text_t text)
 {
-    if (text.data == NULL || !trp_utf8_check(text.data, text.size)) {
+    if (text.data == nullptr || !trp_utf8_check(text.data, text.size)) {
         return false;
     }
     trp_json_reader_t json = {text.data, text.data + text.size};
@@ -89,7 +89,8 @@ troupe_text_t trp_hub_json_name(troupe_text_t value, char buffer[TRP_HUB_QUOTED_
     if (value.size < 2 || value.data[0] != '"') {
         return TRP_HUB_TEXT("");
     }
-    const trp_json_string_t string = {{value.data + 1, value.size - 2}, memchr(value.data, '\\', value.size) != NULL};
+    const trp_json_string_t string = {{value.data + 1, value.size - 2},
+                                      memchr(value.data, '\\', value.size) != nullptr};
     return string_name(&string, buffer);
 }
 
@@ -128,7 +129,7 @@ troupe_err_t trp_hub_json_append(trp_buf_t *out, const trp_view_t *views, size_t
 TRP_NOINLINE troupe_err_t trp_hub_json_of(const troupe_hub_data_t *data, trp_buf_t *scratch, troupe_text_t *ret_json)
 {
     troupe_text_t json = data->json;
-    if (data->layout != NULL) {
+    if (data->layout != nullptr) {
         TROUPE_TRY(trp_layout_write_json(data->layout, data->message, scratch));
         json = trp_hub_text(trp_buf_view(scratch));
     }

@@ -28,10 +28,10 @@ static troupe_err_t unpack_value(transcoder_t *from, uint32_t depth);
 /* Advances to `next`, unless the reader failed and returned NULL. */
 static bool unpack_took(transcoder_t *from, const uint8_t *next)
 {
-    if (next != NULL) {
+    if (next != nullptr) {
         from->at = next;
     }
-    return next != NULL;
+    return next != nullptr;
 }
 
 static troupe_err_t unpack_text(transcoder_t *from)

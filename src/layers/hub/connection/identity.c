@@ -9,7 +9,7 @@
 
 static bool session_check(const troupe_hub_session_t *session)
 {
-    return session != NULL && trp_hub_is_name(session->id) &&
+    return session != nullptr && trp_hub_is_name(session->id) &&
            (session->user.size == 0 || trp_hub_is_name(session->user)) &&
            trp_hub_groups_check(session->groups, session->group_len);
 }
@@ -29,7 +29,7 @@ troupe_err_t trp_hub_identity_create(const troupe_hub_session_t *session, trp_hu
         return TROUPE_EINVAL;
     }
     trp_hub_identity_t *identity = trp_alloc(sizeof(*identity) + session_size(session));
-    if (identity == NULL) {
+    if (identity == nullptr) {
         return TROUPE_ENOMEM;
     }
     char *cursor = (char *)&identity->groups[session->group_len];
@@ -48,7 +48,7 @@ troupe_err_t trp_hub_identity_create(const troupe_hub_session_t *session, trp_hu
 
 trp_hub_identity_t *trp_hub_identity_ref(trp_hub_identity_t *identity)
 {
-    if (identity != NULL) {
+    if (identity != nullptr) {
         identity->refs++;
     }
     return identity;
@@ -56,8 +56,8 @@ trp_hub_identity_t *trp_hub_identity_ref(trp_hub_identity_t *identity)
 
 void trp_hub_identity_unref(trp_hub_identity_t **identity_p)
 {
-    if (*identity_p != NULL && --(*identity_p)->refs == 0) {
+    if (*identity_p != nullptr && --(*identity_p)->refs == 0) {
         trp_free(*identity_p);
     }
-    *identity_p = NULL;
+    *identity_p = nullptr;
 }

@@ -33,13 +33,13 @@ void trp_hub_identity_unref(trp_hub_identity_t **identity_p);
 
 static inline const troupe_hub_session_t *trp_hub_identity_session(const trp_hub_identity_t *identity)
 {
-    return identity != NULL ? &identity->session : NULL;
+    return identity != nullptr ? &identity->session : nullptr;
 }
 
 /* Whether changing to `identity` ends the session `before`. */
 static inline bool trp_hub_identity_ends(const trp_hub_identity_t *identity, const troupe_hub_session_t *before)
 {
-    return before != NULL && (identity == NULL || !troupe_text_equal(before->id, identity->session.id));
+    return before != nullptr && (identity == nullptr || !troupe_text_equal(before->id, identity->session.id));
 }
 
 #endif

@@ -33,7 +33,7 @@ trp_view_t trp_hub_frame_take(trp_view_t *frames)
 void trp_hub_output_cut(trp_hub_connection_t *connection)
 {
     trp_gateway_session_t *socket = connection->socket;
-    if (socket != NULL && trp_session_takes_output(&socket->state)) {
+    if (socket != nullptr && trp_session_takes_output(&socket->state)) {
         if (trp_gateway_session_lags(socket)) {
             trp_gateway_session_evict(socket);
         } else { /* The client is not to blame, and can be sent a close frame. */
@@ -41,16 +41,16 @@ void trp_hub_output_cut(trp_hub_connection_t *connection)
             trp_session_state_apply(&socket->state, TRP_SESSION_ON_END_OUTPUT);
         }
         trp_gateway_shard_flush_soon(socket);
-    } else if (socket == NULL && !connection->is_closing) {
+    } else if (socket == nullptr && !connection->is_closing) {
         connection->is_closing = true;
         trp_hub_count(connection->shard, TRP_HUB_CUT, 1);
-        trp_system_send(connection->shard->d, troupe_self(connection->self), TRP_SYSTEM_POISON, 0, NULL, 0);
+        trp_system_send(connection->shard->d, troupe_self(connection->self), TRP_SYSTEM_POISON, 0, nullptr, 0);
     }
 }
 
 void trp_hub_output_close(trp_hub_connection_t *connection, troupe_close_code_t code, const char *reason)
 {
-    if (connection->socket != NULL) {
+    if (connection->socket != nullptr) {
         trp_ws_set_close(connection->socket, code, trp_view_from_string(reason));
     }
     connection->is_closing = true;
@@ -59,11 +59,11 @@ void trp_hub_output_close(trp_hub_connection_t *connection, troupe_close_code_t 
 
 void trp_hub_output_abort(trp_hub_connection_t *connection, troupe_session_end_t end, const char *reason)
 {
-    if (connection->socket != NULL) {
+    if (connection->socket != nullptr) {
         trp_ws_set_close(connection->socket, TROUPE_CLOSE_POLICY, trp_view_from_string(reason));
         trp_gateway_session_abort(connection->socket, end);
     } else {
-        trp_system_send(connection->shard->d, troupe_self(connection->self), TRP_SYSTEM_KILL, 0, NULL, 0);
+        trp_system_send(connection->shard->d, troupe_self(connection->self), TRP_SYSTEM_KILL, 0, nullptr, 0);
     }
 }
 
@@ -84,13 +84,13 @@ static TRP_NOINLINE bool socket_send_packed(trp_hub_connection_t *connection, co
         trp_hub_msgpack_from_json(trp_hub_text(trp_buf_view(json)), packed) != TROUPE_OK) {
         return false;
     }
-    trp_view_t views[] = {{NULL, 0}, trp_buf_view(packed)};
+    trp_view_t views[] = {{nullptr, 0}, trp_buf_view(packed)};
     return trp_ws_send_views(connection->socket, TRP_WS_BINARY, views, TRP_ARRAY_LEN(views), packed->size) == TROUPE_OK;
 }
 
 static bool output_send(trp_hub_connection_t *connection, trp_hub_pieces_t *pieces, bool is_packed)
 {
-    const bool is_sent = connection->socket == NULL ? sink_send(connection, pieces)
+    const bool is_sent = connection->socket == nullptr ? sink_send(connection, pieces)
                          : is_packed ? socket_send_packed(connection, pieces)
                                      : trp_ws_send_views(connection->socket, TRP_WS_TEXT, pieces->views, pieces->len,
                                                          pieces->size) == TROUPE_OK;
@@ -113,7 +113,7 @@ bool trp_hub_output_send_success(trp_hub_connection_t *connection, troupe_text_t
     const size_t size = before_id.size + id.size + before_data.size + data.size + 1;
     const size_t frame_size = trp_ws_head_size(size) + size;
     trp_gateway_session_t *socket = connection->socket;
-    if (TRP_UNLIKELY(socket == NULL || connection->form != 0 || data.size == 0 || socket->shard->current != socket ||
+    if (TRP_UNLIKELY(socket == nullptr || connection->form != 0 || data.size == 0 || socket->shard->current != socket ||
                      size > connection->hub->options.limits.message_size_max ||
                      !trp_writer_has_space(socket, frame_size))) {
         return false;
@@ -135,9 +135,9 @@ void trp_hub_output_send_text(trp_hub_connection_t *connection, const char *text
 void trp_hub_output_pong(trp_hub_connection_t *connection)
 {
     const trp_gateway_session_t *socket = connection->socket;
-    if (socket == NULL || socket->bytes_out >= connection->pong_end) {
+    if (socket == nullptr || socket->bytes_out >= connection->pong_end) {
         trp_hub_output_send_text(connection, "pong");
-        connection->pong_end = socket != NULL ? socket->bytes_out + socket->output.size : 0;
+        connection->pong_end = socket != nullptr ? socket->bytes_out + socket->output.size : 0;
     }
 }
 
@@ -154,7 +154,7 @@ void trp_hub_output_notice(trp_hub_connection_t *connection, const char *action,
 void trp_hub_output_tell_drain(trp_hub_connection_t *connection)
 {
     const trp_gateway_session_t *socket = connection->socket;
-    if (socket != NULL && socket->state.drain == TRP_SESSION_DRAIN_READ_OUT && connection->is_open) {
+    if (socket != nullptr && socket->state.drain == TRP_SESSION_DRAIN_READ_OUT && connection->is_open) {
         trp_hub_output_notice(connection, "@drain", "read", socket->frames_in, "");
     }
 }

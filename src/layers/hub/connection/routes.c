@@ -7,12 +7,12 @@
 #include "base/memory.h"
 #include "base/text.h"
 
-static const trp_hash_kind_t routes_kind = {sizeof(trp_hub_route_t), sizeof(char *), NULL, false};
+static const trp_hash_kind_t routes_kind = {sizeof(trp_hub_route_t), sizeof(char *), nullptr, false};
 
 troupe_err_t trp_hub_routes_init(trp_hub_routes_t *routes, size_t len)
 {
     *routes = (trp_hub_routes_t){0};
-    return trp_hash_table_reserve(routes, &routes_kind, len, NULL);
+    return trp_hash_table_reserve(routes, &routes_kind, len, nullptr);
 }
 
 void trp_hub_routes_fini(trp_hub_routes_t *routes)
@@ -34,14 +34,14 @@ troupe_err_t trp_hub_routes_add(trp_hub_routes_t *routes, const troupe_hub_handl
                                 const troupe_hub_action_t *action, const char *key_member)
 {
     char name[TROUPE_HUB_NAME_SIZE_MAX + 1];
-    const size_t size = handler->name != NULL
+    const size_t size = handler->name != nullptr
                             ? trp_text_format(name, sizeof(name), "%s:%s", handler->name, action->name)
                             : trp_text_copy(name, sizeof(name), action->name);
-    if (trp_hub_routes_find(routes, (troupe_text_t){name, size}) != NULL) {
+    if (trp_hub_routes_find(routes, (troupe_text_t){name, size}) != nullptr) {
         return TROUPE_EEXIST;
     }
     char *kept = trp_strdup(name);
-    if (kept == NULL) {
+    if (kept == nullptr) {
         return TROUPE_ENOMEM;
     }
     trp_hub_route_t *route = trp_hash_table_add(routes, &routes_kind, trp_hash_bytes(name, size, 0));
@@ -56,8 +56,8 @@ const trp_hub_route_t *trp_hub_routes_find(const trp_hub_routes_t *routes, troup
 
 TRP_NOINLINE const trp_hub_route_t *trp_hub_routes_find_more(const trp_hub_more_routes_t *more, troupe_text_t name)
 {
-    const trp_hub_route_t *route = NULL;
-    for (; more != NULL && route == NULL; more = more->next) {
+    const trp_hub_route_t *route = nullptr;
+    for (; more != nullptr && route == nullptr; more = more->next) {
         route = trp_hub_routes_find(&more->routes, name);
     }
     return route;

@@ -59,19 +59,19 @@ static troupe_err_t topic_forward(troupe_actor_t *self, const exposed_topic_t *e
 {
     troupe_node_t *node = exposed->hub->runtime->node;
     const troupe_layout_t *layout = troupe_type_layout(node, message->type);
-    void *copy = NULL;
-    if (layout == NULL && message->type.id != TROUPE_TYPE_TEXT.id && message->type.id != TROUPE_TYPE_BYTES.id &&
+    void *copy = nullptr;
+    if (layout == nullptr && message->type.id != TROUPE_TYPE_TEXT.id && message->type.id != TROUPE_TYPE_BYTES.id &&
         message->type.id != TROUPE_TYPE_BLOB.id && message->type.id != TROUPE_TYPE_BULK.id) {
         return TROUPE_ETYPE;
     }
     troupe_err_t err =
-        layout != NULL && troupe_type_forms(node, message->type).bytes.id == message->type.id
-            ? troupe_layout_unpack_copy(layout, message->body, message->size, TROUPE_MESSAGE_MEMORY_MAX, &copy, NULL)
+        layout != nullptr && troupe_type_forms(node, message->type).bytes.id == message->type.id
+            ? troupe_layout_unpack_copy(layout, message->body, message->size, TROUPE_MESSAGE_MEMORY_MAX, &copy, nullptr)
             : TROUPE_OK;
     troupe_hub_broadcast_t broadcast = {
         .action = exposed->action[0] != '\0' ? exposed->action : topic,
-        .data = layout != NULL ? troupe_hub_message(layout, copy != NULL ? copy : message->body)
-                               : troupe_hub_json((troupe_text_t){message->body, message->size}),
+        .data = layout != nullptr ? troupe_hub_message(layout, copy != nullptr ? copy : message->body)
+                                  : troupe_hub_json((troupe_text_t){message->body, message->size}),
     };
     if (!exposed->is_public) {
         broadcast.to = (troupe_hub_target_t){.kind = TROUPE_HUB_GROUP, .id = troupe_text_from(topic)};
@@ -89,7 +89,7 @@ static troupe_err_t topic_receive(troupe_actor_t *self, void *state, const troup
     trp_hub_shard_t *shard = trp_hub_shard_of(exposed->hub, self);
     char name[TROUPE_HUB_NAME_SIZE_MAX + 1] = "";
     troupe_text_t topic;
-    if (!troupe_message_subscription(self, NULL, &topic)) {
+    if (!troupe_message_subscription(self, nullptr, &topic)) {
         if (message->type.id == TROUPE_TYPE_PUBSUB_ACK.id && trp_latch_set(&exposed->subscribed)) {
             trp_latch_wake(&exposed->subscribed);
         }
@@ -128,28 +128,28 @@ troupe_err_t troupe_hub_expose_topic(troupe_hub_t *hub, const char *pattern, con
     options = TRP_SIZED_READ_OPTIONAL(options);
     TRP_HUB_ENTER(hub);
     TRP_REFUSE_NULL(hub->runtime, pattern);
-    TRP_REFUSE_IF(hub->runtime, options == NULL, TRP_RULE_SIZED(options));
-    const char *action = options->action != NULL ? options->action : pattern;
+    TRP_REFUSE_IF(hub->runtime, options == nullptr, TRP_RULE_SIZED(options));
+    const char *action = options->action != nullptr ? options->action : pattern;
     if (!trp_hub_is_name(troupe_text_from(action)) || action[0] == '@') {
         TRP_LOG(hub->runtime->log, TROUPE_LOG_HUB, TROUPE_LOG_ERROR, "hub.options", "text=%s",
                 "a topic's action must be 1 to 255 bytes of UTF-8, and must not begin with @");
         return TROUPE_EINVAL;
     }
     exposed_topic_t *exposed = trp_calloc(1, sizeof(*exposed) + strlen(pattern) + 1);
-    if (exposed == NULL) {
+    if (exposed == nullptr) {
         return TROUPE_ENOMEM;
     }
     exposed->cleanup.destroy = topic_destroy;
     exposed->hub = hub;
     exposed->is_public = options->is_public;
     trp_latch_init(&exposed->subscribed);
-    (void)trp_text_copy(exposed->action, sizeof(exposed->action), options->action != NULL ? action : "");
+    (void)trp_text_copy(exposed->action, sizeof(exposed->action), options->action != nullptr ? action : "");
     memcpy(exposed->pattern, pattern, strlen(pattern) + 1);
     trp_runtime_add_cleanup(hub->runtime, &exposed->cleanup);
     /* The program only passes these messages on, so its code need not name their types. */
     atomic_store(&hub->runtime->types.takes_linked, true);
     const troupe_spawn_options_t spawn = TRP_SPAWN_WITH(exposed);
-    TROUPE_TRY(troupe_node_spawn(hub->runtime->node, &topic_behavior, &spawn, NULL));
+    TROUPE_TRY(troupe_node_spawn(hub->runtime->node, &topic_behavior, &spawn, nullptr));
     (void)trp_latch_wait(&exposed->subscribed, trp_clock_now() + trp_clock_from_ms(TOPIC_READY_MS));
     return TROUPE_OK;
 }

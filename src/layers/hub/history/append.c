@@ -82,13 +82,13 @@ static troupe_text_t stamp_write(troupe_text_t group, troupe_history_position_t 
 static bool is_of_session(const trp_hub_connection_t *connection, troupe_text_t id)
 {
     const troupe_hub_session_t *session = trp_hub_identity_session(connection->identity);
-    return session != NULL && troupe_text_equal(session->id, id);
+    return session != nullptr && troupe_text_equal(session->id, id);
 }
 
 static void skip_target_set(trp_hub_shard_t *shard, const trp_hub_target_set_t *excepted, troupe_text_t group,
                             troupe_text_t stamp)
 {
-    for (uint32_t i = 0; excepted != NULL && i < excepted->len; i++) {
+    for (uint32_t i = 0; excepted != nullptr && i < excepted->len; i++) {
         if (trp_hub_membership_has(excepted->members[i], group)) {
             (void)trp_hub_fanout_flush(shard); /* Earlier numbers go first. */
             (void)trp_hub_fanout_single(excepted->members[i], &skip_broadcast, stamp);
@@ -103,7 +103,7 @@ void trp_hub_numbered_put(trp_hub_shard_t *shard, const trp_hub_broadcast_t *bro
     const troupe_hub_target_t *to = &broadcast->to;
     const troupe_text_t stamp = stamp_write(to->id, position, false, buffer);
     const trp_hub_target_set_t *one = trp_hub_target_set_find(shard, TROUPE_HUB_CONNECTION, to->except_connection);
-    if (one != NULL && !is_of_session(one->members[0], to->except_session)) {
+    if (one != nullptr && !is_of_session(one->members[0], to->except_session)) {
         skip_target_set(shard, one, to->id, stamp);
     }
     skip_target_set(shard, trp_hub_target_set_find(shard, TROUPE_HUB_SESSION, to->except_session), to->id, stamp);

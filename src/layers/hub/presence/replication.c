@@ -54,7 +54,7 @@ static trp_list_t *replication_queue(trp_replication_t *replication, troupe_ref_
 /* Accepts NULL. */
 static void replication_remove(trp_replication_t *replication, trp_presence_entry_t *entry)
 {
-    if (entry != NULL) {
+    if (entry != nullptr) {
         trp_list_remove(&entry->in_origin);
         trp_presence_table_remove(&replication->table, entry, replication_queue(replication, entry->key.connection));
         replication->info.leaves++;
@@ -65,7 +65,7 @@ static troupe_err_t replication_put(trp_replication_t *replication, trp_replicat
                                     const trp_presence_record_t *record)
 {
     trp_presence_entry_t *entry = trp_presence_table_find(&replication->table, record);
-    if (entry != NULL && troupe_text_equal(trp_presence_entry_record(entry).user, record->user)) {
+    if (entry != nullptr && troupe_text_equal(trp_presence_entry_record(entry).user, record->user)) {
         if (origin != &replication->own) { /* Local entries are listed when they are sent. */
             link_move(&entry->in_origin, &origin->listed);
         }
@@ -130,21 +130,21 @@ static void origin_clear(trp_replication_t *replication, trp_replication_origin_
 static peer_t *peer_find(const trp_replication_t *replication, uint64_t uid)
 {
     trp_table_entry_t *entry = trp_table_find(&replication->peers, &uid, sizeof(uid));
-    return entry != NULL ? peer_of(entry) : NULL;
+    return entry != nullptr ? peer_of(entry) : nullptr;
 }
 
 /* `want_at` is 0, so a snapshot is requested at once. That also introduces this node. NULL: full, or no memory. */
 static peer_t *peer_create(trp_replication_t *replication, const trp_sync_message_t *first)
 {
     peer_t *peer = trp_calloc(1, sizeof(*peer));
-    if (peer == NULL) {
-        return NULL;
+    if (peer == nullptr) {
+        return nullptr;
     }
     origin_init(&peer->origin, first->from);
     peer->origin.seq = first->seq - 1;
     if (trp_table_add(&replication->peers, &peer->entry, &peer->origin.uid, sizeof(uint64_t)) != TROUPE_OK) {
         trp_free(peer);
-        return NULL;
+        return nullptr;
     }
     replication->info.nodes++;
     return peer;
@@ -173,13 +173,13 @@ static peer_t *peer_find_process(trp_replication_t *replication, uint64_t uid)
             return peer_of(entry);
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 void trp_replication_dismiss(trp_replication_t *replication, uint64_t uid)
 {
     peer_t *peer = peer_find_process(replication, uid);
-    if (peer != NULL) {
+    if (peer != nullptr) {
         peer_dismiss(replication, peer);
     }
 }
@@ -187,7 +187,7 @@ void trp_replication_dismiss(trp_replication_t *replication, uint64_t uid)
 void trp_replication_readmit(trp_replication_t *replication, uint64_t uid)
 {
     peer_t *peer = peer_find_process(replication, uid);
-    if (peer != NULL && peer->is_gone) {
+    if (peer != nullptr && peer->is_gone) {
         peer_destroy(replication, peer);
     }
 }
@@ -268,10 +268,10 @@ void trp_replication_read(trp_replication_t *replication, trp_sync_message_t *sy
         return;
     }
     peer_t *peer = peer_find(replication, sync_message->from);
-    if (peer == NULL) {
+    if (peer == nullptr) {
         peer = peer_create(replication, sync_message);
     }
-    if (peer == NULL) {
+    if (peer == nullptr) {
         replication->info.refused++;
     } else if (!peer->is_gone && sync_message->seq > peer->origin.seq) {
         peer_read(replication, peer, sync_message);
@@ -305,11 +305,11 @@ static void write_wants(trp_replication_t *replication)
 static bool write_changes(trp_replication_t *replication)
 {
     trp_presence_change_t *change = trp_presence_change_oldest(&replication->unsent);
-    while (change != NULL && write_record(replication, change->is_join, trp_presence_change_record(change))) {
+    while (change != nullptr && write_record(replication, change->is_join, trp_presence_change_record(change))) {
         link_move(&change->link, &replication->unreported);
         change = trp_presence_change_oldest(&replication->unsent);
     }
-    return change == NULL;
+    return change == nullptr;
 }
 
 static bool write_unlisted(trp_replication_t *replication)

@@ -25,8 +25,8 @@ trp_presence_group_t *trp_presence_table_group(const trp_presence_table_t *table
 static trp_presence_group_t *presence_group_create(trp_presence_table_t *table, troupe_text_t group)
 {
     trp_presence_group_t *presence_group = trp_calloc(1, sizeof(*presence_group) + group.size);
-    if (presence_group == NULL) {
-        return NULL;
+    if (presence_group == nullptr) {
+        return nullptr;
     }
     char *cursor = presence_group->text;
     presence_group->group = trp_hub_text_keep(group, &cursor);
@@ -34,7 +34,7 @@ static trp_presence_group_t *presence_group_create(trp_presence_table_t *table, 
     trp_list_init(&presence_group->entries);
     if (trp_table_add(&table->groups, &presence_group->entry, presence_group->text, group.size) != TROUPE_OK) {
         trp_free(presence_group);
-        return NULL;
+        return nullptr;
     }
     return presence_group;
 }
@@ -43,7 +43,7 @@ static trp_presence_group_t *presence_group_create(trp_presence_table_t *table, 
 static trp_presence_group_t *presence_group_ref(trp_presence_table_t *table, troupe_text_t group)
 {
     trp_presence_group_t *presence_group = trp_presence_table_group(table, group);
-    if (presence_group == NULL) {
+    if (presence_group == nullptr) {
         return presence_group_create(table, group);
     }
     presence_group->refs++;
@@ -52,7 +52,7 @@ static trp_presence_group_t *presence_group_ref(trp_presence_table_t *table, tro
 
 static void presence_group_unref(trp_presence_table_t *table, trp_presence_group_t *presence_group)
 {
-    if (presence_group != NULL && --presence_group->refs == 0) {
+    if (presence_group != nullptr && --presence_group->refs == 0) {
         trp_table_remove(&table->groups, &presence_group->entry);
         trp_free(presence_group);
     }
@@ -78,18 +78,18 @@ static trp_presence_entry_t *presence_entry_create(trp_presence_table_t *table, 
 {
     TRP_ASSERT(record->user.size <= UINT8_MAX);
     trp_presence_entry_t *entry = trp_calloc(1, sizeof(*entry) + record->user.size);
-    if (entry == NULL) {
-        return NULL;
+    if (entry == nullptr) {
+        return nullptr;
     }
     table->space--;
     char *cursor = entry->user;
     entry->user_size = (uint8_t)trp_hub_text_keep(record->user, &cursor).size;
     entry->join.is_join = true;
     entry->key = (trp_presence_entry_key_t){record->connection, presence_group_ref(table, record->group)};
-    if (entry->key.presence_group == NULL ||
+    if (entry->key.presence_group == nullptr ||
         trp_table_add(&table->entries, &entry->entry, &entry->key, sizeof(entry->key)) != TROUPE_OK) {
         presence_entry_destroy(table, entry);
-        return NULL;
+        return nullptr;
     }
     return entry;
 }
@@ -101,7 +101,7 @@ troupe_err_t trp_presence_table_add(trp_presence_table_t *table, const trp_prese
         return TROUPE_EFULL;
     }
     trp_presence_entry_t *entry = presence_entry_create(table, record);
-    if (entry == NULL) {
+    if (entry == nullptr) {
         return TROUPE_ENOMEM;
     }
     entry->key.presence_group->len++;
@@ -146,7 +146,7 @@ trp_presence_record_t trp_presence_change_record(trp_presence_change_t *change)
 void trp_presence_table_retire(trp_presence_table_t *table, trp_list_t *changes)
 {
     trp_presence_change_t *change = trp_presence_change_oldest(changes);
-    TRP_ASSERT(change != NULL);
+    TRP_ASSERT(change != nullptr);
     trp_list_remove(&change->link);
     if (!change->is_join) {
         TRP_ASSERT(!trp_list_is_linked(&presence_change_entry(change)->join.link));
