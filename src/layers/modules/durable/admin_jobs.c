@@ -43,7 +43,7 @@ static void jobs_write_result(const troupe_job_result_t *result, void *context)
     wait->is_answered = true;
     trp_admin_reply_begin(wait->session);
     trp_json_text(json, "state", troupe_job_state_name(result->state));
-    if (result->value != NULL) {
+    if (result->value != nullptr) {
         jobs_write_body(wait->session, result->value);
     }
     if (result->state == TROUPE_JOB_DEAD || result->error.size > 0) {
@@ -115,7 +115,7 @@ static troupe_err_t jobs_send_schedule(const troupe_schedule_t *schedule, void *
     trp_json_t *json = &session->json;
     trp_admin_reply_begin(session);
     trp_json_array_begin(json, "schedules");
-    trp_json_object_begin(json, NULL);
+    trp_json_object_begin(json, nullptr);
     trp_json_bytes(json, "name", schedule->name.data, schedule->name.size);
     trp_json_u64(json, "at_ms", schedule->at_ms);
     trp_json_u64(json, "delay_ms", schedule->delay_ms);
@@ -156,8 +156,8 @@ static troupe_err_t jobs_cancel(trp_admin_session_t *session, const trp_admin_re
 
 bool trp_admin_jobs_has_action(const char *action)
 {
-    return action != NULL && (strcmp(action, "result") == 0 || strcmp(action, "schedule") == 0 ||
-                              strcmp(action, "schedules") == 0 || strcmp(action, "cancel") == 0);
+    return action != nullptr && (strcmp(action, "result") == 0 || strcmp(action, "schedule") == 0 ||
+                                 strcmp(action, "schedules") == 0 || strcmp(action, "cancel") == 0);
 }
 
 troupe_err_t trp_admin_jobs_run(trp_admin_session_t *session, const trp_admin_request_t *request, const char *topic,

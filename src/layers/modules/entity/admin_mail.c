@@ -21,9 +21,9 @@ static troupe_err_t admin_mail_send(trp_admin_session_t *session, const trp_admi
 {
     const troupe_message_t *message = session->entry;
     troupe_entity_t to = {.key = {(const char *)request->key.data, request->key.size}};
-    troupe_inbox_t *inbox = NULL;
+    troupe_inbox_t *inbox = nullptr;
     TROUPE_TRY(troupe_kind_open(&session->node->base, request->target, &to.kind));
-    TROUPE_TRY(troupe_inbox_open(&session->node->base, NULL, &inbox));
+    TROUPE_TRY(troupe_inbox_open(&session->node->base, nullptr, &inbox));
 
     const troupe_ask_options_t options = {.timeout_ms = request->timeout_ms, .refusal = ret_refusal};
     const troupe_err_t err =
@@ -38,7 +38,7 @@ static troupe_err_t admin_mail_send(trp_admin_session_t *session, const trp_admi
 troupe_err_t trp_entity_module_send(trp_admin_session_t *session, const trp_admin_request_t *request)
 {
     troupe_kind_info_t wanted = {.name = request->target};
-    troupe_letter_t *reply = NULL;
+    troupe_letter_t *reply = nullptr;
     if (request->key.size > TROUPE_ENTITY_KEY_SIZE_MAX) {
         return trp_admin_refuse(session, TROUPE_EINVAL, "a key has at most 255 bytes");
     }

@@ -36,7 +36,7 @@ troupe_err_t troupe_inbox_entity_ask_begin(troupe_inbox_t *inbox, troupe_entity_
     uint8_t buffer[TROUPE_PUBLISH_HEADERS_SIZE_MAX];
     trp_view_t encoded;
     options = TRP_SIZED_READ_OPTIONAL(options);
-    TRP_REFUSE_IF(inbox, options == NULL, TRP_RULE_SIZED(options));
+    TRP_REFUSE_IF(inbox, options == nullptr, TRP_RULE_SIZED(options));
     const trp_typed_body_t typed = {type, body, size};
     const troupe_err_t err = trp_publish_headers_encode(options->headers, options->headers_len, buffer, &encoded);
     return err == TROUPE_OK ? trp_inbox_entity_ask_begin(inbox, to, &typed, encoded, options)

@@ -49,7 +49,7 @@ static void search_explain(const call_search_t *search, char ret_text[TRP_DYNAMI
     }
     const char *near = trp_text_suggest(search->name, names, search->names_len);
     trp_text_escape(shown, sizeof(shown), search->name, strlen(search->name));
-    if (near != NULL) {
+    if (near != nullptr) {
         trp_text_format(ret_text, TRP_DYNAMIC_TEXT_SIZE, "nobody serves %s; did you mean %s?", shown, near);
     } else {
         trp_text_format(ret_text, TRP_DYNAMIC_TEXT_SIZE, "nobody serves %s; `troupe services` shows what is served",
@@ -61,7 +61,7 @@ static troupe_err_t call_search(trp_node_t *node, const char *name, troupe_ref_t
                                 char ret_text[TRP_DYNAMIC_TEXT_SIZE])
 {
     call_search_t *search = trp_calloc(1, sizeof(*search));
-    if (search == NULL) {
+    if (search == nullptr) {
         return TROUPE_ENOMEM;
     }
     search->name = name;
@@ -84,7 +84,7 @@ troupe_err_t trp_admin_read_service(trp_admin_session_t *session, const trp_admi
     troupe_ref_t servant = troupe_ref_none();
     troupe_err_t err = TROUPE_OK;
     ret_text[0] = '\0';
-    if (request->servant != NULL) {
+    if (request->servant != nullptr) {
         err = trp_admin_resolve(session, request->servant, trp_clock_left_ms(deadline_ns), &servant);
         trp_text_copy(ret_text, TRP_DYNAMIC_TEXT_SIZE, err == TROUPE_ENOENT ? "no such actor" : "");
     } else {
@@ -129,7 +129,7 @@ static troupe_err_t call_finish(trp_admin_session_t *session, const trp_dynamic_
         trp_json_text(json, "text", end->text);
         trp_json_bool(json, "begun", end->is_begun);
     }
-    if (end->raised != NULL) {
+    if (end->raised != nullptr) {
         trp_json_text(json, "raised", end->raised);
         trp_json_bytes(json, "data", end->data.data, end->data.size);
     }
@@ -164,11 +164,11 @@ static troupe_err_t call_run(trp_admin_session_t *session, const trp_admin_reque
     call.options.key = (troupe_text_t){(const char *)request->key.data, request->key.size};
     call.options.headers = headers;
     call.options.header_len = request->headers.len;
-    if (request->servant != NULL) {
+    if (request->servant != nullptr) {
         troupe_err_t err =
             trp_admin_resolve(session, request->servant, trp_clock_left_ms(deadline_ns), &call.where.servant);
         if (err != TROUPE_OK) {
-            return trp_admin_refuse(session, err, NULL);
+            return trp_admin_refuse(session, err, nullptr);
         }
     }
     trp_dynamic_call(&call, &end);
@@ -182,7 +182,7 @@ troupe_err_t trp_admin_call(trp_admin_session_t *session, const trp_admin_reques
     trp_dynamic_service_t service;
     char name[TRP_DYNAMIC_NAME_SIZE];
     char text[TRP_DYNAMIC_TEXT_SIZE];
-    const char *method = NULL;
+    const char *method = nullptr;
     if (!trp_dynamic_split(request->target, name, &method)) {
         return trp_admin_refuse(session, TROUPE_EINVAL, "say SERVICE.METHOD, such as bank.teller.open");
     }
@@ -192,7 +192,7 @@ troupe_err_t trp_admin_call(trp_admin_session_t *session, const trp_admin_reques
         return err;
     }
     if (err != TROUPE_OK) {
-        return trp_admin_refuse(session, err, text[0] != '\0' ? text : NULL);
+        return trp_admin_refuse(session, err, text[0] != '\0' ? text : nullptr);
     }
     err = call_run(session, request, deadline, &service, method);
     trp_dynamic_service_fini(&service);

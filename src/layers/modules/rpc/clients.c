@@ -44,15 +44,15 @@ static const trp_service_setting_t client_settings[] = {
     {"timeout_ms", offsetof(trp_client_t, timeout_ms), false, CLIENT_ANY},
     {"dispatch_timeout_ms", offsetof(trp_client_t, dispatch_timeout_ms), false, CLIENT_ANY},
     {"calls_max", offsetof(trp_client_t, calls_max), false, CLIENT_ANY},
-    {.name = NULL},
+    {.name = nullptr},
 };
 
 static const trp_service_setting_t *setting_find(const trp_service_setting_t *table, const char *name)
 {
-    while (table->name != NULL && strcmp(table->name, name) != 0) {
+    while (table->name != nullptr && strcmp(table->name, name) != 0) {
         table++;
     }
-    return table->name != NULL ? table : NULL;
+    return table->name != nullptr ? table : nullptr;
 }
 
 /* The state of reading the map. */
@@ -77,11 +77,11 @@ static bool setting_reaches(const trp_service_setting_t *setting, const trp_clie
 {
     switch ((client_reach_t)setting->reach) {
     case CLIENT_ENDPOINT:
-        return client->address != NULL;
+        return client->address != nullptr;
     case CLIENT_TLS:
         return client->has_tls;
     case CLIENT_CLUSTER:
-        return client->address == NULL;
+        return client->address == nullptr;
     case CLIENT_ANY:
         break;
     }
@@ -107,24 +107,24 @@ const trp_service_setting_t *trp_service_setting_apply(const trp_service_setting
 {
     const trp_service_setting_t *setting = setting_find(table, name);
     uint64_t number = 0;
-    if (setting == NULL) {
+    if (setting == nullptr) {
         const char *names[TRP_ARRAY_LEN(client_settings)]; /* The longest table. */
         size_t len = 0;
-        for (; len < TRP_ARRAY_LEN(names) && table[len].name != NULL; len++) {
+        for (; len < TRP_ARRAY_LEN(names) && table[len].name != nullptr; len++) {
             names[len] = table[len].name;
         }
         const char *near = trp_text_suggest(name, names, len);
         trp_text_format(ret_problem, TRP_OPTION_PROBLEM_SIZE,
-                        near != NULL ? "there is no such setting; did you mean %s?"
-                                     : "there is no such setting; see %s",
-                        near != NULL ? near : "docs/reference/options.md, Services");
+                        near != nullptr ? "there is no such setting; did you mean %s?"
+                                        : "there is no such setting; see %s",
+                        near != nullptr ? near : "docs/reference/options.md, Services");
     } else if (setting->is_text) {
         memcpy((char *)target + setting->offset, &value, sizeof(value));
     } else if (trp_text_parse_setting(name, value, UINT32_MAX, &number) == TROUPE_OK && number > 0) {
         memcpy((char *)target + setting->offset, &(uint32_t){(uint32_t)number}, sizeof(uint32_t));
     } else {
         trp_text_copy(ret_problem, TRP_OPTION_PROBLEM_SIZE, "is no whole number above 0");
-        return NULL;
+        return nullptr;
     }
     return setting;
 }
@@ -135,7 +135,7 @@ const trp_service_setting_t *trp_service_setting_apply(const trp_service_setting
 static char *clients_name(trp_arena_t *arena, const char *pair, const char **ret_value)
 {
     const char *equals = strchr(pair, '=');
-    TRP_ASSERT(equals != NULL); /* Adopted as a pair. */
+    TRP_ASSERT(equals != nullptr); /* Adopted as a pair. */
     *ret_value = equals + 1;
     return trp_arena_keep(arena, pair, (size_t)(equals - pair));
 }
@@ -160,8 +160,8 @@ static bool clients_is_address(const char *value)
 static bool clients_is_setting(const troupe_string_list_t *pairs, const char *name, const char *value)
 {
     const char *dot = strrchr(name, '.');
-    return dot != NULL && clients_has(pairs, name, (size_t)(dot - name)) &&
-           (setting_find(client_settings, dot + 1) != NULL || !clients_is_address(value));
+    return dot != nullptr && clients_has(pairs, name, (size_t)(dot - name)) &&
+           (setting_find(client_settings, dot + 1) != nullptr || !clients_is_address(value));
 }
 
 static troupe_err_t clients_add(clients_job_t *job, const char *name, const char *address)
@@ -175,12 +175,12 @@ static troupe_err_t clients_add(clients_job_t *job, const char *name, const char
         client.address = address;
     } else if (strcmp(address, CLIENTS_CLUSTER) != 0) {
         return clients_complain(job, name,
-                                dot != NULL && setting_find(client_settings, dot + 1) != NULL
+                                dot != nullptr && setting_find(client_settings, dot + 1) != nullptr
                                     ? CLIENTS_NO_SERVICE
                                     : "an address is troupe+tcp://host:port, "
                                       "troupe+tls://host:port or the word cluster");
     }
-    if (trp_client_find(job->clients.items, job->clients.len, name) != NULL) {
+    if (trp_client_find(job->clients.items, job->clients.len, name) != nullptr) {
         return clients_complain(job, name, "is given twice; remove one");
     }
     job->clients.items[job->clients.len++] = client;
@@ -196,13 +196,13 @@ static troupe_err_t clients_apply(clients_job_t *job, char *name, const char *va
     *dot = '\0';
     const trp_client_t *found = trp_client_find(job->clients.items, job->clients.len, name);
     *dot = '.';
-    if (found == NULL) { /* The name's prefix is a setting, and not a service. */
+    if (found == nullptr) { /* The name's prefix is a setting, and not a service. */
         return clients_complain(job, name, CLIENTS_NO_SERVICE);
     }
     trp_client_t *client = &job->clients.items[found - job->clients.items];
     const trp_service_setting_t *setting = trp_service_setting_apply(client_settings, dot + 1, value, client, problem);
-    if (setting == NULL || !setting_reaches(setting, client)) {
-        return clients_complain(job, name, setting == NULL ? problem : setting_reach_text(setting->reach));
+    if (setting == nullptr || !setting_reaches(setting, client)) {
+        return clients_complain(job, name, setting == nullptr ? problem : setting_reach_text(setting->reach));
     }
     troupe_err_t err = setting->offset == offsetof(trp_client_t, token)
                            ? trp_option_read_secret(&token, value, job->arena, &client->token, problem)
@@ -216,9 +216,9 @@ static troupe_err_t clients_go(clients_job_t *job, bool wants_settings)
     const troupe_string_list_t *pairs = job->pairs;
     troupe_err_t err = TROUPE_OK;
     for (size_t i = 0; i < pairs->len && err == TROUPE_OK; i++) {
-        const char *value = NULL;
+        const char *value = nullptr;
         char *name = clients_name(job->arena, pairs->items[i], &value);
-        if (name == NULL) {
+        if (name == nullptr) {
             return TROUPE_ENOMEM;
         }
         if (clients_is_setting(pairs, name, value) != wants_settings) {
@@ -233,7 +233,7 @@ static troupe_err_t clients_check(const clients_job_t *job)
 {
     for (size_t i = 0; i < job->clients.len; i++) {
         const trp_client_t *client = &job->clients.items[i];
-        if ((client->tls.certificate_file != NULL) != (client->tls.key_file != NULL)) {
+        if ((client->tls.certificate_file != nullptr) != (client->tls.key_file != nullptr)) {
             return clients_complain(job, client->service, "certificate_file and key_file need each other");
         }
     }
@@ -245,7 +245,7 @@ troupe_err_t trp_clients_read(const troupe_string_list_t *pairs, trp_arena_t *ar
 {
     trp_client_t *items = trp_arena_take(arena, pairs->len + 1, sizeof(*items));
     clients_job_t job = {pairs, arena, {items, 0}, ret_problem};
-    if (items == NULL) {
+    if (items == nullptr) {
         return TROUPE_ENOMEM;
     }
     TROUPE_TRY(clients_go(&job, false));

@@ -42,7 +42,7 @@ static const trp_service_setting_t rpc_servers_settings[] = {
     {.name = "instances_max", .offset = offsetof(troupe_serve_options_t, instances_max)},
     {.name = "queue_len_max", .offset = offsetof(troupe_serve_options_t, queue_len_max)},
     {.name = "due_max", .offset = offsetof(troupe_serve_options_t, due_max)},
-    {.name = NULL},
+    {.name = nullptr},
 };
 
 static troupe_err_t rpc_servers_set_instances(rpc_servers_job_t *job, const char *name, const char *value,
@@ -66,7 +66,7 @@ static troupe_err_t rpc_servers_set(rpc_servers_job_t *job, const char *service,
                                     rpc_servers_t *rpc_servers)
 {
     char problem[TRP_OPTION_PROBLEM_SIZE];
-    if (trp_service_setting_apply(rpc_servers_settings, name, value, &rpc_servers->options, problem) == NULL) {
+    if (trp_service_setting_apply(rpc_servers_settings, name, value, &rpc_servers->options, problem) == nullptr) {
         return trp_config_complain(job->config, &job->place, RPC_SERVERS_KEY ": %s.%s: %s", service, name, problem);
     }
     rpc_servers->has_settings = true;
@@ -83,12 +83,12 @@ static rpc_servers_t *rpc_servers_find(const rpc_servers_job_t *job, const char 
             return &job->servings[i];
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 static troupe_err_t rpc_servers_complain_name(const rpc_servers_job_t *job, const char *service)
 {
-    const char *near = NULL;
+    const char *near = nullptr;
     size_t nearest = 3; /* A name that needs more edits is not suggested. */
     for (size_t i = 0; i < job->len; i++) {
         size_t distance = trp_text_distance(service, job->servants[i].service->name);
@@ -98,8 +98,8 @@ static troupe_err_t rpc_servers_complain_name(const rpc_servers_job_t *job, cons
         }
     }
     return trp_config_complain(job->config, &job->place, RPC_SERVERS_KEY ": this program has no service %s%s%s%s",
-                               service, near != NULL ? "; did you mean " : "", near != NULL ? near : "",
-                               near != NULL ? "?" : "");
+                               service, near != nullptr ? "; did you mean " : "", near != nullptr ? near : "",
+                               near != nullptr ? "?" : "");
 }
 
 /* One "service=instances" or "service.setting=value". */
@@ -108,14 +108,14 @@ static troupe_err_t rpc_servers_take(rpc_servers_job_t *job, const char *pair)
     char name[RPC_SERVERS_NAME_SIZE];
     const char *value = trp_option_split(pair, name, sizeof(name));
     rpc_servers_t *rpc_servers = rpc_servers_find(job, name);
-    if (rpc_servers != NULL) {
+    if (rpc_servers != nullptr) {
         return rpc_servers_set_instances(job, name, value, rpc_servers);
     }
     char *setting = strrchr(name, '.');
-    if (setting != NULL) {
+    if (setting != nullptr) {
         *setting = '\0';
         rpc_servers = rpc_servers_find(job, name);
-        if (rpc_servers != NULL) {
+        if (rpc_servers != nullptr) {
             return rpc_servers_set(job, name, setting + 1, value, rpc_servers);
         }
         *setting = '.';
@@ -195,7 +195,7 @@ static troupe_err_t rpc_servers_begin(const rpc_servers_job_t *job, troupe_node_
         troupe_serve_options_t *options = &job->servings[i].options;
         troupe_ref_t ref;
         if (job->servings[i].is_wanted) {
-            options->permit = permits->len > 0 ? rpc_servers_permits : NULL;
+            options->permit = permits->len > 0 ? rpc_servers_permits : nullptr;
             options->permit_context = permits;
             err = troupe_serve(node, &job->servants[i], options, &ref);
         }
@@ -207,9 +207,9 @@ troupe_err_t troupe_config_serve(troupe_config_t *config, troupe_node_t *node, c
                                  size_t len)
 {
     TRP_REFUSE_NULL(node, config);
-    TRP_REFUSE_IF(node, servants == NULL && len > 0, "servants is NULL");
+    TRP_REFUSE_IF(node, servants == nullptr && len > 0, "servants is NULL");
     for (size_t i = 0; i < len; i++) {
-        TRP_REFUSE_IF(node, !TRP_SIZED_IS_VALID(&servants[i]) || servants[i].service == NULL,
+        TRP_REFUSE_IF(node, !TRP_SIZED_IS_VALID(&servants[i]) || servants[i].service == nullptr,
                       "a servant has a wrong `size`, or no service");
     }
     trp_config_begin(config);
@@ -220,11 +220,11 @@ troupe_err_t troupe_config_serve(troupe_config_t *config, troupe_node_t *node, c
         .len = len,
         .servings = trp_calloc(len + 1, sizeof(rpc_servers_t)),
     };
-    if (job.servings == NULL) {
+    if (job.servings == nullptr) {
         return TROUPE_ENOMEM;
     }
     troupe_err_t err = rpc_servers_read(&job);
-    if (err == TROUPE_OK && node != NULL) {
+    if (err == TROUPE_OK && node != nullptr) {
         err = rpc_servers_begin(&job, node);
     }
     trp_free(job.servings);

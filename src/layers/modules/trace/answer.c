@@ -113,7 +113,7 @@ static void answer_begin(trp_answer_reader_t *reader)
 trp_answer_reader_t *trp_answer_reader_create(void)
 {
     trp_answer_reader_t *reader = trp_calloc(1, sizeof(*reader));
-    if (reader != NULL) {
+    if (reader != nullptr) {
         trp_buf_init(&reader->body, TRP_ANSWER_SIZE_MAX);
         answer_begin(reader);
     }
@@ -122,10 +122,10 @@ trp_answer_reader_t *trp_answer_reader_create(void)
 
 void trp_answer_reader_destroy(trp_answer_reader_t **reader_p)
 {
-    if (*reader_p != NULL) {
+    if (*reader_p != nullptr) {
         trp_buf_fini(&(*reader_p)->body);
         trp_free(*reader_p);
-        *reader_p = NULL;
+        *reader_p = nullptr;
     }
 }
 
