@@ -43,8 +43,8 @@ const char *trp_nats_error_remark(trp_nats_error_t error)
 static trp_view_t protocol_cut(trp_view_t *rest, char separator)
 {
     const uint8_t *end = memchr(rest->data, separator, rest->size);
-    const trp_view_t piece = {rest->data, end != NULL ? (size_t)(end - rest->data) : rest->size};
-    *rest = end != NULL ? trp_view_make(end + 1, rest->size - piece.size - 1) : trp_view_make(NULL, 0);
+    const trp_view_t piece = {rest->data, end != nullptr ? (size_t)(end - rest->data) : rest->size};
+    *rest = end != nullptr ? trp_view_make(end + 1, rest->size - piece.size - 1) : trp_view_make(nullptr, 0);
     return piece;
 }
 
@@ -88,7 +88,7 @@ static const uint8_t *protocol_split(const uint8_t *start, size_t size, trp_view
         }
         start = at + 1;
     }
-    return NULL;
+    return nullptr;
 }
 
 static inline bool protocol_is(trp_view_t word, const char *name)
@@ -142,7 +142,7 @@ static trp_nats_op_kind_t protocol_publish(trp_view_t input, const trp_view_t *w
         return protocol_bad(op, TRP_NATS_ERROR_OPERATION);
     }
     op->message.subject = words[1];
-    op->message.reply = len > len_min ? words[2] : trp_view_make(NULL, 0);
+    op->message.reply = len > len_min ? words[2] : trp_view_make(nullptr, 0);
     op->message.headers = trp_view_make(payload, headers_size);
     op->message.body = trp_view_make(payload + headers_size, size - headers_size);
     return TRP_NATS_OP_PUB;
@@ -155,7 +155,7 @@ static trp_nats_op_kind_t protocol_other(const trp_view_t *words, size_t len, co
             return protocol_bad(op, TRP_NATS_ERROR_PARSER);
         }
         op->message.subject = words[1];
-        op->queue = len == 4 ? words[2] : trp_view_make(NULL, 0);
+        op->queue = len == 4 ? words[2] : trp_view_make(nullptr, 0);
         op->sid = words[len - 1];
         return TRP_NATS_OP_SUB;
     }
@@ -185,8 +185,8 @@ trp_nats_op_kind_t trp_nats_parse(trp_view_t input, trp_nats_op_t *ret_op)
     trp_view_t words[PROTOCOL_WORDS_MAX];
     size_t len = 0;
     const uint8_t *end =
-        input.size > 0 ? protocol_split(input.data, trp_min(input.size, TRP_NATS_LINE_SIZE_MAX), words, &len) : NULL;
-    if (end == NULL) {
+        input.size > 0 ? protocol_split(input.data, trp_min(input.size, TRP_NATS_LINE_SIZE_MAX), words, &len) : nullptr;
+    if (end == nullptr) {
         return input.size < TRP_NATS_LINE_SIZE_MAX ? TRP_NATS_OP_PARTIAL : protocol_bad(ret_op, TRP_NATS_ERROR_LINE);
     }
     ret_op->size = (size_t)(end - input.data) + 1;
@@ -220,23 +220,23 @@ static bool protocol_option(trp_json_reader_t *json, trp_view_t key, trp_nats_co
         bool *flag;
         char *text;
     } options[] = {
-        {"verbose", &connect->modes.is_verbose, NULL},
-        {"pedantic", &connect->modes.is_pedantic, NULL},
-        {"echo", &connect->modes.has_echo, NULL},
-        {"headers", &connect->modes.has_headers, NULL},
-        {"no_responders", &connect->modes.has_no_responders, NULL},
-        {"troupe_types", &connect->modes.is_typed, NULL},
-        {"user", NULL, connect->user},
-        {"pass", NULL, connect->password},
-        {"auth_token", NULL, connect->token},
-        {"name", NULL, connect->name},
+        {"verbose", &connect->modes.is_verbose, nullptr},
+        {"pedantic", &connect->modes.is_pedantic, nullptr},
+        {"echo", &connect->modes.has_echo, nullptr},
+        {"headers", &connect->modes.has_headers, nullptr},
+        {"no_responders", &connect->modes.has_no_responders, nullptr},
+        {"troupe_types", &connect->modes.is_typed, nullptr},
+        {"user", nullptr, connect->user},
+        {"pass", nullptr, connect->password},
+        {"auth_token", nullptr, connect->token},
+        {"name", nullptr, connect->name},
     };
     const char first = trp_json_peek(json);
     for (size_t i = 0; i < TRP_ARRAY_LEN(options) && first != 'n'; i++) {
         if (!trp_view_equal_string(key, options[i].key)) {
             continue;
         }
-        if (options[i].flag == NULL) {
+        if (options[i].flag == nullptr) {
             return protocol_credential(json, options[i].text);
         }
         *options[i].flag = first == 't';
@@ -271,7 +271,7 @@ bool trp_nats_parse_connect(trp_view_t text, trp_nats_connect_t *ret_connect)
 
 static bool protocol_has(trp_view_t text, char byte)
 {
-    return text.size > 0 && memchr(text.data, byte, text.size) != NULL;
+    return text.size > 0 && memchr(text.data, byte, text.size) != nullptr;
 }
 
 static bool protocol_is_one_line(trp_view_t text)
@@ -307,7 +307,7 @@ bool trp_nats_headers_add(trp_buf_t *out, trp_view_t name, trp_view_t value)
 static bool protocol_line(trp_view_t *rest, trp_view_t *ret_line)
 {
     *ret_line = protocol_cut(rest, '\n');
-    return rest->data != NULL && ret_line->size > 0 && ret_line->data[--ret_line->size] == '\r' &&
+    return rest->data != nullptr && ret_line->size > 0 && ret_line->data[--ret_line->size] == '\r' &&
            protocol_is_one_line(*ret_line);
 }
 
@@ -331,7 +331,7 @@ bool trp_nats_headers_read(trp_buf_t *out, trp_view_t text)
         if (line.size > 0 && line.data[0] == ' ') {
             line = trp_view_make(line.data + 1, line.size - 1);
         }
-        if (line.data == NULL || !protocol_is_name(name) || !trp_nats_headers_add(out, name, line)) {
+        if (line.data == nullptr || !protocol_is_name(name) || !trp_nats_headers_add(out, name, line)) {
             return false;
         }
     }
@@ -461,9 +461,9 @@ trp_nats_subject_kind_t trp_nats_subject_kind(trp_view_t subject)
 
 bool trp_nats_subject_is_malformed(trp_view_t subject)
 {
-    while (subject.data != NULL) {
+    while (subject.data != nullptr) {
         const trp_view_t token = protocol_cut(&subject, '.');
-        if (token.size == 0 || (subject.data != NULL && protocol_token_is(token, '>'))) {
+        if (token.size == 0 || (subject.data != nullptr && protocol_token_is(token, '>'))) {
             return true;
         }
     }
@@ -472,7 +472,7 @@ bool trp_nats_subject_is_malformed(trp_view_t subject)
 
 bool trp_nats_subjects_overlap(trp_view_t a, trp_view_t b)
 {
-    while (a.data != NULL && b.data != NULL) {
+    while (a.data != nullptr && b.data != nullptr) {
         const trp_view_t x = protocol_cut(&a, '.');
         const trp_view_t y = protocol_cut(&b, '.');
         if (protocol_token_is(x, '>') || protocol_token_is(y, '>')) {
@@ -482,12 +482,12 @@ bool trp_nats_subjects_overlap(trp_view_t a, trp_view_t b)
             return false;
         }
     }
-    return a.data == NULL && b.data == NULL;
+    return a.data == nullptr && b.data == nullptr;
 }
 
 bool trp_nats_subject_covers(trp_view_t pattern, trp_view_t other)
 {
-    while (pattern.data != NULL && other.data != NULL) {
+    while (pattern.data != nullptr && other.data != nullptr) {
         const trp_view_t wanted = protocol_cut(&pattern, '.');
         const trp_view_t token = protocol_cut(&other, '.');
         if (protocol_token_is(wanted, '>')) {
@@ -497,5 +497,5 @@ bool trp_nats_subject_covers(trp_view_t pattern, trp_view_t other)
             return false;
         }
     }
-    return pattern.data == NULL && other.data == NULL;
+    return pattern.data == nullptr && other.data == nullptr;
 }

@@ -36,16 +36,16 @@
  * good on a text that they do not know. So a limit that nats-server lacks is a permissions error, or a silent close. */
 #define TRP_NATS_ERROR_TABLE(X)                                                                                        \
     X(OPERATION, "unknown operation", "Unknown Protocol Operation", "")                                                \
-    X(PARSER, "malformed", NULL, "")                                                                                   \
+    X(PARSER, "malformed", nullptr, "")                                                                                \
     X(LINE, "line too long", "Maximum Control Line Exceeded", "")                                                      \
     X(PAYLOAD, "payload too large", "Maximum Payload Violation", "")                                                   \
     X(HEADERS, "bad headers", TRP_NATS_NO_PUBLISH, ": the headers are malformed or exceed 8 KiB")                      \
     X(AUTH, "not authorized", "Authorization Violation", "")                                                           \
     X(AUTH_TIMEOUT, "no connect", "Authentication Timeout", "")                                                        \
     X(STALE, "stale", "Stale Connection", "")                                                                          \
-    X(SLOW, "slow consumer", NULL, "")                                                                                 \
-    X(OVERLOAD, "overload", NULL, "")                                                                                  \
-    X(JOINING, "node not up", NULL, "")                                                                                \
+    X(SLOW, "slow consumer", nullptr, "")                                                                              \
+    X(OVERLOAD, "overload", nullptr, "")                                                                               \
+    X(JOINING, "node not up", nullptr, "")                                                                             \
     X(SUBJECT, "invalid subscription", "Invalid Subject", "")                                                          \
     X(UNSUPPORTED, "unsupported subscription", TRP_NATS_NO_SUBSCRIPTION, ": not supported")                            \
     X(PUBLISH_SUBJECT, "invalid publish", "Invalid Publish Subject", "")                                               \

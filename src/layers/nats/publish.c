@@ -38,11 +38,11 @@ static trp_route_cache_topic_t *publish_resolve(trp_nats_client_t *client, trp_v
 {
     trp_route_cache_t *cache = &trp_pubsub_shard_of(client->self->dispatcher)->cache;
     trp_route_cache_topic_t *topic = trp_route_cache_at(cache, client->topic_id, client->topic_generation);
-    if (topic != NULL && !trp_route_cache_is_stale(cache) && trp_view_equal(trp_atom_view(topic->name), subject)) {
+    if (topic != nullptr && !trp_route_cache_is_stale(cache) && trp_view_equal(trp_atom_view(topic->name), subject)) {
         return topic;
     }
     if (trp_route_cache_resolve(cache, TRP_SPACE_TOPIC, subject, &topic) != TROUPE_OK) {
-        return NULL;
+        return nullptr;
     }
     client->topic_id = topic->id;
     client->topic_generation = topic->generation;
@@ -52,7 +52,7 @@ static trp_route_cache_topic_t *publish_resolve(trp_nats_client_t *client, trp_v
 const trp_snapshot_t *trp_nats_subscribers(trp_nats_client_t *client, trp_view_t subject)
 {
     const trp_route_cache_topic_t *topic = publish_resolve(client, subject);
-    return topic != NULL ? topic->targets : NULL;
+    return topic != nullptr ? topic->targets : nullptr;
 }
 
 static uint16_t publish_type(const publish_t *publish)
@@ -71,8 +71,8 @@ static void publish_to_topic(trp_nats_client_t *client, const publish_t *publish
     trp_dispatcher_t *d = client->self->dispatcher;
     trp_pubsub_shard_t *shard = trp_pubsub_shard_of(d);
     trp_route_cache_topic_t *topic = publish_resolve(client, publish->subject);
-    if (topic == NULL || trp_publish_is_closed(shard, topic)) {
-        publish_drop(d, publish, topic == NULL ? TROUPE_DROP_OVERLOAD : TROUPE_DROP_STOPPED);
+    if (topic == nullptr || trp_publish_is_closed(shard, topic)) {
+        publish_drop(d, publish, topic == nullptr ? TROUPE_DROP_OVERLOAD : TROUPE_DROP_STOPPED);
         return;
     }
     /* Without a deadline: only the client knows how long it waits. */
@@ -87,7 +87,7 @@ static void publish_to_topic(trp_nats_client_t *client, const publish_t *publish
     const bool is_unknown = publish->requester != 0 && publish->requester != d->uid &&
                             !trp_array_has(targets->nodes, targets->node_len, publish->requester);
     if (is_unknown) {
-        (void)trp_publish_remote(shard, topic, publish->requester, what, NULL);
+        (void)trp_publish_remote(shard, topic, publish->requester, what, nullptr);
     }
     if (!is_unknown || targets->node_len + targets->cache_len + targets->group_len > 0) {
         trp_publish_to(shard, topic, what, TROUPE_TO_ALL, &choice);
@@ -112,7 +112,7 @@ static void publish_send(trp_nats_client_t *client, const publish_t *publish)
     if (!publish->is_first_reply || !trp_once_publish(trp_pubsub_shard_of(d), publish->subject, &what)) {
         publish_to_topic(client, publish, &what);
     }
-    if (what.shared != NULL) {
+    if (what.shared != nullptr) {
         trp_body_unref(what.shared);
     }
 }
@@ -122,7 +122,7 @@ static void publish_tell_asker(trp_dispatcher_t *d, troupe_ref_t asker, const pu
     trp_body_t *body = publish->object != nullptr ? trp_body_ref(publish->object)
                                                   : trp_body_with_headers(d->runtime->depot, publish_type(publish),
                                                                           publish->body, publish->headers);
-    if (body == NULL || trp_send_shared(d, asker, publish->sender, body) != TROUPE_OK) {
+    if (body == nullptr || trp_send_shared(d, asker, publish->sender, body) != TROUPE_OK) {
         publish_drop(d, publish, TROUPE_DROP_OVERLOAD);
     }
     trp_body_unref(body);
@@ -182,7 +182,7 @@ const char *trp_nats_status_of(troupe_err_t error)
 static void publish_add_error(trp_buf_t *headers, troupe_err_t error, const char *text)
 {
     char shown[PUBLISH_TEXT_SIZE];
-    (void)trp_text_printable(shown, sizeof(shown), text != NULL && text[0] != '\0' ? text : troupe_err_text(error));
+    (void)trp_text_printable(shown, sizeof(shown), text != nullptr && text[0] != '\0' ? text : troupe_err_text(error));
     (void)trp_nats_headers_add(headers, TRP_NATS_TEXT(TRP_NATS_ERROR_TEXT_HEADER), trp_view_from_string(shown));
     (void)trp_nats_headers_add(headers, TRP_NATS_TEXT("Nats-Service-Error-Code"),
                                trp_view_from_string(trp_nats_status_of(error)));
@@ -207,7 +207,7 @@ bool trp_nats_answer_elsewhere(trp_nats_client_t *client, trp_view_t reply, cons
     uint8_t room[PUBLISH_TEXT_SIZE];
     trp_buf_t headers = trp_buf_fixed(room, sizeof(room));
     const trp_snapshot_t *targets = trp_nats_subscribers(client, reply);
-    if (targets == NULL || targets->node_len == 0) {
+    if (targets == nullptr || targets->node_len == 0) {
         return false;
     }
     (void)trp_nats_headers_add(&headers, TRP_NATS_TEXT(":status"), trp_view_from_string(status));
@@ -298,7 +298,7 @@ static uint64_t publish_open_ask(trp_nats_client_t *client, trp_view_t reply, bo
         publish_forget_oldest(client);
     }
     trp_nats_request_t *request = trp_nats_requests_add(&client->asked, reply, d->now);
-    if (request == NULL) {
+    if (request == nullptr) {
         return client->self->id;
     }
     if (trp_ask_open(client->self, 0, TRP_NATS_REQUEST_MS, publish_on_reply, request, &request->asker.id) !=
@@ -355,7 +355,7 @@ bool trp_nats_may_request(trp_nats_client_t *client, trp_view_t reply)
         return false;
     }
     const trp_route_cache_topic_t *topic = publish_resolve(client, reply);
-    return topic == NULL || topic->targets->node_len > 0 || client->nats->options.link == NULL ||
+    return topic == nullptr || topic->targets->node_len > 0 || client->nats->options.link == nullptr ||
            client->self->dispatcher->now - client->phase_since_ns >= TRP_NATS_MOVE_NS ||
            troupe_hold(client->self, TRP_NATS_RETRY_MS) != TROUPE_OK;
 }
@@ -369,13 +369,13 @@ typedef struct publish_cause {
 static void publish_route(trp_nats_client_t *client, trp_view_t reply, publish_cause_t cause, publish_t *publish)
 {
     trp_nats_request_t *answered = cause.request;
-    if (answered != NULL) {
+    if (answered != nullptr) {
         publish->is_first_reply =
             !answered->is_answered && reply.size == 0 && answered->asker.node == client->nats->options.uid;
         answered->is_answered = true;
         publish->requester = answered->asker.node;
     }
-    if (cause.asker != NULL) {
+    if (cause.asker != nullptr) {
         publish_tell_asker(client->self->dispatcher, *cause.asker, publish);
         return;
     }
@@ -385,7 +385,7 @@ static void publish_route(trp_nats_client_t *client, trp_view_t reply, publish_c
     }
     if (publish->is_private && !trp_id_is_ask(publish->sender) && !client->is_stopping) {
         publish_drop(client->self->dispatcher, publish, TROUPE_DROP_OVERLOAD);
-        trp_nats_answer(client, reply, TROUPE_EOVERLOAD, NULL, TRP_NATS_TEXT(""));
+        trp_nats_answer(client, reply, TROUPE_EOVERLOAD, nullptr, TRP_NATS_TEXT(""));
         return;
     }
     publish_send(client, publish);
@@ -521,16 +521,16 @@ static TRP_NOINLINE bool publish_convert(trp_nats_client_t *client, const trp_na
 bool trp_nats_publish(trp_nats_client_t *client, const trp_nats_message_t *message)
 {
     const trp_view_t subject = message->subject;
-    trp_nats_request_t *answered = client->given.len > 0 ? trp_nats_requests_find(&client->given, subject) : NULL;
+    trp_nats_request_t *answered = client->given.len > 0 ? trp_nats_requests_find(&client->given, subject) : nullptr;
     troupe_ref_t asker;
     const bool is_invented = subject.size == TRP_NATS_INBOX_SIZE && trp_nats_find_asker(client->nats, subject, &asker);
-    const bool is_reply = answered != NULL || is_invented;
+    const bool is_reply = answered != nullptr || is_invented;
     if (subject.size > TROUPE_TOPIC_SIZE_MAX) {
         trp_nats_refuse_publish(client, message, TRP_NATS_ERROR_LONG_SUBJECT, TROUPE_ETOOBIG, nullptr);
     } else if (client->modes.is_pedantic && trp_nats_subject_kind(subject) != TRP_NATS_SUBJECT_LITERAL) {
         trp_nats_refuse(client, TRP_NATS_ERROR_PUBLISH_SUBJECT, TRP_NATS_TEXT(""));
-    } else if (client->user != NULL && (is_reply ? trp_nats_user_is_denied(client->user, TRP_NATS_PUBLISH, subject)
-                                                 : !trp_nats_user_may(client->user, TRP_NATS_PUBLISH, subject))) {
+    } else if (client->user != nullptr && (is_reply ? trp_nats_user_is_denied(client->user, TRP_NATS_PUBLISH, subject)
+                                                    : !trp_nats_user_may(client->user, TRP_NATS_PUBLISH, subject))) {
         trp_nats_refuse_publish(client, message, TRP_NATS_ERROR_PUBLISH, TROUPE_EPERM, nullptr);
     } else if (!is_reply && message->reply.size + message->headers.size == 0) {
         publish_send(client, &(publish_t){.subject = subject, .body = message->body, .sender = client->self->id});
@@ -538,7 +538,7 @@ bool trp_nats_publish(trp_nats_client_t *client, const trp_nats_message_t *messa
         return false;
     } else if (message->reply.size == 0 || trp_nats_check_reply(client, message->reply)) {
         return publish_convert(client, message,
-                               (publish_cause_t){.request = answered, .asker = is_invented ? &asker : NULL});
+                               (publish_cause_t){.request = answered, .asker = is_invented ? &asker : nullptr});
     }
     return true;
 }

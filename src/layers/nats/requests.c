@@ -15,7 +15,7 @@ static uint64_t requests_hash(const trp_nats_requests_t *requests, trp_view_t re
 static void requests_count(trp_nats_requests_t *requests, int amount)
 {
     requests->len += (uint32_t)amount;
-    if (requests->total != NULL) {
+    if (requests->total != nullptr) {
         *requests->total += (uint32_t)amount;
     }
 }
@@ -43,9 +43,9 @@ trp_nats_request_t *trp_nats_requests_add(trp_nats_requests_t *requests, trp_vie
     const uint64_t hash = requests_hash(requests, reply);
     const size_t subjects = requests->by_reply.len;
     trp_nats_request_t *request = trp_alloc(sizeof(*request) + reply.size);
-    if (request == NULL || trp_map_put(&requests->by_reply, hash, (uintptr_t)request) != TROUPE_OK) {
+    if (request == nullptr || trp_map_put(&requests->by_reply, hash, (uintptr_t)request) != TROUPE_OK) {
         trp_free(request);
-        return NULL;
+        return nullptr;
     }
     *request = (trp_nats_request_t){
         .hash = hash, .since_ns = now, .size = (uint16_t)reply.size, .is_shared = requests->by_reply.len == subjects};
@@ -59,8 +59,8 @@ trp_nats_request_t *trp_nats_requests_add(trp_nats_requests_t *requests, trp_vie
 void trp_nats_requests_remove(trp_nats_requests_t *requests, trp_nats_request_t *request)
 {
     const uint64_t *newest = trp_map_find(&requests->by_reply, request->hash);
-    if (newest != NULL && *newest == (uintptr_t)request) {
-        (void)trp_map_remove(&requests->by_reply, request->hash, NULL);
+    if (newest != nullptr && *newest == (uintptr_t)request) {
+        (void)trp_map_remove(&requests->by_reply, request->hash, nullptr);
     }
     trp_list_remove(&request->link);
     requests_count(requests, -1);
@@ -80,7 +80,8 @@ void trp_nats_requests_keep(trp_nats_requests_t *requests, trp_nats_request_t *r
 trp_nats_request_t *trp_nats_requests_find(const trp_nats_requests_t *requests, trp_view_t reply)
 {
     trp_nats_request_t *request = trp_map_get(&requests->by_reply, requests_hash(requests, reply));
-    return request != NULL && trp_view_equal(trp_view_make(request->reply, request->size), reply) ? request : NULL;
+    return request != nullptr && trp_view_equal(trp_view_make(request->reply, request->size), reply) ? request
+                                                                                                     : nullptr;
 }
 
 trp_nats_request_t *trp_nats_requests_oldest(trp_nats_requests_t *requests)

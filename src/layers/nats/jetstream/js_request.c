@@ -62,8 +62,8 @@ static bool request_skip(trp_view_t *text, const char *prefix)
 static trp_view_t request_token(trp_view_t *rest)
 {
     const uint8_t *dot = memchr(rest->data, '.', rest->size);
-    const trp_view_t token = {rest->data, dot != NULL ? (size_t)(dot - rest->data) : rest->size};
-    const size_t size = token.size + (dot != NULL);
+    const trp_view_t token = {rest->data, dot != nullptr ? (size_t)(dot - rest->data) : rest->size};
+    const size_t size = token.size + (dot != nullptr);
     *rest = trp_view_make(rest->data + size, rest->size - size);
     return token;
 }
@@ -71,7 +71,7 @@ static trp_view_t request_token(trp_view_t *rest)
 static void request_replace(const char *name, char from, char to, char out[TRP_JS_NAME_SIZE])
 {
     (void)trp_text_copy(out, TRP_JS_NAME_SIZE, name);
-    for (char *at = out; (at = strchr(at, from)) != NULL;) {
+    for (char *at = out; (at = strchr(at, from)) != nullptr;) {
         *at = to;
     }
 }
@@ -93,7 +93,7 @@ static bool request_copy_name(trp_view_t name, char out[TRP_JS_NAME_SIZE])
 
 bool trp_js_name_topic(trp_view_t topic, trp_js_names_t *names)
 {
-    if (trp_nats_subject_kind(topic) != TRP_NATS_SUBJECT_LITERAL || memchr(topic.data, '~', topic.size) != NULL ||
+    if (trp_nats_subject_kind(topic) != TRP_NATS_SUBJECT_LITERAL || memchr(topic.data, '~', topic.size) != nullptr ||
         !request_copy_name(topic, names->topic)) {
         return false;
     }
@@ -428,7 +428,7 @@ static bool request_ack(request_parser_t *parser, trp_view_t rest, trp_view_t bo
     } else if (request_is(body, "+TERM") || request_skip(&body, "+TERM ")) {
         settlement->verdict = TROUPE_LEASE_GIVE_UP;
     } else if (request_skip(&body, "-NAK")) {
-        if (body.size > 0 && memchr(body.data, '{', body.size) == NULL) {
+        if (body.size > 0 && memchr(body.data, '{', body.size) == nullptr) {
             return request_refuse(request, "write the delay", body, " as {\"delay\": NANOSECONDS}");
         }
         settlement->verdict = TROUPE_LEASE_RETRY;
@@ -524,11 +524,11 @@ static bool rights_may_use_stream(const trp_nats_user_t *user, const char *topic
 
 const char *trp_js_check_call(const trp_nats_user_t *user, trp_js_call_t call, const trp_js_names_t *names)
 {
-    if (user == NULL || names->topic[0] == '\0') {
-        return NULL;
+    if (user == nullptr || names->topic[0] == '\0') {
+        return nullptr;
     }
     if (call < TRP_JS_CONSUMER_INFO) {
-        return rights_may_use_stream(user, names->topic) ? NULL
+        return rights_may_use_stream(user, names->topic) ? nullptr
                                                          : "the user may neither append to this stream nor consume it";
     }
     if (!rights_may_use_consumer(user, TRP_NATS_CONSUME, names)) {
@@ -537,15 +537,15 @@ const char *trp_js_check_call(const trp_nats_user_t *user, trp_js_call_t call, c
     if (call == TRP_JS_CONSUMER_DELETE && !rights_may_use_consumer(user, TRP_NATS_DELETE, names)) {
         return "the user needs an `allow-delete` line for this consumer";
     }
-    return NULL;
+    return nullptr;
 }
 
 bool trp_js_may_see(const trp_nats_user_t *user, const trp_js_names_t *names)
 {
     char info[TRP_JS_SUBJECT_SIZE];
     trp_text_format(info, sizeof(info), "$JS.API.STREAM.INFO.%s", names->stream);
-    return user == NULL || (rights_may_use_stream(user, names->topic) &&
-                            !trp_nats_user_is_denied(user, TRP_NATS_PUBLISH, trp_view_from_string(info)));
+    return user == nullptr || (rights_may_use_stream(user, names->topic) &&
+                               !trp_nats_user_is_denied(user, TRP_NATS_PUBLISH, trp_view_from_string(info)));
 }
 
 trp_view_t trp_js_pull_subject(const trp_js_names_t *names, char room[TRP_JS_SUBJECT_SIZE])
@@ -559,7 +559,7 @@ bool trp_js_may_pull(const trp_nats_user_t *user, const trp_js_names_t *names)
 {
     char pull[TRP_JS_SUBJECT_SIZE];
     char entries[TRP_JS_SUBJECT_SIZE];
-    if (user == NULL) {
+    if (user == nullptr) {
         return true;
     }
     return rights_may_use_consumer(user, TRP_NATS_CONSUME, names) &&
@@ -570,7 +570,7 @@ bool trp_js_may_pull(const trp_nats_user_t *user, const trp_js_names_t *names)
 const char *trp_js_check_request(const trp_nats_user_t *user, const trp_js_request_t *request, trp_view_t subject)
 {
     const char *reason = trp_js_check_call(user, request->call, &request->names);
-    if (user == NULL || reason != NULL) {
+    if (user == nullptr || reason != nullptr) {
         return reason;
     }
     bool is_denied = request->call == TRP_JS_NEXT ? !trp_js_may_pull(user, &request->names)
@@ -578,5 +578,5 @@ const char *trp_js_check_request(const trp_nats_user_t *user, const trp_js_reque
     if (request->call == TRP_JS_STREAM_UPDATE) { /* Its reply is that of an info. */
         is_denied = is_denied || !trp_js_may_see(user, &request->names);
     }
-    return is_denied ? "a `deny-publish` or `deny-subscribe` line forbids this" : NULL;
+    return is_denied ? "a `deny-publish` or `deny-subscribe` line forbids this" : nullptr;
 }
