@@ -42,13 +42,13 @@ static bool builder_options_check_member(const char *member)
 static bool builder_options_check_policy(const troupe_protocol_options_t *options, troupe_policy_t policy)
 {
     return (unsigned)policy <= TROUPE_POLICY_CALL && (policy != TROUPE_POLICY_ANSWER || options->has_error_key) &&
-           (policy != TROUPE_POLICY_CALL || options->refuse != NULL);
+           (policy != TROUPE_POLICY_CALL || options->refuse != nullptr);
 }
 
 static bool builder_options_check(const troupe_protocol_options_t *options)
 {
     return builder_options_check_key(options) &&
-           (options->key_member == NULL || builder_options_check_member(options->key_member)) &&
+           (options->key_member == nullptr || builder_options_check_member(options->key_member)) &&
            options->depth_max <= TROUPE_BODY_DEPTH_MAX && options->values_max <= TROUPE_BODY_VALUES_MAX &&
            builder_options_check_policy(options, options->on_unknown) &&
            builder_options_check_policy(options, options->on_malformed) &&
@@ -61,14 +61,14 @@ static bool builder_options_check(const troupe_protocol_options_t *options)
 static troupe_err_t builder_options_take(const troupe_protocol_options_t *options,
                                          troupe_protocol_options_t *ret_options)
 {
-    if (options == NULL || !builder_options_check(options)) {
+    if (options == nullptr || !builder_options_check(options)) {
         return TROUPE_EINVAL;
     }
     *ret_options = *options;
     ret_options->key_size = trp_or(options->key_size, TRP_PROTOCOL_KEY_SIZE);
     ret_options->depth_max = trp_or(options->depth_max, TRP_PROTOCOL_DEPTH);
     ret_options->values_max = trp_or(options->values_max, TRP_PROTOCOL_VALUES);
-    if (options->key_member == NULL) {
+    if (options->key_member == nullptr) {
         ret_options->key_member = TRP_PROTOCOL_KEY_MEMBER;
     }
     return TROUPE_OK;
@@ -101,12 +101,12 @@ static void builder_options_policies(const troupe_protocol_options_t *options,
 troupe_err_t troupe_protocol_create(const troupe_protocol_options_t *options, troupe_protocol_t **ret_protocol)
 {
     troupe_protocol_options_t taken;
-    const char *text = NULL;
-    if (ret_protocol == NULL || builder_options_take(TRP_SIZED_READ(options), &taken) != TROUPE_OK) {
+    const char *text = nullptr;
+    if (ret_protocol == nullptr || builder_options_take(TRP_SIZED_READ(options), &taken) != TROUPE_OK) {
         return TROUPE_EINVAL;
     }
     troupe_protocol_t *protocol = trp_calloc(1, sizeof(*protocol));
-    if (protocol == NULL) {
+    if (protocol == nullptr) {
         return TROUPE_ENOMEM;
     }
     protocol->options = taken;
@@ -122,11 +122,11 @@ troupe_err_t troupe_protocol_create(const troupe_protocol_options_t *options, tr
 
 void troupe_protocol_destroy(troupe_protocol_t **protocol)
 {
-    if (protocol == NULL || *protocol == NULL) {
+    if (protocol == nullptr || *protocol == nullptr) {
         return;
     }
     troupe_protocol_t *gone = *protocol;
-    *protocol = NULL;
+    *protocol = nullptr;
     trp_key_numbers_fini(&gone->numbers);
     trp_hash_table_fini(&gone->names);
     trp_protocol_stats_fini(&gone->counts);
@@ -150,7 +150,7 @@ troupe_err_t trp_protocol_fail(troupe_protocol_t *protocol, troupe_err_t err, co
 
 const char *troupe_protocol_problem(const troupe_protocol_t *protocol)
 {
-    return protocol != NULL ? protocol->problem : "";
+    return protocol != nullptr ? protocol->problem : "";
 }
 
 /* ---- handlers -------------------------------------------------------------------------------- */
@@ -172,7 +172,7 @@ bool trp_protocol_can_say(const troupe_protocol_t *protocol, troupe_key_t key, c
         *ret_text = "its number is larger than keys can say";
         return key.number <= trp_protocol_number_max(protocol);
     }
-    size_t size = key.name != NULL ? strlen(key.name) : 0;
+    size_t size = key.name != nullptr ? strlen(key.name) : 0;
     *ret_text = "it needs a name of 1 to 255 bytes";
     if (size == 0 || size > TROUPE_KEY_NAME_SIZE_MAX) {
         return false;
@@ -184,27 +184,27 @@ bool trp_protocol_can_say(const troupe_protocol_t *protocol, troupe_key_t key, c
 
 static const char *builder_check_fields(const troupe_handler_t *handler)
 {
-    if (handler->layout != NULL &&
-        (handler->codec == TROUPE_CODEC_RAW || handler->kinds != 0 || handler->fields != NULL)) {
+    if (handler->layout != nullptr &&
+        (handler->codec == TROUPE_CODEC_RAW || handler->kinds != 0 || handler->fields != nullptr)) {
         return "a message of a contract is JSON or MessagePack, and has no kinds and fields here";
     }
-    if ((handler->fields == NULL) != (handler->field_len == 0) || handler->field_len > TROUPE_FIELDS_MAX) {
+    if ((handler->fields == nullptr) != (handler->field_len == 0) || handler->field_len > TROUPE_FIELDS_MAX) {
         return "its fields and their number don't fit";
     }
     if (handler->codec == TROUPE_CODEC_RAW && (handler->field_len > 0 || handler->kinds != 0)) {
         return "raw bytes have no kinds and no fields";
     }
     for (size_t i = 0; i < handler->field_len; i++) {
-        if (handler->fields[i].name == NULL) {
+        if (handler->fields[i].name == nullptr) {
             return "a field has no name";
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 static const char *builder_check_middleware(const troupe_protocol_t *protocol, const troupe_handler_t *handler)
 {
-    if ((handler->middleware == NULL) != (handler->middleware_len == 0) ||
+    if ((handler->middleware == nullptr) != (handler->middleware_len == 0) ||
         handler->middleware_len > TROUPE_MIDDLEWARE_MAX - protocol->use_len) {
         return "its middleware and their number don't fit";
     }
@@ -213,21 +213,21 @@ static const char *builder_check_middleware(const troupe_protocol_t *protocol, c
             return "a middleware has another size";
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 /* Validates one handler apart from the others. Returns the problem, or NULL. */
 static const char *builder_check_handler(const troupe_protocol_t *protocol, const troupe_handler_t *handler)
 {
-    const char *text = NULL;
+    const char *text = nullptr;
     troupe_key_t key = {handler->number, handler->name};
-    if (handler->handle == NULL) {
+    if (handler->handle == nullptr) {
         return "it has no function";
     }
     if (!trp_protocol_can_say(protocol, key, &text)) {
         return text;
     }
-    if (handler->name != NULL && strlen(handler->name) > TROUPE_KEY_NAME_SIZE_MAX) {
+    if (handler->name != nullptr && strlen(handler->name) > TROUPE_KEY_NAME_SIZE_MAX) {
         return "its name is too long";
     }
     if ((unsigned)handler->codec > TROUPE_CODEC_MSGPACK) {
@@ -240,20 +240,20 @@ static const char *builder_check_handler(const troupe_protocol_t *protocol, cons
         return "its smallest body is larger than its largest";
     }
     text = builder_check_fields(handler);
-    return text != NULL ? text : builder_check_middleware(protocol, handler);
+    return text != nullptr ? text : builder_check_middleware(protocol, handler);
 }
 
 troupe_err_t troupe_protocol_add(troupe_protocol_t *protocol, const troupe_handler_t *handler)
 {
-    if (protocol == NULL || !TRP_SIZED_IS_VALID(handler)) {
+    if (protocol == nullptr || !TRP_SIZED_IS_VALID(handler)) {
         return TROUPE_EINVAL;
     }
     if (protocol->is_built || protocol->error != TROUPE_OK) {
         return protocol->is_built ? TROUPE_EBUSY : protocol->error;
     }
-    const char *name = handler->name != NULL ? handler->name : "";
+    const char *name = handler->name != nullptr ? handler->name : "";
     const char *text = builder_check_handler(protocol, handler);
-    if (text != NULL) {
+    if (text != nullptr) {
         return trp_protocol_fail(protocol, TROUPE_EINVAL, "handler %" PRIu32 " \"%.64s\": %s", handler->number, name,
                                  text);
     }
@@ -264,7 +264,7 @@ troupe_err_t troupe_protocol_add(troupe_protocol_t *protocol, const troupe_handl
     if (TRP_ARRAY_RESERVE(protocol->rows, protocol->capacity, protocol->len + 2, BUILDER_CAPACITY) != TROUPE_OK) {
         return trp_protocol_fail(protocol, TROUPE_ENOMEM, "out of memory");
     }
-    trp_protocol_row_t row = {*handler, trp_view_from_string(name), NULL, 0, 0};
+    trp_protocol_row_t row = {*handler, trp_view_from_string(name), nullptr, 0, 0};
     protocol->rows[protocol->len] = row;
     protocol->len += 1;
     return TROUPE_OK;
@@ -287,7 +287,7 @@ troupe_err_t trp_protocol_add_step(troupe_protocol_t *protocol, const trp_step_t
 
 troupe_err_t troupe_protocol_use(troupe_protocol_t *protocol, const troupe_middleware_t *middleware)
 {
-    if (protocol == NULL || !TRP_SIZED_IS_VALID(middleware)) {
+    if (protocol == nullptr || !TRP_SIZED_IS_VALID(middleware)) {
         return TROUPE_EINVAL;
     }
     trp_step_t step = {middleware->begin, middleware->end, middleware->context, middleware->is_early};
@@ -299,7 +299,7 @@ troupe_err_t troupe_protocol_use(troupe_protocol_t *protocol, const troupe_middl
 /* Compiles a protocol's handlers and middleware into flat tables. */
 
 /* A placeholder for frames that match no handler. */
-static const troupe_handler_t compile_no_handler = {.name = NULL};
+static const troupe_handler_t compile_no_handler = {.name = nullptr};
 
 /* ---- keys ------------------------------------------------------------------------------------ */
 
@@ -365,7 +365,7 @@ static trp_step_t *compile_chain(const troupe_protocol_t *protocol, trp_protocol
 {
     trp_step_t *middle = compile_chain_part(protocol, row, true, out);
     trp_step_t *end = middle;
-    if (row->handler.handle != NULL) {
+    if (row->handler.handle != nullptr) {
         end = compile_chain_part(protocol, row, false, middle);
     }
     row->steps = out;
@@ -390,13 +390,13 @@ static troupe_err_t compile_check_row(troupe_protocol_t *protocol, const trp_pro
 static troupe_err_t compile_chains(troupe_protocol_t *protocol)
 {
     size_t step_len = 0;
-    protocol->rows[protocol->len] = (trp_protocol_row_t){compile_no_handler, trp_view_from_string(""), NULL, 0, 0};
+    protocol->rows[protocol->len] = (trp_protocol_row_t){compile_no_handler, trp_view_from_string(""), nullptr, 0, 0};
     for (uint32_t i = 0; i <= protocol->len; i++) {
         TROUPE_TRY(compile_check_row(protocol, &protocol->rows[i]));
         step_len += protocol->use_len + protocol->rows[i].handler.middleware_len;
     }
     protocol->steps = trp_calloc(step_len + 1, sizeof(*protocol->steps));
-    if (protocol->steps == NULL) {
+    if (protocol->steps == nullptr) {
         return TROUPE_ENOMEM;
     }
     trp_step_t *out = protocol->steps;
@@ -424,7 +424,7 @@ static troupe_err_t compile_all(troupe_protocol_t *protocol)
 
 troupe_err_t troupe_protocol_build(troupe_protocol_t *protocol)
 {
-    if (protocol == NULL) {
+    if (protocol == nullptr) {
         return TROUPE_EINVAL;
     }
     if (protocol->is_built || protocol->error != TROUPE_OK) {

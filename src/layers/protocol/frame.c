@@ -46,7 +46,7 @@ static troupe_err_t frame_put_object(const troupe_protocol_t *protocol, troupe_k
                                      trp_buf_t *out)
 {
     trp_view_t text = frame_trim(body);
-    TRP_REFUSE_IF(TRP_CALLER_AS("troupe_protocol_*", NULL),
+    TRP_REFUSE_IF(TRP_CALLER_AS("troupe_protocol_*", nullptr),
                   text.size < 2 || text.data[0] != '{' || text.data[text.size - 1] != '}',
                   "the body must be a JSON object");
     trp_view_t members = frame_trim(trp_view_make(text.data + 1, text.size - 2));
@@ -137,7 +137,7 @@ static troupe_outcome_t key_enter(trp_run_t *run, uint32_t row)
 
 static troupe_outcome_t key_bad(trp_run_t *run, const char *text)
 {
-    (void)trp_trouble_set(&run->trouble, text, NULL);
+    (void)trp_trouble_set(&run->trouble, text, nullptr);
     return TROUPE_OUTCOME_MALFORMED;
 }
 
@@ -164,7 +164,7 @@ static uint32_t key_load(const troupe_protocol_options_t *options, const uint8_t
 static troupe_outcome_t key_find_number(trp_run_t *run, trp_view_t frame)
 {
     const troupe_protocol_t *protocol = run->in.protocol;
-    const uint8_t *data = NULL;
+    const uint8_t *data = nullptr;
     if (trp_view_take(&frame, protocol->options.key_size, &data) != TROUPE_OK) {
         return key_bad(run, "the key is cut off");
     }
@@ -174,7 +174,7 @@ static troupe_outcome_t key_find_number(trp_run_t *run, trp_view_t frame)
 
 static troupe_outcome_t key_find_name(trp_run_t *run, trp_view_t frame)
 {
-    const uint8_t *data = NULL;
+    const uint8_t *data = nullptr;
     uint8_t size = 0;
     if (trp_view_take_u8(&frame, &size) != TROUPE_OK || trp_view_take(&frame, size, &data) != TROUPE_OK) {
         return key_bad(run, "the key is cut off");

@@ -33,13 +33,13 @@ static bool json_scan_value(json_scan_t *scan, uint32_t depth);
 static bool json_bad(const json_scan_t *scan, const char *text)
 {
     return trp_trouble_set(scan->trouble,
-                           trp_json_is_at_comment(scan->json) ? "a comment, which JSON does not allow" : text, NULL);
+                           trp_json_is_at_comment(scan->json) ? "a comment, which JSON does not allow" : text, nullptr);
 }
 
 /* Whether \u0000 is among the well-formed escapes from `at` to `end`. */
 static bool json_has_zero(const char *at, const char *end)
 {
-    for (; (at = memchr(at, '\\', (size_t)(end - at))) != NULL; at += 2) {
+    for (; (at = memchr(at, '\\', (size_t)(end - at))) != nullptr; at += 2) {
         if (at[1] == 'u' && memcmp(at + 2, "0000", 4) == 0) {
             return true;
         }
@@ -51,7 +51,7 @@ static bool json_scan_string(json_scan_t *scan)
 {
     trp_json_reader_t *json = &scan->json;
     const char *from = json->at;
-    trp_json_string_t string = {{NULL, 0}, false};
+    trp_json_string_t string = {{nullptr, 0}, false};
     bool is_good = trp_json_take_string(json, &string);
     if ((string.has_escapes && json_has_zero(from, json->at)) ||
         (!is_good && json->at < json->end && *json->at == '\\')) {
@@ -141,13 +141,13 @@ troupe_err_t trp_json_decode(trp_view_t body, const trp_scan_limits_t *limits, t
     }
     cJSON *json = cJSON_ParseWithLength((const char *)body.data, body.size);
     /* The scan found the text good, so cJSON lacks memory or has met a lone surrogate. */
-    char *copy = json == NULL ? trp_memdup(body.data, body.size) : NULL;
-    if (copy != NULL) {
+    char *copy = json == nullptr ? trp_memdup(body.data, body.size) : nullptr;
+    if (copy != nullptr) {
         trp_json_replace_surrogates(copy, body.size);
         json = cJSON_ParseWithLength(copy, body.size);
         trp_free(copy);
     }
-    if (json == NULL) {
+    if (json == nullptr) {
         return TROUPE_ENOMEM;
     }
     *ret_json = json;
@@ -192,10 +192,10 @@ bool trp_json_check_shape(const troupe_handler_t *handler, const struct cJSON *j
         const troupe_field_t *field = &handler->fields[i];
         const cJSON *item = cJSON_GetObjectItemCaseSensitive(json, field->name);
         trp_shaped_t value = {0, 0};
-        if (item != NULL) {
+        if (item != nullptr) {
             value = json_shaped(item);
         }
-        is_good = trp_schema_check_field(field, item != NULL ? &value : NULL, ret_trouble);
+        is_good = trp_schema_check_field(field, item != nullptr ? &value : nullptr, ret_trouble);
     }
     return is_good;
 }

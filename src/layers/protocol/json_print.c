@@ -17,7 +17,7 @@ static troupe_err_t print_value(const cJSON *json, uint32_t depth, trp_buf_t *ou
 
 static troupe_err_t print_string(const char *text, trp_buf_t *out)
 {
-    return trp_json_append_quoted(out, trp_view_from_string(text != NULL ? text : ""),
+    return trp_json_append_quoted(out, trp_view_from_string(text != nullptr ? text : ""),
                                   TRP_JSON_SHORT_QUOTES | TRP_JSON_SHORT_CONTROLS);
 }
 
@@ -36,10 +36,10 @@ static troupe_err_t print_number(double value, trp_buf_t *out)
 static troupe_err_t print_members(const cJSON *json, uint32_t depth, trp_buf_t *out)
 {
     const bool is_object = cJSON_IsObject(json);
-    troupe_err_t err = depth < CJSON_NESTING_LIMIT
-                           ? trp_buf_append_u8(out, is_object ? '{' : '[')
-                           : TRP_REFUSAL(TRP_CALLER_AS("troupe_protocol_send_json", NULL), "json has too many levels");
-    for (const cJSON *item = json->child; item != NULL && err == TROUPE_OK; item = item->next) {
+    troupe_err_t err = depth < CJSON_NESTING_LIMIT ? trp_buf_append_u8(out, is_object ? '{' : '[')
+                                                   : TRP_REFUSAL(TRP_CALLER_AS("troupe_protocol_send_json", nullptr),
+                                                                 "json has too many levels");
+    for (const cJSON *item = json->child; item != nullptr && err == TROUPE_OK; item = item->next) {
         err = item != json->child ? trp_buf_append_u8(out, ',') : TROUPE_OK;
         if (err == TROUPE_OK && is_object) {
             err = print_string(item->string, out);
@@ -69,14 +69,14 @@ static troupe_err_t print_value(const cJSON *json, uint32_t depth, trp_buf_t *ou
     case cJSON_String:
         return print_string(json->valuestring, out);
     case cJSON_Raw:
-        return json->valuestring != NULL ? trp_buf_append_string(out, json->valuestring)
-                                         : TRP_REFUSAL(TRP_CALLER_AS("troupe_protocol_send_json", NULL),
-                                                       "json has a raw item without a text");
+        return json->valuestring != nullptr ? trp_buf_append_string(out, json->valuestring)
+                                            : TRP_REFUSAL(TRP_CALLER_AS("troupe_protocol_send_json", nullptr),
+                                                          "json has a raw item without a text");
     case cJSON_Array:
     case cJSON_Object:
         return print_members(json, depth, out);
     default:
-        return TRP_REFUSAL(TRP_CALLER_AS("troupe_protocol_send_json", NULL), "json has an item of no valid type");
+        return TRP_REFUSAL(TRP_CALLER_AS("troupe_protocol_send_json", nullptr), "json has an item of no valid type");
     }
 }
 

@@ -17,11 +17,11 @@ troupe_err_t trp_key_numbers_init(trp_key_numbers_t *numbers, size_t len, uint32
 {
     *numbers = (trp_key_numbers_t){0};
     if (number_max >= TRP_PROTOCOL_DENSE_MIN && number_max / TRP_PROTOCOL_SPARSE_MAX >= len) {
-        return trp_hash_table_reserve(&numbers->sparse, &trp_key_slot_kind, len, NULL);
+        return trp_hash_table_reserve(&numbers->sparse, &trp_key_slot_kind, len, nullptr);
     }
     numbers->places = trp_calloc((size_t)number_max + 1, sizeof(*numbers->places));
-    numbers->place_len = numbers->places != NULL ? (size_t)number_max + 1 : 0;
-    return numbers->places != NULL ? TROUPE_OK : TROUPE_ENOMEM;
+    numbers->place_len = numbers->places != nullptr ? (size_t)number_max + 1 : 0;
+    return numbers->places != nullptr ? TROUPE_OK : TROUPE_ENOMEM;
 }
 
 void trp_key_numbers_fini(trp_key_numbers_t *numbers)
@@ -34,7 +34,7 @@ void trp_key_numbers_fini(trp_key_numbers_t *numbers)
 void trp_key_numbers_add(trp_key_numbers_t *numbers, uint32_t number, uint32_t row)
 {
     TRP_ASSERT(trp_key_numbers_find(numbers, number) == TRP_ROW_NONE);
-    if (numbers->places != NULL) {
+    if (numbers->places != nullptr) {
         TRP_ASSERT(number < numbers->place_len);
         numbers->places[number] = row + 1;
     } else {
@@ -52,7 +52,7 @@ typedef struct key_table_name {
     trp_view_t name;
 } key_table_name_t;
 
-static const trp_hash_kind_t key_table_kind = {sizeof(key_table_name_t), sizeof(uint32_t), NULL, false};
+static const trp_hash_kind_t key_table_kind = {sizeof(key_table_name_t), sizeof(uint32_t), nullptr, false};
 
 static key_table_name_t key_table_name(trp_view_t name, uint32_t place)
 {
@@ -69,7 +69,7 @@ static bool key_table_matches(const void *slot, const void *key)
 troupe_err_t trp_key_names_init(trp_key_names_t *names, size_t len)
 {
     *names = (trp_key_names_t){0};
-    return trp_hash_table_reserve(names, &key_table_kind, len, NULL);
+    return trp_hash_table_reserve(names, &key_table_kind, len, nullptr);
 }
 
 void trp_key_names_add(trp_key_names_t *names, trp_view_t name, uint32_t row)

@@ -23,7 +23,7 @@ typedef struct trp_key_slot {
     uint32_t number;
 } trp_key_slot_t;
 
-static const trp_hash_kind_t trp_key_slot_kind = {sizeof(trp_key_slot_t), sizeof(uint32_t), NULL, false};
+static const trp_hash_kind_t trp_key_slot_kind = {sizeof(trp_key_slot_t), sizeof(uint32_t), nullptr, false};
 
 static inline bool trp_key_slot_matches(const void *slot, const void *number)
 {
@@ -51,7 +51,7 @@ static inline uint32_t trp_key_numbers_find(const trp_key_numbers_t *numbers, ui
     if (number < numbers->place_len) {
         return numbers->places[number] - 1u;
     }
-    if (numbers->sparse.slots == NULL) {
+    if (numbers->sparse.slots == nullptr) {
         return TRP_ROW_NONE;
     }
     const trp_key_slot_t *slot =

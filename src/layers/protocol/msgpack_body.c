@@ -20,8 +20,8 @@ troupe_err_t trp_msgpack_decode(trp_unpack_zone_t **zone_p, trp_view_t body, con
 {
     trp_view_t rest = body;
     const char *wrong = trp_unpack_scan(&rest, limits->depth_max, limits->values_max);
-    if (wrong != NULL || rest.size > 0) {
-        (void)trp_trouble_set(ret_trouble, wrong != NULL ? wrong : "something behind the value", NULL);
+    if (wrong != nullptr || rest.size > 0) {
+        (void)trp_trouble_set(ret_trouble, wrong != nullptr ? wrong : "something behind the value", nullptr);
         return TROUPE_EPROTOCOL;
     }
     return trp_unpack_tree(zone_p, TRP_PROTOCOL_ZONE_SIZE, body, ret_object);
@@ -64,7 +64,7 @@ static const msgpack_object *msgpack_find(const msgpack_object *map, const char 
             return &map->via.map.ptr[i].val;
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 bool trp_msgpack_check_shape(const troupe_handler_t *handler, const struct msgpack_object *object,
@@ -75,10 +75,10 @@ bool trp_msgpack_check_shape(const troupe_handler_t *handler, const struct msgpa
         const troupe_field_t *field = &handler->fields[i];
         const msgpack_object *item = msgpack_find(object, field->name);
         trp_shaped_t value = {0, 0};
-        if (item != NULL) {
+        if (item != nullptr) {
             value = msgpack_shaped(item);
         }
-        is_good = trp_schema_check_field(field, item != NULL ? &value : NULL, ret_trouble);
+        is_good = trp_schema_check_field(field, item != nullptr ? &value : nullptr, ret_trouble);
     }
     return is_good;
 }

@@ -44,7 +44,7 @@ static inline bool trp_schema_is_kind(uint32_t kinds, trp_shaped_t value)
 static inline bool trp_schema_check_body(const troupe_handler_t *handler, trp_shaped_t body, trp_trouble_t *trouble)
 {
     if (!trp_schema_is_kind(handler->kinds, body) || (handler->field_len > 0 && body.kind != TROUPE_KIND_MAP)) {
-        return trp_trouble_set(trouble, "the body is of another kind", NULL);
+        return trp_trouble_set(trouble, "the body is of another kind", nullptr);
     }
     return true;
 }
@@ -53,7 +53,7 @@ static inline bool trp_schema_check_body(const troupe_handler_t *handler, trp_sh
 static inline bool trp_schema_check_field(const troupe_field_t *field, const trp_shaped_t *value,
                                           trp_trouble_t *trouble)
 {
-    if (value == NULL || (value->kind == TROUPE_KIND_NIL && field->is_optional)) {
+    if (value == nullptr || (value->kind == TROUPE_KIND_NIL && field->is_optional)) {
         return field->is_optional || trp_trouble_set(trouble, "is missing", field->name);
     }
     if (!trp_schema_is_kind(field->kinds, *value)) {

@@ -11,7 +11,7 @@
 
 static void scratch_destroy(trp_scratch_t *scratch)
 {
-    if (scratch != NULL) {
+    if (scratch != nullptr) {
         trp_unpack_zone_destroy(&scratch->zone);
         trp_free(scratch->room);
         trp_buf_fini(&scratch->frame);
@@ -23,7 +23,7 @@ troupe_err_t trp_scratch_pool_init(trp_scratch_pool_t *pool)
 {
     size_t size = TRP_PROTOCOL_SCRATCHES * sizeof(*pool->places);
     pool->places = trp_calloc_aligned(size);
-    if (pool->places == NULL) {
+    if (pool->places == nullptr) {
         return TROUPE_ENOMEM;
     }
     return TROUPE_OK;
@@ -31,12 +31,12 @@ troupe_err_t trp_scratch_pool_init(trp_scratch_pool_t *pool)
 
 void trp_scratch_pool_fini(trp_scratch_pool_t *pool)
 {
-    for (size_t i = 0; pool->places != NULL && i < TRP_PROTOCOL_SCRATCHES; i++) {
+    for (size_t i = 0; pool->places != nullptr && i < TRP_PROTOCOL_SCRATCHES; i++) {
         /* The caller has synchronized with all earlier users of the protocol. */
         scratch_destroy(atomic_load_explicit(&pool->places[i].scratch, memory_order_relaxed));
     }
     trp_free(pool->places);
-    pool->places = NULL;
+    pool->places = nullptr;
 }
 
 static _Atomic(trp_scratch_t *) *scratch_place(const trp_scratch_pool_t *pool, uint32_t dispatcher)
@@ -47,11 +47,11 @@ static _Atomic(trp_scratch_t *) *scratch_place(const trp_scratch_pool_t *pool, u
 trp_scratch_t *trp_scratch_take(const trp_scratch_pool_t *pool, uint32_t dispatcher)
 {
     /* Acquire: pairs with the exchange in trp_scratch_give, for the contents. */
-    trp_scratch_t *scratch = atomic_exchange_explicit(scratch_place(pool, dispatcher), NULL, memory_order_acquire);
+    trp_scratch_t *scratch = atomic_exchange_explicit(scratch_place(pool, dispatcher), nullptr, memory_order_acquire);
     trp_tsan_take(scratch_place(pool, dispatcher));
-    if (scratch == NULL) {
+    if (scratch == nullptr) {
         scratch = trp_calloc(1, sizeof(*scratch));
-        if (scratch != NULL) {
+        if (scratch != nullptr) {
             trp_buf_init(&scratch->frame, TRP_PROTOCOL_FRAME_SIZE_MAX);
         }
     }
@@ -61,10 +61,10 @@ trp_scratch_t *trp_scratch_take(const trp_scratch_pool_t *pool, uint32_t dispatc
 void trp_scratch_give(const trp_scratch_pool_t *pool, uint32_t dispatcher, trp_scratch_t **scratch)
 {
     trp_scratch_t *given = *scratch;
-    if (given == NULL) {
+    if (given == nullptr) {
         return;
     }
-    *scratch = NULL;
+    *scratch = nullptr;
     trp_buf_clear(&given->frame);
     if (given->frame.capacity > TRP_PROTOCOL_KEPT_SIZE) {
         trp_buf_fini(&given->frame);

@@ -31,7 +31,7 @@ typedef struct trp_scratch {
 
 /* Each slot has its own cache line. */
 typedef struct trp_scratch_place {
-    TRP_ALIGNED(TRP_CACHE_LINE) _Atomic(trp_scratch_t *) scratch;
+    alignas(TRP_CACHE_LINE) _Atomic(trp_scratch_t *) scratch;
 } trp_scratch_place_t;
 
 typedef struct trp_scratch_pool {

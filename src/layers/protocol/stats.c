@@ -27,7 +27,7 @@ troupe_err_t trp_protocol_stats_init(trp_protocol_stats_t *counts, uint32_t row_
     counts->row_len = row_len;
     for (size_t i = 0; i < TRP_PROTOCOL_SHARDS; i++) {
         counts->shards[i] = trp_calloc_aligned(size);
-        if (counts->shards[i] == NULL) {
+        if (counts->shards[i] == nullptr) {
             trp_protocol_stats_fini(counts);
             return TROUPE_ENOMEM;
         }
@@ -39,7 +39,7 @@ void trp_protocol_stats_fini(trp_protocol_stats_t *counts)
 {
     for (size_t i = 0; i < TRP_PROTOCOL_SHARDS; i++) {
         trp_free(counts->shards[i]);
-        counts->shards[i] = NULL;
+        counts->shards[i] = nullptr;
     }
 }
 
