@@ -13,14 +13,14 @@
 
 uint8_t *trp_rpc_buffer_reserve(trp_rpc_buffer_t *bytes, size_t size)
 {
-    if (size <= bytes->capacity && bytes->data != NULL) {
+    if (size <= bytes->capacity && bytes->data != nullptr) {
         return bytes->data;
     }
     if (size > UINT32_MAX) {
-        return NULL;
+        return nullptr;
     }
     uint8_t *data = size < BUFFER_LARGE_MIN ? trp_alloc(size) : trp_alloc_large(size);
-    if (data != NULL) {
+    if (data != nullptr) {
         trp_free(bytes->data);
         *bytes = (trp_rpc_buffer_t){data, 0, (uint32_t)size};
     }
@@ -30,7 +30,7 @@ uint8_t *trp_rpc_buffer_reserve(trp_rpc_buffer_t *bytes, size_t size)
 bool trp_rpc_buffer_set(trp_rpc_buffer_t *bytes, const void *data, size_t size)
 {
     if (size > 0) {
-        if (trp_rpc_buffer_reserve(bytes, size) == NULL) {
+        if (trp_rpc_buffer_reserve(bytes, size) == nullptr) {
             return false;
         }
         memcpy(bytes->data, data, size);
@@ -58,6 +58,6 @@ void trp_rpc_buffer_clear(trp_rpc_buffer_t *bytes, uint32_t keep_max)
     bytes->size = 0;
     if (bytes->capacity > keep_max) {
         trp_free_large(bytes->data, bytes->capacity < BUFFER_LARGE_MIN ? 0 : bytes->capacity);
-        *bytes = (trp_rpc_buffer_t){NULL, 0, 0};
+        *bytes = (trp_rpc_buffer_t){nullptr, 0, 0};
     }
 }

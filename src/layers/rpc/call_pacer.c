@@ -20,9 +20,9 @@ static trp_call_queue_t *key_find(const trp_call_pacer_t *pacer, uint64_t key)
 /* If the sampled keys have been quick, the window begins as large as they have allowed. NULL without memory. */
 static trp_call_queue_t *key_create(trp_call_pacer_t *pacer, uint64_t key)
 {
-    trp_call_queue_t *queue = trp_multimap_reserve(&pacer->by_key, 1) ? trp_calloc(1, sizeof(*queue)) : NULL;
-    if (queue == NULL) {
-        return NULL;
+    trp_call_queue_t *queue = trp_multimap_reserve(&pacer->by_key, 1) ? trp_calloc(1, sizeof(*queue)) : nullptr;
+    if (queue == nullptr) {
+        return nullptr;
     }
     queue->pacer = pacer;
     if (pacer->sampler.doublings > 0) {
@@ -58,7 +58,7 @@ static void key_settle(trp_call_queue_t *queue)
 
 static bool key_holds_calls(const trp_call_queue_t *queue)
 {
-    return queue != NULL && (!trp_list_is_empty(&queue->calls) || !trp_call_window_is_open(&queue->window));
+    return queue != nullptr && (!trp_list_is_empty(&queue->calls) || !trp_call_window_is_open(&queue->window));
 }
 
 bool trp_call_pacer_holds_key(const trp_call_pacer_t *pacer, uint64_t key)
@@ -92,7 +92,7 @@ void trp_call_pacer_init(trp_call_pacer_t *pacer)
 void trp_call_pacer_fini(trp_call_pacer_t *pacer)
 {
     const trp_paced_call_t *waiting = trp_call_pacer_pop(pacer, false); /* Settles all queues. */
-    TRP_ASSERT(waiting == NULL);
+    TRP_ASSERT(waiting == nullptr);
     TRP_LIST_FOREACH_SAFE (link, &pacer->empty) {
         key_destroy(TRP_CONTAINER_OF(link, trp_call_queue_t, link));
     }
@@ -118,7 +118,7 @@ trp_paced_call_t *trp_call_pacer_pop(trp_call_pacer_t *pacer, bool is_paced)
     if (!is_paced) {
         trp_list_append(&pacer->ready, &pacer->blocked);
     } else if (!trp_call_pacer_has_room(pacer)) {
-        return NULL;
+        return nullptr;
     }
     while (!trp_list_is_empty(&pacer->ready)) {
         trp_call_queue_t *queue = TRP_CONTAINER_OF(trp_list_first(&pacer->ready), trp_call_queue_t, link);
@@ -128,7 +128,7 @@ trp_paced_call_t *trp_call_pacer_pop(trp_call_pacer_t *pacer, bool is_paced)
         key_settle(queue);
     }
     trp_paced_call_t *call = queue_pop(&pacer->servant);
-    while (call != NULL && is_paced && key_take(pacer, call)) {
+    while (call != nullptr && is_paced && key_take(pacer, call)) {
         call = queue_pop(&pacer->servant);
     }
     return call;
@@ -162,17 +162,17 @@ static void queue_send_probe(trp_call_queue_t *queue, const trp_sent_call_t *cal
 static void key_count(trp_call_pacer_t *pacer, trp_dispatcher_t *d, const trp_sent_call_t *call)
 {
     trp_call_queue_t *queue = key_find(pacer, call->key);
-    trp_call_window_t *window = queue != NULL ? &queue->window : &pacer->sampler;
+    trp_call_window_t *window = queue != nullptr ? &queue->window : &pacer->sampler;
     (void)trp_call_window_on_call(window, call->frame.size, d->now);
     pacer->unprobed_size += call->frame.size;
-    if (queue != NULL) {
+    if (queue != nullptr) {
         if (trp_call_window_needs_probe(window)) {
             queue_send_probe(queue, call, true);
         }
         return;
     }
     const uint32_t gap_max = TRP_CALL_WINDOW_PROBES * trp_call_window_batch_len(window);
-    if (window->weight > pacer->gap % gap_max && (queue = key_create(pacer, call->key)) != NULL) {
+    if (window->weight > pacer->gap % gap_max && (queue = key_create(pacer, call->key)) != nullptr) {
         window->weight = 0;
         pacer->gap = (uint32_t)trp_random_next(&d->random);
         queue_send_probe(queue, call, true);

@@ -232,7 +232,7 @@ static inline trp_call_charge_t trp_call_pacer_count(trp_call_pacer_t *pacer, tr
 {
     trp_call_window_t *window = &pacer->servant.window;
     const trp_call_charge_t charge = trp_call_window_on_call(window, call->frame.size, d->now);
-    if ((call->key != 0 || trp_call_window_needs_probe(window)) && call->send_probe != NULL) {
+    if ((call->key != 0 || trp_call_window_needs_probe(window)) && call->send_probe != nullptr) {
         trp_call_pacer_send_probes(pacer, d, call);
     }
     return charge;

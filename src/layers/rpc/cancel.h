@@ -38,14 +38,15 @@ static inline trp_view_t trp_attempt_headers(const trp_attempt_t *attempt)
     const trp_rpc_buffer_t *request = &attempt->request;
     return request->size > 0 ? trp_view_make(request->data + TRP_REQUEST_SIZE,
                                              trp_load_le32(request->data + TRP_REQUEST_HEADERS_OFFSET))
-                             : trp_view_make(NULL, 0);
+                             : trp_view_make(nullptr, 0);
 }
 
 /* The key, if it may be shown. */
 static inline troupe_text_t trp_attempt_public_key(const trp_attempt_t *attempt)
 {
-    return attempt != NULL && attempt->has_public_key ? trp_headers_find(trp_attempt_headers(attempt), TRP_HEADER_KEY)
-                                                      : troupe_text_from("");
+    return attempt != nullptr && attempt->has_public_key
+               ? trp_headers_find(trp_attempt_headers(attempt), TRP_HEADER_KEY)
+               : troupe_text_from("");
 }
 
 #endif

@@ -13,7 +13,7 @@ static size_t exposure_count_words(const char *list, const char *word)
     size_t len = 0;
     for (list += strspn(list, " "); *list != '\0'; list += strspn(list, " ")) {
         const troupe_text_t next = {list, strcspn(list, " ")};
-        len += word == NULL || troupe_text_equal(next, troupe_text_from(word));
+        len += word == nullptr || troupe_text_equal(next, troupe_text_from(word));
         list += next.size;
     }
     return len;
@@ -21,7 +21,8 @@ static size_t exposure_count_words(const char *list, const char *word)
 
 bool trp_exposure_has_method(const trp_exposure_t *exposure, const troupe_method_t *method)
 {
-    return exposure->methods == NULL || (method != NULL && exposure_count_words(exposure->methods, method->name) > 0);
+    return exposure->methods == nullptr ||
+           (method != nullptr && exposure_count_words(exposure->methods, method->name) > 0);
 }
 
 const char *trp_exposure_validate(const trp_exposure_t *exposure)
@@ -33,9 +34,9 @@ const char *trp_exposure_validate(const trp_exposure_t *exposure)
     for (uint32_t i = 0; i < exposure->service->method_len; i++) {
         len += trp_exposure_has_method(exposure, &exposure->service->methods[i]);
     }
-    return exposure->methods != NULL && exposure_count_words(exposure->methods, NULL) != len
+    return exposure->methods != nullptr && exposure_count_words(exposure->methods, nullptr) != len
                ? "methods: a name is repeated, or is not a method of the service"
-               : NULL;
+               : nullptr;
 }
 
 bool trp_exposure_bind_key(const trp_exposure_t *exposure, troupe_text_t user, troupe_text_t *key)

@@ -25,7 +25,7 @@ static troupe_err_t frame_split(trp_view_t rest, uint32_t headers_size, trp_view
 troupe_err_t trp_request_get(trp_view_t frame, trp_request_t *ret_request, trp_view_t *ret_headers,
                              trp_view_t *ret_body)
 {
-    const uint8_t *head = NULL;
+    const uint8_t *head = nullptr;
     if (trp_view_take(&frame, TRP_REQUEST_SIZE, &head) != TROUPE_OK || head[0] < TRP_REQUEST_CALL ||
         head[0] > TRP_REQUEST_PULL) {
         return TROUPE_EPROTOCOL;
@@ -46,7 +46,7 @@ troupe_err_t trp_request_get(trp_view_t frame, trp_request_t *ret_request, trp_v
 
 troupe_err_t trp_answer_get(trp_view_t frame, trp_answer_t *ret_answer, trp_view_t *ret_headers, trp_view_t *ret_body)
 {
-    const uint8_t *head = NULL;
+    const uint8_t *head = nullptr;
     if (trp_view_take(&frame, TRP_ANSWER_SIZE, &head) != TROUPE_OK || head[0] != 1) {
         return TROUPE_EPROTOCOL;
     }
@@ -88,9 +88,9 @@ TRP_NOINLINE troupe_err_t trp_headers_add(trp_headers_t *headers, troupe_text_t 
 
 bool trp_headers_take(trp_view_t *headers, troupe_text_t *ret_name, troupe_text_t *ret_value)
 {
-    const uint8_t *sizes = NULL;
-    const uint8_t *name = NULL;
-    const uint8_t *value = NULL;
+    const uint8_t *sizes = nullptr;
+    const uint8_t *name = nullptr;
+    const uint8_t *value = nullptr;
     if (trp_view_take(headers, TRP_HEADER_SIZE, &sizes) != TROUPE_OK || sizes[0] == 0 ||
         trp_view_take(headers, sizes[0], &name) != TROUPE_OK ||
         trp_view_take(headers, trp_load_le16(sizes + 2), &value) != TROUPE_OK) {

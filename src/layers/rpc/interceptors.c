@@ -13,11 +13,12 @@
 troupe_text_t troupe_exchange_header(const troupe_exchange_t *exchange, const char *name)
 {
     const troupe_text_t none = {"", 0};
-    if (exchange == NULL || name == NULL) {
+    if (exchange == nullptr || name == nullptr) {
         return none;
     }
     const trp_exchange_t *own = (const trp_exchange_t *)exchange; /* Its first member. */
-    trp_view_t added = own->added != NULL ? trp_view_make(own->added->data, own->added->size) : trp_view_make(NULL, 0);
+    trp_view_t added =
+        own->added != nullptr ? trp_view_make(own->added->data, own->added->size) : trp_view_make(nullptr, 0);
     troupe_text_t value = trp_headers_find(added, name);
     return value.size > 0 ? value : trp_headers_find(own->headers, name);
 }
@@ -25,23 +26,23 @@ troupe_text_t troupe_exchange_header(const troupe_exchange_t *exchange, const ch
 static troupe_err_t interceptors_add_header(trp_headers_t *headers, const char *name, troupe_text_t value)
 {
     const troupe_err_t err = trp_headers_add(headers, troupe_text_from(name), value);
-    TRP_REFUSE_IF(TRP_CALLER_AS("troupe_*_header", NULL), err == TROUPE_EINVAL, TRP_HEADER_RULE);
+    TRP_REFUSE_IF(TRP_CALLER_AS("troupe_*_header", nullptr), err == TROUPE_EINVAL, TRP_HEADER_RULE);
     return err;
 }
 
 troupe_err_t troupe_exchange_set_header(troupe_exchange_t *exchange, const char *name, troupe_text_t value)
 {
-    TRP_REFUSE_NULL(NULL, exchange);
-    TRP_REFUSE_NULL(NULL, name);
-    TRP_REFUSE_IF(NULL, value.data == NULL && value.size > 0, "value.data is NULL");
+    TRP_REFUSE_NULL(nullptr, exchange);
+    TRP_REFUSE_NULL(nullptr, name);
+    TRP_REFUSE_IF(nullptr, value.data == nullptr && value.size > 0, "value.data is NULL");
     trp_exchange_t *own = (trp_exchange_t *)exchange;
-    return own->added != NULL ? interceptors_add_header(own->added, name, value) : TROUPE_EBUSY;
+    return own->added != nullptr ? interceptors_add_header(own->added, name, value) : TROUPE_EBUSY;
 }
 
 troupe_err_t troupe_exchange_set_attempts_max(troupe_exchange_t *exchange, uint32_t attempts_max)
 {
-    TRP_REFUSE_NULL(NULL, exchange);
-    TRP_REFUSE_IF(NULL, attempts_max == 0 || attempts_max > TROUPE_ATTEMPTS_MAX, "attempts_max must be 1 to 9");
+    TRP_REFUSE_NULL(nullptr, exchange);
+    TRP_REFUSE_IF(nullptr, attempts_max == 0 || attempts_max > TROUPE_ATTEMPTS_MAX, "attempts_max must be 1 to 9");
     if (exchange->is_servant) {
         return TROUPE_EBUSY;
     }
@@ -53,23 +54,23 @@ troupe_text_t troupe_exchange_answer_header(const troupe_exchange_t *exchange, c
 {
     const troupe_text_t none = {"", 0};
     const trp_exchange_t *own = (const trp_exchange_t *)exchange;
-    return own != NULL && name != NULL ? trp_headers_find(own->answer, name) : none;
+    return own != nullptr && name != nullptr ? trp_headers_find(own->answer, name) : none;
 }
 
 troupe_err_t troupe_exchange_set_answer_header(troupe_exchange_t *exchange, const char *name, troupe_text_t value)
 {
-    TRP_REFUSE_NULL(NULL, exchange);
-    TRP_REFUSE_NULL(NULL, name);
-    TRP_REFUSE_IF(NULL, value.data == NULL && value.size > 0, "value.data is NULL");
+    TRP_REFUSE_NULL(nullptr, exchange);
+    TRP_REFUSE_NULL(nullptr, name);
+    TRP_REFUSE_IF(nullptr, value.data == nullptr && value.size > 0, "value.data is NULL");
     trp_headers_t *out = ((trp_exchange_t *)exchange)->out;
-    return out != NULL ? trp_answer_headers_add(out, name, value) : TROUPE_EBUSY;
+    return out != nullptr ? trp_answer_headers_add(out, name, value) : TROUPE_EBUSY;
 }
 
 troupe_err_t trp_answer_headers_add(trp_headers_t *out, const char *name, troupe_text_t value)
 {
-    if (out->data == NULL) {
+    if (out->data == nullptr) {
         out->data = trp_alloc(TROUPE_HEADERS_SIZE_MAX);
-        if (out->data == NULL) {
+        if (out->data == nullptr) {
             return TROUPE_ENOMEM;
         }
         out->capacity = TROUPE_HEADERS_SIZE_MAX;
@@ -84,7 +85,7 @@ TRP_NOINLINE troupe_err_t trp_interceptors_begin(const troupe_interceptor_t *cha
     for (uint32_t i = 0; i < len; i++) {
         memos->items[i] = 0;
         troupe_err_t err =
-            chain[i].begin != NULL ? chain[i].begin(chain[i].context, &exchange->seen, &memos->items[i]) : TROUPE_OK;
+            chain[i].begin != nullptr ? chain[i].begin(chain[i].context, &exchange->seen, &memos->items[i]) : TROUPE_OK;
         if (err != TROUPE_OK) {
             exchange->seen.error = err;
             trp_interceptors_end(chain, memos, exchange);
@@ -99,7 +100,7 @@ void trp_interceptors_end(const troupe_interceptor_t *chain, trp_memos_t *memos,
 {
     while (memos->len > 0) {
         uint32_t i = --memos->len;
-        if (chain[i].end != NULL) {
+        if (chain[i].end != nullptr) {
             chain[i].end(chain[i].context, &exchange->seen, memos->items[i]);
         }
     }
@@ -109,7 +110,7 @@ troupe_err_t trp_interceptors_copy(trp_caller_t caller, const troupe_interceptor
                                    troupe_interceptor_t ret_chain[TROUPE_INTERCEPTORS_MAX])
 {
     TRP_REFUSE_IF(caller, len > TROUPE_INTERCEPTORS_MAX, "options.interceptor_len exceeds 8");
-    TRP_REFUSE_IF(caller, chain == NULL && len > 0, "options.interceptors is NULL");
+    TRP_REFUSE_IF(caller, chain == nullptr && len > 0, "options.interceptors is NULL");
     if (len > 0) {
         memcpy(ret_chain, chain, len * sizeof(*chain));
     }

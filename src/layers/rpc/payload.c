@@ -33,7 +33,7 @@ static bool payload_write_object(trp_payload_t *payload, trp_payload_buffer_t *b
     size_t at = head_at + OBJECT_HEAD_SIZE;
     bool has_space = at <= buffer->capacity;
     size_t size = 0;
-    uint8_t *out = has_space ? buffer->frame + at : NULL;
+    uint8_t *out = has_space ? buffer->frame + at : nullptr;
     TRP_ASSERT((uintptr_t)buffer->frame % TRP_FLAT_ALIGN == 0);
     if (!trp_layout_image_checked(payload->layout, payload->message, out, has_space ? buffer->capacity - at : 0,
                                   &size) ||
@@ -63,7 +63,7 @@ TRP_NOINLINE troupe_err_t trp_payload_write(trp_payload_t *payload, trp_payload_
                               buffer->capacity - buffer->size, &size, payload->problem);
     }
     if (err == TROUPE_OK && size > TROUPE_BULK_SIZE_MAX - buffer->size) {
-        if (payload->problem != NULL) {
+        if (payload->problem != nullptr) {
             trp_text_format(payload->problem->text, sizeof(payload->problem->text), "%zu bytes packed, at most %zu",
                             size, TROUPE_BULK_SIZE_MAX - buffer->size);
         }
@@ -102,14 +102,14 @@ troupe_err_t trp_request_pack(const troupe_layout_t *layout, trp_view_t request,
     trp_view_t object = trp_object_find(trp_view_make(request.data + at, request.size - at));
     const void *message = trp_object_open(layout, object.data);
     size_t size = 0;
-    troupe_err_t err = troupe_layout_pack(layout, message, NULL, 0, &size, NULL);
+    troupe_err_t err = troupe_layout_pack(layout, message, nullptr, 0, &size, nullptr);
     TRP_ASSERT(err == TROUPE_OK); /* The object was validated when it was written. */
-    if (trp_rpc_buffer_reserve(ret_request, at + size) == NULL) {
+    if (trp_rpc_buffer_reserve(ret_request, at + size) == nullptr) {
         return TROUPE_ENOMEM;
     }
     memcpy(ret_request->data, request.data, at);
     ret_request->data[TRP_REQUEST_FLAGS_OFFSET] &= (uint8_t)~(TRP_REQUEST_LOCAL | TRP_REQUEST_OBJECT);
-    err = troupe_layout_pack(layout, message, ret_request->data + at, size, &size, NULL);
+    err = troupe_layout_pack(layout, message, ret_request->data + at, size, &size, nullptr);
     ret_request->size = (uint32_t)(at + size);
     return err;
 }

@@ -12,7 +12,7 @@ troupe_err_t trp_rpc_post(const trp_rpc_t *rpc, troupe_ref_t servant, uint64_t i
                           uint64_t space_deadline_ns, bool is_last)
 {
     const troupe_ref_t caller = {id != 0 ? rpc->runtime->uid : 0, id};
-    if (servant.node != rpc->runtime->uid && rpc->link != NULL) {
+    if (servant.node != rpc->runtime->uid && rpc->link != nullptr) {
         /* A dummy sender for one-way calls, because the link's fast path needs a sender. */
         const troupe_ref_t nobody = {rpc->runtime->uid, trp_id_make(TRP_CALLER_DISPATCHER, 0, 0)};
         const trp_outgoing_t message = {
@@ -25,7 +25,7 @@ troupe_err_t trp_rpc_post(const trp_rpc_t *rpc, troupe_ref_t servant, uint64_t i
         return trp_external_outboxes_send(rpc->outboxes, &message, space_deadline_ns, is_last);
     }
     const trp_external_letter_t letter = {
-        servant, caller, trp_rpc_type_of(rpc, frame.data), frame.data, frame.size, space_deadline_ns, NULL};
+        servant, caller, trp_rpc_type_of(rpc, frame.data), frame.data, frame.size, space_deadline_ns, nullptr};
     return trp_external_send(rpc->runtime, &letter);
 }
 

@@ -14,17 +14,17 @@ const trp_client_t *trp_client_find(const trp_client_t *clients, size_t len, con
             return &clients[i];
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 troupe_proxy_options_t trp_client_complete(const trp_client_t *client, const troupe_proxy_options_t *options)
 {
     troupe_proxy_options_t whole = *options;
     whole.address = client->address;
-    if (whole.tls == NULL && client->has_tls) {
+    if (whole.tls == nullptr && client->has_tls) {
         whole.tls = &client->tls;
     }
-    if (whole.principal == NULL) {
+    if (whole.principal == nullptr) {
         whole.principal = client->principal;
     }
     TRP_DEFAULT(whole.timeout_ms, client->timeout_ms);

@@ -72,30 +72,30 @@ void trp_proxy_release(troupe_proxy_t *proxy)
 
 static bool is_endpoint(const troupe_proxy_options_t *options)
 {
-    return options->address != NULL &&
+    return options->address != nullptr &&
            strncmp(options->address, TRP_RPC_CONNECTION_SCHEME, strlen(TRP_RPC_CONNECTION_SCHEME)) == 0;
 }
 
 static bool options_are_good(const troupe_node_t *node, const troupe_proxy_options_t *options)
 {
     bool has_servant = !troupe_ref_is_none(options->servant);
-    return options->service != NULL && (node != NULL ? trp_node_is_usable(node) : is_endpoint(options)) &&
-           !(has_servant && options->address != NULL);
+    return options->service != nullptr && (node != nullptr ? trp_node_is_usable(node) : is_endpoint(options)) &&
+           !(has_servant && options->address != nullptr);
 }
 
 /* The service's configuration. NULL if there is none, or if the program gave an address or a servant. */
 static const trp_client_t *proxy_client(const troupe_node_t *node, const troupe_proxy_options_t *options)
 {
     const trp_rpc_t *rpc = trp_rpc_of(node);
-    bool is_open = options->address == NULL && troupe_ref_is_none(options->servant);
-    return rpc != NULL && is_open ? trp_client_find(rpc->clients, rpc->client_len, options->service->name) : NULL;
+    bool is_open = options->address == nullptr && troupe_ref_is_none(options->servant);
+    return rpc != nullptr && is_open ? trp_client_find(rpc->clients, rpc->client_len, options->service->name) : nullptr;
 }
 
 static troupe_proxy_t *proxy_new(const troupe_proxy_options_t *options, const char *token)
 {
     troupe_proxy_t *proxy = trp_calloc_aligned(sizeof(*proxy));
-    if (proxy == NULL) {
-        return NULL;
+    if (proxy == nullptr) {
+        return nullptr;
     }
     atomic_init(&proxy->refs, 1);
     proxy->fork_depth = trp_fork_depth;
@@ -104,11 +104,12 @@ static troupe_proxy_t *proxy_new(const troupe_proxy_options_t *options, const ch
     proxy->dispatch_timeout_ms = options->dispatch_timeout_ms;
     proxy->calls_max = options->calls_max != 0 ? options->calls_max : PROXY_CALLS_MAX;
     proxy->reply_size_max = options->reply_size_max;
-    proxy->principal = options->principal != NULL ? trp_strdup(options->principal) : NULL;
-    proxy->token = token != NULL ? trp_strdup(token) : NULL;
-    if ((options->principal != NULL && proxy->principal == NULL) || (token != NULL && proxy->token == NULL)) {
+    proxy->principal = options->principal != nullptr ? trp_strdup(options->principal) : nullptr;
+    proxy->token = token != nullptr ? trp_strdup(token) : nullptr;
+    if ((options->principal != nullptr && proxy->principal == nullptr) ||
+        (token != nullptr && proxy->token == nullptr)) {
         trp_proxy_unref(proxy);
-        return NULL;
+        return nullptr;
     }
     return proxy;
 }
@@ -131,26 +132,26 @@ static troupe_err_t proxy_bind_endpoint(troupe_proxy_t *proxy, const troupe_prox
 static troupe_err_t proxy_bind(troupe_proxy_t *proxy, troupe_node_t *node, const troupe_proxy_options_t *options)
 {
     trp_rpc_t *rpc = trp_rpc_of(node);
-    proxy->client_stats = rpc != NULL ? trp_client_stats_open(&rpc->client_stats_table, options->service) : NULL;
-    proxy->log = rpc != NULL ? rpc->log : NULL;
-    proxy->tracer = rpc != NULL ? rpc->runtime->tracer : NULL;
-    proxy->slow_ns = rpc != NULL ? rpc->slow_ns : 0;
+    proxy->client_stats = rpc != nullptr ? trp_client_stats_open(&rpc->client_stats_table, options->service) : nullptr;
+    proxy->log = rpc != nullptr ? rpc->log : nullptr;
+    proxy->tracer = rpc != nullptr ? rpc->runtime->tracer : nullptr;
+    proxy->slow_ns = rpc != nullptr ? rpc->slow_ns : 0;
     if (proxy->dispatch_timeout_ms == 0) {
-        proxy->dispatch_timeout_ms = rpc != NULL ? rpc->dispatch_timeout_ms : PROXY_DISPATCH_MS;
+        proxy->dispatch_timeout_ms = rpc != nullptr ? rpc->dispatch_timeout_ms : PROXY_DISPATCH_MS;
     }
     if (is_endpoint(options)) {
         return trp_refusal_of_rule(TRP_CALLER_AS("troupe_proxy_open", node), proxy_bind_endpoint(proxy, options),
                                    "address must be troupe+tcp://HOST:PORT, or "
                                    "troupe+tls://HOST:PORT with usable `tls` options");
     }
-    if (rpc == NULL) {
+    if (rpc == nullptr) {
         return TROUPE_ENOTREADY;
     }
     proxy->rpc = rpc;
     proxy->pending = proxy->rpc->pending;
     proxy->fixed.servant = options->servant;
     troupe_err_t err = TROUPE_OK;
-    if (options->address != NULL) {
+    if (options->address != nullptr) {
         err = proxy_locate(node, options->address, options->connect_timeout_ms, &proxy->fixed.servant);
     } else if (troupe_ref_is_none(options->servant)) {
         return trp_service_directory_open(&proxy->rpc->directory, proxy->service, &proxy->entry);
@@ -168,17 +169,17 @@ troupe_err_t troupe_proxy_open(troupe_node_t *node, const troupe_proxy_options_t
 {
     TRP_DEFER_CANCEL();
     options = TRP_SIZED_READ(options);
-    TRP_REFUSE_IF(node, options == NULL, TRP_RULE_SIZED(options));
+    TRP_REFUSE_IF(node, options == nullptr, TRP_RULE_SIZED(options));
     TRP_REFUSE_NULL(node, ret_proxy);
     TRP_REFUSE_IF(node, !options_are_good(node, options),
                   "options need a service, and at most one of servant and address");
     troupe_proxy_options_t whole = *options;
     const trp_client_t *client = proxy_client(node, options);
-    if (client != NULL) {
+    if (client != nullptr) {
         whole = trp_client_complete(client, options);
     }
-    troupe_proxy_t *proxy = proxy_new(&whole, client != NULL ? client->token : NULL);
-    if (proxy == NULL) {
+    troupe_proxy_t *proxy = proxy_new(&whole, client != nullptr ? client->token : nullptr);
+    if (proxy == nullptr) {
         return TROUPE_ENOMEM;
     }
     troupe_err_t err =
@@ -194,7 +195,7 @@ troupe_err_t troupe_proxy_open(troupe_node_t *node, const troupe_proxy_options_t
         trp_proxy_unref(proxy);
         return err;
     }
-    if (proxy->entry != NULL || proxy->version_entry != NULL) {
+    if (proxy->entry != nullptr || proxy->version_entry != nullptr) {
         trp_rpc_check_versions(proxy->rpc);
     }
     *ret_proxy = proxy;
@@ -231,7 +232,7 @@ static void *proxy_run_linger(void *context)
     const proxy_linger_t linger = *(proxy_linger_t *)context;
     trp_free(context);
     proxy_linger(&linger, &linger.rpc->linger_end_ns);
-    return NULL;
+    return nullptr;
 }
 
 /* An actor must not wait for a slow endpoint, so a thread takes the reference and sends the remaining one-way calls. */
@@ -239,8 +240,9 @@ static void proxy_start_linger(troupe_proxy_t *proxy, trp_rpc_t *rpc)
 {
     proxy_linger_t linger = {.proxy = proxy, .rpc = rpc};
     (void)trp_text_copy(linger.service, sizeof(linger.service), proxy->service->name);
-    proxy_linger_t *copy = atomic_fetch_add(&rpc->lingering, 1) < PROXY_LINGERING_MAX ? trp_alloc(sizeof(*copy)) : NULL;
-    if (copy != NULL) {
+    proxy_linger_t *copy =
+        atomic_fetch_add(&rpc->lingering, 1) < PROXY_LINGERING_MAX ? trp_alloc(sizeof(*copy)) : nullptr;
+    if (copy != nullptr) {
         pthread_t thread;
         *copy = linger;
         if (trp_thread_start("troupe-linger", proxy_run_linger, copy, &thread) == TROUPE_OK) {
@@ -256,16 +258,17 @@ static void proxy_start_linger(troupe_proxy_t *proxy, trp_rpc_t *rpc)
 void troupe_proxy_close(troupe_proxy_t **proxy_p)
 {
     TRP_DEFER_CANCEL();
-    troupe_proxy_t *proxy = proxy_p != NULL ? *proxy_p : NULL;
+    troupe_proxy_t *proxy = proxy_p != nullptr ? *proxy_p : nullptr;
     if (!trp_proxy_is_usable(proxy)) {
         return;
     }
-    *proxy_p = NULL;
+    *proxy_p = nullptr;
     atomic_store(&proxy->is_closed, true);
-    if (proxy->connection != NULL) {
-        if (*trp_here == NULL) {
+    if (proxy->connection != nullptr) {
+        if (*trp_here == nullptr) {
             trp_rpc_connection_await_oneways(proxy->connection);
-        } else if (trp_rpc_shard_of((*trp_here)->dispatcher) != NULL && trp_rpc_connection_detach(proxy->connection)) {
+        } else if (trp_rpc_shard_of((*trp_here)->dispatcher) != nullptr &&
+                   trp_rpc_connection_detach(proxy->connection)) {
             proxy_start_linger(proxy, trp_rpc_shard_of((*trp_here)->dispatcher)->rpc);
             return;
         }
@@ -274,7 +277,7 @@ void troupe_proxy_close(troupe_proxy_t **proxy_p)
         trp_pending_table_end_all(proxy->pending, slot_is_of, proxy, TROUPE_ESTOPPED);
     }
     /* An actor's notice follows its calls. A thread's could overtake calls that other threads have batched. */
-    if (*trp_here != NULL && proxy->rpc != NULL && (*trp_here)->dispatcher->runtime == proxy->rpc->runtime) {
+    if (*trp_here != nullptr && proxy->rpc != nullptr && (*trp_here)->dispatcher->runtime == proxy->rpc->runtime) {
         trp_cancel_sessions(*trp_here, trp_proxy_session_host(proxy), proxy->number);
     }
     trp_proxy_unref(proxy);
@@ -284,7 +287,7 @@ void trp_proxy_replace(troupe_proxy_t **proxy_p, troupe_proxy_t *fresh)
 {
     troupe_proxy_t *old = *proxy_p;
     *proxy_p = fresh;
-    if (old != NULL) {
+    if (old != nullptr) {
         fresh->number = old->number;
         atomic_store(&fresh->home, atomic_load(&old->home));
         trp_proxy_unref(old);
@@ -294,22 +297,22 @@ void trp_proxy_replace(troupe_proxy_t **proxy_p, troupe_proxy_t *fresh)
 troupe_err_t troupe_proxy_wait(troupe_proxy_t *proxy, uint32_t timeout_ms)
 {
     TRP_CANCEL_ON_ENTRY();
-    TRP_REFUSE_IF(NULL, !trp_proxy_is_usable(proxy), "proxy is NULL");
+    TRP_REFUSE_IF(nullptr, !trp_proxy_is_usable(proxy), "proxy is NULL");
     uint64_t deadline = trp_clock_add(trp_clock_now(), trp_clock_from_ms(timeout_ms));
-    if (*trp_here != NULL || trp_slot_callback_depth > 0) {
+    if (*trp_here != nullptr || trp_slot_callback_depth > 0) {
         return TROUPE_ETHREAD;
     }
-    if (proxy->connection != NULL) {
+    if (proxy->connection != nullptr) {
         return trp_rpc_connection_wait(proxy->connection, deadline);
     }
-    if (proxy->entry == NULL && proxy->version_entry == NULL) {
+    if (proxy->entry == nullptr && proxy->version_entry == nullptr) {
         return TROUPE_OK;
     }
     if (trp_external_is_inside(proxy->rpc->runtime)) {
         return TROUPE_ETHREAD;
     }
     trp_rpc_check_versions(proxy->rpc); /* Repeats checks that failed earlier. */
-    if (proxy->entry != NULL) {
+    if (proxy->entry != nullptr) {
         return trp_service_directory_wait(&proxy->rpc->directory, proxy->entry, deadline);
     }
     char text[TRP_SERVICE_DIRECTORY_TEXT_SIZE];
@@ -321,10 +324,10 @@ troupe_err_t troupe_proxy_wait(troupe_proxy_t *proxy, uint32_t timeout_ms)
 TRP_NOINLINE troupe_err_t trp_proxy_explain(const troupe_proxy_t *proxy, char ret_text[TRP_SERVICE_DIRECTORY_TEXT_SIZE])
 {
     trp_service_directory_t *directory = &proxy->rpc->directory;
-    if (proxy->entry != NULL) {
+    if (proxy->entry != nullptr) {
         return trp_service_directory_explain(directory, proxy->entry, ret_text);
     }
-    return proxy->version_entry != NULL
+    return proxy->version_entry != nullptr
                ? trp_service_directory_compare(directory, proxy->version_entry, proxy->fixed.contract, 0, ret_text)
                : TROUPE_OK;
 }
@@ -334,7 +337,7 @@ TRP_NOINLINE troupe_err_t trp_proxy_explain(const troupe_proxy_t *proxy, char re
 troupe_err_t trp_proxy_post(const troupe_proxy_t *proxy, troupe_ref_t servant, uint64_t id, trp_view_t frame,
                             uint64_t space_deadline_ns)
 {
-    if (proxy->connection != NULL) {
+    if (proxy->connection != nullptr) {
         return trp_rpc_connection_send(proxy->connection, frame, space_deadline_ns);
     }
     return trp_rpc_post(proxy->rpc, servant, id, frame, space_deadline_ns, false);
@@ -352,14 +355,14 @@ troupe_err_t trp_proxy_post(const troupe_proxy_t *proxy, troupe_ref_t servant, u
 static troupe_err_t locate_begin(trp_rpc_t *rpc, troupe_ref_t lookup, const char *address, uint64_t deadline_ns,
                                  troupe_slot_t **ret_slot)
 {
-    const trp_inflight_t inflight = {.proxy = NULL};
+    const trp_inflight_t inflight = {.proxy = nullptr};
     const trp_attempt_t attempt = {.servant = lookup, .deadline_ns = deadline_ns};
-    troupe_slot_t *slot = NULL;
+    troupe_slot_t *slot = nullptr;
     troupe_type_t type;
     TROUPE_TRY(trp_types_find(&rpc->runtime->types, LOCATE_TYPE, strlen(LOCATE_TYPE), &type));
     TROUPE_TRY(trp_pending_table_take(rpc->pending, &inflight, &attempt, &slot));
     const trp_external_letter_t letter = {
-        lookup, {rpc->runtime->uid, slot->id}, type, address, strlen(address), deadline_ns, NULL};
+        lookup, {rpc->runtime->uid, slot->id}, type, address, strlen(address), deadline_ns, nullptr};
     troupe_err_t err = trp_external_send(rpc->runtime, &letter);
     if (err != TROUPE_OK) {
         trp_pending_table_put(slot);
@@ -372,7 +375,7 @@ static troupe_err_t locate_begin(trp_rpc_t *rpc, troupe_ref_t lookup, const char
 static troupe_err_t locate_remote(trp_rpc_t *rpc, troupe_ref_t lookup, const char *address, uint64_t deadline_ns,
                                   troupe_ref_t *ret_ref)
 {
-    troupe_slot_t *slot = NULL;
+    troupe_slot_t *slot = nullptr;
     TROUPE_TRY(locate_begin(rpc, lookup, address, deadline_ns, &slot));
     if (!trp_slots_await(&slot, 1, 1, deadline_ns)) {
         (void)trp_slot_end(slot, TROUPE_ETIMEOUT);
@@ -400,7 +403,7 @@ static troupe_err_t proxy_locate(troupe_node_t *node, const char *address, uint3
                       "troupe:// for a member's actor, or be a path such as /user/shop");
         return troupe_node_lookup(node, address, ret_ref);
     }
-    if (*trp_here != NULL || trp_slot_callback_depth > 0 || trp_external_is_inside(rpc->runtime)) {
+    if (*trp_here != nullptr || trp_slot_callback_depth > 0 || trp_external_is_inside(rpc->runtime)) {
         return TROUPE_ETHREAD;
     }
     troupe_err_t err = troupe_node_lookup(node, LOCATE_PATH, &lookup);

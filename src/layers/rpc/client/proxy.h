@@ -27,9 +27,9 @@
 
 struct troupe_proxy {
     /* Every call writes these two fields and only reads the rest, so they have their own cache line. */
-    _Atomic uint32_t refs;                      /* 1 + calls in flight + `held`. */
-    _Atomic uint32_t turn;                      /* Round-robin counter. */
-    TRP_ALIGNED(TRP_CACHE_LINE) trp_rpc_t *rpc; /* NULL: calls use `connection`. */
+    _Atomic uint32_t refs;                  /* 1 + calls in flight + `held`. */
+    _Atomic uint32_t turn;                  /* Round-robin counter. */
+    alignas(TRP_CACHE_LINE) trp_rpc_t *rpc; /* NULL: calls use `connection`. */
     trp_rpc_connection_t *connection;
     trp_pending_table_t *pending;
     const troupe_service_t *service;
@@ -60,14 +60,14 @@ struct troupe_proxy {
 /* False in a forked child for a proxy of the parent. */
 static inline bool trp_proxy_is_usable(const troupe_proxy_t *proxy)
 {
-    return proxy != NULL &&
-           (proxy->rpc != NULL ? !trp_runtime_is_inherited(proxy->rpc->runtime) : proxy->fork_depth == trp_fork_depth);
+    return proxy != nullptr && (proxy->rpc != nullptr ? !trp_runtime_is_inherited(proxy->rpc->runtime)
+                                                      : proxy->fork_depth == trp_fork_depth);
 }
 
 /* For TRP_REFUSE_IF. A proxy for an endpoint has no node. */
 static inline trp_caller_t trp_proxy_caller(const char *call, const troupe_proxy_t *proxy)
 {
-    return (trp_caller_t){call, proxy != NULL && proxy->rpc != NULL ? proxy->rpc->runtime : NULL};
+    return (trp_caller_t){call, proxy != nullptr && proxy->rpc != nullptr ? proxy->rpc->runtime : nullptr};
 }
 
 static inline trp_caller_t trp_request_caller(const troupe_request_t *request)
@@ -77,7 +77,7 @@ static inline trp_caller_t trp_request_caller(const troupe_request_t *request)
 
 static inline trp_caller_t trp_slot_caller(const char *call, const troupe_slot_t *slot)
 {
-    return trp_proxy_caller(call, slot != NULL ? slot->inflight.proxy : NULL);
+    return trp_proxy_caller(call, slot != nullptr ? slot->inflight.proxy : nullptr);
 }
 
 /* Takes a reference for a new call. EFULL: `calls_max` is reached. */
@@ -114,7 +114,7 @@ typedef struct trp_rpc_request {
     size_t size;
     uint8_t *data;          /* Points to `buffer` or `block`. */
     trp_rpc_buffer_t block; /* For a request that outgrows `buffer`. */
-    TRP_ALIGNED(8) uint8_t buffer[TRP_RPC_REQUEST_INLINE_SIZE];
+    alignas(8) uint8_t buffer[TRP_RPC_REQUEST_INLINE_SIZE];
 } trp_rpc_request_t;
 
 /* Writes the request, chooses a servant and begins the interceptors. Returns the errors of troupe_proxy_call that
@@ -199,12 +199,12 @@ static inline void trp_inflight_begin(trp_inflight_t *inflight, const troupe_req
     const trp_service_stats_t fresh = {.is_open = true};
     inflight->proxy = request->proxy;
     inflight->method = request->method;
-    inflight->attempt = NULL;
+    inflight->attempt = nullptr;
     inflight->begun_ns = 0;
     inflight->tally = fresh;
     inflight->memos.len = 0;
-    inflight->memos.headers = trp_view_make(NULL, 0);
-    if (request->proxy->client_stats != NULL &&
+    inflight->memos.headers = trp_view_make(nullptr, 0);
+    if (request->proxy->client_stats != nullptr &&
         TRP_UNLIKELY(trp_client_stats_is_dumped(request->proxy->client_stats))) {
         trp_inflight_log(inflight, request->message);
     }

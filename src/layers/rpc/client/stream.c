@@ -102,7 +102,7 @@ void trp_reply_stream_put_pull(uint8_t frame[TRP_REQUEST_SIZE], const trp_reply_
 
 void trp_reply_stream_free(trp_reply_stream_in_t *stream)
 {
-    if (stream != NULL) {
+    if (stream != nullptr) {
         trp_free(stream->items.data);
         trp_free(stream);
     }
@@ -124,7 +124,7 @@ static void slot_pull(troupe_slot_t *slot, trp_reply_stream_in_t *stream)
     troupe_ref_t servant = stream->servant;
     uint64_t life = slot_life_ns(slot);
     uint64_t now = trp_clock_now();
-    bool is_here = proxy->rpc != NULL && servant.node == proxy->rpc->runtime->uid;
+    bool is_here = proxy->rpc != nullptr && servant.node == proxy->rpc->runtime->uid;
     uint64_t id = trp_pending_table_renew(slot, servant, now + life);
     trp_reply_stream_put_pull(frame, stream, id, is_here ? now + life : life);
     stream->is_pulled = true;
@@ -150,9 +150,9 @@ static troupe_err_t slot_await_more(troupe_slot_t *slot, trp_reply_stream_in_t *
 
 static trp_reply_stream_in_t *slot_stream(troupe_slot_t *slot)
 {
-    if (slot->stream == NULL) {
+    if (slot->stream == nullptr) {
         slot->stream = trp_calloc(1, sizeof(*slot->stream));
-        if (slot->stream != NULL) {
+        if (slot->stream != nullptr) {
             slot->stream->is_pulled = true; /* The call itself is the first pull. */
         }
     }
@@ -177,18 +177,18 @@ static bool slot_give_next(troupe_slot_t *slot, trp_reply_stream_in_t *stream, t
 troupe_err_t troupe_slot_next(troupe_slot_t *slot, uint32_t timeout_ms, troupe_result_t *result)
 {
     TRP_CANCEL_ON_ENTRY();
-    if (slot == NULL || !trp_proxy_is_usable(slot->inflight.proxy) || result == NULL || slot->inflight.method == NULL ||
-        (slot->inflight.method->flags & TROUPE_METHOD_STREAM) == 0) {
+    if (slot == nullptr || !trp_proxy_is_usable(slot->inflight.proxy) || result == nullptr ||
+        slot->inflight.method == nullptr || (slot->inflight.method->flags & TROUPE_METHOD_STREAM) == 0) {
         return trp_result_fail(
-            result, NULL,
+            result, nullptr,
             TRP_REFUSAL(trp_slot_caller(__func__, slot), "slot or result is NULL, or the method is no stream"));
     }
-    if (*trp_here != NULL || trp_slot_callback_depth > 0) {
-        return trp_result_fail(result, NULL, TROUPE_ETHREAD);
+    if (*trp_here != nullptr || trp_slot_callback_depth > 0) {
+        return trp_result_fail(result, nullptr, TROUPE_ETHREAD);
     }
     trp_reply_stream_in_t *stream = slot_stream(slot);
     uint64_t deadline = trp_clock_now() + trp_clock_from_ms(timeout_ms);
-    troupe_err_t err = stream != NULL ? TROUPE_OK : TROUPE_ENOMEM;
+    troupe_err_t err = stream != nullptr ? TROUPE_OK : TROUPE_ENOMEM;
     while (err == TROUPE_OK && !slot_give_next(slot, stream, result, &err)) {
         if (!stream->is_pulled && stream->has_more) {
             slot_pull(slot, stream); /* An empty batch is a keepalive. */
@@ -198,7 +198,7 @@ troupe_err_t troupe_slot_next(troupe_slot_t *slot, uint32_t timeout_ms, troupe_r
         }
         err = slot_await_more(slot, stream, deadline);
         if (err != TROUPE_OK) {
-            return trp_result_fail(result, NULL, err);
+            return trp_result_fail(result, nullptr, err);
         }
         trp_outcome_t outcome = trp_slot_outcome(slot);
         err = trp_reply_stream_take(stream, &outcome);
@@ -206,5 +206,5 @@ troupe_err_t troupe_slot_next(troupe_slot_t *slot, uint32_t timeout_ms, troupe_r
             return trp_result_read(result, &slot->inflight, &outcome);
         }
     }
-    return stream != NULL ? err : trp_result_fail(result, NULL, err);
+    return stream != nullptr ? err : trp_result_fail(result, nullptr, err);
 }

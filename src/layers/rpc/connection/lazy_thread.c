@@ -13,7 +13,7 @@ static void *lazy_thread_run(void *context)
     for (;;) {
         trp_latch_shut(&lazy_thread->latch); /* Before both checks, so no wake-up is lost. */
         if (atomic_load(&lazy_thread->must_end)) {
-            return NULL;
+            return nullptr;
         }
         if (!lazy_thread->work(lazy_thread->context)) {
             (void)trp_latch_wait(&lazy_thread->latch, TRP_CLOCK_NEVER);
@@ -28,7 +28,7 @@ void trp_lazy_thread_init(trp_lazy_thread_t *lazy_thread, trp_lazy_thread_fn wor
     atomic_init(&lazy_thread->must_end, false);
     lazy_thread->is_started = false;
     trp_latch_init(&lazy_thread->latch);
-    (void)pthread_mutex_init(&lazy_thread->mutex, NULL);
+    (void)pthread_mutex_init(&lazy_thread->mutex, nullptr);
 }
 
 void trp_lazy_thread_fini(trp_lazy_thread_t *lazy_thread)
@@ -67,6 +67,6 @@ void trp_lazy_thread_stop(trp_lazy_thread_t *lazy_thread)
     if (is_started) {
         TRP_ASSERT(!pthread_equal(pthread_self(), lazy_thread->thread));
         trp_latch_open(&lazy_thread->latch);
-        (void)pthread_join(lazy_thread->thread, NULL);
+        (void)pthread_join(lazy_thread->thread, nullptr);
     }
 }

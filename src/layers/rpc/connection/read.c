@@ -54,7 +54,7 @@ void trp_rpc_connection_deliver(const trp_rpc_connection_t *connection, trp_view
     const trp_caller_answer_t answer = {
         .id = trp_load_le64(frame.data + TRP_ANSWER_ID_OFFSET),
         .error = error,
-        .data = is_whole ? frame.data : NULL,
+        .data = is_whole ? frame.data : nullptr,
         .size = is_whole ? frame.size : 0,
     };
     (void)trp_pending_table_answer(connection->pending, &answer); /* A late answer is dropped. */

@@ -25,7 +25,7 @@ struct trp_balancer_choice_row {
 
 void trp_balancer_fini(trp_balancer_t *choices)
 {
-    while (choices->outgrown != NULL) {
+    while (choices->outgrown != nullptr) {
         trp_balancer_choice_row_t *row = choices->outgrown;
         choices->outgrown = row->outgrown;
         trp_free(row);
@@ -45,11 +45,11 @@ static void balancer_reserve(trp_balancer_t *choices, uint32_t len)
         capacity = len;
     }
     trp_balancer_choice_row_t *row = trp_calloc(1, sizeof(*row) + capacity * sizeof(row->cells[0]));
-    if (row == NULL) {
+    if (row == nullptr) {
         return;
     }
     trp_balancer_choice_row_t *old = atomic_load_explicit(&choices->row, memory_order_relaxed);
-    if (old != NULL) {
+    if (old != nullptr) {
         old->outgrown = choices->outgrown;
         choices->outgrown = old;
     }

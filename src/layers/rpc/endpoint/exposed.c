@@ -42,7 +42,7 @@ static const trp_exposure_t *exposed_find(const trp_exposed_t *exposed, trp_view
             return &exposed->items[i].rules;
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 static troupe_err_t exposed_add(trp_exposed_t *exposed, const troupe_endpoint_service_t *given, trp_log_t *log)
@@ -51,30 +51,30 @@ static troupe_err_t exposed_add(trp_exposed_t *exposed, const troupe_endpoint_se
     const trp_exposure_t rules = {service, given->methods, given->user_is_key, given->client_names_key,
                                   given->is_anonymous};
     const char *problem = "service: is NULL, or is listed twice";
-    if (service != NULL && exposed_find(exposed, trp_view_from_string(service->name)) == NULL) {
+    if (service != nullptr && exposed_find(exposed, trp_view_from_string(service->name)) == nullptr) {
         problem = trp_exposure_validate(&rules);
     }
-    if (problem != NULL) {
+    if (problem != nullptr) {
         TRP_LOG(log, TROUPE_LOG_RPC, TROUPE_LOG_ERROR, "endpoint.options", "service=%s text=%s",
-                service != NULL ? service->name : "", problem);
+                service != nullptr ? service->name : "", problem);
         return TROUPE_EINVAL;
     }
     exposed_item_t *item = &exposed->items[exposed->len++];
     item->name = trp_strdup(service->name);
-    item->methods = given->methods != NULL ? trp_strdup(given->methods) : NULL;
+    item->methods = given->methods != nullptr ? trp_strdup(given->methods) : nullptr;
     item->service =
         (troupe_service_t){.name = item->name, .methods = service->methods, .method_len = service->method_len};
     item->rules = rules;
     item->rules.service = &item->service;
     item->rules.methods = item->methods;
-    return item->name != NULL && (item->methods != NULL || given->methods == NULL) ? TROUPE_OK : TROUPE_ENOMEM;
+    return item->name != nullptr && (item->methods != nullptr || given->methods == nullptr) ? TROUPE_OK : TROUPE_ENOMEM;
 }
 
 troupe_err_t trp_exposed_create(trp_runtime_t *runtime, const troupe_endpoint_service_t *services, size_t len,
                                 const trp_exposed_t **ret_exposed)
 {
     trp_exposed_t *exposed = trp_calloc(1, sizeof(*exposed) + len * sizeof(exposed->items[0]));
-    if (exposed == NULL) {
+    if (exposed == nullptr) {
         return TROUPE_ENOMEM;
     }
     exposed->cleanup.destroy = exposed_destroy;
@@ -103,21 +103,21 @@ static const trp_exposure_t *exposed_find_version(const troupe_actor_t *self, co
             return &exposed->items[i].rules;
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 troupe_err_t trp_exposed_admit(const troupe_actor_t *self, trp_endpoint_client_t *client, const trp_request_t *head,
                                trp_view_t body, troupe_text_t *key)
 {
     if (head->method == TRP_METHOD_DESCRIBE) {
-        return exposed_find(client->exposed, body) != NULL ? TROUPE_OK : TROUPE_ENOENT;
+        return exposed_find(client->exposed, body) != nullptr ? TROUPE_OK : TROUPE_ENOENT;
     }
-    if (client->exposure == NULL || client->exposure_contract != head->contract) {
+    if (client->exposure == nullptr || client->exposure_contract != head->contract) {
         client->exposure = exposed_find_version(self, client->exposed, head->contract);
         client->exposure_contract = head->contract;
     }
     const trp_exposure_t *rules = client->exposure;
-    if (rules == NULL) {
+    if (rules == nullptr) {
         return TROUPE_EVERSION;
     }
     if (!trp_exposure_has_method(rules, trp_service_method(rules->service, head->method))) {
@@ -164,7 +164,7 @@ static void list_visit(void *context, const troupe_service_info_t *info)
 {
     list_writer_t *writer = context;
     size_t size = strlen(info->name);
-    if (writer->exposed != NULL && exposed_find(writer->exposed, trp_view_make(info->name, size)) == NULL) {
+    if (writer->exposed != nullptr && exposed_find(writer->exposed, trp_view_make(info->name, size)) == nullptr) {
         return;
     }
     if (writer->error == TROUPE_OK && info->is_reachable && !list_has(&writer->rows, info, size)) {
@@ -175,7 +175,7 @@ static void list_visit(void *context, const troupe_service_info_t *info)
 troupe_err_t trp_service_list_send(troupe_actor_t *self, void *state, const trp_endpoint_client_t *client, uint64_t id)
 {
     list_writer_t writer = {.exposed = client->exposed};
-    trp_forward_answer_t answer = {.headers = {NULL, 0}};
+    trp_forward_answer_t answer = {.headers = {nullptr, 0}};
     trp_buf_init(&writer.rows, LIST_SIZE_MAX);
     trp_service_directory_visit(&trp_rpc_shard_of(self->dispatcher)->rpc->directory, list_visit, &writer);
     const trp_answer_t head = {.status = (uint16_t)writer.error, .id = id};

@@ -25,7 +25,7 @@ static trp_client_route_t *route_open(trp_endpoint_client_t *client, const trp_b
         }
     }
     trp_client_route_t *route = trp_alloc(sizeof(*route));
-    if (route != NULL) {
+    if (route != nullptr) {
         *route = (trp_client_route_t){.servant = choice->servant, .contract = choice->contract, .used_ns = now_ns};
         trp_call_pacer_init(&route->pacer);
         trp_list_push_back(&client->routes, &route->link);
@@ -95,7 +95,7 @@ troupe_err_t trp_forward_choose(const troupe_actor_t *self, trp_endpoint_client_
     if (!is_describe) {
         parts->key = trp_headers_find(parts->headers, TRP_HEADER_KEY);
     }
-    if (client->exposed != NULL) {
+    if (client->exposed != nullptr) {
         TROUPE_TRY(trp_exposed_admit(self, client, &parts->head, parts->body, &parts->key));
     }
     if (is_describe) {
@@ -103,7 +103,7 @@ troupe_err_t trp_forward_choose(const troupe_actor_t *self, trp_endpoint_client_
         seek.purpose = TRP_SEEK_DESCRIPTION;
         seek.name = parts->body;
         seek.is_next = (parts->head.flags & TRP_REQUEST_NEXT) != 0;
-        parts->body = trp_view_make(NULL, 0);
+        parts->body = trp_view_make(nullptr, 0);
         parts->head.contract = 0; /* Any version. */
     } else if (parts->key.size > TRP_FORWARD_KEY_SIZE_MAX) {
         return TROUPE_EINVAL;
@@ -115,13 +115,13 @@ troupe_err_t trp_forward_choose(const troupe_actor_t *self, trp_endpoint_client_
     if (!trp_service_directory_find(&trp_rpc_shard_of(self->dispatcher)->rpc->directory, &seek, &choice)) {
         return is_describe ? TROUPE_ENOENT : TROUPE_EVERSION;
     }
-    if (client->exposed != NULL && !is_describe &&
+    if (client->exposed != nullptr && !is_describe &&
         !trp_exposure_check_servant(client->exposure, choice.instances, trp_rpc_shard_of(self->dispatcher)->rpc->log)) {
         return TROUPE_ECONFIG;
     }
     routes_sweep(client, self->dispatcher->now);
     parts->route = route_open(client, &choice, self->dispatcher->now);
-    if (parts->route == NULL) {
+    if (parts->route == nullptr) {
         return TROUPE_ENOMEM;
     }
     parts->head.flags &= TRP_REQUEST_ONEWAY | TRP_REQUEST_IDEMPOTENT; /* A client may set no others. */
@@ -162,7 +162,7 @@ bool trp_forward_choose_again(const troupe_actor_t *self, trp_forward_t *forward
     }
     if (forward_has_own_key(forward)) {
         trp_client_route_t *home = route_open(forward->client, &choice, self->dispatcher->now);
-        if (home == NULL) {
+        if (home == nullptr) {
             return false;
         }
         routes_set_home(forward->client, home);

@@ -100,11 +100,11 @@ struct troupe_slot {
     troupe_slot_fn then; /* Set by troupe_slot_then. */
     void *then_context;
     struct trp_reply_stream_in *stream; /* Allocated by the first troupe_slot_next. */
-    TRP_ALIGNED(16) uint8_t inline_data[TRP_SLOT_INLINE_SIZE];
+    alignas(16) uint8_t inline_data[TRP_SLOT_INLINE_SIZE];
 };
 
 struct trp_pending_table_shard {
-    TRP_ALIGNED(TRP_CACHE_LINE) pthread_mutex_t mutex;
+    alignas(TRP_CACHE_LINE) pthread_mutex_t mutex;
     uint32_t fresh; /* Lowest index never used. */
     uint32_t free_first;
     uint32_t waiting; /* Slots in TRP_SLOT_WAITING. */
@@ -134,10 +134,10 @@ static inline troupe_slot_t *trp_pending_table_shard_find(const trp_pending_tabl
 {
     uint32_t index = trp_pending_table_id_index(id);
     if (index >= shard->fresh) {
-        return NULL;
+        return nullptr;
     }
     troupe_slot_t *slot = trp_pending_table_shard_at(shard, index);
-    return slot->id == id && slot->state == TRP_SLOT_WAITING ? slot : NULL;
+    return slot->id == id && slot->state == TRP_SLOT_WAITING ? slot : nullptr;
 }
 
 /* ---- table ----------------------------------------------------------------------------------- */

@@ -167,13 +167,13 @@ static inline void trp_call_drop(troupe_call_t *call, troupe_err_t error)
 
 static inline bool trp_call_is_open(const troupe_call_t *call)
 {
-    return !call->is_answered && (call->due == NULL || call->due->is_open);
+    return !call->is_answered && (call->due == nullptr || call->due->is_open);
 }
 
 /* The live copy of a call, which for a deferred call is in its due. NULL: the call was answered. */
 static inline troupe_call_t *trp_call_present(troupe_call_t *call)
 {
-    return !trp_call_is_open(call) ? NULL : call->due != NULL ? &call->due->call : call;
+    return !trp_call_is_open(call) ? nullptr : call->due != nullptr ? &call->due->call : call;
 }
 
 /* Writes the request to the node's log, or, with `reply`, its answer. */

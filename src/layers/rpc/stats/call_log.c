@@ -35,7 +35,7 @@ static void call_log_print(call_log_t *call_log, const troupe_layout_t *layout, 
 {
     call_log->at = 0;
     memset(call_log->text, 0, sizeof(call_log->text)); /* Any part of it may be read. */
-    if (layout != NULL && message != NULL) {
+    if (layout != nullptr && message != nullptr) {
         (void)troupe_layout_print(layout, message, call_log->text, sizeof(call_log->text));
     }
 }
@@ -73,7 +73,7 @@ static void call_log_request(troupe_call_t *call, call_log_t *call_log)
     char part[CALL_LOG_PART_SIZE + 1];
     call->is_logged = true;
     TRP_LOG(call_log->log, TROUPE_LOG_RPC, TROUPE_LOG_INFO, "call", "service=%s method=%s caller=%s request=%s",
-            call->instance->served->service->name, call->method != NULL ? call->method->name : "?", call_log->id,
+            call->instance->served->service->name, call->method != nullptr ? call->method->name : "?", call_log->id,
             call_log_next(call_log, part));
     call_log_rest(call_log);
 }
@@ -87,7 +87,7 @@ static void call_log_reply(const troupe_call_t *call, const trp_reply_t *reply, 
     }
     TRP_LOG(call_log->log, TROUPE_LOG_RPC, TROUPE_LOG_INFO, "answer",
             "service=%s method=%s caller=%s error=%s reply=%s", call->instance->served->service->name,
-            call->method != NULL ? call->method->name : "?", call_log->id, troupe_err_name(reply->status),
+            call->method != nullptr ? call->method->name : "?", call_log->id, troupe_err_name(reply->status),
             call_log_next(call_log, part));
     call_log_rest(call_log);
 }
@@ -96,13 +96,13 @@ TRP_NOINLINE void trp_call_log(troupe_call_t *call, const void *request, const t
 {
     char caller[TROUPE_REF_TEXT_SIZE];
     call_log_t call_log;
-    bool is_description = reply != NULL && reply->status == TROUPE_OK && call->method == NULL;
+    bool is_description = reply != nullptr && reply->status == TROUPE_OK && call->method == nullptr;
     if (is_description) { /* Describe requests are not logged. */
         return;
     }
     call_log.log = call->instance->served->rpc->log;
     call_log.id = troupe_ref_format(call->caller, caller);
-    if (reply == NULL) {
+    if (reply == nullptr) {
         call_log_print(&call_log, call->method->request, request);
         call_log_request(call, &call_log);
         return;
@@ -110,7 +110,7 @@ TRP_NOINLINE void trp_call_log(troupe_call_t *call, const void *request, const t
     if (!call->is_logged) { /* Every logged answer gets a call record. */
         call_log.at = 0;
         (void)trp_text_copy(call_log.text, sizeof(call_log.text),
-                            call->due != NULL ? "(it came before)" : "(it was not read)");
+                            call->due != nullptr ? "(it came before)" : "(it was not read)");
         call_log_request(call, &call_log);
     }
     call_log_reply(call, reply, &call_log);
@@ -126,7 +126,7 @@ TRP_NOINLINE void trp_call_log_trouble(const troupe_call_t *call, const trp_repl
     const trp_served_t *served = call->instance->served;
     const uint64_t now = trp_clock_now();
     const uint64_t duration_ns = now - call->taken_ns;
-    const bool is_stream = call->method != NULL && (call->method->flags & TROUPE_METHOD_STREAM) != 0;
+    const bool is_stream = call->method != nullptr && (call->method->flags & TROUPE_METHOD_STREAM) != 0;
     const bool is_expired = !is_stream && call->deadline_ns != 0 && now >= call->deadline_ns;
     const troupe_err_t error = reply->status == TROUPE_ECANCELED && is_expired ? TROUPE_ETIMEOUT : reply->status;
     /* A declared error is one of the method's results, and a cancellation is the caller's choice. */
@@ -143,13 +143,14 @@ TRP_NOINLINE void trp_call_log_trouble(const troupe_call_t *call, const trp_repl
     }
     /* The key of a per-caller session may be a secret. */
     const bool shows_key = served->instances != TROUPE_INSTANCE_CALLER;
-    TRP_LOG_LIMITED(
-        served->rpc->log, has_failed ? &served->counts->failed_limit : &served->counts->slow_limit, now, TROUPE_LOG_RPC,
-        TROUPE_LOG_WARN, has_failed ? "call.failed" : "call.slow",
-        "service=%s method=%s key=%s principal=%s duration_ms=%llu error=%s text=%s", served->service->name,
-        call->method != NULL ? call->method->name : "?", shows_key ? call_log_escape(troupe_call_key(call), key) : "",
-        call_log_escape(troupe_call_principal(call), principal), (unsigned long long)(duration_ns / TRP_NS_PER_MS),
-        troupe_err_name(error), has_failed ? call_log_escape(reply->text, text) : "");
+    TRP_LOG_LIMITED(served->rpc->log, has_failed ? &served->counts->failed_limit : &served->counts->slow_limit, now,
+                    TROUPE_LOG_RPC, TROUPE_LOG_WARN, has_failed ? "call.failed" : "call.slow",
+                    "service=%s method=%s key=%s principal=%s duration_ms=%llu error=%s text=%s", served->service->name,
+                    call->method != nullptr ? call->method->name : "?",
+                    shows_key ? call_log_escape(troupe_call_key(call), key) : "",
+                    call_log_escape(troupe_call_principal(call), principal),
+                    (unsigned long long)(duration_ns / TRP_NS_PER_MS), troupe_err_name(error),
+                    has_failed ? call_log_escape(reply->text, text) : "");
     trp_trace_leave(&scope);
 }
 
@@ -194,7 +195,7 @@ TRP_NOINLINE void trp_inflight_log_slow(const trp_inflight_t *inflight, troupe_e
     TRP_LOG_LIMITED(proxy->log, trp_client_stats_slow_limit(proxy->client_stats), now, TROUPE_LOG_RPC, TROUPE_LOG_WARN,
                     "call.slow", "service=%s method=%s side=caller servant=%s duration_ms=%llu error=%s key=%s",
                     proxy->service->name, inflight->method->name,
-                    troupe_ref_format(result != NULL ? result->servant : troupe_ref_none(), servant),
+                    troupe_ref_format(result != nullptr ? result->servant : troupe_ref_none(), servant),
                     (unsigned long long)((now - inflight->begun_ns) / TRP_NS_PER_MS), troupe_err_name(error),
                     call_log_escape(trp_attempt_public_key(inflight->attempt), key));
     trp_trace_leave(&scope);
@@ -202,8 +203,8 @@ TRP_NOINLINE void trp_inflight_log_slow(const trp_inflight_t *inflight, troupe_e
 
 static const troupe_layout_t *result_layout(const troupe_method_t *method, const troupe_result_t *result)
 {
-    const troupe_layout_t *error = result->raised != 0 ? trp_method_find_error(method, result->raised) : NULL;
-    return error != NULL ? error : method->reply;
+    const troupe_layout_t *error = result->raised != 0 ? trp_method_find_error(method, result->raised) : nullptr;
+    return error != nullptr ? error : method->reply;
 }
 
 TRP_NOINLINE void trp_inflight_log_result(const trp_inflight_t *inflight, troupe_err_t error,
@@ -215,14 +216,14 @@ TRP_NOINLINE void trp_inflight_log_result(const trp_inflight_t *inflight, troupe
     char part[CALL_LOG_PART_SIZE + 1];
     call_log_t call_log;
     call_log_begin(&call_log, inflight, id);
-    call_log_print(&call_log, result != NULL ? result_layout(method, result) : NULL,
-                   result != NULL ? result->reply : NULL);
-    if (result != NULL && result->reply == NULL) {
+    call_log_print(&call_log, result != nullptr ? result_layout(method, result) : nullptr,
+                   result != nullptr ? result->reply : nullptr);
+    if (result != nullptr && result->reply == nullptr) {
         (void)trp_text_copy(call_log.text, sizeof(call_log.text), result->text);
     }
     TRP_LOG(call_log.log, TROUPE_LOG_RPC, TROUPE_LOG_INFO, "result",
             "service=%s method=%s call=%s servant=%s error=%s reply=%s", inflight->proxy->service->name, method->name,
-            id, troupe_ref_format(result != NULL ? result->servant : troupe_ref_none(), servant),
+            id, troupe_ref_format(result != nullptr ? result->servant : troupe_ref_none(), servant),
             troupe_err_name(error), call_log_next(&call_log, part));
     call_log_rest(&call_log);
 }

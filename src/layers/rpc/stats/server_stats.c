@@ -9,7 +9,7 @@
 trp_method_figures_t *trp_server_stats_row(trp_server_stats_t *counts, uint32_t dispatcher, uint32_t method_len)
 {
     trp_method_figures_t *row = atomic_load_explicit(&counts->rows[dispatcher], memory_order_relaxed);
-    if (TRP_UNLIKELY(row == NULL)) {
+    if (TRP_UNLIKELY(row == nullptr)) {
         row = trp_calloc(method_len, sizeof(*row));
         /* Release: pairs with the acquire in served_sum. */
         atomic_store_explicit(&counts->rows[dispatcher], row, memory_order_release);
@@ -19,7 +19,7 @@ trp_method_figures_t *trp_server_stats_row(trp_server_stats_t *counts, uint32_t 
 
 void trp_server_stats_free(trp_server_stats_t *counts)
 {
-    if (counts == NULL) {
+    if (counts == nullptr) {
         return;
     }
     for (uint32_t i = 0; i < TRP_DISPATCHERS_MAX; i++) {
