@@ -39,8 +39,8 @@ static const char *const start_keywords[TRP_PG_HOST_OPTIONS_LEN] = {"host", "hos
 
 const char *trp_pg_option(const PQconninfoOption *options, const char *keyword)
 {
-    for (; options != NULL && options->keyword != NULL; options++) {
-        if (options->val != NULL && strcmp(options->keyword, keyword) == 0) {
+    for (; options != nullptr && options->keyword != nullptr; options++) {
+        if (options->val != nullptr && strcmp(options->keyword, keyword) == 0) {
             return options->val;
         }
     }
@@ -57,10 +57,10 @@ static PGconn *start_call(const PQconninfoOption *url, const char *const *host, 
     const char *keywords[START_OPTIONS_LEN_MAX + 3] = {"dbname"};
     const char *values[START_OPTIONS_LEN_MAX + 3] = {is_probe ? "" : "host='' hostaddr='' port=''"};
     size_t len = 1;
-    for (; len < START_OPTIONS_LEN_MAX && url->keyword != NULL; len++, url++) {
+    for (; len < START_OPTIONS_LEN_MAX && url->keyword != nullptr; len++, url++) {
         keywords[len] = url->keyword;
         values[len] = url->val;
-        for (size_t i = 0; i < TRP_PG_HOST_OPTIONS_LEN && host != NULL; i++) {
+        for (size_t i = 0; i < TRP_PG_HOST_OPTIONS_LEN && host != nullptr; i++) {
             if (strcmp(url->keyword, start_keywords[i]) == 0) {
                 values[len] = host[i];
             }
@@ -77,7 +77,7 @@ static PGconn *start_call(const PQconninfoOption *url, const char *const *host, 
 static size_t start_count(const char *list)
 {
     size_t len = 1;
-    for (; (list = strchr(list, ',')) != NULL; list++) {
+    for (; (list = strchr(list, ',')) != nullptr; list++) {
         len++;
     }
     return len;
@@ -86,7 +86,7 @@ static size_t start_count(const char *list)
 /* Copies an element of a list with commas, or the last one if the list is shorter. */
 static void start_pick(char out[TRP_PG_HOST_SIZE], const char *list, size_t index)
 {
-    for (; index > 0 && strchr(list, ',') != NULL; index--) {
+    for (; index > 0 && strchr(list, ',') != nullptr; index--) {
         list = strchr(list, ',') + 1;
     }
     trp_text_format(out, TRP_PG_HOST_SIZE, "%.*s", (int)strcspn(list, ","), list);
@@ -129,19 +129,19 @@ static void start_look_up(trp_pg_server_t *server)
 {
     const char *host = server->options[TRP_PG_HOST];
     char last[TRP_ADDRESS_NUMERIC_SIZE];
-    struct addrinfo *found = NULL;
+    struct addrinfo *found = nullptr;
     trp_text_copy(last, sizeof(last), server->addresses[server->address]);
     trp_text_copy(server->addresses[0], sizeof(last), server->options[TRP_PG_HOSTADDR]);
     server->addresses_len = 0;
     server->address = 0;
     if (server->addresses[0][0] != '\0' || host[0] == '\0' || host[0] == '/' || host[0] == '@' ||
-        getaddrinfo(host, NULL, &(struct addrinfo){.ai_socktype = SOCK_STREAM}, &found) != 0) {
+        getaddrinfo(host, nullptr, &(struct addrinfo){.ai_socktype = SOCK_STREAM}, &found) != 0) {
         return;
     }
-    for (const struct addrinfo *at = found; at != NULL && server->addresses_len < TRP_ADDRESS_LIST_LEN_MAX;
+    for (const struct addrinfo *at = found; at != nullptr && server->addresses_len < TRP_ADDRESS_LIST_LEN_MAX;
          at = at->ai_next) {
         char *address = server->addresses[server->addresses_len];
-        if (getnameinfo(at->ai_addr, at->ai_addrlen, address, sizeof(last), NULL, 0, NI_NUMERICHOST) != 0) {
+        if (getnameinfo(at->ai_addr, at->ai_addrlen, address, sizeof(last), nullptr, 0, NI_NUMERICHOST) != 0) {
             continue;
         }
         server->addresses_len++;
@@ -158,9 +158,9 @@ static void start_look_up(trp_pg_server_t *server)
 static bool start_merge(const PQconninfoOption *url, PQconninfoOption *merged[2], PGconn **ret_failed)
 {
     const char *const no_host[TRP_PG_HOST_OPTIONS_LEN] = {0};
-    merged[0] = merged[1] = NULL;
+    merged[0] = merged[1] = nullptr;
     for (size_t i = 0; i < 2; i++) {
-        PGconn *probe = start_call(url, i == 0 ? NULL : no_host, true);
+        PGconn *probe = start_call(url, i == 0 ? nullptr : no_host, true);
         merged[i] = PQconninfo(probe);
         if (trp_pg_option(merged[i], "target_session_attrs")[0] == '\0') {
             PQconninfoFree(merged[0]);
@@ -186,11 +186,11 @@ static bool start_is_local(const trp_pg_server_t *server)
 troupe_err_t trp_pg_check_sslmode(const PQconninfoOption *url)
 {
     /* NOLINTNEXTLINE(concurrency-mt-unsafe): libpq reads the environment too. */
-    if (trp_pg_option(url, "sslmode")[0] != '\0' || getenv("PGSSLMODE") != NULL) {
+    if (trp_pg_option(url, "sslmode")[0] != '\0' || getenv("PGSSLMODE") != nullptr) {
         return TROUPE_OK;
     }
     PQconninfoOption *merged[2];
-    PGconn *failed = NULL;
+    PGconn *failed = nullptr;
     if (!start_merge(url, merged, &failed)) { /* trp_pg_effective_options has found any other cause. */
         PQfinish(failed);
         return TROUPE_ENOMEM;
@@ -263,7 +263,7 @@ static PGconn *start_connect(trp_pg_start_t *start, const PQconninfoOption *url)
     trp_pg_server_t *server = &start->server;
     if (!server->is_exact) {
         PQconninfoOption *merged[2];
-        PGconn *failed = NULL;
+        PGconn *failed = nullptr;
         if (!start_merge(url, merged, &failed)) {
             return failed;
         }
@@ -280,19 +280,19 @@ static PGconn *start_connect(trp_pg_start_t *start, const PQconninfoOption *url)
 static void *start_run(void *context)
 {
     trp_pg_start_t *start = context;
-    PQconninfoOption *url = PQconninfoParse(start->url, NULL);
-    atomic_store(&start->conn, url != NULL ? start_connect(start, url) : NULL);
+    PQconninfoOption *url = PQconninfoParse(start->url, nullptr);
+    atomic_store(&start->conn, url != nullptr ? start_connect(start, url) : nullptr);
     PQconninfoFree(url);
     (void)eventfd_write(start->fd, 1);
     trp_pg_start_destroy(&start);
-    return NULL;
+    return nullptr;
 }
 
 trp_pg_start_t *trp_pg_start_create(const char *url, const trp_pg_server_t *server)
 {
     trp_pg_start_t *start = trp_calloc(1, sizeof(*start) + strlen(url) + 1);
-    if (start == NULL) {
-        return NULL;
+    if (start == nullptr) {
+        return nullptr;
     }
     memcpy(start->url, url, strlen(url) + 1);
     start->server = *server;
@@ -305,14 +305,14 @@ trp_pg_start_t *trp_pg_start_create(const char *url, const trp_pg_server_t *serv
     }
     atomic_store(&start->refs, 1);
     trp_pg_start_destroy(&start);
-    return NULL;
+    return nullptr;
 }
 
 void trp_pg_start_destroy(trp_pg_start_t **start_p)
 {
     trp_pg_start_t *start = *start_p;
-    *start_p = NULL;
-    if (start != NULL && trp_refs_drop(&start->refs)) {
+    *start_p = nullptr;
+    if (start != nullptr && trp_refs_drop(&start->refs)) {
         PQfinish(atomic_load(&start->conn));
         if (start->fd >= 0) {
             (void)close(start->fd);
@@ -333,7 +333,7 @@ size_t trp_pg_start_hosts_len(const trp_pg_start_t *start)
 
 PGconn *trp_pg_start_take(trp_pg_start_t *start, trp_pg_server_t *ret_server)
 {
-    PGconn *conn = atomic_exchange(&start->conn, NULL);
+    PGconn *conn = atomic_exchange(&start->conn, nullptr);
     *ret_server = start->server;
     return conn;
 }

@@ -178,19 +178,19 @@ bool trp_sqlite_file_has_changed(trp_sqlite_file_t *file)
 static bool file_lacks_turn(const trp_sqlite_file_t *file, uint64_t writer, uint64_t turn)
 {
     char text[128];
-    sqlite3 *db = NULL;
-    sqlite3_stmt *statement = NULL;
+    sqlite3 *db = nullptr;
+    sqlite3_stmt *statement = nullptr;
     trp_text_format(text, sizeof(text), "file:/proc/self/fd/%d?immutable=1", file->fd);
-    int code = sqlite3_open_v2(text, &db, SQLITE_OPEN_READONLY | SQLITE_OPEN_URI, NULL);
+    int code = sqlite3_open_v2(text, &db, SQLITE_OPEN_READONLY | SQLITE_OPEN_URI, nullptr);
     if (code == SQLITE_OK) {
         /* In another program's checkpoint, the header can count pages that the file does not have yet. With this
          * setting, SQLite reads such a file. The schema and the one page of the writers are always there. */
-        code = sqlite3_db_config(db, SQLITE_DBCONFIG_WRITABLE_SCHEMA, 1, NULL);
+        code = sqlite3_db_config(db, SQLITE_DBCONFIG_WRITABLE_SCHEMA, 1, nullptr);
     }
     trp_text_format(text, sizeof(text), "SELECT 1 FROM troupe_writers WHERE id = %llu AND turn >= %llu",
                     (unsigned long long)writer, (unsigned long long)turn);
     if (code == SQLITE_OK) {
-        code = sqlite3_prepare_v2(db, text, -1, &statement, NULL);
+        code = sqlite3_prepare_v2(db, text, -1, &statement, nullptr);
     }
     if (code == SQLITE_OK) {
         code = sqlite3_step(statement);
