@@ -23,7 +23,7 @@
 #define TRP_TRACE_HEADER_SIZE (sizeof(TRP_TRACE_HEADER) - 1)
 #define TRP_TRACE_STATE_HEADER "tracestate"
 #define TRP_TRACE_STATE_HEADER_SIZE (sizeof(TRP_TRACE_STATE_HEADER) - 1)
-#define TRP_TRACE_TEXT_SIZE (sizeof(((trp_trace_context_t *)NULL)->text) - 1)
+#define TRP_TRACE_TEXT_SIZE (sizeof(((trp_trace_context_t *)nullptr)->text) - 1)
 #define TRP_TRACE_ID_AT 3u
 #define TRP_TRACE_ID_SIZE 32u
 #define TRP_SPAN_ID_AT 36u
@@ -72,10 +72,10 @@ typedef struct trp_trace_counts {
 
 typedef struct trp_tracer {
     uint64_t seed;
-    uint64_t sample_max;     /* A new trace is sampled if a random number is at most this. */
-    trp_token_bucket_t rate; /* With a rate of 0 there is no collector, and no span is made. */
-    TRP_ALIGNED(TRP_CACHE_LINE) _Atomic uint64_t draws; /* Random numbers of plain threads. */
-    pthread_mutex_t mutex;                              /* Guards the rest. */
+    uint64_t sample_max;                            /* A new trace is sampled if a random number is at most this. */
+    trp_token_bucket_t rate;                        /* With a rate of 0 there is no collector, and no span is made. */
+    alignas(TRP_CACHE_LINE) _Atomic uint64_t draws; /* Random numbers of plain threads. */
+    pthread_mutex_t mutex;                          /* Guards the rest. */
     trp_token_bucket_fill_t fill;
     trp_token_bucket_fill_t roots_fill;
     trp_token_bucket_fill_t kind_fills[TRP_SPAN_KINDS_LEN];
@@ -116,7 +116,7 @@ static inline void trp_trace_clear(trp_trace_context_t *context)
 /* Whether there is a context that further work inherits. */
 static inline bool trp_trace_is_set(const trp_trace_context_t *context)
 {
-    return context != NULL && context->text[0] != '\0';
+    return context != nullptr && context->text[0] != '\0';
 }
 
 /* Ends the inheritance. Log records still get the trace's id. */
@@ -176,7 +176,7 @@ static inline trp_span_t *trp_span_begin(trp_tracer_t *tracer, trp_span_kind_t k
     }
     return TRP_UNLIKELY(trp_trace_is_sampled(context)) && tracer->rate.per_s != 0
                ? trp_span_record(tracer, kind, context, is_root)
-               : NULL;
+               : nullptr;
 }
 
 void trp_span_name(trp_span_t *span, troupe_text_t subject, troupe_text_t member);
