@@ -23,7 +23,7 @@ static bool task_retry_give(trp_channel_set_t *channel_set, uint64_t mask[TRP_LI
         for (; mask[word] != 0; mask[word] &= mask[word] - 1) {
             uint32_t index = word * 64u + (uint32_t)__builtin_ctzll(mask[word]);
             trp_message_t *message = trp_task_make(channel_set->pool, task);
-            if (message == NULL) {
+            if (message == nullptr) {
                 return false;
             }
             message->target = trp_id_make(index, TRP_SLOT_DISPATCHER, 0);
@@ -80,8 +80,8 @@ void trp_task_retry_fini(trp_task_retry_t *task_retry)
         trp_task_retry_task_t *first = task_retry_first(task_retry);
         for (uint32_t word = 0; word < TRP_LINK_MASK_WORDS; word++) {
             for (; first->mask[word] != 0; first->mask[word] &= first->mask[word] - 1) {
-                if (first->task.abandon != NULL) {
-                    first->task.abandon(NULL, first->payload, first->task.size);
+                if (first->task.abandon != nullptr) {
+                    first->task.abandon(nullptr, first->payload, first->task.size);
                 }
             }
         }

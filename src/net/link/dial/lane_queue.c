@@ -30,7 +30,7 @@ void trp_lane_queue_add(trp_lane_queue_t *queue, trp_socket_t *socket)
 /* The order is random, or all nodes would choose the same peer. Those that have missed a ping go last. */
 static trp_socket_t *lane_queue_choose(trp_lane_queue_t *queue, trp_random_t *random)
 {
-    trp_socket_t *next = NULL;
+    trp_socket_t *next = nullptr;
     uint64_t best = 0;
     TRP_LIST_FOREACH (at, &queue->waiting) {
         trp_socket_t *socket = TRP_CONTAINER_OF(at, trp_socket_t, queued);
@@ -59,10 +59,10 @@ static bool lane_queue_is_full(trp_lane_queue_t *queue, uint64_t now)
 trp_socket_t *trp_lane_queue_next(trp_lane_queue_t *queue, trp_random_t *random, uint64_t now, bool is_paced)
 {
     if (is_paced && lane_queue_is_full(queue, now)) {
-        return NULL;
+        return nullptr;
     }
     trp_socket_t *socket = lane_queue_choose(queue, random);
-    if (socket != NULL) {
+    if (socket != nullptr) {
         socket->begun_ns = now;
         trp_list_unlink(&socket->queued);
         trp_list_push_back(&queue->opening, &socket->queued);

@@ -36,7 +36,7 @@ bool trp_link_key_parse(trp_view_t text, trp_link_key_t *ret_key)
 
 static bool key_decode(const trp_link_key_t *key, uint8_t ret_raw[KEY_RAW_SIZE])
 {
-    return strlen(key->text) == TRP_LINK_KEY_SIZE && zmq_z85_decode(ret_raw, key->text) != NULL;
+    return strlen(key->text) == TRP_LINK_KEY_SIZE && zmq_z85_decode(ret_raw, key->text) != nullptr;
 }
 
 troupe_err_t trp_link_keygen(trp_link_key_t *ret_public, trp_link_key_t *ret_secret)
@@ -56,10 +56,10 @@ troupe_err_t trp_link_key_public(const trp_link_key_t *secret, trp_link_key_t *r
         return TROUPE_EINVAL;
     }
     (void)ERR_set_mark(); /* The thread may be a program's, which has errors of its own. */
-    EVP_PKEY *pair = EVP_PKEY_new_raw_private_key(EVP_PKEY_X25519, NULL, raw, size);
+    EVP_PKEY *pair = EVP_PKEY_new_raw_private_key(EVP_PKEY_X25519, nullptr, raw, size);
     explicit_bzero(raw, sizeof(raw));
-    const bool is_done = pair != NULL && EVP_PKEY_get_raw_public_key(pair, raw, &size) == 1 &&
-                         zmq_z85_encode(ret_public->text, raw, size) != NULL;
+    const bool is_done = pair != nullptr && EVP_PKEY_get_raw_public_key(pair, raw, &size) == 1 &&
+                         zmq_z85_encode(ret_public->text, raw, size) != nullptr;
     EVP_PKEY_free(pair);
     (void)ERR_pop_to_mark();
     return is_done ? TROUPE_OK : TROUPE_ESYSTEM;
@@ -69,10 +69,10 @@ troupe_err_t trp_link_key_public(const trp_link_key_t *secret, trp_link_key_t *r
 static bool key_agree(const uint8_t *own_secret, const uint8_t *peer_public, uint8_t *ret_agreed)
 {
     size_t size = KEY_RAW_SIZE;
-    EVP_PKEY *own = EVP_PKEY_new_raw_private_key(EVP_PKEY_X25519, NULL, own_secret, size);
-    EVP_PKEY *peer = EVP_PKEY_new_raw_public_key(EVP_PKEY_X25519, NULL, peer_public, size);
-    EVP_PKEY_CTX *exchange = own != NULL && peer != NULL ? EVP_PKEY_CTX_new(own, NULL) : NULL;
-    const bool is_done = exchange != NULL && EVP_PKEY_derive_init(exchange) == 1 &&
+    EVP_PKEY *own = EVP_PKEY_new_raw_private_key(EVP_PKEY_X25519, nullptr, own_secret, size);
+    EVP_PKEY *peer = EVP_PKEY_new_raw_public_key(EVP_PKEY_X25519, nullptr, peer_public, size);
+    EVP_PKEY_CTX *exchange = own != nullptr && peer != nullptr ? EVP_PKEY_CTX_new(own, nullptr) : nullptr;
+    const bool is_done = exchange != nullptr && EVP_PKEY_derive_init(exchange) == 1 &&
                          EVP_PKEY_derive_set_peer(exchange, peer) == 1 &&
                          EVP_PKEY_derive(exchange, ret_agreed, &size) == 1;
     EVP_PKEY_CTX_free(exchange);
@@ -87,11 +87,11 @@ static bool key_expand(const uint8_t *agreed, const uint8_t *client, const uint8
 {
     static_assert(sizeof(*ret_secrets) == TRP_LINK_PSK_SIZE + TRP_LINK_PASSWORD_SIZE, "HKDF fills both fields at once");
     size_t size = sizeof(*ret_secrets);
-    EVP_PKEY_CTX *kdf = EVP_PKEY_CTX_new_id(EVP_PKEY_HKDF, NULL);
+    EVP_PKEY_CTX *kdf = EVP_PKEY_CTX_new_id(EVP_PKEY_HKDF, nullptr);
     uint8_t info[2 * KEY_RAW_SIZE];
     memcpy(info, client, KEY_RAW_SIZE);
     memcpy(info + KEY_RAW_SIZE, server, KEY_RAW_SIZE);
-    const bool is_done = kdf != NULL && EVP_PKEY_derive_init(kdf) == 1 &&
+    const bool is_done = kdf != nullptr && EVP_PKEY_derive_init(kdf) == 1 &&
                          EVP_PKEY_CTX_set_hkdf_md(kdf, EVP_sha256()) == 1 &&
                          EVP_PKEY_CTX_set1_hkdf_salt(kdf, (const uint8_t *)KEY_SALT, sizeof(KEY_SALT) - 1) == 1 &&
                          EVP_PKEY_CTX_set1_hkdf_key(kdf, agreed, KEY_RAW_SIZE) == 1 &&
@@ -122,5 +122,5 @@ bool trp_link_key_derive(const trp_link_key_t *own_public, const trp_link_key_t 
 uint64_t trp_link_key_digest(trp_view_t bytes)
 {
     uint8_t digest[EVP_MAX_MD_SIZE];
-    return EVP_Digest(bytes.data, bytes.size, digest, NULL, EVP_sha256(), NULL) == 1 ? trp_load_le64(digest) : 0;
+    return EVP_Digest(bytes.data, bytes.size, digest, nullptr, EVP_sha256(), nullptr) == 1 ? trp_load_le64(digest) : 0;
 }

@@ -16,7 +16,7 @@ troupe_err_t trp_key_set_create(const trp_link_key_t *public_key, const trp_link
                                 const trp_link_key_t *allow, size_t allow_len, trp_key_set_t **ret_keys)
 {
     trp_key_set_t *keys = trp_calloc(1, key_set_size(allow_len));
-    if (keys == NULL) {
+    if (keys == nullptr) {
         return TROUPE_ENOMEM;
     }
     keys->public_key = *public_key;
@@ -31,7 +31,7 @@ troupe_err_t trp_key_set_create(const trp_link_key_t *public_key, const trp_link
 
 void trp_key_set_destroy(trp_key_set_t **keys_p)
 {
-    if (*keys_p != NULL) {
+    if (*keys_p != nullptr) {
         explicit_bzero(*keys_p, key_set_size((*keys_p)->len));
         trp_free_p((void *)keys_p);
     }
@@ -44,23 +44,23 @@ static trp_allowed_key_t *key_set_find(trp_key_set_t *keys, const char *key)
             return &keys->allowed[i];
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 bool trp_key_set_allows(trp_key_set_t *keys, const char *key)
 {
-    return key_set_find(keys, key) != NULL;
+    return key_set_find(keys, key) != nullptr;
 }
 
 const trp_link_shared_t *trp_key_set_shared(trp_key_set_t *keys, const char *key)
 {
     trp_allowed_key_t *allowed = key_set_find(keys, key);
-    if (allowed == NULL) {
-        return NULL;
+    if (allowed == nullptr) {
+        return nullptr;
     }
     if (!allowed->is_derived) {
         allowed->is_derived =
             trp_link_key_derive(&keys->public_key, &keys->secret_key, &allowed->key, &allowed->shared);
     }
-    return allowed->is_derived ? &allowed->shared : NULL;
+    return allowed->is_derived ? &allowed->shared : nullptr;
 }

@@ -42,7 +42,7 @@ static void reload_close(trp_link_t *link, bool has_new_key)
             continue;
         }
         trp_outbound_close(link, conn);
-        if (dial != NULL) {
+        if (dial != nullptr) {
             trp_dial_later(link, dial);
         }
     }
@@ -50,19 +50,19 @@ static void reload_close(trp_link_t *link, bool has_new_key)
 
 troupe_err_t trp_keys_reload(trp_link_t *link, trp_key_set_t **keys_p)
 {
-    if (link->router == NULL) {
+    if (link->router == nullptr) {
         return TROUPE_ESTOPPED;
     }
     trp_key_set_t *old = link->keys;
     const bool has_new_key = strcmp(old->secret_key.text, (*keys_p)->secret_key.text) != 0;
     link->keys = *keys_p;
-    *keys_p = NULL;
+    *keys_p = nullptr;
     trp_key_set_destroy(&old);
     trp_route_check_keys(link);
     reload_close(link, has_new_key);
     if (has_new_key) {
         link->zap_stale_replies = link->zap_replies;
-        trp_inbound_drop_peer(link, NULL);
+        trp_inbound_drop_peer(link, nullptr);
         trp_tls_server_clear(link);
     }
     return TROUPE_OK;

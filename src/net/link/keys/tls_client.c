@@ -23,13 +23,13 @@ static void tls_client_free_part(tls_client_part_t *held)
 static bool tls_client_send_hello(trp_link_t *link, trp_socket_t *socket)
 {
     const trp_link_shared_t *shared = trp_key_set_shared(link->keys, socket->conn->server_key.text);
-    if (shared == NULL) {
+    if (shared == nullptr) {
         return false;
     }
     uint8_t flight[TRP_SEAL_FLIGHT_SIZE_MAX];
     trp_buf_t out = trp_buf_fixed(flight, sizeof(flight));
     socket->seal = trp_seal_create(link->tls, link->budget.depot, shared->outbound.psk, false);
-    if (socket->seal == NULL || !trp_seal_handshake(socket->seal, trp_view_make(NULL, 0), &out)) {
+    if (socket->seal == nullptr || !trp_seal_handshake(socket->seal, trp_view_make(nullptr, 0), &out)) {
         return false;
     }
     (void)trp_zmq_send(socket->dealer, out.data, out.size, 0);
@@ -61,7 +61,7 @@ void trp_tls_client_end(trp_socket_t *socket)
 bool trp_tls_client_hold(trp_socket_t *socket, zmq_msg_t *part, bool has_more)
 {
     tls_client_part_t *held = trp_calloc(1, sizeof(*held));
-    if (held == NULL) {
+    if (held == nullptr) {
         return false;
     }
     held->has_more = has_more;
@@ -75,11 +75,11 @@ bool trp_tls_client_hold(trp_socket_t *socket, zmq_msg_t *part, bool has_more)
 static const char *tls_client_take_key(trp_link_t *link, trp_socket_t *socket, trp_view_t input)
 {
     trp_link_key_t key;
-    if (!trp_link_key_parse(input, &key) || trp_key_set_shared(link->keys, key.text) == NULL) {
+    if (!trp_link_key_parse(input, &key) || trp_key_set_shared(link->keys, key.text) == nullptr) {
         return TRP_LINK_OTHER_KEY;
     }
     socket->conn->server_key = key;
-    return tls_client_send_hello(link, socket) ? NULL : "there is no memory for TLS";
+    return tls_client_send_hello(link, socket) ? nullptr : "there is no memory for TLS";
 }
 
 static bool tls_client_send_held(trp_socket_t *socket)
@@ -96,7 +96,7 @@ static bool tls_client_send_held(trp_socket_t *socket)
 
 const char *trp_tls_client_take(trp_link_t *link, trp_socket_t *socket, trp_view_t input)
 {
-    if (socket->seal == NULL) {
+    if (socket->seal == nullptr) {
         return tls_client_take_key(link, socket, input);
     }
     uint8_t flight[TRP_SEAL_FLIGHT_SIZE_MAX];
@@ -110,5 +110,5 @@ const char *trp_tls_client_take(trp_link_t *link, trp_socket_t *socket, trp_view
     socket->is_in_handshake = false;
     socket->conn->may_change_key = false;
     const bool is_finished = trp_zmq_send(socket->dealer, out.data, out.size, 0);
-    return tls_client_send_held(socket) && is_finished ? NULL : "the connection was closed";
+    return tls_client_send_held(socket) && is_finished ? nullptr : "the connection was closed";
 }

@@ -54,9 +54,9 @@ static bool tls_records_expand(uint8_t secret[TRP_TLS_SECRET_SIZE], const char *
         OSSL_PARAM_END,
     };
 
-    EVP_KDF *kdf = EVP_KDF_fetch(NULL, OSSL_KDF_NAME_TLS1_3_KDF, NULL);
-    EVP_KDF_CTX *context = kdf != NULL ? EVP_KDF_CTX_new(kdf) : NULL;
-    const bool is_derived = context != NULL && EVP_KDF_derive(context, out, size, parameters) == 1;
+    EVP_KDF *kdf = EVP_KDF_fetch(nullptr, OSSL_KDF_NAME_TLS1_3_KDF, nullptr);
+    EVP_KDF_CTX *context = kdf != nullptr ? EVP_KDF_CTX_new(kdf) : nullptr;
+    const bool is_derived = context != nullptr && EVP_KDF_derive(context, out, size, parameters) == 1;
 
     EVP_KDF_CTX_free(context); /* This wipes its copy of the secret. */
     EVP_KDF_free(kdf);
@@ -75,7 +75,7 @@ static bool tls_records_set_secret(trp_tls_direction_t *direction, const uint8_t
     memcpy(direction->secret, secret, sizeof(direction->secret));
     const bool is_set = tls_records_expand(direction->secret, "key", key, (size_t)key_size) &&
                         tls_records_expand(direction->secret, "iv", direction->iv, sizeof(direction->iv)) &&
-                        EVP_CipherInit_ex2(direction->cipher, NULL, key, NULL, -1, NULL) == 1;
+                        EVP_CipherInit_ex2(direction->cipher, nullptr, key, nullptr, -1, nullptr) == 1;
     explicit_bzero(key, sizeof(key));
 
     if (is_set) {
@@ -98,8 +98,8 @@ static bool tls_records_init_direction(trp_tls_direction_t *direction, const EVP
                                        const uint8_t secret[TRP_TLS_SECRET_SIZE], bool encrypts)
 {
     direction->cipher = EVP_CIPHER_CTX_new();
-    return direction->cipher != NULL &&
-           EVP_CipherInit_ex2(direction->cipher, cipher, NULL, NULL, encrypts, NULL) == 1 &&
+    return direction->cipher != nullptr &&
+           EVP_CipherInit_ex2(direction->cipher, cipher, nullptr, nullptr, encrypts, nullptr) == 1 &&
            tls_records_set_secret(direction, secret);
 }
 
@@ -107,11 +107,11 @@ static EVP_CIPHER *tls_records_fetch_cipher(uint16_t suite)
 {
     switch (suite) {
     case TRP_TLS_AES_128_GCM_SHA256:
-        return EVP_CIPHER_fetch(NULL, "AES-128-GCM", NULL);
+        return EVP_CIPHER_fetch(nullptr, "AES-128-GCM", nullptr);
     case TRP_TLS_CHACHA20_POLY1305_SHA256:
-        return EVP_CIPHER_fetch(NULL, "ChaCha20-Poly1305", NULL);
+        return EVP_CIPHER_fetch(nullptr, "ChaCha20-Poly1305", nullptr);
     default:
-        return NULL;
+        return nullptr;
     }
 }
 
@@ -123,7 +123,8 @@ bool trp_tls_records_init(trp_tls_records_t *records, uint16_t suite, const uint
 
     (void)ERR_set_mark(); /* The thread may be a program's, which has errors of its own. */
     EVP_CIPHER *cipher = tls_records_fetch_cipher(suite);
-    const bool is_open = cipher != NULL && tls_records_init_direction(&records->reader, cipher, read_secret, false) &&
+    const bool is_open = cipher != nullptr &&
+                         tls_records_init_direction(&records->reader, cipher, read_secret, false) &&
                          tls_records_init_direction(&records->writer, cipher, write_secret, true);
     EVP_CIPHER_free(cipher);
     (void)ERR_pop_to_mark();
@@ -152,7 +153,7 @@ static bool tls_records_crypt(const trp_tls_direction_t *direction, uint8_t *out
     }
 
     /* OpenSSL's own ciphers hold no bytes back. If another did, a record would keep some of its plain text. */
-    return out == NULL || (size_t)done == size;
+    return out == nullptr || (size_t)done == size;
 }
 
 /* Begins a record with the next nonce (5.3), and with its header as the additional data (5.2). */
@@ -168,9 +169,9 @@ static bool tls_records_begin(trp_tls_direction_t *direction, const uint8_t *hea
     trp_store_be64(counter, trp_load_be64(counter) ^ direction->sequence);
     direction->sequence++;
 
-    const bool is_set = EVP_CipherInit_ex2(direction->cipher, NULL, NULL, nonce, -1, NULL) == 1;
+    const bool is_set = EVP_CipherInit_ex2(direction->cipher, nullptr, nullptr, nonce, -1, nullptr) == 1;
     explicit_bzero(nonce, sizeof(nonce)); /* It reveals the IV. */
-    return is_set && tls_records_crypt(direction, NULL, header, TRP_TLS_HEADER_SIZE);
+    return is_set && tls_records_crypt(direction, nullptr, header, TRP_TLS_HEADER_SIZE);
 }
 
 /* Gets or sets the tag. OpenSSL's newer calls with parameters do not reach the cipher of an engine. They would drop the
@@ -233,7 +234,7 @@ static size_t tls_records_write_data(trp_tls_records_t *records, uint8_t *out, t
     /* The KeyUpdate is the last record under the old key. One answers any number of requests (4.6.3). */
     if (writer->sequence >= TLS_RECORDS_PER_KEY || records->owes_key_update) {
         const trp_view_t update = trp_view_make(tls_records_update, sizeof(tls_records_update));
-        update_size = tls_records_write_one(writer, out, update, trp_view_make(NULL, 0), TLS_RECORDS_HANDSHAKE);
+        update_size = tls_records_write_one(writer, out, update, trp_view_make(nullptr, 0), TLS_RECORDS_HANDSHAKE);
         if (update_size == 0 || !tls_records_next_secret(writer)) {
             return 0;
         }
@@ -248,7 +249,7 @@ static size_t tls_records_write_all(trp_tls_records_t *records, uint8_t *out, tr
 {
     size_t total = 0;
     while (head.size + text.size > 0) {
-        trp_view_t piece = trp_view_make(NULL, 0);
+        trp_view_t piece = trp_view_make(nullptr, 0);
         (void)trp_view_take_view(&text, trp_min(text.size, TRP_TLS_TEXT_SIZE_MAX - head.size), &piece);
 
         const size_t size = tls_records_write_data(records, out + total, head, piece);

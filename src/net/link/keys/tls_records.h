@@ -60,7 +60,7 @@ void trp_tls_records_fini(trp_tls_records_t *records);
 
 static inline bool trp_tls_records_is_open(const trp_tls_records_t *records)
 {
-    return records->writer.cipher != NULL;
+    return records->writer.cipher != nullptr;
 }
 
 /* Encrypts `head` and then `text` to `out`, which overlaps neither, and has room for the TRP_TLS_RECORDS_SIZE of their

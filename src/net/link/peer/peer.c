@@ -13,8 +13,8 @@
 trp_peer_t *trp_peer_new(trp_link_t *link, uint64_t uid, uint64_t seed)
 {
     trp_peer_t *peer = trp_calloc_aligned(sizeof(*peer));
-    if (peer == NULL) {
-        return NULL;
+    if (peer == nullptr) {
+        return nullptr;
     }
     peer->uid = uid;
     peer->link = link;
@@ -43,10 +43,10 @@ trp_peer_t *trp_peer_new(trp_link_t *link, uint64_t uid, uint64_t seed)
 TRP_NOINLINE void trp_peer_unref(trp_peer_t **peer_p)
 {
     trp_peer_t *peer = *peer_p;
-    *peer_p = NULL;
-    if (peer != NULL && trp_refs_drop(&peer->refs)) {
-        TRP_ASSERT(peer->ordinary.first == NULL && peer->control.first == NULL);
-        TRP_ASSERT(peer->bulk_out.first == NULL && trp_table_len(&peer->bulk_in.table) == 0);
+    *peer_p = nullptr;
+    if (peer != nullptr && trp_refs_drop(&peer->refs)) {
+        TRP_ASSERT(peer->ordinary.first == nullptr && peer->control.first == nullptr);
+        TRP_ASSERT(peer->bulk_out.first == nullptr && trp_table_len(&peer->bulk_in.table) == 0);
         TRP_EXPECT_ZERO(peer->outstanding);
         TRP_EXPECT_ZERO(peer->bulk_outstanding);
         TRP_EXPECT_ZERO(peer->usage.reserved[TRP_PARK_FRAMES]);

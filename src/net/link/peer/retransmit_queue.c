@@ -21,14 +21,14 @@ void trp_retransmit_init(trp_retransmit_t *stream)
 void trp_retransmit_push(trp_retransmit_t *stream, trp_frame_t *frame)
 {
     TRP_ASSERT(trp_frame_len(frame) > 0);
-    frame->next = NULL;
-    if (stream->last != NULL) {
+    frame->next = nullptr;
+    if (stream->last != nullptr) {
         stream->last->next = frame;
     } else {
         stream->first = frame;
     }
     stream->last = frame;
-    if (stream->unsent == NULL) {
+    if (stream->unsent == nullptr) {
         stream->unsent = frame;
     }
     stream->waiting_size += frame->size;
@@ -40,7 +40,7 @@ bool trp_retransmit_join(trp_retransmit_t *stream, trp_frame_t *frame)
 {
     trp_frame_t *last = stream->last;
     const uint32_t size = frame->size - TRP_WIRE_FRAME_SIZE;
-    if (stream->unsent == NULL || last->has_sequence || last->epoch != frame->epoch ||
+    if (stream->unsent == nullptr || last->has_sequence || last->epoch != frame->epoch ||
         size > RETRANSMIT_JOIN_SIZE_MAX || last->size + size > trp_min(last->pool->capacity, TRP_LINK_BATCH_SIZE)) {
         return false;
     }
@@ -58,8 +58,8 @@ bool trp_retransmit_join(trp_retransmit_t *stream, trp_frame_t *frame)
 trp_frame_t *trp_retransmit_next(trp_retransmit_t *stream)
 {
     trp_frame_t *frame = stream->unsent;
-    if (frame == NULL) {
-        return NULL;
+    if (frame == nullptr) {
+        return nullptr;
     }
     if (!frame->has_sequence) {
         frame->has_sequence = true;
@@ -92,8 +92,8 @@ static void retransmit_drop_first(trp_retransmit_t *stream, trp_retransmit_tally
         stream->sent_weight -= trp_frame_weight(frame->size);
     }
     stream->first = frame->next;
-    if (stream->first == NULL) {
-        stream->last = NULL;
+    if (stream->first == nullptr) {
+        stream->last = nullptr;
     }
     stream->user_len -= frame->user_len;
     stream->system_len -= frame->system_len;
@@ -112,7 +112,7 @@ troupe_err_t trp_retransmit_ack(trp_retransmit_t *stream, uint64_t taken, trp_re
         return TROUPE_EPROTOCOL;
     }
     trp_frame_t *frame = stream->first;
-    while (frame != NULL && frame->has_sequence && frame->sequence + trp_frame_len(frame) <= taken) {
+    while (frame != nullptr && frame->has_sequence && frame->sequence + trp_frame_len(frame) <= taken) {
         stream->acked = frame->sequence + trp_frame_len(frame);
         retransmit_drop_first(stream, tally);
         frame = stream->first;
@@ -132,7 +132,7 @@ uint64_t trp_retransmit_rewind(trp_retransmit_t *stream)
 
 void trp_retransmit_clear(trp_retransmit_t *stream, trp_retransmit_tally_t *sent, trp_retransmit_tally_t *unsent)
 {
-    while (stream->first != NULL) {
+    while (stream->first != nullptr) {
         /* A number means that the frame was sent once, on this session or another. */
         retransmit_drop_first(stream, stream->first->has_sequence ? sent : unsent);
     }

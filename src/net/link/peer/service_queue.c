@@ -28,7 +28,7 @@ uint64_t trp_service_queue_release(trp_service_queue_t *queue, uint64_t number)
     uint64_t size = 0;
     for (; queue->released < number; queue->released++) {
         trp_list_link_t *oldest = trp_list_pop_front(&queue->kept);
-        TRP_ASSERT(oldest != NULL);
+        TRP_ASSERT(oldest != nullptr);
         trp_service_out_t *out = TRP_CONTAINER_OF(oldest, trp_service_out_t, link);
         size += out->size - TRP_WIRE_FRAME_SIZE;
         trp_free(out);

@@ -19,7 +19,7 @@ void trp_reorder_init(trp_reorder_t *holds)
     holds->len = 0;
     holds->arrivals = 0;
     holds->releasing = 0;
-    holds->call_type = NULL;
+    holds->call_type = nullptr;
 }
 
 /* Counts one message that was never delivered. */
@@ -35,12 +35,12 @@ static void reorder_entry_count_lost(trp_dispatcher_t *d, const trp_envelope_t *
 
 void trp_reorder_fini(trp_reorder_t *holds, trp_dispatcher_t *d)
 {
-    trp_list_link_t *at = NULL;
-    while ((at = trp_list_pop_front(&holds->list)) != NULL) {
+    trp_list_link_t *at = nullptr;
+    while ((at = trp_list_pop_front(&holds->list)) != nullptr) {
         trp_reorder_entry_t *hold = TRP_CONTAINER_OF(at, trp_reorder_entry_t, link);
         reorder_entry_count_lost(d, &hold->envelope, hold->is_first);
-        trp_held_t *held = NULL;
-        while ((held = trp_reorder_entry_next(hold)) != NULL) {
+        trp_held_t *held = nullptr;
+        while ((held = trp_reorder_entry_next(hold)) != nullptr) {
             reorder_entry_count_lost(d, &held->envelope, held->is_first);
             trp_held_free(held);
         }
@@ -57,7 +57,7 @@ static uint64_t reorder_entry_sender_node(uint64_t uid, const trp_envelope_t *en
 static bool reorder_has_any_sender(const trp_reorder_t *holds, const trp_envelope_t *envelope)
 {
     return (trp_id_slot(envelope->sender) & TRP_SLOT_ASK) != 0 &&
-           (holds->call_type == NULL || envelope->type != *holds->call_type);
+           (holds->call_type == nullptr || envelope->type != *holds->call_type);
 }
 
 static bool reorder_has_any_target(const trp_envelope_t *envelope)
@@ -95,14 +95,14 @@ trp_reorder_entry_t *trp_reorder_match(trp_reorder_t *holds, uint64_t uid, const
             return hold;
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 troupe_err_t trp_reorder_begin(trp_reorder_t *holds, uint64_t uid, const trp_envelope_t *envelope, uint64_t bulk_id,
                                bool is_first)
 {
     trp_reorder_entry_t *hold = trp_calloc(1, sizeof(*hold));
-    if (hold == NULL) {
+    if (hold == nullptr) {
         return TROUPE_ENOMEM;
     }
     hold->uid = uid;
@@ -154,7 +154,7 @@ troupe_err_t trp_held_new(trp_peer_t *peer, const trp_envelope_t *envelope, trp_
         return TROUPE_EFULL;
     }
     trp_held_t *held = trp_alloc(size);
-    if (held == NULL) {
+    if (held == nullptr) {
         trp_depot_discharge(peer->link->budget.depot, size);
         held_discharge(peer, size);
         return TROUPE_ENOMEM;
@@ -200,7 +200,7 @@ trp_reorder_entry_t *trp_reorder_end(trp_reorder_t *holds, uint64_t uid, uint64_
             return hold;
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 trp_held_t *trp_reorder_entry_next(trp_reorder_entry_t *hold)
@@ -213,7 +213,7 @@ void trp_held_free(trp_held_t *held)
     trp_depot_discharge(held->peer->link->budget.depot, sizeof(*held) + held->size);
     held_discharge(held->peer, sizeof(*held) + held->size);
     trp_list_unlink(&held->placeholder);
-    if (held->bulk != NULL) {
+    if (held->bulk != nullptr) {
         held_discharge(held->peer, held->bulk->size);
         trp_body_unref(held->bulk);
     }
@@ -227,7 +227,7 @@ void trp_reorder_arrive(trp_reorder_t *holds, uint64_t uid, uint64_t bulk_id, tr
         trp_held_t *held = TRP_CONTAINER_OF(at, trp_held_t, placeholder);
         if (held->uid == uid && !held->has_arrived && trp_wire_get_placeholder(held->body).bulk_id == bulk_id) {
             held->has_arrived = true;
-            if (body != NULL && held_charge(held->peer, body->size)) {
+            if (body != nullptr && held_charge(held->peer, body->size)) {
                 held->bulk = trp_body_ref(body);
             }
             return;

@@ -29,7 +29,7 @@ static bool fallback_route_keeps_attempt(const trp_peer_t *peer)
 {
     const trp_outbound_t *conn = peer->dial.conn;
     const bool is_urgent = peer->route.standby == TRP_STANDBY_DEMANDED && atomic_load(&peer->bulk_outstanding) == 0;
-    return conn != NULL && (conn->step == TRP_OUTBOUND_HANDSHAKE || conn->partner != 0) &&
+    return conn != nullptr && (conn->step == TRP_OUTBOUND_HANDSHAKE || conn->partner != 0) &&
            (conn->way == TRP_WAY_TUNNEL || !is_urgent);
 }
 
@@ -44,7 +44,7 @@ static void fallback_route_open_tunnel(trp_link_t *link, trp_peer_t *peer)
     if (link->is_ending || dial->is_hung_up || fallback_route_keeps_attempt(peer)) {
         return;
     }
-    if (dial->conn != NULL) {
+    if (dial->conn != nullptr) {
         trp_outbound_close(link, dial->conn);
     }
     trp_list_unlink(&dial->link);
@@ -93,7 +93,7 @@ void trp_fallback_route_end_tunnels(trp_link_t *link, uint64_t via, uint64_t uid
 void trp_fallback_route_doubt(trp_link_t *link, uint64_t uid)
 {
     const trp_peer_t *server = trp_hop_find(link, uid);
-    if (server != NULL && link->now - server->session.heard_ns > trp_clock_from_ms(TRP_LINK_FALLBACK_ROUTE_MS)) {
+    if (server != nullptr && link->now - server->session.heard_ns > trp_clock_from_ms(TRP_LINK_FALLBACK_ROUTE_MS)) {
         trp_fallback_route_end_tunnels(link, uid, 0, false);
     }
 }
@@ -138,7 +138,7 @@ bool trp_fallback_route_on_failure(trp_link_t *link, trp_peer_t *peer)
     if (peer->session.is_up) {
         return peer->session.conn->way == TRP_WAY_PLAIN;
     }
-    const bool was_tunnel = peer->dial.conn != NULL && peer->dial.conn->way == TRP_WAY_TUNNEL;
+    const bool was_tunnel = peer->dial.conn != nullptr && peer->dial.conn->way == TRP_WAY_TUNNEL;
     const bool may_relay = link->options.is_guest && !was_tunnel && fallback_route_want_tunnel(link, peer);
     return !may_relay || trp_route_is_missing(&peer->route) || peer->fallback_route.address == TRP_ADDRESS_PROVED;
 }

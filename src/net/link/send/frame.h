@@ -54,7 +54,7 @@ struct trp_frame {
     bool has_placeholder;
     bool is_marked;  /* See trp_link_count_marked. */
     bool has_waited; /* It was queued already when the session began. */
-    TRP_ALIGNED(TRP_CACHE_LINE) uint8_t data[];
+    alignas(TRP_CACHE_LINE) uint8_t data[];
 };
 
 void trp_frame_pool_init(trp_frame_pool_t *pool);

@@ -13,8 +13,8 @@ static void priority_on_task(trp_dispatcher_t *d, void *payload, size_t size)
 {
     uint64_t uid = TRP_PAYLOAD(uint64_t, payload, size);
     trp_outbox_t *outbox = trp_outbox_of(d);
-    const uint64_t *out = outbox != NULL ? trp_map_find(&outbox->outs, uid) : NULL;
-    if (out != NULL) {
+    const uint64_t *out = outbox != nullptr ? trp_map_find(&outbox->outs, uid) : nullptr;
+    if (out != nullptr) {
         trp_outbox_seal_priority(outbox, (trp_out_t *)(uintptr_t)*out);
     }
 }
@@ -36,8 +36,8 @@ static bool priority_schedule(trp_outbox_t *outbox, trp_out_t *out)
 static trp_frame_t *priority_open(trp_outbox_t *outbox, trp_out_t *out)
 {
     trp_frame_t *frame = trp_frame_take(&outbox->link->frames);
-    if (frame == NULL) {
-        return NULL;
+    if (frame == nullptr) {
+        return nullptr;
     }
     frame->lane = TRP_LANE_CONTROL;
     frame->epoch = atomic_load_explicit(&out->peer->epoch, memory_order_relaxed);
@@ -54,9 +54,9 @@ troupe_drop_t trp_priority_write(trp_outbox_t *outbox, trp_out_t *out, const trp
     if (body.size > TRP_LINK_ORDINARY_SIZE_MAX) {
         return TROUPE_DROP_OVERSIZE;
     }
-    bool is_first = out->priority == NULL;
+    bool is_first = out->priority == nullptr;
     trp_frame_t *frame = is_first ? priority_open(outbox, out) : out->priority;
-    if (frame == NULL) {
+    if (frame == nullptr) {
         return TROUPE_DROP_NO_MEMORY;
     }
     uint8_t *at = frame->data + frame->size;

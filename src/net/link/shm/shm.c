@@ -92,10 +92,10 @@ static trp_shm_socket_t *shm_add_socket(trp_shm_t *shm, int fd)
 {
     trp_shm_socket_t *socket = trp_calloc(1, sizeof(*socket));
     struct epoll_event event = {.events = EPOLLIN, .data.ptr = socket};
-    if (socket == NULL || epoll_ctl(shm->ready_fd, EPOLL_CTL_ADD, fd, &event) != 0) {
+    if (socket == nullptr || epoll_ctl(shm->ready_fd, EPOLL_CTL_ADD, fd, &event) != 0) {
         trp_free(socket);
         (void)close(fd);
-        return NULL;
+        return nullptr;
     }
     socket->fd = fd;
     return socket;
@@ -123,21 +123,21 @@ static void shm_set_reader(trp_link_t *link, trp_shm_socket_t *socket, bool is_r
 
 static void shm_close_socket(trp_link_t *link, trp_shm_socket_t *socket)
 {
-    if (socket == NULL) {
+    if (socket == nullptr) {
         return;
     }
-    if (socket->peer == NULL) {
+    if (socket->peer == nullptr) {
         trp_list_remove(&socket->link);
         link->shm->pending_len--;
     } else if (socket->is_outbound) {
-        socket->peer->session.shm_out = NULL;
+        socket->peer->session.shm_out = nullptr;
         shm_set_reader(link, socket, false);
         atomic_store_explicit(&socket->peer->stats.shares_memory, false, memory_order_relaxed);
     } else {
-        socket->peer->session.shm_in = NULL;
+        socket->peer->session.shm_in = nullptr;
     }
     /* A forked child would keep the socket open, and in the epoll set. */
-    (void)epoll_ctl(link->shm->ready_fd, EPOLL_CTL_DEL, socket->fd, NULL);
+    (void)epoll_ctl(link->shm->ready_fd, EPOLL_CTL_DEL, socket->fd, nullptr);
     (void)shutdown(socket->fd, SHUT_RDWR);
     (void)close(socket->fd);
     trp_free(socket);
@@ -177,7 +177,7 @@ static bool shm_send(const trp_shm_socket_t *socket, shm_head_t head, trp_view_t
 
 static bool shm_send_head(const trp_shm_socket_t *socket, shm_head_t head)
 {
-    return shm_send(socket, head, trp_view_make(NULL, 0), -1);
+    return shm_send(socket, head, trp_view_make(nullptr, 0), -1);
 }
 
 /* Sets the event's tail and loan. Returns false if the socket has ended, or the message is malformed. */
@@ -256,19 +256,19 @@ static int shm_dial(trp_peer_t *peer)
 
 void trp_shm_connect(trp_link_t *link, trp_peer_t *peer)
 {
-    if (link->shm == NULL) {
+    if (link->shm == nullptr) {
         return;
     }
     if (link->shm->lacked_descriptors) {
         link->shm->lacked_descriptors = !shm_watch_listener(link->shm, EPOLL_CTL_MOD);
     }
 
-    const int fd = peer->session.shm_out == NULL && !peer->session.lacks_shm ? shm_dial(peer) : -1;
+    const int fd = peer->session.shm_out == nullptr && !peer->session.lacks_shm ? shm_dial(peer) : -1;
     if (fd < 0) {
         return;
     }
     trp_shm_socket_t *socket = shm_add_socket(link->shm, fd);
-    if (socket == NULL) {
+    if (socket == nullptr) {
         return;
     }
 
@@ -294,7 +294,7 @@ void trp_shm_check(trp_link_t *link, trp_peer_t *peer)
 static void shm_accept(trp_link_t *link)
 {
     trp_shm_t *shm = link->shm;
-    const int fd = trp_fork_claim(accept4(shm->listener, NULL, NULL, SOCK_NONBLOCK | SOCK_CLOEXEC));
+    const int fd = trp_fork_claim(accept4(shm->listener, nullptr, nullptr, SOCK_NONBLOCK | SOCK_CLOEXEC));
     if (fd < 0) {
         shm->lacked_descriptors = errno != EAGAIN;
         return;
@@ -306,7 +306,7 @@ static void shm_accept(trp_link_t *link)
     }
 
     trp_shm_socket_t *socket = shm_add_socket(shm, fd);
-    if (socket != NULL) {
+    if (socket != nullptr) {
         trp_list_push_back(&shm->pending, &socket->link);
         shm->pending_len++;
         shm_limit_pending(link, SHM_PENDING_MAX);
@@ -316,7 +316,7 @@ static void shm_accept(trp_link_t *link)
 static bool shm_on_open(trp_link_t *link, trp_shm_socket_t *socket, const shm_head_t *head)
 {
     trp_peer_t *peer = trp_link_peer_table_find(&link->registry, head->id);
-    const bool is_open = peer != NULL && peer->session.is_up && shm_is_proved(link, peer, head) &&
+    const bool is_open = peer != nullptr && peer->session.is_up && shm_is_proved(link, peer, head) &&
                          shm_send_head(socket, (shm_head_t){.kind = TRP_SHM_ACCEPT,
                                                             .proof = shm_proof(link, peer, TRP_SHM_ACCEPT, true)});
     if (is_open) {
@@ -359,7 +359,7 @@ static void shm_on_declined(trp_link_t *link, trp_shm_socket_t *socket)
 static bool shm_validate(trp_link_t *link, trp_shm_socket_t *socket, const shm_head_t *head)
 {
     trp_peer_t *peer = socket->peer;
-    if (peer == NULL) {
+    if (peer == nullptr) {
         return head->kind == TRP_SHM_OPEN && shm_on_open(link, socket, head);
     }
     if (!socket->is_outbound) {
@@ -385,7 +385,7 @@ bool trp_shm_poll(trp_link_t *link, trp_shm_event_t *ret_event)
         return false;
     }
     trp_shm_socket_t *socket = ready.data.ptr;
-    if (socket == NULL) {
+    if (socket == nullptr) {
         shm_accept(link);
         return false;
     }
@@ -410,11 +410,11 @@ bool trp_shm_poll(trp_link_t *link, trp_shm_event_t *ret_event)
 trp_body_t *trp_shm_copy_for(trp_link_t *link, trp_peer_t *peer, const trp_body_t *body, trp_view_t bytes)
 {
     trp_depot_t *depot = link->runtime->depot;
-    const bool can_read = body != NULL && trp_body_shared_fd(body, peer->uid) >= 0;
+    const bool can_read = body != nullptr && trp_body_shared_fd(body, peer->uid) >= 0;
     if (can_read || !shm_is_used(peer) || !trp_depot_may_share(depot, bytes.size)) {
-        return NULL;
+        return nullptr;
     }
-    return trp_body_share(depot, bytes, trp_view_make(NULL, 0), (trp_receivers_t){&peer->uid, 1});
+    return trp_body_share(depot, bytes, trp_view_make(nullptr, 0), (trp_receivers_t){&peer->uid, 1});
 }
 
 bool trp_shm_offer(trp_peer_t *peer, const trp_chunk_t *chunk, const trp_bulk_out_t *out)
@@ -479,7 +479,7 @@ static bool shm_listen(trp_link_t *link, trp_shm_t *shm)
     struct sockaddr_un address;
     const socklen_t size = shm_address(link->options.uid, &address);
     trp_list_init(&shm->pending);
-    shm->watch = (trp_watch_t){TRP_WATCH_SHM, NULL};
+    shm->watch = (trp_watch_t){TRP_WATCH_SHM, nullptr};
     shm->ready_fd = epoll_create1(EPOLL_CLOEXEC);
     shm->listener = shm_new_fd();
     return shm->ready_fd >= 0 && shm->listener >= 0 && shm_find_place(&shm->place) && trp_shared_memory_works() &&
@@ -489,11 +489,11 @@ static bool shm_listen(trp_link_t *link, trp_shm_t *shm)
 
 void trp_shm_open(trp_link_t *link)
 {
-    if (!link->options.shares_memory || link->runtime == NULL) {
+    if (!link->options.shares_memory || link->runtime == nullptr) {
         return;
     }
     link->shm = trp_calloc(1, sizeof(*link->shm));
-    if (link->shm == NULL || !shm_listen(link, link->shm)) {
+    if (link->shm == nullptr || !shm_listen(link, link->shm)) {
         trp_shm_close(link);
         const troupe_log_level_t level = link->options.expects_shared_memory ? TROUPE_LOG_WARN : TROUPE_LOG_DEBUG;
         TRP_LOG(link->log, TROUPE_LOG_LINK, level, "link.shared_memory.unavailable", "text=%s",
@@ -504,7 +504,7 @@ void trp_shm_open(trp_link_t *link)
 void trp_shm_close(trp_link_t *link)
 {
     trp_shm_t *shm = link->shm;
-    if (shm == NULL) {
+    if (shm == nullptr) {
         return;
     }
     shm_limit_pending(link, 0);
@@ -515,5 +515,5 @@ void trp_shm_close(trp_link_t *link)
         (void)close(shm->ready_fd);
     }
     trp_free(shm);
-    link->shm = NULL;
+    link->shm = nullptr;
 }

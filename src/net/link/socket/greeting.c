@@ -93,7 +93,7 @@ void trp_greeting_close(trp_link_t *link, trp_greeting_t *probe)
     }
 
     /* A forked child may share the socket, which would then stay in the set. */
-    (void)epoll_ctl(link->epoll_fd, EPOLL_CTL_DEL, probe->fd, NULL);
+    (void)epoll_ctl(link->epoll_fd, EPOLL_CTL_DEL, probe->fd, nullptr);
     (void)close(probe->fd);
     probe->is_open = false;
 }

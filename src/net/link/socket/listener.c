@@ -61,7 +61,7 @@ static troupe_err_t listener_listen_any(const struct addrinfo *infos, int *ret_f
 {
     static const int families[] = {AF_INET, AF_INET6};
     for (size_t i = 0; i < TRP_ARRAY_LEN(families); i++) {
-        for (const struct addrinfo *info = infos; info != NULL; info = info->ai_next) {
+        for (const struct addrinfo *info = infos; info != nullptr; info = info->ai_next) {
             troupe_err_t err = info->ai_family == families[i] ? listener_listen(info, ret_fd) : TROUPE_EINVAL;
             if (err != TROUPE_EINVAL) {
                 *ret_info = info;
@@ -112,15 +112,15 @@ troupe_err_t trp_listener_open(trp_listener_fd_t *listener, const char *address,
     }
     (void)trp_text_format(port, sizeof(port), "%u", (unsigned)number);
     struct addrinfo hints = {.ai_socktype = SOCK_STREAM, .ai_flags = AI_PASSIVE | AI_NUMERICSERV};
-    struct addrinfo *infos = NULL;
+    struct addrinfo *infos = nullptr;
     bool is_any = strcmp(host, "*") == 0;
-    if (getaddrinfo(is_any ? NULL : host, port, &hints, &infos) != 0 || infos == NULL) {
+    if (getaddrinfo(is_any ? nullptr : host, port, &hints, &infos) != 0 || infos == nullptr) {
         return TROUPE_EINVAL;
     }
     int fd = -1;
     const struct addrinfo *info = infos;
     troupe_err_t err = listener_listen_any(infos, &fd, &info);
-    (void)getnameinfo(info->ai_addr, info->ai_addrlen, host, sizeof(host), NULL, 0, NI_NUMERICHOST);
+    (void)getnameinfo(info->ai_addr, info->ai_addrlen, host, sizeof(host), nullptr, 0, NI_NUMERICHOST);
     freeaddrinfo(infos);
     TROUPE_TRY(err);
     err = listener_port(fd, &number);
@@ -168,7 +168,7 @@ bool trp_listener_reject_pending(trp_listener_fd_t *listener)
     }
     bool is_out = false;
     for (int i = 0; i < LISTENER_REJECT_PENDING_MAX; i++) {
-        int fd = accept4(listener->fd, NULL, NULL, SOCK_NONBLOCK | SOCK_CLOEXEC);
+        int fd = accept4(listener->fd, nullptr, nullptr, SOCK_NONBLOCK | SOCK_CLOEXEC);
         if (fd < 0) {
             is_out = errno == EMFILE || errno == ENFILE;
             break;

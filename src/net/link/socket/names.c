@@ -56,7 +56,7 @@ troupe_err_t trp_link_names_numeric(const char *address, char ret_target[TRP_LIN
     }
     (void)trp_text_copy(bare, sizeof(bare), host);
     char *zone = strchr(bare, '%');
-    if (zone != NULL && trp_address_is_name(zone + 1)) {
+    if (zone != nullptr && trp_address_is_name(zone + 1)) {
         *zone = '\0';
     }
     if (strlen(host) < sizeof(bare) &&
@@ -84,7 +84,8 @@ static troupe_err_t names_run(void *context)
 /* A name often appears a moment after its node has started, so only a lasting failure is logged, once. */
 static void names_warn(trp_link_names_t *names, names_entry_t *name, const char *problem)
 {
-    if (names->warn != NULL && !name->is_logged && names->now - name->failing_ns >= trp_clock_from_ms(NAMES_WARN_MS)) {
+    if (names->warn != nullptr && !name->is_logged &&
+        names->now - name->failing_ns >= trp_clock_from_ms(NAMES_WARN_MS)) {
         name->is_logged = names->warn(names->context, name->address, problem);
     }
 }
@@ -94,7 +95,7 @@ static void names_take(trp_link_names_t *names, names_entry_t *name, const trp_a
     name->fresh_ns = names->now + trp_clock_from_ms(NAMES_FRESH_MS);
     name->cached.problem = result->problem;
     name->cached.is_denied = result->is_denied;
-    if (result->problem != NULL) {
+    if (result->problem != nullptr) {
         names_warn(names, name, result->problem);
         return;
     }
@@ -116,9 +117,9 @@ static troupe_err_t names_poll(trp_link_names_t *names, names_entry_t *name, uin
 {
     names_lookup_t lookup = {.first_family = names->first_family};
     memcpy(lookup.address, name->address, sizeof(lookup.address));
-    names->busy_len -= name->job.work != NULL ? 1 : 0;
+    names->busy_len -= name->job.work != nullptr ? 1 : 0;
     troupe_err_t err = trp_detached_job_ask(&name->job, names_run, &lookup, sizeof(lookup), deadline_ns);
-    const bool is_busy = name->job.work != NULL;
+    const bool is_busy = name->job.work != nullptr;
     names->busy_len += is_busy ? 1 : 0;
     trp_list_remove(&name->link);
     trp_list_push_back(is_busy ? &names->busy : &names->idle, &name->link);
@@ -137,7 +138,7 @@ void trp_link_names_collect(trp_link_names_t *names, uint64_t now)
     names->now = now;
     for (uint32_t left = names->busy_len; left > 0; left--) {
         trp_list_link_t *first = trp_list_first(&names->busy);
-        TRP_ASSERT(first != NULL);
+        TRP_ASSERT(first != nullptr);
         (void)names_poll(names, TRP_CONTAINER_OF(first, names_entry_t, link), 0);
     }
 }
@@ -165,14 +166,14 @@ static names_entry_t *names_add(trp_link_names_t *names, const char *address)
         names_free(names, TRP_CONTAINER_OF(trp_list_first(&names->idle), names_entry_t, link));
     }
     names_entry_t *name = trp_calloc(1, sizeof(*name));
-    if (name == NULL) {
-        return NULL;
+    if (name == nullptr) {
+        return nullptr;
     }
     (void)trp_text_copy(name->address, sizeof(name->address), address);
     name->job = (trp_detached_job_t){.is_over = &names->is_over, .keep_ns = TRP_CLOCK_NEVER};
     if (trp_table_add(&names->table, &name->entry, name->address, strlen(name->address)) != TROUPE_OK) {
         trp_free(name);
-        return NULL;
+        return nullptr;
     }
     trp_list_push_back(&names->idle, &name->link);
     names->len++;
@@ -182,7 +183,7 @@ static names_entry_t *names_add(trp_link_names_t *names, const char *address)
 /* A caller that waits gets a new lookup even if the last result is fresh. */
 static troupe_err_t names_refresh(trp_link_names_t *names, names_entry_t *name, bool is_trusted, uint64_t deadline_ns)
 {
-    if (name->job.work == NULL) {
+    if (name->job.work == nullptr) {
         if (deadline_ns == 0 && names->now < name->fresh_ns) {
             return TROUPE_OK;
         }
@@ -202,16 +203,16 @@ troupe_err_t trp_link_names_resolve(trp_link_names_t *names, uint64_t now, const
 {
     names->now = now;
     names_entry_t *name = names_find(names, address);
-    if (name == NULL) {
+    if (name == nullptr) {
         name = names_add(names, address);
     }
-    troupe_err_t err = name != NULL ? names_refresh(names, name, is_trusted, 0) : TROUPE_ENOMEM;
-    if (name == NULL || (err != TROUPE_OK && name->cached.len == 0)) {
+    troupe_err_t err = name != nullptr ? names_refresh(names, name, is_trusted, 0) : TROUPE_ENOMEM;
+    if (name == nullptr || (err != TROUPE_OK && name->cached.len == 0)) {
         answer->problem = err == TROUPE_EFULL ? "too many name lookups are waiting for an answer"
                                               : "no thread or memory is left to look up the name";
         return err;
     }
-    if (name->job.work != NULL &&
+    if (name->job.work != nullptr &&
         (name->cached.len == 0 || names->now - name->begun_ns < trp_clock_from_ms(NAMES_STALE_MS))) {
         return TROUPE_EAGAIN;
     }
@@ -226,10 +227,10 @@ troupe_err_t trp_link_names_list(trp_link_names_t *names, const char *address, u
 {
     names->now = trp_clock_now();
     names_entry_t *name = names_find(names, address);
-    if (name == NULL) {
+    if (name == nullptr) {
         name = names_add(names, address);
     }
-    if (name == NULL) {
+    if (name == nullptr) {
         *list = (trp_address_list_t){.len = 0};
         return TROUPE_ENOMEM;
     }
@@ -241,7 +242,7 @@ troupe_err_t trp_link_names_list(trp_link_names_t *names, const char *address, u
 void trp_link_names_skip(trp_link_names_t *names, const char *address, const char *target)
 {
     names_entry_t *name = names_find(names, address);
-    if (name != NULL && name->cached.len > 0 && strcmp(name->cached.items[name->turn], target) == 0) {
+    if (name != nullptr && name->cached.len > 0 && strcmp(name->cached.items[name->turn], target) == 0) {
         name->turn = (name->turn + 1) % name->cached.len % NAMES_TARGETS_MAX;
     }
 }

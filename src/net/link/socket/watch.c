@@ -27,5 +27,5 @@ troupe_err_t trp_watch_add(trp_link_t *link, void *socket, trp_watch_t *watch)
 
 void trp_watch_remove(trp_link_t *link, void *socket)
 {
-    (void)epoll_ctl(link->epoll_fd, EPOLL_CTL_DEL, watch_fd(socket), NULL);
+    (void)epoll_ctl(link->epoll_fd, EPOLL_CTL_DEL, watch_fd(socket), nullptr);
 }

@@ -22,7 +22,7 @@
 
 void trp_ids_in_init(trp_ids_in_t *numbers, uint64_t uid, trp_types_t *types, const trp_link_topic_hooks_t *hooks)
 {
-    TRP_ASSERT(hooks != NULL);
+    TRP_ASSERT(hooks != nullptr);
     memset(numbers, 0, sizeof(*numbers));
     numbers->uid = uid;
     numbers->types = types;
@@ -32,7 +32,7 @@ void trp_ids_in_init(trp_ids_in_t *numbers, uint64_t uid, trp_types_t *types, co
 static void ids_in_forget_page(trp_ids_in_t *numbers, uint32_t *page)
 {
     for (uint32_t i = 0; i < TRP_IDS_IN_PAGE; i++) {
-        if (page[i] != 0 && numbers->hooks->undefine != NULL) {
+        if (page[i] != 0 && numbers->hooks->undefine != nullptr) {
             numbers->hooks->undefine(numbers->hooks->context, numbers->uid, page[i]);
         }
     }
@@ -52,26 +52,26 @@ void trp_ids_in_fini(trp_ids_in_t *numbers)
     for (uint32_t i = 0; i < TRP_ARRAY_LEN(numbers->turns); i++) {
         ids_in_release(numbers, &numbers->turns[i]);
         trp_free(numbers->turns[i].ids);
-        numbers->turns[i].ids = NULL;
+        numbers->turns[i].ids = nullptr;
         numbers->turns[i].capacity = 0;
     }
     for (uint32_t i = 0; i < numbers->names_max / TRP_IDS_IN_PAGE; i++) {
-        if (numbers->pages[i] != NULL) {
+        if (numbers->pages[i] != nullptr) {
             ids_in_forget_page(numbers, numbers->pages[i]);
         }
     }
     trp_free(numbers->pages);
-    numbers->pages = NULL;
+    numbers->pages = nullptr;
     numbers->names_max = 0;
-    for (uint32_t i = 0; numbers->type_unknown != NULL && i < TRP_LINK_TYPES_MAX; i++) {
+    for (uint32_t i = 0; numbers->type_unknown != nullptr && i < TRP_LINK_TYPES_MAX; i++) {
         trp_free(numbers->type_unknown[i]);
     }
     trp_free(numbers->type_unknown);
     trp_free(numbers->type_ids);
     trp_free(numbers->type_named);
-    numbers->type_unknown = NULL;
-    numbers->type_ids = NULL;
-    numbers->type_named = NULL;
+    numbers->type_unknown = nullptr;
+    numbers->type_ids = nullptr;
+    numbers->type_named = nullptr;
 }
 
 /* ---- types ----------------------------------------------------------------------------------- */
@@ -108,7 +108,7 @@ static troupe_err_t ids_in_find_type(trp_ids_in_t *numbers, uint16_t number, con
 {
     troupe_type_t type = {0};
     const char *name = (const char *)definition->name.data;
-    if (numbers->types == NULL || trp_types_find(numbers->types, name, definition->name.size, &type) != TROUPE_OK) {
+    if (numbers->types == nullptr || trp_types_find(numbers->types, name, definition->name.size, &type) != TROUPE_OK) {
         return TROUPE_ENOENT;
     }
     uint16_t *named = &numbers->type_named[trp_types_first_id(numbers->types, type.id)];
@@ -125,17 +125,17 @@ static troupe_err_t ids_in_find_type(trp_ids_in_t *numbers, uint16_t number, con
 
 static troupe_err_t ids_in_make_types(trp_ids_in_t *numbers)
 {
-    if (numbers->type_ids == NULL) {
+    if (numbers->type_ids == nullptr) {
         numbers->type_ids = trp_calloc(TRP_LINK_TYPES_MAX, sizeof(*numbers->type_ids));
     }
-    if (numbers->type_unknown == NULL) {
+    if (numbers->type_unknown == nullptr) {
         numbers->type_unknown = trp_calloc(TRP_LINK_TYPES_MAX, sizeof(*numbers->type_unknown));
     }
-    if (numbers->type_named == NULL) {
+    if (numbers->type_named == nullptr) {
         numbers->type_named = trp_calloc(TROUPE_TYPES_MAX, sizeof(*numbers->type_named));
     }
-    bool are_there = numbers->type_ids != NULL && numbers->type_unknown != NULL;
-    return are_there && numbers->type_named != NULL ? TROUPE_OK : TROUPE_ENOMEM;
+    bool are_there = numbers->type_ids != nullptr && numbers->type_unknown != nullptr;
+    return are_there && numbers->type_named != nullptr ? TROUPE_OK : TROUPE_ENOMEM;
 }
 
 /* Stores an unresolved definition. If its description exceeds the budget, only an identical version can match later. */
@@ -148,7 +148,7 @@ static troupe_err_t ids_in_keep_type(trp_ids_in_t *numbers, uint16_t number, trp
         described = 0;
     }
     trp_unknown_type_t *unknown = trp_alloc(sizeof(*unknown) + body.size);
-    if (unknown == NULL) {
+    if (unknown == nullptr) {
         return TROUPE_ENOMEM;
     }
     unknown->is_refused = is_refused;
@@ -165,7 +165,7 @@ static troupe_err_t ids_in_resolve_type(trp_ids_in_t *numbers, uint16_t number, 
     troupe_type_t type = {0};
     char name[TROUPE_TYPE_NAME_SIZE_MAX + 1];
     const troupe_err_t adopted =
-        numbers->types == NULL
+        numbers->types == nullptr
             ? TROUPE_ENOENT
             : trp_types_adopt(numbers->types, definition->name, definition->version, definition->description, &type);
     if (adopted == TROUPE_OK || adopted == TROUPE_ENOMEM) {
@@ -192,7 +192,7 @@ troupe_err_t trp_ids_in_define_type(trp_ids_in_t *numbers, uint16_t number, trp_
         return TROUPE_EPROTOCOL;
     }
     err = ids_in_make_types(numbers);
-    if (err != TROUPE_OK || numbers->type_ids[number] != 0 || numbers->type_unknown[number] != NULL) {
+    if (err != TROUPE_OK || numbers->type_ids[number] != 0 || numbers->type_unknown[number] != nullptr) {
         return err; /* A repeated definition: types never change their number. */
     }
     err = ids_in_resolve_type(numbers, number, &definition);
@@ -203,7 +203,7 @@ troupe_err_t trp_ids_in_define_type(trp_ids_in_t *numbers, uint16_t number, trp_
 
 void trp_ids_in_renew_types(trp_ids_in_t *numbers)
 {
-    if (numbers->type_ids == NULL || numbers->type_named == NULL || numbers->types == NULL) {
+    if (numbers->type_ids == nullptr || numbers->type_named == nullptr || numbers->types == nullptr) {
         return;
     }
     while (TRP_UNLIKELY(numbers->types_len < atomic_load(&numbers->types->len))) {
@@ -221,7 +221,7 @@ uint16_t trp_ids_in_type_slow(trp_ids_in_t *numbers, uint16_t number)
     if (number == TROUPE_TYPE_BYTES.id || number == TROUPE_TYPE_TEXT.id) {
         return number;
     }
-    if (number >= TRP_LINK_TYPES_MAX || numbers->type_unknown == NULL || numbers->type_unknown[number] == NULL ||
+    if (number >= TRP_LINK_TYPES_MAX || numbers->type_unknown == nullptr || numbers->type_unknown[number] == nullptr ||
         numbers->type_unknown[number]->is_refused) {
         return 0;
     }
@@ -231,7 +231,7 @@ uint16_t trp_ids_in_type_slow(trp_ids_in_t *numbers, uint16_t number)
     err = ids_in_find_type(numbers, number, &definition);
     unknown->is_refused = err == TROUPE_EVERSION || err == TROUPE_EPROTOCOL;
     if (err == TROUPE_OK) {
-        numbers->type_unknown[number] = NULL;
+        numbers->type_unknown[number] = nullptr;
         numbers->described_size -= definition.description.size;
         trp_free(unknown);
     }
@@ -242,18 +242,18 @@ uint16_t trp_ids_in_type_slow(trp_ids_in_t *numbers, uint16_t number)
 
 static uint32_t *ids_in_slot(trp_ids_in_t *numbers, uint32_t number)
 {
-    if (numbers->pages == NULL) {
+    if (numbers->pages == nullptr) {
         numbers->pages = trp_calloc(TRP_LINK_NAMES_MAX / TRP_IDS_IN_PAGE, sizeof(*numbers->pages));
-        if (numbers->pages == NULL) {
-            return NULL;
+        if (numbers->pages == nullptr) {
+            return nullptr;
         }
         numbers->names_max = TRP_LINK_NAMES_MAX;
     }
     uint32_t **page = &numbers->pages[number / TRP_IDS_IN_PAGE];
-    if (*page == NULL) {
+    if (*page == nullptr) {
         *page = trp_calloc(TRP_IDS_IN_PAGE, sizeof(**page));
     }
-    return *page != NULL ? &(*page)[number % TRP_IDS_IN_PAGE] : NULL;
+    return *page != nullptr ? &(*page)[number % TRP_IDS_IN_PAGE] : nullptr;
 }
 
 /* Returns false if the list is full or cannot grow. */
@@ -285,16 +285,16 @@ troupe_err_t trp_ids_in_define_name(trp_ids_in_t *numbers, uint64_t number, trp_
         number == 0 || number >= TRP_LINK_NAMES_MAX || body.size > TRP_LINK_TOPIC_NAME_SIZE_MAX) {
         return TROUPE_EPROTOCOL;
     }
-    if (numbers->hooks->define == NULL) {
+    if (numbers->hooks->define == nullptr) {
         return TROUPE_OK;
     }
     uint32_t *slot = ids_in_slot(numbers, (uint32_t)number);
-    if (slot == NULL) {
+    if (slot == nullptr) {
         return TROUPE_ENOMEM;
     }
     /* Define first, so that the reference count of a repeated name never reaches zero. */
     uint32_t id = numbers->hooks->define(numbers->hooks->context, numbers->uid, space, body);
-    if (*slot != 0 && numbers->hooks->undefine != NULL &&
+    if (*slot != 0 && numbers->hooks->undefine != nullptr &&
         (*slot == id || !ids_in_retire(&numbers->turns[numbers->turn], *slot))) {
         numbers->hooks->undefine(numbers->hooks->context, numbers->uid, *slot);
     }
@@ -313,13 +313,13 @@ troupe_err_t trp_definition_get(trp_view_t body, trp_definition_t *ret_definitio
         return TROUPE_EPROTOCOL;
     }
     const uint8_t *end = memchr(body.data, 0, body.size);
-    size_t size = end != NULL ? (size_t)(end - body.data) : body.size;
+    size_t size = end != nullptr ? (size_t)(end - body.data) : body.size;
     if (size == 0 || size > TROUPE_TYPE_NAME_SIZE_MAX) {
         return TROUPE_EPROTOCOL;
     }
     definition.is_variant = size > 1 && body.data[size - 1] == TRP_VERSION_VARIANT_MARK;
     definition.name = trp_view_make(body.data, size - definition.is_variant);
-    if (end != NULL) {
+    if (end != nullptr) {
         definition.description = trp_view_make(end + 1, body.size - size - 1);
     }
     if (definition.description.size > TRP_LINK_DESCRIPTION_SIZE_MAX) {
@@ -353,7 +353,7 @@ static troupe_err_t version_compare(const troupe_layout_t *layout, trp_view_t th
 {
     size_t size = 0;
     uint8_t *data = trp_alloc(TRP_LINK_DESCRIPTION_SIZE_MAX);
-    troupe_err_t err = data != NULL ? trp_version_describe(layout, data, &size) : TROUPE_ENOMEM;
+    troupe_err_t err = data != nullptr ? trp_version_describe(layout, data, &size) : TROUPE_ENOMEM;
     if (err == TROUPE_OK) {
         err = trp_compatible_message(trp_view_make(data, size), theirs, reason, TRP_VERSION_REASON_SIZE);
     } else if (err != TROUPE_ENOMEM) {
@@ -370,7 +370,7 @@ troupe_err_t trp_version_check(const trp_type_t *own, const trp_definition_t *th
     if (own->version == theirs->version) {
         return TROUPE_OK;
     }
-    if (own->layout == NULL || theirs->description.size == 0) {
+    if (own->layout == nullptr || theirs->description.size == 0) {
         (void)trp_text_copy(reason, TRP_VERSION_REASON_SIZE, "they can't be compared");
         return TROUPE_EVERSION;
     }

@@ -84,7 +84,7 @@ uint16_t trp_ids_in_type_slow(trp_ids_in_t *numbers, uint16_t number);
 /* This node's id of a type; 0: not known here. Bytes and text need no definition. */
 static inline uint16_t trp_ids_in_type(trp_ids_in_t *numbers, uint16_t number)
 {
-    if (numbers->type_ids != NULL && number < TRP_LINK_TYPES_MAX && numbers->type_ids[number] != 0) {
+    if (numbers->type_ids != nullptr && number < TRP_LINK_TYPES_MAX && numbers->type_ids[number] != 0) {
         return numbers->type_ids[number];
     }
     return trp_ids_in_type_slow(numbers, number);
@@ -93,7 +93,7 @@ static inline uint16_t trp_ids_in_type(trp_ids_in_t *numbers, uint16_t number)
 /* This node's id of a name; 0: not defined. */
 static inline uint32_t trp_ids_in_name(const trp_ids_in_t *numbers, uint32_t number)
 {
-    if (number >= numbers->names_max || numbers->pages[number / TRP_IDS_IN_PAGE] == NULL) {
+    if (number >= numbers->names_max || numbers->pages[number / TRP_IDS_IN_PAGE] == nullptr) {
         return 0;
     }
     return numbers->pages[number / TRP_IDS_IN_PAGE][number % TRP_IDS_IN_PAGE];

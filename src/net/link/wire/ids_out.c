@@ -29,7 +29,7 @@ size_t trp_ids_out_type(trp_outbox_t *outbox, uint64_t *defined, uint8_t *at, ui
         return 0;
     }
     const trp_type_t *type = trp_types_at(outbox->types, id);
-    if (type == NULL || id >= TRP_LINK_TYPES_MAX) {
+    if (type == nullptr || id >= TRP_LINK_TYPES_MAX) {
         return 0; /* The peer counts the message as an unknown type. */
     }
     char text[TROUPE_TYPE_NAME_SIZE_MAX + 1];
@@ -41,7 +41,7 @@ size_t trp_ids_out_type(trp_outbox_t *outbox, uint64_t *defined, uint8_t *at, ui
     trp_store_le64(head, type->version);
     uint8_t *end = at + TRP_WIRE_ENVELOPE_SIZE + sizeof(head) + name.size;
     size_t more = 0;
-    if (type->layout != NULL && trp_version_describe(type->layout, end + 1, &more) == TROUPE_ENOMEM) {
+    if (type->layout != nullptr && trp_version_describe(type->layout, end + 1, &more) == TROUPE_ENOMEM) {
         return 0; /* Retry later: the peer would keep an incomplete definition. */
     }
     defined[id / 64u] |= UINT64_C(1) << (id % 64u);
@@ -59,25 +59,25 @@ size_t trp_ids_out_type(trp_outbox_t *outbox, uint64_t *defined, uint8_t *at, ui
 static uint32_t *ids_out_name_slot(trp_out_t *out, uint32_t id)
 {
     if (id >= TRP_LINK_ONCE_TOPIC) {
-        return NULL;
+        return nullptr;
     }
     uint32_t **page = &out->names[id / TRP_OUTBOX_NAME_PAGE];
-    if (TRP_UNLIKELY(*page == NULL)) {
+    if (TRP_UNLIKELY(*page == nullptr)) {
         *page = trp_calloc(TRP_OUTBOX_NAME_PAGE, sizeof(**page));
     }
-    return *page != NULL ? &(*page)[id % TRP_OUTBOX_NAME_PAGE] : NULL;
+    return *page != nullptr ? &(*page)[id % TRP_OUTBOX_NAME_PAGE] : nullptr;
 }
 
 bool trp_ids_out_can_name(trp_out_t *out, const trp_link_name_t *name)
 {
     return name->id == 0 ||
-           (ids_out_name_slot(out, name->id) != NULL && name->bytes.size <= TRP_LINK_TOPIC_NAME_SIZE_MAX);
+           (ids_out_name_slot(out, name->id) != nullptr && name->bytes.size <= TRP_LINK_TOPIC_NAME_SIZE_MAX);
 }
 
 size_t trp_ids_out_name(trp_out_t *out, uint8_t *at, const trp_link_name_t *name)
 {
-    uint32_t *defined = name->id != 0 ? ids_out_name_slot(out, name->id) : NULL;
-    if (TRP_LIKELY(defined == NULL || *defined == name->generation)) {
+    uint32_t *defined = name->id != 0 ? ids_out_name_slot(out, name->id) : nullptr;
+    if (TRP_LIKELY(defined == nullptr || *defined == name->generation)) {
         return 0;
     }
     *defined = name->generation;

@@ -18,8 +18,8 @@ static inline bool trp_ids_out_knows_type(const trp_out_t *out, uint16_t type)
 
 static inline bool trp_ids_out_knows_name(const trp_out_t *out, uint32_t id, uint32_t generation)
 {
-    const uint32_t *page = id < TRP_LINK_NAMES_MAX ? out->names[id / TRP_OUTBOX_NAME_PAGE] : NULL;
-    return page != NULL && page[id % TRP_OUTBOX_NAME_PAGE] == generation;
+    const uint32_t *page = id < TRP_LINK_NAMES_MAX ? out->names[id / TRP_OUTBOX_NAME_PAGE] : nullptr;
+    return page != nullptr && page[id % TRP_OUTBOX_NAME_PAGE] == generation;
 }
 
 /* Whether the name is within the limits. Allocates its table page. */

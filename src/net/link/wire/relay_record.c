@@ -36,8 +36,8 @@ void trp_relay_record_put(uint8_t *out, const trp_relay_record_t *record)
 
 troupe_err_t trp_relay_record_take(trp_view_t *view, trp_relay_record_t *ret_record)
 {
-    const uint8_t *head = NULL;
-    const uint8_t *key = NULL;
+    const uint8_t *head = nullptr;
+    const uint8_t *key = nullptr;
     if (trp_view_take(view, TRP_RELAY_HEAD_SIZE, &head) != TROUPE_OK || head[29] >= TRP_LANE_LEN) {
         return TROUPE_EPROTOCOL;
     }

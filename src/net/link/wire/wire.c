@@ -149,7 +149,7 @@ void trp_wire_put_direct(uint8_t out[TRP_WIRE_DIRECT_SIZE], const trp_direct_not
         .kind = TRP_FRAME_DIRECT, .flags = note->step, .count = note->port, .sequence = note->number};
     memset(out, 0, TRP_WIRE_DIRECT_SIZE);
     trp_wire_put_frame(out, &header);
-    if (note->key != NULL) {
+    if (note->key != nullptr) {
         memcpy(out + TRP_WIRE_FRAME_SIZE, note->key, TRP_LINK_DIRECT_KEY_SIZE);
     }
 }
