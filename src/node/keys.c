@@ -31,7 +31,7 @@ troupe_err_t troupe_node_reload_keys(troupe_node_t *node)
             modules_err = err;
         }
     }
-    if (own->link == NULL || !own->settings.has_keys) {
+    if (own->link == nullptr || !own->settings.has_keys) {
         return modules_err;
     }
     char problem[TRP_OPTION_PROBLEM_SIZE];

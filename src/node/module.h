@@ -63,8 +63,8 @@ typedef struct trp_problems {
 static inline void trp_problems_doubt_secret(const trp_problems_t *warnings, const char *key, const char *secret)
 {
     char text[TRP_OPTION_PROBLEM_SIZE];
-    const char *suspicion = secret != NULL ? trp_text_suspicion(secret) : NULL;
-    if (suspicion != NULL) {
+    const char *suspicion = secret != nullptr ? trp_text_suspicion(secret) : nullptr;
+    if (suspicion != nullptr) {
         (void)trp_text_format(text, sizeof(text), "the secret %s", suspicion);
         warnings->add(warnings, key, text);
     }
@@ -116,11 +116,11 @@ typedef struct trp_module {
 
 /* Visits the modules of a trp_modules_t that have the callback. */
 #define TRP_MODULES_FOREACH(module, modules, callback)                                                                 \
-    for (const trp_module_t *const *at_ = (modules)->items, *module; (module = *at_) != NULL; at_++)                   \
-        if (module->callback != NULL)
+    for (const trp_module_t *const *at_ = (modules)->items, *module; (module = *at_) != nullptr; at_++)                \
+        if (module->callback != nullptr)
 #define TRP_MODULES_FOREACH_REVERSE(module, modules, callback)                                                         \
     for (const trp_module_t *const *at_ = (modules)->items + (modules)->len, *module;                                  \
-         at_ > (modules)->items && (module = *--at_) != NULL;)                                                         \
-        if (module->callback != NULL)
+         at_ > (modules)->items && (module = *--at_) != nullptr;)                                                      \
+        if (module->callback != nullptr)
 
 #endif

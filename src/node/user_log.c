@@ -10,16 +10,17 @@
 
 static trp_log_t *user_log(troupe_node_t *node, troupe_log_level_t level)
 {
-    trp_log_t *log = trp_node_is_usable(node) ? &trp_node_of(node)->log : NULL;
-    return level < TROUPE_LOG_OFF && trp_log_is_on(log, TROUPE_LOG_USER, level) ? log : NULL;
+    trp_log_t *log = trp_node_is_usable(node) ? &trp_node_of(node)->log : nullptr;
+    return level < TROUPE_LOG_OFF && trp_log_is_on(log, TROUPE_LOG_USER, level) ? log : nullptr;
 }
 
 void troupe_log(troupe_node_t *node, troupe_log_level_t level, const char *event, const troupe_log_field_t *fields,
                 size_t field_count)
 {
     trp_log_t *log = user_log(node, level);
-    if (log != NULL) {
-        const troupe_log_record_t record = {0, level, TROUPE_LOG_USER, event, fields, fields != NULL ? field_count : 0};
+    if (log != nullptr) {
+        const troupe_log_record_t record = {0,     level,  TROUPE_LOG_USER,
+                                            event, fields, fields != nullptr ? field_count : 0};
         trp_log_write_record(log, &record);
     }
 }
@@ -27,7 +28,7 @@ void troupe_log(troupe_node_t *node, troupe_log_level_t level, const char *event
 void troupe_logf(troupe_node_t *node, troupe_log_level_t level, const char *event, const char *format, ...)
 {
     char text[TRP_LOG_TEXT_SIZE_MAX] = "";
-    if (user_log(node, level) == NULL || format == NULL) {
+    if (user_log(node, level) == nullptr || format == nullptr) {
         return;
     }
     va_list args;

@@ -27,20 +27,20 @@ typedef struct cgroup_reader {
 static char *cgroup_read(cgroup_reader_t *reader, const char *folder, const char *name, size_t size_max)
 {
     char path[PATH_MAX];
-    char *text = NULL;
+    char *text = nullptr;
     size_t size = 0;
     trp_text_format(path, sizeof(path), "%s%s/%s", reader->root, folder, name);
     troupe_err_t err = trp_file_read(path, size_max, &text, &size);
     reader->is_out_of_memory = reader->is_out_of_memory || err == TROUPE_ENOMEM;
-    return err == TROUPE_OK ? text : NULL;
+    return err == TROUPE_OK ? text : nullptr;
 }
 
 /* The first or second number of a file. 0 if there is none, as for "max" and "-1". */
 static uint64_t cgroup_number(cgroup_reader_t *reader, const char *folder, const char *name, bool is_second)
 {
     char *text = cgroup_read(reader, folder, name, CGROUP_VALUE_SIZE_MAX);
-    const char *at = text != NULL && is_second ? strchr(text, ' ') : text;
-    long long number = at != NULL ? strtoll(at, NULL, 10) : 0;
+    const char *at = text != nullptr && is_second ? strchr(text, ' ') : text;
+    long long number = at != nullptr ? strtoll(at, nullptr, 10) : 0;
     trp_free(text);
     return number > 0 ? (uint64_t)number : 0;
 }
@@ -82,9 +82,9 @@ static bool cgroup_find(const char *groups, const char *controller, char ret_pat
     for (const char *line = groups; *line != '\0'; line += strspn(line, "\n")) {
         const char *end = line + strcspn(line, "\n");
         const char *list = memchr(line, ':', (size_t)(end - line));
-        const char *path = list != NULL ? memchr(list + 1, ':', (size_t)(end - list - 1)) : NULL;
-        size_t size = path != NULL ? (size_t)(path - list - 1) : 0;
-        if (path != NULL && (controller == NULL ? size == 0 : cgroup_has(list + 1, size, controller))) {
+        const char *path = list != nullptr ? memchr(list + 1, ':', (size_t)(end - list - 1)) : nullptr;
+        size_t size = path != nullptr ? (size_t)(path - list - 1) : 0;
+        if (path != nullptr && (controller == nullptr ? size == 0 : cgroup_has(list + 1, size, controller))) {
             trp_text_format(ret_path, PATH_MAX, "%.*s", (int)(end - path - 1), path + 1);
             return true;
         }
@@ -105,7 +105,7 @@ typedef struct cgroup_mount {
 static bool cgroup_parse_mount(char *line, cgroup_mount_t *ret_mount)
 {
     char *tail = strstr(line, " - ");
-    if (tail == NULL) {
+    if (tail == nullptr) {
         return false;
     }
     *tail = '\0';
@@ -118,7 +118,7 @@ static bool cgroup_parse_mount(char *line, cgroup_mount_t *ret_mount)
     ret_mount->type = strsep(&tail, " ");
     (void)strsep(&tail, " ");
     ret_mount->options = tail;
-    return ret_mount->point != NULL && ret_mount->options != NULL;
+    return ret_mount->point != nullptr && ret_mount->options != nullptr;
 }
 
 /* Applies the limits of the process's group, and of its ancestors as far as they are mounted. */
@@ -134,10 +134,10 @@ static void cgroup_walk(cgroup_reader_t *reader, const cgroup_mount_t *mount, co
         return;
     }
     char *below = group + size;
-    for (char *end = below + strlen(below); end != NULL; end = strrchr(below, '/')) {
+    for (char *end = below + strlen(below); end != nullptr; end = strrchr(below, '/')) {
         *end = '\0';
         trp_text_format(folder, sizeof(folder), "%s%s", mount->point, below);
-        cgroup_apply(reader, folder, controller == NULL);
+        cgroup_apply(reader, folder, controller == nullptr);
     }
 }
 
@@ -145,7 +145,7 @@ static void cgroup_visit(cgroup_reader_t *reader, const cgroup_mount_t *mount)
 {
     static const char *const controllers[] = {"cpu", "memory"};
     if (strcmp(mount->type, "cgroup2") == 0) {
-        cgroup_walk(reader, mount, NULL);
+        cgroup_walk(reader, mount, nullptr);
     }
     for (size_t i = 0; i < 2 && strcmp(mount->type, "cgroup") == 0; i++) {
         if (cgroup_has(mount->options, strlen(mount->options), controllers[i])) {
@@ -159,8 +159,8 @@ troupe_err_t trp_cgroup_limits(const char *root, trp_cgroup_limits_t *ret_limits
     cgroup_reader_t reader = {.root = root, .limits = {UINT64_MAX, UINT64_MAX, UINT64_MAX}};
     reader.groups = cgroup_read(&reader, "/proc/self", "cgroup", CGROUP_TABLE_SIZE_MAX);
     char *mounts =
-        reader.groups != NULL ? cgroup_read(&reader, "/proc/self", "mountinfo", CGROUP_TABLE_SIZE_MAX) : NULL;
-    for (char *rest = mounts; rest != NULL;) {
+        reader.groups != nullptr ? cgroup_read(&reader, "/proc/self", "mountinfo", CGROUP_TABLE_SIZE_MAX) : nullptr;
+    for (char *rest = mounts; rest != nullptr;) {
         cgroup_mount_t mount;
         if (cgroup_parse_mount(strsep(&rest, "\n"), &mount)) {
             cgroup_visit(&reader, &mount);

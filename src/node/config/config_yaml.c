@@ -35,7 +35,7 @@ static troupe_err_t config_check_scalar(config_reader_t *reader, const char *key
         return trp_config_complain(reader->config, &place, "%s: longer than %u bytes, or with a zero byte in it", key,
                                    TROUPE_CONFIG_TEXT_SIZE_MAX);
     }
-    if (node->tag != NULL) {
+    if (node->tag != nullptr) {
         bool is_secret = trp_config_find(reader->config, key)->kind == TRP_OPTION_SECRET;
         trp_config_warn(reader->config, &place, "%s: the tag %.40s has no effect", key,
                         is_secret ? "at its start" : node->tag);
@@ -49,14 +49,14 @@ static troupe_err_t config_read_element(config_reader_t *reader, const char *key
 {
     troupe_err_t err = config_check_scalar(reader, key, item->value);
     *ret_text = item->value->text;
-    if (err != TROUPE_OK || item->key == NULL) {
+    if (err != TROUPE_OK || item->key == nullptr) {
         return err;
     }
     TROUPE_TRY(config_check_scalar(reader, key, item->key));
     char pair[2 * TROUPE_CONFIG_TEXT_SIZE_MAX + 2];
     size_t size = trp_text_format(pair, sizeof(pair), "%s=%s", item->key->text, item->value->text);
     *ret_text = trp_arena_keep(&reader->arena, pair, size);
-    return *ret_text != NULL ? TROUPE_OK : TROUPE_ENOMEM;
+    return *ret_text != nullptr ? TROUPE_OK : TROUPE_ENOMEM;
 }
 
 /* Such an option is a list in a file, and one text with commas in the node's options. */
@@ -70,7 +70,7 @@ static troupe_err_t config_read_list(config_reader_t *reader, const trp_option_t
     const trp_config_place_t place = config_place(reader, list);
     const char *items[TROUPE_CONFIG_LIST_LEN_MAX];
     size_t len = 0;
-    for (const trp_yaml_item_t *item = list->items; item != NULL; item = item->next) {
+    for (const trp_yaml_item_t *item = list->items; item != nullptr; item = item->next) {
         if (item->value->kind == TRP_YAML_NULL && item->value->size > 0) {
             continue;
         }
@@ -107,8 +107,9 @@ static troupe_err_t config_read_value(config_reader_t *reader, const trp_option_
     if (value->kind == TRP_YAML_SCALAR) {
         troupe_err_t err = config_check_scalar(reader, key, value);
         /* Only the program knows whether the blanks around its own text have a meaning. */
-        if (err == TROUPE_OK && value->is_quoted && option->variable != NULL && option->kind <= TRP_OPTION_SECRET &&
-            (strchr(" \t\r\n", value->text[0]) != NULL || strchr(" \t\r\n", value->text[value->size - 1]) != NULL)) {
+        if (err == TROUPE_OK && value->is_quoted && option->variable != nullptr && option->kind <= TRP_OPTION_SECRET &&
+            (strchr(" \t\r\n", value->text[0]) != nullptr ||
+             strchr(" \t\r\n", value->text[value->size - 1]) != nullptr)) {
             return trp_config_assign_verbatim(reader->config, &place, option, &value->text, 1);
         }
         TROUPE_TRY(err);
@@ -132,14 +133,14 @@ static bool config_has_misspelt_section(const troupe_config_t *config, const cha
     char key[TRP_OPTION_KEY_SIZE_MAX * 2];
     char known[TRP_OPTION_KEY_SIZE_MAX];
     const trp_config_setting_t *own = config->settings;
-    for (size_t i = 0; i < trp_option_len() || own != NULL; i++) {
+    for (size_t i = 0; i < trp_option_len() || own != nullptr; i++) {
         const char *option = i < trp_option_len() ? trp_option_at(i)->about.key : own->declared.key;
         if (i >= trp_option_len()) {
             own = own->next;
         }
         trp_text_format(known, sizeof(known), "%.*s", (int)strcspn(option, "."), option);
         trp_text_format(key, sizeof(key), "%s.%s", known, name);
-        if (strcmp(key, option) == 0 && trp_text_suggest(section, (const char *const[]){known}, 1) != NULL) {
+        if (strcmp(key, option) == 0 && trp_text_suggest(section, (const char *const[]){known}, 1) != nullptr) {
             return true;
         }
     }
@@ -153,10 +154,10 @@ static bool config_is_foreign(const troupe_config_t *config, const char *section
     if (trp_config_is_section(config, section)) {
         return false;
     }
-    if (name != NULL) {
+    if (name != nullptr) {
         return !config_has_misspelt_section(config, section, name);
     }
-    for (const trp_yaml_item_t *item = value->kind == TRP_YAML_MAPPING ? value->items : NULL; item != NULL;
+    for (const trp_yaml_item_t *item = value->kind == TRP_YAML_MAPPING ? value->items : nullptr; item != nullptr;
          item = item->next) {
         if (item->key->kind == TRP_YAML_SCALAR && config_has_misspelt_section(config, section, item->key->text)) {
             return false;
@@ -168,13 +169,13 @@ static bool config_is_foreign(const troupe_config_t *config, const char *section
 static troupe_err_t config_skip_section(troupe_config_t *config, const trp_config_place_t *place, const char *section)
 {
     trp_config_skipped_t **last = &config->skipped;
-    for (; *last != NULL; last = &(*last)->next) {
+    for (; *last != nullptr; last = &(*last)->next) {
         if (strcmp((*last)->section, section) == 0) {
             return TROUPE_OK;
         }
     }
     trp_config_skipped_t *skipped = trp_arena_take(&config->arena, 1, sizeof(*skipped));
-    if (skipped == NULL) {
+    if (skipped == nullptr) {
         return TROUPE_ENOMEM;
     }
     *skipped = (trp_config_skipped_t){.origin = place->origin, .line = place->line};
@@ -199,14 +200,14 @@ static troupe_err_t config_read_unknown(troupe_config_t *config, const trp_confi
         return TROUPE_OK;
     }
     if (config->allows_unknown_keys) {
-        const bool is_section = dot != NULL || value->kind == TRP_YAML_MAPPING;
+        const bool is_section = dot != nullptr || value->kind == TRP_YAML_MAPPING;
         return is_section ? config_skip_section(config, place, section) : TROUPE_OK;
     }
-    if (config->values.node.guest && config_is_foreign(config, section, dot != NULL ? dot + 1 : NULL, value)) {
+    if (config->values.node.guest && config_is_foreign(config, section, dot != nullptr ? dot + 1 : nullptr, value)) {
         return config_skip_section(config, place, section);
     }
     /* A lone word may be a secret that a comma has cut off. */
-    if (value->kind == TRP_YAML_NULL && strchr(key, ':') == NULL && trp_config_suggest(config, key) == NULL) {
+    if (value->kind == TRP_YAML_NULL && strchr(key, ':') == nullptr && trp_config_suggest(config, key) == nullptr) {
         return trp_config_complain(config, place, "unknown key without a value; quote a value that has a comma");
     }
     return trp_config_complain_key(config, place, key);
@@ -223,7 +224,7 @@ static troupe_err_t config_read_entry(config_reader_t *reader, const char *secti
     }
     trp_text_format(key, sizeof(key), "%s%s%s", section, section[0] != '\0' ? "." : "", item->key->text);
     const trp_option_t *option = trp_config_find(config, key);
-    if (option != NULL) {
+    if (option != nullptr) {
         trp_config_mark_t *mark = trp_config_mark_of(config, option);
         if (mark->reading == config->reading) {
             return trp_config_complain(config, &place, "%s: is given twice in this file", key);
@@ -247,7 +248,7 @@ static troupe_err_t config_read_entry(config_reader_t *reader, const char *secti
 static troupe_err_t config_read_mapping(config_reader_t *reader, const char *section, const trp_yaml_node_t *mapping)
 {
     for (const trp_yaml_item_t *item = mapping->items;
-         item != NULL && reader->config->problems_len <= TRP_CONFIG_PROBLEMS_MAX; item = item->next) {
+         item != nullptr && reader->config->problems_len <= TRP_CONFIG_PROBLEMS_MAX; item = item->next) {
         troupe_err_t err = config_read_entry(reader, section, item);
         if (err != TROUPE_OK && err != TROUPE_ECONFIG) {
             return err;
@@ -281,10 +282,10 @@ static uint32_t config_find_bad_line(const char *text)
 static void config_explain_refusal(config_reader_t *reader, const char *text)
 {
     trp_config_place_t place = {TROUPE_CONFIG_FILE, reader->origin, 1};
-    const char *cause = NULL;
+    const char *cause = nullptr;
     char closer = '\0'; /* Ends the current quote or comment. */
-    for (const char *at = text; *at != '\0' && cause == NULL; at++) {
-        const bool is_start = at == text || strchr(" \t\n,[]{}\"", at[-1]) != NULL;
+    for (const char *at = text; *at != '\0' && cause == nullptr; at++) {
+        const bool is_start = at == text || strchr(" \t\n,[]{}\"", at[-1]) != nullptr;
         place.line += *at == '\n' ? 1 : 0;
         if (closer != '\0') {
             if (*at == closer || *at == '\n') {
@@ -298,14 +299,14 @@ static void config_explain_refusal(config_reader_t *reader, const char *text)
             cause = "has a comment in the style of JavaScript; begin it with # instead";
         }
     }
-    if (cause != NULL) {
+    if (cause != nullptr) {
         (void)trp_config_complain(reader->config, &place, "%s", cause);
     }
 }
 
 static troupe_err_t config_read_document(config_reader_t *reader, const trp_text_file_t *file)
 {
-    const trp_yaml_node_t *root = NULL;
+    const trp_yaml_node_t *root = nullptr;
     trp_yaml_problem_t problem;
     trp_config_place_t place = {TROUPE_CONFIG_FILE, reader->origin, config_find_bad_line(file->text)};
     if (place.line > 0) {
@@ -316,7 +317,7 @@ static troupe_err_t config_read_document(config_reader_t *reader, const trp_text
         place.line = problem.line;
         return trp_config_complain(reader->config, &place, "%s", problem.text);
     }
-    if (err != TROUPE_OK || root == NULL || root->kind == TRP_YAML_NULL) {
+    if (err != TROUPE_OK || root == nullptr || root->kind == TRP_YAML_NULL) {
         return err;
     }
     place.line = root->line;
@@ -333,7 +334,7 @@ static troupe_err_t config_load(troupe_config_t *config, const char *origin, con
     trp_config_begin(config);
     config->reading += 1;
     config_reader_t reader = {config, TRP_ARENA_INIT, trp_arena_keep(&config->arena, origin, strlen(origin))};
-    if (reader.origin == NULL || err == TROUPE_ENOMEM) {
+    if (reader.origin == nullptr || err == TROUPE_ENOMEM) {
         return TROUPE_ENOMEM;
     }
     if (err != TROUPE_OK) {
@@ -350,7 +351,7 @@ static troupe_err_t config_load(troupe_config_t *config, const char *origin, con
 
 troupe_err_t troupe_config_load_text(troupe_config_t *config, const char *origin, const char *text, size_t size)
 {
-    if (config == NULL || origin == NULL || (text == NULL && size > 0)) {
+    if (config == nullptr || origin == nullptr || (text == nullptr && size > 0)) {
         return TROUPE_EINVAL;
     }
     if (size > TROUPE_CONFIG_FILE_SIZE_MAX) {
@@ -368,8 +369,8 @@ static const char *config_folder_of(const char *path, char out[PATH_MAX])
 {
     struct stat about;
     const char *slash = strrchr(path, '/');
-    if (slash == NULL || stat(path, &about) != 0 || !S_ISREG(about.st_mode)) {
-        return NULL;
+    if (slash == nullptr || stat(path, &about) != 0 || !S_ISREG(about.st_mode)) {
+        return nullptr;
     }
     (void)trp_text_format(out, PATH_MAX, "%.*s", (int)(slash - path), path);
     return out;
@@ -377,7 +378,7 @@ static const char *config_folder_of(const char *path, char out[PATH_MAX])
 
 troupe_err_t troupe_config_load_file(troupe_config_t *config, const char *path)
 {
-    if (config == NULL || path == NULL) {
+    if (config == nullptr || path == nullptr) {
         return TROUPE_EINVAL;
     }
     TRP_CLEANUP(trp_text_file_fini) trp_text_file_t file;
@@ -385,6 +386,6 @@ troupe_err_t troupe_config_load_file(troupe_config_t *config, const char *path)
     char folder[PATH_MAX];
     config->folder = config_folder_of(path, folder);
     err = config_load(config, path, &file, err);
-    config->folder = NULL;
+    config->folder = nullptr;
     return err;
 }

@@ -34,7 +34,7 @@ static const trp_option_t option_table[] = {
     {{(key), OPTION_KIND_TEXT_##kind, (fallback), (choices), (help), (min), (max)},                                    \
      TRP_OPTION_##kind,                                                                                                \
      offsetof(trp_option_values_t, field),                                                                             \
-     NULL},
+     nullptr},
     TRP_OPTION_TABLE(OPTION_ROW)
 #undef OPTION_ROW
 };
@@ -46,19 +46,19 @@ size_t trp_option_len(void)
 
 const trp_option_t *trp_option_at(size_t index)
 {
-    return index < TRP_ARRAY_LEN(option_table) ? &option_table[index] : NULL;
+    return index < TRP_ARRAY_LEN(option_table) ? &option_table[index] : nullptr;
 }
 
 const trp_option_t *trp_option_find(const char *key)
 {
-    TRP_ASSERT(key != NULL);
+    TRP_ASSERT(key != nullptr);
     for (size_t i = 0; i < TRP_ARRAY_LEN(option_table); i++) {
         const char *own = option_table[i].about.key;
         if (own[0] == key[0] && strcmp(own, key) == 0) {
             return &option_table[i];
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 size_t trp_option_index(const trp_option_t *option)
@@ -70,7 +70,7 @@ size_t trp_option_index(const trp_option_t *option)
 
 bool trp_option_is_section(const char *key)
 {
-    TRP_ASSERT(key != NULL);
+    TRP_ASSERT(key != nullptr);
     size_t size = strlen(key);
     for (size_t i = 0; i < TRP_ARRAY_LEN(option_table); i++) {
         const char *other = option_table[i].about.key;
@@ -84,12 +84,12 @@ bool trp_option_is_section(const char *key)
 static const char *option_last_part(const char *key)
 {
     const char *dot = strrchr(key, '.');
-    return dot != NULL ? dot + 1 : key;
+    return dot != nullptr ? dot + 1 : key;
 }
 
 const char *trp_option_suggest(const char *key)
 {
-    TRP_ASSERT(key != NULL);
+    TRP_ASSERT(key != nullptr);
     const char *keys[TRP_ARRAY_LEN(option_table)];
     const char *parts[TRP_ARRAY_LEN(option_table)];
     for (size_t i = 0; i < TRP_ARRAY_LEN(option_table); i++) {
@@ -104,8 +104,8 @@ const char *trp_option_suggest(const char *key)
         }
     }
     const char *near = trp_text_suggest(key, keys, TRP_ARRAY_LEN(option_table));
-    const char *part = near == NULL ? trp_text_suggest(word, parts, TRP_ARRAY_LEN(option_table)) : NULL;
-    for (size_t i = 0; part != NULL && i < TRP_ARRAY_LEN(option_table); i++) {
+    const char *part = near == nullptr ? trp_text_suggest(word, parts, TRP_ARRAY_LEN(option_table)) : nullptr;
+    for (size_t i = 0; part != nullptr && i < TRP_ARRAY_LEN(option_table); i++) {
         if (parts[i] == part) {
             return keys[i];
         }
@@ -118,8 +118,8 @@ const char *trp_option_show_key(char *out, size_t capacity, const char *key)
     size_t size = strspn(key, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-");
     for (size_t i = 0; i < TRP_ARRAY_LEN(option_table); i++) {
         const char *name = option_table[i].about.key;
-        const char *found = option_table[i].kind == TRP_OPTION_SECRET ? strstr(key, name) : NULL;
-        const size_t end = found != NULL ? (size_t)(found - key) + strlen(name) : size;
+        const char *found = option_table[i].kind == TRP_OPTION_SECRET ? strstr(key, name) : nullptr;
+        const size_t end = found != nullptr ? (size_t)(found - key) + strlen(name) : size;
         if (end + strlen("_files") < size) {
             size = end; /* A shorter rest is a typing mistake. */
         }
@@ -130,25 +130,26 @@ const char *trp_option_show_key(char *out, size_t capacity, const char *key)
 
 bool trp_option_is_secret_file(const char *key)
 {
-    return strstr(key, "key_file") != NULL || strstr(key, "token_file") != NULL || strstr(key, "url_file") != NULL;
+    return strstr(key, "key_file") != nullptr || strstr(key, "token_file") != nullptr ||
+           strstr(key, "url_file") != nullptr;
 }
 
 bool trp_option_is_list(const trp_option_t *option)
 {
-    TRP_ASSERT(option != NULL);
+    TRP_ASSERT(option != nullptr);
     return option->kind == TRP_OPTION_LIST || option->kind == TRP_OPTION_ADDRESSES || option->kind == TRP_OPTION_MAP;
 }
 
 const troupe_config_option_t *troupe_config_option(size_t index)
 {
     const trp_option_t *option = trp_option_at(index);
-    return option != NULL ? &option->about : NULL;
+    return option != nullptr ? &option->about : nullptr;
 }
 
 troupe_err_t troupe_config_variable(const char *key, char *ret_text, size_t capacity)
 {
     static const char prefix[] = "TROUPE_";
-    if (key == NULL || ret_text == NULL) {
+    if (key == nullptr || ret_text == nullptr) {
         return TROUPE_EINVAL;
     }
     size_t size = strlen(key);
@@ -166,7 +167,7 @@ troupe_err_t troupe_config_variable(const char *key, char *ret_text, size_t capa
 
 static const void *option_field(const trp_option_t *option, const trp_option_values_t *values)
 {
-    return option->variable != NULL ? option->variable : (const char *)values + option->offset;
+    return option->variable != nullptr ? option->variable : (const char *)values + option->offset;
 }
 
 static bool option_is_unset(const trp_option_t *option, const trp_option_values_t *values)
@@ -190,7 +191,7 @@ static bool option_is_unset(const trp_option_t *option, const trp_option_values_
         break;
     }
     const char *text = *(const char *const *)field;
-    return text == NULL || text[0] == '\0';
+    return text == nullptr || text[0] == '\0';
 }
 
 /* ---- showing ---------------------------------------------------------------------------------- */
@@ -200,11 +201,11 @@ static void option_choice(const trp_option_t *option, uint32_t number, char ret_
 {
     TRP_ASSERT(option->kind == TRP_OPTION_ENUM);
     const char *from = option->about.choices;
-    for (uint32_t i = 1; i < number && from != NULL; i++) {
+    for (uint32_t i = 1; i < number && from != nullptr; i++) {
         from = strchr(from, '|');
-        from = from != NULL ? from + 1 : NULL;
+        from = from != nullptr ? from + 1 : nullptr;
     }
-    size_t size = number > 0 && from != NULL ? strcspn(from, "|") : 0;
+    size_t size = number > 0 && from != nullptr ? strcspn(from, "|") : 0;
     TRP_ASSERT(size < TRP_OPTION_KEY_SIZE_MAX);
     memcpy(ret_text, size > 0 ? from : "", size);
     ret_text[size] = '\0';
@@ -226,8 +227,8 @@ static troupe_err_t option_show_list(const troupe_string_list_t *list, char *out
 troupe_err_t trp_option_show(const trp_option_t *option, const trp_option_values_t *values, char *ret_text,
                              size_t capacity)
 {
-    TRP_ASSERT(option != NULL);
-    TRP_ASSERT(values != NULL);
+    TRP_ASSERT(option != nullptr);
+    TRP_ASSERT(values != nullptr);
     const void *field = option_field(option, values);
     char word[TRP_OPTION_KEY_SIZE_MAX] = "";
     const char *text = word;
@@ -300,8 +301,8 @@ static uint64_t option_unit(const char *unit)
 
 troupe_err_t trp_option_parse_size(const char *text, uint64_t *ret_size)
 {
-    TRP_ASSERT(text != NULL);
-    TRP_ASSERT(ret_size != NULL);
+    TRP_ASSERT(text != nullptr);
+    TRP_ASSERT(ret_size != nullptr);
     char digits[24];
     size_t len = strspn(text, "0123456789");
     uint64_t number = 0;
@@ -380,7 +381,7 @@ static troupe_err_t option_set_choice(const option_job_t *job, const char *value
     char advice[160];
     const char *near = trp_text_suggest(value, choices, len);
     trp_text_format(advice, sizeof(advice), "is none of %s%s%s%s", job->option->about.choices,
-                    near != NULL ? "; did you mean " : "", near != NULL ? near : "", near != NULL ? "?" : "");
+                    near != nullptr ? "; did you mean " : "", near != nullptr ? near : "", near != nullptr ? "?" : "");
     return option_fail(job, value, advice);
 }
 
@@ -401,11 +402,11 @@ static troupe_err_t option_set_text(const option_job_t *job, const char *value)
         return TROUPE_ECONFIG;
     }
     char *kept = trp_arena_keep(job->arena, value, strlen(value));
-    if (kept == NULL) {
+    if (kept == nullptr) {
         return TROUPE_ENOMEM;
     }
     /* An empty text becomes NULL, like an unset field of troupe_node_options_t. */
-    *(const char **)job->field = kept[0] != '\0' ? kept : NULL;
+    *(const char **)job->field = kept[0] != '\0' ? kept : nullptr;
     return TROUPE_OK;
 }
 
@@ -413,14 +414,14 @@ static troupe_err_t option_set_text(const option_job_t *job, const char *value)
 
 static troupe_err_t option_check_element(const option_job_t *job, const char *value)
 {
-    if (value == NULL || value[0] == '\0') {
+    if (value == nullptr || value[0] == '\0') {
         return option_fail(job, "", "is an empty element; take it out");
     }
     if (job->option->kind == TRP_OPTION_ADDRESSES) {
         return option_check_address(job, value);
     }
     const char *equals = strchr(value, '=');
-    bool is_pair = equals != NULL && equals != value && equals[1] != '\0';
+    bool is_pair = equals != nullptr && equals != value && equals[1] != '\0';
     if (job->option->kind == TRP_OPTION_MAP && !is_pair) {
         return option_fail(job, value, "has no value; give name=value");
     }
@@ -429,14 +430,14 @@ static troupe_err_t option_check_element(const option_job_t *job, const char *va
 
 static troupe_err_t option_set_list(const option_job_t *job, const char *const *items, size_t len)
 {
-    const char **kept = len > 0 ? trp_arena_take(job->arena, len, sizeof(*kept)) : NULL;
-    if (len > 0 && kept == NULL) {
+    const char **kept = len > 0 ? trp_arena_take(job->arena, len, sizeof(*kept)) : nullptr;
+    if (len > 0 && kept == nullptr) {
         return TROUPE_ENOMEM;
     }
     for (size_t i = 0; i < len; i++) {
         TROUPE_TRY(option_check_element(job, items[i]));
         kept[i] = trp_arena_keep(job->arena, items[i], strlen(items[i]));
-        if (kept[i] == NULL) {
+        if (kept[i] == nullptr) {
             return TROUPE_ENOMEM;
         }
     }
@@ -450,9 +451,9 @@ static troupe_err_t option_set_list(const option_job_t *job, const char *const *
 troupe_err_t trp_option_assign(const trp_option_t *option, trp_option_values_t *values, trp_arena_t *arena,
                                const char *const *items, size_t len, char ret_problem[TRP_OPTION_PROBLEM_SIZE])
 {
-    TRP_ASSERT(option != NULL);
+    TRP_ASSERT(option != nullptr);
     TRP_ASSERT(trp_option_is_list(option) || len == 1);
-    void *field = option->variable != NULL ? option->variable : (char *)values + option->offset;
+    void *field = option->variable != nullptr ? option->variable : (char *)values + option->offset;
     option_job_t job = {option, arena, field, ret_problem};
     ret_problem[0] = '\0';
     switch (option->kind) {
@@ -494,12 +495,12 @@ static troupe_err_t option_adopt_scalar(const trp_option_t *option, const trp_op
 troupe_err_t trp_option_adopt(const trp_option_t *option, const trp_option_values_t *from, trp_option_values_t *to,
                               trp_arena_t *arena, char ret_problem[TRP_OPTION_PROBLEM_SIZE])
 {
-    TRP_ASSERT(option != NULL);
+    TRP_ASSERT(option != nullptr);
     TRP_ASSERT(from != to);
     const void *field = (const char *)from + option->offset;
     if (trp_option_is_list(option)) {
         const troupe_string_list_t *list = field;
-        if (list->items == NULL && list->len > 0) {
+        if (list->items == nullptr && list->len > 0) {
             trp_text_copy(ret_problem, TRP_OPTION_PROBLEM_SIZE, "has a length and no elements");
             return TROUPE_ECONFIG;
         }
@@ -518,7 +519,7 @@ troupe_err_t trp_option_adopt(const trp_option_t *option, const trp_option_value
 const char *trp_option_split(const char *pair, char *ret_name, size_t capacity)
 {
     const char *equals = strchr(pair, '=');
-    TRP_ASSERT(equals != NULL); /* Adopted as a pair. */
+    TRP_ASSERT(equals != nullptr); /* Adopted as a pair. */
     (void)trp_text_format(ret_name, capacity, "%.*s", (int)(equals - pair), pair);
     return equals + 1;
 }
@@ -529,12 +530,13 @@ troupe_err_t trp_option_read_secret(const trp_option_secret_t *kind, const char 
     TRP_CLEANUP(trp_text_file_fini) trp_text_file_t file;
     troupe_err_t err = trp_text_file_read_secret(&file, path, OPTION_SECRET_FILE_SIZE_MAX);
     const char *line = trp_text_file_next_line(&file);
-    if (line == NULL || !kind->is_good(line) || (kind->is_alone && trp_text_file_next_line(&file) != NULL)) {
-        trp_text_file_explain(&file, path, err == TROUPE_OK ? kind->rule : NULL, ret_problem, TRP_OPTION_PROBLEM_SIZE);
+    if (line == nullptr || !kind->is_good(line) || (kind->is_alone && trp_text_file_next_line(&file) != nullptr)) {
+        trp_text_file_explain(&file, path, err == TROUPE_OK ? kind->rule : nullptr, ret_problem,
+                              TRP_OPTION_PROBLEM_SIZE);
         return err == TROUPE_ENOMEM ? err : TROUPE_ECONFIG;
     }
     *ret_line = trp_arena_keep(arena, line, strlen(line));
-    return *ret_line != NULL ? TROUPE_OK : TROUPE_ENOMEM;
+    return *ret_line != nullptr ? TROUPE_OK : TROUPE_ENOMEM;
 }
 
 troupe_err_t trp_option_problem(char *out, troupe_err_t err, const char *key, const char *text)

@@ -21,7 +21,7 @@ static bool paths_resolve_one(const paths_resolver_t *paths, const char **text, 
 {
     const troupe_node_options_t *node = paths->node;
     char resolved[TROUPE_CONFIG_TEXT_SIZE_MAX + PATH_MAX];
-    if (*text == NULL || prefix_size > TROUPE_CONFIG_TEXT_SIZE_MAX) {
+    if (*text == nullptr || prefix_size > TROUPE_CONFIG_TEXT_SIZE_MAX) {
         return true;
     }
     memcpy(resolved, *text, prefix_size);
@@ -32,7 +32,7 @@ static bool paths_resolve_one(const paths_resolver_t *paths, const char **text, 
                                      *text + prefix_size);
     }
     *text = trp_arena_keep(paths->arena, resolved, strlen(resolved));
-    return *text != NULL;
+    return *text != nullptr;
 }
 
 /* The settings of services include files, as in "bank.teller.ca_file=ca.pem". */
@@ -54,16 +54,16 @@ troupe_err_t trp_paths_resolve(trp_option_values_t *values, trp_arena_t *arena, 
 {
     troupe_node_options_t *node = &values->node;
     char working[PATH_MAX];
-    const char *folder = inherited != NULL ? inherited : getcwd(working, sizeof(working));
-    if (folder == NULL) {
+    const char *folder = inherited != nullptr ? inherited : getcwd(working, sizeof(working));
+    if (folder == nullptr) {
         return TROUPE_OK;
     }
     *ret_folder = trp_arena_keep(arena, folder, strlen(folder));
     const paths_resolver_t *paths = &(paths_resolver_t){node, arena, *ret_folder};
     bool has_memory =
-        paths->folder != NULL && paths_resolve_services(paths) && paths_resolve_one(paths, &node->store_url_file, 0);
+        paths->folder != nullptr && paths_resolve_services(paths) && paths_resolve_one(paths, &node->store_url_file, 0);
     /* A first incarnation creates its SQLite file and its admin socket in the working directory of its start. */
-    if (has_memory && inherited != NULL) {
+    if (has_memory && inherited != nullptr) {
         has_memory = paths_resolve_one(paths, &node->store_url, 0);
     }
     for (size_t i = 0; i < trp_option_len() && has_memory; i++) {
@@ -79,7 +79,7 @@ troupe_err_t trp_paths_resolve(trp_option_values_t *values, trp_arena_t *arena, 
 void trp_paths_follow(trp_arena_t *arena, const char **folder)
 {
     char working[PATH_MAX];
-    if (getcwd(working, sizeof(working)) != NULL && (*folder == NULL || strcmp(*folder, working) != 0)) {
+    if (getcwd(working, sizeof(working)) != nullptr && (*folder == nullptr || strcmp(*folder, working) != 0)) {
         *folder = trp_arena_keep(arena, working, strlen(working));
     }
 }

@@ -19,8 +19,8 @@ static bool address_is_host(const char *host, bool has_brackets)
 
 troupe_err_t trp_node_address_parse(const char *text, trp_node_address_t *ret_address)
 {
-    TRP_ASSERT(text != NULL);
-    TRP_ASSERT(ret_address != NULL);
+    TRP_ASSERT(text != nullptr);
+    TRP_ASSERT(ret_address != nullptr);
     trp_node_address_t address = {0};
     if (!trp_address_split(text, address.host, sizeof(address.host), &address.port) ||
         !address_is_host(address.host, trp_address_has_brackets(text))) {
@@ -32,13 +32,13 @@ troupe_err_t trp_node_address_parse(const char *text, trp_node_address_t *ret_ad
 
 bool trp_node_address_is_loopback(const trp_node_address_t *address)
 {
-    TRP_ASSERT(address != NULL);
+    TRP_ASSERT(address != nullptr);
     return trp_address_is_loopback(address->host);
 }
 
 bool trp_node_address_is_wildcard(const trp_node_address_t *address)
 {
-    TRP_ASSERT(address != NULL);
+    TRP_ASSERT(address != nullptr);
     struct in6_addr v6;
     if (inet_pton(AF_INET6, address->host, &v6) == 1) {
         return IN6_IS_ADDR_UNSPECIFIED(&v6);

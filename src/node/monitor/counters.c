@@ -12,10 +12,10 @@ static const char *counters_drop(size_t reason)
 
 #define RECORD trp_node_record_t
 const trp_field_t trp_node_counters[] = {
-    TRP_SUM(started_ns, NULL, "start_time_seconds", "When this incarnation of the node started, in Unix time."),
-    TRP_SUM(is_up, NULL, "node_up", "1 if the node is a working member of its cluster."),
-    TRP_SUM(is_away, NULL, "node_away", "1 while a guest has no server."),
-    TRP_SUM(reconnects, NULL, "node_reconnects_total", "Times that this guest has joined again."),
+    TRP_SUM(started_ns, nullptr, "start_time_seconds", "When this incarnation of the node started, in Unix time."),
+    TRP_SUM(is_up, nullptr, "node_up", "1 if the node is a working member of its cluster."),
+    TRP_SUM(is_away, nullptr, "node_away", "1 while a guest has no server."),
+    TRP_SUM(reconnects, nullptr, "node_reconnects_total", "Times that this guest has joined again."),
     TRP_SUM(message_bytes, "memory_bytes", "message_memory_bytes", "Memory that messages take."),
     TRP_SUM(memory_limit, "memory_limit", "message_memory_limit_bytes", "The option limits.memory."),
     TRP_SUM(process_bytes, "process_bytes", "process_memory_bytes", "Resident memory of the process."),
@@ -25,22 +25,24 @@ const trp_field_t trp_node_counters[] = {
     TRP_KEY_AS(totals.actors, "actors"),
     TRP_SUM(totals.subscriptions, "subscriptions", "subscriptions", "Subscriptions of this node's actors and inboxes."),
     TRP_KEY_AS(totals.waiting, "waiting_senders"),
-    TRP_SUM(totals.spawned, NULL, "actors_spawned_total", "Actors that were started."),
-    TRP_SUM(incidents.totals[TRP_INCIDENT_MEMBER_LOST], NULL, "members_lost_total", "Members that were declared down."),
-    TRP_SUM(incidents.totals[TRP_INCIDENT_ACTOR_STOPPED], NULL, "actors_stopped_by_failure_total",
+    TRP_SUM(totals.spawned, nullptr, "actors_spawned_total", "Actors that were started."),
+    TRP_SUM(incidents.totals[TRP_INCIDENT_MEMBER_LOST], nullptr, "members_lost_total",
+            "Members that were declared down."),
+    TRP_SUM(incidents.totals[TRP_INCIDENT_ACTOR_STOPPED], nullptr, "actors_stopped_by_failure_total",
             "Failed actors that were not restarted."),
-    TRP_SUM(incidents.totals[TRP_INCIDENT_ACTOR_FAILED], NULL, "actor_failures_total",
+    TRP_SUM(incidents.totals[TRP_INCIDENT_ACTOR_FAILED], nullptr, "actor_failures_total",
             "Callbacks that returned an error."),
-    TRP_SUM(incidents.totals[TRP_INCIDENT_ACTOR_RESTARTED], NULL, "actor_restarts_total", "Restarts by supervisors."),
-    TRP_SUM(skipped_fields, NULL, "skipped_fields_total",
+    TRP_SUM(incidents.totals[TRP_INCIDENT_ACTOR_RESTARTED], nullptr, "actor_restarts_total",
+            "Restarts by supervisors."),
+    TRP_SUM(skipped_fields, nullptr, "skipped_fields_total",
             "Messages in JSON with a field that their reader has skipped."),
     TRP_TIMES(request_times, "request_seconds", "Time from a request over a topic to its reply or failure."),
-    TRP_SUM(pubsub.topics, NULL, "topics", "Topics that the node keeps a record of."),
-    TRP_SUM(pubsub.last_values, NULL, "last_values", "Last values that the node keeps."),
-    TRP_SUM(pubsub.last_values_size, NULL, "last_values_bytes",
+    TRP_SUM(pubsub.topics, nullptr, "topics", "Topics that the node keeps a record of."),
+    TRP_SUM(pubsub.last_values, nullptr, "last_values", "Last values that the node keeps."),
+    TRP_SUM(pubsub.last_values_size, nullptr, "last_values_bytes",
             "Memory of the last values. New topics fail from 1/8 of limits.memory."),
-    TRP_SUM(pubsub.names, NULL, "topic_names", "Names of topics, groups and patterns in use."),
-    TRP_SUM(names_max, NULL, "topic_names_limit", "The option pubsub.names_max."),
+    TRP_SUM(pubsub.names, nullptr, "topic_names", "Names of topics, groups and patterns in use."),
+    TRP_SUM(names_max, nullptr, "topic_names_limit", "The option pubsub.names_max."),
     {0},
 };
 #undef RECORD
@@ -66,14 +68,14 @@ const trp_field_t trp_message_counters[] = {
 
 #define RECORD trp_snapshot_behavior_t
 const trp_field_t trp_behavior_counters[] = {
-    TRP_SUM(actors, NULL, "actors", "Actors that are alive."),
-    TRP_SUM(size, NULL, "actor_memory_bytes", "Actors and their states, without what they allocate."),
-    TRP_SUM(mail, NULL, "mailbox_messages", "Messages in mailboxes."),
-    TRP_SUM(mail_size, NULL, "mailbox_bytes", "Bytes of the bodies of large messages in mailboxes."),
-    TRP_SUM(stash_size, NULL, "stash_bytes", "Bytes of stashed bodies."),
-    TRP_MAXIMUM(mail_max, NULL, "mailbox_fullest_messages", "Messages in the fullest mailbox."),
-    TRP_SUM(waiting, NULL, "parked_senders", "Actors that wait until a receiver or a link has room."),
-    TRP_SUM(slow, NULL, "slow_receivers", "Actors that do not keep up with their mail."),
+    TRP_SUM(actors, nullptr, "actors", "Actors that are alive."),
+    TRP_SUM(size, nullptr, "actor_memory_bytes", "Actors and their states, without what they allocate."),
+    TRP_SUM(mail, nullptr, "mailbox_messages", "Messages in mailboxes."),
+    TRP_SUM(mail_size, nullptr, "mailbox_bytes", "Bytes of the bodies of large messages in mailboxes."),
+    TRP_SUM(stash_size, nullptr, "stash_bytes", "Bytes of stashed bodies."),
+    TRP_MAXIMUM(mail_max, nullptr, "mailbox_fullest_messages", "Messages in the fullest mailbox."),
+    TRP_SUM(waiting, nullptr, "parked_senders", "Actors that wait until a receiver or a link has room."),
+    TRP_SUM(slow, nullptr, "slow_receivers", "Actors that do not keep up with their mail."),
     {0},
 };
 #undef RECORD
@@ -87,7 +89,7 @@ const trp_field_t trp_topic_counters[] = {
 #define RECORD trp_link_peer_info_t
 const trp_field_t trp_link_counters[] = {
     TRP_MAXIMUM(is_stalled, "is_stalled", "link_stalled", "1 if the peer accepts none of its queued messages."),
-    TRP_MAXIMUM(rtt_ns, NULL, "link_round_trip_seconds", "Of the last ping."),
+    TRP_MAXIMUM(rtt_ns, nullptr, "link_round_trip_seconds", "Of the last ping."),
     TRP_SUM(messages_out, "messages_out", "link_sent_messages_total", "Messages to the peer."),
     TRP_SUM(bytes_out, "bytes_out", "link_sent_bytes_total", "Bytes to the peer."),
     TRP_KEY(frames_out),
@@ -99,7 +101,7 @@ const trp_field_t trp_link_counters[] = {
     TRP_SUM(queue_bytes, "queue_bytes", "link_queue_bytes", "Accepted for the peer, and not yet acknowledged."),
     TRP_KEY(credit_bytes),
     TRP_SUM(sessions, "sessions", "link_sessions_total", "Sessions that were established."),
-    TRP_MAXIMUM(is_direct, NULL, "link_direct", "1 if messages to the peer use a direct lane."),
+    TRP_MAXIMUM(is_direct, nullptr, "link_direct", "1 if messages to the peer use a direct lane."),
     TRP_SUM(direct_fallbacks, "direct_fallbacks", "link_direct_fallbacks_total",
             "Direct lanes to the peer that failed while they were open."),
     TRP_SUM(bodies_shared, "bodies_shared", "link_shared_bodies_total",
@@ -122,7 +124,7 @@ uint64_t trp_counters_read(const trp_field_t *field, const void *record, size_t 
         return field->size == sizeof(bool) ? *(const bool *)at : *(const uint32_t *)at;
     }
     uint64_t value = ((const uint64_t *)at)[index];
-    for (size_t i = 1; field->reason == NULL && i < field->size / sizeof(value); i++) {
+    for (size_t i = 1; field->reason == nullptr && i < field->size / sizeof(value); i++) {
         value += ((const uint64_t *)at)[i];
     }
     return value;
@@ -131,15 +133,15 @@ uint64_t trp_counters_read(const trp_field_t *field, const void *record, size_t 
 void trp_counters_write(trp_json_t *json, const trp_field_t *table, const void *record)
 {
     for (const trp_field_t *field = table; field->kind != TRP_FIELD_END; field++) {
-        if (field->key != NULL && field->reason != NULL) {
+        if (field->key != nullptr && field->reason != nullptr) {
             trp_json_object_begin(json, field->key);
             for (size_t i = 0; i < field->size / sizeof(uint64_t); i++) {
                 trp_json_u64(json, field->reason(i), trp_counters_read(field, record, i));
             }
             trp_json_object_end(json);
-        } else if (field->key != NULL && field->size == sizeof(bool)) {
+        } else if (field->key != nullptr && field->size == sizeof(bool)) {
             trp_json_bool(json, field->key, trp_counters_read(field, record, 0) != 0);
-        } else if (field->key != NULL) {
+        } else if (field->key != nullptr) {
             trp_json_u64(json, field->key, trp_counters_read(field, record, 0));
         }
     }

@@ -33,11 +33,11 @@ typedef struct trp_field {
 /* The rows of a table, for the struct that the macro RECORD names. */
 #define TRP_FIELD(kind, field, reason, ...)                                                                            \
     {kind, __VA_ARGS__, offsetof(RECORD, field), sizeof(typeof(((RECORD *)0)->field)), reason}
-#define TRP_SUM(field, key, metric, help) TRP_FIELD(TRP_FIELD_SUM, field, NULL, key, metric, help)
-#define TRP_MAXIMUM(field, key, metric, help) TRP_FIELD(TRP_FIELD_MAXIMUM, field, NULL, key, metric, help)
-#define TRP_TIMES(field, metric, help) TRP_FIELD(TRP_FIELD_TIMES, field, NULL, NULL, metric, help)
+#define TRP_SUM(field, key, metric, help) TRP_FIELD(TRP_FIELD_SUM, field, nullptr, key, metric, help)
+#define TRP_MAXIMUM(field, key, metric, help) TRP_FIELD(TRP_FIELD_MAXIMUM, field, nullptr, key, metric, help)
+#define TRP_TIMES(field, metric, help) TRP_FIELD(TRP_FIELD_TIMES, field, nullptr, nullptr, metric, help)
 #define TRP_ARRAY(field, reason, ...) TRP_FIELD(TRP_FIELD_SUM, field, reason, __VA_ARGS__)
-#define TRP_KEY_AS(field, key) TRP_SUM(field, key, NULL, NULL)
+#define TRP_KEY_AS(field, key) TRP_SUM(field, key, nullptr, nullptr)
 #define TRP_KEY(field) TRP_KEY_AS(field, #field)
 
 extern const trp_field_t trp_node_counters[];     /* trp_node_record_t */

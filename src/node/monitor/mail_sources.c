@@ -13,7 +13,7 @@ constexpr float SOURCES_NAMED_SHARE = 0.1f;
 static const trp_subscription_t *sources_first_subscription(const troupe_actor_t *cell)
 {
     const trp_pubsub_shard_t *shard = trp_pubsub_shard_of(cell->dispatcher);
-    return shard != NULL ? trp_subscription_first(&shard->cache, cell->id) : NULL;
+    return shard != nullptr ? trp_subscription_first(&shard->cache, cell->id) : nullptr;
 }
 
 /* A list such as "orders, prices and 3 more". */
@@ -48,7 +48,7 @@ static void sources_list_end(const sources_list_t *list)
 void trp_mail_sources_write(const troupe_actor_t *cell, char out[TRP_MAIL_TOPICS_SIZE])
 {
     sources_list_t list = {.text = out};
-    for (const trp_subscription_t *next = sources_first_subscription(cell); next != NULL; next = next->actor_next) {
+    for (const trp_subscription_t *next = sources_first_subscription(cell); next != nullptr; next = next->actor_next) {
         const float share = trp_samples_share(&trp_pubsub_shard_of(cell->dispatcher)->samples, cell, next);
         if (trp_slow_subscriber_is_dropping(next) || share >= SOURCES_NAMED_SHARE) {
             sources_list_add(&list, next);
@@ -60,7 +60,7 @@ void trp_mail_sources_write(const troupe_actor_t *cell, char out[TRP_MAIL_TOPICS
 void trp_mail_sources_write_all(const troupe_actor_t *cell, char out[TRP_MAIL_TOPICS_SIZE])
 {
     sources_list_t list = {.text = out};
-    for (const trp_subscription_t *next = sources_first_subscription(cell); next != NULL; next = next->actor_next) {
+    for (const trp_subscription_t *next = sources_first_subscription(cell); next != nullptr; next = next->actor_next) {
         sources_list_add(&list, next);
     }
     sources_list_end(&list);

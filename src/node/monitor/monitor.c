@@ -22,12 +22,12 @@
 troupe_err_t trp_monitor_create(trp_node_t *node, trp_monitor_t **ret_monitor)
 {
     trp_monitor_t *monitor = trp_calloc(1, sizeof(*monitor));
-    if (monitor == NULL) {
+    if (monitor == nullptr) {
         return TROUPE_ENOMEM;
     }
     monitor->node = node;
-    (void)pthread_mutex_init(&monitor->mutex, NULL);
-    (void)pthread_mutex_init(&monitor->collecting, NULL);
+    (void)pthread_mutex_init(&monitor->mutex, nullptr);
+    (void)pthread_mutex_init(&monitor->collecting, nullptr);
     trp_buf_init(&monitor->report, TRP_REPORT_SIZE_MAX);
     troupe_err_t err = trp_snapshot_init(monitor);
     if (err == TROUPE_OK) {
@@ -50,18 +50,18 @@ void trp_monitor_stop(trp_monitor_t *monitor)
     pthread_mutex_unlock(&monitor->mutex);
     if (has_worker) {
         trp_latch_open(&monitor->work);
-        (void)pthread_join(monitor->worker, NULL);
+        (void)pthread_join(monitor->worker, nullptr);
     }
 }
 
 void trp_monitor_destroy(trp_monitor_t **monitor_p)
 {
     trp_monitor_t *monitor = *monitor_p;
-    *monitor_p = NULL;
-    if (monitor == NULL) {
+    *monitor_p = nullptr;
+    if (monitor == nullptr) {
         return;
     }
-    for (trp_monitor_addition_t *next = monitor->additions; next != NULL;) {
+    for (trp_monitor_addition_t *next = monitor->additions; next != nullptr;) {
         trp_monitor_addition_t *addition = next;
         next = addition->next;
         trp_free(addition->meter);
@@ -89,7 +89,7 @@ const char *troupe_monitor_address(const troupe_node_t *node)
 
 static bool text_is_good(const char *text, size_t size_max)
 {
-    return text != NULL && text[0] != '\0' && strlen(text) <= size_max && trp_text_is_utf8(text, strlen(text));
+    return text != nullptr && text[0] != '\0' && strlen(text) <= size_max && trp_text_is_utf8(text, strlen(text));
 }
 
 /* Prometheus reserves the names that begin with two underscores. */
@@ -102,7 +102,7 @@ static bool name_is_good(const char *name)
 
 static bool meter_is_alike(const troupe_meter_t *a, const troupe_meter_t *b)
 {
-    if (a == NULL || b == NULL) {
+    if (a == nullptr || b == nullptr) {
         return a == b;
     }
     return a->bound_len == b->bound_len && memcmp(a->bounds, b->bounds, a->bound_len * sizeof(double)) == 0;
@@ -114,28 +114,28 @@ static troupe_err_t addition_place(trp_monitor_t *monitor, const trp_monitor_add
                                    trp_monitor_addition_t *_Atomic **ret_link, troupe_meter_t **meter)
 {
     trp_monitor_addition_t *_Atomic *end = &monitor->additions;
-    trp_monitor_addition_t *_Atomic *family_end = NULL;
+    trp_monitor_addition_t *_Atomic *family_end = nullptr;
     size_t len = 0;
-    for (trp_monitor_addition_t *other = *end; other != NULL; other = *end) {
+    for (trp_monitor_addition_t *other = *end; other != nullptr; other = *end) {
         end = &other->next;
         len++;
-        if ((other->check == NULL) != (addition->check == NULL) || strcmp(other->name, addition->name) != 0) {
+        if ((other->check == nullptr) != (addition->check == nullptr) || strcmp(other->name, addition->name) != 0) {
             continue;
         }
         if (!meter_is_alike(other->meter, *meter)) {
             return TROUPE_EEXIST;
         }
-        if (*meter != NULL && memcmp(other->meter->labels, (*meter)->labels, sizeof((*meter)->labels)) == 0) {
+        if (*meter != nullptr && memcmp(other->meter->labels, (*meter)->labels, sizeof((*meter)->labels)) == 0) {
             *meter = other->meter;
             return TROUPE_EEXIST;
         }
-        if (*meter == NULL && strcmp(other->label, addition->label) == 0 &&
+        if (*meter == nullptr && strcmp(other->label, addition->label) == 0 &&
             strcmp(other->label_value, addition->label_value) == 0) {
             return TROUPE_EEXIST;
         }
         family_end = end;
     }
-    *ret_link = family_end != NULL ? family_end : end;
+    *ret_link = family_end != nullptr ? family_end : end;
     return len < TROUPE_MONITOR_ADDITIONS_MAX ? TROUPE_OK : TROUPE_EFULL;
 }
 
@@ -143,10 +143,10 @@ static troupe_err_t addition_add(troupe_node_t *node, const troupe_metric_t *met
                                  troupe_meter_t **meter)
 {
     trp_monitor_t *monitor = trp_node_of(node)->monitor;
-    trp_monitor_addition_t *_Atomic *link = NULL;
+    trp_monitor_addition_t *_Atomic *link = nullptr;
     const size_t help_size = strlen(metric->help) + 1;
     trp_monitor_addition_t *addition = trp_calloc(1, sizeof(*addition) + help_size);
-    if (addition == NULL) {
+    if (addition == nullptr) {
         return TROUPE_ENOMEM;
     }
     addition->check = check;
@@ -155,7 +155,7 @@ static troupe_err_t addition_add(troupe_node_t *node, const troupe_metric_t *met
     addition->user = metric->user;
     memcpy(addition->help, metric->help, help_size);
     (void)trp_text_copy(addition->name, sizeof(addition->name), metric->name);
-    if (metric->label != NULL) {
+    if (metric->label != nullptr) {
         (void)trp_text_copy(addition->label, sizeof(addition->label), metric->label);
         (void)trp_text_copy(addition->label_value, sizeof(addition->label_value), metric->label_value);
     }
@@ -179,7 +179,7 @@ troupe_err_t troupe_monitor_add_check(troupe_node_t *node, const char *name, tro
     TRP_REFUSE_NULL(node, check);
     TRP_REFUSE_IF(node, !text_is_good(name, TROUPE_MONITOR_NAME_SIZE_MAX), "name must be 1 to 127 bytes of UTF-8");
     return addition_add(node, &(troupe_metric_t){.name = name, .help = "", .user = user}, check,
-                        &(troupe_meter_t *){NULL});
+                        &(troupe_meter_t *){nullptr});
 }
 
 #define MONITOR_FAMILY_RULE                                                                                            \
@@ -195,15 +195,15 @@ troupe_err_t troupe_monitor_add_metric(troupe_node_t *node, const troupe_metric_
 {
     metric = TRP_SIZED_READ(metric);
     TRP_REFUSE_UNUSABLE(node);
-    TRP_REFUSE_IF(node, metric == NULL, TRP_RULE_SIZED(metric));
-    TRP_REFUSE_IF(node, metric->read == NULL, "metric.read is NULL");
+    TRP_REFUSE_IF(node, metric == nullptr, TRP_RULE_SIZED(metric));
+    TRP_REFUSE_IF(node, metric->read == nullptr, "metric.read is NULL");
     TRP_REFUSE_IF(node, !family_is_good(metric->name, metric->help), MONITOR_FAMILY_RULE);
     TRP_REFUSE_IF(node,
-                  metric->label != NULL && (!name_is_good(metric->label) ||
-                                            !text_is_good(metric->label_value, TROUPE_MONITOR_NAME_SIZE_MAX)),
+                  metric->label != nullptr && (!name_is_good(metric->label) ||
+                                               !text_is_good(metric->label_value, TROUPE_MONITOR_NAME_SIZE_MAX)),
                   "label must be a Prometheus name, and label_value 1 to "
                   "127 bytes of UTF-8");
-    return addition_add(node, metric, NULL, &(troupe_meter_t *){NULL});
+    return addition_add(node, metric, nullptr, &(troupe_meter_t *){nullptr});
 }
 
 /* ---- meters ---------------------------------------------------------------------------------- */
@@ -226,8 +226,8 @@ static bool meter_add_label(troupe_meter_t *meter, troupe_label_t label)
 
 static bool meter_init(troupe_meter_t *meter, const troupe_meter_options_t *options)
 {
-    bool is_good = options->label_len <= (options->labels != NULL ? TROUPE_METER_LABELS_MAX : 0) &&
-                   options->bound_len <= (options->bounds != NULL ? TROUPE_METER_BOUNDS_MAX : 0);
+    bool is_good = options->label_len <= (options->labels != nullptr ? TROUPE_METER_LABELS_MAX : 0) &&
+                   options->bound_len <= (options->bounds != nullptr ? TROUPE_METER_BOUNDS_MAX : 0);
     for (size_t i = 0; is_good && i < options->label_len; i++) {
         is_good = meter_add_label(meter, options->labels[i]);
     }
@@ -242,17 +242,17 @@ troupe_err_t troupe_meter_open(troupe_node_t *node, const troupe_meter_options_t
 {
     options = TRP_SIZED_READ(options);
     TRP_REFUSE_UNUSABLE(node);
-    TRP_REFUSE_IF(node, options == NULL, TRP_RULE_SIZED(options));
+    TRP_REFUSE_IF(node, options == nullptr, TRP_RULE_SIZED(options));
     TRP_REFUSE_NULL(node, ret_meter);
     TRP_REFUSE_IF(node, !family_is_good(options->name, options->help), MONITOR_FAMILY_RULE);
     troupe_meter_t *made = trp_calloc(1, sizeof(*made));
-    if (made == NULL) {
+    if (made == nullptr) {
         return TROUPE_ENOMEM;
     }
     const troupe_metric_t family = {.name = options->name, .help = options->help};
     troupe_meter_t *found = made;
     const troupe_err_t err = meter_init(made, options)
-                                 ? addition_add(node, &family, NULL, &found)
+                                 ? addition_add(node, &family, nullptr, &found)
                                  : TRP_REFUSAL(node, "labels must be at most 8 distinct Prometheus "
                                                      "names, and bounds at most 64 rising numbers");
     const bool is_open = err == TROUPE_OK || found != made;

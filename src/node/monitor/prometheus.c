@@ -77,14 +77,14 @@ static void put_family(trp_prometheus_t *writer, const char *name, const char *h
 void trp_prometheus_family(trp_prometheus_t *writer, const char *name, const char *help)
 {
     const char *suffix = strrchr(name, '_');
-    put_family(writer, name, help, suffix != NULL && strcmp(suffix, "_total") == 0 ? " counter\n" : " gauge\n");
+    put_family(writer, name, help, suffix != nullptr && strcmp(suffix, "_total") == 0 ? " counter\n" : " gauge\n");
 }
 
 static const char *format_double(char out[32], double value, int digits)
 {
     (void)trp_text_format(out, 32, "%.*g", digits, value);
     char *comma = strchr(out, ','); /* The decimal sign of the program's locale. */
-    if (comma != NULL) {
+    if (comma != nullptr) {
         *comma = '.';
     }
     return isnan(value) ? "NaN" : out;
@@ -116,13 +116,13 @@ void trp_prometheus_meter(trp_prometheus_t *writer, const char *name, const char
     last[0] = last[2] = "";
     const double value = atomic_load_explicit(&meter->value, memory_order_relaxed);
     if (meter->bound_len == 0) {
-        if (help != NULL) {
+        if (help != nullptr) {
             trp_prometheus_family(writer, name, help);
         }
         put_series(writer, name, labels, format_double(number, value, 17));
         return;
     }
-    if (help != NULL) {
+    if (help != nullptr) {
         put_family(writer, name, help, " histogram\n");
     }
     uint64_t count = 0;
@@ -144,13 +144,13 @@ void trp_prometheus_meter(trp_prometheus_t *writer, const char *name, const char
 
 static size_t field_width(const trp_field_t *field)
 {
-    const size_t len = field->reason != NULL ? field->size / sizeof(uint64_t) : 1;
-    return field->metric == NULL ? 0 : field->kind == TRP_FIELD_TIMES ? BUCKETS + 2 : len;
+    const size_t len = field->reason != nullptr ? field->size / sizeof(uint64_t) : 1;
+    return field->metric == nullptr ? 0 : field->kind == TRP_FIELD_TIMES ? BUCKETS + 2 : len;
 }
 
 static uint64_t field_read(const trp_field_t *field, const void *record, size_t index)
 {
-    const trp_histogram_t *times = NULL;
+    const trp_histogram_t *times = nullptr;
     if (field->kind != TRP_FIELD_TIMES) {
         return trp_counters_read(field, record, index);
     }
@@ -178,23 +178,23 @@ static row_t *table_find(trp_prometheus_t *writer, trp_prometheus_table_t *table
         (void)trp_text_copy(fresh.key, sizeof(fresh.key), "other");
     }
     writer->error = trp_buf_append(&table->rows, &fresh, sizeof(fresh));
-    return writer->error == TROUPE_OK ? (row_t *)(void *)table->rows.data + len : NULL;
+    return writer->error == TROUPE_OK ? (row_t *)(void *)table->rows.data + len : nullptr;
 }
 
 void trp_prometheus_add(trp_prometheus_t *writer, const trp_field_t *fields, const char *label, const char *key,
                         const void *record)
 {
     trp_prometheus_table_t *table = writer->tables;
-    while (table->fields != NULL && table->fields != fields) {
+    while (table->fields != nullptr && table->fields != fields) {
         table++;
     }
     TRP_ASSERT(table + 1 < writer->tables + TRP_PROMETHEUS_TABLES_MAX);
-    if (table->fields == NULL) {
+    if (table->fields == nullptr) {
         *table = (trp_prometheus_table_t){.fields = fields, .label = label};
         trp_buf_init(&table->rows, TRP_PROMETHEUS_ROWS_MAX * sizeof(row_t));
     }
-    row_t *row = writer->error == TROUPE_OK ? table_find(writer, table, key) : NULL;
-    for (size_t at = 0; row != NULL && fields->kind != TRP_FIELD_END; fields++) {
+    row_t *row = writer->error == TROUPE_OK ? table_find(writer, table, key) : nullptr;
+    for (size_t at = 0; row != nullptr && fields->kind != TRP_FIELD_END; fields++) {
         for (size_t i = 0; i < field_width(fields); i++, at++) {
             const uint64_t value = field_read(fields, record, i);
             TRP_ASSERT(at < VALUES_MAX);
@@ -228,14 +228,14 @@ static void table_put_row(trp_prometheus_t *writer, const trp_field_t *field, co
             suffix = "_bucket";
             labels[2] = "le";
             labels[3] = i < BUCKETS ? format_number(bound, UINT64_C(1) << (BUCKET_FIRST + i), true) : "+Inf";
-        } else if (field->reason != NULL) {
+        } else if (field->reason != nullptr) {
             labels[2] = "reason";
             labels[3] = field->reason(i);
         }
         (void)trp_text_format(name, sizeof(name), "troupe_%s%s", field->metric, suffix);
         (void)format_number(number, values[i < field_width(field) ? i : BUCKETS],
-                            is_times ? i == BUCKETS + 1 : strstr(name, "_seconds") != NULL);
-        if (labels[3] != NULL && strcmp(labels[3], "?") != 0) {
+                            is_times ? i == BUCKETS + 1 : strstr(name, "_seconds") != nullptr);
+        if (labels[3] != nullptr && strcmp(labels[3], "?") != 0) {
             put_series(writer, name, label[0] != '\0' ? labels : labels + 2, number);
         }
     }
@@ -259,10 +259,10 @@ static void table_put_field(trp_prometheus_t *writer, const trp_prometheus_table
 
 void trp_prometheus_finish(trp_prometheus_t *writer)
 {
-    for (trp_prometheus_table_t *table = writer->tables; table->fields != NULL; table++) {
+    for (trp_prometheus_table_t *table = writer->tables; table->fields != nullptr; table++) {
         size_t column = 0;
         for (const trp_field_t *field = table->fields; field->kind != TRP_FIELD_END; field++) {
-            if (field->metric != NULL) {
+            if (field->metric != nullptr) {
                 table_put_field(writer, table, field, column);
             }
             column += field_width(field);

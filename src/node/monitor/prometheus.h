@@ -51,7 +51,7 @@ void trp_prometheus_finish(trp_prometheus_t *writer);
 /* Adds a computed value, which is in no table of counters, to `writer`. */
 #define TRP_METRIC(kind, metric, label, key, value, help)                                                              \
     do {                                                                                                               \
-        static const trp_field_t fields[2] = {{TRP_FIELD_##kind, NULL, metric, help, .size = 8}};                      \
+        static const trp_field_t fields[2] = {{TRP_FIELD_##kind, nullptr, metric, help, .size = 8}};                   \
         const uint64_t metric_value = (value);                                                                         \
         trp_prometheus_add(writer, fields, label, key, &metric_value);                                                 \
     } while (0)

@@ -29,7 +29,7 @@ static void ports_rename(ports_listener_t *listener, const char *from, const cha
 /* Returns 1 if the option is set, and otherwise 0. */
 static size_t ports_add(ports_listener_t *listener, const char *key, const char *text)
 {
-    if (text == NULL || trp_node_address_parse(text, &listener->address) != TROUPE_OK) {
+    if (text == nullptr || trp_node_address_parse(text, &listener->address) != TROUPE_OK) {
         return 0;
     }
     listener->key = key;
@@ -57,7 +57,7 @@ static size_t ports_list(const troupe_node_options_t *options, ports_listener_t 
 static bool ports_covers(const char *host, const char *other)
 {
     return strcmp(host, other) == 0 || strcmp(host, "*") == 0 ||
-           strcmp(host, strchr(other, ':') != NULL ? "::" : "0.0.0.0") == 0;
+           strcmp(host, strchr(other, ':') != nullptr ? "::" : "0.0.0.0") == 0;
 }
 
 bool trp_ports_check(const char *name, const troupe_node_options_t *options)

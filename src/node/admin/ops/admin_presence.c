@@ -29,7 +29,7 @@ static void presence_add_row(const troupe_presence_t *presence, void *context)
         return;
     }
     rows->left--;
-    trp_json_object_begin(&rows->session->json, NULL);
+    trp_json_object_begin(&rows->session->json, nullptr);
     presence_write(&rows->session->json, presence);
     trp_json_object_end(&rows->session->json);
     rows->error = trp_admin_rows_next(rows->session, "topics");
@@ -41,7 +41,7 @@ static troupe_err_t presence_list(trp_admin_session_t *session, const char *patt
     trp_admin_rows_begin(session, "topics");
     const troupe_err_t err = troupe_presence_list(&session->node->base, pattern, presence_add_row, &rows);
     TROUPE_TRY(rows.error);
-    return err == TROUPE_OK ? trp_admin_rows_end(session, rows.is_cut) : trp_admin_refuse(session, err, NULL);
+    return err == TROUPE_OK ? trp_admin_rows_end(session, rows.is_cut) : trp_admin_refuse(session, err, nullptr);
 }
 
 static troupe_err_t presence_send(trp_admin_session_t *session, const troupe_message_t *message)
@@ -58,18 +58,18 @@ static troupe_err_t presence_send(trp_admin_session_t *session, const troupe_mes
 /* Goes on until the client leaves, or the node stops. */
 static troupe_err_t presence_watch(trp_admin_session_t *session, const char *pattern)
 {
-    troupe_inbox_t *inbox = NULL;
-    troupe_err_t err = troupe_inbox_open(&session->node->base, NULL, &inbox);
+    troupe_inbox_t *inbox = nullptr;
+    troupe_err_t err = troupe_inbox_open(&session->node->base, nullptr, &inbox);
     if (err == TROUPE_OK) {
-        err = troupe_inbox_presence_watch(inbox, pattern, NULL);
+        err = troupe_inbox_presence_watch(inbox, pattern, nullptr);
     }
     if (err != TROUPE_OK) {
         troupe_inbox_close(&inbox);
-        return trp_admin_refuse(session, err, NULL);
+        return trp_admin_refuse(session, err, nullptr);
     }
     session->is_patient = true;
     while (err == TROUPE_OK) {
-        troupe_letter_t *letter = NULL;
+        troupe_letter_t *letter = nullptr;
         err = trp_admin_receive(session, inbox, &letter);
         if (err == TROUPE_OK) {
             err = presence_send(session, troupe_letter_message(letter));
