@@ -100,7 +100,7 @@ static bool remote_topics_match(const trp_remote_topics_t *topics, uint64_t pare
 trp_remote_topics_t *trp_remote_topics_create(const trp_intern_t *names)
 {
     trp_remote_topics_t *topics = trp_calloc(1, sizeof(*topics));
-    if (topics != NULL) {
+    if (topics != nullptr) {
         topics->names = names;
     }
     return topics;

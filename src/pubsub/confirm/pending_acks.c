@@ -11,7 +11,7 @@ troupe_err_t trp_pending_acks_begin(trp_pending_acks_t *awaited, uint32_t others
 {
     trp_pending_acks_fini(awaited);
     awaited->nodes = trp_calloc((size_t)others + 1, sizeof(*awaited->nodes));
-    if (awaited->nodes == NULL) {
+    if (awaited->nodes == nullptr) {
         return TROUPE_ENOMEM;
     }
     awaited->capacity = others + 1;
@@ -21,7 +21,7 @@ troupe_err_t trp_pending_acks_begin(trp_pending_acks_t *awaited, uint32_t others
 troupe_err_t trp_pending_acks_grow(trp_pending_acks_t *awaited)
 {
     trp_pending_acks_node_t *nodes = trp_realloc(awaited->nodes, ((size_t)awaited->capacity + 2) * sizeof(*nodes));
-    if (nodes == NULL) {
+    if (nodes == nullptr) {
         return TROUPE_ENOMEM;
     }
     memset(nodes + awaited->capacity, 0, 2 * sizeof(*nodes));
@@ -43,13 +43,13 @@ static trp_pending_acks_node_t *pending_acks_find(const trp_pending_acks_t *awai
             return &awaited->nodes[i];
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 static trp_pending_acks_node_t *pending_acks_new(trp_pending_acks_t *awaited, uint64_t uid)
 {
     if (awaited->len == awaited->capacity) {
-        return NULL;
+        return nullptr;
     }
     trp_pending_acks_node_t *node = &awaited->nodes[awaited->len++];
     node->uid = uid;
@@ -65,19 +65,19 @@ static trp_pending_acks_node_t *pending_acks_replace(trp_pending_acks_t *awaited
             return &awaited->nodes[i];
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 void trp_pending_acks_expect(trp_pending_acks_t *awaited, uint64_t uid, uint32_t answers)
 {
     trp_pending_acks_node_t *node = pending_acks_find(awaited, uid);
-    if (node == NULL) {
+    if (node == nullptr) {
         node = pending_acks_new(awaited, uid);
     }
-    if (node == NULL) {
+    if (node == nullptr) {
         node = pending_acks_replace(awaited, uid);
     }
-    if (node == NULL) {
+    if (node == nullptr) {
         return;
     }
     if (node->owed == TRP_PENDING_ACKS_PARTS) {
@@ -95,10 +95,10 @@ void trp_pending_acks_expect(trp_pending_acks_t *awaited, uint64_t uid, uint32_t
 void trp_pending_acks_add(trp_pending_acks_t *awaited, const trp_confirm_answer_t *answer)
 {
     trp_pending_acks_node_t *node = pending_acks_find(awaited, answer->node);
-    if (node == NULL) {
+    if (node == nullptr) {
         node = pending_acks_new(awaited, answer->node);
     }
-    if (node == NULL) {
+    if (node == nullptr) {
         return;
     }
     if (node->owed == TRP_PENDING_ACKS_PARTS && (answer->parts > 1 || !awaited->has_jobs)) {

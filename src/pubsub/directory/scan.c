@@ -13,8 +13,8 @@ static bool scan_index(trp_directory_t *directory, trp_topic_t *topic)
 {
     uint64_t keys[TRP_PATTERN_KEYS_MAX];
     const uint32_t len = trp_pattern_keys(trp_atom_view(topic->name), false, directory->trie.seed, keys);
-    trp_topic_key_t *own = trp_multimap_reserve(&directory->by_key, len) ? trp_alloc(len * sizeof(*own)) : NULL;
-    if (own == NULL) {
+    trp_topic_key_t *own = trp_multimap_reserve(&directory->by_key, len) ? trp_alloc(len * sizeof(*own)) : nullptr;
+    if (own == nullptr) {
         return false;
     }
     trp_list_remove(&topic->unindexed_link);
@@ -32,7 +32,7 @@ static bool scan_index(trp_directory_t *directory, trp_topic_t *topic)
 static void scan_prepare(trp_directory_t *directory, trp_scan_t *scan)
 {
     trp_list_link_t *link = trp_list_first(&directory->unindexed);
-    if (link != NULL && --scan->to_index > 0) {
+    if (link != nullptr && --scan->to_index > 0) {
         if (!scan_index(directory, TRP_CONTAINER_OF(link, trp_topic_t, unindexed_link))) {
             scan->to_index = 0;
         }
@@ -45,7 +45,7 @@ static void scan_prepare(trp_directory_t *directory, trp_scan_t *scan)
         const trp_multimap_ring_t ring = trp_multimap_find(&directory->by_key, keys[i]);
         if (ring.len < fewest) {
             fewest = ring.len;
-            scan->next = ring.first != NULL ? ring.first->prev : NULL;
+            scan->next = ring.first != nullptr ? ring.first->prev : nullptr;
             scan->end_id = 0;
         }
     }
@@ -53,7 +53,7 @@ static void scan_prepare(trp_directory_t *directory, trp_scan_t *scan)
 
 void trp_scan_begin(trp_directory_t *directory, trp_scan_t *scan, trp_view_t pattern)
 {
-    const trp_atom_t *name = NULL;
+    const trp_atom_t *name = nullptr;
     *scan = (trp_scan_t){.pattern = pattern};
     trp_list_push_back(&directory->scans, &scan->link);
     if (pattern.size == 0 || trp_pattern_has_wildcard(pattern)) {
@@ -69,10 +69,10 @@ void trp_scan_begin(trp_directory_t *directory, trp_scan_t *scan, trp_view_t pat
 trp_topic_t *trp_scan_topic(const trp_directory_t *directory, const trp_scan_t *scan)
 {
     if (scan->to_index > 0) {
-        return NULL;
+        return nullptr;
     }
-    return scan->next != NULL ? TRP_CONTAINER_OF(scan->next, trp_topic_key_t, link)->topic
-                              : trp_directory_find_topic(directory, scan->end_id - 1, 0);
+    return scan->next != nullptr ? TRP_CONTAINER_OF(scan->next, trp_topic_key_t, link)->topic
+                                 : trp_directory_find_topic(directory, scan->end_id - 1, 0);
 }
 
 void trp_scan_advance(trp_directory_t *directory, trp_scan_t *scan)
@@ -80,8 +80,8 @@ void trp_scan_advance(trp_directory_t *directory, trp_scan_t *scan)
     const trp_multimap_link_t *at = scan->next;
     if (scan->to_index > 0) {
         scan_prepare(directory, scan);
-    } else if (at != NULL) {
-        scan->next = trp_multimap_find(&directory->by_key, at->key).first != at ? at->prev : NULL;
+    } else if (at != nullptr) {
+        scan->next = trp_multimap_find(&directory->by_key, at->key).first != at ? at->prev : nullptr;
     } else {
         scan->end_id--;
     }

@@ -18,7 +18,7 @@ static size_t wire_padded(size_t size)
 static size_t wire_put(uint8_t *out, size_t at, trp_view_t bytes)
 {
     size_t end = at + bytes.size;
-    if (bytes.data != NULL) {
+    if (bytes.data != nullptr) {
         memcpy(out + at, bytes.data, bytes.size);
     }
     memset(out + end, 0, wire_padded(end) - end);
@@ -52,7 +52,7 @@ bool trp_history_entry_take(trp_view_t *entries, trp_history_entry_t *ret_entry)
         .age_ms = trp_load_le32(head + 4),
         .type_version = trp_load_le64(head + 8),
         .type_name = {head + WIRE_ENTRY_HEAD_SIZE, head[16]},
-        .body = {NULL, trp_load_le32(head)},
+        .body = {nullptr, trp_load_le32(head)},
     };
     if (entry.body.size > TROUPE_HISTORY_SIZE_MAX ||
         trp_view_take(entries, trp_history_entry_size(&entry), &head) != TROUPE_OK) {
@@ -133,8 +133,8 @@ static bool wire_is_valid(const trp_history_note_t *note)
 
 troupe_err_t trp_note_read(trp_view_t bytes, trp_history_note_t *ret_note)
 {
-    const uint8_t *head = NULL;
-    const uint8_t *topic = NULL;
+    const uint8_t *head = nullptr;
+    const uint8_t *topic = nullptr;
     if (trp_view_take(&bytes, WIRE_NOTE_HEAD_SIZE, &head) != TROUPE_OK ||
         trp_view_take(&bytes, wire_padded(trp_load_le16(head + 2)), &topic) != TROUPE_OK) {
         return TROUPE_EPROTOCOL;

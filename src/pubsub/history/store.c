@@ -35,7 +35,7 @@ static bool store_push(trp_history_store_t *store, trp_history_t *history, const
 {
     size_t size = trp_history_entry_size(entry);
     kept_t *kept = trp_alloc(sizeof(*kept) + size);
-    if (kept == NULL) {
+    if (kept == nullptr) {
         return false;
     }
     *kept = (kept_t){.history = history, .born = now - entry->age_ms * TRP_NS_PER_MS, .size = size};
@@ -52,7 +52,7 @@ static bool store_push(trp_history_store_t *store, trp_history_t *history, const
 static void store_pop(trp_history_store_t *store, trp_history_t *history)
 {
     trp_list_link_t *oldest = trp_list_pop_front(&history->entries);
-    TRP_ASSERT(oldest != NULL);
+    TRP_ASSERT(oldest != nullptr);
     kept_t *kept = kept_at(oldest);
     trp_list_remove(&kept->in_store);
     history->len--;
@@ -170,7 +170,7 @@ trp_history_t *trp_history_store_any(const trp_history_store_t *store)
 troupe_err_t trp_history_store_add(trp_history_store_t *store, trp_view_t topic, trp_history_t **ret_history)
 {
     trp_history_t *history = trp_calloc(1, sizeof(*history) + topic.size);
-    if (history == NULL) {
+    if (history == nullptr) {
         return TROUPE_ENOMEM;
     }
     history->topic = trp_view_make(memcpy(history + 1, topic.data, topic.size), topic.size);

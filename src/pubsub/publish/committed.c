@@ -26,14 +26,14 @@ static void committed_release(trp_dispatcher_t *d, const trp_effect_t *effect, t
                                     .type = publish->body->type,
                                     .deadline = publish->deadline};
     trp_pubsub_shard_t *shard = trp_pubsub_shard_of(d);
-    trp_route_cache_topic_t *topic = NULL;
-    if (loss == TROUPE_OK && shard != NULL &&
+    trp_route_cache_topic_t *topic = nullptr;
+    if (loss == TROUPE_OK && shard != nullptr &&
         trp_route_cache_resolve(&shard->cache, publish->space, name, &topic) == TROUPE_OK) {
         publish->form.send(shard, topic, &what, &publish->form);
     } else {
         trp_drop_new(d, TRP_MADE, loss == TROUPE_OK ? TROUPE_DROP_NO_MEMORY : TROUPE_DROP_STOPPED, troupe_ref_none(),
                      trp_dispatcher_ref(d, what.sender), what.type);
-        if (shard != NULL && publish->form.abandon != NULL) {
+        if (shard != nullptr && publish->form.abandon != nullptr) {
             publish->form.abandon(shard, &publish->form);
         }
     }
@@ -45,7 +45,7 @@ troupe_err_t trp_committed_defer(trp_pubsub_shard_t *shard, const trp_route_cach
 {
     trp_dispatcher_t *d = shard->d;
     trp_publication_t copy = *what;
-    if (copy.shared != NULL) {
+    if (copy.shared != nullptr) {
         (void)trp_body_ref(copy.shared);
     } else if (!trp_publication_share(d, &copy)) {
         trp_events_overload(d);

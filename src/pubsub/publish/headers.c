@@ -19,8 +19,8 @@ troupe_err_t trp_publish_headers_encode_some(const troupe_header_t *headers, siz
 {
     size_t size = 0;
     for (size_t i = 0; i < len; i++) {
-        if (headers == NULL || headers[i].name.data == NULL || headers[i].name.size == 0 ||
-            headers[i].name.size > UINT8_MAX || (headers[i].value.data == NULL && headers[i].value.size > 0)) {
+        if (headers == nullptr || headers[i].name.data == nullptr || headers[i].name.size == 0 ||
+            headers[i].name.size > UINT8_MAX || (headers[i].value.data == nullptr && headers[i].value.size > 0)) {
             return TROUPE_EINVAL;
         }
         const troupe_header_t header = headers[i];
@@ -68,7 +68,7 @@ troupe_err_t trp_publish_headers_body_new(trp_runtime_t *runtime, uint16_t type,
         return err == TROUPE_OK ? err : trp_refusal_of_body(caller, err, (troupe_type_t){type}, bytes.data, bytes.size);
     }
     *ret_body = trp_body_with_headers(runtime->depot, type, bytes, encoded);
-    return *ret_body != NULL ? TROUPE_OK : TROUPE_EOVERLOAD;
+    return *ret_body != nullptr ? TROUPE_OK : TROUPE_EOVERLOAD;
 }
 
 bool trp_publish_headers_next(trp_view_t *rest, troupe_header_t *ret_header)
@@ -90,11 +90,11 @@ bool trp_publish_headers_next(trp_view_t *rest, troupe_header_t *ret_header)
 
 bool trp_publish_headers_find(trp_message_t *message, const char *name, size_t index, troupe_header_t *ret_header)
 {
-    trp_view_t rest = message != NULL ? trp_message_headers(message) : trp_view_make(NULL, 0);
+    trp_view_t rest = message != nullptr ? trp_message_headers(message) : trp_view_make(nullptr, 0);
     troupe_header_t header;
     for (size_t i = 0; trp_publish_headers_next(&rest, &header); i++) {
-        if (name != NULL ? trp_view_equal_string(trp_view_make(header.name.data, header.name.size), name)
-                         : i == index) {
+        if (name != nullptr ? trp_view_equal_string(trp_view_make(header.name.data, header.name.size), name)
+                            : i == index) {
             *ret_header = header;
             return true;
         }
@@ -105,7 +105,7 @@ bool trp_publish_headers_find(trp_message_t *message, const char *name, size_t i
 bool troupe_message_header(const troupe_actor_t *self, const char *name, troupe_text_t *ret_value)
 {
     troupe_header_t header;
-    bool is_found = trp_is_here(self) && name != NULL && ret_value != NULL &&
+    bool is_found = trp_is_here(self) && name != nullptr && ret_value != nullptr &&
                     trp_publish_headers_find(self->dispatcher->message, name, 0, &header);
     if (is_found) {
         *ret_value = header.value;
@@ -115,20 +115,20 @@ bool troupe_message_header(const troupe_actor_t *self, const char *name, troupe_
 
 bool troupe_message_header_at(const troupe_actor_t *self, size_t index, troupe_header_t *ret_header)
 {
-    return trp_is_here(self) && ret_header != NULL &&
-           trp_publish_headers_find(self->dispatcher->message, NULL, index, ret_header);
+    return trp_is_here(self) && ret_header != nullptr &&
+           trp_publish_headers_find(self->dispatcher->message, nullptr, index, ret_header);
 }
 
 troupe_err_t troupe_tell_with_headers(troupe_actor_t *self, troupe_ref_t to, troupe_header_list_t headers,
                                       troupe_type_t type, const void *body, size_t size)
 {
-    if (!trp_is_here(self) || headers.len == 0 || (body == NULL && size > 0) ||
+    if (!trp_is_here(self) || headers.len == 0 || (body == nullptr && size > 0) ||
         (!trp_types_fits(self->dispatcher->types, type, size) &&
          !trp_types_means_object(self->dispatcher->types, type, size))) {
         return troupe_tell(self, to, type, body, size);
     }
     trp_dispatcher_t *d = self->dispatcher;
-    trp_body_t *shared = NULL;
+    trp_body_t *shared = nullptr;
     troupe_err_t err = trp_publish_headers_body_new(d->runtime, type.id, trp_view_make(body, size), headers.items,
                                                     headers.len, &shared);
     if (err == TROUPE_EOVERLOAD) {

@@ -33,8 +33,8 @@ static acks_entry_t *acks_entry(trp_list_link_t *link)
 
 static void acks_free_all(trp_list_t *list)
 {
-    acks_entry_t *entry = NULL;
-    while ((entry = acks_entry(trp_list_pop_front(list))) != NULL) {
+    acks_entry_t *entry = nullptr;
+    while ((entry = acks_entry(trp_list_pop_front(list))) != nullptr) {
         trp_free(entry);
     }
 }
@@ -105,7 +105,7 @@ static void acks_settle(trp_acks_t *acks)
 {
     uint64_t settled = acks_settled(acks);
     acks_entry_t *entry = acks_entry(trp_list_first(&acks->near));
-    while (entry != NULL && entry->sequence <= settled) {
+    while (entry != nullptr && entry->sequence <= settled) {
         trp_list_remove(&entry->link);
         acks_near_done(acks, entry);
         entry = acks_entry(trp_list_first(&acks->near));
@@ -124,8 +124,8 @@ void trp_acks_applied(trp_acks_t *acks, uint32_t cache, uint64_t sequence)
 
 void trp_acks_add(trp_acks_t *acks, const trp_ack_request_t *request)
 {
-    acks_entry_t *entry = request->error == TROUPE_OK ? trp_alloc(sizeof(*entry)) : NULL;
-    if (entry == NULL) {
+    acks_entry_t *entry = request->error == TROUPE_OK ? trp_alloc(sizeof(*entry)) : nullptr;
+    if (entry == nullptr) {
         trp_ack_request_t failed = *request;
         failed.error = request->error == TROUPE_OK ? TROUPE_ENOMEM : request->error;
         if (request->kind != TRP_ACK_PEER) {

@@ -42,13 +42,13 @@ static bool bypass_await_buffers(trp_port_publisher_t *publisher, uint64_t deadl
 static void *bypass_await_link(trp_port_publisher_t *publisher, uint64_t node, size_t size, uint64_t deadline_ns)
 {
     const trp_remote_port_t *remote = &publisher->runtime->remote;
-    void *place = NULL;
+    void *place = nullptr;
     if (remote->reserve(remote->context, node, size, 0, &place) == TROUPE_OK) {
         return place;
     }
 
     if (remote->reserve(remote->context, node, size, deadline_ns, &place) != TROUPE_OK) {
-        return NULL;
+        return nullptr;
     }
     trp_port_note_wait(publisher);
     return place;
@@ -58,7 +58,7 @@ static trp_dispatcher_t *bypass_borrow(const trp_port_publisher_t *publisher)
 {
     const uint32_t index = trp_id_dispatcher(trp_port_actor(publisher));
     trp_dispatcher_t *d = trp_dispatcher_borrow(publisher->runtime, index);
-    for (uint32_t i = 0; d == NULL && i < BYPASS_YIELDS_MAX; i++) {
+    for (uint32_t i = 0; d == nullptr && i < BYPASS_YIELDS_MAX; i++) {
         (void)sched_yield();
         d = trp_dispatcher_borrow(publisher->runtime, index);
     }
@@ -69,13 +69,13 @@ static trp_dispatcher_t *bypass_borrow(const trp_port_publisher_t *publisher)
 static trp_route_cache_topic_t *bypass_find_topic(trp_pubsub_shard_t *shard, const trp_bypass_publish_t *publish,
                                                   uint64_t node)
 {
-    trp_route_cache_topic_t *topic = NULL;
+    trp_route_cache_topic_t *topic = nullptr;
     if (publish->name.size > 0) {
         (void)!trp_route_cache_resolve(&shard->cache, TRP_SPACE_TOPIC, publish->name, &topic);
     } else if (!trp_route_cache_is_stale(&shard->cache)) {
         topic = trp_route_cache_at(&shard->cache, publish->handle.id, publish->handle.generation);
     }
-    return topic != NULL && trp_topic_has_one_node(topic) && topic->targets->nodes[0] == node ? topic : NULL;
+    return topic != nullptr && trp_topic_has_one_node(topic) && topic->targets->nodes[0] == node ? topic : nullptr;
 }
 
 typedef struct bypass_call {
@@ -93,18 +93,18 @@ static void bypass_on_call(troupe_actor_t *self, void *context)
 static bool bypass_write(trp_port_publisher_t *publisher, trp_bypass_publish_t *publish, uint64_t node)
 {
     trp_dispatcher_t *d = bypass_borrow(publisher);
-    if (d == NULL) {
+    if (d == nullptr) {
         return false;
     }
 
     troupe_actor_t *cell = trp_cell_find(d, trp_port_actor(publisher));
     const bool is_idle =
-        cell != NULL && (cell->flags & (TRP_CELL_BLOCKED | TRP_CELL_SCHEDULED | TRP_CELL_STOPPING)) == 0;
+        cell != nullptr && (cell->flags & (TRP_CELL_BLOCKED | TRP_CELL_SCHEDULED | TRP_CELL_STOPPING)) == 0;
     bypass_call_t call = {.what = &publish->what};
     if (is_idle && bypass_is_allowed(publisher->runtime)) {
         call.topic = bypass_find_topic(trp_pubsub_shard_of(d), publish, node);
     }
-    if (call.topic == NULL) {
+    if (call.topic == nullptr) {
         trp_dispatcher_give_back(d);
         return false;
     }
@@ -127,7 +127,7 @@ static bool bypass_try(trp_port_publisher_t *publisher, trp_bypass_publish_t *pu
     }
 
     void *place = bypass_await_link(publisher, node, size, deadline_ns);
-    if (place == NULL) {
+    if (place == nullptr) {
         return false;
     }
 
