@@ -80,7 +80,7 @@ static trp_world_route_t *connection_route(const connection_end_t *end)
 
 static uint64_t connection_size(const trp_mock_packet_t *packet)
 {
-    return CONNECTION_HEADER_SIZE + (packet->part.bytes != NULL ? packet->part.bytes->size : 0);
+    return CONNECTION_HEADER_SIZE + (packet->part.bytes != nullptr ? packet->part.bytes->size : 0);
 }
 
 static uint64_t connection_duration(const trp_world_route_t *route, const trp_mock_packet_t *packet)
@@ -97,7 +97,7 @@ static void connection_put(connection_end_t *end, trp_mock_packet_t *packet)
     }
     const trp_world_route_t *route = connection_route(end);
     uint64_t at = end->busy_until > trp_world.now ? end->busy_until : trp_world.now;
-    if (end->socket != NULL && end->socket->context->busy_until > at) {
+    if (end->socket != nullptr && end->socket->context->busy_until > at) {
         at = end->socket->context->busy_until;
     }
     packet->begins_at = at;
@@ -145,7 +145,7 @@ bool trp_connections_is_full(trp_mock_socket_t *router)
 
 static void connection_signal_room(connection_end_t *end)
 {
-    if (end->awaits_room && end->socket != NULL && !connection_is_full(end)) {
+    if (end->awaits_room && end->socket != nullptr && !connection_is_full(end)) {
         end->awaits_room = false;
         trp_descriptor_signal(end->socket->signal, 1);
     }
@@ -154,7 +154,7 @@ static void connection_signal_room(connection_end_t *end)
 void trp_connections_send(trp_mock_socket_t *socket, trp_mock_part_t part)
 {
     connection_end_t *end = socket->end;
-    if (part.bytes != NULL) {
+    if (part.bytes != nullptr) {
         trp_world.bytes_sent += part.bytes->size;
         trp_world.bytes_hash = trp_hash_bytes(part.bytes->data, part.bytes->size, trp_world.bytes_hash);
     }
@@ -172,7 +172,7 @@ static void connection_drop_unsent(connection_end_t *end)
 {
     trp_mock_packets_clear(&end->unsent);
     end->busy_until = 0;
-    for (trp_list_link_t *at; (at = trp_list_last(&end->under_way)) != NULL;) {
+    for (trp_list_link_t *at; (at = trp_list_last(&end->under_way)) != nullptr;) {
         trp_mock_packet_t *packet = TRP_CONTAINER_OF(at, trp_mock_packet_t, link);
         if (packet->leaves_at <= trp_world.now) {
             return;
@@ -189,26 +189,26 @@ static void connection_close(connection_end_t *end, bool reports)
     if (end->state == CONNECTION_CLOSED) {
         return;
     }
-    int fd = end->descriptor != NULL ? end->descriptor->fd : 0;
-    if (socket != NULL && reports) {
+    int fd = end->descriptor != nullptr ? end->descriptor->fd : 0;
+    if (socket != nullptr && reports) {
         if (end->state == CONNECTION_GREETING) {
             trp_mock_socket_report(socket, ZMQ_EVENT_HANDSHAKE_FAILED_NO_DETAIL, 0);
         }
         bool was_refused = end->state == CONNECTION_DIALLING;
         trp_mock_socket_report(socket, was_refused ? ZMQ_EVENT_CLOSED : ZMQ_EVENT_DISCONNECTED, fd);
     }
-    if (socket != NULL && socket->is_stream) {
+    if (socket != nullptr && socket->is_stream) {
         trp_descriptor_signal(socket->signal, 1);
     }
-    if (socket != NULL && socket->end == end) {
-        socket->end = NULL;
+    if (socket != nullptr && socket->end == end) {
+        socket->end = nullptr;
     }
-    if (end->descriptor != NULL) {
+    if (end->descriptor != nullptr) {
         trp_descriptor_close(end->descriptor);
     }
     trp_list_unlink(&end->link);
-    end->descriptor = NULL;
-    end->socket = NULL;
+    end->descriptor = nullptr;
+    end->socket = nullptr;
     end->state = CONNECTION_CLOSED;
     trp_sim_alarm_cancel(&end->timer);
     connection_drop_unsent(end);
@@ -228,7 +228,7 @@ static void connection_clear(connection_end_t *end)
 /* Frees the connection if no socket has it any more. */
 static void connection_collect(connection_t *connection)
 {
-    if (connection->client.socket == NULL && connection->server.socket == NULL) {
+    if (connection->client.socket == nullptr && connection->server.socket == nullptr) {
         connection_clear(&connection->client);
         connection_clear(&connection->server);
         trp_list_remove(&connection->link);
@@ -248,7 +248,7 @@ void trp_connections_end_socket(trp_mock_socket_t *socket)
     TRP_LIST_FOREACH_SAFE (at, &socket->accepted) {
         connection_end(TRP_CONTAINER_OF(at, connection_end_t, link));
     }
-    if (socket->end != NULL) {
+    if (socket->end != nullptr) {
         connection_end(socket->end);
     }
 }
@@ -263,7 +263,7 @@ static void connection_free_stream(trp_mock_socket_t *socket)
 
 void trp_connections_end_stream(trp_descriptor_t *descriptor)
 {
-    if (descriptor == NULL || descriptor->kind != TRP_DESCRIPTOR_STREAM) {
+    if (descriptor == nullptr || descriptor->kind != TRP_DESCRIPTOR_STREAM) {
         return;
     }
     trp_mock_socket_t *socket = descriptor->owner;
@@ -274,7 +274,7 @@ void trp_connections_end_stream(trp_descriptor_t *descriptor)
     }
     connection_free_stream(socket);
     descriptor->kind = TRP_DESCRIPTOR_SOCKET;
-    descriptor->owner = NULL;
+    descriptor->owner = nullptr;
 }
 
 void trp_connections_end_process(const trp_process_t *process)
@@ -283,7 +283,7 @@ void trp_connections_end_process(const trp_process_t *process)
         connection_t *connection = TRP_CONTAINER_OF(at, connection_t, link);
         connection_end_t *ends[] = {&connection->client, &connection->server};
         for (size_t i = 0; i < TRP_ARRAY_LEN(ends); i++) {
-            if (ends[i]->socket != NULL && ends[i]->socket->context->process == process) {
+            if (ends[i]->socket != nullptr && ends[i]->socket->context->process == process) {
                 connection_close(ends[i], false);
             }
         }
@@ -308,7 +308,7 @@ static bool connection_is_passable(const connection_end_t *end)
 static uint64_t connection_received(connection_end_t *end)
 {
     trp_list_link_t *at = trp_list_first(&end->peer->under_way);
-    if (at == NULL || !connection_is_passable(end->peer)) {
+    if (at == nullptr || !connection_is_passable(end->peer)) {
         return end->counts.received;
     }
     const trp_mock_packet_t *packet = TRP_CONTAINER_OF(at, trp_mock_packet_t, link);
@@ -364,7 +364,7 @@ static trp_mock_socket_t *connection_find_router(const trp_world_host_t *host, u
             return router;
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 /* A firewall looks only at TCP's first packet. */
@@ -392,10 +392,10 @@ static void connection_accept(connection_end_t *end)
     }
     /* A simulated ROUTER has no bytes of ZMTP, so the link's probe for its greeting would only wait. */
     const trp_mock_socket_t *client = end->connection->client.socket;
-    if (end->socket != NULL && !end->socket->is_stream && client != NULL && client->is_stream) {
-        end->socket = NULL;
+    if (end->socket != nullptr && !end->socket->is_stream && client != nullptr && client->is_stream) {
+        end->socket = nullptr;
     }
-    if (end->socket == NULL) {
+    if (end->socket == nullptr) {
         connection_close(end, false);
         return;
     }
@@ -419,7 +419,7 @@ static void connection_end_greeting(connection_end_t *end)
     }
     trp_mock_socket_report(end->socket, ZMQ_EVENT_HANDSHAKE_SUCCEEDED, 0);
     connection_set_timer(end, end->socket->keepalive_ns, connection_on_keepalive);
-    for (trp_list_link_t *at; (at = trp_list_pop_front(&end->unsent)) != NULL;) {
+    for (trp_list_link_t *at; (at = trp_list_pop_front(&end->unsent)) != nullptr;) {
         connection_put(end, TRP_CONTAINER_OF(at, trp_mock_packet_t, link));
     }
 }
@@ -434,7 +434,7 @@ static void connection_take_data(connection_end_t *end, trp_mock_part_t *part)
     }
     end->is_within_message = part->has_more;
     trp_mock_socket_receive(end->socket, *part);
-    part->bytes = NULL;
+    part->bytes = nullptr;
 }
 
 static void connection_take(connection_end_t *end, trp_mock_packet_t *packet)
@@ -461,7 +461,7 @@ static void connection_take(connection_end_t *end, trp_mock_packet_t *packet)
 /* When the I/O thread behind this end can work; now or earlier if it can at once. */
 static uint64_t connection_ready_at(const connection_end_t *end)
 {
-    if (end->socket == NULL) {
+    if (end->socket == nullptr) {
         return 0;
     }
     const trp_mock_context_t *context = end->socket->context;
@@ -548,7 +548,7 @@ void trp_connections_close(void)
 
 bool trp_connections_listen(trp_mock_socket_t *router)
 {
-    if (connection_find_router(router->context->process->host, router->listener->port) != NULL) {
+    if (connection_find_router(router->context->process->host, router->listener->port) != nullptr) {
         return false;
     }
     trp_list_push_back(&connection_table.routers, &router->bound_link);
@@ -572,7 +572,7 @@ void trp_connections_dial(trp_mock_socket_t *dealer, trp_world_host_t *host, uin
     connection_t *connection = trp_world_alloc(sizeof(*connection));
     connection->id = connection_table.next_id++;
     connection->port = port;
-    connection->is_silenced = host == NULL || process->is_crashed;
+    connection->is_silenced = host == nullptr || process->is_crashed;
     connection_init_end(connection, &connection->client, process->host);
     connection_init_end(connection, &connection->server, host);
     connection->client.state = CONNECTION_DIALLING;
@@ -584,7 +584,7 @@ void trp_connections_dial(trp_mock_socket_t *dealer, trp_world_host_t *host, uin
 
 void trp_connections_select(trp_mock_socket_t *router, const void *routing_id, size_t size)
 {
-    router->end = NULL;
+    router->end = nullptr;
     TRP_LIST_FOREACH (at, &router->accepted) {
         connection_end_t *end = TRP_CONTAINER_OF(at, connection_end_t, link);
         if (size == sizeof(end->connection->id) && memcmp(routing_id, &end->connection->id, size) == 0) {
@@ -647,17 +647,17 @@ void trp_connections_set_bandwidth(trp_world_route_t *route, uint64_t bytes_per_
 
 bool trp_connections_harm(const trp_world_host_t *from, const trp_world_host_t *to, bool silently)
 {
-    connection_t *chosen = NULL;
+    connection_t *chosen = nullptr;
     uint64_t seen = 0;
     TRP_LIST_FOREACH (at, &connection_table.all) {
         connection_t *connection = TRP_CONTAINER_OF(at, connection_t, link);
         if (connection->client.state == CONNECTION_OPEN && connection->server.state == CONNECTION_OPEN &&
-            !connection->is_silenced && (from == NULL || connection->client.host == from) &&
-            (to == NULL || connection->server.host == to) && trp_random_below(&trp_world.random, ++seen) == 0) {
+            !connection->is_silenced && (from == nullptr || connection->client.host == from) &&
+            (to == nullptr || connection->server.host == to) && trp_random_below(&trp_world.random, ++seen) == 0) {
             chosen = connection;
         }
     }
-    if (chosen == NULL) {
+    if (chosen == nullptr) {
         return false;
     }
     connection_clear(&chosen->client);

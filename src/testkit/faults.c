@@ -68,7 +68,7 @@ troupe_err_t trp_faults_remove_machine(troupe_sim_t *sim, uint32_t index)
 
 troupe_err_t troupe_sim_store_delay(troupe_sim_t *sim, uint32_t index, uint32_t delay_ms)
 {
-    if (!faults_is_choice(sim, index) || trp_world.store == NULL) {
+    if (!faults_is_choice(sim, index) || trp_world.store == nullptr) {
         return TROUPE_EINVAL;
     }
     for (uint32_t i = 0; i < trp_world.hosts_len; i++) {
@@ -81,7 +81,7 @@ troupe_err_t troupe_sim_store_delay(troupe_sim_t *sim, uint32_t index, uint32_t 
 
 troupe_err_t troupe_sim_store_outage(troupe_sim_t *sim, uint32_t index, bool is_out)
 {
-    if (!faults_is_choice(sim, index) || trp_world.store == NULL) {
+    if (!faults_is_choice(sim, index) || trp_world.store == nullptr) {
         return TROUPE_EINVAL;
     }
     for (uint32_t i = 0; i < trp_world.hosts_len; i++) {
@@ -94,7 +94,7 @@ troupe_err_t troupe_sim_store_outage(troupe_sim_t *sim, uint32_t index, bool is_
 
 troupe_err_t troupe_sim_store_lose_answers(troupe_sim_t *sim, uint32_t index, uint32_t count)
 {
-    if (!faults_is_choice(sim, index) || trp_world.store == NULL) {
+    if (!faults_is_choice(sim, index) || trp_world.store == nullptr) {
         return TROUPE_EINVAL;
     }
     for (uint32_t i = 0; i < trp_world.hosts_len; i++) {
@@ -107,7 +107,7 @@ troupe_err_t troupe_sim_store_lose_answers(troupe_sim_t *sim, uint32_t index, ui
 
 troupe_err_t troupe_sim_store_roll_back(troupe_sim_t *sim)
 {
-    if (troupe_sim_store(sim) == NULL) {
+    if (troupe_sim_store(sim) == nullptr) {
         return TROUPE_EINVAL;
     }
     trp_memory_store_roll_back(trp_world.store);
@@ -116,7 +116,7 @@ troupe_err_t troupe_sim_store_roll_back(troupe_sim_t *sim)
 
 troupe_err_t troupe_sim_store_full(troupe_sim_t *sim, bool is_full)
 {
-    if (troupe_sim_store(sim) == NULL) {
+    if (troupe_sim_store(sim) == nullptr) {
         return TROUPE_EINVAL;
     }
     trp_world.store_is_full = is_full;
@@ -125,16 +125,16 @@ troupe_err_t troupe_sim_store_full(troupe_sim_t *sim, bool is_full)
 
 troupe_err_t troupe_sim_store_copy(troupe_sim_t *sim, uint32_t index, bool has_copy)
 {
-    if (!trp_simulation_has(sim, index) || trp_world.store == NULL) {
+    if (!trp_simulation_has(sim, index) || trp_world.store == nullptr) {
         return TROUPE_EINVAL;
     }
-    trp_store_clients_copy(&trp_world.hosts[index].store_copy, has_copy ? trp_world.store : NULL);
+    trp_store_clients_copy(&trp_world.hosts[index].store_copy, has_copy ? trp_world.store : nullptr);
     return TROUPE_OK;
 }
 
 troupe_err_t troupe_sim_store_backup(troupe_sim_t *sim)
 {
-    if (troupe_sim_store(sim) == NULL) {
+    if (troupe_sim_store(sim) == nullptr) {
         return TROUPE_EINVAL;
     }
     trp_store_clients_copy(&trp_world.store_backup, trp_world.store);
@@ -143,7 +143,7 @@ troupe_err_t troupe_sim_store_backup(troupe_sim_t *sim)
 
 troupe_err_t troupe_sim_store_restore(troupe_sim_t *sim)
 {
-    if (troupe_sim_store(sim) == NULL || trp_world.store_backup == NULL) {
+    if (troupe_sim_store(sim) == nullptr || trp_world.store_backup == nullptr) {
         return TROUPE_EINVAL;
     }
     trp_store_clients_copy(&trp_world.store, trp_world.store_backup);
@@ -220,7 +220,7 @@ troupe_err_t troupe_sim_heal(troupe_sim_t *sim)
 troupe_err_t troupe_sim_partition(troupe_sim_t *sim, const uint32_t *side, size_t len)
 {
     bool is_inside[TROUPE_SIM_NODES_MAX] = {false};
-    if (sim == NULL || (side == NULL && len > 0)) {
+    if (sim == nullptr || (side == nullptr && len > 0)) {
         return TROUPE_EINVAL;
     }
     for (size_t i = 0; i < len; i++) {
@@ -250,7 +250,7 @@ troupe_err_t troupe_sim_nat(troupe_sim_t *sim, uint32_t index, bool is_behind_na
     if (!trp_simulation_has(sim, index)) {
         return TROUPE_EINVAL;
     }
-    if (trp_simulation_program(sim, index) != NULL) {
+    if (trp_simulation_program(sim, index) != nullptr) {
         return TROUPE_EBUSY;
     }
     trp_world.hosts[index].is_behind_nat = is_behind_nat;
@@ -264,8 +264,8 @@ static troupe_err_t faults_harm(const troupe_sim_t *sim, uint32_t from, uint32_t
     if (!faults_is_choice(sim, from) || !faults_is_choice(sim, to)) {
         return TROUPE_EINVAL;
     }
-    bool has_hit = trp_connections_harm(from == TROUPE_SIM_ALL ? NULL : &trp_world.hosts[from],
-                                        to == TROUPE_SIM_ALL ? NULL : &trp_world.hosts[to], silently);
+    bool has_hit = trp_connections_harm(from == TROUPE_SIM_ALL ? nullptr : &trp_world.hosts[from],
+                                        to == TROUPE_SIM_ALL ? nullptr : &trp_world.hosts[to], silently);
     return has_hit ? TROUPE_OK : TROUPE_ENOENT;
 }
 

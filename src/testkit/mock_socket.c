@@ -12,12 +12,12 @@
 trp_mock_bytes_t *trp_mock_bytes_create(const void *data, size_t size)
 {
     trp_mock_bytes_t *bytes = trp_alloc(sizeof(*bytes) + size);
-    if (bytes == NULL) {
+    if (bytes == nullptr) {
         trp_world_abort("out of memory");
     }
     bytes->refs = 1;
     bytes->size = size;
-    if (data != NULL) {
+    if (data != nullptr) {
         memcpy(bytes->data, data, size);
     }
     return bytes;
@@ -25,7 +25,7 @@ trp_mock_bytes_t *trp_mock_bytes_create(const void *data, size_t size)
 
 void trp_mock_bytes_unref(trp_mock_bytes_t *bytes)
 {
-    if (bytes != NULL && --bytes->refs == 0) {
+    if (bytes != nullptr && --bytes->refs == 0) {
         trp_free(bytes);
     }
 }
@@ -33,7 +33,7 @@ void trp_mock_bytes_unref(trp_mock_bytes_t *bytes)
 trp_mock_packet_t *trp_mock_packet_create(trp_mock_packet_kind_t kind, trp_mock_part_t part)
 {
     trp_mock_packet_t *packet = trp_alloc(sizeof(*packet));
-    if (packet == NULL) {
+    if (packet == nullptr) {
         trp_world_abort("out of memory");
     }
     *packet = (trp_mock_packet_t){.kind = kind, .part = part};
@@ -65,10 +65,10 @@ void trp_mock_socket_receive(trp_mock_socket_t *socket, trp_mock_part_t part)
 
 void trp_mock_socket_report(trp_mock_socket_t *socket, uint16_t event, int value)
 {
-    if (socket->monitor == NULL || (socket->events & event) == 0) {
+    if (socket->monitor == nullptr || (socket->events & event) == 0) {
         return;
     }
-    trp_mock_bytes_t *bytes = trp_mock_bytes_create(NULL, sizeof(event) + sizeof(value));
+    trp_mock_bytes_t *bytes = trp_mock_bytes_create(nullptr, sizeof(event) + sizeof(value));
     memcpy(bytes->data, &event, sizeof(event));
     memcpy(bytes->data + sizeof(event), &value, sizeof(value));
     trp_mock_socket_receive(socket->monitor, (trp_mock_part_t){.bytes = bytes, .has_more = true});

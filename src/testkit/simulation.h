@@ -52,12 +52,12 @@ struct troupe_sim {
 static inline trp_program_t *trp_simulation_program(const troupe_sim_t *sim, uint32_t index)
 {
     trp_program_t *program = sim->nodes[index].program;
-    return program != NULL && !program->has_exited && !program->process.is_crashed ? program : NULL;
+    return program != nullptr && !program->has_exited && !program->process.is_crashed ? program : nullptr;
 }
 
 static inline bool trp_simulation_has(const troupe_sim_t *sim, uint32_t index)
 {
-    return sim != NULL && index < trp_world.hosts_len;
+    return sim != nullptr && index < trp_world.hosts_len;
 }
 
 /* faults.c: the host's machine is gone without a word, with its address and its files. ESTOPPED: no process ran. */

@@ -41,7 +41,7 @@ void trp_world_close(void)
         trp_free(trp_world.hosts[i].routes);
     }
     trp_free(trp_world.hosts);
-    trp_world.hosts = NULL;
+    trp_world.hosts = nullptr;
     trp_world.hosts_len = 0;
 }
 
@@ -54,7 +54,7 @@ void trp_world_abort(const char *reason)
 void *trp_world_alloc(size_t size)
 {
     void *block = trp_calloc(1, size);
-    if (block == NULL) {
+    if (block == nullptr) {
         trp_world_abort("out of memory");
     }
     return block;
@@ -67,7 +67,7 @@ void *trp_world_grow(void *array, size_t len, size_t *capacity)
     }
     *capacity = 2 * len + 64;
     void *larger = trp_realloc(array, *capacity * sizeof(void *));
-    if (larger == NULL) {
+    if (larger == nullptr) {
         trp_world_abort("out of memory");
     }
     return larger;
@@ -83,7 +83,7 @@ static uint64_t world_scale(uint64_t value, uint64_t times, uint64_t over)
 
 uint64_t trp_world_clock(const trp_world_host_t *host)
 {
-    if (host == NULL) {
+    if (host == nullptr) {
         return trp_world.now;
     }
     return host->clock_ns +
@@ -97,7 +97,7 @@ uint64_t trp_world_time_of(const trp_world_host_t *host, uint64_t clock_ns)
         return trp_world.now;
     }
     uint64_t left = clock_ns - clock;
-    if (host != NULL && host->drift_ppm != 0 && left < TRP_CLOCK_NEVER / 4) {
+    if (host != nullptr && host->drift_ppm != 0 && left < TRP_CLOCK_NEVER / 4) {
         left = world_scale(left, WORLD_MILLION, (uint64_t)(WORLD_MILLION + host->drift_ppm)) + 2;
     }
     return trp_clock_add(trp_world.now, left);
@@ -124,7 +124,7 @@ troupe_sim_firewall_t trp_world_firewall(const trp_world_host_t *from, const trp
 
 static trp_world_host_t *world_balance(void)
 {
-    trp_world_host_t *chosen = NULL;
+    trp_world_host_t *chosen = nullptr;
     uint64_t seen = 0;
     for (uint32_t i = 0; i < trp_world.hosts_len; i++) {
         trp_world_host_t *host = &trp_world.hosts[i];
@@ -138,7 +138,7 @@ static trp_world_host_t *world_balance(void)
 
 trp_world_host_t *trp_world_host_at(trp_world_host_t *from, uint32_t ip)
 {
-    if (ip >> 24 == IN_LOOPBACKNET || (ip == TRP_WORLD_PRIVATE_IP && from != NULL && from->is_behind_nat)) {
+    if (ip >> 24 == IN_LOOPBACKNET || (ip == TRP_WORLD_PRIVATE_IP && from != nullptr && from->is_behind_nat)) {
         return from;
     }
     for (uint32_t i = 0; i < trp_world.hosts_len && ip != 0; i++) {
@@ -146,7 +146,7 @@ trp_world_host_t *trp_world_host_at(trp_world_host_t *from, uint32_t ip)
             return &trp_world.hosts[i];
         }
     }
-    return ip == TRP_WORLD_BALANCER_IP ? world_balance() : NULL;
+    return ip == TRP_WORLD_BALANCER_IP ? world_balance() : nullptr;
 }
 
 uint32_t trp_world_free_ip(void)
@@ -155,7 +155,7 @@ uint32_t trp_world_free_ip(void)
         const uint32_t len = trp_world.hosts_len;
         const uint32_t ip =
             TRP_WORLD_FIRST_IP + len + (uint32_t)trp_random_below(&trp_world.random, len + WORLD_SPARE_IPS);
-        if (trp_world_host_at(NULL, ip) == NULL) {
+        if (trp_world_host_at(nullptr, ip) == nullptr) {
             return ip;
         }
     }
@@ -181,7 +181,7 @@ uint32_t trp_world_listed_ip(const trp_world_host_t *from, uint32_t index)
 uint32_t trp_world_resolve(const trp_world_host_t *from, const char *name)
 {
     char known[32];
-    const unsigned long index = strtoul(name + strcspn(name, "0123456789"), NULL, 10);
+    const unsigned long index = strtoul(name + strcspn(name, "0123456789"), nullptr, 10);
     (void)trp_text_format(known, sizeof(known), "node%lu", index);
     if (index < trp_world.hosts_len && strcmp(name, known) == 0) {
         return trp_world_listed_ip(from, (uint32_t)index);

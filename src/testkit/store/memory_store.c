@@ -82,8 +82,8 @@ static int memory_compare(const memory_node_t *node, const troupe_store_row_t *r
 /* The first node above the row, or else the equal one if `takes_equal` is set. */
 static memory_node_t *memory_seek(memory_node_t *node, const troupe_store_row_t *row, bool takes_equal)
 {
-    memory_node_t *above = NULL;
-    while (node != NULL) {
+    memory_node_t *above = nullptr;
+    while (node != nullptr) {
         int order = memory_compare(node, row);
         if (order == 0 && takes_equal) {
             return node;
@@ -99,25 +99,25 @@ static memory_node_t *memory_seek(memory_node_t *node, const troupe_store_row_t 
 static memory_node_t *memory_find(const memory_store_t *self, memory_table_t table, const troupe_store_row_t *row)
 {
     memory_node_t *node = memory_seek(self->roots[table], row, true);
-    return node != NULL && memory_compare(node, row) == 0 ? node : NULL;
+    return node != nullptr && memory_compare(node, row) == 0 ? node : nullptr;
 }
 
 static void memory_link(memory_store_t *self, memory_node_t *node)
 {
     memory_node_t **place = &self->roots[node->table];
-    while (*place != NULL && (*place)->priority > node->priority) {
+    while (*place != nullptr && (*place)->priority > node->priority) {
         place = &(*place)->children[memory_compare(*place, &node->row) < 0];
     }
     /* The subtree that was there is split into the node's two children. */
     memory_node_t **ends[2] = {&node->children[0], &node->children[1]};
-    for (memory_node_t *rest = *place; rest != NULL;) {
+    for (memory_node_t *rest = *place; rest != nullptr;) {
         bool side = memory_compare(rest, &node->row) > 0;
         *ends[side] = rest;
         ends[side] = &rest->children[!side];
         rest = rest->children[!side];
     }
-    *ends[0] = NULL;
-    *ends[1] = NULL;
+    *ends[0] = nullptr;
+    *ends[1] = nullptr;
     *place = node;
 }
 
@@ -129,13 +129,13 @@ static void memory_unlink(memory_store_t *self, const memory_node_t *node)
     }
     /* The node's two children are merged in its place. */
     memory_node_t *rests[2] = {node->children[0], node->children[1]};
-    while (rests[0] != NULL && rests[1] != NULL) {
+    while (rests[0] != nullptr && rests[1] != nullptr) {
         bool side = rests[1]->priority > rests[0]->priority;
         *place = rests[side];
         place = &rests[side]->children[!side];
         rests[side] = *place;
     }
-    *place = rests[rests[0] == NULL];
+    *place = rests[rests[0] == nullptr];
 }
 
 /* ---- transactions ---------------------------------------------------------------------------- */
@@ -143,7 +143,7 @@ static void memory_unlink(memory_store_t *self, const memory_node_t *node)
 /* Begins a transaction. The last one can no longer be undone. */
 static void memory_begin(memory_store_t *self)
 {
-    for (memory_node_t *node; (node = self->changed) != NULL;) {
+    for (memory_node_t *node; (node = self->changed) != nullptr;) {
         self->changed = node->changed_before;
         node->is_added = false;
         if (node->is_removed) {
@@ -155,7 +155,7 @@ static void memory_begin(memory_store_t *self)
 void trp_memory_store_roll_back(troupe_store_t *store)
 {
     memory_store_t *self = (memory_store_t *)store;
-    for (memory_node_t *node; (node = self->changed) != NULL;) {
+    for (memory_node_t *node; (node = self->changed) != nullptr;) {
         self->changed = node->changed_before;
         if (!node->is_added) {
             node->is_removed = false;
@@ -183,7 +183,7 @@ static troupe_err_t memory_finish(memory_store_t *self, troupe_err_t err)
 /* `node` may be NULL. */
 static void memory_remove(memory_store_t *self, memory_node_t *node)
 {
-    if (node == NULL) {
+    if (node == nullptr) {
         return;
     }
     memory_unlink(self, node);
@@ -198,7 +198,7 @@ static void memory_remove(memory_store_t *self, memory_node_t *node)
 static troupe_err_t memory_put(memory_store_t *self, memory_table_t table, troupe_store_row_t row)
 {
     memory_node_t *node = trp_alloc(sizeof(*node) + row.key.size + row.name.size + row.type.size + row.body.size);
-    if (node == NULL) {
+    if (node == nullptr) {
         return TROUPE_ENOMEM;
     }
     memory_remove(self, memory_find(self, table, &row));
@@ -256,7 +256,7 @@ static troupe_err_t memory_end(troupe_store_t *store, uint64_t writer, uint64_t 
 {
     memory_store_t *self = (memory_store_t *)store;
     memory_node_t *node = memory_find_id(self, MEMORY_WRITERS, writer);
-    if (node == NULL) {
+    if (node == nullptr) {
         return TROUPE_OK;
     }
     if (node->row.seq != turn) {
@@ -272,7 +272,7 @@ static troupe_err_t memory_end(troupe_store_t *store, uint64_t writer, uint64_t 
 static void memory_visit(const memory_node_t *at, uint64_t first, uint64_t len,
                          void (*visit)(void *context, uint64_t, uint64_t, uint64_t), void *context)
 {
-    while (at != NULL) {
+    while (at != nullptr) {
         bool is_below = at->row.shard < first;
         bool is_inside = !is_below && at->row.shard - first < len;
         if (is_inside) {
@@ -297,7 +297,7 @@ static troupe_err_t memory_look(troupe_store_t *store, uint64_t first, uint64_t 
 static troupe_err_t memory_change_cell(memory_store_t *self, troupe_store_row_t row)
 {
     memory_node_t *old = memory_find(self, MEMORY_CELLS, &row);
-    if (old != NULL) {
+    if (old != nullptr) {
         memory_remove(self, memory_find(self, MEMORY_DUE, &old->row));
         memory_remove(self, old);
     }
@@ -312,12 +312,12 @@ static troupe_err_t memory_change_cell(memory_store_t *self, troupe_store_row_t 
 static troupe_err_t memory_change_shard(memory_store_t *self, uint64_t writer, const troupe_store_row_t *row)
 {
     const memory_node_t *shard = memory_find_id(self, MEMORY_SHARDS, row->shard);
-    const uint64_t owner = shard != NULL ? shard->row.version : 0;
-    const uint64_t epoch = shard != NULL ? shard->row.seq : 0;
+    const uint64_t owner = shard != nullptr ? shard->row.version : 0;
+    const uint64_t epoch = shard != nullptr ? shard->row.seq : 0;
     if (row->op == TROUPE_STORE_FREE) {
         return owner == writer ? memory_put_id(self, MEMORY_SHARDS, row->shard, epoch, 0) : TROUPE_OK;
     }
-    bool wins = epoch == row->seq && memory_find_id(self, MEMORY_WRITERS, owner) == NULL;
+    bool wins = epoch == row->seq && memory_find_id(self, MEMORY_WRITERS, owner) == nullptr;
     const uint64_t next = row->time_ms > epoch ? row->time_ms : epoch + 1;
     return wins ? memory_put_id(self, MEMORY_SHARDS, row->shard, next, writer) : TROUPE_OK;
 }
@@ -325,7 +325,7 @@ static troupe_err_t memory_change_shard(memory_store_t *self, uint64_t writer, c
 static troupe_err_t memory_append(memory_store_t *self, troupe_store_row_t row)
 {
     row.name = troupe_text_from("");
-    return memory_find(self, MEMORY_LOG, &row) != NULL ? TROUPE_EBODY : memory_put(self, MEMORY_LOG, row);
+    return memory_find(self, MEMORY_LOG, &row) != nullptr ? TROUPE_EBODY : memory_put(self, MEMORY_LOG, row);
 }
 
 static troupe_err_t memory_change(memory_store_t *self, uint64_t writer, const troupe_store_row_t *row)
@@ -349,7 +349,7 @@ static void memory_trim(memory_store_t *self, const troupe_store_row_t *row)
 {
     const troupe_store_row_t start = {.shard = row->shard, .key = row->key};
     for (memory_node_t *node;
-         (node = memory_seek(self->roots[MEMORY_LOG], &start, true)) != NULL && memory_compare(node, row) <= 0;) {
+         (node = memory_seek(self->roots[MEMORY_LOG], &start, true)) != nullptr && memory_compare(node, row) <= 0;) {
         memory_remove(self, node);
     }
 }
@@ -357,7 +357,8 @@ static void memory_trim(memory_store_t *self, const troupe_store_row_t *row)
 static bool memory_lacks_outbox_cell(const memory_store_t *self, const troupe_store_batch_t *batch)
 {
     for (size_t i = 0; i < batch->len; i++) {
-        if (trp_store_row_drains_outbox(&batch->rows[i]) && memory_find(self, MEMORY_CELLS, &batch->rows[i]) == NULL) {
+        if (trp_store_row_drains_outbox(&batch->rows[i]) &&
+            memory_find(self, MEMORY_CELLS, &batch->rows[i]) == nullptr) {
             return true;
         }
     }
@@ -368,8 +369,8 @@ static troupe_err_t memory_commit(troupe_store_t *store, const troupe_store_batc
 {
     memory_store_t *self = (memory_store_t *)store;
     const memory_node_t *writer = memory_find_id(self, MEMORY_WRITERS, batch->writer);
-    if (writer == NULL || writer->row.seq != batch->turn || memory_lacks_outbox_cell(self, batch)) {
-        *ret_turn = writer != NULL ? writer->row.seq : 0;
+    if (writer == nullptr || writer->row.seq != batch->turn || memory_lacks_outbox_cell(self, batch)) {
+        *ret_turn = writer != nullptr ? writer->row.seq : 0;
         return memory_refuse(self);
     }
     memory_begin(self);
@@ -390,8 +391,8 @@ static troupe_err_t memory_swap(troupe_store_t *store, const troupe_store_row_t 
     memory_store_t *self = (memory_store_t *)store;
     const memory_node_t *old = memory_find(self, MEMORY_CELLS, cell);
     memory_begin(self);
-    return memory_finish(self,
-                         (old != NULL ? old->row.seq : 0) == seq ? memory_change_cell(self, *cell) : TROUPE_EREFUSED);
+    return memory_finish(self, (old != nullptr ? old->row.seq : 0) == seq ? memory_change_cell(self, *cell)
+                                                                          : TROUPE_EREFUSED);
 }
 
 /* ---- read ------------------------------------------------------------------------------------ */
@@ -399,17 +400,17 @@ static troupe_err_t memory_swap(troupe_store_t *store, const troupe_store_row_t 
 /* The first row of the log or the cells that has this key or, with `is_after`, a later one. NULL: there is none. */
 static const troupe_store_row_t *memory_next_key(const memory_store_t *self, troupe_store_row_t from, bool is_after)
 {
-    const memory_node_t *first = NULL;
+    const memory_node_t *first = nullptr;
     for (memory_table_t table = MEMORY_LOG; table <= MEMORY_CELLS; table++) {
         const memory_node_t *at = memory_seek(self->roots[table], &from, true);
-        while (is_after && at != NULL && at->row.shard == from.shard && troupe_text_equal(at->row.key, from.key)) {
+        while (is_after && at != nullptr && at->row.shard == from.shard && troupe_text_equal(at->row.key, from.key)) {
             at = memory_seek(self->roots[table], &at->row, false);
         }
-        if (at != NULL && (first == NULL || memory_compare(first, &at->row) > 0)) {
+        if (at != nullptr && (first == nullptr || memory_compare(first, &at->row) > 0)) {
             first = at;
         }
     }
-    return first != NULL ? &first->row : NULL;
+    return first != nullptr ? &first->row : nullptr;
 }
 
 static bool memory_has_prefix(troupe_text_t key, troupe_text_t prefix)
@@ -425,7 +426,7 @@ static void memory_read_all(const memory_store_t *self, const troupe_store_query
     const memory_node_t *at = memory_seek(root, &from, true);
     size_t rows = 0;
     size_t size = 0;
-    while (rows < query->len_max && size < query->size_max && at != NULL && at->row.shard <= query->from.seq) {
+    while (rows < query->len_max && size < query->size_max && at != nullptr && at->row.shard <= query->from.seq) {
         if (memory_has_prefix(at->row.key, query->from.name)) {
             fn(context, index, &at->row);
             size += at->row.body.size;
@@ -441,7 +442,7 @@ static void memory_read_keys(const memory_store_t *self, const troupe_store_quer
     const troupe_text_t prefix = query->from.name;
     troupe_store_row_t row = {.shard = query->from.shard, .key = query->from.key};
     const troupe_store_row_t *at = memory_next_key(self, row, false);
-    for (size_t rows = 0; rows < query->len_max && at != NULL && at->shard <= query->from.seq;) {
+    for (size_t rows = 0; rows < query->len_max && at != nullptr && at->shard <= query->from.seq;) {
         row = (troupe_store_row_t){.shard = at->shard, .key = at->key};
         if (memory_has_prefix(row.key, prefix)) {
             fn(context, index, &row);
@@ -466,7 +467,7 @@ static troupe_err_t memory_read(troupe_store_t *store, const troupe_store_query_
         memory_node_t *root = ((memory_store_t *)store)->roots[tables[query->range]];
         const memory_node_t *at = memory_seek(root, &query->from, true);
         for (size_t rows = 0, size = 0; rows < query->len_max && size < query->size_max; rows++) {
-            if (at == NULL || at->row.shard != query->from.shard ||
+            if (at == nullptr || at->row.shard != query->from.shard ||
                 (at->table != MEMORY_DUE && memory_compare_texts(at->row.key, query->from.key) != 0)) {
                 break;
             }
@@ -484,7 +485,7 @@ static void memory_clear(memory_store_t *self)
 {
     memory_begin(self);
     for (size_t i = 0; i < MEMORY_TABLES_LEN; i++) {
-        for (memory_node_t *node; (node = self->roots[i]) != NULL;) {
+        for (memory_node_t *node; (node = self->roots[i]) != nullptr;) {
             memory_unlink(self, node);
             trp_free(node);
         }
@@ -507,7 +508,7 @@ troupe_err_t trp_memory_store_copy(troupe_store_t *to, const troupe_store_t *fro
     for (memory_table_t table = 0; table < MEMORY_TABLES_LEN; table++) {
         memory_node_t *root = original->roots[table];
         for (const memory_node_t *at = memory_seek(root, &(troupe_store_row_t){0}, true);
-             at != NULL && err == TROUPE_OK; at = memory_seek(root, &at->row, false)) {
+             at != nullptr && err == TROUPE_OK; at = memory_seek(root, &at->row, false)) {
             err = memory_put(self, table, at->row);
         }
     }
@@ -518,7 +519,7 @@ troupe_err_t trp_memory_store_copy(troupe_store_t *to, const troupe_store_t *fro
 troupe_err_t trp_memory_store_create(uint64_t id, troupe_store_t **ret_store)
 {
     memory_store_t *self = trp_calloc(1, sizeof(*self));
-    if (self == NULL) {
+    if (self == nullptr) {
         return TROUPE_ENOMEM;
     }
     self->id = id;
