@@ -24,7 +24,7 @@ void tool_exit_without_memory(void)
 void *tool_alloc(size_t size)
 {
     void *block = malloc(size > 0 ? size : 1);
-    if (block == NULL) {
+    if (block == nullptr) {
         tool_exit_without_memory();
     }
     return block;

@@ -55,19 +55,19 @@ static const tool_flag_t *args_find_in(const tool_flag_t *flags, const char *nam
             return flags;
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 static const tool_flag_t *args_find(const tool_command_t *command, const char *name, size_t size)
 {
     const tool_flag_t *flag = args_find_in(command->flags, name, size);
-    if (flag == NULL) {
+    if (flag == nullptr) {
         flag = args_find_in(tool_common_flags, name, size);
     }
-    if (flag == NULL && command->reach != TOOL_LOCAL) {
+    if (flag == nullptr && command->reach != TOOL_LOCAL) {
         flag = args_find_in(tool_remote_flags, name, size);
     }
-    if (flag == NULL && command->reach != TOOL_LOCAL) { /* Some only to say why they refuse it. */
+    if (flag == nullptr && command->reach != TOOL_LOCAL) { /* Some only to say why they refuse it. */
         flag = args_find_in(tool_guest_flags, name, size);
     }
     return flag;
@@ -92,10 +92,10 @@ static void args_complain_flag(const tool_command_t *command, const char *name)
     len = command->reach < TOOL_ANY_MEMBER ? len : args_names(tool_guest_flags, names, len);
     trp_option_show_key(word, sizeof(word), name);
     const char *near = trp_text_suggest(word, names, len);
-    if (near == NULL && command->has_options) {
+    if (near == nullptr && command->has_options) {
         near = trp_option_suggest(word);
     }
-    if (near != NULL) {
+    if (near != nullptr) {
         tool_complain("%s: unknown flag --%s; did you mean --%s?", command->name, word, near);
     } else {
         tool_complain("%s: unknown flag --%s; see `troupe %s --help`", command->name, word, command->name);
@@ -128,7 +128,7 @@ static void args_add_setting(tool_args_t *args, const char *key, const char *val
 {
     args->is_guest |= args->command->reach != TOOL_LOCAL && strstr(key, "cluster.seeds") == key;
     args->settings[args->settings_len++] = key;
-    if (value != NULL) {
+    if (value != nullptr) {
         args->settings[args->settings_len++] = value;
     }
 }
@@ -176,10 +176,10 @@ static bool args_store(tool_args_t *args, const tool_flag_t *flag, const char *v
 /* Whether an option without "=" has no value. `next` is NULL at the end. After a switch, it may be a topic or a body. */
 static bool args_is_bare(const tool_args_t *args, const char *name, const char *next)
 {
-    if (next == NULL || strncmp(next, "--", 2) == 0) {
+    if (next == nullptr || strncmp(next, "--", 2) == 0) {
         return true;
     }
-    return args->command->reach != TOOL_LOCAL && trp_program_is_switch(NULL, name) && strcmp(next, "true") != 0 &&
+    return args->command->reach != TOOL_LOCAL && trp_program_is_switch(nullptr, name) && strcmp(next, "true") != 0 &&
            strcmp(next, "false") != 0;
 }
 
@@ -188,41 +188,41 @@ static bool args_take_flag(tool_args_t *args, int argc, char **argv, int *at)
 {
     const char *name = argv[*at] + 2;
     size_t size = strcspn(name, "=");
-    const char *value = name[size] == '=' ? name + size + 1 : NULL;
-    if ((args->command->has_options || args->command->reach != TOOL_LOCAL) && memchr(name, '.', size) != NULL) {
-        const bool is_bare = value == NULL && args_is_bare(args, name, *at + 1 < argc ? argv[*at + 1] : NULL);
-        if (is_bare && !trp_program_is_switch(NULL, name)) {
+    const char *value = name[size] == '=' ? name + size + 1 : nullptr;
+    if ((args->command->has_options || args->command->reach != TOOL_LOCAL) && memchr(name, '.', size) != nullptr) {
+        const bool is_bare = value == nullptr && args_is_bare(args, name, *at + 1 < argc ? argv[*at + 1] : nullptr);
+        if (is_bare && !trp_program_is_switch(nullptr, name)) {
             char key[TRP_OPTION_KEY_SIZE_MAX];
             trp_option_show_key(key, sizeof(key), name);
             const char *dots = strstr(key, "...");
             tool_complain("--%s: give its value as --%.*s=VALUE", key,
-                          dots != NULL ? (int)(dots - key) : (int)strlen(key), key);
+                          dots != nullptr ? (int)(dots - key) : (int)strlen(key), key);
             return false;
         }
-        if (value != NULL) {
-            args_add_setting(args, name, NULL);
+        if (value != nullptr) {
+            args_add_setting(args, name, nullptr);
         } else {
             args_add_setting(args, name, is_bare ? "true" : argv[++*at]);
         }
         return true;
     }
     const tool_flag_t *flag = args_find(args->command, name, size);
-    if (flag == NULL) {
+    if (flag == nullptr) {
         args_complain_flag(args->command, name);
         return false;
     }
     if (flag->kind == TOOL_FLAG_BOOL) {
-        if (value != NULL) {
+        if (value != nullptr) {
             tool_complain("--%s takes no value", flag->name);
             return false;
         }
         return args_store(args, flag, "true");
     }
-    if (value == NULL && *at + 1 < argc) {
+    if (value == nullptr && *at + 1 < argc) {
         *at += 1;
         value = argv[*at];
     }
-    if (value == NULL) {
+    if (value == nullptr) {
         tool_complain("--%s wants a value: %s", flag->name, flag->value);
         return false;
     }
@@ -267,34 +267,34 @@ static const char *args_why_no_guest(const tool_args_t *args)
                "guest; run it on that node's host, or see `troupe top`";
     }
     if ((strcmp(name, "ping") == 0 && args->len == 0) ||
-        (strcmp(name, "leave") == 0 && tool_flag(args, "node") == NULL)) {
+        (strcmp(name, "leave") == 0 && tool_flag(args, "node") == nullptr)) {
         return "with --seeds or --config, name a MEMBER of `troupe members`";
     }
     if ((strcmp(name, "tell") == 0 || strcmp(name, "ask") == 0) && args->items[0][0] == '/') {
         return "with --seeds or --config, name the actor's node too: troupe://host:port/user/x";
     }
-    return NULL;
+    return nullptr;
 }
 
 static bool args_check_guest(const tool_args_t *args)
 {
-    const char *problem = args->is_guest ? args_why_no_guest(args) : NULL;
-    if (args->is_guest && (args->socket != NULL || args->via != NULL || tool_flag(args, "at") != NULL)) {
+    const char *problem = args->is_guest ? args_why_no_guest(args) : nullptr;
+    if (args->is_guest && (args->socket != nullptr || args->via != nullptr || tool_flag(args, "at") != nullptr)) {
         problem = "--seeds and --config do not go with --socket, --via or --at";
     } else if (!args->is_guest && args->command->reach != TOOL_LOCAL && args->settings_len > 0) {
         problem = "a node's options go only with --seeds or --config";
     }
-    if (problem != NULL) {
+    if (problem != nullptr) {
         tool_complain("%s: %s", args->command->name, problem);
     }
     const char *file = getenv("TROUPE_CONFIG"); /* NOLINT(concurrency-mt-unsafe) */
-    const bool names_node = args->socket != NULL || args->via != NULL || tool_flag(args, "at") != NULL;
-    if (problem == NULL && file != NULL && file[0] != '\0' && !args->is_guest && !names_node &&
+    const bool names_node = args->socket != nullptr || args->via != nullptr || tool_flag(args, "at") != nullptr;
+    if (problem == nullptr && file != nullptr && file[0] != '\0' && !args->is_guest && !names_node &&
         args->command->reach != TOOL_LOCAL && args->command->reach != TOOL_ONE_NODE) {
         tool_complain("warning: this command asks this host's node, and ignores TROUPE_CONFIG; to "
                       "join that file's cluster, pass --config \"$TROUPE_CONFIG\"");
     }
-    return problem == NULL;
+    return problem == nullptr;
 }
 
 bool tool_args_parse(const tool_command_t *command, int argc, char **argv, tool_args_t *ret_args, bool *ret_is_help)
@@ -304,7 +304,7 @@ bool tool_args_parse(const tool_command_t *command, int argc, char **argv, tool_
     ret_args->timeout_ms = ARGS_TIMEOUT_MS;
     ret_args->options = calloc((size_t)argc + 1, sizeof(*ret_args->options));
     ret_args->settings = calloc(2 * (size_t)argc + 1, sizeof(*ret_args->settings));
-    if (ret_args->options == NULL || ret_args->settings == NULL) {
+    if (ret_args->options == nullptr || ret_args->settings == nullptr) {
         tool_exit_without_memory();
     }
     bool is_flags_end = false;
@@ -322,7 +322,7 @@ bool tool_args_parse(const tool_command_t *command, int argc, char **argv, tool_
             is_good = args_take_item(ret_args, argv[i], i);
         }
     }
-    if (is_good && ret_args->socket != NULL && ret_args->via != NULL) {
+    if (is_good && ret_args->socket != nullptr && ret_args->via != nullptr) {
         tool_complain("%s: give either --socket or --via", command->name);
         is_good = false;
     }
@@ -337,13 +337,13 @@ void tool_args_fini(tool_args_t *args)
 {
     free(args->options);
     free(args->settings);
-    args->options = args->settings = NULL;
+    args->options = args->settings = nullptr;
 }
 
 const char *tool_flag(const tool_args_t *args, const char *name)
 {
     const tool_flag_t *flag = args_find_in(args->command->flags, name, strlen(name));
-    return flag != NULL ? args->given[flag - args->command->flags] : NULL;
+    return flag != nullptr ? args->given[flag - args->command->flags] : nullptr;
 }
 
 uint32_t tool_flag_number(const tool_args_t *args, const char *name, uint32_t fallback)
@@ -351,7 +351,7 @@ uint32_t tool_flag_number(const tool_args_t *args, const char *name, uint32_t fa
     const char *value = tool_flag(args, name);
     uint32_t number = fallback;
     const tool_flag_t *flag = args_find_in(args->command->flags, name, strlen(name));
-    return value != NULL && args_number(flag, value, &number) ? number : fallback;
+    return value != nullptr && args_number(flag, value, &number) ? number : fallback;
 }
 
 /* A number without a unit would be taken for the wrong one. */
@@ -365,7 +365,7 @@ troupe_err_t tool_parse_time(const char *text, uint64_t *ret_ms)
     *ret_ms = 0;
     for (size_t i = 0; digits > 0 && digits < 10 && i < TRP_ARRAY_LEN(units); i++) {
         if (strcmp(text + digits, units[i].name) == 0) {
-            *ret_ms = strtoull(text, NULL, 10) * units[i].ms;
+            *ret_ms = strtoull(text, nullptr, 10) * units[i].ms;
             return TROUPE_OK;
         }
     }
@@ -387,7 +387,7 @@ void tool_help(const tool_command_t *command)
 {
     printf("troupe %s%s%s %s\n\n%c%s.\n", command->name, command->items[0] != '\0' ? " " : "", command->items,
            "[flags]", command->summary[0] - 'a' + 'A', command->summary + 1);
-    if (command->help != NULL) {
+    if (command->help != nullptr) {
         printf("\n%s", command->help);
     }
     printf("\nFlags:\n");
@@ -403,7 +403,7 @@ void tool_help(const tool_command_t *command)
         printf("\n%s%s", TOOL_REMOTE_HELP, command->reach >= TOOL_ANY_MEMBER ? TOOL_GUEST_HELP : "");
     }
     if (command->has_options) {
-        trp_program_config_help(NULL);
+        trp_program_config_help(nullptr);
     }
 }
 
@@ -411,7 +411,7 @@ void tool_help_all(void)
 {
     printf("troupe COMMAND [arguments]\n\nRuns a node of a Troupe cluster, and talks to running "
            "ones.\n\nCommands:\n");
-    for (const tool_command_t *command = tool_commands; command->name != NULL; command++) {
+    for (const tool_command_t *command = tool_commands; command->name != nullptr; command++) {
         char left[40];
         trp_text_format(left, sizeof(left), "%s %s", command->name, command->items);
         printf("  %-22s %s\n", left, command->summary);

@@ -20,12 +20,12 @@
 static const char *call_text(const cJSON *answer, const char *key)
 {
     const cJSON *item = cJSON_GetObjectItemCaseSensitive(answer, key);
-    return cJSON_IsString(item) ? item->valuestring : NULL;
+    return cJSON_IsString(item) ? item->valuestring : nullptr;
 }
 
 static void call_add(cJSON *request, const char *key, const char *value)
 {
-    if (value != NULL) {
+    if (value != nullptr) {
         tool_request_add(request, key, value, strlen(value));
     }
 }
@@ -46,16 +46,16 @@ static void call_print_failure(const tool_args_t *args, const cJSON *answer)
     const char *text = call_text(answer, "text");
     const char *raised = call_text(answer, "raised");
     const char *data = call_text(answer, "data");
-    if (!args->is_json && raised != NULL) {
-        tool_complain("%s raised %s %s", args->items[0], raised, data != NULL ? data : "");
+    if (!args->is_json && raised != nullptr) {
+        tool_complain("%s raised %s %s", args->items[0], raised, data != nullptr ? data : "");
     } else if (!args->is_json) {
-        tool_complain("%s: %s", args->items[0], text != NULL ? text : "it failed");
+        tool_complain("%s: %s", args->items[0], text != nullptr ? text : "it failed");
     } else {
         cJSON *shown = cJSON_CreateObject();
         cJSON_AddStringToObject(shown, "error", call_text(answer, "error"));
         call_add(shown, "text", text);
         call_add(shown, "raised", raised);
-        if (data != NULL) {
+        if (data != nullptr) {
             cJSON_AddRawToObject(shown, "data", data);
         }
         print_json(shown);
@@ -67,7 +67,7 @@ static tool_exit_t call_judge(const cJSON *answer)
 {
     const char *error = call_text(answer, "error");
     bool is_begun = cJSON_IsTrue(cJSON_GetObjectItemCaseSensitive(answer, "begun"));
-    if (error == NULL || strcmp(error, "TROUPE_OK") == 0) {
+    if (error == nullptr || strcmp(error, "TROUPE_OK") == 0) {
         return TOOL_OK;
     }
     if (strcmp(error, "TROUPE_ETIMEOUT") == 0) {
@@ -93,7 +93,7 @@ static tool_exit_t call_finish(const tool_args_t *args, const cJSON *answer, uin
 /* The JSON argument, which may come from a file that an editor saved. */
 static bool call_read_body(const tool_args_t *args, trp_text_file_t *ret_body)
 {
-    char *data = NULL;
+    char *data = nullptr;
     size_t size = 0;
     char text[160];
     if (!tool_body(args->len > 1 ? args->items[1] : "", CALL_BODY_SIZE_MAX, &data, &size)) {
@@ -101,7 +101,7 @@ static bool call_read_body(const tool_args_t *args, trp_text_file_t *ret_body)
     }
     troupe_err_t err = trp_text_file_decode(ret_body, data, size);
     if (err != TROUPE_OK) {
-        tool_complain("%s", trp_text_file_explain(ret_body, "the body", NULL, text, sizeof(text)));
+        tool_complain("%s", trp_text_file_explain(ret_body, "the body", nullptr, text, sizeof(text)));
     }
     free(data);
     return err == TROUPE_OK;
@@ -109,9 +109,9 @@ static bool call_read_body(const tool_args_t *args, trp_text_file_t *ret_body)
 
 static cJSON *call_request(const tool_args_t *args)
 {
-    TRP_CLEANUP(trp_text_file_fini) trp_text_file_t body = {.text = NULL};
+    TRP_CLEANUP(trp_text_file_fini) trp_text_file_t body = {.text = nullptr};
     if (!call_read_body(args, &body)) {
-        return NULL;
+        return nullptr;
     }
     cJSON *request = tool_request("call");
     tool_request_add(request, "body", body.text, body.size);
@@ -128,14 +128,14 @@ static cJSON *call_request(const tool_args_t *args)
 static tool_exit_t call_receive(const tool_args_t *args, tool_client_t *client)
 {
     for (uint32_t replies = 0;; replies++) {
-        cJSON *answer = NULL;
+        cJSON *answer = nullptr;
         tool_exit_t code = tool_client_take(client, tool_client_deadline(args->timeout_ms), &answer);
         if (code != TOOL_OK) {
             tool_client_complain(client);
             return code;
         }
         const char *reply = call_text(answer, "reply");
-        bool is_last = reply == NULL;
+        bool is_last = reply == nullptr;
         if (is_last) {
             code = call_finish(args, answer, replies);
         } else {
@@ -153,7 +153,7 @@ static tool_exit_t call_by_node(const tool_args_t *args)
 {
     tool_client_t client;
     cJSON *request = call_request(args);
-    if (request == NULL) {
+    if (request == nullptr) {
         return TOOL_FAILED;
     }
     tool_exit_t code = tool_client_begin(&client, args, request);
@@ -187,7 +187,7 @@ static cJSON *call_answer(const trp_dynamic_end_t *end)
     cJSON_AddStringToObject(answer, "text", end->text);
     cJSON_AddBoolToObject(answer, "begun", end->is_begun);
     call_add(answer, "raised", end->raised);
-    if (end->raised != NULL) {
+    if (end->raised != nullptr) {
         tool_request_add(answer, "data", end->data.data, end->data.size);
     }
     return answer;
@@ -249,9 +249,9 @@ static tool_exit_t call_by_endpoint(const tool_args_t *args, const troupe_proxy_
 {
     char name[TRP_DYNAMIC_NAME_SIZE];
     char text[TRP_DYNAMIC_TEXT_SIZE];
-    const char *method = NULL;
+    const char *method = nullptr;
     trp_dynamic_service_t service;
-    if (tool_flag(args, "servant") != NULL || tool_flag(args, "as") != NULL) {
+    if (tool_flag(args, "servant") != nullptr || tool_flag(args, "as") != nullptr) {
         tool_complain("an endpoint chooses servants itself, and knows who calls");
         return TOOL_USAGE;
     }
@@ -265,7 +265,7 @@ static tool_exit_t call_by_endpoint(const tool_args_t *args, const troupe_proxy_
         return call_refuse(args, err, text);
     }
     tool_exit_t code = TOOL_FAILED;
-    TRP_CLEANUP(trp_text_file_fini) trp_text_file_t body = {.text = NULL};
+    TRP_CLEANUP(trp_text_file_fini) trp_text_file_t body = {.text = nullptr};
     if (call_read_body(args, &body)) {
         code = call_run(args, where, deadline, &service, method, trp_view_make(body.text, body.size));
     }
@@ -279,5 +279,5 @@ tool_exit_t tool_run_call(const tool_args_t *args)
     if (!tool_place_read(args, &place)) {
         return TOOL_USAGE;
     }
-    return place.where.address != NULL ? call_by_endpoint(args, &place.where) : call_by_node(args);
+    return place.where.address != nullptr ? call_by_endpoint(args, &place.where) : call_by_node(args);
 }

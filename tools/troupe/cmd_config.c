@@ -50,37 +50,37 @@ static const char *config_hide(const char *key, char *value)
     static char shown[2 * CONFIG_VALUE_SIZE];
     const bool is_map = trp_option_find(key)->kind == TRP_OPTION_MAP;
     size_t size = 0;
-    while (value != NULL) {
+    while (value != nullptr) {
         const char *item = strsep(&value, is_map ? "," : "");
-        const char *equals = is_map ? strchr(item, '=') : NULL;
-        const char *path = equals != NULL ? equals + 1 : item;
+        const char *equals = is_map ? strchr(item, '=') : nullptr;
+        const char *path = equals != nullptr ? equals + 1 : item;
         const bool is_hidden =
-            strstr(path, "PRIVATE KEY-----") != NULL ||
+            strstr(path, "PRIVATE KEY-----") != nullptr ||
             (trp_option_is_secret_file(is_map ? item : key) && path[0] != '\0' && !trp_text_is_path(path));
         size += trp_text_format(shown + size, sizeof(shown) - size, "%.*s%s%s", (int)(path - item), item,
-                                is_hidden ? "***" : path, value != NULL ? "," : "");
+                                is_hidden ? "***" : path, value != nullptr ? "," : "");
     }
     return shown;
 }
 
 static void config_show(const tool_args_t *args, const troupe_config_t *config, char *value)
 {
-    cJSON *rows = args->is_json ? cJSON_CreateArray() : NULL;
-    bool is_changed_only = tool_flag(args, "changed") != NULL;
-    for (size_t i = 0; troupe_config_option(i) != NULL; i++) {
+    cJSON *rows = args->is_json ? cJSON_CreateArray() : nullptr;
+    bool is_changed_only = tool_flag(args, "changed") != nullptr;
+    for (size_t i = 0; troupe_config_option(i) != nullptr; i++) {
         troupe_config_source_t source = TROUPE_CONFIG_DEFAULT;
         const char *key = troupe_config_option(i)->key;
         if (troupe_config_get(config, key, value, CONFIG_VALUE_SIZE, &source) != TROUPE_OK ||
             (is_changed_only && source == TROUPE_CONFIG_DEFAULT)) {
             continue;
         }
-        if (rows != NULL) {
+        if (rows != nullptr) {
             config_add_json(rows, key, config_hide(key, value), config_source_name(source));
         } else {
             config_print(key, config_hide(key, value), config_source_name(source));
         }
     }
-    if (rows != NULL) {
+    if (rows != nullptr) {
         print_json(rows);
     }
     cJSON_Delete(rows);
@@ -125,7 +125,7 @@ static size_t config_section_size(const char *key)
 static void config_describe_all(void)
 {
     const char *section = "";
-    for (size_t i = 0; troupe_config_option(i) != NULL; i++) {
+    for (size_t i = 0; troupe_config_option(i) != nullptr; i++) {
         const troupe_config_option_t *option = troupe_config_option(i);
         size_t size = config_section_size(option->key);
         if (size != config_section_size(section) || memcmp(section, option->key, size) != 0) {
@@ -139,7 +139,7 @@ static void config_describe_all(void)
 
 tool_exit_t tool_run_config(const tool_args_t *args)
 {
-    if (tool_flag(args, "markdown") != NULL) {
+    if (tool_flag(args, "markdown") != nullptr) {
         if (args->is_json) {
             tool_complain("config: --markdown and --json don't go together");
             return TOOL_USAGE;
@@ -147,7 +147,7 @@ tool_exit_t tool_run_config(const tool_args_t *args)
         config_describe_all();
         return TOOL_OK;
     }
-    troupe_config_t *config = NULL;
+    troupe_config_t *config = nullptr;
     char *value = tool_alloc(CONFIG_VALUE_SIZE);
     tool_exit_t code = tool_load_config(args, &config);
     if (code == TOOL_OK) {

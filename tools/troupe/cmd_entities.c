@@ -29,8 +29,8 @@ static void entities_print(const tool_args_t *args, const cJSON *reply)
         return;
     }
     print_table(cJSON_GetObjectItemCaseSensitive(reply, "kinds"), columns, TRP_ARRAY_LEN(columns));
-    printf("\nStore%s\n", store == NULL ? ": none" : "");
-    if (store != NULL) {
+    printf("\nStore%s\n", store == nullptr ? ": none" : "");
+    if (store != nullptr) {
         print_fields(store);
     }
     if (cJSON_HasObjectItem(reply, "lease")) {
@@ -46,11 +46,11 @@ static void entities_print_rows(const tool_args_t *args, const cJSON *reply)
         {"VERSION", "version", true}, {"SIZE", "size", true}, {"BODY", "body", false},
     };
     const cJSON *rows = cJSON_GetObjectItemCaseSensitive(reply, "rows");
-    if (tool_flag(args, "show") != NULL) {
+    if (tool_flag(args, "show") != nullptr) {
         print_table(rows, columns, TRP_ARRAY_LEN(columns));
     }
-    for (const cJSON *row = rows != NULL ? rows->child : NULL; row != NULL && tool_flag(args, "keys") != NULL;
-         row = row->next) {
+    for (const cJSON *row = rows != nullptr ? rows->child : nullptr;
+         row != nullptr && tool_flag(args, "keys") != nullptr; row = row->next) {
         char *key = print_cell(row, "key");
         printf("%s\n", key);
         free(key);
@@ -66,8 +66,8 @@ static cJSON *entities_print_page(trp_view_t frame, uint64_t *left)
 {
     const char *text = (const char *)frame.data;
     const char *last = memrchr(text, '\n', frame.size);
-    const char *array = last != NULL ? memchr(text, '[', (size_t)(last - text)) : NULL;
-    if (array == NULL) {
+    const char *array = last != nullptr ? memchr(text, '[', (size_t)(last - text)) : nullptr;
+    if (array == nullptr) {
         return cJSON_ParseWithLength(text, frame.size);
     }
     for (const char *row = array + 1; row < last && *left > 0; --*left) {
@@ -112,21 +112,21 @@ static tool_exit_t entities_print_states(const tool_args_t *args, cJSON *request
 /* NULL: the flags are wrong, which it has said. */
 static const char *entities_choose(const tool_args_t *args)
 {
-    const bool has_keys = tool_flag(args, "keys") != NULL;
-    const bool has_rows = tool_flag(args, "show") != NULL;
-    const bool is_delete = tool_flag(args, "delete") != NULL;
-    const bool has_states = tool_flag(args, "states") != NULL;
+    const bool has_keys = tool_flag(args, "keys") != nullptr;
+    const bool has_rows = tool_flag(args, "show") != nullptr;
+    const bool is_delete = tool_flag(args, "delete") != nullptr;
+    const bool has_states = tool_flag(args, "states") != nullptr;
     if (has_keys + has_rows + has_states + is_delete > (args->len > 0)) {
         tool_complain("entities: give a KIND, and only one of --keys, --show, --states and --delete");
-        return NULL;
+        return nullptr;
     }
     if (is_delete && args->len < 2) {
         tool_complain("entities: --delete needs a KEY; for a singleton, give \"\"");
-        return NULL;
+        return nullptr;
     }
-    if (is_delete && tool_flag(args, "yes") == NULL) {
+    if (is_delete && tool_flag(args, "yes") == nullptr) {
         tool_complain("entities: --delete removes the state, events and timers for good; confirm with --yes");
-        return NULL;
+        return nullptr;
     }
     if (has_states) {
         return "entity_states";
@@ -138,21 +138,21 @@ tool_exit_t tool_run_entities(const tool_args_t *args)
 {
     static const char *const fields[] = {"target", "key"};
     const char *op = entities_choose(args);
-    if (op == NULL) {
+    if (op == nullptr) {
         return TOOL_USAGE;
     }
     const bool is_stored = strcmp(op, "entities") != 0;
     cJSON *request = tool_request(op);
-    cJSON *reply = NULL;
+    cJSON *reply = nullptr;
     cJSON_AddNumberToObject(request, "timeout_ms", args->timeout_ms);
     for (size_t i = 0; i < args->len && i < TRP_ARRAY_LEN(fields); i++) {
         tool_request_add(request, fields[i], args->items[i], strlen(args->items[i]));
     }
-    if (tool_flag(args, "states") != NULL) {
+    if (tool_flag(args, "states") != nullptr) {
         return entities_print_states(args, request);
     }
     if (is_stored) {
-        const uint32_t limit = tool_flag(args, "keys") != NULL ? 0 : ENTITIES_SHOW_LIMIT;
+        const uint32_t limit = tool_flag(args, "keys") != nullptr ? 0 : ENTITIES_SHOW_LIMIT;
         cJSON_AddNumberToObject(request, "limit", tool_flag_number(args, "limit", limit));
     }
     tool_exit_t code = tool_call_rows(args, request, "rows", &reply);

@@ -46,7 +46,7 @@ static troupe_err_t jobs_parse_date(const char *text, uint64_t *ret_ms)
     const long offset_s = date.tm_gmtoff;
     const int month = date.tm_mon;
     const time_t time_s = timegm(&date) - offset_s;
-    if (end == NULL || *end != '\0' || date.tm_mon != month || time_s <= 0) {
+    if (end == nullptr || *end != '\0' || date.tm_mon != month || time_s <= 0) {
         return TROUPE_EINVAL;
     }
     *ret_ms = 1000 * (uint64_t)time_s + fraction_ms;
@@ -68,7 +68,7 @@ static bool jobs_add_numbers(const tool_args_t *args, cJSON *request)
         const char *text = tool_flag(args, numbers[i].flag);
         char digits[JOBS_TIME_SIZE];
         uint64_t value = 0;
-        if (text == NULL) {
+        if (text == nullptr) {
             continue;
         }
         if (numbers[i].parse(text, &value) != TROUPE_OK || value == 0 || value > JOBS_NUMBER_MAX) {
@@ -95,15 +95,15 @@ static bool jobs_add_texts(const tool_args_t *args, cJSON *request)
     }
     const char *const texts[][2] = {{"topic", args->items[0]},
                                     {"action", action},
-                                    {"schedule", args->len > 2 ? args->items[2] : NULL},
-                                    {"body", args->len > 3 ? args->items[3] : NULL},
+                                    {"schedule", args->len > 2 ? args->items[2] : nullptr},
+                                    {"body", args->len > 3 ? args->items[3] : nullptr},
                                     {"consumer", tool_flag(args, "consumer")},
                                     {"cron", tool_flag(args, "cron")},
                                     {"zone", tool_flag(args, "zone")},
                                     {"order_key", tool_flag(args, "key")},
                                     {"type", tool_flag(args, "type")}};
     for (size_t i = 0; i < TRP_ARRAY_LEN(texts); i++) {
-        if (texts[i][1] != NULL) {
+        if (texts[i][1] != nullptr) {
             tool_request_add(request, texts[i][0], texts[i][1], strlen(texts[i][1]));
         }
     }
@@ -121,7 +121,7 @@ static uint64_t jobs_number(const cJSON *row, const char *key)
 static const char *jobs_format_date(char out[JOBS_TIME_SIZE], uint64_t time_ms)
 {
     struct tm date;
-    const bool has_date = time_ms != 0 && gmtime_r(&(time_t){(time_t)(time_ms / 1000)}, &date) != NULL &&
+    const bool has_date = time_ms != 0 && gmtime_r(&(time_t){(time_t)(time_ms / 1000)}, &date) != nullptr &&
                           strftime(out, JOBS_TIME_SIZE, "%Y-%m-%dT%H:%M:%SZ", &date) > 0;
     return has_date ? out : "never";
 }
@@ -148,7 +148,7 @@ static void jobs_print_schedules(const cJSON *reply)
         {"CRON", "cron", false}, {"ZONE", "zone", false}, {"SKIPPED", "skipped", true}};
     const cJSON *rows = cJSON_GetObjectItemCaseSensitive(reply, "schedules");
     char text[JOBS_TIME_SIZE];
-    cJSON *row = NULL;
+    cJSON *row = nullptr;
     cJSON_ArrayForEach(row, rows)
     {
         cJSON_AddStringToObject(row, "next", jobs_format_date(text, jobs_number(row, "next_ms")));
@@ -191,7 +191,7 @@ tool_exit_t tool_run_job_action(const tool_args_t *args)
 {
     const char *action = args->items[1];
     cJSON *request = tool_request("durable");
-    cJSON *reply = NULL;
+    cJSON *reply = nullptr;
     char text[JOBS_TIME_SIZE];
     if (!jobs_add_texts(args, request) || !jobs_add_numbers(args, request)) {
         cJSON_Delete(request);

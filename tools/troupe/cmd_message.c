@@ -15,10 +15,10 @@
 /* A request with the body, type and time-out of the arguments; NULL, with words, when it can't be made. */
 static cJSON *message_request(const tool_args_t *args, const char *op, bool *ret_allows_json)
 {
-    char *body = NULL;
+    char *body = nullptr;
     size_t size = 0;
-    if (!tool_body(args->len > 1 ? args->items[1] : NULL, MESSAGE_BODY_SIZE_MAX, &body, &size)) {
-        return NULL;
+    if (!tool_body(args->len > 1 ? args->items[1] : nullptr, MESSAGE_BODY_SIZE_MAX, &body, &size)) {
+        return nullptr;
     }
     cJSON *request = tool_request(op);
     const char *type = tool_flag(args, "type");
@@ -26,11 +26,11 @@ static cJSON *message_request(const tool_args_t *args, const char *op, bool *ret
     tool_request_add(request, "target", args->items[0], strlen(args->items[0]));
     tool_request_add(request, "body", body, size);
     cJSON_AddNumberToObject(request, "timeout_ms", args->timeout_ms);
-    if (type != NULL) {
+    if (type != nullptr) {
         cJSON_AddStringToObject(request, "type", type);
     }
     const char *key = tool_flag(args, "key");
-    if (key != NULL) {
+    if (key != nullptr) {
         tool_request_add(request, "key", key, strlen(key));
     }
     free(body);
@@ -39,8 +39,8 @@ static cJSON *message_request(const tool_args_t *args, const char *op, bool *ret
 
 static tool_exit_t message_finish(const tool_args_t *args, cJSON *request)
 {
-    cJSON *reply = NULL;
-    tool_exit_t code = request != NULL ? tool_call(args, request, &reply) : TOOL_FAILED;
+    cJSON *reply = nullptr;
+    tool_exit_t code = request != nullptr ? tool_call(args, request, &reply) : TOOL_FAILED;
     if (code == TOOL_OK && args->is_json) {
         print_json(reply);
     }
@@ -58,12 +58,12 @@ tool_exit_t tool_run_ask(const tool_args_t *args)
 {
     bool allows_json = false;
     cJSON *request = message_request(args, "ask", &allows_json);
-    cJSON *reply = NULL;
-    tool_exit_t code = request != NULL ? tool_call(args, request, &reply) : TOOL_FAILED;
+    cJSON *reply = nullptr;
+    tool_exit_t code = request != nullptr ? tool_call(args, request, &reply) : TOOL_FAILED;
     if (code == TOOL_OK && args->is_json) {
         print_json(reply);
     } else if (code == TOOL_OK) {
-        if (!allows_json || tool_flag(args, "raw") != NULL || !print_message_json(reply)) {
+        if (!allows_json || tool_flag(args, "raw") != nullptr || !print_message_json(reply)) {
             tool_complain_if_cut(reply);
             print_raw(reply, "body");
         }

@@ -47,15 +47,15 @@ typedef struct pub {
 
 static bool pub_is_confirmed(const tool_args_t *args)
 {
-    return tool_flag(args, "confirm") != NULL || tool_flag_number(args, "wait", 0) > 0;
+    return tool_flag(args, "confirm") != nullptr || tool_flag_number(args, "wait", 0) > 0;
 }
 
 static void pub_add_audience(cJSON *request, const tool_args_t *args)
 {
-    if (tool_flag(args, "groups") != NULL) {
+    if (tool_flag(args, "groups") != nullptr) {
         cJSON_AddBoolToObject(request, "to_groups", true);
     }
-    if (tool_flag(args, "subscribers") != NULL) {
+    if (tool_flag(args, "subscribers") != nullptr) {
         cJSON_AddBoolToObject(request, "to_subscribers", true);
     }
 }
@@ -69,25 +69,25 @@ static cJSON *pub_request(const tool_args_t *args, trp_view_t part, const char *
     tool_topic_add_kind(request, args);
     tool_request_add(request, "body", part.data, part.size);
     cJSON_AddNumberToObject(request, "timeout_ms", args->timeout_ms);
-    if (mark != NULL) {
+    if (mark != nullptr) {
         cJSON_AddBoolToObject(request, mark, true);
     }
-    if (tool_flag(args, "durable") != NULL) {
+    if (tool_flag(args, "durable") != nullptr) {
         cJSON_AddBoolToObject(request, "durable", true);
     }
-    if (tool_flag(args, "retain") != NULL || tool_flag(args, "clear") != NULL) {
+    if (tool_flag(args, "retain") != nullptr || tool_flag(args, "clear") != nullptr) {
         cJSON_AddBoolToObject(request, "retain", true);
     }
-    if (tool_flag(args, "clear") != NULL) {
+    if (tool_flag(args, "clear") != nullptr) {
         cJSON_AddStringToObject(request, "type", TOOL_CLEARED_TYPE_NAME);
     }
-    if (tool_flag(args, "id") != NULL) {
+    if (tool_flag(args, "id") != nullptr) {
         tool_request_add(request, "id", tool_flag(args, "id"), strlen(tool_flag(args, "id")));
     }
-    if (tool_flag(args, "key") != NULL) {
+    if (tool_flag(args, "key") != nullptr) {
         tool_request_add(request, "order_key", tool_flag(args, "key"), strlen(tool_flag(args, "key")));
     }
-    if (tool_flag(args, "delay") != NULL && tool_parse_time(tool_flag(args, "delay"), &delay_ms) == TROUPE_OK) {
+    if (tool_flag(args, "delay") != nullptr && tool_parse_time(tool_flag(args, "delay"), &delay_ms) == TROUPE_OK) {
         cJSON_AddNumberToObject(request, "delay_ms", (double)delay_ms);
     }
     cJSON_AddBoolToObject(request, "confirm", pub_is_confirmed(args));
@@ -114,7 +114,7 @@ static tool_exit_t pub_print(const tool_args_t *args, const cJSON *reply)
         printf("taken by %.0f subscribers on %.0f nodes\n", subscribers->valuedouble, nodes->valuedouble);
     }
     const char *warning = cJSON_GetStringValue(cJSON_GetObjectItemCaseSensitive(reply, "warning"));
-    if (warning != NULL && !args->is_json) {
+    if (warning != nullptr && !args->is_json) {
         tool_complain("%s", warning);
     }
     return !is_confirmed || subscribers->valuedouble > 0 ? TOOL_OK : TOOL_FAILED;
@@ -125,7 +125,7 @@ static tool_exit_t pub_print(const tool_args_t *args, const cJSON *reply)
 static tool_exit_t pub_take(pub_t *pub, cJSON **ret_answer)
 {
     const tool_args_t *args = pub->args;
-    bool is_patient = (tool_flag(args, "lines") != NULL || tool_topic_command_is(args, "replay")) && !args->is_timed;
+    bool is_patient = (tool_flag(args, "lines") != nullptr || tool_topic_command_is(args, "replay")) && !args->is_timed;
     uint32_t timeout_ms = is_patient ? UINT32_MAX : args->timeout_ms + tool_flag_number(args, "wait", 0);
     tool_exit_t code = tool_client_take(&pub->client, tool_client_deadline(timeout_ms), ret_answer);
     if (code != TOOL_OK) {
@@ -151,12 +151,12 @@ static tool_exit_t pub_exchange(pub_t *pub, cJSON *request, bool is_first, cJSON
 static tool_exit_t pub_send(pub_t *pub, trp_view_t part, bool is_first, bool is_last)
 {
     const tool_show_t show = tool_show_of(pub->args);
-    cJSON *answer = NULL;
+    cJSON *answer = nullptr;
     if (is_first && tool_topic_command_is(pub->args, "request")) {
         pub->allows_json =
             pub->args->is_json || print_allows_json_answer(tool_flag(pub->args, "type"), part.data, part.size);
     }
-    tool_exit_t code = pub_exchange(pub, pub_request(pub->args, part, is_last ? NULL : "parts"), is_first, &answer);
+    tool_exit_t code = pub_exchange(pub, pub_request(pub->args, part, is_last ? nullptr : "parts"), is_first, &answer);
     while (code == TOOL_OK && cJSON_IsTrue(cJSON_GetObjectItemCaseSensitive(answer, "more"))) {
         if (!pub->allows_json) {
             cJSON_DeleteItemFromObjectCaseSensitive(answer, "json");
@@ -194,10 +194,10 @@ static void pub_print_lines(const tool_args_t *args, cJSON *answer, size_t len)
     cJSON_DeleteItemFromObjectCaseSensitive(answer, "lines");
     cJSON_DeleteItemFromObjectCaseSensitive(answer, "in_doubt");
     cJSON_DeleteItemFromObjectCaseSensitive(answer, "more");
-    for (size_t i = 0; i < len && seqs == NULL && has_output; i++) {
+    for (size_t i = 0; i < len && seqs == nullptr && has_output; i++) {
         (void)pub_print(args, answer);
     }
-    for (const cJSON *run = seqs != NULL ? seqs->child : NULL; run != NULL && run->next != NULL;
+    for (const cJSON *run = seqs != nullptr ? seqs->child : nullptr; run != nullptr && run->next != nullptr;
          run = run->next->next) {
         const unsigned long long first = (unsigned long long)run->valuedouble;
         for (unsigned long long seq = first; seq < first + (unsigned)run->next->valueint; seq++) {
@@ -210,8 +210,8 @@ static void pub_print_lines(const tool_args_t *args, cJSON *answer, size_t len)
 /* Sends `len` lines, of which the node may take only the first few. If it then fails, a refusal follows its answer. */
 static tool_exit_t pub_send_lines(pub_t *pub, trp_view_t lines, size_t len)
 {
-    cJSON *answer = NULL;
-    const char *mark = tool_flag(pub->args, "durable") != NULL ? "by_line" : "lines";
+    cJSON *answer = nullptr;
+    const char *mark = tool_flag(pub->args, "durable") != nullptr ? "by_line" : "lines";
     tool_exit_t code = pub_exchange(pub, pub_request(pub->args, lines, mark), true, &answer);
     if (code != TOOL_OK) {
         pub->in_doubt = pub->client.fd >= 0 ? len : 0;
@@ -280,13 +280,13 @@ static tool_exit_t pub_body(pub_t *pub, tool_input_t *input, int byte)
     }
     const bool joins = pub->is_batching && is_first;
     if (!joins || pub->batch_size + size >= sizeof(pub->batch) || pub->batch_len == TOPICS_BATCH_LEN ||
-        input->problem != NULL) {
+        input->problem != nullptr) {
         (void)pub_flush(pub);
     }
     if (pub->code != TOOL_OK) {
         return pub->code;
     }
-    if (input->problem != NULL) {
+    if (input->problem != nullptr) {
         tool_complain("the input can't be read: %s", input->problem);
         return TOOL_FAILED;
     }
@@ -310,7 +310,7 @@ static void pub_tell_progress(const pub_t *pub)
 {
     const size_t line = pub->sent + 1;
     const char *before = pub->sent > 0 ? "; the lines before it were stored" : "";
-    if (tool_flag(pub->args, "durable") == NULL) {
+    if (tool_flag(pub->args, "durable") == nullptr) {
         tool_complain("pub: stopped at line %zu%s", line, pub_progress(pub));
     } else if (pub->in_doubt > 1) {
         tool_complain("pub: stopped at line %zu%s; lines %zu to %zu may be stored, and no later one is", line, before,
@@ -325,11 +325,11 @@ static void pub_tell_progress(const pub_t *pub)
 static tool_exit_t pub_input(pub_t *pub, FILE *stream)
 {
     tool_exit_t code = TOOL_OK;
-    bool is_lines = tool_flag(pub->args, "lines") != NULL;
+    bool is_lines = tool_flag(pub->args, "lines") != nullptr;
     tool_input_t input = {.stream = stream, .is_text = is_lines};
     do {
         int byte = tool_input_next(&input);
-        if (is_lines && byte == EOF && input.problem == NULL) {
+        if (is_lines && byte == EOF && input.problem == nullptr) {
             code = pub_flush(pub);
             break;
         }
@@ -346,11 +346,11 @@ static bool pub_check_job(const tool_args_t *args)
 {
     const char *delay = tool_flag(args, "delay");
     uint64_t delay_ms = 0;
-    if (tool_flag(args, "durable") == NULL && (delay != NULL || tool_flag(args, "key") != NULL)) {
+    if (tool_flag(args, "durable") == nullptr && (delay != nullptr || tool_flag(args, "key") != nullptr)) {
         tool_complain("pub: --key and --delay need --durable");
         return false;
     }
-    if (delay != NULL && (tool_parse_time(delay, &delay_ms) != TROUPE_OK || delay_ms > TROUPE_ENTRY_DELAY_MAX_MS)) {
+    if (delay != nullptr && (tool_parse_time(delay, &delay_ms) != TROUPE_OK || delay_ms > TROUPE_ENTRY_DELAY_MAX_MS)) {
         tool_complain("pub: --delay takes a number and ms, s, m, h or d, up to 366d");
         return false;
     }
@@ -385,8 +385,8 @@ tool_exit_t tool_run_pub(const tool_args_t *args)
 {
     pub_t pub = {.flush = pub_flush, .args = args, .client = {.args = args, .fd = -1}, .fd = STDIN_FILENO};
     const char *path = tool_flag(args, "file");
-    const char *body = args->len > 1 && strcmp(args->items[1], "-") != 0 ? args->items[1] : NULL;
-    const bool is_durable = tool_flag(args, "durable") != NULL;
+    const char *body = args->len > 1 && strcmp(args->items[1], "-") != 0 ? args->items[1] : nullptr;
+    const bool is_durable = tool_flag(args, "durable") != nullptr;
     if (!tool_topic_check(args) || !pub_check_job(args)) {
         return TOOL_USAGE;
     }
@@ -400,7 +400,7 @@ tool_exit_t tool_run_pub(const tool_args_t *args)
         tool_client_close(&pub.client);
         return code;
     }
-    if (path != NULL && args->len > 1) {
+    if (path != nullptr && args->len > 1) {
         tool_complain("%s: give either BODY or --file", args->command->name);
         return TOOL_USAGE;
     }
@@ -408,25 +408,25 @@ tool_exit_t tool_run_pub(const tool_args_t *args)
         tool_complain("pub: --header does not go with --confirm or --wait");
         return TOOL_USAGE;
     }
-    if (tool_flag(args, "id") != NULL && (!is_durable || tool_flag(args, "lines") != NULL)) {
+    if (tool_flag(args, "id") != nullptr && (!is_durable || tool_flag(args, "lines") != nullptr)) {
         tool_complain("pub: --id needs --durable, and does not go with --lines");
         return TOOL_USAGE;
     }
-    pub.is_batching = tool_flag(args, "lines") != NULL && !pub_is_confirmed(args);
-    pub.fd = path != NULL ? open(path, O_RDONLY | O_CLOEXEC) : pub.fd;
-    char *copy = body != NULL ? tool_strdup(body) : NULL;
-    FILE *input = copy != NULL ? fmemopen(copy, strlen(copy), "r") : NULL;
-    if (body == NULL && pub.fd >= 0) {
+    pub.is_batching = tool_flag(args, "lines") != nullptr && !pub_is_confirmed(args);
+    pub.fd = path != nullptr ? open(path, O_RDONLY | O_CLOEXEC) : pub.fd;
+    char *copy = body != nullptr ? tool_strdup(body) : nullptr;
+    FILE *input = copy != nullptr ? fmemopen(copy, strlen(copy), "r") : nullptr;
+    if (body == nullptr && pub.fd >= 0) {
         input = fopencookie(&pub, "r", (cookie_io_functions_t){.read = pub_read});
     }
     tool_exit_t code = TOOL_FAILED;
-    if (input == NULL) {
-        tool_complain("%s can't be read: %s", path != NULL ? path : "the body", trp_text_of_errno(errno));
+    if (input == nullptr) {
+        tool_complain("%s can't be read: %s", path != nullptr ? path : "the body", trp_text_of_errno(errno));
     } else {
         code = pub_input(&pub, input);
         (void)fclose(input);
     }
-    if (path != NULL && pub.fd >= 0) {
+    if (path != nullptr && pub.fd >= 0) {
         (void)close(pub.fd);
     }
     free(copy);
@@ -460,9 +460,9 @@ static tool_exit_t replay_send(pub_t *pub, const trp_view_t fields[REPLAY_FIELDS
     do {
         const size_t size = trp_min(body.size - at, TOOL_TOPIC_PART_SIZE);
         cJSON *request = tool_request("pub");
-        cJSON *answer = NULL;
+        cJSON *answer = nullptr;
         tool_request_add(request, "topic", fields[REPLAY_TOPIC].data, fields[REPLAY_TOPIC].size);
-        tool_request_add(request, "body", size > 0 ? body.data + at : NULL, size);
+        tool_request_add(request, "body", size > 0 ? body.data + at : nullptr, size);
         if (fields[REPLAY_TYPE].size > 0) {
             tool_request_add(request, "type", fields[REPLAY_TYPE].data, fields[REPLAY_TYPE].size);
         }
@@ -487,7 +487,7 @@ static tool_exit_t replay_send(pub_t *pub, const trp_view_t fields[REPLAY_FIELDS
 static tool_exit_t replay_send_packed(pub_t *pub, trp_view_t packed, size_t *ret_len)
 {
     cJSON *request = tool_request("pub");
-    cJSON *answer = NULL;
+    cJSON *answer = nullptr;
     cJSON_AddStringToObject(request, "topic", "");
     tool_request_add(request, "packed_messages", packed.data, packed.size);
     pub_add_audience(request, pub->args);
@@ -559,12 +559,12 @@ static void replay_add(replay_t *replay, const tool_recording_t *recording)
 static tool_exit_t replay_all(replay_t *replay, tool_recording_t *recording)
 {
     pub_t *pub = &replay->pub;
-    const bool is_fast = tool_flag(pub->args, "fast") != NULL;
+    const bool is_fast = tool_flag(pub->args, "fast") != nullptr;
     uint64_t due_ns = 0;
     while (pub->code == TOOL_OK && tool_recording_next(recording)) {
         due_ns = trp_clock_add(due_ns, trp_clock_from_ms(recording->pause_ms));
         while (!is_fast && trp_clock_now() < due_ns && replay_flush(pub) == TOOL_OK) {
-            (void)poll(NULL, 0, trp_clock_poll_ms(due_ns));
+            (void)poll(nullptr, 0, trp_clock_poll_ms(due_ns));
         }
         replay_add(replay, recording);
         if (pub->sent + pub->batch_len == 1) {
@@ -573,7 +573,7 @@ static tool_exit_t replay_all(replay_t *replay, tool_recording_t *recording)
         }
     }
     tool_exit_t code = replay_flush(pub);
-    if (code == TOOL_OK && recording->problem != NULL) {
+    if (code == TOOL_OK && recording->problem != nullptr) {
         tool_complain("%s", recording->problem);
         replay->line = recording->line;
         code = TOOL_USAGE;
@@ -594,7 +594,7 @@ tool_exit_t tool_run_replay(const tool_args_t *args)
     tool_recording_t recording;
     struct stat status;
     FILE *file = args->len > 0 && strcmp(args->items[0], "-") != 0 ? fopen(args->items[0], "re") : stdin;
-    if (file == NULL) {
+    if (file == nullptr) {
         tool_complain("%s can't be read: %s", args->items[0], trp_text_of_errno(errno));
         return TOOL_FAILED;
     }
@@ -603,7 +603,7 @@ tool_exit_t tool_run_replay(const tool_args_t *args)
     if (fstat(replay.pub.fd, &status) != 0 || !S_ISREG(status.st_mode)) { /* A read may wait. */
         stream = fopencookie(&replay.pub, "r", (cookie_io_functions_t){.read = pub_read});
     }
-    if (stream == NULL) {
+    if (stream == nullptr) {
         tool_exit_without_memory();
     }
     tool_recording_init(&recording, stream);

@@ -23,7 +23,7 @@ static tool_exit_t ready_ask(tool_client_t *client, const char *op, cJSON **answ
     cJSON *request = tool_request(op);
     cJSON_AddNumberToObject(request, "timeout_ms", client->args->timeout_ms);
     cJSON_Delete(*answer);
-    *answer = NULL;
+    *answer = nullptr;
     const tool_exit_t code = tool_client_send(client, request);
     return code == TOOL_OK ? tool_client_take(client, tool_client_deadline(client->args->timeout_ms), answer) : code;
 }
@@ -45,7 +45,7 @@ tool_exit_t tool_run_ready(const tool_args_t *args)
 {
     const uint32_t wait_ms = tool_flag_number(args, "wait", 0);
     const uint64_t deadline_ns = trp_clock_now() + trp_clock_from_ms(wait_ms);
-    cJSON *answer = NULL;
+    cJSON *answer = nullptr;
     tool_exit_t code = TOOL_OK;
     bool is_ready = false;
     for (;;) {
@@ -57,7 +57,7 @@ tool_exit_t tool_run_ready(const tool_args_t *args)
         }
         (void)usleep(READY_RETRY_US);
     }
-    if (code == TOOL_OK && ready_member(answer, "ready") == NULL) {
+    if (code == TOOL_OK && ready_member(answer, "ready") == nullptr) {
         code = tool_client_judge(answer);
     } else if (code == TOOL_OK) {
         cJSON_DeleteItemFromObjectCaseSensitive(answer, "ok");

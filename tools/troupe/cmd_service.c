@@ -16,7 +16,7 @@
 
 static void service_add(cJSON *request, const char *key, const char *value)
 {
-    if (value != NULL) {
+    if (value != nullptr) {
         tool_request_add(request, key, value, strlen(value));
     }
 }
@@ -25,7 +25,7 @@ static void service_add(cJSON *request, const char *key, const char *value)
 
 static tool_exit_t service_print_contract(const tool_args_t *args)
 {
-    cJSON *reply = NULL;
+    cJSON *reply = nullptr;
     cJSON *request = tool_request("contract");
     service_add(request, "target", args->items[0]);
     service_add(request, "servant", tool_flag(args, "servant"));
@@ -117,16 +117,16 @@ tool_exit_t tool_run_services(const tool_args_t *args)
         {"INSTANCES", "instances", false}, {"REACHABLE", "reachable", false}, {"VERSION", "version", false},
         {"REFUSED", "refused", false},
     };
-    cJSON *reply = NULL;
+    cJSON *reply = nullptr;
     tool_place_t place;
-    if (tool_flag(args, "at") != NULL && tool_flag(args, "servant") != NULL) {
+    if (tool_flag(args, "at") != nullptr && tool_flag(args, "servant") != nullptr) {
         tool_complain("an endpoint chooses servants itself");
         return TOOL_USAGE;
     }
     if (!tool_place_read(args, &place)) {
         return TOOL_USAGE;
     }
-    if (place.where.address != NULL) {
+    if (place.where.address != nullptr) {
         return args->len > 0 ? service_print_contract_at(args, &place.where) : service_list_at(args, &place.where);
     }
     if (args->len > 0) {
@@ -147,10 +147,10 @@ tool_exit_t tool_run_services(const tool_args_t *args)
 
 tool_exit_t tool_run_dump(const tool_args_t *args)
 {
-    cJSON *reply = NULL;
+    cJSON *reply = nullptr;
     cJSON *request = tool_request("dump");
-    bool is_off = tool_flag(args, "off") != NULL;
-    service_add(request, "target", args->len > 0 ? args->items[0] : NULL);
+    bool is_off = tool_flag(args, "off") != nullptr;
+    service_add(request, "target", args->len > 0 ? args->items[0] : nullptr);
     cJSON_AddBoolToObject(request, "off", is_off);
     tool_exit_t code = tool_call(args, request, &reply);
     bool is_visible = cJSON_IsTrue(cJSON_GetObjectItemCaseSensitive(reply, "visible"));

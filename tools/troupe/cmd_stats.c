@@ -29,7 +29,7 @@ static void stats_print_flow(const cJSON *reply, const char *key)
     for (size_t i = 0; i < TRP_ARRAY_LEN(parts); i++) {
         printf("  %-24s %16.0f\n", parts[i], stats_number(flow, parts[i]));
     }
-    for (const cJSON *item = dropped != NULL ? dropped->child : NULL; item != NULL; item = item->next) {
+    for (const cJSON *item = dropped != nullptr ? dropped->child : nullptr; item != nullptr; item = item->next) {
         lost += item->valuedouble;
         if (item->valuedouble > 0) {
             printf("  dropped: %-15s %16.0f\n", item->string, item->valuedouble);
@@ -47,7 +47,7 @@ static void stats_print_named_reasons(const cJSON *row, const char *name, const 
 {
     const cJSON *reasons = cJSON_GetObjectItemCaseSensitive(row, key);
     char *shown = print_cell(row, name);
-    for (const cJSON *item = reasons != NULL ? reasons->child : NULL; item != NULL; item = item->next) {
+    for (const cJSON *item = reasons != nullptr ? reasons->child : nullptr; item != nullptr; item = item->next) {
         if (item->valuedouble > 0) {
             printf("  %s %s, %s: %.0f\n", shown, text, item->string, item->valuedouble);
         }
@@ -119,7 +119,7 @@ static void stats_print_rows(const cJSON *rows, bool is_connector, bool has_rate
         return;
     }
     print_table(rows, columns, TRP_ARRAY_LEN(columns) - (has_rates ? 0 : 2));
-    for (const cJSON *row = rows->child; row != NULL; row = row->next) {
+    for (const cJSON *row = rows->child; row != nullptr; row = row->next) {
         stats_print_notes(row);
     }
 }
@@ -140,7 +140,7 @@ static void stats_print_hubs(const cJSON *rows)
         return;
     }
     print_table(rows, columns, TRP_ARRAY_LEN(columns));
-    for (const cJSON *row = rows->child; row != NULL; row = row->next) {
+    for (const cJSON *row = rows->child; row != nullptr; row = row->next) {
         stats_print_named_reasons(row, "name", "errors", "errors");
         stats_print_named_reasons(row, "name", "faults", "faults");
         stats_print_named_reasons(row, "name", "backplane", "backplane");
@@ -162,7 +162,7 @@ static void stats_print_table(cJSON *rows, const print_column_t *columns, size_t
     if (cJSON_GetArraySize(rows) == 0) {
         return;
     }
-    for (cJSON *row = rows->child; row != NULL; row = row->next) {
+    for (cJSON *row = rows->child; row != nullptr; row = row->next) {
         stats_add_us(row, "p50", "p50_ns");
         stats_add_us(row, "p99", "p99_ns");
     }
@@ -189,7 +189,7 @@ static void stats_print_called(cJSON *rows)
         {"IN bytes", "bytes_in", true}, {"RETRIES", "retries", true},
     };
     stats_print_table(rows, columns, TRP_ARRAY_LEN(columns));
-    for (const cJSON *row = rows != NULL ? rows->child : NULL; row != NULL; row = row->next) {
+    for (const cJSON *row = rows != nullptr ? rows->child : nullptr; row != nullptr; row = row->next) {
         stats_print_named_reasons(row, "method", "failed", "failed");
     }
 }
@@ -220,7 +220,7 @@ static void stats_print(cJSON *reply, bool has_rates)
 
 tool_exit_t tool_run_stats(const tool_args_t *args)
 {
-    cJSON *reply = NULL;
+    cJSON *reply = nullptr;
     cJSON *request = tool_request("stats");
     uint32_t rates_ms = tool_flag_number(args, "rates", 0);
     tool_args_t patient = *args;

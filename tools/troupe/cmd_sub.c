@@ -59,7 +59,7 @@ static tool_exit_t sub_await_reader(tool_client_t *client)
     const tool_exit_t code = sub_flush(client, 0);
     for (uint64_t pause_us = 20; code == TOOL_OK && ioctl(STDOUT_FILENO, FIONREAD, &unread) == 0 && unread > 0;
          pause_us = trp_min(2 * pause_us, SUB_READ_LOOK_MAX_US)) {
-        if (ppoll(&end, 1, &(struct timespec){.tv_nsec = (long)pause_us * 1000}, NULL) > 0 &&
+        if (ppoll(&end, 1, &(struct timespec){.tv_nsec = (long)pause_us * 1000}, nullptr) > 0 &&
             ioctl(STDOUT_FILENO, FIONREAD, &unread) == 0 && unread > 0) {
             return TOOL_FAILED; /* The reader has gone. */
         }
@@ -92,14 +92,14 @@ static tool_exit_t sub_receive_all(const tool_args_t *args, tool_client_t *clien
     const tool_show_t show = tool_show_of(args);
     uint32_t left = tool_flag_number(args, "count", 0);
     const bool is_bounded = left > 0;
-    const bool is_durable = tool_flag(args, "consumer") != NULL;
+    const bool is_durable = tool_flag(args, "consumer") != nullptr;
     struct stat output;
     const bool awaits_reader =
         is_durable && !is_bounded && fstat(STDOUT_FILENO, &output) == 0 && S_ISFIFO(output.st_mode);
     uint32_t unacked_len = 0;
     tool_exit_t code = TOOL_OK;
     while (code == TOOL_OK && (!is_bounded || left > 0)) {
-        cJSON *reply = NULL;
+        cJSON *reply = nullptr;
         code = sub_receive(args, client, &reply);
         if (code == TOOL_OK && cJSON_HasObjectItem(reply, "caught_up")) {
             const tool_exit_t result = sub_tell_marker(client, reply);
@@ -133,7 +133,7 @@ static tool_exit_t sub_receive_all(const tool_args_t *args, tool_client_t *clien
         cJSON_Delete(reply);
     }
     if (code == TOOL_OK && is_durable) { /* The last answer follows the commit. */
-        cJSON *reply = NULL;
+        cJSON *reply = nullptr;
         code = tool_client_receive(client, args->timeout_ms, &reply);
         cJSON_Delete(reply);
     }
@@ -143,7 +143,7 @@ static tool_exit_t sub_receive_all(const tool_args_t *args, tool_client_t *clien
 /* Adds the answer of `reply` to the request. If the body cannot be had, prints why and returns false. */
 static bool sub_add_answer(cJSON *request, const tool_args_t *args)
 {
-    char *body = NULL;
+    char *body = nullptr;
     size_t size = 0;
     if (args->len > 1 && !tool_body(args->items[1], TOOL_TOPIC_PART_SIZE, &body, &size)) {
         return false;
@@ -151,7 +151,7 @@ static bool sub_add_answer(cJSON *request, const tool_args_t *args)
     tool_topic_add_kind(request, args);
     tool_request_add(request, "body", body, size);
     cJSON_AddBoolToObject(request, "echo", args->len == 1);
-    if (tool_flag(args, "error") != NULL) {
+    if (tool_flag(args, "error") != nullptr) {
         cJSON_AddStringToObject(request, "error", tool_flag(args, "error"));
     }
     free(body);
@@ -161,7 +161,7 @@ static bool sub_add_answer(cJSON *request, const tool_args_t *args)
 /* A name in hexadecimal has no wildcard, so --hex takes a name literally. */
 static bool sub_is_pattern(const tool_args_t *args)
 {
-    return tool_flag(args, "pattern") != NULL || trp_pattern_has_wildcard(trp_view_from_string(args->items[0]));
+    return tool_flag(args, "pattern") != nullptr || trp_pattern_has_wildcard(trp_view_from_string(args->items[0]));
 }
 
 static tool_exit_t sub_begin(tool_client_t *client, const tool_args_t *args, bool with_parts, bool is_watched,
@@ -171,20 +171,20 @@ static tool_exit_t sub_begin(tool_client_t *client, const tool_args_t *args, boo
     const char *group = tool_flag(args, "group");
     tool_topic_add_name(request, args);
     cJSON_AddBoolToObject(request, "pattern", sub_is_pattern(args));
-    if (is_watched || tool_flag(args, "drop") != NULL) {
+    if (is_watched || tool_flag(args, "drop") != nullptr) {
         cJSON_AddBoolToObject(request, "drop", true);
     }
-    if (tool_flag(args, "rate") != NULL) {
+    if (tool_flag(args, "rate") != nullptr) {
         cJSON_AddBoolToObject(request, "rate", true);
     }
-    if (tool_flag(args, "last") != NULL) {
+    if (tool_flag(args, "last") != nullptr) {
         cJSON_AddBoolToObject(request, "values", true);
     }
-    if (group != NULL) {
+    if (group != nullptr) {
         tool_request_add(request, "group", group, strlen(group));
         cJSON_AddBoolToObject(request, "confirm", tool_topic_command_is(args, "sub"));
     }
-    if (tool_flag(args, "consumer") != NULL) {
+    if (tool_flag(args, "consumer") != nullptr) {
         cJSON_AddStringToObject(request, "consumer", tool_flag(args, "consumer"));
     }
     cJSON_AddNumberToObject(request, "limit", tool_flag_number(args, "count", 0));
@@ -209,20 +209,21 @@ static tool_exit_t sub_begin(tool_client_t *client, const tool_args_t *args, boo
 tool_exit_t tool_run_sub(const tool_args_t *args)
 {
     tool_client_t client = {.args = args, .fd = -1};
-    cJSON *answer = NULL;
+    cJSON *answer = nullptr;
     if (!tool_topic_check(args)) {
         return TOOL_USAGE;
     }
-    if (tool_flag(args, "rate") != NULL && (tool_flag(args, "group") != NULL || tool_flag(args, "consumer") != NULL)) {
+    if (tool_flag(args, "rate") != nullptr &&
+        (tool_flag(args, "group") != nullptr || tool_flag(args, "consumer") != nullptr)) {
         tool_complain("sub: --rate would discard the jobs of --group or --consumer");
         return TOOL_USAGE;
     }
-    if (tool_flag(args, "last") != NULL &&
+    if (tool_flag(args, "last") != nullptr &&
         tool_topic_has_any_flag(args, (const char *[]){"group", "consumer", "rate", nullptr})) {
         tool_complain("sub: --last does not go with --group, --consumer or --rate");
         return TOOL_USAGE;
     }
-    if (tool_flag(args, "once") != NULL && tool_flag(args, "last") == NULL) {
+    if (tool_flag(args, "once") != nullptr && tool_flag(args, "last") == nullptr) {
         tool_complain("sub: --once needs --last");
         return TOOL_USAGE;
     }

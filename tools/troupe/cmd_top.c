@@ -33,7 +33,7 @@ typedef struct top_list {
 static const top_list_t top_lists[] = {
     {"",
      "members",
-     NULL,
+     nullptr,
      {{"NODE", "node", false},
       {"STATE", "state", false},
       {"BUSY %", "busy", true},
@@ -128,7 +128,7 @@ static const top_list_t top_lists[] = {
       {"TOPIC", "topic", false}}},
     {"Spans",
      "trace",
-     NULL,
+     nullptr,
      {{"NODE", "node", false}, {"QUEUED", "queued", true}, {"EXPORTED", "exported", true}, {"LOST", "lost", false}}},
     {"Memory in bytes",
      "members",
@@ -160,7 +160,7 @@ static const top_list_t top_lists[] = {
 
 static const top_list_t top_tree = {"Actor tree",
                                     "tree",
-                                    NULL,
+                                    nullptr,
                                     {{"NODE", "node", false},
                                      {"ACTOR", "path", false},
                                      {"BEHAVIOR", "behavior", false},
@@ -183,9 +183,9 @@ static double number(const cJSON *object, const char *key)
 static void top_flatten(cJSON *row)
 {
     static const char *const rates[] = {"made", "received", "taken", "handed_over", "dropped"};
-    const cJSON *dispatcher = NULL;
+    const cJSON *dispatcher = nullptr;
     double busiest = 0;
-    if (field(row, "dispatchers") == NULL) {
+    if (field(row, "dispatchers") == nullptr) {
         return;
     }
     for (size_t i = 0; i < TRP_ARRAY_LEN(rates); i++) {
@@ -206,12 +206,12 @@ static void top_print_list(FILE *out, const cJSON *members, const top_list_t *li
     cJSON *all = findings_gather(members, list->key);
     cJSON *rows = cJSON_CreateArray();
     size_t columns_len = 0;
-    for (int i = 0; all->child != NULL && (list->order == NULL || i < TOP_ROWS); i++) {
+    for (int i = 0; all->child != nullptr && (list->order == nullptr || i < TOP_ROWS); i++) {
         cJSON *first = findings_take_largest(all, list->order);
         top_flatten(first);
         cJSON_AddItemToArray(rows, first);
     }
-    while (columns_len < TRP_ARRAY_LEN(list->columns) && list->columns[columns_len].title != NULL) {
+    while (columns_len < TRP_ARRAY_LEN(list->columns) && list->columns[columns_len].title != nullptr) {
         columns_len++;
     }
     if (cJSON_GetArraySize(rows) > 0) {
@@ -225,17 +225,17 @@ static void top_print_list(FILE *out, const cJSON *members, const top_list_t *li
 static void top_print_findings(FILE *out, const cJSON *members)
 {
     cJSON *findings = findings_make(members, false);
-    for (const cJSON *line = findings->child; line != NULL; line = line->next) {
+    for (const cJSON *line = findings->child; line != nullptr; line = line->next) {
         fprintf(out, "! %s\n", line->valuestring);
     }
-    if (findings->child == NULL) {
+    if (findings->child == nullptr) {
         fputs("All members are up. No slow subscriber, no current drops, no failing actor, and no "
               "job without a worker.\n",
               out);
     }
     cJSON_Delete(findings);
     cJSON *advice = findings_make(members, true);
-    for (const cJSON *line = cJSON_GetArrayItem(advice, 0); line != NULL; line = line->next) {
+    for (const cJSON *line = cJSON_GetArrayItem(advice, 0); line != nullptr; line = line->next) {
         fprintf(out, "%s\n", line->valuestring);
     }
     cJSON_Delete(advice);
@@ -334,7 +334,7 @@ static bool top_wait(top_screen_t *screen)
         }
         screen->page += (key == ' ') - (key == 'b');
         screen->left += 20 * ((key == 'l') - (key == 'h' && screen->left > 0));
-        if (screen->text != NULL) {
+        if (screen->text != nullptr) {
             top_draw(screen);
         }
     }
@@ -345,14 +345,14 @@ static void top_show(top_screen_t *screen, const cJSON *view, bool has_tree)
 {
     size_t size = 0;
     free(screen->text);
-    screen->text = NULL;
+    screen->text = nullptr;
     FILE *out = open_memstream(&screen->text, &size);
-    if (out == NULL) {
+    if (out == nullptr) {
         tool_exit_without_memory();
     }
     top_print(out, view, has_tree);
     const bool is_whole = ferror(out) == 0;
-    if (fclose(out) != 0 || !is_whole || screen->text == NULL) {
+    if (fclose(out) != 0 || !is_whole || screen->text == nullptr) {
         tool_exit_without_memory();
     }
     top_draw(screen);
@@ -362,12 +362,12 @@ static void top_show(top_screen_t *screen, const cJSON *view, bool has_tree)
 tool_exit_t tool_run_top(const tool_args_t *args)
 {
     const bool is_terminal = isatty(STDOUT_FILENO) && !args->is_json;
-    const bool has_tree = tool_flag(args, "tree") != NULL;
+    const bool has_tree = tool_flag(args, "tree") != nullptr;
     const uint64_t count = tool_flag_number(args, "count", is_terminal ? UINT32_MAX : 1);
     top_screen_t screen = {.keys_fd = is_terminal ? top_open_keys() : -1};
     tool_exit_t code = TOOL_OK;
     for (uint64_t i = 0; i <= count && code == TOOL_OK && (i == 0 || top_wait(&screen)); i++) {
-        cJSON *view = NULL;
+        cJSON *view = nullptr;
         code = tool_call(args, tool_request("top"), &view);
         cJSON_DeleteItemFromObjectCaseSensitive(view, "ok");
         tool_guest_hide(cJSON_GetObjectItemCaseSensitive(view, "members"));

@@ -13,13 +13,13 @@
 static const char *findings_text(const cJSON *object, const char *key)
 {
     const char *text = cJSON_GetStringValue(cJSON_GetObjectItem(object, key));
-    return text != NULL ? text : "";
+    return text != nullptr ? text : "";
 }
 
 static void findings_add_row(cJSON *rows, const cJSON *row, const cJSON *member)
 {
     const char *name = findings_text(member, "name");
-    cJSON *copy = cJSON_IsObject(row) ? cJSON_Duplicate(row, true) : NULL;
+    cJSON *copy = cJSON_IsObject(row) ? cJSON_Duplicate(row, true) : nullptr;
     const char *program = findings_text(member, "program_name");
     char label[2 * TROUPE_NODE_ADDRESS_SIZE];
     if (name[0] == '\0') { /* A guest's port changes, so its address says little. */
@@ -34,7 +34,7 @@ static void findings_add_row(cJSON *rows, const cJSON *row, const cJSON *member)
         cJSON_AddStringToObject(copy, "path", findings_text(row, "entity"));
     }
     cJSON *report = cJSON_DetachItemFromObject(copy, "report");
-    while (cJSON_IsObject(report) && report->child != NULL) {
+    while (cJSON_IsObject(report) && report->child != nullptr) {
         cJSON_AddItemToArray(copy, cJSON_DetachItemViaPointer(report, report->child));
     }
     cJSON_Delete(report);
@@ -46,12 +46,12 @@ static void findings_add_row(cJSON *rows, const cJSON *row, const cJSON *member)
 cJSON *findings_gather(const cJSON *members, const char *list)
 {
     cJSON *rows = cJSON_CreateArray();
-    const cJSON *member = NULL;
+    const cJSON *member = nullptr;
     cJSON_ArrayForEach(member, members)
     {
         const cJSON *found = cJSON_GetObjectItem(cJSON_GetObjectItem(member, "report"), list);
         findings_add_row(rows, strcmp(list, "members") == 0 ? member : found, member);
-        for (const cJSON *row = cJSON_IsArray(found) ? found->child : NULL; row != NULL; row = row->next) {
+        for (const cJSON *row = cJSON_IsArray(found) ? found->child : nullptr; row != nullptr; row = row->next) {
             findings_add_row(rows, row, member);
         }
     }
@@ -67,7 +67,7 @@ static double findings_number(const cJSON *row, const char *key)
 cJSON *findings_take_largest(cJSON *rows, const char *key)
 {
     cJSON *largest = rows->child;
-    for (cJSON *row = largest; key != NULL && row != NULL; row = row->next) {
+    for (cJSON *row = largest; key != nullptr && row != nullptr; row = row->next) {
         if (findings_number(row, key) > findings_number(largest, key)) {
             largest = row;
         }
@@ -77,7 +77,7 @@ cJSON *findings_take_largest(cJSON *rows, const char *key)
 
 static bool findings_has(const cJSON *texts, const char *text)
 {
-    const cJSON *item = NULL;
+    const cJSON *item = nullptr;
     cJSON_ArrayForEach(item, texts)
     {
         if (strcmp(item->valuestring, text) == 0) {
@@ -91,7 +91,7 @@ static bool findings_match(const cJSON *rule, const cJSON *row)
 {
     const char *state = findings_text(row, "state");
     const cJSON *states = cJSON_GetObjectItem(rule, "states");
-    return (states == NULL || findings_has(states, state)) &&
+    return (states == nullptr || findings_has(states, state)) &&
            !findings_has(cJSON_GetObjectItem(rule, "unless"), state) &&
            findings_number(row, findings_text(rule, "field")) >= findings_number(rule, "min");
 }
@@ -100,7 +100,7 @@ static bool findings_match(const cJSON *rule, const cJSON *row)
 static cJSON *findings_select(const cJSON *members, const cJSON *rule)
 {
     cJSON *rows = findings_gather(members, findings_text(rule, "list"));
-    for (cJSON *row = rows->child, *next = NULL; row != NULL; row = next) {
+    for (cJSON *row = rows->child, *next = nullptr; row != nullptr; row = next) {
         next = row->next;
         if (!findings_match(rule, row)) {
             cJSON_Delete(cJSON_DetachItemViaPointer(rows, row));
@@ -154,7 +154,7 @@ static cJSON *findings_fill(const char *text, const cJSON *row)
             *fallback++ = '\0';
         }
         char *value = print_cell(row, key);
-        size += trp_text_copy(out + size, sizeof(out) - size, value != NULL && value[0] != '\0' ? value : fallback);
+        size += trp_text_copy(out + size, sizeof(out) - size, value != nullptr && value[0] != '\0' ? value : fallback);
         free(value);
     }
     return cJSON_CreateString(out);
@@ -169,13 +169,13 @@ cJSON *findings_make(const cJSON *members, bool is_advice)
     cJSON *rules = cJSON_ParseWithLength(file->data, file->size);
     cJSON *findings = cJSON_CreateArray();
     cJSON *named = cJSON_CreateArray();
-    const cJSON *rule = NULL;
+    const cJSON *rule = nullptr;
     cJSON_ArrayForEach(rule, rules)
     {
         const bool is_wanted = cJSON_IsTrue(cJSON_GetObjectItem(rule, "advice")) == is_advice;
         const char *order = cJSON_GetStringValue(cJSON_GetObjectItem(rule, "field"));
         cJSON *rows = findings_select(members, rule);
-        for (cJSON *row = NULL; (row = findings_take_largest(rows, order)) != NULL;) {
+        for (cJSON *row = nullptr; (row = findings_take_largest(rows, order)) != nullptr;) {
             if (findings_is_news(rule, row, named) && is_wanted) {
                 cJSON_AddItemToArray(findings, findings_fill(findings_text(rule, "text"), row));
             }

@@ -26,15 +26,15 @@ static void local_nodes_add_program(cJSON *row, int pid)
     char text[PATH_MAX];
     trp_text_format(text, sizeof(text), "/proc/%d/cmdline", pid);
     FILE *file = fopen(text, "re");
-    if (file == NULL && errno == ENOMEM) {
+    if (file == nullptr && errno == ENOMEM) {
         tool_exit_without_memory();
     }
-    text[file != NULL ? fread(text, 1, sizeof(text) - 1, file) : 0] = '\0';
-    if (file != NULL) {
+    text[file != nullptr ? fread(text, 1, sizeof(text) - 1, file) : 0] = '\0';
+    if (file != nullptr) {
         fclose(file);
     }
     const char *slash = strrchr(text, '/');
-    const char *name = slash != NULL ? slash + 1 : text;
+    const char *name = slash != nullptr ? slash + 1 : text;
     tool_request_add(row, "program", name, strlen(name));
 }
 
@@ -48,7 +48,7 @@ static void local_nodes_add(cJSON *rows, const char *path)
     if (code == TOOL_UNREACHABLE) {
         return;
     }
-    cJSON *info = NULL;
+    cJSON *info = nullptr;
     if (code == TOOL_OK) {
         (void)tool_client_send(&client, tool_request("info"));
         (void)tool_client_take(&client, tool_client_deadline(args.timeout_ms), &info);
@@ -59,7 +59,7 @@ static void local_nodes_add(cJSON *rows, const char *path)
     local_nodes_add_program(row, client.pid);
     for (size_t i = 0; i < TRP_ARRAY_LEN(keys); i++) {
         const char *value = cJSON_GetStringValue(cJSON_GetObjectItemCaseSensitive(info, keys[i]));
-        cJSON_AddStringToObject(row, keys[i], value != NULL ? value : "?");
+        cJSON_AddStringToObject(row, keys[i], value != nullptr ? value : "?");
     }
     cJSON_AddStringToObject(row, "socket", path);
     cJSON_AddItemToArray(rows, row);
@@ -95,8 +95,8 @@ static bool local_nodes_match(const cJSON *row, const char *who)
 size_t tool_local_nodes_find(const char *who, char *ret_path, size_t capacity)
 {
     cJSON *rows = local_nodes_list();
-    const cJSON *row = NULL;
-    const char *path = NULL;
+    const cJSON *row = nullptr;
+    const char *path = nullptr;
     size_t len = 0;
     cJSON_ArrayForEach(row, rows)
     {
@@ -105,7 +105,7 @@ size_t tool_local_nodes_find(const char *who, char *ret_path, size_t capacity)
             len++;
         }
     }
-    if (len == 1 && path != NULL) {
+    if (len == 1 && path != nullptr) {
         (void)trp_text_copy(ret_path, capacity, path);
     }
     cJSON_Delete(rows);

@@ -63,7 +63,7 @@ static void manual_command(const tool_command_t *command)
     printf(".%s%s%s\n", command->reach == TOOL_LOCAL ? " Takes no \\-\\-socket." : "",
            command->reach >= TOOL_ANY_MEMBER ? " Can join as a guest." : "",
            command->has_options ? " Takes the NODE OPTIONS below." : "");
-    if (command->help != NULL) {
+    if (command->help != nullptr) {
         printf(".PP\n");
         manual_text(command->help);
     }
@@ -106,11 +106,11 @@ void tool_write_manual(void)
     printf(".PP\n");
     manual_text(TOOL_GUEST_HELP);
     printf(".SH COMMANDS\n");
-    for (const tool_command_t *command = tool_commands; command->name != NULL; command++) {
+    for (const tool_command_t *command = tool_commands; command->name != nullptr; command++) {
         manual_command(command);
     }
     printf(".SH NODE OPTIONS\nEach is also a key of the configuration file and a variable.\n");
-    for (size_t i = 0; troupe_config_option(i) != NULL; i++) {
+    for (size_t i = 0; troupe_config_option(i) != nullptr; i++) {
         manual_option(troupe_config_option(i));
     }
     printf(".SH SEE ALSO\n.BR troupec (1),\n.BR troupe\\-bench (1)\n");

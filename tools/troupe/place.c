@@ -28,11 +28,11 @@ bool tool_place_read(const tool_args_t *args, tool_place_t *ret_place)
     *ret_place = fresh;
     ret_place->where.address = tool_flag(args, "at");
     const char *address = ret_place->where.address;
-    bool is_secret = address != NULL && strncmp(address, "troupe+tls://", 13) == 0;
+    bool is_secret = address != nullptr && strncmp(address, "troupe+tls://", 13) == 0;
     for (size_t i = 0; i < TRP_ARRAY_LEN(place_papers); i++) {
         const place_paper_t *paper = &place_papers[i];
         const char *value = tool_flag(args, paper->flag);
-        if (value == NULL) {
+        if (value == nullptr) {
             continue;
         }
         if (!is_secret) {
@@ -46,10 +46,10 @@ bool tool_place_read(const tool_args_t *args, tool_place_t *ret_place)
         }
         memcpy((char *)&ret_place->tls + paper->offset, &value, sizeof(value));
     }
-    if ((ret_place->tls.certificate_file != NULL) != (ret_place->tls.key_file != NULL)) {
+    if ((ret_place->tls.certificate_file != nullptr) != (ret_place->tls.key_file != nullptr)) {
         tool_complain("--certificate-file and --key-file need each other");
         return false;
     }
-    ret_place->where.tls = is_secret ? &ret_place->tls : NULL;
+    ret_place->where.tls = is_secret ? &ret_place->tls : nullptr;
     return true;
 }

@@ -53,7 +53,7 @@ void print_json_text(const char *text, size_t size)
 void print_json(const cJSON *value)
 {
     char *text = cJSON_PrintUnformatted(value);
-    const char *shown = text != NULL ? text : "null";
+    const char *shown = text != nullptr ? text : "null";
     print_json_text(shown, strlen(shown));
     putchar('\n');
     free(text);
@@ -62,17 +62,17 @@ void print_json(const cJSON *value)
 bool print_message_json(const cJSON *answer)
 {
     const char *text = cJSON_GetStringValue(cJSON_GetObjectItemCaseSensitive(answer, "json"));
-    if (text != NULL) {
+    if (text != nullptr) {
         print_json_text(text, strlen(text));
     }
-    return text != NULL;
+    return text != nullptr;
 }
 
 bool print_allows_json_answer(const char *type, const void *question, size_t size)
 {
     static const char blanks[] = " \t\r\n\xef\xbb\xbf"; /* With a byte order mark. */
     char start[256] = "";
-    if (type != NULL && size > 0) {
+    if (type != nullptr && size > 0) {
         memcpy(start, question, trp_min(size, sizeof(start) - 1));
     }
     const char *at = start + strspn(start, blanks);
@@ -93,14 +93,15 @@ char *print_escaped(const char *text)
 static const char *print_hex_of(const cJSON *row, const char *key)
 {
     const size_t size = strlen(key);
-    const cJSON *item = NULL;
+    const cJSON *item = nullptr;
     cJSON_ArrayForEach(item, row)
     {
-        if (item->string != NULL && strncmp(item->string, key, size) == 0 && strcmp(item->string + size, "_hex") == 0) {
+        if (item->string != nullptr && strncmp(item->string, key, size) == 0 &&
+            strcmp(item->string + size, "_hex") == 0) {
             return cJSON_GetStringValue(item);
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 static int print_digit(char c)
@@ -130,16 +131,16 @@ static char *print_from_hex(const char *hex)
 static char *print_list(const cJSON *list)
 {
     size_t room = 1;
-    for (const cJSON *item = list->child; item != NULL; item = item->next) {
+    for (const cJSON *item = list->child; item != nullptr; item = item->next) {
         room += cJSON_IsString(item) ? strlen(item->valuestring) + 1 : 0;
-        room += cJSON_IsNumber(item) && item->string != NULL ? strlen(item->string) + PRINT_NUMBER_SIZE : 0;
+        room += cJSON_IsNumber(item) && item->string != nullptr ? strlen(item->string) + PRINT_NUMBER_SIZE : 0;
     }
     char *joined = tool_alloc(room);
     size_t used = 0;
-    for (const cJSON *item = list->child; item != NULL; item = item->next) {
+    for (const cJSON *item = list->child; item != nullptr; item = item->next) {
         if (cJSON_IsString(item)) {
             used += (size_t)snprintf(joined + used, room - used, "%s%s", used > 0 ? "," : "", item->valuestring);
-        } else if (cJSON_IsNumber(item) && item->string != NULL) {
+        } else if (cJSON_IsNumber(item) && item->string != nullptr) {
             used += (size_t)snprintf(joined + used, room - used, "%s%s: %.0f", used > 0 ? ", " : "", item->string,
                                      item->valuedouble);
         }
@@ -154,16 +155,16 @@ static char *print_list(const cJSON *list)
 static const cJSON *print_member(const cJSON *row, const char *key)
 {
     const char *other = strcmp(key, "body") == 0 ? "json" : strcmp(key, "version") == 0 ? "version_hash" : key;
-    const cJSON *item = other != key ? cJSON_GetObjectItemCaseSensitive(row, other) : NULL;
-    return item != NULL ? item : cJSON_GetObjectItemCaseSensitive(row, key);
+    const cJSON *item = other != key ? cJSON_GetObjectItemCaseSensitive(row, other) : nullptr;
+    return item != nullptr ? item : cJSON_GetObjectItemCaseSensitive(row, key);
 }
 
 char *print_cell(const cJSON *row, const char *key)
 {
     const cJSON *item = print_member(row, key);
-    if (item == NULL) {
+    if (item == nullptr) {
         const char *hex = print_hex_of(row, key);
-        return hex != NULL ? print_from_hex(hex) : tool_strdup("");
+        return hex != nullptr ? print_from_hex(hex) : tool_strdup("");
     }
     if (cJSON_IsString(item)) {
         return print_escaped(item->valuestring);
@@ -179,7 +180,7 @@ char *print_cell(const cJSON *row, const char *key)
 
 void print_fields(const cJSON *object)
 {
-    for (const cJSON *item = object->child; item != NULL; item = item->next) {
+    for (const cJSON *item = object->child; item != nullptr; item = item->next) {
         char *cell = print_cell(object, item->string);
         if (strcmp(item->string, "ok") != 0 && !cJSON_IsObject(item)) {
             printf("%-18s %s\n", item->string, cell);
@@ -206,15 +207,15 @@ void print_raw(const cJSON *row, const char *key)
     static int is_terminal = -1; /* Asked once, because `sub --raw` prints many bodies. */
     is_terminal = is_terminal < 0 ? isatty(STDOUT_FILENO) : is_terminal;
     const char *text = cJSON_GetStringValue(cJSON_GetObjectItemCaseSensitive(row, key));
-    const char *hex = text == NULL ? print_hex_of(row, key) : NULL;
-    if (text != NULL && !is_terminal) {
+    const char *hex = text == nullptr ? print_hex_of(row, key) : nullptr;
+    if (text != nullptr && !is_terminal) {
         fputs(text, stdout);
-    } else if (text != NULL) {
+    } else if (text != nullptr) {
         for (size_t at = 0, size = strlen(text); at < size;) {
             at += print_character(text + at, size - at);
         }
     }
-    for (size_t at = 0, size = hex != NULL ? strlen(hex) / 2 : 0; at < size;) {
+    for (size_t at = 0, size = hex != nullptr ? strlen(hex) / 2 : 0; at < size;) {
         char next[4]; /* The longest character of UTF-8. */
         size_t len = 0;
         for (; len < (is_terminal ? sizeof(next) : 1) && at + len < size; len++) {
@@ -278,7 +279,7 @@ static void print_widths(const cJSON *rows, const print_column_t *columns, size_
 {
     for (size_t i = 0; i < len; i++) {
         ret_widths[i] = print_width(columns[i].title);
-        for (const cJSON *row = rows->child; row != NULL; row = row->next) {
+        for (const cJSON *row = rows->child; row != nullptr; row = row->next) {
             char *cell = print_table_cell(row, &columns[i]);
             size_t width = print_width(cell);
             ret_widths[i] = width > ret_widths[i] ? width : ret_widths[i];
@@ -302,7 +303,7 @@ void print_table_to(FILE *out, const cJSON *rows, const print_column_t *columns,
     for (size_t i = 0; i < len; i++) {
         print_padded(out, columns[i].title, widths[i], columns[i].is_number, i + 1 == len);
     }
-    for (const cJSON *row = rows->child; row != NULL; row = row->next) {
+    for (const cJSON *row = rows->child; row != nullptr; row = row->next) {
         for (size_t i = 0; i < len; i++) {
             char *cell = print_table_cell(row, &columns[i]);
             print_padded(out, cell, widths[i], columns[i].is_number, i + 1 == len);

@@ -25,7 +25,7 @@ static void show_pair(const cJSON *object, const char *left_key, const char *rig
 static void show_headers(const cJSON *reply)
 {
     const cJSON *headers = cJSON_GetObjectItemCaseSensitive(reply, "headers");
-    for (const cJSON *at = headers != NULL ? headers->child : NULL; at != NULL; at = at->next) {
+    for (const cJSON *at = headers != nullptr ? headers->child : nullptr; at != nullptr; at = at->next) {
         (void)fputs("> ", stdout);
         show_pair(at, "name", "value");
     }
@@ -33,13 +33,13 @@ static void show_headers(const cJSON *reply)
 
 tool_show_t tool_show_of(const tool_args_t *args)
 {
-    const bool has_newline = tool_flag(args, "no-newline") == NULL;
-    const bool wants_bytes = tool_flag(args, "raw") != NULL || !has_newline;
+    const bool has_newline = tool_flag(args, "no-newline") == nullptr;
+    const bool wants_bytes = tool_flag(args, "raw") != nullptr || !has_newline;
     return (tool_show_t){.is_json = args->is_json,
                          .is_raw = !args->is_json && (wants_bytes || strcmp(args->command->name, "request") == 0),
-                         .is_rate = tool_flag(args, "rate") != NULL,
+                         .is_rate = tool_flag(args, "rate") != nullptr,
                          .has_fields = !args->is_json && !wants_bytes,
-                         .has_headers = !args->is_json && tool_flag(args, "headers") != NULL,
+                         .has_headers = !args->is_json && tool_flag(args, "headers") != nullptr,
                          .has_newline = has_newline};
 }
 
@@ -50,7 +50,7 @@ bool tool_show_is_continued(const cJSON *reply)
 
 bool tool_show_has_fields(const tool_show_t *show, const cJSON *reply)
 {
-    return show->has_fields && cJSON_GetObjectItemCaseSensitive(reply, "json") != NULL;
+    return show->has_fields && cJSON_GetObjectItemCaseSensitive(reply, "json") != nullptr;
 }
 
 static void show_fields(const cJSON *reply)
@@ -69,7 +69,7 @@ tool_exit_t tool_show_join(tool_client_t *client, cJSON *first)
     TRP_CLEANUP(trp_buf_fini) trp_buf_t body = {.limit = TROUPE_BULK_SIZE_MAX + 1};
     bool is_kept = tool_member_bytes(first, "body", &body) == TROUPE_OK;
     for (bool has_more = true; has_more && is_kept;) {
-        cJSON *part = NULL;
+        cJSON *part = nullptr;
         const tool_exit_t code = tool_client_receive(client, client->args->timeout_ms, &part);
         if (code != TOOL_OK) {
             return code;

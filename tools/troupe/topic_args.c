@@ -15,7 +15,7 @@ bool tool_topic_command_is(const tool_args_t *args, const char *command)
 /* Topics may have bytes that no argument can have. */
 void tool_topic_add_name(cJSON *request, const tool_args_t *args)
 {
-    if (tool_flag(args, "hex") != NULL) {
+    if (tool_flag(args, "hex") != nullptr) {
         cJSON_AddStringToObject(request, "topic_hex", args->items[0]);
     } else {
         tool_request_add(request, "topic", args->items[0], strlen(args->items[0]));
@@ -25,13 +25,13 @@ void tool_topic_add_name(cJSON *request, const tool_args_t *args)
 bool tool_topic_check(const tool_args_t *args)
 {
     for (size_t i = 0; i < args->options_len; i++) {
-        if (args->options[i][0] == '=' || strchr(args->options[i], '=') == NULL) {
+        if (args->options[i][0] == '=' || strchr(args->options[i], '=') == nullptr) {
             tool_complain("%s: --header takes NAME=VALUE", args->command->name);
             return false;
         }
     }
-    const char *error = tool_topic_command_is(args, "reply") ? tool_flag(args, "error") : NULL;
-    if (error != NULL && trp_error_find(error) == TROUPE_OK) {
+    const char *error = tool_topic_command_is(args, "reply") ? tool_flag(args, "error") : nullptr;
+    if (error != nullptr && trp_error_find(error) == TROUPE_OK) {
         tool_complain("reply: no error has that name; one is EBUSY");
         return false;
     }
@@ -40,7 +40,7 @@ bool tool_topic_check(const tool_args_t *args)
 
 void tool_topic_add_kind(cJSON *request, const tool_args_t *args)
 {
-    if (tool_flag(args, "type") != NULL) {
+    if (tool_flag(args, "type") != nullptr) {
         cJSON_AddStringToObject(request, "type", tool_flag(args, "type"));
     }
     if (args->options_len > 0) {
