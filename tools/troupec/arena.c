@@ -9,7 +9,7 @@
 
 static void *arena_or_exit(void *block)
 {
-    if (block == NULL) {
+    if (block == nullptr) {
         (void)fputs("troupec: out of memory\n", stderr);
         _Exit(EXIT_FAILURE);
     }
@@ -32,7 +32,7 @@ char *trc_arena_format(trp_arena_t *arena, const char *format, ...)
     va_start(args, format);
     va_list again;
     va_copy(again, args);
-    int size = vsnprintf(NULL, 0, format, args);
+    int size = vsnprintf(nullptr, 0, format, args);
     char *text = trc_arena_take(arena, size > 0 ? (size_t)size + 1 : 1);
     if (size > 0) {
         (void)vsnprintf(text, (size_t)size + 1, format, again);

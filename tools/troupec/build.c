@@ -62,7 +62,7 @@ static bool build_begins_line(const trc_source_t *source, uint32_t index)
         return true;
     }
     uint32_t before = source->tokens[index - 1].end;
-    return memchr(source->text + before, '\n', source->tokens[index].begin - before) != NULL;
+    return memchr(source->text + before, '\n', source->tokens[index].begin - before) != nullptr;
 }
 
 /* The bytes behind `///` and one space. */
@@ -83,19 +83,19 @@ static const char *build_doc(trc_parser_t *parser, trc_place_t place)
     uint32_t end = build_find_token(source, place.begin);
     uint32_t begin = end;
     size_t size = 0;
-    const char *line = NULL;
+    const char *line = nullptr;
     while (begin > 0 && trc_token_is_remark(source->tokens[begin - 1].kind)) {
         begin -= 1;
         size += source->tokens[begin].end - source->tokens[begin].begin;
     }
-    char *doc = NULL;
+    char *doc = nullptr;
     size_t used = 0;
     for (uint32_t i = begin; i < end; i++) {
         trc_token_t *token = &source->tokens[i];
         if (token->kind != TRC_TOKEN_DOC || !build_begins_line(source, i)) {
             continue;
         }
-        if (doc == NULL) {
+        if (doc == nullptr) {
             doc = trc_arena_take(&parser->session->arena, size + 1);
         } else {
             doc[used++] = '\n';
@@ -139,7 +139,7 @@ void trc_build_import(trc_parser_t *parser, trc_place_t place)
     import->path = path->text;
     import->place = place;
     trc_import_t **end = &parser->contract->imports;
-    while (*end != NULL) {
+    while (*end != nullptr) {
         end = &(*end)->next;
     }
     *end = import;
@@ -149,7 +149,7 @@ void trc_build_import(trc_parser_t *parser, trc_place_t place)
 
 trc_member_t *trc_build_append(trc_member_t *ring, trc_member_t *more)
 {
-    if (ring != NULL) {
+    if (ring != nullptr) {
         trc_member_t *first = ring->next;
         ring->next = more->next;
         more->next = first;
@@ -164,7 +164,7 @@ trc_member_t *trc_build_member(trc_parser_t *parser, trc_place_t place, trc_numb
     member->number = number;
     member->name = name;
     member->place = place;
-    member->doc = name.text != NULL ? build_doc(parser, place) : NULL;
+    member->doc = name.text != nullptr ? build_doc(parser, place) : nullptr;
     return member;
 }
 
@@ -173,14 +173,14 @@ static void build_sort_out(trc_declaration_t *declaration, trc_member_t *ring)
 {
     trc_member_t **members_end = &declaration->members;
     trc_member_t **reserved_end = &declaration->reserved;
-    trc_member_t *member = ring != NULL ? ring->next : NULL;
-    while (member != NULL) {
-        trc_member_t *next = member != ring ? member->next : NULL;
-        member->next = NULL;
-        trc_member_t ***end = member->name.text != NULL ? &members_end : &reserved_end;
+    trc_member_t *member = ring != nullptr ? ring->next : nullptr;
+    while (member != nullptr) {
+        trc_member_t *next = member != ring ? member->next : nullptr;
+        member->next = nullptr;
+        trc_member_t ***end = member->name.text != nullptr ? &members_end : &reserved_end;
         **end = member;
         *end = &member->next;
-        declaration->members_len += member->name.text != NULL ? 1 : 0;
+        declaration->members_len += member->name.text != nullptr ? 1 : 0;
         member = next;
     }
 }
@@ -195,7 +195,7 @@ trc_declaration_t *trc_build_declaration(trc_parser_t *parser, trc_declaration_k
     declaration->doc = build_doc(parser, place);
     declaration->place = place;
     build_sort_out(declaration, ring);
-    if (parser->last_built != NULL) {
+    if (parser->last_built != nullptr) {
         parser->last_built->next = declaration;
     } else {
         parser->contract->declarations = declaration;

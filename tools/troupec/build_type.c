@@ -58,20 +58,20 @@ trc_type_t *trc_build_map(trc_parser_t *parser, trc_place_t place, trc_type_t *k
 trc_method_t *trc_build_result(trc_parser_t *parser, const trc_path_t *output, bool is_stream)
 {
     trc_method_t *method = trc_arena_take(&parser->session->arena, sizeof(*method));
-    method->output = output != NULL ? trc_build_path(parser, *output) : NULL;
+    method->output = output != nullptr ? trc_build_path(parser, *output) : nullptr;
     method->is_stream = is_stream;
     return method;
 }
 
 trc_method_t *trc_build_clauses(trc_parser_t *parser)
 {
-    return trc_build_result(parser, NULL, false);
+    return trc_build_result(parser, nullptr, false);
 }
 
 trc_method_t *trc_build_method(trc_method_t *clauses, const trc_method_t *result, trc_path_t *input)
 {
     clauses->input = input;
-    if (result != NULL) {
+    if (result != nullptr) {
         clauses->output = result->output;
         clauses->is_stream = result->is_stream;
     }
@@ -84,7 +84,7 @@ trc_raised_t *trc_build_raised(trc_parser_t *parser, trc_raised_t *list, trc_pat
     raised->path = path;
     size_t len = 0;
     trc_raised_t *last = list;
-    for (; last != NULL && last->next != NULL; last = last->next) {
+    for (; last != nullptr && last->next != nullptr; last = last->next) {
         len += 1;
     }
     if (len == TRC_RAISED_MAX) {
@@ -92,7 +92,7 @@ trc_raised_t *trc_build_raised(trc_parser_t *parser, trc_raised_t *list, trc_pat
                          TRC_RAISED_MAX);
         return list;
     }
-    if (last == NULL) {
+    if (last == nullptr) {
         return raised;
     }
     last->next = raised;

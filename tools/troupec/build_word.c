@@ -105,8 +105,8 @@ static char word_unescape(char letter)
 {
     static const char letters[] = "\"\\nrt";
     static const char bytes[] = "\"\\\n\r\t";
-    const char *at = letter != '\0' ? strchr(letters, letter) : NULL;
-    return at != NULL ? bytes[at - letters] : '\0';
+    const char *at = letter != '\0' ? strchr(letters, letter) : nullptr;
+    return at != nullptr ? bytes[at - letters] : '\0';
 }
 
 /* Takes off quotes and resolves what a backslash begins. */
@@ -177,7 +177,7 @@ static bool word_is_first(trc_parser_t *parser, trc_place_t place, bool is_given
 
 trc_method_t *trc_build_raises(trc_parser_t *parser, trc_method_t *method, trc_place_t place, trc_raised_t *raised)
 {
-    if (word_is_first(parser, place, method->raised != NULL)) {
+    if (word_is_first(parser, place, method->raised != nullptr)) {
         method->raised = raised;
     }
     return method;
@@ -185,7 +185,7 @@ trc_method_t *trc_build_raises(trc_parser_t *parser, trc_method_t *method, trc_p
 
 trc_method_t *trc_build_deadline(trc_parser_t *parser, trc_method_t *method, trc_place_t place, trc_place_t number)
 {
-    if (word_is_first(parser, place, method->deadline_ms.place.source != NULL)) {
+    if (word_is_first(parser, place, method->deadline_ms.place.source != nullptr)) {
         method->deadline_ms = word_build_time(parser, number);
     }
     return method;
@@ -201,7 +201,7 @@ trc_method_t *trc_build_idempotent(trc_parser_t *parser, trc_method_t *method, t
 
 trc_method_t *trc_build_permit(trc_parser_t *parser, trc_method_t *method, trc_place_t place, trc_place_t word)
 {
-    if (word_is_first(parser, place, method->permit.text != NULL)) {
+    if (word_is_first(parser, place, method->permit.text != nullptr)) {
         const trc_constant_t *text = trc_build_constant(parser, TRC_CONSTANT_STRING, word);
         method->permit = (trc_name_t){text->text, word};
     }

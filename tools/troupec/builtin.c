@@ -31,5 +31,5 @@ const trc_builtin_t *trc_builtin_find(const char *name)
             return &trc_builtins[i];
         }
     }
-    return NULL;
+    return nullptr;
 }

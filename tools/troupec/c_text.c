@@ -32,7 +32,7 @@ const char *trc_c_guard(trp_arena_t *arena, const trc_contract_t *contract)
 
 const char *trc_c_type(trp_arena_t *arena, const trc_type_t *type)
 {
-    if (type->path.target != NULL) {
+    if (type->path.target != nullptr) {
         return trc_arena_format(arena, "%s_t", trc_c_name(arena, type->path.target));
     }
     return trc_builtin_find(type->path.name.text)->c_name;
@@ -43,7 +43,7 @@ const char *trc_c_type(trp_arena_t *arena, const trc_type_t *type)
 bool trc_c_can_include(const char *path)
 {
     size_t size = strlen(path);
-    if (strpbrk(path, "\"\\") != NULL || strstr(path, "??") != NULL) {
+    if (strpbrk(path, "\"\\") != nullptr || strstr(path, "??") != nullptr) {
         return false;
     }
     for (size_t step = 1; size > 0 && step > 0; path += step, size -= step) {
@@ -67,11 +67,11 @@ static void c_comment_text(trc_out_t *out, const char *text, size_t size)
 
 void trc_c_comment_lines(trc_out_t *out, size_t indent, const char *text)
 {
-    while (text != NULL) {
+    while (text != nullptr) {
         const char *end = strchr(text, '\n');
-        c_comment_text(out, text, end != NULL ? (size_t)(end - text) : strlen(text));
-        text = end != NULL ? end + 1 : NULL;
-        if (text != NULL) {
+        c_comment_text(out, text, end != nullptr ? (size_t)(end - text) : strlen(text));
+        text = end != nullptr ? end + 1 : nullptr;
+        if (text != nullptr) {
             trc_out_format(out, "\n%*s *%s", (int)indent, "", *text != '\n' && *text != '\0' ? " " : "");
         }
     }
@@ -79,12 +79,12 @@ void trc_c_comment_lines(trc_out_t *out, size_t indent, const char *text)
 
 void trc_c_comment(trc_out_t *out, size_t indent, const char *text, const char *note)
 {
-    if (text == NULL && note == NULL) {
+    if (text == nullptr && note == nullptr) {
         return;
     }
     trc_out_format(out, "%*s/* ", (int)indent, "");
     trc_c_comment_lines(out, indent, text);
-    trc_out_format(out, "%s%s */\n", text != NULL && note != NULL ? " " : "", note != NULL ? note : "");
+    trc_out_format(out, "%s%s */\n", text != nullptr && note != nullptr ? " " : "", note != nullptr ? note : "");
 }
 
 void trc_c_section(trc_out_t *out, const char *name)

@@ -26,15 +26,15 @@ typedef struct generated {
 
 /* The suffixes of "bank_account", by the kind of the declaration; ended by NULL. generate_*.c and <troupe/typed.h>
  * write them. Tags of structs and enums are not among them: they may be called as a function is. */
-static const char *const generated_enum[] = {"_t", "_choices", "_name", "_numbers", "_reserved", NULL};
+static const char *const generated_enum[] = {"_t", "_choices", "_name", "_numbers", "_reserved", nullptr};
 static const char *const generated_message[] = {
     "_t",    "_layout", "_pack", "_pack_json", "_unpack", "_unpack_json", "_check",    "_print",    "_copy", "_free",
-    "_type", "_tell",   "_body", "_encode",    "_decode", "_fields",      "_defaults", "_reserved", NULL};
-static const char *const generated_error[] = {"_raise", "_result", NULL};
+    "_type", "_tell",   "_body", "_encode",    "_decode", "_fields",      "_defaults", "_reserved", nullptr};
+static const char *const generated_error[] = {"_raise", "_result", nullptr};
 static const char *const generated_service[] = {"_service",   "_methods_t",   "_servant",  "_table",
-                                                "_functions", "_description", "_reserved", NULL};
-static const char *const generated_method[] = {"", "_begin", "_ask", "_result", "_reply", "_errors", NULL};
-static const char *const generated_map[] = {"_entry_t", "_key", NULL};
+                                                "_functions", "_description", "_reserved", nullptr};
+static const char *const generated_method[] = {"", "_begin", "_ask", "_result", "_reply", "_errors", nullptr};
+static const char *const generated_map[] = {"_entry_t", "_key", nullptr};
 
 /* ---- gathering --------------------------------------------------------------------------------- */
 
@@ -55,7 +55,7 @@ static void generated_add(generated_t *generated, trc_place_t place, const char 
 static void generated_add_all(generated_t *generated, trc_place_t place, const char *prefix,
                               const char *const *suffixes)
 {
-    for (; *suffixes != NULL; suffixes++) {
+    for (; *suffixes != nullptr; suffixes++) {
         generated_add(generated, place, trc_arena_format(generated->arena, "%s%s", prefix, *suffixes));
     }
 }
@@ -64,7 +64,7 @@ static void generated_add_members(generated_t *generated, const char *prefix, co
 {
     trp_arena_t *arena = generated->arena;
     const trc_member_t *member = declaration->members;
-    for (; member != NULL; member = member->next) {
+    for (; member != nullptr; member = member->next) {
         const char *name = trc_arena_format(arena, "%s_%s", prefix, member->name.text);
         if (declaration->kind == TRC_ENUM) {
             generated_add(generated, member->name.place, trc_c_upper(arena, name));
@@ -83,7 +83,7 @@ static void generated_add_contract(generated_t *generated, const trc_contract_t 
     static const char *const *const suffixes[] = {generated_enum, generated_message, generated_message,
                                                   generated_service};
     const trc_declaration_t *at = contract->declarations;
-    for (; at != NULL; at = at->next) {
+    for (; at != nullptr; at = at->next) {
         const char *prefix = trc_c_name(generated->arena, at);
         const char *upper = trc_c_upper(generated->arena, prefix);
         generated_add_all(generated, at->name.place, prefix, suffixes[at->kind]);
@@ -137,7 +137,7 @@ static void generated_check_names(trc_session_t *session, const trc_contract_t *
 /* A struct has `has_note` beside an optional `note`, and `list_len` beside a list. */
 static void generated_check_struct(trc_session_t *session, const trc_declaration_t *message)
 {
-    for (const trc_member_t *field = message->members; field != NULL; field = field->next) {
+    for (const trc_member_t *field = message->members; field != nullptr; field = field->next) {
         trc_form_t form = field->type->form;
         if (form == TRC_FORM_PLAIN) {
             continue;
@@ -145,7 +145,7 @@ static void generated_check_struct(trc_session_t *session, const trc_declaration
         const char *side =
             trc_arena_format(&session->arena, form == TRC_FORM_OPTIONAL ? "has_%s" : "%s_len", field->name.text);
         const trc_member_t *other = trc_declaration_find(message, side);
-        if (other != NULL) {
+        if (other != nullptr) {
             trc_report_error(&session->report, other->name.place, "the struct in C has a member `%s` already", side);
             trc_report_other(&session->report, field->name.place, "it belongs to this field");
         }
@@ -158,8 +158,8 @@ static void generated_check_struct(trc_session_t *session, const trc_declaration
 static void generated_check_included(trc_session_t *session, trc_place_t place, const char *name)
 {
     bool is_taken = trc_system_is_standard(name);
-    for (const trc_contract_t *at = session->contracts; at != NULL; at = at->next) {
-        is_taken = is_taken || (strstr(name, "_TROUPE_H") != NULL && at->name.text != NULL &&
+    for (const trc_contract_t *at = session->contracts; at != nullptr; at = at->next) {
+        is_taken = is_taken || (strstr(name, "_TROUPE_H") != nullptr && at->name.text != nullptr &&
                                 strcmp(name, trc_c_guard(&session->arena, at)) == 0);
     }
     if (is_taken) {
@@ -176,12 +176,12 @@ static void generated_check_declaration(trc_session_t *session, const trc_declar
     if (declaration->kind != TRC_SERVICE) {
         generated_check_included(session, declaration->name.place, trc_arena_format(arena, "%s_t", prefix));
     }
-    for (const trc_member_t *at = declaration->members; at != NULL; at = at->next) {
+    for (const trc_member_t *at = declaration->members; at != nullptr; at = at->next) {
         const char *name = at->name.text;
         if (declaration->kind == TRC_ENUM) {
             generated_check_included(session, at->name.place,
                                      trc_c_upper(arena, trc_arena_format(arena, "%s_%s", prefix, name)));
-        } else if (declaration->contract->importer == NULL && trc_system_breaks_member(name)) {
+        } else if (declaration->contract->importer == nullptr && trc_system_breaks_member(name)) {
             trc_report_error(&session->warnings, at->name.place, "a system header defines `%s` as a macro", name);
             trc_report_hint(&session->warnings, "a file that includes that header needs `#undef %s` to use this member",
                             name);
@@ -195,7 +195,7 @@ static void generated_warn_system(trc_session_t *session, const trc_contract_t *
 {
     generated_t own = {.arena = scratch};
     generated_add_contract(&own, contract);
-    for (const trc_declaration_t *at = contract->declarations; at != NULL; at = at->next) {
+    for (const trc_declaration_t *at = contract->declarations; at != nullptr; at = at->next) {
         if (at->kind != TRC_SERVICE) {
             generated_add(&own, at->name.place, trc_c_name(scratch, at)); /* The tag. */
         }
@@ -215,7 +215,7 @@ void trc_check_generated(trc_session_t *session, const trc_contract_t *contract)
     /* The gathered names are not needed afterwards. */
     trp_arena_t scratch = TRP_ARENA_INIT;
     generated_t generated = {.arena = &scratch};
-    for (const trc_contract_t *at = session->contracts; at != NULL; at = at->next) {
+    for (const trc_contract_t *at = session->contracts; at != nullptr; at = at->next) {
         if (at->is_whole || at == contract) {
             generated_add_contract(&generated, at);
         }
@@ -224,11 +224,11 @@ void trc_check_generated(trc_session_t *session, const trc_contract_t *contract)
         qsort(generated.names, generated.len, sizeof(generated_name_t), generated_compare);
     }
     generated_check_names(session, contract, &generated);
-    if (contract->importer == NULL) { /* An import gets its warnings when it is compiled itself. */
+    if (contract->importer == nullptr) { /* An import gets its warnings when it is compiled itself. */
         generated_warn_system(session, contract, &scratch);
     }
     trp_arena_fini(&scratch);
-    for (const trc_declaration_t *at = contract->declarations; at != NULL; at = at->next) {
+    for (const trc_declaration_t *at = contract->declarations; at != nullptr; at = at->next) {
         generated_check_declaration(session, at);
         if (trc_declaration_has_fields(at)) {
             generated_check_struct(session, at);

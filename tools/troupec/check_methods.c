@@ -10,17 +10,17 @@
 
 static void methods_check_message(trc_session_t *session, const trc_contract_t *contract, trc_path_t *path)
 {
-    if (path == NULL) {
+    if (path == nullptr) {
         return;
     }
     const char *name = path->name.text;
-    if (path->scope.text == NULL && trc_builtin_find(name) != NULL) {
+    if (path->scope.text == nullptr && trc_builtin_find(name) != nullptr) {
         trc_report_error(&session->report, path->name.place, "a method takes and gives messages");
         trc_report_hint(&session->report, "message NAME { 1 value: %s; }", name);
         return;
     }
     const trc_declaration_t *target = trc_resolve(session, contract, path, "message");
-    if (target != NULL && target->kind != TRC_MESSAGE) {
+    if (target != nullptr && target->kind != TRC_MESSAGE) {
         trc_report_error(&session->report, path->name.place, "`%s` is no message but a%s %s", name,
                          target->kind == TRC_SERVICE ? "" : "n", trc_kind_name(target->kind));
     }
@@ -35,7 +35,7 @@ static void methods_check_number(trc_session_t *session, const trc_raised_t *fir
                              raised->path.name.text);
             return;
         }
-        if (other->path.target != NULL && other->path.target->number.value == raised->path.target->number.value) {
+        if (other->path.target != nullptr && other->path.target->number.value == raised->path.target->number.value) {
             trc_report_error(&session->report, raised->path.name.place,
                              "`%s` and `%s` both have number %u: they could not be told apart",
                              other->path.target->name.text, raised->path.target->name.text,
@@ -47,15 +47,15 @@ static void methods_check_number(trc_session_t *session, const trc_raised_t *fir
 
 static void methods_check_raised(trc_session_t *session, const trc_contract_t *contract, const trc_method_t *method)
 {
-    for (trc_raised_t *raised = method->raised; raised != NULL; raised = raised->next) {
+    for (trc_raised_t *raised = method->raised; raised != nullptr; raised = raised->next) {
         const trc_declaration_t *target = trc_resolve(session, contract, &raised->path, "error");
-        if (target == NULL) {
+        if (target == nullptr) {
             continue;
         }
         if (target->kind != TRC_ERROR) {
             trc_report_error(&session->report, raised->path.name.place, "`%s` is no error but a%s %s",
                              target->name.text, target->kind == TRC_ENUM ? "n" : "", trc_kind_name(target->kind));
-            raised->path.target = NULL;
+            raised->path.target = nullptr;
             continue;
         }
         methods_check_number(session, method->raised, raised);
@@ -68,11 +68,11 @@ static void methods_check(trc_session_t *session, const trc_contract_t *contract
     methods_check_message(session, contract, method->input);
     methods_check_message(session, contract, method->output);
     methods_check_raised(session, contract, method);
-    if (method->is_oneway && method->raised != NULL) {
+    if (method->is_oneway && method->raised != nullptr) {
         trc_report_error(&session->report, method->raised->path.name.place,
                          "nobody waits for the errors of a `oneway` method");
     }
-    size_t size = method->permit.text != NULL ? strlen(method->permit.text) : 1;
+    size_t size = method->permit.text != nullptr ? strlen(method->permit.text) : 1;
     if (size == 0 || size > TRC_PERMIT_SIZE_MAX) {
         trc_report_error(&session->report, method->permit.place, "a permission has 1 to %u bytes", TRC_PERMIT_SIZE_MAX);
     }
@@ -84,7 +84,7 @@ static void methods_check_errors(trc_session_t *session, const trc_contract_t *c
     const trc_declaration_t *seen[TRC_DECLARATIONS_MAX];
     size_t len = 0;
     const trc_declaration_t *error = contract->declarations;
-    for (; error != NULL && len < TRC_DECLARATIONS_MAX; error = error->next) {
+    for (; error != nullptr && len < TRC_DECLARATIONS_MAX; error = error->next) {
         if (error->kind != TRC_ERROR) {
             continue;
         }
@@ -104,9 +104,9 @@ void trc_check_methods(trc_session_t *session, trc_contract_t *contract)
 {
     methods_check_errors(session, contract);
     const trc_declaration_t *service = contract->declarations;
-    for (; service != NULL; service = service->next) {
-        const trc_member_t *method = service->kind == TRC_SERVICE ? service->members : NULL;
-        for (; method != NULL; method = method->next) {
+    for (; service != nullptr; service = service->next) {
+        const trc_member_t *method = service->kind == TRC_SERVICE ? service->members : nullptr;
+        for (; method != nullptr; method = method->next) {
             methods_check(session, contract, method);
         }
     }

@@ -187,7 +187,7 @@ static void names_check_members(trc_session_t *session, const trc_declaration_t 
     const trc_name_t **names =
         trc_arena_take(&session->arena, (declaration->members_len + 1) * sizeof(const trc_name_t *));
     size_t len = 0;
-    for (const trc_member_t *member = declaration->members; member != NULL; member = member->next) {
+    for (const trc_member_t *member = declaration->members; member != nullptr; member = member->next) {
         if (declaration->kind == TRC_ENUM) {
             names_check_spelling(session, &member->name);
         } else {
@@ -216,8 +216,8 @@ static void names_check_contract(trc_session_t *session, const trc_contract_t *c
 /* Other contracts of the session would have the same names in C. */
 static void names_check_contracts(trc_session_t *session, const trc_contract_t *contract)
 {
-    for (const trc_contract_t *other = session->contracts; other != NULL; other = other->next) {
-        if (other != contract && other->name.text != NULL && strcmp(other->name.text, contract->name.text) == 0) {
+    for (const trc_contract_t *other = session->contracts; other != nullptr; other = other->next) {
+        if (other != contract && other->name.text != nullptr && strcmp(other->name.text, contract->name.text) == 0) {
             trc_report_error(&session->report, contract->name.place,
                              "another contract that goes with this one is called `%s`, too", contract->name.text);
             trc_report_other(&session->report, other->name.place, "it is here");
@@ -232,14 +232,14 @@ void trc_check_names(trc_session_t *session, const trc_contract_t *contract)
     const trc_name_t *names[TRC_DECLARATIONS_MAX];
     size_t len = 0;
     const trc_declaration_t *declaration = contract->declarations;
-    for (; declaration != NULL; declaration = declaration->next) {
+    for (; declaration != nullptr; declaration = declaration->next) {
         if (len == TRC_DECLARATIONS_MAX) {
             trc_report_error(&session->report, declaration->name.place, "a contract has at most %u declarations",
                              TRC_DECLARATIONS_MAX);
             break;
         }
         names_check_spelling(session, &declaration->name);
-        if (trc_builtin_find(declaration->name.text) != NULL) {
+        if (trc_builtin_find(declaration->name.text) != nullptr) {
             trc_report_error(&session->report, declaration->name.place, "`%s` is a type of the language",
                              declaration->name.text);
         }

@@ -22,7 +22,7 @@ static void preset_complain(trc_session_t *session, const trc_constant_t *preset
 /* The digits of a whole number; false when there is anything else, or when they are too many. */
 static bool preset_parse_digits(const char *text, uint64_t *ret_value)
 {
-    char *end = NULL;
+    char *end = nullptr;
     errno = 0;
     *ret_value = strtoull(text, &end, 10);
     return errno == 0 && text[0] >= '0' && text[0] <= '9' && *end == '\0';
@@ -47,7 +47,7 @@ static bool preset_parse_signed(trc_constant_t *preset, uint64_t max)
 
 static bool preset_parse_float(trc_constant_t *preset, bool is_short)
 {
-    char *end = NULL;
+    char *end = nullptr;
     if (preset->text[strspn(preset->text, "0123456789.eE+-")] != '\0') {
         return false;
     }
@@ -83,13 +83,14 @@ static void preset_check_enum(trc_session_t *session, const trc_declaration_t *c
 {
     const char *candidates[TRC_MEMBERS_MAX];
     size_t len = 0;
-    const trc_member_t *choice = preset->kind == TRC_CONSTANT_WORD ? trc_declaration_find(choices, preset->text) : NULL;
-    if (choice != NULL) {
+    const trc_member_t *choice =
+        preset->kind == TRC_CONSTANT_WORD ? trc_declaration_find(choices, preset->text) : nullptr;
+    if (choice != nullptr) {
         preset->u = choice->number.value;
         return;
     }
     trc_report_error(&session->report, preset->place, "this is no value of `%s`", choices->name.text);
-    for (choice = choices->members; choice != NULL && len < TRC_MEMBERS_MAX; choice = choice->next) {
+    for (choice = choices->members; choice != nullptr && len < TRC_MEMBERS_MAX; choice = choice->next) {
         candidates[len++] = choice->name.text;
     }
     (void)trc_report_suggest(&session->report, preset->text, candidates, len);

@@ -25,7 +25,7 @@ static trc_declaration_t *sizes_part(const trc_member_t *field)
 {
     const trc_type_t *type = field->type;
     bool is_part = type->form == TRC_FORM_PLAIN && type->value == TROUPE_VALUE_MESSAGE;
-    return is_part ? type->path.target : NULL;
+    return is_part ? type->path.target : nullptr;
 }
 
 /* The bytes that a field takes in its struct, rounded up, so that the sum is never below the truth. */
@@ -33,7 +33,7 @@ static uint32_t sizes_of_field(const trc_member_t *field)
 {
     const trc_type_t *type = field->type;
     const trc_declaration_t *part = sizes_part(field);
-    if (part != NULL) {
+    if (part != nullptr) {
         return part->struct_size;
     }
     if (type->form == TRC_FORM_PLAIN || type->form == TRC_FORM_OPTIONAL) {
@@ -53,14 +53,14 @@ static void sizes_complain_circle(trc_session_t *session, const trc_declaration_
 static void sizes_add_field(trc_session_t *session, trc_declaration_t *message, const trc_member_t *field)
 {
     trc_declaration_t *part = sizes_part(field);
-    if (part != NULL && part->is_visited && part->nesting == 0) {
+    if (part != nullptr && part->is_visited && part->nesting == 0) {
         sizes_complain_circle(session, part, field);
         return;
     }
-    if (part != NULL) {
+    if (part != nullptr) {
         sizes_check(session, part);
     }
-    uint32_t nesting = part != NULL ? part->nesting : 0;
+    uint32_t nesting = part != nullptr ? part->nesting : 0;
     if (nesting >= TRC_NESTING_MAX) {
         trc_report_error(&session->report, field->place, "more than %u messages are in one another", TRC_NESTING_MAX);
         return;
@@ -77,7 +77,7 @@ static void sizes_check(trc_session_t *session, trc_declaration_t *message)
         return;
     }
     message->is_visited = true;
-    for (const trc_member_t *field = message->members; field != NULL; field = field->next) {
+    for (const trc_member_t *field = message->members; field != nullptr; field = field->next) {
         sizes_add_field(session, message, field);
     }
     message->nesting = message->nesting_below + 1;
@@ -93,7 +93,7 @@ static void sizes_check(trc_session_t *session, trc_declaration_t *message)
 void trc_check_sizes(trc_session_t *session, trc_contract_t *contract)
 {
     trc_declaration_t *message = contract->declarations;
-    for (; message != NULL; message = message->next) {
+    for (; message != nullptr; message = message->next) {
         if (trc_declaration_has_fields(message)) {
             sizes_check(session, message);
         }

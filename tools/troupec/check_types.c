@@ -37,8 +37,8 @@ static bool types_suggest_foreign(trc_session_t *session, const char *name)
 /* It may only lack the name of the contract that it is from. */
 static bool types_suggest_import(trc_session_t *session, const trc_contract_t *contract, const char *name)
 {
-    for (const trc_import_t *import = contract->imports; import != NULL; import = import->next) {
-        if (trc_contract_find(import->contract, name) != NULL) {
+    for (const trc_import_t *import = contract->imports; import != nullptr; import = import->next) {
+        if (trc_contract_find(import->contract, name) != nullptr) {
             trc_report_hint(&session->report, "did you mean `%s.%s`?", import->contract->name.text, name);
             return true;
         }
@@ -57,7 +57,7 @@ static void types_complain(trc_session_t *session, const trc_contract_t *contrac
         candidates[len++] = trc_builtins[i].name;
     }
     const trc_declaration_t *declaration = contract->declarations;
-    for (; declaration != NULL && len < TYPES_CANDIDATES_MAX; declaration = declaration->next) {
+    for (; declaration != nullptr && len < TYPES_CANDIDATES_MAX; declaration = declaration->next) {
         candidates[len++] = declaration->name.text;
     }
     if (!(is_type && types_suggest_foreign(session, name->text)) &&
@@ -72,10 +72,10 @@ static const trc_contract_t *types_find_scope(trc_session_t *session, const trc_
 {
     const char *candidates[TRC_FILES_MAX];
     size_t len = 0;
-    if (scope->text == NULL || strcmp(scope->text, contract->name.text) == 0) {
+    if (scope->text == nullptr || strcmp(scope->text, contract->name.text) == 0) {
         return contract;
     }
-    for (const trc_import_t *import = contract->imports; import != NULL; import = import->next) {
+    for (const trc_import_t *import = contract->imports; import != nullptr; import = import->next) {
         if (strcmp(import->contract->name.text, scope->text) == 0) {
             return import->contract;
         }
@@ -85,18 +85,18 @@ static const trc_contract_t *types_find_scope(trc_session_t *session, const trc_
     }
     trc_report_error(&session->report, scope->place, "no contract `%s` is imported", scope->text);
     (void)trc_report_suggest(&session->report, scope->text, candidates, len);
-    return NULL;
+    return nullptr;
 }
 
 trc_declaration_t *trc_resolve(trc_session_t *session, const trc_contract_t *contract, trc_path_t *path,
                                const char *what)
 {
     const trc_contract_t *scope = types_find_scope(session, contract, &path->scope);
-    if (scope == NULL) {
-        return NULL;
+    if (scope == nullptr) {
+        return nullptr;
     }
     path->target = trc_contract_find(scope, path->name.text);
-    if (path->target == NULL) {
+    if (path->target == nullptr) {
         types_complain(session, scope, &path->name, what);
     }
     return path->target;
@@ -106,13 +106,13 @@ trc_declaration_t *trc_resolve(trc_session_t *session, const trc_contract_t *con
 
 static void types_resolve_plain(trc_session_t *session, const trc_contract_t *contract, trc_type_t *type)
 {
-    const trc_builtin_t *builtin = type->path.scope.text == NULL ? trc_builtin_find(type->path.name.text) : NULL;
-    if (builtin != NULL) {
+    const trc_builtin_t *builtin = type->path.scope.text == nullptr ? trc_builtin_find(type->path.name.text) : nullptr;
+    if (builtin != nullptr) {
         type->value = builtin->value;
         return;
     }
     const trc_declaration_t *target = trc_resolve(session, contract, &type->path, "type");
-    if (target == NULL) {
+    if (target == nullptr) {
         return;
     }
     if (target->kind == TRC_ENUM) {
@@ -128,7 +128,7 @@ static void types_resolve_plain(trc_session_t *session, const trc_contract_t *co
 static void types_check_plain(trc_session_t *session, const trc_contract_t *contract, trc_type_t *type)
 {
     types_resolve_plain(session, contract, type);
-    if (type->limit.place.source != NULL && type->value != 0 && type->value != TROUPE_VALUE_TEXT &&
+    if (type->limit.place.source != nullptr && type->value != 0 && type->value != TROUPE_VALUE_TEXT &&
         type->value != TROUPE_VALUE_BYTES) {
         trc_report_error(&session->report, type->limit.place, "`%s` has no limit", type->path.name.text);
         trc_report_hint(&session->report, "limits are for text, bytes, lists and maps");
@@ -189,7 +189,7 @@ static void types_check(trc_session_t *session, const trc_contract_t *contract, 
 /* A part that may be larger than the whole is a mistake of one of the two. */
 static void types_check_limit(trc_session_t *session, const trc_declaration_t *message, const trc_member_t *field)
 {
-    const trc_type_t *type = field->type->inner != NULL ? field->type->inner : field->type;
+    const trc_type_t *type = field->type->inner != nullptr ? field->type->inner : field->type;
     uint32_t whole = trc_declaration_limit(message);
     if (type->form != TRC_FORM_PLAIN || type->limit.value <= whole) {
         return;
@@ -203,12 +203,12 @@ static void types_check_limit(trc_session_t *session, const trc_declaration_t *m
 void trc_check_types(trc_session_t *session, trc_contract_t *contract)
 {
     trc_declaration_t *declaration = contract->declarations;
-    for (; declaration != NULL; declaration = declaration->next) {
-        trc_member_t *field = trc_declaration_has_fields(declaration) ? declaration->members : NULL;
-        for (; field != NULL; field = field->next) {
+    for (; declaration != nullptr; declaration = declaration->next) {
+        trc_member_t *field = trc_declaration_has_fields(declaration) ? declaration->members : nullptr;
+        for (; field != nullptr; field = field->next) {
             types_check(session, contract, field->type);
             types_check_limit(session, declaration, field);
-            if (field->preset != NULL) {
+            if (field->preset != nullptr) {
                 trc_check_preset(session, field);
             }
         }

@@ -40,7 +40,7 @@ trc_exit_t trc_command_end(trc_session_t *session, trc_exit_t exit)
 static void command_save(trc_session_t *session, const trc_out_t *out, const char *path)
 {
     const char *reason = trc_out_save(out, path);
-    if (reason != NULL) {
+    if (reason != nullptr) {
         trc_report_error(&session->report, (trc_place_t){0}, "%s can't be written: %s", path, reason);
     }
 }
@@ -53,7 +53,7 @@ static trc_exit_t command_fmt_file(const trc_arguments_t *arguments, const char 
     trc_command_begin(arguments, &session);
     trc_out_init(&out);
     const trc_source_t *source = trc_load_source(&session, path);
-    if (source != NULL) {
+    if (source != nullptr) {
         trc_format(&session, source, &out);
         bool is_same = out.buf.size == source->size && memcmp(out.buf.data, source->text, source->size) == 0;
         if (arguments->is_check) {
@@ -97,7 +97,7 @@ typedef struct command_uses {
 static troupe_err_t command_add_use(command_uses_t *uses, const troupe_layout_t *layout, bool lacks_id)
 {
     const uint64_t key = (uintptr_t)layout + lacks_id;
-    if (trp_map_find(&uses->seen, key) != NULL) {
+    if (trp_map_find(&uses->seen, key) != nullptr) {
         return TROUPE_OK;
     }
     if (TRP_ARRAY_RESERVE(uses->queue, uses->capacity, uses->len + 1, 8) != TROUPE_OK) {
@@ -119,7 +119,7 @@ static troupe_err_t command_find_uses(command_uses_t *uses, const troupe_contrac
             const troupe_layout_field_t *field = &use.layout->fields[i];
             if (field->type.value == TROUPE_VALUE_MESSAGE) {
                 const bool lacks_id =
-                    field->form == TROUPE_FORM_LIST && trp_unknown_id_field(field->type.message) == NULL;
+                    field->form == TROUPE_FORM_LIST && trp_unknown_id_field(field->type.message) == nullptr;
                 err = command_add_use(uses, field->type.message, use.lacks_id || lacks_id);
             }
         }
@@ -159,7 +159,7 @@ static void command_add_order(void *context, trp_order_t order)
 static bool command_lacks_id(void *context, const troupe_layout_t *layout)
 {
     command_changes_t *changes = context;
-    return trp_map_find(&changes->uses.seen, (uintptr_t)layout + 1) != NULL;
+    return trp_map_find(&changes->uses.seen, (uintptr_t)layout + 1) != nullptr;
 }
 
 /* Whether a call can fail if the deploy ignores the order. A field that is dropped fails no call. */
@@ -267,7 +267,7 @@ static trc_exit_t command_compare(trc_session_t *session, const troupe_contract_
                                    .on_order = command_add_order,
                                    .lacks_id = command_lacks_id,
                                    .context = &changes};
-    troupe_err_t err = before != NULL && after != NULL ? command_find_uses(&changes.uses, before) : TROUPE_EINVAL;
+    troupe_err_t err = before != nullptr && after != nullptr ? command_find_uses(&changes.uses, before) : TROUPE_EINVAL;
     err = err == TROUPE_OK ? trp_compare_run(&comparison, before, after, &change) : err;
     if (err == TROUPE_OK) {
         command_tell_changes(&changes);
@@ -308,7 +308,7 @@ static trc_exit_t command_judge(trc_session_t sessions[2], const trc_contract_t 
 trc_exit_t trc_command_check(const trc_arguments_t *arguments)
 {
     trc_session_t sessions[2];
-    const trc_contract_t *contracts[2] = {NULL, NULL};
+    const trc_contract_t *contracts[2] = {nullptr, nullptr};
     trc_exit_t code = TRC_EXIT_OK;
     size_t len = arguments->files_len;
     TRP_ASSERT(len <= TRP_ARRAY_LEN(sessions));
@@ -316,7 +316,7 @@ trc_exit_t trc_command_check(const trc_arguments_t *arguments)
         trc_command_begin(arguments, &sessions[i]);
         contracts[i] = trc_load_file(&sessions[i], arguments->files[i]);
     }
-    if (contracts[0] != NULL && contracts[1] != NULL) {
+    if (contracts[0] != nullptr && contracts[1] != nullptr) {
         code = command_judge(sessions, contracts);
     }
     for (size_t i = 0; i < len; i++) {
@@ -333,7 +333,7 @@ trc_exit_t trc_command_json(const trc_arguments_t *arguments)
     trc_session_t session;
     trc_command_begin(arguments, &session);
     const trc_contract_t *contract = trc_load_file(&session, arguments->files[0]);
-    if (contract != NULL) {
+    if (contract != nullptr) {
         trc_out_t out;
         trc_out_init(&out);
         trc_json(contract, &out);
@@ -349,7 +349,7 @@ trc_exit_t trc_command_describe(const trc_arguments_t *arguments)
     trc_command_begin(arguments, &session);
     const trc_contract_t *contract = trc_load_file(&session, arguments->files[0]);
     const trc_description_t description =
-        contract != NULL ? trc_layout_describe_all(&session, contract) : (trc_description_t){0};
+        contract != nullptr ? trc_layout_describe_all(&session, contract) : (trc_description_t){0};
     const bool is_written = description.size > 0 && fwrite(description.data, description.size, 1, stdout) == 1;
     return trc_command_end(&session, is_written ? TRC_EXIT_OK : TRC_EXIT_WRONG);
 }

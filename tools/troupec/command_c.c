@@ -12,17 +12,17 @@
 static bool command_c_save(trc_session_t *session, const trc_out_t *out, const char *path)
 {
     const char *reason = trc_out_save(out, path);
-    if (reason != NULL) {
+    if (reason != nullptr) {
         trc_report_error(&session->report, (trc_place_t){0}, "%s can't be written: %s", path, reason);
     }
-    return reason == NULL;
+    return reason == nullptr;
 }
 
 /* "OUT/bank.troupe", or the contract's own path. */
 static const char *command_c_base(trc_session_t *session, const trc_arguments_t *arguments,
                                   const trc_contract_t *contract)
 {
-    return arguments->out == NULL
+    return arguments->out == nullptr
                ? contract->source->path
                : trc_arena_format(&session->arena, "%s/%s", arguments->out, trc_source_name(contract->source));
 }
@@ -62,9 +62,9 @@ static bool command_c_generate_cpp(trc_session_t *session, const trc_contract_t 
 static void command_c_depend(const trc_session_t *session, trc_out_t *depfile)
 {
     trc_out_put(depfile, ":");
-    for (const trc_contract_t *at = session->contracts; at != NULL; at = at->next) {
+    for (const trc_contract_t *at = session->contracts; at != nullptr; at = at->next) {
         trc_out_put(depfile, " \\\n  ");
-        const char *path = at->identity != NULL ? at->identity : at->source->path;
+        const char *path = at->identity != nullptr ? at->identity : at->source->path;
         for (; *path != '\0'; path++) {
             trc_out_put(depfile, *path == ' ' || *path == '#' ? "\\" : *path == '$' ? "$" : "");
             trc_out_put_bytes(depfile, path, 1);
@@ -116,7 +116,7 @@ static trc_exit_t command_c_file(const trc_arguments_t *arguments, const char *p
     trc_session_t session;
     trc_command_begin(arguments, &session);
     const trc_contract_t *contract = trc_load_file(&session, path);
-    if (contract != NULL && write(&session, arguments, contract, depfile)) {
+    if (contract != nullptr && write(&session, arguments, contract, depfile)) {
         command_c_depend(&session, depfile);
     }
     return trc_command_end(&session, TRC_EXIT_OK);
@@ -131,9 +131,9 @@ static trc_exit_t command_c_run(const trc_arguments_t *arguments, command_c_writ
         trc_exit_t code = command_c_file(arguments, arguments->files[i], write, &depfile);
         worst = code > worst ? code : worst;
     }
-    if (arguments->depfile != NULL && worst == TRC_EXIT_OK) {
+    if (arguments->depfile != nullptr && worst == TRC_EXIT_OK) {
         const char *reason = trc_out_save(&depfile, arguments->depfile);
-        if (reason != NULL) {
+        if (reason != nullptr) {
             (void)fprintf(stderr, "troupec: %s can't be written: %s\n", arguments->depfile, reason);
             worst = TRC_EXIT_WRONG;
         }

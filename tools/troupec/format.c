@@ -142,7 +142,7 @@ static void format_end_line(format_t *format)
     line->text = trc_arena_text(&format->session->arena, (const char *)format->line.buf.data, format->line.buf.size);
     line->has_gap = format->has_gap;
     format->has_gap = false;
-    if (format->last != NULL) {
+    if (format->last != nullptr) {
         format->last->next = line;
     } else {
         format->first = line;
@@ -301,12 +301,12 @@ static const format_line_t *format_print_group(const format_line_t *line, trc_ou
         size_t width = trc_source_width(end->text, strlen(end->text));
         column = width > column ? width : column;
         end = end->next;
-    } while (line->remark != NULL && end != NULL && end->remark != NULL && !end->has_gap);
+    } while (line->remark != nullptr && end != nullptr && end->remark != nullptr && !end->has_gap);
     for (; line != end; line = line->next) {
         size_t width = trc_source_width(line->text, strlen(line->text));
         trc_out_put(out, line->has_gap ? "\n" : "");
         trc_out_put(out, line->text);
-        if (line->remark != NULL) {
+        if (line->remark != nullptr) {
             trc_out_format(out, "%*s%s", (int)(column - width) + 1, "", line->remark);
         }
         trc_out_put(out, "\n");
@@ -324,7 +324,7 @@ void trc_format(trc_session_t *session, const trc_source_t *source, trc_out_t *o
     }
     trc_out_fini(&format.line);
     const format_line_t *line = format.first;
-    while (line != NULL) {
+    while (line != nullptr) {
         line = format_print_group(line, out);
     }
 }

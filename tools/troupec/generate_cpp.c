@@ -75,7 +75,7 @@ static const char *cpp_type(trc_generator_t *generator, const trc_type_t *type)
 static void cpp_open(trc_generator_t *generator, const char *keyword, const trc_declaration_t *declaration)
 {
     trc_out_put(generator->out, "\n");
-    trc_c_comment(generator->out, 0, declaration->doc, NULL);
+    trc_c_comment(generator->out, 0, declaration->doc, nullptr);
     trc_out_format(generator->out, "%s %s {\n", keyword, cpp_name(generator, declaration->name.text, false));
 }
 
@@ -83,8 +83,8 @@ static void cpp_enum(trc_generator_t *generator, const trc_declaration_t *choice
 {
     cpp_open(generator, "enum class", choices);
     trc_out_put(generator->out, "    none = 0,\n");
-    for (const trc_member_t *choice = choices->members; choice != NULL; choice = choice->next) {
-        trc_c_comment(generator->out, 4, choice->doc, NULL);
+    for (const trc_member_t *choice = choices->members; choice != nullptr; choice = choice->next) {
+        trc_c_comment(generator->out, 4, choice->doc, nullptr);
         trc_out_format(generator->out, "    %s = %u,\n", cpp_name(generator, choice->name.text, false),
                        choice->number.value);
     }
@@ -95,7 +95,7 @@ static void cpp_initializer(trc_generator_t *generator, const trc_member_t *fiel
 {
     trc_out_t *out = generator->out;
     const trc_constant_t *preset = field->preset;
-    if (preset == NULL) {
+    if (preset == nullptr) {
         trc_out_put(out, " = {}");
     } else if (field->type->value == TROUPE_VALUE_TEXT) {
         trc_out_put(out, " = ");
@@ -111,8 +111,8 @@ static void cpp_initializer(trc_generator_t *generator, const trc_member_t *fiel
 static trc_declaration_t *cpp_held(const trc_declaration_t *message, const trc_member_t *field)
 {
     const trc_type_t *type = field->type->form == TRC_FORM_PLAIN ? field->type : field->type->inner;
-    trc_declaration_t *held = type->value == TROUPE_VALUE_MESSAGE ? type->path.target : NULL;
-    return held != NULL && held != message && held->contract == message->contract ? held : NULL;
+    trc_declaration_t *held = type->value == TROUPE_VALUE_MESSAGE ? type->path.target : nullptr;
+    return held != nullptr && held != message && held->contract == message->contract ? held : nullptr;
 }
 
 /* A message after those that it holds by value. The recursion is bounded by TRC_NESTING_MAX. */
@@ -122,20 +122,20 @@ static void cpp_message(trc_generator_t *generator, trc_declaration_t *message)
         return;
     }
     message->is_written = true;
-    for (const trc_member_t *field = message->members; field != NULL; field = field->next) {
+    for (const trc_member_t *field = message->members; field != nullptr; field = field->next) {
         trc_declaration_t *held = cpp_held(message, field);
-        if (held != NULL && field->type->form == TRC_FORM_PLAIN) {
+        if (held != nullptr && field->type->form == TRC_FORM_PLAIN) {
             cpp_message(generator, held);
         }
     }
     cpp_open(generator, "struct", message);
     message->is_complete = true;
-    for (const trc_member_t *field = message->members; field != NULL; field = field->next) {
+    for (const trc_member_t *field = message->members; field != nullptr; field = field->next) {
         const trc_declaration_t *held = cpp_held(message, field);
-        trc_c_comment(generator->out, 4, field->doc, NULL);
+        trc_c_comment(generator->out, 4, field->doc, nullptr);
         trc_out_format(generator->out, "    %s %s", cpp_type(generator, field->type), field->name.text);
         /* An initializer needs the destructors of all that the field holds. */
-        if (held == NULL || held->is_complete) {
+        if (held == nullptr || held->is_complete) {
             cpp_initializer(generator, field);
         } else {
             message->is_complete = false;
@@ -148,11 +148,12 @@ static void cpp_message(trc_generator_t *generator, trc_declaration_t *message)
 static void cpp_service(trc_generator_t *generator, const trc_declaration_t *service)
 {
     cpp_open(generator, "struct", service);
-    for (const trc_member_t *at = service->members; at != NULL; at = at->next) {
+    for (const trc_member_t *at = service->members; at != nullptr; at = at->next) {
         const trc_path_t *input = at->method->input;
-        trc_c_comment(generator->out, 4, at->doc, NULL);
+        trc_c_comment(generator->out, 4, at->doc, nullptr);
         trc_out_format(generator->out, "    struct %s {%s};\n", cpp_method_name(generator, service, at),
-                       input != NULL ? CPP_TEXT(generator, " %s request; ", cpp_path(generator, input->target)) : "");
+                       input != nullptr ? CPP_TEXT(generator, " %s request; ", cpp_path(generator, input->target))
+                                        : "");
     }
     trc_out_put(generator->out, "};\n");
 }
@@ -160,23 +161,23 @@ static void cpp_service(trc_generator_t *generator, const trc_declaration_t *ser
 static void cpp_declarations(trc_generator_t *generator)
 {
     trc_declaration_t *first = generator->contract->declarations;
-    for (trc_declaration_t *at = first; at != NULL; at = at->next) {
+    for (trc_declaration_t *at = first; at != nullptr; at = at->next) {
         if (trc_declaration_has_fields(at)) {
             at->is_written = false;
             trc_out_format(generator->out, "struct %s;\n", cpp_name(generator, at->name.text, false));
         }
     }
-    for (trc_declaration_t *at = first; at != NULL; at = at->next) {
+    for (trc_declaration_t *at = first; at != nullptr; at = at->next) {
         if (at->kind == TRC_ENUM) {
             cpp_enum(generator, at);
         }
     }
-    for (trc_declaration_t *at = first; at != NULL; at = at->next) {
+    for (trc_declaration_t *at = first; at != nullptr; at = at->next) {
         if (trc_declaration_has_fields(at)) {
             cpp_message(generator, at);
         }
     }
-    for (trc_declaration_t *at = first; at != NULL; at = at->next) {
+    for (trc_declaration_t *at = first; at != nullptr; at = at->next) {
         if (at->kind == TRC_SERVICE) {
             cpp_service(generator, at);
         }
@@ -196,8 +197,8 @@ static void cpp_message_traits(trc_generator_t *generator, const trc_declaration
                    "    static constexpr auto layout = &::%s_layout;\n"
                    "    static void fields(%s)\n    {\n",
                    cpp_path(generator, message), c_name, message->contract->name.text, message->name.text, c_name,
-                   message->members != NULL ? "auto &convert, auto &m, auto &c" : "auto &...");
-    for (const trc_member_t *field = message->members; field != NULL; field = field->next) {
+                   message->members != nullptr ? "auto &convert, auto &m, auto &c" : "auto &...");
+    for (const trc_member_t *field = message->members; field != nullptr; field = field->next) {
         const trc_type_t *type = field->type;
         const char *name = field->name.text;
         trc_out_format(out, "        convert(m.%s, c.%s", name, name);
@@ -209,7 +210,7 @@ static void cpp_message_traits(trc_generator_t *generator, const trc_declaration
         trc_out_put(out, ");\n");
     }
     trc_out_put(out, "    }\n    template <template <class, class> class As_> struct members_ {\n");
-    for (const trc_member_t *field = message->members; field != NULL; field = field->next) {
+    for (const trc_member_t *field = message->members; field != nullptr; field = field->next) {
         trc_out_format(out, "        As_<%s, decltype(::%s_t::%s)> %s;\n", cpp_type(generator, field->type), c_name,
                        field->name.text, field->name.text);
     }
@@ -229,9 +230,9 @@ static void cpp_method_traits(trc_generator_t *generator, const trc_declaration_
                    "    using reply = %s;\n"
                    "    using errors = list<",
                    path, cpp_method_name(generator, service, member), index, form, path,
-                   method->output != NULL ? cpp_path(generator, method->output->target) : "void");
-    for (const trc_raised_t *at = method->raised; at != NULL; at = at->next) {
-        trc_out_format(generator->out, "%s%s", cpp_path(generator, at->path.target), at->next != NULL ? ", " : "");
+                   method->output != nullptr ? cpp_path(generator, method->output->target) : "void");
+    for (const trc_raised_t *at = method->raised; at != nullptr; at = at->next) {
+        trc_out_format(generator->out, "%s%s", cpp_path(generator, at->path.target), at->next != nullptr ? ", " : "");
     }
     trc_out_put(generator->out, ">;\n};\n");
 }
@@ -272,16 +273,16 @@ void trc_generate_cpp(trc_session_t *session, const trc_contract_t *contract, tr
                    "#include \"%s.h\"\n"
                    "#pragma GCC diagnostic pop\n",
                    trc_source_name(contract->source));
-    for (const trc_import_t *import = contract->imports; import != NULL; import = import->next) {
+    for (const trc_import_t *import = contract->imports; import != nullptr; import = import->next) {
         trc_out_format(out, "#include \"%s.hpp\"\n", import->path);
     }
     trc_generate_macro_guards(&generator, true);
     trc_out_put(out, "\n");
-    trc_c_comment(out, 0, contract->doc, NULL);
+    trc_c_comment(out, 0, contract->doc, nullptr);
     trc_out_format(out, "namespace %s {\n\n", cpp_namespace(&generator, contract));
     cpp_declarations(&generator);
     trc_out_put(out, "\n}\n\nnamespace troupe::detail {\n");
-    for (const trc_declaration_t *at = contract->declarations; at != NULL; at = at->next) {
+    for (const trc_declaration_t *at = contract->declarations; at != nullptr; at = at->next) {
         if (trc_declaration_has_fields(at)) {
             cpp_message_traits(&generator, at);
         } else if (at->kind == TRC_SERVICE) {

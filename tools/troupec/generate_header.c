@@ -10,10 +10,10 @@
 static bool header_has(const trc_contract_t *contract, trc_declaration_kind_t kind)
 {
     const trc_declaration_t *declaration = contract->declarations;
-    while (declaration != NULL && declaration->kind != kind) {
+    while (declaration != nullptr && declaration->kind != kind) {
         declaration = declaration->next;
     }
-    return declaration != NULL;
+    return declaration != nullptr;
 }
 
 static void header_enum(trc_generator_t *generator, const trc_declaration_t *choices)
@@ -23,12 +23,12 @@ static void header_enum(trc_generator_t *generator, const trc_declaration_t *cho
     const char *name = trc_c_name(arena, choices);
     const char *upper = trc_c_upper(arena, name);
     trc_out_put(out, "\n");
-    trc_c_comment(out, 0, choices->doc, NULL);
+    trc_c_comment(out, 0, choices->doc, nullptr);
     trc_out_format(out, "typedef enum %s {\n", name);
-    trc_c_comment(out, 4, "Never set, or a value that only newer programs know.", NULL);
+    trc_c_comment(out, 4, "Never set, or a value that only newer programs know.", nullptr);
     trc_out_format(out, "    %s_NONE = 0,\n", upper);
-    for (const trc_member_t *choice = choices->members; choice != NULL; choice = choice->next) {
-        trc_c_comment(out, 4, choice->doc, NULL);
+    for (const trc_member_t *choice = choices->members; choice != nullptr; choice = choice->next) {
+        trc_c_comment(out, 4, choice->doc, nullptr);
         trc_out_format(out, "    %s_%s = %u,\n", upper, trc_c_upper(arena, choice->name.text), choice->number.value);
     }
     trc_out_format(out, "} %s_t;\nTROUPE_ENUM(%s);\n", name, name);
@@ -41,7 +41,7 @@ static void header_message(trc_generator_t *generator, trc_declaration_t *messag
         return;
     }
     message->is_written = true;
-    for (const trc_member_t *field = message->members; field != NULL; field = field->next) {
+    for (const trc_member_t *field = message->members; field != nullptr; field = field->next) {
         if (field->type->form == TRC_FORM_PLAIN && field->type->value == TROUPE_VALUE_MESSAGE) {
             header_message(generator, field->type->path.target);
         }
@@ -52,28 +52,28 @@ static void header_message(trc_generator_t *generator, trc_declaration_t *messag
 static void header_declarations(trc_generator_t *generator)
 {
     trc_declaration_t *first = generator->contract->declarations;
-    for (trc_declaration_t *enums = first; enums != NULL; enums = enums->next) {
+    for (trc_declaration_t *enums = first; enums != nullptr; enums = enums->next) {
         if (enums->kind == TRC_ENUM) {
             header_enum(generator, enums);
         }
     }
-    for (trc_declaration_t *message = first; message != NULL; message = message->next) {
+    for (trc_declaration_t *message = first; message != nullptr; message = message->next) {
         if (trc_declaration_has_fields(message)) {
             header_message(generator, message);
         }
     }
     /* A map's entry may hold any message, so the entries come behind all messages. */
-    for (trc_declaration_t *message = first; message != NULL; message = message->next) {
+    for (trc_declaration_t *message = first; message != nullptr; message = message->next) {
         if (trc_declaration_has_fields(message)) {
             trc_generate_entries(generator, message);
         }
     }
-    for (trc_declaration_t *error = first; error != NULL; error = error->next) {
+    for (trc_declaration_t *error = first; error != nullptr; error = error->next) {
         if (error->kind == TRC_ERROR) {
             trc_generate_error(generator, error);
         }
     }
-    for (trc_declaration_t *service = first; service != NULL; service = service->next) {
+    for (trc_declaration_t *service = first; service != nullptr; service = service->next) {
         if (service->kind == TRC_SERVICE) {
             trc_generate_service(generator, service);
         }
@@ -87,8 +87,8 @@ static void header_includes(trc_generator_t *generator)
         trc_out_put(generator->out, "#include <troupe/call.h>\n#include <troupe/service.h>\n");
     }
     trc_out_put(generator->out, "#include <troupe/typed.h>\n");
-    trc_out_put(generator->out, contract->imports != NULL ? "\n" : "");
-    for (const trc_import_t *import = contract->imports; import != NULL; import = import->next) {
+    trc_out_put(generator->out, contract->imports != nullptr ? "\n" : "");
+    for (const trc_import_t *import = contract->imports; import != nullptr; import = import->next) {
         trc_out_format(generator->out, "#include \"%s.h\"\n", import->path);
     }
 }
@@ -99,8 +99,8 @@ void trc_generate_header(trc_session_t *session, const trc_contract_t *contract,
     const char *guard = trc_c_guard(&session->arena, contract);
     trc_generate_begin(&generator);
     trc_out_put(out, "\n");
-    trc_c_comment(out, 0, contract->doc, NULL);
-    trc_out_format(out, "%s#ifndef %s\n#define %s\n\n", contract->doc != NULL ? "\n" : "", guard, guard);
+    trc_c_comment(out, 0, contract->doc, nullptr);
+    trc_out_format(out, "%s#ifndef %s\n#define %s\n\n", contract->doc != nullptr ? "\n" : "", guard, guard);
     header_includes(&generator);
     trc_out_put(out, "\nTROUPE_BEGIN_DECLS\n");
     trc_generate_macro_guards(&generator, true);

@@ -52,7 +52,7 @@ static const char *message_note(trc_generator_t *generator, const trc_type_t *ty
         return "NULL: none.";
     }
     if (plain->limit.value == 0) {
-        return NULL;
+        return nullptr;
     }
     const char *what = plain->form == TRC_FORM_LIST ? "elements" : plain->form == TRC_FORM_MAP ? "entries" : "bytes";
     return trc_arena_format(arena, "At most %u %s.", plain->limit.value, what);
@@ -102,7 +102,7 @@ static const char *message_blank(trc_generator_t *generator, const trc_type_t *t
 /* A number as the contract has it: with a point or an exponent it is one of C, too. */
 static const char *message_float(trp_arena_t *arena, const trc_constant_t *preset, bool is_short)
 {
-    bool is_whole = strpbrk(preset->text, ".eE") == NULL;
+    bool is_whole = strpbrk(preset->text, ".eE") == nullptr;
     return trc_arena_format(arena, "%s%s%s", preset->text, is_whole ? ".0" : "", is_short ? "f" : "");
 }
 
@@ -147,13 +147,14 @@ static size_t message_values(trc_generator_t *generator, const trc_member_t *fie
 {
     const trc_type_t *type = field->type;
     if (type->form == TRC_FORM_PLAIN) {
-        ret_values[0] = field->preset != NULL ? trc_generate_preset(generator, field) : message_blank(generator, type);
+        ret_values[0] =
+            field->preset != nullptr ? trc_generate_preset(generator, field) : message_blank(generator, type);
         return 1;
     }
     if (type->form == TRC_FORM_OPTIONAL) {
         bool is_message = type->inner->value == TROUPE_VALUE_MESSAGE;
         ret_values[0] = is_message ? "0" : "false";
-        ret_values[1] = is_message ? NULL : message_blank(generator, type->inner);
+        ret_values[1] = is_message ? nullptr : message_blank(generator, type->inner);
         return is_message ? 1 : 2;
     }
     ret_values[0] = "0";
@@ -197,7 +198,7 @@ static void message_init(trc_generator_t *generator, const trc_declaration_t *me
     trc_out_t *out = generator->out;
     const char *values[2 * TRC_FIELDS_MAX] = {"0"};
     size_t len = 0;
-    for (const trc_member_t *field = message->members; field != NULL; field = field->next) {
+    for (const trc_member_t *field = message->members; field != nullptr; field = field->next) {
         len += message_values(generator, field, values + len);
     }
     const char *head = trc_arena_format(arena, "#define %s_INIT", trc_c_upper(arena, trc_c_name(arena, message)));
@@ -214,12 +215,12 @@ void trc_generate_message(trc_generator_t *generator, const trc_declaration_t *m
     trc_out_t *out = generator->out;
     const char *name = trc_c_name(&generator->session->arena, message);
     trc_out_put(out, "\n");
-    trc_c_comment(out, 0, message->doc, NULL);
+    trc_c_comment(out, 0, message->doc, nullptr);
     trc_out_format(out, "typedef struct %s {\n", name);
-    for (const trc_member_t *field = message->members; field != NULL; field = field->next) {
+    for (const trc_member_t *field = message->members; field != nullptr; field = field->next) {
         message_member(generator, message, field);
     }
-    if (message->members == NULL) {
+    if (message->members == nullptr) {
         trc_out_put(out, "    char unused; /* C has no empty structs. */\n");
     }
     trc_out_format(out, "} %s_t;\n", name);
@@ -233,7 +234,7 @@ void trc_generate_message(trc_generator_t *generator, const trc_declaration_t *m
 void trc_generate_entries(trc_generator_t *generator, const trc_declaration_t *message)
 {
     trp_arena_t *arena = &generator->session->arena;
-    for (const trc_member_t *field = message->members; field != NULL; field = field->next) {
+    for (const trc_member_t *field = message->members; field != nullptr; field = field->next) {
         if (field->type->form != TRC_FORM_MAP) {
             continue;
         }

@@ -27,7 +27,7 @@ static size_t servant_errors(trc_generator_t *generator, const char *name, const
     trp_arena_t *arena = &generator->session->arena;
     const trc_declaration_t *errors[TRC_RAISED_MAX + 1];
     size_t len = 0;
-    for (const trc_raised_t *at = method->method->raised; at != NULL; at = at->next) {
+    for (const trc_raised_t *at = method->method->raised; at != nullptr; at = at->next) {
         errors[len++] = at->path.target;
     }
     if (len == 0) {
@@ -45,13 +45,13 @@ static size_t servant_errors(trc_generator_t *generator, const char *name, const
 /* "TROUPE_METHOD_ONEWAY | TROUPE_METHOD_IDEMPOTENT"; NULL for none. */
 static const char *servant_flags(trp_arena_t *arena, const trc_method_t *method)
 {
-    const char *flags = method->is_oneway ? "TROUPE_METHOD_ONEWAY" : NULL;
+    const char *flags = method->is_oneway ? "TROUPE_METHOD_ONEWAY" : nullptr;
     if (method->is_stream) {
         flags = "TROUPE_METHOD_STREAM";
     }
     if (method->is_idempotent) {
-        flags = flags != NULL ? trc_arena_format(arena, "%s | TROUPE_METHOD_IDEMPOTENT", flags)
-                              : "TROUPE_METHOD_IDEMPOTENT";
+        flags = flags != nullptr ? trc_arena_format(arena, "%s | TROUPE_METHOD_IDEMPOTENT", flags)
+                                 : "TROUPE_METHOD_IDEMPOTENT";
     }
     return flags;
 }
@@ -59,7 +59,7 @@ static const char *servant_flags(trp_arena_t *arena, const trc_method_t *method)
 static void servant_layout(trc_generator_t *generator, const char *name, const trc_path_t *path)
 {
     trp_arena_t *arena = &generator->session->arena;
-    if (path != NULL) {
+    if (path != nullptr) {
         trc_generate_entry(generator, 8, name, trc_arena_format(arena, "&%s_layout", trc_c_name(arena, path->target)));
     }
 }
@@ -78,13 +78,13 @@ static void servant_method(trc_generator_t *generator, const char *name, const t
         trc_generate_entry(generator, 8, "errors", trc_arena_format(arena, "%s_%s_errors", name, member->name.text));
         trc_generate_entry(generator, 8, "error_len", trc_arena_format(arena, "%zu", errors_len));
     }
-    if (flags != NULL) {
+    if (flags != nullptr) {
         trc_generate_entry(generator, 8, "flags", flags);
     }
     if (method->deadline_ms.value != 0) {
         trc_generate_entry(generator, 8, "deadline_ms", trc_arena_format(arena, "%u", method->deadline_ms.value));
     }
-    if (method->permit.text != NULL) {
+    if (method->permit.text != nullptr) {
         trc_out_put(generator->out, "        .permission = ");
         trc_c_string(generator->out, method->permit.text, strlen(method->permit.text));
         trc_out_put(generator->out, ",\n");
@@ -95,7 +95,7 @@ static void servant_method(trc_generator_t *generator, const char *name, const t
 /* Letters as they are, all else in octal, so that no digit behind it can become part of it. */
 static void servant_byte(trc_out_t *out, uint8_t byte)
 {
-    if (byte >= ' ' && byte < 0x7f && strchr("\"\\?", byte) == NULL) {
+    if (byte >= ' ' && byte < 0x7f && strchr("\"\\?", byte) == nullptr) {
         trc_out_format(out, "%c", byte);
     } else {
         trc_out_format(out, "\\%03o", byte);
@@ -148,7 +148,7 @@ static void servant_function(trc_generator_t *generator, const char *name, const
     const char *const parameters[] = {"troupe_actor_t *self", "void *state", "troupe_call_t *call",
                                       "const void *request"};
     const char *member = method->name.text;
-    bool has_input = method->method->input != NULL;
+    bool has_input = method->method->input != nullptr;
     trc_out_put(out, "\n");
     const trc_signature_t signature = {"static troupe_err_t ", trc_arena_format(arena, "%s_serve_%s", name, member),
                                        parameters, 4, ""};

@@ -47,11 +47,11 @@ void trc_generate_error(trc_generator_t *generator, const trc_declaration_t *err
     service_parameters_t result = {{"const troupe_result_t *result"}, 1};
     trc_out_put(generator->out, "\n");
     trc_c_comment(generator->out, 0, trc_arena_format(arena, "Answers a call with the error `%s`.", error->name.text),
-                  NULL);
+                  nullptr);
     service_function(generator, "troupe_err_t ", trc_arena_format(arena, "%s_raise", name), &raise,
                      trc_arena_format(arena, "    return troupe_call_raise(call, &%s_layout, data);\n", name));
     trc_out_put(generator->out, "\n");
-    trc_c_comment(generator->out, 0, "Its data, when that is what a call ended with; else NULL.", NULL);
+    trc_c_comment(generator->out, 0, "Its data, when that is what a call ended with; else NULL.", nullptr);
     service_function(generator, trc_arena_format(arena, "const %s_t *", name),
                      trc_arena_format(arena, "%s_result", name), &result,
                      trc_arena_format(arena,
@@ -69,23 +69,23 @@ static void service_methods(trc_generator_t *generator, const trc_declaration_t 
     trp_arena_t *arena = &generator->session->arena;
     trc_out_t *out = generator->out;
     trc_out_put(out, "\n");
-    trc_c_comment(out, 0, "What serves it. A method that is NULL is none to callers.", NULL);
+    trc_c_comment(out, 0, "What serves it. A method that is NULL is none to callers.", nullptr);
     trc_out_format(out, "typedef struct %s_methods {\n", name);
-    for (const trc_member_t *method = service->members; method != NULL; method = method->next) {
+    for (const trc_member_t *method = service->members; method != nullptr; method = method->next) {
         service_parameters_t parameters = {{"troupe_actor_t *self", "void *state", "troupe_call_t *call"}, 3};
-        if (method->method->input != NULL) {
+        if (method->method->input != nullptr) {
             service_add(&parameters, service_pointer(generator, method->method->input, "request"));
         }
-        trc_c_comment(out, 4, method->doc, NULL);
+        trc_c_comment(out, 4, method->doc, nullptr);
         const trc_signature_t signature = {"    troupe_err_t ", trc_arena_format(arena, "(*%s)", method->name.text),
                                            parameters.items, parameters.len, ";"};
         trc_c_function(out, &signature);
     }
-    if (service->members == NULL) {
+    if (service->members == nullptr) {
         trc_out_put(out, "    char unused; /* C has no empty structs. */\n");
     }
     trc_out_format(out, "} %s_methods_t;\n\n", name);
-    trc_c_comment(out, 0, "For troupe_serve. Both are borrowed; `behavior` may be NULL.", NULL);
+    trc_c_comment(out, 0, "For troupe_serve. Both are borrowed; `behavior` may be NULL.", nullptr);
     trc_generate_servant_head(generator, name, ";");
 }
 
@@ -103,7 +103,7 @@ static void service_call(trc_generator_t *generator, const service_call_t *call,
 {
     trp_arena_t *arena = &generator->session->arena;
     service_parameters_t parameters = *first;
-    bool has_input = call->method->input != NULL;
+    bool has_input = call->method->input != nullptr;
     service_add(&parameters, "troupe_proxy_t *proxy");
     if (has_input) {
         service_add(&parameters, service_pointer(generator, call->method->input, "request"));
@@ -123,7 +123,7 @@ static void service_call(trc_generator_t *generator, const service_call_t *call,
 
 static void service_calls(trc_generator_t *generator, const service_call_t *call)
 {
-    const service_parameters_t none = {{NULL}, 0};
+    const service_parameters_t none = {{nullptr}, 0};
     const service_parameters_t self = {{"troupe_actor_t *self"}, 1};
     const service_parameters_t result = {{"troupe_result_t *result"}, 1};
     const service_parameters_t slot = {{"troupe_slot_t **ret_slot"}, 1};
@@ -163,10 +163,10 @@ static void service_reply(trc_generator_t *generator, const service_call_t *call
 /* "Raises no_funds, closed." */
 static const char *service_note(trp_arena_t *arena, const trc_method_t *method)
 {
-    const char *note = NULL;
-    for (const trc_raised_t *raised = method->raised; raised != NULL; raised = raised->next) {
-        note = trc_arena_format(arena, "%s%s%s", note != NULL ? note : "Raises ", raised->path.target->name.text,
-                                raised->next != NULL ? ", " : ".");
+    const char *note = nullptr;
+    for (const trc_raised_t *raised = method->raised; raised != nullptr; raised = raised->next) {
+        note = trc_arena_format(arena, "%s%s%s", note != nullptr ? note : "Raises ", raised->path.target->name.text,
+                                raised->next != nullptr ? ", " : ".");
     }
     return note;
 }
@@ -180,7 +180,7 @@ void trc_generate_service(trc_generator_t *generator, const trc_declaration_t *s
     const trc_member_t **methods = trc_members_sorted(arena, service->members, &len);
     trc_c_section(out, service->name.text);
     trc_out_put(out, "\n");
-    trc_c_comment(out, 0, service->doc, NULL);
+    trc_c_comment(out, 0, service->doc, nullptr);
     trc_out_format(out, "extern const troupe_service_t %s_service;\n", name);
     service_methods(generator, service, name);
     if (len > 0) {
@@ -189,7 +189,7 @@ void trc_generate_service(trc_generator_t *generator, const trc_declaration_t *s
                       "Calling: a function with the method's name waits for the result, one with _begin\n"
                       "gives a slot to wait for later, one with _ask is for actors. `options` may be NULL.\n"
                       "Answering, in a function of the servant: _reply, or _raise of an error.",
-                      NULL);
+                      nullptr);
     }
     for (size_t i = 0; i < len; i++) {
         const service_call_t call = {trc_arena_format(arena, "%s_%s", name, methods[i]->name.text), name,
@@ -197,7 +197,7 @@ void trc_generate_service(trc_generator_t *generator, const trc_declaration_t *s
         trc_out_put(out, "\n");
         trc_c_comment(out, 0, methods[i]->doc, service_note(arena, methods[i]->method));
         service_calls(generator, &call);
-        if (methods[i]->method->output != NULL) {
+        if (methods[i]->method->output != nullptr) {
             service_reply(generator, &call);
         }
     }

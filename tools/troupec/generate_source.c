@@ -64,9 +64,9 @@ void trc_generate_history_entries(trc_generator_t *generator, const trc_declarat
 void trc_generate_macro_guards(trc_generator_t *generator, bool is_hiding)
 {
     const trc_declaration_t *at = generator->contract->declarations;
-    for (; at != NULL; at = at->next) {
-        const trc_member_t *member = at->kind != TRC_ENUM ? at->members : NULL;
-        for (; member != NULL; member = member->next) {
+    for (; at != nullptr; at = at->next) {
+        const trc_member_t *member = at->kind != TRC_ENUM ? at->members : nullptr;
+        for (; member != nullptr; member = member->next) {
             const char *name = member->name.text;
             if (!trc_system_breaks_member(name)) {
                 continue;
@@ -122,7 +122,7 @@ static void source_type(trc_generator_t *generator, size_t indent, const char *p
     if (type->limit.value != 0) {
         source_number(generator, indent, trc_arena_format(arena, "%ssize_max", prefix), type->limit.value);
     }
-    if (type->path.target != NULL) {
+    if (type->path.target != nullptr) {
         bool is_enum = type->value == TROUPE_VALUE_ENUM;
         trc_generate_entry(
             generator, indent, trc_arena_format(arena, "%s%s", prefix, is_enum ? "choices" : "message"),
@@ -159,7 +159,7 @@ static void source_field(trc_generator_t *generator, const char *name, const trc
     static const char *const forms[] = {"PLAIN", "OPTIONAL", "LIST", "MAP"};
     trp_arena_t *arena = &generator->session->arena;
     const trc_type_t *type = field->type;
-    const trc_type_t *plain = type->inner != NULL ? type->inner : type;
+    const trc_type_t *plain = type->inner != nullptr ? type->inner : type;
     trc_out_put(generator->out, "    {\n");
     source_number(generator, 8, "number", field->number.value);
     trc_generate_entry(generator, 8, "name", trc_arena_format(arena, "\"%s\"", field->name.text));
@@ -171,7 +171,7 @@ static void source_field(trc_generator_t *generator, const char *name, const trc
     } else if (type->form == TRC_FORM_LIST || type->form == TRC_FORM_MAP) {
         source_elements(generator, name, field);
     }
-    if (field->preset != NULL) {
+    if (field->preset != nullptr) {
         trc_generate_entry(generator, 8, "has_default", "true");
     }
     trc_out_put(generator->out, "    },\n");
@@ -181,7 +181,7 @@ static void source_field(trc_generator_t *generator, const char *name, const trc
 
 static void source_keys(trc_generator_t *generator, const char *name, const trc_declaration_t *message)
 {
-    for (const trc_member_t *field = message->members; field != NULL; field = field->next) {
+    for (const trc_member_t *field = message->members; field != nullptr; field = field->next) {
         if (field->type->form == TRC_FORM_MAP) {
             trc_out_format(generator->out, "static const troupe_layout_type_t %s_%s_key = {\n", name, field->name.text);
             source_type(generator, 4, "", field->type->key);
@@ -250,7 +250,7 @@ void trc_generate_source(trc_session_t *session, const trc_contract_t *contract,
     trc_out_format(out, "\n#include \"%s.h\"\n\n#include <stddef.h>\n", trc_source_name(contract->source));
     trc_generate_macro_guards(&generator, true);
     trc_declaration_t *declaration = contract->declarations;
-    for (; declaration != NULL; declaration = declaration->next) {
+    for (; declaration != nullptr; declaration = declaration->next) {
         trc_c_section(out, declaration->name.text);
         trc_out_put(out, "\n");
         if (declaration->kind == TRC_ENUM) {

@@ -51,7 +51,7 @@ static const char *ts_quote(trc_generator_t *generator, const char *text)
 /* Editors show a comment that begins with two stars. */
 static void ts_comment(trc_generator_t *generator, int indent, const char *doc)
 {
-    if (doc != NULL) {
+    if (doc != nullptr) {
         trc_out_format(generator->out, "%*s/** ", indent, "");
         trc_c_comment_lines(generator->out, (size_t)indent, doc);
         trc_out_put(generator->out, " */\n");
@@ -102,17 +102,17 @@ static const char *ts_type(trc_generator_t *generator, const trc_type_t *type, b
 /* A hub omits empty lists and maps. A client may also omit a field that has a default. */
 static bool ts_may_omit(const trc_member_t *field, bool is_input)
 {
-    return field->type->form != TRC_FORM_PLAIN || (is_input && field->preset != NULL);
+    return field->type->form != TRC_FORM_PLAIN || (is_input && field->preset != nullptr);
 }
 
 static void ts_message(trc_generator_t *generator, const trc_declaration_t *message, bool is_input)
 {
     ts_comment(generator, 4, message->doc);
     trc_out_format(generator->out, "    type %s = {\n", strchr(ts_path(generator, message, is_input), '.') + 1);
-    if (message->members == NULL && is_input) { /* An empty type would accept any field. */
+    if (message->members == nullptr && is_input) { /* An empty type would accept any field. */
         trc_out_put(generator->out, "        [field: string]: never;\n");
     }
-    for (const trc_member_t *field = message->members; field != NULL; field = field->next) {
+    for (const trc_member_t *field = message->members; field != nullptr; field = field->next) {
         const bool may_omit = ts_may_omit(field, is_input);
         ts_comment(generator, 8, field->doc);
         trc_out_format(generator->out, "        %s%s: %s%s;\n", field->name.text, may_omit ? "?" : "",
@@ -125,8 +125,8 @@ static void ts_enum(trc_generator_t *generator, const trc_declaration_t *choices
 {
     ts_comment(generator, 4, choices->doc);
     trc_out_format(generator->out, "    type %s =%s", ts_name(generator, choices->name.text),
-                   choices->members == NULL ? " never" : "");
-    for (const trc_member_t *value = choices->members; value != NULL; value = value->next) {
+                   choices->members == nullptr ? " never" : "");
+    for (const trc_member_t *value = choices->members; value != nullptr; value = value->next) {
         trc_out_format(generator->out, "\n        | \"%s\"", value->name.text);
     }
     trc_out_put(generator->out, ";\n");
@@ -138,7 +138,7 @@ static void ts_namespace(trc_generator_t *generator, const trc_contract_t *contr
     trc_out_put(generator->out, "\n");
     ts_comment(generator, 0, contract->doc);
     trc_out_format(generator->out, "export %s %s {\n", keyword, ts_name(generator, contract->name.text));
-    for (const trc_declaration_t *at = contract->declarations; at != NULL; at = at->next) {
+    for (const trc_declaration_t *at = contract->declarations; at != nullptr; at = at->next) {
         if (at->kind == TRC_ENUM) {
             ts_enum(generator, at);
         } else if (at->kind != TRC_SERVICE) {
@@ -153,7 +153,7 @@ static void ts_namespace(trc_generator_t *generator, const trc_contract_t *contr
 
 static void ts_errors(trc_generator_t *generator, const trc_contract_t *contract)
 {
-    for (const trc_declaration_t *at = contract->declarations; at != NULL; at = at->next) {
+    for (const trc_declaration_t *at = contract->declarations; at != nullptr; at = at->next) {
         if (at->kind == TRC_ERROR) {
             trc_out_format(generator->out, "    \"%s.%s\": %s;\n", contract->name.text, at->name.text,
                            ts_path(generator, at, false));
@@ -169,12 +169,12 @@ static void ts_contracts(trc_generator_t *generator, const char *keyword, const 
     trc_out_put(out, "\n/** From 2^53 up, an integer is a string. */\n"
                      "export type Int64_Value = number | `${bigint}`;\n"
                      "export type Float_Value = number | \"NaN\" | \"Infinity\" | \"-Infinity\";\n");
-    for (const trc_contract_t *at = contracts; at != NULL; at = at->next) {
+    for (const trc_contract_t *at = contracts; at != nullptr; at = at->next) {
         ts_namespace(generator, at, keyword);
     }
 
     trc_out_format(out, "\n/** %s */\nexport interface Errors {\n", errors_doc);
-    for (const trc_contract_t *at = contracts; at != NULL; at = at->next) {
+    for (const trc_contract_t *at = contracts; at != nullptr; at = at->next) {
         ts_errors(generator, at);
     }
     trc_out_put(out, "}\n");
@@ -185,16 +185,16 @@ static void ts_contracts(trc_generator_t *generator, const char *keyword, const 
 /* Finds "cart" in the main contract, or "shop.cart" in any. Reports a failure, and returns NULL. */
 static const trc_declaration_t *ts_find(trc_generator_t *generator, const char *name, trc_declaration_kind_t kind)
 {
-    for (const trc_contract_t *at = generator->session->contracts; at != NULL; at = at->next) {
+    for (const trc_contract_t *at = generator->session->contracts; at != nullptr; at = at->next) {
         const char *prefix = TS_TEXT(generator, "%s.", at->name.text);
         const size_t skip = strncmp(name, prefix, strlen(prefix)) == 0 ? strlen(prefix) : 0;
         const trc_declaration_t *found = trc_contract_find(at, name + skip);
-        if (found != NULL && found->kind == kind && (skip > 0 || at == generator->contract)) {
+        if (found != nullptr && found->kind == kind && (skip > 0 || at == generator->contract)) {
             return found;
         }
     }
     TS_ERROR(generator, "there is no %s `%s`", trc_kind_name(kind), name);
-    return NULL;
+    return nullptr;
 }
 
 typedef void (*ts_method_fn)(trc_generator_t *generator, const trc_declaration_t *service, const trc_member_t *member,
@@ -204,19 +204,19 @@ typedef void (*ts_method_fn)(trc_generator_t *generator, const trc_declaration_t
 static void ts_service(trc_generator_t *generator, const trc_exposed_t *exposed, ts_method_fn write)
 {
     const trc_declaration_t *service = ts_find(generator, exposed->service, TRC_SERVICE);
-    if (service == NULL) {
+    if (service == nullptr) {
         return;
     }
-    if (exposed->methods == NULL) {
-        for (const trc_member_t *method = service->members; method != NULL; method = method->next) {
+    if (exposed->methods == nullptr) {
+        for (const trc_member_t *method = service->members; method != nullptr; method = method->next) {
             write(generator, service, method, exposed);
         }
         return;
     }
     char *rest = TS_TEXT(generator, "%s", exposed->methods);
-    for (char *word = strtok_r(rest, " ", &rest); word != NULL; word = strtok_r(NULL, " ", &rest)) {
+    for (char *word = strtok_r(rest, " ", &rest); word != nullptr; word = strtok_r(nullptr, " ", &rest)) {
         const trc_member_t *method = trc_declaration_find(service, word);
-        if (method != NULL) {
+        if (method != nullptr) {
             write(generator, service, method, exposed);
         } else {
             TS_ERROR(generator, "`%s` has no method `%s`", exposed->service, word);
@@ -234,7 +234,7 @@ static const char *ts_pattern(trc_generator_t *generator, const char *pattern, c
         if (is_token && (*at == '*' || *at == '>')) {
             to = stpcpy(to, any);
         } else {
-            to = stpcpy(to, strchr(special, *at) != NULL ? "\\" : "");
+            to = stpcpy(to, strchr(special, *at) != nullptr ? "\\" : "");
             *to++ = *at;
         }
     }
@@ -256,17 +256,17 @@ static const char *ts_topic_type(trc_generator_t *generator, const char *pattern
 
 static const char *ts_parameter(trc_generator_t *generator, const trc_path_t *input, const char *key_member)
 {
-    const trc_member_t *field = input != NULL ? input->target->members : NULL;
-    const char *type = input != NULL ? ts_path(generator, input->target, true) : NULL;
-    if (key_member != NULL) { /* The hub takes only a string, whatever the field's type is. */
+    const trc_member_t *field = input != nullptr ? input->target->members : nullptr;
+    const char *type = input != nullptr ? ts_path(generator, input->target, true) : nullptr;
+    if (key_member != nullptr) { /* The hub takes only a string, whatever the field's type is. */
         const char *key = ts_quote(generator, key_member);
-        return field == NULL ? TS_TEXT(generator, "data: { %s: string }", key)
-                             : TS_TEXT(generator, "data: Omit<%s, %s> & { %s: string }", type, key, key);
+        return field == nullptr ? TS_TEXT(generator, "data: { %s: string }", key)
+                                : TS_TEXT(generator, "data: Omit<%s, %s> & { %s: string }", type, key, key);
     }
-    while (field != NULL && ts_may_omit(field, true)) {
+    while (field != nullptr && ts_may_omit(field, true)) {
         field = field->next;
     }
-    return type == NULL ? "" : TS_TEXT(generator, "data%s: %s", field == NULL ? "?" : "", type);
+    return type == nullptr ? "" : TS_TEXT(generator, "data%s: %s", field == nullptr ? "?" : "", type);
 }
 
 static void ts_action(trc_generator_t *generator, const trc_declaration_t *service, const trc_member_t *member,
@@ -274,7 +274,7 @@ static void ts_action(trc_generator_t *generator, const trc_declaration_t *servi
 {
     const trc_method_t *method = member->method;
     const char *name = exposed->name;
-    if (name == NULL) {
+    if (name == nullptr) {
         name = TS_TEXT(generator, "%s.%s", service->contract->name.text, service->name.text);
     }
     if (method->is_stream) {
@@ -285,7 +285,7 @@ static void ts_action(trc_generator_t *generator, const trc_declaration_t *servi
     trc_out_format(generator->out, "    %s(%s): %s;\n",
                    ts_quote(generator, TS_TEXT(generator, "%s:%s", name, member->name.text)),
                    ts_parameter(generator, method->input, exposed->key_member),
-                   method->output != NULL ? ts_path(generator, method->output->target, false) : "undefined");
+                   method->output != nullptr ? ts_path(generator, method->output->target, false) : "undefined");
 }
 
 /* The member for a topic's name, or the index signature for a pattern. */
@@ -299,10 +299,11 @@ static const char *ts_topic_key(trc_generator_t *generator, const char *pattern)
 static void ts_topic(trc_generator_t *generator, const trc_exposed_t *exposed)
 {
     const trc_declaration_t *message =
-        exposed->message != NULL ? ts_find(generator, exposed->message, TRC_MESSAGE) : NULL;
+        exposed->message != nullptr ? ts_find(generator, exposed->message, TRC_MESSAGE) : nullptr;
     trc_out_format(generator->out, "\n    & { %s: %s }",
-                   exposed->name != NULL ? ts_quote(generator, exposed->name) : ts_topic_key(generator, exposed->topic),
-                   message != NULL ? ts_path(generator, message, false) : "unknown");
+                   exposed->name != nullptr ? ts_quote(generator, exposed->name)
+                                            : ts_topic_key(generator, exposed->topic),
+                   message != nullptr ? ts_path(generator, message, false) : "unknown");
 }
 
 void trc_generate_ts(trc_generator_t *generator, const trc_exposed_t *exposed, size_t len)
@@ -313,14 +314,14 @@ void trc_generate_ts(trc_generator_t *generator, const trc_exposed_t *exposed, s
 
     trc_out_put(out, "\nexport interface Actions {\n");
     for (size_t i = 0; i < len; i++) {
-        if (exposed[i].service != NULL) {
+        if (exposed[i].service != nullptr) {
             ts_service(generator, &exposed[i], ts_action);
         }
     }
 
     trc_out_put(out, "}\n\nexport type Broadcasts = {}");
     for (size_t i = 0; i < len; i++) {
-        if (exposed[i].topic != NULL) {
+        if (exposed[i].topic != nullptr) {
             ts_topic(generator, &exposed[i]);
         }
     }

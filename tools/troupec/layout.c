@@ -29,7 +29,7 @@ static const uint16_t *layout_reserved(trp_arena_t *arena, const trc_declaration
         numbers[i] = (uint16_t)sorted[i]->number.value;
     }
     *ret_len = (uint32_t)len;
-    return len > 0 ? numbers : NULL;
+    return len > 0 ? numbers : nullptr;
 }
 
 /* ---- enums ------------------------------------------------------------------------------------- */
@@ -58,8 +58,8 @@ static troupe_layout_type_t layout_type(const trc_type_t *type)
     return (troupe_layout_type_t){
         .value = type->value,
         .size_max = type->limit.value,
-        .message = type->value == TROUPE_VALUE_MESSAGE ? target->layout : NULL,
-        .choices = type->value == TROUPE_VALUE_ENUM ? target->choices : NULL,
+        .message = type->value == TROUPE_VALUE_MESSAGE ? target->layout : nullptr,
+        .choices = type->value == TROUPE_VALUE_ENUM ? target->choices : nullptr,
     };
 }
 
@@ -83,23 +83,23 @@ static void layout_fill_field(trp_arena_t *arena, troupe_layout_t *message, cons
                               troupe_layout_field_t *field)
 {
     const trc_type_t *type = member->type;
-    const trc_type_t *plain = type->inner != NULL ? type->inner : type;
+    const trc_type_t *plain = type->inner != nullptr ? type->inner : type;
     bool is_many = type->form == TRC_FORM_LIST || type->form == TRC_FORM_MAP;
-    bool is_pointer = is_many || (type->inner != NULL && plain->value == TROUPE_VALUE_MESSAGE);
+    bool is_pointer = is_many || (type->inner != nullptr && plain->value == TROUPE_VALUE_MESSAGE);
     field->number = (uint16_t)member->number.value;
     field->name = member->name.text;
     field->form = (uint8_t)((int)type->form + TROUPE_FORM_PLAIN);
     field->type = layout_type(plain);
-    field->has_default = member->preset != NULL;
+    field->has_default = member->preset != nullptr;
     field->offset = layout_take(message, is_pointer ? (uint32_t)sizeof(void *) : layout_size_of(plain));
     if (is_many || !is_pointer) {
-        field->side_offset = type->inner != NULL ? layout_take(message, sizeof(uint32_t)) : 0;
+        field->side_offset = type->inner != nullptr ? layout_take(message, sizeof(uint32_t)) : 0;
     }
     if (is_many) {
         field->len_max = type->limit.value;
         field->element_size = LAYOUT_ALIGN;
     }
-    if (type->key != NULL) {
+    if (type->key != nullptr) {
         troupe_layout_type_t *key = trc_arena_take(arena, sizeof(*key));
         *key = layout_type(type->key);
         field->key = key;
@@ -148,7 +148,7 @@ static void layout_fill_defaults(trp_arena_t *arena, troupe_layout_t *message, c
         const troupe_layout_field_t *field = &message->fields[i];
         if (field->has_default) {
             layout_set_preset(members[i]->preset, field->type.value, defaults + field->offset);
-        } else if (field->form == TROUPE_FORM_PLAIN && field->type.message != NULL) {
+        } else if (field->form == TROUPE_FORM_PLAIN && field->type.message != nullptr) {
             memcpy(defaults + field->offset, field->type.message->defaults, field->type.message->size);
         }
     }
@@ -162,7 +162,7 @@ static void layout_fill_message(trp_arena_t *arena, const trc_declaration_t *dec
 {
     troupe_layout_t *message = declaration->layout;
     size_t len = 0;
-    if (message->defaults != NULL) {
+    if (message->defaults != nullptr) {
         return;
     }
     const trc_member_t **members = trc_members_sorted(arena, declaration->members, &len);
@@ -197,7 +197,7 @@ static int layout_compare_errors(const void *a, const void *b)
 static void layout_fill_errors(trp_arena_t *arena, const trc_method_t *from, troupe_method_t *method)
 {
     const troupe_layout_t **errors = trc_arena_take(arena, (TRC_RAISED_MAX + 1) * sizeof(*errors));
-    for (const trc_raised_t *raised = from->raised; raised != NULL; raised = raised->next) {
+    for (const trc_raised_t *raised = from->raised; raised != nullptr; raised = raised->next) {
         errors[method->error_len++] = raised->path.target->layout;
     }
     if (method->error_len > 0) {
@@ -211,8 +211,8 @@ static void layout_fill_method(trp_arena_t *arena, const trc_member_t *member, t
     const trc_method_t *from = member->method;
     method->name = member->name.text;
     method->number = (uint16_t)member->number.value;
-    method->request = from->input != NULL ? from->input->target->layout : NULL;
-    method->reply = from->output != NULL ? from->output->target->layout : NULL;
+    method->request = from->input != nullptr ? from->input->target->layout : nullptr;
+    method->reply = from->output != nullptr ? from->output->target->layout : nullptr;
     method->deadline_ms = from->deadline_ms.value;
     method->permission = from->permit.text;
     method->flags = (from->is_oneway ? TROUPE_METHOD_ONEWAY : 0) |
@@ -242,7 +242,7 @@ static troupe_service_t *layout_make_service(trp_arena_t *arena, const trc_decla
 static void layout_make_places(trp_arena_t *arena, const trc_contract_t *contract)
 {
     trc_declaration_t *at = contract->declarations;
-    for (; at != NULL; at = at->next) {
+    for (; at != nullptr; at = at->next) {
         if (at->kind == TRC_ENUM) {
             at->choices = trc_arena_take(arena, sizeof(*at->choices));
         } else if (at->kind != TRC_SERVICE) {
@@ -254,7 +254,7 @@ static void layout_make_places(trp_arena_t *arena, const trc_contract_t *contrac
 static void layout_fill(trp_arena_t *arena, const trc_contract_t *contract)
 {
     const trc_declaration_t *at = contract->declarations;
-    for (; at != NULL; at = at->next) {
+    for (; at != nullptr; at = at->next) {
         if (at->kind == TRC_ENUM) {
             layout_fill_enum(arena, at);
         } else if (at->kind != TRC_SERVICE) {
@@ -269,7 +269,7 @@ static const troupe_contract_t *layout_make_contract(trp_arena_t *arena, const t
     const troupe_layout_t **messages = trc_arena_take(arena, TRC_DECLARATIONS_MAX * sizeof(*messages));
     const troupe_service_t **services = trc_arena_take(arena, TRC_DECLARATIONS_MAX * sizeof(*services));
     trc_declaration_t *at = contract->declarations;
-    for (; at != NULL; at = at->next) {
+    for (; at != nullptr; at = at->next) {
         if (at->kind == TRC_SERVICE) {
             at->service = layout_make_service(arena, at);
             services[made->service_len++] = at->service;
@@ -286,10 +286,10 @@ static const troupe_contract_t *layout_make_contract(trp_arena_t *arena, const t
 const troupe_contract_t *trc_layout_make(trc_session_t *session, const trc_contract_t *contract)
 {
     trp_arena_t *arena = &session->arena;
-    for (const trc_contract_t *at = session->contracts; at != NULL; at = at->next) {
+    for (const trc_contract_t *at = session->contracts; at != nullptr; at = at->next) {
         layout_make_places(arena, at);
     }
-    for (const trc_contract_t *at = session->contracts; at != NULL; at = at->next) {
+    for (const trc_contract_t *at = session->contracts; at != nullptr; at = at->next) {
         layout_fill(arena, at);
     }
     return layout_make_contract(arena, contract);
@@ -303,7 +303,7 @@ static trc_description_t layout_describe(trc_session_t *session, trp_arena_t *ar
 {
     trc_description_t description = {0};
     size_t size = 0;
-    troupe_err_t err = troupe_contract_describe(contract, NULL, 0, &size);
+    troupe_err_t err = troupe_contract_describe(contract, nullptr, 0, &size);
     uint8_t *data = trc_arena_take(arena, size + 1);
     if (err == TROUPE_OK) {
         err = troupe_contract_describe(contract, data, size, &size);
@@ -325,14 +325,14 @@ static uint32_t layout_reach(trc_declaration_t *message)
     trc_declaration_t *last = message;
     uint32_t len = 0;
     message->reached_from = message;
-    message->next_reached = NULL;
-    for (const trc_declaration_t *at = message; at != NULL; at = at->next_reached, len++) {
-        for (const trc_member_t *field = at->members; field != NULL; field = field->next) {
-            const trc_type_t *type = field->type->inner != NULL ? field->type->inner : field->type;
+    message->next_reached = nullptr;
+    for (const trc_declaration_t *at = message; at != nullptr; at = at->next_reached, len++) {
+        for (const trc_member_t *field = at->members; field != nullptr; field = field->next) {
+            const trc_type_t *type = field->type->inner != nullptr ? field->type->inner : field->type;
             trc_declaration_t *target = type->path.target;
             if (type->value == TROUPE_VALUE_MESSAGE && target->reached_from != message) {
                 target->reached_from = message;
-                target->next_reached = NULL;
+                target->next_reached = nullptr;
                 last->next_reached = target;
                 last = target;
             }
@@ -352,11 +352,11 @@ uint64_t trc_layout_hash(trc_session_t *session, trc_declaration_t *message)
     }
     const uint32_t reach = layout_reach(message);
     const trc_declaration_t *same = message;
-    while (same != NULL && same->reach != reach) {
+    while (same != nullptr && same->reach != reach) {
         same = same->next_reached;
     }
     trp_arena_t scratch = TRP_ARENA_INIT;
-    message->hash = same != NULL ? same->hash : layout_describe(session, &scratch, message, &contract).hash;
+    message->hash = same != nullptr ? same->hash : layout_describe(session, &scratch, message, &contract).hash;
     message->reach = reach;
     trp_arena_fini(&scratch);
     return message->hash;

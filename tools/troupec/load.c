@@ -44,9 +44,9 @@ static bool load_is_text(trc_session_t *session, const trc_source_t *source)
     uint32_t line = 0;
     while (line < source->size) {
         const char *end = memchr(source->text + line, '\n', source->size - line);
-        uint32_t next = end != NULL ? (uint32_t)(end - source->text) + 1 : source->size;
+        uint32_t next = end != nullptr ? (uint32_t)(end - source->text) + 1 : source->size;
         if (!trp_text_is_utf8(source->text + line, next - line) ||
-            memchr(source->text + line, '\0', next - line) != NULL) {
+            memchr(source->text + line, '\0', next - line) != nullptr) {
             trc_report_error(&session->report, (trc_place_t){source, line, line}, "this line is no text in UTF-8");
             return false;
         }
@@ -70,14 +70,14 @@ static trc_contract_t *load_parse(trc_session_t *session, trc_source_t *source)
 
 trc_source_t *trc_load_source(trc_session_t *session, const char *path)
 {
-    const char *reason = NULL;
+    const char *reason = nullptr;
     trc_source_t *source = trc_source_read(&session->arena, path, &reason);
-    if (source == NULL) {
+    if (source == nullptr) {
         trc_report_error(&session->report, (trc_place_t){0}, "%s can't be read: %s", path, reason);
-        return NULL;
+        return nullptr;
     }
     (void)load_parse(session, source);
-    return session->report.len == 0 ? source : NULL;
+    return session->report.len == 0 ? source : nullptr;
 }
 
 /* ---- imports ----------------------------------------------------------------------------------- */
@@ -89,8 +89,8 @@ static const char *load_look_in(trc_session_t *session, const char *folder, int 
     char real[PATH_MAX];
     const char *between = folder_size > 0 && folder[folder_size - 1] != '/' ? "/" : "";
     const char *full = trc_arena_format(&session->arena, "%.*s%s%s", folder_size, folder, between, path);
-    if (realpath(full, real) == NULL) {
-        return NULL;
+    if (realpath(full, real) == nullptr) {
+        return nullptr;
     }
     *ret_identity = trc_arena_text(&session->arena, real, strlen(real));
     return full;
@@ -101,9 +101,9 @@ static const char *load_look(trc_session_t *session, const trc_contract_t *from,
                              const char **ret_identity)
 {
     const char *slash = strrchr(from->source->path, '/');
-    int size = slash != NULL ? (int)(slash - from->source->path) + 1 : 0;
+    int size = slash != nullptr ? (int)(slash - from->source->path) + 1 : 0;
     const char *found = load_look_in(session, from->source->path, size, path, ret_identity);
-    for (size_t i = 0; i < session->folders_len && found == NULL; i++) {
+    for (size_t i = 0; i < session->folders_len && found == nullptr; i++) {
         const char *folder = session->folders[i];
         found = load_look_in(session, folder, (int)strlen(folder), path, ret_identity);
     }
@@ -113,7 +113,7 @@ static const char *load_look(trc_session_t *session, const trc_contract_t *from,
 static trc_contract_t *load_find_loaded(const trc_session_t *session, const char *identity)
 {
     trc_contract_t *contract = session->contracts;
-    while (contract != NULL && (contract->identity == NULL || strcmp(contract->identity, identity) != 0)) {
+    while (contract != nullptr && (contract->identity == nullptr || strcmp(contract->identity, identity) != 0)) {
         contract = contract->next;
     }
     return contract;
@@ -160,26 +160,26 @@ static trc_contract_t *load_import_file(trc_session_t *session, const trc_import
                                         const char *path, const char *identity)
 {
     const char *reason = "there is no such file";
-    trc_source_t *source = path != NULL ? trc_source_read(&session->arena, path, &reason) : NULL;
-    if (source == NULL) {
+    trc_source_t *source = path != nullptr ? trc_source_read(&session->arena, path, &reason) : nullptr;
+    if (source == nullptr) {
         trc_report_error(&session->report, import->place, "this can't be imported: %s", reason);
-        return NULL;
+        return nullptr;
     }
     trc_contract_t *contract = load_parse(session, source);
     contract->identity = identity;
     contract->importer = from;
-    return load_finish(session, contract) ? contract : NULL;
+    return load_finish(session, contract) ? contract : nullptr;
 }
 
 static void load_import(trc_session_t *session, trc_import_t *import, trc_contract_t *from)
 {
-    const char *identity = NULL;
+    const char *identity = nullptr;
     if (!load_may_import(session, import)) {
         return;
     }
     const char *path = load_look(session, from, import->path, &identity);
-    trc_contract_t *known = path != NULL ? load_find_loaded(session, identity) : NULL;
-    if (known == NULL) {
+    trc_contract_t *known = path != nullptr ? load_find_loaded(session, identity) : nullptr;
+    if (known == nullptr) {
         import->contract = load_import_file(session, import, from, path, identity);
     } else if (known->is_loading) {
         load_complain_circle(session, import, known, from);
@@ -198,9 +198,9 @@ static bool load_finish(trc_session_t *session, trc_contract_t *contract)
     session->contracts = contract;
     session->contracts_len += 1;
     contract->is_loading = true;
-    for (trc_import_t *import = contract->imports; import != NULL; import = import->next) {
+    for (trc_import_t *import = contract->imports; import != nullptr; import = import->next) {
         load_import(session, import, contract);
-        contract->is_whole = contract->is_whole && import->contract != NULL;
+        contract->is_whole = contract->is_whole && import->contract != nullptr;
     }
     contract->is_loading = false;
     /* If a part is missing, the checks would only report the consequences. */
@@ -210,22 +210,22 @@ static bool load_finish(trc_session_t *session, trc_contract_t *contract)
 
 const trc_contract_t *trc_load_file(trc_session_t *session, const char *path)
 {
-    const char *reason = NULL;
+    const char *reason = nullptr;
     char real[PATH_MAX];
     trc_source_t *source = trc_source_read(&session->arena, path, &reason);
-    if (source == NULL) {
+    if (source == nullptr) {
         trc_report_error(&session->report, (trc_place_t){0}, "%s can't be read: %s", path, reason);
-        return NULL;
+        return nullptr;
     }
     trc_contract_t *contract = load_parse(session, source);
-    if (realpath(path, real) != NULL) {
+    if (realpath(path, real) != nullptr) {
         contract->identity = trc_arena_text(&session->arena, real, strlen(real));
     }
-    return load_finish(session, contract) ? contract : NULL;
+    return load_finish(session, contract) ? contract : nullptr;
 }
 
 const trc_contract_t *trc_load_text(trc_session_t *session, const char *path, const char *text, size_t size)
 {
     trc_contract_t *contract = load_parse(session, trc_source_make(&session->arena, path, text, size));
-    return load_finish(session, contract) ? contract : NULL;
+    return load_finish(session, contract) ? contract : nullptr;
 }

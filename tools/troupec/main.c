@@ -67,8 +67,8 @@ static const trc_command_t *main_find(const char *name)
     }
     const char *near = trp_text_suggest(name, names, TRP_ARRAY_LEN(names));
     (void)fprintf(stderr, "troupec: there is no command %s%s%s; see `troupec --help`\n", name,
-                  near != NULL ? ", but " : "", near != NULL ? near : "");
-    return NULL;
+                  near != nullptr ? ", but " : "", near != nullptr ? near : "");
+    return nullptr;
 }
 
 /* --service and --topic begin an entry, and the other flags describe the last entry. */
@@ -77,7 +77,7 @@ static const char **main_find_exposed(const char *flag, trc_arguments_t *argumen
     const bool is_service = strcmp(flag, "service") == 0;
     const bool is_first = is_service || strcmp(flag, "topic") == 0;
     if (arguments->exposed_len == (is_first ? TRC_ARGUMENTS_MAX : 0)) {
-        return NULL;
+        return nullptr;
     }
     arguments->exposed_len += is_first;
     trc_exposed_t *last = &arguments->exposed[arguments->exposed_len - 1];
@@ -87,20 +87,20 @@ static const char **main_find_exposed(const char *flag, trc_arguments_t *argumen
         bool applies;
     } options[] = {
         {"service", &last->service, true},
-        {"methods", &last->methods, last->service != NULL},
-        {"name", &last->name, last->service != NULL},
-        {"key-member", &last->key_member, last->service != NULL},
+        {"methods", &last->methods, last->service != nullptr},
+        {"name", &last->name, last->service != nullptr},
+        {"key-member", &last->key_member, last->service != nullptr},
         {"topic", &last->topic, true},
-        {"message", &last->message, last->topic != NULL},
-        {"reply", &last->reply, last->topic != NULL},
-        {"action", &last->name, last->topic != NULL},
+        {"message", &last->message, last->topic != nullptr},
+        {"reply", &last->reply, last->topic != nullptr},
+        {"action", &last->name, last->topic != nullptr},
     };
     for (size_t i = 0; i < TRP_ARRAY_LEN(options); i++) {
-        if (options[i].applies && *options[i].value == NULL && strcmp(flag, options[i].flag) == 0) {
+        if (options[i].applies && *options[i].value == nullptr && strcmp(flag, options[i].flag) == 0) {
             return options[i].value;
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 /* Where the flag's value goes; NULL when the command has no such flag, or enough of them. */
@@ -108,8 +108,8 @@ static const char **main_find_value(const trc_command_t *command, const char *fl
 {
     size_t size = strlen(flag);
     const char *known = strstr(command->flags, flag);
-    if (size == 0 || known == NULL || known[size] != ' ') {
-        return NULL;
+    if (size == 0 || known == nullptr || known[size] != ' ') {
+        return nullptr;
     }
     if (strcmp(flag, "out") == 0) {
         return &arguments->out;
@@ -126,22 +126,22 @@ static const char **main_find_value(const trc_command_t *command, const char *fl
 static bool main_take_flag(const trc_command_t *command, char **argv, int *at, trc_arguments_t *arguments)
 {
     const char *flag = argv[*at] + 2;
-    if (strcmp(flag, "check") == 0 && strstr(command->flags, "check ") != NULL) {
+    if (strcmp(flag, "check") == 0 && strstr(command->flags, "check ") != nullptr) {
         arguments->is_check = true;
         return true;
     }
-    if (strcmp(flag, "cpp") == 0 && strstr(command->flags, "cpp ") != NULL) {
+    if (strcmp(flag, "cpp") == 0 && strstr(command->flags, "cpp ") != nullptr) {
         arguments->is_cpp = true;
         return true;
     }
-    if (strcmp(flag, "nats") == 0 && strstr(command->flags, "nats ") != NULL) {
+    if (strcmp(flag, "nats") == 0 && strstr(command->flags, "nats ") != nullptr) {
         arguments->is_nats = true;
         return true;
     }
     const char **value = main_find_value(command, flag, arguments);
-    if (value == NULL || argv[*at + 1] == NULL) {
+    if (value == nullptr || argv[*at + 1] == nullptr) {
         (void)fprintf(stderr, "troupec %s: %s %s; see `troupec --help`\n", command->name, argv[*at],
-                      value == NULL ? "can't be given here" : "wants a value");
+                      value == nullptr ? "can't be given here" : "wants a value");
         return false;
     }
     *at += 1;
@@ -151,7 +151,7 @@ static bool main_take_flag(const trc_command_t *command, char **argv, int *at, t
 
 static bool main_read(const trc_command_t *command, char **argv, trc_arguments_t *arguments)
 {
-    for (int i = 0; argv[i] != NULL; i++) {
+    for (int i = 0; argv[i] != nullptr; i++) {
         if (strncmp(argv[i], "--", 2) == 0) {
             if (!main_take_flag(command, argv, &i, arguments)) {
                 return false;
@@ -188,7 +188,7 @@ int main(int argc, char **argv)
     }
     arguments.is_cpp = strcmp(argv[1], "--cpp") == 0; /* Short for `c --cpp`. */
     const trc_command_t *command = main_find(arguments.is_cpp ? "c" : argv[1]);
-    if (command == NULL || !main_read(command, argv + 2, &arguments)) {
+    if (command == nullptr || !main_read(command, argv + 2, &arguments)) {
         return TRC_EXIT_USAGE;
     }
     trc_exit_t code = command->run(&arguments);

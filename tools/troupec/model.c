@@ -15,7 +15,7 @@ const char *trc_kind_name(trc_declaration_kind_t kind)
 trc_declaration_t *trc_contract_find(const trc_contract_t *contract, const char *name)
 {
     trc_declaration_t *declaration = contract->declarations;
-    while (declaration != NULL && strcmp(declaration->name.text, name) != 0) {
+    while (declaration != nullptr && strcmp(declaration->name.text, name) != 0) {
         declaration = declaration->next;
     }
     return declaration;
@@ -24,7 +24,7 @@ trc_declaration_t *trc_contract_find(const trc_contract_t *contract, const char 
 trc_member_t *trc_declaration_find(const trc_declaration_t *declaration, const char *name)
 {
     trc_member_t *member = declaration->members;
-    while (member != NULL && strcmp(member->name.text, name) != 0) {
+    while (member != nullptr && strcmp(member->name.text, name) != 0) {
         member = member->next;
     }
     return member;
@@ -40,7 +40,7 @@ static int member_compare(const void *a, const void *b)
 const trc_member_t **trc_members_sorted(trp_arena_t *arena, const trc_member_t *members, size_t *ret_len)
 {
     size_t len = 0;
-    for (const trc_member_t *member = members; member != NULL; member = member->next) {
+    for (const trc_member_t *member = members; member != nullptr; member = member->next) {
         len += 1;
     }
     const trc_member_t **sorted = trc_arena_take(arena, (len + 1) * sizeof(const trc_member_t *));

@@ -39,7 +39,7 @@ void trc_out_format(trc_out_t *out, const char *format, ...)
     va_start(args, format);
     va_list again;
     va_copy(again, args);
-    int size = vsnprintf(NULL, 0, format, args);
+    int size = vsnprintf(nullptr, 0, format, args);
     if (size < 0 || trp_buf_reserve(&out->buf, (size_t)size + 1) != TROUPE_OK) {
         trc_session_die("out of memory");
     }
@@ -54,11 +54,11 @@ void trc_out_format(trc_out_t *out, const char *format, ...)
 static bool out_is_saved(const trc_out_t *out, const char *path)
 {
     FILE *file = fopen(path, "re");
-    if (file == NULL) {
+    if (file == nullptr) {
         return false;
     }
     char *old = trp_alloc(out->buf.size + 1);
-    bool is_same = old != NULL && fread(old, 1, out->buf.size + 1, file) == out->buf.size &&
+    bool is_same = old != nullptr && fread(old, 1, out->buf.size + 1, file) == out->buf.size &&
                    memcmp(old, out->buf.data, out->buf.size) == 0;
     trp_free(old);
     (void)fclose(file);
@@ -68,10 +68,10 @@ static bool out_is_saved(const trc_out_t *out, const char *path)
 const char *trc_out_save(const trc_out_t *out, const char *path)
 {
     if (out->buf.size > 0 && out_is_saved(out, path)) {
-        return NULL;
+        return nullptr;
     }
     FILE *file = fopen(path, "we");
-    if (file == NULL) {
+    if (file == nullptr) {
         return trp_text_of_errno(errno);
     }
     bool is_written = fwrite(out->buf.data, 1, out->buf.size, file) == out->buf.size;
@@ -80,5 +80,5 @@ const char *trc_out_save(const trc_out_t *out, const char *path)
         is_written = false;
         number = errno;
     }
-    return is_written ? NULL : trp_text_of_errno(number);
+    return is_written ? nullptr : trp_text_of_errno(number);
 }

@@ -54,13 +54,13 @@ void trc_report_error(trc_report_t *report, trc_place_t place, const char *forma
 /* NULL when there was no room for the last error. */
 static trc_error_t *report_last(trc_report_t *report)
 {
-    return report->len > 0 && report->len <= TRC_ERRORS_MAX ? &report->errors[report->len - 1] : NULL;
+    return report->len > 0 && report->len <= TRC_ERRORS_MAX ? &report->errors[report->len - 1] : nullptr;
 }
 
 void trc_report_hint(trc_report_t *report, const char *format, ...)
 {
     trc_error_t *error = report_last(report);
-    if (error == NULL) {
+    if (error == nullptr) {
         return;
     }
     va_list args;
@@ -72,17 +72,17 @@ void trc_report_hint(trc_report_t *report, const char *format, ...)
 bool trc_report_suggest(trc_report_t *report, const char *word, const char *const *candidates, size_t len)
 {
     /* Nobody would see it, and there may be many. */
-    const char *near = report_last(report) != NULL ? trp_text_suggest(word, candidates, len) : NULL;
-    if (near != NULL) {
+    const char *near = report_last(report) != nullptr ? trp_text_suggest(word, candidates, len) : nullptr;
+    if (near != nullptr) {
         trc_report_hint(report, "did you mean `%s`?", near);
     }
-    return near != NULL;
+    return near != nullptr;
 }
 
 void trc_report_other(trc_report_t *report, trc_place_t place, const char *text)
 {
     trc_error_t *error = report_last(report);
-    if (error != NULL) {
+    if (error != nullptr) {
         error->other = place;
         error->other_text = text;
     }
@@ -167,7 +167,7 @@ static void report_print_line(const trc_place_t *place, const trc_position_t *po
 
 static void report_print_place(const trc_place_t *place, const char *kind, const char *text, FILE *out)
 {
-    if (place->source == NULL) {
+    if (place->source == nullptr) {
         (void)fputs("troupec: ", out);
         report_put_line(kind, text, out);
         return;
@@ -186,10 +186,10 @@ void trc_report_print(trc_report_t *report, FILE *out)
     for (size_t i = 0; i < len; i++) {
         const trc_error_t *error = &report->errors[i];
         report_print_place(&error->place, report->is_warnings ? "warning: " : "error: ", error->text, out);
-        if (error->other.source != NULL) {
+        if (error->other.source != nullptr) {
             report_print_place(&error->other, "", error->other_text, out);
         }
-        if (error->hint != NULL) {
+        if (error->hint != nullptr) {
             report_put_line("hint: ", error->hint, out);
         }
     }

@@ -43,8 +43,8 @@ static trc_source_t *source_read_stream(trp_arena_t *arena, const char *path, FI
     char *text = trc_arena_take(&scratch, TRC_SOURCE_SIZE_MAX + 1);
     errno = 0;
     size_t size = fread(text, 1, TRC_SOURCE_SIZE_MAX + 1, stream);
-    trc_source_t *source = NULL;
-    trp_text_file_t file = {.text = NULL};
+    trc_source_t *source = nullptr;
+    trp_text_file_t file = {.text = nullptr};
     if (ferror(stream)) {
         *ret_reason = trp_text_of_errno(errno);
     } else if (size <= TRC_SOURCE_SIZE_MAX && trp_text_file_decode(&file, text, size) != TROUPE_OK) {
@@ -66,9 +66,9 @@ trc_source_t *trc_source_read(trp_arena_t *arena, const char *path, const char *
         return source_read_stream(arena, "standard input", stdin, ret_reason);
     }
     FILE *stream = fopen(path, "re");
-    if (stream == NULL) {
+    if (stream == nullptr) {
         *ret_reason = trp_text_of_errno(errno);
-        return NULL;
+        return nullptr;
     }
     trc_source_t *source = source_read_stream(arena, path, stream, ret_reason);
     (void)fclose(stream);
@@ -78,7 +78,7 @@ trc_source_t *trc_source_read(trp_arena_t *arena, const char *path, const char *
 const char *trc_source_name(const trc_source_t *source)
 {
     const char *slash = strrchr(source->path, '/');
-    return slash != NULL ? slash + 1 : source->path;
+    return slash != nullptr ? slash + 1 : source->path;
 }
 
 size_t trc_source_width(const char *text, size_t size)
@@ -102,6 +102,6 @@ trc_position_t trc_source_position(const trc_source_t *source, uint32_t offset)
     }
     position.column += (uint32_t)trc_source_width(source->text + position.line_begin, offset - position.line_begin);
     const char *end = memchr(source->text + offset, '\n', source->size - offset);
-    position.line_end = end != NULL ? (uint32_t)(end - source->text) : source->size;
+    position.line_end = end != nullptr ? (uint32_t)(end - source->text) : source->size;
     return position;
 }

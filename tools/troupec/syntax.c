@@ -22,7 +22,7 @@ static bool syntax_expects(const char *const *expected, size_t len, const char *
 /* Whether a line ends between the last token that was taken and `place`. */
 static bool syntax_is_new_line(const trc_source_t *source, uint32_t before, trc_place_t place)
 {
-    return place.begin > before && memchr(source->text + before, '\n', place.begin - before) != NULL;
+    return place.begin > before && memchr(source->text + before, '\n', place.begin - before) != nullptr;
 }
 
 /* A word that is nearly one of the expected ones. */

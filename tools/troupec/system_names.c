@@ -27,19 +27,19 @@ static int system_compare(const void *name, const void *entry)
 
 bool trc_system_has_name(const char *name)
 {
-    return bsearch(name, system_names, TRP_ARRAY_LEN(system_names), sizeof(system_names[0]), system_compare) != NULL;
+    return bsearch(name, system_names, TRP_ARRAY_LEN(system_names), sizeof(system_names[0]), system_compare) != nullptr;
 }
 
 bool trc_system_breaks_namespace(const char *name)
 {
     return trc_system_has_name(name) || bsearch(name, system_globals, TRP_ARRAY_LEN(system_globals),
-                                                sizeof(system_globals[0]), system_compare) != NULL;
+                                                sizeof(system_globals[0]), system_compare) != nullptr;
 }
 
 bool trc_system_breaks_member(const char *name)
 {
     return bsearch(name, system_member_macros, TRP_ARRAY_LEN(system_member_macros), sizeof(system_member_macros[0]),
-                   system_compare) != NULL;
+                   system_compare) != nullptr;
 }
 
 bool trc_system_is_standard(const char *name)
