@@ -28,8 +28,8 @@ bool trp_address_is_loopback(const char *host);
 /* Writes host:port, with brackets around a host that contains a colon. */
 void trp_address_format(char *out, size_t capacity, const char *host, uint16_t port);
 
-#define TRP_ADDRESS_NUMERIC_SIZE 72u /* Bytes of "[address%zone]:port". */
-#define TRP_ADDRESS_LIST_LEN_MAX 64u
+constexpr uint32_t TRP_ADDRESS_NUMERIC_SIZE = 72; /* Bytes of "[address%zone]:port". */
+constexpr uint32_t TRP_ADDRESS_LIST_LEN_MAX = 64;
 
 typedef struct trp_address_list {
     char items[TRP_ADDRESS_LIST_LEN_MAX][TRP_ADDRESS_NUMERIC_SIZE];

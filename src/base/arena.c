@@ -13,9 +13,9 @@
 #include "base/memory.h"
 #include "base/number.h"
 
-#define ARENA_ALIGN 16u
+constexpr uint32_t ARENA_ALIGN = 16;
 /* The first block, unless one value needs more; each next one is as large as all before. */
-#define ARENA_BLOCK_SIZE 1024u
+constexpr size_t ARENA_BLOCK_SIZE = 1024;
 
 typedef struct arena_block {
     struct arena_block *next;

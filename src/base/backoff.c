@@ -7,7 +7,7 @@
 
 #include "base/assert.h"
 
-#define BACKOFF_DOUBLINGS_MAX 63 /* A shift by more is undefined. */
+constexpr int BACKOFF_DOUBLINGS_MAX = 63; /* A shift by more is undefined. */
 
 void trp_backoff_init(trp_backoff_t *backoff, uint64_t min_ns, uint64_t max_ns, double jitter)
 {

@@ -12,7 +12,7 @@
 #include "base/assert.h"
 #include "base/memory.h"
 
-#define BUF_CAPACITY_MIN 64 /* One small message; doubled from there. */
+constexpr int BUF_CAPACITY_MIN = 64; /* One small message; doubled from there. */
 
 void trp_buf_init(trp_buf_t *buf, size_t limit)
 {

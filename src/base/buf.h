@@ -16,7 +16,7 @@
 #include "base/attr.h"
 #include "base/view.h"
 
-#define TRP_BUF_SMALL_MAX ((size_t)256 * 1024) /* Enough for any ordinary message. */
+constexpr size_t TRP_BUF_SMALL_MAX = (size_t)256 * 1024; /* Enough for any ordinary message. */
 
 typedef struct trp_buf {
     uint8_t *data;               /* Owned; NULL while the capacity is 0. */

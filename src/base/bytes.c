@@ -7,8 +7,8 @@
 
 #include "base/assert.h"
 
-#define VARINT_BITS 7
-#define VARINT_MORE 0x80u
+constexpr int VARINT_BITS = 7;
+constexpr uint32_t VARINT_MORE = 0x80;
 
 size_t trp_varint_size(uint64_t value)
 {

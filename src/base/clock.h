@@ -10,10 +10,10 @@
 
 #include <stdint.h>
 
-#define TRP_NS_PER_US UINT64_C(1000)
-#define TRP_NS_PER_MS UINT64_C(1000000)
-#define TRP_NS_PER_S UINT64_C(1000000000)
-#define TRP_CLOCK_NEVER UINT64_MAX
+constexpr uint64_t TRP_NS_PER_US = 1000;
+constexpr uint64_t TRP_NS_PER_MS = 1000000;
+constexpr uint64_t TRP_NS_PER_S = 1000000000;
+constexpr uint64_t TRP_CLOCK_NEVER = UINT64_MAX;
 
 /* Monotonic nanoseconds; not comparable between machines. */
 uint64_t trp_clock_now(void);

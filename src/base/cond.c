@@ -6,7 +6,7 @@
 #include "base/cancel.h"
 #include "base/clock.h"
 
-#define COND_LOCK_WAIT_NS 50000u
+constexpr uint32_t COND_LOCK_WAIT_NS = 50000;
 
 void trp_cond_init(pthread_cond_t *cond)
 {

@@ -17,7 +17,7 @@
 
 #include "base/attr.h"
 
-#define TRP_COPY_SHORT_MAX 32u
+constexpr uint32_t TRP_COPY_SHORT_MAX = 32;
 
 typedef uint64_t trp_word_pair_t __attribute__((vector_size(16)));
 

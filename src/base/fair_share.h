@@ -14,7 +14,7 @@
 
 #include <stdint.h>
 
-#define TRP_FAIR_SHARE_OF_REST 2u
+constexpr uint32_t TRP_FAIR_SHARE_OF_REST = 2;
 
 /* Whether one who has `own` of the `used` may have `more`, when there are `max` for all. */
 static inline bool trp_fair_share_allows(uint64_t own, uint64_t used, uint64_t max, uint64_t more)

@@ -20,7 +20,7 @@
 #include "base/memory.h"
 #include "base/text.h"
 
-#define FILE_MODE 0644
+constexpr int FILE_MODE = 0644;
 #define FILE_BESIDE ".new"
 
 /* Closes and keeps errno, so that it can stand before the caller's message. */

@@ -7,7 +7,7 @@
 
 #include "base/memory.h"
 
-#define HASH_TABLE_LEN_MIN 8u /* A table that allocates has space for so many entries. */
+constexpr uint32_t HASH_TABLE_LEN_MIN = 8; /* A table that allocates has space for so many entries. */
 
 void trp_hash_table_fini(trp_hash_table_t *table)
 {

@@ -10,7 +10,7 @@
 
 #include "base/counter.h"
 
-#define TRP_HISTOGRAM_STEPS 168u /* Up to 2^42 ns. */
+constexpr uint32_t TRP_HISTOGRAM_STEPS = 168; /* Up to 2^42 ns. */
 
 typedef struct trp_histogram {
     _Atomic uint64_t sum_ns;

@@ -10,7 +10,7 @@
 #include "base/text.h"
 
 #define JSON_EACH_BYTE UINT64_C(0x0101010101010101)
-#define JSON_REPLACEMENT 0xfffd
+constexpr int JSON_REPLACEMENT = 0xfffd;
 
 /* The short escapes: the letter behind the backslash, and the byte that it stands for. */
 static const char json_escape_names[] = "\"\\/bfnrt";

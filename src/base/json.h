@@ -16,7 +16,7 @@
 #include "base/buf.h"
 
 /* Enough for the exact value of any double, which has up to 1,074 decimals. */
-#define TRP_JSON_NUMBER_SIZE_MAX 1100u
+constexpr uint32_t TRP_JSON_NUMBER_SIZE_MAX = 1100;
 
 /* ---- reading --------------------------------------------------------------------------------- */
 
@@ -64,12 +64,12 @@ bool trp_json_skip(trp_json_reader_t *json, uint32_t depth);
 
 /* ---- writing --------------------------------------------------------------------------------- */
 
-#define TRP_JSON_ESCAPE_SIZE_MAX 6u /* The most that a byte takes in a string: \u001f. */
+constexpr uint32_t TRP_JSON_ESCAPE_SIZE_MAX = 6; /* The most that a byte takes in a string: \u001f. */
 
 /* With a style of 0, control characters, the quote and the backslash become \u00XX. */
-#define TRP_JSON_SHORT_QUOTES 1u   /* \" and \\ instead. */
-#define TRP_JSON_SHORT_CONTROLS 2u /* \b, \f, \n, \r and \t instead. */
-#define TRP_JSON_ESCAPE_DEL 4u     /* 0x7f is escaped too. */
+constexpr uint32_t TRP_JSON_SHORT_QUOTES = 1;   /* \" and \\ instead. */
+constexpr uint32_t TRP_JSON_SHORT_CONTROLS = 2; /* \b, \f, \n, \r and \t instead. */
+constexpr uint32_t TRP_JSON_ESCAPE_DEL = 4;     /* 0x7f is escaped too. */
 
 /* Writes one byte of a string, escaped if it must be. Returns the size. */
 size_t trp_json_escape(char *out, char c, unsigned style);

@@ -20,7 +20,7 @@
 
 #include "base/buf.h"
 
-#define TRP_JSON_DEPTH_MAX 32u
+constexpr uint32_t TRP_JSON_DEPTH_MAX = 32;
 
 typedef struct trp_json {
     trp_buf_t *out; /* Borrowed. */

@@ -8,9 +8,9 @@
 #include "base/hash.h"
 #include "base/text.h"
 
-#define LABEL_HEAD_SIZE 84u
-#define LABEL_TAIL_SIZE 60u
-#define LABEL_PIECE_SIZE 5u /* One character or one escape, with a zero. */
+constexpr size_t LABEL_HEAD_SIZE = 84;
+constexpr size_t LABEL_TAIL_SIZE = 60;
+constexpr size_t LABEL_PIECE_SIZE = 5; /* One character or one escape, with a zero. */
 
 static_assert(LABEL_HEAD_SIZE + LABEL_TAIL_SIZE + sizeof("... #01234567") <= TRP_LABEL_SIZE, "a shortened label fits");
 

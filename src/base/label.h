@@ -13,7 +13,7 @@
 
 #include "base/view.h"
 
-#define TRP_LABEL_SIZE 160u /* With its zero. */
+constexpr uint32_t TRP_LABEL_SIZE = 160; /* With its zero. */
 
 /* Control characters and bytes that are not UTF-8 become \xhh. Returns `out`. */
 const char *trp_label_of_name(char out[TRP_LABEL_SIZE], trp_view_t name);

@@ -15,7 +15,7 @@
 #include "base/number.h"
 #include "base/text.h"
 
-#define LOG_FORMAT_SIZE_MAX 512 /* Bytes of a format; they are our own literals. */
+constexpr size_t LOG_FORMAT_SIZE_MAX = 512; /* Bytes of a format; they are our own literals. */
 
 void trp_log_init(trp_log_t *log, troupe_log_fn sink, void *user, troupe_log_level_t level)
 {

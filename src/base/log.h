@@ -21,7 +21,7 @@
 
 #include "base/attr.h"
 
-#define TRP_LOG_TEXT_SIZE_MAX 1024 /* Bytes of all fields of one record; more is cut off. */
+constexpr int TRP_LOG_TEXT_SIZE_MAX = 1024; /* Bytes of all fields of one record; more is cut off. */
 
 typedef struct trp_log {
     troupe_log_fn sink; /* NULL: nothing is logged. */
@@ -81,6 +81,6 @@ bool trp_log_limit_pass(trp_log_limit_t *limit, uint64_t now_ns, uint64_t interv
         }                                                                                                              \
     } while (0)
 
-#define TRP_LOG_LIMIT_NS UINT64_C(1000000000)
+constexpr uint64_t TRP_LOG_LIMIT_NS = 1000000000;
 
 #endif

@@ -100,7 +100,7 @@ static void log_line_quote(log_line_t *line, const char *text)
     log_line_put(line, '"');
 }
 
-#define LOG_TIME_SIZE 40
+constexpr size_t LOG_TIME_SIZE = 40;
 
 static void log_line_time(log_line_t *line, uint64_t wall_ms)
 {

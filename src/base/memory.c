@@ -12,9 +12,9 @@
 
 #include "base/assert.h"
 
-#define MEMORY_HUGE_PAGE ((size_t)2 << 20)
-#define MEMORY_KEEP_MAX ((size_t)24 << 20) /* glibc learns nothing from blocks above 32 MiB. */
-#define MEMORY_LARGE MEMORY_HUGE_PAGE      /* From so much on a block takes huge pages. */
+constexpr size_t MEMORY_HUGE_PAGE = (size_t)2 << 20;
+constexpr size_t MEMORY_KEEP_MAX = (size_t)24 << 20; /* glibc learns nothing from blocks above 32 MiB. */
+constexpr size_t MEMORY_LARGE = MEMORY_HUGE_PAGE;    /* From so much on a block takes huge pages. */
 
 #ifdef TRP_TESTING
 #include <stdatomic.h>

@@ -11,7 +11,7 @@
 #include "base/hash.h"
 #include "base/memory.h"
 
-#define PLACE_BOOT_SIZE ((size_t)36) /* A UUID. A sandbox may show an empty file instead. */
+constexpr size_t PLACE_BOOT_SIZE = 36; /* A UUID. A sandbox may show an empty file instead. */
 
 /* A name may stand for another address at the next start, and port 0 for another port. */
 static bool place_is_fixed(const char *host, uint16_t port)

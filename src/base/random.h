@@ -51,7 +51,7 @@ static inline double trp_random_unit(trp_random_t *random)
 }
 
 /* Puts `len` elements of `size` bytes (at most TRP_RANDOM_SHUFFLE_SIZE_MAX) into random order. */
-#define TRP_RANDOM_SHUFFLE_SIZE_MAX 256
+constexpr int TRP_RANDOM_SHUFFLE_SIZE_MAX = 256;
 void trp_random_shuffle(trp_random_t *random, void *array, size_t len, size_t size);
 
 /* Fills `out` from the kernel's generator. TROUPE_ESYSTEM when it fails. */

@@ -10,9 +10,9 @@
 #include "base/assert.h"
 #include "base/text.h"
 
-#define REF_DIGITS 16
-#define REF_DOT (1 + REF_DIGITS)
-#define REF_END (REF_DOT + 1 + REF_DIGITS)
+constexpr int REF_DIGITS = 16;
+constexpr int REF_DOT = 1 + REF_DIGITS;
+constexpr int REF_END = REF_DOT + 1 + REF_DIGITS;
 
 static_assert(REF_END + 1 <= TROUPE_REF_TEXT_SIZE, "a reference's text must fit");
 

@@ -26,7 +26,7 @@
 #define MADV_COLLAPSE 25
 #endif
 
-#define SHARED_MEMORY_HUGE_PAGE ((size_t)2 * 1024 * 1024)
+constexpr size_t SHARED_MEMORY_HUGE_PAGE = (size_t)2 * 1024 * 1024;
 
 /* Nobody can change the size, and only the mapping that exists already can write. */
 #define SHARED_MEMORY_SEALS (F_SEAL_SHRINK | F_SEAL_GROW | F_SEAL_FUTURE_WRITE | F_SEAL_SEAL)

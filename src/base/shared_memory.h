@@ -18,10 +18,10 @@
 #include "base/view.h"
 
 /* The most bytes that a reader can append to its view of the memory. */
-#define TRP_SHARED_MEMORY_TAIL_MAX 16384u
+constexpr uint32_t TRP_SHARED_MEMORY_TAIL_MAX = 16384;
 
 /* Memory is made only while so many descriptors are free. Connections need them more. */
-#define TRP_SHARED_MEMORY_SPARE_DESCRIPTORS 128u
+constexpr uint32_t TRP_SHARED_MEMORY_SPARE_DESCRIPTORS = 128;
 
 /* Returns how many descriptors the process may have, or 0 if that is unknown. */
 size_t trp_shared_memory_descriptor_limit(void);

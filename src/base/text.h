@@ -77,7 +77,7 @@ troupe_err_t trp_text_percent_decode(const char *text, size_t size, void *out, s
 
 /* Insertions, deletions, replacements and swaps of neighbours that lead from `a` to `b`; strings
  * longer than TRP_TEXT_DISTANCE_SIZE_MAX are as far apart as can be (SIZE_MAX). */
-#define TRP_TEXT_DISTANCE_SIZE_MAX 64
+constexpr int TRP_TEXT_DISTANCE_SIZE_MAX = 64;
 size_t trp_text_distance(const char *a, const char *b);
 
 /* The candidate that `word` most likely meant; NULL when none is near. */

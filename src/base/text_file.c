@@ -17,7 +17,7 @@
 
 #define TEXT_FILE_BOM "\xef\xbb\xbf"
 #define TEXT_FILE_SEPARATORS " \t,"
-#define TEXT_FILE_PATH_SHOWN 110u /* Bytes; problems have a fixed size. */
+constexpr uint32_t TEXT_FILE_PATH_SHOWN = 110; /* Bytes; problems have a fixed size. */
 
 /* ---- decoding -------------------------------------------------------------------------------- */
 

@@ -16,10 +16,10 @@
 #include "base/clock.h"
 #include "base/number.h"
 
-#define THREAD_STATUS_SIZE_MAX 4096u
-#define THREAD_PATH_SIZE 48u
-#define THREAD_PRIORITY_AGE_NS (16 * TRP_NS_PER_MS)
-#define THREAD_NICE_RANGE 40
+constexpr size_t THREAD_STATUS_SIZE_MAX = 4096;
+constexpr size_t THREAD_PATH_SIZE = 48;
+constexpr uint64_t THREAD_PRIORITY_AGE_NS = 16 * TRP_NS_PER_MS;
+constexpr int THREAD_NICE_RANGE = 40;
 
 uint32_t trp_fork_depth;
 static _Atomic pid_t signals_reader;

@@ -11,7 +11,7 @@
 
 #include <stdint.h>
 
-#define TRP_TOP_KEYS_LEN 64u
+constexpr uint32_t TRP_TOP_KEYS_LEN = 64;
 
 typedef struct trp_top_key {
     uint64_t key;

@@ -16,7 +16,7 @@
 #include <stdint.h>
 
 #define TRP_UID_COUNTER_MASK UINT64_C(0xffff0000)
-#define TRP_UID_COUNTER_ONE UINT64_C(0x10000)
+constexpr uint64_t TRP_UID_COUNTER_ONE = UINT64_C(0x10000);
 
 static inline uint64_t trp_uid_process(uint64_t uid)
 {

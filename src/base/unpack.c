@@ -10,7 +10,7 @@
 #include "base/assert.h"
 #include "base/memory.h"
 
-#define UNPACK_ZONE_SIZE 4096u /* The first block for a control message. */
+constexpr size_t UNPACK_ZONE_SIZE = 4096; /* The first block for a control message. */
 
 /* ---- the scan -------------------------------------------------------------------------------- */
 

@@ -14,7 +14,7 @@
 
 #include "base/view.h"
 
-#define TRP_UNPACK_DEPTH_MAX 32u /* The depth of msgpack-c's stack. */
+constexpr uint32_t TRP_UNPACK_DEPTH_MAX = 32; /* The depth of msgpack-c's stack. */
 
 struct msgpack_object;
 
@@ -50,8 +50,8 @@ typedef struct trp_unpack {
 troupe_err_t trp_unpack_open(trp_unpack_zone_t **zone_p, trp_view_t *bytes, trp_unpack_t *ret_reader);
 
 /* Types of strings, as bits. */
-#define TRP_UNPACK_TEXT 1u
-#define TRP_UNPACK_BYTES 2u
+constexpr uint32_t TRP_UNPACK_TEXT = 1;
+constexpr uint32_t TRP_UNPACK_BYTES = 2;
 
 uint64_t trp_unpack_uint(trp_unpack_t *reader, uint64_t max);
 bool trp_unpack_bool(trp_unpack_t *reader);

@@ -14,7 +14,7 @@
 #define TRP_UTF8_HIGH_BITS UINT64_C(0x8080808080808080)
 
 /* Up to this size, a search for other bytes than ASCII is worth its time. */
-#define TRP_UTF8_SHORT_SIZE_MAX 256u
+constexpr uint32_t TRP_UTF8_SHORT_SIZE_MAX = 256;
 
 /* The last word overlaps the one before it, so that no byte is looked at alone. */
 static inline bool trp_utf8_is_ascii(const char *data, size_t size)

@@ -11,9 +11,9 @@
 #include "base/clock.h"
 #include "base/number.h"
 
-#define WHEEL_SLOT_MASK ((uint64_t)TRP_WHEEL_SLOTS - 1)
-#define WHEEL_LOOKS_MAX 32u
-#define WHEEL_TICK_MASK ((UINT64_C(1) << TRP_WHEEL_TICK_BITS) - 1)
+constexpr uint64_t WHEEL_SLOT_MASK = (uint64_t)TRP_WHEEL_SLOTS - 1;
+constexpr uint32_t WHEEL_LOOKS_MAX = 32;
+constexpr uint64_t WHEEL_TICK_MASK = (UINT64_C(1) << TRP_WHEEL_TICK_BITS) - 1;
 
 /* A slot in use: the first one that the wheel comes to. */
 typedef struct wheel_place {

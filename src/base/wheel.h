@@ -25,10 +25,10 @@
 
 #include "base/list.h"
 
-#define TRP_WHEEL_TICK_BITS 20 /* 2^20 ns a tick. */
-#define TRP_WHEEL_SLOT_BITS 6
-#define TRP_WHEEL_SLOTS (1u << TRP_WHEEL_SLOT_BITS)
-#define TRP_WHEEL_LEVELS 8 /* 8 * 6 bits of ticks of 20 bits: more than 64. */
+constexpr int TRP_WHEEL_TICK_BITS = 20; /* 2^20 ns a tick. */
+constexpr int TRP_WHEEL_SLOT_BITS = 6;
+constexpr uint32_t TRP_WHEEL_SLOTS = 1u << TRP_WHEEL_SLOT_BITS;
+constexpr int TRP_WHEEL_LEVELS = 8; /* 8 * 6 bits of ticks of 20 bits: more than 64. */
 
 /* Embedded in its owner, found again with TRP_CONTAINER_OF. Zeroed memory is a timer not armed. */
 typedef struct trp_wheel_timer {
