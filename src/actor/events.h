@@ -15,7 +15,7 @@
 #include "actor/api/stats.h"
 #include "actor/scheduler/dispatcher.h"
 
-#define TRP_EVENT_SUBSCRIBERS_MAX 256u
+constexpr uint32_t TRP_EVENT_SUBSCRIBERS_MAX = 256;
 
 typedef struct trp_event_subscriber {
     uint64_t id;

@@ -91,7 +91,7 @@ struct troupe_actor {
 
 static_assert(sizeof(troupe_actor_t) == 128, "a cell's head is two cache lines");
 
-#define TRP_STATE_ALIGN 16u
+constexpr uint32_t TRP_STATE_ALIGN = 16;
 
 static inline size_t trp_cell_args_offset(const troupe_behavior_t *behavior)
 {
@@ -220,7 +220,7 @@ troupe_err_t trp_offload_job(troupe_actor_t *cell, troupe_work_fn work, troupe_d
  *                    the *open* handler, which the actor keeps until the handler ends
  */
 
-#define TRP_HANDLER_TEXT_SIZE 160u /* Longer names and keys are cut. */
+constexpr uint32_t TRP_HANDLER_TEXT_SIZE = 160; /* Longer names and keys are cut. */
 
 /* The request that a callback works for. Its pointers are borrowed for the callback. */
 struct trp_handler {

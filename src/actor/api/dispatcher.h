@@ -42,10 +42,10 @@ typedef struct trp_counters {
     uint64_t dropped[TROUPE_DROP_LEN];
 } trp_counters_t;
 
-#define TRP_SLOT_CHUNK_BITS 12u
-#define TRP_SLOT_CHUNK_LEN (1u << TRP_SLOT_CHUNK_BITS)
-#define TRP_SLOT_TABLE_MAX TRP_SLOT_ASK /* Slots above are asks. */
-#define TRP_SLOT_CHUNKS (TRP_SLOT_TABLE_MAX / TRP_SLOT_CHUNK_LEN)
+constexpr uint32_t TRP_SLOT_CHUNK_BITS = 12;
+constexpr uint32_t TRP_SLOT_CHUNK_LEN = 1u << TRP_SLOT_CHUNK_BITS;
+constexpr uint32_t TRP_SLOT_TABLE_MAX = TRP_SLOT_ASK; /* Slots above are asks. */
+constexpr uint32_t TRP_SLOT_CHUNKS = TRP_SLOT_TABLE_MAX / TRP_SLOT_CHUNK_LEN;
 
 typedef struct trp_slot {
     troupe_actor_t *actor;
@@ -145,7 +145,7 @@ void trp_dispatcher_count_unsent(trp_dispatcher_t *d, uint64_t more);
 
 /* ---- tasks ----------------------------------------------------------------------------------- */
 
-#define TRP_TASK_SIZE_MAX 208u
+constexpr uint32_t TRP_TASK_SIZE_MAX = 208;
 
 typedef void (*trp_task_fn)(trp_dispatcher_t *d, void *payload, size_t size);
 

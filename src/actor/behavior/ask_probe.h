@@ -21,7 +21,7 @@
 #include "actor/flow/notice_format.h"
 #include "base/clock.h"
 
-#define TRP_ASK_PROBE_NS (50 * TRP_NS_PER_MS) /* The least time between two searches of a mailbox. */
+constexpr uint64_t TRP_ASK_PROBE_NS = 50 * TRP_NS_PER_MS; /* The least time between two searches of a mailbox. */
 
 /* Probes one asker of an actor whose wait for credit ends at `root`. */
 void trp_ask_probe(trp_dispatcher_t *d, const troupe_actor_t *cell, trp_wait_root_t root, troupe_ref_t asker);

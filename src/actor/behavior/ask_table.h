@@ -28,11 +28,11 @@
 #include "base/histogram.h"
 #include "base/list.h"
 
-#define TRP_ASK_CHUNK_BITS 14u /* A huge page. */
-#define TRP_ASK_CHUNK_LEN (1u << TRP_ASK_CHUNK_BITS)
-#define TRP_ASK_TABLE_MAX (1u << 20) /* Open asks on one dispatcher. */
-#define TRP_ASK_CHUNKS (TRP_ASK_TABLE_MAX / TRP_ASK_CHUNK_LEN)
-#define TRP_ASK_LATER 8u /* Prefetch distance, in asks. */
+constexpr uint32_t TRP_ASK_CHUNK_BITS = 14; /* A huge page. */
+constexpr uint32_t TRP_ASK_CHUNK_LEN = 1u << TRP_ASK_CHUNK_BITS;
+constexpr uint32_t TRP_ASK_TABLE_MAX = 1u << 20; /* Open asks on one dispatcher. */
+constexpr uint32_t TRP_ASK_CHUNKS = TRP_ASK_TABLE_MAX / TRP_ASK_CHUNK_LEN;
+constexpr uint32_t TRP_ASK_LATER = 8; /* Prefetch distance, in asks. */
 
 typedef enum trp_ask_kind {
     TRP_ASK_PLAIN,

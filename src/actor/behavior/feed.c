@@ -12,13 +12,13 @@
 #include "base/backoff.h"
 #include "base/bytes.h"
 
-#define FEED_BATCH_LEN 256u
-#define FEED_BATCH_SIZE ((size_t)1024 * 1024)
-#define FEED_PAUSE_DOUBLINGS_MAX 6u
-#define FEED_TIMER UINT64_MAX
+constexpr uint32_t FEED_BATCH_LEN = 256;
+constexpr size_t FEED_BATCH_SIZE = (size_t)1024 * 1024;
+constexpr uint32_t FEED_PAUSE_DOUBLINGS_MAX = 6;
+constexpr uint64_t FEED_TIMER = UINT64_MAX;
 
 /* A marker has `seq` and `missed`, and then the topic with a zero. */
-#define FEED_MARKER_HEAD_SIZE (2 * sizeof(uint64_t))
+constexpr size_t FEED_MARKER_HEAD_SIZE = 2 * sizeof(uint64_t);
 
 static bool feed_has_room(trp_feed_t *feed, const troupe_actor_t *parent)
 {

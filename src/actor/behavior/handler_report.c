@@ -10,7 +10,7 @@
 #include "base/number.h"
 #include "base/text.h"
 
-#define REPORT_ASKS_MAX 4u /* Further asks would not fit into the text. */
+constexpr uint32_t REPORT_ASKS_MAX = 4; /* Further asks would not fit into the text. */
 
 const char *trp_handler_name_entity(const char *kind, troupe_text_t key, char out[TRP_HANDLER_TEXT_SIZE])
 {

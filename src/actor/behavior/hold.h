@@ -9,7 +9,7 @@
 #include "actor/memory/cell_extra.h"
 #include "actor/scheduler/dispatcher.h"
 
-#define TRP_HOLD_MS_DEFAULT 30000u
+constexpr uint32_t TRP_HOLD_MS_DEFAULT = 30000;
 
 /* Ends a hold without a signal. */
 void trp_hold_cancel(trp_dispatcher_t *d, troupe_actor_t *cell);

@@ -8,9 +8,9 @@
 #include "base/number.h"
 
 /* The margin grows by at most one step for each served request, and its first step has no effect. */
-#define SHEDDING_STEPS 16u     /* Steps per timeout. */
-#define SHEDDING_STEPS_MAX 13u /* So a request in the first quarter of its timeout is never skipped. */
-#define SHEDDING_DECAY 8u      /* The margin shrinks this many times slower than it grows. */
+constexpr uint32_t SHEDDING_STEPS = 16;     /* Steps per timeout. */
+constexpr uint32_t SHEDDING_STEPS_MAX = 13; /* So a request in the first quarter of its timeout is never skipped. */
+constexpr uint32_t SHEDDING_DECAY = 8;      /* The margin shrinks this many times slower than it grows. */
 
 bool trp_shedding_skips(trp_shedding_t *shedding, trp_deadline_t deadline, uint64_t now_ns, bool has_more)
 {

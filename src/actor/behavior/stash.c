@@ -9,7 +9,7 @@
 
 /* An ask or a one-shot timer gets this fraction of `flow.stall_ms` to end a stash. It gets no more, because
  * it may be the timeout of the very message that is held back. */
-#define STASH_EVENT_SHARE 4u
+constexpr uint32_t STASH_EVENT_SHARE = 4;
 
 void trp_stash_put(troupe_actor_t *cell, trp_message_t *message)
 {

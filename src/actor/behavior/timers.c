@@ -15,9 +15,9 @@
 #include "base/memory.h"
 #include "base/number.h"
 
-#define FIRING_WORDS 2u /* Key and turn, as the extension of a firing. */
-#define TIMER_PAUSE_POLL_NS (50 * TRP_NS_PER_MS)
-#define TIMER_SIZE_MAX (TRP_POOL_BLOCK_MAX - sizeof(trp_message_t) - FIRING_WORDS * 8u)
+constexpr uint32_t FIRING_WORDS = 2; /* Key and turn, as the extension of a firing. */
+constexpr uint64_t TIMER_PAUSE_POLL_NS = 50 * TRP_NS_PER_MS;
+constexpr size_t TIMER_SIZE_MAX = TRP_POOL_BLOCK_MAX - sizeof(trp_message_t) - FIRING_WORDS * 8u;
 
 typedef struct trp_actor_timer {
     trp_table_entry_t entry;

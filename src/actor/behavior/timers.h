@@ -9,7 +9,7 @@
 
 #include "actor/memory/cell_extra.h"
 
-#define TRP_TIMERS_MAX (1u << 20) /* Per actor. */
+constexpr uint32_t TRP_TIMERS_MAX = 1u << 20; /* Per actor. */
 
 /* Runs receive for a firing from the mailbox, or drops it if its timer is gone. */
 troupe_err_t trp_timer_take(trp_dispatcher_t *d, troupe_actor_t *cell, trp_message_t *message);

@@ -16,7 +16,7 @@
 #include "actor/delivery/channel.h"
 #include "actor/memory/pool.h"
 
-#define TRP_CHANNEL_SETS_MAX (TRP_DISPATCHERS_MAX + 4u) /* Dispatchers, the link thread, spare ones. */
+constexpr uint32_t TRP_CHANNEL_SETS_MAX = TRP_DISPATCHERS_MAX + 4u; /* Dispatchers, the link thread, spare ones. */
 
 /* The channels that a dispatcher polls: a bit for each channel set. A producer sets its bit if it finds it clear, and the
  * consumer clears the bit of a channel that stays empty. So a steady flow only reads these words. */
@@ -24,7 +24,7 @@ typedef struct trp_active_channels {
     alignas(TRP_CACHE_LINE) _Atomic uint64_t words[(TRP_CHANNEL_SETS_MAX + 63) / 64];
 } trp_active_channels_t;
 
-#define TRP_TASK_WORDS 2u /* Extension words: fn and abandon. */
+constexpr uint32_t TRP_TASK_WORDS = 2; /* Extension words: fn and abandon. */
 
 /* Creates the channels. The set's index must be assigned. */
 troupe_err_t trp_channel_set_connect(trp_channel_set_t *channel_set);

@@ -11,7 +11,7 @@
 #include "actor/delivery/deliver.h"
 
 /* Per dispatcher. A single node can use 65,536. */
-#define TRP_EARLY_MAIL_LEN_MAX 98304u
+constexpr uint32_t TRP_EARLY_MAIL_LEN_MAX = 98304;
 
 typedef struct trp_early_mail {
     trp_table_t queues;  /* By actor and source node. */

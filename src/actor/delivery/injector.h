@@ -24,9 +24,9 @@
 #include "base/space_wait.h"
 
 /* A message adds 1 to the load, and 1 more for each 4 KiB of its body. */
-#define TRP_INJECTOR_HIGH 4096u  /* Ports wait at this load. */
-#define TRP_INJECTOR_LOW 1024u   /* They resume at this load. */
-#define TRP_INJECTOR_ROUTES 128u /* One for each dispatcher. */
+constexpr uint32_t TRP_INJECTOR_HIGH = 4096;  /* Ports wait at this load. */
+constexpr uint32_t TRP_INJECTOR_LOW = 1024;   /* They resume at this load. */
+constexpr uint32_t TRP_INJECTOR_ROUTES = 128; /* One for each dispatcher. */
 
 typedef struct trp_injector {
     alignas(TRP_CACHE_LINE) trp_message_t *_Atomic tail; /* Producers swap themselves in here. */

@@ -10,7 +10,7 @@
 #include "base/memory.h"
 #include "base/number.h"
 
-#define INDEX_IDLE_NS TRP_NS_PER_S
+constexpr uint64_t INDEX_IDLE_NS = TRP_NS_PER_S;
 
 static void index_link(trp_mail_index_t *index, trp_mail_index_entry_t *entry, size_t link, uint64_t key)
 {

@@ -12,7 +12,7 @@
 #include "base/assert.h"
 
 /* A shorter backlog is searched without an index. */
-static constexpr uint32_t SEARCH_INDEX_LEN_MIN = 16;
+constexpr uint32_t SEARCH_INDEX_LEN_MIN = 16;
 
 /* ---- searching by key ------------------------------------------------------------------------ */
 

@@ -20,7 +20,7 @@
 #include "base/clock.h"
 
 /* An overdraft grows evenly during the default stall time, so that a fast feed is slowed and never stopped. */
-#define OVERDRAFT_GROWTH_MS 10000u
+constexpr uint32_t OVERDRAFT_GROWTH_MS = 10000;
 
 trp_overdraft_t trp_budget_overdraft(const trp_runtime_t *runtime, uint64_t idle_ns)
 {

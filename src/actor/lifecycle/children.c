@@ -9,9 +9,9 @@
 #include "base/memory.h"
 #include "base/number.h"
 
-#define CAPACITY_MIN 12u /* With the marks, less than two cache lines. */
-#define ENTRY_SIZE (sizeof(uint64_t) + sizeof(uint8_t))
-#define FREE_ENTRY_MARK (UINT64_MAX << 32) /* Never an actor's id: there is no dispatcher 255. */
+constexpr uint32_t CAPACITY_MIN = 12; /* With the marks, less than two cache lines. */
+constexpr size_t ENTRY_SIZE = sizeof(uint64_t) + sizeof(uint8_t);
+constexpr uint64_t FREE_ENTRY_MARK = UINT64_MAX << 32; /* Never an actor's id: there is no dispatcher 255. */
 
 /* Each name is an allocation of its own, so a search fetches the names of this many children ahead. */
 constexpr uint32_t CHILDREN_PREFETCH_LEN = 16;

@@ -11,8 +11,8 @@
 #include "actor/lifecycle/names.h"
 #include "actor/memory/cell_extra.h"
 
-#define TRP_CHILDREN_MAX (1u << 24)
-#define TRP_CHILD_AWAITED 1u /* An all-for-one decision waits for its answer. */
+constexpr uint32_t TRP_CHILDREN_MAX = 1u << 24;
+constexpr uint32_t TRP_CHILD_AWAITED = 1; /* An all-for-one decision waits for its answer. */
 
 /* ENOMEM, EFULL. */
 troupe_err_t trp_children_add(trp_children_t *children, trp_cell_slab_t *cells, uint64_t id, uint32_t *ret_index);

@@ -9,16 +9,16 @@
 #include "base/number.h"
 
 /* Input behind more than this many other messages counts as absent. */
-static constexpr uint32_t FAILING_SEARCH_LEN_MAX = 64;
+constexpr uint32_t FAILING_SEARCH_LEN_MAX = 64;
 
 /* A success weighs more, so that an actor that fails on every second message repays an earlier debt. */
-static constexpr uint64_t FAILING_RESTART_COST = 2;
-static constexpr uint64_t FAILING_SUCCESS_GAIN = 3;
-static constexpr uint64_t FAILING_DEBT_LOW = 10 * FAILING_RESTART_COST;
-static constexpr uint64_t FAILING_DEBT_MAX = 32 * FAILING_RESTART_COST;
+constexpr uint64_t FAILING_RESTART_COST = 2;
+constexpr uint64_t FAILING_SUCCESS_GAIN = 3;
+constexpr uint64_t FAILING_DEBT_LOW = 10 * FAILING_RESTART_COST;
+constexpr uint64_t FAILING_DEBT_MAX = 32 * FAILING_RESTART_COST;
 
 /* An actor that has worked for so long since its restart has no debt, or a slow one would stall while it repays. */
-static constexpr uint64_t FAILING_RECOVERY_NS = TRP_NS_PER_S;
+constexpr uint64_t FAILING_RECOVERY_NS = TRP_NS_PER_S;
 
 static bool failing_is_input(const troupe_actor_t *cell, const trp_message_t *message)
 {

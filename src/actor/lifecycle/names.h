@@ -20,8 +20,8 @@
 
 #include "base/table.h"
 
-#define TRP_NAMES_MAX ((size_t)16 * 1024 * 1024)
-#define TRP_PATH_DEPTH_MAX 64u
+constexpr size_t TRP_NAMES_MAX = (size_t)16 * 1024 * 1024;
+constexpr uint32_t TRP_PATH_DEPTH_MAX = 64;
 #define TRP_NAMES_RULE_PATH "a path begins with /, and has 1 to 64 percent-encoded names, such as /user/shop"
 
 typedef struct trp_name {

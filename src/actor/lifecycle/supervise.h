@@ -20,12 +20,12 @@
  * It does not grow while the child works through its input, because good messages may be queued behind the bad ones. It
  * is divided by the number of messages since the last failure. A child that mostly works does not pause at all while
  * its backlog is long, or it would slow its topic for all. */
-#define TRP_PROMPT_RESTARTS_MAX 10u
-#define TRP_PAUSE_MIN_MS 100u
-#define TRP_PAUSE_MAX_MS 5000u
-#define TRP_WINDOW_MS_DEFAULT 60000u
-#define TRP_BACKOFF_MAX_MS_DEFAULT 60000u
-#define TRP_RESTARTS_LEN_MAX (1u << 24) /* Children with a history of restarts. */
+constexpr uint32_t TRP_PROMPT_RESTARTS_MAX = 10;
+constexpr uint32_t TRP_PAUSE_MIN_MS = 100;
+constexpr uint32_t TRP_PAUSE_MAX_MS = 5000;
+constexpr uint32_t TRP_WINDOW_MS_DEFAULT = 60000;
+constexpr uint32_t TRP_BACKOFF_MAX_MS_DEFAULT = 60000;
+constexpr uint32_t TRP_RESTARTS_LEN_MAX = 1u << 24; /* Children with a history of restarts. */
 
 /* Decides on a child's failure, and sends the directive. Inside an activation of the parent. */
 void trp_supervise(trp_dispatcher_t *d, troupe_actor_t *cell, const trp_child_failed_t *failed);
@@ -48,7 +48,7 @@ void trp_supervise_fini(trp_extra_t *extra);
  *
  * Thread rule: the supervisor's dispatcher. */
 
-#define TRP_RESTART_WINDOW_TIMES_MAX 1024u
+constexpr uint32_t TRP_RESTART_WINDOW_TIMES_MAX = 1024;
 
 /* Zeroed memory is the history of a child that never failed. */
 typedef struct trp_restart_window {

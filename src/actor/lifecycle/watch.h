@@ -16,7 +16,7 @@
 #include "base/list.h"
 #include "base/table.h"
 
-#define TRP_WATCHERS_MAX (1u << 22) /* Per actor. */
+constexpr uint32_t TRP_WATCHERS_MAX = 1u << 22; /* Per actor. */
 
 /* `cell` is the watched actor. Without memory, the watcher gets TERMINATED at once. */
 void trp_watchers_add(trp_dispatcher_t *d, troupe_actor_t *cell, troupe_ref_t watcher);
@@ -39,8 +39,8 @@ void trp_watch_fini(trp_dispatcher_t *d);
  *
  * Thread rule: the watchers' dispatcher. */
 
-#define TRP_REMOTE_WATCH_NODES_MAX ((size_t)1 << 16)
-#define TRP_REMOTE_WATCH_PAIRS_MAX ((size_t)1 << 28)
+constexpr size_t TRP_REMOTE_WATCH_NODES_MAX = (size_t)1 << 16;
+constexpr size_t TRP_REMOTE_WATCH_PAIRS_MAX = (size_t)1 << 28;
 
 typedef struct trp_remote_watch_key {
     uint64_t watcher;

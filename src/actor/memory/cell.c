@@ -5,7 +5,7 @@
 
 #include "actor/memory/cell_extra.h"
 
-#define CELL_PREFETCH_SLOTS 16u
+constexpr uint32_t CELL_PREFETCH_SLOTS = 16;
 
 troupe_actor_t *trp_cell_next(trp_dispatcher_t *d, uint32_t *slot)
 {

@@ -7,8 +7,8 @@
 #include "base/attr.h"
 #include "base/memory.h"
 
-#define SLAB_SIZE_MIN ((size_t)64 * 1024)
-#define SLAB_SIZE_MAX ((size_t)2 * 1024 * 1024)
+constexpr size_t SLAB_SIZE_MIN = (size_t)64 * 1024;
+constexpr size_t SLAB_SIZE_MAX = (size_t)2 * 1024 * 1024;
 
 void trp_cell_slab_init(trp_cell_slab_t *cells)
 {

@@ -10,7 +10,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#define TRP_CELL_CLASSES 64u /* In steps of one cache line. Larger cells come from the heap. */
+constexpr uint32_t TRP_CELL_CLASSES = 64; /* In steps of one cache line. Larger cells come from the heap. */
 
 typedef struct trp_cell_slab {
     void *free[TRP_CELL_CLASSES]; /* Linked through word 0. */

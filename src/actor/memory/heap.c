@@ -11,11 +11,11 @@
 #include "base/number.h"
 #include "base/shared_memory.h"
 
-#define HEAP_PAGES 64u /* In a slab. */
-#define HEAP_PAGE_SIZE (TRP_SLAB_SIZE / HEAP_PAGES)
-#define HEAP_REGION_SLABS 8u /* A huge page. */
-#define HEAP_SEARCH_LEN 32u  /* Cached blocks that are tried for a fit. */
-#define HEAP_SLACK_SHARE 8u  /* A cached block may be 1/8 too large. */
+constexpr uint32_t HEAP_PAGES = 64; /* In a slab. */
+constexpr size_t HEAP_PAGE_SIZE = TRP_SLAB_SIZE / HEAP_PAGES;
+constexpr uint32_t HEAP_REGION_SLABS = 8; /* A huge page. */
+constexpr uint32_t HEAP_SEARCH_LEN = 32;  /* Cached blocks that are tried for a fit. */
+constexpr uint32_t HEAP_SLACK_SHARE = 8;  /* A cached block may be 1/8 too large. */
 
 typedef struct heap_slab {
     trp_list_link_t link; /* In `partial` or `empty`, unless the slab is full. */

@@ -19,7 +19,7 @@
 #include "base/list.h"
 #include "base/map.h"
 
-#define TRP_SLAB_SIZE ((size_t)256 * 1024)
+constexpr size_t TRP_SLAB_SIZE = (size_t)256 * 1024;
 
 /* Precedes a large block. */
 typedef struct trp_large {

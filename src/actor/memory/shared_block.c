@@ -14,7 +14,7 @@
 
 /* A new block costs more than sending its body through a socket. If the bounds cannot hold all sizes and sets of
  * readers that are in use, only one miss in so many replaces idle blocks. */
-#define SHARED_BLOCK_MISSES_PER_EVICTION 16u
+constexpr uint32_t SHARED_BLOCK_MISSES_PER_EVICTION = 16;
 
 /* ---- readers --------------------------------------------------------------------------------- */
 

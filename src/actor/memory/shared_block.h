@@ -19,12 +19,12 @@
 #include "actor/memory/pool.h"
 
 /* A smaller body crosses a socket in less time than lending, mapping and unmapping it take. */
-#define TRP_SHARED_BODY_SIZE_MIN ((size_t)256 * 1024)
+constexpr size_t TRP_SHARED_BODY_SIZE_MIN = (size_t)256 * 1024;
 
 /* The bounds of all shared blocks together. Each block takes a descriptor, and the program needs its own. */
-#define TRP_SHARED_BLOCKS_MAX 128u
-#define TRP_SHARED_BLOCKS_DESCRIPTOR_SHARE 32u
-#define TRP_SHARED_BLOCKS_CEILING_SHARE 4u
+constexpr uint32_t TRP_SHARED_BLOCKS_MAX = 128;
+constexpr uint32_t TRP_SHARED_BLOCKS_DESCRIPTOR_SHARE = 32;
+constexpr uint32_t TRP_SHARED_BLOCKS_CEILING_SHARE = 4;
 
 /* Returns a block of at least `size` bytes for the readers among the receivers, and charges `charge`. Returns NULL if
  * there are no such readers, at the bounds, and at the ceiling. */

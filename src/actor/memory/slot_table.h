@@ -27,8 +27,8 @@
 
 #include "actor/api/dispatcher.h"
 
-#define TRP_LEASE_LEN 128u /* Slots a lease takes at once. */
-#define TRP_GENERATION_MAX UINT32_MAX
+constexpr uint32_t TRP_LEASE_LEN = 128; /* Slots a lease takes at once. */
+constexpr uint32_t TRP_GENERATION_MAX = UINT32_MAX;
 
 typedef struct trp_slot_table {
     trp_slots_t *entries; /* Borrowed. */

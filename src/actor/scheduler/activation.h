@@ -21,7 +21,7 @@ void trp_activation_run(trp_dispatcher_t *d);
  * mailboxes side by side overlaps them (Chen et al.: "Improving Hash Join Performance through Prefetching", 2004). */
 
 /* Mail of this weight has left the caches before it is taken. */
-#define TRP_PREFETCH_BACKLOG ((size_t)64 * 1024 * TRP_MESSAGE_WEIGHT)
+constexpr size_t TRP_PREFETCH_BACKLOG = (size_t)64 * 1024 * TRP_MESSAGE_WEIGHT;
 
 /* Prefetches the first messages of the first actors of the run queue. Returns the number of actors. */
 uint32_t trp_prefetch_mail(const troupe_actor_t *first);

@@ -15,9 +15,9 @@
 #include "base/thread.h"
 #include "base/tsan.h"
 
-#define BORROW_GAP_NS 3000u /* A thread that sends again sooner is in a burst. */
-#define BORROW_TURNS 16u
-#define BORROW_INJECTED_MAX 256u /* Tasks taken from the injector in one call. */
+constexpr uint32_t BORROW_GAP_NS = 3000; /* A thread that sends again sooner is in a burst. */
+constexpr uint32_t BORROW_TURNS = 16;
+constexpr uint32_t BORROW_INJECTED_MAX = 256; /* Tasks taken from the injector in one call. */
 
 bool trp_runtime_may_help(trp_runtime_t *runtime)
 {

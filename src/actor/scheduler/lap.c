@@ -8,9 +8,9 @@
 
 /* A dispatcher is slow if its backlog would take this long, in this many laps in a row. One lap is not
  * enough, because the thread may only have lost its processor. */
-#define LAP_DELAY_NS (5 * TRP_NS_PER_MS)
-#define LAP_SLOW_LEN 3u
-#define LAP_SLOW_NS (50 * TRP_NS_PER_MS) /* One lap of this length is enough. */
+constexpr uint64_t LAP_DELAY_NS = 5 * TRP_NS_PER_MS;
+constexpr uint32_t LAP_SLOW_LEN = 3;
+constexpr uint64_t LAP_SLOW_NS = 50 * TRP_NS_PER_MS; /* One lap of this length is enough. */
 
 /* The weight that a lap has worked off. If the backlog stays level, actors answer each other, and all that they took
  * counts. A lap that added mail, as with a sender on this dispatcher, is judged by one turn. */

@@ -7,7 +7,7 @@
 #include "base/attr.h"
 #include "base/clock.h"
 
-#define SHORT_DIVISOR 16u /* An activation is short when it takes less than this part of a slice. */
+constexpr uint32_t SHORT_DIVISOR = 16; /* An activation is short when it takes less than this part of a slice. */
 
 void trp_time_slices_init(trp_time_slices_t *slices, trp_slots_t *slots, uint64_t slice_ns)
 {

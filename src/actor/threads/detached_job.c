@@ -10,7 +10,7 @@
 #include "base/thread.h"
 #include "base/tsan.h"
 
-#define JOB_POLL_NS (50 * TRP_NS_PER_MS) /* Between two checks of `is_over`. */
+constexpr uint64_t JOB_POLL_NS = 50 * TRP_NS_PER_MS; /* Between two checks of `is_over`. */
 
 typedef struct trp_detached_work {
     _Atomic uint32_t refs; /* Its thread's and the caller's. */

@@ -5,8 +5,8 @@
 
 #include "base/memory.h"
 
-#define QUEUE_CAPACITY_MIN 64u
-#define QUEUE_HOLES_SHARE 3u /* The most holes for each message. */
+constexpr uint32_t QUEUE_CAPACITY_MIN = 64;
+constexpr uint32_t QUEUE_HOLES_SHARE = 3; /* The most holes for each message. */
 
 uint32_t trp_letter_queue_take(trp_letter_queue_t *queue, size_t len_max, uint64_t *ret_position)
 {

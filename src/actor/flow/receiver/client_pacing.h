@@ -20,11 +20,11 @@
 #include "base/number.h"
 
 /* The minimum pace is 3.3 MB or 50,000 short messages in a second. */
-#define TRP_CLIENT_BYTE_NS 300u
-#define TRP_CLIENT_MESSAGE_NS 20000u
-#define TRP_CLIENT_LAG_NS (100 * TRP_NS_PER_MS)
-#define TRP_CLIENT_LAG_MAX_NS (2 * TRP_NS_PER_S)
-#define TRP_CLIENT_PENALTY_NS (10 * TRP_NS_PER_S)
+constexpr uint32_t TRP_CLIENT_BYTE_NS = 300;
+constexpr uint32_t TRP_CLIENT_MESSAGE_NS = 20000;
+constexpr uint64_t TRP_CLIENT_LAG_NS = 100 * TRP_NS_PER_MS;
+constexpr uint64_t TRP_CLIENT_LAG_MAX_NS = 2 * TRP_NS_PER_S;
+constexpr uint64_t TRP_CLIENT_PENALTY_NS = 10 * TRP_NS_PER_S;
 
 /* The state of one backlog. */
 typedef struct trp_client_pacing {

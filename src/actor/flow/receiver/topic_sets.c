@@ -11,7 +11,7 @@
 #include "base/number.h"
 
 /*     | space u8 | audience u8 | size u16 | name | */
-#define SET_NAME_HEAD_SIZE 4u
+constexpr size_t SET_NAME_HEAD_SIZE = 4;
 
 typedef struct set_entry {
     uint64_t key;

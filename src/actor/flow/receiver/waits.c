@@ -7,7 +7,7 @@
 #include "actor/flow/receiver/congestion.h"
 #include "actor/flow/sender/throttle.h"
 
-#define WAITS_ROOT_NS (300 * TRP_NS_PER_MS) /* How long a reader's wait stays valid. */
+constexpr uint64_t WAITS_ROOT_NS = 300 * TRP_NS_PER_MS; /* How long a reader's wait stays valid. */
 
 /* Whether a reader of the inbox has had to wait since the last sample, and still would. */
 static bool waits_has_waiting_reader(trp_dispatcher_t *d, troupe_actor_t *cell, trp_wait_root_t *ret_root)

@@ -41,7 +41,7 @@ static inline bool trp_key_filter_may_have(const trp_key_filter_t *filter, uint6
            atomic_load_explicit(&filter->counts[(uint16_t)(key >> 32)], memory_order_relaxed) != 0;
 }
 
-#define TRP_TOPIC_INDEX_SHAPES 16u
+constexpr uint32_t TRP_TOPIC_INDEX_SHAPES = 16;
 
 /* Zeroed memory is an empty index. */
 typedef struct trp_topic_index {
