@@ -6,7 +6,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#define EVENT_LOG_GATHER_MS 250
+constexpr int EVENT_LOG_GATHER_MS = 250;
 #define EVENT_LOG_UID_SIZE sizeof(",0123456789abcdef")
 
 static_assert(TROUPE_MEMBER_ADDRESS_SIZE + EVENT_LOG_UID_SIZE < TRP_EVENT_LOG_LISTS_SIZE, "one event fits a line");

@@ -17,7 +17,7 @@
 #include "actor/api/dispatcher.h"
 #include "base/log.h"
 
-#define TRP_EVENT_LOG_LISTS_SIZE (TRP_LOG_TEXT_SIZE_MAX - 128) /* Both lists together. */
+constexpr int TRP_EVENT_LOG_LISTS_SIZE = TRP_LOG_TEXT_SIZE_MAX - 128; /* Both lists together. */
 
 /* The line that is being gathered. Zeroed memory is an empty one. */
 typedef struct trp_event_log {

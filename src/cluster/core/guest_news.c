@@ -8,7 +8,7 @@
 #include "cluster/core/send.h"
 #include "cluster/core/view.h"
 
-#define GUEST_NEWS_INTERVAL_MS 20u
+constexpr uint32_t GUEST_NEWS_INTERVAL_MS = 20;
 
 static void guest_news_send(trp_cluster_core_t *core)
 {

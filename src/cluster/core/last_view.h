@@ -11,7 +11,7 @@
 
 #include <troupe/node.h>
 
-#define TRP_LAST_VIEW_MAX 64u
+constexpr uint32_t TRP_LAST_VIEW_MAX = 64;
 
 /* A node's commitment to accept no other founder. */
 typedef struct trp_promise {

@@ -15,7 +15,7 @@
 #include "base/attr.h"
 #include "base/memory.h"
 
-#define MEMBERS_CAPACITY_MIN 16
+constexpr int MEMBERS_CAPACITY_MIN = 16;
 
 void trp_members_init(trp_members_t *members, size_t len_max)
 {

@@ -11,7 +11,7 @@
 #include "base/memory.h"
 #include "cluster/limits.h"
 
-#define OUTPUTS_CAPACITY_MIN 64
+constexpr int OUTPUTS_CAPACITY_MIN = 64;
 
 void trp_output_fini(trp_output_t *output)
 {

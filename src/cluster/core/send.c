@@ -9,7 +9,7 @@
 #include "base/memory.h"
 #include "cluster/core/view.h"
 
-#define GOSSIP_SEND_DRAWS 4 /* Random draws per wanted member, before falling back to a scan. */
+constexpr int GOSSIP_SEND_DRAWS = 4; /* Random draws per wanted member, before falling back to a scan. */
 
 /* ---- sending ---------------------------------------------------------------------------------- */
 

@@ -11,7 +11,7 @@
 #include "base/assert.h"
 #include "base/memory.h"
 
-#define UIDS_CAPACITY_MIN 8
+constexpr int UIDS_CAPACITY_MIN = 8;
 
 /* Where the uid is, or would have to be. */
 static size_t uids_position(const trp_uids_t *uids, uint64_t uid)

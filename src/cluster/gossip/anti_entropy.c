@@ -8,9 +8,9 @@
 #include "cluster/core/view.h"
 #include "cluster/membership/voter_set.h"
 
-#define ANTI_ENTROPY_INTERVAL_MS 250    /* Between two repairs that this node begins. */
-#define ANTI_ENTROPY_PATIENCE_MS 400    /* A more recent change is left to gossip, */
-#define ANTI_ENTROPY_IMPATIENCE_MS 3000 /* unless the last repair is older than this. */
+constexpr int ANTI_ENTROPY_INTERVAL_MS = 250;    /* Between two repairs that this node begins. */
+constexpr int ANTI_ENTROPY_PATIENCE_MS = 400;    /* A more recent change is left to gossip, */
+constexpr int ANTI_ENTROPY_IMPATIENCE_MS = 3000; /* unless the last repair is older than this. */
 
 void trp_anti_entropy_begin(trp_cluster_core_t *core, uint64_t with)
 {
@@ -212,7 +212,7 @@ void trp_anti_entropy_on_wants(trp_cluster_core_t *core, uint64_t from, trp_unpa
 
 /* ---- first sync ------------------------------------------------------------------------------ */
 
-#define FIRST_SYNC_PINGS 2u
+constexpr uint32_t FIRST_SYNC_PINGS = 2;
 
 static void first_sync_ping(trp_cluster_core_t *core)
 {

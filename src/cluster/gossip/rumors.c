@@ -13,8 +13,8 @@
 #include "base/memory.h"
 #include "cluster/limits.h"
 
-#define RUMORS_CAPACITY_MIN 32
-#define RUMORS_MISSES_MAX 3 /* A small rumor may still fit after a large one has not. */
+constexpr int RUMORS_CAPACITY_MIN = 32;
+constexpr int RUMORS_MISSES_MAX = 3; /* A small rumor may still fit after a large one has not. */
 
 void trp_rumors_fini(trp_rumors_t *rumors)
 {

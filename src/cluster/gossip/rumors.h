@@ -46,7 +46,7 @@ void trp_rumors_add(trp_rumors_t *rumors, trp_rumor_kind_t kind, uint64_t uid, u
 
 bool trp_rumors_has(const trp_rumors_t *rumors, trp_rumor_kind_t kind, uint64_t uid);
 
-#define TRP_RUMORS_ANY_UID 0
+constexpr int TRP_RUMORS_ANY_UID = 0;
 
 /* Drops the rumors of that kind about `uid`, or all of that kind for TRP_RUMORS_ANY_UID. */
 void trp_rumors_forget(trp_rumors_t *rumors, trp_rumor_kind_t kind, uint64_t uid);

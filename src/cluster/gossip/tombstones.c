@@ -11,7 +11,7 @@
 #include "base/assert.h"
 #include "base/memory.h"
 
-#define TOMBSTONES_CAPACITY_MIN 16
+constexpr int TOMBSTONES_CAPACITY_MIN = 16;
 
 void trp_tombstones_fini(trp_tombstones_t *tombstones)
 {

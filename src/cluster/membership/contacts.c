@@ -12,8 +12,8 @@
 #include "cluster/core/members.h"
 #include "cluster/core/output.h"
 
-#define CONTACT_FRESH_FACTOR 4 /* An answer is valid for this many seek intervals. */
-#define CONTACTS_PER_ROUND 16u /* Average calls per round of a non-candidate. */
+constexpr int CONTACT_FRESH_FACTOR = 4;     /* An answer is valid for this many seek intervals. */
+constexpr uint32_t CONTACTS_PER_ROUND = 16; /* Average calls per round of a non-candidate. */
 
 /* ---- queries -- -------------------------------------------------------------------------------- */
 

@@ -6,7 +6,7 @@
 #include "cluster/core/send.h"
 #include "cluster/membership/contacts.h"
 
-#define MARKS_MAX 16u /* In one message. */
+constexpr uint32_t MARKS_MAX = 16; /* In one message. */
 
 uint64_t trp_marks_own(const trp_cluster_core_t *core)
 {

@@ -13,7 +13,7 @@
 #include "cluster/core/send.h"
 #include "cluster/core/view.h"
 
-#define VOTERS_SLOW_MS 400 /* After this, proposals and acceptances are gossiped. */
+constexpr int VOTERS_SLOW_MS = 400; /* After this, proposals and acceptances are gossiped. */
 
 void trp_voters_init(trp_cluster_core_t *core)
 {
@@ -397,8 +397,8 @@ void trp_voters_on_set(trp_cluster_core_t *core, const trp_wire_t *wire, trp_unp
 /* ---- voter propose --------------------------------------------------------------------------- */
 
 /* Changes of the view are batched. This is the least time between proposals, and between other members' checks. */
-#define PROPOSE_CHECK_DELAY_MS 20
-#define PROPOSE_NOTE_INTERVAL_MS 10000
+constexpr int PROPOSE_CHECK_DELAY_MS = 20;
+constexpr int PROPOSE_NOTE_INTERVAL_MS = 10000;
 
 /* ---- removing ----- -------------------------------------------------------------------------- */
 
@@ -773,7 +773,7 @@ static void propose_lead(trp_cluster_core_t *core)
 
 /* One tick may take several steps: a sole voter can settle its proposal at once, and a settled change may leave more
  * to do. */
-#define PROPOSE_ROUNDS_MAX 4
+constexpr int PROPOSE_ROUNDS_MAX = 4;
 
 void trp_propose_tick(trp_cluster_core_t *core)
 {

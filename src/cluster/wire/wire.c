@@ -8,7 +8,7 @@
 #include "base/assert.h"
 #include "base/pack.h"
 
-#define WIRE_PARTS 5
+constexpr int WIRE_PARTS = 5;
 
 size_t trp_wire_encode(const trp_wire_t *wire, const trp_items_t *items, uint8_t out[TRP_MESSAGE_SIZE_MAX])
 {

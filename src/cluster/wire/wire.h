@@ -60,11 +60,11 @@ typedef enum trp_wire_type {
 } trp_wire_type_t;
 
 /* The code of a PING that also stands for the receiver's next probe of the sender. */
-#define TRP_WIRE_PING_PAIRED 1
+constexpr int TRP_WIRE_PING_PAIRED = 1;
 
 /* Bits in the code of an ANNOUNCE. */
-#define TRP_WIRE_ANNOUNCE_NEW 1u     /* The sender's cluster was founded in the last minutes. */
-#define TRP_WIRE_ANNOUNCE_SERVING 2u /* The sender reaches most of its cluster. */
+constexpr uint32_t TRP_WIRE_ANNOUNCE_NEW = 1;     /* The sender's cluster was founded in the last minutes. */
+constexpr uint32_t TRP_WIRE_ANNOUNCE_SERVING = 2; /* The sender reaches most of its cluster. */
 
 #define TRP_WIRE_TYPE_LAST TRP_WIRE_YIELD
 
