@@ -156,7 +156,7 @@ const troupe_layout_t trp_description_message = {.name = "troupe.description",
 /* Builds a description from tables. It gathers all enums and messages that the contract uses, fills in the structs
  * of troupe.description, and packs them. */
 
-#define DESCRIBE_MEMORY_MAX (64u * 1024u * 1024u)
+constexpr uint32_t DESCRIBE_MEMORY_MAX = 64u * 1024u * 1024u;
 
 /* A set of enums, layouts or services. The first member of each is its name. */
 typedef struct describe_found {

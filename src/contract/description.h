@@ -29,10 +29,10 @@
 
 #include <troupe/contract.h>
 
-#define TRP_DESCRIPTION_SIZE_MAX (1024u * 1024u)
-#define TRP_DESCRIPTION_LEN_MAX 4096u /* Enums, messages, services. */
-#define TRP_DESCRIPTION_NAME_SIZE_MAX 100u
-#define TRP_DESCRIPTION_ERRORS_MAX 64u
+constexpr uint32_t TRP_DESCRIPTION_SIZE_MAX = 1024u * 1024u;
+constexpr uint32_t TRP_DESCRIPTION_LEN_MAX = 4096; /* Enums, messages, services. */
+constexpr uint32_t TRP_DESCRIPTION_NAME_SIZE_MAX = 100;
+constexpr uint32_t TRP_DESCRIPTION_ERRORS_MAX = 64;
 
 /* The members of a list field, as the codec expects them. */
 #define TRP_DESCRIPTION_LIST(type, name)                                                                               \

@@ -9,7 +9,7 @@
 
 #include "base/text.h"
 
-#define PROBLEM_INDEX_SIZE 16 /* "[4294967295]" */
+constexpr size_t PROBLEM_INDEX_SIZE = 16; /* "[4294967295]" */
 
 bool trp_problem_set(troupe_problem_t *problem, const char *format, ...)
 {

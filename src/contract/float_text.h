@@ -9,8 +9,9 @@
 #define TROUPE_CONTRACT_FLOAT_TEXT_H
 
 #include <stddef.h>
+#include <stdint.h>
 
-#define TRP_FLOAT_TEXT_SIZE 32u /* The longest text, including the NUL. */
+constexpr uint32_t TRP_FLOAT_TEXT_SIZE = 32; /* The longest text, including the NUL. */
 
 /* Writes the fewest digits that parse to the same double, or float if `is_single`. Returns the size. */
 size_t trp_float_text_format(double value, bool is_single, char text[TRP_FLOAT_TEXT_SIZE]);

@@ -20,9 +20,9 @@
 #include "contract/value.h"
 
 /* The longest excerpt in an error text. */
-#define DECODE_SHOWN_SIZE 48u
+constexpr size_t DECODE_SHOWN_SIZE = 48;
 /* The buffer for unescaping a member's name. No field's name is longer. */
-#define DECODE_NAME_SIZE 512u
+constexpr size_t DECODE_NAME_SIZE = 512;
 #define DECODE_COMMENT_TEXT "a comment, which JSON does not allow"
 
 typedef struct decoder {

@@ -27,14 +27,14 @@
 #include "contract/value.h"
 
 /* Limits of the short form. */
-#define ENCODE_TEXT_SIZE_MAX 64u
-#define ENCODE_BYTES_SIZE_MAX 16u
-#define ENCODE_ELEMENTS_MAX 8u
+constexpr size_t ENCODE_TEXT_SIZE_MAX = 64;
+constexpr size_t ENCODE_BYTES_SIZE_MAX = 16;
+constexpr uint32_t ENCODE_ELEMENTS_MAX = 8;
 
-#define ENCODE_STYLE (TRP_JSON_SHORT_QUOTES | TRP_JSON_SHORT_CONTROLS | TRP_JSON_ESCAPE_DEL)
+constexpr uint32_t ENCODE_STYLE = TRP_JSON_SHORT_QUOTES | TRP_JSON_SHORT_CONTROLS | TRP_JSON_ESCAPE_DEL;
 
 /* JavaScript's largest safe integer. Larger ones are quoted. */
-#define ENCODE_INTEGER_MAX (((uint64_t)1 << 53) - 1)
+constexpr uint64_t ENCODE_INTEGER_MAX = ((uint64_t)1 << 53) - 1;
 
 /* A growing buffer begins with space for a usual message. */
 constexpr size_t ENCODE_FIRST_CAPACITY = 512;

@@ -162,9 +162,9 @@ static const troupe_layout_enum_t *load_find_enum(const loader_t *loader, troupe
 /* A loaded struct has the same members as a generated one, each aligned to LOAD_ALIGN. A message nested by value is
  * laid out before its parent, so reaching one that is in progress means that it contains itself. */
 
-#define LOAD_ALIGN 8u
+constexpr uint32_t LOAD_ALIGN = 8;
 /* Nesting by value could make a struct grow exponentially. */
-#define LOAD_STRUCT_SIZE_MAX (64u * 1024u)
+constexpr size_t LOAD_STRUCT_SIZE_MAX = 64u * 1024u;
 
 /* ---- types ----------------------------------------------------------------------------------- */
 
@@ -404,7 +404,7 @@ static bool load_layouts(loader_t *loader)
 /* ---- contracts ------------------------------------------------------------------------------- */
 
 /* The limit for the tables, and for the unpacked description. */
-#define LOAD_MEMORY_MAX (64u * 1024u * 1024u)
+constexpr uint32_t LOAD_MEMORY_MAX = 64u * 1024u * 1024u;
 
 typedef struct load_contract {
     troupe_contract_t contract;
@@ -605,8 +605,8 @@ troupe_err_t trp_contract_load(trp_view_t description, size_t memory_max, troupe
 /* ---- hashes ---------------------------------------------------------------------------------- */
 
 /* Each message is described with all that it leads to, so the work can grow with the square of the input. */
-#define LOAD_DESCRIBED_SIZE_MAX ((size_t)16 * 1024 * 1024)
-#define LOAD_NAME_SIZE 128u
+constexpr size_t LOAD_DESCRIBED_SIZE_MAX = (size_t)16 * 1024 * 1024;
+constexpr size_t LOAD_NAME_SIZE = 128;
 
 /* Describes one message or service under the name of the contract that declares it, which may be an imported one. */
 static troupe_err_t load_describe(troupe_contract_t part, const char *name, troupe_memory_t *memory,

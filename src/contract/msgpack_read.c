@@ -6,7 +6,7 @@
 #include "base/unpack.h"
 
 /* A double holds every integer up to this exactly. */
-#define MSGPACK_REAL_MAX (UINT64_C(1) << 53)
+constexpr uint64_t MSGPACK_REAL_MAX = UINT64_C(1) << 53;
 
 /* ---- numbers --------------------------------------------------------------------------------- */
 

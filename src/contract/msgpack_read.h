@@ -13,7 +13,7 @@
 #include "base/attr.h"
 #include "base/bytes.h"
 
-#define TRP_MSGPACK_NIL 0xc0
+constexpr int TRP_MSGPACK_NIL = 0xc0;
 
 typedef struct trp_msgpack_integer {
     uint64_t bits; /* Two's complement if negative. */

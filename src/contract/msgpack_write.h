@@ -16,7 +16,7 @@
 #include "base/bytes.h"
 
 /* Bytes that a head or a number may overwrite, whatever its encoded size. */
-#define TRP_MSGPACK_HEAD_SIZE_MAX 9u
+constexpr uint32_t TRP_MSGPACK_HEAD_SIZE_MAX = 9;
 
 typedef struct trp_msgpack_writer {
     uint8_t *end;
@@ -108,7 +108,7 @@ static inline size_t trp_msgpack_f64(uint8_t *out, uint64_t bits)
 }
 
 /* Heads of maps and lists. A count below this fits in the type byte; a larger one follows in two or four bytes. */
-#define TRP_MSGPACK_SHORT_LEN 16u
+constexpr uint32_t TRP_MSGPACK_SHORT_LEN = 16;
 static inline size_t trp_msgpack_len(uint8_t *out, uint8_t fix, uint8_t head16, uint32_t len)
 {
     if (len < TRP_MSGPACK_SHORT_LEN) {

@@ -12,10 +12,10 @@
 #include "base/attr.h"
 #include "contract/float_text.h"
 
-#define IDL_KIB 1024u
-#define IDL_MIB (1024u * IDL_KIB)
-#define IDL_S 1000u
-#define IDL_MIN (60u * IDL_S)
+constexpr uint32_t IDL_KIB = 1024;
+constexpr uint32_t IDL_MIB = 1024u * IDL_KIB;
+constexpr uint32_t IDL_S = 1000;
+constexpr uint32_t IDL_MIN = 60u * IDL_S;
 
 typedef struct source {
     const trp_description_t *description;
