@@ -18,7 +18,7 @@
 
 /* The type name of an entry that has more than a body. */
 #define TRP_DURABLE_WRAPPER "troupe.entry"
-#define TRP_DURABLE_WRAPPED_SIZE_MAX (TROUPE_DURABLE_BODY_SIZE_MAX + 16u * 1024u)
+constexpr uint32_t TRP_DURABLE_WRAPPED_SIZE_MAX = TROUPE_DURABLE_BODY_SIZE_MAX + 16u * 1024u;
 
 /* The fields are as in troupe_entry_t. */
 typedef struct trp_durable_entry {

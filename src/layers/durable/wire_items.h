@@ -29,9 +29,9 @@ typedef struct trp_durable_settlement {
     trp_view_t result; /* For an acknowledgement: a new entry, or empty. */
 } trp_durable_settlement_t;
 
-#define TRP_DURABLE_SETTLEMENT_HEAD_SIZE 30u
+constexpr uint32_t TRP_DURABLE_SETTLEMENT_HEAD_SIZE = 30;
 /* Without a result. */
-#define TRP_DURABLE_SETTLEMENT_SIZE_MAX (TRP_DURABLE_SETTLEMENT_HEAD_SIZE + TROUPE_ENTRY_ERROR_SIZE_MAX)
+constexpr uint32_t TRP_DURABLE_SETTLEMENT_SIZE_MAX = TRP_DURABLE_SETTLEMENT_HEAD_SIZE + TROUPE_ENTRY_ERROR_SIZE_MAX;
 
 /* In the last two cases, an earlier entry has the same id, and nothing is stored. */
 enum { TRP_DURABLE_STORED, TRP_DURABLE_DUPLICATE, TRP_DURABLE_ID_IN_USE };
@@ -43,7 +43,7 @@ typedef struct trp_durable_receipt {
 } trp_durable_receipt_t;
 
 /* The reply to a program's publish is a receipt: the number in 8 bytes, and the outcome. */
-#define TRP_DURABLE_REPLY_SIZE 9u
+constexpr uint32_t TRP_DURABLE_REPLY_SIZE = 9;
 
 static inline void trp_durable_write_reply(const trp_durable_receipt_t *receipt, uint8_t bytes[TRP_DURABLE_REPLY_SIZE])
 {
@@ -88,7 +88,7 @@ typedef struct trp_durable_consumer_info {
     trp_durable_stated_t stated;
 } trp_durable_consumer_info_t;
 
-#define TRP_DURABLE_WORKER_SIZE 128u /* The name of a worker's node, with its zero. */
+constexpr uint32_t TRP_DURABLE_WORKER_SIZE = 128; /* The name of a worker's node, with its zero. */
 
 /* In an INSPECTED, it follows each consumer's info. The fields are as in troupe_consumer_info_t. */
 typedef struct trp_durable_consumer_status {

@@ -12,11 +12,11 @@
 
 #include "durable/entry.h"
 
-#define TRP_DURABLE_RESULT_AGE_MS 86400000u /* A consumer's default. */
+constexpr uint32_t TRP_DURABLE_RESULT_AGE_MS = 86400000; /* A consumer's default. */
 /* An encoded result: a new entry, which may be a wrapper. */
-#define TRP_DURABLE_RESULT_SIZE_MAX (TRP_DURABLE_WRAPPED_SIZE_MAX + 512u)
+constexpr uint32_t TRP_DURABLE_RESULT_SIZE_MAX = TRP_DURABLE_WRAPPED_SIZE_MAX + 512u;
 /* A topic remembers a schedule for one time for this long after it has run. */
-#define TRP_DURABLE_SPENT_MS 3600000u
+constexpr uint32_t TRP_DURABLE_SPENT_MS = 3600000;
 #define TRP_DURABLE_TIME_MAX_MS UINT64_C(253402300799999) /* The end of the year 9999. */
 
 /* A RESULT. */

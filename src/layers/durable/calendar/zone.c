@@ -14,14 +14,14 @@
 #include "base/text.h"
 
 #define ZONE_FOLDER "/usr/share/zoneinfo"
-#define ZONE_FILE_SIZE_MAX 65536u
+constexpr size_t ZONE_FILE_SIZE_MAX = 65536;
 #define ZONE_LETTERS "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz"
-#define ZONE_BIAS_S (2 * TRP_ZONE_DAY_S)
-#define ZONE_HOUR_S INT64_C(3600)
-#define ZONE_TIME_MAX_S (INT64_C(1) << 40)
-#define ZONE_HEADER_SIZE 44u
-#define ZONE_TYPE_SIZE 6u
-#define ZONE_LINE_SIZE 128u
+constexpr int64_t ZONE_BIAS_S = 2 * TRP_ZONE_DAY_S;
+constexpr int64_t ZONE_HOUR_S = 3600;
+constexpr int64_t ZONE_TIME_MAX_S = INT64_C(1) << 40;
+constexpr size_t ZONE_HEADER_SIZE = 44;
+constexpr size_t ZONE_TYPE_SIZE = 6;
+constexpr size_t ZONE_LINE_SIZE = 128;
 
 typedef struct zone_writer {
     trp_buf_t *rules;

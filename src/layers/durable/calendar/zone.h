@@ -17,9 +17,9 @@
 
 #include "base/buf.h"
 
-#define TRP_ZONE_DAY_S INT64_C(86400)
-#define TRP_ZONE_YEARS 50 /* The rules reach this far. After that, the last offset stays. */
-#define TRP_ZONE_RULES_SIZE_MAX 4096u
+constexpr int64_t TRP_ZONE_DAY_S = 86400;
+constexpr int TRP_ZONE_YEARS = 50; /* The rules reach this far. After that, the last offset stays. */
+constexpr uint32_t TRP_ZONE_RULES_SIZE_MAX = 4096;
 
 /* Writes the rules from two days before `now_s` on. The file is in $TZDIR, or else in /usr/share/zoneinfo. ENOENT: there
  * is no such zone; ENOMEM. */

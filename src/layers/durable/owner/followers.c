@@ -8,7 +8,7 @@
 #include "base/array.h"
 #include "base/clock.h"
 
-#define FOLLOWERS_WAITING_MAX (1u << 20)
+constexpr uint32_t FOLLOWERS_WAITING_MAX = 1u << 20;
 
 typedef struct trp_durable_waiting_follower {
     troupe_ref_t asker;

@@ -12,7 +12,7 @@
 
 #include "durable/client.h"
 
-#define TRP_DURABLE_BATCH_TIMER_LEN 64u /* The largest batch of a worker without `batch_len`. */
+constexpr uint32_t TRP_DURABLE_BATCH_TIMER_LEN = 64; /* The largest batch of a worker without `batch_len`. */
 
 typedef struct trp_durable_batch_timer trp_durable_batch_timer_t;
 

@@ -10,10 +10,10 @@
 #include "entity/state.h"
 
 /* Without `batch_len`, a worker takes as many entries as it handles in this time. */
-#define WORKER_BATCH_NS (250 * TRP_NS_PER_MS)
-#define WORKER_BATCH_FETCHES 20u /* The time is also that of so many round trips to the store. */
+constexpr uint64_t WORKER_BATCH_NS = 250 * TRP_NS_PER_MS;
+constexpr uint32_t WORKER_BATCH_FETCHES = 20; /* The time is also that of so many round trips to the store. */
 /* The largest batch with `confirm`, which has no batch timer. A socket must have room for so many confirmations. */
-#define WORKER_CONFIRMED_LEN 200u
+constexpr uint32_t WORKER_CONFIRMED_LEN = 200;
 
 troupe_err_t trp_worker_init(trp_worker_t *worker, troupe_node_t *node, const troupe_consumer_options_t *options)
 {

@@ -13,7 +13,7 @@
 #include "durable/worker/batch_timer.h"
 
 /* The wait of a FETCH. A crash of the owner can go unnoticed for this long. */
-#define TRP_WORKER_WAIT_MS 2000u
+constexpr uint32_t TRP_WORKER_WAIT_MS = 2000;
 
 /* Waits until the receiver has confirmed more of the entries that the callback has passed on, and gives their number. */
 typedef troupe_err_t (*trp_worker_confirm_fn)(void *context, uint64_t *ret_len);

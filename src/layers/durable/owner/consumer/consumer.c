@@ -14,8 +14,8 @@
 #include "durable/owner/queue.h"
 #include "entity/state/journal.h"
 
-#define CONSUMERS_MAX 256u
-#define CONSUMER_WAITERS_MAX 1024u
+constexpr uint32_t CONSUMERS_MAX = 256;
+constexpr uint32_t CONSUMER_WAITERS_MAX = 1024;
 
 /* ---- describing ------------------------------------------------------------------------------ */
 

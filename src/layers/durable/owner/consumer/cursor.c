@@ -16,15 +16,15 @@
 #include "durable/owner/queue.h"
 #include "entity/state/journal.h"
 
-#define CURSOR_RECENT_NS TRP_NS_PER_S
-#define CURSOR_GRACE_NS (5 * TRP_NS_PER_S)
+constexpr uint64_t CURSOR_RECENT_NS = TRP_NS_PER_S;
+constexpr uint64_t CURSOR_GRACE_NS = 5 * TRP_NS_PER_S;
 /* A consumer has no worker once none has waited or held an entry for this long. */
-#define CURSOR_ATTENDED_NS (5 * TRP_NS_PER_S)
+constexpr uint64_t CURSOR_ATTENDED_NS = 5 * TRP_NS_PER_S;
 /* How often to check for workers whose node is down, and for room in the store. */
-#define CURSOR_LOOK_NS (100 * TRP_NS_PER_MS)
-#define CURSOR_SAVE_NS (100 * TRP_NS_PER_MS) /* A new lease waits this long for another write. */
+constexpr uint64_t CURSOR_LOOK_NS = 100 * TRP_NS_PER_MS;
+constexpr uint64_t CURSOR_SAVE_NS = 100 * TRP_NS_PER_MS; /* A new lease waits this long for another write. */
 /* Once a callback has written this many bytes, further dead letters wait. */
-#define CURSOR_ROWS_SIZE_MAX ((size_t)2 * 1024 * 1024)
+constexpr size_t CURSOR_ROWS_SIZE_MAX = (size_t)2 * 1024 * 1024;
 
 /* Logs a warning that begins with the names of the topic and the consumer. `limit` is a field of the topic. */
 #define CURSOR_WARN(owner, cursor, limit, event, format, ...)                                                          \

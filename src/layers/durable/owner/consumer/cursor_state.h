@@ -11,7 +11,7 @@
 #include "base/multimap.h"
 #include "durable/owner/consumer/window.h"
 
-#define TRP_CURSOR_LOADED_SIZE_MAX ((size_t)4 * 1024 * 1024) /* The copies of entries. */
+constexpr size_t TRP_CURSOR_LOADED_SIZE_MAX = (size_t)4 * 1024 * 1024; /* The copies of entries. */
 
 typedef struct trp_cursor_waiter {
     trp_list_link_t link;
@@ -29,7 +29,7 @@ typedef struct trp_cursor_waiter {
     bool is_on_guest;
 } trp_cursor_waiter_t;
 
-#define TRP_CURSOR_PAGES_MAX 32u
+constexpr uint32_t TRP_CURSOR_PAGES_MAX = 32;
 
 /* A page of parked entries' cells that is being read. */
 typedef struct trp_cursor_page {

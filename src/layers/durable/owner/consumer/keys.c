@@ -5,8 +5,8 @@
 
 #include "durable/owner/consumer/keys.h"
 
-#define KEYS_HASH_MARK (UINT64_C(1) << 63) /* Keeps a hash apart from the values that are none. */
-#define KEYS_SET_LEN (2 * TROUPE_CONSUMER_WINDOW_MAX)
+constexpr uint64_t KEYS_HASH_MARK = UINT64_C(1) << 63; /* Keeps a hash apart from the values that are none. */
+constexpr uint32_t KEYS_SET_LEN = 2 * TROUPE_CONSUMER_WINDOW_MAX;
 
 void trp_keys_note(trp_window_t *window, trp_window_slot_t *slot, trp_view_t key)
 {

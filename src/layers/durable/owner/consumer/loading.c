@@ -8,8 +8,8 @@
 #include "durable/owner/consumer/keys.h"
 #include "entity/state/journal.h"
 
-#define LOADING_REREAD_NS TRP_NS_PER_S
-#define LOADING_GAP_MAX 16u /* A page steps over so many entries to spare another read. */
+constexpr uint64_t LOADING_REREAD_NS = TRP_NS_PER_S;
+constexpr uint32_t LOADING_GAP_MAX = 16; /* A page steps over so many entries to spare another read. */
 
 static bool loading_has_room(const trp_cursor_t *cursor)
 {

@@ -10,13 +10,13 @@
 #include "durable/owner/cell.h"
 #include "entity/state/journal.h"
 
-#define WINDOW_SPAN TROUPE_CONSUMER_WINDOW_MAX /* The numbers that the first cell covers. */
-#define WINDOW_DONE 255u                       /* Marks a finished entry in the first cell. */
-#define WINDOW_SLOTS_SIZE_MAX (sizeof(trp_window_slot_t) * 4 * WINDOW_SPAN)
-#define WINDOW_RECENT_SIZE_MAX 1024u
-#define WINDOW_DOUBLINGS_MAX 6u /* The most doublings of a back-off that the program has chosen. */
+constexpr uint32_t WINDOW_SPAN = TROUPE_CONSUMER_WINDOW_MAX; /* The numbers that the first cell covers. */
+constexpr uint32_t WINDOW_DONE = 255;                        /* Marks a finished entry in the first cell. */
+constexpr size_t WINDOW_SLOTS_SIZE_MAX = sizeof(trp_window_slot_t) * 4 * WINDOW_SPAN;
+constexpr size_t WINDOW_RECENT_SIZE_MAX = 1024;
+constexpr uint32_t WINDOW_DOUBLINGS_MAX = 6; /* The most doublings of a back-off that the program has chosen. */
 /* Begins the records of a topic that still runs. No entry has this number. */
-#define WINDOW_RUNNING ((uint64_t)INT64_MAX)
+constexpr uint64_t WINDOW_RUNNING = (uint64_t)INT64_MAX;
 
 /* A record's flags. Stores of 0.4 have only WINDOW_ALONE. */
 enum {

@@ -12,8 +12,8 @@
 #include "entity/fence/rows.h"
 #include "entity/state/journal.h"
 
-#define IDS_EXPIRE_LEN 2048u /* The most blocks that one callback removes. */
-#define IDS_LOOKUPS_SIZE_MAX ((size_t)16 * 1024 * 1024)
+constexpr uint32_t IDS_EXPIRE_LEN = 2048; /* The most blocks that one callback removes. */
+constexpr size_t IDS_LOOKUPS_SIZE_MAX = (size_t)16 * 1024 * 1024;
 #define IDS_SEED UINT64_C(0x9e3779b97f4a7c15)
 
 /* Memory keeps 262,144 ids on average. */

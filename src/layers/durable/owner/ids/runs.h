@@ -18,7 +18,7 @@
 #include "entity/state/journal.h"
 
 /* Marks the serial of a delayed entry, which stands in a record for the number that the entry does not have yet. */
-#define TRP_IDS_DELAYED (UINT64_C(1) << 63)
+constexpr uint64_t TRP_IDS_DELAYED = UINT64_C(1) << 63;
 
 typedef struct trp_ids_record {
     uint64_t key; /* 0: the entry has no id. */

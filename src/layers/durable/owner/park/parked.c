@@ -6,7 +6,7 @@
 #include "base/memory.h"
 
 /* In `retry_of_key`: the retry was dropped. */
-#define PARKED_NO_RETRY UINT64_MAX
+constexpr uint64_t PARKED_NO_RETRY = UINT64_MAX;
 
 void trp_parked_init(trp_parked_t *parked)
 {

@@ -5,7 +5,7 @@
 
 #include "base/number.h"
 
-#define SEQ_SET_WORD_LEN 64u
+constexpr uint32_t SEQ_SET_WORD_LEN = 64;
 
 static uint64_t seq_set_key(uint64_t seq)
 {
