@@ -20,8 +20,8 @@
 #include "base/table.h"
 #include "entity/state.h"
 
-#define TRP_TRANSACTION_SIZE_MAX ((size_t)8 * 1024 * 1024)
-#define TRP_TRANSACTION_KEEP_MAX ((size_t)1024 * 1024) /* A larger buffer is freed after use. */
+constexpr size_t TRP_TRANSACTION_SIZE_MAX = (size_t)8 * 1024 * 1024;
+constexpr size_t TRP_TRANSACTION_KEEP_MAX = (size_t)1024 * 1024; /* A larger buffer is freed after use. */
 
 typedef struct trp_kind_region trp_kind_region_t;
 typedef struct trp_routes trp_routes_t;
@@ -48,8 +48,8 @@ static inline trp_message_t *trp_mail_queue_pop(trp_mail_queue_t *queue)
     return message;
 }
 
-#define TRP_SHARD_SWEEPS 4u /* How often idle entities are looked for within one idle time. */
-#define TRP_CROWDED_IDLE_MS 500u
+constexpr uint32_t TRP_SHARD_SWEEPS = 4; /* How often idle entities are looked for within one idle time. */
+constexpr uint32_t TRP_CROWDED_IDLE_MS = 500;
 
 typedef enum trp_shard_state {
     TRP_SHARD_ABSENT = 0,

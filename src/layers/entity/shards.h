@@ -13,8 +13,8 @@
 
 #include "base/hash.h"
 
-#define TRP_SHARD_BITS 10u
-#define TRP_SHARD_SET_WORDS (TROUPE_KIND_SHARDS / 64u)
+constexpr uint32_t TRP_SHARD_BITS = 10;
+constexpr uint32_t TRP_SHARD_SET_WORDS = TROUPE_KIND_SHARDS / 64u;
 
 static_assert(1u << TRP_SHARD_BITS == TROUPE_KIND_SHARDS, "a shard is the top of a hash");
 

@@ -5,11 +5,11 @@
 
 #include "base/number.h"
 
-#define WIRE_HEAD_SIZE 10u /* Kind, flags and id. */
-#define WIRE_OFFER_SIZE 6u /* Without the name. */
-#define WIRE_CLAIM_SIZE 16u
-#define WIRE_SET_SIZE (TROUPE_KIND_SHARDS / 8u)
-#define WIRE_GRANT_SIZE (WIRE_CLAIM_SIZE + 2 * WIRE_SET_SIZE)
+constexpr size_t WIRE_HEAD_SIZE = 10; /* Kind, flags and id. */
+constexpr size_t WIRE_OFFER_SIZE = 6; /* Without the name. */
+constexpr size_t WIRE_CLAIM_SIZE = 16;
+constexpr size_t WIRE_SET_SIZE = TROUPE_KIND_SHARDS / 8u;
+constexpr size_t WIRE_GRANT_SIZE = WIRE_CLAIM_SIZE + 2 * WIRE_SET_SIZE;
 
 bool trp_envelope_is_valid(trp_view_t envelope)
 {

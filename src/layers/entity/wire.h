@@ -23,16 +23,16 @@
 #include "base/bytes.h"
 #include "entity/shards.h"
 
-#define TRP_KINDS_MAX 1024u
-#define TRP_TENURE_BITS 22u
+constexpr uint32_t TRP_KINDS_MAX = 1024;
+constexpr uint32_t TRP_TENURE_BITS = 22;
 
 /* ---- envelopes ------------------------------------------------------------------------------- */
 
-#define TRP_TRAILER_SIZE 16u
+constexpr uint32_t TRP_TRAILER_SIZE = 16;
 /* A marker's body: serial, and from the owner a ticket and its front actor. */
-#define TRP_MARKER_SIZE 24u
+constexpr uint32_t TRP_MARKER_SIZE = 24;
 
-#define TRP_MARKER_REOPENED (UINT64_C(1) << 63) /* In the serial of a probe that was granted. */
+constexpr uint64_t TRP_MARKER_REOPENED = UINT64_C(1) << 63; /* In the serial of a probe that was granted. */
 
 typedef enum trp_envelope_op {
     TRP_OP_DELIVER = 1, /* To the owner. */

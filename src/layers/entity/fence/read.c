@@ -5,7 +5,7 @@
 
 #include "base/memory.h"
 
-#define READ_PAGE_SIZE_MAX ((size_t)64 * 1024 * 1024)
+constexpr size_t READ_PAGE_SIZE_MAX = (size_t)64 * 1024 * 1024;
 
 trp_read_t *trp_read_create(const troupe_store_query_t *query)
 {

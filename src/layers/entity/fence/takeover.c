@@ -5,7 +5,7 @@
 #include "base/number.h"
 #include "base/place.h"
 
-#define TAKEOVER_OWN_NS (100 * TRP_NS_PER_MS) /* Between looks at an earlier writer of this node. */
+constexpr uint64_t TAKEOVER_OWN_NS = 100 * TRP_NS_PER_MS; /* Between looks at an earlier writer of this node. */
 
 typedef struct takeover_other {
     uint64_t id;

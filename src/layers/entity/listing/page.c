@@ -7,9 +7,9 @@
 
 #include "base/view.h"
 
-#define PAGE_ROW 1u
-#define PAGE_LAST 2u
-#define PAGE_MORE 3u
+constexpr uint32_t PAGE_ROW = 1;
+constexpr uint32_t PAGE_LAST = 2;
+constexpr uint32_t PAGE_MORE = 3;
 
 static bool page_take_view(trp_view_t *in, size_t size_max, trp_view_t *ret_view)
 {

@@ -17,9 +17,9 @@
 #include "entity/mail/send.h"
 #include "entity/state/stored.h"
 
-#define STATES_LEN 256u
-#define STATES_TIMEOUT_MS 10000u
-#define STATES_SEQ_DIGITS 16u
+constexpr uint32_t STATES_LEN = 256;
+constexpr uint32_t STATES_TIMEOUT_MS = 10000;
+constexpr uint32_t STATES_SEQ_DIGITS = 16;
 
 static_assert(TROUPE_STATES_CURSOR_SIZE > STATES_SEQ_DIGITS + 2 * TROUPE_STORE_KEY_SIZE_MAX,
               "a cursor holds any position");

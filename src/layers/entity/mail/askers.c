@@ -8,8 +8,8 @@
 #include "entity/state/stored.h"
 
 /* Further askers of one entity, and any for which there is no memory, end by their timeouts. */
-#define ASKERS_MAX 65536u
-#define ASKERS_PRUNE_LEN 16u /* Fewer new entries are not worth a search for expired ones. */
+constexpr uint32_t ASKERS_MAX = 65536;
+constexpr uint32_t ASKERS_PRUNE_LEN = 16; /* Fewer new entries are not worth a search for expired ones. */
 
 static bool askers_is_waiting(const trp_dispatcher_t *d, const trp_ref_map_slot_t *slot)
 {

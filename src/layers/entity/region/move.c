@@ -11,15 +11,15 @@
 #include "entity/state/stored.h"
 #include "entity/state/transaction.h"
 
-#define MOVE_CLOSE_NS (10 * TRP_NS_PER_S)   /* For entities to work off their mail. */
-#define MOVE_WAIT_NS (2 * TRP_NS_PER_S)     /* For an entity that has only open asks or streams. */
-#define MOVE_HANDLER_NS (60 * TRP_NS_PER_S) /* For a handler that serves neither a call nor a job. */
-#define MOVE_SLOW_NS (100 * TRP_NS_PER_MS)  /* Other keys wait this long for a handler. */
-#define MOVE_POLL_NS (2 * TRP_NS_PER_MS)
-#define MOVE_PAUSED_POLL_NS (100 * TRP_NS_PER_MS)
-#define MOVE_REOPENED_POLL_NS (10 * TRP_NS_PER_MS)
+constexpr uint64_t MOVE_CLOSE_NS = 10 * TRP_NS_PER_S;   /* For entities to work off their mail. */
+constexpr uint64_t MOVE_WAIT_NS = 2 * TRP_NS_PER_S;     /* For an entity that has only open asks or streams. */
+constexpr uint64_t MOVE_HANDLER_NS = 60 * TRP_NS_PER_S; /* For a handler that serves neither a call nor a job. */
+constexpr uint64_t MOVE_SLOW_NS = 100 * TRP_NS_PER_MS;  /* Other keys wait this long for a handler. */
+constexpr uint64_t MOVE_POLL_NS = 2 * TRP_NS_PER_MS;
+constexpr uint64_t MOVE_PAUSED_POLL_NS = 100 * TRP_NS_PER_MS;
+constexpr uint64_t MOVE_REOPENED_POLL_NS = 10 * TRP_NS_PER_MS;
 /* The most times that one move reopens a shard. New handlers begin each time, so there must be a bound. */
-#define MOVE_REOPENINGS_MAX 3u
+constexpr uint32_t MOVE_REOPENINGS_MAX = 3;
 
 static void move_close(trp_local_t *local, trp_shard_t *shard)
 {

@@ -11,8 +11,8 @@
 #include "entity/state/stored.h"
 #include "entity/state/transaction.h"
 
-#define ERASE_PAGE_LEN 2000u
-#define ERASE_PAGE_SIZE (1024u * 1024u)
+constexpr uint32_t ERASE_PAGE_LEN = 2000;
+constexpr size_t ERASE_PAGE_SIZE = 1024u * 1024u;
 
 static void erase_on_page(trp_dispatcher_t *d, trp_read_t *read);
 

@@ -10,8 +10,8 @@
 
 #include "entity/local.h"
 
-#define TRP_LEASE_POLL_NS (10 * TRP_NS_PER_MS)
-#define TRP_DEFERRED_SIZE_FULL ((size_t)4 * 1024 * 1024) /* A quarter of what a link queues. */
+constexpr uint64_t TRP_LEASE_POLL_NS = 10 * TRP_NS_PER_MS;
+constexpr size_t TRP_DEFERRED_SIZE_FULL = (size_t)4 * 1024 * 1024; /* A quarter of what a link queues. */
 
 /* The writer that claimed the shard was ended, so the lease never comes back. */
 static inline bool trp_shard_is_lost(const trp_local_t *local, const trp_shard_t *shard)

@@ -14,9 +14,9 @@
 #include "entity/local.h"
 
 /* A larger step back of the wall clock counts as a correction. It is more than the longest delay of a timer's retry. */
-static constexpr uint64_t TRP_WALL_STEP_MS = 120000;
+constexpr uint64_t TRP_WALL_STEP_MS = 120000;
 
-#define TRP_TIMER_NAME_SIZE 9u
+constexpr uint32_t TRP_TIMER_NAME_SIZE = 9;
 
 static inline bool trp_cell_is_timer(const troupe_store_row_t *row)
 {

@@ -15,7 +15,7 @@
 #include "entity/mail/envelope.h"
 
 /* A deferred message's extension holds the receiver's node, a position, and the entity's actor. */
-#define TRP_DEFERRED_WORDS 3u
+constexpr uint32_t TRP_DEFERRED_WORDS = 3;
 
 /* Gives the entity that may write now. ETHREAD, EINVAL; EPERM: `self` is not stateful, or is not durable although it
  * must be; EAGAIN: it is loading; ESTOPPED: it has failed. */
