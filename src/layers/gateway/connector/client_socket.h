@@ -17,7 +17,7 @@
 #include "gateway/sockaddr.h"
 #include "gateway/tls/tls_client.h"
 
-#define TRP_CLIENT_SOCKET_TEXT_SIZE 256u /* Size of an error text. */
+constexpr uint32_t TRP_CLIENT_SOCKET_TEXT_SIZE = 256; /* Size of an error text. */
 
 typedef struct trp_client_socket {
     int fd;                /* -1: it is closed. */

@@ -21,7 +21,7 @@
 
 /* Resolves a connector's address. Names are looked up off the dispatcher, because the system's resolver blocks. */
 
-#define TRP_RESOLVE_ENDPOINTS_MAX 8u /* Addresses of one name that are tried. */
+constexpr uint32_t TRP_RESOLVE_ENDPOINTS_MAX = 8; /* Addresses of one name that are tried. */
 
 typedef struct trp_resolve {
     char host[TROUPE_TLS_NAME_SIZE]; /* "": a unix socket. */

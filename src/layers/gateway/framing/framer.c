@@ -257,7 +257,7 @@ static_assert(TROUPE_FRAME_SIZE_MAX <= UINT32_MAX - 2 * TRP_FRAMER_HEAD_MAX,
 static_assert(TRP_VARINT_SIZE_MAX <= TRP_FRAMER_HEAD_MAX, "a varint is a head");
 
 /* CR LF. */
-#define LINE_END_SIZE_MAX 2u
+constexpr size_t LINE_END_SIZE_MAX = 2;
 
 /* ---- validation ------------------------------------------------------------------------------ */
 

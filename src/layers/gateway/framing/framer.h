@@ -26,9 +26,9 @@
 #include "base/bytes.h"
 #include "base/view.h"
 
-#define TRP_FRAMER_HEAD_MAX TROUPE_FRAME_HEAD_SIZE_MAX
+constexpr int TRP_FRAMER_HEAD_MAX = TROUPE_FRAME_HEAD_SIZE_MAX;
 /* Decoded WebSocket messages have a 4-byte little-endian length prefix. This bit marks text. */
-#define TRP_FRAMER_TEXT 0x80000000u
+constexpr uint32_t TRP_FRAMER_TEXT = 0x80000000;
 
 typedef struct trp_framer {
     size_t frame_size_max; /* Body bytes; capped at what the length prefix can encode. */

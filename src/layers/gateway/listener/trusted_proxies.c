@@ -10,9 +10,9 @@
 #include "base/view.h"
 #include "gateway/websocket/http.h"
 
-#define PROXIES_TEXT_SIZE 64u /* Fits brackets, and a port or prefix length. */
-#define PROXIES_BITS 128u
-#define PROXIES_MAPPED_BITS 96u /* The prefix of an IPv4-mapped address. */
+constexpr size_t PROXIES_TEXT_SIZE = 64; /* Fits brackets, and a port or prefix length. */
+constexpr uint32_t PROXIES_BITS = 128;
+constexpr uint32_t PROXIES_MAPPED_BITS = 96; /* The prefix of an IPv4-mapped address. */
 
 static bool network_of(const struct sockaddr *address, trp_network_t *ret_network)
 {
@@ -125,18 +125,18 @@ bool trp_trusted_proxies_find_client(const trp_trusted_proxies_t *proxies, const
 /* ---- proxy header ---------------------------------------------------------------------------- */
 
 #define V1_SIGNATURE "PROXY "
-#define V1_SIZE_MAX 107u
-#define V1_WORDS 5u /* The family, two hosts and two ports. */
+constexpr size_t V1_SIZE_MAX = 107;
+constexpr uint32_t V1_WORDS = 5; /* The family, two hosts and two ports. */
 
 /* signature (12) | version and command (1) | family and transport (1) | size of the rest (2) |
  * source host | destination host | source port (2) | destination port (2) | extensions */
 #define V2_SIGNATURE "\r\n\r\n\0\r\nQUIT\n"
-#define V2_FIXED_SIZE 16u
-#define V2_LOCAL 0x20u
-#define V2_PROXY 0x21u
-#define V2_INET 1u
-#define V2_INET6 2u
-#define V2_UNIX 3u
+constexpr size_t V2_FIXED_SIZE = 16;
+constexpr uint32_t V2_LOCAL = 0x20;
+constexpr uint32_t V2_PROXY = 0x21;
+constexpr uint32_t V2_INET = 1;
+constexpr uint32_t V2_INET6 = 2;
+constexpr uint32_t V2_UNIX = 3;
 
 static bool header_may_begin_with(trp_view_t bytes, const char *signature, size_t size)
 {

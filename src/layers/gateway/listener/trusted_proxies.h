@@ -13,7 +13,7 @@
 #include "base/view.h"
 #include "gateway/sockaddr.h"
 
-#define TRP_TRUSTED_PROXIES_MAX 256u
+constexpr uint32_t TRP_TRUSTED_PROXIES_MAX = 256;
 
 typedef struct trp_network {
     uint8_t bytes[sizeof(struct in6_addr)]; /* IPv4 is mapped into IPv6. */
@@ -43,7 +43,7 @@ bool trp_trusted_proxies_find_client(const trp_trusted_proxies_t *proxies, const
  *
  * Thread rule: pure. */
 
-#define TRP_PROXY_HEADER_SIZE_MAX 4096u /* Version 2 may carry extensions, which are skipped. */
+constexpr uint32_t TRP_PROXY_HEADER_SIZE_MAX = 4096; /* Version 2 may carry extensions, which are skipped. */
 
 typedef struct trp_proxy_header {
     size_t size;

@@ -8,11 +8,11 @@
 #include "base/assert.h"
 #include "gateway/limits.h"
 
-#define PIECE_BLOCK 8u  /* 16 KiB: one write of a busy session. An idle session has none. */
-#define SHARED_BLOCK 0u /* 64 bytes: a piece without a buffer. */
+constexpr uint32_t PIECE_BLOCK = 8;  /* 16 KiB: one write of a busy session. An idle session has none. */
+constexpr uint32_t SHARED_BLOCK = 0; /* 64 bytes: a piece without a buffer. */
 /* Output is dropped in units of an eighth of its limit, or of one piece if that is smaller. */
-#define UNIT_BLOCK_MIN 4u /* 1 KiB */
-#define UNIT_SHARE 8u
+constexpr uint32_t UNIT_BLOCK_MIN = 4; /* 1 KiB */
+constexpr uint32_t UNIT_SHARE = 8;
 
 static_assert(sizeof(trp_piece_t) <= 1u << TRP_POOL_BLOCK_MIN_BITS, "a piece without room fits");
 

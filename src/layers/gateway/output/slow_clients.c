@@ -3,7 +3,7 @@
 
 #include "gateway/output/slow_clients.h"
 
-#define RANK_BITS 14u /* The first rank ends at twice this size. */
+constexpr uint32_t RANK_BITS = 14; /* The first rank ends at twice this size. */
 
 void trp_slow_clients_init(trp_slow_clients_t *slow_clients, trp_slow_clients_board_t *board, uint32_t index)
 {

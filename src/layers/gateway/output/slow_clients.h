@@ -25,7 +25,7 @@
 #include "actor/api/runtime.h"
 #include "base/list.h"
 
-#define TRP_SLOW_CLIENT_RANKS 24u /* The last rank has no upper bound. */
+constexpr uint32_t TRP_SLOW_CLIENT_RANKS = 24; /* The last rank has no upper bound. */
 
 typedef enum trp_slow_client_kind {
     TRP_SLOW_CLIENT_UDP = 0,

@@ -154,7 +154,7 @@ typedef struct trp_batch_span {
 } trp_batch_span_t;
 
 /* The size of the largest note. */
-#define TRP_BATCH_NOTE_SIZE (sizeof(trp_batch_key_t))
+constexpr size_t TRP_BATCH_NOTE_SIZE = sizeof(trp_batch_key_t);
 
 /* The free bytes, for frames and their notes. */
 size_t trp_batch_space(const trp_batch_t *batch);

@@ -12,7 +12,7 @@
 
 #include "gateway/listener/listener.h"
 
-#define TRP_LISTENER_MONITOR_LEN 5u /* Kinds of episodes: from TROUPE_NEWS_FULL on. */
+constexpr uint32_t TRP_LISTENER_MONITOR_LEN = 5; /* Kinds of episodes: from TROUPE_NEWS_FULL on. */
 
 typedef struct trp_episode {
     uint64_t seen;  /* The counter at the last check. */

@@ -179,7 +179,7 @@ const trp_top_sessions_row_t *trp_top_sessions_find(const trp_top_sessions_t *ea
 
 /* ---- visiting all sessions ------------------------------------------------------------------- */
 
-#define SESSIONS_MORE 64u /* Spare rows, besides an eighth, for sessions that start meanwhile. */
+constexpr uint32_t SESSIONS_MORE = 64; /* Spare rows, besides an eighth, for sessions that start meanwhile. */
 
 /* The calling thread formats the address. */
 typedef struct sessions_row {

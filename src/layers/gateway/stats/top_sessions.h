@@ -14,7 +14,7 @@
 
 #include "gateway/gateway.h"
 
-#define TRP_TOP_SESSIONS_LEN_MAX 10000u
+constexpr uint32_t TRP_TOP_SESSIONS_LEN_MAX = 10000;
 
 typedef struct trp_top_sessions_row {
     char client[TROUPE_CLIENT_ADDRESS_SIZE];

@@ -15,7 +15,7 @@
 #include "gateway/gateway.h"
 #include "gateway/session_origin.h"
 
-#define TRP_TRAFFIC_LEN_MAX 1000u
+constexpr uint32_t TRP_TRAFFIC_LEN_MAX = 1000;
 
 typedef struct trp_traffic_row {
     trp_session_origin_t *source; /* Reference. */

@@ -55,7 +55,7 @@ bool trp_tls_name_matches(const char *pattern, const char *name);
 
 /* Thread rule: any. */
 
-#define TRP_TLS_TEXT_SIZE 1024 /* Fits an error text with a path and OpenSSL's message. */
+constexpr int TRP_TLS_TEXT_SIZE = 1024; /* Fits an error text with a path and OpenSSL's message. */
 
 /* Formats OpenSSL's error for a file, and returns EINVAL. */
 troupe_err_t trp_tls_file_error(char ret_text[TRP_TLS_TEXT_SIZE], const char *what, const char *path);

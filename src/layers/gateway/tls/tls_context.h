@@ -26,8 +26,8 @@
  *
  * Keys are rotated lazily, during handshakes. Thread rule: any; a mutex guards the keys. */
 
-#define TRP_TICKET_NAME_SIZE 16u /* Fixed by OpenSSL. */
-#define TRP_TICKET_KEY_SIZE 32u
+constexpr uint32_t TRP_TICKET_NAME_SIZE = 16; /* Fixed by OpenSSL. */
+constexpr uint32_t TRP_TICKET_KEY_SIZE = 32;
 
 typedef struct trp_ticket_key {
     unsigned char name[TRP_TICKET_NAME_SIZE]; /* Sent unencrypted in tickets. */

@@ -14,8 +14,8 @@
 
 #include "gateway/udp/udp.h"
 
-#define TRP_AMPLIFICATION_ANY UINT64_MAX
-#define TRP_AMPLIFICATION_MAX (UINT64_C(1) << 62) /* Credit saturates here. */
+constexpr uint64_t TRP_AMPLIFICATION_ANY = UINT64_MAX;
+constexpr uint64_t TRP_AMPLIFICATION_MAX = UINT64_C(1) << 62; /* Credit saturates here. */
 
 /* The bytes on the wire for `len` datagrams of `size` bytes in total. */
 static inline uint64_t trp_amplification_cost(const trp_gateway_address_t *address, size_t size, uint32_t len)

@@ -14,11 +14,11 @@
 #include "gateway/sockaddr.h"
 
 /* Entries per recvmmsg. GRO merges at most 64 datagrams per entry, so one call cannot exceed TRP_GATEWAY_MAIL_LEN. */
-#define TRP_DATAGRAM_IN_LEN 16u
-#define TRP_DATAGRAM_OUT_LEN 64u /* Entries of one sendmmsg. */
-#define TRP_DATAGRAM_BUFFER_SIZE 65536u
+constexpr uint32_t TRP_DATAGRAM_IN_LEN = 16;
+constexpr uint32_t TRP_DATAGRAM_OUT_LEN = 64; /* Entries of one sendmmsg. */
+constexpr uint32_t TRP_DATAGRAM_BUFFER_SIZE = 65536;
 /* Buffers are not a power of two apart: their first bytes would all fall into one set of the cache. */
-#define TRP_DATAGRAM_BUFFER_STRIDE (TRP_DATAGRAM_BUFFER_SIZE + 192u)
+constexpr uint32_t TRP_DATAGRAM_BUFFER_STRIDE = TRP_DATAGRAM_BUFFER_SIZE + 192u;
 
 /* A local address, as in an IP_PKTINFO or IPV6_PKTINFO control message. */
 typedef union trp_datagram_local {

@@ -10,7 +10,7 @@
 #include "gateway/udp/amplification.h"
 #include "gateway/udp/write.h"
 
-#define PEER_CLASS 3u /* Pool class: 512 bytes. */
+constexpr uint32_t PEER_CLASS = 3; /* Pool class: 512 bytes. */
 
 static_assert(sizeof(trp_datagram_peer_t) <= 1u << (TRP_POOL_BLOCK_MIN_BITS + PEER_CLASS), "a peer fits its block");
 

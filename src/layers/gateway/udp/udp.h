@@ -39,8 +39,8 @@
  *
  * Thread rule: the socket's dispatcher. */
 
-#define TRP_DATAGRAM_SIZE_MAX 65507u /* The largest UDP payload over IPv4. */
-#define TRP_DATAGRAM_RUN_LEN 64u     /* The kernel's limit of segments per send. */
+constexpr uint32_t TRP_DATAGRAM_SIZE_MAX = 65507; /* The largest UDP payload over IPv4. */
+constexpr uint32_t TRP_DATAGRAM_RUN_LEN = 64;     /* The kernel's limit of segments per send. */
 
 typedef struct trp_datagram_socket trp_datagram_socket_t;
 typedef struct trp_datagram_peer trp_datagram_peer_t;

@@ -12,7 +12,7 @@
 #include "base/buf.h"
 #include "gateway/session/input.h"
 
-#define TRP_DEFLATE_RATIO_MAX 200u /* The default. */
+constexpr uint32_t TRP_DEFLATE_RATIO_MAX = 200; /* The default. */
 
 /* Starts zeroed. The streams are created on first use. */
 typedef struct trp_deflate {

@@ -7,7 +7,7 @@
 
 #include "base/text.h"
 
-#define HTTP_STOP_BEHIND_HEAD 2 /* Returned to llhttp by on_headers_complete. */
+constexpr int HTTP_STOP_BEHIND_HEAD = 2; /* Returned to llhttp by on_headers_complete. */
 
 /* ---- texts ----------------------------------------------------------------------------------- */
 

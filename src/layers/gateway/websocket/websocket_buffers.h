@@ -11,7 +11,7 @@
 
 #include "gateway/websocket/deflate.h"
 
-#define TRP_WS_MASKS_LEN 64u /* Random masks fetched per system call. */
+constexpr uint32_t TRP_WS_MASKS_LEN = 64; /* Random masks fetched per system call. */
 
 typedef struct trp_ws_buffers {
     trp_deflate_t deflate;

@@ -7,7 +7,7 @@
 #include "base/number.h"
 #include "base/utf8.h"
 
-#define UTF8_SIZE_MAX 4u
+constexpr size_t UTF8_SIZE_MAX = 4;
 
 static uint8_t *bytes_take(trp_ws_bytes_t *bytes, size_t size)
 {

@@ -23,18 +23,18 @@ typedef enum trp_ws_opcode {
 } trp_ws_opcode_t;
 
 /* Bits of the first byte, and of the second. */
-#define TRP_WS_FINAL 0x80u
-#define TRP_WS_DEFLATED 0x40u
-#define TRP_WS_RESERVED 0x30u
-#define TRP_WS_OPCODE 0x0fu
-#define TRP_WS_CONTROL 0x08u
-#define TRP_WS_MASKED 0x80u
+constexpr uint32_t TRP_WS_FINAL = 0x80;
+constexpr uint32_t TRP_WS_DEFLATED = 0x40;
+constexpr uint32_t TRP_WS_RESERVED = 0x30;
+constexpr uint32_t TRP_WS_OPCODE = 0x0f;
+constexpr uint32_t TRP_WS_CONTROL = 0x08;
+constexpr uint32_t TRP_WS_MASKED = 0x80;
 
-#define TRP_WS_SHORT_SIZE_MAX 125u /* Limit of a 7-bit size, and of a control frame. */
-#define TRP_WS_SIZE_16 126u
-#define TRP_WS_SIZE_64 127u
-#define TRP_WS_HEAD_SIZE_MAX 14u
-#define TRP_WS_CONTROL_SIZE_MAX (TRP_WS_HEAD_SIZE_MAX + TRP_WS_SHORT_SIZE_MAX)
+constexpr uint32_t TRP_WS_SHORT_SIZE_MAX = 125; /* Limit of a 7-bit size, and of a control frame. */
+constexpr uint32_t TRP_WS_SIZE_16 = 126;
+constexpr uint32_t TRP_WS_SIZE_64 = 127;
+constexpr uint32_t TRP_WS_HEAD_SIZE_MAX = 14;
+constexpr uint32_t TRP_WS_CONTROL_SIZE_MAX = TRP_WS_HEAD_SIZE_MAX + TRP_WS_SHORT_SIZE_MAX;
 
 typedef struct trp_ws_head {
     uint64_t size; /* Payload bytes. */

@@ -11,12 +11,12 @@
 #include "base/text.h"
 #include "gateway/websocket/deflate.h"
 
-#define KEY_SIZE 24u   /* The nonce in base64. */
-#define PROOF_SIZE 28u /* A digest in base64. */
+constexpr size_t KEY_SIZE = 24;   /* The nonce in base64. */
+constexpr size_t PROOF_SIZE = 28; /* A digest in base64. */
 #define KEY_SUFFIX "258EAFA5-E914-47DA-95CA-C5AB0DC85B11"
-#define WINDOW_BITS_MIN 8u
-#define WINDOW_BITS_MAX 15u
-#define FILE_PATH_SIZE_MAX 1024u
+constexpr uint32_t WINDOW_BITS_MIN = 8;
+constexpr uint32_t WINDOW_BITS_MAX = 15;
+constexpr size_t FILE_PATH_SIZE_MAX = 1024;
 
 #define ALLOW_LINE "\r\nAllow: GET, HEAD, OPTIONS"
 #define UPGRADE_LINES "Upgrade: websocket\r\nConnection: Upgrade\r\n"
@@ -430,9 +430,9 @@ const char *trp_ws_check_response(const troupe_websocket_options_t *options, con
 
 /* ---- options --------------------------------------------------------------------------------- */
 
-#define OPTIONS_FRAGMENTS_MAX 4096u
-#define OPTIONS_DEFLATE_SIZE_MIN 256u
-#define OPTIONS_FILE_SIZE_MAX ((size_t)1024 * 1024)
+constexpr uint32_t OPTIONS_FRAGMENTS_MAX = 4096;
+constexpr size_t OPTIONS_DEFLATE_SIZE_MIN = 256;
+constexpr size_t OPTIONS_FILE_SIZE_MAX = (size_t)1024 * 1024;
 
 static bool fits_header(const char *text)
 {

@@ -13,10 +13,10 @@
 #include "base/buf.h"
 #include "gateway/websocket/http.h"
 
-#define TRP_WS_NONCE_SIZE 16u
-#define TRP_WS_ANSWER_SIZE 768u /* Fits any response head. */
-#define TRP_HTTP_SWITCHING 101u
-#define TRP_HTTP_OK 200u
+constexpr uint32_t TRP_WS_NONCE_SIZE = 16;
+constexpr uint32_t TRP_WS_ANSWER_SIZE = 768; /* Fits any response head. */
+constexpr uint32_t TRP_HTTP_SWITCHING = 101;
+constexpr uint32_t TRP_HTTP_OK = 200;
 
 typedef struct trp_ws_terms {
     troupe_text_t subprotocol; /* Points into the options. */
@@ -56,7 +56,7 @@ const char *trp_ws_check_response(const troupe_websocket_options_t *options, con
 
 /* ---- options --------------------------------------------------------------------------------- */
 
-#define TRP_WS_HEADER_VALUE_SIZE_MAX 255u /* Limit of the list of subprotocols, and of a file's type. */
+constexpr uint32_t TRP_WS_HEADER_VALUE_SIZE_MAX = 255; /* Limit of the list of subprotocols, and of a file's type. */
 
 /* Returns an error text, or NULL if the options are valid. */
 const char *trp_ws_options_validate(const troupe_session_options_t *session);
