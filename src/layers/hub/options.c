@@ -11,11 +11,11 @@
 #include "gateway/limits.h"
 #include "hub/codec/json.h"
 
-#define OPTIONS_NAME_SIZE_MAX 64u
+constexpr size_t OPTIONS_NAME_SIZE_MAX = 64;
 #define OPTIONS_NAME_LETTERS "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_"
-#define OPTIONS_ENVELOPE_SIZE_MIN 1024u /* Gap notices and sync messages must fit. */
-#define OPTIONS_STATE_SIZE_MAX 4096u
-#define OPTIONS_MESSAGE_SIZE_MAX (16u * 1024u * 1024u)
+constexpr size_t OPTIONS_ENVELOPE_SIZE_MIN = 1024; /* Gap notices and sync messages must fit. */
+constexpr size_t OPTIONS_STATE_SIZE_MAX = 4096;
+constexpr size_t OPTIONS_MESSAGE_SIZE_MAX = 16u * 1024u * 1024u;
 
 /* ---- defaults -------------------------------------------------------------------------------- */
 

@@ -17,7 +17,7 @@
 #include "gateway/shard.h"
 #include "hub/connection/routes.h"
 
-#define TRP_HUB_TOPIC_SIZE 128u
+constexpr uint32_t TRP_HUB_TOPIC_SIZE = 128;
 
 typedef enum trp_hub_counter {
     TRP_HUB_CONNECTIONS,

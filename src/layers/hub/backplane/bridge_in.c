@@ -13,7 +13,7 @@
 #include "hub/broadcast/send.h"
 #include "hub/presence/replication.h"
 
-#define HOST_WHY_SIZE 512u
+constexpr size_t HOST_WHY_SIZE = 512;
 
 static trp_bridge_t *bridge_of(troupe_backplane_host_t *host)
 {

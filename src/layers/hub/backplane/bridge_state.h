@@ -21,9 +21,9 @@
 #define TRP_BRIDGE_GAP "@gap"
 
 /* Bits of `life`. */
-#define TRP_BRIDGE_STARTED 1u /* The backplane runs, and the hub owns it. */
-#define TRP_BRIDGE_OPEN 2u    /* The hub is open, so an outage now causes a gap. */
-#define TRP_BRIDGE_ENDED 4u
+constexpr uint32_t TRP_BRIDGE_STARTED = 1; /* The backplane runs, and the hub owns it. */
+constexpr uint32_t TRP_BRIDGE_OPEN = 2;    /* The hub is open, so an outage now causes a gap. */
+constexpr uint32_t TRP_BRIDGE_ENDED = 4;
 
 typedef struct trp_bridge {
     troupe_backplane_host_t host;

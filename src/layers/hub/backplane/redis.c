@@ -17,14 +17,14 @@
 #include "hub/options.h"
 
 #define REDIS_ADDRESS "127.0.0.1:6379"
-#define REDIS_TIMEOUT_MS 5000u
-#define REDIS_BACKOFF_MIN_MS 100u
-#define REDIS_BACKOFF_MAX_MS 5000u
-#define REDIS_BACKOFF_JITTER 0.5 /* Spreads the reconnects of all nodes. */
-#define REDIS_OUTBOX_SIZE_MAX (8u << 20)
+constexpr uint32_t REDIS_TIMEOUT_MS = 5000;
+constexpr uint32_t REDIS_BACKOFF_MIN_MS = 100;
+constexpr uint32_t REDIS_BACKOFF_MAX_MS = 5000;
+constexpr double REDIS_BACKOFF_JITTER = 0.5; /* Spreads the reconnects of all nodes. */
+constexpr size_t REDIS_OUTBOX_SIZE_MAX = 8u << 20;
 /* A shorter session does not reset the backoff. Otherwise a subscriber that the server disconnects as too slow would
  * reconnect in a tight loop. */
-#define REDIS_STEADY_NS TRP_NS_PER_S
+constexpr uint64_t REDIS_STEADY_NS = TRP_NS_PER_S;
 
 typedef struct redis {
     troupe_backplane_t backplane;

@@ -16,13 +16,13 @@
 #include "base/text.h"
 
 /* hiredis repeatedly moves unparsed input to the front of its buffer, so it is fed small pieces. */
-#define CONNECTION_READ_SIZE 16384u
+constexpr size_t CONNECTION_READ_SIZE = 16384;
 /* A turn reads more than it writes, because every published message comes back and would pile up in the server. */
-#define CONNECTION_READS_MAX 8u
-#define CONNECTION_WRITE_SIZE_MAX 65536u
-#define CONNECTION_KEEP_SIZE_MAX 262144u /* A larger buffer is freed after a burst. */
-#define CONNECTION_ARRAY_LEN_MAX 64
-#define CONNECTION_DEPTH_MAX 4 /* HELLO lists modules, each with a list of its arguments. */
+constexpr uint32_t CONNECTION_READS_MAX = 8;
+constexpr size_t CONNECTION_WRITE_SIZE_MAX = 65536;
+constexpr size_t CONNECTION_KEEP_SIZE_MAX = 262144; /* A larger buffer is freed after a burst. */
+constexpr int CONNECTION_ARRAY_LEN_MAX = 64;
+constexpr int CONNECTION_DEPTH_MAX = 4; /* HELLO lists modules, each with a list of its arguments. */
 
 #if HIREDIS_MAJOR >= 1
 typedef size_t connection_array_len_t;

@@ -17,8 +17,8 @@
 #include "gateway/connector/client_socket.h"
 #include "hub/backplane/redis_server.h"
 
-#define TRP_REDIS_WORDS_MAX 3u /* Per command. */
-#define TRP_REDIS_WHY_SIZE TRP_CLIENT_SOCKET_TEXT_SIZE
+constexpr uint32_t TRP_REDIS_WORDS_MAX = 3; /* Per command. */
+constexpr uint32_t TRP_REDIS_WHY_SIZE = TRP_CLIENT_SOCKET_TEXT_SIZE;
 
 typedef enum trp_redis_reply_kind {
     TRP_REDIS_OTHER,

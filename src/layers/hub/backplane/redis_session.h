@@ -31,7 +31,7 @@
  *
  * Thread rule: one thread at a time. */
 
-#define TRP_REDIS_SENTINELS_MAX 8u
+constexpr uint32_t TRP_REDIS_SENTINELS_MAX = 8;
 
 typedef struct trp_redis_discovery {
     trp_redis_server_t server; /* With Sentinels, the one that they named last. */

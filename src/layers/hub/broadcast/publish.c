@@ -19,10 +19,10 @@ troupe_err_t trp_hub_publish(troupe_actor_t *self, troupe_hub_t *hub, const trp_
 /* ---- back-pressure --------------------------------------------------------------------------- */
 
 /* Senders are parked when the shard actor's mailbox reaches a limit, and released at half of it. */
-#define BACKPRESSURE_MAIL_LEN 2048u
-#define BACKPRESSURE_MAIL_SIZE ((size_t)4 * 1024 * 1024)
+constexpr uint32_t BACKPRESSURE_MAIL_LEN = 2048;
+constexpr size_t BACKPRESSURE_MAIL_SIZE = (size_t)4 * 1024 * 1024;
 
-#define BACKPRESSURE_CREDIT_NS (2 * TRP_NS_PER_S) /* A client's burst allowance. */
+constexpr uint64_t BACKPRESSURE_CREDIT_NS = 2 * TRP_NS_PER_S; /* A client's burst allowance. */
 
 void trp_hub_pace_sender(trp_hub_shard_t *shard)
 {

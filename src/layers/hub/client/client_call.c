@@ -10,9 +10,9 @@
 #include "hub/codec/json.h"
 
 /* Beyond `pending_max`: a client that is full of requests can still log out, or disconnect. */
-#define CALL_SPARE_LEN 16u
+constexpr uint32_t CALL_SPARE_LEN = 16;
 /* A reply's memory limit, in maximum-size messages: structs are larger than their JSON. */
-#define REPLY_LARGEST_MAX 16u
+constexpr uint32_t REPLY_LARGEST_MAX = 16;
 
 /* ---- making ---------------------------------------------------------------------------------- */
 

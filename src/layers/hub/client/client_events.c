@@ -15,7 +15,7 @@
 #include "base/memory.h"
 #include "hub/client/client_state.h"
 
-#define EVENTS_LARGEST_MAX 16u /* The queue's bytes, in messages of the largest size. */
+constexpr uint32_t EVENTS_LARGEST_MAX = 16; /* The queue's bytes, in messages of the largest size. */
 
 static const char *queued_keep(char **at, troupe_text_t text)
 {

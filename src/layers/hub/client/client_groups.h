@@ -14,7 +14,7 @@
 #include "base/table.h"
 
 /* The groups that the client has joined, and as many that the hub has added it to. */
-#define TRP_HUB_CLIENT_GROUPS_MAX ((size_t)2 * TROUPE_HUB_GROUPS_MAX)
+constexpr size_t TRP_HUB_CLIENT_GROUPS_MAX = (size_t)2 * TROUPE_HUB_GROUPS_MAX;
 
 typedef struct trp_hub_client_group {
     trp_table_entry_t entry;

@@ -3,7 +3,7 @@
 
 #include "hub/codec/broadcast_message.h"
 
-#define RECEIPT_TO_SIZE (3 * sizeof(uint64_t))
+constexpr size_t RECEIPT_TO_SIZE = 3 * sizeof(uint64_t);
 
 static_assert(TROUPE_HUB_NAME_SIZE_MAX <= UINT8_MAX, "a byte says the size of a name");
 

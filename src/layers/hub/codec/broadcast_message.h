@@ -46,7 +46,7 @@ typedef struct trp_hub_names {
 } trp_hub_names_t;
 
 /* The largest size of a packed broadcast, without its data. */
-#define TRP_HUB_BROADCAST_OVERHEAD ((size_t)(TROUPE_HUB_GROUPS_MAX + 4) * (TROUPE_HUB_NAME_SIZE_MAX + 1))
+constexpr size_t TRP_HUB_BROADCAST_OVERHEAD = (size_t)(TROUPE_HUB_GROUPS_MAX + 4) * (TROUPE_HUB_NAME_SIZE_MAX + 1);
 
 /* Whether all names are valid, and there are at most TROUPE_HUB_GROUPS_MAX. */
 bool trp_hub_groups_check(const troupe_text_t *groups, size_t len);

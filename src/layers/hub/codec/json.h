@@ -13,9 +13,9 @@
 #include "base/buf.h"
 #include "base/json.h"
 
-#define TRP_HUB_DEPTH_MAX 32u /* Levels of `data`. */
+constexpr uint32_t TRP_HUB_DEPTH_MAX = 32; /* Levels of `data`. */
 /* Holds a quoted name, however it is escaped. */
-#define TRP_HUB_QUOTED_SIZE (TRP_JSON_ESCAPE_SIZE_MAX * TROUPE_HUB_NAME_SIZE_MAX + 2u)
+constexpr uint32_t TRP_HUB_QUOTED_SIZE = TRP_JSON_ESCAPE_SIZE_MAX * TROUPE_HUB_NAME_SIZE_MAX + 2u;
 
 #define TRP_HUB_TEXT(literal) ((troupe_text_t)TROUPE_TEXT(literal))
 #define TRP_HUB_VIEW(literal) ((trp_view_t){(const uint8_t *)(literal), sizeof(literal) - 1})
@@ -93,7 +93,7 @@ bool trp_hub_envelope_parse(troupe_text_t text, trp_hub_envelope_t *ret_envelope
 /* Whether the envelope has an `id` that a client may use. */
 bool trp_hub_envelope_has_id(const trp_hub_envelope_t *envelope);
 
-#define TRP_HUB_PIECES_MAX 11u
+constexpr uint32_t TRP_HUB_PIECES_MAX = 11;
 
 /* An outgoing text as a gather list. The first view is left empty for the frame's head. */
 typedef struct trp_hub_pieces {

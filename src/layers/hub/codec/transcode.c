@@ -13,7 +13,7 @@
 #include "contract/msgpack_read.h"
 #include "contract/msgpack_write.h"
 
-#define ENVELOPE_DEPTH_MAX (TRP_HUB_DEPTH_MAX + 1) /* It bounds both recursions. */
+constexpr uint32_t ENVELOPE_DEPTH_MAX = TRP_HUB_DEPTH_MAX + 1; /* It bounds both recursions. */
 
 /* ---- to JSON --------------------------------------------------------------------------------- */
 

@@ -39,7 +39,7 @@ bool trp_hub_connection_check(trp_hub_connection_t *connection, const char *step
 bool trp_hub_expiry_offer(trp_hub_connection_t *connection, troupe_text_t token);
 void trp_hub_expiry_cancel(trp_hub_connection_t *connection);
 
-#define TRP_HUB_RECHECK_MS 10000u
+constexpr uint32_t TRP_HUB_RECHECK_MS = 10000;
 
 /* Lets the login expire within TRP_HUB_RECHECK_MS, so that the authenticator sees the client again. A connection without
  * a socket keeps its session, which no authenticator has given it. */

@@ -17,7 +17,7 @@
 #include "hub/broadcast/send.h"
 #include "hub/codec/json.h"
 
-#define TOPIC_READY_MS 30000u /* Much longer than the subscription's own timeout. */
+constexpr uint32_t TOPIC_READY_MS = 30000; /* Much longer than the subscription's own timeout. */
 
 /* Immutable except for the latch. The node owns it. */
 typedef struct exposed_topic {

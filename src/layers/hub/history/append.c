@@ -12,9 +12,9 @@
 #include "pubsub/history/history_wire.h"
 
 /* A history's size limit: small enough for a socket's output to hold all of it in any encoding. */
-#define NUMBERED_SIZE_MAX (2u * 1024u * 1024u)
-#define STAMP_SIZE (TRP_HUB_QUOTED_SIZE + 128u)
-#define GAP_SIZE 48u
+constexpr size_t NUMBERED_SIZE_MAX = 2u * 1024u * 1024u;
+constexpr size_t STAMP_SIZE = TRP_HUB_QUOTED_SIZE + 128u;
+constexpr size_t GAP_SIZE = 48;
 
 static const trp_hub_broadcast_t skip_broadcast = {.action = TROUPE_TEXT("@skip")};
 

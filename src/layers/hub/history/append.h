@@ -16,7 +16,7 @@
 #include "hub/connection/connection.h"
 #include "pubsub/history/history_wire.h"
 
-#define TRP_HUB_GROUP_TOPIC_SIZE (TRP_HUB_TOPIC_SIZE + 3u * TROUPE_HUB_NAME_SIZE_MAX + 1u)
+constexpr uint32_t TRP_HUB_GROUP_TOPIC_SIZE = TRP_HUB_TOPIC_SIZE + 3u * TROUPE_HUB_NAME_SIZE_MAX + 1u;
 
 /* A position as members of a JSON object. The epoch is a string, because JavaScript would round it. */
 #define TRP_HUB_POSITION_FORMAT "\"epoch\":\"%016" PRIx64 "\",\"seq\":%" PRIu64

@@ -13,7 +13,7 @@ static bool sync_message_fits(const trp_sync_writer_t *writer, const trp_sync_me
 static bool sync_message_add(trp_sync_writer_t *writer, const trp_sync_message_item_t *item);
 static bool sync_message_take(trp_sync_message_t *sync_message, trp_sync_message_item_t *ret_item);
 
-#define NEVER UINT64_MAX
+constexpr uint64_t NEVER = UINT64_MAX;
 
 typedef struct peer {
     trp_table_entry_t entry;
@@ -390,7 +390,7 @@ void trp_replication_fini(trp_replication_t *replication)
 
 /* ---- sync message ---------------------------------------------------------------------------- */
 
-#define DIGITS_MAX ((size_t)20) /* For a 64-bit number. */
+constexpr size_t DIGITS_MAX = 20; /* For a 64-bit number. */
 #define TAIL_SIZE sizeof("]}")
 #define HEAD_SIZE_MAX (sizeof("{'from':'','seq':,'items':[") + 2 * DIGITS_MAX)
 #define BARE_ITEM_SIZE_MAX (sizeof(",['leave','','','']") + DIGITS_MAX)

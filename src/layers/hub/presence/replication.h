@@ -28,8 +28,8 @@
 
 /* Both the action and the target of a sync message's broadcast. No connection has this id. */
 #define TRP_SYNC_MESSAGE_NAME "@roster"
-#define TRP_SYNC_MESSAGE_SIZE_MIN 128u /* Holds any item without names. */
-#define TRP_SYNC_MESSAGE_SIZE_MAX 32768u
+constexpr uint32_t TRP_SYNC_MESSAGE_SIZE_MIN = 128; /* Holds any item without names. */
+constexpr uint32_t TRP_SYNC_MESSAGE_SIZE_MAX = 32768;
 
 typedef enum trp_sync_message_verb {
     TRP_SYNC_MESSAGE_JOIN,
@@ -76,12 +76,12 @@ bool trp_sync_message_parse(troupe_text_t text, trp_sync_message_t *ret_sync_mes
 
 /* ---- replication ----------------------------------------------------------------------------- */
 
-#define TRP_REPLICATION_TICK_MS 100u
-#define TRP_REPLICATION_BEAT_TICKS 20u     /* The interval of heartbeats and of WANTs. */
-#define TRP_REPLICATION_SILENCE_TICKS 100u /* Then a silent node's members leave. */
-#define TRP_REPLICATION_REST_TICKS 5u      /* Between two snapshots. */
-#define TRP_REPLICATION_PACE 2048u         /* Members of a snapshot in one tick. */
-#define TRP_REPLICATION_PEERS_MAX 1024u
+constexpr uint32_t TRP_REPLICATION_TICK_MS = 100;
+constexpr uint32_t TRP_REPLICATION_BEAT_TICKS = 20;     /* The interval of heartbeats and of WANTs. */
+constexpr uint32_t TRP_REPLICATION_SILENCE_TICKS = 100; /* Then a silent node's members leave. */
+constexpr uint32_t TRP_REPLICATION_REST_TICKS = 5;      /* Between two snapshots. */
+constexpr uint32_t TRP_REPLICATION_PACE = 2048;         /* Members of a snapshot in one tick. */
+constexpr uint32_t TRP_REPLICATION_PEERS_MAX = 1024;
 
 /* One node's entries. A snapshot first moves them all to `unlisted`, then back as it lists each. */
 typedef struct trp_replication_origin {
