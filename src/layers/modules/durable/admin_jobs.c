@@ -14,7 +14,7 @@
 #include "node/admin/admin_json.h"
 #include "node/module.h"
 
-#define JOBS_LOOK_MS 250u /* How often a wait checks that its client is still there. */
+constexpr uint32_t JOBS_LOOK_MS = 250; /* How often a wait checks that its client is still there. */
 
 static troupe_err_t jobs_explain(troupe_problem_t *problem, troupe_err_t err, const char *text)
 {

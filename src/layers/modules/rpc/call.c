@@ -13,7 +13,7 @@
 #include "modules/rpc/module.h"
 #include "node/admin/admin_session.h"
 
-#define CALL_NAMES_MAX 256u /* The most services that are searched for a similar name. */
+constexpr uint32_t CALL_NAMES_MAX = 256; /* The most services that are searched for a similar name. */
 
 /* ---- finding --------------------------------------------------------------------------------- */
 

@@ -21,7 +21,7 @@
 #define CLIENTS_NO_SERVICE                                                                                             \
     "is a setting of a service that isn't in the map; add it with its address, or with the word "                      \
     "cluster"
-#define CLIENTS_TOKEN_SIZE_MAX 3072u /* With other headers beside it. */
+constexpr size_t CLIENTS_TOKEN_SIZE_MAX = 3072; /* With other headers beside it. */
 
 /* The kinds of address to which a setting applies. */
 typedef enum client_reach {

@@ -18,7 +18,7 @@
 #include "node/config/config_private.h"
 
 #define RPC_SERVERS_KEY "services.serve"
-#define RPC_SERVERS_NAME_SIZE 320 /* The size of "service.setting". Longer names are unknown. */
+constexpr size_t RPC_SERVERS_NAME_SIZE = 320; /* The size of "service.setting". Longer names are unknown. */
 
 /* The configuration of one of the program's servants. */
 typedef struct rpc_servers {

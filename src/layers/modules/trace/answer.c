@@ -11,8 +11,8 @@
 #include "base/number.h"
 #include "gateway/websocket/http.h"
 
-#define ANSWER_FIELD_SIZE 64u /* More than the name Retry-After, or a date, needs. */
-#define ANSWER_HAS_NO_BODY 1  /* Returned to llhttp by on_headers_complete. */
+constexpr size_t ANSWER_FIELD_SIZE = 64; /* More than the name Retry-After, or a date, needs. */
+constexpr int ANSWER_HAS_NO_BODY = 1;    /* Returned to llhttp by on_headers_complete. */
 
 /* The beginning of a header's name or value, which llhttp may report in pieces. */
 typedef struct answer_field {

@@ -13,7 +13,7 @@
 #include "base/view.h"
 
 /* For an answer as it is sent, together with the interim answers before it. */
-#define TRP_ANSWER_SIZE_MAX ((size_t)4 << 20)
+constexpr size_t TRP_ANSWER_SIZE_MAX = (size_t)4 << 20;
 
 /* The pointers are valid until the next call with the reader. */
 typedef struct trp_collector_answer {
