@@ -16,8 +16,8 @@
 #include "nats/protocol.h"
 
 #define TRP_NATS_INBOX "_INBOX.troupe."
-#define TRP_NATS_INBOX_SIZE (sizeof(TRP_NATS_INBOX) - 1 + 64)
-#define TRP_NATS_KEY_SIZE 16u
+constexpr size_t TRP_NATS_INBOX_SIZE = sizeof(TRP_NATS_INBOX) - 1 + 64;
+constexpr uint32_t TRP_NATS_KEY_SIZE = 16;
 
 typedef struct trp_nats_inbox {
     uint64_t signer;

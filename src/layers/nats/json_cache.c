@@ -11,11 +11,11 @@
 #include "nats/protocol.h"
 
 /* A session that is further behind the others than this converts again. */
-static constexpr size_t JSON_CACHE_FULL_SIZE = 2u << 20;
+constexpr size_t JSON_CACHE_FULL_SIZE = 2u << 20;
 /* The last record may be large. */
-static constexpr size_t JSON_CACHE_SIZE_MAX = JSON_CACHE_FULL_SIZE + 4 * (size_t)TRP_NATS_PAYLOAD_SIZE_MAX;
-static constexpr uint64_t JSON_CACHE_AGE_NS = 100 * TRP_NS_PER_MS;
-static constexpr size_t JSON_CACHE_UNPACK_SIZE = 4096; /* A usual message is unpacked without an allocation. */
+constexpr size_t JSON_CACHE_SIZE_MAX = JSON_CACHE_FULL_SIZE + 4 * (size_t)TRP_NATS_PAYLOAD_SIZE_MAX;
+constexpr uint64_t JSON_CACHE_AGE_NS = 100 * TRP_NS_PER_MS;
+constexpr size_t JSON_CACHE_UNPACK_SIZE = 4096; /* A usual message is unpacked without an allocation. */
 
 /* The head of a record. It is not aligned there. */
 typedef struct json_cache_head {

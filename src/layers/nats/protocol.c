@@ -11,9 +11,9 @@
 #include "base/text.h"
 #include "pubsub/publish/headers.h"
 
-#define PROTOCOL_WORDS_MAX 6u /* One more word than the longest operation has. */
-#define PROTOCOL_DIGITS_MAX 18u
-#define PROTOCOL_JSON_DEPTH_MAX 16u
+constexpr uint32_t PROTOCOL_WORDS_MAX = 6; /* One more word than the longest operation has. */
+constexpr uint32_t PROTOCOL_DIGITS_MAX = 18;
+constexpr uint32_t PROTOCOL_JSON_DEPTH_MAX = 16;
 #define PROTOCOL_VERSION TRP_NATS_TEXT("NATS/1.0")
 #define PROTOCOL_STATUS TRP_NATS_TEXT(":status")
 #define PROTOCOL_CRLF TRP_NATS_TEXT("\r\n")

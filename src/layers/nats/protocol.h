@@ -13,11 +13,11 @@
 #include "base/buf.h"
 #include "base/copy.h"
 
-#define TRP_NATS_LINE_SIZE_MAX 4096u
-#define TRP_NATS_PAYLOAD_SIZE_MAX TROUPE_BLOB_SIZE_MAX
-#define TRP_NATS_CREDENTIAL_SIZE 512u /* Fits a name, password or token, and a zero byte. */
+constexpr uint32_t TRP_NATS_LINE_SIZE_MAX = 4096;
+constexpr uint32_t TRP_NATS_PAYLOAD_SIZE_MAX = TROUPE_BLOB_SIZE_MAX;
+constexpr uint32_t TRP_NATS_CREDENTIAL_SIZE = 512; /* Fits a name, password or token, and a zero byte. */
 /* The bound for headers as text. An encoded header has at least four bytes, and its text is one byte longer. */
-#define TRP_NATS_HEADERS_SIZE_MAX (TROUPE_PUBLISH_HEADERS_SIZE_MAX / 4 * 5 + 16)
+constexpr uint32_t TRP_NATS_HEADERS_SIZE_MAX = TROUPE_PUBLISH_HEADERS_SIZE_MAX / 4 * 5 + 16;
 #define TRP_NATS_REPLY_HEADER ":reply"
 #define TRP_NATS_RAW_HEADER ":raw"         /* All headers as text, if a line is not `Name: value`. */
 #define TRP_NATS_REPLY_TYPE_HEADER ":type" /* The type that a reply to a typed client had before it became bytes. */

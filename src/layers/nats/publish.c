@@ -13,11 +13,11 @@
 #include "pubsub/publish/request.h"
 #include "pubsub/remote.h"
 
-#define PUBLISH_TEXT_SIZE 1024u   /* Fits a refusal in which every byte is escaped. */
-#define PUBLISH_KEPT_LEN_MAX 256u /* A client's answered requests that take more answers. */
+constexpr size_t PUBLISH_TEXT_SIZE = 1024;     /* Fits a refusal in which every byte is escaped. */
+constexpr uint32_t PUBLISH_KEPT_LEN_MAX = 256; /* A client's answered requests that take more answers. */
 /* Once a dispatcher's clients hold a quarter of its asks, each keeps only a few. Actors need the rest. */
-#define PUBLISH_SHARD_ASKS (1u << 18)
-#define PUBLISH_CROWDED_LEN_MAX 256u
+constexpr uint32_t PUBLISH_SHARD_ASKS = 1u << 18;
+constexpr uint32_t PUBLISH_CROWDED_LEN_MAX = 256;
 
 /* A message on its way into a topic. */
 typedef struct publish {

@@ -17,9 +17,9 @@
 #include "base/map.h"
 #include "base/view.h"
 
-#define TRP_NATS_REQUEST_MS 30000u
+constexpr uint32_t TRP_NATS_REQUEST_MS = 30000;
 /* The owner of a table removes the oldest beyond this. */
-#define TRP_NATS_REQUESTS_SIZE_MAX (8u << 20)
+constexpr uint32_t TRP_NATS_REQUESTS_SIZE_MAX = 8u << 20;
 
 typedef struct trp_nats_request {
     trp_list_link_t link;

@@ -13,11 +13,11 @@
 #include "contract/from_json.h"
 
 /* After a fetch, the members are not asked for that name for this long. */
-static constexpr uint64_t TYPED_FETCH_PAUSE_NS = 10 * TRP_NS_PER_S;
+constexpr uint64_t TYPED_FETCH_PAUSE_NS = 10 * TRP_NS_PER_S;
 /* The most fetches at a time, so that clients cannot fill the offload pool. */
-static constexpr uint32_t TYPED_RUNNING_MAX = 2;
+constexpr uint32_t TYPED_RUNNING_MAX = 2;
 /* One byte more than a name may have, so that a name that was cut is no name. */
-static constexpr size_t TYPED_NAME_SIZE = TROUPE_TYPE_NAME_SIZE_MAX + 2;
+constexpr size_t TYPED_NAME_SIZE = TROUPE_TYPE_NAME_SIZE_MAX + 2;
 
 /* ---- fetching -------------------------------------------------------------------------------- */
 

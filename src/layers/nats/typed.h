@@ -12,7 +12,7 @@
 
 #include "nats/state.h"
 
-#define TRP_NATS_TYPED_TEXT_SIZE (TROUPE_TYPE_NAME_SIZE_MAX + TROUPE_PROBLEM_SIZE + 64)
+constexpr int TRP_NATS_TYPED_TEXT_SIZE = TROUPE_TYPE_NAME_SIZE_MAX + TROUPE_PROBLEM_SIZE + 64;
 
 /* It begins zeroed. */
 typedef struct trp_nats_typed {

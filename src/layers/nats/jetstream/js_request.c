@@ -11,10 +11,10 @@
 #include "base/json.h"
 #include "base/text.h"
 
-#define REQUEST_BODY_SIZE_MAX 4096u
-#define REQUEST_DEPTH_MAX 8u
-#define REQUEST_SHOWN_SIZE 64u /* A problem quotes this much of the client's text. */
-#define REQUEST_NS_MAX (UINT32_MAX * TRP_NS_PER_MS)
+constexpr size_t REQUEST_BODY_SIZE_MAX = 4096;
+constexpr uint32_t REQUEST_DEPTH_MAX = 8;
+constexpr size_t REQUEST_SHOWN_SIZE = 64; /* A problem quotes this much of the client's text. */
+constexpr uint64_t REQUEST_NS_MAX = UINT32_MAX * TRP_NS_PER_MS;
 
 typedef struct request_parser {
     trp_js_request_t *request;

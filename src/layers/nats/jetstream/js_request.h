@@ -14,11 +14,11 @@
 #include "nats/users.h"
 
 #define TRP_JS_APPEND "troupe.append."
-#define TRP_JS_NAME_SIZE (TROUPE_DURABLE_NAME_SIZE_MAX + 1)
+constexpr uint32_t TRP_JS_NAME_SIZE = TROUPE_DURABLE_NAME_SIZE_MAX + 1;
 /* Enough for any subject that a node writes. */
-#define TRP_JS_SUBJECT_SIZE (2 * TRP_JS_NAME_SIZE + 192)
-#define TRP_JS_FILTER_SIZE (sizeof(TRP_JS_APPEND) + TRP_JS_NAME_SIZE)
-#define TRP_JS_PROBLEM_SIZE 384u
+constexpr uint32_t TRP_JS_SUBJECT_SIZE = 2 * TRP_JS_NAME_SIZE + 192;
+constexpr size_t TRP_JS_FILTER_SIZE = sizeof(TRP_JS_APPEND) + TRP_JS_NAME_SIZE;
+constexpr uint32_t TRP_JS_PROBLEM_SIZE = 384;
 
 typedef enum trp_js_call {
     TRP_JS_UNKNOWN,
