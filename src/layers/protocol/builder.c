@@ -96,7 +96,7 @@ static void builder_options_policies(const troupe_protocol_options_t *options,
 
 /* ---- building -------------------------------------------------------------------------------- */
 
-#define BUILDER_CAPACITY 16u
+constexpr uint32_t BUILDER_CAPACITY = 16;
 
 troupe_err_t troupe_protocol_create(const troupe_protocol_options_t *options, troupe_protocol_t **ret_protocol)
 {

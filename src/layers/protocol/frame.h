@@ -22,7 +22,7 @@ troupe_err_t trp_frame_put_error(const troupe_protocol_t *protocol, uint32_t cod
 
 /* Keys: read off frames, and written before bodies. Thread rule: pure, on the caller's memory. */
 
-#define TRP_KEY_SIZE_MAX (1u + TROUPE_KEY_NAME_SIZE_MAX)
+constexpr uint32_t TRP_KEY_SIZE_MAX = 1u + TROUPE_KEY_NAME_SIZE_MAX;
 
 /* Finds the frame's handler, and sets the run's row, key and body. A frame without a handler gets the placeholder's
  * row. Returns HANDLED, UNKNOWN, MALFORMED, or FAILED with the run's error set. */

@@ -17,8 +17,8 @@
 #include "base/utf8.h"
 
 /* From 2^53 on, a double cannot represent every integer. */
-#define JSON_INTEGER_MAX 9007199254740992.0
-#define JSON_NUMBER_SIZE_MAX 63u /* cJSON reads no more. */
+constexpr double JSON_INTEGER_MAX = 9007199254740992.0;
+constexpr size_t JSON_NUMBER_SIZE_MAX = 63; /* cJSON reads no more. */
 
 /* ---- the scan: recursive, to TROUPE_BODY_DEPTH_MAX levels at most ----------------------------- */
 

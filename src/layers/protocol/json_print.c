@@ -11,7 +11,7 @@
 #include "contract/float_text.h"
 
 #define PRINT_INTEGER_MAX 0x1p53
-#define PRINT_TYPE_MASK 0xff /* The higher bits of an item's type say who owns its parts. */
+constexpr int PRINT_TYPE_MASK = 0xff; /* The higher bits of an item's type say who owns its parts. */
 
 static troupe_err_t print_value(const cJSON *json, uint32_t depth, trp_buf_t *out);
 

@@ -9,7 +9,7 @@
 #include "protocol/limits.h"
 
 /* The seed need not be secret, because no peer chooses the table's keys. */
-#define KEY_TABLE_SEED 0x9e3779b97f4a7c15u
+constexpr uint64_t KEY_TABLE_SEED = 0x9e3779b97f4a7c15;
 
 /* ---- numbers --------------------------------------------------------------------------------- */
 

@@ -16,7 +16,7 @@
 #include "base/hash_table.h"
 #include "base/view.h"
 
-#define TRP_ROW_NONE UINT32_MAX
+constexpr uint32_t TRP_ROW_NONE = UINT32_MAX;
 
 typedef struct trp_key_slot {
     uint32_t place; /* Row + 1; 0: free. */
