@@ -9,7 +9,7 @@
 #include "base/memory.h"
 
 /* From this size on, a buffer has huge pages, and returns them to the system. */
-#define BUFFER_LARGE_MIN ((size_t)2 * 1024 * 1024)
+constexpr size_t BUFFER_LARGE_MIN = (size_t)2 * 1024 * 1024;
 
 uint8_t *trp_rpc_buffer_reserve(trp_rpc_buffer_t *bytes, size_t size)
 {

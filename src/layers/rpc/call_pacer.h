@@ -49,18 +49,18 @@
  *
  * Thread rule: pure functions. A zeroed struct is a new window. */
 
-#define TRP_CALL_WINDOW_PROBES 2u
-#define TRP_CALL_WINDOW_PROBE_NS (10 * TRP_NS_PER_S) /* A probe's timeout. */
-#define TRP_CALL_WINDOW_BATCH_MIN 2u
+constexpr uint32_t TRP_CALL_WINDOW_PROBES = 2;
+constexpr uint64_t TRP_CALL_WINDOW_PROBE_NS = 10 * TRP_NS_PER_S; /* A probe's timeout. */
+constexpr uint32_t TRP_CALL_WINDOW_BATCH_MIN = 2;
 /* Slow calls may follow quick ones at any time, so a batch grows beyond NEAR only to cover a long round trip: by one
  * call for each CALL_NS. The window in front of a host is exempt once its keys have windows of their own. */
-#define TRP_CALL_WINDOW_BATCH_NEAR 64u
-#define TRP_CALL_WINDOW_BATCH_MAX 1024u
-#define TRP_CALL_WINDOW_CALL_NS (40 * TRP_NS_PER_US)
-#define TRP_CALL_WINDOW_UNIT_SIZE 4096u                        /* So many bytes weigh as much as one call. */
-#define TRP_CALL_WINDOW_DELAY_NS (2 * TRP_NS_PER_MS)           /* The queueing that a client may cause. */
-#define TRP_CALL_WINDOW_DECAY_NS (100 * TRP_NS_PER_MS)         /* Without probes, the batch halves this often. */
-#define TRP_CALL_WINDOW_ANSWERS_SIZE ((size_t)4 * 1024 * 1024) /* A batch with larger answers halves too. */
+constexpr uint32_t TRP_CALL_WINDOW_BATCH_NEAR = 64;
+constexpr uint32_t TRP_CALL_WINDOW_BATCH_MAX = 1024;
+constexpr uint64_t TRP_CALL_WINDOW_CALL_NS = 40 * TRP_NS_PER_US;
+constexpr uint32_t TRP_CALL_WINDOW_UNIT_SIZE = 4096;               /* So many bytes weigh as much as one call. */
+constexpr uint64_t TRP_CALL_WINDOW_DELAY_NS = 2 * TRP_NS_PER_MS;   /* The queueing that a client may cause. */
+constexpr uint64_t TRP_CALL_WINDOW_DECAY_NS = 100 * TRP_NS_PER_MS; /* Without probes, the batch halves this often. */
+constexpr size_t TRP_CALL_WINDOW_ANSWERS_SIZE = (size_t)4 * 1024 * 1024; /* A batch with larger answers halves too. */
 
 typedef struct trp_call_window {
     uint32_t doublings;
@@ -153,8 +153,8 @@ static inline void trp_call_window_on_probe_ended(trp_call_window_t *window, boo
 
 /* ---- call pacer ------------------------------------------------------------------------------ */
 
-#define TRP_CALL_PACER_SIZE_MAX ((size_t)32 * 1024 * 1024)
-#define TRP_PROBE_SIZE_MAX (TRP_REQUEST_SIZE + TROUPE_HEADERS_SIZE_MAX)
+constexpr size_t TRP_CALL_PACER_SIZE_MAX = (size_t)32 * 1024 * 1024;
+constexpr uint32_t TRP_PROBE_SIZE_MAX = TRP_REQUEST_SIZE + TROUPE_HEADERS_SIZE_MAX;
 
 /* Part of the owner's record of a call. The owner may unlink a waiting call. */
 typedef struct trp_paced_call {

@@ -14,7 +14,7 @@
 #include "rpc/frame.h"
 #include "rpc/internal.h"
 
-#define TRP_CANCEL_SIZE_MAX (TRP_REQUEST_SIZE + TROUPE_HEADERS_SIZE_MAX)
+constexpr uint32_t TRP_CANCEL_SIZE_MAX = TRP_REQUEST_SIZE + TROUPE_HEADERS_SIZE_MAX;
 
 typedef struct trp_cancel {
     troupe_ref_t servant;

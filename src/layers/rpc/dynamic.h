@@ -14,8 +14,8 @@
 
 #include "base/buf.h"
 
-#define TRP_DYNAMIC_TEXT_SIZE 512u
-#define TRP_DYNAMIC_NAME_SIZE 256u /* A service name, including the NUL. */
+constexpr uint32_t TRP_DYNAMIC_TEXT_SIZE = 512;
+constexpr uint32_t TRP_DYNAMIC_NAME_SIZE = 256; /* A service name, including the NUL. */
 
 /* ---- services -------------------------------------------------------------------------------- */
 

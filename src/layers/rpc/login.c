@@ -6,7 +6,7 @@
 #include "base/clock.h"
 #include "base/number.h"
 
-#define LOGIN_RENEW_NS (60 * TRP_NS_PER_S) /* Before the end. A short login is renewed halfway. */
+constexpr uint64_t LOGIN_RENEW_NS = 60 * TRP_NS_PER_S; /* Before the end. A short login is renewed halfway. */
 
 bool trp_login_is_unchecked(troupe_err_t error)
 {

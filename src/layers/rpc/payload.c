@@ -15,7 +15,7 @@
 #include "rpc/frame.h"
 
 /* The head holds the struct's address at the time when its pointers were valid. */
-#define OBJECT_HEAD_SIZE sizeof(uint64_t)
+constexpr size_t OBJECT_HEAD_SIZE = sizeof(uint64_t);
 
 static_assert(OBJECT_HEAD_SIZE % TRP_FLAT_ALIGN == 0, "a struct behind its head is aligned");
 

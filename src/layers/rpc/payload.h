@@ -25,7 +25,7 @@
 #include "rpc/buffer.h"
 
 /* Larger messages are packed. A result's memory limit is twice this. */
-#define TRP_OBJECT_SIZE_MAX (8u * 1024u * 1024u)
+constexpr uint32_t TRP_OBJECT_SIZE_MAX = 8u * 1024u * 1024u;
 
 typedef struct trp_payload {
     const troupe_layout_t *layout;

@@ -13,9 +13,9 @@
 #include "rpc/buffer.h"
 #include "rpc/frame.h"
 
-#define TRP_TRIES_MAX 3u /* The default number of servants or connections to try. */
+constexpr uint32_t TRP_TRIES_MAX = 3; /* The default number of servants or connections to try. */
 /* Further attempts on a host whose instance has ended. The host may learn of the end only after the next call. */
-#define TRP_REPEATS_MAX 3u
+constexpr uint32_t TRP_REPEATS_MAX = 3;
 
 /* A call's current servant, and its retry state. */
 typedef struct trp_attempt {

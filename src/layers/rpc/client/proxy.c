@@ -25,9 +25,9 @@
 #include "rpc/discovery/version_check.h"
 #include "rpc/internal.h"
 
-#define PROXY_CALLS_MAX 65536u
-#define PROXY_DISPATCH_MS 1000u
-#define PROXY_LINGERING_MAX 1024u /* Threads of one node. */
+constexpr uint32_t PROXY_CALLS_MAX = 65536;
+constexpr uint32_t PROXY_DISPATCH_MS = 1000;
+constexpr uint32_t PROXY_LINGERING_MAX = 1024; /* Threads of one node. */
 
 static troupe_err_t proxy_locate(troupe_node_t *node, const char *address, uint32_t timeout_ms, troupe_ref_t *ret_ref);
 
@@ -346,7 +346,7 @@ troupe_err_t trp_proxy_post(const troupe_proxy_t *proxy, troupe_ref_t servant, u
 /* ---- finding a servant ----------------------------------------------------------------------- */
 
 #define LOCATE_SCHEME "troupe://"
-#define LOCATE_MS 10000u
+constexpr uint32_t LOCATE_MS = 10000;
 /* The actor that resolves paths on other members, and its message type, as used by troupe_lookup_at. */
 #define LOCATE_PATH "/system/lookup"
 #define LOCATE_TYPE "troupe.lookup"

@@ -22,8 +22,8 @@
 #include "rpc/frame.h"
 #include "rpc/internal.h"
 
-#define TRP_RPC_REQUEST_INLINE_SIZE 5120u /* Larger requests need an allocation. */
-#define TRP_KEY_SIZE_MAX 255u
+constexpr uint32_t TRP_RPC_REQUEST_INLINE_SIZE = 5120; /* Larger requests need an allocation. */
+constexpr uint32_t TRP_KEY_SIZE_MAX = 255;
 
 struct troupe_proxy {
     /* Every call writes these two fields and only reads the rest, so they have their own cache line. */

@@ -13,8 +13,8 @@
 
 #include "rpc/client/proxy.h"
 
-#define TRP_REPLY_STREAM_ITEM_HEAD 4u               /* The size before each reply. */
-#define TRP_REPLY_STREAM_OBJECT (UINT32_C(1) << 31) /* Size flag in a local answer: an object. */
+constexpr uint32_t TRP_REPLY_STREAM_ITEM_HEAD = 4;              /* The size before each reply. */
+constexpr uint32_t TRP_REPLY_STREAM_OBJECT = UINT32_C(1) << 31; /* Size flag in a local answer: an object. */
 
 /* The current batch of replies. */
 typedef struct trp_reply_stream_in {

@@ -10,8 +10,8 @@
 #include "rpc/connection/state.h"
 #include "rpc/pending/table.h"
 
-#define BACKGROUND_SLICE_NS (50 * TRP_NS_PER_MS)
-#define BACKGROUND_GATHER_NS (100 * TRP_NS_PER_US) /* The pause in which a batch grows. */
+constexpr uint64_t BACKGROUND_SLICE_NS = 50 * TRP_NS_PER_MS;
+constexpr uint64_t BACKGROUND_GATHER_NS = 100 * TRP_NS_PER_US; /* The pause in which a batch grows. */
 
 /* An endpoint stops reading while its answers are not taken, so they are read meanwhile. */
 static void background_await_space(trp_rpc_connection_t *connection, int fd, uint64_t epoch)

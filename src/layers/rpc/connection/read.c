@@ -6,10 +6,10 @@
 #include "base/clock.h"
 #include "rpc/connection/state.h"
 
-#define READ_SIZE ((size_t)4 * 1024)          /* Minimum free space for a read. */
-#define READ_INITIAL_SIZE ((size_t)64 * 1024) /* The initial capacity. */
-#define READ_KEEP_MAX ((size_t)1024 * 1024)   /* A larger buffer is freed when empty. */
-#define READ_FRAME_SIZE_MAX ((size_t)TROUPE_BULK_SIZE_MAX + 1024 * 1024)
+constexpr size_t READ_SIZE = (size_t)4 * 1024;          /* Minimum free space for a read. */
+constexpr size_t READ_INITIAL_SIZE = (size_t)64 * 1024; /* The initial capacity. */
+constexpr size_t READ_KEEP_MAX = (size_t)1024 * 1024;   /* A larger buffer is freed when empty. */
+constexpr size_t READ_FRAME_SIZE_MAX = (size_t)TROUPE_BULK_SIZE_MAX + 1024 * 1024;
 
 /* The buffer grows with the bytes received, not with the size that a frame claims. */
 troupe_err_t trp_rpc_input_fill(trp_rpc_input_t *in, trp_client_socket_t *sock, uint64_t deadline_ns)

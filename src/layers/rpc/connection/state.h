@@ -37,7 +37,7 @@
  * Thread rule: any; several threads send and wait at once. */
 
 #define TRP_RPC_CONNECTION_SCHEME "troupe+" /* The prefix of endpoint addresses. */
-#define TRP_RPC_CONNECTION_TEXT_SIZE 512u
+constexpr uint32_t TRP_RPC_CONNECTION_TEXT_SIZE = 512;
 
 typedef struct trp_rpc_connection trp_rpc_connection_t;
 
@@ -82,10 +82,10 @@ void trp_rpc_connection_explain(trp_rpc_connection_t *connection, char ret_text[
 
 /* ---- state ----------------------------------------------------------------------------------- */
 
-#define TRP_FRAME_HEAD_SIZE 4u /* The size before each frame. */
-#define TRP_RPC_CONNECTION_OUT_MAX ((size_t)256 * 1024)
-#define TRP_RPC_CONNECTION_ASK_ID 1u    /* Call id of the client's describe requests. */
-#define TRP_RPC_CONNECTION_NOTICE_ID 0u /* Call id of unsolicited notices. */
+constexpr uint32_t TRP_FRAME_HEAD_SIZE = 4; /* The size before each frame. */
+constexpr size_t TRP_RPC_CONNECTION_OUT_MAX = (size_t)256 * 1024;
+constexpr uint32_t TRP_RPC_CONNECTION_ASK_ID = 1;    /* Call id of the client's describe requests. */
+constexpr uint32_t TRP_RPC_CONNECTION_NOTICE_ID = 0; /* Call id of unsolicited notices. */
 
 /* Received bytes that have not been delivered yet. */
 typedef struct trp_rpc_input {
@@ -93,7 +93,7 @@ typedef struct trp_rpc_input {
     size_t skip; /* Bytes of an oversized answer that remain to be discarded. */
 } trp_rpc_input_t;
 
-#define TRP_GOAWAYS_MAX 2u /* Per connection. */
+constexpr uint32_t TRP_GOAWAYS_MAX = 2; /* Per connection. */
 
 /* A socket to a stopping endpoint, kept until the calls that started there are answered. It has its own reader
  * thread, so that the connection can open the next socket. */

@@ -20,7 +20,7 @@
 #include "rpc/discovery/directory.h"
 #include "rpc/internal.h"
 
-#define TRP_ANNOUNCE_PEERS_MAX 4096u
+constexpr uint32_t TRP_ANNOUNCE_PEERS_MAX = 4096;
 
 void trp_announce_init(trp_announce_t *announce);
 void trp_announce_fini(trp_announce_t *announce);
@@ -43,7 +43,7 @@ void trp_announce_on_service(void *context, trp_dispatcher_t *d, uint64_t uid, t
 
 /* Thread rule: the functions below are pure. */
 
-#define TRP_ANNOUNCEMENT_LEN_MAX 4096u /* Announced servants per node. */
+constexpr uint32_t TRP_ANNOUNCEMENT_LEN_MAX = 4096; /* Announced servants per node. */
 
 typedef struct trp_announcement {
     trp_servant_info_t *servants;

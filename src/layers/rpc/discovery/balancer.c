@@ -8,7 +8,7 @@
 #include "base/attr.h"
 #include "base/memory.h"
 
-#define CAPACITY_MIN 8u
+constexpr uint32_t CAPACITY_MIN = 8;
 
 typedef struct balancer_choice_cell {
     _Atomic uint64_t node, id, contract;

@@ -23,10 +23,10 @@
 #include "contract/compare.h"
 #include "rpc/discovery/balancer.h"
 
-#define TRP_SERVICE_DIRECTORY_NAME_SIZE_MAX 255u
-#define TRP_SERVICE_DIRECTORY_SERVANTS_MAX 65536u /* In the whole cluster. */
-#define TRP_SERVICE_DIRECTORY_ENTRIES_MAX 4096u
-#define TRP_SERVICE_DIRECTORY_TEXT_SIZE 256u
+constexpr uint32_t TRP_SERVICE_DIRECTORY_NAME_SIZE_MAX = 255;
+constexpr uint32_t TRP_SERVICE_DIRECTORY_SERVANTS_MAX = 65536; /* In the whole cluster. */
+constexpr uint32_t TRP_SERVICE_DIRECTORY_ENTRIES_MAX = 4096;
+constexpr uint32_t TRP_SERVICE_DIRECTORY_TEXT_SIZE = 256;
 
 /* An announced servant. */
 typedef struct trp_servant_info {

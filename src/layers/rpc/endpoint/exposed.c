@@ -130,7 +130,7 @@ troupe_err_t trp_exposed_admit(const troupe_actor_t *self, trp_endpoint_client_t
 
 /* ---- service list ---------------------------------------------------------------------------- */
 
-#define LIST_SIZE_MAX 60000u
+constexpr size_t LIST_SIZE_MAX = 60000;
 
 typedef struct list_writer {
     const trp_exposed_t *exposed; /* May be NULL. */

@@ -17,8 +17,8 @@
 #include "base/view.h"
 #include "rpc/endpoint/client_state.h"
 
-#define TRP_CLIENT_ONEWAYS_MAX 4096u
-#define TRP_CLIENT_KEPT_SIZE_MAX ((size_t)32 * 1024 * 1024)
+constexpr uint32_t TRP_CLIENT_ONEWAYS_MAX = 4096;
+constexpr size_t TRP_CLIENT_KEPT_SIZE_MAX = (size_t)32 * 1024 * 1024;
 
 void trp_endpoint_client_init(trp_endpoint_client_t *client, trp_forward_fn on_answer, uint32_t calls_max);
 /* Sends a goaway, which lists the calls that will still be answered. The client may resend all others elsewhere.

@@ -9,7 +9,7 @@
 #include "base/random.h"
 #include "rpc/endpoint/exposed.h"
 
-#define ROUTE_IDLE_NS (60 * TRP_NS_PER_S) /* An unused route is freed after this time. */
+constexpr uint64_t ROUTE_IDLE_NS = 60 * TRP_NS_PER_S; /* An unused route is freed after this time. */
 
 /* ---- routes ---------------------------------------------------------------------------------- */
 

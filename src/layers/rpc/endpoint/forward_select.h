@@ -15,7 +15,7 @@
 #include "rpc/endpoint/client_state.h"
 #include "rpc/internal.h"
 
-#define TRP_FORWARD_KEY_SIZE_MAX 255u
+constexpr uint32_t TRP_FORWARD_KEY_SIZE_MAX = 255;
 
 typedef enum trp_forward_kind {
     TRP_FORWARD_CALL,

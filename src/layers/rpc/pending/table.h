@@ -36,16 +36,16 @@
  *
  * Thread rule: hold the shard's lock, unless a field says otherwise. */
 
-#define TRP_PENDING_TABLE_SHARD_BITS 3u
-#define TRP_PENDING_TABLE_SHARDS (1u << TRP_PENDING_TABLE_SHARD_BITS)
-#define TRP_PENDING_TABLE_CHUNK_BITS 8u
-#define TRP_PENDING_TABLE_CHUNK_LEN (1u << TRP_PENDING_TABLE_CHUNK_BITS)
-#define TRP_PENDING_TABLE_SHARD_LEN_MAX (1u << 17) /* Slots of one shard. */
-#define TRP_PENDING_TABLE_CHUNKS (TRP_PENDING_TABLE_SHARD_LEN_MAX / TRP_PENDING_TABLE_CHUNK_LEN)
-#define TRP_PENDING_TABLE_SHARD_SHIFT (23u - TRP_PENDING_TABLE_SHARD_BITS) /* Below TRP_SLOT_ASK. */
-#define TRP_SLOT_INLINE_SIZE 192u         /* Answers up to this size are stored inline. */
-#define TRP_SLOT_KEEP_MAX 16384u          /* A buffer up to this size stays with its slot. */
-#define TRP_PENDING_TABLE_COPY_MAX 65536u /* Larger answers are copied before locking. */
+constexpr uint32_t TRP_PENDING_TABLE_SHARD_BITS = 3;
+constexpr uint32_t TRP_PENDING_TABLE_SHARDS = 1u << TRP_PENDING_TABLE_SHARD_BITS;
+constexpr uint32_t TRP_PENDING_TABLE_CHUNK_BITS = 8;
+constexpr uint32_t TRP_PENDING_TABLE_CHUNK_LEN = 1u << TRP_PENDING_TABLE_CHUNK_BITS;
+constexpr uint32_t TRP_PENDING_TABLE_SHARD_LEN_MAX = 1u << 17; /* Slots of one shard. */
+constexpr uint32_t TRP_PENDING_TABLE_CHUNKS = TRP_PENDING_TABLE_SHARD_LEN_MAX / TRP_PENDING_TABLE_CHUNK_LEN;
+constexpr uint32_t TRP_PENDING_TABLE_SHARD_SHIFT = 23u - TRP_PENDING_TABLE_SHARD_BITS; /* Below TRP_SLOT_ASK. */
+constexpr uint32_t TRP_SLOT_INLINE_SIZE = 192;         /* Answers up to this size are stored inline. */
+constexpr uint32_t TRP_SLOT_KEEP_MAX = 16384;          /* A buffer up to this size stays with its slot. */
+constexpr uint32_t TRP_PENDING_TABLE_COPY_MAX = 65536; /* Larger answers are copied before locking. */
 
 typedef struct trp_pending_table trp_pending_table_t;
 typedef struct trp_pending_table_shard trp_pending_table_shard_t;

@@ -22,8 +22,8 @@
 
 #include "base/table.h"
 
-#define TRP_CANCELLED_MAX 65536u    /* Beyond this, the oldest mark is dropped and its call runs. */
-#define TRP_CANCELLED_NODES_MAX 16u /* Lost nodes whose calls may still be queued. */
+constexpr uint32_t TRP_CANCELLED_MAX = 65536;    /* Beyond this, the oldest mark is dropped and its call runs. */
+constexpr uint32_t TRP_CANCELLED_NODES_MAX = 16; /* Lost nodes whose calls may still be queued. */
 
 typedef struct trp_cancelled {
     _Atomic uint32_t len;                            /* The number of marks; a reader that sees 0 skips the lock. */

@@ -22,11 +22,11 @@
 #include "rpc/internal.h"
 #include "rpc/stats/server_stats.h"
 
-#define TRP_SERVANT_QUEUE_LEN 65536u
-#define TRP_SERVANT_DUE_MAX 65536u
-#define TRP_SERVANT_INSTANCES_MAX 65536u
-#define TRP_SERVANT_IDLE_MS 300000u
-#define TRP_SERVANT_LEAVE_MS 10000u /* Time for a leaving instance to finish its calls. */
+constexpr uint32_t TRP_SERVANT_QUEUE_LEN = 65536;
+constexpr uint32_t TRP_SERVANT_DUE_MAX = 65536;
+constexpr uint32_t TRP_SERVANT_INSTANCES_MAX = 65536;
+constexpr uint32_t TRP_SERVANT_IDLE_MS = 300000;
+constexpr uint32_t TRP_SERVANT_LEAVE_MS = 10000; /* Time for a leaving instance to finish its calls. */
 
 struct trp_served {
     trp_served_t *next; /* The node's list. Entries live as long as the node, like behaviors. */

@@ -14,11 +14,11 @@
 
 #include "rpc/server/servant.h"
 
-#define TRP_STREAM_SILENT_MS 30000u /* A stream expires after this long without a pull. */
-#define TRP_STREAM_RESTS_MAX 65536u /* Per dispatcher. */
+constexpr uint32_t TRP_STREAM_SILENT_MS = 30000; /* A stream expires after this long without a pull. */
+constexpr uint32_t TRP_STREAM_RESTS_MAX = 65536; /* Per dispatcher. */
 
 /* For a request that a servant of this dispatcher has received. It may be the successor of the stream's entity. */
-#define TRP_STREAM_ANY_SERVANT 0u
+constexpr uint32_t TRP_STREAM_ANY_SERVANT = 0;
 
 /* A whole answer frame, except for its call id. */
 typedef struct trp_stream_answer {

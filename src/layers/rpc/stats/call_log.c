@@ -17,9 +17,9 @@
 #include "rpc/client/proxy.h"
 #include "rpc/server/servant.h"
 
-#define CALL_LOG_TEXT_SIZE 4096u /* A longer message is cut off with "...". */
-#define CALL_LOG_FIELD_SIZE 200u
-#define CALL_LOG_PART_SIZE 600u /* Per record; leaves space for the longest names. */
+constexpr size_t CALL_LOG_TEXT_SIZE = 4096; /* A longer message is cut off with "...". */
+constexpr size_t CALL_LOG_FIELD_SIZE = 200;
+constexpr size_t CALL_LOG_PART_SIZE = 600; /* Per record; leaves space for the longest names. */
 
 /* ---- messages -------------------------------------------------------------------------------- */
 

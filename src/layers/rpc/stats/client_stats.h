@@ -18,7 +18,7 @@
 
 #include "base/log.h"
 
-#define TRP_CLIENT_STATS_TABLE_MAX 4096u /* Service versions; further ones are not counted. */
+constexpr uint32_t TRP_CLIENT_STATS_TABLE_MAX = 4096; /* Service versions; further ones are not counted. */
 
 typedef struct trp_client_stats trp_client_stats_t;
 

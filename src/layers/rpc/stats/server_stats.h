@@ -17,7 +17,7 @@
 #include "base/histogram.h"
 #include "base/log.h"
 
-#define TRP_SERVER_STATS_SAMPLE 8u /* One call in this many is timed. */
+constexpr uint32_t TRP_SERVER_STATS_SAMPLE = 8; /* One call in this many is timed. */
 
 typedef struct trp_method_figures {
     _Atomic uint64_t calls;
