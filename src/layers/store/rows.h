@@ -13,21 +13,21 @@
 #include "base/bytes.h"
 
 /* Troupe's own records. Ids of kinds are below it. */
-#define TRP_STORE_OWN_SHARD (UINT64_C(1) << 62)
+constexpr uint64_t TRP_STORE_OWN_SHARD = UINT64_C(1) << 62;
 /* The outbox of durable topics, and its clock (entity/fence/outbox.h). */
-#define TRP_STORE_OUTBOX_SHARD (TRP_STORE_OWN_SHARD + 1)
-#define TRP_STORE_CLOCK_SHARD (TRP_STORE_OWN_SHARD + 2)
-#define TRP_STORE_TRIMS_SHARD (TRP_STORE_OWN_SHARD + 3)   /* See entity/fence/trims.h. */
-#define TRP_STORE_DELAYED_SHARD (TRP_STORE_OWN_SHARD + 4) /* See durable/owner/delayed.h. */
-#define TRP_STORE_IDS_SHARD (TRP_STORE_OWN_SHARD + 5)     /* See durable/owner/ids/ids.h. */
-#define TRP_STORE_RESULTS_SHARD (TRP_STORE_OWN_SHARD + 6) /* See durable/owner/jobs/results.h. */
+constexpr uint64_t TRP_STORE_OUTBOX_SHARD = TRP_STORE_OWN_SHARD + 1;
+constexpr uint64_t TRP_STORE_CLOCK_SHARD = TRP_STORE_OWN_SHARD + 2;
+constexpr uint64_t TRP_STORE_TRIMS_SHARD = TRP_STORE_OWN_SHARD + 3;   /* See entity/fence/trims.h. */
+constexpr uint64_t TRP_STORE_DELAYED_SHARD = TRP_STORE_OWN_SHARD + 4; /* See durable/owner/delayed.h. */
+constexpr uint64_t TRP_STORE_IDS_SHARD = TRP_STORE_OWN_SHARD + 5;     /* See durable/owner/ids/ids.h. */
+constexpr uint64_t TRP_STORE_RESULTS_SHARD = TRP_STORE_OWN_SHARD + 6; /* See durable/owner/jobs/results.h. */
 
 /* The name of an APPEND that replaces another row. The log stores no names. */
 #define TRP_STORE_MOVED "moved"
 /* The `seq` of a job's value whose entry is about to be removed in its place. */
-#define TRP_STORE_MOVED_SEQ 1u
+constexpr uint32_t TRP_STORE_MOVED_SEQ = 1;
 
-#define TRP_STORE_OUTBOX_NAME_SIZE 24u
+constexpr uint32_t TRP_STORE_OUTBOX_NAME_SIZE = 24;
 
 /* The parts of an outbox cell's name. A malformed name comes before all others. */
 static inline uint64_t trp_store_outbox_clock(const troupe_store_row_t *cell)

@@ -19,10 +19,10 @@
 
 #include "store/postgres/start.h"
 
-#define TRP_PG_PARAMS_LEN_MAX 9
-#define TRP_PG_NAME_SIZE 32
-#define TRP_PG_STATE_SIZE 6
-#define TRP_PG_STARTS_LEN 32 /* Two for each host. */
+constexpr int TRP_PG_PARAMS_LEN_MAX = 9;
+constexpr int TRP_PG_NAME_SIZE = 32;
+constexpr int TRP_PG_STATE_SIZE = 6;
+constexpr int TRP_PG_STARTS_LEN = 32; /* Two for each host. */
 
 /* Where an engine has last logged in. */
 typedef struct trp_pg_choice {

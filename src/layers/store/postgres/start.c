@@ -19,11 +19,11 @@
 #include "base/thread.h"
 #include "base/tsan.h"
 
-#define START_OPTIONS_LEN_MAX 96 /* libpq has about 50. */
+constexpr int START_OPTIONS_LEN_MAX = 96; /* libpq has about 50. */
 #define START_DEFAULT_PORT "5432"
 
 /* The first libpq that knows sslrootcert=system. */
-static constexpr int START_SYSTEM_AUTHORITIES_VERSION = 160000;
+constexpr int START_SYSTEM_AUTHORITIES_VERSION = 160000;
 
 struct trp_pg_start {
     _Atomic uint32_t refs; /* The engine and the thread each hold one. */

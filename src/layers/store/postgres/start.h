@@ -19,7 +19,7 @@
 
 #include "base/address.h"
 
-#define TRP_PG_HOST_SIZE 256u
+constexpr uint32_t TRP_PG_HOST_SIZE = 256;
 
 enum { TRP_PG_HOST, TRP_PG_HOSTADDR, TRP_PG_PORT, TRP_PG_HOST_OPTIONS_LEN };
 

@@ -17,13 +17,13 @@
 #include "base/text.h"
 
 /* The bytes that SQLite locks are part of its file format. The node's byte follows them. */
-#define FILE_SHARED_AT 0x40000002
-#define FILE_SHARED_SIZE 510
-#define FILE_NODE_AT (FILE_SHARED_AT + FILE_SHARED_SIZE)
-#define FILE_SHM_IN_USE_AT 128
-#define FILE_MODE 0600
-#define FILE_READS_MAX 3u
-#define FILE_GROWTH_SIZE (UINT64_C(128) * 1024)
+constexpr int FILE_SHARED_AT = 0x40000002;
+constexpr size_t FILE_SHARED_SIZE = 510;
+constexpr int FILE_NODE_AT = FILE_SHARED_AT + FILE_SHARED_SIZE;
+constexpr int FILE_SHM_IN_USE_AT = 128;
+constexpr int FILE_MODE = 0600;
+constexpr uint32_t FILE_READS_MAX = 3;
+constexpr uint64_t FILE_GROWTH_SIZE = UINT64_C(128) * 1024;
 
 static int file_lock(int fd, short type, off_t at, off_t size)
 {

@@ -14,7 +14,7 @@
 #include <stdint.h>
 #include <time.h>
 
-#define TRP_SQLITE_RESERVE_SIZE (UINT64_C(2) * 1024 * 1024)
+constexpr uint64_t TRP_SQLITE_RESERVE_SIZE = UINT64_C(2) * 1024 * 1024;
 
 typedef struct trp_sqlite_file {
     int fd; /* These three are -1 if they are not open. */

@@ -52,8 +52,8 @@ typedef enum sqlite_statement {
 } sqlite_statement_t;
 
 /* A run is this many appends with consecutive numbers that differ only in their bodies. */
-#define SQLITE_RUN_LEN 16
-#define SQLITE_RUN_BODY 9 /* The parameter of the first body. The others follow it. */
+constexpr int SQLITE_RUN_LEN = 16;
+constexpr int SQLITE_RUN_BODY = 9; /* The parameter of the first body. The others follow it. */
 #define SQLITE_RUN_ROW(i) ", (?2, ?6, ?3 + " #i ", ?4, ?8, ?5, ?)"
 #define SQLITE_RUN_ROWS(a, b, c, d, e)                                                                                 \
     SQLITE_RUN_ROW(a) SQLITE_RUN_ROW(b) SQLITE_RUN_ROW(c) SQLITE_RUN_ROW(d) SQLITE_RUN_ROW(e)
