@@ -20,18 +20,18 @@
 #include "base/token_bucket.h"
 
 #define TRP_TRACE_HEADER "traceparent"
-#define TRP_TRACE_HEADER_SIZE (sizeof(TRP_TRACE_HEADER) - 1)
+constexpr size_t TRP_TRACE_HEADER_SIZE = sizeof(TRP_TRACE_HEADER) - 1;
 #define TRP_TRACE_STATE_HEADER "tracestate"
-#define TRP_TRACE_STATE_HEADER_SIZE (sizeof(TRP_TRACE_STATE_HEADER) - 1)
-#define TRP_TRACE_TEXT_SIZE (sizeof(((trp_trace_context_t *)nullptr)->text) - 1)
-#define TRP_TRACE_ID_AT 3u
-#define TRP_TRACE_ID_SIZE 32u
-#define TRP_SPAN_ID_AT 36u
-#define TRP_SPAN_ID_SIZE 16u
-#define TRP_SPAN_NAME_SIZE 128u
+constexpr size_t TRP_TRACE_STATE_HEADER_SIZE = sizeof(TRP_TRACE_STATE_HEADER) - 1;
+constexpr size_t TRP_TRACE_TEXT_SIZE = sizeof(((trp_trace_context_t *)nullptr)->text) - 1;
+constexpr uint32_t TRP_TRACE_ID_AT = 3;
+constexpr uint32_t TRP_TRACE_ID_SIZE = 32;
+constexpr uint32_t TRP_SPAN_ID_AT = 36;
+constexpr uint32_t TRP_SPAN_ID_SIZE = 16;
+constexpr uint32_t TRP_SPAN_NAME_SIZE = 128;
 /* The known flags. Their digit is '0' to '3', so the character has the same low bits. */
-#define TRP_TRACE_SAMPLED 1
-#define TRP_TRACE_RANDOM 2
+constexpr int TRP_TRACE_SAMPLED = 1;
+constexpr int TRP_TRACE_RANDOM = 2;
 
 typedef enum trp_span_kind {
     TRP_SPAN_CLIENT,
