@@ -19,9 +19,9 @@
 #include "actor/api/threads.h"
 #include "net/link/topic_hooks.h"
 
-#define TRP_TASK_RETRY_LEN_MAX 256u
-#define TRP_TASK_RETRY_MS 10
-#define TRP_TASK_RETRY_SIZE_MAX 32u /* Bytes of payload. */
+constexpr uint32_t TRP_TASK_RETRY_LEN_MAX = 256;
+constexpr int TRP_TASK_RETRY_MS = 10;
+constexpr uint32_t TRP_TASK_RETRY_SIZE_MAX = 32; /* Bytes of payload. */
 
 typedef struct trp_task_retry_task {
     trp_task_t task;                    /* Points to `payload`. */

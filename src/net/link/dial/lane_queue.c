@@ -8,7 +8,7 @@
 #include "base/clock.h"
 
 /* Even an overloaded host runs a thread on time now and then. */
-#define LANE_QUEUE_CALM_TICKS 16u
+constexpr uint32_t LANE_QUEUE_CALM_TICKS = 16;
 
 void trp_lane_queue_init(trp_lane_queue_t *queue)
 {

@@ -9,10 +9,10 @@
 
 #include "base/assert.h"
 
-#define ZMTP_LONG 2u
-#define ZMTP_COMMAND 4u
-#define ZMTP_HEADER_SIZE_MIN 2u
-#define ZMTP_MECHANISM_SIZE 20u
+constexpr uint32_t ZMTP_LONG = 2;
+constexpr uint32_t ZMTP_COMMAND = 4;
+constexpr size_t ZMTP_HEADER_SIZE_MIN = 2;
+constexpr size_t ZMTP_MECHANISM_SIZE = 20;
 #define ZMTP_READY "\5READY"
 
 /* Offsets in the greeting. */

@@ -20,10 +20,10 @@
 
 #include <troupe/error.h>
 
-#define TRP_ZMTP_GREETING_SIZE 64u
-#define TRP_ZMTP_OPENING_SIZE (TRP_ZMTP_GREETING_SIZE + 30u)
-#define TRP_ZMTP_HEADER_SIZE_MAX 9u
-#define TRP_ZMTP_SHORT_SIZE_MAX 255u
+constexpr uint32_t TRP_ZMTP_GREETING_SIZE = 64;
+constexpr uint32_t TRP_ZMTP_OPENING_SIZE = TRP_ZMTP_GREETING_SIZE + 30u;
+constexpr uint32_t TRP_ZMTP_HEADER_SIZE_MAX = 9;
+constexpr uint32_t TRP_ZMTP_SHORT_SIZE_MAX = 255;
 
 typedef enum trp_zmtp_step {
     TRP_ZMTP_GREETING,

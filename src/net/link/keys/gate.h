@@ -23,7 +23,7 @@ enum {
 
 /* The size of the user id that ZeroMQ attaches to each message of a connection, with its zero. It is the client's key,
  * followed by a number that no other connection has. */
-#define TRP_GATE_USER_ID_SIZE (TRP_LINK_KEY_SIZE + 17u)
+constexpr uint32_t TRP_GATE_USER_ID_SIZE = TRP_LINK_KEY_SIZE + 17u;
 
 /* Whether a peer with that key may use that way. A server that relays has checked the key against its own list. */
 static inline bool trp_gate_admits(const trp_link_t *link, const char *key, trp_way_t way)

@@ -15,7 +15,7 @@
 #include "base/bytes.h"
 #include "base/random.h"
 
-#define KEY_RAW_SIZE 32u
+constexpr size_t KEY_RAW_SIZE = 32;
 #define KEY_SALT "troupe link 1"
 
 bool trp_link_key_parse(trp_view_t text, trp_link_key_t *ret_key)

@@ -14,9 +14,9 @@
 
 #include "base/view.h"
 
-#define TRP_LINK_KEY_SIZE 40u /* A key in Z85 text, without the zero. */
-#define TRP_LINK_PSK_SIZE 32u
-#define TRP_LINK_PASSWORD_SIZE 8u
+constexpr uint32_t TRP_LINK_KEY_SIZE = 40; /* A key in Z85 text, without the zero. */
+constexpr uint32_t TRP_LINK_PSK_SIZE = 32;
+constexpr uint32_t TRP_LINK_PASSWORD_SIZE = 8;
 
 typedef struct trp_link_key {
     char text[TRP_LINK_KEY_SIZE + 1];

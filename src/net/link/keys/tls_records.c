@@ -18,18 +18,18 @@
 #include "base/number.h"
 #include "base/thread.h"
 
-#define TLS_RECORDS_VERSION 0x0303u
-#define TLS_RECORDS_TAG_SIZE 16u
-#define TLS_RECORDS_KEY_SIZE_MAX 32u
+constexpr uint32_t TLS_RECORDS_VERSION = 0x0303;
+constexpr size_t TLS_RECORDS_TAG_SIZE = 16;
+constexpr size_t TLS_RECORDS_KEY_SIZE_MAX = 32;
 /* The encrypted bytes hold at least the type. Padding does not raise their limit (5.4). */
-#define TLS_RECORDS_LENGTH_MIN (1u + TLS_RECORDS_TAG_SIZE)
-#define TLS_RECORDS_LENGTH_MAX (TRP_TLS_TEXT_SIZE_MAX + TLS_RECORDS_LENGTH_MIN)
+constexpr uint32_t TLS_RECORDS_LENGTH_MIN = 1u + TLS_RECORDS_TAG_SIZE;
+constexpr uint32_t TLS_RECORDS_LENGTH_MAX = TRP_TLS_TEXT_SIZE_MAX + TLS_RECORDS_LENGTH_MIN;
 /* AES-GCM may protect only about 2^24 records with one key (5.5). */
-#define TLS_RECORDS_PER_KEY (1u << 16)
+constexpr uint32_t TLS_RECORDS_PER_KEY = 1u << 16;
 /* So many empty records may follow each other. libssl has the same limit. */
-#define TLS_RECORDS_EMPTY_MAX 32u
+constexpr uint32_t TLS_RECORDS_EMPTY_MAX = 32;
 /* Up to this size, a copy costs less than two more calls of the cipher. */
-#define TLS_RECORDS_COPY_SIZE_MAX 1024u
+constexpr size_t TLS_RECORDS_COPY_SIZE_MAX = 1024;
 
 enum { TLS_RECORDS_HANDSHAKE = 22, TLS_RECORDS_DATA = 23 };
 

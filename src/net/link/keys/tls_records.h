@@ -22,14 +22,14 @@
 
 #include "base/view.h"
 
-#define TRP_TLS_SECRET_SIZE 32u /* Both cipher suites use SHA-256. */
-#define TRP_TLS_NONCE_SIZE 12u
-#define TRP_TLS_HEADER_SIZE 5u
-#define TRP_TLS_TEXT_SIZE_MAX 16384u
+constexpr uint32_t TRP_TLS_SECRET_SIZE = 32; /* Both cipher suites use SHA-256. */
+constexpr uint32_t TRP_TLS_NONCE_SIZE = 12;
+constexpr uint32_t TRP_TLS_HEADER_SIZE = 5;
+constexpr uint32_t TRP_TLS_TEXT_SIZE_MAX = 16384;
 /* The most that `size` bytes grow to: 22 bytes for every record, and 27 for a key update. */
 #define TRP_TLS_RECORDS_SIZE(size) ((size) + (size) / 512u + 64u)
 /* More than OpenSSL allocates for the two ciphers of a connection. */
-#define TRP_TLS_RECORDS_MEMORY_SIZE 4096u
+constexpr uint32_t TRP_TLS_RECORDS_MEMORY_SIZE = 4096;
 
 #define TRP_TLS_INVALID_RECORD "a TLS record is invalid"
 

@@ -11,7 +11,7 @@
 #include "base/number.h"
 
 /* The largest frame that is appended to another. Larger ones fill their pages well enough. */
-#define RETRANSMIT_JOIN_SIZE_MAX 4096u
+constexpr size_t RETRANSMIT_JOIN_SIZE_MAX = 4096;
 
 void trp_retransmit_init(trp_retransmit_t *stream)
 {

@@ -9,7 +9,7 @@
 #include "net/link/socket/socket.h"
 
 /* Beyond this, the oldest message is no longer kept. */
-#define SERVICE_QUEUE_LEN_MAX 65536u
+constexpr uint32_t SERVICE_QUEUE_LEN_MAX = 65536;
 
 void trp_service_queue_add(trp_service_queue_t *queue, trp_service_out_t *out)
 {

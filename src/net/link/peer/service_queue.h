@@ -12,7 +12,7 @@
 #include "net/link/state.h"
 
 /* In a SERVICE frame's sequence, the message's number is above these bits, which name the service. */
-#define TRP_SERVICE_BITS 8u
+constexpr uint32_t TRP_SERVICE_BITS = 8;
 
 /* Numbers the message's frame, and takes the message over. */
 void trp_service_queue_add(trp_service_queue_t *queue, trp_service_out_t *out);

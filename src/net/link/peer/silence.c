@@ -9,8 +9,8 @@
 #include "base/number.h"
 #include "net/link/limits.h"
 
-#define SILENCE_STRIKES_MAX 3u /* Each doubles the time until the session is ended. */
-#define SILENCE_CALM_MS 30000u /* This long without silence resets the strikes. */
+constexpr uint32_t SILENCE_STRIKES_MAX = 3; /* Each doubles the time until the session is ended. */
+constexpr uint32_t SILENCE_CALM_MS = 30000; /* This long without silence resets the strikes. */
 
 /* A data lane receives bytes while its handshake advances. A proxy that swallows data also acknowledges it, so of the
  * sent bytes only a backlog from before the last check counts. */

@@ -17,7 +17,7 @@
 #include "net/link/wire/wire.h"
 
 /* Bodies up to this size are copied into a block; larger ones into a shared body. */
-#define TRP_ENVELOPE_IN_INLINE_MAX (TRP_POOL_BLOCK_MAX - sizeof(trp_message_t) - 2 * sizeof(uint64_t))
+constexpr size_t TRP_ENVELOPE_IN_INLINE_MAX = TRP_POOL_BLOCK_MAX - sizeof(trp_message_t) - 2 * sizeof(uint64_t);
 
 typedef struct trp_envelope_in {
     uint64_t uid;     /* The sending link's node. */

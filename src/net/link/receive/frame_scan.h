@@ -19,7 +19,7 @@
 #include "net/link/wire/ids_in.h"
 #include "net/link/wire/wire.h"
 
-#define TRP_FRAME_SCAN_PLACED_LEN 32u
+constexpr uint32_t TRP_FRAME_SCAN_PLACED_LEN = 32;
 
 typedef struct trp_frame_scan {
     trp_ids_in_t *numbers;
@@ -120,7 +120,7 @@ static inline uint32_t trp_frame_scan_first(const uint64_t mask[TRP_LINK_MASK_WO
  *
  * Thread rule: a trp_publish_count_t belongs to one dispatcher; trp_seen_t is shared. */
 
-#define TRP_SEEN_LEN_MAX 8192u /* Publishes tracked per frame. */
+constexpr uint32_t TRP_SEEN_LEN_MAX = 8192; /* Publishes tracked per frame. */
 
 /* A bit for each publish that some dispatcher has accounted for. */
 typedef struct trp_seen {
@@ -152,7 +152,7 @@ void trp_publish_count_end(trp_publish_count_t *tally);
  *
  * Thread rule: the link thread builds it; the dispatchers that have the frame read it. */
 
-#define TRP_FRAME_INDEX_END UINT32_MAX
+constexpr uint32_t TRP_FRAME_INDEX_END = UINT32_MAX;
 
 /* Starts zeroed, and is reused for later frames. All entries are offsets in the frame. */
 typedef struct trp_frame_index {

@@ -15,11 +15,11 @@
 #include "net/link/socket/outbound.h"
 
 /* A session on a fallback route dials the peer after 1 s, 8 s, about a minute, 9 minutes, and then about each hour. */
-#define FALLBACK_ROUTE_RETRY_FIRST_MS 1000u
-#define FALLBACK_ROUTE_RETRY_FACTOR 8u
-#define FALLBACK_ROUTE_RETRY_MAX_MS 4096000u
+constexpr uint32_t FALLBACK_ROUTE_RETRY_FIRST_MS = 1000;
+constexpr uint32_t FALLBACK_ROUTE_RETRY_FACTOR = 8;
+constexpr uint32_t FALLBACK_ROUTE_RETRY_MAX_MS = 4096000;
 /* A hidden guest whose connection was closed calls again within this time, unless it has ended. */
-#define FALLBACK_ROUTE_CALL_MS 1000u
+constexpr uint32_t FALLBACK_ROUTE_CALL_MS = 1000;
 
 /* ---- tunnels --------------------------------------------------------------------------------- */
 

@@ -23,7 +23,7 @@
 
 typedef struct trp_peer trp_peer_t;
 
-#define TRP_BULK_TURNS_MAX 8u /* Bodies whose chunks are interleaved. */
+constexpr uint32_t TRP_BULK_TURNS_MAX = 8; /* Bodies whose chunks are interleaved. */
 
 /* ---- sending --------------------------------------------------------------------------------- */
 

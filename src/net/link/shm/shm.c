@@ -22,10 +22,10 @@
 #include "net/link/keys/key.h"
 #include "net/link/socket/watch.h"
 
-#define SHM_PENDING_MAX 32u /* Accepted sockets that have sent no OPEN. */
+constexpr uint32_t SHM_PENDING_MAX = 32; /* Accepted sockets that have sent no OPEN. */
 /* A declined body costs more than one that was never shared. After so many in a row, a peer gets no new blocks until
  * the next trp_shm_check. */
-#define SHM_DECLINED_MAX 8u
+constexpr uint32_t SHM_DECLINED_MAX = 8;
 
 /* The start of every message, in the host's byte order. */
 typedef struct shm_head {

@@ -15,10 +15,10 @@
 #include "net/link/direct/tcp.h"
 #include "net/link/socket/watch.h"
 
-#define GREETING_SIGNATURE_SIZE 10u
-#define GREETING_MECHANISM_AT 12u
-#define GREETING_MECHANISM_SIZE 20u
-#define GREETING_MAJOR_VERSION 3u
+constexpr size_t GREETING_SIGNATURE_SIZE = 10;
+constexpr uint32_t GREETING_MECHANISM_AT = 12;
+constexpr size_t GREETING_MECHANISM_SIZE = 20;
+constexpr uint32_t GREETING_MAJOR_VERSION = 3;
 
 bool trp_greeting_open(trp_link_t *link, trp_outbound_t *conn)
 {

@@ -19,8 +19,8 @@
 #include "base/fork.h"
 #include "base/text.h"
 
-#define LISTENER_BACKLOG 256
-#define LISTENER_REJECT_PENDING_MAX 1024 /* Connections refused per call. */
+constexpr int LISTENER_BACKLOG = 256;
+constexpr int LISTENER_REJECT_PENDING_MAX = 1024; /* Connections refused per call. */
 
 /* ---- opening --------------------------------------------------------------------------------- */
 

@@ -15,13 +15,13 @@
 #include "base/memory.h"
 #include "base/text.h"
 
-#define NAMES_MAX (TRP_LINK_PEERS_MAX + TRP_LINK_DIALS_MAX) /* The least recently used name is evicted. */
-#define NAMES_TARGETS_MAX 8u                                /* Addresses of one name; further ones are not dialled. */
-#define NAMES_LOOKUPS_MAX 512u /* Threads at a time. Unverified peers may cause half of them. */
-#define NAMES_FRESH_MS 1000u   /* How long a result is used without another lookup. */
-#define NAMES_STALE_MS 200u    /* How long an attempt waits for a lookup if an older answer exists. */
-#define NAMES_WARN_MS 3000u    /* A name unresolved for this long is logged. */
-#define NAMES_HOST_SIZE 64u    /* A numeric host, with an IPv6 zone. */
+constexpr uint32_t NAMES_MAX = TRP_LINK_PEERS_MAX + TRP_LINK_DIALS_MAX; /* The least recently used name is evicted. */
+constexpr uint32_t NAMES_TARGETS_MAX = 8;   /* Addresses of one name; further ones are not dialled. */
+constexpr uint32_t NAMES_LOOKUPS_MAX = 512; /* Threads at a time. Unverified peers may cause half of them. */
+constexpr uint32_t NAMES_FRESH_MS = 1000;   /* How long a result is used without another lookup. */
+constexpr uint32_t NAMES_STALE_MS = 200;    /* How long an attempt waits for a lookup if an older answer exists. */
+constexpr uint32_t NAMES_WARN_MS = 3000;    /* A name unresolved for this long is logged. */
+constexpr size_t NAMES_HOST_SIZE = 64;      /* A numeric host, with an IPv6 zone. */
 
 /* The context of a lookup. Its thread may outlive the link, and touches nothing else. */
 typedef struct names_lookup {

@@ -18,7 +18,7 @@
 #include "net/link/limits.h"
 
 /* Only a hung dispatcher causes this many retired names. Further ones are released at once. */
-#define IDS_IN_RETIRED_MAX (1u << 20)
+constexpr uint32_t IDS_IN_RETIRED_MAX = 1u << 20;
 
 void trp_ids_in_init(trp_ids_in_t *numbers, uint64_t uid, trp_types_t *types, const trp_link_topic_hooks_t *hooks)
 {
@@ -304,7 +304,7 @@ troupe_err_t trp_ids_in_define_name(trp_ids_in_t *numbers, uint64_t number, trp_
 
 /* ---- versions of types ----------------------------------------------------------------------- */
 
-#define VERSION_CONTRACT_SIZE 64u /* For a contract's name; the language allows 48. */
+constexpr size_t VERSION_CONTRACT_SIZE = 64; /* For a contract's name; the language allows 48. */
 
 troupe_err_t trp_definition_get(trp_view_t body, trp_definition_t *ret_definition)
 {

@@ -29,7 +29,7 @@ typedef struct trp_unknown_type {
     uint8_t definition[]; /* As received, possibly without the description. */
 } trp_unknown_type_t;
 
-#define TRP_IDS_IN_PAGE 4096u /* Topic numbers per page. */
+constexpr uint32_t TRP_IDS_IN_PAGE = 4096; /* Topic numbers per page. */
 
 /* Names whose number the peer has reused. Frames at dispatchers may still carry their ids, so frames and names are
  * grouped into two alternating turns. A past turn's names are released once its frames have returned. */
@@ -111,9 +111,9 @@ static inline uint32_t trp_ids_in_name(const trp_ids_in_t *numbers, uint32_t num
 typedef struct trp_type trp_type_t;
 typedef struct troupe_layout troupe_layout_t;
 
-#define TRP_VERSION_REASON_SIZE 400u
+constexpr uint32_t TRP_VERSION_REASON_SIZE = 400;
 /* A peer accepts one number for each name. So further versions of an adopted type have this byte behind their name. */
-#define TRP_VERSION_VARIANT_MARK '\x1f'
+constexpr char TRP_VERSION_VARIANT_MARK = '\x1f';
 
 typedef struct trp_definition {
     uint64_t version;

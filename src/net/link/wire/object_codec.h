@@ -18,7 +18,7 @@
 #include "actor/api/message.h"
 #include "base/view.h"
 
-#define TRP_OBJECT_LOCKS 16u
+constexpr uint32_t TRP_OBJECT_LOCKS = 16;
 
 /* A conversion holds the lock that its source maps to. Other threads wait instead of repeating the work. */
 typedef struct trp_objects {

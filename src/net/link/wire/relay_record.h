@@ -13,7 +13,7 @@
 #include "net/link/keys/key.h"
 #include "net/link/wire/wire.h"
 
-#define TRP_RELAY_HEAD_SIZE 32u
+constexpr uint32_t TRP_RELAY_HEAD_SIZE = 32;
 
 typedef enum trp_relay_kind {
     /* Between a node and its server. */

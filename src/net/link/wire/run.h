@@ -12,8 +12,8 @@
 
 #include "net/link/wire/wire.h"
 
-#define TRP_WIRE_RUN_SIZE (TRP_WIRE_ENVELOPE_SIZE + 8u) /* Before the bodies. */
-#define TRP_WIRE_RUN_BODY_MAX 2048u                     /* For larger bodies, a header's cost is negligible. */
+constexpr uint32_t TRP_WIRE_RUN_SIZE = TRP_WIRE_ENVELOPE_SIZE + 8u; /* Before the bodies. */
+constexpr uint32_t TRP_WIRE_RUN_BODY_MAX = 2048; /* For larger bodies, a header's cost is negligible. */
 
 /* The bytes from one body to the next. No message is shorter than an empty envelope, so the bounds in bytes of frames
  * and queues also bound their messages. */

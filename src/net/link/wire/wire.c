@@ -9,8 +9,8 @@
 
 #include "base/assert.h"
 
-#define WIRE_ACK_KEEPS_BULK (1u << 0) /* A bit in an ack's flags. */
-#define WIRE_ACK_KEEPS_CONTROL (1u << 1)
+constexpr uint32_t WIRE_ACK_KEEPS_BULK = 1u << 0; /* A bit in an ack's flags. */
+constexpr uint32_t WIRE_ACK_KEEPS_CONTROL = 1u << 1;
 
 static const uint8_t wire_magic[4] = {'T', 'R', 'P', TRP_WIRE_VERSION};
 
