@@ -19,7 +19,7 @@
 
 #include "net/link/event.h"
 
-#define TRP_REFUSALS_MAX 16u
+constexpr uint32_t TRP_REFUSALS_MAX = 16;
 
 typedef struct trp_refusal_row {
     trp_link_event_t event; /* The last of its kind. */

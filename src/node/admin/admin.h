@@ -21,13 +21,13 @@ typedef struct trp_admin trp_admin_t;
 typedef struct trp_node trp_node_t;
 
 /* Nodes that share the default path number their sockets: PATH, PATH.2, PATH.3 and so on. */
-#define TRP_ADMIN_SOCKETS_MAX 1024u
+constexpr uint32_t TRP_ADMIN_SOCKETS_MAX = 1024;
 
 /* PATH.lock holds one of these words and the cluster's name, so that commands can choose a node without asking any.
  * The file is empty for a node without links, and for the default socket of troupe_join. */
 #define TRP_ADMIN_LABEL_GUEST "guest "
 #define TRP_ADMIN_LABEL_SERVER "server "
-#define TRP_ADMIN_LABEL_SIZE 128u
+constexpr uint32_t TRP_ADMIN_LABEL_SIZE = 128;
 
 /* Writes the path of a numbered socket. False if it does not fit. */
 bool trp_admin_path(const char *first, uint32_t number, char *ret_path, size_t capacity);

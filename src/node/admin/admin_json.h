@@ -11,8 +11,8 @@
 
 #include "node/admin/admin_session.h"
 
-#define TRP_ADMIN_JSON_SIZE_MAX 65536u /* For a message that is shown beside its bytes. */
-#define TRP_ADMIN_JSON_INPUT_MAX (16u << 20)
+constexpr uint32_t TRP_ADMIN_JSON_SIZE_MAX = 65536; /* For a message that is shown beside its bytes. */
+constexpr uint32_t TRP_ADMIN_JSON_INPUT_MAX = 16u << 20;
 
 /* Adds the member "json" to the reply, and returns true, if the type is a registered contract's message, and the
  * JSON has at most `size_max` bytes. The member is a string, because readers of JSON would round large numbers.

@@ -75,10 +75,10 @@ enum {
     TRP_ADMIN_HAS_LEVEL = 1 << 3,
 };
 
-#define TRP_ADMIN_HEADERS_MAX 32u
-#define TRP_ADMIN_PROBLEM_SIZE 160
-#define TRP_ADMIN_TIMEOUT_MS 5000u /* The default timeout of a request. */
-#define TRP_ADMIN_TIMEOUT_MAX_MS 600000u
+constexpr uint32_t TRP_ADMIN_HEADERS_MAX = 32;
+constexpr int TRP_ADMIN_PROBLEM_SIZE = 160;
+constexpr uint32_t TRP_ADMIN_TIMEOUT_MS = 5000; /* The default timeout of a request. */
+constexpr uint32_t TRP_ADMIN_TIMEOUT_MAX_MS = 600000;
 
 /* Its texts and bytes are in the caller's arena. */
 typedef struct trp_admin_request {

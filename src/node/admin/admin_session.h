@@ -20,10 +20,10 @@
 #include "node/admin/admin_request.h"
 #include "node/node_private.h"
 
-#define TRP_ADMIN_IDLE_MS 60000u              /* A client that is idle for this long is disconnected. */
-#define TRP_ADMIN_WRITE_MS 5000u              /* So is a client that reads nothing for this long. */
-#define TRP_ADMIN_BODY_SIZE_MAX (64u * 1024u) /* Bytes of a body that a client sends or is shown. */
-#define TRP_ADMIN_PAGE_SIZE 65536u            /* A page of rows is sent when it reaches this size. */
+constexpr uint32_t TRP_ADMIN_IDLE_MS = 60000;             /* A client that is idle for this long is disconnected. */
+constexpr uint32_t TRP_ADMIN_WRITE_MS = 5000;             /* So is a client that reads nothing for this long. */
+constexpr uint32_t TRP_ADMIN_BODY_SIZE_MAX = 64u * 1024u; /* Bytes of a body that a client sends or is shown. */
+constexpr uint32_t TRP_ADMIN_PAGE_SIZE = 65536;           /* A page of rows is sent when it reaches this size. */
 
 #define TRP_ADMIN_NO_TYPE_TEXT "no such message type is registered on the node, or the body doesn't fit it"
 
@@ -116,8 +116,8 @@ bool trp_admin_is_over(troupe_err_t err);
  *
  * Thread rule: any thread, one at a time for a descriptor. */
 
-#define TRP_ADMIN_REQUEST_SIZE_MAX (256u * 1024u)
-#define TRP_ADMIN_REPLY_SIZE_MAX (8u * 1024u * 1024u)
+constexpr uint32_t TRP_ADMIN_REQUEST_SIZE_MAX = 256u * 1024u;
+constexpr uint32_t TRP_ADMIN_REPLY_SIZE_MAX = 8u * 1024u * 1024u;
 
 /* Reads one whole frame to `out`, which is cleared first and whose limit bounds it, by the deadline
  * (trp_clock_now). `stop_fd`, unless -1, ends the wait when it becomes readable. ETIMEOUT; ECANCELED:

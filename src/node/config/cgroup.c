@@ -13,8 +13,8 @@
 #include "base/memory.h"
 #include "base/text.h"
 
-#define CGROUP_TABLE_SIZE_MAX ((size_t)1024 * 1024)
-#define CGROUP_VALUE_SIZE_MAX 64u
+constexpr size_t CGROUP_TABLE_SIZE_MAX = (size_t)1024 * 1024;
+constexpr size_t CGROUP_VALUE_SIZE_MAX = 64;
 
 typedef struct cgroup_reader {
     const char *root;

@@ -253,9 +253,9 @@ troupe_err_t trp_option_show(const trp_option_t *option, const trp_option_values
 
 /* Reads the values of options from text and says in plain words what is wrong with them. */
 
-#define OPTION_CHOICES_MAX 16
-#define OPTION_SECRET_FILE_SIZE_MAX 65536u
-#define OPTION_SHOWN_SIZE 64 /* Bytes of a wrong value that an error repeats. */
+constexpr int OPTION_CHOICES_MAX = 16;
+constexpr size_t OPTION_SECRET_FILE_SIZE_MAX = 65536;
+constexpr size_t OPTION_SHOWN_SIZE = 64; /* Bytes of a wrong value that an error repeats. */
 
 /* The state of one assignment. */
 typedef struct option_job {

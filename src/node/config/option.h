@@ -17,8 +17,8 @@
 
 #include "base/arena.h"
 
-#define TRP_OPTION_KEY_SIZE_MAX 64  /* Bytes of a key with its zero; longer ones are unknown. */
-#define TRP_OPTION_PROBLEM_SIZE 256 /* Bytes of "what is wrong; what to do". */
+constexpr int TRP_OPTION_KEY_SIZE_MAX = 64;  /* Bytes of a key with its zero; longer ones are unknown. */
+constexpr int TRP_OPTION_PROBLEM_SIZE = 256; /* Bytes of "what is wrong; what to do". */
 
 /* The values of all options. The fields outside `node` are for troupe_main. */
 typedef struct trp_option_values {

@@ -12,7 +12,7 @@
 
 #include <troupe/error.h>
 
-#define TRP_NODE_ADDRESS_HOST_SIZE 256 /* Bytes of a host with its zero; DNS names end at 253. */
+constexpr int TRP_NODE_ADDRESS_HOST_SIZE = 256; /* Bytes of a host with its zero; DNS names end at 253. */
 
 typedef struct trp_node_address {
     char host[TRP_NODE_ADDRESS_HOST_SIZE]; /* Without brackets. */

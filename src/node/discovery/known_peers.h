@@ -37,9 +37,9 @@
 
 typedef struct trp_node trp_node_t;
 
-#define TRP_KNOWN_PEERS_MAX 64u
+constexpr uint32_t TRP_KNOWN_PEERS_MAX = 64;
 /* The longest file that is written leaves room for people's comments. */
-#define TRP_KNOWN_PEERS_FILE_SIZE_MAX (3u * TRP_KNOWN_PEERS_MAX * TROUPE_MEMBER_ADDRESS_SIZE)
+constexpr uint32_t TRP_KNOWN_PEERS_FILE_SIZE_MAX = 3u * TRP_KNOWN_PEERS_MAX * TROUPE_MEMBER_ADDRESS_SIZE;
 
 typedef struct trp_known_peers {
     char addresses[TRP_KNOWN_PEERS_MAX][TROUPE_MEMBER_ADDRESS_SIZE]; /* The newest first. */

@@ -21,11 +21,11 @@
 #include "base/arena.h"
 #include "node/config/settings.h"
 
-#define TRP_SEEDS_LOOK_MS 500u /* The interval of refreshes until the node is up. */
+constexpr uint32_t TRP_SEEDS_LOOK_MS = 500; /* The interval of refreshes until the node is up. */
 
 typedef struct trp_node trp_node_t;
 
-#define TRP_SEEDS_MAX TRP_SETTINGS_SEEDS_MAX
+constexpr uint32_t TRP_SEEDS_MAX = TRP_SETTINGS_SEEDS_MAX;
 
 /* The seeds of the options and then of the file, each once and as written. What cannot be read or
  * is no address is left out, and `ret_problem` names the first such place, or is empty. Any thread; blocks on the disk. ENOMEM. */

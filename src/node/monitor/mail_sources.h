@@ -11,7 +11,7 @@
 #include "actor/api/mailbox.h"
 #include "base/label.h"
 
-#define TRP_MAIL_TOPICS_SIZE (TRP_LABEL_SIZE + 32u) /* One label, and " and 12 more". */
+constexpr uint32_t TRP_MAIL_TOPICS_SIZE = TRP_LABEL_SIZE + 32u; /* One label, and " and 12 more". */
 
 /* Lists the subscriptions that have brought a tenth of the backlog or more, and those that drop messages. */
 void trp_mail_sources_write(const troupe_actor_t *cell, char out[TRP_MAIL_TOPICS_SIZE]);

@@ -14,11 +14,11 @@
 #include "base/text.h"
 #include "node/monitor/state.h"
 
-#define KEY_SIZE 320
-#define VALUES_MAX 48u
+constexpr size_t KEY_SIZE = 320;
+constexpr uint32_t VALUES_MAX = 48;
 /* The bounds of a histogram double from 2^14 ns, which is 16 us, to 34 s. */
-#define BUCKET_FIRST 14u
-#define BUCKETS 22u /* In a row, the count and the sum follow them. */
+constexpr uint32_t BUCKET_FIRST = 14;
+constexpr uint32_t BUCKETS = 22; /* In a row, the count and the sum follow them. */
 
 typedef struct row {
     char key[KEY_SIZE];

@@ -16,8 +16,8 @@
 #include "node/monitor/counters.h"
 
 /* For each table. The last row is "other", and has the rest. */
-#define TRP_PROMETHEUS_ROWS_MAX 1024u
-#define TRP_PROMETHEUS_TABLES_MAX 32u
+constexpr uint32_t TRP_PROMETHEUS_ROWS_MAX = 1024;
+constexpr uint32_t TRP_PROMETHEUS_TABLES_MAX = 32;
 
 typedef struct trp_prometheus_table {
     const trp_field_t *fields;

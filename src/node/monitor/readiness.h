@@ -15,7 +15,7 @@
 
 typedef struct trp_monitor trp_monitor_t;
 
-#define TRP_READINESS_SIZE 512u
+constexpr uint32_t TRP_READINESS_SIZE = 512;
 
 /* Returns why the node is not ready, or NULL. The text is static or lies in `out`, and anybody may read it. Any thread;
  * never waits. */

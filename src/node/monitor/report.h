@@ -10,7 +10,7 @@
 
 #include "node/monitor/snapshot.h"
 
-#define TRP_REPORT_SIZE_MAX ((size_t)512 * 1024)
+constexpr size_t TRP_REPORT_SIZE_MAX = (size_t)512 * 1024;
 
 /* Takes a snapshot, as trp_snapshot_take does, and adds the node's own figures. */
 void trp_report_collect(trp_monitor_t *monitor, const trp_top_keys_t *running, trp_node_record_t *ret);

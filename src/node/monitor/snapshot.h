@@ -25,8 +25,8 @@
  *
  * Thread rule: one dispatcher. Any thread may read the entries of `waits` that a snapshot has counted. */
 
-#define TRP_WAIT_SAMPLES_MAX 16u
-#define TRP_WAIT_BEHAVIORS_MAX 64u /* The last one is "other". */
+constexpr uint32_t TRP_WAIT_SAMPLES_MAX = 16;
+constexpr uint32_t TRP_WAIT_BEHAVIORS_MAX = 64; /* The last one is "other". */
 
 typedef struct trp_behavior_waits {
     char behavior[TRP_LABEL_SIZE];
@@ -51,12 +51,12 @@ typedef struct trp_wait_sampler {
 
 /* ---- snapshot -------------------------------------------------------------------------------- */
 
-#define TRP_SNAPSHOT_TEXT_SIZE TRP_LABEL_SIZE
-#define TRP_SNAPSHOT_WATCHED_MS 5000u /* A snapshot after a longer break has no rates. */
+constexpr uint32_t TRP_SNAPSHOT_TEXT_SIZE = TRP_LABEL_SIZE;
+constexpr uint32_t TRP_SNAPSHOT_WATCHED_MS = 5000; /* A snapshot after a longer break has no rates. */
 /* For each dispatcher. The last row is "other", and has the rest. */
-#define TRP_SNAPSHOT_BEHAVIORS_MAX 64u
-#define TRP_SNAPSHOT_TOP_LEN 10u
-#define TRP_SNAPSHOT_TREE_LEN 64u
+constexpr uint32_t TRP_SNAPSHOT_BEHAVIORS_MAX = 64;
+constexpr uint32_t TRP_SNAPSHOT_TOP_LEN = 10;
+constexpr uint32_t TRP_SNAPSHOT_TREE_LEN = 64;
 
 typedef struct trp_snapshot_behavior {
     char name[TRP_SNAPSHOT_TEXT_SIZE];

@@ -24,8 +24,8 @@
 #include "base/top_keys.h"
 #include "node/node_private.h"
 
-#define TRP_MONITOR_JOBS_MAX 256u
-#define TRP_MONITOR_PEERS_MAX 1024u /* Members whose reports a cluster view has. */
+constexpr uint32_t TRP_MONITOR_JOBS_MAX = 256;
+constexpr uint32_t TRP_MONITOR_PEERS_MAX = 1024; /* Members whose reports a cluster view has. */
 
 typedef struct trp_snapshot_part trp_snapshot_part_t;
 

@@ -16,7 +16,7 @@
 
 #include <troupe/node.h>
 
-#define TRP_NOTIFY_STATUS_SIZE 128
+constexpr int TRP_NOTIFY_STATUS_SIZE = 128;
 
 /* Dispatchers write to it, so it must outlive every node that trp_notify_update was given. */
 typedef struct trp_notify {

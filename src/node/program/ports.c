@@ -12,7 +12,7 @@
 #include "node/discovery/address.h"
 #include "node/program/program_config.h"
 
-#define PORTS_LEN_MAX 6u
+constexpr uint32_t PORTS_LEN_MAX = 6;
 
 typedef struct ports_listener {
     const char *key;

@@ -27,7 +27,7 @@ trp_exit_t trp_program_run(const char *name, troupe_config_t *config, const trou
  * output. USAGE: the node would not start. */
 trp_exit_t trp_program_check(const char *name, const troupe_config_t *config, bool is_json);
 
-#define TRP_JOIN_TEXT_SIZE 1024u
+constexpr uint32_t TRP_JOIN_TEXT_SIZE = 1024;
 
 /* Appends each seed's last answer to the text. */
 void trp_join_describe_seeds(troupe_node_t *node, char text[TRP_JOIN_TEXT_SIZE]);
