@@ -9,7 +9,7 @@
 #include "base/memory.h"
 #include "pubsub/subscribe/pattern.h"
 
-#define REMOTE_TOPICS_WORDS 8192u /* 64 KiB */
+constexpr uint32_t REMOTE_TOPICS_WORDS = 8192; /* 64 KiB */
 
 struct trp_remote_topics {
     const trp_intern_t *names;

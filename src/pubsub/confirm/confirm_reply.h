@@ -14,12 +14,12 @@
 /* An answer starts with a byte that no msgpack value starts with:
  *     0      1          5        9        13       17
  *     | 0xc1 | key u32  | taken  | missed | parts  | key of a declined group u64, optional |      little-endian */
-#define TRP_CONFIRM_REPLY_MARK 0xc1u
-#define TRP_CONFIRM_REPLY_SIZE 17u
-#define TRP_CONFIRM_DECLINE_SIZE 25u
+constexpr uint32_t TRP_CONFIRM_REPLY_MARK = 0xc1;
+constexpr uint32_t TRP_CONFIRM_REPLY_SIZE = 17;
+constexpr uint32_t TRP_CONFIRM_DECLINE_SIZE = 25;
 enum { TRP_CONFIRM_AT_KEY = 1, TRP_CONFIRM_AT_TAKEN = 5, TRP_CONFIRM_AT_MISSED = 9, TRP_CONFIRM_AT_PARTS = 13 };
 
-#define TRP_WAITING_MAX 1000u /* Confirmed publishes that wait, or are held, at one topic here. */
+constexpr uint32_t TRP_WAITING_MAX = 1000; /* Confirmed publishes that wait, or are held, at one topic here. */
 
 /* Tells the publisher how many subscribers the publish has reached here. */
 void trp_confirm_reply(trp_pubsub_shard_t *shard, const trp_routing_words_t *words, trp_publish_reach_t reach);

@@ -18,7 +18,7 @@
 #include "pubsub/tasks.h"
 
 /* The node's first answer says how many answers follow. */
-#define TRP_PENDING_ACKS_PARTS UINT32_MAX
+constexpr uint32_t TRP_PENDING_ACKS_PARTS = UINT32_MAX;
 
 typedef struct trp_pending_acks_node {
     uint64_t uid;  /* 0: this node. */

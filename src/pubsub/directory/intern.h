@@ -25,12 +25,12 @@
 #include "base/map.h"
 #include "base/view.h"
 
-#define TRP_ATOM_SIZE_MAX 2048u
+constexpr uint32_t TRP_ATOM_SIZE_MAX = 2048;
 #define TRP_ATOM_RULE "a topic, group or path must have 1 to 2,048 bytes"
-#define TRP_INTERN_LEN_DEFAULT (1u << 21) /* Enough for a million topics with churn. */
-#define TRP_INTERN_LEN_MAX (1u << 23)
+constexpr uint32_t TRP_INTERN_LEN_DEFAULT = 1u << 21; /* Enough for a million topics with churn. */
+constexpr uint32_t TRP_INTERN_LEN_MAX = 1u << 23;
 
-#define TRP_INTERN_QUARANTINE 1024u /* Free ids that are kept waiting before one is used again. */
+constexpr uint32_t TRP_INTERN_QUARANTINE = 1024; /* Free ids that are kept waiting before one is used again. */
 
 /* A name means nothing outside its space: topic "a" and group "a" are two names. */
 typedef enum trp_space {

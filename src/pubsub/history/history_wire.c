@@ -5,9 +5,9 @@
 
 #include "pubsub/history/history_wire.h"
 
-#define WIRE_NOTE_HEAD_SIZE 64u
-#define WIRE_ENTRY_HEAD_SIZE 17u
-#define WIRE_ALIGN 8u
+constexpr size_t WIRE_NOTE_HEAD_SIZE = 64;
+constexpr size_t WIRE_ENTRY_HEAD_SIZE = 17;
+constexpr uint32_t WIRE_ALIGN = 8;
 
 static size_t wire_padded(size_t size)
 {

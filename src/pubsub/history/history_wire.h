@@ -16,7 +16,7 @@
 #include "base/view.h"
 
 /* A whole history, or the largest body, with heads and names. */
-#define TRP_NOTE_SIZE_MAX (TROUPE_HISTORY_SIZE_MAX + 4096u)
+constexpr uint32_t TRP_NOTE_SIZE_MAX = TROUPE_HISTORY_SIZE_MAX + 4096u;
 
 typedef enum trp_note_kind {
     /* To subscribers. */

@@ -12,7 +12,7 @@
 #include "base/number.h"
 #include "base/sized.h"
 
-#define HEADER_FIXED_SIZE 3u
+constexpr size_t HEADER_FIXED_SIZE = 3;
 
 troupe_err_t trp_publish_headers_encode_some(const troupe_header_t *headers, size_t len,
                                              uint8_t buffer[TROUPE_PUBLISH_HEADERS_SIZE_MAX], trp_view_t *ret_encoded)

@@ -23,9 +23,9 @@
 #include "base/hash_table.h"
 #include "base/view.h"
 
-#define TRP_PATTERN_DEPTH_MAX 32u
+constexpr uint32_t TRP_PATTERN_DEPTH_MAX = 32;
 #define TRP_PATTERN_RULE "a pattern has 1 to 32 words between dots; * and > stand alone as a word, and > is the last"
-#define TRP_PATTERN_NODES_MAX (1u << 20) /* Tokens of all patterns together. */
+constexpr uint32_t TRP_PATTERN_NODES_MAX = 1u << 20; /* Tokens of all patterns together. */
 
 typedef struct trp_trie_node trp_trie_node_t;
 
@@ -53,7 +53,7 @@ bool trp_pattern_matches(trp_view_t pattern, trp_view_t name);
 
 /* Hashes each token but wildcards with its position, and the number of tokens. A name has all keys of each pattern that
  * matches it. Returns the number of keys. */
-#define TRP_PATTERN_KEYS_MAX (TRP_PATTERN_DEPTH_MAX + 1)
+constexpr uint32_t TRP_PATTERN_KEYS_MAX = TRP_PATTERN_DEPTH_MAX + 1;
 uint32_t trp_pattern_keys(trp_view_t name, bool is_pattern, uint64_t seed, uint64_t ret_keys[TRP_PATTERN_KEYS_MAX]);
 
 troupe_err_t trp_trie_init(trp_trie_t *trie, uint64_t seed);

@@ -16,7 +16,7 @@
 
 #include "pubsub/publish/route_cache.h"
 
-#define TRP_SUBSCRIBERS_MAX (1u << 24) /* For one topic on one dispatcher. */
+constexpr uint32_t TRP_SUBSCRIBERS_MAX = 1u << 24; /* For one topic on one dispatcher. */
 
 typedef enum trp_subscription_state {
     TRP_SUBSCRIPTION_PENDING = 1,

@@ -12,9 +12,9 @@
 #include "pubsub/publish/publish.h"
 
 /* A flood has ended if no thread has waited for this long. A longer wait is left to the buffers. */
-#define BYPASS_WAIT_NS (10 * TRP_NS_PER_MS)
+constexpr uint64_t BYPASS_WAIT_NS = 10 * TRP_NS_PER_MS;
 /* A dispatcher that has only drained the port or flushed a frame falls asleep within so many yields. */
-#define BYPASS_YIELDS_MAX 32u
+constexpr uint32_t BYPASS_YIELDS_MAX = 32;
 
 /* The buffers deal with everything unusual, such as a stop or a slow subscriber. */
 static bool bypass_is_allowed(const trp_runtime_t *runtime)
