@@ -10,7 +10,7 @@
 #include "base/memory.h"
 #include "testkit/world.h"
 
-#define ALARM_FAN_OUT 4u
+constexpr uint32_t ALARM_FAN_OUT = 4;
 
 /* A place of the heap repeats its alarm's key, so that comparing touches no alarm: a large cluster has a million. */
 typedef struct alarm_item {

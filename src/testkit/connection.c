@@ -13,13 +13,13 @@
 #include "base/number.h"
 #include "testkit/alarm.h"
 
-#define CONNECTION_DELAY_NS 100000u
-#define CONNECTION_JITTER_NS 900000u
-#define CONNECTION_HEADER_SIZE 66u                    /* A packet's header, which counts against the bandwidth. */
-#define CONNECTION_RETRY_MIN_NS (200 * TRP_NS_PER_MS) /* TCP's timeout, which doubles. */
-#define CONNECTION_RETRY_MAX_NS (6400 * TRP_NS_PER_MS)
-#define CONNECTION_BUFFER_SIZE (256u << 10)       /* The kernels of both ends hold so much together. */
-#define CONNECTION_PAUSED_NS (20 * TRP_NS_PER_MS) /* Between looks at a paused receiver. */
+constexpr uint32_t CONNECTION_DELAY_NS = 100000;
+constexpr uint32_t CONNECTION_JITTER_NS = 900000;
+constexpr size_t CONNECTION_HEADER_SIZE = 66; /* A packet's header, which counts against the bandwidth. */
+constexpr uint64_t CONNECTION_RETRY_MIN_NS = 200 * TRP_NS_PER_MS; /* TCP's timeout, which doubles. */
+constexpr uint64_t CONNECTION_RETRY_MAX_NS = 6400 * TRP_NS_PER_MS;
+constexpr size_t CONNECTION_BUFFER_SIZE = 256u << 10;         /* The kernels of both ends hold so much together. */
+constexpr uint64_t CONNECTION_PAUSED_NS = 20 * TRP_NS_PER_MS; /* Between looks at a paused receiver. */
 
 typedef enum connection_state {
     CONNECTION_UNUSED, /* The server end, until it has accepted. */

@@ -9,7 +9,7 @@
 #include "testkit/store/memory_store.h"
 #include "testkit/store/store_client.h"
 
-#define FAULTS_DRIFT_PPM_MAX 500000
+constexpr int FAULTS_DRIFT_PPM_MAX = 500000;
 
 typedef enum faults_field {
     FAULTS_DELAY,

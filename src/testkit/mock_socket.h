@@ -11,7 +11,7 @@
 
 #include "testkit/descriptor.h"
 
-#define TRP_MOCK_NAME_SIZE 64
+constexpr int TRP_MOCK_NAME_SIZE = 64;
 
 /* The bytes of a message part, shared by its copies. */
 typedef struct trp_mock_bytes {

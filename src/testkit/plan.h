@@ -16,9 +16,9 @@
 
 #include "base/random.h"
 
-#define TRP_PLAN_FAULTS_MAX 32u
-#define TRP_PLAN_NODES_MAX 10u
-#define TRP_PLAN_FORMED_MS 4000u /* Without faults a cluster is up by then. */
+constexpr uint32_t TRP_PLAN_FAULTS_MAX = 32;
+constexpr uint32_t TRP_PLAN_NODES_MAX = 10;
+constexpr uint32_t TRP_PLAN_FORMED_MS = 4000; /* Without faults a cluster is up by then. */
 
 typedef enum trp_fault_kind {
     TRP_FAULT_PARTITION, /* Both ways between FROM and TO. It is partial if a node is in neither. */

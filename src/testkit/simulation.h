@@ -12,7 +12,7 @@
 
 #include "testkit/world.h"
 
-#define TRP_SIMULATION_ADDRESS_SIZE 24
+constexpr int TRP_SIMULATION_ADDRESS_SIZE = 24;
 
 /* One run of a process, from its start to its exit. It may have several incarnations of a node. */
 typedef struct trp_program {

@@ -14,8 +14,8 @@
 #include "base/memory.h"
 #include "base/text.h"
 
-#define WORLD_MILLION 1000000
-#define WORLD_SPARE_IPS 250u
+constexpr int WORLD_MILLION = 1000000;
+constexpr uint32_t WORLD_SPARE_IPS = 250;
 
 trp_world_t trp_world;
 

@@ -23,10 +23,10 @@
 #include "base/list.h"
 #include "base/random.h"
 
-#define TRP_WORLD_START_NS UINT64_C(3600000000000) /* Code may take a time of 0 for "never". */
-#define TRP_WORLD_FIRST_IP 0x0a000001u             /* 10.0.0.1 is host 0, until it moves. */
-#define TRP_WORLD_BALANCER_IP 0x0a010001u          /* 10.1.0.1 passes each connection to a random host. */
-#define TRP_WORLD_PRIVATE_IP 0xac110002u           /* Every host behind NAT has 172.17.0.2. */
+#define TRP_WORLD_START_NS UINT64_C(3600000000000)     /* Code may take a time of 0 for "never". */
+constexpr uint32_t TRP_WORLD_FIRST_IP = 0x0a000001;    /* 10.0.0.1 is host 0, until it moves. */
+constexpr uint32_t TRP_WORLD_BALANCER_IP = 0x0a010001; /* 10.1.0.1 passes each connection to a random host. */
+constexpr uint32_t TRP_WORLD_PRIVATE_IP = 0xac110002;  /* Every host behind NAT has 172.17.0.2. */
 
 /* One direction between two hosts. */
 typedef struct trp_world_route {
