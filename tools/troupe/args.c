@@ -17,7 +17,7 @@
 #include "node/program/program_config.h"
 #include "tool.h"
 
-#define ARGS_TIMEOUT_MS 5000u
+constexpr uint32_t ARGS_TIMEOUT_MS = 5000;
 
 const tool_flag_t tool_common_flags[] = {
     {TOOL_FLAG_BOOL, "json", "", "machine-readable output"},

@@ -15,7 +15,7 @@
 #include "tool.h"
 
 /* So many bytes fit a request in hexadecimal, beside a topic and headers. */
-#define TOOL_REQUEST_BODY_SIZE_MAX (96u * 1024u)
+constexpr uint32_t TOOL_REQUEST_BODY_SIZE_MAX = 96u * 1024u;
 
 typedef struct tool_client {
     const tool_args_t *args;

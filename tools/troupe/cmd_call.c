@@ -15,7 +15,7 @@
 #include "print.h"
 #include "rpc/dynamic.h"
 
-#define CALL_BODY_SIZE_MAX (200u * 1024u) /* With what is escaped a request has room for it. */
+constexpr size_t CALL_BODY_SIZE_MAX = 200u * 1024u; /* With what is escaped a request has room for it. */
 
 static const char *call_text(const cJSON *answer, const char *key)
 {

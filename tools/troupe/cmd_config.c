@@ -18,7 +18,7 @@
 #include "settings.h"
 #include "tool.h"
 
-#define CONFIG_VALUE_SIZE 65536
+constexpr size_t CONFIG_VALUE_SIZE = 65536;
 
 static const char *config_source_name(troupe_config_source_t source)
 {

@@ -12,8 +12,8 @@
 #include "client.h"
 #include "print.h"
 
-#define ENTITIES_SHOW_LIMIT 10000u
-#define ENTITIES_CLUSTER_COLUMNS_LEN 3u
+constexpr uint32_t ENTITIES_SHOW_LIMIT = 10000;
+constexpr uint32_t ENTITIES_CLUSTER_COLUMNS_LEN = 3;
 
 static void entities_print(const tool_args_t *args, const cJSON *reply)
 {

@@ -14,8 +14,8 @@
 #include "client.h"
 #include "print.h"
 
-#define JOBS_NUMBER_MAX (UINT64_C(1) << 53) /* That JSON carries. */
-#define JOBS_TIME_SIZE 32u
+constexpr uint64_t JOBS_NUMBER_MAX = UINT64_C(1) << 53; /* That JSON carries. */
+constexpr size_t JOBS_TIME_SIZE = 32;
 
 /* ---- the request ----------------------------------------------------------------------------- */
 

@@ -10,7 +10,7 @@
 #include "client.h"
 #include "print.h"
 
-#define MESSAGE_BODY_SIZE_MAX (64u * 1024u)
+constexpr size_t MESSAGE_BODY_SIZE_MAX = 64u * 1024u;
 
 /* A request with the body, type and time-out of the arguments; NULL, with words, when it can't be made. */
 static cJSON *message_request(const tool_args_t *args, const char *op, bool *ret_allows_json)

@@ -26,7 +26,7 @@
 #include "topic_args.h"
 
 /* Messages that are sent together. So many entries can be in doubt after a failure. */
-#define TOPICS_BATCH_LEN 1000u
+constexpr uint32_t TOPICS_BATCH_LEN = 1000;
 
 /* ---- pub and request ------------------------------------------------------------------------- */
 

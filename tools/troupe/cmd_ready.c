@@ -10,7 +10,7 @@
 #include "client.h"
 #include "print.h"
 
-#define READY_RETRY_US 100000u
+constexpr uint32_t READY_RETRY_US = 100000;
 
 static const cJSON *ready_member(const cJSON *object, const char *key)
 {

@@ -12,7 +12,7 @@
 #include "print.h"
 #include "rpc/dynamic.h"
 
-#define SERVICE_SOURCE_SIZE_MAX ((size_t)4 * 1024 * 1024)
+constexpr size_t SERVICE_SOURCE_SIZE_MAX = (size_t)4 * 1024 * 1024;
 
 static void service_add(cJSON *request, const char *key, const char *value)
 {

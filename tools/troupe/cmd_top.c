@@ -20,7 +20,7 @@
 #include "guest.h"
 #include "print.h"
 
-#define TOP_ROWS 10 /* The rows of each sorted list. */
+constexpr int TOP_ROWS = 10; /* The rows of each sorted list. */
 #define TOP_KEYS_HELP "q: quit   space, b: next, previous page   h, l: left, right"
 
 typedef struct top_list {

@@ -19,7 +19,7 @@
 #include "node/program/program_config.h"
 #include "print.h"
 
-#define LOCAL_NODES_TIMEOUT_MS 1000u /* A paused node must not hide the others for long. */
+constexpr uint32_t LOCAL_NODES_TIMEOUT_MS = 1000; /* A paused node must not hide the others for long. */
 
 static void local_nodes_add_program(cJSON *row, int pid)
 {

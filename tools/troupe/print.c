@@ -14,9 +14,9 @@
 #include "base/number.h"
 #include "base/text.h"
 
-#define PRINT_COLUMNS_MAX 20
-#define PRINT_CELL_MAX 100 /* Bytes of a cell in a table; more is cut out. */
-#define PRINT_CELL_TAIL 32 /* So many of those bytes come from behind the cut. */
+constexpr int PRINT_COLUMNS_MAX = 20;
+constexpr int PRINT_CELL_MAX = 100; /* Bytes of a cell in a table; more is cut out. */
+constexpr int PRINT_CELL_TAIL = 32; /* So many of those bytes come from behind the cut. */
 
 /* The number of printable bytes at the start. */
 static size_t print_printable_run(const char *text, size_t size)
@@ -125,7 +125,7 @@ static char *print_from_hex(const char *hex)
 
 /* ---- cells ------------------------------------------------------------------------------------- */
 
-#define PRINT_NUMBER_SIZE 32 /* Room for one that has no fraction, and what is between. */
+constexpr size_t PRINT_NUMBER_SIZE = 32; /* Room for one that has no fraction, and what is between. */
 
 /* The texts of an array, or the names and numbers of an object. */
 static char *print_list(const cJSON *list)

@@ -23,8 +23,8 @@ typedef enum tool_exit {
     TOOL_DOWNED = TRP_EXIT_DOWNED,   /* The cluster downed the node, and it was not to come back. */
 } tool_exit_t;
 
-#define TOOL_FLAGS_MAX 24
-#define TOOL_ARGS_MAX 64
+constexpr int TOOL_FLAGS_MAX = 24;
+constexpr int TOOL_ARGS_MAX = 64;
 
 typedef enum tool_flag_kind {
     TOOL_FLAG_END = 0, /* Ends a table. */
