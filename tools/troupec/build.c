@@ -8,7 +8,7 @@
 
 #include <string.h>
 
-#define PARSER_QUOTE_MAX 60 /* Bytes. */
+constexpr int PARSER_QUOTE_MAX = 60; /* Bytes. */
 
 /* ---- tokens ------------------------------------------------------------------------------------ */
 

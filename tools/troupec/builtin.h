@@ -19,7 +19,7 @@ typedef struct trc_builtin {
     uint32_t c_size;
 } trc_builtin_t;
 
-#define TRC_BUILTINS_LEN 14u
+constexpr uint32_t TRC_BUILTINS_LEN = 14;
 extern const trc_builtin_t trc_builtins[TRC_BUILTINS_LEN];
 
 /* NULL when there is none. */

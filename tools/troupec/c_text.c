@@ -8,8 +8,8 @@
 #include "base/text.h"
 #include "builtin.h"
 
-#define C_WIDTH 100u
-#define C_INDENT 4u
+constexpr uint32_t C_WIDTH = 100;
+constexpr uint32_t C_INDENT = 4;
 
 const char *trc_c_name(trp_arena_t *arena, const trc_declaration_t *declaration)
 {

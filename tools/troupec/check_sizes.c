@@ -6,7 +6,7 @@
 #include "builtin.h"
 #include "check.h"
 
-#define SIZES_ALIGN 8u /* No member of a generated struct wants more. */
+constexpr uint32_t SIZES_ALIGN = 8; /* No member of a generated struct wants more. */
 
 static uint32_t sizes_of_builtin(troupe_value_t value)
 {

@@ -9,7 +9,7 @@
 #include "builtin.h"
 #include "check.h"
 
-#define TYPES_CANDIDATES_MAX (TRC_DECLARATIONS_MAX + TRC_BUILTINS_LEN + TRC_FILES_MAX)
+constexpr uint32_t TYPES_CANDIDATES_MAX = TRC_DECLARATIONS_MAX + TRC_BUILTINS_LEN + TRC_FILES_MAX;
 
 /* Other languages' names of types, each with the name to use here. */
 static const char *const types_foreign[][2] = {

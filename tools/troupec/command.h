@@ -18,7 +18,7 @@ typedef enum trc_exit {
     TRC_EXIT_WRONG = 3, /* A contract is wrong, or a file can't be read or written. */
 } trc_exit_t;
 
-#define TRC_ARGUMENTS_MAX 256u
+constexpr uint32_t TRC_ARGUMENTS_MAX = 256;
 
 typedef struct trc_arguments {
     const char *files[TRC_ARGUMENTS_MAX];

@@ -8,11 +8,11 @@
 
 #include <string.h>
 
-#define FORMAT_INDENT 4u
-#define FORMAT_INDENT_MORE 8u /* The extra indent of a continued line. */
+constexpr uint32_t FORMAT_INDENT = 4;
+constexpr uint32_t FORMAT_INDENT_MORE = 8; /* The extra indent of a continued line. */
 
-#define FORMAT_SPACE 1 /* Between it and the token before. */
-#define FORMAT_BREAK 2 /* A line that is too long may end before it. */
+constexpr int FORMAT_SPACE = 1; /* Between it and the token before. */
+constexpr int FORMAT_BREAK = 2; /* A line that is too long may end before it. */
 
 typedef struct format_line {
     struct format_line *next;

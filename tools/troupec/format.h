@@ -12,7 +12,7 @@
 #include "out.h"
 #include "session.h"
 
-#define TRC_LINE_SIZE_MAX 100u /* Characters; what can't be broken may be longer. */
+constexpr uint32_t TRC_LINE_SIZE_MAX = 100; /* Characters; what can't be broken may be longer. */
 
 /* Writes the source, which was parsed without an error, as it should be. */
 void trc_format(trc_session_t *session, const trc_source_t *source, trc_out_t *out);

@@ -12,11 +12,11 @@
 #include "builtin.h"
 #include "generate.h"
 
-#define MESSAGE_INDENT 4u
+constexpr uint32_t MESSAGE_INDENT = 4;
 /* The width of a macro's text, without the " \" at the end of a line. */
-#define MESSAGE_MACRO_WIDTH 98u
-#define MESSAGE_MACRO_INDENT 8u
-#define MESSAGE_MACRO_INDENT_MORE 12u
+constexpr uint32_t MESSAGE_MACRO_WIDTH = 98;
+constexpr uint32_t MESSAGE_MACRO_INDENT = 8;
+constexpr uint32_t MESSAGE_MACRO_INDENT_MORE = 12;
 
 /* ---- members ----------------------------------------------------------------------------------- */
 

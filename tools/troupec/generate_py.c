@@ -17,8 +17,8 @@
 
 #define PY_TEXT(generator, ...) trc_arena_format(&(generator)->session->arena, __VA_ARGS__)
 
-static constexpr size_t py_line_size_max = 120;
-static constexpr size_t py_bytes_per_line = 28; /* Each takes four characters. */
+constexpr size_t py_line_size_max = 120;
+constexpr size_t py_bytes_per_line = 28; /* Each takes four characters. */
 
 /* ---- names ------------------------------------------------------------------------------------- */
 

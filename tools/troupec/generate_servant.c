@@ -10,7 +10,7 @@
 #include "generate.h"
 #include "layout.h"
 
-#define SERVANT_LINE_SIZE_MAX 84u /* The width of a description's line, before the last byte. */
+constexpr size_t SERVANT_LINE_SIZE_MAX = 84; /* The width of a description's line, before the last byte. */
 
 /* ---- tables ------------------------------------------------------------------------------------ */
 

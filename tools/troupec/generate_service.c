@@ -7,7 +7,7 @@
 
 #include "generate.h"
 
-#define SERVICE_PARAMETERS_MAX 8u
+constexpr uint32_t SERVICE_PARAMETERS_MAX = 8;
 
 /* The parameters of a function that is being written. */
 typedef struct service_parameters {

@@ -9,7 +9,7 @@
 #include "layout.h"
 #include "system_names.h"
 
-#define SOURCE_WIDTH 100u
+constexpr uint32_t SOURCE_WIDTH = 100;
 
 /* ---- pieces ------------------------------------------------------------------------------------ */
 

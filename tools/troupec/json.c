@@ -7,7 +7,7 @@
 #include "base/json_writer.h"
 #include "session.h"
 
-#define JSON_DEPTH_SPREAD 4u /* Deeper values are written on one line. */
+constexpr uint32_t JSON_DEPTH_SPREAD = 4; /* Deeper values are written on one line. */
 
 /* ---- writing ----------------------------------------------------------------------------------- */
 

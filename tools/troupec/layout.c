@@ -13,7 +13,7 @@
 
 #include "builtin.h"
 
-#define LAYOUT_ALIGN 8u
+constexpr uint32_t LAYOUT_ALIGN = 8;
 
 static const char *layout_name(trp_arena_t *arena, const trc_declaration_t *declaration)
 {

@@ -18,18 +18,18 @@
 
 #include "source.h"
 
-#define TRC_NUMBER_MAX TROUPE_LAYOUT_NUMBER_MAX
-#define TRC_NAME_SIZE_MAX 48u      /* Bytes. */
-#define TRC_PERMIT_SIZE_MAX 64u    /* Bytes. */
-#define TRC_DECLARATIONS_MAX 1024u /* The most declarations in one contract. */
-#define TRC_MEMBERS_MAX 1024u      /* Values of an enum, methods of a service. */
-#define TRC_FIELDS_MAX TROUPE_LAYOUT_FIELDS_MAX
-#define TRC_RAISED_MAX 64u           /* Errors of a method. */
-#define TRC_NESTING_MAX 16u          /* Messages by value in one another. */
-#define TRC_STRUCT_SIZE_MAX 65536u   /* Bytes of a message's struct in C. */
-#define TRC_DEADLINE_MAX 86400000u   /* Milliseconds: a day. */
-#define TRC_SIZE_MAX (256u << 20)    /* Bytes, and elements of a list or map. */
-#define TRC_MESSAGE_SIZE (64u << 10) /* Bytes of a message that says nothing else. */
+constexpr uint32_t TRC_NUMBER_MAX = TROUPE_LAYOUT_NUMBER_MAX;
+constexpr uint32_t TRC_NAME_SIZE_MAX = 48;      /* Bytes. */
+constexpr uint32_t TRC_PERMIT_SIZE_MAX = 64;    /* Bytes. */
+constexpr uint32_t TRC_DECLARATIONS_MAX = 1024; /* The most declarations in one contract. */
+constexpr uint32_t TRC_MEMBERS_MAX = 1024;      /* Values of an enum, methods of a service. */
+constexpr uint32_t TRC_FIELDS_MAX = TROUPE_LAYOUT_FIELDS_MAX;
+constexpr uint32_t TRC_RAISED_MAX = 64;          /* Errors of a method. */
+constexpr uint32_t TRC_NESTING_MAX = 16;         /* Messages by value in one another. */
+constexpr uint32_t TRC_STRUCT_SIZE_MAX = 65536;  /* Bytes of a message's struct in C. */
+constexpr uint32_t TRC_DEADLINE_MAX = 86400000;  /* Milliseconds: a day. */
+constexpr uint32_t TRC_SIZE_MAX = 256u << 20;    /* Bytes, and elements of a list or map. */
+constexpr uint32_t TRC_MESSAGE_SIZE = 64u << 10; /* Bytes of a message that says nothing else. */
 
 typedef struct trc_declaration trc_declaration_t;
 typedef struct trc_contract trc_contract_t;

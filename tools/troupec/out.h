@@ -15,7 +15,7 @@
 #include "base/buf.h"
 
 /* All of a contract's code; a contract is at most 1 MiB. */
-#define TRC_OUT_SIZE_MAX (256u << 20)
+constexpr uint32_t TRC_OUT_SIZE_MAX = 256u << 20;
 
 typedef struct trc_out {
     trp_buf_t buf;

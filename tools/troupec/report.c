@@ -9,10 +9,10 @@
 
 #include "base/text.h"
 
-#define REPORT_INDENT 4
+constexpr int REPORT_INDENT = 4;
 /* If a line is long, only the part near the place is shown. */
-#define REPORT_BEFORE_MAX 80
-#define REPORT_LINE_MAX 120
+constexpr int REPORT_BEFORE_MAX = 80;
+constexpr int REPORT_LINE_MAX = 120;
 
 static const char *report_format(trp_arena_t *arena, const char *format, va_list args) TRP_PRINTF(2, 0);
 

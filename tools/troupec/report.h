@@ -22,7 +22,7 @@
 #include "base/attr.h"
 #include "source.h"
 
-#define TRC_ERRORS_MAX 30
+constexpr int TRC_ERRORS_MAX = 30;
 
 typedef struct trc_error {
     trc_place_t place;

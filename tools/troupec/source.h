@@ -14,7 +14,7 @@
 #include "arena.h"
 #include "token.h"
 
-#define TRC_SOURCE_SIZE_MAX (1024u * 1024u)
+constexpr uint32_t TRC_SOURCE_SIZE_MAX = 1024u * 1024u;
 
 typedef struct trc_source {
     const char *path; /* For people, and for finding what is imported. */

@@ -7,7 +7,7 @@
 
 #include "base/text.h"
 
-#define SYNTAX_SHOWN_MAX 5 /* Expected tokens; more are no help. */
+constexpr int SYNTAX_SHOWN_MAX = 5; /* Expected tokens; more are no help. */
 
 static bool syntax_expects(const char *const *expected, size_t len, const char *name)
 {
