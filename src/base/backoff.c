@@ -13,7 +13,7 @@ void trp_backoff_init(trp_backoff_t *backoff, uint64_t min_ns, uint64_t max_ns, 
 {
     TRP_ASSERT(min_ns > 0 && min_ns <= max_ns);
     TRP_ASSERT(jitter >= 0.0 && jitter <= 1.0);
-    *backoff = (trp_backoff_t){min_ns, max_ns, jitter, 0};
+    *backoff = (trp_backoff_t){.min_ns = min_ns, .max_ns = max_ns, .jitter = jitter, .attempts = 0};
 }
 
 static uint64_t backoff_delay(const trp_backoff_t *backoff)

@@ -29,7 +29,7 @@ troupe_err_t trp_hash_table_resize(trp_hash_table_t *table, const trp_hash_kind_
 {
     TRP_ASSERT(len >= table->len);
     const size_t capacity = trp_hash_table_slots_for(kind, len > HASH_TABLE_LEN_MIN ? len : HASH_TABLE_LEN_MIN);
-    trp_hash_table_t other = {trp_calloc(capacity, kind->slot_size), capacity - 1, 0};
+    trp_hash_table_t other = {.slots = trp_calloc(capacity, kind->slot_size), .mask = capacity - 1, .len = 0};
     if (other.slots == nullptr) {
         return TROUPE_ENOMEM;
     }

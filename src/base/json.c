@@ -135,7 +135,7 @@ bool trp_json_take_string(trp_json_reader_t *json, trp_json_string_t *ret_string
         ret_string->has_escapes = true;
         json->at += 1 + size;
     }
-    ret_string->raw = (troupe_text_t){from, (size_t)(json->at - from)};
+    ret_string->raw = (troupe_text_t){.data = from, .size = (size_t)(json->at - from)};
     return trp_json_take(json, '"');
 }
 
@@ -178,7 +178,7 @@ bool trp_json_take_number(trp_json_reader_t *json, troupe_text_t *ret_number)
     while (json->at < json->end && *json->at != '\0' && strchr("0123456789+-.eE", *json->at)) {
         json->at += 1;
     }
-    *ret_number = (troupe_text_t){from, (size_t)(json->at - from)};
+    *ret_number = (troupe_text_t){.data = from, .size = (size_t)(json->at - from)};
     return json->at > from;
 }
 
@@ -218,7 +218,7 @@ bool trp_json_is_number(const char *text, size_t size)
     if (size == 0 || size > TRP_JSON_NUMBER_SIZE_MAX) {
         return false;
     }
-    trp_json_reader_t json = {text, text + size};
+    trp_json_reader_t json = {.at = text, .end = text + size};
     return trp_json_pass_number(&json) && json.at == json.end;
 }
 

@@ -92,7 +92,7 @@ static size_t log_print_fields(char text[TRP_LOG_TEXT_SIZE_MAX], const char *for
         if (equals != nullptr) { /* Otherwise the text was cut off within the key. */
             *equals = '\0';
             log_make_printable(equals + 1);
-            fields[len++] = (troupe_log_field_t){text + begin, equals + 1};
+            fields[len++] = (troupe_log_field_t){.key = text + begin, .value = equals + 1};
         }
         begin = end + 1;
     }
@@ -110,7 +110,12 @@ void trp_log_write(trp_log_t *log, troupe_log_room_t room, troupe_log_level_t le
     va_start(args, format);
     const size_t len = log_print_fields(text, format, args, fields);
     va_end(args);
-    troupe_log_record_t record = {trp_clock_wall_ms(), level, room, event, fields, len};
+    troupe_log_record_t record = {.wall_ms = trp_clock_wall_ms(),
+                                  .level = level,
+                                  .room = room,
+                                  .event = event,
+                                  .fields = fields,
+                                  .field_count = len};
     log->sink(&record, log->user);
 }
 
@@ -135,8 +140,12 @@ void trp_log_write_record(trp_log_t *log, const troupe_log_record_t *record)
     char text[TRP_LOG_TEXT_SIZE_MAX];
     troupe_log_field_t fields[TROUPE_LOG_FIELDS_MAX];
     size_t used = 0;
-    troupe_log_record_t copy = {
-        trp_clock_wall_ms(), record->level, record->room, log_copy(text, &used, record->event), fields, 0};
+    troupe_log_record_t copy = {.wall_ms = trp_clock_wall_ms(),
+                                .level = record->level,
+                                .room = record->room,
+                                .event = log_copy(text, &used, record->event),
+                                .fields = fields,
+                                .field_count = 0};
     while (copy.field_count < record->field_count && copy.field_count < TROUPE_LOG_FIELDS_MAX && used < sizeof(text)) {
         const troupe_log_field_t *field = &record->fields[copy.field_count];
         fields[copy.field_count].key = log_copy(text, &used, field->key);

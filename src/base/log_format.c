@@ -126,7 +126,7 @@ static bool log_line_init(log_line_t *line, char *out, size_t capacity)
         return false;
     }
     out[0] = '\0';
-    *line = (log_line_t){out, capacity, 0, false};
+    *line = (log_line_t){.out = out, .capacity = capacity, .size = 0, .is_cut = false};
     return true;
 }
 

@@ -29,7 +29,7 @@ troupe_err_t trp_map_put(trp_map_t *map, uint64_t key, uint64_t value)
         TROUPE_TRY(trp_map_reserve(map));
         entry = trp_hash_table_add(map, &trp_map_kind, hash);
     }
-    *entry = (trp_map_entry_t){key, value};
+    *entry = (trp_map_entry_t){.key = key, .value = value};
     return TROUPE_OK;
 }
 

@@ -14,7 +14,7 @@ void trp_table_init(trp_table_t *table, uint64_t seed, size_t len_max)
 {
     TRP_ASSERT(table != nullptr);
     TRP_ASSERT(len_max > 0);
-    *table = (trp_table_t){nullptr, seed, len_max};
+    *table = (trp_table_t){.head = nullptr, .seed = seed, .len_max = len_max};
 }
 
 void trp_table_fini(trp_table_t *table)

@@ -73,9 +73,10 @@ static TRP_ALWAYS_INLINE bool unpack_take_wide(trp_view_t *rest, uint8_t byte, u
         return false;
     }
     if (form == FORM_ARRAY || form == FORM_MAP) {
-        *ret_head = (unpack_head_t){0, form == FORM_MAP ? 2 * number : number, true};
+        *ret_head =
+            (unpack_head_t){.payload = 0, .children = form == FORM_MAP ? 2 * number : number, .is_container = true};
     } else {
-        *ret_head = (unpack_head_t){unpack_forms[at].amount + number, 0, false};
+        *ret_head = (unpack_head_t){.payload = unpack_forms[at].amount + number, .children = 0, .is_container = false};
     }
     return true;
 }
@@ -90,13 +91,13 @@ static TRP_ALWAYS_INLINE bool unpack_take_head(trp_view_t *rest, unpack_head_t *
         return unpack_take_wide(rest, byte, ret_head);
     }
     if (byte >= 0xa0 && byte < 0xc0) {
-        *ret_head = (unpack_head_t){byte & 0x1fu, 0, false};
+        *ret_head = (unpack_head_t){.payload = byte & 0x1fu, .children = 0, .is_container = false};
     } else if (byte >= 0x90 && byte < 0xa0) {
-        *ret_head = (unpack_head_t){0, byte & 0x0fu, true};
+        *ret_head = (unpack_head_t){.payload = 0, .children = byte & 0x0fu, .is_container = true};
     } else if (byte >= 0x80 && byte < 0x90) {
-        *ret_head = (unpack_head_t){0, 2 * (byte & 0x0fu), true};
+        *ret_head = (unpack_head_t){.payload = 0, .children = 2 * (byte & 0x0fu), .is_container = true};
     } else {
-        *ret_head = (unpack_head_t){0, 0, false};
+        *ret_head = (unpack_head_t){.payload = 0, .children = 0, .is_container = false};
     }
     return true;
 }
@@ -269,7 +270,7 @@ bool trp_unpack_bool(trp_unpack_t *reader)
 trp_view_t trp_unpack_string(trp_unpack_t *reader, unsigned types, size_t size_max)
 {
     const msgpack_object *next = unpack_peek(reader);
-    trp_view_t string = {nullptr, 0};
+    trp_view_t string = {.data = nullptr, .size = 0};
     if ((types & TRP_UNPACK_TEXT) != 0 && unpack_is(next, MSGPACK_OBJECT_STR)) {
         string = trp_view_make(next->via.str.ptr, next->via.str.size);
     } else if ((types & TRP_UNPACK_BYTES) != 0 && unpack_is(next, MSGPACK_OBJECT_BIN)) {
@@ -289,12 +290,13 @@ trp_unpack_t trp_unpack_array(trp_unpack_t *reader)
 {
     const msgpack_object *next = unpack_peek(reader);
     bool fits = unpack_accept(reader, unpack_is(next, MSGPACK_OBJECT_ARRAY));
-    return (trp_unpack_t){next, 0, fits ? next->via.array.size : 0, !fits};
+    return (trp_unpack_t){.container = next, .at = 0, .len = fits ? next->via.array.size : 0, .is_bad = !fits};
 }
 
 trp_unpack_t trp_unpack_map(trp_unpack_t *reader)
 {
     const msgpack_object *next = unpack_peek(reader);
     bool fits = unpack_accept(reader, unpack_is(next, MSGPACK_OBJECT_MAP));
-    return (trp_unpack_t){next, 0, fits ? 2 * (size_t)next->via.map.size : 0, !fits};
+    return (trp_unpack_t){
+        .container = next, .at = 0, .len = fits ? 2 * (size_t)next->via.map.size : 0, .is_bad = !fits};
 }

@@ -116,7 +116,7 @@ static bool wheel_find(trp_wheel_t *wheel, wheel_place_t *ret_place)
         if (wheel_find_on_level(wheel, level, &slot)) {
             unsigned shift = level * TRP_WHEEL_SLOT_BITS;
             uint64_t block = (wheel->base >> shift) & ~WHEEL_SLOT_MASK;
-            *ret_place = (wheel_place_t){level, slot, (block | slot) << shift};
+            *ret_place = (wheel_place_t){.level = level, .slot = slot, .start = (block | slot) << shift};
             return true;
         }
     }
