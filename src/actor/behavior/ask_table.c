@@ -96,7 +96,7 @@ TRP_NOINLINE void trp_ask_table_set_waiter(trp_ask_table_t *asks, uint64_t id, t
     for (; at < asks->waiters_capacity; at++) {
         asks->waiters[at].ask = 0;
     }
-    asks->waiters[trp_id_slot(id) - TRP_SLOT_ASK] = (trp_ask_waiter_t){id, waiter};
+    asks->waiters[trp_id_slot(id) - TRP_SLOT_ASK] = (trp_ask_waiter_t){.ask = id, .ref = waiter};
 }
 
 troupe_ref_t trp_ask_table_waiter(const trp_ask_table_t *asks, uint64_t id)

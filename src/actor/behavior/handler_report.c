@@ -37,10 +37,11 @@ static const char *report_ask(const trp_ask_t *ask, char out[TRP_HANDLER_TEXT_SI
     }
     if (target->actor != 0) {
         static_assert(TROUPE_REF_TEXT_SIZE <= TRP_HANDLER_TEXT_SIZE, "a reference fits");
-        return troupe_ref_format((troupe_ref_t){ask->target_node, target->actor}, out);
+        return troupe_ref_format((troupe_ref_t){.node = ask->target_node, .id = target->actor}, out);
     }
     return target->kind != nullptr
-               ? trp_handler_name_entity(target->kind, (troupe_text_t){target->key, target->key_size}, out)
+               ? trp_handler_name_entity(target->kind, (troupe_text_t){.data = target->key, .size = target->key_size},
+                                         out)
                : "a sleep";
 }
 

@@ -181,7 +181,7 @@ static troupe_err_t timer_enter(trp_dispatcher_t *d, trp_extra_t *extra, trp_act
 static troupe_err_t timer_start(troupe_actor_t *self, trp_actor_timer_t spec, const void *body)
 {
     trp_dispatcher_t *d = self->dispatcher;
-    const trp_caller_t caller = {"troupe_timer_*", nullptr};
+    const trp_caller_t caller = {.call = "troupe_timer_*", .runtime = nullptr};
     if (trp_types_means_object(d->types, spec.type, spec.size)) {
         spec.size = TROUPE_SIZE_OBJECT;
     }

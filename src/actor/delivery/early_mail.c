@@ -124,7 +124,7 @@ static early_mail_source_t *source_get(trp_early_mail_t *early_mail, uint64_t no
 /* Finds or creates the queue. NULL without memory. */
 static early_mail_queue_t *queue_get(trp_early_mail_t *early_mail, early_mail_source_t *source, uint64_t id)
 {
-    const early_mail_key_t key = {id, source->node};
+    const early_mail_key_t key = {.id = id, .node = source->node};
     early_mail_queue_t *queue = queue_of(trp_table_find(&early_mail->queues, &key, sizeof(key)));
     if (queue != nullptr) {
         return queue;
@@ -192,7 +192,7 @@ static trp_message_t *early_mail_take(trp_early_mail_t *early_mail, uint64_t id)
 {
     trp_message_t *all = nullptr;
     TRP_TABLE_FOREACH (entry, &early_mail->sources) {
-        const early_mail_key_t key = {id, source_of(entry)->node};
+        const early_mail_key_t key = {.id = id, .node = source_of(entry)->node};
         early_mail_queue_t *queue = queue_of(trp_table_find(&early_mail->queues, &key, sizeof(key)));
         if (queue != nullptr) {
             trp_message_t *last = queue->last;

@@ -120,6 +120,6 @@ static bool injector_is_full(void *context)
 
 troupe_err_t trp_injector_wait(trp_injector_t *injector, uint32_t route, uint64_t deadline_ns)
 {
-    injector_waiter_t waiter = {injector, route};
+    injector_waiter_t waiter = {.injector = injector, .route = route};
     return trp_space_wait_block(&injector->space, injector_is_full, &waiter, deadline_ns);
 }

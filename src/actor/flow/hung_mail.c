@@ -29,7 +29,8 @@ trp_overdraft_t trp_budget_overdraft(const trp_runtime_t *runtime, uint64_t idle
     }
     const uint64_t idle_ms = trp_min(idle_ns / TRP_NS_PER_MS, OVERDRAFT_GROWTH_MS);
     const uint64_t size = trp_budget_share(runtime, TRP_MAILBOX_SIZE_MAX, TRP_MAILBOX_SIZE_SHARE);
-    return (trp_overdraft_t){TRP_INBOX_MARK_LEN * idle_ms / OVERDRAFT_GROWTH_MS, size * idle_ms / OVERDRAFT_GROWTH_MS};
+    return (trp_overdraft_t){.len = TRP_INBOX_MARK_LEN * idle_ms / OVERDRAFT_GROWTH_MS,
+                             .size = size * idle_ms / OVERDRAFT_GROWTH_MS};
 }
 
 /* A block can be half empty. Too high a guess only makes senders wait later, but too low a guess pauses the node. */

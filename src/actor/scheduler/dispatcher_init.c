@@ -70,7 +70,7 @@ troupe_err_t trp_dispatcher_create(trp_runtime_t *runtime, uint32_t index, trp_d
     d->throughput = runtime->options.throughput != 0 ? runtime->options.throughput : TRP_TURN_LEN;
     trp_core(d)->prepared_flags = TRP_CELL_SLOW_BEGIN;
     d->types = &runtime->types;
-    core->groups = (trp_groups_t){runtime->groups, runtime->groups_len, index, {0}};
+    core->groups = (trp_groups_t){.items = runtime->groups, .len = runtime->groups_len, .own = index, .next = {0}};
     d->now = trp_clock_now();
     trp_time_slices_init(&core->slices, &d->slots, runtime->options.slice_ns);
     trp_cell_slab_init(&core->cells);

@@ -61,7 +61,7 @@ static troupe_err_t inbox_ask_send(troupe_actor_t *self, uint64_t ask_id, void *
 
 static troupe_err_t inbox_ask_check(trp_runtime_t *runtime, const trp_question_t *question, troupe_letter_t **ret_reply)
 {
-    const trp_caller_t caller = {"troupe_inbox_ask", runtime};
+    const trp_caller_t caller = {.call = "troupe_inbox_ask", .runtime = runtime};
     const troupe_type_t type = question->type;
     const trp_view_t body = question->body;
     TRP_REFUSE_FORKED(runtime);

@@ -92,7 +92,8 @@ bool trp_letter_queue_push(trp_letter_queue_t *queue, uint32_t len, trp_message_
     if (TRP_UNLIKELY(len + queue->holes_len >= queue->capacity) && !queue_grow(queue)) {
         return false;
     }
-    *trp_letter_queue_at(queue, queue->tail++) = (trp_letter_slot_t){message, queue->size_total};
+    *trp_letter_queue_at(queue, queue->tail++) =
+        (trp_letter_slot_t){.message = message, .size_before = queue->size_total};
     queue->size_total += message->size;
     if (TRP_UNLIKELY((message->shape & TRP_SHAPE_HEADERS) != 0)) {
         queue->size_total += trp_message_headers(message).size;

@@ -63,6 +63,6 @@ troupe_err_t trp_runtime_post_task(trp_runtime_t *runtime, uint32_t target_index
 troupe_err_t trp_runtime_post(trp_runtime_t *runtime, uint32_t target_index, trp_task_fn fn, const void *payload,
                               size_t size)
 {
-    trp_task_t task = {fn, nullptr, payload, size};
+    trp_task_t task = {.fn = fn, .abandon = nullptr, .payload = payload, .size = size};
     return trp_runtime_post_task(runtime, target_index, &task);
 }

@@ -49,8 +49,10 @@ static bool sets_visit(void *context, const trp_paced_subscription_t *subscripti
     if (by->space == TRP_FLOW_PATH || by->name.size > TRP_NOTICE_TEXT_SIZE_MAX - SET_NAME_HEAD_SIZE) {
         return true;
     }
-    const set_entry_t entry = {trp_subscription_key(by), (uint32_t)sets->names.size,
-                               (uint16_t)(SET_NAME_HEAD_SIZE + by->name.size), sets_place(sets, subscription->members)};
+    const set_entry_t entry = {.key = trp_subscription_key(by),
+                               .at = (uint32_t)sets->names.size,
+                               .size = (uint16_t)(SET_NAME_HEAD_SIZE + by->name.size),
+                               .set = sets_place(sets, subscription->members)};
     if (sets->entries == nullptr) {
         const trp_view_t group = subscription->group;
         trp_topic_set_t *set = &sets->items[entry.set];

@@ -13,7 +13,8 @@ constexpr uint64_t WAITS_ROOT_NS = 300 * TRP_NS_PER_MS; /* How long a reader's w
 static bool waits_has_waiting_reader(trp_dispatcher_t *d, troupe_actor_t *cell, trp_wait_root_t *ret_root)
 {
     trp_throttles_t *throttles = &trp_runtime_core(d->runtime)->throttles;
-    const trp_payer_t inbox = {trp_dispatcher_ref(d, cell->id), d->now, true, true};
+    const trp_payer_t inbox = {
+        .ref = trp_dispatcher_ref(d, cell->id), .now = d->now, .is_congested = true, .is_asked = true};
     const uint64_t key = trp_throttle_take_reader(throttles, cell->id);
     const trp_credit_verdict_t verdict =
         key != 0 ? trp_throttle_judge(throttles, key, &inbox, ret_root) : TRP_CREDIT_GO;
@@ -117,7 +118,8 @@ void trp_congestion_await(trp_dispatcher_t *d, troupe_actor_t *cell, troupe_ref_
         root = (trp_wait_root_t){asked, .depth = TRP_REROOT_DEPTH};
     }
     root.is_asked = true;
-    congestion->question = (trp_open_question_t){asked, root, trp_congestion_backlog(cell).taken};
+    congestion->question =
+        (trp_open_question_t){.asked = asked, .root = root, .taken = trp_congestion_backlog(cell).taken};
     congestion->renew_at = 0;
     if (!is_due) {
         trp_congestion_arm(d, congestion, 0);
