@@ -157,7 +157,7 @@ troupe_err_t troupe_outage_subscribe(troupe_node_t *node, troupe_ref_t subscribe
     if (troupe_ref_is_none(trp_cluster_actor(cluster))) {
         return TROUPE_ENOTREADY;
     }
-    const trp_subscribe_message_t request = {runtime->uid, subscriber.id, TRP_SUBSCRIBE_OUTAGES};
+    const trp_subscribe_message_t request = {.node = runtime->uid, .id = subscriber.id, .mask = TRP_SUBSCRIBE_OUTAGES};
     return trp_runtime_post(runtime, trp_runtime_system_index(runtime), api_subscribe_to_outages, &request,
                             sizeof(request));
 }
