@@ -405,7 +405,7 @@ static void describe_method(describer_t *describer, const troupe_method_t *metho
 
 static const trp_description_service_t *describe_services(describer_t *describer, const troupe_contract_t *contract)
 {
-    describe_found_t sorted = {describe_take(describer, contract->service_len, sizeof(void *)), 0};
+    describe_found_t sorted = {.items = describe_take(describer, contract->service_len, sizeof(void *)), .len = 0};
     trp_description_service_t *services = describe_take(describer, contract->service_len, sizeof(*services));
     for (uint32_t i = 0; i < contract->service_len && services != nullptr; i++) {
         describe_find(describer, &sorted, contract->services[i]);

@@ -50,7 +50,7 @@ static bool decode_wrong(const decoder_t *decoder, const char *at, const char *w
     if (trp_json_is_at_comment(decoder->json)) {
         return trp_problem_set(decoder->problem, DECODE_COMMENT_TEXT);
     }
-    trp_json_reader_t rest = {at, decoder->json.end};
+    trp_json_reader_t rest = {.at = at, .end = decoder->json.end};
     if (decoder->is_for_people) {
         (void)trp_json_peek(&rest);
         at = rest.at;
@@ -83,7 +83,7 @@ static void *decode_take(decoder_t *decoder, uint64_t size)
 static bool decode_string(decoder_t *decoder, troupe_text_t *ret_text)
 {
     const char *from = decoder->json.at;
-    trp_json_string_t string = {{nullptr, 0}, false};
+    trp_json_string_t string = {.raw = {nullptr, 0}, .has_escapes = false};
     if (!trp_json_take_string(&decoder->json, &string)) {
         return decode_wrong(decoder, from, "text", "a JSON string");
     }
@@ -95,7 +95,7 @@ static bool decode_string(decoder_t *decoder, troupe_text_t *ret_text)
     if (data == nullptr) {
         return false;
     }
-    *ret_text = (troupe_text_t){data, trp_json_unescape(&string, data)};
+    *ret_text = (troupe_text_t){.data = data, .size = trp_json_unescape(&string, data)};
     return true;
 }
 
@@ -107,7 +107,7 @@ static bool decode_check_size(const decoder_t *decoder, const troupe_layout_type
 
 static bool decode_text(decoder_t *decoder, const troupe_layout_type_t *type, char *to)
 {
-    troupe_text_t text = {nullptr, 0};
+    troupe_text_t text = {.data = nullptr, .size = 0};
     if (!decode_string(decoder, &text)) {
         return false;
     }
@@ -118,8 +118,8 @@ static bool decode_text(decoder_t *decoder, const troupe_layout_type_t *type, ch
 static bool decode_bytes(decoder_t *decoder, const troupe_layout_type_t *type, char *to)
 {
     const char *from = decoder->json.at;
-    troupe_text_t text = {nullptr, 0};
-    troupe_bytes_t bytes = {nullptr, 0};
+    troupe_text_t text = {.data = nullptr, .size = 0};
+    troupe_bytes_t bytes = {.data = nullptr, .size = 0};
     if (!decode_string(decoder, &text)) {
         return false;
     }
@@ -169,7 +169,7 @@ static bool decode_enum(decoder_t *decoder, const troupe_layout_type_t *type, ch
         return decode_wrong(decoder, from, type->choices->name, "a name in double quotes");
     }
     if (name.has_escapes && name.raw.size <= sizeof(plain)) {
-        name.raw = (troupe_text_t){plain, trp_json_unescape(&name, plain)};
+        name.raw = (troupe_text_t){.data = plain, .size = trp_json_unescape(&name, plain)};
     }
     const troupe_layout_choice_t *choice = trp_enum_find_name(type->choices, name.raw);
     if (choice == nullptr && !decoder->has_unknown) {
@@ -240,7 +240,7 @@ static bool decode_integer(decoder_t *decoder, troupe_value_t value, char *to)
     const trp_value_kind_t *kind = &trp_value_kinds[value];
     const char *from = decoder->json.at;
     trp_json_string_t string;
-    troupe_text_t digits = {nullptr, 0};
+    troupe_text_t digits = {.data = nullptr, .size = 0};
     uint64_t amount = 0;
     bool is_negative = false;
     bool is_there = false;
@@ -468,7 +468,7 @@ static bool decode_members(decoder_t *decoder, const troupe_layout_t *layout, ui
         }
         char plain[DECODE_NAME_SIZE];
         if (name.has_escapes && name.raw.size <= sizeof(plain)) {
-            name.raw = (troupe_text_t){plain, trp_json_unescape(&name, plain)};
+            name.raw = (troupe_text_t){.data = plain, .size = trp_json_unescape(&name, plain)};
         }
         if (!decode_member(decoder, layout, name.raw, seen, message)) {
             return false;
@@ -510,7 +510,7 @@ static troupe_err_t decode_whole(decoder_t *decoder, const troupe_layout_t *layo
         return TROUPE_EINVAL;
     }
     const char *from = json.size > 0 ? (const char *)json.data : "";
-    decoder->json = (trp_json_reader_t){from, from + json.size};
+    decoder->json = (trp_json_reader_t){.at = from, .end = from + json.size};
     decoder->err = TROUPE_EBODY;
     bool is_good = trp_text_is_utf8(from, json.size) || trp_problem_set(problem, "not UTF-8");
     is_good = is_good && decode_message(decoder, layout, ret_message);
@@ -540,6 +540,6 @@ troupe_err_t trp_layout_read_request(const troupe_layout_t *layout, trp_view_t j
 troupe_err_t troupe_layout_unpack_json(const troupe_layout_t *layout, const char *text, size_t size,
                                        troupe_memory_t *memory, void *ret_message, troupe_problem_t *problem)
 {
-    const trp_view_t json = {(const uint8_t *)text, size};
+    const trp_view_t json = {.data = (const uint8_t *)text, .size = size};
     return trp_layout_read_json(layout, json, false, memory, ret_message, problem);
 }

@@ -76,9 +76,11 @@ static bool load_is_named(const void *slot, const void *name)
  * is an address, so a peer cannot choose names that collide. */
 static bool load_unique(loader_t *loader, const void *items, uint32_t len, size_t size, size_t name_at)
 {
-    static const trp_hash_kind_t kind = {sizeof(char *), sizeof(char *), nullptr, false};
+    static const trp_hash_kind_t kind = {
+        .slot_size = sizeof(char *), .tag_size = sizeof(char *), .hash = nullptr, .is_dense = false};
     const size_t slot_len = trp_hash_table_slots_for(&kind, len);
-    const trp_hash_table_t names = {load_take(loader, slot_len, kind.slot_size), slot_len - 1, 0};
+    const trp_hash_table_t names = {
+        .slots = load_take(loader, slot_len, kind.slot_size), .mask = slot_len - 1, .len = 0};
     for (uint32_t i = 0; i < len && names.slots != nullptr; i++) {
         const char *name = trp_value_pointer((const char *)items + i * size + name_at);
         uint64_t hash = trp_hash_bytes(name, strlen(name), (uintptr_t)names.slots);
@@ -638,7 +640,8 @@ static troupe_err_t load_set_hashes(load_contract_t *loaded)
     size_t total = 0;
     for (uint32_t i = 0; i < all->service_len && total < LOAD_DESCRIBED_SIZE_MAX; i++) {
         troupe_service_t *service = (troupe_service_t *)(uintptr_t)all->services[i];
-        const troupe_contract_t part = {all->name, nullptr, 0, 1, &all->services[i]};
+        const troupe_contract_t part = {
+            .name = all->name, .messages = nullptr, .message_len = 0, .service_len = 1, .services = &all->services[i]};
         TROUPE_TRY(load_describe(part, service->name, &loaded->memory, &text));
         service->description = text.data;
         service->description_size = text.size;
@@ -648,7 +651,8 @@ static troupe_err_t load_set_hashes(load_contract_t *loaded)
     troupe_err_t err = TROUPE_OK;
     for (uint32_t i = 0; i < all->message_len && total < LOAD_DESCRIBED_SIZE_MAX && err == TROUPE_OK; i++) {
         troupe_layout_t *layout = (troupe_layout_t *)(uintptr_t)all->messages[i];
-        const troupe_contract_t part = {all->name, &all->messages[i], 1, 0, nullptr};
+        const troupe_contract_t part = {
+            .name = all->name, .messages = &all->messages[i], .message_len = 1, .service_len = 0, .services = nullptr};
         troupe_memory_t scratch = TROUPE_MEMORY_INIT(nullptr, 0, LOAD_DESCRIBED_SIZE_MAX);
         err = load_describe(part, layout->name, &scratch, &text);
         layout->hash = err == TROUPE_OK ? troupe_description_hash(text.data, text.size) : 0;

@@ -28,7 +28,7 @@ static TRP_ALWAYS_INLINE size_t trp_msgpack_read_common(const uint8_t *at, size_
                                                         trp_msgpack_integer_t *ret_integer)
 {
     if (at[0] < 0x80) {
-        *ret_integer = (trp_msgpack_integer_t){at[0], false};
+        *ret_integer = (trp_msgpack_integer_t){.bits = at[0], .is_negative = false};
         return 1;
     }
     if (TRP_UNLIKELY(left <= sizeof(uint64_t) || at[0] < 0xcc || at[0] > 0xd3)) {

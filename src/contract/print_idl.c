@@ -49,7 +49,7 @@ static void put_number(idl_t *source, const char *before, uint64_t number, const
 static troupe_text_t contract_of(troupe_text_t name)
 {
     const char *dot = name.size > 0 ? memchr(name.data, '.', name.size) : nullptr;
-    return (troupe_text_t){name.data, dot != nullptr ? (size_t)(dot - name.data) : 0};
+    return (troupe_text_t){.data = name.data, .size = dot != nullptr ? (size_t)(dot - name.data) : 0};
 }
 
 static bool is_own(const idl_t *source, troupe_text_t name)
@@ -62,7 +62,7 @@ static void put_name(idl_t *source, troupe_text_t name)
 {
     if (is_own(source, name)) {
         size_t skipped = source->contract.size + 1;
-        name = (troupe_text_t){name.data + skipped, name.size - skipped};
+        name = (troupe_text_t){.data = name.data + skipped, .size = name.size - skipped};
     }
     put_text(source, name);
 }
@@ -133,9 +133,9 @@ static void put_string(idl_t *source, troupe_text_t text)
         const char *special = text.data[i] != '\0' ? strchr(bytes, text.data[i]) : nullptr;
         if (special != nullptr) {
             put(source, "\\");
-            put_text(source, (troupe_text_t){letters + (special - bytes), 1});
+            put_text(source, (troupe_text_t){.data = letters + (special - bytes), .size = 1});
         } else {
-            put_text(source, (troupe_text_t){text.data + i, 1});
+            put_text(source, (troupe_text_t){.data = text.data + i, .size = 1});
         }
     }
     put(source, "\"");
@@ -288,7 +288,7 @@ static troupe_text_t declaration_name(const trp_description_t *description, uint
 /* The next contract after `last`, by name, that has declarations in the description; empty at the end. */
 static troupe_text_t contract_next(const trp_description_t *description, troupe_text_t last)
 {
-    troupe_text_t next = {nullptr, 0};
+    troupe_text_t next = {.data = nullptr, .size = 0};
     uint32_t len = description->enums_len + description->messages_len;
     for (uint32_t i = 0; i < len; i++) {
         troupe_text_t contract = contract_of(declaration_name(description, i));
@@ -301,7 +301,7 @@ static troupe_text_t contract_next(const trp_description_t *description, troupe_
 
 static void write_imports(idl_t *source)
 {
-    troupe_text_t contract = contract_next(source->description, (troupe_text_t){nullptr, 0});
+    troupe_text_t contract = contract_next(source->description, (troupe_text_t){.data = nullptr, .size = 0});
     bool is_first = true;
     for (; contract.size > 0; contract = contract_next(source->description, contract)) {
         if (!troupe_text_equal(contract, source->contract)) {
@@ -372,7 +372,7 @@ troupe_err_t trp_description_write(const trp_description_t *description, trp_buf
     TRP_ASSERT(out != nullptr);
     idl_t source = {.description = description, .out = out, .error = TROUPE_OK};
     write_contract(&source, description->name);
-    troupe_text_t contract = contract_next(description, (troupe_text_t){nullptr, 0});
+    troupe_text_t contract = contract_next(description, (troupe_text_t){.data = nullptr, .size = 0});
     for (; contract.size > 0; contract = contract_next(description, contract)) {
         if (!troupe_text_equal(contract, description->name)) {
             put(&source, "\n");

@@ -89,7 +89,7 @@ typedef struct unknown_element {
 
 troupe_err_t trp_unknown_add_element(trp_buf_t *elements, const troupe_layout_t *layout, trp_view_t message)
 {
-    const unknown_element_t head = {layout, message.size};
+    const unknown_element_t head = {.layout = layout, .size = message.size};
     TROUPE_TRY(trp_buf_append(elements, &head, sizeof(head)));
     return trp_buf_append(elements, message.data, message.size);
 }
