@@ -72,7 +72,8 @@ bool trp_durable_take_new_entry(trp_view_t *in, trp_durable_new_entry_t *ret_ent
     if (!trp_durable_take_entry(in, &form)) {
         return false;
     }
-    *ret_entry = (trp_durable_new_entry_t){form.time_ms, form.version, form.type, form.body};
+    *ret_entry = (trp_durable_new_entry_t){
+        .delay_ms = form.time_ms, .version = form.version, .type = form.type, .body = form.body};
     return true;
 }
 

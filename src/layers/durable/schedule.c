@@ -76,8 +76,9 @@ static troupe_err_t schedule_encode(troupe_node_t *node, const troupe_schedule_o
     TRP_CLEANUP(trp_buf_fini) trp_buf_t scratch = {.limit = TRP_DURABLE_FRAME_SIZE_MAX};
     const troupe_entry_options_t extras = {
         .headers = options->headers, .headers_len = options->headers_len, .key = options->key};
-    const trp_typed_body_t body = {options->type.id != 0 ? options->type : TROUPE_TYPE_BYTES, options->body,
-                                   options->body_size};
+    const trp_typed_body_t body = {.type = options->type.id != 0 ? options->type : TROUPE_TYPE_BYTES,
+                                   .data = options->body,
+                                   .size = options->body_size};
     TROUPE_TRY(trp_producer_encode(node, &extras, &body, nullptr, &scratch, out));
     trp_view_t bytes = trp_buf_view(out);
     return trp_durable_take_entry(&bytes, ret_entry) ? TROUPE_OK : TROUPE_ETOOBIG;

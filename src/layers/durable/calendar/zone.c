@@ -200,7 +200,7 @@ static troupe_err_t zone_take_block(trp_view_t *file, size_t time_size, zone_blo
 /* A file has its list twice, first with times of 32 bits. */
 troupe_err_t trp_zone_parse(trp_view_t file, int64_t now_s, trp_buf_t *rules)
 {
-    zone_writer_t writer = {rules, now_s - 2 * TRP_ZONE_DAY_S, INT64_MIN};
+    zone_writer_t writer = {.rules = rules, .from_s = now_s - 2 * TRP_ZONE_DAY_S, .listed_s = INT64_MIN};
     zone_block_t block;
     char line[ZONE_LINE_SIZE] = "";
     TROUPE_TRY(zone_take_block(&file, sizeof(int32_t), &block));

@@ -19,8 +19,8 @@ static trp_durable_receipt_t append_judge(const trp_durable_new_entry_t *entry, 
 {
     const bool is_same = first->content == 0 || first->content == id->content;
     const bool is_delayed = entry->delay_ms > 0 || (first->seq & TRP_IDS_DELAYED) != 0;
-    return (trp_durable_receipt_t){is_delayed ? TROUPE_DURABLE_END : first->seq,
-                                   is_same ? TRP_DURABLE_DUPLICATE : TRP_DURABLE_ID_IN_USE};
+    return (trp_durable_receipt_t){.seq = is_delayed ? TROUPE_DURABLE_END : first->seq,
+                                   .outcome = is_same ? TRP_DURABLE_DUPLICATE : TRP_DURABLE_ID_IN_USE};
 }
 
 /* A flush only tells that some entry was refused, and nobody waits for a delayed one. */

@@ -111,7 +111,7 @@ static troupe_err_t followers_wait(trp_durable_topic_t *topic, troupe_ref_t aske
         trp_durable_refuse(topic, asker, TROUPE_EBUSY);
         return TROUPE_OK;
     }
-    followers->waiting[followers->len++] = (trp_durable_waiting_follower_t){asker, next_seq};
+    followers->waiting[followers->len++] = (trp_durable_waiting_follower_t){.asker = asker, .next_seq = next_seq};
     if (followers->len == 1) {
         followers->until_ns = troupe_now(topic->self) + trp_clock_from_ms(TRP_DURABLE_WAIT_MAX_MS);
     }

@@ -160,12 +160,13 @@ static troupe_err_t outbox_read(trp_durable_topic_t *topic)
     topic->outbox.from = topic->outbox.next - trp_min(topic->outbox.next, OUTBOX_OVERLAP_MS);
     topic->outbox.next = UINT64_MAX;
     trp_store_be64(name, topic->outbox.from);
-    const troupe_store_query_t query = {TROUPE_STORE_CELLS,
-                                        {.shard = TRP_STORE_OUTBOX_SHARD,
-                                         .key = troupe_entity_self(topic->self).key,
-                                         .name = {(const char *)name, topic->outbox.from > 0 ? sizeof(name) : 0}},
-                                        OUTBOX_PAGE_LEN,
-                                        OUTBOX_PAGE_SIZE};
+    const troupe_store_query_t query = {
+        .range = TROUPE_STORE_CELLS,
+        .from = {.shard = TRP_STORE_OUTBOX_SHARD,
+                 .key = troupe_entity_self(topic->self).key,
+                 .name = {(const char *)name, topic->outbox.from > 0 ? sizeof(name) : 0}},
+        .len_max = OUTBOX_PAGE_LEN,
+        .size_max = OUTBOX_PAGE_SIZE};
     return trp_journal_read(topic->self, &query, outbox_on_page, nullptr);
 }
 

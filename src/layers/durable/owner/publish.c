@@ -145,7 +145,7 @@ static troupe_err_t publish_confirm(trp_durable_topic_t *topic, const publish_ma
 {
     const trp_durable_frame_t answer = {.op = TRP_DURABLE_PUBLISHED, .published.last_seq = mark->last};
     trp_durable_new_entry_t entry;
-    trp_durable_next_t next = {mark->before + 1, mark->serial_before + 1};
+    trp_durable_next_t next = {.seq = mark->before + 1, .serial = mark->serial_before + 1};
     TROUPE_TRY(trp_durable_answer_begin(topic, &answer));
     while (trp_durable_take_new_entry(&entries, &entry)) {
         const trp_durable_receipt_t receipt = trp_durable_append_recall(topic, &entry, &next);

@@ -18,7 +18,7 @@
 
 #include "durable/owner/log.h"
 
-#define TRP_DURABLE_QUEUE_CELL ((troupe_text_t){"C", 2}) /* With its zero byte. */
+#define TRP_DURABLE_QUEUE_CELL ((troupe_text_t){.data = "C", .size = 2}) /* With its zero byte. */
 
 /* Writes the cell if it has changed. */
 troupe_err_t trp_durable_queue_save(trp_durable_topic_t *topic);

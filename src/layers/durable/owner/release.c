@@ -39,8 +39,10 @@ static troupe_err_t release_read(trp_durable_topic_t *topic, uint64_t era, uint6
                                  trp_journal_page_fn fn)
 {
     uint8_t name[TRP_DELAYED_NAME_SIZE];
-    const troupe_store_query_t query = {TROUPE_STORE_CELLS, trp_durable_delayed_row(topic, era, due_ms, 0, name), len,
-                                        RELEASE_PAGE_SIZE};
+    const troupe_store_query_t query = {.range = TROUPE_STORE_CELLS,
+                                        .from = trp_durable_delayed_row(topic, era, due_ms, 0, name),
+                                        .len_max = len,
+                                        .size_max = RELEASE_PAGE_SIZE};
     topic->delayed.is_reading = true;
     topic->delayed.page_ms = due_ms;
     topic->delayed.page_len = len;

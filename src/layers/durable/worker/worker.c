@@ -232,7 +232,8 @@ static bool worker_begin_entry(trp_worker_round_t *round, trp_durable_entry_t *r
         }
         trp_job_set_entry(worker->job, ret_entry->seq);
     }
-    worker_begin_try(round->delivery->attempt, (troupe_lease_t){ret_entry->seq, batch->lease_id, batch->generation});
+    worker_begin_try(round->delivery->attempt,
+                     (troupe_lease_t){.seq = ret_entry->seq, .id = batch->lease_id, .generation = batch->generation});
     /* An entry whose verdict would find no room must not run, or it would run twice. */
     if (trp_buf_reserve(round->verdicts, TRP_DURABLE_SETTLEMENT_SIZE_MAX) != TROUPE_OK) {
         return worker_end_round(round, TRP_WORKER_LACKS_MEMORY);

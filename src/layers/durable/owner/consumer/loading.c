@@ -116,10 +116,10 @@ troupe_err_t trp_cursor_read(trp_durable_topic_t *topic, trp_cursor_t *cursor, u
         return TROUPE_OK;
     }
     cursor->reading = first;
-    const troupe_store_query_t query = {TROUPE_STORE_LOG,
-                                        {.key = troupe_entity_self(topic->self).key, .seq = cursor->reading},
-                                        (uint32_t)len,
-                                        (uint32_t)(TRP_CURSOR_LOADED_SIZE_MAX - loaded_size)};
+    const troupe_store_query_t query = {.range = TROUPE_STORE_LOG,
+                                        .from = {.key = troupe_entity_self(topic->self).key, .seq = cursor->reading},
+                                        .len_max = (uint32_t)len,
+                                        .size_max = (uint32_t)(TRP_CURSOR_LOADED_SIZE_MAX - loaded_size)};
     /* NOLINTNEXTLINE(performance-no-int-to-ptr): the context is a number, and is never followed. */
     return trp_journal_read_partly(topic->self, &query, loading_take_page, (void *)cursor->id);
 }

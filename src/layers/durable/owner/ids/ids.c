@@ -221,9 +221,11 @@ static troupe_err_t ids_restore_block(trp_durable_ids_t *ids, const troupe_store
     for (size_t i = 0; i < len; i++) {
         const uint8_t *bytes = body.data + i * IDS_RECORD_SIZE;
         block->records[i] =
-            (trp_ids_record_t){trp_load_le64(bytes + IDS_KEY) | 1u, trp_load_le64(bytes + IDS_CHECK),
-                               trp_load_le64(bytes + IDS_SEQ), trp_load_le64(bytes + IDS_TIME),
-                               contents.size != 0 ? trp_load_le64(contents.data + i * sizeof(uint64_t)) : 0};
+            (trp_ids_record_t){.key = trp_load_le64(bytes + IDS_KEY) | 1u,
+                               .check = trp_load_le64(bytes + IDS_CHECK),
+                               .seq = trp_load_le64(bytes + IDS_SEQ),
+                               .time_ms = trp_load_le64(bytes + IDS_TIME),
+                               .content = contents.size != 0 ? trp_load_le64(contents.data + i * sizeof(uint64_t)) : 0};
     }
     return ids_index_block(ids, block);
 }
@@ -504,7 +506,8 @@ troupe_err_t trp_ids_lookup_add(trp_durable_topic_t *topic, trp_ids_lookup_t *lo
     uint64_t hour = trp_max(trp_max(ids->spilled_hour, ids_first_hour()), trp_max(last_hour, 1) - 1);
     for (; hour <= last_hour; hour++) {
         uint8_t name[IDS_NAME_SIZE];
-        const troupe_store_query_t query = {TROUPE_STORE_CELLS, ids_spilled_row(topic, hour, &id, name), 1, 1};
+        const troupe_store_query_t query = {
+            .range = TROUPE_STORE_CELLS, .from = ids_spilled_row(topic, hour, &id, name), .len_max = 1, .size_max = 1};
         TROUPE_TRY(trp_journal_read(topic->self, &query, ids_lookup_take_page, lookup));
         lookup->reads_len++;
     }
