@@ -181,7 +181,7 @@ static inline uint32_t trp_kind_idle_ms(const trp_kind_config_t *config)
 
 static inline troupe_text_t trp_entity_key(const trp_entity_t *entity)
 {
-    return (troupe_text_t){(const char *)entity - entity->key_size, entity->key_size};
+    return (troupe_text_t){.data = (const char *)entity - entity->key_size, .size = entity->key_size};
 }
 
 /* A second key in the entity's shard. It is longer than any entity's key. */
@@ -189,7 +189,7 @@ static inline troupe_text_t trp_entity_side_key(const trp_entity_t *entity, char
 {
     memset(out, 0, TROUPE_ENTITY_KEY_SIZE_MAX + 1);
     memcpy(out, trp_entity_key(entity).data, entity->key_size);
-    return (troupe_text_t){out, TROUPE_ENTITY_KEY_SIZE_MAX + 1};
+    return (troupe_text_t){.data = out, .size = TROUPE_ENTITY_KEY_SIZE_MAX + 1};
 }
 
 static inline const trp_kind_config_t *trp_entity_config(const trp_entity_t *entity)

@@ -110,7 +110,8 @@ bool trp_control_take_offer(trp_view_t *offers, trp_wire_offer_t *ret_offer)
         head[3] + head[4] >= UINT8_MAX) {
         return false;
     }
-    *ret_offer = (trp_wire_offer_t){name, trp_load_le16(head), head[2], head[3], head[4]};
+    *ret_offer = (trp_wire_offer_t){
+        .name = name, .index = trp_load_le16(head), .flags = head[2], .region_first = head[3], .region_len = head[4]};
     *offers = rest;
     return true;
 }

@@ -75,8 +75,13 @@ static inline void trp_trailer_put(uint8_t out[TRP_TRAILER_SIZE], const trp_trai
 
 static inline trp_trailer_t trp_trailer_get(const uint8_t in[TRP_TRAILER_SIZE])
 {
-    return (trp_trailer_t){
-        trp_load_le64(in), trp_load_le16(in + 8), trp_load_le16(in + 10), in[12], in[13], in[14], in[15]};
+    return (trp_trailer_t){.type = trp_load_le64(in),
+                           .origin_kind = trp_load_le16(in + 8),
+                           .shard = trp_load_le16(in + 10),
+                           .origin_dispatcher = in[12],
+                           .op = in[13],
+                           .flags = in[14],
+                           .key_size = in[15]};
 }
 
 /* Whether another node may have sent this envelope. */

@@ -18,7 +18,12 @@ typedef struct rows_head {
 troupe_err_t trp_rows_add(trp_buf_t *rows, const troupe_store_row_t *row)
 {
     const troupe_text_t texts[] = {row->key, row->name, row->type, row->body};
-    rows_head_t head = {row->shard, row->seq, row->time_ms, row->version, {0}, (uint64_t)row->op};
+    rows_head_t head = {.shard = row->shard,
+                        .seq = row->seq,
+                        .time_ms = row->time_ms,
+                        .version = row->version,
+                        .sizes = {0},
+                        .op = (uint64_t)row->op};
     size_t size = sizeof(head);
     for (size_t i = 0; i < TRP_ARRAY_LEN(texts); i++) {
         head.sizes[i] = (uint32_t)texts[i].size;
@@ -51,7 +56,7 @@ bool trp_rows_take(trp_view_t *rows, troupe_store_row_t *ret_row)
     troupe_text_t *texts[] = {&ret_row->key, &ret_row->name, &ret_row->type, &ret_row->body};
     size_t at = sizeof(head);
     for (size_t i = 0; i < TRP_ARRAY_LEN(texts); i++) {
-        *texts[i] = (troupe_text_t){(const char *)rows->data + at, head.sizes[i]};
+        *texts[i] = (troupe_text_t){.data = (const char *)rows->data + at, .size = head.sizes[i]};
         at += head.sizes[i];
     }
     *rows = trp_view_make(rows->data + at, rows->size - at);

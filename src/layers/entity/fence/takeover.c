@@ -23,7 +23,7 @@ typedef struct takeover_look {
 static void takeover_on_writer(void *context, uint64_t id, uint64_t node, uint64_t turn)
 {
     takeover_look_t *look = context;
-    const takeover_other_t other = {id, node, turn, 0};
+    const takeover_other_t other = {.id = id, .node = node, .turn = turn, .since_ns = 0};
     if (id != look->writer->id && look->err == TROUPE_OK) {
         look->err = trp_buf_append(&look->others, &other, sizeof(other));
     }
@@ -86,7 +86,8 @@ static uint64_t takeover_end_at(const trp_writer_t *writer, const takeover_other
 troupe_err_t trp_takeover_look(trp_writer_t *writer)
 {
     takeover_look_t look = {.writer = writer};
-    const troupe_store_visitor_t visitor = {takeover_on_writer, trp_writer_skip_shard, &look};
+    const troupe_store_visitor_t visitor = {
+        .writer = takeover_on_writer, .shard = trp_writer_skip_shard, .context = &look};
     trp_buf_init(&look.others, writer->others.limit);
     troupe_err_t err = writer->store->look(writer->store, 0, 0, &visitor);
     if (err == TROUPE_OK) {

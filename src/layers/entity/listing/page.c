@@ -22,7 +22,7 @@ static bool page_take_text(trp_view_t *in, size_t size_max, troupe_text_t *ret_t
     if (!page_take_view(in, size_max, &view)) {
         return false;
     }
-    *ret_text = (troupe_text_t){view.size > 0 ? (const char *)view.data : "", view.size};
+    *ret_text = (troupe_text_t){.data = view.size > 0 ? (const char *)view.data : "", .size = view.size};
     return true;
 }
 

@@ -72,7 +72,7 @@ static troupe_err_t states_address(trp_entities_t *entities, const trp_page_requ
                                    states_question_t *question)
 {
     question->type = entities->page_type;
-    question->to.key = (troupe_text_t){"", 0};
+    question->to.key = (troupe_text_t){.data = "", .size = 0};
     trp_buf_init(&question->body, (size_t)TROUPE_BODY_SIZE_MAX);
     TROUPE_TRY(trp_kind_open(entities, trp_view_from_string(TROUPE_DURABLE_KIND), &question->to.kind));
     return trp_page_write_request(&question->body, request);
@@ -81,7 +81,7 @@ static troupe_err_t states_address(trp_entities_t *entities, const trp_page_requ
 static troupe_err_t states_prepare(trp_runtime_t *runtime, const char *kind, const troupe_states_options_t *options,
                                    states_question_t *question)
 {
-    const trp_caller_t caller = {"troupe_*states_ask*", runtime};
+    const trp_caller_t caller = {.call = "troupe_*states_ask*", .runtime = runtime};
     options = TRP_SIZED_READ_OPTIONAL(options);
     TRP_REFUSE_IF(caller, options == nullptr, TRP_RULE_SIZED(options));
     TRP_REFUSE_IF(caller, kind == nullptr || kind[0] == '\0' || strlen(kind) > TROUPE_KIND_NAME_SIZE_MAX,
@@ -139,7 +139,7 @@ troupe_err_t troupe_inbox_states_ask_begin(troupe_inbox_t *inbox, const char *ki
     TRP_REFUSE_IF(inbox, ask == nullptr, TRP_RULE_SIZED(ask));
     TRP_CLEANUP(states_question_fini) states_question_t question = {0};
     TROUPE_TRY(states_prepare(trp_inbox_runtime(inbox), kind, options, &question));
-    const trp_typed_body_t body = {question.type, question.body.data, question.body.size};
+    const trp_typed_body_t body = {.type = question.type, .data = question.body.data, .size = question.body.size};
     return trp_inbox_entity_ask_begin(inbox, question.to, &body, trp_view_make("", 0), ask);
 }
 
@@ -200,9 +200,11 @@ troupe_err_t troupe_states_read(troupe_node_t *node, const troupe_message_t *pag
 static troupe_err_t states_inspect_page(troupe_inbox_t *inbox, const trp_inspection_t *inspection, trp_page_t *page)
 {
     const troupe_kind_t *kind = inspection->entity.kind;
-    const trp_page_request_t request = {trp_view_from_string(kind->name),
-                                        trp_view_make(inspection->entity.key.data, inspection->entity.key.size),
-                                        inspection->subject, TROUPE_STATES_LEN_MAX, page->next};
+    const trp_page_request_t request = {.kind = trp_view_from_string(kind->name),
+                                        .key = trp_view_make(inspection->entity.key.data, inspection->entity.key.size),
+                                        .subject = inspection->subject,
+                                        .len = TROUPE_STATES_LEN_MAX,
+                                        .from = page->next};
     TRP_CLEANUP(states_question_fini) states_question_t question = {0};
     TRP_CLEANUP(troupe_letter_free) troupe_letter_t *answer = nullptr;
     troupe_store_row_t row;

@@ -85,8 +85,11 @@ static inline trp_envelope_view_t trp_envelope_view(trp_message_t *message)
     uint8_t *trailer_at = bytes + message->size - TRP_TRAILER_SIZE;
     const trp_trailer_t trailer = trp_trailer_get(trailer_at);
     size_t size = message->size - TRP_TRAILER_SIZE - trailer.key_size;
-    return (trp_envelope_view_t){
-        message, {bytes, size}, {(const char *)bytes + size, trailer.key_size}, trailer_at, trailer};
+    return (trp_envelope_view_t){.message = message,
+                                 .body = {bytes, size},
+                                 .key = {(const char *)bytes + size, trailer.key_size},
+                                 .trailer_at = trailer_at,
+                                 .trailer = trailer};
 }
 
 /* Makes a local envelope one for another node. False: it was dropped. */

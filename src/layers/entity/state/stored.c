@@ -141,7 +141,7 @@ troupe_err_t trp_stored_keep_unknown(const trp_entity_t *entity, troupe_type_t t
     if (out->size > trp_or(layout->size_max, TROUPE_ENTITY_BODY_SIZE_MAX)) {
         return TROUPE_ETOOBIG;
     }
-    row->body = (troupe_text_t){(const char *)out->data, out->size};
+    row->body = (troupe_text_t){.data = (const char *)out->data, .size = out->size};
     extra->unknown_type = id;
     stored_report_dropped(entity, layout, trp_buf_view(out));
     return stored_replace_unknown(extra, layout, trp_buf_view(out));

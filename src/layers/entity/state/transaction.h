@@ -76,7 +76,7 @@ typedef enum trp_guard_state {
 
 static inline bool trp_cell_is_guard(const troupe_store_row_t *row)
 {
-    return troupe_text_equal(row->name, (troupe_text_t){TRP_GUARD_NAME, sizeof(TRP_GUARD_NAME) - 1});
+    return troupe_text_equal(row->name, (troupe_text_t){.data = TRP_GUARD_NAME, .size = sizeof(TRP_GUARD_NAME) - 1});
 }
 
 /* Asks for a guard for an entity that has not begun to load. */
