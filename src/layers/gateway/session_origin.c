@@ -134,7 +134,8 @@ static void rules_set_limits(const troupe_session_options_t *options, trp_sessio
     rules->keepalive_ms = trp_or(options->keepalive_ms, rules->stall_ms / 2);
     rules->slow_client = options->slow_client;
     rules->half_closed_ms = options->half_closed_ms;
-    rules->frames = (trp_token_bucket_t){options->frames_per_second_max, options->frames_per_second_max};
+    rules->frames =
+        (trp_token_bucket_t){.per_s = options->frames_per_second_max, .burst = options->frames_per_second_max};
     rules->timeouts.idle_ns = option_ns(options->idle_ms);
     rules->timeouts.frame_ns = option_ns(trp_or(options->frame_ms, TRP_GATEWAY_FRAME_MS));
     rules->timeouts.first_ns = option_ns(options->first_frame_ms);

@@ -38,7 +38,7 @@ static trp_framer_result_t framer_cut(const trp_framer_t *framer, trp_framer_sta
     if (bytes.size < whole) {
         return framer_more(state, bytes, whole);
     }
-    *ret_frame = (trp_framed_t){{bytes.data + head, (size_t)size}, whole};
+    *ret_frame = (trp_framed_t){.body = {bytes.data + head, (size_t)size}, .consumed = whole};
     return TRP_FRAMER_FRAME;
 }
 
@@ -147,8 +147,8 @@ static trp_framer_result_t next_custom(const trp_framer_t *framer, trp_framer_st
     if (bytes.size < whole) {
         return framer_more(state, bytes, whole);
     }
-    *state = (trp_framer_state_t){0, 0};
-    *ret_frame = (trp_framed_t){{bytes.data + cut.head_size, cut.body_size}, whole};
+    *state = (trp_framer_state_t){.searched = 0, .needed = 0};
+    *ret_frame = (trp_framed_t){.body = {bytes.data + cut.head_size, cut.body_size}, .consumed = whole};
     return TRP_FRAMER_FRAME;
 }
 
@@ -164,7 +164,7 @@ static trp_framer_result_t delimited_found(const trp_framer_t *framer, trp_view_
     if (size > framer->frame_size_max) {
         return TRP_FRAMER_TOO_LARGE;
     }
-    *ret_frame = (trp_framed_t){{bytes.data, size}, at + framer->delimiter_size};
+    *ret_frame = (trp_framed_t){.body = {bytes.data, size}, .consumed = at + framer->delimiter_size};
     return TRP_FRAMER_FRAME;
 }
 
@@ -220,7 +220,7 @@ static trp_framer_result_t next_none(const trp_framer_t *framer, trp_framer_stat
         return framer_more(state, bytes, 1);
     }
     size_t size = bytes.size < max ? bytes.size : max;
-    *ret_frame = (trp_framed_t){{bytes.data, size}, size};
+    *ret_frame = (trp_framed_t){.body = {bytes.data, size}, .consumed = size};
     return TRP_FRAMER_FRAME;
 }
 
@@ -448,7 +448,7 @@ static troupe_err_t head_custom(const trp_framer_t *framer, size_t body_size, ui
 troupe_err_t trp_framer_head(const trp_framer_t *framer, size_t body_size, uint8_t ret_head[TRP_FRAMER_HEAD_MAX],
                              size_t *ret_size)
 {
-    const trp_caller_t caller = {"a send to a client", nullptr};
+    const trp_caller_t caller = {.call = "a send to a client", .runtime = nullptr};
     size_t size = 0;
     if (body_size > framer->frame_size_max) {
         return TROUPE_ETOOBIG;

@@ -111,7 +111,7 @@ static inline trp_framer_result_t trp_framer_next(const trp_framer_t *framer, tr
     if (TRP_UNLIKELY(size > framer->frame_size_max || size > bytes.size - head)) {
         return trp_framer_next_other(framer, state, bytes, ret_frame);
     }
-    *ret_frame = (trp_framed_t){{bytes.data + head, (size_t)size}, head + (size_t)size};
+    *ret_frame = (trp_framed_t){.body = {bytes.data + head, (size_t)size}, .consumed = head + (size_t)size};
     return TRP_FRAMER_FRAME;
 }
 
@@ -124,7 +124,7 @@ static inline trp_framer_result_t trp_framer_next_message(const trp_framer_t *fr
     if (TRP_UNLIKELY(head + size > bytes.size)) {
         return trp_framer_next_other(framer, state, bytes, ret_frame);
     }
-    *ret_frame = (trp_framed_t){{bytes.data + head, size}, head + size};
+    *ret_frame = (trp_framed_t){.body = {bytes.data + head, size}, .consumed = head + size};
     return TRP_FRAMER_FRAME;
 }
 

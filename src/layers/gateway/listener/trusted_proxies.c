@@ -199,7 +199,7 @@ static troupe_err_t v2_parse(trp_view_t bytes, trp_proxy_header_t *header)
         return TROUPE_EAGAIN;
     }
     const uint8_t *fields = bytes.data + sizeof(V2_SIGNATURE) - 1;
-    const trp_view_t block = {bytes.data + V2_FIXED_SIZE, trp_load_be16(fields + 2)};
+    const trp_view_t block = {.data = bytes.data + V2_FIXED_SIZE, .size = trp_load_be16(fields + 2)};
     header->size = V2_FIXED_SIZE + block.size;
     if ((fields[0] != V2_LOCAL && fields[0] != V2_PROXY) || header->size > TRP_PROXY_HEADER_SIZE_MAX) {
         return TROUPE_EPROTOCOL;

@@ -86,7 +86,7 @@ static void eviction_arrive(trp_dispatcher_t *d, void *payload, size_t size)
 static bool shard_request_eviction(trp_gateway_shard_t *shard, uint32_t index)
 {
     trp_slow_clients_board_t *board = shard->slow_clients.board;
-    const trp_task_t task = {eviction_arrive, nullptr, &board, sizeof(board)};
+    const trp_task_t task = {.fn = eviction_arrive, .abandon = nullptr, .payload = &board, .size = sizeof(board)};
     if (atomic_exchange_explicit(&board->is_eviction_pending, true, memory_order_relaxed)) {
         return false;
     }

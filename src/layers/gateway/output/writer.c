@@ -343,7 +343,7 @@ static void frame_batch_note_cut(trp_batch_t *batch, size_t size)
         last->frames++;
         return;
     }
-    *frame_batch_cut(batch, batch->notes_len++) = (frame_batch_cut_t){(uint32_t)size, 1};
+    *frame_batch_cut(batch, batch->notes_len++) = (frame_batch_cut_t){.size = (uint32_t)size, .frames = 1};
 }
 
 void trp_batch_note(trp_batch_t *batch, const uint64_t *key, size_t size)
@@ -354,7 +354,7 @@ void trp_batch_note(trp_batch_t *batch, const uint64_t *key, size_t size)
         frame_batch_note_cut(batch, size);
     } else if (batch->notes == TRP_BATCH_KEYS) {
         trp_batch_key_t *note = (trp_batch_key_t *)frame_batch_end(batch) - 1 - batch->notes_len++;
-        *note = (trp_batch_key_t){*key, batch->size};
+        *note = (trp_batch_key_t){.key = *key, .end = batch->size};
     }
 }
 

@@ -73,9 +73,11 @@ void trp_disconnect_log_end(trp_disconnect_log_t *log, const trp_session_origin_
 {
     char text[TROUPE_CLOSE_REASON_SIZE_MAX + sizeof("close code 65535: ")];
     const troupe_session_end_t end = ended->end != TROUPE_SESSION_OPEN ? ended->end : TROUPE_SESSION_BY_ACTOR;
-    disconnect_t disconnect = {ended->client, end, end_explain(ended),
-                               end == TROUPE_SESSION_BY_CLIENT ||
-                                   (end == TROUPE_SESSION_BY_ACTOR && !ended->has_failed)};
+    disconnect_t disconnect = {.client = ended->client,
+                               .end = end,
+                               .text = end_explain(ended),
+                               .is_normal = end == TROUPE_SESSION_BY_CLIENT ||
+                                            (end == TROUPE_SESSION_BY_ACTOR && !ended->has_failed)};
     const uint32_t code = ended->close_code;
     if (code != 0) {
         (void)trp_text_format(text, sizeof(text), "close code %u: %.*s", (unsigned)code, (int)ended->close_reason.size,
@@ -90,7 +92,7 @@ void trp_disconnect_log_end(trp_disconnect_log_t *log, const trp_session_origin_
 
 void trp_failure_events_raise(trp_failure_events_t *limit, trp_dispatcher_t *d, const trp_failure_events_item_t *item)
 {
-    static const trp_token_bucket_t rate = {TRP_GATEWAY_NEWS_PER_S, TRP_GATEWAY_NEWS_PER_S};
+    static const trp_token_bucket_t rate = {.per_s = TRP_GATEWAY_NEWS_PER_S, .burst = TRP_GATEWAY_NEWS_PER_S};
     char text[TROUPE_EVENT_TEXT_SIZE];
     troupe_event_t event;
     if (!trp_events_wanted(d, TROUPE_EVENT_GATEWAY)) {

@@ -137,14 +137,14 @@ static trp_datagram_peer_t *peer_admit(trp_datagram_socket_t *udp_socket, const 
 trp_datagram_peer_t *trp_datagram_peer_open(trp_datagram_socket_t *udp_socket, const trp_gateway_address_t *address,
                                             socklen_t size)
 {
-    const peer_key_t key = {address, size};
+    const peer_key_t key = {.address = address, .size = size};
     return peer_open(udp_socket, &key, trp_hash_bytes(address, size, udp_socket->seed));
 }
 
 trp_datagram_peer_t *trp_datagram_peer_at(trp_datagram_socket_t *udp_socket, const trp_gateway_address_t *address,
                                           socklen_t size)
 {
-    const peer_key_t key = {address, size};
+    const peer_key_t key = {.address = address, .size = size};
     uint64_t hash = 0;
     trp_datagram_peer_t *peer = udp_socket->last;
     if (peer == nullptr || !peer_is(peer, &key)) {

@@ -48,7 +48,7 @@ static TRP_NOINLINE bool peer_next_framed(trp_datagram_peer_t *peer, entry_t *en
 {
     const trp_framer_t *framer = &peer->udp_socket->plan.source->framer;
     while (entry->frames.size > 0 || entry->left > 0) {
-        trp_framer_state_t state = {0, 0};
+        trp_framer_state_t state = {.searched = 0, .needed = 0};
         trp_framed_t frame;
         if (entry->frames.size == 0) {
             entry->frames = entry_next_datagram(entry);

@@ -34,9 +34,9 @@ troupe_text_t trp_http_take(troupe_text_t *list, char separator)
         return *list;
     }
     const char *end = memchr(list->data, separator, list->size);
-    const troupe_text_t item = {list->data, end != nullptr ? (size_t)(end - list->data) : list->size};
+    const troupe_text_t item = {.data = list->data, .size = end != nullptr ? (size_t)(end - list->data) : list->size};
     const size_t taken = item.size + (end != nullptr ? 1 : 0);
-    *list = (troupe_text_t){list->data + taken, list->size - taken};
+    *list = (troupe_text_t){.data = list->data + taken, .size = list->size - taken};
     return text_trim(item);
 }
 
@@ -80,7 +80,7 @@ typedef struct http_parse {
 static int parse_on_target(llhttp_t *parser, const char *at, size_t size)
 {
     http_parse_t *parse = parser->data;
-    parse->target = (troupe_text_t){at, size};
+    parse->target = (troupe_text_t){.data = at, .size = size};
     return 0;
 }
 
@@ -92,7 +92,7 @@ static int parse_on_name(llhttp_t *parser, const char *at, size_t size)
         parse->result = TROUPE_ETOOBIG;
         return -1;
     }
-    headers->items[headers->len++] = (trp_http_field_t){{at, size}, {at, 0}};
+    headers->items[headers->len++] = (trp_http_field_t){.name = {at, size}, .value = {at, 0}};
     return 0;
 }
 
@@ -103,7 +103,7 @@ static int parse_on_value(llhttp_t *parser, const char *at, size_t size)
     if (headers->len == 0) {
         return -1;
     }
-    headers->items[headers->len - 1].value = text_trim((troupe_text_t){at, size});
+    headers->items[headers->len - 1].value = text_trim((troupe_text_t){.data = at, .size = size});
     return 0;
 }
 
@@ -156,7 +156,7 @@ troupe_err_t trp_http_parse(char *text, size_t size, bool is_response, trp_http_
                                                .on_header_field = parse_on_name,
                                                .on_header_value = parse_on_value,
                                                .on_headers_complete = parse_on_head};
-    http_parse_t parse = {ret_head, {text, 0}, TROUPE_EPROTOCOL};
+    http_parse_t parse = {.head = ret_head, .target = {text, 0}, .result = TROUPE_EPROTOCOL};
     llhttp_t parser;
     ret_head->headers.len = 0;
     ret_head->parameters.len = 0;

@@ -57,7 +57,11 @@ static inline size_t trp_ws_head_get(const uint8_t *data, size_t size, trp_ws_he
     if (size < whole) {
         return 0;
     }
-    *ret_head = (trp_ws_head_t){size_field, is_masked ? trp_load_le32(data + bare) : 0, data[0], is_masked, true};
+    *ret_head = (trp_ws_head_t){.size = size_field,
+                                .mask = is_masked ? trp_load_le32(data + bare) : 0,
+                                .bits = data[0],
+                                .is_masked = is_masked,
+                                .is_shortest = true};
     if (size_field == TRP_WS_SIZE_16) {
         ret_head->size = trp_load_be16(data + 2);
         ret_head->is_shortest = ret_head->size > TRP_WS_SHORT_SIZE_MAX;

@@ -68,7 +68,7 @@ static uint8_t offer_bits(troupe_text_t value)
 {
     static const char *const names[] = {"8", "9", "10", "11", "12", "13", "14", "15"};
     if (value.size >= 2 && value.data[0] == '"' && value.data[value.size - 1] == '"') {
-        value = (troupe_text_t){value.data + 1, value.size - 2};
+        value = (troupe_text_t){.data = value.data + 1, .size = value.size - 2};
     }
     for (size_t i = 0; i < TRP_ARRAY_LEN(names); i++) {
         if (trp_http_is(value, names[i])) {
@@ -105,7 +105,7 @@ static bool offer_take(offer_t *offer, troupe_text_t parameter)
 /* Returns false for another extension, or an unknown, invalid or repeated parameter. */
 static bool offer_parse(troupe_text_t text, offer_t *ret_offer)
 {
-    *ret_offer = (offer_t){0, 0, 0, 0};
+    *ret_offer = (offer_t){.server_forgets = 0, .client_forgets = 0, .server_bits = 0, .client_bits = 0};
     bool is_good = trp_http_is(trp_http_take(&text, ';'), "permessage-deflate");
     while (is_good && text.size > 0) {
         is_good = offer_take(ret_offer, trp_http_take(&text, ';'));
@@ -115,7 +115,7 @@ static bool offer_parse(troupe_text_t text, offer_t *ret_offer)
 
 /* ---- servers --------------------------------------------------------------------------------- */
 
-const troupe_http_file_t trp_ws_health_page = {nullptr, "text/plain", "ok\n", 3};
+const troupe_http_file_t trp_ws_health_page = {.path = nullptr, .type = "text/plain", .data = "ok\n", .size = 3};
 
 static trp_ws_verdict_t refusal(uint32_t status, const char *text)
 {
@@ -126,7 +126,7 @@ static trp_ws_verdict_t refusal(uint32_t status, const char *text)
 static bool file_is_at(const troupe_http_file_t *file, troupe_text_t path)
 {
     char decoded[FILE_PATH_SIZE_MAX];
-    troupe_text_t text = {decoded, 0};
+    troupe_text_t text = {.data = decoded, .size = 0};
     return troupe_text_equal(path, troupe_text_from(file->path)) ||
            (trp_text_percent_decode(path.data, path.size, decoded, sizeof(decoded), &text.size) == TROUPE_OK &&
             troupe_text_equal(text, troupe_text_from(file->path)));
@@ -192,10 +192,10 @@ static authority_t authority_parse(troupe_text_t text, troupe_text_t port)
 {
     const char *colon = text.size > 0 ? memrchr(text.data, ':', text.size) : nullptr;
     if (colon == nullptr || text.data[text.size - 1] == ']') {
-        return (authority_t){text, port};
+        return (authority_t){.host = text, .port = port};
     }
     const size_t size = (size_t)(colon - text.data);
-    return (authority_t){{text.data, size}, {colon + 1, text.size - size - 1}};
+    return (authority_t){.host = {text.data, size}, .port = {colon + 1, text.size - size - 1}};
 }
 
 /* Whether the origin's host and port are those of `other`, which takes its default port from the origin's scheme. */
@@ -285,7 +285,7 @@ static trp_ws_verdict_t check_upgrade(const troupe_websocket_options_t *options,
 
 trp_ws_verdict_t trp_ws_check_request(const troupe_websocket_options_t *options, const trp_http_head_t *request)
 {
-    static const troupe_http_file_t nothing = {nullptr, "text/plain", "", 0};
+    static const troupe_http_file_t nothing = {.path = nullptr, .type = "text/plain", .data = "", .size = 0};
     if (request->method == TRP_HTTP_OTHER) {
         return refusal(405, "the method must be GET, HEAD or OPTIONS");
     }
@@ -514,7 +514,8 @@ const char *trp_ws_options_validate(const troupe_session_options_t *session)
 
 troupe_websocket_options_t trp_ws_options_complete(const troupe_websocket_options_t *given)
 {
-    static const troupe_websocket_route_t any_path = {nullptr, nullptr, nullptr, false};
+    static const troupe_websocket_route_t any_path = {
+        .path = nullptr, .query = nullptr, .behavior = nullptr, .is_guarded = false};
     troupe_websocket_options_t options = *TRP_SIZED_READ_OPTIONAL(given);
     if (options.route_len == 0) {
         options.routes = &any_path;
