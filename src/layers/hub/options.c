@@ -171,10 +171,12 @@ size_t trp_hub_options_send_size(const troupe_hub_limits_t *limits)
 
 const troupe_hub_group_rule_t *trp_hub_options_rule(const troupe_hub_options_t *options, troupe_text_t group)
 {
-    static const troupe_hub_group_rule_t nothing = {"", false, 0, 0};
+    static const troupe_hub_group_rule_t nothing = {
+        .prefix = "", .has_presence = false, .history_len = 0, .history_ms = 0};
     for (size_t i = 0; i < options->group_rule_len; i++) {
         const troupe_text_t prefix = troupe_text_from(options->group_rules[i].prefix);
-        if (prefix.size <= group.size && troupe_text_equal(prefix, (troupe_text_t){group.data, prefix.size})) {
+        if (prefix.size <= group.size &&
+            troupe_text_equal(prefix, (troupe_text_t){.data = group.data, .size = prefix.size})) {
             return &options->group_rules[i];
         }
     }

@@ -74,7 +74,7 @@ static void host_read(trp_bridge_t *bridge, troupe_text_t envelope)
 static void host_on_received(troupe_backplane_host_t *host, const void *bytes, size_t size)
 {
     trp_bridge_t *bridge = bridge_of(host);
-    const troupe_text_t envelope = {bytes, size};
+    const troupe_text_t envelope = {.data = bytes, .size = size};
     if (host->is_send_only || trp_bridge_envelope_has_head(envelope, &bridge->head)) {
         return;
     }

@@ -201,23 +201,23 @@ static trp_redis_reply_t reply_classify(redisReply *reply, char buffer[TROUPE_CO
 {
     if (reply_is_push(reply, "message") && reply->element[2]->str != nullptr) {
         const redisReply *body = reply->element[2];
-        return (trp_redis_reply_t){TRP_REDIS_MESSAGE, body->str, body->len};
+        return (trp_redis_reply_t){.kind = TRP_REDIS_MESSAGE, .text = body->str, .size = body->len};
     }
     if (reply->type == REDIS_REPLY_ERROR) {
         /* After the comma, "unknown command" repeats the arguments, which may be a password or a broadcast. */
         size_t size = strcspn(reply->str, ",");
         reply->str[size] = '\0';
-        return (trp_redis_reply_t){TRP_REDIS_ERROR, reply->str, size};
+        return (trp_redis_reply_t){.kind = TRP_REDIS_ERROR, .text = reply->str, .size = size};
     }
     if (reply_format_address(reply, buffer)) {
-        return (trp_redis_reply_t){TRP_REDIS_ADDRESS, buffer, strlen(buffer)};
+        return (trp_redis_reply_t){.kind = TRP_REDIS_ADDRESS, .text = buffer, .size = strlen(buffer)};
     }
     const bool is_hello = reply->elements > 0 && reply_says(reply->element[0], "server");
     trp_redis_reply_kind_t kind = reply->type == REDIS_REPLY_INTEGER  ? TRP_REDIS_NUMBER
                                   : reply_is_push(reply, "subscribe") ? TRP_REDIS_SUBSCRIBED
                                   : is_hello                          ? reply_role(reply)
                                                                       : TRP_REDIS_OTHER;
-    return (trp_redis_reply_t){kind, "", 0};
+    return (trp_redis_reply_t){.kind = kind, .text = "", .size = 0};
 }
 
 static bool connection_take_replies(trp_redis_connection_t *connection)
@@ -284,8 +284,8 @@ static void connection_clear_output(trp_redis_connection_t *connection)
 static bool connection_write(trp_redis_connection_t *connection)
 {
     size_t left = connection->output.size - connection->written;
-    const trp_view_t share = {connection->output.data + connection->written,
-                              left < CONNECTION_WRITE_SIZE_MAX ? left : CONNECTION_WRITE_SIZE_MAX};
+    const trp_view_t share = {.data = connection->output.data + connection->written,
+                              .size = left < CONNECTION_WRITE_SIZE_MAX ? left : CONNECTION_WRITE_SIZE_MAX};
     size_t size = 0;
     if (trp_client_socket_write(&connection->socket, share, trp_view_make(nullptr, 0), &size) != TROUPE_OK) {
         /* The server's last reply may give the reason. */

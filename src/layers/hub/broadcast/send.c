@@ -23,7 +23,7 @@ troupe_err_t trp_hub_broadcast_of(const troupe_hub_t *hub, const troupe_hub_broa
                                   trp_hub_broadcast_t *ret_broadcast)
 {
     *ret_broadcast = (trp_hub_broadcast_t){.to = broadcast->to, .action = troupe_text_from(broadcast->action)};
-    const trp_caller_t caller = {"a broadcast", hub->runtime};
+    const trp_caller_t caller = {.call = "a broadcast", .runtime = hub->runtime};
     TRP_REFUSE_IF(caller, !trp_hub_is_name(ret_broadcast->action) || broadcast->action[0] == '@',
                   "action must be 1 to 255 bytes of UTF-8, and not begin with @");
     TRP_REFUSE_IF(caller, !trp_hub_target_check(&broadcast->to), TRP_HUB_RULE_TARGET);
@@ -61,7 +61,7 @@ static troupe_err_t actor_broadcast_of(const troupe_actor_t *self, troupe_hub_t 
     if (!trp_is_here(self)) {
         return trp_here_error(self);
     }
-    const trp_caller_t caller = {"troupe_hub_broadcast*", nullptr};
+    const trp_caller_t caller = {.call = "troupe_hub_broadcast*", .runtime = nullptr};
     TRP_REFUSE_NULL(caller, hub);
     TRP_REFUSE_NULL(caller, broadcast);
     TRP_REFUSE_IF(caller, hub->runtime != self->dispatcher->runtime, "the hub belongs to another node");

@@ -32,7 +32,7 @@ static inline troupe_hub_target_kind_t trp_hub_target_set_kind(const trp_hub_tar
 
 static inline troupe_text_t trp_hub_target_set_name(const trp_hub_target_set_t *target_set)
 {
-    return (troupe_text_t){target_set->key + 1, target_set->name_size};
+    return (troupe_text_t){.data = target_set->key + 1, .size = target_set->name_size};
 }
 
 /* NULL: it has no members. */

@@ -60,7 +60,7 @@ static bool call_check(const troupe_hub_call_t *given, const char **ret_subject)
 /* A struct is encoded directly into `call->data`, so only raw JSON needs a copy. */
 static troupe_err_t call_keep_data(trp_hub_client_call_t *call, const troupe_hub_data_t *data)
 {
-    troupe_text_t json = {nullptr, 0};
+    troupe_text_t json = {.data = nullptr, .size = 0};
     troupe_err_t err = trp_hub_json_of(data, &call->data, &json);
     if (err != TROUPE_OK) {
         return trp_refusal_of_message(TRP_CALLER_AS("troupe_hub_client_*", call->client->runtime), err, data->layout,
@@ -83,7 +83,7 @@ static troupe_err_t call_init(trp_hub_client_call_t *call, troupe_hub_client_t *
         .retries = given->retries,
     };
     trp_buf_init(&call->data, client->options.message_size_max);
-    const trp_caller_t caller = {"troupe_hub_client_*", client->runtime};
+    const trp_caller_t caller = {.call = "troupe_hub_client_*", .runtime = client->runtime};
     TRP_REFUSE_IF(caller, !call_check(given, &subject),
                   "the call's kind is unknown, or its action, token or group is not valid text; an "
                   "action must not begin with @");

@@ -155,7 +155,7 @@ troupe_err_t troupe_hub_client_next(troupe_hub_client_t *client, uint32_t timeou
     if (timeout_ms > 0 && trp_external_is_inside(client->runtime)) {
         return TROUPE_ETHREAD;
     }
-    taking_t taking = {trp_hub_client_ref(client), ret_event, TROUPE_OK};
+    taking_t taking = {.client = trp_hub_client_ref(client), .ret_event = ret_event, .err = TROUPE_OK};
     uint64_t deadline_ns = timeout_ms > 0 ? trp_clock_now() + trp_clock_from_ms(timeout_ms) : 0;
     troupe_err_t err = trp_space_wait_block(&client->wait, taking_must_wait, &taking, deadline_ns);
     trp_hub_client_unref(client);

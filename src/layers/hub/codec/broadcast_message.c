@@ -165,7 +165,8 @@ static bool take_receipt_to(trp_view_t *bytes, trp_hub_receipt_to_t *ret_receipt
         return false;
     }
     if (has_receipt != 0) {
-        *ret_receipt_to = (trp_hub_receipt_to_t){{trp_load_le64(at), trp_load_le64(at + 8)}, trp_load_le64(at + 16)};
+        *ret_receipt_to = (trp_hub_receipt_to_t){.collector = {trp_load_le64(at), trp_load_le64(at + 8)},
+                                                 .token = trp_load_le64(at + 16)};
     }
     return true;
 }

@@ -28,7 +28,7 @@ bool trp_hub_json_check(troupe_text_t text)
     if (text.data == nullptr || !trp_utf8_check(text.data, text.size)) {
         return false;
     }
-    trp_json_reader_t json = {text.data, text.data + text.size};
+    trp_json_reader_t json = {.at = text.data, .end = text.data + text.size};
     return trp_json_skip(&json, TRP_HUB_DEPTH_MAX) && json_is_at_end(&json);
 }
 
@@ -36,7 +36,7 @@ static troupe_text_t string_name(const trp_json_string_t *string, char buffer[TR
 {
     troupe_text_t name = string->raw;
     if (TRP_UNLIKELY(string->has_escapes && name.size <= TRP_HUB_QUOTED_SIZE)) {
-        name = (troupe_text_t){buffer, trp_json_unescape(string, buffer)};
+        name = (troupe_text_t){.data = buffer, .size = trp_json_unescape(string, buffer)};
     }
     if (name.size > TROUPE_HUB_NAME_SIZE_MAX) {
         name.size = 0;
@@ -59,7 +59,7 @@ static bool json_take_member(trp_json_reader_t *json, const troupe_text_t *names
     const troupe_text_t name = string_name(&key, buffer);
     for (size_t i = 0; i < len; i++) {
         if (troupe_text_equal(names[i], name)) {
-            values[i] = (troupe_text_t){value, (size_t)(json->at - value)};
+            values[i] = (troupe_text_t){.data = value, .size = (size_t)(json->at - value)};
             break;
         }
     }
@@ -72,7 +72,7 @@ bool trp_hub_json_members(troupe_text_t object, const troupe_text_t *names, size
     if (object.size == 0) {
         return false;
     }
-    trp_json_reader_t json = {object.data, object.data + object.size};
+    trp_json_reader_t json = {.at = object.data, .end = object.data + object.size};
     if (!trp_json_take(&json, '{')) {
         return false;
     }
@@ -89,8 +89,8 @@ troupe_text_t trp_hub_json_name(troupe_text_t value, char buffer[TRP_HUB_QUOTED_
     if (value.size < 2 || value.data[0] != '"') {
         return TRP_HUB_TEXT("");
     }
-    const trp_json_string_t string = {{value.data + 1, value.size - 2},
-                                      memchr(value.data, '\\', value.size) != nullptr};
+    const trp_json_string_t string = {.raw = {value.data + 1, value.size - 2},
+                                      .has_escapes = memchr(value.data, '\\', value.size) != nullptr};
     return string_name(&string, buffer);
 }
 
@@ -149,7 +149,7 @@ TRP_FLATTEN bool trp_hub_envelope_parse(troupe_text_t text, trp_hub_envelope_t *
                                           TROUPE_TEXT("error")};
     troupe_text_t values[TRP_ARRAY_LEN(names)];
     const bool is_object = trp_hub_json_members(text, names, TRP_ARRAY_LEN(names), values);
-    *ret_envelope = (trp_hub_envelope_t){values[0], values[1], values[2], values[3]};
+    *ret_envelope = (trp_hub_envelope_t){.id = values[0], .action = values[1], .data = values[2], .error = values[3]};
     return is_object;
 }
 

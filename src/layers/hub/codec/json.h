@@ -18,7 +18,7 @@ constexpr uint32_t TRP_HUB_DEPTH_MAX = 32; /* Levels of `data`. */
 constexpr uint32_t TRP_HUB_QUOTED_SIZE = TRP_JSON_ESCAPE_SIZE_MAX * TROUPE_HUB_NAME_SIZE_MAX + 2u;
 
 #define TRP_HUB_TEXT(literal) ((troupe_text_t)TROUPE_TEXT(literal))
-#define TRP_HUB_VIEW(literal) ((trp_view_t){(const uint8_t *)(literal), sizeof(literal) - 1})
+#define TRP_HUB_VIEW(literal) ((trp_view_t){.data = (const uint8_t *)(literal), .size = sizeof(literal) - 1})
 
 static inline trp_view_t trp_hub_view(troupe_text_t text)
 {
@@ -27,13 +27,13 @@ static inline trp_view_t trp_hub_view(troupe_text_t text)
 
 static inline troupe_text_t trp_hub_text(trp_view_t view)
 {
-    return (troupe_text_t){(const char *)view.data, view.size};
+    return (troupe_text_t){.data = (const char *)view.data, .size = view.size};
 }
 
 /* Copies the text to `*cursor`, and advances the cursor. */
 static inline troupe_text_t trp_hub_text_keep(troupe_text_t text, char **cursor)
 {
-    const troupe_text_t kept = {*cursor, text.size};
+    const troupe_text_t kept = {.data = *cursor, .size = text.size};
     if (text.size > 0) {
         memcpy(*cursor, text.data, text.size);
     }

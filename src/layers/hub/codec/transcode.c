@@ -41,7 +41,7 @@ static troupe_err_t unpack_text(transcoder_t *from)
         !trp_utf8_check(from->at - size, size)) {
         return TROUPE_EBODY;
     }
-    return trp_hub_json_quote(from->out, (troupe_text_t){(const char *)from->at - size, size});
+    return trp_hub_json_quote(from->out, (troupe_text_t){.data = (const char *)from->at - size, .size = size});
 }
 
 static troupe_err_t write_base64(trp_buf_t *out, const uint8_t *data, size_t size)
@@ -64,7 +64,7 @@ static troupe_err_t write_real(trp_buf_t *out, double real)
 
 static troupe_err_t unpack_scalar(transcoder_t *from)
 {
-    trp_msgpack_integer_t integer = {0, false};
+    trp_msgpack_integer_t integer = {.bits = 0, .is_negative = false};
     double real = 0;
     size_t size = 0;
     bool is_true = false;
@@ -125,7 +125,7 @@ troupe_err_t trp_hub_json_from_msgpack(trp_view_t packed, trp_buf_t *out)
     if (packed.size == 0) {
         return TROUPE_EBODY;
     }
-    transcoder_t from = {packed.data, packed.data + packed.size, out};
+    transcoder_t from = {.at = packed.data, .end = packed.data + packed.size, .out = out};
     troupe_err_t err = unpack_value(&from, ENVELOPE_DEPTH_MAX);
     return err == TROUPE_OK && from.at != from.end ? TROUPE_EBODY : err;
 }
@@ -164,7 +164,7 @@ static size_t number_pack(troupe_text_t text, uint8_t buffer[TRP_MSGPACK_HEAD_SI
     if (trp_hub_json_u64(text, &bits)) {
         return trp_msgpack_unsigned(buffer, bits);
     }
-    if (text.data[0] == '-' && trp_hub_json_u64((troupe_text_t){text.data + 1, text.size - 1}, &bits) &&
+    if (text.data[0] == '-' && trp_hub_json_u64((troupe_text_t){.data = text.data + 1, .size = text.size - 1}, &bits) &&
         bits - 1 <= INT64_MAX) {
         return trp_msgpack_signed(buffer, -(int64_t)(bits - 1) - 1);
     }
@@ -188,7 +188,7 @@ static troupe_err_t pack_scalar(trp_json_reader_t *json, trp_buf_t *out)
     }
     const size_t size = *begin == 't' || *begin == 'f'
                             ? trp_msgpack_bool(buffer, *begin == 't')
-                            : number_pack((troupe_text_t){begin, (size_t)(json->at - begin)}, buffer);
+                            : number_pack((troupe_text_t){.data = begin, .size = (size_t)(json->at - begin)}, buffer);
     return trp_buf_append(out, buffer, size);
 }
 
@@ -228,7 +228,7 @@ troupe_err_t trp_hub_msgpack_from_json(troupe_text_t json, trp_buf_t *out)
     if (json.size == 0) {
         return TROUPE_EBODY;
     }
-    trp_json_reader_t from = {json.data, json.data + json.size};
+    trp_json_reader_t from = {.at = json.data, .end = json.data + json.size};
     troupe_err_t err = pack_value(&from, ENVELOPE_DEPTH_MAX, out);
     (void)trp_json_peek(&from);
     return err == TROUPE_OK && from.at != from.end ? TROUPE_EBODY : err;

@@ -34,7 +34,7 @@ troupe_err_t trp_hub_identity_create(const troupe_hub_session_t *session, trp_hu
     }
     char *cursor = (char *)&identity->groups[session->group_len];
     identity->refs = 1;
-    identity->times = (trp_login_times_t){TRP_CLOCK_NEVER, TRP_CLOCK_NEVER, 0};
+    identity->times = (trp_login_times_t){.renew_ns = TRP_CLOCK_NEVER, .end_ns = TRP_CLOCK_NEVER, .expires_ms = 0};
     identity->session.id = trp_hub_text_keep(session->id, &cursor);
     identity->session.user = trp_hub_text_keep(session->user, &cursor);
     identity->session.groups = identity->groups;

@@ -22,7 +22,7 @@ trp_view_t trp_hub_frame_take(trp_view_t *frames)
 {
     trp_ws_head_t head = {.size = 0};
     const size_t head_size = trp_ws_head_get(frames->data, frames->size, &head);
-    const trp_view_t payload = {frames->data + head_size, (size_t)head.size};
+    const trp_view_t payload = {.data = frames->data + head_size, .size = (size_t)head.size};
     TRP_ASSERT(head_size > 0 && payload.size <= frames->size - head_size);
     *frames = trp_view_make(payload.data + payload.size, frames->size - head_size - payload.size);
     return payload;

@@ -7,7 +7,8 @@
 #include "base/memory.h"
 #include "base/text.h"
 
-static const trp_hash_kind_t routes_kind = {sizeof(trp_hub_route_t), sizeof(char *), nullptr, false};
+static const trp_hash_kind_t routes_kind = {
+    .slot_size = sizeof(trp_hub_route_t), .tag_size = sizeof(char *), .hash = nullptr, .is_dense = false};
 
 troupe_err_t trp_hub_routes_init(trp_hub_routes_t *routes, size_t len)
 {
@@ -27,7 +28,8 @@ void trp_hub_routes_fini(trp_hub_routes_t *routes)
 static bool routes_matches(const void *slot, const void *name)
 {
     const trp_hub_route_t *route = slot;
-    return troupe_text_equal((troupe_text_t){route->name, route->name_size}, *(const troupe_text_t *)name);
+    return troupe_text_equal((troupe_text_t){.data = route->name, .size = route->name_size},
+                             *(const troupe_text_t *)name);
 }
 
 troupe_err_t trp_hub_routes_add(trp_hub_routes_t *routes, const troupe_hub_handler_t *handler,
@@ -37,7 +39,7 @@ troupe_err_t trp_hub_routes_add(trp_hub_routes_t *routes, const troupe_hub_handl
     const size_t size = handler->name != nullptr
                             ? trp_text_format(name, sizeof(name), "%s:%s", handler->name, action->name)
                             : trp_text_copy(name, sizeof(name), action->name);
-    if (trp_hub_routes_find(routes, (troupe_text_t){name, size}) != nullptr) {
+    if (trp_hub_routes_find(routes, (troupe_text_t){.data = name, .size = size}) != nullptr) {
         return TROUPE_EEXIST;
     }
     char *kept = trp_strdup(name);
@@ -45,7 +47,8 @@ troupe_err_t trp_hub_routes_add(trp_hub_routes_t *routes, const troupe_hub_handl
         return TROUPE_ENOMEM;
     }
     trp_hub_route_t *route = trp_hash_table_add(routes, &routes_kind, trp_hash_bytes(name, size, 0));
-    *route = (trp_hub_route_t){kept, size, handler, action, key_member};
+    *route = (trp_hub_route_t){
+        .name = kept, .name_size = size, .handler = handler, .action = action, .key_member = key_member};
     return TROUPE_OK;
 }
 

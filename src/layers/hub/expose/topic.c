@@ -71,7 +71,7 @@ static troupe_err_t topic_forward(troupe_actor_t *self, const exposed_topic_t *e
     troupe_hub_broadcast_t broadcast = {
         .action = exposed->action[0] != '\0' ? exposed->action : topic,
         .data = layout != nullptr ? troupe_hub_message(layout, copy != nullptr ? copy : message->body)
-                                  : troupe_hub_json((troupe_text_t){message->body, message->size}),
+                                  : troupe_hub_json((troupe_text_t){.data = message->body, .size = message->size}),
     };
     if (!exposed->is_public) {
         broadcast.to = (troupe_hub_target_t){.kind = TROUPE_HUB_GROUP, .id = troupe_text_from(topic)};

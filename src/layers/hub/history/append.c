@@ -33,7 +33,7 @@ troupe_text_t trp_hub_numbered_topic(const troupe_hub_t *hub, troupe_text_t grou
             buffer[size++] = byte;
         }
     }
-    return (troupe_text_t){buffer, size};
+    return (troupe_text_t){.data = buffer, .size = size};
 }
 
 bool trp_hub_is_numbered(const troupe_hub_t *hub, const trp_hub_broadcast_t *broadcast)
@@ -47,7 +47,8 @@ troupe_err_t trp_hub_numbered_append(troupe_actor_t *self, const troupe_hub_t *h
 {
     char buffer[TRP_HUB_GROUP_TOPIC_SIZE];
     const troupe_hub_group_rule_t *rule = trp_hub_options_rule(&hub->options, group);
-    const troupe_history_retention_t retention = {rule->history_len, rule->history_ms, NUMBERED_SIZE_MAX};
+    const troupe_history_retention_t retention = {
+        .len_max = rule->history_len, .age_max_ms = rule->history_ms, .size_max = NUMBERED_SIZE_MAX};
     const trp_history_append_t append = {.topic = trp_hub_numbered_topic(hub, group, buffer),
                                          .retention = &retention,
                                          .type = hub->types[TRP_HUB_MAIL_BROADCAST],
@@ -76,7 +77,7 @@ static troupe_text_t stamp_write(troupe_text_t group, troupe_history_position_t 
     const size_t size =
         trp_text_format(buffer, STAMP_SIZE, ",\"group\":%.*s," TRP_HUB_POSITION_FORMAT "%s", (int)quoted.size,
                         quoted.data, position.epoch, position.seq, is_replay ? ",\"replay\":true" : "");
-    return (troupe_text_t){buffer, size};
+    return (troupe_text_t){.data = buffer, .size = size};
 }
 
 static bool is_of_session(const trp_hub_connection_t *connection, troupe_text_t id)

@@ -41,7 +41,7 @@ typedef struct trp_hub_resume {
 
 static inline troupe_text_t trp_hub_resume_group(const trp_hub_resume_t *resume)
 {
-    return (troupe_text_t){resume->group, resume->group_size};
+    return (troupe_text_t){.data = resume->group, .size = resume->group_size};
 }
 
 static inline bool trp_hub_is_resume(const troupe_hub_t *hub, const troupe_message_t *message)

@@ -35,7 +35,8 @@ static trp_presence_entry_t *entry_of(trp_list_link_t *link)
 
 static trp_sync_message_item_t item_of(trp_sync_message_verb_t verb, trp_presence_record_t record)
 {
-    return (trp_sync_message_item_t){verb, record.connection.id, record.group, record.user};
+    return (trp_sync_message_item_t){
+        .verb = verb, .id = record.connection.id, .group = record.group, .user = record.user};
 }
 
 static void link_move(trp_list_link_t *link, trp_list_t *to)
@@ -217,7 +218,8 @@ static void peer_want_snapshot(peer_t *peer, uint64_t want_at)
 static void peer_apply(trp_replication_t *replication, peer_t *peer, const trp_sync_message_item_t *item)
 {
     trp_replication_origin_t *origin = &peer->origin;
-    const trp_presence_record_t record = {{origin->uid, item->id}, item->group, item->user};
+    const trp_presence_record_t record = {
+        .connection = {origin->uid, item->id}, .group = item->group, .user = item->user};
     switch (item->verb) {
     case TRP_SYNC_MESSAGE_JOIN:
         if (replication_put(replication, origin, &record) != TROUPE_OK) {
@@ -451,7 +453,7 @@ static bool sync_message_add(trp_sync_writer_t *writer, const trp_sync_message_i
 troupe_text_t trp_sync_message_end(trp_sync_writer_t *writer)
 {
     writer->size += trp_text_copy(writer->text + writer->size, TAIL_SIZE, "]}");
-    return (troupe_text_t){writer->text, writer->size};
+    return (troupe_text_t){.data = writer->text, .size = writer->size};
 }
 
 /* ---- reading a sync message ------------------------------------------------------------------ */
@@ -463,7 +465,7 @@ static bool take_field(trp_json_reader_t *json, char end, char buffer[TRP_HUB_QU
     if (!trp_json_take_string(json, &string)) {
         return false;
     }
-    const troupe_text_t quoted = {string.raw.data - 1, string.raw.size + 2};
+    const troupe_text_t quoted = {.data = string.raw.data - 1, .size = string.raw.size + 2};
     *ret_field = trp_hub_json_name(quoted, buffer);
     return (string.raw.size == 0 || trp_hub_is_name(*ret_field)) && trp_json_take(json, end);
 }
@@ -498,7 +500,7 @@ static bool items_parse(troupe_text_t value, trp_sync_message_t *sync_message)
     if (value.size == 0 || value.data[0] != '[') {
         return false;
     }
-    const trp_json_reader_t all = {value.data + 1, value.data + value.size};
+    const trp_json_reader_t all = {.at = value.data + 1, .end = value.data + value.size};
     trp_sync_message_item_t item;
     bool is_good = true;
     sync_message->items = all;

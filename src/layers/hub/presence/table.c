@@ -62,7 +62,8 @@ static void presence_group_unref(trp_presence_table_t *table, trp_presence_group
 
 trp_presence_entry_t *trp_presence_table_find(const trp_presence_table_t *table, const trp_presence_record_t *record)
 {
-    const trp_presence_entry_key_t key = {record->connection, trp_presence_table_group(table, record->group)};
+    const trp_presence_entry_key_t key = {.connection = record->connection,
+                                          .presence_group = trp_presence_table_group(table, record->group)};
     trp_table_entry_t *entry = trp_table_find(&table->entries, &key, sizeof(key));
     return TRP_CONTAINER_OR_NULL(entry, trp_presence_entry_t, entry);
 }
@@ -85,7 +86,8 @@ static trp_presence_entry_t *presence_entry_create(trp_presence_table_t *table, 
     char *cursor = entry->user;
     entry->user_size = (uint8_t)trp_hub_text_keep(record->user, &cursor).size;
     entry->join.is_join = true;
-    entry->key = (trp_presence_entry_key_t){record->connection, presence_group_ref(table, record->group)};
+    entry->key = (trp_presence_entry_key_t){.connection = record->connection,
+                                            .presence_group = presence_group_ref(table, record->group)};
     if (entry->key.presence_group == nullptr ||
         trp_table_add(&table->entries, &entry->entry, &entry->key, sizeof(entry->key)) != TROUPE_OK) {
         presence_entry_destroy(table, entry);
@@ -121,8 +123,9 @@ void trp_presence_table_remove(trp_presence_table_t *table, trp_presence_entry_t
 
 trp_presence_record_t trp_presence_entry_record(const trp_presence_entry_t *entry)
 {
-    return (trp_presence_record_t){
-        entry->key.connection, entry->key.presence_group->group, {entry->user, entry->user_size}};
+    return (trp_presence_record_t){.connection = entry->key.connection,
+                                   .group = entry->key.presence_group->group,
+                                   .user = {entry->user, entry->user_size}};
 }
 
 /* ---- changes --------------------------------------------------------------------------------- */
