@@ -53,7 +53,7 @@ static void jobs_write_result(const troupe_job_result_t *result, void *context)
 
 static troupe_err_t jobs_result(trp_admin_session_t *session, const trp_admin_request_t *request, const char *topic)
 {
-    const troupe_job_t job = {topic, request->consumer, request->seq};
+    const troupe_job_t job = {.topic = topic, .consumer = request->consumer, .seq = request->seq};
     const uint64_t until_ns = trp_clock_now() + trp_clock_from_ms(request->wait_ms);
     jobs_wait_t wait = {.session = session};
     troupe_err_t err = TROUPE_OK;

@@ -161,7 +161,7 @@ static troupe_err_t call_run(trp_admin_session_t *session, const trp_admin_reque
         return trp_admin_refuse(session, TROUPE_EINVAL, "headers are NAME=VALUE, and there are 32 at most");
     }
     call.where.principal = request->principal;
-    call.options.key = (troupe_text_t){(const char *)request->key.data, request->key.size};
+    call.options.key = (troupe_text_t){.data = (const char *)request->key.data, .size = request->key.size};
     call.options.headers = headers;
     call.options.header_len = request->headers.len;
     if (request->servant != nullptr) {

@@ -189,8 +189,9 @@ static troupe_err_t clients_add(clients_job_t *job, const char *name, const char
 
 static troupe_err_t clients_apply(clients_job_t *job, char *name, const char *value)
 {
-    static const trp_option_secret_t token = {client_token_is_good, false,
-                                              "there is no token in the file, or one beyond 3,072 bytes"};
+    static const trp_option_secret_t token = {.is_good = client_token_is_good,
+                                              .is_alone = false,
+                                              .rule = "there is no token in the file, or one beyond 3,072 bytes"};
     char *dot = strrchr(name, '.');
     char problem[TRP_OPTION_PROBLEM_SIZE];
     *dot = '\0';
@@ -244,7 +245,7 @@ troupe_err_t trp_clients_read(const troupe_string_list_t *pairs, trp_arena_t *ar
                               char ret_problem[TRP_OPTION_PROBLEM_SIZE])
 {
     trp_client_t *items = trp_arena_take(arena, pairs->len + 1, sizeof(*items));
-    clients_job_t job = {pairs, arena, {items, 0}, ret_problem};
+    clients_job_t job = {.pairs = pairs, .arena = arena, .clients = {items, 0}, .problem = ret_problem};
     if (items == nullptr) {
         return TROUPE_ENOMEM;
     }

@@ -53,7 +53,7 @@ static int answer_on_name_end(llhttp_t *parser)
     trp_answer_reader_t *reader = parser->data;
     reader->is_in_retry_after = /* The first such header counts. */
         reader->retry_after.size == 0 &&
-        trp_http_is((troupe_text_t){reader->name.text, reader->name.size}, "Retry-After");
+        trp_http_is((troupe_text_t){.data = reader->name.text, .size = reader->name.size}, "Retry-After");
     reader->name.size = 0;
     return 0;
 }
