@@ -43,7 +43,7 @@ const char *trp_nats_error_remark(trp_nats_error_t error)
 static trp_view_t protocol_cut(trp_view_t *rest, char separator)
 {
     const uint8_t *end = memchr(rest->data, separator, rest->size);
-    const trp_view_t piece = {rest->data, end != nullptr ? (size_t)(end - rest->data) : rest->size};
+    const trp_view_t piece = {.data = rest->data, .size = end != nullptr ? (size_t)(end - rest->data) : rest->size};
     *rest = end != nullptr ? trp_view_make(end + 1, rest->size - piece.size - 1) : trp_view_make(nullptr, 0);
     return piece;
 }
@@ -169,7 +169,7 @@ static trp_nats_op_kind_t protocol_other(const trp_view_t *words, size_t len, co
         op->sid = words[1];
         return TRP_NATS_OP_UNSUB;
     }
-    const trp_view_t start = {words[0].data, trp_min(words[0].size, strlen("CONNECT"))};
+    const trp_view_t start = {.data = words[0].data, .size = trp_min(words[0].size, strlen("CONNECT"))};
     if (protocol_is(start, "CONNECT")) {
         op->message.body = trp_view_make(start.data + start.size, (size_t)(end - start.data) - start.size);
         return TRP_NATS_OP_CONNECT;
@@ -250,7 +250,7 @@ static bool protocol_option(trp_json_reader_t *json, trp_view_t key, trp_nats_co
 
 bool trp_nats_parse_connect(trp_view_t text, trp_nats_connect_t *ret_connect)
 {
-    trp_json_reader_t json = {(const char *)text.data, (const char *)text.data + text.size};
+    trp_json_reader_t json = {.at = (const char *)text.data, .end = (const char *)text.data + text.size};
     *ret_connect = (trp_nats_connect_t){.modes = TRP_NATS_MODES_INIT};
     if (!trp_text_is_utf8(text.data, text.size) || !trp_json_take(&json, '{')) {
         return false;
@@ -318,7 +318,7 @@ bool trp_nats_headers_read(trp_buf_t *out, trp_view_t text)
         return false;
     }
     const size_t skipped = trp_min(line.size, PROTOCOL_VERSION.size + 1);
-    const trp_view_t status = {line.data + skipped, line.size - skipped};
+    const trp_view_t status = {.data = line.data + skipped, .size = line.size - skipped};
     const bool is_alone = text.size == PROTOCOL_CRLF.size;
     if ((status.size > 0 || is_alone) && !trp_nats_headers_add(out, PROTOCOL_STATUS, status)) {
         return false;
@@ -383,7 +383,7 @@ troupe_err_t trp_nats_headers_with_type(trp_buf_t *out, trp_view_t text, trp_vie
 bool trp_nats_headers_write(trp_view_t headers, uint8_t room[TRP_NATS_HEADERS_SIZE_MAX], trp_nats_message_t *message)
 {
     uint8_t *at = room;
-    trp_view_t raw = {room, 0};
+    trp_view_t raw = {.data = room, .size = 0};
     if (headers.size > TROUPE_PUBLISH_HEADERS_SIZE_MAX) {
         return false;
     }
@@ -445,7 +445,7 @@ trp_nats_subject_kind_t trp_nats_subject_kind(trp_view_t subject)
         if (at < end && *at > ' ' && *at != '.') {
             continue;
         }
-        const trp_view_t token = {start, (size_t)(at - start)};
+        const trp_view_t token = {.data = start, .size = (size_t)(at - start)};
         if (token.size == 0 || (at < end && (*at != '.' || protocol_token_is(token, '>')))) {
             return TRP_NATS_SUBJECT_INVALID;
         }

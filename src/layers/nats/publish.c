@@ -264,7 +264,7 @@ static troupe_err_t publish_on_reply(troupe_actor_t *self, void *state, const tr
 {
     trp_nats_client_t *client = state;
     trp_nats_request_t *request = context;
-    const trp_view_t subject = {request->reply, request->size};
+    const trp_view_t subject = {.data = request->reply, .size = request->size};
     if (reply->error == TROUPE_OK) {
         publish_pass_reply(client, subject, &reply->message);
         request->is_answered = true;

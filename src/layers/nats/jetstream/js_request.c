@@ -62,7 +62,7 @@ static bool request_skip(trp_view_t *text, const char *prefix)
 static trp_view_t request_token(trp_view_t *rest)
 {
     const uint8_t *dot = memchr(rest->data, '.', rest->size);
-    const trp_view_t token = {rest->data, dot != nullptr ? (size_t)(dot - rest->data) : rest->size};
+    const trp_view_t token = {.data = rest->data, .size = dot != nullptr ? (size_t)(dot - rest->data) : rest->size};
     const size_t size = token.size + (dot != nullptr);
     *rest = trp_view_make(rest->data + size, rest->size - size);
     return token;
@@ -123,7 +123,7 @@ static bool request_take_names(trp_js_request_t *request, trp_view_t *rest)
 
 static trp_json_reader_t request_reader(trp_view_t text)
 {
-    return (trp_json_reader_t){(const char *)text.data, (const char *)text.data + text.size};
+    return (trp_json_reader_t){.at = (const char *)text.data, .end = (const char *)text.data + text.size};
 }
 
 /* Libraries send such values for the settings that a program has left out. */
