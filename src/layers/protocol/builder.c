@@ -110,7 +110,7 @@ troupe_err_t troupe_protocol_create(const troupe_protocol_options_t *options, tr
         return TROUPE_ENOMEM;
     }
     protocol->options = taken;
-    protocol->limits = (trp_scan_limits_t){taken.depth_max, taken.values_max};
+    protocol->limits = (trp_scan_limits_t){.depth_max = taken.depth_max, .values_max = taken.values_max};
     builder_options_policies(&taken, protocol->policies);
     if (taken.has_error_key && !trp_protocol_can_say(protocol, taken.error_key, &text)) {
         trp_free(protocol);
@@ -220,7 +220,7 @@ static const char *builder_check_middleware(const troupe_protocol_t *protocol, c
 static const char *builder_check_handler(const troupe_protocol_t *protocol, const troupe_handler_t *handler)
 {
     const char *text = nullptr;
-    troupe_key_t key = {handler->number, handler->name};
+    troupe_key_t key = {.number = handler->number, .name = handler->name};
     if (handler->handle == nullptr) {
         return "it has no function";
     }
@@ -264,7 +264,8 @@ troupe_err_t troupe_protocol_add(troupe_protocol_t *protocol, const troupe_handl
     if (TRP_ARRAY_RESERVE(protocol->rows, protocol->capacity, protocol->len + 2, BUILDER_CAPACITY) != TROUPE_OK) {
         return trp_protocol_fail(protocol, TROUPE_ENOMEM, "out of memory");
     }
-    trp_protocol_row_t row = {*handler, trp_view_from_string(name), nullptr, 0, 0};
+    trp_protocol_row_t row = {
+        .handler = *handler, .name = trp_view_from_string(name), .steps = nullptr, .step_len = 0, .early_len = 0};
     protocol->rows[protocol->len] = row;
     protocol->len += 1;
     return TROUPE_OK;
@@ -290,7 +291,10 @@ troupe_err_t troupe_protocol_use(troupe_protocol_t *protocol, const troupe_middl
     if (protocol == nullptr || !TRP_SIZED_IS_VALID(middleware)) {
         return TROUPE_EINVAL;
     }
-    trp_step_t step = {middleware->begin, middleware->end, middleware->context, middleware->is_early};
+    trp_step_t step = {.begin = middleware->begin,
+                       .end = middleware->end,
+                       .context = middleware->context,
+                       .is_early = middleware->is_early};
     return trp_protocol_add_step(protocol, &step);
 }
 
@@ -354,7 +358,7 @@ static trp_step_t *compile_chain_part(const troupe_protocol_t *protocol, const t
     for (size_t i = 0; i < row->handler.middleware_len; i++) {
         const troupe_middleware_t *own = &row->handler.middleware[i];
         if (own->is_early == is_early) {
-            *out++ = (trp_step_t){own->begin, own->end, own->context, is_early};
+            *out++ = (trp_step_t){.begin = own->begin, .end = own->end, .context = own->context, .is_early = is_early};
         }
     }
     return out;
@@ -390,7 +394,11 @@ static troupe_err_t compile_check_row(troupe_protocol_t *protocol, const trp_pro
 static troupe_err_t compile_chains(troupe_protocol_t *protocol)
 {
     size_t step_len = 0;
-    protocol->rows[protocol->len] = (trp_protocol_row_t){compile_no_handler, trp_view_from_string(""), nullptr, 0, 0};
+    protocol->rows[protocol->len] = (trp_protocol_row_t){.handler = compile_no_handler,
+                                                         .name = trp_view_from_string(""),
+                                                         .steps = nullptr,
+                                                         .step_len = 0,
+                                                         .early_len = 0};
     for (uint32_t i = 0; i <= protocol->len; i++) {
         TROUPE_TRY(compile_check_row(protocol, &protocol->rows[i]));
         step_len += protocol->use_len + protocol->rows[i].handler.middleware_len;

@@ -51,7 +51,7 @@ static bool json_scan_string(json_scan_t *scan)
 {
     trp_json_reader_t *json = &scan->json;
     const char *from = json->at;
-    trp_json_string_t string = {{nullptr, 0}, false};
+    trp_json_string_t string = {.raw = {nullptr, 0}, .has_escapes = false};
     bool is_good = trp_json_take_string(json, &string);
     if ((string.has_escapes && json_has_zero(from, json->at)) ||
         (!is_good && json->at < json->end && *json->at == '\\')) {
@@ -120,7 +120,7 @@ bool trp_json_scan(trp_view_t text, const trp_scan_limits_t *limits, trp_trouble
 {
     TRP_ASSERT(limits->depth_max <= TROUPE_BODY_DEPTH_MAX);
     const char *data = (const char *)text.data;
-    json_scan_t scan = {{data, data + text.size}, limits->values_max, ret_trouble};
+    json_scan_t scan = {.json = {data, data + text.size}, .values = limits->values_max, .trouble = ret_trouble};
     if (!trp_utf8_check(data, text.size)) {
         return json_bad(&scan, "not UTF-8");
     }
@@ -171,18 +171,18 @@ static uint32_t json_kind_of_number(double value)
 static trp_shaped_t json_shaped(const cJSON *json)
 {
     if (cJSON_IsString(json)) {
-        return (trp_shaped_t){TROUPE_KIND_TEXT, strlen(json->valuestring)};
+        return (trp_shaped_t){.kind = TROUPE_KIND_TEXT, .size = strlen(json->valuestring)};
     }
     if (cJSON_IsNumber(json)) {
-        return (trp_shaped_t){json_kind_of_number(json->valuedouble), 0};
+        return (trp_shaped_t){.kind = json_kind_of_number(json->valuedouble), .size = 0};
     }
     if (cJSON_IsObject(json)) {
-        return (trp_shaped_t){TROUPE_KIND_MAP, (size_t)cJSON_GetArraySize(json)};
+        return (trp_shaped_t){.kind = TROUPE_KIND_MAP, .size = (size_t)cJSON_GetArraySize(json)};
     }
     if (cJSON_IsArray(json)) {
-        return (trp_shaped_t){TROUPE_KIND_ARRAY, (size_t)cJSON_GetArraySize(json)};
+        return (trp_shaped_t){.kind = TROUPE_KIND_ARRAY, .size = (size_t)cJSON_GetArraySize(json)};
     }
-    return (trp_shaped_t){cJSON_IsBool(json) ? TROUPE_KIND_BOOL : TROUPE_KIND_NIL, 0};
+    return (trp_shaped_t){.kind = cJSON_IsBool(json) ? TROUPE_KIND_BOOL : TROUPE_KIND_NIL, .size = 0};
 }
 
 bool trp_json_check_shape(const troupe_handler_t *handler, const struct cJSON *json, trp_trouble_t *ret_trouble)
@@ -191,7 +191,7 @@ bool trp_json_check_shape(const troupe_handler_t *handler, const struct cJSON *j
     for (size_t i = 0; i < handler->field_len && is_good; i++) {
         const troupe_field_t *field = &handler->fields[i];
         const cJSON *item = cJSON_GetObjectItemCaseSensitive(json, field->name);
-        trp_shaped_t value = {0, 0};
+        trp_shaped_t value = {.kind = 0, .size = 0};
         if (item != nullptr) {
             value = json_shaped(item);
         }

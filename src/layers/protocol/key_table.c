@@ -39,7 +39,7 @@ void trp_key_numbers_add(trp_key_numbers_t *numbers, uint32_t number, uint32_t r
         numbers->places[number] = row + 1;
     } else {
         trp_key_slot_t *slot = trp_hash_table_add(&numbers->sparse, &trp_key_slot_kind, trp_hash_u64(number));
-        *slot = (trp_key_slot_t){row + 1, number};
+        *slot = (trp_key_slot_t){.place = row + 1, .number = number};
     }
 }
 
@@ -52,11 +52,13 @@ typedef struct key_table_name {
     trp_view_t name;
 } key_table_name_t;
 
-static const trp_hash_kind_t key_table_kind = {sizeof(key_table_name_t), sizeof(uint32_t), nullptr, false};
+static const trp_hash_kind_t key_table_kind = {
+    .slot_size = sizeof(key_table_name_t), .tag_size = sizeof(uint32_t), .hash = nullptr, .is_dense = false};
 
 static key_table_name_t key_table_name(trp_view_t name, uint32_t place)
 {
-    return (key_table_name_t){place, (uint32_t)trp_hash_bytes(name.data, name.size, KEY_TABLE_SEED), name};
+    return (key_table_name_t){
+        .place = place, .hash = (uint32_t)trp_hash_bytes(name.data, name.size, KEY_TABLE_SEED), .name = name};
 }
 
 static bool key_table_matches(const void *slot, const void *key)

@@ -23,7 +23,8 @@ typedef struct trp_key_slot {
     uint32_t number;
 } trp_key_slot_t;
 
-static const trp_hash_kind_t trp_key_slot_kind = {sizeof(trp_key_slot_t), sizeof(uint32_t), nullptr, false};
+static const trp_hash_kind_t trp_key_slot_kind = {
+    .slot_size = sizeof(trp_key_slot_t), .tag_size = sizeof(uint32_t), .hash = nullptr, .is_dense = false};
 
 static inline bool trp_key_slot_matches(const void *slot, const void *number)
 {

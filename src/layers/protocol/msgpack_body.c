@@ -31,27 +31,27 @@ static trp_shaped_t msgpack_shaped(const msgpack_object *object)
 {
     switch (object->type) {
     case MSGPACK_OBJECT_BOOLEAN:
-        return (trp_shaped_t){TROUPE_KIND_BOOL, 0};
+        return (trp_shaped_t){.kind = TROUPE_KIND_BOOL, .size = 0};
     case MSGPACK_OBJECT_POSITIVE_INTEGER:
     case MSGPACK_OBJECT_NEGATIVE_INTEGER:
-        return (trp_shaped_t){TROUPE_KIND_INTEGER, 0};
+        return (trp_shaped_t){.kind = TROUPE_KIND_INTEGER, .size = 0};
     case MSGPACK_OBJECT_FLOAT32:
     case MSGPACK_OBJECT_FLOAT64:
-        return (trp_shaped_t){isfinite(object->via.f64) ? TROUPE_KIND_REAL : 0, 0};
+        return (trp_shaped_t){.kind = isfinite(object->via.f64) ? TROUPE_KIND_REAL : 0, .size = 0};
     case MSGPACK_OBJECT_STR:
-        return (trp_shaped_t){TROUPE_KIND_TEXT, object->via.str.size};
+        return (trp_shaped_t){.kind = TROUPE_KIND_TEXT, .size = object->via.str.size};
     case MSGPACK_OBJECT_BIN:
-        return (trp_shaped_t){TROUPE_KIND_BYTES, object->via.bin.size};
+        return (trp_shaped_t){.kind = TROUPE_KIND_BYTES, .size = object->via.bin.size};
     case MSGPACK_OBJECT_ARRAY:
-        return (trp_shaped_t){TROUPE_KIND_ARRAY, object->via.array.size};
+        return (trp_shaped_t){.kind = TROUPE_KIND_ARRAY, .size = object->via.array.size};
     case MSGPACK_OBJECT_MAP:
-        return (trp_shaped_t){TROUPE_KIND_MAP, object->via.map.size};
+        return (trp_shaped_t){.kind = TROUPE_KIND_MAP, .size = object->via.map.size};
     case MSGPACK_OBJECT_EXT:
-        return (trp_shaped_t){TROUPE_KIND_EXT, object->via.ext.size};
+        return (trp_shaped_t){.kind = TROUPE_KIND_EXT, .size = object->via.ext.size};
     case MSGPACK_OBJECT_NIL:
         break;
     }
-    return (trp_shaped_t){TROUPE_KIND_NIL, 0};
+    return (trp_shaped_t){.kind = TROUPE_KIND_NIL, .size = 0};
 }
 
 /* Finds a map's value by name. NULL: the name is missing. */
@@ -74,7 +74,7 @@ bool trp_msgpack_check_shape(const troupe_handler_t *handler, const struct msgpa
     for (size_t i = 0; i < handler->field_len && is_good; i++) {
         const troupe_field_t *field = &handler->fields[i];
         const msgpack_object *item = msgpack_find(object, field->name);
-        trp_shaped_t value = {0, 0};
+        trp_shaped_t value = {.kind = 0, .size = 0};
         if (item != nullptr) {
             value = msgpack_shaped(item);
         }

@@ -15,7 +15,8 @@
 static inline bool trp_rate_take(const trp_token_bucket_t *rate, troupe_protocol_session_t *session, uint32_t cost,
                                  uint64_t now_ns)
 {
-    trp_token_bucket_fill_t fill = {session->tokens, session->metered_ns, session->is_metered != 0};
+    trp_token_bucket_fill_t fill = {
+        .tokens = session->tokens, .at_ns = session->metered_ns, .is_used = session->is_metered != 0};
     bool is_enough = trp_token_bucket_take(rate, &fill, cost, now_ns);
     session->tokens = fill.tokens;
     session->metered_ns = fill.at_ns;

@@ -31,7 +31,7 @@ typedef struct trp_shaped {
 /* Writes what is wrong; returns false, for the caller to return. */
 static inline bool trp_trouble_set(trp_trouble_t *trouble, const char *text, const char *field)
 {
-    *trouble = (trp_trouble_t){text, field};
+    *trouble = (trp_trouble_t){.text = text, .field = field};
     return false;
 }
 
