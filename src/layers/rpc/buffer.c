@@ -22,7 +22,7 @@ uint8_t *trp_rpc_buffer_reserve(trp_rpc_buffer_t *bytes, size_t size)
     uint8_t *data = size < BUFFER_LARGE_MIN ? trp_alloc(size) : trp_alloc_large(size);
     if (data != nullptr) {
         trp_free(bytes->data);
-        *bytes = (trp_rpc_buffer_t){data, 0, (uint32_t)size};
+        *bytes = (trp_rpc_buffer_t){.data = data, .size = 0, .capacity = (uint32_t)size};
     }
     return data;
 }
@@ -58,6 +58,6 @@ void trp_rpc_buffer_clear(trp_rpc_buffer_t *bytes, uint32_t keep_max)
     bytes->size = 0;
     if (bytes->capacity > keep_max) {
         trp_free_large(bytes->data, bytes->capacity < BUFFER_LARGE_MIN ? 0 : bytes->capacity);
-        *bytes = (trp_rpc_buffer_t){nullptr, 0, 0};
+        *bytes = (trp_rpc_buffer_t){.data = nullptr, .size = 0, .capacity = 0};
     }
 }

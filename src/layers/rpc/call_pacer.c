@@ -150,7 +150,7 @@ static void queue_send_probe(trp_call_queue_t *queue, const trp_sent_call_t *cal
         call->send_probe(call->context, queue, probe, TRP_REQUEST_SIZE + head.headers_size)) {
         trp_call_pacer_t *pacer = queue->pacer;
         const size_t size = queue != &pacer->servant ? pacer->unprobed_size : 0;
-        queue->probes[queue->window.probes] = (trp_call_probe_t){trp_clock_now(), size};
+        queue->probes[queue->window.probes] = (trp_call_probe_t){.sent_ns = trp_clock_now(), .calls_size = size};
         trp_call_window_on_probe_sent(&queue->window);
         pacer->probes++;
         pacer->probed_size += size;

@@ -87,7 +87,8 @@ static inline bool trp_call_window_is_open(const trp_call_window_t *window)
 /* Counts a request of `size` bytes that is being sent. */
 static inline trp_call_charge_t trp_call_window_on_call(trp_call_window_t *window, size_t size, uint64_t now_ns)
 {
-    const trp_call_charge_t charge = {window->batch, 1 + (uint32_t)(size / TRP_CALL_WINDOW_UNIT_SIZE)};
+    const trp_call_charge_t charge = {.batch = window->batch,
+                                      .weight = 1 + (uint32_t)(size / TRP_CALL_WINDOW_UNIT_SIZE)};
     while (window->doublings > 0 && window->probes == 0 && window->sized_ns + TRP_CALL_WINDOW_DECAY_NS < now_ns) {
         window->doublings--;
         window->sized_ns += TRP_CALL_WINDOW_DECAY_NS;

@@ -12,7 +12,7 @@ static size_t exposure_count_words(const char *list, const char *word)
 {
     size_t len = 0;
     for (list += strspn(list, " "); *list != '\0'; list += strspn(list, " ")) {
-        const troupe_text_t next = {list, strcspn(list, " ")};
+        const troupe_text_t next = {.data = list, .size = strcspn(list, " ")};
         len += word == nullptr || troupe_text_equal(next, troupe_text_from(word));
         list += next.size;
     }

@@ -96,8 +96,8 @@ bool trp_headers_take(trp_view_t *headers, troupe_text_t *ret_name, troupe_text_
         trp_view_take(headers, trp_load_le16(sizes + 2), &value) != TROUPE_OK) {
         return false;
     }
-    *ret_name = (troupe_text_t){(const char *)name, sizes[0]};
-    *ret_value = (troupe_text_t){(const char *)value, trp_load_le16(sizes + 2)};
+    *ret_name = (troupe_text_t){.data = (const char *)name, .size = sizes[0]};
+    *ret_value = (troupe_text_t){.data = (const char *)value, .size = trp_load_le16(sizes + 2)};
     return true;
 }
 
@@ -116,5 +116,5 @@ troupe_text_t trp_headers_find_or(trp_view_t headers, const char *name, troupe_t
 
 troupe_text_t trp_headers_find(trp_view_t headers, const char *name)
 {
-    return trp_headers_find_or(headers, name, (troupe_text_t){"", 0});
+    return trp_headers_find_or(headers, name, (troupe_text_t){.data = "", .size = 0});
 }

@@ -12,7 +12,7 @@
 
 troupe_text_t troupe_exchange_header(const troupe_exchange_t *exchange, const char *name)
 {
-    const troupe_text_t none = {"", 0};
+    const troupe_text_t none = {.data = "", .size = 0};
     if (exchange == nullptr || name == nullptr) {
         return none;
     }
@@ -47,12 +47,12 @@ troupe_err_t troupe_exchange_set_attempts_max(troupe_exchange_t *exchange, uint3
         return TROUPE_EBUSY;
     }
     const char digit = (char)('0' + attempts_max);
-    return troupe_exchange_set_header(exchange, TRP_HEADER_ATTEMPTS_MAX, (troupe_text_t){&digit, 1});
+    return troupe_exchange_set_header(exchange, TRP_HEADER_ATTEMPTS_MAX, (troupe_text_t){.data = &digit, .size = 1});
 }
 
 troupe_text_t troupe_exchange_answer_header(const troupe_exchange_t *exchange, const char *name)
 {
-    const troupe_text_t none = {"", 0};
+    const troupe_text_t none = {.data = "", .size = 0};
     const trp_exchange_t *own = (const trp_exchange_t *)exchange;
     return own != nullptr && name != nullptr ? trp_headers_find(own->answer, name) : none;
 }

@@ -35,7 +35,7 @@ bool trp_login_is_unchecked(troupe_err_t error)
 bool trp_login_schedule(uint64_t expires_ms, trp_login_times_t *ret_times)
 {
     if (expires_ms == 0) {
-        *ret_times = (trp_login_times_t){TRP_CLOCK_NEVER, TRP_CLOCK_NEVER, 0};
+        *ret_times = (trp_login_times_t){.renew_ns = TRP_CLOCK_NEVER, .end_ns = TRP_CLOCK_NEVER, .expires_ms = 0};
         return true;
     }
     const uint64_t now_ms = trp_clock_wall_ms();
@@ -44,6 +44,7 @@ bool trp_login_schedule(uint64_t expires_ms, trp_login_times_t *ret_times)
     }
     const uint64_t left_ns = trp_clock_from_ms(expires_ms - now_ms);
     const uint64_t end_ns = trp_clock_add(trp_clock_now(), left_ns);
-    *ret_times = (trp_login_times_t){end_ns - trp_min(left_ns / 2, LOGIN_RENEW_NS), end_ns, expires_ms};
+    *ret_times = (trp_login_times_t){
+        .renew_ns = end_ns - trp_min(left_ns / 2, LOGIN_RENEW_NS), .end_ns = end_ns, .expires_ms = expires_ms};
     return true;
 }

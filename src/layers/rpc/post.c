@@ -11,10 +11,10 @@
 troupe_err_t trp_rpc_post(const trp_rpc_t *rpc, troupe_ref_t servant, uint64_t id, trp_view_t frame,
                           uint64_t space_deadline_ns, bool is_last)
 {
-    const troupe_ref_t caller = {id != 0 ? rpc->runtime->uid : 0, id};
+    const troupe_ref_t caller = {.node = id != 0 ? rpc->runtime->uid : 0, .id = id};
     if (servant.node != rpc->runtime->uid && rpc->link != nullptr) {
         /* A dummy sender for one-way calls, because the link's fast path needs a sender. */
-        const troupe_ref_t nobody = {rpc->runtime->uid, trp_id_make(TRP_CALLER_DISPATCHER, 0, 0)};
+        const troupe_ref_t nobody = {.node = rpc->runtime->uid, .id = trp_id_make(TRP_CALLER_DISPATCHER, 0, 0)};
         const trp_outgoing_t message = {
             .to = servant,
             .sender = id != 0 ? caller : nobody,
@@ -24,8 +24,13 @@ troupe_err_t trp_rpc_post(const trp_rpc_t *rpc, troupe_ref_t servant, uint64_t i
         };
         return trp_external_outboxes_send(rpc->outboxes, &message, space_deadline_ns, is_last);
     }
-    const trp_external_letter_t letter = {
-        servant, caller, trp_rpc_type_of(rpc, frame.data), frame.data, frame.size, space_deadline_ns, nullptr};
+    const trp_external_letter_t letter = {.to = servant,
+                                          .from = caller,
+                                          .type = trp_rpc_type_of(rpc, frame.data),
+                                          .body = frame.data,
+                                          .size = frame.size,
+                                          .deadline_ns = space_deadline_ns,
+                                          .shared = nullptr};
     return trp_external_send(rpc->runtime, &letter);
 }
 

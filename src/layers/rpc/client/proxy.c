@@ -361,8 +361,13 @@ static troupe_err_t locate_begin(trp_rpc_t *rpc, troupe_ref_t lookup, const char
     troupe_type_t type;
     TROUPE_TRY(trp_types_find(&rpc->runtime->types, LOCATE_TYPE, strlen(LOCATE_TYPE), &type));
     TROUPE_TRY(trp_pending_table_take(rpc->pending, &inflight, &attempt, &slot));
-    const trp_external_letter_t letter = {
-        lookup, {rpc->runtime->uid, slot->id}, type, address, strlen(address), deadline_ns, nullptr};
+    const trp_external_letter_t letter = {.to = lookup,
+                                          .from = {rpc->runtime->uid, slot->id},
+                                          .type = type,
+                                          .body = address,
+                                          .size = strlen(address),
+                                          .deadline_ns = deadline_ns,
+                                          .shared = nullptr};
     troupe_err_t err = trp_external_send(rpc->runtime, &letter);
     if (err != TROUPE_OK) {
         trp_pending_table_put(slot);

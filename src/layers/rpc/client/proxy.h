@@ -67,7 +67,8 @@ static inline bool trp_proxy_is_usable(const troupe_proxy_t *proxy)
 /* For TRP_REFUSE_IF. A proxy for an endpoint has no node. */
 static inline trp_caller_t trp_proxy_caller(const char *call, const troupe_proxy_t *proxy)
 {
-    return (trp_caller_t){call, proxy != nullptr && proxy->rpc != nullptr ? proxy->rpc->runtime : nullptr};
+    return (trp_caller_t){.call = call,
+                          .runtime = proxy != nullptr && proxy->rpc != nullptr ? proxy->rpc->runtime : nullptr};
 }
 
 static inline trp_caller_t trp_request_caller(const troupe_request_t *request)

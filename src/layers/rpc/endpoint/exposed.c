@@ -48,8 +48,11 @@ static const trp_exposure_t *exposed_find(const trp_exposed_t *exposed, trp_view
 static troupe_err_t exposed_add(trp_exposed_t *exposed, const troupe_endpoint_service_t *given, trp_log_t *log)
 {
     const troupe_service_t *service = given->service;
-    const trp_exposure_t rules = {service, given->methods, given->user_is_key, given->client_names_key,
-                                  given->is_anonymous};
+    const trp_exposure_t rules = {.service = service,
+                                  .methods = given->methods,
+                                  .user_is_key = given->user_is_key,
+                                  .client_names_key = given->client_names_key,
+                                  .is_anonymous = given->is_anonymous};
     const char *problem = "service: is NULL, or is listed twice";
     if (service != nullptr && exposed_find(exposed, trp_view_from_string(service->name)) == nullptr) {
         problem = trp_exposure_validate(&rules);

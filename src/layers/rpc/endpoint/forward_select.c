@@ -80,7 +80,7 @@ static troupe_err_t forward_use_own_key(trp_endpoint_client_t *client, trp_forwa
         return TROUPE_ESYSTEM;
     }
     parts->head.flags |= TRP_REQUEST_OWN_KEY;
-    parts->key = (troupe_text_t){(const char *)&client->own_key, sizeof(client->own_key)};
+    parts->key = (troupe_text_t){.data = (const char *)&client->own_key, .size = sizeof(client->own_key)};
     parts->key_hash = trp_key_hash(parts->key.data, parts->key.size);
     routes_set_home(client, parts->route);
     return TROUPE_OK;
