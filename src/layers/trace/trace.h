@@ -138,7 +138,7 @@ void trp_trace_set_state(trp_trace_context_t *context, const void *value, size_t
 
 static inline troupe_text_t trp_trace_state(const trp_trace_context_t *context)
 {
-    return (troupe_text_t){context->state_size > 0 ? context->state : "", context->state_size};
+    return (troupe_text_t){.data = context->state_size > 0 ? context->state : "", .size = context->state_size};
 }
 
 /* For the core's asks and requests (trace.c). */
