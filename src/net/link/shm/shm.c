@@ -393,7 +393,8 @@ bool trp_shm_poll(trp_link_t *link, trp_shm_event_t *ret_event)
     trp_shm_event_t event = {.peer = socket->peer, .loan = -1};
     const bool is_valid = shm_receive(link->shm, socket->fd, &head, &event) && shm_validate(link, socket, &head);
     event.kind = is_valid ? (trp_shm_kind_t)head.kind : TRP_SHM_CLOSED;
-    event.chunk = (trp_chunk_t){head.id, head.size + event.tail.size, 0, head.floor};
+    event.chunk =
+        (trp_chunk_t){.bulk_id = head.id, .size = head.size + event.tail.size, .offset = 0, .floor = head.floor};
     if (event.kind != TRP_SHM_OFFER && event.loan >= 0) {
         (void)close(event.loan);
     }
@@ -414,7 +415,7 @@ trp_body_t *trp_shm_copy_for(trp_link_t *link, trp_peer_t *peer, const trp_body_
     if (can_read || !shm_is_used(peer) || !trp_depot_may_share(depot, bytes.size)) {
         return nullptr;
     }
-    return trp_body_share(depot, bytes, trp_view_make(nullptr, 0), (trp_receivers_t){&peer->uid, 1});
+    return trp_body_share(depot, bytes, trp_view_make(nullptr, 0), (trp_receivers_t){.uids = &peer->uid, .len = 1});
 }
 
 bool trp_shm_offer(trp_peer_t *peer, const trp_chunk_t *chunk, const trp_bulk_out_t *out)
@@ -479,7 +480,7 @@ static bool shm_listen(trp_link_t *link, trp_shm_t *shm)
     struct sockaddr_un address;
     const socklen_t size = shm_address(link->options.uid, &address);
     trp_list_init(&shm->pending);
-    shm->watch = (trp_watch_t){TRP_WATCH_SHM, nullptr};
+    shm->watch = (trp_watch_t){.kind = TRP_WATCH_SHM, .socket = nullptr};
     shm->ready_fd = epoll_create1(EPOLL_CLOEXEC);
     shm->listener = shm_new_fd();
     return shm->ready_fd >= 0 && shm->listener >= 0 && shm_find_place(&shm->place) && trp_shared_memory_works() &&

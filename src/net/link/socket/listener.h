@@ -23,7 +23,7 @@ typedef struct trp_listener_fd {
 
 static inline void trp_listener_init(trp_listener_fd_t *listener)
 {
-    *listener = (trp_listener_fd_t){-1, -1};
+    *listener = (trp_listener_fd_t){.fd = -1, .reserve = -1};
 }
 
 /* Listens at "host:port". ret_fd is for ZeroMQ, to be closed by it; ret_bound is the numeric address that

@@ -161,8 +161,10 @@ troupe_err_t trp_wire_get_direct(trp_view_t frame, trp_direct_note_t *ret_note)
         header.kind != TRP_FRAME_DIRECT || header.count > UINT16_MAX) {
         return TROUPE_EPROTOCOL;
     }
-    *ret_note =
-        (trp_direct_note_t){header.flags, (uint16_t)header.count, header.sequence, frame.data + TRP_WIRE_FRAME_SIZE};
+    *ret_note = (trp_direct_note_t){.step = header.flags,
+                                    .port = (uint16_t)header.count,
+                                    .number = header.sequence,
+                                    .key = frame.data + TRP_WIRE_FRAME_SIZE};
     return TROUPE_OK;
 }
 
@@ -182,7 +184,9 @@ troupe_err_t trp_wire_get_chunk(trp_view_t frame, trp_chunk_t *ret_chunk)
         return TROUPE_EPROTOCOL;
     }
     const uint8_t *in = frame.data + TRP_WIRE_FRAME_SIZE;
-    *ret_chunk =
-        (trp_chunk_t){trp_load_le64(in), trp_load_le64(in + 8), trp_load_le64(in + 16), trp_load_le64(in + 24)};
+    *ret_chunk = (trp_chunk_t){.bulk_id = trp_load_le64(in),
+                               .size = trp_load_le64(in + 8),
+                               .offset = trp_load_le64(in + 16),
+                               .floor = trp_load_le64(in + 24)};
     return TROUPE_OK;
 }
