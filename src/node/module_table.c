@@ -29,4 +29,7 @@ static const struct trp_module *const modules[] = {
 
 static const char *const missing[] = {MISSING};
 
-const trp_modules_t trp_modules = {modules, TRP_ARRAY_LEN(modules) - 1, missing, "Troupe was built with " BUILT_WITH};
+const trp_modules_t trp_modules = {.items = modules,
+                                   .len = TRP_ARRAY_LEN(modules) - 1,
+                                   .missing_options = missing,
+                                   .why_missing = "Troupe was built with " BUILT_WITH};

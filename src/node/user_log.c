@@ -19,8 +19,12 @@ void troupe_log(troupe_node_t *node, troupe_log_level_t level, const char *event
 {
     trp_log_t *log = user_log(node, level);
     if (log != nullptr) {
-        const troupe_log_record_t record = {0,     level,  TROUPE_LOG_USER,
-                                            event, fields, fields != nullptr ? field_count : 0};
+        const troupe_log_record_t record = {.wall_ms = 0,
+                                            .level = level,
+                                            .room = TROUPE_LOG_USER,
+                                            .event = event,
+                                            .fields = fields,
+                                            .field_count = fields != nullptr ? field_count : 0};
         trp_log_write_record(log, &record);
     }
 }
@@ -35,6 +39,6 @@ void troupe_logf(troupe_node_t *node, troupe_log_level_t level, const char *even
     va_start(args, format);
     (void)vsnprintf(text, sizeof(text), format, args);
     va_end(args);
-    const troupe_log_field_t field = {"text", text};
+    const troupe_log_field_t field = {.key = "text", .value = text};
     troupe_log(node, level, event, &field, 1);
 }

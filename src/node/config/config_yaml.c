@@ -20,7 +20,7 @@ typedef struct config_reader {
 
 static trp_config_place_t config_place(const config_reader_t *reader, const trp_yaml_node_t *node)
 {
-    return (trp_config_place_t){TROUPE_CONFIG_FILE, reader->origin, node->line};
+    return (trp_config_place_t){.source = TROUPE_CONFIG_FILE, .origin = reader->origin, .line = node->line};
 }
 
 /* ---- values ----------------------------------------------------------------------------------- */
@@ -281,7 +281,7 @@ static uint32_t config_find_bad_line(const char *text)
  * so its own complaint points elsewhere. */
 static void config_explain_refusal(config_reader_t *reader, const char *text)
 {
-    trp_config_place_t place = {TROUPE_CONFIG_FILE, reader->origin, 1};
+    trp_config_place_t place = {.source = TROUPE_CONFIG_FILE, .origin = reader->origin, .line = 1};
     const char *cause = nullptr;
     char closer = '\0'; /* Ends the current quote or comment. */
     for (const char *at = text; *at != '\0' && cause == nullptr; at++) {
@@ -308,7 +308,8 @@ static troupe_err_t config_read_document(config_reader_t *reader, const trp_text
 {
     const trp_yaml_node_t *root = nullptr;
     trp_yaml_problem_t problem;
-    trp_config_place_t place = {TROUPE_CONFIG_FILE, reader->origin, config_find_bad_line(file->text)};
+    trp_config_place_t place = {
+        .source = TROUPE_CONFIG_FILE, .origin = reader->origin, .line = config_find_bad_line(file->text)};
     if (place.line > 0) {
         return trp_config_complain(reader->config, &place, "has bytes that are not valid UTF-8");
     }
@@ -333,12 +334,13 @@ static troupe_err_t config_load(troupe_config_t *config, const char *origin, con
 {
     trp_config_begin(config);
     config->reading += 1;
-    config_reader_t reader = {config, TRP_ARENA_INIT, trp_arena_keep(&config->arena, origin, strlen(origin))};
+    config_reader_t reader = {
+        .config = config, .arena = TRP_ARENA_INIT, .origin = trp_arena_keep(&config->arena, origin, strlen(origin))};
     if (reader.origin == nullptr || err == TROUPE_ENOMEM) {
         return TROUPE_ENOMEM;
     }
     if (err != TROUPE_OK) {
-        const trp_config_place_t place = {TROUPE_CONFIG_FILE, origin, file->line};
+        const trp_config_place_t place = {.source = TROUPE_CONFIG_FILE, .origin = origin, .line = file->line};
         return trp_config_complain(config, &place, "%s", file->problem);
     }
     err = config_read_document(&reader, file);
@@ -355,7 +357,7 @@ troupe_err_t troupe_config_load_text(troupe_config_t *config, const char *origin
         return TROUPE_EINVAL;
     }
     if (size > TROUPE_CONFIG_FILE_SIZE_MAX) {
-        const trp_config_place_t place = {TROUPE_CONFIG_FILE, origin, 0};
+        const trp_config_place_t place = {.source = TROUPE_CONFIG_FILE, .origin = origin, .line = 0};
         trp_config_begin(config);
         return trp_config_complain(config, &place, "is larger than %u bytes", TROUPE_CONFIG_FILE_SIZE_MAX);
     }

@@ -246,7 +246,7 @@ troupe_err_t trp_option_show(const trp_option_t *option, const trp_option_values
     } else if (!option_is_unset(option, values)) {
         text = option->kind == TRP_OPTION_SECRET ? "***" : *(const char *const *)field;
     }
-    return option_show_list(&(troupe_string_list_t){&text, 1}, ret_text, capacity);
+    return option_show_list(&(troupe_string_list_t){.items = &text, .len = 1}, ret_text, capacity);
 }
 
 /* ---- values ---------------------------------------------------------------------------------- */
@@ -441,7 +441,7 @@ static troupe_err_t option_set_list(const option_job_t *job, const char *const *
             return TROUPE_ENOMEM;
         }
     }
-    troupe_string_list_t list = {kept, len};
+    troupe_string_list_t list = {.items = kept, .len = len};
     *(troupe_string_list_t *)job->field = list;
     return TROUPE_OK;
 }
@@ -454,7 +454,7 @@ troupe_err_t trp_option_assign(const trp_option_t *option, trp_option_values_t *
     TRP_ASSERT(option != nullptr);
     TRP_ASSERT(trp_option_is_list(option) || len == 1);
     void *field = option->variable != nullptr ? option->variable : (char *)values + option->offset;
-    option_job_t job = {option, arena, field, ret_problem};
+    option_job_t job = {.option = option, .arena = arena, .field = field, .problem = ret_problem};
     ret_problem[0] = '\0';
     switch (option->kind) {
     case TRP_OPTION_BOOL:

@@ -59,7 +59,7 @@ troupe_err_t trp_paths_resolve(trp_option_values_t *values, trp_arena_t *arena, 
         return TROUPE_OK;
     }
     *ret_folder = trp_arena_keep(arena, folder, strlen(folder));
-    const paths_resolver_t *paths = &(paths_resolver_t){node, arena, *ret_folder};
+    const paths_resolver_t *paths = &(paths_resolver_t){.node = node, .arena = arena, .folder = *ret_folder};
     bool has_memory =
         paths->folder != nullptr && paths_resolve_services(paths) && paths_resolve_one(paths, &node->store_url_file, 0);
     /* A first incarnation creates its SQLite file and its admin socket in the working directory of its start. */

@@ -164,7 +164,7 @@ static row_t *table_find(trp_prometheus_t *writer, trp_prometheus_table_t *table
 {
     const size_t len = table->rows.size / sizeof(row_t);
     row_t *rows = (void *)table->rows.data;
-    row_t fresh = {{0}, {0}};
+    row_t fresh = {.key = {0}, .values = {0}};
     (void)trp_text_printable(fresh.key, sizeof(fresh.key), key);
     for (size_t i = 0; i < len; i++) {
         if (strcmp(rows[i].key, fresh.key) == 0) {

@@ -45,7 +45,7 @@ static size_t ports_list(const troupe_node_options_t *options, ports_listener_t 
         ports_rename(list, "::", "*");
     }
     if (len > 0 && options->link_direct) {
-        list[len] = (ports_listener_t){"link.direct_port", list[0].address};
+        list[len] = (ports_listener_t){.key = "link.direct_port", .address = list[0].address};
         list[len++].address.port = (uint16_t)options->link_direct_port;
     }
     len += ports_add(&list[len], "endpoint.address", options->endpoint_address);

@@ -83,7 +83,7 @@ static troupe_err_t presence_watch(trp_admin_session_t *session, const char *pat
 troupe_err_t trp_admin_presence(trp_admin_session_t *session, const trp_admin_request_t *request)
 {
     char pattern[TROUPE_TOPIC_SIZE_MAX + 1];
-    const troupe_text_t given = {(const char *)request->topic.data, request->topic.size};
+    const troupe_text_t given = {.data = (const char *)request->topic.data, .size = request->topic.size};
     if (trp_pattern_check(request->topic) != TROUPE_OK ||
         troupe_text_copy(given, pattern, sizeof(pattern)) != TROUPE_OK) {
         return trp_admin_refuse(session, TROUPE_EINVAL, TRP_PATTERN_RULE);
