@@ -12,7 +12,7 @@
 troupe_err_t trp_retain_admit(trp_pubsub_t *pubsub, uint32_t topic, troupe_publish_to_t to,
                               const trp_publication_t *what)
 {
-    const trp_caller_t caller = {"a publish", pubsub->runtime};
+    const trp_caller_t caller = {.call = "a publish", .runtime = pubsub->runtime};
     TRP_REFUSE_IF(caller, to == TROUPE_TO_GROUPS, "`retain` does not go with TROUPE_TO_GROUPS");
 
     if (what->type == TROUPE_TYPE_CLEARED.id) {

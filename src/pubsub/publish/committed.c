@@ -54,8 +54,9 @@ troupe_err_t trp_committed_defer(trp_pubsub_shard_t *shard, const trp_route_cach
     committed_publish_t publish; /* An initializer would also clear the long name. */
     const trp_view_t name = trp_atom_view(topic->name);
     TRP_ASSERT(name.size <= sizeof(publish.topic));
-    publish.effect = (trp_effect_t){committed_release, (uint32_t)(offsetof(committed_publish_t, topic) + name.size),
-                                    trp_body_weight(copy.shared)};
+    publish.effect = (trp_effect_t){.fn = committed_release,
+                                    .size = (uint32_t)(offsetof(committed_publish_t, topic) + name.size),
+                                    .weight = trp_body_weight(copy.shared)};
     publish.form = *form;
     publish.sender = copy.sender;
     publish.deadline = copy.deadline;

@@ -34,7 +34,7 @@ troupe_err_t trp_publish_headers_encode_some(const troupe_header_t *headers, siz
         trp_copy(at + HEADER_FIXED_SIZE, header.name.data, header.name.size);
         trp_copy(at + HEADER_FIXED_SIZE + header.name.size, header.value.data, header.value.size);
     }
-    *ret_encoded = (trp_view_t){buffer, size};
+    *ret_encoded = (trp_view_t){.data = buffer, .size = size};
     return TROUPE_OK;
 }
 
@@ -58,7 +58,7 @@ troupe_err_t trp_publish_headers_body_new(trp_runtime_t *runtime, uint16_t type,
 {
     uint8_t buffer[TROUPE_PUBLISH_HEADERS_SIZE_MAX];
     trp_view_t encoded;
-    const trp_caller_t caller = {"a send with headers", runtime};
+    const trp_caller_t caller = {.call = "a send with headers", .runtime = runtime};
     troupe_err_t err = trp_publish_headers_encode(headers, len, buffer, &encoded);
     if (err != TROUPE_OK) {
         return trp_refusal_of_rule(caller, err, TRP_PUBLISH_HEADERS_RULE);
@@ -83,7 +83,7 @@ bool trp_publish_headers_next(trp_view_t *rest, troupe_header_t *ret_header)
     if (size > rest->size) {
         return false;
     }
-    *ret_header = (troupe_header_t){{text, name_size}, {text + name_size, value_size}};
+    *ret_header = (troupe_header_t){.name = {text, name_size}, .value = {text + name_size, value_size}};
     *rest = trp_view_make(rest->data + size, rest->size - size);
     return true;
 }

@@ -52,7 +52,7 @@ void trp_slow_subscriber_over(trp_pubsub_shard_t *shard, trp_subscription_t *sub
 {
     subscription->is_slow_told = false;
     if (TRP_UNLIKELY(subscription->untold > 0)) {
-        const slow_subscriber_loss_t several = {subscription->name, troupe_ref_none(), 0};
+        const slow_subscriber_loss_t several = {.name = subscription->name, .sender = troupe_ref_none(), .type = 0};
         slow_subscriber_tell(shard->d, subscription, &several);
     }
 }
