@@ -72,7 +72,7 @@ void trp_sim_alarm_set(trp_sim_alarm_t *alarm, uint64_t at, trp_sim_alarm_fn fir
             trp_world_abort("out of memory");
         }
     }
-    alarm_sift((alarm_item_t){at, alarm_heap.next_order++, alarm}, alarm->place - 1);
+    alarm_sift((alarm_item_t){.at = at, .order = alarm_heap.next_order++, .alarm = alarm}, alarm->place - 1);
 }
 
 void trp_sim_alarm_cancel(trp_sim_alarm_t *alarm)

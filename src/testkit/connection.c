@@ -429,7 +429,8 @@ static void connection_take_data(connection_end_t *end, trp_mock_part_t *part)
     part->source_fd = end->descriptor->fd;
     if (end->socket->type == ZMQ_ROUTER && !end->is_within_message) {
         const uint32_t *id = &end->connection->id;
-        trp_mock_part_t head = {trp_mock_bytes_create(id, sizeof(*id)), true, part->source_fd};
+        trp_mock_part_t head = {
+            .bytes = trp_mock_bytes_create(id, sizeof(*id)), .has_more = true, .source_fd = part->source_fd};
         trp_mock_socket_receive(end->socket, head);
     }
     end->is_within_message = part->has_more;

@@ -415,7 +415,7 @@ static const troupe_store_row_t *memory_next_key(const memory_store_t *self, tro
 
 static bool memory_has_prefix(troupe_text_t key, troupe_text_t prefix)
 {
-    return key.size >= prefix.size && troupe_text_equal((troupe_text_t){key.data, prefix.size}, prefix);
+    return key.size >= prefix.size && troupe_text_equal((troupe_text_t){.data = key.data, .size = prefix.size}, prefix);
 }
 
 static void memory_read_all(const memory_store_t *self, const troupe_store_query_t *query, size_t index,
