@@ -197,7 +197,7 @@ static tool_exit_t call_run(const tool_args_t *args, const troupe_proxy_options_
                             const trp_dynamic_service_t *service, const char *method, trp_view_t body)
 {
     troupe_header_t headers[TRP_ADMIN_HEADERS_MAX];
-    call_visit_t visit = {args, 0};
+    call_visit_t visit = {.args = args, .replies = 0};
     trp_dynamic_end_t end;
     trp_dynamic_call_t call = {
         .where = *where,

@@ -158,16 +158,16 @@ static const top_list_t top_lists[] = {
       {"QUEUED bytes", "queue_bytes", true}}},
 };
 
-static const top_list_t top_tree = {"Actor tree",
-                                    "tree",
-                                    nullptr,
-                                    {{"NODE", "node", false},
-                                     {"ACTOR", "path", false},
-                                     {"BEHAVIOR", "behavior", false},
-                                     {"MAIL", "mail", true},
-                                     {"CHILDREN", "children", true},
-                                     {"STATE", "state", false},
-                                     {"TOPICS", "topics", false}}};
+static const top_list_t top_tree = {.title = "Actor tree",
+                                    .key = "tree",
+                                    .order = nullptr,
+                                    .columns = {{"NODE", "node", false},
+                                                {"ACTOR", "path", false},
+                                                {"BEHAVIOR", "behavior", false},
+                                                {"MAIL", "mail", true},
+                                                {"CHILDREN", "children", true},
+                                                {"STATE", "state", false},
+                                                {"TOPICS", "topics", false}}};
 
 static const cJSON *field(const cJSON *object, const char *key)
 {

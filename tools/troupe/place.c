@@ -24,7 +24,7 @@ static const place_paper_t place_papers[] = {
 
 bool tool_place_read(const tool_args_t *args, tool_place_t *ret_place)
 {
-    static const tool_place_t fresh = {TROUPE_PROXY_OPTIONS_INIT, TROUPE_TLS_CLIENT_OPTIONS_INIT};
+    static const tool_place_t fresh = {.where = TROUPE_PROXY_OPTIONS_INIT, .tls = TROUPE_TLS_CLIENT_OPTIONS_INIT};
     *ret_place = fresh;
     ret_place->where.address = tool_flag(args, "at");
     const char *address = ret_place->where.address;
