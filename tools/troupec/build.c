@@ -19,7 +19,7 @@ trc_token_kind_t trc_parser_next(trc_parser_t *parser, trc_place_t *ret_place)
         parser->next += 1;
     }
     const trc_token_t *token = &source->tokens[parser->next];
-    *ret_place = (trc_place_t){source, token->begin, token->end};
+    *ret_place = (trc_place_t){.source = source, .begin = token->begin, .end = token->end};
     parser->next += token->kind != TRC_TOKEN_END ? 1 : 0;
     parser->before = parser->last;
     parser->last = *token;
@@ -115,7 +115,7 @@ void trc_build_end(trc_parser_t *parser)
     for (uint32_t i = 0; i < source->tokens_len && parser->session->report.len == 0; i++) {
         const trc_token_t *token = &source->tokens[i];
         if (token->kind == TRC_TOKEN_DOC && !token->is_taken) {
-            trc_place_t place = {source, token->begin, token->end};
+            trc_place_t place = {.source = source, .begin = token->begin, .end = token->end};
             trc_report_error(&parser->session->report, place, "this comment describes nothing");
             trc_report_hint(&parser->session->report,
                             "`///` stands on lines before what it describes; use `//` elsewhere");

@@ -24,7 +24,7 @@ static const char *word_text(trc_parser_t *parser, trc_place_t place)
 
 trc_name_t trc_build_name(trc_parser_t *parser, trc_place_t place)
 {
-    return (trc_name_t){word_text(parser, place), place};
+    return (trc_name_t){.text = word_text(parser, place), .place = place};
 }
 
 trc_path_t *trc_build_path(trc_parser_t *parser, trc_path_t path)
@@ -64,7 +64,7 @@ static trc_number_t word_complain(trc_parser_t *parser, trc_place_t place, const
     trc_report_error(&parser->session->report, place, "%s can't stand here", trc_parser_quote(parser, place));
     trc_report_hint(&parser->session->report, "%s", hint);
     /* So that no second complaint follows from it. */
-    return (trc_number_t){0, place};
+    return (trc_number_t){.value = 0, .place = place};
 }
 
 trc_number_t trc_build_number(trc_parser_t *parser, trc_place_t place)
@@ -73,7 +73,7 @@ trc_number_t trc_build_number(trc_parser_t *parser, trc_place_t place)
     if (!word_parse(word_text(parser, place), word_sizes, 1, &value) || value == 0 || value > TRC_NUMBER_MAX) {
         return word_complain(parser, place, "a whole number from 1 to 65535 is wanted");
     }
-    return (trc_number_t){(uint32_t)value, place};
+    return (trc_number_t){.value = (uint32_t)value, .place = place};
 }
 
 trc_number_t trc_build_size(trc_parser_t *parser, trc_place_t place)
@@ -85,7 +85,7 @@ trc_number_t trc_build_size(trc_parser_t *parser, trc_place_t place)
                              "a limit is wanted, such as 100, 64KiB or 1MiB; 256MiB at "
                              "most");
     }
-    return (trc_number_t){(uint32_t)value, place};
+    return (trc_number_t){.value = (uint32_t)value, .place = place};
 }
 
 static trc_number_t word_build_time(trc_parser_t *parser, trc_place_t place)
@@ -95,7 +95,7 @@ static trc_number_t word_build_time(trc_parser_t *parser, trc_place_t place)
         value > TRC_DEADLINE_MAX) {
         return word_complain(parser, place, "a time is wanted, such as 500ms, 2s or 5min; 1440min at most");
     }
-    return (trc_number_t){(uint32_t)value, place};
+    return (trc_number_t){.value = (uint32_t)value, .place = place};
 }
 
 /* ---- constants --------------------------------------------------------------------------------- */
@@ -124,7 +124,8 @@ static void word_build_string(trc_parser_t *parser, trc_constant_t *constant)
         }
         if (byte == '\0') {
             uint32_t begin = (uint32_t)(from - 2 - place.source->text);
-            trc_report_error(&parser->session->report, (trc_place_t){place.source, begin, begin + 2},
+            trc_report_error(&parser->session->report,
+                             (trc_place_t){.source = place.source, .begin = begin, .end = begin + 2},
                              "a backslash and this letter stand for nothing");
             trc_report_hint(&parser->session->report,
                             "there are \\n, \\r, \\t, \\\" and \\\\; other characters stand for "
@@ -203,7 +204,7 @@ trc_method_t *trc_build_permit(trc_parser_t *parser, trc_method_t *method, trc_p
 {
     if (word_is_first(parser, place, method->permit.text != nullptr)) {
         const trc_constant_t *text = trc_build_constant(parser, TRC_CONSTANT_STRING, word);
-        method->permit = (trc_name_t){text->text, word};
+        method->permit = (trc_name_t){.text = text->text, .place = word};
     }
     return method;
 }

@@ -49,7 +49,7 @@ static void generated_add(generated_t *generated, trc_place_t place, const char 
         generated->names = larger;
         generated->capacity = capacity;
     }
-    generated->names[generated->len++] = (generated_name_t){text, place};
+    generated->names[generated->len++] = (generated_name_t){.text = text, .place = place};
 }
 
 static void generated_add_all(generated_t *generated, trc_place_t place, const char *prefix,

@@ -103,7 +103,7 @@ static troupe_err_t command_add_use(command_uses_t *uses, const troupe_layout_t 
     if (TRP_ARRAY_RESERVE(uses->queue, uses->capacity, uses->len + 1, 8) != TROUPE_OK) {
         return TROUPE_ENOMEM;
     }
-    uses->queue[uses->len++] = (command_use_t){layout, lacks_id};
+    uses->queue[uses->len++] = (command_use_t){.layout = layout, .lacks_id = lacks_id};
     return trp_map_put(&uses->seen, key, 1);
 }
 

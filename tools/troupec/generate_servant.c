@@ -150,8 +150,11 @@ static void servant_function(trc_generator_t *generator, const char *name, const
     const char *member = method->name.text;
     bool has_input = method->method->input != nullptr;
     trc_out_put(out, "\n");
-    const trc_signature_t signature = {"static troupe_err_t ", trc_arena_format(arena, "%s_serve_%s", name, member),
-                                       parameters, 4, ""};
+    const trc_signature_t signature = {.type = "static troupe_err_t ",
+                                       .name = trc_arena_format(arena, "%s_serve_%s", name, member),
+                                       .parameters = parameters,
+                                       .len = 4,
+                                       .tail = ""};
     trc_c_function(out, &signature);
     trc_out_format(out, "{\n    const %s_methods_t *methods = troupe_call_methods(call);\n", name);
     trc_out_put(out, has_input ? "" : "    (void)request;\n");
@@ -182,8 +185,11 @@ void trc_generate_servant_head(trc_generator_t *generator, const char *name, con
     trp_arena_t *arena = &generator->session->arena;
     const char *const parameters[] = {trc_arena_format(arena, "const %s_methods_t *methods", name),
                                       "const troupe_behavior_t *behavior"};
-    const trc_signature_t signature = {"troupe_servant_t ", trc_arena_format(arena, "%s_servant", name), parameters, 2,
-                                       tail};
+    const trc_signature_t signature = {.type = "troupe_servant_t ",
+                                       .name = trc_arena_format(arena, "%s_servant", name),
+                                       .parameters = parameters,
+                                       .len = 2,
+                                       .tail = tail};
     trc_c_function(generator->out, &signature);
 }
 

@@ -31,8 +31,11 @@ static const char *service_pointer(trc_generator_t *generator, const trc_path_t 
 static void service_function(trc_generator_t *generator, const char *type, const char *name,
                              const service_parameters_t *parameters, const char *body)
 {
-    const trc_signature_t signature = {trc_arena_format(&generator->session->arena, "static inline %s", type), name,
-                                       parameters->items, parameters->len, ""};
+    const trc_signature_t signature = {.type = trc_arena_format(&generator->session->arena, "static inline %s", type),
+                                       .name = name,
+                                       .parameters = parameters->items,
+                                       .len = parameters->len,
+                                       .tail = ""};
     trc_c_function(generator->out, &signature);
     trc_out_format(generator->out, "{\n%s}\n", body);
 }
@@ -43,8 +46,9 @@ void trc_generate_error(trc_generator_t *generator, const trc_declaration_t *err
 {
     trp_arena_t *arena = &generator->session->arena;
     const char *name = trc_c_name(arena, error);
-    service_parameters_t raise = {{"troupe_call_t *call", trc_arena_format(arena, "const %s_t *data", name)}, 2};
-    service_parameters_t result = {{"const troupe_result_t *result"}, 1};
+    service_parameters_t raise = {.items = {"troupe_call_t *call", trc_arena_format(arena, "const %s_t *data", name)},
+                                  .len = 2};
+    service_parameters_t result = {.items = {"const troupe_result_t *result"}, .len = 1};
     trc_out_put(generator->out, "\n");
     trc_c_comment(generator->out, 0, trc_arena_format(arena, "Answers a call with the error `%s`.", error->name.text),
                   nullptr);
@@ -72,13 +76,17 @@ static void service_methods(trc_generator_t *generator, const trc_declaration_t 
     trc_c_comment(out, 0, "What serves it. A method that is NULL is none to callers.", nullptr);
     trc_out_format(out, "typedef struct %s_methods {\n", name);
     for (const trc_member_t *method = service->members; method != nullptr; method = method->next) {
-        service_parameters_t parameters = {{"troupe_actor_t *self", "void *state", "troupe_call_t *call"}, 3};
+        service_parameters_t parameters = {.items = {"troupe_actor_t *self", "void *state", "troupe_call_t *call"},
+                                           .len = 3};
         if (method->method->input != nullptr) {
             service_add(&parameters, service_pointer(generator, method->method->input, "request"));
         }
         trc_c_comment(out, 4, method->doc, nullptr);
-        const trc_signature_t signature = {"    troupe_err_t ", trc_arena_format(arena, "(*%s)", method->name.text),
-                                           parameters.items, parameters.len, ";"};
+        const trc_signature_t signature = {.type = "    troupe_err_t ",
+                                           .name = trc_arena_format(arena, "(*%s)", method->name.text),
+                                           .parameters = parameters.items,
+                                           .len = parameters.len,
+                                           .tail = ";"};
         trc_c_function(out, &signature);
     }
     if (service->members == nullptr) {
@@ -123,11 +131,11 @@ static void service_call(trc_generator_t *generator, const service_call_t *call,
 
 static void service_calls(trc_generator_t *generator, const service_call_t *call)
 {
-    const service_parameters_t none = {{nullptr}, 0};
-    const service_parameters_t self = {{"troupe_actor_t *self"}, 1};
-    const service_parameters_t result = {{"troupe_result_t *result"}, 1};
-    const service_parameters_t slot = {{"troupe_slot_t **ret_slot"}, 1};
-    const service_parameters_t reply = {{"troupe_result_fn on_result", "void *context"}, 2};
+    const service_parameters_t none = {.items = {nullptr}, .len = 0};
+    const service_parameters_t self = {.items = {"troupe_actor_t *self"}, .len = 1};
+    const service_parameters_t result = {.items = {"troupe_result_t *result"}, .len = 1};
+    const service_parameters_t slot = {.items = {"troupe_slot_t **ret_slot"}, .len = 1};
+    const service_parameters_t reply = {.items = {"troupe_result_fn on_result", "void *context"}, .len = 2};
     if (call->method->is_oneway) {
         service_call(generator, call, &none, &none, "", "troupe_proxy_send(&call)");
         return;
@@ -146,8 +154,9 @@ static void service_reply(trc_generator_t *generator, const service_call_t *call
 {
     trp_arena_t *arena = &generator->session->arena;
     const trc_path_t *output = call->method->output;
-    service_parameters_t result = {{"const troupe_result_t *result"}, 1};
-    service_parameters_t reply = {{"troupe_call_t *call", service_pointer(generator, output, "reply")}, 2};
+    service_parameters_t result = {.items = {"const troupe_result_t *result"}, .len = 1};
+    service_parameters_t reply = {.items = {"troupe_call_t *call", service_pointer(generator, output, "reply")},
+                                  .len = 2};
     const char *type = trc_arena_format(arena, "const %s_t *", trc_c_name(arena, output->target));
     trc_out_put(generator->out, "\n");
     service_function(generator, type, trc_arena_format(arena, "%s_result", call->name), &result,
@@ -192,8 +201,10 @@ void trc_generate_service(trc_generator_t *generator, const trc_declaration_t *s
                       nullptr);
     }
     for (size_t i = 0; i < len; i++) {
-        const service_call_t call = {trc_arena_format(arena, "%s_%s", name, methods[i]->name.text), name,
-                                     methods[i]->method, i};
+        const service_call_t call = {.name = trc_arena_format(arena, "%s_%s", name, methods[i]->name.text),
+                                     .service = name,
+                                     .method = methods[i]->method,
+                                     .index = i};
         trc_out_put(out, "\n");
         trc_c_comment(out, 0, methods[i]->doc, service_note(arena, methods[i]->method));
         service_calls(generator, &call);

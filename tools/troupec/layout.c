@@ -41,7 +41,7 @@ static void layout_fill_enum(trp_arena_t *arena, const trc_declaration_t *declar
     const trc_member_t **sorted = trc_members_sorted(arena, declaration->members, &len);
     troupe_layout_choice_t *items = trc_arena_take(arena, (len + 1) * sizeof(*items));
     for (size_t i = 0; i < len; i++) {
-        items[i] = (troupe_layout_choice_t){sorted[i]->number.value, sorted[i]->name.text};
+        items[i] = (troupe_layout_choice_t){.number = sorted[i]->number.value, .name = sorted[i]->name.text};
     }
     choices->name = layout_name(arena, declaration);
     choices->choices = items;
@@ -129,7 +129,7 @@ static void layout_set_integer(const trc_constant_t *preset, troupe_value_t valu
 static void layout_set_preset(const trc_constant_t *preset, troupe_value_t value, char *at)
 {
     if (value == TROUPE_VALUE_TEXT) {
-        const troupe_text_t text = {preset->text, preset->size};
+        const troupe_text_t text = {.data = preset->text, .size = preset->size};
         memcpy(at, &text, sizeof(text));
     } else if (value == TROUPE_VALUE_F32) {
         const float number = (float)preset->f;

@@ -47,7 +47,8 @@ static bool load_is_text(trc_session_t *session, const trc_source_t *source)
         uint32_t next = end != nullptr ? (uint32_t)(end - source->text) + 1 : source->size;
         if (!trp_text_is_utf8(source->text + line, next - line) ||
             memchr(source->text + line, '\0', next - line) != nullptr) {
-            trc_report_error(&session->report, (trc_place_t){source, line, line}, "this line is no text in UTF-8");
+            trc_report_error(&session->report, (trc_place_t){.source = source, .begin = line, .end = line},
+                             "this line is no text in UTF-8");
             return false;
         }
         line = next;

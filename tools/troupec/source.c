@@ -93,7 +93,7 @@ size_t trc_source_width(const char *text, size_t size)
 trc_position_t trc_source_position(const trc_source_t *source, uint32_t offset)
 {
     TRP_ASSERT(offset <= source->size);
-    trc_position_t position = {1, 1, 0, 0};
+    trc_position_t position = {.line = 1, .column = 1, .line_begin = 0, .line_end = 0};
     for (uint32_t i = 0; i < offset; i++) {
         if (source->text[i] == '\n') {
             position.line += 1;

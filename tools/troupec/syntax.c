@@ -82,7 +82,7 @@ void trc_syntax_error(trc_parser_t *parser, trc_place_t place, const char *const
     const trc_source_t *source = place.source;
     uint32_t before = parser->before.end;
     /* Where something was forgotten: right behind the last token. */
-    trc_place_t gap = {source, before, before};
+    trc_place_t gap = {.source = source, .begin = before, .end = before};
     bool is_end = place.begin == source->size;
     if (syntax_expects(expected, len, "`;`") &&
         (is_end || source->text[place.begin] == '}' || syntax_is_new_line(source, before, place))) {
