@@ -6,7 +6,7 @@
 #include <troupe/troupe.h>
 
 #include "actor/api/dispatcher.h"
-#include "net/link/send/outbox.h"
+#include "net/link/send/batcher.h"
 #include "support/check.h"
 
 #define MIB ((size_t)1024 * 1024)
@@ -92,7 +92,7 @@ static void count_outs(trp_dispatcher_t *d, void *payload, size_t size)
 {
     (void)payload;
     (void)size;
-    outs_len += trp_outbox_of(d)->outs.len;
+    outs_len += trp_batcher_of(d)->outs.len;
 }
 
 static size_t outs_of(troupe_node_t *node)

@@ -5,7 +5,7 @@
 
 #include "actor/api/threads.h"
 #include "base/clock.h"
-#include "net/link/send/external_outbox.h"
+#include "net/link/send/external_batcher.h"
 #include "rpc/internal.h"
 
 troupe_err_t trp_rpc_post(const trp_rpc_t *rpc, troupe_ref_t servant, uint64_t id, trp_view_t frame,
@@ -22,7 +22,7 @@ troupe_err_t trp_rpc_post(const trp_rpc_t *rpc, troupe_ref_t servant, uint64_t i
             .size = frame.size,
             .type = rpc->request_type.id, /* Never a local type. */
         };
-        return trp_external_outboxes_send(rpc->outboxes, &message, space_deadline_ns, is_last);
+        return trp_external_batchers_send(rpc->outboxes, &message, space_deadline_ns, is_last);
     }
     const trp_external_letter_t letter = {.to = servant,
                                           .from = caller,

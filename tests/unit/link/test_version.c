@@ -290,7 +290,7 @@ static void a_late_type_is_compared_again_when_there_is_memory(void)
 static void a_type_is_defined_once_it_can_be_described(void)
 {
     static bench_t bench;
-    static trp_outbox_t outbox;
+    static trp_batcher_t outbox;
     static trp_out_t out;
     static trp_peer_t peer;
     static uint8_t frame[sizeof(definition_t) + TRP_WIRE_ENVELOPE_SIZE];

@@ -38,15 +38,15 @@ void trp_deliver_fini(trp_link_t *link);
 
 /* ---- dispatchers ----------------------------------------------------------------------------- */
 
-typedef struct trp_outbox trp_outbox_t;
+typedef struct trp_batcher trp_batcher_t;
 
 /* Delivers this dispatcher's envelopes. Receiving actors may run during the call. */
-void trp_frame_deliver(trp_outbox_t *outbox, trp_received_t *received);
+void trp_frame_deliver(trp_batcher_t *batcher, trp_received_t *received);
 /* Counts the publishes whose subscribers all left after the scan. Called by the last dispatcher to finish the frame. */
-void trp_frame_drop_unseen(trp_outbox_t *outbox, const trp_received_t *received);
+void trp_frame_drop_unseen(trp_batcher_t *batcher, const trp_received_t *received);
 
 /* Gives back the priority frames that still wait for memory when the dispatcher ends. */
-void trp_deliver_abandon_deferred(trp_outbox_t *outbox);
+void trp_deliver_abandon_deferred(trp_batcher_t *batcher);
 
 /* Delivers the frames that are next for a dispatcher that the caller has borrowed. */
 void trp_deliver_on_borrowed(const trp_link_t *link, trp_dispatcher_t *d);

@@ -12,7 +12,7 @@
 #include <stdint.h>
 
 #include "net/link/receive/reorder.h"
-#include "net/link/send/outbox.h"
+#include "net/link/send/batcher.h"
 #include "net/link/topic_hooks.h"
 #include "net/link/wire/wire.h"
 
@@ -37,9 +37,9 @@ troupe_ref_t trp_envelope_in_sender(const trp_envelope_in_t *incoming);
 trp_link_topic_in_t trp_envelope_in_topic(const trp_envelope_in_t *incoming);
 
 /* Delivers or holds the envelope. False: no subscriber here took the publish. Held envelopes are counted later. */
-bool trp_envelope_in_deliver(trp_outbox_t *outbox, const trp_envelope_in_t *incoming);
+bool trp_envelope_in_deliver(trp_batcher_t *batcher, const trp_envelope_in_t *incoming);
 
 /* Delivers the bulk body (NULL if it was lost) and the envelopes held behind it. Frees the hold. */
-void trp_envelope_in_end_hold(trp_outbox_t *outbox, trp_reorder_entry_t *hold, trp_body_t *body);
+void trp_envelope_in_end_hold(trp_batcher_t *batcher, trp_reorder_entry_t *hold, trp_body_t *body);
 
 #endif

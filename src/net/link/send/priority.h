@@ -12,10 +12,10 @@
 #ifndef TROUPE_LINK_SEND_PRIORITY_H
 #define TROUPE_LINK_SEND_PRIORITY_H
 
-#include "net/link/send/outbox.h"
+#include "net/link/send/batcher.h"
 
 /* Writes a topic envelope with its definitions. Returns TROUPE_DROP_LEN on success. */
-troupe_drop_t trp_priority_write(trp_outbox_t *outbox, trp_out_t *out, const trp_link_publish_t *publish,
+troupe_drop_t trp_priority_write(trp_batcher_t *batcher, trp_out_t *out, const trp_link_publish_t *publish,
                                  trp_envelope_t *envelope, trp_view_t body);
 
 #endif

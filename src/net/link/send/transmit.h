@@ -18,7 +18,7 @@ bool trp_transmit_run(trp_link_t *link);
 /* Takes ownership of a frame from the work queue. */
 void trp_transmit_frame(trp_link_t *link, trp_frame_t *frame);
 
-/* Tries to send a small frame from a dispatcher or an external outbox, under the thread lock. Takes ownership on
+/* Tries to send a small frame from a dispatcher or an external batcher, under the thread lock. Takes ownership on
  * success. Otherwise the caller must hand the frame over. */
 bool trp_transmit_at_once(trp_link_t *link, trp_peer_t *peer, trp_frame_t *frame);
 

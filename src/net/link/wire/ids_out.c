@@ -23,12 +23,12 @@ static size_t ids_out_write(uint8_t *at, const trp_envelope_t *envelope, const u
     return trp_wire_envelope_size(0, head_size + name.size);
 }
 
-size_t trp_ids_out_type(trp_outbox_t *outbox, uint64_t *defined, uint8_t *at, uint16_t id)
+size_t trp_ids_out_type(trp_batcher_t *batcher, uint64_t *defined, uint8_t *at, uint16_t id)
 {
     if (TRP_LIKELY(id < TRP_LINK_TYPES_MAX && (defined[id / 64u] >> (id % 64u) & 1u) != 0)) {
         return 0;
     }
-    const trp_type_t *type = trp_types_at(outbox->types, id);
+    const trp_type_t *type = trp_types_at(batcher->types, id);
     if (type == nullptr || id >= TRP_LINK_TYPES_MAX) {
         return 0; /* The peer counts the message as an unknown type. */
     }
@@ -61,11 +61,11 @@ static uint32_t *ids_out_name_slot(trp_out_t *out, uint32_t id)
     if (id >= TRP_LINK_ONCE_TOPIC) {
         return nullptr;
     }
-    uint32_t **page = &out->names[id / TRP_OUTBOX_NAME_PAGE];
+    uint32_t **page = &out->names[id / TRP_BATCHER_NAME_PAGE];
     if (TRP_UNLIKELY(*page == nullptr)) {
-        *page = trp_calloc(TRP_OUTBOX_NAME_PAGE, sizeof(**page));
+        *page = trp_calloc(TRP_BATCHER_NAME_PAGE, sizeof(**page));
     }
-    return *page != nullptr ? &(*page)[id % TRP_OUTBOX_NAME_PAGE] : nullptr;
+    return *page != nullptr ? &(*page)[id % TRP_BATCHER_NAME_PAGE] : nullptr;
 }
 
 bool trp_ids_out_can_name(trp_out_t *out, const trp_link_name_t *name)

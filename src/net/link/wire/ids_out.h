@@ -9,7 +9,7 @@
 #ifndef TROUPE_LINK_WIRE_IDS_OUT_H
 #define TROUPE_LINK_WIRE_IDS_OUT_H
 
-#include "net/link/send/outbox.h"
+#include "net/link/send/batcher.h"
 
 static inline bool trp_ids_out_knows_type(const trp_out_t *out, uint16_t type)
 {
@@ -18,8 +18,8 @@ static inline bool trp_ids_out_knows_type(const trp_out_t *out, uint16_t type)
 
 static inline bool trp_ids_out_knows_name(const trp_out_t *out, uint32_t id, uint32_t generation)
 {
-    const uint32_t *page = id < TRP_LINK_NAMES_MAX ? out->names[id / TRP_OUTBOX_NAME_PAGE] : nullptr;
-    return page != nullptr && page[id % TRP_OUTBOX_NAME_PAGE] == generation;
+    const uint32_t *page = id < TRP_LINK_NAMES_MAX ? out->names[id / TRP_BATCHER_NAME_PAGE] : nullptr;
+    return page != nullptr && page[id % TRP_BATCHER_NAME_PAGE] == generation;
 }
 
 /* Whether the name is within the limits. Allocates its table page. */
@@ -27,7 +27,7 @@ bool trp_ids_out_can_name(trp_out_t *out, const trp_link_name_t *name);
 
 /* Writes the type's definition unless it is in the lane's bit set `defined`, and returns the size. Without memory,
  * the next message retries, and the peer drops this one unless another dispatcher has defined the type. */
-size_t trp_ids_out_type(trp_outbox_t *outbox, uint64_t *defined, uint8_t *at, uint16_t id);
+size_t trp_ids_out_type(trp_batcher_t *batcher, uint64_t *defined, uint8_t *at, uint16_t id);
 /* Requires trp_ids_out_can_name. */
 size_t trp_ids_out_name(trp_out_t *out, uint8_t *at, const trp_link_name_t *name);
 /* Writes a definition unconditionally. */
