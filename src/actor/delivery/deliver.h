@@ -35,7 +35,7 @@ troupe_drop_t trp_system_offer(trp_dispatcher_t *d, troupe_ref_t to, trp_system_
 void trp_drop_undelivered(trp_dispatcher_t *d, trp_message_t *message, troupe_drop_t reason);
 /* Frees an undelivered message and its payload at shutdown. */
 void trp_leftover_free(trp_dispatcher_t *d, trp_message_t *message);
-/* The same for a whole channel, including its outbox if the producer has gone. */
+/* The same for a whole channel, including its overflow list if the producer has gone. */
 void trp_leftovers_free(trp_dispatcher_t *d, trp_channel_t *channel, bool has_no_owner);
 
 #endif

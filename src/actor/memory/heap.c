@@ -13,14 +13,14 @@
 
 constexpr uint32_t HEAP_PAGES = 64; /* In a slab. */
 constexpr size_t HEAP_PAGE_SIZE = TRP_SLAB_SIZE / HEAP_PAGES;
-constexpr uint32_t HEAP_REGION_SLABS = 8; /* A huge page. */
+constexpr uint32_t HEAP_EXTENT_SLABS = 8; /* A huge page. */
 constexpr uint32_t HEAP_SEARCH_LEN = 32;  /* Cached blocks that are tried for a fit. */
 constexpr uint32_t HEAP_SLACK_SHARE = 8;  /* A cached block may be 1/8 too large. */
 
 typedef struct heap_slab {
     trp_list_link_t link; /* In `partial` or `empty`, unless the slab is full. */
     trp_list_link_t idle_link;
-    struct heap_region *region;
+    struct heap_extent *extent;
     char *bytes;
     size_t used;
     uint64_t resident; /* A bit for each page, as in the next. */
@@ -28,12 +28,12 @@ typedef struct heap_slab {
     uint64_t free[HEAP_PAGES];
 } heap_slab_t;
 
-typedef struct heap_region {
+typedef struct heap_extent {
     trp_list_link_t link;
     char *bytes;
     uint32_t len;
     heap_slab_t slabs[];
-} heap_region_t;
+} heap_extent_t;
 
 /* The lowest `len` bits, at least one and at most all. */
 static uint64_t heap_bits(size_t len)
@@ -64,43 +64,43 @@ static void heap_set_idle(trp_heap_t *heap, heap_slab_t *slab, uint64_t idle)
     }
 }
 
-/* ---- regions --------------------------------------------------------------------------------- */
+/* ---- extents --------------------------------------------------------------------------------- */
 
-static void heap_free_region(trp_heap_t *heap, heap_region_t *region)
+static void heap_free_extent(trp_heap_t *heap, heap_extent_t *extent)
 {
-    for (uint32_t i = 0; i < region->len; i++) {
-        (void)trp_map_remove(&heap->slabs, (uintptr_t)region->slabs[i].bytes, nullptr);
-        trp_list_unlink(&region->slabs[i].link);
+    for (uint32_t i = 0; i < extent->len; i++) {
+        (void)trp_map_remove(&heap->slabs, (uintptr_t)extent->slabs[i].bytes, nullptr);
+        trp_list_unlink(&extent->slabs[i].link);
     }
-    trp_list_remove(&region->link);
-    trp_free_large(region->bytes, region->len * TRP_SLAB_SIZE);
-    trp_free(region);
+    trp_list_remove(&extent->link);
+    trp_free_large(extent->bytes, extent->len * TRP_SLAB_SIZE);
+    trp_free(extent);
 }
 
 /* The first slabs are allocated singly, which keeps small nodes small. Later ones use huge pages, because scattered
  * messages would each cost a TLB miss. */
 static bool heap_grow(trp_heap_t *heap)
 {
-    const uint32_t len = heap->slabs.len < HEAP_REGION_SLABS / 2 ? 1 : HEAP_REGION_SLABS;
+    const uint32_t len = heap->slabs.len < HEAP_EXTENT_SLABS / 2 ? 1 : HEAP_EXTENT_SLABS;
     const size_t size = len * TRP_SLAB_SIZE;
-    heap_region_t *region = trp_calloc(1, sizeof(*region) + len * sizeof(heap_slab_t));
-    if (region == nullptr) {
+    heap_extent_t *extent = trp_calloc(1, sizeof(*extent) + len * sizeof(heap_slab_t));
+    if (extent == nullptr) {
         return false;
     }
-    trp_list_push_front(&heap->regions, &region->link);
-    region->bytes = len == 1 ? trp_alloc_aligned(size, size) : trp_alloc_large(size);
-    for (; region->bytes != nullptr && region->len < len; region->len++) {
-        heap_slab_t *slab = &region->slabs[region->len];
-        slab->region = region;
-        slab->bytes = region->bytes + region->len * TRP_SLAB_SIZE;
+    trp_list_push_front(&heap->extents, &extent->link);
+    extent->bytes = len == 1 ? trp_alloc_aligned(size, size) : trp_alloc_large(size);
+    for (; extent->bytes != nullptr && extent->len < len; extent->len++) {
+        heap_slab_t *slab = &extent->slabs[extent->len];
+        slab->extent = extent;
+        slab->bytes = extent->bytes + extent->len * TRP_SLAB_SIZE;
         memset(slab->free, 0xff, sizeof(slab->free));
         if (trp_map_put(&heap->slabs, (uintptr_t)slab->bytes, (uintptr_t)slab) != TROUPE_OK) {
             break;
         }
         trp_list_push_back(&heap->empty, &slab->link);
     }
-    if (region->len < len) {
-        heap_free_region(heap, region);
+    if (extent->len < len) {
+        heap_free_extent(heap, extent);
         return false;
     }
     return true;
@@ -109,7 +109,7 @@ static bool heap_grow(trp_heap_t *heap)
 void trp_heap_init(trp_heap_t *heap)
 {
     *heap = (trp_heap_t){.cache_size = 0};
-    trp_list_init(&heap->regions);
+    trp_list_init(&heap->extents);
     trp_list_init(&heap->empty);
     trp_list_init(&heap->idle_slabs);
     trp_list_init(&heap->cache);
@@ -122,11 +122,11 @@ void trp_heap_init(trp_heap_t *heap)
 
 void trp_heap_fini(trp_heap_t *heap)
 {
-    if (!trp_list_is_linked(&heap->regions.head)) {
+    if (!trp_list_is_linked(&heap->extents.head)) {
         return; /* It is only zeroed. */
     }
-    TRP_LIST_FOREACH_SAFE (link, &heap->regions) {
-        heap_free_region(heap, TRP_CONTAINER_OF(link, heap_region_t, link));
+    TRP_LIST_FOREACH_SAFE (link, &heap->extents) {
+        heap_free_extent(heap, TRP_CONTAINER_OF(link, heap_extent_t, link));
     }
     for (trp_large_t *large = nullptr; (large = trp_heap_evict_large(heap)) != nullptr;) {
         trp_heap_free_large(heap, large);
@@ -211,20 +211,20 @@ size_t trp_heap_release_pages(trp_heap_t *heap)
         return 0;
     }
     heap_slab_t *slab = TRP_CONTAINER_OF(oldest, heap_slab_t, idle_link);
-    heap_region_t *region = slab->region;
+    heap_extent_t *extent = slab->extent;
     const size_t size = heap_size_of(slab->idle);
     slab->resident &= ~slab->idle;
     heap->pages_size -= size;
     heap_set_idle(heap, slab, 0);
     uint64_t resident = 0;
-    for (uint32_t i = 0; i < region->len; i++) {
-        resident |= region->slabs[i].resident;
+    for (uint32_t i = 0; i < extent->len; i++) {
+        resident |= extent->slabs[i].resident;
     }
     if (resident == 0) {
-        heap_free_region(heap, region);
+        heap_free_extent(heap, extent);
         return size;
     }
-    trp_memory_use_small_pages(region->bytes, region->len * TRP_SLAB_SIZE);
+    trp_memory_use_small_pages(extent->bytes, extent->len * TRP_SLAB_SIZE);
     /* Whole runs, because the system's pages may be larger. */
     for (size_t first = 0, end = 0; end <= HEAP_PAGES; end++) {
         if (end == HEAP_PAGES || (slab->resident >> end & 1) != 0) {

@@ -3,7 +3,7 @@
 
 /* The depot's source of memory. It knows which pages are resident and unused, and returns them to the system.
  *
- *     region   [slab][slab] ...     2 MiB from the allocator; freed when no page is resident
+ *     extent   [slab][slab] ...     2 MiB from the allocator; freed when no page is resident
  *     slab     [page][page] ...     64 pages of 4 KiB, with blocks of one class; an empty slab takes any class
  *     page     one word of `free`   a bit for each 64 bytes
  *
@@ -59,7 +59,7 @@ typedef struct trp_shared_blocks {
 /* Each list begins with its most recently used member. */
 typedef struct trp_heap {
     trp_map_t slabs; /* By address. */
-    trp_list_t regions;
+    trp_list_t extents;
     trp_list_t partial[TRP_POOL_CLASSES]; /* Slabs with used and free blocks. */
     trp_list_t empty;
     trp_list_t idle_slabs; /* Slabs with idle pages. */

@@ -75,11 +75,11 @@ static uint32_t slot_table_take_freed(trp_slot_table_t *slots)
     return slot;
 }
 
-troupe_err_t trp_slot_table_lease(trp_slot_table_t *slots, trp_lease_t *lease)
+troupe_err_t trp_slot_table_reserve(trp_slot_table_t *slots, trp_slot_reserve_t *reserve)
 {
-    TRP_ASSERT(lease->len == 0);
+    TRP_ASSERT(reserve->len == 0);
     pthread_mutex_lock(&slots->mutex);
-    while (lease->len < TRP_LEASE_LEN) {
+    while (reserve->len < TRP_SLOT_RESERVE_LEN) {
         uint32_t slot = slot_table_take_freed(slots);
         if (slot == 0) {
             slot = slot_table_take_fresh(slots);
@@ -88,11 +88,11 @@ troupe_err_t trp_slot_table_lease(trp_slot_table_t *slots, trp_lease_t *lease)
             break;
         }
         uint32_t generation = trp_slot_generation(slot_table_at(slots, slot));
-        lease->ids[lease->len++] = trp_id_make(slots->dispatcher, slot, generation);
+        reserve->ids[reserve->len++] = trp_id_make(slots->dispatcher, slot, generation);
     }
     bool is_used_up = slots->fresh >= TRP_SLOT_ENTITIES;
     pthread_mutex_unlock(&slots->mutex);
-    if (lease->len > 0) {
+    if (reserve->len > 0) {
         return TROUPE_OK;
     }
     return is_used_up ? TROUPE_EFULL : TROUPE_ENOMEM;
@@ -168,7 +168,7 @@ void trp_slot_table_free(trp_slot_table_t *slots, uint32_t slot)
         return; /* Retired. */
     }
     slots->freed[slots->freed_len++] = slot;
-    if (slots->freed_len == TRP_LEASE_LEN) {
+    if (slots->freed_len == TRP_SLOT_RESERVE_LEN) {
         slot_table_flush_freed(slots);
     }
 }

@@ -27,7 +27,7 @@
 
 #include "actor/api/dispatcher.h"
 
-constexpr uint32_t TRP_LEASE_LEN = 128; /* Slots a lease takes at once. */
+constexpr uint32_t TRP_SLOT_RESERVE_LEN = 128; /* Slots a lease takes at once. */
 constexpr uint32_t TRP_GENERATION_MAX = UINT32_MAX;
 
 typedef struct trp_slot_table {
@@ -39,20 +39,20 @@ typedef struct trp_slot_table {
     uint32_t free_last;
     /* Owner only: freed slots that are not in the list yet. */
     uint32_t freed_len;
-    uint32_t freed[TRP_LEASE_LEN];
+    uint32_t freed[TRP_SLOT_RESERVE_LEN];
 } trp_slot_table_t;
 
 /* Ids that one thread has leased from one dispatcher. */
-typedef struct trp_lease {
+typedef struct trp_slot_reserve {
     uint32_t len;
-    uint64_t ids[TRP_LEASE_LEN];
-} trp_lease_t;
+    uint64_t ids[TRP_SLOT_RESERVE_LEN];
+} trp_slot_reserve_t;
 
 troupe_err_t trp_slot_table_init(trp_slot_table_t *slots, trp_slots_t *entries, uint32_t dispatcher);
 void trp_slot_table_fini(trp_slot_table_t *slots);
 
 /* Fills an empty lease. EFULL when no slot is left, ENOMEM. Any thread. */
-troupe_err_t trp_slot_table_lease(trp_slot_table_t *slots, trp_lease_t *lease);
+troupe_err_t trp_slot_table_reserve(trp_slot_table_t *slots, trp_slot_reserve_t *reserve);
 
 static inline uint32_t trp_slot_generation(const trp_slot_t *entry)
 {

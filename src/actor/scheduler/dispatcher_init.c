@@ -77,7 +77,7 @@ troupe_err_t trp_dispatcher_create(trp_runtime_t *runtime, uint32_t index, trp_d
     trp_ask_table_init(&core->asks, index);
     trp_wheel_init(&core->wheel, d->now);
     core->wheel_next = TRP_CLOCK_NEVER;
-    core->leases = trp_calloc(runtime->len, sizeof(*core->leases));
+    core->reserves = trp_calloc(runtime->len, sizeof(*core->reserves));
     trp_list_init(&core->flow.congestions);
     core->flow.channel_check.fn = trp_channel_stall_check;
     core->lap = trp_calloc(1, sizeof(*core->lap));
@@ -90,7 +90,7 @@ troupe_err_t trp_dispatcher_create(trp_runtime_t *runtime, uint32_t index, trp_d
         err = trp_injector_init(&core->injector);
     }
     if (err == TROUPE_OK) {
-        err = core->leases == nullptr || core->lap == nullptr ? TROUPE_ENOMEM : dispatcher_open(d);
+        err = core->reserves == nullptr || core->lap == nullptr ? TROUPE_ENOMEM : dispatcher_open(d);
     }
     if (err != TROUPE_OK) {
         trp_dispatcher_destroy(&d);
@@ -129,6 +129,6 @@ void trp_dispatcher_destroy(trp_dispatcher_t **d_p)
     trp_congestion_fini(d);
     trp_pause_fini(d);
     trp_free(core->lap);
-    trp_free(core->leases);
+    trp_free(core->reserves);
     trp_free(d);
 }

@@ -61,7 +61,7 @@ static void past_the_high_mark_put_says_so_and_keeps_everything(void)
     for (uint32_t i = 0; i < MESSAGES; i++) {
         (void)trp_channel_publish(channel);
         CHECK_EQ_PTR(channel_take(channel), &messages[i]);
-        bool is_empty = trp_channel_outbox_move(channel);
+        bool is_empty = trp_channel_overflow_move(channel);
         CHECK_EQ_U64(is_empty, i + TRP_CHANNEL_LEN + 1 >= MESSAGES);
     }
     CHECK_NULL(channel_take(channel));
@@ -111,7 +111,7 @@ static void large_bodies_reach_the_marks_by_their_bytes(void)
     CHECK_EQ_U64(channel->outbox_len, 1);
     (void)trp_channel_publish(channel);
     CHECK_EQ_U64(channel_take_all(channel, 0), len - 1);
-    CHECK_TRUE(trp_channel_outbox_move(channel));
+    CHECK_TRUE(trp_channel_overflow_move(channel));
     (void)trp_channel_publish(channel);
     CHECK_EQ_U64(channel_take_all(channel, len - 1), 1);
     CHECK_TRUE(trp_channel_has_space(channel));
@@ -127,7 +127,7 @@ static void there_is_no_room_while_the_outbox_waits(void)
     (void)trp_channel_publish(channel);
     trp_channel_release(channel, TRP_CHANNEL_LEN);
     CHECK_FALSE(trp_channel_has_space(channel));
-    CHECK_TRUE(trp_channel_outbox_move(channel));
+    CHECK_TRUE(trp_channel_overflow_move(channel));
     CHECK_TRUE(trp_channel_has_space(channel));
     trp_free(channel);
 }
@@ -162,7 +162,7 @@ static void any_mix_of_steps_keeps_the_order(void)
             }
             break;
         case 2:
-            (void)trp_channel_outbox_move(channel);
+            (void)trp_channel_overflow_move(channel);
             (void)trp_channel_publish(channel);
             break;
         default: {
@@ -209,7 +209,7 @@ static void two_threads_keep_the_order(void)
         /* A message is used again only after it was taken: there are more than the ring holds. */
         if (trp_channel_put(ends.channel, &messages[i % MESSAGES])) {
             do {
-                (void)trp_channel_outbox_move(ends.channel);
+                (void)trp_channel_overflow_move(ends.channel);
                 (void)trp_channel_publish(ends.channel);
                 (void)sched_yield();
             } while (!trp_channel_has_space(ends.channel));

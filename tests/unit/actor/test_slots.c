@@ -26,15 +26,15 @@ static void open_slots(void)
 
 static void a_lease_gives_ids_that_nobody_had(void)
 {
-    trp_lease_t a = {0};
-    trp_lease_t b = {0};
+    trp_slot_reserve_t a = {0};
+    trp_slot_reserve_t b = {0};
     open_slots();
     CHECK_NULL(trp_slot_table_entry(&entries, 1));
-    CHECK_OK(trp_slot_table_lease(&slots, &a));
-    CHECK_OK(trp_slot_table_lease(&slots, &b));
-    CHECK_EQ_U64(a.len, TRP_LEASE_LEN);
-    CHECK_EQ_U64(b.len, TRP_LEASE_LEN);
-    for (uint32_t i = 0; i < TRP_LEASE_LEN; i++) {
+    CHECK_OK(trp_slot_table_reserve(&slots, &a));
+    CHECK_OK(trp_slot_table_reserve(&slots, &b));
+    CHECK_EQ_U64(a.len, TRP_SLOT_RESERVE_LEN);
+    CHECK_EQ_U64(b.len, TRP_SLOT_RESERVE_LEN);
+    for (uint32_t i = 0; i < TRP_SLOT_RESERVE_LEN; i++) {
         CHECK_EQ_U64(trp_id_dispatcher(a.ids[i]), DISPATCHER);
         CHECK_NE_U64(trp_id_slot(a.ids[i]), TRP_SLOT_DISPATCHER);
         CHECK_NE_U64(trp_id_generation(a.ids[i]), 0);
@@ -42,7 +42,7 @@ static void a_lease_gives_ids_that_nobody_had(void)
         REQUIRE_NOT_NULL(entry);
         CHECK_EQ_U64(entry->generation, trp_id_generation(a.ids[i]));
         CHECK_NULL(entry->actor);
-        for (uint32_t k = 0; k < TRP_LEASE_LEN; k++) {
+        for (uint32_t k = 0; k < TRP_SLOT_RESERVE_LEN; k++) {
             CHECK_NE_U64(a.ids[i], b.ids[k]);
         }
     }
@@ -60,17 +60,17 @@ static void slots_of_asks_and_beyond_are_no_actors(void)
 
 static void freed_slots_come_back_first_in_first_out_with_the_next_generation(void)
 {
-    trp_lease_t lease = {0};
-    uint64_t ids[TRP_LEASE_LEN];
+    trp_slot_reserve_t lease = {0};
+    uint64_t ids[TRP_SLOT_RESERVE_LEN];
     open_slots();
-    REQUIRE_OK(trp_slot_table_lease(&slots, &lease));
+    REQUIRE_OK(trp_slot_table_reserve(&slots, &lease));
     memcpy(ids, lease.ids, sizeof(ids));
     lease.len = 0;
-    for (uint32_t i = 0; i < TRP_LEASE_LEN; i++) {
+    for (uint32_t i = 0; i < TRP_SLOT_RESERVE_LEN; i++) {
         trp_slot_table_free(&slots, trp_id_slot(ids[i]));
     }
-    REQUIRE_OK(trp_slot_table_lease(&slots, &lease));
-    for (uint32_t i = 0; i < TRP_LEASE_LEN; i++) {
+    REQUIRE_OK(trp_slot_table_reserve(&slots, &lease));
+    for (uint32_t i = 0; i < TRP_SLOT_RESERVE_LEN; i++) {
         CHECK_EQ_U64(trp_id_slot(lease.ids[i]), trp_id_slot(ids[i]));
         CHECK_EQ_U64(trp_id_generation(lease.ids[i]), trp_id_generation(ids[i]) + 1);
     }
@@ -79,9 +79,9 @@ static void freed_slots_come_back_first_in_first_out_with_the_next_generation(vo
 
 static void a_slot_whose_generations_are_used_up_is_retired(void)
 {
-    trp_lease_t lease = {0};
+    trp_slot_reserve_t lease = {0};
     open_slots();
-    REQUIRE_OK(trp_slot_table_lease(&slots, &lease));
+    REQUIRE_OK(trp_slot_table_reserve(&slots, &lease));
     uint32_t slot = trp_id_slot(lease.ids[0]);
     trp_slot_table_entry(&entries, slot)->generation = TRP_GENERATION_MAX;
     uint32_t len = lease.len;
@@ -91,7 +91,7 @@ static void a_slot_whose_generations_are_used_up_is_retired(void)
     }
     for (int round = 0; round < 4; round++) {
         lease.len = 0;
-        REQUIRE_OK(trp_slot_table_lease(&slots, &lease));
+        REQUIRE_OK(trp_slot_table_reserve(&slots, &lease));
         for (uint32_t i = 0; i < lease.len; i++) {
             CHECK_NE_U64(trp_id_slot(lease.ids[i]), slot);
         }
@@ -106,7 +106,7 @@ static void no_id_is_ever_given_out_twice(void)
     enum { HELD = 3000, ROUNDS = 200000 };
     static uint64_t held[HELD];
     static uint32_t last_generation[100000];
-    trp_lease_t lease = {0};
+    trp_slot_reserve_t lease = {0};
     trp_random_t random;
     uint32_t len = 0;
     open_slots();
@@ -115,7 +115,7 @@ static void no_id_is_ever_given_out_twice(void)
     for (int i = 0; i < ROUNDS; i++) {
         if (len < HELD && trp_random_below(&random, 2) == 0) {
             if (lease.len == 0) {
-                REQUIRE_OK(trp_slot_table_lease(&slots, &lease));
+                REQUIRE_OK(trp_slot_table_reserve(&slots, &lease));
             }
             uint64_t id = lease.ids[--lease.len];
             REQUIRE(trp_id_slot(id) < TRP_ARRAY_LEN(last_generation));
@@ -133,12 +133,12 @@ static void no_id_is_ever_given_out_twice(void)
 
 static void when_all_slots_are_in_use_leasing_says_full(void)
 {
-    trp_lease_t lease = {0};
+    trp_slot_reserve_t lease = {0};
     open_slots();
-    REQUIRE_OK(trp_slot_table_lease(&slots, &lease));
+    REQUIRE_OK(trp_slot_table_reserve(&slots, &lease));
     slots.fresh = TRP_SLOT_TABLE_MAX; /* As if the rest had been given out. */
     lease.len = 0;
-    CHECK_ERR(trp_slot_table_lease(&slots, &lease), TROUPE_EFULL);
+    CHECK_ERR(trp_slot_table_reserve(&slots, &lease), TROUPE_EFULL);
     CHECK_EQ_U64(lease.len, 0);
     trp_slot_table_fini(&slots);
 }
@@ -146,9 +146,9 @@ static void when_all_slots_are_in_use_leasing_says_full(void)
 static void a_child_without_a_name_is_its_parents_until_its_slot_is_freed(void)
 {
     const uint64_t parent = trp_id_make(3, 77, 5);
-    trp_lease_t lease = {0};
+    trp_slot_reserve_t lease = {0};
     open_slots();
-    REQUIRE_OK(trp_slot_table_lease(&slots, &lease));
+    REQUIRE_OK(trp_slot_table_reserve(&slots, &lease));
     for (uint32_t i = 0; i < lease.len; i++) {
         uint64_t id = lease.ids[i];
         CHECK_FALSE(trp_slot_table_has_child(&slots, id, parent));
@@ -182,16 +182,16 @@ static void *look_on(void *argument)
 
 static void who_looks_on_from_another_thread_sees_no_child_of_the_wrong_parent(void)
 {
-    trp_lease_t lease = {0};
+    trp_slot_reserve_t lease = {0};
     pthread_t thread;
     open_slots();
-    REQUIRE_OK(trp_slot_table_lease(&slots, &lease));
+    REQUIRE_OK(trp_slot_table_reserve(&slots, &lease));
     uint64_t first = lease.ids[0];
     atomic_store(&has_ended, false);
     REQUIRE(pthread_create(&thread, NULL, look_on, &first) == 0);
     for (uint64_t i = 0; i < check_count(200000, 20000000); i++) {
         if (lease.len == 0) {
-            REQUIRE_OK(trp_slot_table_lease(&slots, &lease));
+            REQUIRE_OK(trp_slot_table_reserve(&slots, &lease));
         }
         uint64_t id = lease.ids[--lease.len];
         trp_slot_table_set_parent(trp_slot_table_entry(&entries, trp_id_slot(id)), parents[id % 2]);
@@ -204,10 +204,10 @@ static void who_looks_on_from_another_thread_sees_no_child_of_the_wrong_parent(v
 
 static troupe_err_t lease_step(void *user)
 {
-    trp_lease_t lease = {0};
+    trp_slot_reserve_t lease = {0};
     (void)user;
     open_slots();
-    troupe_err_t err = trp_slot_table_lease(&slots, &lease);
+    troupe_err_t err = trp_slot_table_reserve(&slots, &lease);
     trp_slot_table_fini(&slots);
     return err;
 }

@@ -36,9 +36,9 @@ static void unborn_task(trp_dispatcher_t *d, void *payload, size_t size)
     unborn_test_t *test = NULL;
     (void)size;
     memcpy(&test, payload, sizeof(test));
-    trp_lease_t *lease = &trp_core(d)->leases[d->index];
+    trp_slot_reserve_t *lease = &trp_core(d)->leases[d->index];
     if (lease->len == 0) {
-        CHECK_OK(trp_slot_table_lease(&trp_core(d)->slot_table, lease));
+        CHECK_OK(trp_slot_table_reserve(&trp_core(d)->slot_table, lease));
     }
     test->id = lease->ids[lease->len - 1]; /* The next that is spawned from here. */
     test->fn(d, (trp_incoming_t){.target = test->id, .type = TROUPE_TYPE_BYTES.id});
