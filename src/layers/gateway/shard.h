@@ -21,11 +21,11 @@ typedef struct trp_gateway trp_gateway_t;
 typedef void (*trp_session_fn)(trp_gateway_session_t *session, void *context);
 
 /* Output that is sent for many sessions at once. Embedded in its owner. */
-typedef struct trp_gateway_outbox {
+typedef struct trp_gateway_flusher {
     trp_list_link_t link; /* In the shard's list. */
-    void (*send)(struct trp_gateway_outbox *outbox);
-    void (*drop)(struct trp_gateway_outbox *outbox); /* Replaces `send` if the shard ends first. May be NULL. */
-} trp_gateway_outbox_t;
+    void (*send)(struct trp_gateway_flusher *flusher);
+    void (*drop)(struct trp_gateway_flusher *flusher); /* Replaces `send` if the shard ends first. May be NULL. */
+} trp_gateway_flusher_t;
 
 /* The handle through which a drain reaches an acceptor or connector. Embedded in its owner. */
 typedef struct trp_entrance {
@@ -47,8 +47,8 @@ struct trp_gateway_shard {
     trp_list_t entrances;
     trp_list_t dirty;
     trp_list_t resumes;
-    trp_list_t outboxes;             /* Sent at the end of the turn. */
-    trp_list_t gatherers;            /* Outboxes that are delayed for batching, like `dirty`. */
+    trp_list_t flushers;             /* Sent at the end of the turn. */
+    trp_list_t gatherers;            /* Flushers that are delayed for batching, like `dirty`. */
     uint64_t gather_until;           /* End of the batching delay; 0: none. */
     uint64_t gather_ns_max;          /* The gateway's. */
     uint64_t write_ns;               /* Duration of the last write, capped at `gather_ns_max`. */
@@ -94,11 +94,11 @@ void trp_gateway_shard_leave(trp_gateway_shard_t *shard);
 void trp_gateway_shard_flush_soon(trp_gateway_session_t *session);
 /* Schedules trp_reader_run. */
 void trp_gateway_shard_resume_soon(trp_gateway_session_t *session);
-/* Schedules the outbox's `send`. */
-void trp_gateway_shard_send_soon(trp_gateway_shard_t *shard, trp_gateway_outbox_t *outbox);
+/* Schedules the flusher's `send`. */
+void trp_gateway_shard_send_soon(trp_gateway_shard_t *shard, trp_gateway_flusher_t *flusher);
 /* Schedules `send` with the sessions' batched output. `write_ns` is how long other dispatchers take to write its
  * data. */
-void trp_gateway_shard_gather(trp_gateway_shard_t *shard, trp_gateway_outbox_t *outbox, uint64_t write_ns);
+void trp_gateway_shard_gather(trp_gateway_shard_t *shard, trp_gateway_flusher_t *flusher, uint64_t write_ns);
 
 /* Visits all sessions. `fn` may free its session. */
 void trp_gateway_shard_visit(trp_gateway_shard_t *shard, trp_session_fn fn, void *context);

@@ -82,7 +82,7 @@ typedef struct trp_hub_shard {
     const troupe_actor_t *shard_actor_cell; /* NULL: it has not begun, or has ended. */
     trp_parking_t senders;                  /* broadcast/publish.h */
     uint64_t walks[TRP_HUB_WALKER_LEN];
-    trp_gateway_outbox_t round;
+    trp_gateway_flusher_t round;
     uint32_t round_len;
     trp_list_t lagging; /* broadcast/fanout.h */
     trp_alarm_t lag_alarm;

@@ -26,7 +26,7 @@
 #include "gateway/shard.h"
 
 typedef struct trp_audience_part {
-    trp_gateway_outbox_t outbox; /* In the shard's list while a batch is open. */
+    trp_gateway_flusher_t flusher; /* In the shard's list while a batch is open. */
     troupe_audience_t *audience;
     trp_gateway_shard_t *shard; /* Set on first use. */
     trp_list_t members;

@@ -164,9 +164,9 @@ struct trp_datagram_socket {
     /* Drops queued datagrams when all output together exceeds its limit: trp_datagram_shed. */
     void (*shed)(trp_datagram_socket_t *udp_socket, size_t size);
     trp_list_link_t slow_client_link;
-    uint8_t slow_client_rank;    /* See output/slow_clients.h; 0: no backlog. */
-    trp_gateway_outbox_t outbox; /* Asks for a flush. */
-    trp_datagram_tally_t tally;  /* Since the last turn. */
+    uint8_t slow_client_rank;      /* See output/slow_clients.h; 0: no backlog. */
+    trp_gateway_flusher_t flusher; /* Asks for a flush. */
+    trp_datagram_tally_t tally;    /* Since the last turn. */
 };
 
 /* ---- the socket (udp_socket.c) ---------------------------------------------------------------- */
@@ -221,8 +221,8 @@ void trp_datagram_read(trp_datagram_socket_t *udp_socket);
 
 /* Writes what the kernel accepts. (write.c) */
 void trp_datagram_flush(trp_datagram_socket_t *udp_socket);
-/* The outbox's `send`: flushes, or waits a turn if other actors may add output. (write.c) */
-void trp_datagram_flush_late(trp_gateway_outbox_t *outbox);
+/* The flusher's `send`: flushes, or waits a turn if other actors may add output. (write.c) */
+void trp_datagram_flush_late(trp_gateway_flusher_t *flusher);
 
 /* Bytes that wait for the socket. */
 static inline size_t trp_datagram_waiting(const trp_datagram_socket_t *udp_socket)

@@ -45,7 +45,7 @@ troupe_err_t trp_datagram_put_parts(trp_datagram_peer_t *peer, const trp_parts_t
 static inline void trp_datagram_schedule(trp_datagram_peer_t *peer)
 {
     if (!peer->udp_socket->is_reading) {
-        trp_gateway_shard_send_soon(peer->session.shard, &peer->udp_socket->outbox);
+        trp_gateway_shard_send_soon(peer->session.shard, &peer->udp_socket->flusher);
     }
 }
 
