@@ -24,11 +24,11 @@ static void take_line(trp_replication_t *census, troupe_text_t line)
     const bool is_readable = trp_sync_message_parse(trp_replication_write(census), &bulletin);
     TRP_ASSERT(is_readable);
     while (!trp_list_is_empty(&census->unreported)) {
-        const trp_presence_record_t stay =
-            trp_presence_change_record(trp_presence_change_oldest(&census->unreported));
+        const trp_hub_presence_record_t stay =
+            trp_hub_presence_change_record(trp_hub_presence_change_oldest(&census->unreported));
         TRP_ASSERT(trp_hub_is_name(stay.group));
         TRP_ASSERT(stay.connection.node != census->own.uid);
-        trp_presence_table_retire(&census->table, &census->unreported);
+        trp_hub_presence_table_retire(&census->table, &census->unreported);
     }
     TRP_ASSERT(census->info.joins - census->info.leaves + census->table.space == MEMBERS_MAX);
 }

@@ -59,8 +59,8 @@ typedef enum trp_hub_buffer {
     TRP_HUB_BUFFER_BROADCAST,
     TRP_HUB_BUFFER_JOINED,
     TRP_HUB_BUFFER_PACKED,
-    TRP_HUB_BUFFER_TARGET, /* The round's target and its frames: broadcast/fanout.h. */
-    TRP_HUB_BUFFER_ROUND,
+    TRP_HUB_BUFFER_TARGET, /* The series's target and its frames: broadcast/fanout.h. */
+    TRP_HUB_BUFFER_SERIES,
     TRP_HUB_BUFFER_LEN
 } trp_hub_buffer_t;
 
@@ -82,8 +82,8 @@ typedef struct trp_hub_shard {
     const troupe_actor_t *shard_actor_cell; /* NULL: it has not begun, or has ended. */
     trp_parking_t senders;                  /* broadcast/publish.h */
     uint64_t walks[TRP_HUB_WALKER_LEN];
-    trp_gateway_flusher_t round;
-    uint32_t round_len;
+    trp_gateway_flusher_t series;
+    uint32_t series_len;
     trp_list_t lagging; /* broadcast/fanout.h */
     trp_alarm_t lag_alarm;
     trp_log_limit_t log_limit;
@@ -100,8 +100,8 @@ struct troupe_hub {
     char errors[TROUPE_HUB_ERROR_LEN][TROUPE_HUB_NAME_SIZE_MAX + 1];
     trp_hub_routes_t routes;
     _Atomic(const trp_hub_more_routes_t *) more_routes;
-    struct trp_presence *presence; /* NULL: no group has presence. */
-    troupe_behavior_t behavior;    /* The connections' behavior. */
+    struct trp_hub_presence *presence; /* NULL: no group has presence. */
+    troupe_behavior_t behavior;        /* The connections' behavior. */
     troupe_type_t types[TRP_HUB_MAIL_LEN];
     char topic_name[TRP_HUB_TOPIC_SIZE];
     troupe_topic_t topic;

@@ -77,7 +77,7 @@ static void world_change(void)
     const size_t group = below(NAMES);
     const size_t user = below(NAMES);
     const bool is_there = below(3) > 0;
-    const trp_presence_record_t stay = {{node + 1, connection}, groups[group], users[user]};
+    const trp_hub_presence_record_t stay = {{node + 1, connection}, groups[group], users[user]};
     world.truth[node][connection][group] = (uint8_t)(is_there ? 1 + user : ABSENT);
     if (is_there) {
         REQUIRE_OK(trp_replication_enter(&nodes[node], &stay));
@@ -117,15 +117,15 @@ static void world_tell(size_t node)
 {
     trp_replication_t *census = &nodes[node];
     while (!trp_list_is_empty(&census->unreported)) {
-        trp_presence_change_t *change = trp_presence_change_oldest(&census->unreported);
-        const trp_presence_record_t stay = trp_presence_change_record(change);
+        trp_hub_presence_change_t *change = trp_hub_presence_change_oldest(&census->unreported);
+        const trp_hub_presence_record_t stay = trp_hub_presence_change_record(change);
         uint8_t *told =
             &world.told[node][stay.connection.node - 1][stay.connection.id][stay.group.size - 1];
         REQUIRE(troupe_text_equal(stay.group, groups[stay.group.size - 1]));
         REQUIRE(troupe_text_equal(stay.user, users[stay.user.size]));
         REQUIRE_EQ_U64(*told, change->is_join ? ABSENT : 1 + stay.user.size);
         *told = (uint8_t)(change->is_join ? 1 + stay.user.size : ABSENT);
-        trp_presence_table_retire(&census->table, &census->unreported);
+        trp_hub_presence_table_retire(&census->table, &census->unreported);
     }
 }
 
@@ -220,7 +220,7 @@ static void a_large_snapshot_is_paced(void)
     begin(0, SIZE_MAX, TRP_SYNC_MESSAGE_SIZE_MAX);
     begin(1, SIZE_MAX, TRP_SYNC_MESSAGE_SIZE_MAX);
     for (uint64_t i = 0; i <= TRP_REPLICATION_PACE; i++) {
-        CHECK_OK(trp_replication_enter(one, &(trp_presence_record_t){{1, i}, groups[0], users[1]}));
+        CHECK_OK(trp_replication_enter(one, &(trp_hub_presence_record_t){{1, i}, groups[0], users[1]}));
     }
     while (trp_replication_write(one).size > 0) {
     }
@@ -262,10 +262,10 @@ static void what_has_no_room_is_counted_and_asked_for_again(void)
     pass(TRP_REPLICATION_BEAT_TICKS);
     CHECK(wants_snapshot());
     static const char zeros[32];
-    CHECK_ERR(trp_replication_enter(one, &(trp_presence_record_t){{1, 1}, groups[0], users[0]}),
+    CHECK_ERR(trp_replication_enter(one, &(trp_hub_presence_record_t){{1, 1}, groups[0], users[0]}),
               TROUPE_EFULL);
     CHECK_ERR(trp_replication_enter(
-                  one, &(trp_presence_record_t){{1, 1}, groups[0], {zeros, sizeof(zeros)}}),
+                  one, &(trp_hub_presence_record_t){{1, 1}, groups[0], {zeros, sizeof(zeros)}}),
               TROUPE_ETOOBIG);
     trp_sync_writer_t draft = {.size_max = SMALL_SIZE};
     for (uint64_t i = 0; i < TRP_REPLICATION_PEERS_MAX; i++) {
@@ -282,7 +282,7 @@ static troupe_err_t take_members(void *user)
     (void)user;
     begin(0, 10, SMALL_SIZE);
     troupe_err_t err =
-        trp_replication_enter(one, &(trp_presence_record_t){{1, 1}, groups[0], users[1]});
+        trp_replication_enter(one, &(trp_hub_presence_record_t){{1, 1}, groups[0], users[1]});
     hear(one, json("{'from':'2','seq':1,'items':[['join','1','g','']]}"));
     CHECK_EQ_U64(members(one) + one->info.refused, 2);
     trp_replication_fini(one);

@@ -180,8 +180,8 @@ static void who_cannot_be_counted_is_no_member_and_may_not_ask(void)
 {
     site_t site = site_open(NULL, NULL);
     troupe_hub_probe_t *guest = client_open(site, NULL);
-    trp_presence_lock(site.hub)->table.space = 0;
-    trp_presence_unlock(site.hub);
+    trp_hub_presence_lock(site.hub)->table.space = 0;
+    trp_hub_presence_unlock(site.hub);
     CHECK_EQ_STR(call(guest, "@join", ROOM).error, "troupe:error:request-failed");
     CHECK_EQ_U64(site_info(site).refused, 1);
     CHECK_EQ_STR(call(guest, "@presence", ROOM).error, "troupe:error:authorization-required");
@@ -329,16 +329,16 @@ static troupe_err_t stammerer_init(troupe_actor_t *self, void *state, const void
 {
     troupe_hub_t *hub = ((const site_t *)args)->hub;
     const troupe_type_t type = hub->types[TRP_HUB_MAIL_PRESENCE];
-    trp_presence_group_t venue = {.group = room};
-    trp_presence_entry_t attendee = {.key = {troupe_self(self), &venue}, .join.is_join = true};
-    trp_presence_notify_init(state, self, hub);
-    trp_presence_notify_watch(state, hub->root_actor, room);
+    trp_hub_presence_group_t venue = {.group = room};
+    trp_hub_presence_entry_t attendee = {.key = {troupe_self(self), &venue}, .join.is_join = true};
+    trp_hub_presence_notify_init(state, self, hub);
+    trp_hub_presence_notify_watch(state, hub->root_actor, room);
     hub->types[TRP_HUB_MAIL_PRESENCE].id = UINT16_MAX;
-    CHECK_ERR(trp_presence_notify_tell(state, &attendee.join), TROUPE_ETYPE);
+    CHECK_ERR(trp_hub_presence_notify_tell(state, &attendee.join), TROUPE_ETYPE);
     hub->types[TRP_HUB_MAIL_PRESENCE] = type;
-    CHECK_OK(trp_presence_notify_tell(state, &attendee.join));
-    CHECK_OK(trp_presence_notify_tell(state, &attendee.leave));
-    trp_presence_notify_fini(state);
+    CHECK_OK(trp_hub_presence_notify_tell(state, &attendee.join));
+    CHECK_OK(trp_hub_presence_notify_tell(state, &attendee.leave));
+    trp_hub_presence_notify_fini(state);
     return TROUPE_OK;
 }
 
@@ -355,7 +355,7 @@ static void a_change_that_is_tried_again_is_told_once(void)
 {
     static const troupe_behavior_t stammerer = {.size = sizeof(stammerer),
                                                 .name = "stammerer",
-                                                .state_size = sizeof(trp_presence_notify_t),
+                                                .state_size = sizeof(trp_hub_presence_notify_t),
                                                 .init = stammerer_init,
                                                 .receive = stammerer_receive};
     site_t site = site_open(NULL, NULL);

@@ -3,8 +3,8 @@
 
 /* Delivers broadcasts to the sockets of one shard.
  *
- * Consecutive broadcasts with the same target form a *round*. They are framed once, and the target is walked once, at
- * the end of the turn or when the round is full. Each socket gets a reference to the same bytes, and one system call.
+ * Consecutive broadcasts with the same target form a *series*. They are framed once, and the target is walked once, at
+ * the end of the turn or when the series is full. Each socket gets a reference to the same bytes, and one system call.
  * Encodings other than plain JSON are made once, when the first recipient needs them.
  *
  * Thread rule: the shard's dispatcher. */
@@ -15,15 +15,15 @@
 #include "hub/codec/broadcast_message.h"
 #include "hub/connection/connection.h"
 
-/* Adds a broadcast to the round. For `more`, see trp_hub_envelope_write. Without memory, its recipients are
+/* Adds a broadcast to the series. For `more`, see trp_hub_envelope_write. Without memory, its recipients are
  * disconnected. */
 void trp_hub_fanout_put(trp_hub_shard_t *shard, const trp_hub_broadcast_t *broadcast, troupe_text_t more);
 
-/* Sends a broadcast to one connection at once, ahead of the round and ignoring the target. False: the connection is
+/* Sends a broadcast to one connection at once, ahead of the series and ignoring the target. False: the connection is
  * ending. */
 bool trp_hub_fanout_single(trp_hub_connection_t *connection, const trp_hub_broadcast_t *broadcast, troupe_text_t more);
 
-/* Moves the current round to its recipients' output. Returns how many accepted it. */
+/* Moves the current series to its recipients' output. Returns how many accepted it. */
 uint64_t trp_hub_fanout_flush(trp_hub_shard_t *shard);
 
 /* ---- write deadlines ------------------------------------------------------------------------- */

@@ -28,12 +28,12 @@ static peer_t *peer_of(trp_table_entry_t *entry)
     return TRP_CONTAINER_OF(entry, peer_t, entry);
 }
 
-static trp_presence_entry_t *entry_of(trp_list_link_t *link)
+static trp_hub_presence_entry_t *entry_of(trp_list_link_t *link)
 {
-    return TRP_CONTAINER_OF(link, trp_presence_entry_t, in_origin);
+    return TRP_CONTAINER_OF(link, trp_hub_presence_entry_t, in_origin);
 }
 
-static trp_sync_message_item_t item_of(trp_sync_message_verb_t verb, trp_presence_record_t record)
+static trp_sync_message_item_t item_of(trp_sync_message_verb_t verb, trp_hub_presence_record_t record)
 {
     return (trp_sync_message_item_t){
         .verb = verb, .id = record.connection.id, .group = record.group, .user = record.user};
@@ -53,28 +53,29 @@ static trp_list_t *replication_queue(trp_replication_t *replication, troupe_ref_
 }
 
 /* Accepts NULL. */
-static void replication_remove(trp_replication_t *replication, trp_presence_entry_t *entry)
+static void replication_remove(trp_replication_t *replication, trp_hub_presence_entry_t *entry)
 {
     if (entry != nullptr) {
         trp_list_remove(&entry->in_origin);
-        trp_presence_table_remove(&replication->table, entry, replication_queue(replication, entry->key.connection));
+        trp_hub_presence_table_remove(&replication->table, entry,
+                                      replication_queue(replication, entry->key.connection));
         replication->info.leaves++;
     }
 }
 
 static troupe_err_t replication_put(trp_replication_t *replication, trp_replication_origin_t *origin,
-                                    const trp_presence_record_t *record)
+                                    const trp_hub_presence_record_t *record)
 {
-    trp_presence_entry_t *entry = trp_presence_table_find(&replication->table, record);
-    if (entry != nullptr && troupe_text_equal(trp_presence_entry_record(entry).user, record->user)) {
+    trp_hub_presence_entry_t *entry = trp_hub_presence_table_find(&replication->table, record);
+    if (entry != nullptr && troupe_text_equal(trp_hub_presence_entry_record(entry).user, record->user)) {
         if (origin != &replication->own) { /* Local entries are listed when they are sent. */
             link_move(&entry->in_origin, &origin->listed);
         }
         return TROUPE_OK;
     }
     replication_remove(replication, entry);
-    troupe_err_t err =
-        trp_presence_table_add(&replication->table, record, replication_queue(replication, record->connection), &entry);
+    troupe_err_t err = trp_hub_presence_table_add(&replication->table, record,
+                                                  replication_queue(replication, record->connection), &entry);
     if (err != TROUPE_OK) {
         replication->info.refused++;
         return err;
@@ -91,7 +92,7 @@ static void replication_sweep(trp_replication_t *replication, trp_list_t *entrie
     }
 }
 
-troupe_err_t trp_replication_enter(trp_replication_t *replication, const trp_presence_record_t *record)
+troupe_err_t trp_replication_enter(trp_replication_t *replication, const trp_hub_presence_record_t *record)
 {
     TRP_ASSERT(record->connection.node == replication->own.uid);
     const trp_sync_message_item_t longest = item_of(TRP_SYNC_MESSAGE_LEAVE, *record);
@@ -102,9 +103,9 @@ troupe_err_t trp_replication_enter(trp_replication_t *replication, const trp_pre
     return replication_put(replication, &replication->own, record);
 }
 
-void trp_replication_exit(trp_replication_t *replication, const trp_presence_record_t *record)
+void trp_replication_exit(trp_replication_t *replication, const trp_hub_presence_record_t *record)
 {
-    replication_remove(replication, trp_presence_table_find(&replication->table, record));
+    replication_remove(replication, trp_hub_presence_table_find(&replication->table, record));
 }
 
 /* ---- nodes ----------------------------------------------------------------------------------- */
@@ -218,7 +219,7 @@ static void peer_want_snapshot(peer_t *peer, uint64_t want_at)
 static void peer_apply(trp_replication_t *replication, peer_t *peer, const trp_sync_message_item_t *item)
 {
     trp_replication_origin_t *origin = &peer->origin;
-    const trp_presence_record_t record = {
+    const trp_hub_presence_record_t record = {
         .connection = {origin->uid, item->id}, .group = item->group, .user = item->user};
     switch (item->verb) {
     case TRP_SYNC_MESSAGE_JOIN:
@@ -287,7 +288,7 @@ static bool write_verb(trp_replication_t *replication, trp_sync_message_verb_t v
     return sync_message_add(&replication->writer, &(trp_sync_message_item_t){.verb = verb, .id = id});
 }
 
-static bool write_record(trp_replication_t *replication, bool is_join, trp_presence_record_t record)
+static bool write_record(trp_replication_t *replication, bool is_join, trp_hub_presence_record_t record)
 {
     const trp_sync_message_item_t item = item_of(is_join ? TRP_SYNC_MESSAGE_JOIN : TRP_SYNC_MESSAGE_LEAVE, record);
     return sync_message_add(&replication->writer, &item);
@@ -306,10 +307,10 @@ static void write_wants(trp_replication_t *replication)
 /* This and the next return whether all are written. */
 static bool write_changes(trp_replication_t *replication)
 {
-    trp_presence_change_t *change = trp_presence_change_oldest(&replication->unsent);
-    while (change != nullptr && write_record(replication, change->is_join, trp_presence_change_record(change))) {
+    trp_hub_presence_change_t *change = trp_hub_presence_change_oldest(&replication->unsent);
+    while (change != nullptr && write_record(replication, change->is_join, trp_hub_presence_change_record(change))) {
         link_move(&change->link, &replication->unreported);
-        change = trp_presence_change_oldest(&replication->unsent);
+        change = trp_hub_presence_change_oldest(&replication->unsent);
     }
     return change == nullptr;
 }
@@ -318,7 +319,7 @@ static bool write_unlisted(trp_replication_t *replication)
 {
     TRP_LIST_FOREACH_SAFE (link, &replication->own.unlisted) {
         if (replication->allowance == 0 ||
-            !write_record(replication, true, trp_presence_entry_record(entry_of(link)))) {
+            !write_record(replication, true, trp_hub_presence_entry_record(entry_of(link)))) {
             return false;
         }
         replication->allowance--;
@@ -369,7 +370,7 @@ troupe_text_t trp_replication_write_bye(trp_replication_t *replication)
 void trp_replication_init(trp_replication_t *replication, const trp_replication_options_t *options)
 {
     memset(replication, 0, sizeof(*replication));
-    trp_presence_table_init(&replication->table, options->seed, options->members_max);
+    trp_hub_presence_table_init(&replication->table, options->seed, options->members_max);
     origin_init(&replication->own, options->uid);
     trp_table_init(&replication->peers, options->seed, TRP_REPLICATION_PEERS_MAX);
     trp_list_init(&replication->unsent);
@@ -386,7 +387,7 @@ void trp_replication_fini(trp_replication_t *replication)
     origin_clear(replication, &replication->own);
     trp_list_append(&replication->unreported, &replication->unsent);
     while (!trp_list_is_empty(&replication->unreported)) {
-        trp_presence_table_retire(&replication->table, &replication->unreported);
+        trp_hub_presence_table_retire(&replication->table, &replication->unreported);
     }
 }
 

@@ -100,7 +100,7 @@ typedef struct trp_replication_options {
 } trp_replication_options_t;
 
 typedef struct trp_replication {
-    trp_presence_table_t table;
+    trp_hub_presence_table_t table;
     trp_replication_origin_t own;
     trp_table_t peers;
     trp_list_t unsent; /* This and the next are queues of changes. */
@@ -118,10 +118,10 @@ void trp_replication_init(trp_replication_t *replication, const trp_replication_
 void trp_replication_fini(trp_replication_t *replication);
 
 /* Adds a local connection to a group. Idempotent. EFULL, ENOMEM; ETOOBIG: the names do not fit in a sync message. */
-troupe_err_t trp_replication_enter(trp_replication_t *replication, const trp_presence_record_t *record);
+troupe_err_t trp_replication_enter(trp_replication_t *replication, const trp_hub_presence_record_t *record);
 
 /* Removes the connection from the group. The user is ignored. */
-void trp_replication_exit(trp_replication_t *replication, const trp_presence_record_t *record);
+void trp_replication_exit(trp_replication_t *replication, const trp_hub_presence_record_t *record);
 
 /* Applies the items of a sync message. */
 void trp_replication_read(trp_replication_t *replication, trp_sync_message_t *sync_message);
