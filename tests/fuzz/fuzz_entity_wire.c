@@ -4,7 +4,7 @@
 /* Fuzzes the control messages, calls to a proxy, envelopes and pages of entities. What is read must be written back as
  * the same bytes. */
 
-/* Must reach: trp_control_read trp_control_write_offer trp_envelope_is_valid trp_trailer_put trp_page_read trp_store_call_write_row */
+/* Must reach: trp_control_read trp_control_write_offer trp_keyed_message_is_valid trp_trailer_put trp_page_read trp_store_call_write_row */
 
 #include <stdlib.h>
 
@@ -85,7 +85,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     check_listing(trp_view_make(data, size));
     check_control(trp_view_make(data, size));
     check_store_call(trp_view_make(data, size));
-    if (trp_envelope_is_valid(trp_view_make(data, size))) {
+    if (trp_keyed_message_is_valid(trp_view_make(data, size))) {
         uint8_t bytes[TRP_TRAILER_SIZE];
         const trp_trailer_t trailer = trp_trailer_get(data + size - sizeof(bytes));
         trp_trailer_put(bytes, &trailer);

@@ -9,7 +9,7 @@
 #define TROUPE_DURABLE_PRODUCER_H
 
 #include "durable/client.h"
-#include "entity/mail/envelope.h"
+#include "entity/mail/keyed_message.h"
 
 /* Explains TROUPE_EEXIST to a client. */
 #define TRP_DURABLE_ID_IN_USE_TEXT "a different entry has had this id in the last hour, so this one is not stored"

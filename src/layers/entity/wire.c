@@ -11,13 +11,13 @@ constexpr size_t WIRE_CLAIM_SIZE = 16;
 constexpr size_t WIRE_SET_SIZE = TROUPE_KIND_SHARDS / 8u;
 constexpr size_t WIRE_GRANT_SIZE = WIRE_CLAIM_SIZE + 2 * WIRE_SET_SIZE;
 
-bool trp_envelope_is_valid(trp_view_t envelope)
+bool trp_keyed_message_is_valid(trp_view_t keyed)
 {
-    if (envelope.size < TRP_TRAILER_SIZE) {
+    if (keyed.size < TRP_TRAILER_SIZE) {
         return false;
     }
-    size_t rest = envelope.size - TRP_TRAILER_SIZE;
-    const trp_trailer_t trailer = trp_trailer_get(envelope.data + rest);
+    size_t rest = keyed.size - TRP_TRAILER_SIZE;
+    const trp_trailer_t trailer = trp_trailer_get(keyed.data + rest);
     return (trailer.op == TRP_OP_DELIVER || trailer.op == TRP_OP_RETURN) &&
            (trailer.flags & ~TRP_MAIL_WIRE_FLAGS) == 0 && trailer.key_size <= rest &&
            trailer.shard < TROUPE_KIND_SHARDS && trailer.origin_kind < TRP_KINDS_MAX &&
@@ -76,7 +76,7 @@ troupe_err_t trp_control_write(trp_buf_t *out, const trp_control_t *control)
     } else if (control->kind == TRP_CONTROL_LAST_WRITE) {
         trp_store_le64(fields, control->serial);
         trp_store_le64(fields + 8, control->writer);
-        trp_store_le64(fields + 16, control->mark_turn);
+        trp_store_le64(fields + 16, control->checkpoint_turn);
     } else if (control->kind == TRP_CONTROL_CLAIM) {
         trp_store_le64(fields, control->epoch);
         trp_store_le64(fields + 8, control->digest);
@@ -139,7 +139,7 @@ troupe_err_t trp_control_read(trp_view_t data, trp_control_t *ret_control)
     } else if (control.kind == TRP_CONTROL_LAST_WRITE) {
         control.serial = trp_load_le64(fields);
         control.writer = trp_load_le64(fields + 8);
-        control.mark_turn = trp_load_le64(fields + 16);
+        control.checkpoint_turn = trp_load_le64(fields + 16);
     } else if (control.kind == TRP_CONTROL_CLAIM) {
         control.epoch = trp_load_le64(fields);
         control.digest = trp_load_le64(fields + 8);

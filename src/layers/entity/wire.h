@@ -3,7 +3,7 @@
 
 /* The bytes of the entity module's messages (spec/entities.md).
  *
- * Mail goes from dispatcher to dispatcher in an envelope. Its fields follow the body, so that a receiver opens it
+ * Mail goes from dispatcher to dispatcher in an keyed message. Its fields follow the body, so that a receiver opens it
  * without a copy:
  *
  *     body | key | type 8 | origin's kind 2 | shard 2 | origin's dispatcher 1 | op 1 | flags 1 | key size 1
@@ -26,7 +26,7 @@
 constexpr uint32_t TRP_KINDS_MAX = 1024;
 constexpr uint32_t TRP_TENURE_BITS = 22;
 
-/* ---- envelopes ------------------------------------------------------------------------------- */
+/* ---- keyed messages ------------------------------------------------------------------------------- */
 
 constexpr uint32_t TRP_TRAILER_SIZE = 16;
 /* A marker's body: serial, and from the owner a ticket and its front actor. */
@@ -34,11 +34,11 @@ constexpr uint32_t TRP_MARKER_SIZE = 24;
 
 constexpr uint64_t TRP_MARKER_REOPENED = UINT64_C(1) << 63; /* In the serial of a probe that was granted. */
 
-typedef enum trp_envelope_op {
+typedef enum trp_keyed_message_op {
     TRP_OP_DELIVER = 1, /* To the owner. */
     TRP_OP_RETURN = 2,  /* Back to the origin: the ticket was stale, or this is a marker. */
     TRP_OP_ROUTE = 3,   /* To the origin's own router. Never crosses a link. */
-} trp_envelope_op_t;
+} trp_keyed_message_op_t;
 
 enum {
     TRP_MAIL_MARKER = 1 << 0,
@@ -84,10 +84,10 @@ static inline trp_trailer_t trp_trailer_get(const uint8_t in[TRP_TRAILER_SIZE])
                            .key_size = in[15]};
 }
 
-/* Whether another node may have sent this envelope. */
-bool trp_envelope_is_valid(trp_view_t envelope);
+/* Whether another node may have sent this keyed message. */
+bool trp_keyed_message_is_valid(trp_view_t keyed);
 
-/* A *ticket* is the target of an envelope: a dispatcher, its index of the kind, and the *tenure*, which names one period
+/* A *ticket* is the target of an keyed message: a dispatcher, its index of the kind, and the *tenure*, which names one period
  * in which that dispatcher has the shard. Tenure 0 is never valid. */
 static inline uint64_t trp_ticket_make(uint32_t dispatcher, uint32_t kind, uint32_t tenure)
 {
@@ -165,17 +165,17 @@ typedef struct trp_control {
      * CHALLENGE, PROOF: a writer's. ASK_WRITE, LAST_WRITE: the asker's round. WITHHELD: the serial of the status
      * that follows. CALL, ANSWER: the call's number. */
     uint64_t id;
-    uint64_t serial;        /* STATUS. CHALLENGE, LAST_WRITE: the writer's turn. CALL, ANSWER: an offset. */
-    uint64_t writer;        /* LAST_WRITE. */
-    uint64_t mark_turn;     /* LAST_WRITE. */
-    uint64_t rollback;      /* STATUS: see fence/loss/losses.h. */
-    trp_view_t offers;      /* STATUS, WITHHELD. */
-    trp_view_t bytes;       /* CALL, ANSWER. */
-    uint64_t epoch;         /* CLAIM, GRANT. */
-    uint64_t digest;        /* CLAIM: of the offers that the claimant sees. */
-    uint64_t floor;         /* GRANT: the epoch must be above it. */
-    trp_shard_set_t free;   /* GRANT: shards that the sender does not hold. */
-    trp_shard_set_t states; /* GRANT: shards for which it has saved states. */
+    uint64_t serial;          /* STATUS. CHALLENGE, LAST_WRITE: the writer's turn. CALL, ANSWER: an offset. */
+    uint64_t writer;          /* LAST_WRITE. */
+    uint64_t checkpoint_turn; /* LAST_WRITE. */
+    uint64_t rollback;        /* STATUS: see fence/loss/losses.h. */
+    trp_view_t offers;        /* STATUS, WITHHELD. */
+    trp_view_t bytes;         /* CALL, ANSWER. */
+    uint64_t epoch;           /* CLAIM, GRANT. */
+    uint64_t digest;          /* CLAIM: of the offers that the claimant sees. */
+    uint64_t floor;           /* GRANT: the epoch must be above it. */
+    trp_shard_set_t free;     /* GRANT: shards that the sender does not hold. */
+    trp_shard_set_t states;   /* GRANT: shards for which it has saved states. */
 } trp_control_t;
 
 /* ETOOBIG, ENOMEM. */

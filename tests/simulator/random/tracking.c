@@ -9,7 +9,7 @@
 
 #include "actor/events.h"
 #include "actor/runtime.h"
-#include "entity/mail/envelope.h"
+#include "entity/mail/keyed_message.h"
 #include "net/link/state.h"
 #include "simulator/random/database.h"
 
@@ -99,7 +99,7 @@ static trp_remote_verdict_t tracking_send(void *context, trp_dispatcher_t *d, co
 
 static void tracking_arrive(trp_dispatcher_t *d, trp_message_t *message)
 {
-    (void)tracking_move(d, trp_envelope_bytes(message), NULL);
+    (void)tracking_move(d, trp_keyed_message_bytes(message), NULL);
     real_entities.arrive(d, message);
 }
 

@@ -4,11 +4,11 @@
 /* The router: finds the owner of a shard for the mail of one dispatcher, and keeps that mail in order when the owner
  * changes.
  *
- *                 .------ an envelope comes back, or another node wants the shard ------.
+ *                 .------ an keyed message comes back, or another node wants the shard ------.
  *                 v                                                                     |
  *     marker along the old route --> markers to the node that wants the shard --> ticket: mail flows
  *
- * An owner returns every envelope whose ticket has ended, and a ticket never becomes valid again. So when the marker
+ * An owner returns every keyed message whose ticket has ended, and a ticket never becomes valid again. So when the marker
  * is back, all undelivered mail is back too. The router sends that mail first, and then the mail that has waited
  * meanwhile.
  *
@@ -21,7 +21,7 @@
 #ifndef TROUPE_ENTITY_MAIL_ROUTER_H
 #define TROUPE_ENTITY_MAIL_ROUTER_H
 
-#include "entity/mail/envelope.h"
+#include "entity/mail/keyed_message.h"
 
 /* How a service's requests reach the front actor of the node that owns their key. */
 typedef struct trp_call_forward {
@@ -34,13 +34,13 @@ typedef struct trp_call_forward {
 /* The ticket with which a shard's mail leaves at once, or none. */
 troupe_ref_t trp_router_ticket(const trp_local_t *local, uint32_t kind, uint32_t shard);
 
-/* Takes over a local envelope, which is counted as made. Parks the running actor if much mail waits. */
-void trp_router_send(trp_local_t *local, trp_envelope_view_t *envelope);
+/* Takes over a local keyed message, which is counted as made. Parks the running actor if much mail waits. */
+void trp_router_send(trp_local_t *local, trp_keyed_message_view_t *keyed);
 
-/* Takes over an envelope with TRP_OP_RETURN. */
-void trp_router_take_back(trp_local_t *local, trp_envelope_view_t *envelope);
+/* Takes over an keyed message with TRP_OP_RETURN. */
+void trp_router_take_back(trp_local_t *local, trp_keyed_message_view_t *keyed);
 
-/* Says what happens to a kind's envelopes with TRP_MAIL_CALL whose owner is another node. ENOMEM. */
+/* Says what happens to a kind's keyed messages with TRP_MAIL_CALL whose owner is another node. ENOMEM. */
 troupe_err_t trp_router_set_forward(trp_local_t *local, uint32_t kind, const trp_call_forward_t *forward,
                                     const void *context);
 

@@ -11,7 +11,7 @@
 #include <troupe/inbox.h>
 
 #include "actor/api/threads.h"
-#include "entity/mail/envelope.h"
+#include "entity/mail/keyed_message.h"
 #include "entity/mail/router.h"
 
 /* A request that a service's front passes on. */

@@ -12,7 +12,7 @@
 #define TROUPE_ENTITY_STATE_TRANSACTION_H
 
 #include "entity/local.h"
-#include "entity/mail/envelope.h"
+#include "entity/mail/keyed_message.h"
 
 /* A deferred message's extension holds the receiver's node, a position, and the entity's actor. */
 constexpr uint32_t TRP_DEFERRED_WORDS = 3;

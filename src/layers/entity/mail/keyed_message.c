@@ -1,18 +1,18 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-#include "entity/mail/envelope.h"
+#include "entity/mail/keyed_message.h"
 
 #include "actor/api/mailbox.h"
 #include "actor/api/send.h"
 #include "base/text.h"
 
-constexpr size_t ENVELOPE_SIZE_MAX = TROUPE_BULK_SIZE_MAX;
-constexpr size_t ENVELOPE_OBJECT_SIZE = 256; /* The first guess at an object's encoded size. */
+constexpr size_t KEYED_MESSAGE_SIZE_MAX = TROUPE_BULK_SIZE_MAX;
+constexpr size_t KEYED_MESSAGE_OBJECT_SIZE = 256; /* The first guess at an object's encoded size. */
 
 /* An object needs no size here. */
-static TRP_COLD troupe_err_t envelope_refuse(const trp_types_t *types, troupe_err_t err, const trp_typed_body_t *body,
-                                             size_t size)
+static TRP_COLD troupe_err_t keyed_message_refuse(const trp_types_t *types, troupe_err_t err,
+                                                  const trp_typed_body_t *body, size_t size)
 {
     return trp_refusal_of_body(TRP_CALLER_AS("a send or a save, for an entity or a durable topic", types->node), err,
                                body->type, body->data, size);
@@ -28,12 +28,12 @@ troupe_err_t trp_typed_body_encode(trp_types_t *types, const trp_typed_body_t *b
         if (err == TROUPE_OK && body->data == nullptr && body->size > 0) {
             err = TROUPE_EINVAL;
         }
-        return err == TROUPE_OK ? err : envelope_refuse(types, err, body, body->size);
+        return err == TROUPE_OK ? err : keyed_message_refuse(types, err, body, body->size);
     }
     if (body->data == nullptr) {
-        return envelope_refuse(types, TROUPE_EINVAL, body, TROUPE_SIZE_OBJECT);
+        return keyed_message_refuse(types, TROUPE_EINVAL, body, TROUPE_SIZE_OBJECT);
     }
-    size_t size = ENVELOPE_OBJECT_SIZE;
+    size_t size = KEYED_MESSAGE_OBJECT_SIZE;
     trp_buf_clear(scratch);
     do {
         troupe_err_t err = trp_buf_reserve(scratch, size);
@@ -41,16 +41,16 @@ troupe_err_t trp_typed_body_encode(trp_types_t *types, const trp_typed_body_t *b
             err = type->encode(body->data, scratch->data, scratch->capacity, &size);
         }
         if (err != TROUPE_OK || size > type->size_max) {
-            return err != TROUPE_OK ? envelope_refuse(types, err, body, TROUPE_SIZE_OBJECT) : TROUPE_ETOOBIG;
+            return err != TROUPE_OK ? keyed_message_refuse(types, err, body, TROUPE_SIZE_OBJECT) : TROUPE_ETOOBIG;
         }
     } while (size > scratch->capacity);
     *ret_bytes = trp_view_make(scratch->data, size);
     return TROUPE_OK;
 }
 
-trp_message_t *trp_envelope_take_large(trp_local_t *local, uint32_t words, size_t size)
+trp_message_t *trp_keyed_message_take_large(trp_local_t *local, uint32_t words, size_t size)
 {
-    trp_body_t *body = size <= ENVELOPE_SIZE_MAX ? trp_body_new(local->d->runtime->depot, size, false) : nullptr;
+    trp_body_t *body = size <= KEYED_MESSAGE_SIZE_MAX ? trp_body_new(local->d->runtime->depot, size, false) : nullptr;
     trp_message_t *message =
         body != nullptr ? trp_message_take(&local->d->pool, words, sizeof(trp_body_t *) + sizeof(trp_deadline_t), false)
                         : nullptr;
@@ -65,10 +65,10 @@ trp_message_t *trp_envelope_take_large(trp_local_t *local, uint32_t words, size_
     return message;
 }
 
-void trp_envelope_set_headers(trp_local_t *local, trp_message_t *message, trp_view_t headers)
+void trp_keyed_message_set_headers(trp_local_t *local, trp_message_t *message, trp_view_t headers)
 {
     trp_body_t *body = trp_body_with_headers(local->d->runtime->depot, message->type,
-                                             trp_view_make(trp_envelope_bytes(message), message->size), headers);
+                                             trp_view_make(trp_keyed_message_bytes(message), message->size), headers);
     if (body == nullptr) {
         return;
     }
@@ -79,7 +79,7 @@ void trp_envelope_set_headers(trp_local_t *local, trp_message_t *message, trp_vi
     memcpy(trp_message_payload(message), &body, sizeof(trp_body_t *));
 }
 
-bool trp_envelope_make_writable(trp_message_t *message)
+bool trp_keyed_message_make_writable(trp_message_t *message)
 {
     trp_body_t *mapped = trp_message_body(message);
     const trp_view_t headers = trp_body_headers(mapped);
@@ -103,18 +103,18 @@ bool trp_envelope_make_writable(trp_message_t *message)
 /* ---- types on the wire ----------------------------------------------------------------------- */
 
 /* Versions of a contract's message may differ, as far as its decoder allows. Other types must have the same version. */
-static uint64_t envelope_tag(const trp_type_t *type)
+static uint64_t keyed_message_tag(const trp_type_t *type)
 {
     uint64_t version = type->layout != nullptr ? 0 : type->version;
     return trp_type_tag(trp_view_from_string(type->name), version);
 }
 
 /* Adds the types that were registered since the last call, as far as there is memory. */
-static TRP_NOINLINE void envelope_learn_types(trp_local_t *local)
+static TRP_NOINLINE void keyed_message_learn_types(trp_local_t *local)
 {
     for (size_t id = local->tags.size / sizeof(uint64_t); id < TROUPE_TYPES_MAX; id++) {
         const trp_type_t *type = trp_types_at(local->d->types, (uint16_t)id);
-        uint64_t tag = type != nullptr && !type->is_local ? envelope_tag(type) : 0;
+        uint64_t tag = type != nullptr && !type->is_local ? keyed_message_tag(type) : 0;
         if ((type == nullptr && id > 0) || (tag != 0 && trp_map_put(&local->ids, tag, id) != TROUPE_OK) ||
             trp_buf_append_u64(&local->tags, tag) != TROUPE_OK) {
             return;
@@ -122,56 +122,56 @@ static TRP_NOINLINE void envelope_learn_types(trp_local_t *local)
     }
 }
 
-bool trp_envelope_export(trp_local_t *local, trp_envelope_view_t *envelope)
+bool trp_keyed_message_export(trp_local_t *local, trp_keyed_message_view_t *keyed)
 {
-    size_t at = envelope->trailer.type * sizeof(uint64_t);
+    size_t at = keyed->trailer.type * sizeof(uint64_t);
     if (TRP_UNLIKELY(at >= local->tags.size)) {
-        envelope_learn_types(local);
+        keyed_message_learn_types(local);
     }
     uint64_t tag = at < local->tags.size ? trp_load_le64(local->tags.data + at) : 0;
     if (TRP_UNLIKELY(tag == 0)) {
-        trp_envelope_drop(local, envelope, TROUPE_DROP_UNKNOWN_TYPE);
+        trp_keyed_message_drop(local, keyed, TROUPE_DROP_UNKNOWN_TYPE);
         return false;
     }
-    envelope->trailer.type = tag;
-    envelope->message->type = local->entities->wire_type.id;
+    keyed->trailer.type = tag;
+    keyed->message->type = local->entities->wire_type.id;
     return true;
 }
 
 /* Returns the type's id, or 0. */
-static TRP_NOINLINE uint64_t envelope_register_named(trp_local_t *local, uint64_t tag)
+static TRP_NOINLINE uint64_t keyed_message_register_named(trp_local_t *local, uint64_t tag)
 {
     (void)trp_types_register_named(local->d->types, tag);
-    envelope_learn_types(local);
+    keyed_message_learn_types(local);
     const uint64_t *id = trp_map_find(&local->ids, tag);
     return id != nullptr ? *id : 0;
 }
 
-void trp_envelope_import(trp_local_t *local, trp_envelope_view_t *envelope)
+void trp_keyed_message_import(trp_local_t *local, trp_keyed_message_view_t *keyed)
 {
-    uint64_t tag = envelope->trailer.type | 1u;
+    uint64_t tag = keyed->trailer.type | 1u;
     /* A new type can also take over the tag of a packed one. */
     if (TRP_UNLIKELY(local->tags.size / sizeof(uint64_t) < atomic_load(&local->d->types->len))) {
-        envelope_learn_types(local);
+        keyed_message_learn_types(local);
     }
     const uint64_t *id = trp_map_find(&local->ids, tag);
-    envelope->trailer.type = id != nullptr ? *id : envelope_register_named(local, tag);
+    keyed->trailer.type = id != nullptr ? *id : keyed_message_register_named(local, tag);
 }
 
 /* ---- opening --------------------------------------------------------------------------------- */
 
-void trp_envelope_drop(trp_local_t *local, const trp_envelope_view_t *envelope, troupe_drop_t reason)
+void trp_keyed_message_drop(trp_local_t *local, const trp_keyed_message_view_t *keyed, troupe_drop_t reason)
 {
     char key[TROUPE_EVENT_TEXT_SIZE];
     trp_dispatcher_t *d = local->d;
-    trp_message_t *message = envelope->message;
-    trp_dispatcher_drop(d, reason, troupe_ref_none(), trp_message_sender(d, message), (uint16_t)envelope->trailer.type,
-                        trp_text_escape(key, sizeof(key), envelope->key.data, envelope->key.size));
+    trp_message_t *message = keyed->message;
+    trp_dispatcher_drop(d, reason, troupe_ref_none(), trp_message_sender(d, message), (uint16_t)keyed->trailer.type,
+                        trp_text_escape(key, sizeof(key), keyed->key.data, keyed->key.size));
     trp_message_free(&d->pool, message);
 }
 
-static TRP_ALWAYS_INLINE troupe_drop_t envelope_decode(trp_dispatcher_t *d, const trp_type_t *type, trp_view_t bytes,
-                                                       trp_body_t **ret_body)
+static TRP_ALWAYS_INLINE troupe_drop_t keyed_message_decode(trp_dispatcher_t *d, const trp_type_t *type,
+                                                            trp_view_t bytes, trp_body_t **ret_body)
 {
     void *object = nullptr;
     *ret_body = trp_flat_body_decode(d->runtime->depot, type, bytes, trp_view_make(nullptr, 0));
@@ -193,11 +193,10 @@ static TRP_ALWAYS_INLINE troupe_drop_t envelope_decode(trp_dispatcher_t *d, cons
     return TROUPE_DROP_LEN;
 }
 
-static troupe_drop_t envelope_keep_headers(trp_dispatcher_t *d, const trp_type_t *type,
-                                           const trp_envelope_view_t *envelope, trp_body_t **ret_body)
+static troupe_drop_t keyed_message_keep_headers(trp_dispatcher_t *d, const trp_type_t *type,
+                                                const trp_keyed_message_view_t *keyed, trp_body_t **ret_body)
 {
-    *ret_body =
-        trp_body_with_headers(d->runtime->depot, type->id, envelope->body, trp_message_headers(envelope->message));
+    *ret_body = trp_body_with_headers(d->runtime->depot, type->id, keyed->body, trp_message_headers(keyed->message));
     if (*ret_body == nullptr) {
         return TROUPE_DROP_OVERLOAD;
     }
@@ -209,58 +208,58 @@ static troupe_drop_t envelope_keep_headers(trp_dispatcher_t *d, const trp_type_t
 }
 
 /* An object, or a large body, needs a message of its own. */
-static TRP_ALWAYS_INLINE trp_message_t *envelope_open_anew(trp_local_t *local, const trp_envelope_view_t *envelope,
-                                                           bool has_headers)
+static TRP_ALWAYS_INLINE trp_message_t *keyed_message_open_anew(trp_local_t *local,
+                                                                const trp_keyed_message_view_t *keyed, bool has_headers)
 {
     trp_dispatcher_t *d = local->d;
-    trp_incoming_t in = {.sender = trp_message_sender(d, envelope->message),
-                         .data = envelope->body.data,
-                         .size = envelope->body.size,
-                         .type = (uint16_t)envelope->trailer.type,
-                         .deadline = trp_message_deadline(envelope->message)};
+    trp_incoming_t in = {.sender = trp_message_sender(d, keyed->message),
+                         .data = keyed->body.data,
+                         .size = keyed->body.size,
+                         .type = (uint16_t)keyed->trailer.type,
+                         .deadline = trp_message_deadline(keyed->message)};
     const trp_type_t *type = trp_types_at(d->types, in.type);
     troupe_drop_t reason = TROUPE_DROP_LEN;
     if (type == nullptr) {
         reason = TROUPE_DROP_UNKNOWN_TYPE;
     } else if (has_headers && in.size >= type->fixed_size && in.size <= type->size_max) {
-        reason = envelope_keep_headers(d, type, envelope, &in.shared);
+        reason = keyed_message_keep_headers(d, type, keyed, &in.shared);
     } else if (type->decode != nullptr) {
-        reason = envelope_decode(d, type, envelope->body, &in.shared);
+        reason = keyed_message_decode(d, type, keyed->body, &in.shared);
     } else if (!trp_types_fits(d->types, (troupe_type_t){in.type}, in.size)) {
         reason = in.size > type->size_max ? TROUPE_DROP_OVERSIZE : TROUPE_DROP_BAD_BODY;
     }
     trp_message_t *message = reason == TROUPE_DROP_LEN ? trp_incoming_block(d, &in, false) : nullptr;
     troupe_body_unref(&in.shared);
     if (message == nullptr) {
-        trp_envelope_drop(local, envelope, reason == TROUPE_DROP_LEN ? TROUPE_DROP_OVERLOAD : reason);
+        trp_keyed_message_drop(local, keyed, reason == TROUPE_DROP_LEN ? TROUPE_DROP_OVERLOAD : reason);
     } else {
-        trp_message_free(&d->pool, envelope->message);
+        trp_message_free(&d->pool, keyed->message);
     }
     return message;
 }
 
-static TRP_NOINLINE trp_message_t *envelope_open_shared(trp_local_t *local, const trp_envelope_view_t *envelope)
+static TRP_NOINLINE trp_message_t *keyed_message_open_shared(trp_local_t *local, const trp_keyed_message_view_t *keyed)
 {
-    return envelope_open_anew(local, envelope, trp_message_headers(envelope->message).size > 0);
+    return keyed_message_open_anew(local, keyed, trp_message_headers(keyed->message).size > 0);
 }
 
 /* Only a shared body has headers, so a small object's tell tests none. */
-static TRP_NOINLINE trp_message_t *envelope_open_slowly(trp_local_t *local, const trp_envelope_view_t *envelope)
+static TRP_NOINLINE trp_message_t *keyed_message_open_slowly(trp_local_t *local, const trp_keyed_message_view_t *keyed)
 {
-    return envelope_open_anew(local, envelope, false);
+    return keyed_message_open_anew(local, keyed, false);
 }
 
-trp_message_t *trp_envelope_open(trp_local_t *local, const trp_envelope_view_t *envelope)
+trp_message_t *trp_keyed_message_open(trp_local_t *local, const trp_keyed_message_view_t *keyed)
 {
-    trp_message_t *message = envelope->message;
-    const troupe_type_t type = {(uint16_t)envelope->trailer.type};
+    trp_message_t *message = keyed->message;
+    const troupe_type_t type = {(uint16_t)keyed->trailer.type};
     if (TRP_UNLIKELY((message->flags & TRP_MESSAGE_SHARED) != 0)) {
-        return envelope_open_shared(local, envelope);
+        return keyed_message_open_shared(local, keyed);
     }
-    if (TRP_UNLIKELY(!trp_types_fits(local->d->types, type, envelope->body.size))) {
-        return envelope_open_slowly(local, envelope);
+    if (TRP_UNLIKELY(!trp_types_fits(local->d->types, type, keyed->body.size))) {
+        return keyed_message_open_slowly(local, keyed);
     }
     message->type = type.id;
-    message->size = (uint32_t)envelope->body.size;
+    message->size = (uint32_t)keyed->body.size;
     return message;
 }
