@@ -260,7 +260,7 @@ static void a_retry_that_waits_out_a_long_outage_is_stored_once(void)
     CHECK_OK(troupe_sim_store_outage(sim, TROUPE_SIM_ALL, true));
     tell_batch(node, 3);
     tell_batch(node, 2);
-    troupe_sim_sleep(sim, TRP_DURABLE_MARK_MS);
+    troupe_sim_sleep(sim, TRP_DURABLE_LAST_BATCH_MS);
     CHECK_OK(troupe_sim_store_outage(sim, TROUPE_SIM_ALL, false));
     read_log(node, 0);
     check_run(&stored, 1, 3);

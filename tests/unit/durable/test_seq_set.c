@@ -4,7 +4,7 @@
 /* The set of entry numbers, beside a plain array. */
 
 #include "base/random.h"
-#include "durable/owner/park/seq_set.h"
+#include "durable/owner/postpone/seq_set.h"
 #include "support/check.h"
 
 #define LEN 300u

@@ -14,11 +14,11 @@
 /* The first byte of a cell's name. The cells with capitals have the side key. */
 typedef enum trp_durable_cell_kind : uint8_t {
     TRP_DURABLE_CELL_STATE = 's',
-    TRP_DURABLE_CELL_MARK = 'p',
+    TRP_DURABLE_CELL_LAST_BATCH = 'p',
     TRP_DURABLE_CELL_CURSOR = 'c',
     TRP_DURABLE_CELL_SPILLED_IDS = 'i',
-    TRP_DURABLE_CELL_PARKING = 'q',
-    TRP_DURABLE_CELL_PARKED = 'w',
+    TRP_DURABLE_CELL_POSTPONING = 'q',
+    TRP_DURABLE_CELL_POSTPONED = 'w',
     TRP_DURABLE_CELL_RESULTS = 'r',
     TRP_DURABLE_CELL_SCHEDULE = 'n',
     TRP_DURABLE_CELL_CONSUMER = 'C',

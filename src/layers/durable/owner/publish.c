@@ -14,11 +14,11 @@
 #include "durable/owner/watch.h"
 #include "entity/state/journal.h"
 
-constexpr size_t PUBLISH_MARKS_MAX = 65536;
-constexpr size_t PUBLISH_MARKS_SWEEP_LEN = 16; /* Marks that are checked for each new producer. */
+constexpr size_t PUBLISH_LAST_BATCHES_MAX = 65536;
+constexpr size_t PUBLISH_LAST_BATCHES_SWEEP_LEN = 16; /* Marks that are checked for each new producer. */
 constexpr uint64_t PUBLISH_GRACE_NS = 60 * TRP_NS_PER_S;
 
-typedef struct publish_mark {
+typedef struct publish_last_batch {
     trp_list_link_t link;
     uint64_t producer;
     uint64_t batch;
@@ -26,60 +26,63 @@ typedef struct publish_mark {
     uint64_t time_ms;
     uint64_t before;        /* The topic's last entry before the batch, */
     uint64_t serial_before; /* and the serial of its last delayed one. */
-} publish_mark_t;
+} publish_last_batch_t;
 
-static const trp_durable_field_t publish_mark_fields[] = {
-    TRP_DURABLE_FIELD(publish_mark_t, batch),         TRP_DURABLE_FIELD(publish_mark_t, last),
-    TRP_DURABLE_FIELD(publish_mark_t, time_ms),       TRP_DURABLE_FIELD(publish_mark_t, before),
-    TRP_DURABLE_FIELD(publish_mark_t, serial_before),
+static const trp_durable_field_t publish_last_batch_fields[] = {
+    TRP_DURABLE_FIELD(publish_last_batch_t, batch),         TRP_DURABLE_FIELD(publish_last_batch_t, last),
+    TRP_DURABLE_FIELD(publish_last_batch_t, time_ms),       TRP_DURABLE_FIELD(publish_last_batch_t, before),
+    TRP_DURABLE_FIELD(publish_last_batch_t, serial_before),
 };
 
 /* Stores of 0.2 lack the others, and those of 0.9 the last. */
-constexpr size_t PUBLISH_MARK_FIELDS_MIN = 3;
+constexpr size_t PUBLISH_LAST_BATCH_FIELDS_MIN = 3;
 
-#define MARK_OF(at) TRP_CONTAINER_OF(at, publish_mark_t, link)
+#define LAST_BATCH_OF(at) TRP_CONTAINER_OF(at, publish_last_batch_t, link)
 
 /* ---- marks ----------------------------------------------------------------------------------- */
 
-static publish_mark_t *publish_find_mark(const trp_durable_topic_t *topic, uint64_t producer)
+static publish_last_batch_t *publish_find_last_batch(const trp_durable_topic_t *topic, uint64_t producer)
 {
-    return trp_map_get(&topic->marks_by_id, producer);
+    return trp_map_get(&topic->last_batches_by_id, producer);
 }
 
 /* NULL: no memory. */
-static publish_mark_t *publish_add_mark(trp_durable_topic_t *topic, uint64_t producer)
+static publish_last_batch_t *publish_add_last_batch(trp_durable_topic_t *topic, uint64_t producer)
 {
-    publish_mark_t *mark = trp_calloc(1, sizeof(*mark));
-    if (mark == nullptr || trp_map_put(&topic->marks_by_id, producer, (uintptr_t)mark) != TROUPE_OK) {
-        trp_free(mark);
+    publish_last_batch_t *last_batch = trp_calloc(1, sizeof(*last_batch));
+    if (last_batch == nullptr ||
+        trp_map_put(&topic->last_batches_by_id, producer, (uintptr_t)last_batch) != TROUPE_OK) {
+        trp_free(last_batch);
         return nullptr;
     }
-    mark->producer = producer;
-    trp_list_push_back(&topic->marks, &mark->link);
-    return mark;
+    last_batch->producer = producer;
+    trp_list_push_back(&topic->last_batches, &last_batch->link);
+    return last_batch;
 }
 
-static troupe_err_t publish_write_mark(trp_durable_topic_t *topic, const publish_mark_t *mark, bool is_kept)
+static troupe_err_t publish_write_last_batch(trp_durable_topic_t *topic, const publish_last_batch_t *last_batch,
+                                             bool is_kept)
 {
     uint8_t bytes[sizeof(uint64_t)];
-    trp_store_be64(bytes, mark->producer);
+    trp_store_be64(bytes, last_batch->producer);
     const trp_view_t name = trp_view_make(bytes, sizeof(bytes));
 
     if (!is_kept) {
-        return trp_durable_cell_delete(topic, TRP_DURABLE_CELL_MARK, name);
+        return trp_durable_cell_delete(topic, TRP_DURABLE_CELL_LAST_BATCH, name);
     }
-    return trp_durable_cell_save(topic, TRP_DURABLE_CELL_MARK, name, TRP_DURABLE_LAYOUT(publish_mark_fields), mark);
+    return trp_durable_cell_save(topic, TRP_DURABLE_CELL_LAST_BATCH, name,
+                                 TRP_DURABLE_LAYOUT(publish_last_batch_fields), last_batch);
 }
 
-static troupe_err_t publish_forget(trp_durable_topic_t *topic, publish_mark_t *mark)
+static troupe_err_t publish_forget(trp_durable_topic_t *topic, publish_last_batch_t *last_batch)
 {
-    if (mark == nullptr) {
+    if (last_batch == nullptr) {
         return TROUPE_OK;
     }
-    troupe_err_t err = publish_write_mark(topic, mark, false);
-    trp_map_remove(&topic->marks_by_id, mark->producer, nullptr);
-    trp_list_remove(&mark->link);
-    trp_free(mark);
+    troupe_err_t err = publish_write_last_batch(topic, last_batch, false);
+    trp_map_remove(&topic->last_batches_by_id, last_batch->producer, nullptr);
+    trp_list_remove(&last_batch->link);
+    trp_free(last_batch);
     return err;
 }
 
@@ -95,14 +98,14 @@ void trp_durable_publish_note_mail(trp_durable_topic_t *topic)
 }
 
 /* Checks the next few marks in turn, and removes those that have expired. */
-static troupe_err_t publish_sweep_marks(trp_durable_topic_t *topic, uint64_t now_ms)
+static troupe_err_t publish_sweep_last_batches(trp_durable_topic_t *topic, uint64_t now_ms)
 {
     troupe_err_t err = TROUPE_OK;
-    uint64_t left = trp_min(topic->marks_by_id.len, PUBLISH_MARKS_SWEEP_LEN);
+    uint64_t left = trp_min(topic->last_batches_by_id.len, PUBLISH_LAST_BATCHES_SWEEP_LEN);
     for (; left > 0 && err == TROUPE_OK; left--) {
-        publish_mark_t *mark = MARK_OF(trp_list_pop_front(&topic->marks));
-        trp_list_push_back(&topic->marks, &mark->link);
-        err = mark->time_ms + TRP_DURABLE_MARK_MS < now_ms ? publish_forget(topic, mark) : TROUPE_OK;
+        publish_last_batch_t *last_batch = LAST_BATCH_OF(trp_list_pop_front(&topic->last_batches));
+        trp_list_push_back(&topic->last_batches, &last_batch->link);
+        err = last_batch->time_ms + TRP_DURABLE_LAST_BATCH_MS < now_ms ? publish_forget(topic, last_batch) : TROUPE_OK;
     }
     return err;
 }
@@ -113,39 +116,39 @@ troupe_err_t trp_durable_publish_restore(trp_durable_topic_t *topic, const troup
     if (name.size != sizeof(uint64_t) || trp_load_be64(name.data) == 0) {
         return TROUPE_EBODY;
     }
-    publish_mark_t *mark = publish_add_mark(topic, trp_load_be64(name.data));
-    if (mark == nullptr) {
+    publish_last_batch_t *last_batch = publish_add_last_batch(topic, trp_load_be64(name.data));
+    if (last_batch == nullptr) {
         return TROUPE_ENOMEM;
     }
 
     trp_view_t body = trp_durable_view(row->body);
-    const size_t len = trp_durable_cell_decode(&body, TRP_DURABLE_LAYOUT(publish_mark_fields), mark);
-    return len >= PUBLISH_MARK_FIELDS_MIN ? TROUPE_OK : TROUPE_EBODY;
+    const size_t len = trp_durable_cell_decode(&body, TRP_DURABLE_LAYOUT(publish_last_batch_fields), last_batch);
+    return len >= PUBLISH_LAST_BATCH_FIELDS_MIN ? TROUPE_OK : TROUPE_EBODY;
 }
 
 troupe_err_t trp_durable_publish_forget(trp_durable_topic_t *topic, uint64_t producer)
 {
-    return publish_forget(topic, publish_find_mark(topic, producer));
+    return publish_forget(topic, publish_find_last_batch(topic, producer));
 }
 
 void trp_durable_publish_fini(trp_durable_topic_t *topic)
 {
-    TRP_LIST_FOREACH_SAFE (link, &topic->marks) {
-        trp_free(MARK_OF(link));
+    TRP_LIST_FOREACH_SAFE (link, &topic->last_batches) {
+        trp_free(LAST_BATCH_OF(link));
     }
-    trp_map_fini(&topic->marks_by_id);
+    trp_map_fini(&topic->last_batches_by_id);
 }
 
 /* ---- publishing ------------------------------------------------------------------------------ */
 
 /* The receipts are computed from the mark and the ids, which gives a retried batch the same ones. `entries` is empty if
  * no entry needs one. */
-static troupe_err_t publish_confirm(trp_durable_topic_t *topic, const publish_mark_t *mark, troupe_ref_t asker,
-                                    trp_view_t entries)
+static troupe_err_t publish_confirm(trp_durable_topic_t *topic, const publish_last_batch_t *last_batch,
+                                    troupe_ref_t asker, trp_view_t entries)
 {
-    const trp_durable_frame_t answer = {.op = TRP_DURABLE_PUBLISHED, .published.last_seq = mark->last};
+    const trp_durable_frame_t answer = {.op = TRP_DURABLE_PUBLISHED, .published.last_seq = last_batch->last};
     trp_durable_new_entry_t entry;
-    trp_durable_next_t next = {.seq = mark->before + 1, .serial = mark->serial_before + 1};
+    trp_durable_next_t next = {.seq = last_batch->before + 1, .serial = last_batch->serial_before + 1};
     TROUPE_TRY(trp_durable_answer_begin(topic, &answer));
     while (trp_durable_take_new_entry(&entries, &entry)) {
         const trp_durable_receipt_t receipt = trp_durable_append_recall(topic, &entry, &next);
@@ -156,25 +159,25 @@ static troupe_err_t publish_confirm(trp_durable_topic_t *topic, const publish_ma
 }
 
 /* Stores a new batch, and answers it. */
-static troupe_err_t publish_append(trp_durable_topic_t *topic, publish_mark_t *mark, troupe_ref_t asker,
+static troupe_err_t publish_append(trp_durable_topic_t *topic, publish_last_batch_t *last_batch, troupe_ref_t asker,
                                    const trp_durable_publish_t *publish, uint64_t now_ms)
 {
     trp_view_t entries = publish->new_entries;
     trp_durable_new_entry_t entry;
     trp_durable_receipt_t receipt;
     uint64_t len = 0;
-    mark->before = topic->entries.last;
-    mark->serial_before = topic->queue.serial;
+    last_batch->before = topic->entries.last;
+    last_batch->serial_before = topic->queue.serial;
     for (; trp_durable_take_new_entry(&entries, &entry); len++) {
         TROUPE_TRY(trp_durable_append(topic, &entry, now_ms, &receipt));
     }
-    mark->batch = publish->batch;
-    mark->last = topic->entries.last;
-    mark->time_ms = now_ms;
-    TROUPE_TRY(publish_write_mark(topic, mark, true));
-    const bool are_all_appended = mark->last - mark->before == len;
+    last_batch->batch = publish->batch;
+    last_batch->last = topic->entries.last;
+    last_batch->time_ms = now_ms;
+    TROUPE_TRY(publish_write_last_batch(topic, last_batch, true));
+    const bool are_all_appended = last_batch->last - last_batch->before == len;
     TROUPE_TRY(
-        publish_confirm(topic, mark, asker, are_all_appended ? trp_view_make(nullptr, 0) : publish->new_entries));
+        publish_confirm(topic, last_batch, asker, are_all_appended ? trp_view_make(nullptr, 0) : publish->new_entries));
     return trp_durable_append_finish(topic);
 }
 
@@ -190,27 +193,27 @@ static troupe_err_t publish_take_batch(trp_durable_topic_t *topic, troupe_ref_t 
                                        const trp_durable_publish_t *publish)
 {
     const uint64_t now_ms = trp_clock_wall_ms();
-    publish_mark_t *mark = publish_find_mark(topic, publish->producer);
-    if ((mark == nullptr || publish->batch > mark->batch) && trp_journal_is_full(topic->self)) {
+    publish_last_batch_t *last_batch = publish_find_last_batch(topic, publish->producer);
+    if ((last_batch == nullptr || publish->batch > last_batch->batch) && trp_journal_is_full(topic->self)) {
         return trp_durable_publish_refuse_full(topic, asker);
     }
-    bool must_sweep = mark == nullptr && topic->mail_ns >= topic->sweep_ns;
+    bool must_sweep = last_batch == nullptr && topic->mail_ns >= topic->sweep_ns;
     if (must_sweep) {
-        TROUPE_TRY(publish_sweep_marks(topic, now_ms));
+        TROUPE_TRY(publish_sweep_last_batches(topic, now_ms));
     }
-    if (mark == nullptr && topic->marks_by_id.len >= PUBLISH_MARKS_MAX) {
+    if (last_batch == nullptr && topic->last_batches_by_id.len >= PUBLISH_LAST_BATCHES_MAX) {
         trp_durable_refuse(topic, asker, TROUPE_EBUSY);
         return TROUPE_OK;
     }
-    if (mark == nullptr) {
-        mark = publish_add_mark(topic, publish->producer);
+    if (last_batch == nullptr) {
+        last_batch = publish_add_last_batch(topic, publish->producer);
     }
-    if (mark == nullptr) {
+    if (last_batch == nullptr) {
         return TROUPE_ENOMEM;
     }
     /* A batch that is older than the mark is a stale retry, and nobody waits for its answer. */
-    return publish->batch > mark->batch ? publish_append(topic, mark, asker, publish, now_ms)
-                                        : publish_confirm(topic, mark, asker, publish->new_entries);
+    return publish->batch > last_batch->batch ? publish_append(topic, last_batch, asker, publish, now_ms)
+                                              : publish_confirm(topic, last_batch, asker, publish->new_entries);
 }
 
 static troupe_err_t publish_on_batch_ids(trp_durable_topic_t *topic, troupe_ref_t asker, trp_view_t request)

@@ -16,7 +16,7 @@
 #include "base/multimap.h"
 #include "base/table.h"
 #include "durable/durable.h"
-#include "durable/owner/park/seq_set.h"
+#include "durable/owner/postpone/seq_set.h"
 #include "durable/wire.h"
 
 /* A sweep through cells (sweep.h). */
@@ -72,13 +72,13 @@ typedef struct trp_durable_ids {
     const struct trp_ids_lookup *finished_lookup; /* Its request is being handled. */
 } trp_durable_ids_t;
 
-/* The sweep of parked entries' cells (park.h). */
-typedef struct trp_durable_parking {
+/* The sweep of postponed entries' cells (park.h). */
+typedef struct trp_durable_postponing {
     trp_durable_sweep_t sweep;
     bool must_sweep;
     uint64_t begun_ns;
     uint64_t next_ns; /* No sweep begins earlier. */
-} trp_durable_parking_t;
+} trp_durable_postponing_t;
 
 /* The followers that wait, and the newest entries for them (followers.h). */
 typedef struct trp_durable_followers {
@@ -172,8 +172,8 @@ typedef struct trp_durable_topic {
     uint64_t unreadable; /* The entry that a read has last failed to find; 0: none. */
     trp_list_t reads;    /* Requests that wait for a page. */
     uint32_t reads_len;
-    trp_list_t marks; /* The last batch of each producer. */
-    trp_map_t marks_by_id;
+    trp_list_t last_batches; /* The last batch of each producer. */
+    trp_map_t last_batches_by_id;
     uint64_t mail_ns; /* When the last message was handled, by trp_clock_boot. */
     /* No mark expires before this time. 0: no message has come since the load. */
     uint64_t sweep_ns;
@@ -183,7 +183,7 @@ typedef struct trp_durable_topic {
     trp_list_t cursors;
     uint32_t cursors_len;
     uintptr_t cursors_made;
-    trp_durable_parking_t parking;
+    trp_durable_postponing_t postponing;
     trp_durable_followers_t followers;
     trp_durable_results_t results;
     trp_durable_schedules_t schedules;

@@ -10,7 +10,7 @@
 #include "durable/owner/consumer/keys.h"
 #include "durable/owner/consumer/status.h"
 #include "durable/owner/jobs/results.h"
-#include "durable/owner/park/park.h"
+#include "durable/owner/postpone/postpone.h"
 #include "durable/owner/queue.h"
 #include "entity/state/journal.h"
 
@@ -28,9 +28,9 @@ bool trp_durable_cursors_await(const trp_durable_topic_t *topic, uint64_t seq)
 
     TRP_LIST_FOREACH (link, &topic->cursors) {
         const trp_window_t *window = &TRP_CURSOR_OF(link)->window;
-        const trp_window_slot_t *slot = trp_window_find(window, seq);
-        const bool is_untried = slot != nullptr && slot->state == TRP_WINDOW_DUE && slot->failures == 0;
-        if (seq <= window->high && !is_untried && !trp_seq_set_has(&window->parked.blocked, seq)) {
+        const trp_window_item_t *item = trp_window_find(window, seq);
+        const bool is_untried = item != nullptr && item->state == TRP_WINDOW_DUE && item->failures == 0;
+        if (seq <= window->high && !is_untried && !trp_seq_set_has(&window->postponed.blocked, seq)) {
             return false;
         }
     }
@@ -61,17 +61,17 @@ static trp_durable_consumer_info_t consumer_describe(const trp_durable_topic_t *
         .start_seq = options->start_seq,
         .next_seq = trp_window_finished(window) + 1,
         .lag = trp_cursor_lag(topic, cursor),
-        .failed_len = window->parked.retries.len,
-        .begun_len = window->parked.retries.len,
+        .failed_len = window->postponed.retries.len,
+        .begun_len = window->postponed.retries.len,
         .blocked_len = trp_window_blocked_len(window),
         .waiters_len = cursor->waiters_len,
         .options = {options->len, options->ack_timeout_ms, options->tries_max, options->backoff_ms},
         .stated = {options->stated_len, options->stated_timeout_ns, options->stated_waiting,
                    trp_view_from_string(options->description)}};
-    TRP_WINDOW_FOREACH (slot, window) {
-        info.held_len += trp_window_is_held(slot);
-        info.failed_len += slot->failures > 0;
-        info.begun_len += trp_window_is_held(slot) || slot->failures > 0;
+    TRP_WINDOW_FOREACH (item, window) {
+        info.held_len += trp_window_is_held(item);
+        info.failed_len += item->failures > 0;
+        info.begun_len += trp_window_is_held(item) || item->failures > 0;
     }
     return info;
 }
@@ -119,27 +119,27 @@ static uint64_t consumer_last_vouched(const trp_durable_topic_t *topic, const tr
 
 /* A late failure was counted when its lease ended, unless a crash has lost the lease. It adds only its delay, and leaves
  * the entry with its next worker. */
-static void consumer_fail(const trp_durable_topic_t *topic, trp_cursor_t *cursor, trp_window_slot_t *slot,
+static void consumer_fail(const trp_durable_topic_t *topic, trp_cursor_t *cursor, trp_window_item_t *item,
                           const trp_durable_settlement_t *settlement, bool is_held, bool is_blamed)
 {
     const bool gives_up = settlement->verdict == TROUPE_LEASE_GIVE_UP;
-    const bool counts = is_held || (trp_window_is_held(slot) ? gives_up : slot->failures == 0);
+    const bool counts = is_held || (trp_window_is_held(item) ? gives_up : item->failures == 0);
     if (counts) {
-        trp_cursor_fail(topic, cursor, slot, gives_up ? TRP_WINDOW_GIVEN_UP : TRP_WINDOW_FAILED, is_blamed);
+        trp_cursor_fail(topic, cursor, item, gives_up ? TRP_WINDOW_GIVEN_UP : TRP_WINDOW_FAILED, is_blamed);
     }
     if (gives_up) {
-        slot->cause = TRP_WINDOW_GIVEN_UP;
-    } else if (settlement->delay_ms > 0 && slot->state != TRP_WINDOW_DEAD_LETTER) {
+        item->cause = TRP_WINDOW_GIVEN_UP;
+    } else if (settlement->delay_ms > 0 && item->state != TRP_WINDOW_DEAD_LETTER) {
         const uint64_t due_ns = troupe_now(topic->self) + trp_clock_from_ms(settlement->delay_ms);
-        slot->due_ns = is_held ? due_ns : trp_max(slot->due_ns, due_ns);
+        item->due_ns = is_held ? due_ns : trp_max(item->due_ns, due_ns);
     }
     /* A late text must not stand for the try of another worker. */
-    if (counts || gives_up || (!trp_window_is_held(slot) && slot->error == nullptr)) {
-        trp_window_set_error(slot, settlement->text);
-        trp_status_note_failure(topic, cursor, slot, settlement->delay_ms > 0);
+    if (counts || gives_up || (!trp_window_is_held(item) && item->error == nullptr)) {
+        trp_window_set_error(item, settlement->text);
+        trp_status_note_failure(topic, cursor, item, settlement->delay_ms > 0);
     }
-    slot->spent = settlement->lease.id;
-    trp_window_set_state(slot, gives_up ? TRP_WINDOW_DEAD_LETTER : slot->state);
+    item->spent = settlement->lease.id;
+    trp_window_set_state(item, gives_up ? TRP_WINDOW_DEAD_LETTER : item->state);
     cursor->window.is_changed = true;
     cursor->has_worker = true; /* After a move, the dead letter must not wait for a FETCH. */
 }
@@ -151,36 +151,36 @@ static troupe_err_t consumer_apply(trp_durable_topic_t *topic, trp_cursor_t *cur
 {
     const troupe_lease_t lease = settlement->lease;
     const uint64_t verdict = settlement->verdict;
-    trp_window_slot_t *slot = trp_window_find(&cursor->window, lease.seq);
-    const bool is_held = slot != nullptr && trp_window_is_held(slot) && lease.generation >= cursor->window.generation &&
-                         (slot->worker == lease.id || trp_durable_lease_id(slot->worker, slot->serial) == lease.id);
+    trp_window_item_t *item = trp_window_find(&cursor->window, lease.seq);
+    const bool is_held = item != nullptr && trp_window_is_held(item) && lease.generation >= cursor->window.generation &&
+                         (item->worker == lease.id || trp_durable_lease_id(item->worker, item->serial) == lease.id);
     if (lease.seq > consumer_last_known(topic, cursor, lease.generation) &&
         (!is_held || lease.seq > consumer_last_vouched(topic, cursor))) {
         return TROUPE_OK;
     }
     const troupe_err_t err = trp_window_reach(&cursor->window, lease.seq);
-    slot = trp_window_find(&cursor->window, lease.seq);
-    if (slot == nullptr || (!is_held && verdict != TROUPE_LEASE_DONE && slot->spent == lease.id)) {
+    item = trp_window_find(&cursor->window, lease.seq);
+    if (item == nullptr || (!is_held && verdict != TROUPE_LEASE_DONE && item->spent == lease.id)) {
         return err;
     }
-    if (verdict == TROUPE_LEASE_DONE && !is_held && trp_window_is_held(slot) && trp_keys_has_key(slot)) {
-        slot->is_acked = true;
+    if (verdict == TROUPE_LEASE_DONE && !is_held && trp_window_is_held(item) && trp_keys_has_key(item)) {
+        item->is_acked = true;
     } else if (verdict == TROUPE_LEASE_DONE) {
-        trp_window_finish(&cursor->window, slot);
+        trp_window_finish(&cursor->window, item);
     } else if (verdict == TROUPE_LEASE_RETRY || verdict == TROUPE_LEASE_GIVE_UP) {
-        consumer_fail(topic, cursor, slot, settlement, is_held, is_blamed);
+        consumer_fail(topic, cursor, item, settlement, is_held, is_blamed);
     } else if (verdict == TROUPE_LEASE_WORKING) {
-        slot->due_ns = trp_max(slot->due_ns, trp_cursor_deadline(topic, cursor, slot->node == 0));
-        if (is_held && slot->state == TRP_WINDOW_UNCLAIMED && slot->is_on_guest) {
-            slot->node = troupe_sender(topic->self).node;
-            trp_cursor_keep(topic, cursor, slot);
+        item->due_ns = trp_max(item->due_ns, trp_cursor_deadline(topic, cursor, item->node == 0));
+        if (is_held && item->state == TRP_WINDOW_UNCLAIMED && item->is_on_guest) {
+            item->node = troupe_sender(topic->self).node;
+            trp_cursor_keep(topic, cursor, item);
         }
     } else if (is_held && verdict == TRP_DURABLE_KEEP) {
-        slot->worker = lease.id;
-        slot->is_renewed = false;
-        trp_cursor_keep(topic, cursor, slot);
+        item->worker = lease.id;
+        item->is_renewed = false;
+        trp_cursor_keep(topic, cursor, item);
     } else if (is_held) {
-        trp_cursor_give_back(topic, cursor, slot);
+        trp_cursor_give_back(topic, cursor, item);
     }
     TROUPE_TRY(err);
     return verdict == TROUPE_LEASE_DONE ? trp_results_note_done(topic, cursor, lease.seq, settlement->result)
@@ -217,9 +217,9 @@ static void consumer_take_back(const trp_durable_topic_t *topic, trp_cursor_t *c
     if (earlier != nullptr) {
         trp_cursor_remove_waiter(cursor, earlier);
     }
-    TRP_WINDOW_FOREACH (slot, &cursor->window) {
-        if (slot->worker == worker) {
-            trp_cursor_give_back(topic, cursor, slot);
+    TRP_WINDOW_FOREACH (item, &cursor->window) {
+        if (item->worker == worker) {
+            trp_cursor_give_back(topic, cursor, item);
         }
     }
 }
@@ -247,9 +247,9 @@ static troupe_err_t consumer_add_waiter(const trp_durable_topic_t *topic, trp_cu
 }
 
 /* A window that a program has chosen also bounds the entries that wait. */
-static void consumer_allow_parking(trp_cursor_t *cursor, uint64_t chosen_len)
+static void consumer_allow_postponing(trp_cursor_t *cursor, uint64_t chosen_len)
 {
-    cursor->parking.is_allowed = chosen_len == 0 && cursor->window.options.len == TROUPE_CONSUMER_WINDOW_MAX;
+    cursor->postponing.is_allowed = chosen_len == 0 && cursor->window.options.len == TROUPE_CONSUMER_WINDOW_MAX;
 }
 
 /* Refuses the request if its values must wait for room in the store. Their entries then must not time out. */
@@ -260,9 +260,9 @@ static bool consumer_refuse_values(const trp_durable_topic_t *topic, trp_cursor_
     }
 
     for (trp_durable_settlement_t settlement; trp_durable_take_settlement(&settlements, &settlement);) {
-        trp_window_slot_t *slot = trp_window_find(&cursor->window, settlement.lease.seq);
-        if (slot != nullptr && trp_window_is_held(slot)) {
-            slot->due_ns = trp_max(slot->due_ns, trp_cursor_deadline(topic, cursor, false));
+        trp_window_item_t *item = trp_window_find(&cursor->window, settlement.lease.seq);
+        if (item != nullptr && trp_window_is_held(item)) {
+            item->due_ns = trp_max(item->due_ns, trp_cursor_deadline(topic, cursor, false));
         }
     }
     trp_durable_refuse(topic, troupe_sender(topic->self), TROUPE_EBUSY);
@@ -288,7 +288,7 @@ static troupe_err_t consumer_fetch(trp_durable_topic_t *topic, trp_cursor_t *cur
         trp_window_take_worker_options(&cursor->window, &fetch->options);
         TROUPE_TRY(trp_results_configure(topic, cursor, fetch->result_age_ms));
     }
-    consumer_allow_parking(cursor, fetch->options.window);
+    consumer_allow_postponing(cursor, fetch->options.window);
     TROUPE_TRY(consumer_apply_all(topic, cursor, fetch->settlements, !fetch->blames_all));
     consumer_take_back(topic, cursor, fetch->worker);
     TROUPE_TRY(fetch->len > 0 ? consumer_add_waiter(topic, cursor, &request)
@@ -333,7 +333,7 @@ static troupe_err_t consumer_pull(trp_durable_topic_t *topic, trp_cursor_t *curs
         (void)trp_cursor_answer_empty(topic, cursor, earlier);
     }
     consumer_take_back(topic, cursor, pull->worker);
-    consumer_allow_parking(cursor, cursor->window.options.stated_len);
+    consumer_allow_postponing(cursor, cursor->window.options.stated_len);
     if (pull->len > 0) {
         TROUPE_TRY(consumer_add_waiter(topic, cursor, &request));
     }
@@ -347,9 +347,9 @@ static troupe_err_t consumer_note_progress(trp_durable_topic_t *topic, trp_curso
     if (progress->begun_seq != 0) {
         return trp_cursor_lease(topic, cursor, progress->worker, progress->begun_seq);
     }
-    TRP_WINDOW_FOREACH (slot, &cursor->window) {
-        if (slot->worker == progress->worker) {
-            slot->due_ns = trp_cursor_deadline(topic, cursor, false);
+    TRP_WINDOW_FOREACH (item, &cursor->window) {
+        if (item->worker == progress->worker) {
+            item->due_ns = trp_cursor_deadline(topic, cursor, false);
         }
     }
     trp_cursor_expect_workers(topic, cursor);
@@ -360,18 +360,18 @@ static troupe_err_t consumer_note_progress(trp_durable_topic_t *topic, trp_curso
  * the worker's next FETCH, so it names the batch. */
 static troupe_err_t consumer_renew(trp_durable_topic_t *topic, trp_cursor_t *cursor, const trp_durable_renew_t *renew)
 {
-    TRP_WINDOW_FOREACH (slot, &cursor->window) {
-        if (slot->worker != renew->worker || slot->serial != renew->serial) {
+    TRP_WINDOW_FOREACH (item, &cursor->window) {
+        if (item->worker != renew->worker || item->serial != renew->serial) {
             continue;
         }
-        if (slot->seq > renew->running_seq) {
-            trp_cursor_give_back(topic, cursor, slot);
+        if (item->seq > renew->running_seq) {
+            trp_cursor_give_back(topic, cursor, item);
             continue;
         }
-        slot->due_ns = trp_cursor_deadline(topic, cursor, false);
-        slot->is_renewed = true;
-        if (!trp_window_is_leased(slot)) {
-            trp_cursor_keep(topic, cursor, slot);
+        item->due_ns = trp_cursor_deadline(topic, cursor, false);
+        item->is_renewed = true;
+        if (!trp_window_is_leased(item)) {
+            trp_cursor_keep(topic, cursor, item);
         }
     }
     return trp_cursor_serve(topic, cursor);
@@ -479,9 +479,9 @@ static void consumer_void_lost_work(trp_durable_topic_t *topic, trp_cursor_t *cu
     }
     window->generation = trp_max(rollback, troupe_entity_epoch(topic->self)) + 1;
     window->is_changed = true;
-    TRP_WINDOW_FOREACH (slot, window) {
-        if (trp_window_is_held(slot)) {
-            trp_cursor_give_back(topic, cursor, slot);
+    TRP_WINDOW_FOREACH (item, window) {
+        if (trp_window_is_held(item)) {
+            trp_cursor_give_back(topic, cursor, item);
         }
     }
 }
@@ -513,7 +513,7 @@ static troupe_err_t consumer_open(trp_durable_topic_t *topic, trp_cursor_t *curs
         return consumer_answer_described(topic, cursor);
     }
     if (!is_new) {
-        TROUPE_TRY(trp_park_clear(topic, cursor));
+        TROUPE_TRY(trp_postpone_clear(topic, cursor));
         consumer_seek(topic, cursor, start_seq);
     }
     TROUPE_TRY(trp_cursor_serve(topic, cursor));

@@ -12,7 +12,7 @@
 #include "durable/owner/consumer/keys.h"
 #include "durable/owner/consumer/status.h"
 #include "durable/owner/jobs/results.h"
-#include "durable/owner/park/park.h"
+#include "durable/owner/postpone/postpone.h"
 #include "durable/owner/queue.h"
 #include "entity/state/journal.h"
 
@@ -78,159 +78,159 @@ void trp_cursor_dismiss_waiters(trp_durable_topic_t *topic, trp_cursor_t *cursor
 /* ---- leases ---------------------------------------------------------------------------------- */
 
 /* A worker on this node may crash the node, so its entries are stored before they leave. */
-static bool cursor_is_local(const trp_durable_topic_t *topic, const trp_window_slot_t *slot)
+static bool cursor_is_local(const trp_durable_topic_t *topic, const trp_window_item_t *item)
 {
-    return slot->node == topic->self->dispatcher->uid;
+    return item->node == topic->self->dispatcher->uid;
 }
 
 /* Running jobs leave half of the memory to those that wait, so that large ones can occupy all workers. */
-static void cursor_mark_kept(const trp_durable_topic_t *topic, trp_cursor_t *cursor, trp_window_slot_t *slot)
+static void cursor_mark_kept(const trp_durable_topic_t *topic, trp_cursor_t *cursor, trp_window_item_t *item)
 {
-    const bool is_unclaimed = slot->state == TRP_WINDOW_UNCLAIMED;
-    trp_window_set_state(slot, is_unclaimed ? TRP_WINDOW_UNCLAIMED : TRP_WINDOW_LEASED);
+    const bool is_unclaimed = item->state == TRP_WINDOW_UNCLAIMED;
+    trp_window_set_state(item, is_unclaimed ? TRP_WINDOW_UNCLAIMED : TRP_WINDOW_LEASED);
     if (cursor->save_ns == 0) {
         cursor->save_ns = troupe_now(topic->self) + CURSOR_SAVE_NS;
     }
     if (cursor->window.loaded_size > TRP_CURSOR_LOADED_SIZE_MAX / 2) {
-        trp_window_unload(&cursor->window, slot);
+        trp_window_unload(&cursor->window, item);
     }
 }
 
 /* Only an entry's last try is stored at once. A commit for each lease would slow a client that pulls one by one. */
-void trp_cursor_keep(const trp_durable_topic_t *topic, trp_cursor_t *cursor, trp_window_slot_t *slot)
+void trp_cursor_keep(const trp_durable_topic_t *topic, trp_cursor_t *cursor, trp_window_item_t *item)
 {
-    TRP_ASSERT(trp_window_is_held(slot));
-    cursor_mark_kept(topic, cursor, slot);
-    cursor->window.is_changed |= trp_window_tries_left(&cursor->window, slot) <= 1;
+    TRP_ASSERT(trp_window_is_held(item));
+    cursor_mark_kept(topic, cursor, item);
+    cursor->window.is_changed |= trp_window_tries_left(&cursor->window, item) <= 1;
 }
 
-void trp_cursor_give_back(const trp_durable_topic_t *topic, trp_cursor_t *cursor, trp_window_slot_t *slot)
+void trp_cursor_give_back(const trp_durable_topic_t *topic, trp_cursor_t *cursor, trp_window_item_t *item)
 {
-    cursor->window.is_changed |= trp_window_is_leased(slot) || cursor_is_local(topic, slot);
-    trp_window_set_state(slot, TRP_WINDOW_DUE);
-    slot->due_ns = 0;
+    cursor->window.is_changed |= trp_window_is_leased(item) || cursor_is_local(topic, item);
+    trp_window_set_state(item, TRP_WINDOW_DUE);
+    item->due_ns = 0;
 }
 
 /* ---- failures -------------------------------------------------------------------------------- */
 
 /* A retry that has failed again gives new entries as much time as it has taken, so slow failures cannot starve them. */
-static void cursor_yield_retries(const trp_durable_topic_t *topic, trp_cursor_t *cursor, const trp_window_slot_t *slot)
+static void cursor_yield_retries(const trp_durable_topic_t *topic, trp_cursor_t *cursor, const trp_window_item_t *item)
 {
     const uint64_t deadline_ns = trp_cursor_deadline(topic, cursor, false);
-    const uint64_t taken_ns = deadline_ns - trp_min(deadline_ns, slot->due_ns);
+    const uint64_t taken_ns = deadline_ns - trp_min(deadline_ns, item->due_ns);
     cursor->retries_yield_until_ns = trp_max(cursor->retries_yield_until_ns, troupe_now(topic->self) + taken_ns);
 }
 
 /* Entries that wait for a retry leave half of the memory to the others. */
-void trp_cursor_fail(const trp_durable_topic_t *topic, trp_cursor_t *cursor, trp_window_slot_t *slot,
+void trp_cursor_fail(const trp_durable_topic_t *topic, trp_cursor_t *cursor, trp_window_item_t *item,
                      trp_window_cause_t cause, bool is_blamed)
 {
     trp_window_t *window = &cursor->window;
-    const uint64_t backoff_ms = trp_window_backoff_ms(window, slot);
-    if (trp_window_is_retry(slot) && trp_window_is_held(slot) && slot->node != 0) {
-        cursor_yield_retries(topic, cursor, slot);
+    const uint64_t backoff_ms = trp_window_backoff_ms(window, item);
+    if (trp_window_is_retry(item) && trp_window_is_held(item) && item->node != 0) {
+        cursor_yield_retries(topic, cursor, item);
     }
-    trp_window_count_failure(window, slot, cause);
+    trp_window_count_failure(window, item, cause);
     atomic_store_explicit(&cursor->gauge.is_failing, true, memory_order_relaxed);
-    const bool is_dead_letter = slot->state == TRP_WINDOW_DEAD_LETTER || cause == TRP_WINDOW_GIVEN_UP ||
-                                ((is_blamed || slot->is_alone) && trp_window_tries_left(window, slot) == 0);
-    trp_window_set_state(slot, is_dead_letter ? TRP_WINDOW_DEAD_LETTER : TRP_WINDOW_DUE);
-    slot->due_ns = is_dead_letter || slot->node == 0 || cause == TRP_WINDOW_NODE_LOST
+    const bool is_dead_letter = item->state == TRP_WINDOW_DEAD_LETTER || cause == TRP_WINDOW_GIVEN_UP ||
+                                ((is_blamed || item->is_alone) && trp_window_tries_left(window, item) == 0);
+    trp_window_set_state(item, is_dead_letter ? TRP_WINDOW_DEAD_LETTER : TRP_WINDOW_DUE);
+    item->due_ns = is_dead_letter || item->node == 0 || cause == TRP_WINDOW_NODE_LOST
                        ? 0
                        : troupe_now(topic->self) + trp_clock_from_ms(backoff_ms);
     window->is_changed = true;
     if (!is_dead_letter && window->loaded_size > TRP_CURSOR_LOADED_SIZE_MAX / 2) {
-        trp_window_unload(window, slot);
+        trp_window_unload(window, item);
     }
 }
 
-static troupe_err_t cursor_make_dead_letter(trp_durable_topic_t *topic, trp_cursor_t *cursor, trp_window_slot_t *slot)
+static troupe_err_t cursor_make_dead_letter(trp_durable_topic_t *topic, trp_cursor_t *cursor, trp_window_item_t *item)
 {
-    TRP_ASSERT(slot->state == TRP_WINDOW_DEAD_LETTER);
+    TRP_ASSERT(item->state == TRP_WINDOW_DEAD_LETTER);
     char text[TRP_LOG_TEXT_SIZE_MAX / 4];
-    const trp_view_t error = trp_view_from_string(trp_status_slot_error(slot));
-    trp_durable_entry_t letter = *slot->entry;
+    const trp_view_t error = trp_view_from_string(trp_status_item_error(item));
+    trp_durable_entry_t letter = *item->entry;
     trp_durable_entry_t inner = letter;
     (void)trp_durable_unwrap(&inner); /* A resent job keeps its first number. */
-    letter.origin_seq = inner.origin_seq != 0 ? inner.origin_seq : slot->seq;
+    letter.origin_seq = inner.origin_seq != 0 ? inner.origin_seq : item->seq;
     letter.time_ms = trp_clock_wall_ms();
-    letter.failures = slot->failures;
+    letter.failures = item->failures;
     letter.missed = 0;
     letter.consumer = cursor->gauge.consumer;
     CURSOR_WARN(topic, cursor, log_limit, "consumer.gave_up", "seq=%llu failures=%u reason=%s error=%s",
-                (unsigned long long)slot->seq, slot->failures, trp_window_cause_name(slot->cause),
+                (unsigned long long)item->seq, item->failures, trp_window_cause_name(item->cause),
                 cursor_escape(text, error));
     trp_durable_count_dead_letter(troupe_actor_node(topic->self));
-    trp_status_note_dead_letter(topic, trp_status_slot_error(slot));
+    trp_status_note_dead_letter(topic, trp_status_item_error(item));
     troupe_err_t err = trp_durable_log_append_dead(topic, letter, error);
     if (err == TROUPE_OK) {
-        err = trp_results_note_dead(topic, cursor, slot->seq, error);
+        err = trp_results_note_dead(topic, cursor, item->seq, error);
     }
-    trp_window_finish(&cursor->window, slot);
+    trp_window_finish(&cursor->window, item);
     return err;
 }
 
 /* In a full store, only the oldest entry becomes a dead letter, and only if it is then removed. */
-static bool cursor_has_room_for_letter(const trp_durable_topic_t *topic, const trp_window_slot_t *slot)
+static bool cursor_has_room_for_letter(const trp_durable_topic_t *topic, const trp_window_item_t *item)
 {
     return !trp_journal_is_full(topic->self) ||
-           (topic->queue.removes_finished && slot->seq <= topic->entries.expired + 1 &&
+           (topic->queue.removes_finished && item->seq <= topic->entries.expired + 1 &&
             trp_durable_log_may_move(topic));
 }
 
 /* A node that was a member only of an earlier cluster is never reported down. A guest that has reconnected is found by its
  * old uid, and one that has rejoined renews its lease. False: the time for both is over. */
-static bool cursor_await_claim(const trp_durable_topic_t *topic, const trp_cursor_t *cursor, trp_window_slot_t *slot)
+static bool cursor_await_claim(const trp_durable_topic_t *topic, const trp_cursor_t *cursor, trp_window_item_t *item)
 {
-    const uint64_t member = trp_journal_find_member(topic->self, slot->node).uid;
+    const uint64_t member = trp_journal_find_member(topic->self, item->node).uid;
     if (member != 0) {
-        slot->node = member;
-        trp_window_set_state(slot, TRP_WINDOW_LEASED);
+        item->node = member;
+        trp_window_set_state(item, TRP_WINDOW_LEASED);
     }
     return member != 0 || troupe_now(topic->self) < cursor->claims_until_ns;
 }
 
 /* Fails the entries of workers that are late or whose node is down. True: a worker of another node holds the entry. */
-static bool cursor_check_worker(trp_durable_topic_t *topic, trp_cursor_t *cursor, trp_window_slot_t *slot,
+static bool cursor_check_worker(trp_durable_topic_t *topic, trp_cursor_t *cursor, trp_window_item_t *item,
                                 uint64_t *alive)
 {
-    const bool is_remote = slot->node != 0 && !cursor_is_local(topic, slot);
-    if (is_remote && slot->state == TRP_WINDOW_UNCLAIMED && !cursor_await_claim(topic, cursor, slot)) {
-        trp_cursor_give_back(topic, cursor, slot);
+    const bool is_remote = item->node != 0 && !cursor_is_local(topic, item);
+    if (is_remote && item->state == TRP_WINDOW_UNCLAIMED && !cursor_await_claim(topic, cursor, item)) {
+        trp_cursor_give_back(topic, cursor, item);
         return false;
     }
-    if (is_remote && slot->node != *alive && trp_journal_is_gone(topic->self, slot->node)) {
-        if (trp_journal_has_left(topic->self, slot->node)) {
-            trp_cursor_give_back(topic, cursor, slot);
+    if (is_remote && item->node != *alive && trp_journal_is_gone(topic->self, item->node)) {
+        if (trp_journal_has_left(topic->self, item->node)) {
+            trp_cursor_give_back(topic, cursor, item);
         } else {
-            trp_cursor_fail(topic, cursor, slot, TRP_WINDOW_NODE_LOST, false);
-            trp_status_note_failure(topic, cursor, slot, false);
+            trp_cursor_fail(topic, cursor, item, TRP_WINDOW_NODE_LOST, false);
+            trp_status_note_failure(topic, cursor, item, false);
         }
         return false;
     }
-    *alive = slot->node;
+    *alive = item->node;
     /* Verdicts cannot arrive during an outage of the store. */
-    if (slot->due_ns <= troupe_now(topic->self)) {
+    if (item->due_ns <= troupe_now(topic->self)) {
         const uint64_t resumed_ns = atomic_load(&trp_local_of(topic->self->dispatcher)->entities->store.resumed_ns);
-        slot->due_ns = trp_max(slot->due_ns, resumed_ns + trp_clock_from_ms(cursor->window.options.ack_timeout_ms));
+        item->due_ns = trp_max(item->due_ns, resumed_ns + trp_clock_from_ms(cursor->window.options.ack_timeout_ms));
     }
     /* If a callback has blocked this dispatcher, the renewals wait in the mailbox. */
-    if (slot->due_ns <= troupe_now(topic->self) && slot->is_renewed) {
-        slot->due_ns = troupe_now(topic->self) + CURSOR_GRACE_NS;
-        slot->is_renewed = false;
+    if (item->due_ns <= troupe_now(topic->self) && item->is_renewed) {
+        item->due_ns = troupe_now(topic->self) + CURSOR_GRACE_NS;
+        item->is_renewed = false;
     }
-    if (slot->due_ns <= troupe_now(topic->self) && cursor->waiters_len > 0) {
+    if (item->due_ns <= troupe_now(topic->self) && cursor->waiters_len > 0) {
         /* The worker may still be in that job, and does not know that another one gets it. */
         CURSOR_WARN(topic, cursor, timeout_log_limit, "consumer.timed_out", "seq=%llu worker=%s timeout_ms=%llu",
-                    (unsigned long long)slot->seq, trp_journal_find_member(topic->self, slot->node).address,
+                    (unsigned long long)item->seq, trp_journal_find_member(topic->self, item->node).address,
                     (unsigned long long)cursor->window.options.ack_timeout_ms);
-        trp_cursor_fail(topic, cursor, slot, TRP_WINDOW_TIMED_OUT, slot->node == 0);
-        trp_status_note_failure(topic, cursor, slot, false);
+        trp_cursor_fail(topic, cursor, item, TRP_WINDOW_TIMED_OUT, item->node == 0);
+        trp_status_note_failure(topic, cursor, item, false);
     }
-    return is_remote && trp_window_is_held(slot);
+    return is_remote && trp_window_is_held(item);
 }
 
-/* Checks the workers, and writes the dead letters. `wake_ns` is lowered to the next time at which a slot may change.
+/* Checks the workers, and writes the dead letters. `wake_ns` is lowered to the next time at which a item may change.
  * Failures that were counted at the load are judged here. The first of them may be another entry's fault. */
 static troupe_err_t cursor_review(trp_durable_topic_t *topic, trp_cursor_t *cursor, uint64_t *wake_ns)
 {
@@ -241,26 +241,26 @@ static troupe_err_t cursor_review(trp_durable_topic_t *topic, trp_cursor_t *curs
     troupe_err_t err = TROUPE_OK;
     bool has_acked = false;
     cursor->has_leases = false;
-    TRP_WINDOW_FOREACH (slot, &cursor->window) {
-        bool must_look = trp_window_is_held(slot) && cursor_check_worker(topic, cursor, slot, &alive);
-        if (slot->is_acked && !trp_window_is_held(slot)) {
-            trp_window_finish(&cursor->window, slot);
+    TRP_WINDOW_FOREACH (item, &cursor->window) {
+        bool must_look = trp_window_is_held(item) && cursor_check_worker(topic, cursor, item, &alive);
+        if (item->is_acked && !trp_window_is_held(item)) {
+            trp_window_finish(&cursor->window, item);
             has_acked = true;
             continue;
         }
-        if (slot->state == TRP_WINDOW_DUE && slot->failures >= 2 && trp_window_tries_left(&cursor->window, slot) == 0) {
-            trp_window_set_state(slot, TRP_WINDOW_DEAD_LETTER);
+        if (item->state == TRP_WINDOW_DUE && item->failures >= 2 && trp_window_tries_left(&cursor->window, item) == 0) {
+            trp_window_set_state(item, TRP_WINDOW_DEAD_LETTER);
         }
-        cursor->has_leases |= trp_window_is_leased(slot);
-        const bool is_dead_letter = slot->state == TRP_WINDOW_DEAD_LETTER;
-        if (err == TROUPE_OK && is_dead_letter && slot->entry != nullptr) {
-            must_look = !cursor_has_room_for_letter(topic, slot) || rows->size > CURSOR_ROWS_SIZE_MAX;
-            err = must_look ? TROUPE_OK : cursor_make_dead_letter(topic, cursor, slot);
+        cursor->has_leases |= trp_window_is_leased(item);
+        const bool is_dead_letter = item->state == TRP_WINDOW_DEAD_LETTER;
+        if (err == TROUPE_OK && is_dead_letter && item->entry != nullptr) {
+            must_look = !cursor_has_room_for_letter(topic, item) || rows->size > CURSOR_ROWS_SIZE_MAX;
+            err = must_look ? TROUPE_OK : cursor_make_dead_letter(topic, cursor, item);
         } else if (err == TROUPE_OK && is_dead_letter) { /* A dead letter needs the body. */
-            err = trp_cursor_read(topic, cursor, slot->seq, 1);
+            err = trp_cursor_read(topic, cursor, item->seq, 1);
         }
-        if (slot->due_ns > now) {
-            *wake_ns = trp_min(*wake_ns, slot->due_ns);
+        if (item->due_ns > now) {
+            *wake_ns = trp_min(*wake_ns, item->due_ns);
         }
         if (must_look) {
             *wake_ns = trp_min(*wake_ns, now + CURSOR_LOOK_NS);
@@ -285,17 +285,17 @@ uint64_t trp_cursor_deadline(const trp_durable_topic_t *topic, const trp_cursor_
 static uint64_t cursor_free_len(const trp_window_t *window, uint64_t now)
 {
     uint64_t len = window->options.len;
-    TRP_WINDOW_FOREACH (slot, window) {
-        len -= len > 0 && !trp_window_is_due(slot, now);
+    TRP_WINDOW_FOREACH (item, window) {
+        len -= len > 0 && !trp_window_is_due(item, now);
     }
     return len;
 }
 
 static uint64_t cursor_undelivered_len(const trp_durable_topic_t *topic, const trp_cursor_t *cursor)
 {
-    uint64_t len = trp_cursor_lag(topic, cursor) - cursor->window.parked.retries.len;
-    TRP_WINDOW_FOREACH (slot, &cursor->window) {
-        len -= trp_window_is_held(slot) || slot->failures > 0;
+    uint64_t len = trp_cursor_lag(topic, cursor) - cursor->window.postponed.retries.len;
+    TRP_WINDOW_FOREACH (item, &cursor->window) {
+        len -= trp_window_is_held(item) || item->failures > 0;
     }
     return len;
 }
@@ -308,7 +308,7 @@ static uint64_t cursor_undelivered_len(const trp_durable_topic_t *topic, const t
 static uint64_t cursor_share(const trp_durable_topic_t *topic, trp_cursor_t *cursor, const trp_cursor_waiter_t *waiter)
 {
     const uint64_t now = troupe_now(topic->self);
-    uint64_t len = trp_cursor_lag(topic, cursor) - trp_parked_len(&cursor->window.parked);
+    uint64_t len = trp_cursor_lag(topic, cursor) - trp_postponed_len(&cursor->window.postponed);
     if (cursor->has_leases || !waiter->is_watched) {
         len = trp_min(len, cursor->window.options.len);
     }
@@ -323,46 +323,46 @@ static uint64_t cursor_share(const trp_durable_topic_t *topic, trp_cursor_t *cur
 
 /* Entries that keep dying with their worker's node may share it with one that crashes it. So these take turns for their
  * last tries. */
-static bool cursor_is_suspect(const trp_window_t *window, const trp_window_slot_t *slot)
+static bool cursor_is_suspect(const trp_window_t *window, const trp_window_item_t *item)
 {
-    return slot->cause == TRP_WINDOW_NODE_LOST && slot->failures >= 2 && trp_window_tries_left(window, slot) <= 1;
+    return item->cause == TRP_WINDOW_NODE_LOST && item->failures >= 2 && trp_window_tries_left(window, item) <= 1;
 }
 
-static bool cursor_awaits_turn(const trp_window_t *window, const trp_window_slot_t *waiting)
+static bool cursor_awaits_turn(const trp_window_t *window, const trp_window_item_t *waiting)
 {
     if (!cursor_is_suspect(window, waiting)) {
         return false;
     }
-    TRP_WINDOW_FOREACH (slot, window) {
-        if (trp_window_is_held(slot) && cursor_is_suspect(window, slot)) {
+    TRP_WINDOW_FOREACH (item, window) {
+        if (trp_window_is_held(item) && cursor_is_suspect(window, item)) {
             return true;
         }
     }
     return false;
 }
 
-/* Gives the slot to the worker, and adds its entry to the answer. */
+/* Gives the item to the worker, and adds its entry to the answer. */
 static troupe_err_t cursor_hand_out(trp_durable_topic_t *topic, trp_cursor_t *cursor, const trp_cursor_waiter_t *waiter,
-                                    trp_window_slot_t *slot)
+                                    trp_window_item_t *item)
 {
     trp_window_t *window = &cursor->window;
-    slot->node = waiter->is_pull ? 0 : waiter->asker.node;
-    slot->worker = waiter->worker;
-    slot->serial = waiter->serial;
-    slot->held_ns = troupe_now(topic->self);
-    slot->is_alone = false;
-    slot->is_renewed = waiter->renews;
-    slot->is_on_guest = waiter->is_on_guest;
-    trp_window_set_state(slot, TRP_WINDOW_IN_BATCH);
-    trp_window_set_error(slot, trp_view_make(nullptr, 0));
-    window->is_changed |= cursor_is_local(topic, slot);
-    slot->entry->failures = slot->failures;
-    slot->entry->missed = slot->seq == window->missed_at ? window->missed : 0;
-    const troupe_err_t err = trp_durable_put_entry(&topic->out, slot->entry);
+    item->node = waiter->is_pull ? 0 : waiter->asker.node;
+    item->worker = waiter->worker;
+    item->serial = waiter->serial;
+    item->held_ns = troupe_now(topic->self);
+    item->is_alone = false;
+    item->is_renewed = waiter->renews;
+    item->is_on_guest = waiter->is_on_guest;
+    trp_window_set_state(item, TRP_WINDOW_IN_BATCH);
+    trp_window_set_error(item, trp_view_make(nullptr, 0));
+    window->is_changed |= cursor_is_local(topic, item);
+    item->entry->failures = item->failures;
+    item->entry->missed = item->seq == window->missed_at ? window->missed : 0;
+    const troupe_err_t err = trp_durable_put_entry(&topic->out, item->entry);
     /* An entry with a key leaves as a stored lease, or the next owner would give it to a second worker. */
-    window->is_changed |= trp_keys_has_key(slot);
-    if (waiter->is_pull || trp_keys_has_key(slot)) {
-        trp_cursor_keep(topic, cursor, slot);
+    window->is_changed |= trp_keys_has_key(item);
+    if (waiter->is_pull || trp_keys_has_key(item)) {
+        trp_cursor_keep(topic, cursor, item);
     }
     return err;
 }
@@ -394,22 +394,22 @@ static bool cursor_is_short_of_room(const trp_durable_topic_t *topic, const trp_
     return cursor->results.is_short && trp_journal_is_full(topic->self);
 }
 
-/* Returns the index of the slot at which the next batch begins. While retries yield, that is the first new entry. */
+/* Returns the index of the item at which the next batch begins. While retries yield, that is the first new entry. */
 static size_t cursor_take_turn(trp_cursor_t *cursor, uint64_t now)
 {
     const trp_window_t *window = &cursor->window;
-    const trp_window_slot_t *slots = trp_window_slots(window);
+    const trp_window_item_t *items = trp_window_items(window);
     const size_t len = trp_min(trp_window_len(window), window->options.len);
-    cursor->parking.is_crowded = false;
+    cursor->postponing.is_crowded = false;
     if (now >= cursor->retries_yield_until_ns) {
         return 0;
     }
     for (size_t i = 0; i < len; i++) {
-        if (trp_window_is_due(&slots[i], now) && slots[i].failures == 0) {
-            return slots[i].entry != nullptr ? i : 0;
+        if (trp_window_is_due(&items[i], now) && items[i].failures == 0) {
+            return items[i].entry != nullptr ? i : 0;
         }
     }
-    cursor->parking.is_crowded = true;
+    cursor->postponing.is_crowded = true;
     return 0;
 }
 
@@ -423,24 +423,24 @@ static troupe_err_t cursor_write_batch(trp_durable_topic_t *topic, trp_cursor_t 
     const uint64_t deadline_ns = trp_cursor_deadline(topic, cursor, waiter->is_pull);
     const bool shares = waiter->is_pull || waiter->is_by_speed;
     const uint64_t len_max = shares ? trp_min(waiter->len, cursor_share(topic, cursor, waiter)) : waiter->len;
-    trp_window_slot_t *last = nullptr;
+    trp_window_item_t *last = nullptr;
     uint64_t len = 0;
     troupe_err_t err = cursor_begin_batch(topic, cursor, waiter);
     const bool needs_front = cursor_is_short_of_room(topic, cursor);
     for (size_t i = needs_front ? 0 : cursor_take_turn(cursor, now);
          i < trp_min(trp_window_len(window), window->options.len) && err == TROUPE_OK; i++) {
-        trp_window_slot_t *slot = &trp_window_slots(window)[i];
-        const bool goes_alone = slot->failures > 0 && !waiter->is_pull;
-        if (!trp_window_is_due(slot, now) || slot->state == TRP_WINDOW_DEAD_LETTER || (goes_alone && len > 0) ||
-            cursor_awaits_turn(window, slot)) {
+        trp_window_item_t *item = &trp_window_items(window)[i];
+        const bool goes_alone = item->failures > 0 && !waiter->is_pull;
+        if (!trp_window_is_due(item, now) || item->state == TRP_WINDOW_DEAD_LETTER || (goes_alone && len > 0) ||
+            cursor_awaits_turn(window, item)) {
             continue;
         }
-        if (slot->entry == nullptr || (needs_front && len == 0 && slot->seq > topic->entries.expired + 1)) {
+        if (item->entry == nullptr || (needs_front && len == 0 && item->seq > topic->entries.expired + 1)) {
             break;
         }
-        last = slot;
-        slot->due_ns = deadline_ns;
-        err = cursor_hand_out(topic, cursor, waiter, slot);
+        last = item;
+        item->due_ns = deadline_ns;
+        err = cursor_hand_out(topic, cursor, waiter, item);
         if (++len >= len_max || goes_alone || topic->out.size >= TRP_DURABLE_BATCH_SIZE) {
             break;
         }
@@ -508,7 +508,7 @@ static troupe_err_t cursor_serve_waiters(trp_durable_topic_t *topic, trp_cursor_
         wake_ns = trp_min(wake_ns, now + CURSOR_LOOK_NS);
     }
     if (err == TROUPE_OK) {
-        err = trp_park_serve(topic, cursor, len == 0, &wake_ns);
+        err = trp_postpone_serve(topic, cursor, len == 0, &wake_ns);
     }
     return err == TROUPE_OK && cursor->waiters_len > 0 ? trp_durable_wake_by(topic, wake_ns) : err;
 }
@@ -516,7 +516,7 @@ static troupe_err_t cursor_serve_waiters(trp_durable_topic_t *topic, trp_cursor_
 uint64_t trp_cursor_lag(const trp_durable_topic_t *topic, const trp_cursor_t *cursor)
 {
     const uint64_t high = trp_max(cursor->window.high, topic->entries.expired);
-    return trp_window_len(&cursor->window) + trp_parked_len(&cursor->window.parked) + topic->entries.last -
+    return trp_window_len(&cursor->window) + trp_postponed_len(&cursor->window.postponed) + topic->entries.last -
            trp_min(topic->entries.last, high);
 }
 
@@ -539,19 +539,19 @@ troupe_err_t trp_cursor_save(trp_durable_topic_t *topic, trp_cursor_t *cursor)
     }
     cursor->window.is_changed |= cursor->save_ns != 0;
     cursor->save_ns = 0;
-    TROUPE_TRY(trp_park_save(topic, cursor));
+    TROUPE_TRY(trp_postpone_save(topic, cursor));
     return trp_window_save(topic, &cursor->window, cursor->gauge.consumer, false);
 }
 
 troupe_err_t trp_cursor_lease(trp_durable_topic_t *topic, trp_cursor_t *cursor, uint64_t worker, uint64_t seq)
 {
-    trp_window_slot_t *slot = trp_window_find(&cursor->window, seq);
+    trp_window_item_t *item = trp_window_find(&cursor->window, seq);
     const bool is_short = cursor->window.loaded_size > TRP_CURSOR_LOADED_SIZE_MAX / 2;
     /* A worker of this node ends with the topic, so it needs a lease only to free the entry's memory. */
-    if (slot == nullptr || slot->worker != worker || (cursor_is_local(topic, slot) && !is_short)) {
+    if (item == nullptr || item->worker != worker || (cursor_is_local(topic, item) && !is_short)) {
         return TROUPE_OK;
     }
-    cursor_mark_kept(topic, cursor, slot);
+    cursor_mark_kept(topic, cursor, item);
     return is_short ? trp_cursor_serve(topic, cursor) : trp_cursor_save(topic, cursor);
 }
 
@@ -579,9 +579,9 @@ static void cursor_log_full_window(trp_durable_topic_t *topic, trp_cursor_t *cur
         cursor->logged_key = 0;
         return;
     }
-    const bool is_stalled = cursor->waiters_len > 0 && !cursor->parking.is_allowed &&
+    const bool is_stalled = cursor->waiters_len > 0 && !cursor->postponing.is_allowed &&
                             trp_window_len(window) >= window->options.len && window->high < topic->entries.last;
-    const trp_window_slot_t *first = is_stalled ? trp_keys_find_majority(window, &key) : nullptr;
+    const trp_window_item_t *first = is_stalled ? trp_keys_find_majority(window, &key) : nullptr;
     if (first != nullptr && first->key != cursor->logged_key) {
         cursor->logged_key = first->key;
         CURSOR_WARN(topic, cursor, key_log_limit, "consumer.key_fills_window", "key=%s seq=%llu blocked=%zu",
@@ -597,8 +597,8 @@ void trp_cursor_expect_workers(const trp_durable_topic_t *topic, trp_cursor_t *c
         cursor_attend(cursor, now + trp_clock_from_ms(TRP_DURABLE_WAIT_MAX_MS));
         return;
     }
-    TRP_WINDOW_FOREACH (slot, &cursor->window) {
-        if (trp_window_is_held(slot) && slot->due_ns > now) {
+    TRP_WINDOW_FOREACH (item, &cursor->window) {
+        if (trp_window_is_held(item) && item->due_ns > now) {
             cursor_attend(cursor, trp_cursor_deadline(topic, cursor, false));
             return;
         }
@@ -649,7 +649,7 @@ troupe_err_t trp_cursor_serve(trp_durable_topic_t *topic, trp_cursor_t *cursor)
 
 troupe_err_t trp_durable_cursors_serve(trp_durable_topic_t *topic)
 {
-    troupe_err_t err = trp_park_sweep(topic);
+    troupe_err_t err = trp_postpone_sweep(topic);
     TRP_LIST_FOREACH (link, &topic->cursors) {
         if (err == TROUPE_OK) {
             err = trp_cursor_serve(topic, TRP_CURSOR_OF(link));

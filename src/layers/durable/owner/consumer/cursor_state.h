@@ -31,15 +31,15 @@ typedef struct trp_cursor_waiter {
 
 constexpr uint32_t TRP_CURSOR_PAGES_MAX = 32;
 
-/* A page of parked entries' cells that is being read. */
+/* A page of postponed entries' cells that is being read. */
 typedef struct trp_cursor_page {
     uint64_t key;   /* 0: the page has retries. */
     uint64_t first; /* The first number of the key's queue, or the first due time. */
     uint32_t len;
 } trp_cursor_page_t;
 
-/* The state of park/park.h. */
-typedef struct trp_cursor_parking {
+/* The state of postpone/postpone.h. */
+typedef struct trp_cursor_postponing {
     bool is_allowed; /* The workers have chosen no window. */
     bool is_crowded; /* It was the turn of a new entry, but the window had none. */
     /* The window was found full at this time, with this `high`; 0: not yet. */
@@ -51,7 +51,7 @@ typedef struct trp_cursor_parking {
     uint32_t due_len;       /* The retries that were due in the last page. */
     uint64_t stored_id;     /* These two are in the consumer's cell of that purpose. */
     uint64_t stored_skipped;
-} trp_cursor_parking_t;
+} trp_cursor_postponing_t;
 
 /* The consumer's cell of jobs/results.h. */
 typedef struct trp_cursor_results {
@@ -75,7 +75,7 @@ typedef struct trp_cursor {
     /* Serves the cursor when the pages that it has read have arrived. */
     troupe_err_t (*on_pages)(trp_durable_topic_t *topic, struct trp_cursor *cursor);
     trp_window_t window;
-    trp_cursor_parking_t parking;
+    trp_cursor_postponing_t postponing;
     trp_cursor_results_t results;
     trp_cursor_status_t status;
     trp_buf_t recent; /* These two are the stored records, until the topic starts. */
@@ -142,7 +142,7 @@ troupe_err_t trp_cursor_delete(trp_durable_topic_t *topic, trp_cursor_t *cursor)
 /* Counts a failure, and takes the entry from its worker. If `is_blamed` is false, another entry of its batch may be the
  * cause, so the entry gets at least one more try, alone. A pulled entry has no back-off, nor has one
  * whose node is lost. */
-void trp_cursor_fail(const trp_durable_topic_t *topic, trp_cursor_t *cursor, trp_window_slot_t *slot,
+void trp_cursor_fail(const trp_durable_topic_t *topic, trp_cursor_t *cursor, trp_window_item_t *item,
                      trp_window_cause_t cause, bool is_blamed);
 /* The time at which an entry that is delivered now times out. */
 uint64_t trp_cursor_deadline(const trp_durable_topic_t *topic, const trp_cursor_t *cursor, bool is_pulled);
@@ -154,17 +154,17 @@ void trp_cursor_expect_workers(const trp_durable_topic_t *topic, trp_cursor_t *c
 troupe_err_t trp_cursor_save(trp_durable_topic_t *topic, trp_cursor_t *cursor);
 /* The number of unfinished entries. */
 uint64_t trp_cursor_lag(const trp_durable_topic_t *topic, const trp_cursor_t *cursor);
-/* Finds the entries that wait for their key, and returns the first slot whose key must be read for that, or NULL. */
-const trp_window_slot_t *trp_cursor_block(const trp_durable_topic_t *topic, trp_cursor_t *cursor);
+/* Finds the entries that wait for their key, and returns the first item whose key must be read for that, or NULL. */
+const trp_window_item_t *trp_cursor_block(const trp_durable_topic_t *topic, trp_cursor_t *cursor);
 /* Starts to read `len` entries from `first` on, unless another page is being read. */
 troupe_err_t trp_cursor_read(trp_durable_topic_t *topic, trp_cursor_t *cursor, uint64_t first, uint64_t len);
 /* Starts to read the entries that are delivered next, unless they are in memory. */
 troupe_err_t trp_cursor_fill(trp_durable_topic_t *topic, trp_cursor_t *cursor);
 /* Marks a held entry as kept. If memory is short, drops the copy, so that kept entries can fill the whole window. */
-void trp_cursor_keep(const trp_durable_topic_t *topic, trp_cursor_t *cursor, trp_window_slot_t *slot);
+void trp_cursor_keep(const trp_durable_topic_t *topic, trp_cursor_t *cursor, trp_window_item_t *item);
 /* The worker has begun that entry. Unless it ends soon, it is stored as a lease, and so outlasts this node. */
 troupe_err_t trp_cursor_lease(trp_durable_topic_t *topic, trp_cursor_t *cursor, uint64_t worker, uint64_t seq);
 /* Takes the entry from its worker without a failure. It is due at once. */
-void trp_cursor_give_back(const trp_durable_topic_t *topic, trp_cursor_t *cursor, trp_window_slot_t *slot);
+void trp_cursor_give_back(const trp_durable_topic_t *topic, trp_cursor_t *cursor, trp_window_item_t *item);
 
 #endif

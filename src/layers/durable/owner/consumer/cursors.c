@@ -10,7 +10,7 @@
 #include "durable/owner/consumer/cursor.h"
 #include "durable/owner/consumer/cursor_state.h"
 #include "durable/owner/jobs/results.h"
-#include "durable/owner/park/park.h"
+#include "durable/owner/postpone/postpone.h"
 
 /* After a restart of all servers, guests have this long to return to their entries. */
 constexpr uint64_t CURSORS_CLAIM_NS = 10 * TRP_NS_PER_S;
@@ -123,7 +123,7 @@ troupe_err_t trp_cursor_delete(trp_durable_topic_t *topic, trp_cursor_t *cursor)
 {
     troupe_err_t err = trp_window_remove(topic, cursor->gauge.consumer);
     if (err == TROUPE_OK) {
-        err = trp_park_clear(topic, cursor);
+        err = trp_postpone_clear(topic, cursor);
     }
     if (err == TROUPE_OK) {
         err = trp_results_clear(topic, cursor);

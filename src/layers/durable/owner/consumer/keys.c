@@ -8,13 +8,13 @@
 constexpr uint64_t KEYS_HASH_MARK = UINT64_C(1) << 63; /* Keeps a hash apart from the values that are none. */
 constexpr uint32_t KEYS_SET_LEN = 2 * TROUPE_CONSUMER_WINDOW_MAX;
 
-void trp_keys_note(trp_window_t *window, trp_window_slot_t *slot, trp_view_t key)
+void trp_keys_note(trp_window_t *window, trp_window_item_t *item, trp_view_t key)
 {
     if (key.size == 0) {
-        slot->key = TRP_WINDOW_KEY_NONE;
+        item->key = TRP_WINDOW_KEY_NONE;
         return;
     }
-    slot->key = trp_hash_bytes(key.data, key.size, 0) | KEYS_HASH_MARK;
+    item->key = trp_hash_bytes(key.data, key.size, 0) | KEYS_HASH_MARK;
     window->has_keys = true;
 }
 
@@ -30,60 +30,60 @@ static bool keys_add(uint64_t set[KEYS_SET_LEN], uint64_t hash)
     return was_there;
 }
 
-const trp_window_slot_t *trp_keys_block(trp_window_t *window, uint64_t expired, size_t size_max)
+const trp_window_item_t *trp_keys_block(trp_window_t *window, uint64_t expired, size_t size_max)
 {
     if (!window->has_keys) {
         return nullptr;
     }
     uint64_t seen[KEYS_SET_LEN] = {0};
     const size_t len = trp_min(trp_window_len(window), window->options.len);
-    const trp_window_slot_t *unknown = nullptr;
-    const trp_window_slot_t *blocking = nullptr;
-    const bool has_parked = trp_parked_len(&window->parked) > 0;
+    const trp_window_item_t *unknown = nullptr;
+    const trp_window_item_t *blocking = nullptr;
+    const bool has_postponed = trp_postponed_len(&window->postponed) > 0;
     window->blocked_len = 0;
     for (size_t i = 0; i < len; i++) {
-        trp_window_slot_t *slot = &trp_window_slots(window)[i];
-        if (slot->key == TRP_WINDOW_KEY_UNKNOWN && unknown == nullptr && slot->seq > expired) {
-            unknown = slot;
+        trp_window_item_t *item = &trp_window_items(window)[i];
+        if (item->key == TRP_WINDOW_KEY_UNKNOWN && unknown == nullptr && item->seq > expired) {
+            unknown = item;
         }
-        if (!trp_keys_has_key(slot)) {
+        if (!trp_keys_has_key(item)) {
             continue;
         }
-        const bool must_wait = keys_add(seen, slot->key) || unknown != nullptr ||
-                               (has_parked && trp_parked_blocks(&window->parked, slot->seq, slot->key));
+        const bool must_wait = keys_add(seen, item->key) || unknown != nullptr ||
+                               (has_postponed && trp_postponed_blocks(&window->postponed, item->seq, item->key));
         blocking = unknown;
-        slot->is_blocked = must_wait && slot->state == TRP_WINDOW_DUE;
-        window->blocked_len += slot->is_blocked;
-        if (slot->is_blocked && window->loaded_size > size_max) {
-            trp_window_unload(window, slot);
+        item->is_blocked = must_wait && item->state == TRP_WINDOW_DUE;
+        window->blocked_len += item->is_blocked;
+        if (item->is_blocked && window->loaded_size > size_max) {
+            trp_window_unload(window, item);
         }
     }
     return blocking;
 }
 
-/* The majority vote of Boyer and Moore: if a key has over half of the slots, it is the candidate in the end. */
-const trp_window_slot_t *trp_keys_find_majority(const trp_window_t *window, trp_view_t *ret_key)
+/* The majority vote of Boyer and Moore: if a key has over half of the items, it is the candidate in the end. */
+const trp_window_item_t *trp_keys_find_majority(const trp_window_t *window, trp_view_t *ret_key)
 {
     uint64_t candidate = 0;
     size_t lead = 0;
-    TRP_WINDOW_FOREACH (slot, window) {
+    TRP_WINDOW_FOREACH (item, window) {
         if (lead == 0) {
-            candidate = slot->key;
+            candidate = item->key;
         }
-        lead = slot->key == candidate ? lead + 1 : lead - 1;
+        lead = item->key == candidate ? lead + 1 : lead - 1;
     }
-    const trp_window_slot_t *first = nullptr;
+    const trp_window_item_t *first = nullptr;
     size_t len = 0;
     *ret_key = trp_view_make("", 0);
-    TRP_WINDOW_FOREACH (slot, window) {
-        if (slot->key != candidate || !trp_keys_has_key(slot)) {
+    TRP_WINDOW_FOREACH (item, window) {
+        if (item->key != candidate || !trp_keys_has_key(item)) {
             continue;
         }
         if (len++ == 0) {
-            first = slot;
+            first = item;
         }
-        if (ret_key->size == 0 && slot->entry != nullptr) {
-            trp_durable_entry_t entry = *slot->entry;
+        if (ret_key->size == 0 && item->entry != nullptr) {
+            trp_durable_entry_t entry = *item->entry;
             const trp_durable_extras_t extras = trp_durable_unwrap(&entry);
             *ret_key = trp_durable_key(&extras);
         }

@@ -15,41 +15,41 @@ static bool loading_has_room(const trp_cursor_t *cursor)
 {
     const trp_window_t *window = &cursor->window;
     const uint64_t outside_len =
-        cursor->parking.is_allowed ? cursor->parking.returning_len : trp_parked_len(&window->parked);
+        cursor->postponing.is_allowed ? cursor->postponing.returning_len : trp_postponed_len(&window->postponed);
     return cursor->has_worker && trp_window_len(window) + outside_len < window->options.len &&
            window->loaded_size < TRP_CURSOR_LOADED_SIZE_MAX;
 }
 
-/* Notes the entry's key, and copies the entry into its slot if it is wanted and fits. A resent dead letter is only for
+/* Notes the entry's key, and copies the entry into its item if it is wanted and fits. A resent dead letter is only for
  * its own consumer. */
 static troupe_err_t loading_entry(const trp_durable_topic_t *topic, trp_cursor_t *cursor,
                                   const trp_durable_entry_t *entry)
 {
     trp_window_t *window = &cursor->window;
-    trp_window_slot_t *slot = nullptr;
+    trp_window_item_t *item = nullptr;
     if (entry->seq <= window->high) {
-        slot = trp_window_find(window, entry->seq);
-        if (slot == nullptr || slot->entry != nullptr) {
+        item = trp_window_find(window, entry->seq);
+        if (item == nullptr || item->entry != nullptr) {
             return TROUPE_OK;
         }
     } else if (entry->seq != window->high + 1 || !loading_has_room(cursor)) {
         return TROUPE_OK;
-    } else if ((slot = trp_window_extend(window)) == nullptr) {
+    } else if ((item = trp_window_extend(window)) == nullptr) {
         return TROUPE_ENOMEM;
     }
     trp_durable_entry_t inner = *entry;
     const trp_durable_extras_t extras = trp_durable_unwrap(&inner);
-    trp_keys_note(window, slot, trp_durable_key(&extras));
+    trp_keys_note(window, item, trp_durable_key(&extras));
     const bool is_awaited = entry->seq == cursor->reading &&
-                            (slot->state == TRP_WINDOW_DEAD_LETTER || trp_window_is_due(slot, troupe_now(topic->self)));
-    if (trp_window_is_held(slot) || (window->loaded_size >= TRP_CURSOR_LOADED_SIZE_MAX && !is_awaited)) {
+                            (item->state == TRP_WINDOW_DEAD_LETTER || trp_window_is_due(item, troupe_now(topic->self)));
+    if (trp_window_is_held(item) || (window->loaded_size >= TRP_CURSOR_LOADED_SIZE_MAX && !is_awaited)) {
         return TROUPE_OK;
     }
     if (inner.consumer.size == 0 || trp_view_equal(inner.consumer, cursor->gauge.consumer)) {
-        return trp_window_load(window, slot, entry);
+        return trp_window_load(window, item, entry);
     }
     window->missed_at += window->missed_at == entry->seq;
-    trp_window_finish(window, slot);
+    trp_window_finish(window, item);
     trp_window_compact(window);
     return TROUPE_OK;
 }
@@ -78,32 +78,32 @@ static troupe_err_t loading_take_page(troupe_actor_t *self, void *state, trp_vie
     return cursor->on_pages(topic, cursor);
 }
 
-/* The length of a page that begins at the first of these slots, and takes along the next ones that lack their entry. */
-static uint64_t loading_page_len(const trp_window_slot_t *slots, size_t len)
+/* The length of a page that begins at the first of these items, and takes along the next ones that lack their entry. */
+static uint64_t loading_page_len(const trp_window_item_t *items, size_t len)
 {
     size_t last = 0;
-    while (last + 1 < len && slots[last + 1].entry == nullptr && !slots[last + 1].is_blocked &&
-           slots[last + 1].seq - slots[last].seq <= LOADING_GAP_MAX) {
+    while (last + 1 < len && items[last + 1].entry == nullptr && !items[last + 1].is_blocked &&
+           items[last + 1].seq - items[last].seq <= LOADING_GAP_MAX) {
         last++;
     }
-    return trp_min(slots[last].seq - slots[0].seq + 1, TROUPE_CONSUMER_WINDOW_MAX);
+    return trp_min(items[last].seq - items[0].seq + 1, TROUPE_CONSUMER_WINDOW_MAX);
 }
 
-/* Returns the first entry to read, or 0. Due slots come before new entries. The first due slot is read even if the
+/* Returns the first entry to read, or 0. Due items come before new entries. The first due item is read even if the
  * memory is full, because delivery cannot pass it. */
 static uint64_t loading_plan_read(const trp_durable_topic_t *topic, const trp_cursor_t *cursor, uint64_t *ret_len)
 {
     const trp_window_t *window = &cursor->window;
-    const trp_window_slot_t *slots = trp_window_slots(window);
+    const trp_window_item_t *items = trp_window_items(window);
     const uint64_t now = troupe_now(topic->self);
     const size_t len = trp_min(trp_window_len(window), window->options.len);
     bool may_read = true;
     for (size_t i = 0; i < len; i++) {
-        if (trp_window_is_due(&slots[i], now) && slots[i].entry == nullptr) {
-            *ret_len = loading_page_len(&slots[i], len - i);
-            return may_read || window->loaded_size < TRP_CURSOR_LOADED_SIZE_MAX ? slots[i].seq : 0;
+        if (trp_window_is_due(&items[i], now) && items[i].entry == nullptr) {
+            *ret_len = loading_page_len(&items[i], len - i);
+            return may_read || window->loaded_size < TRP_CURSOR_LOADED_SIZE_MAX ? items[i].seq : 0;
         }
-        may_read &= !trp_window_is_due(&slots[i], now);
+        may_read &= !trp_window_is_due(&items[i], now);
     }
     *ret_len = window->options.len - len;
     return window->high < topic->entries.last && loading_has_room(cursor) ? window->high + 1 : 0;
@@ -125,9 +125,9 @@ troupe_err_t trp_cursor_read(trp_durable_topic_t *topic, trp_cursor_t *cursor, u
 }
 
 /* Entries that wait for their key leave half of the memory to the others. */
-const trp_window_slot_t *trp_cursor_block(const trp_durable_topic_t *topic, trp_cursor_t *cursor)
+const trp_window_item_t *trp_cursor_block(const trp_durable_topic_t *topic, trp_cursor_t *cursor)
 {
-    const trp_window_slot_t *unknown =
+    const trp_window_item_t *unknown =
         trp_keys_block(&cursor->window, topic->entries.expired, TRP_CURSOR_LOADED_SIZE_MAX / 2);
     atomic_store(&cursor->gauge.waiting, trp_window_blocked_len(&cursor->window));
     return unknown;
@@ -135,8 +135,8 @@ const trp_window_slot_t *trp_cursor_block(const trp_durable_topic_t *topic, trp_
 
 troupe_err_t trp_cursor_fill(trp_durable_topic_t *topic, trp_cursor_t *cursor)
 {
-    const trp_window_slot_t *unknown = trp_cursor_block(topic, cursor);
-    /* A slot that is due is read anyway. */
+    const trp_window_item_t *unknown = trp_cursor_block(topic, cursor);
+    /* A item that is due is read anyway. */
     if (unknown != nullptr && !trp_window_is_due(unknown, troupe_now(topic->self))) {
         TROUPE_TRY(trp_cursor_read(topic, cursor, unknown->seq, cursor->window.options.len));
     }
@@ -159,12 +159,12 @@ troupe_err_t trp_durable_cursors_offer(trp_durable_topic_t *topic, const trp_dur
 void trp_durable_cursors_purge(trp_durable_topic_t *topic)
 {
     TRP_LIST_FOREACH (link, &topic->cursors) {
-        TRP_WINDOW_FOREACH (slot, &TRP_CURSOR_OF(link)->window) {
-            if (slot->seq <= topic->entries.expired) {
-                if (trp_window_is_leased(slot)) { /* A lease would outlast its row. */
-                    trp_window_set_state(slot, TRP_WINDOW_IN_BATCH);
+        TRP_WINDOW_FOREACH (item, &TRP_CURSOR_OF(link)->window) {
+            if (item->seq <= topic->entries.expired) {
+                if (trp_window_is_leased(item)) { /* A lease would outlast its row. */
+                    trp_window_set_state(item, TRP_WINDOW_IN_BATCH);
                 }
-                trp_window_unload(&TRP_CURSOR_OF(link)->window, slot);
+                trp_window_unload(&TRP_CURSOR_OF(link)->window, item);
             }
         }
     }

@@ -11,28 +11,28 @@ constexpr uint64_t STATUS_PERIOD_NS = TRP_NS_PER_S;
 
 /* ---- errors ---------------------------------------------------------------------------------- */
 
-const char *trp_status_slot_error(const trp_window_slot_t *slot)
+const char *trp_status_item_error(const trp_window_item_t *item)
 {
-    return slot->error != nullptr ? slot->error : trp_window_cause_name(slot->cause);
+    return item->error != nullptr ? item->error : trp_window_cause_name(item->cause);
 }
 
-/* A slot loses its text at the next try, and a parked entry has no slot. */
+/* A item loses its text at the next try, and a postponed entry has no item. */
 const char *trp_status_job_error(const trp_cursor_t *cursor, uint64_t seq)
 {
-    const trp_window_slot_t *slot = trp_window_find(&cursor->window, seq);
-    if (slot != nullptr && slot->failures > 0 && !trp_window_is_held(slot)) {
-        return trp_status_slot_error(slot);
+    const trp_window_item_t *item = trp_window_find(&cursor->window, seq);
+    if (item != nullptr && item->failures > 0 && !trp_window_is_held(item)) {
+        return trp_status_item_error(item);
     }
     return cursor->status.now.error_seq == seq ? cursor->status.now.error : "";
 }
 
-void trp_status_note_failure(const trp_durable_topic_t *topic, trp_cursor_t *cursor, const trp_window_slot_t *slot,
+void trp_status_note_failure(const trp_durable_topic_t *topic, trp_cursor_t *cursor, const trp_window_item_t *item,
                              bool is_planned)
 {
     trp_durable_status_t *status = &cursor->status.now;
-    status->error_seq = slot->seq;
+    status->error_seq = item->seq;
     status->error_ns = troupe_now(topic->self);
-    (void)trp_text_copy(status->error, sizeof(status->error), trp_status_slot_error(slot));
+    (void)trp_text_copy(status->error, sizeof(status->error), trp_status_item_error(item));
 
     if (!is_planned && status->failing_ns == 0) {
         status->failing_ns = status->error_ns;
@@ -48,42 +48,42 @@ void trp_status_note_dead_letter(trp_durable_topic_t *topic, const char *error)
 
 /* ---- running jobs ---------------------------------------------------------------------------- */
 
-/* The slots come in order. Of one batch, the entries up to the running one become leases, so the last lease runs. */
-static bool status_is_older(const trp_window_slot_t *slot, const trp_window_slot_t *oldest)
+/* The items come in order. Of one batch, the entries up to the running one become leases, so the last lease runs. */
+static bool status_is_older(const trp_window_item_t *item, const trp_window_item_t *oldest)
 {
-    return oldest == nullptr || slot->held_ns < oldest->held_ns ||
-           (slot->worker == oldest->worker && trp_window_is_leased(slot) && slot->node != 0);
+    return oldest == nullptr || item->held_ns < oldest->held_ns ||
+           (item->worker == oldest->worker && trp_window_is_leased(item) && item->node != 0);
 }
 
-static void status_name_worker(const trp_durable_topic_t *topic, const trp_window_slot_t *slot,
+static void status_name_worker(const trp_durable_topic_t *topic, const trp_window_item_t *item,
                                char out[TRP_DURABLE_WORKER_SIZE])
 {
-    if (slot->node == 0) {
+    if (item->node == 0) {
         (void)trp_text_copy(out, TRP_DURABLE_WORKER_SIZE, "a NATS client");
         return;
     }
 
-    const troupe_member_t member = trp_journal_find_member(topic->self, slot->node);
+    const troupe_member_t member = trp_journal_find_member(topic->self, item->node);
     (void)trp_text_copy(out, TRP_DURABLE_WORKER_SIZE, member.name[0] != '\0' ? member.name : member.address);
 }
 
 static void status_renew(const trp_durable_topic_t *topic, trp_cursor_t *cursor)
 {
     trp_durable_status_t *status = &cursor->status.now;
-    const trp_window_slot_t *oldest = nullptr;
-    status->retrying = cursor->window.parked.retries.len;
-    TRP_WINDOW_FOREACH (slot, &cursor->window) {
-        status->retrying += slot->failures > 0;
-        if (!trp_window_is_held(slot)) {
+    const trp_window_item_t *oldest = nullptr;
+    status->retrying = cursor->window.postponed.retries.len;
+    TRP_WINDOW_FOREACH (item, &cursor->window) {
+        status->retrying += item->failures > 0;
+        if (!trp_window_is_held(item)) {
             continue;
         }
 
         /* A restored lease has no time. */
-        if (slot->held_ns == 0) {
-            slot->held_ns = troupe_now(topic->self);
+        if (item->held_ns == 0) {
+            item->held_ns = troupe_now(topic->self);
         }
-        if (status_is_older(slot, oldest) && (slot->node == 0 || !trp_journal_is_gone(topic->self, slot->node))) {
-            oldest = slot;
+        if (status_is_older(item, oldest) && (item->node == 0 || !trp_journal_is_gone(topic->self, item->node))) {
+            oldest = item;
         }
     }
 

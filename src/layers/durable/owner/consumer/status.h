@@ -11,13 +11,13 @@
 
 #include "durable/owner/consumer/cursor_state.h"
 
-/* The worker's text for the slot's last failure, or else the name of its cause. */
-const char *trp_status_slot_error(const trp_window_slot_t *slot);
+/* The worker's text for the item's last failure, or else the name of its cause. */
+const char *trp_status_item_error(const trp_window_item_t *item);
 /* The latest error of an unfinished job, or "" if none is known. */
 const char *trp_status_job_error(const trp_cursor_t *cursor, uint64_t seq);
 
-/* Call it when the slot has its failure and its text. `is_planned`: the handler has chosen the time of the next try. */
-void trp_status_note_failure(const trp_durable_topic_t *topic, trp_cursor_t *cursor, const trp_window_slot_t *slot,
+/* Call it when the item has its failure and its text. `is_planned`: the handler has chosen the time of the next try. */
+void trp_status_note_failure(const trp_durable_topic_t *topic, trp_cursor_t *cursor, const trp_window_item_t *item,
                              bool is_planned);
 /* Shows the error of the topic's latest dead letter to the monitor. */
 void trp_status_note_dead_letter(trp_durable_topic_t *topic, const char *error);

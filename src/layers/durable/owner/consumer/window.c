@@ -12,7 +12,7 @@
 
 constexpr uint32_t WINDOW_SPAN = TROUPE_CONSUMER_WINDOW_MAX; /* The numbers that the first cell covers. */
 constexpr uint32_t WINDOW_DONE = 255;                        /* Marks a finished entry in the first cell. */
-constexpr size_t WINDOW_SLOTS_SIZE_MAX = sizeof(trp_window_slot_t) * 4 * WINDOW_SPAN;
+constexpr size_t WINDOW_ITEMS_SIZE_MAX = sizeof(trp_window_item_t) * 4 * WINDOW_SPAN;
 constexpr size_t WINDOW_RECENT_SIZE_MAX = 1024;
 constexpr uint32_t WINDOW_DOUBLINGS_MAX = 6; /* The most doublings of a back-off that the program has chosen. */
 /* Begins the records of a topic that still runs. No entry has this number. */
@@ -36,19 +36,19 @@ void trp_window_init(trp_window_t *window, uint64_t finished)
     *window = (trp_window_t){.high = finished,
                              .options = {TROUPE_CONSUMER_WINDOW_MAX, TRP_DURABLE_ACK_TIMEOUT_MS, TRP_DURABLE_TRIES,
                                          TRP_DURABLE_BACKOFF_MS, 0, 0, 0, 0, ""}};
-    trp_buf_init(&window->slots, WINDOW_SLOTS_SIZE_MAX);
-    trp_parked_init(&window->parked);
+    trp_buf_init(&window->items, WINDOW_ITEMS_SIZE_MAX);
+    trp_postponed_init(&window->postponed);
 }
 
 void trp_window_fini(trp_window_t *window)
 {
-    TRP_WINDOW_FOREACH (slot, window) {
-        trp_window_unload(window, slot);
-        trp_free(slot->error);
+    TRP_WINDOW_FOREACH (item, window) {
+        trp_window_unload(window, item);
+        trp_free(item->error);
     }
     TRP_ASSERT(window->loaded_size == 0);
-    trp_buf_fini(&window->slots);
-    trp_parked_fini(&window->parked);
+    trp_buf_fini(&window->items);
+    trp_postponed_fini(&window->postponed);
 }
 
 static void window_take_option(trp_window_t *window, uint64_t *stored, uint64_t given)
@@ -104,73 +104,73 @@ static bool window_is_recent(uint32_t since)
     return window_seconds_since(since - TRP_DURABLE_TRIES_S) < 2 * TRP_DURABLE_TRIES_S;
 }
 
-void trp_window_count_failure(const trp_window_t *window, trp_window_slot_t *slot, trp_window_cause_t cause)
+void trp_window_count_failure(const trp_window_t *window, trp_window_item_t *item, trp_window_cause_t cause)
 {
-    if (slot->failing_since == 0 && window->has_default_tries && window->has_default_backoff) {
-        slot->failing_since = trp_or(window_seconds_since(0), 1);
+    if (item->failing_since == 0 && window->has_default_tries && window->has_default_backoff) {
+        item->failing_since = trp_or(window_seconds_since(0), 1);
     }
 
-    slot->cause = (uint8_t)cause;
-    if (slot->failures == UINT32_MAX - 1) {
+    item->cause = (uint8_t)cause;
+    if (item->failures == UINT32_MAX - 1) {
         return;
     }
-    slot->failures++;
-    if (cause == TRP_WINDOW_NODE_LOST && slot->losses < UINT8_MAX) {
-        slot->losses++;
+    item->failures++;
+    if (cause == TRP_WINDOW_NODE_LOST && item->losses < UINT8_MAX) {
+        item->losses++;
     }
 }
 
 /* The default tries must outlast an outage, but each lost node may have cost a process. So the two are counted
  * apart. */
-uint64_t trp_window_tries_left(const trp_window_t *window, const trp_window_slot_t *slot)
+uint64_t trp_window_tries_left(const trp_window_t *window, const trp_window_item_t *item)
 {
     const uint64_t tries_max = window->options.tries_max;
     /* The time is set only under the defaults, which a new owner learns of only with the first FETCH. */
     const bool has_time_left =
-        slot->failing_since != 0 && tries_max == TRP_DURABLE_TRIES && window_is_recent(slot->failing_since);
+        item->failing_since != 0 && tries_max == TRP_DURABLE_TRIES && window_is_recent(item->failing_since);
     if (!window->has_default_tries && !has_time_left) {
-        return tries_max - trp_min(tries_max, slot->failures);
+        return tries_max - trp_min(tries_max, item->failures);
     }
 
-    const uint64_t others = slot->failures - trp_min(slot->failures, slot->losses);
+    const uint64_t others = item->failures - trp_min(item->failures, item->losses);
     const uint64_t others_left = has_time_left ? tries_max : tries_max - trp_min(tries_max, others);
-    return trp_min(others_left, TRP_DURABLE_LOSSES - trp_min(TRP_DURABLE_LOSSES, slot->losses));
+    return trp_min(others_left, TRP_DURABLE_LOSSES - trp_min(TRP_DURABLE_LOSSES, item->losses));
 }
 
-uint64_t trp_window_backoff_ms(const trp_window_t *window, const trp_window_slot_t *slot)
+uint64_t trp_window_backoff_ms(const trp_window_t *window, const trp_window_item_t *item)
 {
     const uint64_t first_ms = window->options.backoff_ms;
     if (!window->has_default_backoff) {
-        return trp_backoff_doubled(first_ms, slot->failures, WINDOW_DOUBLINGS_MAX);
+        return trp_backoff_doubled(first_ms, item->failures, WINDOW_DOUBLINGS_MAX);
     }
-    return trp_min(trp_backoff_doubled(first_ms, slot->failures, TRP_DURABLE_TRIES), TRP_DURABLE_BACKOFF_MAX_MS);
+    return trp_min(trp_backoff_doubled(first_ms, item->failures, TRP_DURABLE_TRIES), TRP_DURABLE_BACKOFF_MAX_MS);
 }
 
-/* ---- slots ----------------------------------------------------------------------------------- */
+/* ---- items ----------------------------------------------------------------------------------- */
 
-void trp_window_set_state(trp_window_slot_t *slot, trp_window_state_t state)
+void trp_window_set_state(trp_window_item_t *item, trp_window_state_t state)
 {
-    TRP_ASSERT(slot->state != TRP_WINDOW_DONE || state == TRP_WINDOW_DONE);
-    slot->state = (uint8_t)state;
-    slot->is_archived = false;
-    if (trp_window_is_held(slot)) {
-        TRP_ASSERT(slot->worker != 0);
+    TRP_ASSERT(item->state != TRP_WINDOW_DONE || state == TRP_WINDOW_DONE);
+    item->state = (uint8_t)state;
+    item->is_archived = false;
+    if (trp_window_is_held(item)) {
+        TRP_ASSERT(item->worker != 0);
     } else {
-        slot->worker = 0;
+        item->worker = 0;
     }
 }
 
-trp_window_slot_t *trp_window_find(const trp_window_t *window, uint64_t seq)
+trp_window_item_t *trp_window_find(const trp_window_t *window, uint64_t seq)
 {
-    trp_window_slot_t *slots = trp_window_slots(window);
+    trp_window_item_t *items = trp_window_items(window);
     size_t low = 0;
     size_t high = trp_window_len(window);
     while (low < high) {
         const size_t middle = low + (high - low) / 2;
-        if (slots[middle].seq == seq) {
-            return slots[middle].state == TRP_WINDOW_DONE ? nullptr : &slots[middle];
+        if (items[middle].seq == seq) {
+            return items[middle].state == TRP_WINDOW_DONE ? nullptr : &items[middle];
         }
-        if (slots[middle].seq < seq) {
+        if (items[middle].seq < seq) {
             low = middle + 1;
         } else {
             high = middle;
@@ -179,29 +179,29 @@ trp_window_slot_t *trp_window_find(const trp_window_t *window, uint64_t seq)
     return nullptr;
 }
 
-trp_window_slot_t *trp_window_extend(trp_window_t *window)
+trp_window_item_t *trp_window_extend(trp_window_t *window)
 {
-    const trp_window_slot_t slot = {.seq = window->high + 1};
-    if (trp_buf_append(&window->slots, &slot, sizeof(slot)) != TROUPE_OK) {
+    const trp_window_item_t item = {.seq = window->high + 1};
+    if (trp_buf_append(&window->items, &item, sizeof(item)) != TROUPE_OK) {
         return nullptr;
     }
     window->high++;
-    return &trp_window_slots(window)[trp_window_len(window) - 1];
+    return &trp_window_items(window)[trp_window_len(window) - 1];
 }
 
-troupe_err_t trp_window_insert(trp_window_t *window, const trp_window_slot_t *slot)
+troupe_err_t trp_window_insert(trp_window_t *window, const trp_window_item_t *item)
 {
-    TROUPE_TRY(trp_buf_append(&window->slots, slot, sizeof(*slot)));
-    trp_window_slot_t *slots = trp_window_slots(window);
+    TROUPE_TRY(trp_buf_append(&window->items, item, sizeof(*item)));
+    trp_window_item_t *items = trp_window_items(window);
     size_t at = trp_window_len(window) - 1;
-    for (; at > 0 && slots[at - 1].seq >= slot->seq; at--) {
-        slots[at] = slots[at - 1];
+    for (; at > 0 && items[at - 1].seq >= item->seq; at--) {
+        items[at] = items[at - 1];
     }
-    slots[at] = *slot;
+    items[at] = *item;
     window->is_changed = true;
-    /* Only a damaged store has an entry both in the window and parked. */
-    const bool is_twice = at + 1 < trp_window_len(window) && slots[at + 1].seq == slot->seq;
-    return is_twice || slot->seq > window->high ? TROUPE_EBODY : TROUPE_OK;
+    /* Only a damaged store has an entry both in the window and postponed. */
+    const bool is_twice = at + 1 < trp_window_len(window) && items[at + 1].seq == item->seq;
+    return is_twice || item->seq > window->high ? TROUPE_EBODY : TROUPE_OK;
 }
 
 troupe_err_t trp_window_reach(trp_window_t *window, uint64_t seq)
@@ -214,9 +214,9 @@ troupe_err_t trp_window_reach(trp_window_t *window, uint64_t seq)
     return TROUPE_OK;
 }
 
-troupe_err_t trp_window_load(trp_window_t *window, trp_window_slot_t *slot, const trp_durable_entry_t *entry)
+troupe_err_t trp_window_load(trp_window_t *window, trp_window_item_t *item, const trp_durable_entry_t *entry)
 {
-    TRP_ASSERT(slot->entry == nullptr && slot->state != TRP_WINDOW_DONE && slot->seq == entry->seq);
+    TRP_ASSERT(item->entry == nullptr && item->state != TRP_WINDOW_DONE && item->seq == entry->seq);
     trp_durable_entry_t *copy = trp_alloc(sizeof(*copy) + entry->type.size + entry->body.size);
     if (copy == nullptr) {
         return TROUPE_ENOMEM;
@@ -227,46 +227,46 @@ troupe_err_t trp_window_load(trp_window_t *window, trp_window_slot_t *slot, cons
     copy->body.data = bytes + entry->type.size;
     trp_copy(bytes, entry->type.data, entry->type.size);
     trp_copy(bytes + entry->type.size, entry->body.data, entry->body.size);
-    slot->entry = copy;
+    item->entry = copy;
     window->loaded_size += entry->body.size;
     return TROUPE_OK;
 }
 
-void trp_window_unload(trp_window_t *window, trp_window_slot_t *slot)
+void trp_window_unload(trp_window_t *window, trp_window_item_t *item)
 {
-    if (slot->entry != nullptr) {
-        TRP_ASSERT(window->loaded_size >= slot->entry->body.size);
-        window->loaded_size -= slot->entry->body.size;
-        trp_free(slot->entry);
-        slot->entry = nullptr;
+    if (item->entry != nullptr) {
+        TRP_ASSERT(window->loaded_size >= item->entry->body.size);
+        window->loaded_size -= item->entry->body.size;
+        trp_free(item->entry);
+        item->entry = nullptr;
     }
 }
 
-void trp_window_set_error(trp_window_slot_t *slot, trp_view_t text)
+void trp_window_set_error(trp_window_item_t *item, trp_view_t text)
 {
     const size_t size = trp_min(text.size, TROUPE_ENTRY_ERROR_SIZE_MAX);
-    if (slot->error != nullptr) {
-        trp_free(slot->error);
+    if (item->error != nullptr) {
+        trp_free(item->error);
     }
-    slot->error = size > 0 ? trp_calloc(1, size + 1) : nullptr;
-    if (slot->error != nullptr) {
-        memcpy(slot->error, text.data, size);
+    item->error = size > 0 ? trp_calloc(1, size + 1) : nullptr;
+    if (item->error != nullptr) {
+        memcpy(item->error, text.data, size);
     }
 }
 
-void trp_window_release(trp_window_t *window, trp_window_slot_t *slot)
+void trp_window_release(trp_window_t *window, trp_window_item_t *item)
 {
-    trp_window_set_error(slot, trp_view_make(nullptr, 0));
-    trp_window_unload(window, slot);
-    trp_window_set_state(slot, TRP_WINDOW_DONE);
+    trp_window_set_error(item, trp_view_make(nullptr, 0));
+    trp_window_unload(window, item);
+    trp_window_set_state(item, TRP_WINDOW_DONE);
     window->is_changed = true;
 }
 
-void trp_window_finish(trp_window_t *window, trp_window_slot_t *slot)
+void trp_window_finish(trp_window_t *window, trp_window_item_t *item)
 {
-    trp_window_release(window, slot);
-    if (slot->key > TRP_WINDOW_KEY_NONE) {
-        trp_parked_wake(&window->parked, slot->key);
+    trp_window_release(window, item);
+    if (item->key > TRP_WINDOW_KEY_NONE) {
+        trp_postponed_wake(&window->postponed, item->key);
     }
 }
 
@@ -274,23 +274,23 @@ void trp_window_compact(trp_window_t *window)
 {
     size_t len = 0;
     uint64_t before = 0;
-    TRP_WINDOW_FOREACH (slot, window) {
-        TRP_ASSERT(slot->seq > before && slot->seq <= window->high);
-        TRP_ASSERT(slot->state != TRP_WINDOW_DONE || slot->entry == nullptr);
-        before = slot->seq;
-        if (slot->state != TRP_WINDOW_DONE) {
-            trp_window_slots(window)[len++] = *slot;
-        } else if (slot->seq == window->missed_at) {
+    TRP_WINDOW_FOREACH (item, window) {
+        TRP_ASSERT(item->seq > before && item->seq <= window->high);
+        TRP_ASSERT(item->state != TRP_WINDOW_DONE || item->entry == nullptr);
+        before = item->seq;
+        if (item->state != TRP_WINDOW_DONE) {
+            trp_window_items(window)[len++] = *item;
+        } else if (item->seq == window->missed_at) {
             window->missed = 0;
         }
     }
-    window->slots.size = len * sizeof(trp_window_slot_t);
+    window->items.size = len * sizeof(trp_window_item_t);
 }
 
 /* A worker may still finish its entry, and a dead letter needs only the copy. */
-static bool window_outlasts_its_row(const trp_window_slot_t *slot)
+static bool window_outlasts_its_row(const trp_window_item_t *item)
 {
-    return trp_window_is_leased(slot) || (slot->entry != nullptr && slot->state != TRP_WINDOW_DUE);
+    return trp_window_is_leased(item) || (item->entry != nullptr && item->state != TRP_WINDOW_DUE);
 }
 
 void trp_window_skip(trp_window_t *window, uint64_t expired)
@@ -299,13 +299,13 @@ void trp_window_skip(trp_window_t *window, uint64_t expired)
     if (trp_window_finished(window) >= expired) {
         return;
     }
-    missed += trp_parked_skip(&window->parked, expired);
-    uint64_t next = trp_min(trp_max(window->high, expired) + 1, trp_parked_lowest(&window->parked));
-    TRP_WINDOW_FOREACH (slot, window) {
-        if (slot->seq > expired) {
-            next = trp_min(next, slot->seq);
-        } else if (!window_outlasts_its_row(slot)) {
-            trp_window_finish(window, slot);
+    missed += trp_postponed_skip(&window->postponed, expired);
+    uint64_t next = trp_min(trp_max(window->high, expired) + 1, trp_postponed_lowest(&window->postponed));
+    TRP_WINDOW_FOREACH (item, window) {
+        if (item->seq > expired) {
+            next = trp_min(next, item->seq);
+        } else if (!window_outlasts_its_row(item)) {
+            trp_window_finish(window, item);
             missed++;
         }
     }
@@ -322,53 +322,53 @@ void trp_window_skip(trp_window_t *window, uint64_t expired)
 /* ---- records --------------------------------------------------------------------------------- */
 
 /* A delay may be hours, and runs on while the topic does not, so its end takes the place of the serial. */
-static troupe_err_t window_put_record(trp_buf_t *out, const trp_window_slot_t *slot, uint64_t len, bool is_stopping)
+static troupe_err_t window_put_record(trp_buf_t *out, const trp_window_item_t *item, uint64_t len, bool is_stopping)
 {
-    const uint64_t left_ms = trp_clock_left_ms(slot->due_ns) - 1;
+    const uint64_t left_ms = trp_clock_left_ms(item->due_ns) - 1;
     const uint64_t run = (len - 1) << WINDOW_RUN_SHIFT;
-    const uint64_t failure = (uint64_t)slot->failing_since << WINDOW_SINCE_SHIFT |
-                             (uint64_t)slot->losses << WINDOW_LOSSES_SHIFT |
-                             (uint64_t)slot->cause << WINDOW_CAUSE_SHIFT;
-    if (!trp_window_is_held(slot)) {
-        const uint64_t dead_letter = slot->state == TRP_WINDOW_DEAD_LETTER ? WINDOW_DEAD_LETTER : 0;
+    const uint64_t failure = (uint64_t)item->failing_since << WINDOW_SINCE_SHIFT |
+                             (uint64_t)item->losses << WINDOW_LOSSES_SHIFT |
+                             (uint64_t)item->cause << WINDOW_CAUSE_SHIFT;
+    if (!trp_window_is_held(item)) {
+        const uint64_t dead_letter = item->state == TRP_WINDOW_DEAD_LETTER ? WINDOW_DEAD_LETTER : 0;
         const uint64_t numbers[] = {
-            slot->seq, 0, 0, trp_clock_wall_ms() + left_ms, left_ms, run | failure | dead_letter};
+            item->seq, 0, 0, trp_clock_wall_ms() + left_ms, left_ms, run | failure | dead_letter};
         return trp_durable_put_numbers(out, numbers, TRP_ARRAY_LEN(numbers));
     }
-    const bool is_leased = trp_window_is_leased(slot);
-    const uint64_t flags = (is_stopping ? slot->is_alone : run | (is_leased ? 0 : WINDOW_BATCHED)) |
-                           (is_leased && slot->is_on_guest ? WINDOW_ON_GUEST : 0) | failure;
-    const uint64_t numbers[] = {slot->seq, slot->worker, slot->node, slot->serial, left_ms, flags};
+    const bool is_leased = trp_window_is_leased(item);
+    const uint64_t flags = (is_stopping ? item->is_alone : run | (is_leased ? 0 : WINDOW_BATCHED)) |
+                           (is_leased && item->is_on_guest ? WINDOW_ON_GUEST : 0) | failure;
+    const uint64_t numbers[] = {item->seq, item->worker, item->node, item->serial, left_ms, flags};
     return trp_durable_put_numbers(out, numbers, TRP_ARRAY_LEN(numbers));
 }
 
-static bool window_continues_run(const trp_window_slot_t *slot)
+static bool window_continues_run(const trp_window_item_t *item)
 {
-    const trp_window_slot_t *before = slot - 1;
-    return slot->seq == before->seq + 1 && slot->worker == before->worker && slot->serial == before->serial &&
-           slot->due_ns == before->due_ns && slot->state == before->state && slot->is_archived == before->is_archived &&
-           slot->cause == before->cause && slot->losses == before->losses &&
-           slot->failing_since == before->failing_since;
+    const trp_window_item_t *before = item - 1;
+    return item->seq == before->seq + 1 && item->worker == before->worker && item->serial == before->serial &&
+           item->due_ns == before->due_ns && item->state == before->state && item->is_archived == before->is_archived &&
+           item->cause == before->cause && item->losses == before->losses &&
+           item->failing_since == before->failing_since;
 }
 
 /* Appends all records, or with `is_update` those that replace the archive's. A topic that stops writes no runs. */
 static troupe_err_t window_put_records(const trp_durable_topic_t *topic, const trp_window_t *window, bool is_update,
                                        bool is_stopping, trp_buf_t *out)
 {
-    const trp_window_slot_t *slots = trp_window_slots(window);
+    const trp_window_item_t *items = trp_window_items(window);
     const uint64_t now = troupe_now(topic->self);
     troupe_err_t err = TROUPE_OK;
     for (size_t i = 0, len = 1; i < trp_window_len(window) && err == TROUPE_OK; i += len, len = 1) {
-        const trp_window_slot_t *slot = &slots[i];
+        const trp_window_item_t *item = &items[i];
         const bool is_plain =
-            slot->state == TRP_WINDOW_DUE && slot->due_ns <= now && slot->losses == 0 && slot->failing_since == 0;
-        if (is_update ? slot->is_archived : is_plain) {
+            item->state == TRP_WINDOW_DUE && item->due_ns <= now && item->losses == 0 && item->failing_since == 0;
+        if (is_update ? item->is_archived : is_plain) {
             continue;
         }
-        while (!is_stopping && i + len < trp_window_len(window) && window_continues_run(slot + len)) {
+        while (!is_stopping && i + len < trp_window_len(window) && window_continues_run(item + len)) {
             len++;
         }
-        err = window_put_record(out, slot, len, is_stopping);
+        err = window_put_record(out, item, len, is_stopping);
     }
     return err;
 }
@@ -387,7 +387,7 @@ static troupe_err_t window_save_records(trp_durable_topic_t *topic, trp_window_t
 {
     bool is_update = false;
     for (size_t i = 0; window->has_archive && !is_stopping && i < trp_window_len(window); i++) {
-        is_update |= trp_window_slots(window)[i].is_archived;
+        is_update |= trp_window_items(window)[i].is_archived;
     }
     uint64_t head[] = {WINDOW_RUNNING, troupe_self(topic->self).node, is_update};
     trp_buf_clear(&topic->out);
@@ -397,8 +397,8 @@ static troupe_err_t window_save_records(trp_durable_topic_t *topic, trp_window_t
         err = window_put_records(topic, window, is_update, is_stopping, &topic->out);
     }
     if (err == TROUPE_OK && !is_stopping && topic->out.size > WINDOW_RECENT_SIZE_MAX) {
-        TRP_WINDOW_FOREACH (slot, window) {
-            slot->is_archived = true;
+        TRP_WINDOW_FOREACH (item, window) {
+            item->is_archived = true;
         }
         head[2] = true;
         trp_buf_clear(&topic->out);
@@ -429,7 +429,7 @@ static troupe_err_t window_take_records(const trp_durable_topic_t *topic, trp_wi
     uint64_t seq = 0;
     uint64_t left_ms = 0;
     uint64_t flags = 0;
-    trp_window_slot_t taken = {0};
+    trp_window_item_t taken = {0};
     uint64_t *const numbers[] = {&seq, &taken.worker, &taken.node, &taken.serial, &left_ms, &flags};
     troupe_err_t err = TROUPE_OK;
     while (err == TROUPE_OK && trp_durable_take_numbers(&in, numbers, TRP_ARRAY_LEN(numbers)) &&
@@ -446,11 +446,11 @@ static troupe_err_t window_take_records(const trp_durable_topic_t *topic, trp_wi
         taken.failing_since = (uint32_t)(flags >> WINDOW_SINCE_SHIFT);
         for (; err == TROUPE_OK && seq <= trp_min(last, topic->entries.last); seq++) {
             err = trp_window_reach(window, seq);
-            trp_window_slot_t *slot = trp_window_find(window, seq);
-            if (slot != nullptr) {
+            trp_window_item_t *item = trp_window_find(window, seq);
+            if (item != nullptr) {
                 taken.seq = seq;
-                taken.failures = slot->failures;
-                *slot = taken;
+                taken.failures = item->failures;
+                *item = taken;
             }
         }
     }
@@ -474,19 +474,19 @@ troupe_err_t trp_window_restore_records(const trp_durable_topic_t *topic, trp_wi
     if (err == TROUPE_OK) {
         err = window_take_records(topic, window, has_crashed ? rest : recent, timeout_ms);
     }
-    TRP_WINDOW_FOREACH (slot, window) {
-        if (!trp_window_is_held(slot)) {
+    TRP_WINDOW_FOREACH (item, window) {
+        if (!trp_window_is_held(item)) {
             continue;
         }
-        const bool is_lost = has_crashed && slot->node == owner && owner != troupe_self(topic->self).node;
-        const bool is_awaited = slot->is_on_guest && !trp_journal_is_gone(topic->self, slot->node);
+        const bool is_lost = has_crashed && item->node == owner && owner != troupe_self(topic->self).node;
+        const bool is_awaited = item->is_on_guest && !trp_journal_is_gone(topic->self, item->node);
         if (is_lost) {
-            trp_window_count_failure(window, slot, TRP_WINDOW_NODE_LOST);
+            trp_window_count_failure(window, item, TRP_WINDOW_NODE_LOST);
         }
-        if (is_lost || slot->state == TRP_WINDOW_IN_BATCH ||
-            (slot->node != 0 && !is_awaited && !trp_journal_is_alive(topic->self, slot->node))) {
-            trp_window_set_state(slot, TRP_WINDOW_DUE);
-            slot->due_ns = 0;
+        if (is_lost || item->state == TRP_WINDOW_IN_BATCH ||
+            (item->node != 0 && !is_awaited && !trp_journal_is_alive(topic->self, item->node))) {
+            trp_window_set_state(item, TRP_WINDOW_DUE);
+            item->due_ns = 0;
         }
     }
     return err;
@@ -494,7 +494,7 @@ troupe_err_t trp_window_restore_records(const trp_durable_topic_t *topic, trp_wi
 
 /* ---- the cells ------------------------------------------------------------------------------- */
 
-/* `ret_is_whole` is false if some slots or counts do not fit, and need the second cell. */
+/* `ret_is_whole` is false if some items or counts do not fit, and need the second cell. */
 static troupe_err_t window_encode_first(const trp_window_t *window, trp_buf_t *out, bool *ret_is_whole)
 {
     const uint64_t finished = trp_window_base(window);
@@ -503,10 +503,10 @@ static troupe_err_t window_encode_first(const trp_window_t *window, trp_buf_t *o
     size_t len = trp_min(window->high - finished, WINDOW_SPAN);
     *ret_is_whole = len == window->high - finished;
     memset(failures, WINDOW_DONE, len);
-    TRP_WINDOW_FOREACH (slot, window) {
-        const uint64_t count = slot->failures;
-        if (slot->seq - finished <= len) {
-            failures[slot->seq - finished - 1] = (uint8_t)trp_min(count, WINDOW_DONE - 1);
+    TRP_WINDOW_FOREACH (item, window) {
+        const uint64_t count = item->failures;
+        if (item->seq - finished <= len) {
+            failures[item->seq - finished - 1] = (uint8_t)trp_min(count, WINDOW_DONE - 1);
         }
         *ret_is_whole &= count < WINDOW_DONE;
     }
@@ -517,18 +517,18 @@ static troupe_err_t window_encode_first(const trp_window_t *window, trp_buf_t *o
     return trp_buf_append(out, failures, len);
 }
 
-static troupe_err_t window_encode_second(const trp_window_t *window, bool has_slots, trp_buf_t *out)
+static troupe_err_t window_encode_second(const trp_window_t *window, bool has_items, trp_buf_t *out)
 {
     const trp_window_options_t *options = &window->options;
     const uint64_t numbers[] = {options->len,        options->ack_timeout_ms, options->tries_max,
-                                options->backoff_ms, window->generation,      has_slots ? window->high : 0};
+                                options->backoff_ms, window->generation,      has_items ? window->high : 0};
     uint64_t seq = 0;
     troupe_err_t err = trp_durable_put_numbers(out, numbers, TRP_ARRAY_LEN(numbers));
-    TRP_WINDOW_FOREACH (slot, window) {
-        if (err == TROUPE_OK && has_slots) {
-            err = trp_durable_put_numbers(out, (uint64_t[]){slot->seq - seq, slot->failures}, 2);
+    TRP_WINDOW_FOREACH (item, window) {
+        if (err == TROUPE_OK && has_items) {
+            err = trp_durable_put_numbers(out, (uint64_t[]){item->seq - seq, item->failures}, 2);
         }
-        seq = slot->seq;
+        seq = item->seq;
     }
     return err;
 }
@@ -541,7 +541,7 @@ static const trp_durable_field_t window_stated_fields[] = {
 };
 
 static troupe_err_t window_save_second(trp_durable_topic_t *topic, const trp_window_t *window, trp_view_t name,
-                                       bool has_slots)
+                                       bool has_items)
 {
     const trp_window_options_t *options = &window->options;
     uint8_t room[TRP_ARRAY_LEN(window_stated_fields) * TRP_VARINT_SIZE_MAX + TRP_DURABLE_DESCRIPTION_SIZE];
@@ -554,7 +554,7 @@ static troupe_err_t window_save_second(trp_durable_topic_t *topic, const trp_win
     }
 
     trp_buf_clear(&topic->cell);
-    TROUPE_TRY(window_encode_second(window, has_slots, &topic->cell));
+    TROUPE_TRY(window_encode_second(window, has_items, &topic->cell));
     return trp_durable_cell_put(topic, TRP_DURABLE_CELL_CONSUMER, name, trp_buf_view(&stated),
                                 trp_buf_view(&topic->cell));
 }
@@ -597,13 +597,13 @@ troupe_err_t trp_window_restore(trp_window_t *window, trp_view_t body)
     }
     window->missed_at = window->high + 1;
     for (size_t i = 0; i < body.size; i++) {
-        trp_window_slot_t *slot = trp_window_extend(window);
-        if (slot == nullptr) {
+        trp_window_item_t *item = trp_window_extend(window);
+        if (item == nullptr) {
             return TROUPE_ENOMEM;
         }
-        slot->failures = body.data[i];
+        item->failures = body.data[i];
         if (body.data[i] == WINDOW_DONE) {
-            trp_window_set_state(slot, TRP_WINDOW_DONE);
+            trp_window_set_state(item, TRP_WINDOW_DONE);
         }
     }
     trp_window_compact(window);
@@ -611,7 +611,7 @@ troupe_err_t trp_window_restore(trp_window_t *window, trp_view_t body)
 }
 
 /* An entry is unfinished only if neither cell says that it is done. */
-static troupe_err_t window_merge_slots(trp_window_t *window, uint64_t high, trp_view_t list)
+static troupe_err_t window_merge_items(trp_window_t *window, uint64_t high, trp_view_t list)
 {
     const uint64_t known = window->high;
     uint64_t seq = 0;
@@ -625,8 +625,8 @@ static troupe_err_t window_merge_slots(trp_window_t *window, uint64_t high, trp_
             return TROUPE_EBODY;
         }
         seq = is_end ? high + 1 : seq + step;
-        for (; at < trp_window_len(window) && trp_window_slots(window)[at].seq < seq; at++) {
-            trp_window_set_state(&trp_window_slots(window)[at], TRP_WINDOW_DONE);
+        for (; at < trp_window_len(window) && trp_window_items(window)[at].seq < seq; at++) {
+            trp_window_set_state(&trp_window_items(window)[at], TRP_WINDOW_DONE);
         }
         if (!is_end && seq > known) {
             window->high = seq - 1;
@@ -634,9 +634,9 @@ static troupe_err_t window_merge_slots(trp_window_t *window, uint64_t high, trp_
                 return TROUPE_ENOMEM;
             }
         }
-        if (!is_end && at < trp_window_len(window) && trp_window_slots(window)[at].seq == seq) {
-            trp_window_slot_t *slot = &trp_window_slots(window)[at++];
-            slot->failures = (uint32_t)trp_max(slot->failures, trp_min(failures, UINT32_MAX - 1));
+        if (!is_end && at < trp_window_len(window) && trp_window_items(window)[at].seq == seq) {
+            trp_window_item_t *item = &trp_window_items(window)[at++];
+            item->failures = (uint32_t)trp_max(item->failures, trp_min(failures, UINT32_MAX - 1));
         }
     }
     window->high = trp_max(known, high);
@@ -660,5 +660,5 @@ troupe_err_t trp_window_merge(trp_window_t *window, trp_view_t body, trp_view_t 
         return TROUPE_EBODY;
     }
     window->has_second_cell = high > 0;
-    return generation == window->generation ? window_merge_slots(window, high, body) : TROUPE_OK;
+    return generation == window->generation ? window_merge_items(window, high, body) : TROUPE_OK;
 }

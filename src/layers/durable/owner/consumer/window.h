@@ -1,17 +1,17 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* A consumer's position: a *slot* for each unfinished entry up to `high`. All other entries up to there are finished,
- * or parked (parked.h).
+/* A consumer's position: a *item* for each unfinished entry up to `high`. All other entries up to there are finished,
+ * or postponed (parked.h).
  *
- *     finished | slot  done  done  slot  slot  done | not looked at
+ *     finished | item  done  done  item  item  done | not looked at
  *                                               high
  *
  * Two cells store the window. The first covers 1,024 numbers, and is the only one in stores of 0.2. The second has the
- * options, and all slots if the first cannot hold them. Neither calls an unfinished entry done, so the two can be
+ * options, and all items if the first cannot hold them. Neither calls an unfinished entry done, so the two can be
  * merged even if the first is newer.
  *
- * A slot that is held or delayed, is to become a dead letter, or has failed, also has a *record*. The records are
+ * A item that is held or delayed, is to become a dead letter, or has failed, also has a *record*. The records are
  * the `type` of the first cell, so each write of the position also replaces or clears them. If they outgrow
  * WINDOW_RECENT_SIZE_MAX, they move to a third cell, the *archive*, and later saves hold only the records that have
  * changed since.
@@ -24,7 +24,7 @@
 #define TROUPE_DURABLE_OWNER_CONSUMER_WINDOW_H
 
 #include "durable/owner/log.h"
-#include "durable/owner/park/parked.h"
+#include "durable/owner/postpone/postponed.h"
 
 /* Why a delivery has failed. The values are stored. */
 typedef enum trp_window_cause {
@@ -44,13 +44,13 @@ typedef enum trp_window_state {
     TRP_WINDOW_LEASED,      /* It outlasts such a crash, and its copy may have been dropped. */
     TRP_WINDOW_UNCLAIMED,   /* A restored lease, whose node is not yet known as a member. */
     TRP_WINDOW_DEAD_LETTER, /* It is to become a dead letter. */
-    TRP_WINDOW_DONE,        /* The next trp_window_compact removes the slot. */
+    TRP_WINDOW_DONE,        /* The next trp_window_compact removes the item. */
 } trp_window_state_t;
 
-/* The values of a slot's `key` that are no hash. */
+/* The values of a item's `key` that are no hash. */
 enum { TRP_WINDOW_KEY_UNKNOWN, TRP_WINDOW_KEY_NONE };
 
-typedef struct trp_window_slot {
+typedef struct trp_window_item {
     uint64_t seq;
     uint64_t due_ns;  /* The timeout of a held entry, or else the end of its back-off. */
     uint64_t held_ns; /* When a held entry went to its worker. It is not stored. */
@@ -68,13 +68,13 @@ typedef struct trp_window_slot {
     uint8_t cause;              /* A trp_window_cause_t, for the last failure. */
     bool is_archived;           /* The archive has its present record. */
     bool is_alone;              /* It was the only entry of its batch. */
-    bool is_blocked;            /* An earlier slot has its key, or may have it. */
+    bool is_blocked;            /* An earlier item has its key, or may have it. */
     bool is_acked;              /* An earlier worker has finished it, but its key waits for the present one. */
     bool is_renewed;            /* Its worker renews it, and its timeout has had no grace time since. */
     bool is_on_guest;           /* The worker can outlive the cluster. */
     trp_durable_entry_t *entry; /* A copy, in one allocation; NULL: it is only in the store. */
     char *error;                /* The worker's text for the failure of this try, or NULL. It is not stored. */
-} trp_window_slot_t;
+} trp_window_item_t;
 
 typedef struct trp_window_options {
     uint64_t len;
@@ -98,71 +98,71 @@ typedef struct trp_window {
     /* The last worker has not chosen these options. That is not stored, because each FETCH says it. */
     bool has_default_tries;
     bool has_default_backoff;
-    trp_buf_t slots; /* Sorted by `seq`. */
-    trp_parked_t parked;
+    trp_buf_t items; /* Sorted by `seq`. */
+    trp_postponed_t postponed;
     size_t loaded_size;
     size_t blocked_len;
-    bool has_keys;        /* Some entry has had a key. Until then, no slot is blocked. */
+    bool has_keys;        /* Some entry has had a key. Until then, no item is blocked. */
     bool is_changed;      /* Since the cells were written. */
     bool has_second_cell; /* The next save must write the second cell too. */
     bool has_archive;     /* That cell may exist. */
 } trp_window_t;
 
-#define TRP_WINDOW_FOREACH(slot, window)                                                                               \
-    for (trp_window_slot_t *slot = (void *)(window)->slots.data, *slot##_first = slot;                                 \
-         slot != nullptr && slot < slot##_first + trp_window_len(window); slot++)
+#define TRP_WINDOW_FOREACH(item, window)                                                                               \
+    for (trp_window_item_t *item = (void *)(window)->items.data, *item##_first = item;                                 \
+         item != nullptr && item < item##_first + trp_window_len(window); item++)
 
 static inline size_t trp_window_len(const trp_window_t *window)
 {
-    return window->slots.size / sizeof(trp_window_slot_t);
+    return window->items.size / sizeof(trp_window_item_t);
 }
 
-static inline trp_window_slot_t *trp_window_slots(const trp_window_t *window)
+static inline trp_window_item_t *trp_window_items(const trp_window_t *window)
 {
-    return (void *)window->slots.data;
+    return (void *)window->items.data;
 }
 
-/* The entry before the first slot. */
+/* The entry before the first item. */
 static inline uint64_t trp_window_base(const trp_window_t *window)
 {
-    return trp_window_len(window) > 0 ? trp_window_slots(window)->seq - 1 : window->high;
+    return trp_window_len(window) > 0 ? trp_window_items(window)->seq - 1 : window->high;
 }
 
 /* All entries up to this one are acknowledged, dead or expired. */
 static inline uint64_t trp_window_finished(const trp_window_t *window)
 {
-    return trp_min(trp_window_base(window), trp_parked_lowest(&window->parked) - 1);
+    return trp_min(trp_window_base(window), trp_postponed_lowest(&window->postponed) - 1);
 }
 
 /* The entries that wait for their key, as of the last trp_keys_block. */
 static inline uint64_t trp_window_blocked_len(const trp_window_t *window)
 {
-    return window->blocked_len + window->parked.blocked.len;
+    return window->blocked_len + window->postponed.blocked.len;
 }
 
-static inline bool trp_window_is_leased(const trp_window_slot_t *slot)
+static inline bool trp_window_is_leased(const trp_window_item_t *item)
 {
-    return slot->state == TRP_WINDOW_LEASED || slot->state == TRP_WINDOW_UNCLAIMED;
+    return item->state == TRP_WINDOW_LEASED || item->state == TRP_WINDOW_UNCLAIMED;
 }
 
-static inline bool trp_window_is_held(const trp_window_slot_t *slot)
+static inline bool trp_window_is_held(const trp_window_item_t *item)
 {
-    return slot->state == TRP_WINDOW_IN_BATCH || trp_window_is_leased(slot);
+    return item->state == TRP_WINDOW_IN_BATCH || trp_window_is_leased(item);
 }
 
 /* An entry that was only lost with its worker's node keeps its place in the order. */
-static inline bool trp_window_is_retry(const trp_window_slot_t *slot)
+static inline bool trp_window_is_retry(const trp_window_item_t *item)
 {
-    return slot->failures > 0 && slot->cause != TRP_WINDOW_NODE_LOST;
+    return item->failures > 0 && item->cause != TRP_WINDOW_NODE_LOST;
 }
 
-static inline bool trp_window_is_due(const trp_window_slot_t *slot, uint64_t now)
+static inline bool trp_window_is_due(const trp_window_item_t *item, uint64_t now)
 {
-    return !trp_window_is_held(slot) && slot->due_ns <= now && !slot->is_blocked;
+    return !trp_window_is_held(item) && item->due_ns <= now && !item->is_blocked;
 }
 
-/* Also call it with the present state after any other change of the slot's record. Set `worker` before a held state. */
-void trp_window_set_state(trp_window_slot_t *slot, trp_window_state_t state);
+/* Also call it with the present state after any other change of the item's record. Set `worker` before a held state. */
+void trp_window_set_state(trp_window_item_t *item, trp_window_state_t state);
 
 /* With the default options. */
 void trp_window_init(trp_window_t *window, uint64_t finished);
@@ -176,29 +176,29 @@ void trp_window_take_worker_options(trp_window_t *window, const trp_durable_opti
 
 /* Such as "timed_out". */
 const char *trp_window_cause_name(trp_window_cause_t cause);
-void trp_window_count_failure(const trp_window_t *window, trp_window_slot_t *slot, trp_window_cause_t cause);
+void trp_window_count_failure(const trp_window_t *window, trp_window_item_t *item, trp_window_cause_t cause);
 /* How often the entry may still fail. The last of these failures makes it a dead letter. */
-uint64_t trp_window_tries_left(const trp_window_t *window, const trp_window_slot_t *slot);
+uint64_t trp_window_tries_left(const trp_window_t *window, const trp_window_item_t *item);
 /* The wait after the entry's next failure. */
-uint64_t trp_window_backoff_ms(const trp_window_t *window, const trp_window_slot_t *slot);
+uint64_t trp_window_backoff_ms(const trp_window_t *window, const trp_window_item_t *item);
 
-/* NULL: the entry has no slot. */
-trp_window_slot_t *trp_window_find(const trp_window_t *window, uint64_t seq);
-/* Adds a slot for the entry after `high`. The other slots may move. NULL: no memory. */
-trp_window_slot_t *trp_window_extend(trp_window_t *window);
-/* Adds a copy of the slot, for an entry that was parked. The other slots may move. ENOMEM. */
-troupe_err_t trp_window_insert(trp_window_t *window, const trp_window_slot_t *slot);
-/* Adds slots up to that entry, if a window can hold them. An earlier owner may have delivered it. ENOMEM. */
+/* NULL: the entry has no item. */
+trp_window_item_t *trp_window_find(const trp_window_t *window, uint64_t seq);
+/* Adds a item for the entry after `high`. The other items may move. NULL: no memory. */
+trp_window_item_t *trp_window_extend(trp_window_t *window);
+/* Adds a copy of the item, for an entry that was postponed. The other items may move. ENOMEM. */
+troupe_err_t trp_window_insert(trp_window_t *window, const trp_window_item_t *item);
+/* Adds items up to that entry, if a window can hold them. An earlier owner may have delivered it. ENOMEM. */
 troupe_err_t trp_window_reach(trp_window_t *window, uint64_t seq);
 
-/* Copies the entry into its slot. ENOMEM. */
-troupe_err_t trp_window_load(trp_window_t *window, trp_window_slot_t *slot, const trp_durable_entry_t *entry);
-void trp_window_unload(trp_window_t *window, trp_window_slot_t *slot);
+/* Copies the entry into its item. ENOMEM. */
+troupe_err_t trp_window_load(trp_window_t *window, trp_window_item_t *item, const trp_durable_entry_t *entry);
+void trp_window_unload(trp_window_t *window, trp_window_item_t *item);
 /* An empty text removes the error. So does a lack of memory. */
-void trp_window_set_error(trp_window_slot_t *slot, trp_view_t text);
-/* These end a slot, because its entry is parked or finished. Follow them with trp_window_compact. */
-void trp_window_release(trp_window_t *window, trp_window_slot_t *slot);
-void trp_window_finish(trp_window_t *window, trp_window_slot_t *slot);
+void trp_window_set_error(trp_window_item_t *item, trp_view_t text);
+/* These end a item, because its entry is postponed or finished. Follow them with trp_window_compact. */
+void trp_window_release(trp_window_t *window, trp_window_item_t *item);
+void trp_window_finish(trp_window_t *window, trp_window_item_t *item);
 void trp_window_compact(trp_window_t *window);
 /* Counts the entries up to `expired` as missed, except kept ones, and loaded ones that are held or given up. */
 void trp_window_skip(trp_window_t *window, uint64_t expired);

@@ -6,8 +6,8 @@
  *
  * Thread rule: a set belongs to its thread. */
 
-#ifndef TROUPE_DURABLE_OWNER_PARK_SEQ_SET_H
-#define TROUPE_DURABLE_OWNER_PARK_SEQ_SET_H
+#ifndef TROUPE_DURABLE_OWNER_POSTPONE_SEQ_SET_H
+#define TROUPE_DURABLE_OWNER_POSTPONE_SEQ_SET_H
 
 #include "base/map.h"
 

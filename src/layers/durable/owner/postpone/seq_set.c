@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-#include "durable/owner/park/seq_set.h"
+#include "durable/owner/postpone/seq_set.h"
 
 #include "base/number.h"
 
