@@ -20,6 +20,22 @@ static inline uint64_t trp_max(uint64_t a, uint64_t b)
     return a > b ? a : b;
 }
 
+static inline uint32_t trp_min_u32(uint32_t a, uint32_t b)
+{
+    return a < b ? a : b;
+}
+
+static inline uint32_t trp_max_u32(uint32_t a, uint32_t b)
+{
+    return a > b ? a : b;
+}
+
+/* A difference that stops at 0, such as the time left until a deadline. */
+static inline uint64_t trp_sub_or_zero(uint64_t a, uint64_t b)
+{
+    return a > b ? a - b : 0;
+}
+
 /* An option of 0 means its default. */
 static inline uint32_t trp_or(uint32_t option, uint32_t fallback)
 {
