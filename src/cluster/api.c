@@ -27,6 +27,7 @@ troupe_err_t troupe_cluster_members(troupe_node_t *node, troupe_member_t *ret_me
     TRP_REFUSE_UNUSABLE(node);
     TRP_REFUSE_NULL(node, ret_len);
     TRP_REFUSE_IF(node, ret_members == nullptr && capacity > 0, "ret_members is NULL");
+
     trp_cluster_t *cluster = api_cluster(node);
     return cluster == nullptr ? TROUPE_ENOTREADY : trp_cluster_members(cluster, ret_members, capacity, ret_len);
 }
@@ -35,6 +36,7 @@ troupe_err_t troupe_cluster_member(troupe_node_t *node, uint64_t uid, troupe_mem
 {
     TRP_REFUSE_UNUSABLE(node);
     TRP_REFUSE_NULL(node, ret_member);
+
     trp_cluster_t *cluster = api_cluster(node);
     const trp_runtime_t *runtime = trp_node_runtime(node);
     const uint64_t newest = trp_uid_outward(runtime, trp_runtime_resolve(runtime, uid));
@@ -51,6 +53,7 @@ troupe_err_t troupe_cluster_leader(troupe_node_t *node, troupe_member_t *ret_mem
 {
     TRP_REFUSE_UNUSABLE(node);
     TRP_REFUSE_NULL(node, ret_member);
+
     trp_cluster_t *cluster = api_cluster(node);
     return cluster == nullptr ? TROUPE_ENOTREADY : api_member(cluster, trp_cluster_leader(cluster), ret_member);
 }
@@ -59,6 +62,7 @@ troupe_err_t troupe_cluster_oldest(troupe_node_t *node, troupe_member_t *ret_mem
 {
     TRP_REFUSE_UNUSABLE(node);
     TRP_REFUSE_NULL(node, ret_member);
+
     trp_cluster_t *cluster = api_cluster(node);
     return cluster == nullptr ? TROUPE_ENOTREADY : api_member(cluster, trp_cluster_oldest(cluster), ret_member);
 }
@@ -76,6 +80,7 @@ troupe_err_t troupe_cluster_join(troupe_node_t *node, const char *const *address
     for (size_t i = 0; i < len; i++) {
         TRP_REFUSE_IF(node, addresses[i] == nullptr, "an element of addresses is NULL");
     }
+
     trp_cluster_t *cluster = api_cluster(node);
     return cluster == nullptr ? TROUPE_ENOTREADY : trp_cluster_join(cluster, addresses, len);
 }
@@ -83,6 +88,7 @@ troupe_err_t troupe_cluster_join(troupe_node_t *node, const char *const *address
 troupe_err_t troupe_cluster_found(troupe_node_t *node)
 {
     TRP_REFUSE_UNUSABLE(node);
+
     trp_cluster_t *cluster = api_cluster(node);
     return cluster == nullptr ? TROUPE_ENOTREADY : trp_cluster_found(cluster);
 }
@@ -90,6 +96,7 @@ troupe_err_t troupe_cluster_found(troupe_node_t *node)
 troupe_err_t troupe_cluster_leave(troupe_node_t *node, uint64_t uid)
 {
     TRP_REFUSE_UNUSABLE(node);
+
     trp_cluster_t *cluster = api_cluster(node);
     return cluster == nullptr ? TROUPE_ENOTREADY : trp_cluster_leave_member(cluster, uid);
 }
@@ -97,6 +104,7 @@ troupe_err_t troupe_cluster_leave(troupe_node_t *node, uint64_t uid)
 troupe_err_t troupe_cluster_down(troupe_node_t *node, uint64_t uid)
 {
     TRP_REFUSE_UNUSABLE(node);
+
     trp_cluster_t *cluster = api_cluster(node);
     return cluster == nullptr ? TROUPE_ENOTREADY : trp_cluster_down(cluster, uid);
 }
@@ -106,11 +114,13 @@ troupe_err_t troupe_cluster_subscribe(troupe_actor_t *self, uint32_t mask)
     if (!trp_is_here(self)) {
         return trp_here_error(self);
     }
+
     trp_cluster_t *cluster = trp_cluster_of(self->dispatcher);
     troupe_ref_t actor = cluster == nullptr ? troupe_ref_none() : trp_cluster_actor(cluster);
     if (troupe_ref_is_none(actor)) {
         return TROUPE_ENOTREADY;
     }
+
     troupe_ref_t own = troupe_self(self);
     trp_subscribe_message_t request = {.node = own.node, .id = own.id, .mask = mask};
     return troupe_tell(self, actor, trp_cluster_subscribe_type(cluster), &request, sizeof(request));
@@ -120,6 +130,7 @@ troupe_err_t troupe_cluster_event_type(troupe_node_t *node, troupe_type_t *ret_t
 {
     TRP_REFUSE_UNUSABLE(node);
     TRP_REFUSE_NULL(node, ret_type);
+
     trp_cluster_t *cluster = api_cluster(node);
     if (cluster == nullptr) {
         return TROUPE_ENOTREADY;
@@ -145,11 +156,13 @@ static void api_subscribe_to_outages(trp_dispatcher_t *d, void *payload, size_t 
 troupe_err_t troupe_outage_subscribe(troupe_node_t *node, troupe_ref_t subscriber)
 {
     TRP_REFUSE_UNUSABLE(node);
+
     trp_runtime_t *runtime = trp_node_runtime(node);
     TRP_REFUSE_IF(node,
                   subscriber.id == 0 || trp_id_is_ask(subscriber.id) ||
                       !trp_uid_is_same_process(subscriber.node, runtime->uid),
                   "the subscriber is no actor or inbox of this node");
+
     const trp_cluster_t *cluster = api_cluster(node);
     if (cluster == nullptr) {
         return atomic_load(&runtime->is_running) ? TROUPE_OK : TROUPE_ENOTREADY;
@@ -157,6 +170,7 @@ troupe_err_t troupe_outage_subscribe(troupe_node_t *node, troupe_ref_t subscribe
     if (troupe_ref_is_none(trp_cluster_actor(cluster))) {
         return TROUPE_ENOTREADY;
     }
+
     const trp_subscribe_message_t request = {.node = runtime->uid, .id = subscriber.id, .mask = TRP_SUBSCRIBE_OUTAGES};
     return trp_runtime_post(runtime, trp_runtime_system_index(runtime), api_subscribe_to_outages, &request,
                             sizeof(request));
@@ -174,6 +188,7 @@ bool troupe_outage_read(troupe_node_t *node, const troupe_message_t *message, tr
     if (type == nullptr || strcmp(type->name, TROUPE_OUTAGE_TYPE_NAME) != 0) {
         return false;
     }
+
     memcpy(ret_outage, message->body, sizeof(*ret_outage));
     trp_runtime_report_losses(runtime, ret_outage->lost_total);
     return true;

@@ -38,10 +38,12 @@ void trp_driver_check_away(trp_cluster_t *cluster)
     if (cluster->options.hooks.on_served == nullptr) {
         return;
     }
+
     pthread_mutex_lock(&cluster->mutex);
     const bool is_served = trp_cluster_core_is_served(cluster->core);
     const bool is_leaving = cluster->is_leaving;
     pthread_mutex_unlock(&cluster->mutex);
+
     if (is_served != cluster->is_served && !is_leaving) {
         cluster->is_served = is_served;
         cluster->options.hooks.on_served(cluster->options.hooks.context, cluster->d, is_served);
@@ -69,14 +71,18 @@ bool trp_driver_give_up(trp_cluster_t *cluster, trp_dispatcher_t *d, trp_stop_re
     if (!cluster->options.reconnects) {
         return false;
     }
+
     pthread_mutex_lock(&cluster->mutex);
     const uint64_t silence_ns = trp_cluster_core_silence(cluster->core);
     pthread_mutex_unlock(&cluster->mutex);
+
     trp_driver_check_away(cluster); /* Another thread's input may have stopped the core. */
     reconnect_remove_members(cluster, d);
+
     core->uid = trp_uid_next(core->uid);
     TRP_ASSERT(trp_uid_is_same_process(core->uid, cluster->runtime->uid));
     atomic_store(&cluster->runtime->member_uid, core->uid);
+
     cluster->options.hooks.on_away(cluster->options.hooks.context, d, reason, silence_ns, core);
     return trp_link_renew(cluster->link, core->uid) == TROUPE_OK;
 }
@@ -99,12 +105,14 @@ static troupe_err_t reconnect_replace_core(trp_cluster_t *cluster)
     trp_cluster_core_destroy(&cluster->core);
     cluster->core = core;
     cluster->dials_len = 0;
+
     if (cluster->expects_leave) {
         trp_cluster_core_expect_leave(core, trp_clock_now());
     }
     if (cluster->is_leaving) {
         trp_cluster_core_leave(core, trp_clock_now());
     }
+
     trp_cluster_core_tick(core, trp_clock_now());
     return TROUPE_OK;
 }
@@ -114,6 +122,7 @@ void trp_driver_renew(trp_cluster_t *cluster, trp_dispatcher_t *d)
     pthread_mutex_lock(&cluster->mutex);
     const troupe_err_t err = cluster->is_stopped ? TROUPE_OK : reconnect_replace_core(cluster);
     pthread_mutex_unlock(&cluster->mutex);
+
     if (err != TROUPE_OK) {
         cluster->options.hooks.on_stop(cluster->options.hooks.context, d, TRP_STOP_DOWNED);
     }

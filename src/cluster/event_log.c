@@ -40,6 +40,7 @@ void trp_event_log_flush(trp_event_log_t *line, trp_dispatcher_t *d)
     if (line->uids[0] == '\0') {
         return;
     }
+
     trp_alarm_cancel(d, &line->alarm);
     event_log_write(line->log, TROUPE_LOG_INFO, line->kind, line->members, line->uids, line->state);
     line->members[0] = '\0';
@@ -73,6 +74,7 @@ void trp_event_log_add(trp_event_log_t *line, trp_dispatcher_t *d, trp_log_t *lo
         event_log_write(log, level, event->kind, member->address, uid, member->state);
         return;
     }
+
     if (line->uids[0] == '\0') {
         line->log = log;
         line->kind = event->kind;
@@ -80,6 +82,7 @@ void trp_event_log_add(trp_event_log_t *line, trp_dispatcher_t *d, trp_log_t *lo
         line->alarm.fn = event_log_on_alarm;
         trp_alarm_set(d, &line->alarm, d->now + trp_clock_from_ms(EVENT_LOG_GATHER_MS));
     }
+
     event_log_append(line->members, member->address);
     event_log_append(line->uids, uid);
 }

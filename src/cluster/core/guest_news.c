@@ -22,6 +22,7 @@ static void guest_news_send(trp_cluster_core_t *core)
                                   &core->guests.news);
         }
     }
+
     trp_items_clear(&core->guests.news);
     core->guests.is_news_for_all = false;
     core->guests.doubted = 0;

@@ -30,6 +30,7 @@ bool trp_identity_is_valid(const trp_identity_view_t *view)
         !identity_text_is_valid(view->key, TRP_KEY_SIZE_MAX)) {
         return false;
     }
+
     for (size_t i = 0; i < view->roles_len; i++) {
         if (view->roles[i].size == 0 || !identity_text_is_valid(view->roles[i], TRP_ROLE_SIZE_MAX)) {
             return false;
@@ -72,10 +73,12 @@ static const char *identity_put(char **cursor_p, trp_view_t text)
 troupe_err_t trp_identity_create(const trp_identity_view_t *view, trp_identity_t **ret_identity)
 {
     TRP_ASSERT(trp_identity_is_valid(view));
+
     trp_identity_t *identity = trp_alloc(sizeof(*identity) + identity_text_size(view));
     if (identity == nullptr) {
         return TROUPE_ENOMEM;
     }
+
     memset(identity, 0, sizeof(*identity));
     atomic_init(&identity->refs, 1);
     identity->uid = view->uid;
@@ -83,6 +86,7 @@ troupe_err_t trp_identity_create(const trp_identity_view_t *view, trp_identity_t
     identity->quorum_len = view->quorum_len;
     identity->roles_len = (uint32_t)view->roles_len;
     identity->is_guest = trp_identity_is_guest(view);
+
     char *cursor = identity->text;
     identity->address = identity_put(&cursor, view->address);
     identity->name = identity_put(&cursor, view->name);
@@ -90,6 +94,7 @@ troupe_err_t trp_identity_create(const trp_identity_view_t *view, trp_identity_t
     for (size_t i = 0; i < view->roles_len; i++) {
         identity->roles[i] = identity_put(&cursor, view->roles[i]);
     }
+
     *ret_identity = identity;
     return TROUPE_OK;
 }
@@ -102,6 +107,7 @@ void trp_identity_view(const trp_identity_t *identity, trp_identity_view_t *ret_
     ret_view->address = trp_view_from_string(identity->address);
     ret_view->name = trp_view_from_string(identity->name);
     ret_view->key = trp_view_from_string(identity->key);
+
     ret_view->roles_len = identity->roles_len;
     for (size_t i = 0; i < identity->roles_len; i++) {
         ret_view->roles[i] = trp_view_from_string(identity->roles[i]);
@@ -122,6 +128,7 @@ void trp_identity_unref(trp_identity_t **identity_p)
     if (identity == nullptr) {
         return;
     }
+
     if (trp_refs_drop(&identity->refs)) {
         trp_free(identity);
     }

@@ -35,6 +35,7 @@ void trp_members_fini(trp_members_t *members)
     for (size_t i = 0; i < members->len; i++) {
         members_free(members->items[i]);
     }
+
     trp_free(members->items);
     trp_map_fini(&members->by_uid);
     trp_map_fini(&members->by_address);
@@ -81,6 +82,7 @@ trp_member_t *trp_members_find_address(const trp_members_t *members, const char 
             found = member;
         }
     }
+
     return found;
 }
 
@@ -93,6 +95,7 @@ static void members_unlink_address(trp_members_t *members, const trp_member_t *m
         TRP_ASSERT(*link != nullptr);
         link = &(*link)->next_at_address;
     }
+
     *link = member->next_at_address;
     if (first == nullptr) {
         (void)trp_map_remove(&members->by_address, key, nullptr);
@@ -115,26 +118,32 @@ static troupe_err_t members_reserve(trp_members_t *members)
 troupe_err_t trp_members_add(trp_members_t *members, trp_identity_t **identity_p, trp_member_t **ret_member)
 {
     uint64_t uid = (*identity_p)->uid;
+    /* All space is reserved first, so that no later step leaves the table half changed. */
     TROUPE_TRY(members_reserve(members));
     size_t position = trp_members_position(members, uid);
     TRP_ASSERT(position == members->len || members->items[position]->uid != uid);
+
     trp_member_t *member = trp_calloc(1, sizeof(*member));
     if (member == nullptr) {
         return TROUPE_ENOMEM;
     }
+
     member->identity = *identity_p;
     *identity_p = nullptr;
     member->uid = uid;
     member->state = TROUPE_MEMBER_JOINING;
     member->incarnation = 1;
+
     memmove(members->items + position + 1, members->items + position,
             (members->len - position) * sizeof(trp_member_t *));
     members->items[position] = member;
     members->len++;
+
     uint64_t key = members_address_key(member->identity->address);
     member->next_at_address = members_look_up(&members->by_address, key);
     members_index(&members->by_address, key, member);
     members_index(&members->by_uid, uid, member);
+
     *ret_member = member;
     return TROUPE_OK;
 }
@@ -144,9 +153,11 @@ void trp_members_remove(trp_members_t *members, trp_member_t *member)
     size_t position = trp_members_position(members, member->uid);
     TRP_ASSERT(position < members->len);
     TRP_ASSERT(members->items[position] == member);
+
     members->len--;
     memmove(members->items + position, members->items + position + 1,
             (members->len - position) * sizeof(trp_member_t *));
+
     (void)trp_map_remove(&members->by_uid, member->uid, nullptr);
     members_unlink_address(members, member);
     members_free(member);

@@ -36,6 +36,7 @@ void trp_outputs_fini(trp_outputs_t *outputs)
 static bool outputs_grow(trp_outputs_t *outputs)
 {
     TRP_ASSERT(outputs->len <= outputs->capacity);
+
     if (outputs->len < outputs->capacity) {
         return true;
     }
@@ -47,9 +48,11 @@ static bool outputs_grow(trp_outputs_t *outputs)
     if (items == nullptr) {
         return false;
     }
+
     for (size_t i = 0; i < outputs->len; i++) {
         items[i] = outputs->items[(outputs->first + i) % outputs->capacity];
     }
+
     trp_free(outputs->items);
     outputs->items = items;
     outputs->first = 0;
@@ -73,6 +76,7 @@ void trp_outputs_push(trp_outputs_t *outputs, trp_output_t *output)
         trp_output_fini(output);
         return;
     }
+
     TRP_ASSERT(outputs->len < outputs->capacity);
     outputs->items[(outputs->first + outputs->len) % outputs->capacity] = *output;
     outputs->len++;
@@ -86,6 +90,7 @@ bool trp_outputs_pop(trp_outputs_t *outputs, trp_output_t *ret_output)
         outputs->len--;
         return true;
     }
+
     if (outputs->events_lost) {
         outputs->events_lost = false;
         memset(ret_output, 0, sizeof(*ret_output));

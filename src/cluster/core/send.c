@@ -16,6 +16,7 @@ constexpr int GOSSIP_SEND_DRAWS = 4; /* Random draws per wanted member, before f
 bool trp_gossip_send(trp_cluster_core_t *core, uint64_t to, const trp_wire_t *wire, const trp_items_t *items)
 {
     TRP_ASSERT(to != core->self->uid);
+
     if (!trp_view_is_connected(core, to)) {
         trp_member_t *member = trp_members_find(&core->members, to);
         if (member != nullptr) {
@@ -23,6 +24,7 @@ bool trp_gossip_send(trp_cluster_core_t *core, uint64_t to, const trp_wire_t *wi
         }
         return false;
     }
+
     uint8_t bytes[TRP_MESSAGE_SIZE_MAX];
     trp_wire_t full = *wire;
     full.cluster = core->cluster;
@@ -33,6 +35,7 @@ bool trp_gossip_send(trp_cluster_core_t *core, uint64_t to, const trp_wire_t *wi
         core->stats.out_of_memory++;
         return false;
     }
+
     core->stats.messages_out++;
     core->stats.bytes_out += output.size;
     trp_outputs_push(&core->outputs, &output);
@@ -88,6 +91,7 @@ void trp_gossip_send_all(trp_cluster_core_t *core, trp_wire_type_t type)
 void trp_gossip_send_command(trp_cluster_core_t *core, uint64_t target, troupe_member_state_t state)
 {
     const trp_wire_t wire = {.type = TRP_WIRE_GOSSIP, .code = state, .to = target};
+
     trp_gossip_note_command(core, core->self->uid, &wire);
     for (size_t i = 0; i < core->members.len; i++) {
         const trp_member_t *member = core->members.items[i];
@@ -111,6 +115,7 @@ void trp_gossip_send_verdict(trp_cluster_core_t *core, trp_member_t *member)
     trp_output_t output = {.kind = TRP_OUTPUT_DOWNED, .uid = member->uid, .who = trp_identity_ref(member->identity)};
     trp_outputs_push(&core->outputs, &output);
     trp_view_set_state(core, member, TROUPE_MEMBER_DOWN);
+
     /* If it is only paused, it reads this first when it resumes. */
     (void)trp_gossip_send_plain(core, member->uid, TRP_WIRE_FENCED);
 }
@@ -138,6 +143,7 @@ static bool gossip_send_suspect_item(const trp_rumor_t *rumor, const trp_member_
     if (member == nullptr || member->incarnation > rumor->incarnation) {
         return false;
     }
+
     memset(item, 0, sizeof(*item));
     item->kind = TRP_ITEM_SUSPECT;
     item->uid = rumor->uid;
@@ -155,6 +161,7 @@ static bool gossip_send_change_item(const trp_cluster_core_t *core, const trp_ru
         item->change = core->settle.last;
         return core->settle.last.epoch != 0;
     }
+
     item->kind = rumor->kind == TRP_RUMOR_PROPOSED ? TRP_ITEM_PROPOSED : TRP_ITEM_ACKED;
     item->change = core->settle.change;
     return core->settle.has_proposal;
@@ -182,6 +189,7 @@ static bool gossip_send_rumor_item(const trp_cluster_core_t *core, const trp_rum
     case TRP_RUMOR_ACKED:
         break;
     }
+
     return gossip_send_change_item(core, rumor, item);
 }
 
@@ -206,11 +214,13 @@ bool trp_gossip_send_rumors(trp_cluster_core_t *core, uint64_t to, const trp_wir
     trp_wire_t full = *wire;
     full.digest = trp_view_digest(core);
     full.epoch = core->settle.epoch;
+
     trp_items_clear(&core->items);
     if (rumors_size > 0 && trp_view_is_connected(core, to)) {
         gossip_send_fill_t fill = {.core = core, .size_max = rumors_size};
         trp_rumors_fill(&core->rumors, gossip_send_put, &fill);
     }
+
     return trp_gossip_send(core, to, &full, &core->items);
 }
 
@@ -239,6 +249,7 @@ static bool gossip_send_draw(trp_cluster_core_t *core, uint64_t except, bool is_
             found++;
         }
     }
+
     return found == len;
 }
 
@@ -249,12 +260,14 @@ static size_t gossip_send_choose(trp_cluster_core_t *core, uint64_t except, bool
     if (core->members.len > len * GOSSIP_SEND_DRAWS && gossip_send_draw(core, except, is_guest, ret_uids, len)) {
         return len;
     }
+
     size_t seen = 0;
     for (size_t i = 0; i < core->members.len; i++) {
         const trp_member_t *member = core->members.items[i];
         if (!gossip_send_may_hear(core, member, except, is_guest)) {
             continue;
         }
+
         /* Reservoir sampling: each has the same chance, in one pass. */
         seen++;
         uint64_t place = seen <= len ? seen - 1 : trp_random_below(&core->random, seen);
@@ -293,6 +306,7 @@ static bool gossip_send_round(trp_cluster_core_t *core)
             (void)trp_gossip_send(core, guests[i], &wire, &core->items);
         }
     }
+
     return len > 0;
 }
 
@@ -301,6 +315,7 @@ void trp_gossip_tick(trp_cluster_core_t *core)
     if (core->time.now < core->gossip_at) {
         return;
     }
+
     /* The rumors of a guest whose links are all on standby wait for its probes of the servers. */
     const bool goes_on = gossip_send_round(core) || !trp_member_is_guest(core->self);
     if (core->members.len == 1) { /* No rumors are needed: a joining node gets the whole view. */

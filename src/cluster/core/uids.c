@@ -39,6 +39,7 @@ troupe_err_t trp_uids_add(trp_uids_t *uids, uint64_t uid)
     if (position < uids->len && uids->items[position] == uid) {
         return TROUPE_OK;
     }
+
     TROUPE_TRY(TRP_ARRAY_RESERVE(uids->items, uids->capacity, uids->len + 1, UIDS_CAPACITY_MIN));
     memmove(uids->items + position + 1, uids->items + position, (uids->len - position) * sizeof(*uids->items));
     uids->items[position] = uid;
@@ -52,6 +53,7 @@ void trp_uids_remove(trp_uids_t *uids, uint64_t uid)
     if (position == uids->len || uids->items[position] != uid) {
         return;
     }
+
     uids->len--;
     memmove(uids->items + position, uids->items + position + 1, (uids->len - position) * sizeof(*uids->items));
 }
@@ -59,6 +61,7 @@ void trp_uids_remove(trp_uids_t *uids, uint64_t uid)
 troupe_err_t trp_uids_copy(trp_uids_t *uids, const trp_uids_t *other)
 {
     TRP_ASSERT(uids != other);
+
     TROUPE_TRY(TRP_ARRAY_RESERVE(uids->items, uids->capacity, other->len, UIDS_CAPACITY_MIN));
     if (other->len > 0) {
         memcpy(uids->items, other->items, other->len * sizeof(*uids->items));

@@ -32,11 +32,13 @@ void trp_anti_entropy_compare(trp_cluster_core_t *core, uint64_t with, uint64_t 
     if (digest == trp_view_digest(core) || now < core->sync_at) {
         return;
     }
+
     bool is_fresh = now - core->changed_at < trp_clock_from_ms(ANTI_ENTROPY_PATIENCE_MS);
     bool is_long_ago = now - core->sync_at > trp_clock_from_ms(ANTI_ENTROPY_IMPATIENCE_MS);
     if (is_fresh && !is_long_ago && epoch <= core->settle.epoch) {
         return;
     }
+
     trp_anti_entropy_begin(core, with);
 }
 
@@ -59,20 +61,24 @@ static uint64_t anti_entropy_send_vector(trp_cluster_core_t *core, uint64_t to, 
     trp_wire_t wire = {.type = TRP_WIRE_VECTOR, .epoch = core->settle.epoch, .from = first, .to = last};
     uint64_t next = 0;
     trp_items_clear(&core->items);
+
     for (size_t i = trp_members_position(&core->members, first); i < core->members.len; i++) {
         const trp_member_t *member = core->members.items[i];
         if (member->uid > last) {
             break;
         }
+
         if (core->items.len == TRP_VECTOR_LEN) {
             next = member->uid;
             wire.to = member->uid - 1;
             break;
         }
+
         trp_item_t item = {.kind = TRP_ITEM_VERSION, .uid = member->uid, .hash = trp_view_hash(member)};
         bool fits = trp_items_add(&core->items, &item, TRP_ITEMS_SIZE_MAX);
         TRP_ASSERT(fits);
     }
+
     (void)trp_gossip_send(core, to, &wire, &core->items);
     return next;
 }
@@ -97,11 +103,13 @@ void trp_anti_entropy_on_sync(trp_cluster_core_t *core, uint64_t from, const trp
             differs[item.uid] = item.hash != core->totals.ranges[item.uid];
         }
     }
+
     for (size_t i = 0; i < TRP_RANGES; i++) {
         if (differs[i]) {
             anti_entropy_send_range(core, from, i);
         }
     }
+
     if (wire->epoch > core->settle.epoch && core->time.now >= core->sync_at) {
         trp_anti_entropy_begin(core, from);
     }
@@ -115,8 +123,10 @@ static void anti_entropy_put(trp_cluster_core_t *core, uint64_t to, const trp_it
     if (trp_items_add(&core->items, item, TRP_ITEMS_SIZE_MAX)) {
         return;
     }
+
     trp_wire_t wire = {.type = TRP_WIRE_RECORDS};
     (void)trp_gossip_send(core, to, &wire, &core->items);
+
     trp_items_clear(&core->items);
     bool fits = trp_items_add(&core->items, item, TRP_ITEMS_SIZE_MAX);
     TRP_ASSERT(fits);
@@ -148,6 +158,7 @@ static void anti_entropy_answer_version(trp_cluster_core_t *core, uint64_t to, c
         anti_entropy_put(core, to, &item);
         return;
     }
+
     if (member != nullptr && trp_view_hash(member) == version->hash) {
         return;
     }
@@ -174,6 +185,7 @@ void trp_anti_entropy_on_vector(trp_cluster_core_t *core, uint64_t from, const t
         err = trp_uids_add(&seen, item.uid);
         anti_entropy_answer_version(core, from, &item);
     }
+
     /* Send the records that the peer lacks, unless an allocation failure has left `seen` incomplete. */
     size_t i = trp_members_position(&core->members, wire->from);
     for (; err == TROUPE_OK && i < core->members.len; i++) {
@@ -185,6 +197,7 @@ void trp_anti_entropy_on_vector(trp_cluster_core_t *core, uint64_t from, const t
             anti_entropy_put_record(core, from, member);
         }
     }
+
     anti_entropy_flush(core, from);
     trp_uids_fini(&seen);
 }
@@ -194,10 +207,12 @@ void trp_anti_entropy_on_wants(trp_cluster_core_t *core, uint64_t from, trp_unpa
     trp_item_t item;
     size_t len = 0;
     trp_items_clear(&core->items);
+
     while (len < TRP_WANTS_MAX && trp_wire_next(&items, &item) == TROUPE_OK) {
         if (item.kind != TRP_ITEM_UID) {
             continue;
         }
+
         len++;
         const trp_member_t *member = trp_members_find(&core->members, item.uid);
         if (member != nullptr) {
@@ -207,6 +222,7 @@ void trp_anti_entropy_on_wants(trp_cluster_core_t *core, uint64_t from, trp_unpa
             anti_entropy_put(core, from, &item);
         }
     }
+
     anti_entropy_flush(core, from);
 }
 
@@ -254,6 +270,7 @@ void trp_first_sync_tick(trp_cluster_core_t *core)
     if (!sync->is_open || (sync->pings_left > 0 && trp_view_is_connected(core, sync->with))) {
         return;
     }
+
     if (sync->pings_left > 0) {
         *sync = (trp_first_sync_t){.is_open = true};
     }

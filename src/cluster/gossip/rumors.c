@@ -62,6 +62,7 @@ static void rumors_pop(trp_rumor_t *heap, size_t len)
         if (heap[child].left <= heap[at].left) {
             return;
         }
+
         rumors_swap(&heap[at], &heap[child]);
     }
 }
@@ -76,6 +77,7 @@ static void rumors_restore(trp_rumors_t *rumors, size_t heap_len)
             heap_len++;
         }
     }
+
     rumors->len = heap_len;
 }
 
@@ -93,6 +95,7 @@ void trp_rumors_add(trp_rumors_t *rumors, trp_rumor_kind_t kind, uint64_t uid, u
                     uint32_t count)
 {
     TRP_ASSERT(count > 0);
+
     trp_rumor_t *rumor = rumors_find(rumors, kind, uid, by);
     if (rumor == nullptr) {
         rumor = rumors_append(rumors);
@@ -101,6 +104,7 @@ void trp_rumors_add(trp_rumors_t *rumors, trp_rumor_kind_t kind, uint64_t uid, u
         rumors->dropped++;
         return;
     }
+
     rumor->kind = kind;
     rumor->uid = uid;
     rumor->by = by;
@@ -121,6 +125,7 @@ void trp_rumors_forget(trp_rumors_t *rumors, trp_rumor_kind_t kind, uint64_t uid
             first = i - 1;
         }
     }
+
     rumors_restore(rumors, first);
 }
 
@@ -142,5 +147,6 @@ void trp_rumors_fill(trp_rumors_t *rumors, trp_rumor_put_fn put, void *context)
             break;
         }
     }
+
     rumors_restore(rumors, heap_len);
 }

@@ -35,6 +35,7 @@ const trp_tombstone_t *trp_tombstones_find(const trp_tombstones_t *tombstones, u
 static void tombstones_drop_first(trp_tombstones_t *tombstones, size_t len)
 {
     TRP_ASSERT(len <= tombstones->len);
+
     for (size_t i = 0; i < len; i++) {
         trp_identity_unref(&tombstones->items[i].identity);
     }
@@ -53,10 +54,13 @@ static troupe_err_t tombstones_reserve(trp_tombstones_t *tombstones)
 troupe_err_t trp_tombstones_add(trp_tombstones_t *tombstones, uint64_t uid, trp_identity_t *identity, uint64_t until)
 {
     TRP_ASSERT(uid != 0);
+
     if (trp_tombstones_find(tombstones, uid) != nullptr) {
         return TROUPE_OK;
     }
+
     TROUPE_TRY(tombstones_reserve(tombstones));
+
     trp_tombstone_t *tombstone = &tombstones->items[tombstones->len];
     tombstones->len++;
     tombstone->uid = uid;

@@ -15,7 +15,7 @@
 constexpr int CONTACT_FRESH_FACTOR = 4;     /* An answer is valid for this many seek intervals. */
 constexpr uint32_t CONTACTS_PER_ROUND = 16; /* Average calls per round of a non-candidate. */
 
-/* ---- queries -- -------------------------------------------------------------------------------- */
+/* ---- queries ---------------------------------------------------------------------------------- */
 
 trp_contact_t *trp_contacts_find(trp_cluster_core_t *core, const char *address)
 {
@@ -102,6 +102,7 @@ static void contact_forget(trp_cluster_core_t *core, trp_contact_t *contact)
     trp_join_t *join = &core->join;
     trp_output_t output = {.kind = TRP_OUTPUT_HANGUP, .address = contact->address};
     TRP_ASSERT(!contact->is_first);
+
     trp_free(contact->problem);
     join->contacts_len--;
     *contact = join->contacts[join->contacts_len];
@@ -152,14 +153,17 @@ static troupe_err_t contacts_append(trp_cluster_core_t *core, const char *addres
     if (copy == nullptr) {
         return TROUPE_ENOMEM;
     }
+
     trp_contact_t *contact = &join->contacts[join->contacts_len];
     memset(contact, 0, sizeof(*contact));
     contact->address = copy;
     contact->origin = origin;
     contact->since = core->time.now;
+
     for (const char *at = address; *at != '\0'; at++) {
         contact->mark = trp_mix64(contact->mark ^ (uint8_t)*at);
     }
+
     contact->is_first = join->contacts_len == 0 && origin == TRP_CONTACT_ADDED;
     contact->is_self = strcmp(address, core->self->identity->address) == 0;
     join->contacts_len++;
@@ -192,6 +196,7 @@ troupe_err_t trp_contacts_list(trp_cluster_core_t *core, const char *const *addr
             contact->origin = TRP_CONTACT_DELISTED;
         }
     }
+
     /* Mark the seeds that stay first, so that adding the new ones cannot evict them. */
     for (size_t i = 0; i < len; i++) {
         trp_contact_t *contact = trp_contacts_find(core, addresses[i]);
@@ -206,6 +211,7 @@ troupe_err_t trp_contacts_list(trp_cluster_core_t *core, const char *const *addr
     if (first != nullptr) {
         first->is_first = true;
     }
+
     contacts_forget_delisted(core);
     return err;
 }

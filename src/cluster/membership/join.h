@@ -14,10 +14,10 @@
 
 #include "cluster/core/state.h"
 
-/* A seeker calls its contacts or founds a cluster. A member looks for lost seeds. */
 /* Why this seeker cannot found a cluster now, as a static sentence. NULL: it can. */
 const char *trp_join_obstacle(const trp_cluster_core_t *core);
 
+/* A seeker calls its contacts or founds a cluster. A member looks for lost seeds. */
 void trp_join_tick(trp_cluster_core_t *core);
 uint64_t trp_join_wakeup(const trp_cluster_core_t *core);
 

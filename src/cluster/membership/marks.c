@@ -38,6 +38,7 @@ void trp_marks_send(trp_cluster_core_t *core, uint64_t to, const trp_wire_t *wir
         (void)trp_gossip_send_self(core, to, wire);
         return;
     }
+
     trp_item_t item;
     trp_gossip_member_item(core->self, &item);
     trp_items_clear(&core->items);
@@ -49,6 +50,7 @@ void trp_marks_send(trp_cluster_core_t *core, uint64_t to, const trp_wire_t *wir
             marks_add(core, core->join.contacts[i].mark);
         }
     }
+
     (void)trp_gossip_send(core, to, wire, &core->items);
 }
 
@@ -57,11 +59,13 @@ static bool marks_is_shared(const trp_cluster_core_t *core, uint64_t mark)
     if (mark == core->cluster || mark == core->join.peers_mark) {
         return mark != 0;
     }
+
     for (size_t i = 0; i < core->join.contacts_len; i++) {
         if (core->join.contacts[i].mark == mark && core->join.contacts[i].origin != TRP_CONTACT_MET) {
             return true;
         }
     }
+
     return trp_members_find(&core->members, mark) != nullptr || trp_tombstones_find(&core->tombstones, mark) != nullptr;
 }
 
@@ -75,5 +79,6 @@ bool trp_marks_are_foreign(const trp_cluster_core_t *core, uint64_t from, trp_un
         }
         has_marks = has_marks || item.kind == TRP_ITEM_UID;
     }
+
     return has_marks && !marks_is_seed(core, from) && trp_members_find(&core->members, from) == nullptr;
 }

@@ -41,12 +41,14 @@ static bool quorum_majority(const trp_quorum_voter_t *voters, size_t len, size_t
     if (side_len * 2 != len) {
         return side_len * 2 > len;
     }
+
     const trp_quorum_voter_t *lowest = &voters[0];
     for (size_t i = 1; i < len; i++) {
         if (quorum_address_is_lower(&voters[i], lowest)) {
             lowest = &voters[i];
         }
     }
+
     return lowest->on_side;
 }
 
@@ -58,6 +60,7 @@ static bool quorum_oldest(const trp_quorum_voter_t *voters, size_t len, size_t s
             oldest = &voters[i];
         }
     }
+
     if (oldest->on_side) {
         return side_len >= 2 || len <= 2;
     }
@@ -68,9 +71,11 @@ bool trp_quorum_wins(trp_quorum_strategy_t strategy, uint32_t quorum_len, const 
 {
     size_t side_len = quorum_side_len(voters, len);
     TRP_ASSERT(side_len <= len);
+
     if (side_len == 0) {
         return false;
     }
+
     switch (strategy) {
     case TRP_QUORUM_STATIC:
         /* More than half too: a set that has outgrown the quorum must not have two winners. */
@@ -88,5 +93,6 @@ bool trp_quorum_wins(trp_quorum_strategy_t strategy, uint32_t quorum_len, const 
     case TRP_QUORUM_LEASE:
         break;
     }
+
     return quorum_majority(voters, len, side_len);
 }

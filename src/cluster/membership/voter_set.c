@@ -43,6 +43,7 @@ troupe_err_t trp_voters_form(trp_cluster_core_t *core)
 {
     trp_voters_t *settle = &core->settle;
     TRP_ASSERT(settle->epoch == 0);
+
     TROUPE_TRY(trp_uids_add(&settle->settled, core->self->uid));
     settle->epoch = 1;
     settle->proposed_at = core->time.now; /* So the nodes that have waited enter in one batch. */
@@ -60,6 +61,7 @@ bool trp_voters_are_known(const trp_cluster_core_t *core)
             return false;
         }
     }
+
     return core->settle.epoch != 0;
 }
 
@@ -83,6 +85,7 @@ static void voters_sweep(trp_cluster_core_t *core)
         if (member->is_settled || !trp_voters_is_out(core, member->uid, member->up_number)) {
             continue;
         }
+
         if (member == core->self) {
             voters_leave_self(core);
         } else if (member->state == TROUPE_MEMBER_DOWN) {
@@ -98,9 +101,11 @@ static void voters_drop_proposal(trp_cluster_core_t *core)
     trp_voters_t *settle = &core->settle;
     settle->has_proposal = false;
     memset(&settle->change, 0, sizeof(settle->change));
+
     for (size_t i = 0; i < core->members.len; i++) {
         core->members.items[i]->acked = false;
     }
+
     trp_rumors_forget(&core->rumors, TRP_RUMOR_ACKED, TRP_RUMORS_ANY_UID);
     trp_rumors_forget(&core->rumors, TRP_RUMOR_PROPOSED, 0);
 }
@@ -110,6 +115,7 @@ static void voters_adopt(trp_cluster_core_t *core, trp_uids_t *next, uint64_t ep
 {
     trp_voters_t *settle = &core->settle;
     TRP_ASSERT(epoch > settle->epoch);
+
     trp_uids_swap(&settle->settled, next);
     settle->epoch = epoch;
     settle->ballot_seen = 0;
@@ -142,6 +148,7 @@ static void voters_raise_added(trp_cluster_core_t *core, const trp_member_change
             trp_view_set_up_number(core, member, trp_voters_up_number(change->epoch, i));
         }
     }
+
     for (size_t i = 0; i < core->members.len; i++) {
         trp_member_t *member = core->members.items[i];
         if (member->up_number != 0 && (member->flags & TRP_FLAG_READY) != 0 && member->is_settled) {
@@ -179,10 +186,12 @@ static bool voters_fits(trp_cluster_core_t *core, uint64_t from, const trp_membe
         core->stats.malformed++;
         return false;
     }
+
     if (settle->epoch == 0 || change->epoch > settle->epoch + 1) {
         trp_voters_note_behind(core, from);
         return false;
     }
+
     return change->epoch == settle->epoch + 1 && change->base == core->settled_hash;
 }
 
@@ -191,10 +200,12 @@ void trp_voters_on_settled(trp_cluster_core_t *core, uint64_t from, const trp_me
     if (!voters_fits(core, from, change)) {
         return;
     }
+
     if (voters_apply(core, change) != TROUPE_OK) {
         core->stats.malformed++;
         return;
     }
+
     if (from != change->proposer) {
         trp_view_gossip(core, TRP_RUMOR_SETTLED, 0, 0, 0);
     }
@@ -223,10 +234,12 @@ static void voters_accept(trp_cluster_core_t *core, bool is_relayed)
     if (!trp_uids_has(&core->settle.settled, core->self->uid)) {
         return;
     }
+
     core->self->acked = true;
     if (change->proposer == core->self->uid) {
         return;
     }
+
     trp_wire_t wire = {.type = TRP_WIRE_ACCEPT,
                        .epoch = change->epoch,
                        .seq = change->ballot,
@@ -324,6 +337,7 @@ void trp_voters_send_proposal(trp_cluster_core_t *core, uint64_t to)
     if (!core->settle.has_proposal) {
         return;
     }
+
     trp_wire_t wire = {.type = TRP_WIRE_CHANGE};
     trp_item_t item = {.kind = TRP_ITEM_PROPOSED, .change = core->settle.change};
     trp_items_clear(&core->items);
@@ -348,6 +362,7 @@ void trp_voters_send_set(trp_cluster_core_t *core, uint64_t to)
         wire.from = start;
         (void)trp_gossip_send(core, to, &wire, &core->items);
     }
+
     trp_voters_send_proposal(core, to);
 }
 
@@ -358,6 +373,7 @@ static bool voters_begin_part(trp_cluster_core_t *core, const trp_wire_t *wire)
     if (wire->epoch <= settle->epoch || wire->to > core->members.len_max) {
         return false;
     }
+
     /* A set that is complete and still here had the wrong hash. */
     if (wire->epoch != settle->partial_epoch || wire->digest != settle->partial_hash ||
         settle->partial.len >= wire->to) {
@@ -376,6 +392,7 @@ void trp_voters_on_set(trp_cluster_core_t *core, const trp_wire_t *wire, trp_unp
         core->stats.malformed++;
         return;
     }
+
     if (!voters_begin_part(core, wire)) {
         return;
     }
@@ -384,9 +401,11 @@ void trp_voters_on_set(trp_cluster_core_t *core, const trp_wire_t *wire, trp_unp
             return;
         }
     }
+
     if (settle->partial.len < wire->to || settle->partial.len == 0 || trp_uids_hash(&settle->partial) != wire->digest) {
         return;
     }
+
     voters_adopt(core, &settle->partial, wire->epoch);
     trp_uids_clear(&settle->partial);
     memset(&settle->last, 0, sizeof(settle->last));
@@ -400,7 +419,7 @@ void trp_voters_on_set(trp_cluster_core_t *core, const trp_wire_t *wire, trp_unp
 constexpr int PROPOSE_CHECK_DELAY_MS = 20;
 constexpr int PROPOSE_NOTE_INTERVAL_MS = 10000;
 
-/* ---- removing ----- -------------------------------------------------------------------------- */
+/* ---- removing --------------------------------------------------------------------------------- */
 
 static bool propose_is_gone(const trp_cluster_core_t *core, const trp_member_t *member)
 {
@@ -417,6 +436,7 @@ static void propose_clear_gone(trp_cluster_core_t *core)
         if (member == core->self) {
             continue;
         }
+
         if (propose_is_gone(core, member)) {
             trp_view_remove(core, member);
         } else if (member->state == TROUPE_MEMBER_DOWN && core->time.now >= member->exit_at) {
@@ -455,6 +475,7 @@ static void propose_fill_batch(const trp_cluster_core_t *core, trp_member_change
             change->added_len++;
         }
     }
+
     for (size_t i = 0; i < settled->len && change->removed_len < TRP_CHANGE_MAX; i++) {
         if (propose_must_go(core, settled->items[i])) {
             change->removed[change->removed_len] = settled->items[i];
@@ -463,7 +484,7 @@ static void propose_fill_batch(const trp_cluster_core_t *core, trp_member_change
     }
 }
 
-/* The hash of the set that the change leads to. ENOMEM. */
+/* Fills in the hashes of the sets before and after the change. ENOMEM. */
 static troupe_err_t propose_fill_hashes(const trp_cluster_core_t *core, trp_member_change_t *change)
 {
     trp_uids_t next = {0};
@@ -503,6 +524,7 @@ static void propose_change(trp_cluster_core_t *core, trp_member_change_t *change
         core->stats.out_of_memory++;
         return;
     }
+
     propose_send_open(core);
 }
 
@@ -542,6 +564,7 @@ static void propose_fill_reasons(const trp_cluster_core_t *core, trp_items_t *it
     const trp_member_change_t *change = &core->settle.change;
     trp_item_t item;
     trp_items_clear(items);
+
     for (size_t i = 0; i < change->removed_len; i++) {
         const trp_member_t *member = trp_members_find(&core->members, change->removed[i]);
         if (member != nullptr) {
@@ -558,12 +581,14 @@ static void propose_announce(trp_cluster_core_t *core, trp_items_t *items)
     trp_item_t item = {.kind = TRP_ITEM_SETTLED, .change = core->settle.last};
     bool fits = trp_items_add(items, &item, TRP_ITEMS_SIZE_MAX);
     TRP_ASSERT(fits);
+
     for (size_t i = 0; i < core->members.len; i++) {
         const trp_member_t *member = core->members.items[i];
         if (member != core->self && member->state < TROUPE_MEMBER_DOWN) {
             (void)trp_gossip_send(core, member->uid, &wire, items);
         }
     }
+
     trp_view_gossip(core, TRP_RUMOR_SETTLED, 0, 0, 0);
 }
 
@@ -593,21 +618,24 @@ static void propose_push_on(trp_cluster_core_t *core)
         }
         return;
     }
+
     uint64_t awaited = propose_awaited(core);
     if (awaited == 0) {
         propose_finish(core);
         return;
     }
+
     if (core->time.now >= settle->resend_at) {
         propose_send_open(core);
         trp_view_gossip(core, TRP_RUMOR_PROPOSED, 0, 0, 0);
     }
+
     if (core->time.now - settle->proposed_at >= core->timings.stable_after) {
         propose_note_blocker(core, awaited);
     }
 }
 
-/* ---- unknown voters--------------------------------------------------------------------------- */
+/* ---- unknown voters --------------------------------------------------------------------------- */
 
 /* A settled uid that has neither a member nor a tombstone here. Its record may just not have arrived yet. It never
  * will if the member was removed while a proposal that added it was held elsewhere, and was settled later. */
@@ -644,6 +672,7 @@ static bool propose_has_unknown(const trp_cluster_core_t *core)
     if (core->totals.settled_len == core->settle.settled.len) {
         return false;
     }
+
     for (size_t i = 0; i < core->settle.settled.len; i++) {
         if (propose_is_unknown(core, core->settle.settled.items[i])) {
             return true;
@@ -660,10 +689,12 @@ static void propose_resolve_unknown(trp_cluster_core_t *core)
         settle->unknown_ask_at = TRP_CLOCK_NEVER;
         return;
     }
+
     if (settle->unknown_since == TRP_CLOCK_NEVER) {
         settle->unknown_since = core->time.now;
         settle->unknown_ask_at = core->time.now + core->timings.settle_resend;
     }
+
     if (core->time.now >= settle->unknown_ask_at) {
         settle->unknown_ask_at = core->time.now + core->timings.settle_resend;
         propose_ask_about_unknown(core, core->time.now - settle->unknown_since >= core->timings.leave_timeout);
@@ -706,6 +737,7 @@ static bool propose_stands_in(const trp_cluster_core_t *core)
             return false;
         }
     }
+
     return trp_uids_has(&core->settle.settled, core->self->uid);
 }
 
@@ -738,6 +770,7 @@ static bool propose_strands_newcomer(const trp_cluster_core_t *core, const trp_m
     if (change->added_len > 0 || change->removed_len < core->settle.settled.len) {
         return false;
     }
+
     for (size_t i = 0; i < core->members.len; i++) {
         const trp_member_t *member = core->members.items[i];
         if (member->state < TROUPE_MEMBER_UP && member->reach != TRP_UNREACHABLE && !trp_member_is_guest(member)) {
@@ -751,14 +784,17 @@ static void propose_lead(trp_cluster_core_t *core)
 {
     trp_member_change_t change = {0};
     propose_let_go(core);
+
     uint64_t blocker = propose_blocker(core);
     if (blocker != 0) {
         propose_wait(core, blocker);
     }
+
     if (core->settle.has_proposal) {
         propose_push_on(core);
         return;
     }
+
     if (blocker != 0) {
         return;
     }
@@ -766,6 +802,7 @@ static void propose_lead(trp_cluster_core_t *core)
     if (core->self->state < TROUPE_MEMBER_UP && core->settle.settled.len + change.added_len < core->members_min) {
         return;
     }
+
     if (change.added_len + change.removed_len > 0 && !propose_strands_newcomer(core, &change)) {
         propose_change(core, &change);
     }
@@ -780,10 +817,12 @@ void trp_propose_tick(trp_cluster_core_t *core)
     if (core->settle.epoch == 0 || core->time.now < trp_propose_wakeup(core)) {
         return;
     }
+
     core->settle.accept_came = false;
     core->settle.checked_at = core->time.now;
     propose_clear_gone(core);
     propose_resolve_unknown(core);
+
     for (size_t i = 0; i < PROPOSE_ROUNDS_MAX && core->phase == TRP_PHASE_MEMBER; i++) {
         uint64_t epoch = core->settle.epoch;
         uint64_t ballot = core->settle.change.ballot;
@@ -792,6 +831,7 @@ void trp_propose_tick(trp_cluster_core_t *core)
         } else {
             propose_follow(core);
         }
+
         if (epoch == core->settle.epoch && ballot == core->settle.change.ballot) {
             return;
         }
@@ -817,12 +857,14 @@ uint64_t trp_propose_wakeup(const trp_cluster_core_t *core)
     if (settle->epoch == 0) {
         return TRP_CLOCK_NEVER;
     }
+
     uint64_t next = propose_exit_wakeup(core);
     next = trp_min(next, settle->unknown_ask_at);
     if (core->changed_at >= settle->checked_at) {
         const bool proposes = trp_voters_leader(core) == core->self;
         next = trp_min(next, (proposes ? settle->proposed_at : settle->checked_at) + delay);
     }
+
     if (propose_is_mine(core)) {
         uint64_t step = settle->accept_came ? core->time.now : settle->resend_at;
         next = trp_min(next, step);

@@ -17,6 +17,7 @@ size_t trp_wire_encode(const trp_wire_t *wire, const trp_items_t *items, uint8_t
                              wire->epoch, wire->code, wire->from,        wire->to};
     trp_buf_t buf = trp_buf_fixed(out, TRP_MESSAGE_SIZE_MAX);
     trp_pack_t pack = {.out = &buf};
+
     trp_pack_array(&pack, WIRE_PARTS);
     trp_pack_u64s(&pack, start, TRP_ARRAY_LEN(start));
     trp_pack_array(&pack, TRP_ARRAY_LEN(head));
@@ -25,6 +26,7 @@ size_t trp_wire_encode(const trp_wire_t *wire, const trp_items_t *items, uint8_t
     if (items != nullptr) {
         trp_pack_raw(&pack, items->data, items->size);
     }
+
     TRP_ASSERT(pack.err == TROUPE_OK);
     return buf.size;
 }
@@ -52,22 +54,25 @@ troupe_err_t trp_wire_decode(trp_unpack_zone_t **zone_p, trp_view_t message, trp
     if (trp_unpack_u64(&parts) != TRP_WIRE_VERSION) {
         return parts.is_bad || parts.len < 2 ? TROUPE_EPROTOCOL : TROUPE_EVERSION;
     }
+
     uint64_t type = trp_unpack_u64(&parts);
     if (type == 0 || type > TRP_WIRE_TYPE_LAST) {
         return parts.is_bad ? TROUPE_EPROTOCOL : TROUPE_ETYPE;
     }
+
     trp_wire_t wire = {.type = (trp_wire_type_t)type, .cluster = trp_unpack_u64(&parts)};
     bool has_head = wire_take_head(&parts, &wire);
     trp_unpack_t items = trp_unpack_array(&parts);
     if (!has_head || items.is_bad || message.size != 0) {
         return TROUPE_EPROTOCOL;
     }
+
     *ret_wire = wire;
     *ret_items = items;
     return TROUPE_OK;
 }
 
-/* ---- writing items---------------------------------------------------------------------------- */
+/* ---- writing items ---------------------------------------------------------------------------- */
 
 static void item_put_status(trp_pack_t *pack, const trp_item_t *item, size_t extra)
 {
@@ -86,10 +91,12 @@ static void item_put_member(trp_pack_t *pack, const trp_item_t *item)
     item_put_status(pack, item, has_key ? 6 : 5);
     trp_pack_text(pack, item->identity.address);
     trp_pack_text(pack, item->identity.name);
+
     trp_pack_array(pack, item->identity.roles_len);
     for (size_t i = 0; i < item->identity.roles_len; i++) {
         trp_pack_text(pack, item->identity.roles[i]);
     }
+
     trp_pack_u64(pack, item->identity.strategy);
     trp_pack_u64(pack, item->identity.quorum_len);
     if (has_key) {
@@ -115,6 +122,7 @@ static void item_put_change(trp_pack_t *pack, const trp_item_t *item)
     const trp_member_change_t *change = &item->change;
     TRP_ASSERT(change->added_len <= TRP_CHANGE_MAX);
     TRP_ASSERT(change->removed_len <= TRP_CHANGE_MAX);
+
     trp_pack_array(pack, 8);
     trp_pack_u64(pack, (uint64_t)item->kind);
     trp_pack_u64(pack, change->epoch);
@@ -160,21 +168,24 @@ static void item_put(trp_pack_t *pack, const trp_item_t *item)
 bool trp_items_add(trp_items_t *items, const trp_item_t *item, size_t size_max)
 {
     TRP_ASSERT(size_max <= TRP_ITEMS_SIZE_MAX);
+
     if (items->size >= size_max) {
         return false;
     }
+
     trp_buf_t buf = trp_buf_fixed(items->data + items->size, size_max - items->size);
     trp_pack_t pack = {.out = &buf};
     item_put(&pack, item);
     if (pack.err != TROUPE_OK) {
         return false;
     }
+
     items->size += buf.size;
     items->len++;
     return true;
 }
 
-/* ---- reading items---------------------------------------------------------------------------- */
+/* ---- reading items ---------------------------------------------------------------------------- */
 
 static bool item_take_status(trp_unpack_t *fields, trp_item_t *item)
 {
@@ -190,19 +201,23 @@ static bool item_take_identity(trp_unpack_t *fields, trp_identity_view_t *identi
 {
     identity->address = trp_unpack_string(fields, TRP_UNPACK_TEXT, SIZE_MAX);
     identity->name = trp_unpack_string(fields, TRP_UNPACK_TEXT, SIZE_MAX);
+
     trp_unpack_t roles = trp_unpack_array(fields);
     if (roles.len > TRP_ROLES_MAX) {
         return false;
     }
+
     identity->roles_len = roles.len;
     for (size_t i = 0; i < roles.len; i++) {
         identity->roles[i] = trp_unpack_string(&roles, TRP_UNPACK_TEXT, SIZE_MAX);
     }
+
     identity->strategy = trp_unpack_u32(fields);
     identity->quorum_len = trp_unpack_u32(fields);
     if (trp_unpack_has_more(fields)) {
         identity->key = trp_unpack_string(fields, TRP_UNPACK_TEXT, SIZE_MAX);
     }
+
     return !roles.is_bad && trp_identity_is_valid(identity);
 }
 
@@ -212,12 +227,14 @@ static bool item_take_list(trp_unpack_t *fields, uint64_t *uids, size_t *ret_len
     if (list.len > TRP_CHANGE_MAX) {
         return false;
     }
+
     for (size_t i = 0; i < list.len; i++) {
         uids[i] = trp_unpack_u64(&list);
         if (uids[i] == 0) {
             return false;
         }
     }
+
     *ret_len = list.len;
     return true;
 }
@@ -268,6 +285,7 @@ static bool item_take(trp_unpack_t *fields, trp_item_t *item)
         item->uid = trp_unpack_u64(fields);
         break;
     }
+
     return true;
 }
 
@@ -279,12 +297,14 @@ troupe_err_t trp_wire_next(trp_unpack_t *items, trp_item_t *ret_item)
         if (fields.is_bad) {
             return TROUPE_EPROTOCOL;
         }
+
         if (kind != 0 && kind <= TRP_ITEM_KIND_LAST) {
             memset(ret_item, 0, sizeof(*ret_item));
             ret_item->kind = (trp_item_kind_t)kind;
             return item_take(&fields, ret_item) && !fields.is_bad ? TROUPE_OK : TROUPE_EPROTOCOL;
         }
     }
+
     return TROUPE_ENOENT;
 }
 
@@ -292,6 +312,7 @@ void trp_item_copy_address(const trp_item_t *item, char out[TROUPE_MEMBER_ADDRES
 {
     TRP_ASSERT(item->kind == TRP_ITEM_MEMBER);
     TRP_ASSERT(item->identity.address.size < TROUPE_MEMBER_ADDRESS_SIZE);
+
     memcpy(out, item->identity.address.data, item->identity.address.size);
     out[item->identity.address.size] = '\0';
 }
