@@ -29,7 +29,10 @@ troupe_err_t troupe_cluster_members(troupe_node_t *node, troupe_member_t *ret_me
     TRP_REFUSE_IF(node, ret_members == nullptr && capacity > 0, "ret_members is NULL");
 
     trp_cluster_t *cluster = api_cluster(node);
-    return cluster == nullptr ? TROUPE_ENOTREADY : trp_cluster_members(cluster, ret_members, capacity, ret_len);
+    if (cluster == nullptr) {
+        return TROUPE_ENOTREADY;
+    }
+    return trp_cluster_members(cluster, ret_members, capacity, ret_len);
 }
 
 troupe_err_t troupe_cluster_member(troupe_node_t *node, uint64_t uid, troupe_member_t *ret_member)
@@ -40,13 +43,19 @@ troupe_err_t troupe_cluster_member(troupe_node_t *node, uint64_t uid, troupe_mem
     trp_cluster_t *cluster = api_cluster(node);
     const trp_runtime_t *runtime = trp_node_runtime(node);
     const uint64_t newest = trp_uid_outward(runtime, trp_runtime_resolve(runtime, uid));
-    return cluster == nullptr ? TROUPE_ENOTREADY : trp_cluster_member(cluster, newest, ret_member);
+    if (cluster == nullptr) {
+        return TROUPE_ENOTREADY;
+    }
+    return trp_cluster_member(cluster, newest, ret_member);
 }
 
 /* Looks up the holder of a role. `uid` is 0 if there is none. */
 static troupe_err_t api_member(trp_cluster_t *cluster, uint64_t uid, troupe_member_t *ret_member)
 {
-    return uid == 0 ? TROUPE_ENODE : trp_cluster_member(cluster, uid, ret_member);
+    if (uid == 0) {
+        return TROUPE_ENODE;
+    }
+    return trp_cluster_member(cluster, uid, ret_member);
 }
 
 troupe_err_t troupe_cluster_leader(troupe_node_t *node, troupe_member_t *ret_member)
@@ -55,7 +64,10 @@ troupe_err_t troupe_cluster_leader(troupe_node_t *node, troupe_member_t *ret_mem
     TRP_REFUSE_NULL(node, ret_member);
 
     trp_cluster_t *cluster = api_cluster(node);
-    return cluster == nullptr ? TROUPE_ENOTREADY : api_member(cluster, trp_cluster_leader(cluster), ret_member);
+    if (cluster == nullptr) {
+        return TROUPE_ENOTREADY;
+    }
+    return api_member(cluster, trp_cluster_leader(cluster), ret_member);
 }
 
 troupe_err_t troupe_cluster_oldest(troupe_node_t *node, troupe_member_t *ret_member)
@@ -64,7 +76,10 @@ troupe_err_t troupe_cluster_oldest(troupe_node_t *node, troupe_member_t *ret_mem
     TRP_REFUSE_NULL(node, ret_member);
 
     trp_cluster_t *cluster = api_cluster(node);
-    return cluster == nullptr ? TROUPE_ENOTREADY : api_member(cluster, trp_cluster_oldest(cluster), ret_member);
+    if (cluster == nullptr) {
+        return TROUPE_ENOTREADY;
+    }
+    return api_member(cluster, trp_cluster_oldest(cluster), ret_member);
 }
 
 troupe_err_t troupe_cluster_self(troupe_node_t *node, troupe_member_t *ret_member)
@@ -82,7 +97,10 @@ troupe_err_t troupe_cluster_join(troupe_node_t *node, const char *const *address
     }
 
     trp_cluster_t *cluster = api_cluster(node);
-    return cluster == nullptr ? TROUPE_ENOTREADY : trp_cluster_join(cluster, addresses, len);
+    if (cluster == nullptr) {
+        return TROUPE_ENOTREADY;
+    }
+    return trp_cluster_join(cluster, addresses, len);
 }
 
 troupe_err_t troupe_cluster_found(troupe_node_t *node)
@@ -90,7 +108,10 @@ troupe_err_t troupe_cluster_found(troupe_node_t *node)
     TRP_REFUSE_UNUSABLE(node);
 
     trp_cluster_t *cluster = api_cluster(node);
-    return cluster == nullptr ? TROUPE_ENOTREADY : trp_cluster_found(cluster);
+    if (cluster == nullptr) {
+        return TROUPE_ENOTREADY;
+    }
+    return trp_cluster_found(cluster);
 }
 
 troupe_err_t troupe_cluster_leave(troupe_node_t *node, uint64_t uid)
@@ -98,7 +119,10 @@ troupe_err_t troupe_cluster_leave(troupe_node_t *node, uint64_t uid)
     TRP_REFUSE_UNUSABLE(node);
 
     trp_cluster_t *cluster = api_cluster(node);
-    return cluster == nullptr ? TROUPE_ENOTREADY : trp_cluster_leave_member(cluster, uid);
+    if (cluster == nullptr) {
+        return TROUPE_ENOTREADY;
+    }
+    return trp_cluster_leave_member(cluster, uid);
 }
 
 troupe_err_t troupe_cluster_down(troupe_node_t *node, uint64_t uid)
@@ -106,7 +130,10 @@ troupe_err_t troupe_cluster_down(troupe_node_t *node, uint64_t uid)
     TRP_REFUSE_UNUSABLE(node);
 
     trp_cluster_t *cluster = api_cluster(node);
-    return cluster == nullptr ? TROUPE_ENOTREADY : trp_cluster_down(cluster, uid);
+    if (cluster == nullptr) {
+        return TROUPE_ENOTREADY;
+    }
+    return trp_cluster_down(cluster, uid);
 }
 
 troupe_err_t troupe_cluster_subscribe(troupe_actor_t *self, uint32_t mask)
@@ -116,7 +143,11 @@ troupe_err_t troupe_cluster_subscribe(troupe_actor_t *self, uint32_t mask)
     }
 
     trp_cluster_t *cluster = trp_cluster_of(self->dispatcher);
-    troupe_ref_t actor = cluster == nullptr ? troupe_ref_none() : trp_cluster_actor(cluster);
+    if (cluster == nullptr) {
+        return TROUPE_ENOTREADY;
+    }
+
+    const troupe_ref_t actor = trp_cluster_actor(cluster);
     if (troupe_ref_is_none(actor)) {
         return TROUPE_ENOTREADY;
     }
@@ -165,7 +196,9 @@ troupe_err_t troupe_outage_subscribe(troupe_node_t *node, troupe_ref_t subscribe
 
     const trp_cluster_t *cluster = api_cluster(node);
     if (cluster == nullptr) {
-        return atomic_load(&runtime->is_running) ? TROUPE_OK : TROUPE_ENOTREADY;
+        /* A running node without links has no outages to report. */
+        const bool is_running = atomic_load(&runtime->is_running);
+        return is_running ? TROUPE_OK : TROUPE_ENOTREADY;
     }
     if (troupe_ref_is_none(trp_cluster_actor(cluster))) {
         return TROUPE_ENOTREADY;
@@ -179,10 +212,13 @@ troupe_err_t troupe_outage_subscribe(troupe_node_t *node, troupe_ref_t subscribe
 /* An inbox keeps its letters after the cluster has stopped, so the type is known by its name. */
 bool troupe_outage_read(troupe_node_t *node, const troupe_message_t *message, troupe_outage_t *ret_outage)
 {
-    if (!trp_node_is_usable(node) || message == nullptr || ret_outage == nullptr ||
-        message->size != sizeof(*ret_outage) || message->sender.id != 0) {
+    if (!trp_node_is_usable(node) || message == nullptr || ret_outage == nullptr) {
         return false;
     }
+    if (message->size != sizeof(*ret_outage) || message->sender.id != 0) {
+        return false;
+    }
+
     trp_runtime_t *runtime = trp_node_runtime(node);
     const trp_type_t *type = trp_types_at(&runtime->types, message->type.id);
     if (type == nullptr || strcmp(type->name, TROUPE_OUTAGE_TYPE_NAME) != 0) {

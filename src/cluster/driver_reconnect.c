@@ -90,17 +90,19 @@ bool trp_driver_give_up(trp_cluster_t *cluster, trp_dispatcher_t *d, trp_stop_re
 /* Requires the mutex. The seeds come from the old core, because a file or DNS may have changed them. */
 static troupe_err_t reconnect_replace_core(trp_cluster_t *cluster)
 {
-    const char *seeds[TRP_CONTACTS_MAX];
     trp_cluster_options_t options = cluster->options.core;
-    trp_cluster_core_t *core = nullptr;
-    trp_cluster_seed_t seed;
     TRP_ASSERT(options.uid == atomic_load(&cluster->runtime->member_uid));
+
+    const char *seeds[TRP_CONTACTS_MAX];
+    trp_cluster_seed_t seed;
     options.seeds = seeds;
     options.seeds_len = 0;
     for (size_t at = 0; trp_cluster_core_next_seed(cluster->core, &at, &seed);) {
         TRP_ASSERT(options.seeds_len < TRP_CONTACTS_MAX);
         seeds[options.seeds_len++] = seed.address;
     }
+
+    trp_cluster_core_t *core = nullptr;
     TROUPE_TRY(trp_driver_make_core(cluster, options, &core));
     trp_cluster_core_destroy(&cluster->core);
     cluster->core = core;
@@ -119,8 +121,11 @@ static troupe_err_t reconnect_replace_core(trp_cluster_t *cluster)
 
 void trp_driver_renew(trp_cluster_t *cluster, trp_dispatcher_t *d)
 {
+    troupe_err_t err = TROUPE_OK;
     pthread_mutex_lock(&cluster->mutex);
-    const troupe_err_t err = cluster->is_stopped ? TROUPE_OK : reconnect_replace_core(cluster);
+    if (!cluster->is_stopped) {
+        err = reconnect_replace_core(cluster);
+    }
     pthread_mutex_unlock(&cluster->mutex);
 
     if (err != TROUPE_OK) {

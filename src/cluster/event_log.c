@@ -17,7 +17,10 @@ static troupe_log_level_t event_log_level(const troupe_member_event_t *event)
     case TROUPE_MEMBER_EVENT_DOWN:
         return TROUPE_LOG_WARN;
     case TROUPE_MEMBER_EVENT_UNREACHABLE: /* A guest may have left before this node could connect. */
-        return troupe_member_has_role(&event->member, TROUPE_ROLE_GUEST) ? TROUPE_LOG_DEBUG : TROUPE_LOG_WARN;
+        if (troupe_member_has_role(&event->member, TROUPE_ROLE_GUEST)) {
+            return TROUPE_LOG_DEBUG;
+        }
+        return TROUPE_LOG_WARN;
     case TROUPE_MEMBER_EVENT_JOINED: /* These are steps on the way to "up" and "removed". */
     case TROUPE_MEMBER_EVENT_LEAVING:
     case TROUPE_MEMBER_EVENT_EXITED:
@@ -55,7 +58,8 @@ static void event_log_on_alarm(trp_dispatcher_t *d, trp_alarm_t *alarm)
 static void event_log_append(char list[TRP_EVENT_LOG_LISTS_SIZE], const char *text)
 {
     size_t size = strlen(list);
-    (void)snprintf(list + size, TRP_EVENT_LOG_LISTS_SIZE - size, "%s%s", size > 0 ? "," : "", text);
+    const char *separator = size > 0 ? "," : "";
+    (void)snprintf(list + size, TRP_EVENT_LOG_LISTS_SIZE - size, "%s%s", separator, text);
 }
 
 void trp_event_log_add(trp_event_log_t *line, trp_dispatcher_t *d, trp_log_t *log, const troupe_member_event_t *event)
@@ -64,13 +68,16 @@ void trp_event_log_add(trp_event_log_t *line, trp_dispatcher_t *d, trp_log_t *lo
     troupe_log_level_t level = event_log_level(event);
     char uid[EVENT_LOG_UID_SIZE];
     (void)snprintf(uid, sizeof(uid), "%016llx", (unsigned long long)member->uid);
-    size_t size = strlen(line->members) + strlen(line->uids) + strlen(member->address) + EVENT_LOG_UID_SIZE;
+
     /* The lines at info level and above keep the order of their events. */
+    const size_t size = strlen(line->members) + strlen(line->uids) + strlen(member->address) + EVENT_LOG_UID_SIZE;
     if (level != TROUPE_LOG_DEBUG && (event->kind != line->kind || size >= TRP_EVENT_LOG_LISTS_SIZE)) {
         trp_event_log_flush(line, d);
     }
-    if (event->kind != TROUPE_MEMBER_EVENT_UP && event->kind != TROUPE_MEMBER_EVENT_WEAKLY_UP &&
-        event->kind != TROUPE_MEMBER_EVENT_REMOVED) {
+
+    const bool is_routine = event->kind == TROUPE_MEMBER_EVENT_UP || event->kind == TROUPE_MEMBER_EVENT_WEAKLY_UP ||
+                            event->kind == TROUPE_MEMBER_EVENT_REMOVED;
+    if (!is_routine) {
         event_log_write(log, level, event->kind, member->address, uid, member->state);
         return;
     }

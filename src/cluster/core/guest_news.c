@@ -15,8 +15,9 @@ static void guest_news_send(trp_cluster_core_t *core)
     const bool is_for_all = core->guests.is_news_for_all || core->guests.doubted != 0;
     for (size_t i = 0; i < core->members.len; i++) {
         const trp_member_t *member = core->members.items[i];
-        if (trp_member_is_guest(member) && trp_member_is_live(member) &&
-            (is_for_all || member->state == TROUPE_MEMBER_JOINING) && trp_view_is_connected(core, member->uid)) {
+        const bool is_live_guest = trp_member_is_guest(member) && trp_member_is_live(member);
+        const bool needs_news = is_for_all || member->state == TROUPE_MEMBER_JOINING;
+        if (is_live_guest && needs_news && trp_view_is_connected(core, member->uid)) {
             (void)trp_gossip_send(core, member->uid,
                                   &(trp_wire_t){.type = TRP_WIRE_GOSSIP, .uid = core->guests.doubted},
                                   &core->guests.news);
@@ -39,5 +40,6 @@ void trp_guest_news_tick(trp_cluster_core_t *core)
 
 uint64_t trp_guest_news_wakeup(const trp_cluster_core_t *core)
 {
-    return core->guests.news.len > 0 || core->guests.doubted != 0 ? core->guests.news_at : TRP_CLOCK_NEVER;
+    const bool has_news = core->guests.news.len > 0 || core->guests.doubted != 0;
+    return has_news ? core->guests.news_at : TRP_CLOCK_NEVER;
 }

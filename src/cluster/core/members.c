@@ -52,7 +52,10 @@ size_t trp_members_position(const trp_members_t *members, uint64_t uid)
 static trp_member_t *members_look_up(const trp_map_t *map, uint64_t key)
 {
     const uint64_t *value = trp_map_find(map, key);
-    return value == nullptr ? nullptr : (trp_member_t *)(uintptr_t)*value;
+    if (value == nullptr) {
+        return nullptr;
+    }
+    return (trp_member_t *)(uintptr_t)*value;
 }
 
 /* The key must be in the map, or space must be reserved. */
@@ -77,8 +80,9 @@ trp_member_t *trp_members_find_address(const trp_members_t *members, const char 
     trp_member_t *found = nullptr;
     trp_member_t *member = members_look_up(&members->by_address, members_address_key(address));
     for (; member != nullptr; member = member->next_at_address) {
-        if (member->uid != except && member->state < TROUPE_MEMBER_DOWN &&
-            (found == nullptr || member->uid < found->uid) && strcmp(member->identity->address, address) == 0) {
+        const bool is_eligible = member->uid != except && member->state < TROUPE_MEMBER_DOWN;
+        const bool is_lowest = found == nullptr || member->uid < found->uid;
+        if (is_eligible && is_lowest && strcmp(member->identity->address, address) == 0) {
             found = member;
         }
     }

@@ -9,6 +9,7 @@
 
 #include "base/assert.h"
 #include "base/memory.h"
+#include "base/number.h"
 #include "cluster/limits.h"
 
 constexpr int OUTPUTS_CAPACITY_MIN = 64;
@@ -43,7 +44,8 @@ static bool outputs_grow(trp_outputs_t *outputs)
     if (outputs->capacity == TRP_OUTPUTS_MAX) {
         return false;
     }
-    size_t capacity = outputs->capacity == 0 ? OUTPUTS_CAPACITY_MIN : outputs->capacity * 2;
+
+    const size_t capacity = trp_max(outputs->capacity * 2, OUTPUTS_CAPACITY_MIN);
     trp_output_t *items = trp_alloc(capacity * sizeof(*items));
     if (items == nullptr) {
         return false;
@@ -62,8 +64,16 @@ static bool outputs_grow(trp_outputs_t *outputs)
 
 static bool outputs_may_be_lost(const trp_output_t *output)
 {
-    return output->kind == TRP_OUTPUT_SEND || output->kind == TRP_OUTPUT_CONNECT || output->kind == TRP_OUTPUT_HANGUP ||
-           output->kind == TRP_OUTPUT_NOTE || output->kind == TRP_OUTPUT_DISCONNECT;
+    switch (output->kind) {
+    case TRP_OUTPUT_SEND:
+    case TRP_OUTPUT_CONNECT:
+    case TRP_OUTPUT_HANGUP:
+    case TRP_OUTPUT_NOTE:
+    case TRP_OUTPUT_DISCONNECT:
+        return true;
+    default:
+        return false;
+    }
 }
 
 void trp_outputs_push(trp_outputs_t *outputs, trp_output_t *output)
@@ -71,8 +81,11 @@ void trp_outputs_push(trp_outputs_t *outputs, trp_output_t *output)
     bool lossy = outputs_may_be_lost(output);
     bool has_space = !lossy || outputs->len < TRP_OUTPUTS_MAX / 2;
     if (!has_space || !outputs_grow(outputs)) {
-        outputs->dropped_sends += lossy ? 1 : 0;
-        outputs->events_lost = outputs->events_lost || !lossy;
+        if (lossy) {
+            outputs->dropped_sends++;
+        } else {
+            outputs->events_lost = true;
+        }
         trp_output_fini(output);
         return;
     }

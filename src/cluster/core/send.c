@@ -7,6 +7,7 @@
 
 #include "base/assert.h"
 #include "base/memory.h"
+#include "base/number.h"
 #include "cluster/core/view.h"
 
 constexpr int GOSSIP_SEND_DRAWS = 4; /* Random draws per wanted member, before falling back to a scan. */
@@ -74,8 +75,9 @@ static void gossip_send_each(trp_cluster_core_t *core, trp_wire_type_t type, boo
 {
     for (size_t i = 0; i < core->members.len; i++) {
         const trp_member_t *member = core->members.items[i];
-        if (trp_member_is_guest(member) == is_guest && member != core->self && member->state < TROUPE_MEMBER_DOWN &&
-            trp_view_is_connected(core, member->uid)) {
+        const bool is_addressee =
+            trp_member_is_guest(member) == is_guest && member != core->self && member->state < TROUPE_MEMBER_DOWN;
+        if (is_addressee && trp_view_is_connected(core, member->uid)) {
             (void)trp_gossip_send_plain(core, member->uid, type);
         }
     }
@@ -206,7 +208,10 @@ static trp_rumor_fate_t gossip_send_put(void *context, const trp_rumor_t *rumor)
     if (!gossip_send_rumor_item(fill->core, rumor, &item)) {
         return TRP_RUMOR_OBSOLETE;
     }
-    return trp_items_add(&fill->core->items, &item, fill->size_max) ? TRP_RUMOR_SENT : TRP_RUMOR_NO_SPACE;
+    if (!trp_items_add(&fill->core->items, &item, fill->size_max)) {
+        return TRP_RUMOR_NO_SPACE;
+    }
+    return TRP_RUMOR_SENT;
 }
 
 bool trp_gossip_send_rumors(trp_cluster_core_t *core, uint64_t to, const trp_wire_t *wire, size_t rumors_size)
@@ -229,9 +234,13 @@ bool trp_gossip_send_rumors(trp_cluster_core_t *core, uint64_t to, const trp_wir
 static bool gossip_send_may_hear(const trp_cluster_core_t *core, const trp_member_t *member, uint64_t except,
                                  bool is_guest)
 {
-    return trp_member_is_guest(member) == is_guest && member != core->self && member->uid != except &&
-           trp_member_is_live(member) && member->reach != TRP_UNREACHABLE && trp_view_is_connected(core, member->uid) &&
-           !trp_uids_has(&core->standby, member->uid);
+    if (trp_member_is_guest(member) != is_guest || member == core->self || member->uid == except) {
+        return false;
+    }
+    if (!trp_member_is_live(member) || member->reach == TRP_UNREACHABLE) {
+        return false;
+    }
+    return trp_view_is_connected(core, member->uid) && !trp_uids_has(&core->standby, member->uid);
 }
 
 /* Draws members at random. False if that did not soon give `len` different ones that qualify. */
@@ -242,7 +251,9 @@ static bool gossip_send_draw(trp_cluster_core_t *core, uint64_t except, bool is_
         const trp_member_t *member = core->members.items[trp_random_below(&core->random, core->members.len)];
         bool qualifies = gossip_send_may_hear(core, member, except, is_guest);
         for (size_t i = 0; i < found; i++) {
-            qualifies = qualifies && ret_uids[i] != member->uid;
+            if (ret_uids[i] == member->uid) {
+                qualifies = false;
+            }
         }
         if (qualifies) {
             ret_uids[found] = member->uid;
@@ -269,13 +280,17 @@ static size_t gossip_send_choose(trp_cluster_core_t *core, uint64_t except, bool
         }
 
         /* Reservoir sampling: each has the same chance, in one pass. */
+        uint64_t place = seen;
         seen++;
-        uint64_t place = seen <= len ? seen - 1 : trp_random_below(&core->random, seen);
+        if (seen > len) {
+            place = trp_random_below(&core->random, seen);
+        }
         if (place < len) {
             ret_uids[place] = member->uid;
         }
     }
-    return seen < len ? seen : len;
+
+    return trp_min(seen, len);
 }
 
 size_t trp_gossip_choose(trp_cluster_core_t *core, uint64_t except, uint64_t *ret_uids, size_t len)
@@ -287,7 +302,6 @@ size_t trp_gossip_choose(trp_cluster_core_t *core, uint64_t except, uint64_t *re
  * whether any member may hear the rumors. */
 static bool gossip_send_round(trp_cluster_core_t *core)
 {
-    const trp_wire_t wire = {.type = TRP_WIRE_GOSSIP};
     uint64_t servers[TRP_GOSSIP_FANOUT];
     uint64_t guests[TRP_GOSSIP_FANOUT];
     size_t servers_len = 0;
@@ -298,6 +312,8 @@ static bool gossip_send_round(trp_cluster_core_t *core)
     if (core->totals.servers_len < core->members.len) {
         guests_len = gossip_send_choose(core, 0, true, guests, TRP_GOSSIP_FANOUT);
     }
+
+    const trp_wire_t wire = {.type = TRP_WIRE_GOSSIP};
     const uint64_t *targets = servers_len > 0 ? servers : guests;
     const size_t len = servers_len > 0 ? servers_len : guests_len;
     for (size_t i = 0; i < len && core->rumors.len > 0; i++) {
@@ -321,6 +337,9 @@ void trp_gossip_tick(trp_cluster_core_t *core)
     if (core->members.len == 1) { /* No rumors are needed: a joining node gets the whole view. */
         core->rumors.len = 0;
     }
-    core->gossip_at =
-        core->rumors.len == 0 || !goes_on ? TRP_CLOCK_NEVER : core->time.now + core->timings.gossip_interval;
+
+    core->gossip_at = TRP_CLOCK_NEVER;
+    if (core->rumors.len > 0 && goes_on) {
+        core->gossip_at = core->time.now + core->timings.gossip_interval;
+    }
 }

@@ -14,13 +14,14 @@ constexpr int ANTI_ENTROPY_IMPATIENCE_MS = 3000; /* unless the last repair is ol
 
 void trp_anti_entropy_begin(trp_cluster_core_t *core, uint64_t with)
 {
-    trp_wire_t wire = {.type = TRP_WIRE_SYNC, .digest = trp_view_digest(core), .epoch = core->settle.epoch};
     trp_items_clear(&core->items);
     for (size_t i = 0; i < TRP_RANGES; i++) {
         trp_item_t item = {.kind = TRP_ITEM_RANGE, .uid = i, .hash = core->totals.ranges[i]};
         bool fits = trp_items_add(&core->items, &item, TRP_ITEMS_SIZE_MAX);
         TRP_ASSERT(fits);
     }
+
+    trp_wire_t wire = {.type = TRP_WIRE_SYNC, .digest = trp_view_digest(core), .epoch = core->settle.epoch};
     core->sync_at = core->time.now + trp_clock_from_ms(ANTI_ENTROPY_INTERVAL_MS);
     core->stats.syncs++;
     (void)trp_gossip_send(core, with, &wire, &core->items);
@@ -93,11 +94,12 @@ static void anti_entropy_send_range(trp_cluster_core_t *core, uint64_t to, size_
 
 void trp_anti_entropy_on_sync(trp_cluster_core_t *core, uint64_t from, const trp_wire_t *wire, trp_unpack_t items)
 {
-    trp_item_t item;
     if (wire->epoch < core->settle.epoch) {
         trp_voters_send_set(core, from);
     }
-    bool differs[TRP_RANGES] = {false};
+
+    trp_item_t item;
+    bool differs[TRP_RANGES] = {};
     while (trp_wire_next(&items, &item) == TROUPE_OK) {
         if (item.kind == TRP_ITEM_RANGE && item.uid < TRP_RANGES) {
             differs[item.uid] = item.hash != core->totals.ranges[item.uid];
@@ -170,13 +172,14 @@ static void anti_entropy_answer_version(trp_cluster_core_t *core, uint64_t to, c
 
 void trp_anti_entropy_on_vector(trp_cluster_core_t *core, uint64_t from, const trp_wire_t *wire, trp_unpack_t items)
 {
-    trp_uids_t seen = {0};
-    trp_item_t item;
-    troupe_err_t err = TROUPE_OK;
     /* One repair brings a vector for each range, and the set is needed only once. */
     if (wire->epoch < core->settle.epoch && wire->from == 0) {
         trp_voters_send_set(core, from);
     }
+
+    trp_uids_t seen = {};
+    trp_item_t item;
+    troupe_err_t err = TROUPE_OK;
     trp_items_clear(&core->items);
     while (err == TROUPE_OK && trp_wire_next(&items, &item) == TROUPE_OK) {
         if (item.kind != TRP_ITEM_VERSION || seen.len >= TRP_VECTOR_LEN) {
@@ -241,7 +244,7 @@ static void first_sync_ping(trp_cluster_core_t *core)
 void trp_first_sync_begin(trp_cluster_core_t *core, uint64_t with)
 {
     trp_anti_entropy_begin(core, with);
-    core->first_sync = (trp_first_sync_t){0};
+    core->first_sync = (trp_first_sync_t){};
     if ((core->self->flags & TRP_FLAG_READY) == 0) { /* Otherwise nothing waits for the end. */
         core->first_sync = (trp_first_sync_t){.is_open = true, .with = with, .pings_left = FIRST_SYNC_PINGS};
         first_sync_ping(core);
@@ -251,7 +254,12 @@ void trp_first_sync_begin(trp_cluster_core_t *core, uint64_t with)
 void trp_first_sync_on_ack(trp_cluster_core_t *core, uint64_t from, uint64_t seq)
 {
     trp_first_sync_t *sync = &core->first_sync;
-    if (sync->pings_left > 0 && from == sync->with && seq == sync->seq && --sync->pings_left > 0) {
+    if (sync->pings_left == 0 || from != sync->with || seq != sync->seq) {
+        return;
+    }
+
+    sync->pings_left--;
+    if (sync->pings_left > 0) {
         first_sync_ping(core);
     }
 }
@@ -266,7 +274,6 @@ void trp_first_sync_on_connected(trp_cluster_core_t *core, uint64_t uid)
 void trp_first_sync_tick(trp_cluster_core_t *core)
 {
     trp_first_sync_t *sync = &core->first_sync;
-    const trp_member_t *leader = core->holders.leader;
     if (!sync->is_open || (sync->pings_left > 0 && trp_view_is_connected(core, sync->with))) {
         return;
     }
@@ -274,6 +281,8 @@ void trp_first_sync_tick(trp_cluster_core_t *core)
     if (sync->pings_left > 0) {
         *sync = (trp_first_sync_t){.is_open = true};
     }
+
+    const trp_member_t *leader = core->holders.leader;
     if (leader == nullptr || leader == core->self || leader->uid == sync->with) {
         sync->is_open = false;
         core->keep_all.welcomed_len = 0; /* Members may have left since the welcome. */

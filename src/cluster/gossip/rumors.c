@@ -11,6 +11,7 @@
 #include "base/array.h"
 #include "base/assert.h"
 #include "base/memory.h"
+#include "base/number.h"
 #include "cluster/limits.h"
 
 constexpr int RUMORS_CAPACITY_MIN = 32;
@@ -47,8 +48,13 @@ static void rumors_swap(trp_rumor_t *a, trp_rumor_t *b)
 
 static void rumors_rise(trp_rumor_t *heap, size_t at)
 {
-    for (; at > 0 && heap[at].left > heap[(at - 1) / 2].left; at = (at - 1) / 2) {
-        rumors_swap(&heap[at], &heap[(at - 1) / 2]);
+    while (at > 0) {
+        const size_t parent = (at - 1) / 2;
+        if (heap[at].left <= heap[parent].left) {
+            return;
+        }
+        rumors_swap(&heap[at], &heap[parent]);
+        at = parent;
     }
 }
 
@@ -57,13 +63,19 @@ static void rumors_pop(trp_rumor_t *heap, size_t len)
 {
     len--;
     rumors_swap(&heap[0], &heap[len]);
-    for (size_t at = 0, child = 1; child < len; at = child, child = 2 * at + 1) {
-        child += child + 1 < len && heap[child + 1].left > heap[child].left ? 1 : 0;
+
+    size_t at = 0;
+    while (2 * at + 1 < len) {
+        size_t child = 2 * at + 1;
+        if (child + 1 < len && heap[child + 1].left > heap[child].left) {
+            child++;
+        }
         if (heap[child].left <= heap[at].left) {
             return;
         }
 
         rumors_swap(&heap[at], &heap[child]);
+        at = child;
     }
 }
 
@@ -87,8 +99,11 @@ static trp_rumor_t *rumors_append(trp_rumors_t *rumors)
         TRP_ARRAY_RESERVE(rumors->items, rumors->capacity, rumors->len + 1, RUMORS_CAPACITY_MIN) != TROUPE_OK) {
         return nullptr;
     }
-    rumors->items[rumors->len].left = 0;
-    return &rumors->items[rumors->len++];
+
+    trp_rumor_t *rumor = &rumors->items[rumors->len];
+    rumors->len++;
+    rumor->left = 0;
+    return rumor;
 }
 
 void trp_rumors_add(trp_rumors_t *rumors, trp_rumor_kind_t kind, uint64_t uid, uint64_t by, uint32_t incarnation,
@@ -109,9 +124,7 @@ void trp_rumors_add(trp_rumors_t *rumors, trp_rumor_kind_t kind, uint64_t uid, u
     rumor->uid = uid;
     rumor->by = by;
     rumor->incarnation = incarnation;
-    if (count > rumor->left) {
-        rumor->left = count;
-    }
+    rumor->left = trp_max_u32(rumor->left, count);
     rumors_rise(rumors->items, (size_t)(rumor - rumors->items));
 }
 

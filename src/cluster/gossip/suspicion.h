@@ -37,7 +37,7 @@ uint64_t trp_suspicion_time(uint64_t base, size_t live_len, size_t reachable_len
 /* Members to which this node has no session. The failure detector does not show them if others still reach them, and with
  * keep-all it never removes them.
  *
- *     linked --10 s without a session (a guest: 5 s)--> unlinked --keep-all, and unreachable for long--> absent
+ *     linked --10 s without a session (a guest: 4 s)--> unlinked --keep-all, and unreachable for long--> absent
  *
  * Thread rule: the core's thread. */
 

@@ -65,7 +65,10 @@ troupe_err_t trp_tombstones_add(trp_tombstones_t *tombstones, uint64_t uid, trp_
     tombstones->len++;
     tombstone->uid = uid;
     tombstone->until = until;
-    tombstone->identity = identity == nullptr ? nullptr : trp_identity_ref(identity);
+    tombstone->identity = nullptr;
+    if (identity != nullptr) {
+        tombstone->identity = trp_identity_ref(identity);
+    }
     return TROUPE_OK;
 }
 

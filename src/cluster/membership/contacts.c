@@ -9,6 +9,7 @@
 
 #include "base/assert.h"
 #include "base/memory.h"
+#include "base/number.h"
 #include "cluster/core/members.h"
 #include "cluster/core/output.h"
 
@@ -40,17 +41,24 @@ trp_contact_t *trp_contacts_find_uid(trp_cluster_core_t *core, uint64_t uid)
 void trp_contacts_set_result(trp_cluster_core_t *core, const char *address, troupe_err_t error, const char *problem)
 {
     trp_contact_t *contact = trp_contacts_find(core, address);
-    if (contact != nullptr) {
-        trp_free(contact->problem);
-        contact->error = error;
-        contact->problem = problem != nullptr && problem[0] != '\0' ? trp_strdup(problem) : nullptr;
+    if (contact == nullptr) {
+        return;
+    }
+
+    contact->error = error;
+    trp_free(contact->problem);
+    contact->problem = nullptr;
+    if (problem != nullptr && problem[0] != '\0') {
+        contact->problem = trp_strdup(problem);
     }
 }
 
 void trp_contacts_mark_guest(trp_cluster_core_t *core, uint64_t uid)
 {
     for (size_t i = 0; i < core->join.contacts_len; i++) {
-        core->join.contacts[i].is_guest |= core->join.contacts[i].uid == uid;
+        if (core->join.contacts[i].uid == uid) {
+            core->join.contacts[i].is_guest = true;
+        }
     }
 }
 
@@ -63,16 +71,24 @@ bool trp_contact_is_seeking(const trp_cluster_core_t *core, const trp_contact_t 
 uint32_t trp_contacts_rounds(const trp_cluster_core_t *core)
 {
     const size_t len = core->join.contacts_len;
-    return len > 0 ? (uint32_t)((len - 1) / CONTACTS_PER_ROUND) + 1 : 1;
+    if (len == 0) {
+        return 1;
+    }
+    return (uint32_t)((len - 1) / CONTACTS_PER_ROUND) + 1;
 }
 
 bool trp_contact_was_seeking(const trp_cluster_core_t *core, const trp_contact_t *contact)
 {
+    if (trp_contact_is_seeking(core, contact)) {
+        return true;
+    }
+    if (contact->answered_at == 0 || trp_contact_is_silent(core, contact)) {
+        return false;
+    }
+
     const uint64_t interval = core->timings.seek_interval;
     const uint64_t skipped = (trp_contacts_rounds(core) - 1) * interval * 5 / 4;
-    return trp_contact_is_seeking(core, contact) ||
-           (contact->answered_at != 0 && !trp_contact_is_silent(core, contact) &&
-            core->time.raw - contact->asked_raw <= interval * CONTACT_FRESH_FACTOR + skipped);
+    return core->time.raw - contact->asked_raw <= interval * CONTACT_FRESH_FACTOR + skipped;
 }
 
 bool trp_contact_is_seed(const trp_contact_t *contact)
@@ -82,7 +98,7 @@ bool trp_contact_is_seed(const trp_contact_t *contact)
 
 bool trp_contact_is_silent(const trp_cluster_core_t *core, const trp_contact_t *contact)
 {
-    uint64_t heard_at = contact->since > contact->answered_at ? contact->since : contact->answered_at;
+    const uint64_t heard_at = trp_max(contact->since, contact->answered_at);
     return core->time.now - heard_at >= core->timings.seed_timeout;
 }
 
@@ -91,8 +107,10 @@ bool trp_contact_is_silent(const trp_cluster_core_t *core, const trp_contact_t *
 /* Keeps contacts that are connected, and members that may only be unreachable. */
 static bool contact_is_gone(const trp_cluster_core_t *core, const trp_contact_t *contact)
 {
-    return !trp_contact_is_seed(contact) && !contact->is_self && contact->uid == 0 &&
-           trp_contact_is_silent(core, contact) &&
+    if (trp_contact_is_seed(contact) || contact->is_self || contact->uid != 0) {
+        return false;
+    }
+    return trp_contact_is_silent(core, contact) &&
            trp_members_find_address(&core->members, contact->address, 0) == nullptr;
 }
 
@@ -179,7 +197,11 @@ troupe_err_t trp_contacts_add(trp_cluster_core_t *core, const char *address, trp
         }
         return TROUPE_OK;
     }
-    if (address[0] == '\0' || (core->join.contacts_len == TRP_CONTACTS_MAX && !contacts_evict(core))) {
+
+    if (address[0] == '\0') {
+        return TROUPE_OK;
+    }
+    if (core->join.contacts_len == TRP_CONTACTS_MAX && !contacts_evict(core)) {
         return TROUPE_OK;
     }
     return contacts_append(core, address, origin);
@@ -188,7 +210,6 @@ troupe_err_t trp_contacts_add(trp_cluster_core_t *core, const char *address, trp
 troupe_err_t trp_contacts_list(trp_cluster_core_t *core, const char *const *addresses, size_t len)
 {
     trp_join_t *join = &core->join;
-    troupe_err_t err = TROUPE_OK;
     for (size_t i = 0; i < join->contacts_len; i++) {
         trp_contact_t *contact = &join->contacts[i];
         contact->is_first = false;
@@ -204,12 +225,17 @@ troupe_err_t trp_contacts_list(trp_cluster_core_t *core, const char *const *addr
             contact->origin = TRP_CONTACT_LISTED;
         }
     }
+
+    troupe_err_t err = TROUPE_OK;
     for (size_t i = 0; i < len && err == TROUPE_OK; i++) {
         err = trp_contacts_add(core, addresses[i], TRP_CONTACT_LISTED);
     }
-    trp_contact_t *first = len > 0 ? trp_contacts_find(core, addresses[0]) : nullptr;
-    if (first != nullptr) {
-        first->is_first = true;
+
+    if (len > 0) {
+        trp_contact_t *first = trp_contacts_find(core, addresses[0]);
+        if (first != nullptr) {
+            first->is_first = true;
+        }
     }
 
     contacts_forget_delisted(core);

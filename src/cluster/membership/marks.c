@@ -10,7 +10,10 @@ constexpr uint32_t MARKS_MAX = 16; /* In one message. */
 
 uint64_t trp_marks_own(const trp_cluster_core_t *core)
 {
-    return core->strategy == TRP_QUORUM_KEEP_ALL && core->cluster != 0 ? core->self->uid : core->cluster;
+    if (core->strategy == TRP_QUORUM_KEEP_ALL && core->cluster != 0) {
+        return core->self->uid;
+    }
+    return core->cluster;
 }
 
 static bool marks_is_seed(const trp_cluster_core_t *core, uint64_t uid)
@@ -43,7 +46,12 @@ void trp_marks_send(trp_cluster_core_t *core, uint64_t to, const trp_wire_t *wir
     trp_gossip_member_item(core->self, &item);
     trp_items_clear(&core->items);
     (void)trp_items_add(&core->items, &item, TRP_ITEMS_SIZE_MAX);
-    marks_add(core, core->cluster != 0 ? trp_marks_own(core) : core->lease.renewed_by);
+
+    if (core->cluster != 0) {
+        marks_add(core, trp_marks_own(core));
+    } else {
+        marks_add(core, core->lease.renewed_by);
+    }
     marks_add(core, core->join.peers_mark);
     for (size_t i = 0; i < core->join.contacts_len && core->items.len <= MARKS_MAX; i++) {
         if (trp_contact_is_seed(&core->join.contacts[i])) {
@@ -74,10 +82,13 @@ bool trp_marks_are_foreign(const trp_cluster_core_t *core, uint64_t from, trp_un
     trp_item_t item;
     bool has_marks = false;
     while (trp_wire_next(&items, &item) == TROUPE_OK) {
-        if (item.kind == TRP_ITEM_UID && marks_is_shared(core, item.uid)) {
+        if (item.kind != TRP_ITEM_UID) {
+            continue;
+        }
+        if (marks_is_shared(core, item.uid)) {
             return false;
         }
-        has_marks = has_marks || item.kind == TRP_ITEM_UID;
+        has_marks = true;
     }
 
     return has_marks && !marks_is_seed(core, from) && trp_members_find(&core->members, from) == nullptr;

@@ -11,7 +11,9 @@ static size_t quorum_side_len(const trp_quorum_voter_t *voters, size_t len)
 {
     size_t side_len = 0;
     for (size_t i = 0; i < len; i++) {
-        side_len += voters[i].on_side ? 1 : 0;
+        if (voters[i].on_side) {
+            side_len++;
+        }
     }
     return side_len;
 }
@@ -23,8 +25,12 @@ static bool quorum_address_is_lower(const trp_quorum_voter_t *a, const trp_quoru
     if (a_is_known != b_is_known) {
         return a_is_known;
     }
-    int order = strcmp(a->address, b->address);
-    return order != 0 ? order < 0 : a->uid < b->uid;
+
+    const int order = strcmp(a->address, b->address);
+    if (order != 0) {
+        return order < 0;
+    }
+    return a->uid < b->uid;
 }
 
 static bool quorum_is_older(const trp_quorum_voter_t *a, const trp_quorum_voter_t *b)

@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "base/assert.h"
+#include "base/attr.h"
 #include "base/number.h"
 #include "cluster/core/send.h"
 #include "cluster/core/view.h"
@@ -30,8 +31,8 @@ bool trp_voters_has(const trp_cluster_core_t *core, uint64_t uid)
 bool trp_voters_is_out(const trp_cluster_core_t *core, uint64_t uid, uint64_t up_number)
 {
     uint64_t epoch = trp_member_up_epoch(up_number);
-    return core->strategy != TRP_QUORUM_KEEP_ALL && epoch != 0 && epoch <= core->settle.epoch &&
-           !trp_voters_has(core, uid);
+    const bool has_entered = epoch != 0 && epoch <= core->settle.epoch;
+    return core->strategy != TRP_QUORUM_KEEP_ALL && has_entered && !trp_voters_has(core, uid);
 }
 
 trp_member_t *trp_voters_leader(const trp_cluster_core_t *core)
@@ -123,21 +124,27 @@ static void voters_adopt(trp_cluster_core_t *core, trp_uids_t *next, uint64_t ep
     trp_view_changed(core);
 }
 
-/* The set that `change` leads to from the settled one. ENOMEM; EPROTOCOL: its hash doesn't fit. */
-static troupe_err_t voters_compute(const trp_cluster_core_t *core, const trp_member_change_t *change,
-                                   trp_uids_t *ret_set)
+/* The set that `change` leads to from the settled one. ENOMEM. */
+static troupe_err_t voters_derive(const trp_cluster_core_t *core, const trp_member_change_t *change, trp_uids_t *set)
 {
-    troupe_err_t err = trp_uids_copy(ret_set, &core->settle.settled);
-    for (size_t i = 0; i < change->added_len && err == TROUPE_OK; i++) {
-        err = trp_uids_add(ret_set, change->added[i]);
+    TROUPE_TRY(trp_uids_copy(set, &core->settle.settled));
+    for (size_t i = 0; i < change->added_len; i++) {
+        TROUPE_TRY(trp_uids_add(set, change->added[i]));
     }
-    for (size_t i = 0; i < change->removed_len && err == TROUPE_OK; i++) {
-        trp_uids_remove(ret_set, change->removed[i]);
+    for (size_t i = 0; i < change->removed_len; i++) {
+        trp_uids_remove(set, change->removed[i]);
     }
-    if (err == TROUPE_OK && trp_uids_hash(ret_set) != change->result) {
-        err = TROUPE_EPROTOCOL;
+    return TROUPE_OK;
+}
+
+/* The same, but also EPROTOCOL if the set's hash is not the one that the change names. */
+static troupe_err_t voters_compute(const trp_cluster_core_t *core, const trp_member_change_t *change, trp_uids_t *set)
+{
+    TROUPE_TRY(voters_derive(core, change, set));
+    if (trp_uids_hash(set) != change->result) {
+        return TROUPE_EPROTOCOL;
     }
-    return err;
+    return TROUPE_OK;
 }
 
 static void voters_raise_added(trp_cluster_core_t *core, const trp_member_change_t *change)
@@ -160,17 +167,15 @@ static void voters_raise_added(trp_cluster_core_t *core, const trp_member_change
 /* Adopts a change that is settled. ENOMEM; EPROTOCOL: its hash doesn't fit. */
 static troupe_err_t voters_apply(trp_cluster_core_t *core, const trp_member_change_t *change)
 {
-    trp_uids_t next = {0};
+    TRP_CLEANUP(trp_uids_fini) trp_uids_t next = {};
     trp_member_change_t kept = *change; /* May be the proposal, which adopting drops. */
-    troupe_err_t err = voters_compute(core, &kept, &next);
-    if (err == TROUPE_OK) {
-        voters_adopt(core, &next, kept.epoch);
-        core->settle.last = kept;
-        voters_raise_added(core, &kept);
-        voters_sweep(core);
-    }
-    trp_uids_fini(&next);
-    return err;
+    TROUPE_TRY(voters_compute(core, &kept, &next));
+
+    voters_adopt(core, &next, kept.epoch);
+    core->settle.last = kept;
+    voters_raise_added(core, &kept);
+    voters_sweep(core);
+    return TROUPE_OK;
 }
 
 void trp_voters_note_behind(trp_cluster_core_t *core, uint64_t uid)
@@ -256,19 +261,18 @@ static void voters_accept(trp_cluster_core_t *core, bool is_relayed)
 static troupe_err_t voters_hold(trp_cluster_core_t *core, const trp_member_change_t *change, bool is_relayed)
 {
     trp_voters_t *settle = &core->settle;
-    trp_uids_t next = {0};
-    troupe_err_t err = voters_compute(core, change, &next);
-    if (err == TROUPE_OK) {
-        voters_drop_proposal(core);
-        trp_uids_swap(&settle->proposed, &next);
-        settle->change = *change;
-        settle->has_proposal = true;
-        settle->ballot_seen = trp_max(settle->ballot_seen, change->ballot);
-        settle->proposed_at = core->time.now;
-        voters_accept(core, is_relayed);
-    }
-    trp_uids_fini(&next);
-    return err;
+    TRP_CLEANUP(trp_uids_fini) trp_uids_t next = {};
+    TROUPE_TRY(voters_compute(core, change, &next));
+
+    voters_drop_proposal(core);
+    trp_uids_swap(&settle->proposed, &next);
+    settle->change = *change;
+    settle->has_proposal = true;
+    settle->ballot_seen = trp_max(settle->ballot_seen, change->ballot);
+    settle->proposed_at = core->time.now;
+
+    voters_accept(core, is_relayed);
+    return TROUPE_OK;
 }
 
 /* Handles a repeat of the current proposal. If the proposer repeats it, the proposal or an acceptance has not got
@@ -292,16 +296,20 @@ void trp_voters_on_proposed(trp_cluster_core_t *core, uint64_t from, const trp_m
         }
         return;
     }
-    int order = settle->has_proposal ? voters_compare(change, &settle->change) : 1;
-    if (order < 0) {
-        trp_voters_send_proposal(core, from);
-        return;
+
+    const bool is_relayed = from != change->proposer;
+    if (settle->has_proposal) {
+        const int order = voters_compare(change, &settle->change);
+        if (order < 0) {
+            trp_voters_send_proposal(core, from);
+            return;
+        }
+        if (order == 0) {
+            voters_hear_again(core, is_relayed);
+            return;
+        }
     }
-    bool is_relayed = from != change->proposer;
-    if (order == 0) {
-        voters_hear_again(core, is_relayed);
-        return;
-    }
+
     if (voters_hold(core, change, is_relayed) != TROUPE_OK) {
         core->stats.malformed++;
         return;
@@ -314,20 +322,33 @@ void trp_voters_on_proposed(trp_cluster_core_t *core, uint64_t from, const trp_m
     }
 }
 
+static bool voters_is_held(const trp_voters_t *settle, const trp_member_change_t *change)
+{
+    if (!settle->has_proposal || change->epoch != settle->change.epoch) {
+        return false;
+    }
+    return voters_compare(change, &settle->change) == 0 && change->result == settle->change.result;
+}
+
 void trp_voters_on_accepted(trp_cluster_core_t *core, uint64_t uid, const trp_member_change_t *change,
                             uint64_t gossiper)
 {
-    const trp_voters_t *settle = &core->settle;
     trp_member_t *member = trp_members_find(&core->members, uid);
-    if (member == nullptr || !settle->has_proposal || change->epoch != settle->change.epoch ||
-        voters_compare(change, &settle->change) != 0 || change->result != settle->change.result) {
+    if (member == nullptr || !voters_is_held(&core->settle, change)) {
         return;
     }
-    const bool is_new = !member->acked;
-    member->acked = true;
-    core->settle.accept_came |= is_new;
+
+    if (!member->acked) {
+        member->acked = true;
+        core->settle.accept_came = true;
+        if (gossiper != 0) {
+            trp_view_gossip(core, TRP_RUMOR_ACKED, uid, 0, 0);
+        }
+        return;
+    }
+
     /* A member that repeats its acceptance cannot reach the proposer, and the first rumor may have died out. */
-    if (is_new ? gossiper != 0 : gossiper == uid && voters_is_slow(core)) {
+    if (gossiper == uid && voters_is_slow(core)) {
         trp_view_gossip(core, TRP_RUMOR_ACKED, uid, 0, 0);
     }
 }
@@ -387,7 +408,6 @@ static bool voters_begin_part(trp_cluster_core_t *core, const trp_wire_t *wire)
 void trp_voters_on_set(trp_cluster_core_t *core, const trp_wire_t *wire, trp_unpack_t items)
 {
     trp_voters_t *settle = &core->settle;
-    trp_item_t item;
     if (wire->epoch > TRP_EPOCH_MAX) {
         core->stats.malformed++;
         return;
@@ -396,6 +416,8 @@ void trp_voters_on_set(trp_cluster_core_t *core, const trp_wire_t *wire, trp_unp
     if (!voters_begin_part(core, wire)) {
         return;
     }
+
+    trp_item_t item;
     while (trp_wire_next(&items, &item) == TROUPE_OK && settle->partial.len < wire->to) {
         if (item.kind != TRP_ITEM_UID || item.uid == 0 || trp_uids_add(&settle->partial, item.uid) != TROUPE_OK) {
             return;
@@ -451,8 +473,10 @@ static void propose_clear_gone(trp_cluster_core_t *core)
 
 static bool propose_may_enter(const trp_member_t *member)
 {
-    return member->state < TROUPE_MEMBER_UP && (member->flags & TRP_FLAG_READY) != 0 &&
-           member->reach == TRP_REACHABLE && !member->is_settled && !trp_member_is_guest(member);
+    if (member->is_settled || trp_member_is_guest(member)) {
+        return false;
+    }
+    return member->state < TROUPE_MEMBER_UP && (member->flags & TRP_FLAG_READY) != 0 && member->reach == TRP_REACHABLE;
 }
 
 /* Whether a settled uid is leaving or down, or was removed before the proposal that added it was settled. */
@@ -487,18 +511,12 @@ static void propose_fill_batch(const trp_cluster_core_t *core, trp_member_change
 /* Fills in the hashes of the sets before and after the change. ENOMEM. */
 static troupe_err_t propose_fill_hashes(const trp_cluster_core_t *core, trp_member_change_t *change)
 {
-    trp_uids_t next = {0};
+    TRP_CLEANUP(trp_uids_fini) trp_uids_t next = {};
+    TROUPE_TRY(voters_derive(core, change, &next));
+
     change->base = trp_uids_hash(&core->settle.settled);
-    troupe_err_t err = trp_uids_copy(&next, &core->settle.settled);
-    for (size_t i = 0; i < change->added_len && err == TROUPE_OK; i++) {
-        err = trp_uids_add(&next, change->added[i]);
-    }
-    for (size_t i = 0; i < change->removed_len; i++) {
-        trp_uids_remove(&next, change->removed[i]);
-    }
     change->result = trp_uids_hash(&next);
-    trp_uids_fini(&next);
-    return err;
+    return TROUPE_OK;
 }
 
 /* ---- proposing ------------------------------------------------------------------------------- */
@@ -509,7 +527,8 @@ static void propose_send_open(trp_cluster_core_t *core)
     core->settle.resend_at = core->time.now + core->timings.settle_resend;
     for (size_t i = 0; i < core->settle.settled.len; i++) {
         trp_member_t *member = trp_members_find(&core->members, core->settle.settled.items[i]);
-        if (member != nullptr && member != core->self && !member->acked && member->state < TROUPE_MEMBER_DOWN) {
+        const bool is_other = member != nullptr && member != core->self;
+        if (is_other && !member->acked && member->state < TROUPE_MEMBER_DOWN) {
             trp_voters_send_proposal(core, member->uid);
         }
     }
@@ -648,8 +667,6 @@ static bool propose_is_unknown(const trp_cluster_core_t *core, uint64_t uid)
  * would have made contact. */
 static void propose_ask_about_unknown(trp_cluster_core_t *core, bool is_over)
 {
-    uint64_t helper = 0;
-    trp_wire_t wire = {.type = TRP_WIRE_RECORDS};
     trp_items_clear(&core->items);
     for (size_t i = 0; i < core->settle.settled.len; i++) {
         trp_item_t item = {.kind = TRP_ITEM_UID, .uid = core->settle.settled.items[i]};
@@ -662,6 +679,9 @@ static void propose_ask_about_unknown(trp_cluster_core_t *core, bool is_over)
             break;
         }
     }
+
+    uint64_t helper = 0;
+    trp_wire_t wire = {.type = TRP_WIRE_RECORDS};
     if (core->items.len > 0 && trp_gossip_choose(core, 0, &helper, 1) == 1) {
         (void)trp_gossip_send(core, helper, &wire, &core->items);
     }
@@ -732,8 +752,9 @@ static bool propose_stands_in(const trp_cluster_core_t *core)
 {
     for (size_t i = 0; i < core->settle.settled.len; i++) {
         const trp_member_t *member = trp_members_find(&core->members, core->settle.settled.items[i]);
-        if (member != nullptr && member->state < TROUPE_MEMBER_DOWN && member->reach != TRP_UNREACHABLE &&
-            trp_identity_compare(member->identity, core->self->identity) < 0) {
+        const bool is_reachable =
+            member != nullptr && member->state < TROUPE_MEMBER_DOWN && member->reach != TRP_UNREACHABLE;
+        if (is_reachable && trp_identity_compare(member->identity, core->self->identity) < 0) {
             return false;
         }
     }
@@ -782,7 +803,6 @@ static bool propose_strands_newcomer(const trp_cluster_core_t *core, const trp_m
 
 static void propose_lead(trp_cluster_core_t *core)
 {
-    trp_member_change_t change = {0};
     propose_let_go(core);
 
     uint64_t blocker = propose_blocker(core);
@@ -798,6 +818,8 @@ static void propose_lead(trp_cluster_core_t *core)
     if (blocker != 0) {
         return;
     }
+
+    trp_member_change_t change = {};
     propose_fill_batch(core, &change);
     if (core->self->state < TROUPE_MEMBER_UP && core->settle.settled.len + change.added_len < core->members_min) {
         return;
@@ -853,7 +875,6 @@ static uint64_t propose_exit_wakeup(const trp_cluster_core_t *core)
 uint64_t trp_propose_wakeup(const trp_cluster_core_t *core)
 {
     const trp_voters_t *settle = &core->settle;
-    uint64_t delay = trp_clock_from_ms(PROPOSE_CHECK_DELAY_MS);
     if (settle->epoch == 0) {
         return TRP_CLOCK_NEVER;
     }
@@ -862,7 +883,8 @@ uint64_t trp_propose_wakeup(const trp_cluster_core_t *core)
     next = trp_min(next, settle->unknown_ask_at);
     if (core->changed_at >= settle->checked_at) {
         const bool proposes = trp_voters_leader(core) == core->self;
-        next = trp_min(next, (proposes ? settle->proposed_at : settle->checked_at) + delay);
+        const uint64_t since = proposes ? settle->proposed_at : settle->checked_at;
+        next = trp_min(next, since + trp_clock_from_ms(PROPOSE_CHECK_DELAY_MS));
     }
 
     if (propose_is_mine(core)) {

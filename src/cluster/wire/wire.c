@@ -22,8 +22,11 @@ size_t trp_wire_encode(const trp_wire_t *wire, const trp_items_t *items, uint8_t
     trp_pack_u64s(&pack, start, TRP_ARRAY_LEN(start));
     trp_pack_array(&pack, TRP_ARRAY_LEN(head));
     trp_pack_u64s(&pack, head, TRP_ARRAY_LEN(head));
-    trp_pack_array(&pack, items == nullptr ? 0 : items->len);
-    if (items != nullptr) {
+
+    if (items == nullptr) {
+        trp_pack_array(&pack, 0);
+    } else {
+        trp_pack_array(&pack, items->len);
         trp_pack_raw(&pack, items->data, items->size);
     }
 
@@ -48,11 +51,19 @@ static bool wire_take_head(trp_unpack_t *parts, trp_wire_t *wire)
 troupe_err_t trp_wire_decode(trp_unpack_zone_t **zone_p, trp_view_t message, trp_wire_t *ret_wire,
                              trp_unpack_t *ret_items)
 {
+    if (message.size > TRP_MESSAGE_SIZE_MAX) {
+        return TROUPE_EPROTOCOL;
+    }
+
     trp_unpack_t outer;
-    TROUPE_TRY(message.size > TRP_MESSAGE_SIZE_MAX ? TROUPE_EPROTOCOL : trp_unpack_open(zone_p, &message, &outer));
+    TROUPE_TRY(trp_unpack_open(zone_p, &message, &outer));
+
     trp_unpack_t parts = trp_unpack_array(&outer);
     if (trp_unpack_u64(&parts) != TRP_WIRE_VERSION) {
-        return parts.is_bad || parts.len < 2 ? TROUPE_EPROTOCOL : TROUPE_EVERSION;
+        if (parts.is_bad || parts.len < 2) {
+            return TROUPE_EPROTOCOL;
+        }
+        return TROUPE_EVERSION;
     }
 
     uint64_t type = trp_unpack_u64(&parts);
@@ -88,7 +99,8 @@ static void item_put_status(trp_pack_t *pack, const trp_item_t *item, size_t ext
 static void item_put_member(trp_pack_t *pack, const trp_item_t *item)
 {
     const bool has_key = item->identity.key.size > 0;
-    item_put_status(pack, item, has_key ? 6 : 5);
+    const size_t extra = has_key ? 6 : 5;
+    item_put_status(pack, item, extra);
     trp_pack_text(pack, item->identity.address);
     trp_pack_text(pack, item->identity.name);
 
@@ -301,7 +313,10 @@ troupe_err_t trp_wire_next(trp_unpack_t *items, trp_item_t *ret_item)
         if (kind != 0 && kind <= TRP_ITEM_KIND_LAST) {
             memset(ret_item, 0, sizeof(*ret_item));
             ret_item->kind = (trp_item_kind_t)kind;
-            return item_take(&fields, ret_item) && !fields.is_bad ? TROUPE_OK : TROUPE_EPROTOCOL;
+            if (!item_take(&fields, ret_item) || fields.is_bad) {
+                return TROUPE_EPROTOCOL;
+            }
+            return TROUPE_OK;
         }
     }
 
