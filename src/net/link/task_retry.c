@@ -26,10 +26,12 @@ static bool task_retry_give(trp_channel_set_t *channel_set, uint64_t mask[TRP_LI
             if (message == nullptr) {
                 return false;
             }
+
             message->target = trp_id_make(index, TRP_SLOT_DISPATCHER, 0);
             (void)trp_channel_set_put(channel_set, index, message);
         }
     }
+
     return true;
 }
 
@@ -50,12 +52,14 @@ troupe_err_t trp_task_retry_post(trp_task_retry_t *task_retry, const uint64_t ma
     uint64_t left[TRP_LINK_MASK_WORDS];
     TRP_ASSERT(task->size <= TRP_TASK_RETRY_SIZE_MAX);
     memcpy(left, mask, sizeof(left));
+
     if (task_retry->len == 0 && task_retry_give(task_retry->channel_set, left, task)) {
         return TROUPE_OK;
     }
     if (task_retry->len == TRP_TASK_RETRY_LEN_MAX) {
         return TROUPE_EFULL;
     }
+
     trp_task_retry_task_t *last = &task_retry->ring[(task_retry->first + task_retry->len) % TRP_TASK_RETRY_LEN_MAX];
     task_retry->len++;
     last->task = *task;
@@ -71,6 +75,7 @@ bool trp_task_retry_run(trp_task_retry_t *task_retry)
                                                   &task_retry_first(task_retry)->task)) {
         task_retry_pop(task_retry);
     }
+
     return task_retry->len == 0;
 }
 

@@ -32,6 +32,7 @@ trp_dial_t *trp_dial_queue_next(trp_dial_queue_t *queue, trp_random_t *random)
             best = rank;
         }
     }
+
     TRP_ASSERT(next != nullptr);
     return TRP_CONTAINER_OF(next, trp_dial_t, link);
 }

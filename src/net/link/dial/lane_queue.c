@@ -42,6 +42,7 @@ static trp_socket_t *lane_queue_choose(trp_lane_queue_t *queue, trp_random_t *ra
             best = rank;
         }
     }
+
     return next;
 }
 
@@ -53,6 +54,7 @@ static bool lane_queue_is_full(trp_lane_queue_t *queue, uint64_t now)
         const trp_socket_t *socket = TRP_CONTAINER_OF(at, trp_socket_t, queued);
         len += now - socket->begun_ns < trp_clock_from_ms(TRP_LINK_SILENT_MS);
     }
+
     return len >= queue->width;
 }
 
@@ -61,6 +63,7 @@ trp_socket_t *trp_lane_queue_next(trp_lane_queue_t *queue, trp_random_t *random,
     if (is_paced && lane_queue_is_full(queue, now)) {
         return nullptr;
     }
+
     trp_socket_t *socket = lane_queue_choose(queue, random);
     if (socket != nullptr) {
         socket->begun_ns = now;

@@ -25,6 +25,7 @@ void trp_zmtp_put_opening(uint8_t out[TRP_ZMTP_OPENING_SIZE])
 {
     static const char ready[] = "\4\34" ZMTP_READY "\13Socket-Type\0\0\0\6DEALER";
     static_assert(sizeof(zmtp_greeting) + sizeof(ready) - 1 == TRP_ZMTP_OPENING_SIZE, "it fits");
+
     memcpy(out, zmtp_greeting, sizeof(zmtp_greeting));
     memcpy(out + sizeof(zmtp_greeting), ready, sizeof(ready) - 1);
 }
@@ -73,20 +74,24 @@ static troupe_err_t zmtp_take_greeting(trp_zmtp_t *parser)
         memcmp(head + ZMTP_MECHANISM, zmtp_greeting + ZMTP_MECHANISM, ZMTP_MECHANISM_SIZE) != 0) {
         return TROUPE_EPROTOCOL;
     }
+
     zmtp_expect(parser, TRP_ZMTP_HEADER, ZMTP_HEADER_SIZE_MIN);
     return TROUPE_EAGAIN;
 }
 
 static troupe_err_t zmtp_take_header(trp_zmtp_t *parser)
 {
+    /* The only command is READY, which comes first. */
     const uint8_t flags = parser->head[0];
     if ((flags & ~ZMTP_LONG) != (parser->is_ready ? 0 : ZMTP_COMMAND)) {
         return TROUPE_EPROTOCOL;
     }
+
     if ((flags & ZMTP_LONG) != 0 && parser->size < TRP_ZMTP_HEADER_SIZE_MAX) {
         parser->size = TRP_ZMTP_HEADER_SIZE_MAX;
         return TROUPE_EAGAIN;
     }
+
     uint64_t size = 0;
     for (size_t i = 1; i < parser->size; i++) {
         size = size << 8 | parser->head[i];
@@ -99,6 +104,7 @@ static troupe_err_t zmtp_take_header(trp_zmtp_t *parser)
         (void)zmq_msg_init(&parser->body);
         return TROUPE_ENOMEM;
     }
+
     zmtp_expect(parser, TRP_ZMTP_BODY, (size_t)size);
     return TROUPE_EAGAIN;
 }
@@ -110,6 +116,7 @@ static troupe_err_t zmtp_take_body(trp_zmtp_t *parser, zmq_msg_t *message)
         (void)zmq_msg_move(message, &parser->body);
         return TROUPE_OK;
     }
+
     parser->is_ready = zmq_msg_size(&parser->body) >= strlen(ZMTP_READY) &&
                        memcmp(zmq_msg_data(&parser->body), ZMTP_READY, strlen(ZMTP_READY)) == 0;
     return parser->is_ready ? TROUPE_EAGAIN : TROUPE_EPROTOCOL;
@@ -118,10 +125,12 @@ static troupe_err_t zmtp_take_body(trp_zmtp_t *parser, zmq_msg_t *message)
 troupe_err_t trp_zmtp_advance(trp_zmtp_t *parser, size_t size, zmq_msg_t *message)
 {
     TRP_ASSERT(size <= parser->size - parser->filled);
+
     parser->filled += size;
     if (parser->filled < parser->size) {
         return TROUPE_EAGAIN;
     }
+
     switch (parser->step) {
     case TRP_ZMTP_GREETING:
         return zmtp_take_greeting(parser);

@@ -27,6 +27,7 @@ bool trp_link_key_parse(trp_view_t text, trp_link_key_t *ret_key)
     if (text.size == TRP_LINK_KEY_SIZE) {
         memcpy(ret_key->text, text.data, text.size);
     }
+
     if (strspn(ret_key->text, z85) != TRP_LINK_KEY_SIZE) {
         *ret_key = (trp_link_key_t){0};
         return false;
@@ -55,6 +56,7 @@ troupe_err_t trp_link_key_public(const trp_link_key_t *secret, trp_link_key_t *r
     if (!key_decode(secret, raw)) {
         return TROUPE_EINVAL;
     }
+
     (void)ERR_set_mark(); /* The thread may be a program's, which has errors of its own. */
     EVP_PKEY *pair = EVP_PKEY_new_raw_private_key(EVP_PKEY_X25519, nullptr, raw, size);
     explicit_bzero(raw, sizeof(raw));
@@ -108,11 +110,13 @@ bool trp_link_key_derive(const trp_link_key_t *own_public, const trp_link_key_t 
     uint8_t peer[KEY_RAW_SIZE];
     uint8_t secret[KEY_RAW_SIZE];
     uint8_t agreed[KEY_RAW_SIZE];
+
     (void)ERR_set_mark();
     const bool is_done = key_decode(own_public, own) && key_decode(peer_public, peer) &&
                          key_decode(own_secret, secret) && key_agree(secret, peer, agreed) &&
                          key_expand(agreed, own, peer, &ret_shared->outbound) &&
                          key_expand(agreed, peer, own, &ret_shared->inbound);
+
     (void)ERR_pop_to_mark();
     explicit_bzero(secret, sizeof(secret));
     explicit_bzero(agreed, sizeof(agreed));

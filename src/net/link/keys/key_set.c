@@ -19,12 +19,14 @@ troupe_err_t trp_key_set_create(const trp_link_key_t *public_key, const trp_link
     if (keys == nullptr) {
         return TROUPE_ENOMEM;
     }
+
     keys->public_key = *public_key;
     keys->secret_key = *secret_key;
     keys->len = allow_len;
     for (size_t i = 0; i < allow_len; i++) {
         keys->allowed[i].key = allow[i];
     }
+
     *ret_keys = keys;
     return TROUPE_OK;
 }
@@ -58,9 +60,11 @@ const trp_link_shared_t *trp_key_set_shared(trp_key_set_t *keys, const char *key
     if (allowed == nullptr) {
         return nullptr;
     }
+
     if (!allowed->is_derived) {
         allowed->is_derived =
             trp_link_key_derive(&keys->public_key, &keys->secret_key, &allowed->key, &allowed->shared);
     }
+
     return allowed->is_derived ? &allowed->shared : nullptr;
 }

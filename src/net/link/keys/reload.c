@@ -29,6 +29,7 @@ static void reload_close(trp_link_t *link, bool has_new_key)
             trp_listener_refuse(&link->acceptor.listener, in->fd);
         }
     }
+
     TRP_LIST_FOREACH_SAFE (at, &link->conns) {
         trp_outbound_t *conn = TRP_CONTAINER_OF(at, trp_outbound_t, link);
         trp_dial_t *dial = conn->dial;
@@ -53,11 +54,13 @@ troupe_err_t trp_keys_reload(trp_link_t *link, trp_key_set_t **keys_p)
     if (link->router == nullptr) {
         return TROUPE_ESTOPPED;
     }
+
     trp_key_set_t *old = link->keys;
     const bool has_new_key = strcmp(old->secret_key.text, (*keys_p)->secret_key.text) != 0;
     link->keys = *keys_p;
     *keys_p = nullptr;
     trp_key_set_destroy(&old);
+
     trp_route_check_keys(link);
     reload_close(link, has_new_key);
     if (has_new_key) {

@@ -26,12 +26,14 @@ static bool tls_client_send_hello(trp_link_t *link, trp_socket_t *socket)
     if (shared == nullptr) {
         return false;
     }
+
     uint8_t flight[TRP_SEAL_FLIGHT_SIZE_MAX];
     trp_buf_t out = trp_buf_fixed(flight, sizeof(flight));
     socket->seal = trp_seal_create(link->tls, link->budget.depot, shared->outbound.psk, false);
     if (socket->seal == nullptr || !trp_seal_handshake(socket->seal, trp_view_make(nullptr, 0), &out)) {
         return false;
     }
+
     (void)trp_zmq_send(socket->dealer, out.data, out.size, 0);
     return true;
 }
@@ -54,6 +56,7 @@ void trp_tls_client_end(trp_socket_t *socket)
             tls_client_free_part(TRP_CONTAINER_OF(at, tls_client_part_t, link));
         }
     }
+
     socket->is_in_handshake = false;
     trp_seal_destroy(&socket->seal);
 }
@@ -64,6 +67,7 @@ bool trp_tls_client_hold(trp_socket_t *socket, zmq_msg_t *part, bool has_more)
     if (held == nullptr) {
         return false;
     }
+
     held->has_more = has_more;
     (void)zmq_msg_init(&held->part);
     (void)zmq_msg_move(&held->part, part);
@@ -78,6 +82,7 @@ static const char *tls_client_take_key(trp_link_t *link, trp_socket_t *socket, t
     if (!trp_link_key_parse(input, &key) || trp_key_set_shared(link->keys, key.text) == nullptr) {
         return TRP_LINK_OTHER_KEY;
     }
+
     socket->conn->server_key = key;
     return tls_client_send_hello(link, socket) ? nullptr : "there is no memory for TLS";
 }
@@ -99,6 +104,7 @@ const char *trp_tls_client_take(trp_link_t *link, trp_socket_t *socket, trp_view
     if (socket->seal == nullptr) {
         return tls_client_take_key(link, socket, input);
     }
+
     uint8_t flight[TRP_SEAL_FLIGHT_SIZE_MAX];
     trp_buf_t out = trp_buf_fixed(flight, sizeof(flight));
     if (!trp_seal_handshake(socket->seal, input, &out)) {
@@ -107,8 +113,10 @@ const char *trp_tls_client_take(trp_link_t *link, trp_socket_t *socket, trp_view
     if (!trp_seal_is_open(socket->seal)) {
         return "another TLS server answers at the address"; /* It asks for another ClientHello. */
     }
+
     socket->is_in_handshake = false;
     socket->conn->may_change_key = false;
+
     const bool is_finished = trp_zmq_send(socket->dealer, out.data, out.size, 0);
     return tls_client_send_held(socket) && is_finished ? nullptr : "the connection was closed";
 }

@@ -256,9 +256,11 @@ static size_t tls_records_write_all(trp_tls_records_t *records, uint8_t *out, tr
         if (size == 0) {
             return 0;
         }
+
         total += size;
         head.size = 0;
     }
+
     return total;
 }
 
@@ -327,6 +329,7 @@ static bool tls_records_take(trp_tls_records_t *records, const uint8_t *record, 
     while (text_size > 0 && inner[text_size] == 0) {
         text_size--;
     }
+
     const uint8_t type = inner[text_size];
 
     records->empty_len = text_size == 0 ? records->empty_len + 1 : 0;
@@ -362,5 +365,6 @@ size_t trp_tls_records_read(trp_tls_records_t *records, uint8_t *bytes, size_t s
         trp_tls_records_fini(records);
         return 0;
     }
+
     return record_size;
 }

@@ -16,6 +16,7 @@ trp_peer_t *trp_peer_new(trp_link_t *link, uint64_t uid, uint64_t seed)
     if (peer == nullptr) {
         return nullptr;
     }
+
     peer->uid = uid;
     peer->link = link;
     atomic_init(&peer->refs, 1);
@@ -24,8 +25,10 @@ trp_peer_t *trp_peer_new(trp_link_t *link, uint64_t uid, uint64_t seed)
         atomic_init(&peer->parking.is_stalled[wait], true);
     }
     atomic_init(&peer->epoch, 1);
+
     /* Above all earlier ids, which a forgotten peer may still remember when it returns. */
     atomic_init(&peer->bulk_next, trp_clock_now());
+
     trp_list_link_init(&peer->unverified_peer);
     trp_retransmit_init(&peer->ordinary);
     trp_retransmit_init(&peer->control);
@@ -33,6 +36,7 @@ trp_peer_t *trp_peer_new(trp_link_t *link, uint64_t uid, uint64_t seed)
     for (uint32_t lane = 0; lane < TRP_LANE_LEN; lane++) {
         trp_list_init(&peer->hop.queues[lane]);
     }
+
     trp_buf_init(&peer->hop.hello, TRP_LINK_SECTION_SIZE_MAX);
     trp_map_init(&peer->hop.dropped);
     trp_bulk_queue_init(&peer->bulk_out);

@@ -21,6 +21,7 @@ void trp_retransmit_init(trp_retransmit_t *stream)
 void trp_retransmit_push(trp_retransmit_t *stream, trp_frame_t *frame)
 {
     TRP_ASSERT(trp_frame_len(frame) > 0);
+
     frame->next = nullptr;
     if (stream->last != nullptr) {
         stream->last->next = frame;
@@ -31,6 +32,7 @@ void trp_retransmit_push(trp_retransmit_t *stream, trp_frame_t *frame)
     if (stream->unsent == nullptr) {
         stream->unsent = frame;
     }
+
     stream->waiting_size += frame->size;
     stream->user_len += frame->user_len;
     stream->system_len += frame->system_len;
@@ -48,9 +50,11 @@ bool trp_retransmit_join(trp_retransmit_t *stream, trp_frame_t *frame)
     last->size += size;
     last->user_len += frame->user_len;
     last->system_len += frame->system_len;
+
     stream->waiting_size += size;
     stream->user_len += frame->user_len;
     stream->system_len += frame->system_len;
+
     trp_frame_unref(frame);
     return true;
 }
@@ -61,6 +65,7 @@ trp_frame_t *trp_retransmit_next(trp_retransmit_t *stream)
     if (frame == nullptr) {
         return nullptr;
     }
+
     if (!frame->has_sequence) {
         frame->has_sequence = true;
         frame->sequence = stream->next_sequence;
@@ -73,8 +78,10 @@ trp_frame_t *trp_retransmit_next(trp_retransmit_t *stream)
         };
         trp_wire_put_frame(frame->data, &header);
     }
+
     stream->unsent = frame->next;
     TRP_ASSERT(stream->waiting_size >= frame->size);
+
     stream->waiting_size -= frame->size;
     stream->sent_size += frame->size;
     stream->sent_weight += trp_frame_weight(frame->size);
@@ -91,12 +98,15 @@ static void retransmit_drop_first(trp_retransmit_t *stream, trp_retransmit_tally
         stream->sent_size -= frame->size;
         stream->sent_weight -= trp_frame_weight(frame->size);
     }
+
     stream->first = frame->next;
     if (stream->first == nullptr) {
         stream->last = nullptr;
     }
+
     stream->user_len -= frame->user_len;
     stream->system_len -= frame->system_len;
+
     tally->user += frame->user_len;
     tally->system += frame->system_len;
     tally->size += frame->size;
@@ -111,6 +121,7 @@ troupe_err_t trp_retransmit_ack(trp_retransmit_t *stream, uint64_t taken, trp_re
     if (taken > stream->next_sequence) {
         return TROUPE_EPROTOCOL;
     }
+
     trp_frame_t *frame = stream->first;
     while (frame != nullptr && frame->has_sequence && frame->sequence + trp_frame_len(frame) <= taken) {
         stream->acked = frame->sequence + trp_frame_len(frame);
@@ -136,6 +147,7 @@ void trp_retransmit_clear(trp_retransmit_t *stream, trp_retransmit_tally_t *sent
         /* A number means that the frame was sent once, on this session or another. */
         retransmit_drop_first(stream, stream->first->has_sequence ? sent : unsent);
     }
+
     TRP_ASSERT(stream->waiting_size == 0 && stream->sent_size == 0);
     TRP_ASSERT(stream->user_len == 0 && stream->system_len == 0);
     stream->acked = stream->next_sequence;
@@ -146,6 +158,7 @@ trp_take_t trp_retransmit_classify(uint64_t next, uint64_t sequence, uint32_t co
     if (sequence == next) {
         return TRP_TAKE_NEW;
     }
+
     /* Frames are accepted whole, so a duplicate must end at or before `next`. */
     if (sequence < next && count <= next - sequence) {
         return TRP_TAKE_DUPLICATE;

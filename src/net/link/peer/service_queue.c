@@ -19,6 +19,7 @@ void trp_service_queue_add(trp_service_queue_t *queue, trp_service_out_t *out)
     out->sequence = ++queue->last << TRP_SERVICE_BITS | out->service;
     const trp_frame_header_t header = {.kind = TRP_FRAME_SERVICE, .lane = TRP_LANE_CONTROL, .sequence = out->sequence};
     trp_wire_put_frame(out->data, &header);
+
     trp_list_link_init(&out->link);
     trp_list_push_back(&queue->kept, &out->link);
 }
@@ -33,6 +34,7 @@ uint64_t trp_service_queue_release(trp_service_queue_t *queue, uint64_t number)
         size += out->size - TRP_WIRE_FRAME_SIZE;
         trp_free(out);
     }
+
     return size;
 }
 

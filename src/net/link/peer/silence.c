@@ -31,6 +31,7 @@ static void silence_measure(trp_lane_silence_t *own, uint8_t lane, const trp_lan
         own->silent_ns = (is_slow ? 0 : own->silent_ns) + elapsed_ns;
         own->tcp = tcp;
     }
+
     own->last = *sample;
 }
 
@@ -67,6 +68,7 @@ trp_silence_verdict_t trp_silence_check(trp_silence_t *silence, const trp_lane_s
             worst = lane;
         }
     }
+
     const uint64_t silent_ns = silence->lanes[worst].silent_ns;
     if (silent_ns <= limit_ns) {
         silence->calm_ns += elapsed;
@@ -77,12 +79,14 @@ trp_silence_verdict_t trp_silence_check(trp_silence_t *silence, const trp_lane_s
         silence->is_blocked = silence->is_blocked && !has_resumed;
         return has_resumed ? TRP_SILENCE_RESUMED : TRP_SILENCE_NONE;
     }
+
     silence->calm_ns = 0;
     silence->lane = worst;
     if (silence->strikes > 0 && !silence->is_blocked) {
         silence->is_blocked = true;
         return TRP_SILENCE_BLOCKED;
     }
+
     if (silent_ns <= limit_ns << silence->strikes) {
         return TRP_SILENCE_NONE;
     }

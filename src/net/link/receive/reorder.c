@@ -28,6 +28,7 @@ static void reorder_entry_count_lost(trp_dispatcher_t *d, const trp_envelope_t *
     if (envelope->kind == TRP_ENVELOPE_TOPIC && !is_first) {
         return; /* Another dispatcher counts it. */
     }
+
     bool is_system = envelope->kind == TRP_ENVELOPE_SYSTEM;
     trp_balance_enter(d, is_system, TRP_RECEIVED);
     trp_balance_drop(d, is_system, TROUPE_DROP_STOPPED);
@@ -46,6 +47,7 @@ void trp_reorder_fini(trp_reorder_t *holds, trp_dispatcher_t *d)
         }
         trp_free(hold);
     }
+
     holds->len = 0;
 }
 
@@ -105,6 +107,7 @@ troupe_err_t trp_reorder_begin(trp_reorder_t *holds, uint64_t uid, const trp_env
     if (hold == nullptr) {
         return TROUPE_ENOMEM;
     }
+
     hold->uid = uid;
     hold->bulk_id = bulk_id;
     hold->envelope = *envelope;
@@ -138,6 +141,7 @@ static bool held_charge(trp_peer_t *peer, uint64_t size)
     if (trp_fair_share_allows(own, used, link->budget.size_max, size)) {
         return true;
     }
+
     held_discharge(peer, size);
     return false;
 }
@@ -148,17 +152,20 @@ troupe_err_t trp_held_new(trp_peer_t *peer, const trp_envelope_t *envelope, trp_
     if (!held_charge(peer, size)) {
         return TROUPE_EFULL;
     }
+
     /* The reserve, because the message was accepted already. */
     if (!trp_depot_charge(peer->link->budget.depot, size, true)) {
         held_discharge(peer, size);
         return TROUPE_EFULL;
     }
+
     trp_held_t *held = trp_alloc(size);
     if (held == nullptr) {
         trp_depot_discharge(peer->link->budget.depot, size);
         held_discharge(peer, size);
         return TROUPE_ENOMEM;
     }
+
     memset(held, 0, sizeof(*held));
     held->peer = trp_peer_ref(peer);
     held->envelope = *envelope;
@@ -166,6 +173,7 @@ troupe_err_t trp_held_new(trp_peer_t *peer, const trp_envelope_t *envelope, trp_
     if (body.size > 0) {
         memcpy(held->body, body.data, body.size);
     }
+
     *ret_held = held;
     return TROUPE_OK;
 }
@@ -177,6 +185,7 @@ void trp_reorder_add(trp_reorder_t *holds, trp_reorder_entry_t *hold, trp_held_t
     if (held->arrival == 0) {
         held->arrival = ++holds->arrivals;
     }
+
     trp_list_link_t *next = &hold->held.head;
     while (next->prev != &hold->held.head && TRP_CONTAINER_OF(next->prev, trp_held_t, link)->arrival > held->arrival) {
         next = next->prev;
@@ -200,6 +209,7 @@ trp_reorder_entry_t *trp_reorder_end(trp_reorder_t *holds, uint64_t uid, uint64_
             return hold;
         }
     }
+
     return nullptr;
 }
 
@@ -217,6 +227,7 @@ void trp_held_free(trp_held_t *held)
         held_discharge(held->peer, held->bulk->size);
         trp_body_unref(held->bulk);
     }
+
     trp_peer_unref(&held->peer);
     trp_free(held);
 }

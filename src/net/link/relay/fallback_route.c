@@ -36,19 +36,24 @@ static bool fallback_route_keeps_attempt(const trp_peer_t *peer)
 static void fallback_route_open_tunnel(trp_link_t *link, trp_peer_t *peer)
 {
     TRP_ASSERT(link->options.is_guest && !peer->session.is_up);
+
     trp_dial_t *dial = &peer->dial;
     if (!peer->fallback_route.wants_tunnel || peer->route.via == 0) {
         return;
     }
+
     peer->fallback_route.wants_tunnel = false;
     if (link->is_ending || dial->is_hung_up || fallback_route_keeps_attempt(peer)) {
         return;
     }
+
     if (dial->conn != nullptr) {
         trp_outbound_close(link, dial->conn);
     }
+
     trp_list_unlink(&dial->link);
     trp_timer_cancel(link, &dial->retry);
+
     const trp_outbound_plan_t plan = {.address = dial->address,
                                       .dial = dial,
                                       .peer = peer,
@@ -73,11 +78,13 @@ static bool fallback_route_want_tunnel(trp_link_t *link, trp_peer_t *peer)
 void trp_fallback_route_end_tunnels(trp_link_t *link, uint64_t via, uint64_t uid, bool is_closed)
 {
     TRP_ASSERT(via != 0); /* That would match every connection that is no tunnel. */
+
     TRP_LIST_FOREACH (at, &link->conns) {
         trp_outbound_t *conn = TRP_CONTAINER_OF(at, trp_outbound_t, link);
         if (conn->via != via || (uid != 0 && conn->expect != uid) || conn->has_lost_route) {
             continue;
         }
+
         conn->has_lost_route = true;
         if (conn->is_session) {
             /* Unless the peer itself has closed, its senders are held as for a peer that is cut off. */
@@ -113,6 +120,7 @@ bool trp_fallback_route_on_dial(trp_link_t *link, trp_peer_t *peer)
     if (peer->session.is_up) {
         return !fallback_route_is_only_way(link, peer);
     }
+
     if (trp_peer_is_standby(link, peer)) {
         (void)trp_route_search(link, peer);
         /* The search may have ended the standby, and begun the dial. */
@@ -120,13 +128,16 @@ bool trp_fallback_route_on_dial(trp_link_t *link, trp_peer_t *peer)
             return false;
         }
     }
+
     if (!link->options.is_guest) {
         return peer->fallback_route.address != TRP_ADDRESS_HIDDEN && !trp_peer_has_own_address(link, peer);
     }
+
     if (fallback_route_is_only_way(link, peer)) {
         (void)fallback_route_want_tunnel(link, peer);
         return false;
     }
+
     if (!trp_timer_is_set(&peer->fallback_route.timer)) {
         trp_timer_set(link, &peer->fallback_route.timer, trp_clock_from_ms(TRP_LINK_FALLBACK_ROUTE_MS));
     }
@@ -138,6 +149,7 @@ bool trp_fallback_route_on_failure(trp_link_t *link, trp_peer_t *peer)
     if (peer->session.is_up) {
         return peer->session.conn->way == TRP_WAY_PLAIN;
     }
+
     const bool was_tunnel = peer->dial.conn != nullptr && peer->dial.conn->way == TRP_WAY_TUNNEL;
     const bool may_relay = link->options.is_guest && !was_tunnel && fallback_route_want_tunnel(link, peer);
     return !may_relay || trp_route_is_missing(&peer->route) || peer->fallback_route.address == TRP_ADDRESS_PROVED;
@@ -176,10 +188,12 @@ void trp_fallback_route_begin_session(trp_link_t *link, trp_peer_t *peer)
     fallback_route->wants_tunnel = false;
     fallback_route->retry_ms = FALLBACK_ROUTE_RETRY_FIRST_MS;
     trp_timer_cancel(link, &fallback_route->timer);
+
     if (trp_way_dials(way)) {
         fallback_route->address = TRP_ADDRESS_PROVED;
         return;
     }
+
     /* A tunnel that the peer has opened says nothing about its address. */
     fallback_route->address = way == TRP_WAY_REVERSE ? TRP_ADDRESS_HIDDEN : TRP_ADDRESS_UNKNOWN;
     if (way == TRP_WAY_REVERSE || link->options.is_guest) {

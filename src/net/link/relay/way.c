@@ -26,6 +26,7 @@ void trp_way_hurry(trp_link_t *link, trp_outbound_t *conn)
         !trp_way_may_reverse(conn->peer)) {
         return;
     }
+
     conn->due_ns = trp_min(conn->due_ns, link->now + trp_clock_from_ms(TRP_LINK_FALLBACK_ROUTE_MS));
     if (conn->step == TRP_OUTBOUND_CONNECT) { /* A lookup polls its own deadline. */
         trp_timer_set(link, &conn->deadline, conn->due_ns - trp_min(link->now, conn->due_ns));

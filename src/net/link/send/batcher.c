@@ -38,17 +38,21 @@ static trp_out_t *batcher_add(trp_batcher_t *batcher, trp_peer_t *peer)
     if (trp_map_reserve(&batcher->outs) != TROUPE_OK) {
         return nullptr;
     }
+
     trp_out_t *out = trp_calloc(1, sizeof(*out));
     if (out == nullptr) {
         return nullptr;
     }
+
     out->uid = peer->uid;
     out->peer = trp_peer_ref(peer);
     out->epoch = atomic_load(&peer->epoch);
     for (uint32_t wait = 0; wait < TRP_PARK_LEN; wait++) {
         out->parking[wait] = (trp_parking_t){.node = out->uid};
     }
+
     (void)trp_map_put(&batcher->outs, out->uid, (uintptr_t)out); /* Space is reserved. */
+
     /* Release: pairs with the acquire in loop.c. */
     atomic_store_explicit(&peer->outs[batcher->index], out, memory_order_release);
     return out;
@@ -64,6 +68,7 @@ trp_out_t *trp_batcher_find_slow(trp_batcher_t *batcher, uint64_t uid, troupe_dr
             *ret_reason = trp_link_peer_table_drop_reason(registry, uid);
             return nullptr;
         }
+
         out = batcher_add(batcher, peer);
         trp_peer_unref(&peer);
         if (out == nullptr) {
@@ -71,6 +76,7 @@ trp_out_t *trp_batcher_find_slow(trp_batcher_t *batcher, uint64_t uid, troupe_dr
             return nullptr;
         }
     }
+
     batcher->last = out;
     return out;
 }
@@ -93,14 +99,17 @@ trp_frame_t *trp_batcher_open(trp_batcher_t *batcher, trp_out_t *out)
     if (TRP_LIKELY(out->frame != nullptr)) {
         return out->frame;
     }
+
     trp_frame_t *frame = trp_frame_take(&batcher->link->frames);
     if (frame == nullptr) {
         return nullptr;
     }
+
     uint32_t epoch = atomic_load_explicit(&out->peer->epoch, memory_order_relaxed);
     if (TRP_UNLIKELY(epoch != out->epoch)) {
         batcher_renew(out, epoch);
     }
+
     frame->epoch = epoch;
     out->frame = frame;
     out->size_flushed = 0;
@@ -119,6 +128,7 @@ TRP_NOINLINE void trp_batcher_hand_over(trp_batcher_t *batcher, trp_out_t *out, 
     if (frame->is_charged) {
         atomic_fetch_add(&out->peer->usage.charged_size, frame->size);
     }
+
     trp_work_queue_push(&batcher->link->work_queue, &frame->item);
 }
 
@@ -150,6 +160,7 @@ static void batcher_send(trp_batcher_t *batcher, trp_out_t *out, uint32_t *turns
         (*turns)--;
         return;
     }
+
     trp_batcher_hand_over(batcher, out, frame);
 }
 
@@ -166,6 +177,7 @@ static TRP_NOINLINE void batcher_wrote_slow(trp_batcher_t *batcher, trp_out_t *o
         batcher_send(batcher, out, &(uint32_t){1});
         return;
     }
+
     trp_batcher_mark_dirty(batcher, out);
     if (batcher_is_frame_full(out->frame)) {
         trp_batcher_hand_over(batcher, out, batcher_seal(out));
@@ -177,6 +189,7 @@ void trp_batcher_wrote(trp_batcher_t *batcher, trp_out_t *out, size_t size, bool
     trp_frame_t *frame = out->frame;
     frame->size += (uint32_t)size;
     TRP_ASSERT_DEBUG(frame->size <= TRP_LINK_FRAME_SIZE_MAX);
+
     if (TRP_UNLIKELY(is_system)) {
         frame->system_len++;
         atomic_store_explicit(&out->open_system, frame->system_len, memory_order_relaxed);
@@ -184,6 +197,7 @@ void trp_batcher_wrote(trp_batcher_t *batcher, trp_out_t *out, size_t size, bool
         frame->user_len++;
         atomic_store_explicit(&out->open_user, frame->user_len, memory_order_relaxed);
     }
+
     if (TRP_UNLIKELY(!out->is_dirty || frame->size >= TRP_LINK_BATCH_SIZE)) {
         batcher_wrote_slow(batcher, out);
     }
@@ -205,8 +219,10 @@ bool trp_batcher_flush(void *, trp_dispatcher_t *d)
     if (TRP_LIKELY(batcher == nullptr || batcher->dirty == nullptr)) {
         return false;
     }
+
     trp_out_t *out = batcher->dirty;
     uint32_t turns = TRP_LINK_TURN_FRAMES_MAX;
+
     batcher->dirty = nullptr;
     while (out != nullptr) {
         trp_out_t *next = out->next_dirty;
@@ -219,6 +235,7 @@ bool trp_batcher_flush(void *, trp_dispatcher_t *d)
         }
         out = next;
     }
+
     trp_batcher_show_dirty(batcher);
     return batcher->dirty != nullptr;
 }
@@ -234,6 +251,7 @@ TRP_NOINLINE void trp_batcher_seal_all(trp_batcher_t *batcher, uint32_t turns)
             batcher_send(batcher, out, &turns);
         }
     }
+
     trp_batcher_show_dirty(batcher);
 }
 
@@ -353,6 +371,7 @@ troupe_err_t trp_batcher_reserve(void *context, uint64_t uid, size_t size, uint6
         *ret_place = nullptr;
         return TROUPE_OK;
     }
+
     batcher_request_t request = batcher_request(peer, size);
     while (TRP_UNLIKELY(batcher_is_full(&request))) { /* Another thread may take the space first. */
         if (trp_external_is_inside(link->runtime) || trp_credit_is_stalled(&peer->parking) ||
@@ -361,6 +380,7 @@ troupe_err_t trp_batcher_reserve(void *context, uint64_t uid, size_t size, uint6
             return TROUPE_EFULL;
         }
     }
+
     atomic_fetch_add(&peer->usage.reserved[request.wait], batcher_cost(&request, size));
     *ret_place = peer;
     return TROUPE_OK;
@@ -399,6 +419,7 @@ troupe_err_t trp_batcher_attach(void *context, trp_dispatcher_t *d)
     if (batcher == nullptr) {
         return TROUPE_ENOMEM;
     }
+
     trp_batcher_init(batcher, context, d->index);
     batcher->d = d;
     d->ext[TRP_EXT_LINK] = batcher;
@@ -412,10 +433,12 @@ static void batcher_detach_peer(trp_batcher_t *batcher, trp_out_t *out)
     trp_link_peer_table_t *registry = &batcher->link->registry;
     batcher_renew(out, 0);
     batcher_end_frame(batcher, out);
+
     /* trp_in_flight_count reads `outs` under this mutex. */
     (void)pthread_mutex_lock(&registry->mutex);
     atomic_store(&out->peer->outs[batcher->index], nullptr);
     (void)pthread_mutex_unlock(&registry->mutex);
+
     trp_peer_unref(&out->peer);
 }
 
@@ -434,6 +457,7 @@ void trp_batcher_forget(trp_batcher_t *batcher, uint64_t uid)
     if (out == nullptr || trp_peer_state(out->peer) != TRP_LINK_DEAD) {
         return;
     }
+
     trp_batcher_seal_all(batcher, 0); /* Takes `out` off the dirty list. */
     batcher->last = nullptr;
     (void)trp_map_remove(&batcher->outs, uid, nullptr);
@@ -455,6 +479,7 @@ bool trp_batcher_refresh_peer(trp_batcher_t *batcher, trp_out_t *out)
         trp_peer_unref(&peer);
         return false;
     }
+
     batcher_detach_peer(batcher, out);
     out->peer = peer;
     out->epoch = atomic_load(&peer->epoch);

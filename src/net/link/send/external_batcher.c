@@ -68,26 +68,32 @@ troupe_err_t trp_external_batchers_send(trp_external_batchers_t *externals, cons
     trp_link_t *link = externals->link;
     trp_external_batcher_t *external = external_own(externals);
     (void)pthread_mutex_lock(&external->mutex);
+
     trp_peer_t *peer = external_short(link, external, what->to.node);
     while (TRP_UNLIKELY(peer != nullptr)) {
         (void)pthread_mutex_unlock(&external->mutex);
         troupe_err_t err = trp_batcher_wait(link, peer, deadline_ns);
         trp_peer_unref(&peer);
+
         TROUPE_TRY(err);
+
         (void)pthread_mutex_lock(&external->mutex);
         peer = external_short(link, external, what->to.node);
     }
+
     trp_remote_verdict_t verdict = trp_batcher_put(&external->batcher, what);
     const bool must_give = verdict.is_sent && !is_last && external->state == EXTERNAL_IDLE;
     if (verdict.is_sent) {
         trp_counter_add(&external->made, 1);
         external->given += is_last ? 0 : 1;
     }
+
     if (must_give) {
         external->state = EXTERNAL_QUEUED;
     } else if (is_last && external->state != EXTERNAL_QUEUED) {
         trp_batcher_seal_all(&external->batcher, trp_runtime_may_help(externals->link->runtime) ? 1 : 0);
     }
+
     (void)pthread_mutex_unlock(&external->mutex);
     if (must_give) {
         trp_work_queue_push(&link->work_queue, &external->item);
@@ -128,6 +134,7 @@ static void external_visit(trp_external_batchers_t *externals, size_t index)
             return;
         }
     }
+
     const uint64_t given = external->given;
     const bool is_flooded = external_is_flooded(link, last, given - last->given);
     external->state = is_flooded ? EXTERNAL_FLOODED : EXTERNAL_IDLE;
@@ -181,6 +188,7 @@ void trp_link_set_deadline_hook(trp_link_t *link, const trp_deadline_hook_t *dea
 static void externals_init(trp_external_batchers_t *externals, trp_link_t *link)
 {
     memset(externals, 0, sizeof(*externals));
+
     externals->link = link;
     for (uint32_t i = 0; i < TRP_LINK_EXTERNALS; i++) {
         trp_external_batcher_t *external = &externals->externals[i];
@@ -196,7 +204,9 @@ troupe_err_t trp_external_batchers_create(trp_link_t *link, trp_external_batcher
     if (externals == nullptr) {
         return TROUPE_ENOMEM;
     }
+
     TRP_ASSERT(link->runtime != nullptr && link->externals.externals == nullptr);
+
     externals_init(externals, link);
     link->externals = (trp_external_batcher_port_t){.externals = externals,
                                                     .take = externals_take,
@@ -215,11 +225,13 @@ void trp_external_batchers_destroy(trp_external_batchers_t **externals_p)
     if (externals == nullptr) {
         return;
     }
-    (void)trp_loop_take(externals->link); /* The work queue may still hold an batcher's item. */
+
+    (void)trp_loop_take(externals->link); /* The work queue may still hold a batcher's item. */
     for (uint32_t i = 0; i < TRP_LINK_EXTERNALS; i++) {
         trp_batcher_fini(&externals->externals[i].batcher);
         (void)pthread_mutex_destroy(&externals->externals[i].mutex);
     }
+
     externals->link->externals = (trp_external_batcher_port_t){.externals = nullptr};
     trp_free(externals);
 }

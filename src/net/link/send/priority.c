@@ -26,10 +26,12 @@ static bool priority_schedule(trp_batcher_t *batcher, trp_out_t *out)
     if (trp_sends_at_once(batcher->d, &out->bucket_full_ns)) {
         return false;
     }
+
     if (trp_dispatcher_is_borrowed(batcher->d)) {
         trp_batcher_mark_dirty(batcher, out);
         return true;
     }
+
     return trp_dispatcher_post(batcher->d, batcher->index, priority_on_task, &out->uid, sizeof(out->uid)) == TROUPE_OK;
 }
 
@@ -39,6 +41,7 @@ static trp_frame_t *priority_open(trp_batcher_t *batcher, trp_out_t *out)
     if (frame == nullptr) {
         return nullptr;
     }
+
     frame->lane = TRP_LANE_CONTROL;
     frame->epoch = atomic_load_explicit(&out->peer->epoch, memory_order_relaxed);
     if (frame->epoch != out->priority_epoch) {
@@ -54,18 +57,22 @@ troupe_drop_t trp_priority_write(trp_batcher_t *batcher, trp_out_t *out, const t
     if (body.size > TRP_LINK_ORDINARY_SIZE_MAX) {
         return TROUPE_DROP_OVERSIZE;
     }
+
     bool is_first = out->priority == nullptr;
     trp_frame_t *frame = is_first ? priority_open(batcher, out) : out->priority;
     if (frame == nullptr) {
         return TROUPE_DROP_NO_MEMORY;
     }
+
     uint8_t *at = frame->data + frame->size;
     at += trp_ids_out_define(at, TRP_LINK_PRIORITY_TOPIC, &publish->topic);
     envelope->target = TRP_LINK_PRIORITY_TOPIC;
+
     if (publish->group.id != 0) {
         at += trp_ids_out_define(at, TRP_LINK_PRIORITY_GROUP, &publish->group);
         envelope->target |= (uint64_t)TRP_LINK_PRIORITY_GROUP << 32;
     }
+
     envelope->type = trp_types_first_id(batcher->types, envelope->type);
     at += trp_ids_out_type(batcher, out->priority_types, at, envelope->type);
     envelope->size = (uint32_t)body.size;

@@ -97,6 +97,7 @@ static trp_shm_socket_t *shm_add_socket(trp_shm_t *shm, int fd)
         (void)close(fd);
         return nullptr;
     }
+
     socket->fd = fd;
     return socket;
 }
@@ -126,6 +127,7 @@ static void shm_close_socket(trp_link_t *link, trp_shm_socket_t *socket)
     if (socket == nullptr) {
         return;
     }
+
     if (socket->peer == nullptr) {
         trp_list_remove(&socket->link);
         link->shm->pending_len--;
@@ -136,6 +138,7 @@ static void shm_close_socket(trp_link_t *link, trp_shm_socket_t *socket)
     } else {
         socket->peer->session.shm_in = nullptr;
     }
+
     /* A forked child would keep the socket open, and in the epoll set. */
     (void)epoll_ctl(link->shm->ready_fd, EPOLL_CTL_DEL, socket->fd, nullptr);
     (void)shutdown(socket->fd, SHUT_RDWR);
@@ -164,6 +167,7 @@ static bool shm_send(const trp_shm_socket_t *socket, shm_head_t head, trp_view_t
     struct iovec parts[] = {{&head, sizeof(head)}, {(void *)(uintptr_t)tail.data, tail.size}};
     struct msghdr message = {.msg_iov = parts, .msg_iovlen = TRP_ARRAY_LEN(parts)};
     shm_control_t control = {.bytes = {0}};
+
     if (loan >= 0) {
         control.head.cmsg_len = CMSG_LEN(sizeof(loan));
         control.head.cmsg_level = SOL_SOCKET;
@@ -172,6 +176,7 @@ static bool shm_send(const trp_shm_socket_t *socket, shm_head_t head, trp_view_t
         message.msg_control = &control;
         message.msg_controllen = sizeof(control);
     }
+
     return sendmsg(socket->fd, &message, MSG_NOSIGNAL) >= 0;
 }
 
@@ -185,6 +190,7 @@ static bool shm_receive(trp_shm_t *shm, int fd, shm_head_t *ret_head, trp_shm_ev
 {
     struct iovec parts[] = {{ret_head, sizeof(*ret_head)}, {shm->tail, sizeof(shm->tail)}};
     shm_control_t control = {.bytes = {0}};
+
     /* CMSG_SPACE would have space for a second descriptor. */
     struct msghdr message = {.msg_iov = parts,
                              .msg_iovlen = TRP_ARRAY_LEN(parts),
@@ -194,9 +200,11 @@ static bool shm_receive(trp_shm_t *shm, int fd, shm_head_t *ret_head, trp_shm_ev
     if (size >= 0 && control.head.cmsg_len == CMSG_LEN(sizeof(int)) && control.head.cmsg_type == SCM_RIGHTS) {
         memcpy(&event->loan, control.bytes + CMSG_LEN(0), sizeof(int));
     }
+
     if (size < (ssize_t)sizeof(*ret_head) || (message.msg_flags & MSG_TRUNC) != 0) {
         return false;
     }
+
     event->tail = trp_view_make(shm->tail, (size_t)size - sizeof(*ret_head));
     return true;
 }
@@ -250,6 +258,7 @@ static int shm_dial(trp_peer_t *peer)
     } else if (trp_shared_memory_has_spare_descriptors()) {
         return fd;
     }
+
     (void)close(fd);
     return -1;
 }
@@ -267,6 +276,7 @@ void trp_shm_connect(trp_link_t *link, trp_peer_t *peer)
     if (fd < 0) {
         return;
     }
+
     trp_shm_socket_t *socket = shm_add_socket(link->shm, fd);
     if (socket == nullptr) {
         return;
@@ -275,6 +285,7 @@ void trp_shm_connect(trp_link_t *link, trp_peer_t *peer)
     socket->peer = peer;
     socket->is_outbound = true;
     peer->session.shm_out = socket;
+
     const shm_head_t open = {
         .kind = TRP_SHM_OPEN, .id = link->options.uid, .proof = shm_proof(link, peer, TRP_SHM_OPEN, true)};
     if (!shm_send_head(socket, open)) {
@@ -299,6 +310,7 @@ static void shm_accept(trp_link_t *link)
         shm->lacked_descriptors = errno != EAGAIN;
         return;
     }
+
     (void)shm_watch_listener(shm, EPOLL_CTL_MOD); /* More may be waiting. */
     if (!shm_is_same_user(fd) || !trp_shared_memory_has_spare_descriptors()) {
         (void)close(fd);
@@ -326,6 +338,7 @@ static bool shm_on_open(trp_link_t *link, trp_shm_socket_t *socket, const shm_he
         socket->peer = peer;
         peer->session.shm_in = socket;
     }
+
     trp_peer_unref(&peer);
     return is_open;
 }
@@ -384,6 +397,7 @@ bool trp_shm_poll(trp_link_t *link, trp_shm_event_t *ret_event)
     if (epoll_wait(link->shm->ready_fd, &ready, 1, 0) != 1) {
         return false;
     }
+
     trp_shm_socket_t *socket = ready.data.ptr;
     if (socket == nullptr) {
         shm_accept(link);
@@ -392,9 +406,11 @@ bool trp_shm_poll(trp_link_t *link, trp_shm_event_t *ret_event)
     shm_head_t head = {0};
     trp_shm_event_t event = {.peer = socket->peer, .loan = -1};
     const bool is_valid = shm_receive(link->shm, socket->fd, &head, &event) && shm_validate(link, socket, &head);
+
     event.kind = is_valid ? (trp_shm_kind_t)head.kind : TRP_SHM_CLOSED;
     event.chunk =
         (trp_chunk_t){.bulk_id = head.id, .size = head.size + event.tail.size, .offset = 0, .floor = head.floor};
+
     if (event.kind != TRP_SHM_OFFER && event.loan >= 0) {
         (void)close(event.loan);
     }
@@ -402,6 +418,7 @@ bool trp_shm_poll(trp_link_t *link, trp_shm_event_t *ret_event)
     if (!is_valid) {
         shm_close_socket(link, socket);
     }
+
     *ret_event = event;
     return is_event;
 }
@@ -423,11 +440,13 @@ bool trp_shm_offer(trp_peer_t *peer, const trp_chunk_t *chunk, const trp_bulk_ou
     if (!shm_is_used(peer) || out->tail.size > TRP_SHARED_MEMORY_TAIL_MAX) {
         return false;
     }
+
     const int fd = trp_body_shared_fd(out->body, peer->uid);
     const int loan = fd >= 0 ? trp_shared_memory_lend(fd) : -1;
     if (loan < 0) {
         return false;
     }
+
     /* An offer can overtake chunks of finished bodies, and the receiver must still know those bodies then. */
     const bool may_forget = peer->session.bulk_sent == peer->session.bulk_released;
     const shm_head_t offer = {
@@ -442,6 +461,7 @@ void trp_shm_answer(trp_link_t *link, const trp_shm_event_t *offer, bool is_take
     if (offer->loan >= 0) {
         (void)close(offer->loan);
     }
+
     trp_shm_socket_t *socket = offer->peer->session.shm_in;
     const shm_head_t answer = {.kind = is_taken ? TRP_SHM_TAKEN : TRP_SHM_DECLINED, .id = offer->chunk.bulk_id};
     if (!shm_send_head(socket, answer)) {
@@ -470,6 +490,7 @@ static bool shm_find_place(shm_place_t *place)
     if (fd < 0) {
         return false;
     }
+
     const bool is_read = read(fd, place->boot_id, sizeof(place->boot_id)) > 0;
     (void)close(fd);
     return is_read;
@@ -493,6 +514,7 @@ void trp_shm_open(trp_link_t *link)
     if (!link->options.shares_memory || link->runtime == nullptr) {
         return;
     }
+
     link->shm = trp_calloc(1, sizeof(*link->shm));
     if (link->shm == nullptr || !shm_listen(link, link->shm)) {
         trp_shm_close(link);
@@ -508,6 +530,7 @@ void trp_shm_close(trp_link_t *link)
     if (shm == nullptr) {
         return;
     }
+
     shm_limit_pending(link, 0);
     if (shm->listener >= 0) {
         (void)close(shm->listener);
@@ -515,6 +538,7 @@ void trp_shm_close(trp_link_t *link)
     if (shm->ready_fd >= 0) {
         (void)close(shm->ready_fd);
     }
+
     trp_free(shm);
     link->shm = nullptr;
 }

@@ -40,6 +40,7 @@ bool trp_greeting_open(trp_link_t *link, trp_outbound_t *conn)
         trp_greeting_close(link, probe);
         return false;
     }
+
     return true;
 }
 

@@ -45,6 +45,7 @@ static troupe_err_t listener_listen(const struct addrinfo *info, int *ret_fd)
     if (fd < 0) {
         return listener_error(errno);
     }
+
     int one = 1;
     (void)setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &one, sizeof(one));
     if (bind(fd, info->ai_addr, info->ai_addrlen) != 0 || listen(fd, LISTENER_BACKLOG) != 0) {
@@ -52,6 +53,7 @@ static troupe_err_t listener_listen(const struct addrinfo *info, int *ret_fd)
         (void)close(fd);
         return err;
     }
+
     *ret_fd = fd;
     return TROUPE_OK;
 }
@@ -69,6 +71,7 @@ static troupe_err_t listener_listen_any(const struct addrinfo *infos, int *ret_f
             }
         }
     }
+
     return TROUPE_EINVAL;
 }
 
@@ -80,6 +83,7 @@ static troupe_err_t listener_port(int fd, uint16_t *ret_port)
         struct sockaddr_in6 v6;
     } at;
     memset(&at, 0, sizeof(at));
+
     socklen_t size = sizeof(at);
     if (getsockname(fd, &at.any, &size) != 0) {
         return TROUPE_ESYSTEM;
@@ -104,6 +108,7 @@ troupe_err_t trp_listener_open(trp_listener_fd_t *listener, const char *address,
                                char ret_bound[TRP_LINK_TARGET_SIZE])
 {
     TRP_ASSERT(listener->fd < 0);
+
     char host[TRP_LINK_ADDRESS_SIZE_MAX + 1];
     char port[8];
     uint16_t number = 0;
@@ -117,20 +122,24 @@ troupe_err_t trp_listener_open(trp_listener_fd_t *listener, const char *address,
     if (getaddrinfo(is_any ? nullptr : host, port, &hints, &infos) != 0 || infos == nullptr) {
         return TROUPE_EINVAL;
     }
+
     int fd = -1;
     const struct addrinfo *info = infos;
     troupe_err_t err = listener_listen_any(infos, &fd, &info);
     (void)getnameinfo(info->ai_addr, info->ai_addrlen, host, sizeof(host), nullptr, 0, NI_NUMERICHOST);
     freeaddrinfo(infos);
     TROUPE_TRY(err);
+
     err = listener_port(fd, &number);
     if (err == TROUPE_OK) {
         err = listener_keep(listener, fd);
     }
+
     if (err != TROUPE_OK) {
         (void)close(fd);
         return err;
     }
+
     *ret_fd = fd;
     trp_address_format(ret_bound, TRP_LINK_TARGET_SIZE, host, number);
     return TROUPE_OK;
@@ -144,6 +153,7 @@ void trp_listener_close(trp_listener_fd_t *listener)
     if (listener->reserve >= 0) {
         (void)close(listener->reserve);
     }
+
     trp_listener_init(listener);
 }
 
@@ -162,6 +172,7 @@ bool trp_listener_reject_pending(trp_listener_fd_t *listener)
     if (listener->fd < 0) {
         return true;
     }
+
     if (listener->reserve >= 0) {
         (void)close(listener->reserve);
         listener->reserve = -1;

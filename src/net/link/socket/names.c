@@ -99,6 +99,7 @@ static void names_take(trp_link_names_t *names, names_entry_t *name, const trp_a
         names_warn(names, name, result->problem);
         return;
     }
+
     /* DNS may reorder its answers, so find the preferred address again. */
     uint32_t turn = 0;
     for (uint32_t i = 0; i < result->len && i < NAMES_TARGETS_MAX; i++) {
@@ -106,6 +107,7 @@ static void names_take(trp_link_names_t *names, names_entry_t *name, const trp_a
             turn = i;
         }
     }
+
     name->cached = *result;
     name->turn = turn;
     name->failing_ns = 0;
@@ -165,16 +167,19 @@ static names_entry_t *names_add(trp_link_names_t *names, const char *address)
     if (names->len == NAMES_MAX) {
         names_free(names, TRP_CONTAINER_OF(trp_list_first(&names->idle), names_entry_t, link));
     }
+
     names_entry_t *name = trp_calloc(1, sizeof(*name));
     if (name == nullptr) {
         return nullptr;
     }
+
     (void)trp_text_copy(name->address, sizeof(name->address), address);
     name->job = (trp_detached_job_t){.is_over = &names->is_over, .keep_ns = TRP_CLOCK_NEVER};
     if (trp_table_add(&names->table, &name->entry, name->address, strlen(name->address)) != TROUPE_OK) {
         trp_free(name);
         return nullptr;
     }
+
     trp_list_push_back(&names->idle, &name->link);
     names->len++;
     return name;
@@ -190,11 +195,13 @@ static troupe_err_t names_refresh(trp_link_names_t *names, names_entry_t *name, 
         if (names->busy_len >= (is_trusted ? NAMES_LOOKUPS_MAX : NAMES_LOOKUPS_MAX / 2)) {
             return TROUPE_EFULL;
         }
+
         name->begun_ns = names->now;
         if (name->failing_ns == 0) {
             name->failing_ns = names->now;
         }
     }
+
     return names_poll(names, name, deadline_ns);
 }
 
@@ -212,12 +219,14 @@ troupe_err_t trp_link_names_resolve(trp_link_names_t *names, uint64_t now, const
                                               : "no thread or memory is left to look up the name";
         return err;
     }
+
     if (name->job.work != nullptr &&
         (name->cached.len == 0 || names->now - name->begun_ns < trp_clock_from_ms(NAMES_STALE_MS))) {
         return TROUPE_EAGAIN;
     }
     answer->len = name->cached.len < NAMES_TARGETS_MAX ? name->cached.len : NAMES_TARGETS_MAX;
     answer->problem = name->cached.problem;
+
     (void)trp_text_copy(answer->target, sizeof(answer->target), name->cached.items[name->turn]);
     return name->cached.len > 0 ? TROUPE_OK : TROUPE_ENOENT;
 }
@@ -230,10 +239,12 @@ troupe_err_t trp_link_names_list(trp_link_names_t *names, const char *address, u
     if (name == nullptr) {
         name = names_add(names, address);
     }
+
     if (name == nullptr) {
         *list = (trp_address_list_t){.len = 0};
         return TROUPE_ENOMEM;
     }
+
     (void)names_refresh(names, name, true, deadline_ns); /* The next call tries again. */
     *list = name->cached;
     return name->fresh_ns != 0 ? TROUPE_OK : TROUPE_ENOTREADY;

@@ -55,11 +55,13 @@ void trp_ids_in_fini(trp_ids_in_t *numbers)
         numbers->turns[i].ids = nullptr;
         numbers->turns[i].capacity = 0;
     }
+
     for (uint32_t i = 0; i < numbers->names_max / TRP_IDS_IN_PAGE; i++) {
         if (numbers->pages[i] != nullptr) {
             ids_in_forget_page(numbers, numbers->pages[i]);
         }
     }
+
     trp_free(numbers->pages);
     numbers->pages = nullptr;
     numbers->names_max = 0;
@@ -69,6 +71,7 @@ void trp_ids_in_fini(trp_ids_in_t *numbers)
     trp_free(numbers->type_unknown);
     trp_free(numbers->type_ids);
     trp_free(numbers->type_named);
+
     numbers->type_unknown = nullptr;
     numbers->type_ids = nullptr;
     numbers->type_named = nullptr;
@@ -111,6 +114,7 @@ static troupe_err_t ids_in_find_type(trp_ids_in_t *numbers, uint16_t number, con
     if (numbers->types == nullptr || trp_types_find(numbers->types, name, definition->name.size, &type) != TROUPE_OK) {
         return TROUPE_ENOENT;
     }
+
     uint16_t *named = &numbers->type_named[trp_types_first_id(numbers->types, type.id)];
     if (!definition->is_variant) {
         if (*named != 0 && *named != number) {
@@ -118,6 +122,7 @@ static troupe_err_t ids_in_find_type(trp_ids_in_t *numbers, uint16_t number, con
         }
         *named = number;
     }
+
     TROUPE_TRY(ids_in_compare(numbers, trp_types_at(numbers->types, type.id), definition));
     numbers->type_ids[number] = type.id;
     return TROUPE_OK;
@@ -134,6 +139,7 @@ static troupe_err_t ids_in_make_types(trp_ids_in_t *numbers)
     if (numbers->type_named == nullptr) {
         numbers->type_named = trp_calloc(TROUPE_TYPES_MAX, sizeof(*numbers->type_named));
     }
+
     bool are_there = numbers->type_ids != nullptr && numbers->type_unknown != nullptr;
     return are_there && numbers->type_named != nullptr ? TROUPE_OK : TROUPE_ENOMEM;
 }
@@ -147,10 +153,12 @@ static troupe_err_t ids_in_keep_type(trp_ids_in_t *numbers, uint16_t number, trp
         body.size -= described;
         described = 0;
     }
+
     trp_unknown_type_t *unknown = trp_alloc(sizeof(*unknown) + body.size);
     if (unknown == nullptr) {
         return TROUPE_ENOMEM;
     }
+
     unknown->is_refused = is_refused;
     unknown->size = (uint32_t)body.size;
     memcpy(unknown->definition, body.data, body.size);
@@ -172,6 +180,7 @@ static troupe_err_t ids_in_resolve_type(trp_ids_in_t *numbers, uint16_t number, 
         numbers->type_ids[number] = type.id;
         return adopted;
     }
+
     const troupe_err_t err = ids_in_find_type(numbers, number, definition);
     if (err == TROUPE_ENOENT && !trp_types_is_library_name(definition->name)) {
         TRP_LOG(numbers->log, TROUPE_LOG_LINK, TROUPE_LOG_WARN, "type.unknown", "peer=%016llx type=%s text=%s",
@@ -181,6 +190,7 @@ static troupe_err_t ids_in_resolve_type(trp_ids_in_t *numbers, uint16_t number, 
                                         : "its messages are dropped until the program registers "
                                           "it, as with TROUPE_REGISTER");
     }
+
     return err;
 }
 
@@ -195,6 +205,7 @@ troupe_err_t trp_ids_in_define_type(trp_ids_in_t *numbers, uint16_t number, trp_
     if (err != TROUPE_OK || numbers->type_ids[number] != 0 || numbers->type_unknown[number] != nullptr) {
         return err; /* A repeated definition: types never change their number. */
     }
+
     err = ids_in_resolve_type(numbers, number, &definition);
     return err == TROUPE_ENOENT || err == TROUPE_EVERSION
                ? ids_in_keep_type(numbers, number, body, &definition, err == TROUPE_EVERSION)
@@ -206,6 +217,7 @@ void trp_ids_in_renew_types(trp_ids_in_t *numbers)
     if (numbers->type_ids == nullptr || numbers->type_named == nullptr || numbers->types == nullptr) {
         return;
     }
+
     while (TRP_UNLIKELY(numbers->types_len < atomic_load(&numbers->types->len))) {
         const uint16_t id = (uint16_t)numbers->types_len++;
         const uint16_t number = numbers->type_named[trp_types_first_id(numbers->types, id)];
@@ -225,9 +237,11 @@ uint16_t trp_ids_in_type_slow(trp_ids_in_t *numbers, uint16_t number)
         numbers->type_unknown[number]->is_refused) {
         return 0;
     }
+
     trp_unknown_type_t *unknown = numbers->type_unknown[number];
     troupe_err_t err = trp_definition_get(trp_view_make(unknown->definition, unknown->size), &definition);
     TRP_ASSERT(err == TROUPE_OK); /* It was validated on arrival. */
+
     err = ids_in_find_type(numbers, number, &definition);
     unknown->is_refused = err == TROUPE_EVERSION || err == TROUPE_EPROTOCOL;
     if (err == TROUPE_OK) {
@@ -235,6 +249,7 @@ uint16_t trp_ids_in_type_slow(trp_ids_in_t *numbers, uint16_t number)
         numbers->described_size -= definition.description.size;
         trp_free(unknown);
     }
+
     return numbers->type_ids[number];
 }
 
@@ -249,6 +264,7 @@ static uint32_t *ids_in_slot(trp_ids_in_t *numbers, uint32_t number)
         }
         numbers->names_max = TRP_LINK_NAMES_MAX;
     }
+
     uint32_t **page = &numbers->pages[number / TRP_IDS_IN_PAGE];
     if (*page == nullptr) {
         *page = trp_calloc(TRP_IDS_IN_PAGE, sizeof(**page));
@@ -288,16 +304,19 @@ troupe_err_t trp_ids_in_define_name(trp_ids_in_t *numbers, uint64_t number, trp_
     if (numbers->hooks->define == nullptr) {
         return TROUPE_OK;
     }
+
     uint32_t *slot = ids_in_slot(numbers, (uint32_t)number);
     if (slot == nullptr) {
         return TROUPE_ENOMEM;
     }
+
     /* Define first, so that the reference count of a repeated name never reaches zero. */
     uint32_t id = numbers->hooks->define(numbers->hooks->context, numbers->uid, space, body);
     if (*slot != 0 && numbers->hooks->undefine != nullptr &&
         (*slot == id || !ids_in_retire(&numbers->turns[numbers->turn], *slot))) {
         numbers->hooks->undefine(numbers->hooks->context, numbers->uid, *slot);
     }
+
     *slot = id;
     return TROUPE_OK;
 }
@@ -312,19 +331,23 @@ troupe_err_t trp_definition_get(trp_view_t body, trp_definition_t *ret_definitio
     if (trp_view_take_u64(&body, &definition.version) != TROUPE_OK || body.size == 0) {
         return TROUPE_EPROTOCOL;
     }
+
     const uint8_t *end = memchr(body.data, 0, body.size);
     size_t size = end != nullptr ? (size_t)(end - body.data) : body.size;
     if (size == 0 || size > TROUPE_TYPE_NAME_SIZE_MAX) {
         return TROUPE_EPROTOCOL;
     }
+
     definition.is_variant = size > 1 && body.data[size - 1] == TRP_VERSION_VARIANT_MARK;
     definition.name = trp_view_make(body.data, size - definition.is_variant);
     if (end != nullptr) {
         definition.description = trp_view_make(end + 1, body.size - size - 1);
     }
+
     if (definition.description.size > TRP_LINK_DESCRIPTION_SIZE_MAX) {
         return TROUPE_EPROTOCOL;
     }
+
     *ret_definition = definition;
     return TROUPE_OK;
 }
@@ -338,13 +361,16 @@ troupe_err_t trp_version_describe(const troupe_layout_t *layout, uint8_t *out, s
     if (size >= sizeof(name)) {
         return TROUPE_ETOOBIG;
     }
+
     memcpy(name, layout->name, size);
     name[size] = '\0';
+
     const troupe_contract_t contract = {.name = name, .messages = &layout, .message_len = 1};
     troupe_err_t err = troupe_contract_describe(&contract, out, TRP_LINK_DESCRIPTION_SIZE_MAX, &described);
     if (err != TROUPE_OK || described > TRP_LINK_DESCRIPTION_SIZE_MAX) {
         return err == TROUPE_ENOMEM ? err : TROUPE_ETOOBIG;
     }
+
     *ret_size = described;
     return TROUPE_OK;
 }
@@ -360,6 +386,7 @@ static troupe_err_t version_compare(const troupe_layout_t *layout, trp_view_t th
         (void)trp_text_copy(reason, TRP_VERSION_REASON_SIZE, "no room to describe it");
         err = TROUPE_EVERSION;
     }
+
     trp_free(data);
     return err;
 }
@@ -370,13 +397,16 @@ troupe_err_t trp_version_check(const trp_type_t *own, const trp_definition_t *th
     if (own->version == theirs->version) {
         return TROUPE_OK;
     }
+
     if (own->layout == nullptr || theirs->description.size == 0) {
         (void)trp_text_copy(reason, TRP_VERSION_REASON_SIZE, "they can't be compared");
         return TROUPE_EVERSION;
     }
+
     if (troupe_description_hash(theirs->description.data, theirs->description.size) != theirs->version) {
         (void)trp_text_copy(reason, TRP_VERSION_REASON_SIZE, "its description belongs to another type or version");
         return TROUPE_EVERSION;
     }
+
     return version_compare(own->layout, theirs->description, reason);
 }

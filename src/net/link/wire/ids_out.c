@@ -28,22 +28,27 @@ size_t trp_ids_out_type(trp_batcher_t *batcher, uint64_t *defined, uint8_t *at, 
     if (TRP_LIKELY(id < TRP_LINK_TYPES_MAX && (defined[id / 64u] >> (id % 64u) & 1u) != 0)) {
         return 0;
     }
+
     const trp_type_t *type = trp_types_at(batcher->types, id);
     if (type == nullptr || id >= TRP_LINK_TYPES_MAX) {
         return 0; /* The peer counts the message as an unknown type. */
     }
+
     char text[TROUPE_TYPE_NAME_SIZE_MAX + 1];
     trp_view_t name = trp_view_make(text, trp_text_copy(text, sizeof(text), type->name));
     if (type->is_variant) {
         text[name.size++] = TRP_VERSION_VARIANT_MARK;
     }
+
     uint8_t head[TRP_WIRE_TYPE_DEFINITION_SIZE];
     trp_store_le64(head, type->version);
+
     uint8_t *end = at + TRP_WIRE_ENVELOPE_SIZE + sizeof(head) + name.size;
     size_t more = 0;
     if (type->layout != nullptr && trp_version_describe(type->layout, end + 1, &more) == TROUPE_ENOMEM) {
         return 0; /* Retry later: the peer would keep an incomplete definition. */
     }
+
     defined[id / 64u] |= UINT64_C(1) << (id % 64u);
     more += more > 0 ? 1 : 0;
     trp_envelope_t envelope = {
@@ -52,6 +57,7 @@ size_t trp_ids_out_type(trp_batcher_t *batcher, uint64_t *defined, uint8_t *at, 
     if (more > 0) {
         *end = 0; /* The separator; names contain no zero byte. */
     }
+
     return trp_wire_envelope_size(0, envelope.size);
 }
 
@@ -61,6 +67,7 @@ static uint32_t *ids_out_name_slot(trp_out_t *out, uint32_t id)
     if (id >= TRP_LINK_ONCE_TOPIC) {
         return nullptr;
     }
+
     uint32_t **page = &out->names[id / TRP_BATCHER_NAME_PAGE];
     if (TRP_UNLIKELY(*page == nullptr)) {
         *page = trp_calloc(TRP_BATCHER_NAME_PAGE, sizeof(**page));
@@ -80,6 +87,7 @@ size_t trp_ids_out_name(trp_out_t *out, uint8_t *at, const trp_link_name_t *name
     if (TRP_LIKELY(defined == nullptr || *defined == name->generation)) {
         return 0;
     }
+
     *defined = name->generation;
     return trp_ids_out_define(at, name->id, name);
 }

@@ -28,6 +28,7 @@ void trp_relay_record_put(uint8_t *out, const trp_relay_record_t *record)
     out[29] = record->lane;
     out[30] = record->flags;
     out[31] = 0;
+
     out += TRP_RELAY_HEAD_SIZE;
     memcpy(out, record->key.text, key_size);
     trp_copy(out + key_size, record->data.data, record->data.size);
@@ -41,17 +42,20 @@ troupe_err_t trp_relay_record_take(trp_view_t *view, trp_relay_record_t *ret_rec
     if (trp_view_take(view, TRP_RELAY_HEAD_SIZE, &head) != TROUPE_OK || head[29] >= TRP_LANE_LEN) {
         return TROUPE_EPROTOCOL;
     }
+
     trp_relay_record_t record = {.kind = head[28],
                                  .lane = head[29],
                                  .flags = head[30],
                                  .uid = trp_load_le64(head),
                                  .tag = trp_load_le64(head + 8),
                                  .taken = trp_load_le64(head + 16)};
+
     const size_t key_size = relay_record_key_size(record.flags);
     if (trp_view_take(view, key_size, &key) != TROUPE_OK ||
         trp_view_take_view(view, trp_load_le32(head + 24), &record.data) != TROUPE_OK) {
         return TROUPE_EPROTOCOL;
     }
+
     memcpy(record.key.text, key, key_size);
     *ret_record = record;
     return TROUPE_OK;

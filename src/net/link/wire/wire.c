@@ -17,6 +17,7 @@ static const uint8_t wire_magic[4] = {'T', 'R', 'P', TRP_WIRE_VERSION};
 void trp_wire_put_frame(uint8_t *out, const trp_frame_header_t *header)
 {
     TRP_ASSERT(header->kind > 0 && header->kind < TRP_FRAME_KIND_LEN);
+
     memcpy(out, wire_magic, sizeof(wire_magic));
     out[TRP_FRAME_AT_KIND] = header->kind;
     out[TRP_FRAME_AT_LANE] = header->lane;
@@ -34,6 +35,7 @@ troupe_err_t trp_wire_get_frame(trp_view_t view, trp_frame_header_t *ret_header)
     if (view.data[TRP_FRAME_AT_VERSION] != TRP_WIRE_VERSION) {
         return TROUPE_EVERSION;
     }
+
     trp_frame_header_t header = {
         .kind = view.data[TRP_FRAME_AT_KIND],
         .lane = view.data[TRP_FRAME_AT_LANE],
@@ -44,6 +46,7 @@ troupe_err_t trp_wire_get_frame(trp_view_t view, trp_frame_header_t *ret_header)
     if (header.kind == 0 || header.kind >= TRP_FRAME_KIND_LEN || header.lane >= TRP_LANE_LEN) {
         return TROUPE_EPROTOCOL;
     }
+
     *ret_header = header;
     return TROUPE_OK;
 }
@@ -51,9 +54,11 @@ troupe_err_t trp_wire_get_frame(trp_view_t view, trp_frame_header_t *ret_header)
 uint8_t *trp_wire_put_envelope(uint8_t *out, const trp_envelope_t *envelope)
 {
     TRP_ASSERT(envelope->kind > 0 && envelope->kind < TRP_ENVELOPE_KIND_LEN);
+
     trp_wire_put_fixed(out, envelope->size, trp_wire_kind_word(envelope->kind, envelope->flags, envelope->type),
                        envelope->target, envelope->sender);
     out += TRP_WIRE_ENVELOPE_SIZE;
+
     if ((envelope->flags & TRP_ENVELOPE_FOREIGN) != 0) {
         trp_store_le64(out, envelope->sender_node);
         out += 8;
@@ -66,6 +71,7 @@ uint8_t *trp_wire_put_envelope(uint8_t *out, const trp_envelope_t *envelope)
         trp_store_le64(out, envelope->token);
         out += 8;
     }
+
     return out;
 }
 
@@ -90,6 +96,7 @@ troupe_err_t trp_wire_take_envelope(trp_view_t *view, trp_envelope_t *ret_envelo
     if (view->size < TRP_WIRE_ENVELOPE_SIZE) {
         return TROUPE_EPROTOCOL;
     }
+
     const uint8_t *in = view->data;
     trp_envelope_t envelope = {
         .size = trp_load_le32(in),
@@ -106,6 +113,7 @@ troupe_err_t trp_wire_take_envelope(trp_view_t *view, trp_envelope_t *ret_envelo
     if ((envelope.flags & TRP_ENVELOPE_PLACEHOLDER) != 0 && envelope.size != TRP_WIRE_PLACEHOLDER_SIZE) {
         return TROUPE_EPROTOCOL;
     }
+
     wire_get_extra(in + TRP_WIRE_ENVELOPE_SIZE, &envelope);
     *ret_body = trp_view_make(in + TRP_WIRE_ENVELOPE_SIZE + trp_wire_extra(envelope.flags), envelope.size);
     view->data += whole;
@@ -132,6 +140,7 @@ troupe_err_t trp_wire_get_ack(trp_view_t frame, trp_link_ack_t *ret_ack)
     if (frame.size < TRP_WIRE_ACK_SIZE) {
         return TROUPE_EPROTOCOL;
     }
+
     const uint8_t *in = frame.data + TRP_WIRE_FRAME_SIZE;
     uint16_t flags = trp_load_le16(frame.data + TRP_FRAME_AT_FLAGS);
     *ret_ack = (trp_link_ack_t){trp_load_le64(in),
@@ -183,6 +192,7 @@ troupe_err_t trp_wire_get_chunk(trp_view_t frame, trp_chunk_t *ret_chunk)
     if (frame.size < TRP_WIRE_CHUNK_SIZE) {
         return TROUPE_EPROTOCOL;
     }
+
     const uint8_t *in = frame.data + TRP_WIRE_FRAME_SIZE;
     *ret_chunk = (trp_chunk_t){.bulk_id = trp_load_le64(in),
                                .size = trp_load_le64(in + 8),
