@@ -49,8 +49,9 @@ static void task_retry_pop(trp_task_retry_t *task_retry)
 troupe_err_t trp_task_retry_post(trp_task_retry_t *task_retry, const uint64_t mask[TRP_LINK_MASK_WORDS],
                                  const trp_task_t *task)
 {
-    uint64_t left[TRP_LINK_MASK_WORDS];
     TRP_ASSERT(task->size <= TRP_TASK_RETRY_SIZE_MAX);
+
+    uint64_t left[TRP_LINK_MASK_WORDS];
     memcpy(left, mask, sizeof(left));
 
     if (task_retry->len == 0 && task_retry_give(task_retry->channel_set, left, task)) {
@@ -71,8 +72,11 @@ troupe_err_t trp_task_retry_post(trp_task_retry_t *task_retry, const uint64_t ma
 
 bool trp_task_retry_run(trp_task_retry_t *task_retry)
 {
-    while (task_retry->len > 0 && task_retry_give(task_retry->channel_set, task_retry_first(task_retry)->mask,
-                                                  &task_retry_first(task_retry)->task)) {
+    while (task_retry->len > 0) {
+        trp_task_retry_task_t *first = task_retry_first(task_retry);
+        if (!task_retry_give(task_retry->channel_set, first->mask, &first->task)) {
+            break;
+        }
         task_retry_pop(task_retry);
     }
 

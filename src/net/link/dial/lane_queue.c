@@ -52,7 +52,9 @@ static bool lane_queue_is_full(trp_lane_queue_t *queue, uint64_t now)
     uint32_t len = 0;
     TRP_LIST_FOREACH (at, &queue->opening) {
         const trp_socket_t *socket = TRP_CONTAINER_OF(at, trp_socket_t, queued);
-        len += now - socket->begun_ns < trp_clock_from_ms(TRP_LINK_SILENT_MS);
+        if (now - socket->begun_ns < trp_clock_from_ms(TRP_LINK_SILENT_MS)) {
+            len++;
+        }
     }
 
     return len >= queue->width;

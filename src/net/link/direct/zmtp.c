@@ -35,8 +35,11 @@ size_t trp_zmtp_put_header(uint8_t out[TRP_ZMTP_HEADER_SIZE_MAX], size_t body_si
     const bool is_long = body_size > TRP_ZMTP_SHORT_SIZE_MAX;
     const size_t size = is_long ? TRP_ZMTP_HEADER_SIZE_MAX : ZMTP_HEADER_SIZE_MIN;
     out[0] = is_long ? ZMTP_LONG : 0;
-    for (size_t i = size - 1; i > 0; i--, body_size >>= 8) {
+
+    /* The size is big-endian. */
+    for (size_t i = size - 1; i > 0; i--) {
         out[i] = (uint8_t)body_size;
+        body_size >>= 8;
     }
     return size;
 }
@@ -54,9 +57,11 @@ void trp_zmtp_fini(trp_zmtp_t *parser)
 
 uint8_t *trp_zmtp_space(trp_zmtp_t *parser, size_t *ret_size)
 {
-    uint8_t *start = parser->step == TRP_ZMTP_BODY ? zmq_msg_data(&parser->body) : parser->head;
     *ret_size = parser->size - parser->filled;
-    return start + parser->filled;
+    if (parser->step == TRP_ZMTP_BODY) {
+        return (uint8_t *)zmq_msg_data(&parser->body) + parser->filled;
+    }
+    return parser->head + parser->filled;
 }
 
 static void zmtp_expect(trp_zmtp_t *parser, trp_zmtp_step_t step, size_t size)
@@ -69,8 +74,9 @@ static void zmtp_expect(trp_zmtp_t *parser, trp_zmtp_step_t step, size_t size)
 static troupe_err_t zmtp_take_greeting(trp_zmtp_t *parser)
 {
     const uint8_t *head = parser->head;
-    if (head[0] != zmtp_greeting[0] || head[ZMTP_SIGNATURE_END] != zmtp_greeting[ZMTP_SIGNATURE_END] ||
-        head[ZMTP_VERSION] < zmtp_greeting[ZMTP_VERSION] ||
+    const bool has_signature =
+        head[0] == zmtp_greeting[0] && head[ZMTP_SIGNATURE_END] == zmtp_greeting[ZMTP_SIGNATURE_END];
+    if (!has_signature || head[ZMTP_VERSION] < zmtp_greeting[ZMTP_VERSION] ||
         memcmp(head + ZMTP_MECHANISM, zmtp_greeting + ZMTP_MECHANISM, ZMTP_MECHANISM_SIZE) != 0) {
         return TROUPE_EPROTOCOL;
     }
@@ -83,7 +89,8 @@ static troupe_err_t zmtp_take_header(trp_zmtp_t *parser)
 {
     /* The only command is READY, which comes first. */
     const uint8_t flags = parser->head[0];
-    if ((flags & ~ZMTP_LONG) != (parser->is_ready ? 0 : ZMTP_COMMAND)) {
+    const uint32_t expected = parser->is_ready ? 0 : ZMTP_COMMAND;
+    if ((flags & ~ZMTP_LONG) != expected) {
         return TROUPE_EPROTOCOL;
     }
 
@@ -96,9 +103,14 @@ static troupe_err_t zmtp_take_header(trp_zmtp_t *parser)
     for (size_t i = 1; i < parser->size; i++) {
         size = size << 8 | parser->head[i];
     }
-    if (size == 0 || size > parser->size_max) {
-        return size == 0 ? TROUPE_EPROTOCOL : TROUPE_ETOOBIG;
+
+    if (size == 0) {
+        return TROUPE_EPROTOCOL;
     }
+    if (size > parser->size_max) {
+        return TROUPE_ETOOBIG;
+    }
+
     (void)zmq_msg_close(&parser->body);
     if (zmq_msg_init_size(&parser->body, (size_t)size) != 0) {
         (void)zmq_msg_init(&parser->body);
@@ -119,7 +131,10 @@ static troupe_err_t zmtp_take_body(trp_zmtp_t *parser, zmq_msg_t *message)
 
     parser->is_ready = zmq_msg_size(&parser->body) >= strlen(ZMTP_READY) &&
                        memcmp(zmq_msg_data(&parser->body), ZMTP_READY, strlen(ZMTP_READY)) == 0;
-    return parser->is_ready ? TROUPE_EAGAIN : TROUPE_EPROTOCOL;
+    if (!parser->is_ready) {
+        return TROUPE_EPROTOCOL;
+    }
+    return TROUPE_EAGAIN;
 }
 
 troupe_err_t trp_zmtp_advance(trp_zmtp_t *parser, size_t size, zmq_msg_t *message)

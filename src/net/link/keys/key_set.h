@@ -10,6 +10,7 @@
 
 #include <stddef.h>
 
+#include "base/attr.h"
 #include "net/link/keys/key.h"
 
 #define TRP_LINK_OTHER_KEY "the peer's key is not among this node's allowed keys"
@@ -24,7 +25,7 @@ typedef struct trp_key_set {
     trp_link_key_t public_key;
     trp_link_key_t secret_key;
     size_t len;
-    trp_allowed_key_t allowed[];
+    trp_allowed_key_t allowed[] TRP_COUNTED_BY(len);
 } trp_key_set_t;
 
 /* Copies the keys. ENOMEM. */

@@ -15,8 +15,10 @@
 
 static bool reload_is_revoked(const trp_link_t *link, const trp_outbound_t *conn)
 {
-    return (conn->server_key.text[0] != '\0' && !trp_gate_admits(link, conn->server_key.text, conn->way)) ||
-           (conn->is_session && !trp_gate_admits(link, conn->peer->user_id, conn->way));
+    if (conn->server_key.text[0] != '\0' && !trp_gate_admits(link, conn->server_key.text, conn->way)) {
+        return true;
+    }
+    return conn->is_session && !trp_gate_admits(link, conn->peer->user_id, conn->way);
 }
 
 /* Closes the connections that were made with a key which is no longer in force. */
@@ -24,8 +26,8 @@ static void reload_close(trp_link_t *link, bool has_new_key)
 {
     TRP_LIST_FOREACH (at, &link->acceptor.inbounds_order) {
         const trp_inbound_t *in = TRP_CONTAINER_OF(at, trp_inbound_t, link);
-        if (in->session != 0 && in->way == TRP_WAY_PLAIN &&
-            (has_new_key || !trp_key_set_allows(link->keys, in->user_id))) {
+        const bool is_plain_session = in->session != 0 && in->way == TRP_WAY_PLAIN;
+        if (is_plain_session && (has_new_key || !trp_key_set_allows(link->keys, in->user_id))) {
             trp_listener_refuse(&link->acceptor.listener, in->fd);
         }
     }
@@ -37,14 +39,16 @@ static void reload_close(trp_link_t *link, bool has_new_key)
         if (!is_revoked && !has_new_key) {
             continue;
         }
-        if (conn->is_session) {
-            trp_session_end(link, conn->peer, is_revoked ? TROUPE_EAUTH : TROUPE_EUNREACHABLE,
-                            is_revoked ? "the peer's key is no longer allowed" : "this node has a new key");
-            continue;
-        }
-        trp_outbound_close(link, conn);
-        if (dial != nullptr) {
-            trp_dial_later(link, dial);
+
+        if (conn->is_session && is_revoked) {
+            trp_session_end(link, conn->peer, TROUPE_EAUTH, "the peer's key is no longer allowed");
+        } else if (conn->is_session) {
+            trp_session_end(link, conn->peer, TROUPE_EUNREACHABLE, "this node has a new key");
+        } else {
+            trp_outbound_close(link, conn);
+            if (dial != nullptr) {
+                trp_dial_later(link, dial);
+            }
         }
     }
 }

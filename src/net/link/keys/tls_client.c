@@ -46,7 +46,11 @@ troupe_err_t trp_tls_client_begin(trp_link_t *link, trp_socket_t *socket)
         (void)trp_zmq_send(socket->dealer, "", 0, 0);
         return TROUPE_OK;
     }
-    return tls_client_send_hello(link, socket) ? TROUPE_OK : TROUPE_ENOMEM;
+
+    if (!tls_client_send_hello(link, socket)) {
+        return TROUPE_ENOMEM;
+    }
+    return TROUPE_OK;
 }
 
 void trp_tls_client_end(trp_socket_t *socket)
@@ -84,16 +88,28 @@ static const char *tls_client_take_key(trp_link_t *link, trp_socket_t *socket, t
     }
 
     socket->conn->server_key = key;
-    return tls_client_send_hello(link, socket) ? nullptr : "there is no memory for TLS";
+    if (!tls_client_send_hello(link, socket)) {
+        return "there is no memory for TLS";
+    }
+    return nullptr;
 }
 
+static bool tls_client_send_part(trp_socket_t *socket, tls_client_part_t *held)
+{
+    const int flags = held->has_more ? ZMQ_SNDMORE : 0;
+    return trp_seal_part(socket->seal, &held->part, held->has_more) &&
+           trp_zmq_send_part(socket->dealer, &held->part, flags);
+}
+
+/* After a failure, the remaining parts are only freed. */
 static bool tls_client_send_held(trp_socket_t *socket)
 {
     bool is_sent = true;
     TRP_LIST_FOREACH_SAFE (at, &socket->held) {
         tls_client_part_t *held = TRP_CONTAINER_OF(at, tls_client_part_t, link);
-        is_sent = is_sent && trp_seal_part(socket->seal, &held->part, held->has_more) &&
-                  trp_zmq_send_part(socket->dealer, &held->part, held->has_more ? ZMQ_SNDMORE : 0);
+        if (is_sent) {
+            is_sent = tls_client_send_part(socket, held);
+        }
         tls_client_free_part(held);
     }
     return is_sent;
@@ -118,5 +134,9 @@ const char *trp_tls_client_take(trp_link_t *link, trp_socket_t *socket, trp_view
     socket->conn->may_change_key = false;
 
     const bool is_finished = trp_zmq_send(socket->dealer, out.data, out.size, 0);
-    return tls_client_send_held(socket) && is_finished ? nullptr : "the connection was closed";
+    const bool has_sent_held = tls_client_send_held(socket);
+    if (!is_finished || !has_sent_held) {
+        return "the connection was closed";
+    }
+    return nullptr;
 }

@@ -55,7 +55,11 @@ static bool tls_records_expand(uint8_t secret[TRP_TLS_SECRET_SIZE], const char *
     };
 
     EVP_KDF *kdf = EVP_KDF_fetch(nullptr, OSSL_KDF_NAME_TLS1_3_KDF, nullptr);
-    EVP_KDF_CTX *context = kdf != nullptr ? EVP_KDF_CTX_new(kdf) : nullptr;
+    if (kdf == nullptr) {
+        return false;
+    }
+
+    EVP_KDF_CTX *context = EVP_KDF_CTX_new(kdf);
     const bool is_derived = context != nullptr && EVP_KDF_derive(context, out, size, parameters) == 1;
 
     EVP_KDF_CTX_free(context); /* This wipes its copy of the secret. */
@@ -218,11 +222,15 @@ static size_t tls_records_write_one(trp_tls_direction_t *writer, uint8_t *out, t
     trp_store_be16(out + 1, TLS_RECORDS_VERSION);
     trp_store_be16(out + 3, (uint16_t)length);
 
+    if (!tls_records_begin(writer, out) || !tls_records_encrypt(writer, out + TRP_TLS_HEADER_SIZE, head, text, type)) {
+        return 0;
+    }
+
     uint8_t *tag = out + size - TLS_RECORDS_TAG_SIZE;
-    const bool is_written = tls_records_begin(writer, out) &&
-                            tls_records_encrypt(writer, out + TRP_TLS_HEADER_SIZE, head, text, type) &&
-                            tls_records_end(writer) && tls_records_pass_tag(writer, EVP_CTRL_AEAD_GET_TAG, tag);
-    return is_written ? size : 0;
+    if (!tls_records_end(writer) || !tls_records_pass_tag(writer, EVP_CTRL_AEAD_GET_TAG, tag)) {
+        return 0;
+    }
+    return size;
 }
 
 /* Writes one record of data, and before it a KeyUpdate if one is due. Returns their size, or 0 if OpenSSL fails. */
@@ -242,7 +250,10 @@ static size_t tls_records_write_data(trp_tls_records_t *records, uint8_t *out, t
     }
 
     const size_t data_size = tls_records_write_one(writer, out + update_size, head, text, TLS_RECORDS_DATA);
-    return data_size > 0 ? update_size + data_size : 0;
+    if (data_size == 0) {
+        return 0;
+    }
+    return update_size + data_size;
 }
 
 static size_t tls_records_write_all(trp_tls_records_t *records, uint8_t *out, trp_view_t head, trp_view_t text)
@@ -303,9 +314,10 @@ static bool tls_records_decrypt(trp_tls_direction_t *reader, uint8_t *record, si
 {
     uint8_t *inner = record + TRP_TLS_HEADER_SIZE;
     const size_t inner_size = size - TRP_TLS_HEADER_SIZE - TLS_RECORDS_TAG_SIZE;
-
-    return tls_records_begin(reader, record) && tls_records_crypt(reader, inner, inner, inner_size) &&
-           tls_records_pass_tag(reader, EVP_CTRL_AEAD_SET_TAG, inner + inner_size) && tls_records_end(reader);
+    if (!tls_records_begin(reader, record) || !tls_records_crypt(reader, inner, inner, inner_size)) {
+        return false;
+    }
+    return tls_records_pass_tag(reader, EVP_CTRL_AEAD_SET_TAG, inner + inner_size) && tls_records_end(reader);
 }
 
 /* The only handshake message that may come is a KeyUpdate, alone in its record. It must end the record, because the
@@ -332,7 +344,12 @@ static bool tls_records_take(trp_tls_records_t *records, const uint8_t *record, 
 
     const uint8_t type = inner[text_size];
 
-    records->empty_len = text_size == 0 ? records->empty_len + 1 : 0;
+    if (text_size == 0) {
+        records->empty_len++;
+    } else {
+        records->empty_len = 0;
+    }
+
     if (type == TLS_RECORDS_DATA && records->empty_len <= TLS_RECORDS_EMPTY_MAX) {
         *ret_text = trp_view_make(inner, text_size);
         return true;
@@ -348,7 +365,10 @@ static bool tls_records_take(trp_tls_records_t *records, const uint8_t *record, 
 
 size_t trp_tls_records_read(trp_tls_records_t *records, uint8_t *bytes, size_t size, trp_view_t *ret_text)
 {
-    const size_t record_size = size >= TRP_TLS_HEADER_SIZE ? trp_tls_records_measure(bytes) : 0;
+    size_t record_size = 0;
+    if (size >= TRP_TLS_HEADER_SIZE) {
+        record_size = trp_tls_records_measure(bytes);
+    }
     if (!trp_tls_records_is_open(records) || record_size <= TRP_TLS_HEADER_SIZE || record_size > size) {
         trp_tls_records_fini(records);
         return 0;

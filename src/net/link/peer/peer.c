@@ -48,17 +48,20 @@ TRP_NOINLINE void trp_peer_unref(trp_peer_t **peer_p)
 {
     trp_peer_t *peer = *peer_p;
     *peer_p = nullptr;
-    if (peer != nullptr && trp_refs_drop(&peer->refs)) {
-        TRP_ASSERT(peer->ordinary.first == nullptr && peer->control.first == nullptr);
-        TRP_ASSERT(peer->bulk_out.first == nullptr && trp_table_len(&peer->bulk_in.table) == 0);
-        TRP_EXPECT_ZERO(peer->outstanding);
-        TRP_EXPECT_ZERO(peer->bulk_outstanding);
-        TRP_EXPECT_ZERO(peer->usage.reserved[TRP_PARK_FRAMES]);
-        TRP_EXPECT_ZERO(peer->usage.reserved[TRP_PARK_BULK]);
-        TRP_EXPECT_ZERO(peer->usage.charged_size);
-        TRP_EXPECT_ZERO(peer->held_size);
-        TRP_EXPECT_ZERO(peer->blocked_bodies_size);
-        trp_buf_fini(&peer->hop.hello);
-        trp_free(peer);
+    if (peer == nullptr || !trp_refs_drop(&peer->refs)) {
+        return;
     }
+
+    TRP_ASSERT(peer->ordinary.first == nullptr && peer->control.first == nullptr);
+    TRP_ASSERT(peer->bulk_out.first == nullptr && trp_table_len(&peer->bulk_in.table) == 0);
+    TRP_EXPECT_ZERO(peer->outstanding);
+    TRP_EXPECT_ZERO(peer->bulk_outstanding);
+    TRP_EXPECT_ZERO(peer->usage.reserved[TRP_PARK_FRAMES]);
+    TRP_EXPECT_ZERO(peer->usage.reserved[TRP_PARK_BULK]);
+    TRP_EXPECT_ZERO(peer->usage.charged_size);
+    TRP_EXPECT_ZERO(peer->held_size);
+    TRP_EXPECT_ZERO(peer->blocked_bodies_size);
+
+    trp_buf_fini(&peer->hop.hello);
+    trp_free(peer);
 }

@@ -15,7 +15,7 @@ constexpr size_t RETRANSMIT_JOIN_SIZE_MAX = 4096;
 
 void trp_retransmit_init(trp_retransmit_t *stream)
 {
-    *stream = (trp_retransmit_t){0};
+    *stream = (trp_retransmit_t){};
 }
 
 void trp_retransmit_push(trp_retransmit_t *stream, trp_frame_t *frame)
@@ -41,11 +41,15 @@ void trp_retransmit_push(trp_retransmit_t *stream, trp_frame_t *frame)
 bool trp_retransmit_join(trp_retransmit_t *stream, trp_frame_t *frame)
 {
     trp_frame_t *last = stream->last;
-    const uint32_t size = frame->size - TRP_WIRE_FRAME_SIZE;
-    if (stream->unsent == nullptr || last->has_sequence || last->epoch != frame->epoch ||
-        size > RETRANSMIT_JOIN_SIZE_MAX || last->size + size > trp_min(last->pool->capacity, TRP_LINK_BATCH_SIZE)) {
+    if (stream->unsent == nullptr || last->has_sequence || last->epoch != frame->epoch) {
         return false;
     }
+
+    const uint32_t size = frame->size - TRP_WIRE_FRAME_SIZE;
+    if (size > RETRANSMIT_JOIN_SIZE_MAX || last->size + size > trp_min(last->pool->capacity, TRP_LINK_BATCH_SIZE)) {
+        return false;
+    }
+
     memcpy(last->data + last->size, frame->data + TRP_WIRE_FRAME_SIZE, size);
     last->size += size;
     last->user_len += frame->user_len;
@@ -128,7 +132,11 @@ troupe_err_t trp_retransmit_ack(trp_retransmit_t *stream, uint64_t taken, trp_re
         retransmit_drop_first(stream, tally);
         frame = stream->first;
     }
-    return stream->acked == taken ? TROUPE_OK : TROUPE_EPROTOCOL;
+
+    if (stream->acked != taken) {
+        return TROUPE_EPROTOCOL;
+    }
+    return TROUPE_OK;
 }
 
 uint64_t trp_retransmit_rewind(trp_retransmit_t *stream)
@@ -145,7 +153,8 @@ void trp_retransmit_clear(trp_retransmit_t *stream, trp_retransmit_tally_t *sent
 {
     while (stream->first != nullptr) {
         /* A number means that the frame was sent once, on this session or another. */
-        retransmit_drop_first(stream, stream->first->has_sequence ? sent : unsent);
+        trp_retransmit_tally_t *tally = stream->first->has_sequence ? sent : unsent;
+        retransmit_drop_first(stream, tally);
     }
 
     TRP_ASSERT(stream->waiting_size == 0 && stream->sent_size == 0);

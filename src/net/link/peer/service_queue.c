@@ -16,7 +16,9 @@ void trp_service_queue_add(trp_service_queue_t *queue, trp_service_out_t *out)
     if (queue->last - queue->released == SERVICE_QUEUE_LEN_MAX) {
         (void)trp_service_queue_release(queue, queue->released + 1);
     }
-    out->sequence = ++queue->last << TRP_SERVICE_BITS | out->service;
+
+    queue->last++;
+    out->sequence = queue->last << TRP_SERVICE_BITS | out->service;
     const trp_frame_header_t header = {.kind = TRP_FRAME_SERVICE, .lane = TRP_LANE_CONTROL, .sequence = out->sequence};
     trp_wire_put_frame(out->data, &header);
 

@@ -16,19 +16,25 @@ constexpr uint32_t SILENCE_CALM_MS = 30000; /* This long without silence resets 
  * sent bytes only a backlog from before the last check counts. */
 static bool silence_is_slow(uint8_t lane, const trp_tcp_counts_t *before, const trp_tcp_counts_t *now)
 {
-    return now->received > before->received ||
-           (lane != TRP_LANE_CONTROL && now->acked > before->acked && now->acked < before->written);
+    if (now->received > before->received) {
+        return true;
+    }
+    return lane != TRP_LANE_CONTROL && now->acked > before->acked && now->acked < before->written;
 }
 
 static void silence_measure(trp_lane_silence_t *own, uint8_t lane, const trp_lane_sample_t *sample, uint64_t elapsed_ns)
 {
-    if (!sample->is_awaited || !own->last.is_awaited || sample->progress != own->last.progress ||
-        sample->steps != own->last.steps || elapsed_ns == 0) {
+    const bool was_awaited = sample->is_awaited && own->last.is_awaited;
+    const bool has_moved = sample->progress != own->last.progress || sample->steps != own->last.steps;
+
+    if (!was_awaited || has_moved || elapsed_ns == 0) {
         own->silent_ns = 0;
     } else {
         trp_tcp_counts_t tcp = trp_system_tcp_counts(sample->fd);
-        bool is_slow = own->silent_ns > 0 && silence_is_slow(lane, &own->tcp, &tcp);
-        own->silent_ns = (is_slow ? 0 : own->silent_ns) + elapsed_ns;
+        if (own->silent_ns > 0 && silence_is_slow(lane, &own->tcp, &tcp)) {
+            own->silent_ns = 0;
+        }
+        own->silent_ns += elapsed_ns;
         own->tcp = tcp;
     }
 
@@ -38,9 +44,10 @@ static void silence_measure(trp_lane_silence_t *own, uint8_t lane, const trp_lan
 /* A late check means that this process was paused or starved, which is not the peer's silence. */
 static uint64_t silence_elapsed(const trp_silence_t *silence, uint64_t now)
 {
-    const uint64_t max = trp_clock_from_ms(TRP_LINK_PING_MS);
-    const uint64_t elapsed = silence->checked_ns != 0 ? now - silence->checked_ns : 0;
-    return elapsed < max ? elapsed : max;
+    if (silence->checked_ns == 0) {
+        return 0;
+    }
+    return trp_min(now - silence->checked_ns, trp_clock_from_ms(TRP_LINK_PING_MS));
 }
 
 /* The part of the elapsed time that counts as silence. If checks are late or pings slow down, a node is starved or the
@@ -49,7 +56,7 @@ static uint64_t silence_counted(const trp_silence_t *silence, uint8_t lane, uint
 {
     uint64_t delay = 2 * silence->late_ns; /* A round trip passes this thread twice. */
     if (lane != TRP_LANE_CONTROL) {
-        delay += silence->ping_ns - trp_min(silence->ping_ns, silence->best_ping_ns);
+        delay += trp_sub_or_zero(silence->ping_ns, silence->best_ping_ns);
     }
     return elapsed - trp_min(2 * delay, elapsed / 4 * 3);
 }
@@ -60,8 +67,9 @@ trp_silence_verdict_t trp_silence_check(trp_silence_t *silence, const trp_lane_s
     const uint64_t elapsed = silence_elapsed(silence, now);
     const bool has_moved =
         elapsed > 0 && samples[silence->lane].progress != silence->lanes[silence->lane].last.progress;
-    uint8_t worst = TRP_LANE_CONTROL;
     silence->checked_ns = now;
+
+    uint8_t worst = TRP_LANE_CONTROL;
     for (uint8_t lane = 0; lane < TRP_LANE_LEN; lane++) {
         silence_measure(&silence->lanes[lane], lane, &samples[lane], silence_counted(silence, lane, elapsed));
         if (silence->lanes[lane].silent_ns > silence->lanes[worst].silent_ns) {
@@ -75,9 +83,12 @@ trp_silence_verdict_t trp_silence_check(trp_silence_t *silence, const trp_lane_s
         if (silence->calm_ns >= trp_clock_from_ms(SILENCE_CALM_MS)) {
             silence->strikes = 0;
         }
-        bool has_resumed = silence->is_blocked && (has_moved || silence->strikes == 0);
-        silence->is_blocked = silence->is_blocked && !has_resumed;
-        return has_resumed ? TRP_SILENCE_RESUMED : TRP_SILENCE_NONE;
+
+        if (silence->is_blocked && (has_moved || silence->strikes == 0)) {
+            silence->is_blocked = false;
+            return TRP_SILENCE_RESUMED;
+        }
+        return TRP_SILENCE_NONE;
     }
 
     silence->calm_ns = 0;
@@ -90,6 +101,9 @@ trp_silence_verdict_t trp_silence_check(trp_silence_t *silence, const trp_lane_s
     if (silent_ns <= limit_ns << silence->strikes) {
         return TRP_SILENCE_NONE;
     }
-    silence->strikes += silence->strikes < SILENCE_STRIKES_MAX ? 1 : 0;
+
+    if (silence->strikes < SILENCE_STRIKES_MAX) {
+        silence->strikes++;
+    }
     return TRP_SILENCE_END;
 }

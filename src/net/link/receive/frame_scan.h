@@ -14,6 +14,8 @@
 
 #include <troupe/error.h>
 
+#include "base/attr.h"
+#include "base/number.h"
 #include "net/link/deadline_hook.h"
 #include "net/link/topic_hooks.h"
 #include "net/link/wire/ids_in.h"
@@ -49,7 +51,17 @@ typedef struct trp_frame_scan {
 static inline uint32_t trp_frame_scan_index(uint64_t target, uint32_t dispatchers)
 {
     uint32_t index = trp_id_dispatcher(target);
-    return index < dispatchers && trp_id_slot(target) != TRP_SLOT_DISPATCHER ? index : 0;
+    const bool is_valid = index < dispatchers && trp_id_slot(target) != TRP_SLOT_DISPATCHER;
+    return is_valid ? index : 0;
+}
+
+/* The size of the envelope at `at`, with its body. Most have no flags, and that case takes fewer instructions. */
+static TRP_ALWAYS_INLINE size_t trp_frame_scan_size(const uint8_t *at)
+{
+    if (TRP_LIKELY(at[TRP_AT_FLAGS] == 0)) {
+        return trp_wire_envelope_size(0, trp_load_le32(at));
+    }
+    return trp_wire_envelope_size(at[TRP_AT_FLAGS], trp_load_le32(at));
 }
 
 /* A publish whose plain subscribers are all on one dispatcher is *placed*: the top byte of its target names the
@@ -85,9 +97,11 @@ static inline bool trp_frame_scan_is_answer(uint8_t kind, uint8_t flags, uint16_
     if (!trp_id_is_caller(target) || (trp_id_slot(target) & TRP_SLOT_ASK) == 0) {
         return false;
     }
-    return kind == TRP_ENVELOPE_USER
-               ? (flags & TRP_ENVELOPE_PLACEHOLDER) == 0
-               : kind == TRP_ENVELOPE_SYSTEM && flags == 0 && trp_system_kind_of(type) == TRP_SYSTEM_ASK_FAILED;
+
+    if (kind == TRP_ENVELOPE_USER) {
+        return (flags & TRP_ENVELOPE_PLACEHOLDER) == 0;
+    }
+    return kind == TRP_ENVELOPE_SYSTEM && flags == 0 && trp_system_kind_of(type) == TRP_SYSTEM_ASK_FAILED;
 }
 
 /* Scans and patches the envelopes that follow the frame header. Envelopes of unknown kinds are dropped individually.
@@ -174,11 +188,11 @@ typedef struct trp_frame_walk {
 /* The offset of the next envelope, or TRP_FRAME_INDEX_END. */
 static inline uint32_t trp_frame_walk_next(trp_frame_walk_t *walk, const trp_frame_index_t *index)
 {
-    const uint32_t at = walk->own < walk->common ? walk->own : walk->common;
-    if (at == walk->common) {
-        walk->common = at != TRP_FRAME_INDEX_END ? index->nexts[at / TRP_WIRE_ENVELOPE_SIZE] : at;
-    } else {
+    const uint32_t at = trp_min_u32(walk->own, walk->common);
+    if (at != walk->common) {
         walk->own = index->nexts[at / TRP_WIRE_ENVELOPE_SIZE];
+    } else if (at != TRP_FRAME_INDEX_END) {
+        walk->common = index->nexts[at / TRP_WIRE_ENVELOPE_SIZE];
     }
     return at;
 }

@@ -36,12 +36,11 @@ static void reorder_entry_count_lost(trp_dispatcher_t *d, const trp_envelope_t *
 
 void trp_reorder_fini(trp_reorder_t *holds, trp_dispatcher_t *d)
 {
-    trp_list_link_t *at = nullptr;
-    while ((at = trp_list_pop_front(&holds->list)) != nullptr) {
-        trp_reorder_entry_t *hold = TRP_CONTAINER_OF(at, trp_reorder_entry_t, link);
+    while (!trp_list_is_empty(&holds->list)) {
+        trp_reorder_entry_t *hold = TRP_CONTAINER_OF(trp_list_pop_front(&holds->list), trp_reorder_entry_t, link);
         reorder_entry_count_lost(d, &hold->envelope, hold->is_first);
-        trp_held_t *held = nullptr;
-        while ((held = trp_reorder_entry_next(hold)) != nullptr) {
+
+        for (trp_held_t *held = trp_reorder_entry_next(hold); held != nullptr; held = trp_reorder_entry_next(hold)) {
             reorder_entry_count_lost(d, &held->envelope, held->is_first);
             trp_held_free(held);
         }
@@ -53,7 +52,8 @@ void trp_reorder_fini(trp_reorder_t *holds, trp_dispatcher_t *d)
 
 static uint64_t reorder_entry_sender_node(uint64_t uid, const trp_envelope_t *envelope)
 {
-    return (envelope->flags & TRP_ENVELOPE_FOREIGN) != 0 ? envelope->sender_node : uid;
+    const bool is_foreign = (envelope->flags & TRP_ENVELOPE_FOREIGN) != 0;
+    return is_foreign ? envelope->sender_node : uid;
 }
 
 static bool reorder_has_any_sender(const trp_reorder_t *holds, const trp_envelope_t *envelope)
@@ -72,12 +72,17 @@ static bool reorder_is_same_pair(const trp_reorder_t *holds, const trp_reorder_e
                                  const trp_envelope_t *envelope)
 {
     const trp_envelope_t *first = &hold->envelope;
-    bool is_same_sender =
-        first->sender == envelope->sender || ((hold->any_sender || reorder_has_any_sender(holds, envelope)) &&
-                                              trp_id_dispatcher(first->sender) == trp_id_dispatcher(envelope->sender));
-    return is_same_sender &&
-           reorder_entry_sender_node(hold->uid, first) == reorder_entry_sender_node(hold->uid, envelope) &&
-           (hold->any_target || first->target == envelope->target || reorder_has_any_target(envelope));
+    if (first->sender != envelope->sender) {
+        const bool has_ask = hold->any_sender || reorder_has_any_sender(holds, envelope);
+        if (!has_ask || trp_id_dispatcher(first->sender) != trp_id_dispatcher(envelope->sender)) {
+            return false;
+        }
+    }
+    if (reorder_entry_sender_node(hold->uid, first) != reorder_entry_sender_node(hold->uid, envelope)) {
+        return false;
+    }
+
+    return hold->any_target || first->target == envelope->target || reorder_has_any_target(envelope);
 }
 
 /* The marker of a flush has the route of a confirmed publish, but no token or sender. It waits for all of its node's
@@ -92,8 +97,8 @@ trp_reorder_entry_t *trp_reorder_match(trp_reorder_t *holds, uint64_t uid, const
 {
     for (trp_list_link_t *at = holds->list.head.prev; at != &holds->list.head; at = at->prev) {
         trp_reorder_entry_t *hold = TRP_CONTAINER_OF(at, trp_reorder_entry_t, link);
-        if (hold->uid == uid && (holds->releasing == 0 || hold->arrival < holds->releasing) &&
-            (reorder_is_same_pair(holds, hold, envelope) || reorder_is_barrier(envelope))) {
+        const bool is_earlier = hold->uid == uid && (holds->releasing == 0 || hold->arrival < holds->releasing);
+        if (is_earlier && (reorder_is_same_pair(holds, hold, envelope) || reorder_is_barrier(envelope))) {
             return hold;
         }
     }
@@ -112,10 +117,18 @@ troupe_err_t trp_reorder_begin(trp_reorder_t *holds, uint64_t uid, const trp_env
     hold->bulk_id = bulk_id;
     hold->envelope = *envelope;
     hold->is_first = is_first;
-    hold->arrival = holds->releasing != 0 ? holds->releasing : ++holds->arrivals;
     hold->any_target = reorder_has_any_target(envelope);
     hold->any_sender = reorder_has_any_sender(holds, envelope);
     trp_list_init(&hold->held);
+
+    /* A placeholder that was held keeps its place in the order of arrival. */
+    if (holds->releasing != 0) {
+        hold->arrival = holds->releasing;
+    } else {
+        holds->arrivals++;
+        hold->arrival = holds->arrivals;
+    }
+
     trp_list_link_t *next = &holds->list.head;
     while (next->prev != &holds->list.head &&
            TRP_CONTAINER_OF(next->prev, trp_reorder_entry_t, link)->arrival > hold->arrival) {
@@ -183,7 +196,8 @@ void trp_reorder_add(trp_reorder_t *holds, trp_reorder_entry_t *hold, trp_held_t
     bool is_placeholder = (held->envelope.flags & TRP_ENVELOPE_PLACEHOLDER) != 0;
     held->uid = hold->uid;
     if (held->arrival == 0) {
-        held->arrival = ++holds->arrivals;
+        holds->arrivals++;
+        held->arrival = holds->arrivals;
     }
 
     trp_list_link_t *next = &hold->held.head;
@@ -194,8 +208,13 @@ void trp_reorder_add(trp_reorder_t *holds, trp_reorder_entry_t *hold, trp_held_t
     if (is_placeholder && !trp_list_is_linked(&held->placeholder)) {
         trp_list_push_back(&holds->placeholders, &held->placeholder);
     }
-    hold->any_target = hold->any_target || reorder_has_any_target(&held->envelope);
-    hold->any_sender = hold->any_sender || reorder_has_any_sender(holds, &held->envelope);
+
+    if (reorder_has_any_target(&held->envelope)) {
+        hold->any_target = true;
+    }
+    if (reorder_has_any_sender(holds, &held->envelope)) {
+        hold->any_sender = true;
+    }
 }
 
 trp_reorder_entry_t *trp_reorder_end(trp_reorder_t *holds, uint64_t uid, uint64_t bulk_id)

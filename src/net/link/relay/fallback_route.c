@@ -28,9 +28,12 @@ constexpr uint32_t FALLBACK_ROUTE_CALL_MS = 1000;
 static bool fallback_route_keeps_attempt(const trp_peer_t *peer)
 {
     const trp_outbound_t *conn = peer->dial.conn;
+    if (conn == nullptr || (conn->step != TRP_OUTBOUND_HANDSHAKE && conn->partner == 0)) {
+        return false;
+    }
+
     const bool is_urgent = peer->route.standby == TRP_STANDBY_DEMANDED && atomic_load(&peer->bulk_outstanding) == 0;
-    return conn != nullptr && (conn->step == TRP_OUTBOUND_HANDSHAKE || conn->partner != 0) &&
-           (conn->way == TRP_WAY_TUNNEL || !is_urgent);
+    return conn->way == TRP_WAY_TUNNEL || !is_urgent;
 }
 
 static void fallback_route_open_tunnel(trp_link_t *link, trp_peer_t *peer)
@@ -81,7 +84,8 @@ void trp_fallback_route_end_tunnels(trp_link_t *link, uint64_t via, uint64_t uid
 
     TRP_LIST_FOREACH (at, &link->conns) {
         trp_outbound_t *conn = TRP_CONTAINER_OF(at, trp_outbound_t, link);
-        if (conn->via != via || (uid != 0 && conn->expect != uid) || conn->has_lost_route) {
+        const bool is_meant = conn->via == via && (uid == 0 || conn->expect == uid);
+        if (!is_meant || conn->has_lost_route) {
             continue;
         }
 
@@ -110,9 +114,12 @@ void trp_fallback_route_doubt(trp_link_t *link, uint64_t uid)
 /* Whether a dial is futile. A node dials only peers whose key it lists. */
 static bool fallback_route_is_only_way(const trp_link_t *link, const trp_peer_t *peer)
 {
+    if (trp_peer_has_own_address(link, peer)) {
+        return true;
+    }
+
     const char *key = peer->user_id[0] != '\0' ? peer->user_id : peer->route.key.text;
-    return trp_peer_has_own_address(link, peer) ||
-           (link->options.trusts_servers && key[0] != '\0' && !trp_key_set_allows(link->keys, key));
+    return link->options.trusts_servers && key[0] != '\0' && !trp_key_set_allows(link->keys, key);
 }
 
 bool trp_fallback_route_on_dial(trp_link_t *link, trp_peer_t *peer)

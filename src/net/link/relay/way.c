@@ -17,18 +17,21 @@ bool trp_way_may_reverse(const trp_peer_t *peer)
 trp_way_t trp_way_choose_answer(trp_link_t *link, trp_peer_t *peer)
 {
     const bool is_hidden = peer->fallback_route.address == TRP_ADDRESS_HIDDEN || trp_peer_has_own_address(link, peer);
-    return is_hidden && trp_way_may_reverse(peer) ? TRP_WAY_REVERSE : TRP_WAY_PLAIN;
+    if (is_hidden && trp_way_may_reverse(peer)) {
+        return TRP_WAY_REVERSE;
+    }
+    return TRP_WAY_PLAIN;
 }
 
 void trp_way_hurry(trp_link_t *link, trp_outbound_t *conn)
 {
-    if (conn->way != TRP_WAY_PLAIN || conn->step == TRP_OUTBOUND_HANDSHAKE || conn->partner == 0 ||
-        !trp_way_may_reverse(conn->peer)) {
+    const bool is_answer = conn->way == TRP_WAY_PLAIN && conn->partner != 0;
+    if (!is_answer || conn->step == TRP_OUTBOUND_HANDSHAKE || !trp_way_may_reverse(conn->peer)) {
         return;
     }
 
     conn->due_ns = trp_min(conn->due_ns, link->now + trp_clock_from_ms(TRP_LINK_FALLBACK_ROUTE_MS));
     if (conn->step == TRP_OUTBOUND_CONNECT) { /* A lookup polls its own deadline. */
-        trp_timer_set(link, &conn->deadline, conn->due_ns - trp_min(link->now, conn->due_ns));
+        trp_timer_set(link, &conn->deadline, trp_sub_or_zero(conn->due_ns, link->now));
     }
 }

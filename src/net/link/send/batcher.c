@@ -63,7 +63,10 @@ trp_out_t *trp_batcher_find_slow(trp_batcher_t *batcher, uint64_t uid, troupe_dr
     trp_out_t *out = batcher_look_up(batcher, uid);
     if (out == nullptr) {
         trp_link_peer_table_t *registry = &batcher->link->registry;
-        trp_peer_t *peer = uid != 0 ? trp_link_peer_table_find(registry, uid) : nullptr;
+        trp_peer_t *peer = nullptr;
+        if (uid != 0) {
+            peer = trp_link_peer_table_find(registry, uid);
+        }
         if (peer == nullptr) {
             *ret_reason = trp_link_peer_table_drop_reason(registry, uid);
             return nullptr;
@@ -120,9 +123,10 @@ trp_frame_t *trp_batcher_open(trp_batcher_t *batcher, trp_out_t *out)
 TRP_NOINLINE void trp_batcher_hand_over(trp_batcher_t *batcher, trp_out_t *out, trp_frame_t *frame)
 {
     frame->peer = trp_peer_ref(out->peer);
+    const uint64_t queued = atomic_fetch_add_explicit(&out->peer->outstanding, frame->size, memory_order_relaxed);
+
     /* A crowd can fill the memory before the link thread runs and counts the queue. */
-    frame->is_charged = atomic_fetch_add_explicit(&out->peer->outstanding, frame->size, memory_order_relaxed) >
-                            batcher->link->runtime->options.ceiling / BATCHER_UNCHARGED_SHARE &&
+    frame->is_charged = queued > batcher->link->runtime->options.ceiling / BATCHER_UNCHARGED_SHARE &&
                         trp_budget_is_on(batcher->link->runtime) &&
                         trp_depot_charge(batcher->link->budget.depot, frame->size, true);
     if (frame->is_charged) {
@@ -167,7 +171,8 @@ static void batcher_send(trp_batcher_t *batcher, trp_out_t *out, uint32_t *turns
 static bool batcher_is_frame_full(const trp_frame_t *frame)
 {
     const bool has_few = trp_frame_len(frame) < TRP_LINK_BATCH_LEN_MIN;
-    return frame->size >= (has_few ? TRP_LINK_BATCH_SIZE_MAX : TRP_LINK_BATCH_SIZE);
+    const uint32_t size_max = has_few ? TRP_LINK_BATCH_SIZE_MAX : TRP_LINK_BATCH_SIZE;
+    return frame->size >= size_max;
 }
 
 /* Handles the first envelope since a flush, and one that fills its frame. */
@@ -279,13 +284,12 @@ troupe_err_t trp_batcher_post_release(trp_link_t *link, const trp_peer_t *peer, 
                                       const uint64_t mask[TRP_LINK_MASK_WORDS])
 {
     const batcher_release_t release = {.uid = peer->uid, .wait = wait};
-    troupe_err_t err = TROUPE_OK;
-    for (uint32_t i = 0; i < link->runtime->len && err == TROUPE_OK; i++) {
+    for (uint32_t i = 0; i < link->runtime->len; i++) {
         if ((mask[i / 64] >> i % 64 & 1) != 0) {
-            err = trp_runtime_post(link->runtime, i, batcher_on_release, &release, sizeof(release));
+            TROUPE_TRY(trp_runtime_post(link->runtime, i, batcher_on_release, &release, sizeof(release)));
         }
     }
-    return err;
+    return TROUPE_OK;
 }
 
 /* ---- epoch changes ----------------------------------------------------------- */
@@ -305,7 +309,11 @@ void trp_batcher_on_reset(trp_dispatcher_t *d, void *payload, size_t size)
 {
     uint64_t uid = TRP_PAYLOAD(uint64_t, payload, size);
     trp_batcher_t *batcher = trp_batcher_of(d);
-    trp_out_t *out = batcher != nullptr ? batcher_look_up(batcher, uid) : nullptr;
+    if (batcher == nullptr) {
+        return;
+    }
+
+    trp_out_t *out = batcher_look_up(batcher, uid);
     if (out != nullptr) { /* Otherwise this dispatcher never sent to the peer. */
         batcher_end_frame(batcher, out);
         trp_watch_again(d, uid);
@@ -330,16 +338,18 @@ static batcher_request_t batcher_request(trp_peer_t *peer, size_t size)
 
 static uint64_t batcher_cost(const batcher_request_t *request, size_t size)
 {
-    return request->wait == TRP_PARK_BULK ? size : trp_wire_envelope_size(0, size);
+    if (request->wait == TRP_PARK_BULK) {
+        return size;
+    }
+    return trp_wire_envelope_size(0, size);
 }
 
 /* Whether outstanding and reserved bytes have reached 1/`share` of the parking mark. */
 static bool batcher_has_taken(const batcher_request_t *request, uint64_t share)
 {
     trp_peer_t *peer = request->peer;
-    bool is_bulk = request->wait == TRP_PARK_BULK;
-    uint64_t mark = is_bulk ? trp_credit_bulk_mark(peer) : trp_credit_park_mark(request->link, peer);
-    uint64_t taken = is_bulk ? atomic_load(&peer->bulk_outstanding) : atomic_load(&peer->outstanding);
+    const uint64_t mark = trp_credit_mark(request->link, peer, request->wait);
+    const uint64_t taken = atomic_load(trp_credit_outstanding(peer, request->wait));
     const uint64_t reserved = atomic_load(&peer->usage.reserved[request->wait]);
     return taken + reserved >= mark / share && trp_credit_awaited(peer, request->wait) + reserved >= mark / share;
 }
@@ -360,7 +370,10 @@ TRP_NOINLINE troupe_err_t trp_batcher_wait(trp_link_t *link, trp_peer_t *peer, u
 {
     batcher_request_t request = batcher_request(peer, 0);
     troupe_err_t err = trp_space_wait_block(&link->space, batcher_must_wait, &request, deadline_ns);
-    return err == TROUPE_OK ? TROUPE_OK : TROUPE_EFULL;
+    if (err != TROUPE_OK) {
+        return TROUPE_EFULL;
+    }
+    return TROUPE_OK;
 }
 
 troupe_err_t trp_batcher_reserve(void *context, uint64_t uid, size_t size, uint64_t deadline_ns, void **ret_place)
@@ -430,11 +443,11 @@ static void batcher_detach_peer(trp_batcher_t *batcher, trp_out_t *out)
 {
     trp_batcher_seal_priority(batcher, out);
     memset(out->priority_types, 0, sizeof(out->priority_types));
-    trp_link_peer_table_t *registry = &batcher->link->registry;
     batcher_renew(out, 0);
     batcher_end_frame(batcher, out);
 
     /* trp_in_flight_count reads `outs` under this mutex. */
+    trp_link_peer_table_t *registry = &batcher->link->registry;
     (void)pthread_mutex_lock(&registry->mutex);
     atomic_store(&out->peer->outs[batcher->index], nullptr);
     (void)pthread_mutex_unlock(&registry->mutex);

@@ -101,7 +101,22 @@ trp_out_t *trp_batcher_find_slow(trp_batcher_t *batcher, uint64_t uid, troupe_dr
 static inline trp_out_t *trp_batcher_find(trp_batcher_t *batcher, uint64_t uid, troupe_drop_t *ret_reason)
 {
     trp_out_t *out = batcher->last;
-    return TRP_LIKELY(out != nullptr && out->uid == uid) ? out : trp_batcher_find_slow(batcher, uid, ret_reason);
+    if (TRP_LIKELY(out != nullptr && out->uid == uid)) {
+        return out;
+    }
+    return trp_batcher_find_slow(batcher, uid, ret_reason);
+}
+
+/* The dispatcher's entry for that node, or NULL. */
+static inline trp_out_t *trp_batcher_out_of(trp_dispatcher_t *d, uint64_t uid)
+{
+    trp_batcher_t *batcher = trp_batcher_of(d);
+    if (batcher == nullptr) {
+        return nullptr;
+    }
+
+    troupe_drop_t reason = TROUPE_DROP_UNKNOWN_NODE;
+    return trp_batcher_find(batcher, uid, &reason);
 }
 
 /* Looks a forgotten peer up again. True: it has returned, and `out` now refers to it. */

@@ -56,10 +56,22 @@ static trp_peer_t *external_short(const trp_link_t *link, trp_external_batcher_t
 {
     troupe_drop_t reason = TROUPE_DROP_UNKNOWN_NODE;
     trp_out_t *out = trp_batcher_find(&external->batcher, uid, &reason);
-    bool must_wait = out != nullptr && trp_credit_is_short(link, out->peer, TRP_PARK_FRAMES) &&
-                     trp_credit_must_park(link, out->peer, TRP_PARK_FRAMES) &&
-                     !trp_credit_is_stalled(&out->peer->parking);
-    return must_wait ? trp_peer_ref(out->peer) : nullptr;
+    if (out == nullptr || !trp_credit_is_short(link, out->peer, TRP_PARK_FRAMES)) {
+        return nullptr;
+    }
+    if (!trp_credit_must_park(link, out->peer, TRP_PARK_FRAMES) || trp_credit_is_stalled(&out->peer->parking)) {
+        return nullptr;
+    }
+
+    return trp_peer_ref(out->peer);
+}
+
+/* Passes the open frames on. A thread that may help sends the first one itself. Requires the batcher's mutex. */
+static void external_send_now(const trp_link_t *link, trp_external_batcher_t *external)
+{
+    const bool may_help = trp_runtime_may_help(link->runtime);
+    const uint32_t turns = may_help ? 1 : 0;
+    trp_batcher_seal_all(&external->batcher, turns);
 }
 
 troupe_err_t trp_external_batchers_send(trp_external_batchers_t *externals, const trp_outgoing_t *what,
@@ -85,20 +97,26 @@ troupe_err_t trp_external_batchers_send(trp_external_batchers_t *externals, cons
     const bool must_give = verdict.is_sent && !is_last && external->state == EXTERNAL_IDLE;
     if (verdict.is_sent) {
         trp_counter_add(&external->made, 1);
-        external->given += is_last ? 0 : 1;
+        if (!is_last) {
+            external->given++;
+        }
     }
 
     if (must_give) {
         external->state = EXTERNAL_QUEUED;
     } else if (is_last && external->state != EXTERNAL_QUEUED) {
-        trp_batcher_seal_all(&external->batcher, trp_runtime_may_help(externals->link->runtime) ? 1 : 0);
+        external_send_now(link, external);
     }
 
     (void)pthread_mutex_unlock(&external->mutex);
     if (must_give) {
         trp_work_queue_push(&link->work_queue, &external->item);
     }
-    return verdict.is_sent ? TROUPE_OK : trp_drop_error(verdict.reason);
+
+    if (verdict.is_sent) {
+        return TROUPE_OK;
+    }
+    return trp_drop_error(verdict.reason);
 }
 
 void trp_external_batchers_flush(trp_external_batchers_t *externals)
@@ -106,7 +124,7 @@ void trp_external_batchers_flush(trp_external_batchers_t *externals)
     trp_external_batcher_t *external = external_own(externals);
     TRP_LOCK(&external->mutex);
     if (external->state == EXTERNAL_FLOODED) {
-        trp_batcher_seal_all(&external->batcher, trp_runtime_may_help(externals->link->runtime) ? 1 : 0);
+        external_send_now(externals->link, external);
     }
 }
 
@@ -129,7 +147,9 @@ static void external_visit(trp_external_batchers_t *externals, size_t index)
     external_visit_t *last = &externals->visits[index];
     while (!trp_mutex_lock_soon(&external->mutex)) {
         if (!atomic_load_explicit(&link->must_stop, memory_order_relaxed)) { /* Poll it, as in a flood. */
-            link->externals.flooded_len += last->is_flooded ? 0 : 1;
+            if (!last->is_flooded) {
+                link->externals.flooded_len++;
+            }
             *last = (external_visit_t){.at_ns = trp_clock_now(), .given = last->given, .is_flooded = true};
             return;
         }
@@ -140,7 +160,12 @@ static void external_visit(trp_external_batchers_t *externals, size_t index)
     external->state = is_flooded ? EXTERNAL_FLOODED : EXTERNAL_IDLE;
     trp_batcher_seal_all(&external->batcher, 0);
     (void)pthread_mutex_unlock(&external->mutex);
-    link->externals.flooded_len += (uint32_t)is_flooded - (uint32_t)last->is_flooded;
+
+    if (is_flooded && !last->is_flooded) {
+        link->externals.flooded_len++;
+    } else if (!is_flooded && last->is_flooded) {
+        link->externals.flooded_len--;
+    }
     *last = (external_visit_t){.at_ns = link->now, .given = given, .is_flooded = is_flooded};
 }
 

@@ -13,7 +13,11 @@ static void priority_on_task(trp_dispatcher_t *d, void *payload, size_t size)
 {
     uint64_t uid = TRP_PAYLOAD(uint64_t, payload, size);
     trp_batcher_t *batcher = trp_batcher_of(d);
-    const uint64_t *out = batcher != nullptr ? trp_map_find(&batcher->outs, uid) : nullptr;
+    if (batcher == nullptr) {
+        return;
+    }
+
+    const uint64_t *out = trp_map_find(&batcher->outs, uid);
     if (out != nullptr) {
         trp_batcher_seal_priority(batcher, (trp_out_t *)(uintptr_t)*out);
     }
@@ -59,7 +63,10 @@ troupe_drop_t trp_priority_write(trp_batcher_t *batcher, trp_out_t *out, const t
     }
 
     bool is_first = out->priority == nullptr;
-    trp_frame_t *frame = is_first ? priority_open(batcher, out) : out->priority;
+    trp_frame_t *frame = out->priority;
+    if (is_first) {
+        frame = priority_open(batcher, out);
+    }
     if (frame == nullptr) {
         return TROUPE_DROP_NO_MEMORY;
     }

@@ -164,7 +164,8 @@ typedef union shm_control {
 /* `loan` may be -1. */
 static bool shm_send(const trp_shm_socket_t *socket, shm_head_t head, trp_view_t tail, int loan)
 {
-    struct iovec parts[] = {{&head, sizeof(head)}, {(void *)(uintptr_t)tail.data, tail.size}};
+    struct iovec parts[] = {{.iov_base = &head, .iov_len = sizeof(head)},
+                            {.iov_base = (void *)(uintptr_t)tail.data, .iov_len = tail.size}};
     struct msghdr message = {.msg_iov = parts, .msg_iovlen = TRP_ARRAY_LEN(parts)};
     shm_control_t control = {.bytes = {0}};
 
@@ -188,7 +189,8 @@ static bool shm_send_head(const trp_shm_socket_t *socket, shm_head_t head)
 /* Sets the event's tail and loan. Returns false if the socket has ended, or the message is malformed. */
 static bool shm_receive(trp_shm_t *shm, int fd, shm_head_t *ret_head, trp_shm_event_t *event)
 {
-    struct iovec parts[] = {{ret_head, sizeof(*ret_head)}, {shm->tail, sizeof(shm->tail)}};
+    struct iovec parts[] = {{.iov_base = ret_head, .iov_len = sizeof(*ret_head)},
+                            {.iov_base = shm->tail, .iov_len = sizeof(shm->tail)}};
     shm_control_t control = {.bytes = {0}};
 
     /* CMSG_SPACE would have space for a second descriptor. */
@@ -227,7 +229,10 @@ static uint64_t shm_proof(const trp_link_t *link, const trp_peer_t *peer, trp_sh
     const struct {
         uint64_t kind, author_nonce, other_nonce;
         shm_place_t place;
-    } input = {kind, is_own ? own : other, is_own ? other : own, link->shm->place};
+    } input = {.kind = kind,
+               .author_nonce = is_own ? own : other,
+               .other_nonce = is_own ? other : own,
+               .place = link->shm->place};
 
     /* Without keys, anybody may join, and the node need not initialize OpenSSL. */
     if (!link->has_keys) {
@@ -272,7 +277,10 @@ void trp_shm_connect(trp_link_t *link, trp_peer_t *peer)
         link->shm->lacked_descriptors = !shm_watch_listener(link->shm, EPOLL_CTL_MOD);
     }
 
-    const int fd = peer->session.shm_out == nullptr && !peer->session.lacks_shm ? shm_dial(peer) : -1;
+    if (peer->session.shm_out != nullptr || peer->session.lacks_shm) {
+        return;
+    }
+    const int fd = shm_dial(peer);
     if (fd < 0) {
         return;
     }
@@ -328,9 +336,10 @@ static void shm_accept(trp_link_t *link)
 static bool shm_on_open(trp_link_t *link, trp_shm_socket_t *socket, const shm_head_t *head)
 {
     trp_peer_t *peer = trp_link_peer_table_find(&link->registry, head->id);
-    const bool is_open = peer != nullptr && peer->session.is_up && shm_is_proved(link, peer, head) &&
-                         shm_send_head(socket, (shm_head_t){.kind = TRP_SHM_ACCEPT,
-                                                            .proof = shm_proof(link, peer, TRP_SHM_ACCEPT, true)});
+    const bool is_proved = peer != nullptr && peer->session.is_up && shm_is_proved(link, peer, head);
+    const bool is_open =
+        is_proved && shm_send_head(socket, (shm_head_t){.kind = TRP_SHM_ACCEPT,
+                                                        .proof = shm_proof(link, peer, TRP_SHM_ACCEPT, true)});
     if (is_open) {
         shm_close_socket(link, peer->session.shm_in);
         trp_list_remove(&socket->link);
@@ -403,7 +412,8 @@ bool trp_shm_poll(trp_link_t *link, trp_shm_event_t *ret_event)
         shm_accept(link);
         return false;
     }
-    shm_head_t head = {0};
+
+    shm_head_t head = {};
     trp_shm_event_t event = {.peer = socket->peer, .loan = -1};
     const bool is_valid = shm_receive(link->shm, socket->fd, &head, &event) && shm_validate(link, socket, &head);
 
@@ -414,7 +424,12 @@ bool trp_shm_poll(trp_link_t *link, trp_shm_event_t *ret_event)
     if (event.kind != TRP_SHM_OFFER && event.loan >= 0) {
         (void)close(event.loan);
     }
-    const bool is_event = socket->is_outbound ? event.kind != TRP_SHM_ACCEPT : event.kind == TRP_SHM_OFFER;
+
+    bool is_event = event.kind == TRP_SHM_OFFER;
+    if (socket->is_outbound) {
+        is_event = event.kind != TRP_SHM_ACCEPT;
+    }
+
     if (!is_valid) {
         shm_close_socket(link, socket);
     }
@@ -442,15 +457,18 @@ bool trp_shm_offer(trp_peer_t *peer, const trp_chunk_t *chunk, const trp_bulk_ou
     }
 
     const int fd = trp_body_shared_fd(out->body, peer->uid);
-    const int loan = fd >= 0 ? trp_shared_memory_lend(fd) : -1;
+    if (fd < 0) {
+        return false;
+    }
+    const int loan = trp_shared_memory_lend(fd);
     if (loan < 0) {
         return false;
     }
 
     /* An offer can overtake chunks of finished bodies, and the receiver must still know those bodies then. */
     const bool may_forget = peer->session.bulk_sent == peer->session.bulk_released;
-    const shm_head_t offer = {
-        .kind = TRP_SHM_OFFER, .id = chunk->bulk_id, .size = out->body->size, .floor = may_forget ? chunk->floor : 0};
+    const uint64_t floor = may_forget ? chunk->floor : 0;
+    const shm_head_t offer = {.kind = TRP_SHM_OFFER, .id = chunk->bulk_id, .size = out->body->size, .floor = floor};
     const bool is_sent = shm_send(peer->session.shm_out, offer, out->tail, loan);
     (void)close(loan);
     return is_sent;
@@ -498,15 +516,24 @@ static bool shm_find_place(shm_place_t *place)
 
 static bool shm_listen(trp_link_t *link, trp_shm_t *shm)
 {
-    struct sockaddr_un address;
-    const socklen_t size = shm_address(link->options.uid, &address);
     trp_list_init(&shm->pending);
     shm->watch = (trp_watch_t){.kind = TRP_WATCH_SHM, .socket = nullptr};
     shm->ready_fd = epoll_create1(EPOLL_CLOEXEC);
     shm->listener = shm_new_fd();
-    return shm->ready_fd >= 0 && shm->listener >= 0 && shm_find_place(&shm->place) && trp_shared_memory_works() &&
-           bind(shm->listener, (struct sockaddr *)&address, size) == 0 && listen(shm->listener, SHM_PENDING_MAX) == 0 &&
-           shm_watch_listener(shm, EPOLL_CTL_ADD) && trp_watch_add_fd(link, shm->ready_fd, &shm->watch) == TROUPE_OK;
+    if (shm->ready_fd < 0 || shm->listener < 0) {
+        return false;
+    }
+    if (!shm_find_place(&shm->place) || !trp_shared_memory_works()) {
+        return false;
+    }
+
+    struct sockaddr_un address;
+    const socklen_t size = shm_address(link->options.uid, &address);
+    if (bind(shm->listener, (struct sockaddr *)&address, size) != 0 || listen(shm->listener, SHM_PENDING_MAX) != 0) {
+        return false;
+    }
+
+    return shm_watch_listener(shm, EPOLL_CTL_ADD) && trp_watch_add_fd(link, shm->ready_fd, &shm->watch) == TROUPE_OK;
 }
 
 void trp_shm_open(trp_link_t *link)

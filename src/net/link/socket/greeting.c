@@ -35,7 +35,8 @@ bool trp_greeting_open(trp_link_t *link, trp_outbound_t *conn)
 
     /* The server sends its signature unasked, so the probe need not wait for the end of the connect. */
     trp_greeting_t *probe = &conn->greeting;
-    *probe = (trp_greeting_t){.is_open = true, .fd = fd, .watch = {TRP_WATCH_GREETING, &conn->lanes[TRP_LANE_CONTROL]}};
+    *probe = (trp_greeting_t){
+        .is_open = true, .fd = fd, .watch = {.kind = TRP_WATCH_GREETING, .socket = &conn->lanes[TRP_LANE_CONTROL]}};
     if (trp_watch_add_fd(link, fd, &probe->watch) != TROUPE_OK) {
         trp_greeting_close(link, probe);
         return false;
@@ -48,7 +49,7 @@ bool trp_greeting_open(trp_link_t *link, trp_outbound_t *conn)
 static bool greeting_send_first_steps(int fd)
 {
     uint8_t bytes[] = {0xff, 0, 0, 0, 0, 0, 0, 0, 1, 0x7f, GREETING_MAJOR_VERSION};
-    struct iovec part = {bytes, sizeof(bytes)};
+    struct iovec part = {.iov_base = bytes, .iov_len = sizeof(bytes)};
     const struct msghdr message = {.msg_iov = &part, .msg_iovlen = 1};
     return sendmsg(fd, &message, MSG_NOSIGNAL) == (ssize_t)sizeof(bytes);
 }
@@ -77,8 +78,10 @@ trp_greeting_result_t trp_greeting_read(const trp_link_t *link, trp_greeting_t *
     const bool is_first = probe->size == 0;
     probe->size += (size_t)size;
     if (probe->size == sizeof(probe->bytes)) {
-        return greeting_has_other_mechanism(link, probe->bytes) ? TRP_GREETING_OTHER_MECHANISM
-                                                                : TRP_GREETING_NO_REFUSAL;
+        if (greeting_has_other_mechanism(link, probe->bytes)) {
+            return TRP_GREETING_OTHER_MECHANISM;
+        }
+        return TRP_GREETING_NO_REFUSAL;
     }
 
     if (is_first && !greeting_send_first_steps(probe->fd)) {

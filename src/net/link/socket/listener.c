@@ -64,7 +64,11 @@ static troupe_err_t listener_listen_any(const struct addrinfo *infos, int *ret_f
     static const int families[] = {AF_INET, AF_INET6};
     for (size_t i = 0; i < TRP_ARRAY_LEN(families); i++) {
         for (const struct addrinfo *info = infos; info != nullptr; info = info->ai_next) {
-            troupe_err_t err = info->ai_family == families[i] ? listener_listen(info, ret_fd) : TROUPE_EINVAL;
+            if (info->ai_family != families[i]) {
+                continue;
+            }
+
+            troupe_err_t err = listener_listen(info, ret_fd);
             if (err != TROUPE_EINVAL) {
                 *ret_info = info;
                 return err;
@@ -88,7 +92,9 @@ static troupe_err_t listener_port(int fd, uint16_t *ret_port)
     if (getsockname(fd, &at.any, &size) != 0) {
         return TROUPE_ESYSTEM;
     }
-    *ret_port = ntohs(at.any.sa_family == AF_INET6 ? at.v6.sin6_port : at.v4.sin_port);
+
+    const in_port_t port = at.any.sa_family == AF_INET6 ? at.v6.sin6_port : at.v4.sin_port;
+    *ret_port = ntohs(port);
     return TROUPE_OK;
 }
 
@@ -110,16 +116,18 @@ troupe_err_t trp_listener_open(trp_listener_fd_t *listener, const char *address,
     TRP_ASSERT(listener->fd < 0);
 
     char host[TRP_LINK_ADDRESS_SIZE_MAX + 1];
-    char port[8];
     uint16_t number = 0;
     if (!trp_address_split(address, host, sizeof(host), &number)) {
         return TROUPE_EINVAL;
     }
+
+    char port[8];
     (void)trp_text_format(port, sizeof(port), "%u", (unsigned)number);
     struct addrinfo hints = {.ai_socktype = SOCK_STREAM, .ai_flags = AI_PASSIVE | AI_NUMERICSERV};
     struct addrinfo *infos = nullptr;
-    bool is_any = strcmp(host, "*") == 0;
-    if (getaddrinfo(is_any ? nullptr : host, port, &hints, &infos) != 0 || infos == nullptr) {
+    const bool is_any = strcmp(host, "*") == 0;
+    const char *name = is_any ? nullptr : host;
+    if (getaddrinfo(name, port, &hints, &infos) != 0 || infos == nullptr) {
         return TROUPE_EINVAL;
     }
 
@@ -177,28 +185,31 @@ bool trp_listener_reject_pending(trp_listener_fd_t *listener)
         (void)close(listener->reserve);
         listener->reserve = -1;
     }
-    bool is_out = false;
+
     for (int i = 0; i < LISTENER_REJECT_PENDING_MAX; i++) {
         int fd = accept4(listener->fd, nullptr, nullptr, SOCK_NONBLOCK | SOCK_CLOEXEC);
         if (fd < 0) {
-            is_out = errno == EMFILE || errno == ENFILE;
-            break;
+            return errno != EMFILE && errno != ENFILE;
         }
         (void)close(fd);
     }
-    return !is_out;
+
+    return true;
 }
 
 void trp_listener_refuse(const trp_listener_fd_t *listener, int fd)
 {
-    uint16_t own = 0;
-    uint16_t port = 0;
+    /* ZeroMQ may have closed `fd`, and the number may have been reused, even for a copy of the listener. */
     int listens = 0;
     socklen_t size = sizeof(listens);
-    /* ZeroMQ may have closed `fd`, and the number may have been reused, even for a copy of the listener. */
     (void)getsockopt(fd, SOL_SOCKET, SO_ACCEPTCONN, &listens, &size);
-    if (listens == 0 && listener->fd >= 0 && listener_port(listener->fd, &own) == TROUPE_OK &&
-        listener_port(fd, &port) == TROUPE_OK && port == own) {
+    if (listens != 0 || listener->fd < 0) {
+        return;
+    }
+
+    uint16_t own = 0;
+    uint16_t port = 0;
+    if (listener_port(listener->fd, &own) == TROUPE_OK && listener_port(fd, &port) == TROUPE_OK && port == own) {
         (void)shutdown(fd, SHUT_RDWR);
     }
 }

@@ -13,6 +13,7 @@
 #include "base/assert.h"
 #include "base/clock.h"
 #include "base/memory.h"
+#include "base/number.h"
 #include "base/text.h"
 
 constexpr uint32_t NAMES_MAX = TRP_LINK_PEERS_MAX + TRP_LINK_DIALS_MAX; /* The least recently used name is evicted. */
@@ -48,23 +49,29 @@ typedef struct names_entry {
 troupe_err_t trp_link_names_numeric(const char *address, char ret_target[TRP_LINK_TARGET_SIZE])
 {
     char host[TRP_LINK_ADDRESS_SIZE_MAX + 1];
-    char bare[NAMES_HOST_SIZE];
-    struct in6_addr bytes;
     uint16_t port = 0;
     if (!trp_address_split(address, host, sizeof(host), &port)) {
         return TROUPE_EINVAL;
     }
+
+    char bare[NAMES_HOST_SIZE];
     (void)trp_text_copy(bare, sizeof(bare), host);
     char *zone = strchr(bare, '%');
     if (zone != nullptr && trp_address_is_name(zone + 1)) {
         *zone = '\0';
     }
+
+    struct in6_addr bytes;
     if (strlen(host) < sizeof(bare) &&
         (inet_pton(AF_INET, host, &bytes) == 1 || inet_pton(AF_INET6, bare, &bytes) == 1)) {
         trp_address_format(ret_target, TRP_LINK_TARGET_SIZE, host, port);
         return TROUPE_OK;
     }
-    return trp_address_is_name(host) ? TROUPE_ENOENT : TROUPE_EINVAL;
+
+    if (trp_address_is_name(host)) {
+        return TROUPE_ENOENT;
+    }
+    return TROUPE_EINVAL;
 }
 
 /* ---- one lookup, on its own thread ----------------------------------------------------------- */
@@ -119,12 +126,20 @@ static troupe_err_t names_poll(trp_link_names_t *names, names_entry_t *name, uin
 {
     names_lookup_t lookup = {.first_family = names->first_family};
     memcpy(lookup.address, name->address, sizeof(lookup.address));
-    names->busy_len -= name->job.work != nullptr ? 1 : 0;
+
+    const bool was_busy = name->job.work != nullptr;
     troupe_err_t err = trp_detached_job_ask(&name->job, names_run, &lookup, sizeof(lookup), deadline_ns);
     const bool is_busy = name->job.work != nullptr;
-    names->busy_len += is_busy ? 1 : 0;
+
+    if (is_busy && !was_busy) {
+        names->busy_len++;
+    } else if (was_busy && !is_busy) {
+        names->busy_len--;
+    }
+    trp_list_t *list = is_busy ? &names->busy : &names->idle;
     trp_list_remove(&name->link);
-    trp_list_push_back(is_busy ? &names->busy : &names->idle, &name->link);
+    trp_list_push_back(list, &name->link);
+
     if (err == TROUPE_OK) {
         names_take(names, name, &lookup.found);
     } else if (is_busy && names->now - name->begun_ns >= trp_clock_from_ms(NAMES_WARN_MS)) {
@@ -132,7 +147,11 @@ static troupe_err_t names_poll(trp_link_names_t *names, names_entry_t *name, uin
         name->cached.is_denied = false;
         names_warn(names, name, name->cached.problem);
     }
-    return is_busy ? TROUPE_OK : err;
+
+    if (!is_busy) {
+        return err;
+    }
+    return TROUPE_OK;
 }
 
 void trp_link_names_collect(trp_link_names_t *names, uint64_t now)
@@ -192,7 +211,9 @@ static troupe_err_t names_refresh(trp_link_names_t *names, names_entry_t *name, 
         if (deadline_ns == 0 && names->now < name->fresh_ns) {
             return TROUPE_OK;
         }
-        if (names->busy_len >= (is_trusted ? NAMES_LOOKUPS_MAX : NAMES_LOOKUPS_MAX / 2)) {
+
+        const uint32_t busy_max = is_trusted ? NAMES_LOOKUPS_MAX : NAMES_LOOKUPS_MAX / 2;
+        if (names->busy_len >= busy_max) {
             return TROUPE_EFULL;
         }
 
@@ -205,6 +226,14 @@ static troupe_err_t names_refresh(trp_link_names_t *names, names_entry_t *name, 
     return names_poll(names, name, deadline_ns);
 }
 
+static const char *names_start_problem(troupe_err_t err)
+{
+    if (err == TROUPE_EFULL) {
+        return "too many name lookups are waiting for an answer";
+    }
+    return "no thread or memory is left to look up the name";
+}
+
 troupe_err_t trp_link_names_resolve(trp_link_names_t *names, uint64_t now, const char *address, bool is_trusted,
                                     trp_names_answer_t *answer)
 {
@@ -213,10 +242,14 @@ troupe_err_t trp_link_names_resolve(trp_link_names_t *names, uint64_t now, const
     if (name == nullptr) {
         name = names_add(names, address);
     }
-    troupe_err_t err = name != nullptr ? names_refresh(names, name, is_trusted, 0) : TROUPE_ENOMEM;
-    if (name == nullptr || (err != TROUPE_OK && name->cached.len == 0)) {
-        answer->problem = err == TROUPE_EFULL ? "too many name lookups are waiting for an answer"
-                                              : "no thread or memory is left to look up the name";
+    if (name == nullptr) {
+        answer->problem = names_start_problem(TROUPE_ENOMEM);
+        return TROUPE_ENOMEM;
+    }
+
+    const troupe_err_t err = names_refresh(names, name, is_trusted, 0);
+    if (err != TROUPE_OK && name->cached.len == 0) {
+        answer->problem = names_start_problem(err);
         return err;
     }
 
@@ -224,11 +257,16 @@ troupe_err_t trp_link_names_resolve(trp_link_names_t *names, uint64_t now, const
         (name->cached.len == 0 || names->now - name->begun_ns < trp_clock_from_ms(NAMES_STALE_MS))) {
         return TROUPE_EAGAIN;
     }
-    answer->len = name->cached.len < NAMES_TARGETS_MAX ? name->cached.len : NAMES_TARGETS_MAX;
+
+    answer->len = (uint32_t)trp_min(name->cached.len, NAMES_TARGETS_MAX);
     answer->problem = name->cached.problem;
 
     (void)trp_text_copy(answer->target, sizeof(answer->target), name->cached.items[name->turn]);
-    return name->cached.len > 0 ? TROUPE_OK : TROUPE_ENOENT;
+    if (name->cached.len == 0) {
+        return TROUPE_ENOENT;
+    }
+
+    return TROUPE_OK;
 }
 
 troupe_err_t trp_link_names_list(trp_link_names_t *names, const char *address, uint64_t deadline_ns,
@@ -247,7 +285,10 @@ troupe_err_t trp_link_names_list(trp_link_names_t *names, const char *address, u
 
     (void)names_refresh(names, name, true, deadline_ns); /* The next call tries again. */
     *list = name->cached;
-    return name->fresh_ns != 0 ? TROUPE_OK : TROUPE_ENOTREADY;
+    if (name->fresh_ns == 0) {
+        return TROUPE_ENOTREADY;
+    }
+    return TROUPE_OK;
 }
 
 void trp_link_names_skip(trp_link_names_t *names, const char *address, const char *target)

@@ -10,14 +10,20 @@
 troupe_err_t trp_watch_add_fd(trp_link_t *link, int fd, trp_watch_t *watch)
 {
     struct epoll_event event = {.events = EPOLLIN, .data = {.ptr = watch}};
-    return epoll_ctl(link->epoll_fd, EPOLL_CTL_ADD, fd, &event) == 0 ? TROUPE_OK : TROUPE_ESYSTEM;
+    if (epoll_ctl(link->epoll_fd, EPOLL_CTL_ADD, fd, &event) != 0) {
+        return TROUPE_ESYSTEM;
+    }
+    return TROUPE_OK;
 }
 
 static int watch_fd(void *socket)
 {
     int fd = -1;
     size_t size = sizeof(fd);
-    return zmq_getsockopt(socket, ZMQ_FD, &fd, &size) == 0 ? fd : -1;
+    if (zmq_getsockopt(socket, ZMQ_FD, &fd, &size) != 0) {
+        return -1;
+    }
+    return fd;
 }
 
 troupe_err_t trp_watch_add(trp_link_t *link, void *socket, trp_watch_t *watch)

@@ -91,14 +91,21 @@ static void ids_in_log_refusal(const trp_ids_in_t *numbers, const trp_type_t *ow
 /* Compares two versions, within the peer's budget of TRP_LINK_COMPARED_MAX. */
 static troupe_err_t ids_in_compare(trp_ids_in_t *numbers, const trp_type_t *own, const trp_definition_t *definition)
 {
-    char reason[TRP_VERSION_REASON_SIZE];
-    size_t size = own->version != definition->version ? definition->description.size : 0;
+    /* Identical versions need no comparison. */
+    size_t size = 0;
+    if (own->version != definition->version) {
+        size = definition->description.size;
+    }
     if (size > TRP_LINK_COMPARED_MAX - numbers->compared_size) {
         ids_in_log_refusal(numbers, own, definition->version, "the peer has sent too many contracts to compare");
         return TROUPE_EVERSION;
     }
+
+    char reason[TRP_VERSION_REASON_SIZE];
     troupe_err_t err = trp_version_check(own, definition, reason);
-    numbers->compared_size += err != TROUPE_ENOMEM ? size : 0;
+    if (err != TROUPE_ENOMEM) {
+        numbers->compared_size += size;
+    }
     if (err == TROUPE_EVERSION) {
         ids_in_log_refusal(numbers, own, definition->version, reason);
     }
@@ -109,7 +116,7 @@ static troupe_err_t ids_in_compare(trp_ids_in_t *numbers, const trp_type_t *own,
  * EPROTOCOL: the name already has another number (each is compared only once); ENOMEM: undecided. */
 static troupe_err_t ids_in_find_type(trp_ids_in_t *numbers, uint16_t number, const trp_definition_t *definition)
 {
-    troupe_type_t type = {0};
+    troupe_type_t type = {};
     const char *name = (const char *)definition->name.data;
     if (numbers->types == nullptr || trp_types_find(numbers->types, name, definition->name.size, &type) != TROUPE_OK) {
         return TROUPE_ENOENT;
@@ -141,7 +148,10 @@ static troupe_err_t ids_in_make_types(trp_ids_in_t *numbers)
     }
 
     bool are_there = numbers->type_ids != nullptr && numbers->type_unknown != nullptr;
-    return are_there && numbers->type_named != nullptr ? TROUPE_OK : TROUPE_ENOMEM;
+    if (!are_there || numbers->type_named == nullptr) {
+        return TROUPE_ENOMEM;
+    }
+    return TROUPE_OK;
 }
 
 /* Stores an unresolved definition. If its description exceeds the budget, only an identical version can match later. */
@@ -170,12 +180,12 @@ static troupe_err_t ids_in_keep_type(trp_ids_in_t *numbers, uint16_t number, trp
 /* As ids_in_find_type, for a definition that has just arrived. A message of that type follows it. */
 static troupe_err_t ids_in_resolve_type(trp_ids_in_t *numbers, uint16_t number, const trp_definition_t *definition)
 {
-    troupe_type_t type = {0};
-    char name[TROUPE_TYPE_NAME_SIZE_MAX + 1];
-    const troupe_err_t adopted =
-        numbers->types == nullptr
-            ? TROUPE_ENOENT
-            : trp_types_adopt(numbers->types, definition->name, definition->version, definition->description, &type);
+    troupe_type_t type = {};
+    troupe_err_t adopted = TROUPE_ENOENT;
+    if (numbers->types != nullptr) {
+        adopted =
+            trp_types_adopt(numbers->types, definition->name, definition->version, definition->description, &type);
+    }
     if (adopted == TROUPE_OK || adopted == TROUPE_ENOMEM) {
         numbers->type_ids[number] = type.id;
         return adopted;
@@ -183,12 +193,15 @@ static troupe_err_t ids_in_resolve_type(trp_ids_in_t *numbers, uint16_t number, 
 
     const troupe_err_t err = ids_in_find_type(numbers, number, definition);
     if (err == TROUPE_ENOENT && !trp_types_is_library_name(definition->name)) {
+        const char *text = "its messages are dropped until the program registers it, as with TROUPE_REGISTER";
+        if (adopted == TROUPE_EFULL) {
+            text = "this node has adopted too many types; restart it";
+        }
+
+        char name[TROUPE_TYPE_NAME_SIZE_MAX + 1];
         TRP_LOG(numbers->log, TROUPE_LOG_LINK, TROUPE_LOG_WARN, "type.unknown", "peer=%016llx type=%s text=%s",
                 (unsigned long long)numbers->uid,
-                trp_text_escape(name, sizeof(name), definition->name.data, definition->name.size),
-                adopted == TROUPE_EFULL ? "this node has adopted too many types; restart it"
-                                        : "its messages are dropped until the program registers "
-                                          "it, as with TROUPE_REGISTER");
+                trp_text_escape(name, sizeof(name), definition->name.data, definition->name.size), text);
     }
 
     return err;
@@ -201,15 +214,17 @@ troupe_err_t trp_ids_in_define_type(trp_ids_in_t *numbers, uint16_t number, trp_
     if (err != TROUPE_OK || number == 0 || number >= TRP_LINK_TYPES_MAX) {
         return TROUPE_EPROTOCOL;
     }
-    err = ids_in_make_types(numbers);
-    if (err != TROUPE_OK || numbers->type_ids[number] != 0 || numbers->type_unknown[number] != nullptr) {
-        return err; /* A repeated definition: types never change their number. */
+
+    TROUPE_TRY(ids_in_make_types(numbers));
+    if (numbers->type_ids[number] != 0 || numbers->type_unknown[number] != nullptr) {
+        return TROUPE_OK; /* A repeated definition: types never change their number. */
     }
 
     err = ids_in_resolve_type(numbers, number, &definition);
-    return err == TROUPE_ENOENT || err == TROUPE_EVERSION
-               ? ids_in_keep_type(numbers, number, body, &definition, err == TROUPE_EVERSION)
-               : err;
+    if (err == TROUPE_ENOENT || err == TROUPE_EVERSION) {
+        return ids_in_keep_type(numbers, number, body, &definition, err == TROUPE_EVERSION);
+    }
+    return err;
 }
 
 void trp_ids_in_renew_types(trp_ids_in_t *numbers)
@@ -219,7 +234,9 @@ void trp_ids_in_renew_types(trp_ids_in_t *numbers)
     }
 
     while (TRP_UNLIKELY(numbers->types_len < atomic_load(&numbers->types->len))) {
-        const uint16_t id = (uint16_t)numbers->types_len++;
+        const uint16_t id = (uint16_t)numbers->types_len;
+        numbers->types_len++;
+
         const uint16_t number = numbers->type_named[trp_types_first_id(numbers->types, id)];
         if (numbers->type_ids[number] != 0) {
             numbers->type_ids[number] = id;
@@ -229,16 +246,19 @@ void trp_ids_in_renew_types(trp_ids_in_t *numbers)
 
 uint16_t trp_ids_in_type_slow(trp_ids_in_t *numbers, uint16_t number)
 {
-    trp_definition_t definition;
     if (number == TROUPE_TYPE_BYTES.id || number == TROUPE_TYPE_TEXT.id) {
         return number;
     }
-    if (number >= TRP_LINK_TYPES_MAX || numbers->type_unknown == nullptr || numbers->type_unknown[number] == nullptr ||
-        numbers->type_unknown[number]->is_refused) {
+    if (number >= TRP_LINK_TYPES_MAX || numbers->type_unknown == nullptr) {
         return 0;
     }
 
     trp_unknown_type_t *unknown = numbers->type_unknown[number];
+    if (unknown == nullptr || unknown->is_refused) {
+        return 0;
+    }
+
+    trp_definition_t definition;
     troupe_err_t err = trp_definition_get(trp_view_make(unknown->definition, unknown->size), &definition);
     TRP_ASSERT(err == TROUPE_OK); /* It was validated on arrival. */
 
@@ -269,7 +289,10 @@ static uint32_t *ids_in_slot(trp_ids_in_t *numbers, uint32_t number)
     if (*page == nullptr) {
         *page = trp_calloc(TRP_IDS_IN_PAGE, sizeof(**page));
     }
-    return *page != nullptr ? &(*page)[number % TRP_IDS_IN_PAGE] : nullptr;
+    if (*page == nullptr) {
+        return nullptr;
+    }
+    return &(*page)[number % TRP_IDS_IN_PAGE];
 }
 
 /* Returns false if the list is full or cannot grow. */
@@ -286,7 +309,10 @@ static bool ids_in_retire(trp_ids_in_turn_t *turn, uint32_t id)
 void trp_ids_in_frame_returned(trp_ids_in_t *numbers, uint8_t turn)
 {
     /* The table may have been recreated while the frame was away. */
-    numbers->turns[turn].frames -= numbers->turns[turn].frames > 0 ? 1 : 0;
+    if (numbers->turns[turn].frames > 0) {
+        numbers->turns[turn].frames--;
+    }
+
     for (uint32_t i = 0; i < 2 && numbers->turns[numbers->turn ^ 1].frames == 0; i++) {
         numbers->turn ^= 1;
         ids_in_release(numbers, &numbers->turns[numbers->turn]);
@@ -297,8 +323,10 @@ troupe_err_t trp_ids_in_define_name(trp_ids_in_t *numbers, uint64_t number, trp_
 {
     uint32_t generation = 0;
     uint8_t space = 0;
-    if (trp_view_take_u32(&body, &generation) != TROUPE_OK || trp_view_take_u8(&body, &space) != TROUPE_OK ||
-        number == 0 || number >= TRP_LINK_NAMES_MAX || body.size > TRP_LINK_TOPIC_NAME_SIZE_MAX) {
+    if (trp_view_take_u32(&body, &generation) != TROUPE_OK || trp_view_take_u8(&body, &space) != TROUPE_OK) {
+        return TROUPE_EPROTOCOL;
+    }
+    if (number == 0 || number >= TRP_LINK_NAMES_MAX || body.size > TRP_LINK_TOPIC_NAME_SIZE_MAX) {
         return TROUPE_EPROTOCOL;
     }
     if (numbers->hooks->define == nullptr) {
@@ -312,8 +340,8 @@ troupe_err_t trp_ids_in_define_name(trp_ids_in_t *numbers, uint64_t number, trp_
 
     /* Define first, so that the reference count of a repeated name never reaches zero. */
     uint32_t id = numbers->hooks->define(numbers->hooks->context, numbers->uid, space, body);
-    if (*slot != 0 && numbers->hooks->undefine != nullptr &&
-        (*slot == id || !ids_in_retire(&numbers->turns[numbers->turn], *slot))) {
+    const bool has_old_id = *slot != 0 && numbers->hooks->undefine != nullptr;
+    if (has_old_id && (*slot == id || !ids_in_retire(&numbers->turns[numbers->turn], *slot))) {
         numbers->hooks->undefine(numbers->hooks->context, numbers->uid, *slot);
     }
 
@@ -327,19 +355,25 @@ constexpr size_t VERSION_CONTRACT_SIZE = 64; /* For a contract's name; the langu
 
 troupe_err_t trp_definition_get(trp_view_t body, trp_definition_t *ret_definition)
 {
-    trp_definition_t definition = {0};
+    trp_definition_t definition = {};
     if (trp_view_take_u64(&body, &definition.version) != TROUPE_OK || body.size == 0) {
         return TROUPE_EPROTOCOL;
     }
 
     const uint8_t *end = memchr(body.data, 0, body.size);
-    size_t size = end != nullptr ? (size_t)(end - body.data) : body.size;
+    size_t size = body.size;
+    if (end != nullptr) {
+        size = (size_t)(end - body.data);
+    }
     if (size == 0 || size > TROUPE_TYPE_NAME_SIZE_MAX) {
         return TROUPE_EPROTOCOL;
     }
 
     definition.is_variant = size > 1 && body.data[size - 1] == TRP_VERSION_VARIANT_MARK;
-    definition.name = trp_view_make(body.data, size - definition.is_variant);
+    definition.name = trp_view_make(body.data, size);
+    if (definition.is_variant) {
+        definition.name.size--;
+    }
     if (end != nullptr) {
         definition.description = trp_view_make(end + 1, body.size - size - 1);
     }
@@ -357,7 +391,6 @@ troupe_err_t trp_version_describe(const troupe_layout_t *layout, uint8_t *out, s
 {
     char name[VERSION_CONTRACT_SIZE];
     size_t size = strcspn(layout->name, ".");
-    size_t described = 0;
     if (size >= sizeof(name)) {
         return TROUPE_ETOOBIG;
     }
@@ -366,9 +399,13 @@ troupe_err_t trp_version_describe(const troupe_layout_t *layout, uint8_t *out, s
     name[size] = '\0';
 
     const troupe_contract_t contract = {.name = name, .messages = &layout, .message_len = 1};
+    size_t described = 0;
     troupe_err_t err = troupe_contract_describe(&contract, out, TRP_LINK_DESCRIPTION_SIZE_MAX, &described);
+    if (err == TROUPE_ENOMEM) {
+        return err;
+    }
     if (err != TROUPE_OK || described > TRP_LINK_DESCRIPTION_SIZE_MAX) {
-        return err == TROUPE_ENOMEM ? err : TROUPE_ETOOBIG;
+        return TROUPE_ETOOBIG;
     }
 
     *ret_size = described;
@@ -377,9 +414,13 @@ troupe_err_t trp_version_describe(const troupe_layout_t *layout, uint8_t *out, s
 
 static troupe_err_t version_compare(const troupe_layout_t *layout, trp_view_t theirs, char *reason)
 {
-    size_t size = 0;
     uint8_t *data = trp_alloc(TRP_LINK_DESCRIPTION_SIZE_MAX);
-    troupe_err_t err = data != nullptr ? trp_version_describe(layout, data, &size) : TROUPE_ENOMEM;
+    if (data == nullptr) {
+        return TROUPE_ENOMEM;
+    }
+
+    size_t size = 0;
+    troupe_err_t err = trp_version_describe(layout, data, &size);
     if (err == TROUPE_OK) {
         err = trp_compatible_message(trp_view_make(data, size), theirs, reason, TRP_VERSION_REASON_SIZE);
     } else if (err != TROUPE_ENOMEM) {

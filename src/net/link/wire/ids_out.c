@@ -50,7 +50,10 @@ size_t trp_ids_out_type(trp_batcher_t *batcher, uint64_t *defined, uint8_t *at, 
     }
 
     defined[id / 64u] |= UINT64_C(1) << (id % 64u);
-    more += more > 0 ? 1 : 0;
+    if (more > 0) {
+        more++; /* For the separator. */
+    }
+
     trp_envelope_t envelope = {
         .kind = TRP_ENVELOPE_TYPE, .type = id, .size = (uint32_t)(sizeof(head) + name.size + more)};
     (void)ids_out_write(at, &envelope, head, sizeof(head), name);
@@ -72,7 +75,10 @@ static uint32_t *ids_out_name_slot(trp_out_t *out, uint32_t id)
     if (TRP_UNLIKELY(*page == nullptr)) {
         *page = trp_calloc(TRP_BATCHER_NAME_PAGE, sizeof(**page));
     }
-    return *page != nullptr ? &(*page)[id % TRP_BATCHER_NAME_PAGE] : nullptr;
+    if (*page == nullptr) {
+        return nullptr;
+    }
+    return &(*page)[id % TRP_BATCHER_NAME_PAGE];
 }
 
 bool trp_ids_out_can_name(trp_out_t *out, const trp_link_name_t *name)
@@ -83,7 +89,11 @@ bool trp_ids_out_can_name(trp_out_t *out, const trp_link_name_t *name)
 
 size_t trp_ids_out_name(trp_out_t *out, uint8_t *at, const trp_link_name_t *name)
 {
-    uint32_t *defined = name->id != 0 ? ids_out_name_slot(out, name->id) : nullptr;
+    if (name->id == 0) {
+        return 0;
+    }
+
+    uint32_t *defined = ids_out_name_slot(out, name->id);
     if (TRP_LIKELY(defined == nullptr || *defined == name->generation)) {
         return 0;
     }

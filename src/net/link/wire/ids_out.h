@@ -18,7 +18,11 @@ static inline bool trp_ids_out_knows_type(const trp_out_t *out, uint16_t type)
 
 static inline bool trp_ids_out_knows_name(const trp_out_t *out, uint32_t id, uint32_t generation)
 {
-    const uint32_t *page = id < TRP_LINK_NAMES_MAX ? out->names[id / TRP_BATCHER_NAME_PAGE] : nullptr;
+    if (id >= TRP_LINK_NAMES_MAX) {
+        return false;
+    }
+
+    const uint32_t *page = out->names[id / TRP_BATCHER_NAME_PAGE];
     return page != nullptr && page[id % TRP_BATCHER_NAME_PAGE] == generation;
 }
 

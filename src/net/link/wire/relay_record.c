@@ -9,7 +9,8 @@
 
 static size_t relay_record_key_size(uint8_t flags)
 {
-    return (flags & TRP_RELAY_HAS_KEY) != 0 ? TRP_LINK_KEY_SIZE : 0;
+    const bool has_key = (flags & TRP_RELAY_HAS_KEY) != 0;
+    return has_key ? TRP_LINK_KEY_SIZE : 0;
 }
 
 size_t trp_relay_record_size(const trp_relay_record_t *record)
@@ -38,7 +39,6 @@ void trp_relay_record_put(uint8_t *out, const trp_relay_record_t *record)
 troupe_err_t trp_relay_record_take(trp_view_t *view, trp_relay_record_t *ret_record)
 {
     const uint8_t *head = nullptr;
-    const uint8_t *key = nullptr;
     if (trp_view_take(view, TRP_RELAY_HEAD_SIZE, &head) != TROUPE_OK || head[29] >= TRP_LANE_LEN) {
         return TROUPE_EPROTOCOL;
     }
@@ -51,6 +51,7 @@ troupe_err_t trp_relay_record_take(trp_view_t *view, trp_relay_record_t *ret_rec
                                  .taken = trp_load_le64(head + 16)};
 
     const size_t key_size = relay_record_key_size(record.flags);
+    const uint8_t *key = nullptr;
     if (trp_view_take(view, key_size, &key) != TROUPE_OK ||
         trp_view_take_view(view, trp_load_le32(head + 24), &record.data) != TROUPE_OK) {
         return TROUPE_EPROTOCOL;

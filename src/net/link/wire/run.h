@@ -19,7 +19,10 @@ constexpr uint32_t TRP_WIRE_RUN_BODY_MAX = 2048; /* For larger bodies, a header'
  * and queues also bound their messages. */
 static inline uint32_t trp_wire_run_stride(uint32_t size)
 {
-    return size < TRP_WIRE_ENVELOPE_SIZE ? TRP_WIRE_ENVELOPE_SIZE : (uint32_t)trp_wire_pad(size);
+    if (size < TRP_WIRE_ENVELOPE_SIZE) {
+        return TRP_WIRE_ENVELOPE_SIZE;
+    }
+    return (uint32_t)trp_wire_pad(size);
 }
 
 /* `at` is the envelope, here and below. */
@@ -37,8 +40,10 @@ static inline uint32_t trp_wire_run_body_size(const uint8_t *at)
 static inline bool trp_wire_run_is_sound(const uint8_t *at)
 {
     const uint64_t size = (uint64_t)TRP_WIRE_ENVELOPE_SIZE + trp_load_le32(at);
-    return at[TRP_AT_FLAGS] == 0 && size > TRP_WIRE_RUN_SIZE && trp_wire_run_body_size(at) <= TRP_WIRE_RUN_BODY_MAX &&
-           size - TRP_WIRE_RUN_SIZE == (uint64_t)trp_wire_run_len(at) * trp_wire_run_stride(trp_wire_run_body_size(at));
+    if (at[TRP_AT_FLAGS] != 0 || size <= TRP_WIRE_RUN_SIZE || trp_wire_run_body_size(at) > TRP_WIRE_RUN_BODY_MAX) {
+        return false;
+    }
+    return size - TRP_WIRE_RUN_SIZE == (uint64_t)trp_wire_run_len(at) * trp_wire_run_stride(trp_wire_run_body_size(at));
 }
 
 /* The envelope that each of its messages would have. */

@@ -124,10 +124,14 @@ troupe_err_t trp_wire_take_envelope(trp_view_t *view, trp_envelope_t *ret_envelo
 
 void trp_wire_put_ack(uint8_t out[TRP_WIRE_ACK_SIZE], const trp_link_ack_t *ack)
 {
-    trp_frame_header_t header = {.kind = TRP_FRAME_ACK,
-                                 .lane = TRP_LANE_CONTROL,
-                                 .flags = (uint16_t)((ack->keeps_bulk ? WIRE_ACK_KEEPS_BULK : 0) |
-                                                     (ack->keeps_control ? WIRE_ACK_KEEPS_CONTROL : 0))};
+    trp_frame_header_t header = {.kind = TRP_FRAME_ACK, .lane = TRP_LANE_CONTROL};
+    if (ack->keeps_bulk) {
+        header.flags |= WIRE_ACK_KEEPS_BULK;
+    }
+    if (ack->keeps_control) {
+        header.flags |= WIRE_ACK_KEEPS_CONTROL;
+    }
+
     trp_wire_put_frame(out, &header);
     trp_store_le64(out + TRP_WIRE_FRAME_SIZE, ack->taken_ordinary);
     trp_store_le64(out + TRP_WIRE_FRAME_SIZE + 8, ack->taken_control);
@@ -143,12 +147,12 @@ troupe_err_t trp_wire_get_ack(trp_view_t frame, trp_link_ack_t *ret_ack)
 
     const uint8_t *in = frame.data + TRP_WIRE_FRAME_SIZE;
     uint16_t flags = trp_load_le16(frame.data + TRP_FRAME_AT_FLAGS);
-    *ret_ack = (trp_link_ack_t){trp_load_le64(in),
-                                trp_load_le64(in + 8),
-                                trp_load_le64(in + 16),
-                                trp_load_le64(in + 24),
-                                (flags & WIRE_ACK_KEEPS_BULK) != 0,
-                                (flags & WIRE_ACK_KEEPS_CONTROL) != 0};
+    *ret_ack = (trp_link_ack_t){.taken_ordinary = trp_load_le64(in),
+                                .taken_control = trp_load_le64(in + 8),
+                                .released = trp_load_le64(in + 16),
+                                .bulk_released = trp_load_le64(in + 24),
+                                .keeps_bulk = (flags & WIRE_ACK_KEEPS_BULK) != 0,
+                                .keeps_control = (flags & WIRE_ACK_KEEPS_CONTROL) != 0};
     return TROUPE_OK;
 }
 
@@ -166,10 +170,13 @@ void trp_wire_put_direct(uint8_t out[TRP_WIRE_DIRECT_SIZE], const trp_direct_not
 troupe_err_t trp_wire_get_direct(trp_view_t frame, trp_direct_note_t *ret_note)
 {
     trp_frame_header_t header;
-    if (frame.size < TRP_WIRE_DIRECT_SIZE || trp_wire_get_frame(frame, &header) != TROUPE_OK ||
-        header.kind != TRP_FRAME_DIRECT || header.count > UINT16_MAX) {
+    if (frame.size < TRP_WIRE_DIRECT_SIZE || trp_wire_get_frame(frame, &header) != TROUPE_OK) {
         return TROUPE_EPROTOCOL;
     }
+    if (header.kind != TRP_FRAME_DIRECT || header.count > UINT16_MAX) {
+        return TROUPE_EPROTOCOL;
+    }
+
     *ret_note = (trp_direct_note_t){.step = header.flags,
                                     .port = (uint16_t)header.count,
                                     .number = header.sequence,
