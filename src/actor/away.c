@@ -18,6 +18,7 @@ troupe_err_t trp_runtime_await_server(void *context, uint64_t deadline_ns)
     if (!away_must_wait(runtime) || trp_external_is_inside(runtime)) {
         return TROUPE_OK; /* A callback that uses a port is treated as an actor. */
     }
+
     TRP_REFUSE_FORKED(runtime);
     if (deadline_ns == 0) {
         return TROUPE_EFULL;
@@ -47,6 +48,7 @@ void trp_runtime_set_away(trp_runtime_t *runtime, bool is_away)
         trp_runtime_close(runtime, TRP_CLOSED_AWAY);
         return;
     }
+
     trp_runtime_open(runtime, TRP_CLOSED_AWAY);
     atomic_fetch_add(&runtime->guest_joins, 1);
     trp_space_wait_tell(&trp_runtime_core(runtime)->reconnect.senders);

@@ -40,14 +40,17 @@ troupe_err_t trp_runtime_add_guest(trp_runtime_t *runtime, uint64_t uid)
             entry = at;
         }
     }
+
     if (entry == nullptr) {
         entry = trp_calloc(1, sizeof(*entry));
         if (entry == nullptr) {
             return TROUPE_ENOMEM;
         }
+
         entry->next = guest_uids_first(runtime, uid);
         atomic_store_explicit(guest_uids_bucket(runtime, uid), entry, memory_order_release);
     }
+
     atomic_store_explicit(&entry->uid, uid, memory_order_relaxed);
     atomic_fetch_add(&runtime->guest_joins, 1);
     return TROUPE_OK;

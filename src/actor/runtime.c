@@ -29,6 +29,7 @@ void trp_runtime_retire(trp_runtime_t *runtime, trp_node_cleanup_t *handle)
     trp_runtime_core_t *core = trp_runtime_core(runtime);
     trp_node_cleanup_t *_Atomic *place = &core->retired[atomic_fetch_add(&core->retired_next, 1) % TRP_RETIRED_LEN];
     trp_tsan_give(place);
+
     trp_node_cleanup_t *oldest = atomic_exchange(place, handle);
     if (oldest != nullptr) {
         trp_tsan_take(place);
@@ -51,10 +52,12 @@ void trp_runtime_unref_letters(trp_runtime_t *runtime, uint32_t len)
     if (len > 1) { /* Relaxed: the reference that is dropped last orders these too. */
         atomic_fetch_sub_explicit(&trp_runtime_core(runtime)->refs, len - 1, memory_order_relaxed);
     }
+
     if (trp_refs_drop(&trp_runtime_core(runtime)->refs)) {
         for (uint32_t i = 0; i < TRP_RETIRED_LEN; i++) {
             trp_runtime_retire(runtime, nullptr);
         }
+
         trp_throttles_fini(&trp_runtime_core(runtime)->throttles);
         runtime_link_wait_fini(&trp_runtime_core(runtime)->link_wait);
         trp_depot_fini(runtime->depot);

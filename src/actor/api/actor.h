@@ -129,6 +129,7 @@ static inline trp_slot_t *trp_slot_table_entry(trp_slots_t *slots, uint32_t slot
     if (slot >= TRP_SLOT_TABLE_MAX) {
         return nullptr;
     }
+
     /* Acquire: pairs with the release in slot_table_chunk_new. */
     trp_slot_t *chunk = atomic_load_explicit(&slots->chunks[slot >> TRP_SLOT_CHUNK_BITS], memory_order_acquire);
     return chunk == nullptr ? nullptr : &chunk[slot & (TRP_SLOT_CHUNK_LEN - 1)];
@@ -146,10 +147,12 @@ static TRP_ALWAYS_INLINE troupe_actor_t *trp_cell_find(trp_dispatcher_t *d, uint
     if (trp_cell_was_found(d, id)) {
         return d->found;
     }
+
     trp_slot_t *entry = trp_slot_table_entry(&d->slots, trp_id_slot(id));
     if (TRP_UNLIKELY(entry == nullptr || entry->actor == nullptr || entry->actor->id != id)) {
         return nullptr;
     }
+
     d->found = entry->actor;
     return d->found;
 }

@@ -176,9 +176,10 @@ uint64_t trp_dispatcher_flush_and_count(trp_dispatcher_t *d);
 bool trp_dispatcher_is_jammed(trp_dispatcher_t *d, uint32_t target_index, size_t size);
 /* Gives the key of a message's topic, or 0, and whether the message may be dropped. The results must never differ. */
 typedef uint64_t (*trp_unsent_key_fn)(trp_message_t *message, bool *ret_is_lossy);
-/* Makes room for a lossy message in the overflow list to that dispatcher. Removes and returns the first lossy message whose
- * topic has a next one, and moves that into its place. If the next one is `*message_p`, it is taken over. Otherwise the
- * caller must send it, because others have recorded positions in the channel. NULL: no topic has a message to spare. */
+/* Makes room for a lossy message in the overflow list to that dispatcher. Removes and returns the first lossy message
+ * whose topic has a next one, and moves that into its place. If the next one is `*message_p`, it is taken over.
+ * Otherwise the caller must send it, because others have recorded positions in the channel. NULL: no topic has a
+ * message to spare. */
 trp_message_t *trp_dispatcher_replace_unsent(trp_dispatcher_t *d, uint32_t target_index, trp_unsent_key_fn key_of,
                                              trp_message_t **message_p);
 

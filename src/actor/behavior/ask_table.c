@@ -33,6 +33,7 @@ static TRP_NOINLINE trp_ask_t *ask_table_take_fresh(trp_ask_table_t *asks)
     if (asks->fresh == TRP_ASK_TABLE_MAX) {
         return nullptr;
     }
+
     trp_ask_t **chunk = &asks->chunks[asks->fresh >> TRP_ASK_CHUNK_BITS];
     if (*chunk == nullptr) {
         /* No huge page for the first chunk: most nodes touch little of it. */
@@ -42,6 +43,7 @@ static TRP_NOINLINE trp_ask_t *ask_table_take_fresh(trp_ask_table_t *asks)
             return nullptr;
         }
     }
+
     uint32_t index = asks->fresh++;
     trp_ask_t *ask = trp_ask_table_at(asks, index);
     *ask = (trp_ask_t){.id = trp_id_make(asks->dispatcher, index | TRP_SLOT_ASK, 1)};
@@ -56,6 +58,7 @@ trp_ask_t *trp_ask_table_take(trp_ask_table_t *asks)
     } else {
         ask = ask_table_take_fresh(asks);
     }
+
     if (ask != nullptr) {
         __atomic_store_n(&asks->len, asks->len + 1, __ATOMIC_RELAXED);
         ask->is_answered = false;
@@ -65,6 +68,7 @@ trp_ask_t *trp_ask_table_take(trp_ask_table_t *asks)
         ask->copies = 0;
         ask->refusals = 0;
     }
+
     return ask;
 }
 
@@ -72,11 +76,13 @@ void trp_ask_table_put(trp_ask_table_t *asks, trp_ask_t *ask)
 {
     TRP_ASSERT_DEBUG(!trp_wheel_is_armed(&ask->alarm.timer));
     TRP_ASSERT_DEBUG(!trp_list_is_linked(&ask->owner_link));
+
     ask->owner = nullptr;
     __atomic_store_n(&asks->len, asks->len - 1, __ATOMIC_RELAXED);
     if (TRP_UNLIKELY(trp_id_generation(ask->id) == UINT32_MAX)) {
         return; /* Retired. */
     }
+
     ask->id++; /* Advances the generation. */
     ask->next_free = nullptr;
     if (asks->free_first == nullptr) {
@@ -93,9 +99,11 @@ TRP_NOINLINE void trp_ask_table_set_waiter(trp_ask_table_t *asks, uint64_t id, t
     if (TRP_ARRAY_RESERVE(asks->waiters, asks->waiters_capacity, asks->fresh, 64) != TROUPE_OK) {
         return;
     }
+
     for (; at < asks->waiters_capacity; at++) {
         asks->waiters[at].ask = 0;
     }
+
     asks->waiters[trp_id_slot(id) - TRP_SLOT_ASK] = (trp_ask_waiter_t){.ask = id, .ref = waiter};
 }
 

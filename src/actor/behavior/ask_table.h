@@ -134,6 +134,7 @@ static inline void trp_ask_table_link_later(trp_ask_table_t *asks, trp_ask_t *as
     trp_ask_t *earlier = *place;
     *place = ask;
     asks->earlier = earlier;
+
     if (earlier != nullptr && earlier->owner != nullptr) {
         earlier->later = (trp_id_slot(ask->id) & (TRP_SLOT_ASK - 1)) + 1;
         earlier->later_owner = ask->owner;
@@ -170,6 +171,7 @@ static inline trp_ask_t *trp_ask_table_find(trp_ask_table_t *asks, uint64_t id)
     if (index >= asks->fresh) {
         return nullptr;
     }
+
     trp_ask_t *ask = trp_ask_table_at(asks, index);
     return ask->id == id && ask->owner != nullptr ? ask : nullptr;
 }

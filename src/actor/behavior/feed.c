@@ -29,6 +29,7 @@ static bool feed_has_room(trp_feed_t *feed, const troupe_actor_t *parent)
         }
         *feed = (trp_feed_t){0};
     }
+
     return !trp_mailbox_is_full(parent);
 }
 
@@ -38,7 +39,9 @@ troupe_err_t trp_feed_send(troupe_actor_t *self, trp_feed_t *feed, troupe_type_t
     if (parent == nullptr || !feed_has_room(feed, parent)) {
         return TROUPE_EFULL;
     }
+
     TROUPE_TRY(troupe_tell(self, troupe_parent(self), type, body.data, body.size));
+
     const trp_backlog_t backlog = trp_mailbox_backlog(parent);
     *feed = (trp_feed_t){.len = feed->len + 1, .size = feed->size + body.size, .end = backlog.taken + backlog.len};
     return TROUPE_OK;

@@ -35,6 +35,7 @@ static const char *report_ask(const trp_ask_t *ask, char out[TRP_HANDLER_TEXT_SI
     if (ask->id != target->ask) {
         return ask->kind == TRP_ASK_PLAIN ? "an answer" : "a reply on a topic";
     }
+
     if (target->actor != 0) {
         static_assert(TROUPE_REF_TEXT_SIZE <= TRP_HANDLER_TEXT_SIZE, "a reference fits");
         return troupe_ref_format((troupe_ref_t){.node = ask->target_node, .id = target->actor}, out);
@@ -67,6 +68,7 @@ static void report_awaits(const troupe_actor_t *cell, char out[TRP_HANDLER_TEXT_
         }
         report_append(out, report_ask(TRP_CONTAINER_OF(link, trp_ask_t, owner_link), text));
     }
+
     if (cell->extra->offloads > 0) {
         report_append(out, "offloaded work");
     } else if (len == 0 && trp_handler_is_open(cell)) {
@@ -85,6 +87,7 @@ static void report_fill(const troupe_actor_t *cell, const trp_handler_t *request
                           request->subject != nullptr ? "." : "",
                           request->action != nullptr ? request->action : "message");
     (void)trp_text_printable(ret_report->request, sizeof(ret_report->request), text);
+
     (void)trp_text_escape(ret_report->principal, sizeof(ret_report->principal), request->principal.data,
                           request->principal.size);
     report_awaits(cell, ret_report->awaits);

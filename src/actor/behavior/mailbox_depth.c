@@ -19,6 +19,7 @@ static trp_mailbox_depth_t *mailbox_depth_at(const trp_mailbox_depths_t *gauges,
     if (slot >= TRP_SLOT_TABLE_MAX) {
         return nullptr;
     }
+
     /* Acquire: pairs with the release in trp_mailbox_depth_begin. */
     trp_mailbox_depth_t *chunk =
         atomic_load_explicit(&gauges->chunks[slot >> TRP_SLOT_CHUNK_BITS], memory_order_acquire);
@@ -35,6 +36,7 @@ void trp_mailbox_depth_begin(trp_mailbox_depths_t *gauges, troupe_actor_t *cell)
         atomic_store_explicit(&gauges->chunks[trp_id_slot(cell->id) >> TRP_SLOT_CHUNK_BITS], chunk,
                               memory_order_release);
     }
+
     cell->flags |= TRP_CELL_GAUGED;
     trp_mailbox_depth_write(gauges, cell);
 }

@@ -28,6 +28,7 @@ bool trp_shedding_skips(trp_shedding_t *shedding, trp_deadline_t deadline, uint6
     } else {
         shedding->margin_ns -= trp_min(shedding->margin_ns, has_more ? gap_ns / SHEDDING_DECAY : gap_ns);
     }
+
     shedding->served_ns = now_ns;
     shedding->has_skipped = false;
     return false;

@@ -18,6 +18,7 @@ void trp_stash_put(troupe_actor_t *cell, trp_message_t *message)
     message->flags &= (uint8_t)~TRP_MESSAGE_TIMER;
     message->target = cell->id;
     message->next = nullptr;
+
     if (extra->stash_head == nullptr) {
         extra->stash_head = message;
     } else {
@@ -27,10 +28,12 @@ void trp_stash_put(troupe_actor_t *cell, trp_message_t *message)
     extra->bounds.stash_len++;
     extra->put_back++;
     extra->stash_size += message->size;
+
     if ((message->flags & TRP_MESSAGE_FRAME) != 0) {
         extra->bounds.stashed_frames++;
         extra->bounds.stashed_frames_size += message->size;
     }
+
     trp_congestion_stashed(cell->dispatcher, cell);
 }
 
@@ -40,6 +43,7 @@ trp_message_t *trp_stash_pop(troupe_actor_t *cell)
     if (extra == nullptr || extra->stash_head == nullptr) {
         return nullptr;
     }
+
     trp_message_t *message = extra->stash_head;
     extra->stash_head = message->next;
     extra->bounds.stash_len--;
@@ -53,12 +57,14 @@ void trp_stash_unstash(trp_dispatcher_t *d, troupe_actor_t *cell)
     if (extra == nullptr || extra->stash_head == nullptr) {
         return;
     }
+
     trp_message_t *first = extra->stash_head;
     extra->stash_head = nullptr;
     extra->bounds.stash_len = 0;
     extra->stash_size = 0;
     extra->bounds.stashed_frames = 0;
     extra->bounds.stashed_frames_size = 0;
+
     trp_mailbox_prepend(d, cell, first, extra->stash_tail);
     trp_mailbox_kick(d, cell);
 }
@@ -68,6 +74,7 @@ troupe_err_t troupe_stash(troupe_actor_t *self)
     if (!trp_is_here(self)) {
         return trp_here_error(self);
     }
+
     trp_dispatcher_t *d = self->dispatcher;
     if (d->message == nullptr) {
         return TROUPE_EAGAIN;
@@ -75,10 +82,12 @@ troupe_err_t troupe_stash(troupe_actor_t *self)
     if (d->fate != TRP_FATE_FREE) {
         return TROUPE_EBUSY;
     }
+
     trp_extra_t *extra = trp_extra_get(self);
     if (extra == nullptr) {
         return TROUPE_ENOMEM;
     }
+
     bool is_bounded = (self->flags & TRP_CELL_BOUNDED) != 0;
     uint32_t len_max = is_bounded ? extra->bounds.len_max : TRP_MAILBOX_LEN_MAX;
     size_t size_max = is_bounded ? extra->bounds.size_max : TRP_MAILBOX_SIZE_MAX;
@@ -86,6 +95,7 @@ troupe_err_t troupe_stash(troupe_actor_t *self)
         !trp_congestion_may_overdraw(d, self)) {
         return TROUPE_EFULL;
     }
+
     d->fate = TRP_FATE_STASH;
     return TROUPE_OK;
 }

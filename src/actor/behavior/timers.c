@@ -64,15 +64,18 @@ static trp_message_t *firing_new(trp_dispatcher_t *d, const trp_actor_timer_t *t
     if (message == nullptr) {
         return nullptr;
     }
+
     message->flags |= TRP_MESSAGE_TIMER;
     message->target = timer->cell->id;
     message->sender = timer->cell->id;
     message->type = timer->type.id;
     trp_message_extension(message)[0] = timer->key;
     trp_message_extension(message)[1] = timer->turn;
+
     if (timer->size > 0) {
         memcpy(trp_message_payload(message), timer->body, timer->size);
     }
+
     if (timer->object != nullptr) {
         message->flags |= TRP_MESSAGE_SHARED;
         message->size = trp_body_weight(trp_body_ref(timer->object));
@@ -122,6 +125,7 @@ static void timer_fired(trp_dispatcher_t *d, trp_alarm_t *alarm)
         trp_alarm_set(d, alarm, d->now + TRP_NS_PER_MS);
         return;
     }
+
     if (timer->period_ns != 0) {
         timer_rearm(d, timer);
     }
@@ -134,6 +138,7 @@ troupe_err_t trp_timer_take(trp_dispatcher_t *d, troupe_actor_t *cell, trp_messa
         trp_balance_drop(d, TRP_USER, TROUPE_DROP_TIMER_CANCELLED);
         return TROUPE_OK;
     }
+
     timer->is_queued = false;
     if (TRP_UNLIKELY(timer_is_stopped(d, timer))) {
         if (timer->period_ns == 0) {
@@ -142,9 +147,11 @@ troupe_err_t trp_timer_take(trp_dispatcher_t *d, troupe_actor_t *cell, trp_messa
         trp_balance_drop(d, TRP_USER, TROUPE_DROP_TIMER_CANCELLED);
         return TROUPE_OK;
     }
+
     if (timer->period_ns == 0) {
         timer_end(d, timer);
     }
+
     troupe_message_t view = trp_message_view(d, message);
     d->message = message;
     trp_balance_take(d, TRP_USER);
@@ -185,6 +192,7 @@ static troupe_err_t timer_start(troupe_actor_t *self, trp_actor_timer_t spec, co
     if (trp_types_means_object(d->types, spec.type, spec.size)) {
         spec.size = TROUPE_SIZE_OBJECT;
     }
+
     troupe_err_t err = timer_check(self, spec.type, spec.size);
     TRP_REFUSE_IF(caller, err == TROUPE_OK && body == nullptr && spec.size > 0, "body is NULL");
     if (err == TROUPE_OK && spec.size == TROUPE_SIZE_OBJECT) {
@@ -193,10 +201,12 @@ static troupe_err_t timer_start(troupe_actor_t *self, trp_actor_timer_t spec, co
     if (err != TROUPE_OK) {
         return trp_refusal_of_body(caller, err, spec.type, body, spec.size);
     }
+
     if (spec.size == TROUPE_SIZE_OBJECT) {
         body = (const void *)&spec.object;
         spec.size = sizeof(trp_body_t *);
     }
+
     trp_extra_t *extra = trp_extra_get(self);
     trp_actor_timer_t *timer = trp_alloc(sizeof(*timer) + spec.size);
     if (extra == nullptr || timer == nullptr) {
@@ -204,6 +214,7 @@ static troupe_err_t timer_start(troupe_actor_t *self, trp_actor_timer_t spec, co
         trp_free(timer);
         return TROUPE_ENOMEM;
     }
+
     (void)troupe_timer_cancel(self, spec.key);
     *timer = spec;
     timer->cell = self;
@@ -213,12 +224,14 @@ static troupe_err_t timer_start(troupe_actor_t *self, trp_actor_timer_t spec, co
     if (spec.size > 0) {
         memcpy(timer->body, body, spec.size);
     }
+
     err = timer_enter(d, extra, timer);
     if (err != TROUPE_OK) {
         trp_body_unref(spec.object);
         trp_free(timer);
         return err;
     }
+
     trp_alarm_set(d, &timer->alarm, timer->due_ns);
     return TROUPE_OK;
 }
@@ -229,6 +242,7 @@ troupe_err_t troupe_timer_once(troupe_actor_t *self, uint64_t key, uint64_t dela
     if (!trp_is_here(self)) {
         return trp_here_error(self);
     }
+
     uint64_t now = trp_dispatcher_now_exact(self->dispatcher);
     uint64_t due_ns = trp_clock_add(now, trp_clock_from_ms(delay_ms));
     trp_actor_timer_t spec = {.key = key, .due_ns = due_ns, .type = type, .size = size};
@@ -248,6 +262,7 @@ troupe_err_t troupe_timer_repeat(troupe_actor_t *self, uint64_t key, uint64_t de
         return trp_here_error(self);
     }
     TRP_REFUSE_IF(TRP_CALLER_AS("troupe_timer_*", self), period_ms == 0, "period_ms is 0");
+
     trp_actor_timer_t spec = {
         .key = key,
         .period_ns = trp_clock_from_ms(period_ms),
@@ -262,10 +277,12 @@ bool troupe_timer_cancel(troupe_actor_t *self, uint64_t key)
     if (!trp_is_here(self)) {
         return false;
     }
+
     trp_actor_timer_t *timer = timer_find(self, key);
     if (timer == nullptr) {
         return false;
     }
+
     timer_end(self->dispatcher, timer);
     return true;
 }
@@ -289,6 +306,7 @@ trp_timers_summary_t trp_timers_summarize(const troupe_actor_t *cell, uint64_t p
             summary.longest_period_ns = trp_max(summary.longest_period_ns, timer->period_ns);
         }
     }
+
     return summary;
 }
 
@@ -316,6 +334,7 @@ void trp_timers_cancel_all(trp_dispatcher_t *d, troupe_actor_t *cell)
     if (extra == nullptr) {
         return;
     }
+
     keyed_cancel_all(d, extra);
     trp_alarm_cancel(d, &extra->idle);
     extra->pending &= ~(uint32_t)TRP_PENDING_IDLE;
@@ -351,6 +370,7 @@ void trp_idle_expired(trp_dispatcher_t *d, troupe_actor_t *cell)
     if ((cell->flags & TRP_CELL_IDLE_TIMER) == 0) {
         return;
     }
+
     trp_idle_touch(d, cell);
     troupe_err_t err = trp_signal(d, cell, TROUPE_SIGNAL_RECEIVE_TIMEOUT, troupe_ref_none(), TROUPE_OK);
     if (err != TROUPE_OK) {
@@ -363,20 +383,24 @@ troupe_err_t troupe_receive_timeout(troupe_actor_t *self, uint64_t timeout_ms)
     if (!trp_is_here(self)) {
         return trp_here_error(self);
     }
+
     trp_dispatcher_t *d = self->dispatcher;
     trp_extra_t *extra = trp_extra_get(self);
     if (extra == nullptr) {
         return TROUPE_ENOMEM;
     }
+
     trp_alarm_cancel(d, &extra->idle);
     extra->pending &= ~(uint32_t)TRP_PENDING_IDLE;
     self->flags &= ~(uint32_t)TRP_CELL_IDLE_TIMER;
+
     if (timeout_ms == 0) {
         return TROUPE_OK;
     }
     if ((self->flags & TRP_CELL_STOPPING) != 0 || trp_core(d)->is_ending) {
         return TROUPE_ESTOPPED;
     }
+
     self->flags |= TRP_CELL_IDLE_TIMER;
     extra->idle_timeout_ns = trp_clock_from_ms(timeout_ms);
     extra->idle.fn = idle_fired;

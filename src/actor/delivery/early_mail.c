@@ -37,6 +37,7 @@ troupe_err_t trp_early_mail_init(trp_dispatcher_t *d)
     if (core->early_mail == nullptr) {
         return TROUPE_ENOMEM;
     }
+
     trp_table_init(&core->early_mail->queues, trp_random_next(&d->random), TRP_EARLY_MAIL_LEN_MAX);
     trp_table_init(&core->early_mail->sources, trp_random_next(&d->random), TRP_EARLY_MAIL_LEN_MAX);
     return TROUPE_OK;
@@ -62,6 +63,7 @@ static trp_message_t *queue_end(trp_early_mail_t *early_mail, early_mail_queue_t
         source->messages--;
         source->size -= at->size;
     }
+
     trp_table_remove(&early_mail->queues, &queue->entry);
     trp_free(queue);
     if (source->messages == 0) {
@@ -77,6 +79,7 @@ void trp_early_mail_fini(trp_dispatcher_t *d)
     if (core->early_mail == nullptr) {
         return;
     }
+
     TRP_TABLE_FOREACH (entry, &core->early_mail->queues) {
         trp_message_t *message = queue_end(core->early_mail, queue_of(entry));
         while (message != nullptr) {
@@ -85,6 +88,7 @@ void trp_early_mail_fini(trp_dispatcher_t *d)
             message = next;
         }
     }
+
     trp_table_fini(&core->early_mail->queues);
     trp_table_fini(&core->early_mail->sources);
     trp_free(core->early_mail);
@@ -109,10 +113,12 @@ static early_mail_source_t *source_get(trp_early_mail_t *early_mail, uint64_t no
     if (source != nullptr) {
         return source;
     }
+
     source = trp_calloc(1, sizeof(*source));
     if (source == nullptr) {
         return nullptr;
     }
+
     source->node = node;
     if (trp_table_add(&early_mail->sources, &source->entry, &source->node, sizeof(source->node)) != TROUPE_OK) {
         trp_free(source);
@@ -129,10 +135,12 @@ static early_mail_queue_t *queue_get(trp_early_mail_t *early_mail, early_mail_so
     if (queue != nullptr) {
         return queue;
     }
+
     queue = trp_calloc(1, sizeof(*queue));
     if (queue == nullptr) {
         return nullptr;
     }
+
     queue->key = key;
     queue->source = source;
     if (trp_table_add(&early_mail->queues, &queue->entry, &queue->key, sizeof(queue->key)) != TROUPE_OK) {
@@ -172,6 +180,7 @@ void trp_early_mail_add(trp_dispatcher_t *d, trp_message_t *message)
         trp_drop(d, message, TROUPE_DROP_MAILBOX_FULL);
         return;
     }
+
     message->next = nullptr;
     if (queue->first == nullptr) {
         queue->first = message;
@@ -179,6 +188,7 @@ void trp_early_mail_add(trp_dispatcher_t *d, trp_message_t *message)
         queue->last->next = message;
     }
     queue->last = message;
+
     queue->source->messages++;
     queue->source->size += message->size;
     trp_core(d)->early_mail->messages++;
@@ -201,6 +211,7 @@ static trp_message_t *early_mail_take(trp_early_mail_t *early_mail, uint64_t id)
             all = first;
         }
     }
+
     return all;
 }
 

@@ -22,9 +22,11 @@ troupe_err_t trp_injector_init(trp_injector_t *injector)
     injector->head = &injector->stub;
     atomic_init(&injector->tail, &injector->stub);
     atomic_init(&injector->load, 0);
+
     for (uint32_t i = 0; i < TRP_INJECTOR_ROUTES / 64u; i++) {
         atomic_init(&injector->blocked[i], 0);
     }
+
     return trp_space_wait_init(&injector->space);
 }
 
@@ -80,16 +82,19 @@ trp_message_t *trp_injector_pop(trp_injector_t *injector)
         head = next;
         next = next_load(head);
     }
+
     if (next == nullptr) {
         if (head != atomic_load_explicit(&injector->tail, memory_order_acquire)) {
             return nullptr; /* A producer is between its exchange and its link. */
         }
+
         injector_link(injector, &injector->stub);
         next = next_load(head);
         if (next == nullptr) {
             return nullptr;
         }
     }
+
     injector->head = next;
     injector_taken(injector, injector_load_of(head));
     trp_tsan_take(injector);

@@ -41,6 +41,7 @@ static bool index_add(trp_mail_index_t *index, trp_mail_keys_fn keys_of, trp_mes
     entry->before = index->last;
     entry->unkeyed = index->unkeyed;
     entry->links[TRP_INDEX_SUCCESSOR].link.next = nullptr;
+
     index_link(index, entry, TRP_INDEX_SUBSCRIPTION, keys[TRP_INDEX_SUBSCRIPTION]);
     index_link(index, entry, TRP_INDEX_TOPIC, keys[TRP_INDEX_TOPIC]);
     index_link(index, entry, TRP_INDEX_PLACE, place);
@@ -86,11 +87,13 @@ void trp_mail_index_drop(troupe_actor_t *cell)
     if (index == nullptr) {
         return;
     }
+
     index_skip(index, index->end);
     for (trp_message_t *at = cell->head; at != nullptr && index->map.len > 0; at = at->next) {
         index_remove(index, (uintptr_t)at);
     }
     TRP_ASSERT(index->map.len == 0);
+
     trp_hash_table_fini(&index->map);
     trp_alarm_cancel(cell->dispatcher, &index->idle);
     trp_free(index);
@@ -105,6 +108,7 @@ static void index_on_idle(trp_dispatcher_t *d, trp_alarm_t *alarm)
     if (queue != nullptr) {
         index_skip(index, trp_letter_queue_head(queue) - queue->skew);
     }
+
     if (index->is_used || index->map.len > index->map.mask / 8) {
         index->is_used = false;
         trp_alarm_set(d, alarm, d->now + INDEX_IDLE_NS);
@@ -159,6 +163,7 @@ TRP_NOINLINE void trp_mail_index_left(troupe_actor_t *cell, trp_message_t *befor
     if (extra->searched == message) {
         extra->searched = before;
     }
+
     if (index != nullptr && index->last != nullptr) {
         if (index->last == message) {
             index->last = before;
@@ -181,6 +186,7 @@ trp_message_t *trp_mailbox_unlink(troupe_actor_t *cell, trp_message_t *before)
     if (cell->tail == message) {
         cell->tail = before;
     }
+
     cell->mail_len--;
     cell->mail_size -= message->size;
     cell->dispatcher->backlog -= trp_message_weight(message);

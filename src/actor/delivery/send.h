@@ -43,6 +43,7 @@ static TRP_ALWAYS_INLINE troupe_err_t trp_short_send(trp_dispatcher_t *d, uint64
     if (TRP_UNLIKELY(!trp_cell_was_found(d, target) || !trp_mailbox_is_plain(cell))) {
         return trp_send_made(d, message);
     }
+
     trp_mailbox_push(d, cell, message);
     trp_schedule(d, cell);
     return TROUPE_OK;

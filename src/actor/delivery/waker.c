@@ -32,8 +32,10 @@ void trp_waker_write(trp_waker_t *waker)
     if (!atomic_exchange_explicit(&waker->is_sleeping, false, memory_order_relaxed)) {
         return;
     }
+
     atomic_fetch_add_explicit(&waker->wakeups, 1, memory_order_relaxed);
     TRP_DEFER_CANCEL();
+
     /* This fails only if the counter is at its maximum, and then the descriptor is readable already. */
     ssize_t written = write(waker->fd, &one, sizeof(one));
     (void)written;

@@ -27,6 +27,7 @@ trp_overdraft_t trp_budget_overdraft(const trp_runtime_t *runtime, uint64_t idle
     if (!trp_budget_is_on(runtime) || trp_budget_is_above(runtime, TRP_MARK_LOSSY)) {
         return (trp_overdraft_t){0};
     }
+
     const uint64_t idle_ms = trp_min(idle_ns / TRP_NS_PER_MS, OVERDRAFT_GROWTH_MS);
     const uint64_t size = trp_budget_share(runtime, TRP_MAILBOX_SIZE_MAX, TRP_MAILBOX_SIZE_SHARE);
     return (trp_overdraft_t){.len = TRP_INBOX_MARK_LEN * idle_ms / OVERDRAFT_GROWTH_MS,

@@ -58,11 +58,13 @@ static troupe_err_t children_grow(trp_children_t *children, trp_cell_slab_t *cel
     if (ids == nullptr) {
         return TROUPE_ENOMEM;
     }
+
     uint8_t *marks = (uint8_t *)(ids + capacity);
     if (children->len > 0) {
         memcpy(ids, children->ids, children->len * sizeof(*ids));
         memcpy(marks, children->marks, children->len);
     }
+
     children_free(children, cells);
     children->ids = ids;
     children->marks = marks;
@@ -82,6 +84,7 @@ troupe_err_t trp_children_add(trp_children_t *children, trp_cell_slab_t *cells, 
         }
         index = children->len++;
     }
+
     children->ids[index] = id;
     children->marks[index] = 0;
     children->alive++;
@@ -111,6 +114,7 @@ bool trp_children_remove(trp_children_t *children, uint64_t id, uint32_t index)
     if (!trp_children_has(children, id, index)) {
         return false;
     }
+
     children->ids[index] = FREE_ENTRY_MARK | children->free_first;
     children->free_first = index + 1;
     children->alive--;
@@ -171,6 +175,7 @@ void trp_children_tell(trp_dispatcher_t *d, troupe_actor_t *cell, trp_system_kin
     if (cell->extra == nullptr) {
         return;
     }
+
     uint32_t index = 0;
     uint64_t child = 0;
     while ((child = trp_children_next(&cell->extra->children, &index)) != 0) {

@@ -24,7 +24,7 @@ troupe_err_t trp_spawn_awaited(troupe_actor_t *parent, const troupe_behavior_t *
 troupe_err_t trp_spawn_guardian(trp_dispatcher_t *d, const troupe_behavior_t *behavior, const char *name,
                                 uint64_t *ret_id);
 
-/* ---- guardians (lifecycle.c) ------------------------------------------------------------------ */
+/* ---- guardians (lifecycle.c) ----------------------------------------------------------------- */
 
 /* Spawns /user, /system, /temp and /remote, which live as long as the node. On the system dispatcher. */
 troupe_err_t trp_guardians_spawn(trp_dispatcher_t *d);

@@ -17,6 +17,7 @@ troupe_actor_t *trp_cell_next(trp_dispatcher_t *d, uint32_t *slot)
         __builtin_prefetch(ahead->actor);
         __builtin_prefetch(&ahead->actor->behavior);
     }
+
     return entry != nullptr ? entry->actor : nullptr;
 }
 

@@ -12,11 +12,13 @@ TRP_NOINLINE trp_extra_t *trp_extra_get(troupe_actor_t *cell)
         if (extra == nullptr) {
             return nullptr;
         }
+
         memset(extra, 0, sizeof(*extra));
         extra->cell = cell;
         trp_list_init(&extra->asks);
         cell->extra = extra;
     }
+
     return cell->extra;
 }
 

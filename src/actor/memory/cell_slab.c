@@ -35,10 +35,12 @@ static bool cell_slab_grow(trp_cell_slab_t *cells)
     if (slab == nullptr) {
         return false;
     }
+
     *(void **)(void *)slab = cells->slabs;
     cells->slabs = slab;
     cells->cut = slab + TRP_CACHE_LINE;
     cells->cut_size = cells->slab_size - TRP_CACHE_LINE;
+
     if (cells->slab_size < SLAB_SIZE_MAX) {
         cells->slab_size *= 2;
     }
@@ -51,6 +53,7 @@ void *trp_cell_slab_take(trp_cell_slab_t *cells, size_t size)
     if (lines >= TRP_CELL_CLASSES) {
         return trp_alloc_aligned(TRP_CACHE_LINE, lines * TRP_CACHE_LINE);
     }
+
     void *block = cells->free[lines];
     if (block != nullptr) {
         char *next = *(void **)block;
@@ -60,10 +63,12 @@ void *trp_cell_slab_take(trp_cell_slab_t *cells, size_t size)
         }
         return block;
     }
+
     /* The rest of the old slab is wasted, but it is less than one cell. */
     if (cells->cut_size < lines * TRP_CACHE_LINE && !cell_slab_grow(cells)) {
         return nullptr;
     }
+
     block = cells->cut;
     cells->cut += lines * TRP_CACHE_LINE;
     cells->cut_size -= lines * TRP_CACHE_LINE;
@@ -74,10 +79,12 @@ void trp_cell_slab_put(trp_cell_slab_t *cells, void *block, size_t size)
 {
     size_t lines = cell_lines(size);
     TRP_ASSERT(block != nullptr && lines > 0);
+
     if (lines >= TRP_CELL_CLASSES) {
         trp_free(block);
         return;
     }
+
     *(void **)block = cells->free[lines];
     cells->free[lines] = block;
 }

@@ -72,6 +72,7 @@ static void heap_free_extent(trp_heap_t *heap, heap_extent_t *extent)
         (void)trp_map_remove(&heap->slabs, (uintptr_t)extent->slabs[i].bytes, nullptr);
         trp_list_unlink(&extent->slabs[i].link);
     }
+
     trp_list_remove(&extent->link);
     trp_free_large(extent->bytes, extent->len * TRP_SLAB_SIZE);
     trp_free(extent);
@@ -87,6 +88,7 @@ static bool heap_grow(trp_heap_t *heap)
     if (extent == nullptr) {
         return false;
     }
+
     trp_list_push_front(&heap->extents, &extent->link);
     extent->bytes = len == 1 ? trp_alloc_aligned(size, size) : trp_alloc_large(size);
     for (; extent->bytes != nullptr && extent->len < len; extent->len++) {
@@ -99,6 +101,7 @@ static bool heap_grow(trp_heap_t *heap)
         }
         trp_list_push_back(&heap->empty, &slab->link);
     }
+
     if (extent->len < len) {
         heap_free_extent(heap, extent);
         return false;
@@ -115,6 +118,7 @@ void trp_heap_init(trp_heap_t *heap)
     trp_list_init(&heap->cache);
     trp_list_init(&heap->shared.cache);
     trp_list_init(&heap->shared.lent);
+
     for (uint32_t i = 0; i < TRP_POOL_CLASSES; i++) {
         trp_list_init(&heap->partial[i]);
     }
@@ -125,15 +129,18 @@ void trp_heap_fini(trp_heap_t *heap)
     if (!trp_list_is_linked(&heap->extents.head)) {
         return; /* It is only zeroed. */
     }
+
     TRP_LIST_FOREACH_SAFE (link, &heap->extents) {
         heap_free_extent(heap, TRP_CONTAINER_OF(link, heap_extent_t, link));
     }
     for (trp_large_t *large = nullptr; (large = trp_heap_evict_large(heap)) != nullptr;) {
         trp_heap_free_large(heap, large);
     }
+
     TRP_LIST_FOREACH_SAFE (link, &heap->shared.lent) {
         trp_heap_free_large(heap, TRP_CONTAINER_OF(link, trp_large_t, link));
     }
+
     trp_map_fini(&heap->slabs);
 }
 
@@ -149,11 +156,13 @@ uint32_t trp_heap_take(trp_heap_t *heap, uint32_t class_index, void **ret_blocks
         }
         trp_list_push_front(partial, trp_list_pop_front(&heap->empty));
     }
+
     heap_slab_t *slab = TRP_CONTAINER_OF(partial->head.next, heap_slab_t, link);
     const size_t size = trp_pool_block_size(class_index);
     const size_t stride = trp_max(size / HEAP_PAGE_SIZE, 1);
     const uint64_t lines = heap_bits(size >> TRP_POOL_BLOCK_MIN_BITS);
     const uint32_t taken = (uint32_t)trp_min(len, (TRP_SLAB_SIZE - slab->used) / size);
+
     uint64_t pages = 0;
     for (size_t page = 0, left = taken; left > 0; page += stride) {
         uint64_t word = slab->free[page];
@@ -166,10 +175,12 @@ uint32_t trp_heap_take(trp_heap_t *heap, uint32_t class_index, void **ret_blocks
         }
         slab->free[page] = word;
     }
+
     heap->pages_size += heap_size_of(pages & ~slab->resident);
     slab->resident |= pages;
     heap_set_idle(heap, slab, slab->idle & ~pages);
     slab->used += taken * size;
+
     if (slab->used == TRP_SLAB_SIZE) {
         trp_list_remove(&slab->link);
     }
@@ -185,6 +196,7 @@ void trp_heap_put(trp_heap_t *heap, uint32_t class_index, void *const *blocks, u
         const uintptr_t base = (uintptr_t)blocks[i] & ~(TRP_SLAB_SIZE - 1);
         const uint64_t *found = trp_map_find(&heap->slabs, base);
         TRP_ASSERT(found != nullptr);
+
         /* NOLINTNEXTLINE(performance-no-int-to-ptr) */
         heap_slab_t *slab = (heap_slab_t *)(uintptr_t)*found;
         uint64_t idle = slab->idle;
@@ -192,10 +204,12 @@ void trp_heap_put(trp_heap_t *heap, uint32_t class_index, void *const *blocks, u
             uint64_t *word = &slab->free[at / HEAP_PAGE_SIZE];
             const uint64_t own = lines << (at % HEAP_PAGE_SIZE >> TRP_POOL_BLOCK_MIN_BITS);
             TRP_ASSERT((*word & own) == 0);
+
             *word |= own;
             idle |= *word == UINT64_MAX ? pages << at / HEAP_PAGE_SIZE : 0;
             slab->used -= size;
         }
+
         if (idle != slab->idle) {
             heap_set_idle(heap, slab, idle);
         }
@@ -210,21 +224,26 @@ size_t trp_heap_release_pages(trp_heap_t *heap)
     if (oldest == nullptr) {
         return 0;
     }
+
     heap_slab_t *slab = TRP_CONTAINER_OF(oldest, heap_slab_t, idle_link);
     heap_extent_t *extent = slab->extent;
     const size_t size = heap_size_of(slab->idle);
     slab->resident &= ~slab->idle;
     heap->pages_size -= size;
     heap_set_idle(heap, slab, 0);
+
     uint64_t resident = 0;
     for (uint32_t i = 0; i < extent->len; i++) {
         resident |= extent->slabs[i].resident;
     }
+
     if (resident == 0) {
         heap_free_extent(heap, extent);
         return size;
     }
+
     trp_memory_use_small_pages(extent->bytes, extent->len * TRP_SLAB_SIZE);
+
     /* Whole runs, because the system's pages may be larger. */
     for (size_t first = 0, end = 0; end <= HEAP_PAGES; end++) {
         if (end == HEAP_PAGES || (slab->resident >> end & 1) != 0) {
@@ -232,6 +251,7 @@ size_t trp_heap_release_pages(trp_heap_t *heap)
             first = end + 1;
         }
     }
+
     return size;
 }
 
@@ -263,6 +283,7 @@ trp_large_t *trp_heap_take_large(trp_heap_t *heap, size_t size)
             break;
         }
     }
+
     return nullptr;
 }
 
@@ -276,6 +297,7 @@ trp_shared_block_t *trp_heap_take_shared(trp_heap_t *heap, size_t size, const tr
             return block;
         }
     }
+
     return nullptr;
 }
 

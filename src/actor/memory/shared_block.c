@@ -195,6 +195,7 @@ trp_shared_block_t *trp_shared_block_take(trp_depot_t *depot, size_t size, size_
         }
         return nullptr;
     }
+
     if (block == nullptr) {
         block = shared_block_create(depot, size, &readers);
     }

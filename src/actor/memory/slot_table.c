@@ -13,6 +13,7 @@ troupe_err_t trp_slot_table_init(trp_slot_table_t *slots, trp_slots_t *entries, 
     for (uint32_t i = 0; i < TRP_SLOT_CHUNKS; i++) {
         atomic_init(&slots->entries->chunks[i], nullptr);
     }
+
     slots->dispatcher = dispatcher;
     slots->fresh = 1; /* Slot 0 is the dispatcher itself. */
     slots->free_first = 0;
@@ -42,9 +43,11 @@ static bool slot_table_chunk_new(trp_slot_table_t *slots, uint32_t chunk_index)
     if (chunk == nullptr) {
         return false;
     }
+
     for (uint32_t i = 0; i < TRP_SLOT_CHUNK_LEN; i++) {
         atomic_init(&chunk[i].generation, 1);
     }
+
     /* Release: pairs with the acquire in trp_slot_table_entry. */
     atomic_store_explicit(&slots->entries->chunks[chunk_index], chunk, memory_order_release);
     return true;
@@ -56,6 +59,7 @@ static uint32_t slot_table_take_fresh(trp_slot_table_t *slots)
     if (slots->fresh >= TRP_SLOT_ENTITIES) {
         return 0;
     }
+
     uint32_t chunk_index = slots->fresh >> TRP_SLOT_CHUNK_BITS;
     if (trp_slot_table_entry(slots->entries, slots->fresh) == nullptr && !slot_table_chunk_new(slots, chunk_index)) {
         return 0;
@@ -140,6 +144,7 @@ bool trp_slot_table_has_child(trp_slot_table_t *slots, uint64_t id, uint64_t par
     if (entry == nullptr || trp_id_generation(id) == 0) {
         return false;
     }
+
     /* Acquire: pairs with slot_table_leave. The first read of the generation rules out the previous occupant's
      * parent, and the second the next occupant's. */
     uint32_t generation = atomic_load_explicit(&entry->generation, memory_order_acquire);
@@ -167,6 +172,7 @@ void trp_slot_table_free(trp_slot_table_t *slots, uint32_t slot)
     if (slot_table_leave(slot_table_at(slots, slot)) == 0) {
         return; /* Retired. */
     }
+
     slots->freed[slots->freed_len++] = slot;
     if (slots->freed_len == TRP_SLOT_RESERVE_LEN) {
         slot_table_flush_freed(slots);

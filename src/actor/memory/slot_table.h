@@ -27,7 +27,7 @@
 
 #include "actor/api/dispatcher.h"
 
-constexpr uint32_t TRP_SLOT_RESERVE_LEN = 128; /* Slots a lease takes at once. */
+constexpr uint32_t TRP_SLOT_RESERVE_LEN = 128; /* The slots that are reserved at once. */
 constexpr uint32_t TRP_GENERATION_MAX = UINT32_MAX;
 
 typedef struct trp_slot_table {
@@ -42,7 +42,7 @@ typedef struct trp_slot_table {
     uint32_t freed[TRP_SLOT_RESERVE_LEN];
 } trp_slot_table_t;
 
-/* Ids that one thread has leased from one dispatcher. */
+/* Ids that one thread has reserved on one dispatcher. */
 typedef struct trp_slot_reserve {
     uint32_t len;
     uint64_t ids[TRP_SLOT_RESERVE_LEN];
@@ -51,7 +51,7 @@ typedef struct trp_slot_reserve {
 troupe_err_t trp_slot_table_init(trp_slot_table_t *slots, trp_slots_t *entries, uint32_t dispatcher);
 void trp_slot_table_fini(trp_slot_table_t *slots);
 
-/* Fills an empty lease. EFULL when no slot is left, ENOMEM. Any thread. */
+/* Fills an empty reserve. EFULL when no slot is left, ENOMEM. Any thread. */
 troupe_err_t trp_slot_table_reserve(trp_slot_table_t *slots, trp_slot_reserve_t *reserve);
 
 static inline uint32_t trp_slot_generation(const trp_slot_t *entry)

@@ -33,6 +33,7 @@ static bool borrow_take(trp_dispatcher_t *d, bool is_sending)
     if (!atomic_load_explicit(is_sleeping, memory_order_relaxed)) {
         return false;
     }
+
     const uint64_t now = trp_clock_now();
     if ((is_sending && now < atomic_load_explicit(&core->sent_at, memory_order_relaxed) + BORROW_GAP_NS) ||
         !trp_runtime_may_help(d->runtime) || pthread_mutex_trylock(&core->owner) != 0) {
@@ -42,6 +43,7 @@ static bool borrow_take(trp_dispatcher_t *d, bool is_sending)
         pthread_mutex_unlock(&core->owner);
         return false;
     }
+
     d->now = trp_max(d->now, now);
     core->slices.checked_at = d->now;
     core->is_sending = is_sending;
@@ -59,10 +61,12 @@ static trp_dispatcher_t *borrow(trp_runtime_t *runtime, uint32_t index, bool is_
     if (*trp_here != nullptr || trp_tsan_is_marked()) {
         return nullptr;
     }
+
     atomic_fetch_add(posting, 1);
     if (atomic_load(&runtime->is_running) && borrow_take(runtime->dispatchers[index], is_sending)) {
         return runtime->dispatchers[index];
     }
+
     atomic_fetch_sub(posting, 1);
     return nullptr;
 }
@@ -132,13 +136,16 @@ void trp_dispatcher_give_back(trp_dispatcher_t *d)
     trp_round_publish(d);
     bool must_wake = !core->keeps_frames_open && runtime->remote.flush != nullptr &&
                      runtime->remote.flush(runtime->remote.context, d);
+
     core->keeps_frames_open = false;
     trp_here = core->borrower_here;
     core->borrower_here = nullptr;
     core->is_in_task = false;
+
     if (core->is_sending) {
         atomic_store_explicit(&core->sent_at, trp_clock_now(), memory_order_relaxed);
     }
+
     atomic_store_explicit(&waker->is_sleeping, true, memory_order_relaxed);
     atomic_thread_fence(memory_order_seq_cst); /* As in dispatcher_sleep of loop.c. */
     must_wake = must_wake || trp_round_has_work(d) || trp_watchdog_is_due(d) || core->channel_set.dirty_len > 0 ||
@@ -146,10 +153,12 @@ void trp_dispatcher_give_back(trp_dispatcher_t *d)
     if (must_wake) {
         core->sleeps_until = 0;
     }
+
     trp_cancel_restore(&core->borrower_cancel_state);
     pthread_mutex_unlock(&core->owner);
     if (must_wake) {
         trp_waker_wake(waker);
     }
+
     atomic_fetch_sub(&trp_runtime_core(runtime)->posting, 1);
 }

@@ -38,6 +38,7 @@ static troupe_err_t dispatcher_open(trp_dispatcher_t *d)
     TROUPE_TRY(trp_pool_open(&d->pool, d->runtime->depot));
     TROUPE_TRY(trp_early_mail_init(d));
     TROUPE_TRY(trp_waker_init(&core->channel_set.waker));
+
     trp_dispatcher_fill_reserve(d);
     if (core->reserve_len < TRP_SYSTEM_RESERVE) {
         return TROUPE_ENOMEM;
@@ -64,6 +65,7 @@ troupe_err_t trp_dispatcher_create(trp_runtime_t *runtime, uint32_t index, trp_d
     core->channel_set.waker.fd = -1;
     core->epoll_fd = -1;
     (void)pthread_mutex_init(&core->owner, nullptr);
+
     d->uid = runtime->uid;
     d->member_uid = runtime->uid;
     d->index = index;
@@ -96,6 +98,7 @@ troupe_err_t trp_dispatcher_create(trp_runtime_t *runtime, uint32_t index, trp_d
         trp_dispatcher_destroy(&d);
         return err;
     }
+
     *ret_dispatcher = d;
     return TROUPE_OK;
 }
@@ -107,18 +110,22 @@ void trp_dispatcher_destroy(trp_dispatcher_t **d_p)
     if (d == nullptr) {
         return;
     }
+
     *d_p = nullptr;
     if (core->epoll_fd >= 0) {
         (void)close(core->epoll_fd);
     }
+
     (void)pthread_mutex_destroy(&core->owner);
     trp_early_mail_fini(d);
     trp_watch_fini(d);
+
     while (core->reserve != nullptr) {
         trp_message_t *message = core->reserve;
         core->reserve = message->next;
         trp_pool_put(&d->pool, 0, message);
     }
+
     trp_waker_fini(&core->channel_set.waker);
     trp_injector_fini(&core->injector);
     trp_ask_table_fini(&core->asks);

@@ -32,6 +32,7 @@ troupe_err_t trp_groups_choose(trp_groups_t *groups, const troupe_spawn_options_
     if (at == groups->len) {
         return TROUPE_ENOENT;
     }
+
     const trp_group_t *group = &groups->items[at];
     uint32_t wanted = place - TROUPE_PLACE(0);
     if (place == TROUPE_PLACE_DEFAULT) {
@@ -39,9 +40,11 @@ troupe_err_t trp_groups_choose(trp_groups_t *groups, const troupe_spawn_options_
          * child each also spread their children. */
         wanted = (groups->own + groups->next[at]++) % group->len;
     }
+
     if (wanted >= group->len) {
         return TROUPE_ENOENT;
     }
+
     *ret_index = group->first + wanted;
     return TROUPE_OK;
 }
@@ -79,10 +82,12 @@ void trp_cpu_set_pin(uint32_t index, trp_log_t *log)
     int len = cpu_set_allowed(&allowed);
     int failed = errno;
     CPU_ZERO(&one);
+
     if (len > 0) {
         CPU_SET(cpu_set_at(&allowed, index % (uint32_t)len), &one);
         failed = pthread_setaffinity_np(pthread_self(), sizeof(one), &one);
     }
+
     if (failed != 0) {
         TRP_LOG(log, TROUPE_LOG_ACTOR, TROUPE_LOG_WARN, "dispatcher.unpinned", "dispatcher=%u reason=%s", index,
                 trp_text_of_errno(failed));

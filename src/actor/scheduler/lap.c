@@ -32,6 +32,7 @@ void trp_lap_end(trp_dispatcher_t *d, size_t before)
     size_t step = lap_step(d, before);
     bool is_slow = lap_ns >= LAP_DELAY_NS / (trp_dispatcher_backlog(d) / step + 1);
     flow->slow_laps = is_slow ? flow->slow_laps + 1 : 0;
+
     if (is_slow && (flow->slow_laps >= LAP_SLOW_LEN || lap_ns >= LAP_SLOW_NS)) {
         trp_congestion_begin_runnable(d);
     }

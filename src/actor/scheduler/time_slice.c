@@ -53,9 +53,11 @@ bool trp_time_slice_is_over(trp_time_slices_t *slices, troupe_actor_t *cell)
     trp_time_slice_check(slices);
     trp_time_slice_begin(slices, cell);
     slices->pass_end += 2; /* It is still the same activation. */
+
     if (slices->checked_at - slices->began < slices->slice_ns) {
         return false;
     }
+
     cell->flags |= TRP_CELL_TIMED;
     return true;
 }
@@ -66,6 +68,7 @@ void trp_time_slice_end_timed(trp_time_slices_t *slices, troupe_actor_t *cell)
     if (slices->checked_at >= slices->round_end) {
         slices->left = 1; /* Ends the round after this activation. */
     }
+
     const bool is_inbox = cell->extra != nullptr && cell->extra->queue != nullptr; /* It runs no user code. */
     if (is_inbox || slices->checked_at - slices->began < slices->slice_ns / SHORT_DIVISOR) {
         cell->flags &= ~(uint32_t)(TRP_CELL_TIMED | TRP_CELL_SLOW);

@@ -31,6 +31,7 @@ static void *work_main(void *argument)
     } else if (trp_latch_set(&work->latch)) {
         trp_latch_wake(&work->latch);
     }
+
     return nullptr;
 }
 
@@ -41,15 +42,18 @@ static troupe_err_t job_start(trp_detached_job_t *job, troupe_work_fn fn, const 
     if (work == nullptr) {
         return TROUPE_ENOMEM;
     }
+
     atomic_init(&work->refs, 2);
     trp_latch_init(&work->latch);
     work->fn = fn;
     memcpy(work->context, context, size);
+
     troupe_err_t err = trp_thread_start("troupe-job", work_main, work, &thread);
     if (err != TROUPE_OK) {
         trp_free(work);
         return err;
     }
+
     (void)pthread_detach(thread);
     job->work = work;
     return TROUPE_OK;
@@ -62,6 +66,7 @@ static troupe_err_t job_wait(trp_detached_job_t *job, uint64_t deadline_ns)
         if (trp_latch_wait(&job->work->latch, poll_ns < deadline_ns ? poll_ns : deadline_ns)) {
             return TROUPE_OK;
         }
+
         /* Relaxed: nothing else is read because of it. */
         if (atomic_load_explicit(job->is_over, memory_order_relaxed)) {
             return TROUPE_ECANCELED;

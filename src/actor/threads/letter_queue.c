@@ -56,6 +56,7 @@ static TRP_NOINLINE void queue_pass_holes(trp_letter_queue_t *queue, uint64_t he
             queue_forget_resize(queue, at);
         }
     }
+
     queue->holes_from = head;
 }
 
@@ -81,6 +82,7 @@ static TRP_NOINLINE bool queue_grow(trp_letter_queue_t *queue)
          at++) {
         slots[at & (capacity - 1)] = *trp_letter_queue_at(queue, at);
     }
+
     trp_free(queue->slots);
     queue->slots = slots;
     queue->capacity = capacity;
@@ -98,6 +100,7 @@ bool trp_letter_queue_push(trp_letter_queue_t *queue, uint32_t len, trp_message_
     if (TRP_UNLIKELY((message->shape & TRP_SHAPE_HEADERS) != 0)) {
         queue->size_total += trp_message_headers(message).size;
     }
+
     queue->was_emptied = false;
     return true;
 }
@@ -127,6 +130,7 @@ static void queue_close_holes(trp_letter_queue_t *queue)
     queue->tail = head;
     queue->holes_len = queue->changed_len = queue->excess_size = 0;
     trp_map_fini(&queue->resized);
+
     for (uint64_t at = head; at < end; at++) {
         trp_message_t *message = trp_letter_queue_at(queue, at)->message;
         if (message != nullptr) {
@@ -144,14 +148,17 @@ trp_message_t *trp_letter_queue_remove(trp_letter_queue_t *queue, uint64_t posit
     queue->holes_len++;
     queue->changed_len++;
     queue->excess_size += queue_slot_size(queue, position);
+
     while (head < queue->tail && trp_letter_queue_at(queue, head)->message == nullptr) {
         head++;
     }
+
     atomic_store_explicit(&queue->head, head, memory_order_relaxed);
     const uint32_t len = trp_letter_queue_backlog(queue).len;
     if (queue->holes_len > QUEUE_HOLES_SHARE * (uint64_t)len) {
         queue_close_holes(queue);
     }
+
     queue->was_emptied = len == 0;
     return found;
 }
@@ -175,6 +182,7 @@ uint32_t trp_letter_queue_remove_all(trp_letter_queue_t *queue, trp_message_t **
     uint64_t first = 0;
     queue_close_holes(queue);
     const uint32_t len = trp_letter_queue_take(queue, SIZE_MAX, &first);
+
     *ret_first = nullptr;
     *ret_last = len > 0 ? trp_letter_queue_at(queue, queue->tail - 1)->message : nullptr;
     for (uint64_t at = queue->tail; at > first; at--) {
@@ -182,6 +190,7 @@ uint32_t trp_letter_queue_remove_all(trp_letter_queue_t *queue, trp_message_t **
         message->next = *ret_first;
         *ret_first = message;
     }
+
     queue->removed += len;
     return len;
 }

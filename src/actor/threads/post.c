@@ -31,6 +31,7 @@ trp_message_t *trp_post_block(trp_runtime_t *runtime, uint32_t words, size_t siz
         message->flags = is_system ? TRP_MESSAGE_SYSTEM : 0;
         message->shape = (uint8_t)(class_index | words << 4);
     }
+
     return message;
 }
 
@@ -39,10 +40,12 @@ static troupe_err_t post_task(trp_runtime_t *runtime, uint32_t target_index, con
     if (!atomic_load_explicit(&runtime->is_running, memory_order_seq_cst) || trp_runtime_is_inherited(runtime)) {
         return TROUPE_ESTOPPED;
     }
+
     trp_message_t *message = trp_post_block(runtime, TRP_TASK_WORDS, task->size, true);
     if (message == nullptr) {
         return TROUPE_ENOMEM;
     }
+
     trp_task_fill(message, task);
     message->target = trp_id_make(target_index, TRP_SLOT_DISPATCHER, 0);
     trp_runtime_inject(runtime, message);

@@ -35,6 +35,7 @@ static uint16_t sets_place(trp_topic_sets_t *sets, uint32_t members)
     while (index < trp_min(sets->len, TRP_TOPIC_SETS_MAX - 1) && sets->items[index].members != members) {
         index++;
     }
+
     if (index == sets->len) {
         sets->items[sets->len++].members = members;
     }
@@ -49,10 +50,12 @@ static bool sets_visit(void *context, const trp_paced_subscription_t *subscripti
     if (by->space == TRP_FLOW_PATH || by->name.size > TRP_NOTICE_TEXT_SIZE_MAX - SET_NAME_HEAD_SIZE) {
         return true;
     }
+
     const set_entry_t entry = {.key = trp_subscription_key(by),
                                .at = (uint32_t)sets->names.size,
                                .size = (uint16_t)(SET_NAME_HEAD_SIZE + by->name.size),
                                .set = sets_place(sets, subscription->members)};
+
     if (sets->entries == nullptr) {
         const trp_view_t group = subscription->group;
         trp_topic_set_t *set = &sets->items[entry.set];
@@ -61,6 +64,7 @@ static bool sets_visit(void *context, const trp_paced_subscription_t *subscripti
         set->len++;
         return ++sets->entries_len <= walk->len_max;
     }
+
     uint8_t head[SET_NAME_HEAD_SIZE] = {(uint8_t)by->space, (uint8_t)by->to};
     trp_store_le16(head + 2, (uint16_t)by->name.size);
     sets->entries[sets->entries_len++] = entry;
@@ -93,6 +97,7 @@ bool trp_topic_sets_update(trp_dispatcher_t *d, trp_topic_sets_t **sets_p, uint6
     if (topics->walk == nullptr || !topics->walk(d, receiver, sets_visit, &walk)) {
         return false;
     }
+
     for (trp_topic_set_t *set = sets->items; set < sets->items + sets->len; set++) {
         set->id -= set->id % TRP_TOPIC_SET_PAGE_LEN;
         set->id += trp_min(set->size / TRP_NOTICE_TEXT_SIZE_MAX, TRP_TOPIC_SET_PAGE_LEN - 1);
@@ -109,6 +114,7 @@ bool trp_topic_sets_update(trp_dispatcher_t *d, trp_topic_sets_t **sets_p, uint6
         sets_fini(sets);
         return false;
     }
+
     *made = *sets;
     trp_topic_sets_free(sets_p);
     *sets_p = made;
@@ -120,6 +126,7 @@ const trp_topic_set_t *trp_topic_sets_find(const trp_topic_sets_t *sets, const t
     if (arrival->by.space != TRP_FLOW_TOPIC) {
         return nullptr;
     }
+
     const trp_destination_t by = trp_arrival_subscription(arrival);
     const uint64_t *index = trp_map_find(&sets->by_key, trp_subscription_key(&by));
     return index != nullptr ? &sets->items[*index] : nullptr;
@@ -142,16 +149,19 @@ uint32_t trp_topic_sets_write(trp_topic_sets_t *sets, trp_notice_t *notice, trp_
     for (; index < sets->len && sets->items[index].id != notice->subject; index++) {
         entries += sets->items[index].len;
     }
+
     notice->members = index < sets->len ? sets->items[index].len : 0;
     if (!sets->is_sorted) {
         qsort(sets->entries, sets->entries_len, sizeof(set_entry_t), sets_compare);
         sets->is_sorted = true;
     }
+
     uint32_t at = notice->credits;
     while (at < notice->members &&
            trp_buf_append(text, sets->names.data + entries[at].at, entries[at].size) == TROUPE_OK) {
         at++;
     }
+
     return at - notice->credits;
 }
 

@@ -21,6 +21,7 @@ static bool waits_has_waiting_reader(trp_dispatcher_t *d, troupe_actor_t *cell, 
     if (verdict == TRP_CREDIT_CYCLE || verdict == TRP_CREDIT_OVERDRAW) {
         trp_congestion_overdraw(d, cell, key, verdict);
     }
+
     return verdict == TRP_CREDIT_WAIT;
 }
 
@@ -32,9 +33,11 @@ uint64_t trp_waits_pass_credit(trp_dispatcher_t *d, trp_congestion_t *congestion
         congestion->owed_key = 0;
         return 0;
     }
+
     if (left > len) {
         return (uint64_t)(left - len + 1) / 2;
     }
+
     /* Other senders may use all credit, so an actor that keeps up without an overdraft gets mail to compete for it. */
     const bool keeps_up = len == 0 && (congestion->cell->flags & TRP_CELL_PAUSED) == 0 &&
                           d->now >= congestion->owed_at + TRP_CONTROLLER_IDLE_NS;
@@ -54,6 +57,7 @@ bool trp_waits_check(trp_dispatcher_t *d, trp_congestion_t *congestion, bool has
                                              : (cell->flags & TRP_CELL_PAUSED) == 0) {
         root = (trp_wait_root_t){0};
     }
+
     trp_congestion_set_root(d, cell, root);
     const bool is_waiting = root.depth > 0 || (cell->flags & TRP_CELL_PARKED) != 0;
     if (has_progress || is_waiting) {
@@ -95,6 +99,7 @@ void trp_congestion_set_root(trp_dispatcher_t *d, troupe_actor_t *cell, trp_wait
                                   troupe_ref_equal(root.actor, congestion->root.actor))) {
         return;
     }
+
     congestion->root = root;
     congestion->renew_at = 0;
     if (!trp_sources_is_empty(&congestion->sources) && root.depth > 0) {
@@ -111,16 +116,19 @@ void trp_congestion_await(trp_dispatcher_t *d, troupe_actor_t *cell, troupe_ref_
     if (!congestion->waits_for_answers && !trp_controller_is_overdue(&congestion->controller)) {
         return;
     }
+
     congestion->waits_for_answers = true;
     const bool is_due = congestion->renew_at == 0; /* Further probes must not put the sample off. */
     waits_expire_question(congestion);
     if (!troupe_ref_equal(asked, congestion->question.asked) || root.depth <= TRP_REROOT_DEPTH) {
         root = (trp_wait_root_t){asked, .depth = TRP_REROOT_DEPTH};
     }
+
     root.is_asked = true;
     congestion->question =
         (trp_open_question_t){.asked = asked, .root = root, .taken = trp_congestion_backlog(cell).taken};
     congestion->renew_at = 0;
+
     if (!is_due) {
         trp_congestion_arm(d, congestion, 0);
     }
@@ -132,6 +140,7 @@ void trp_congestion_overdraw(trp_dispatcher_t *d, troupe_actor_t *cell, uint64_t
     if (congestion == nullptr) {
         return;
     }
+
     congestion->overdrawn_key = key;
     if (verdict == TRP_CREDIT_OVERDRAW) {
         congestion->owed_key = key;
