@@ -23,9 +23,12 @@ troupe_err_t trp_runtime_await_server(void *context, uint64_t deadline_ns)
     if (deadline_ns == 0) {
         return TROUPE_EFULL;
     }
-    const troupe_err_t err =
-        trp_space_wait_block(&trp_runtime_core(runtime)->reconnect.senders, away_must_wait, runtime, deadline_ns);
-    return err == TROUPE_OK ? TROUPE_OK : TROUPE_EUNREACHABLE;
+
+    trp_space_wait_t *senders = &trp_runtime_core(runtime)->reconnect.senders;
+    if (trp_space_wait_block(senders, away_must_wait, runtime, deadline_ns) != TROUPE_OK) {
+        return TROUPE_EUNREACHABLE;
+    }
+    return TROUPE_OK;
 }
 
 static void away_on_back(trp_dispatcher_t *d, void *payload, size_t size)

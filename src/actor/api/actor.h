@@ -101,8 +101,10 @@ static inline size_t trp_cell_args_offset(const troupe_behavior_t *behavior)
 /* The spawner's args; NULL when there are none. */
 static inline void *trp_cell_args(troupe_actor_t *cell)
 {
-    bool has_args = (cell->flags & TRP_CELL_ARGS) != 0;
-    return has_args ? cell->state + trp_cell_args_offset(cell->behavior) : nullptr;
+    if ((cell->flags & TRP_CELL_ARGS) == 0) {
+        return nullptr;
+    }
+    return cell->state + trp_cell_args_offset(cell->behavior);
 }
 
 /* The bytes of the cell and its extra part. `ret_stash_size` gets the bytes of stashed bodies. */
@@ -175,7 +177,10 @@ static inline bool trp_is_here(const troupe_actor_t *self)
 /* The error to return when trp_is_here fails. */
 static inline troupe_err_t trp_here_error(const troupe_actor_t *self)
 {
-    return self == nullptr ? TROUPE_EINVAL : TROUPE_ETHREAD;
+    if (self == nullptr) {
+        return TROUPE_EINVAL;
+    }
+    return TROUPE_ETHREAD;
 }
 
 /* ---- life cycle ------------------------------------------------------------------------------ */
@@ -260,7 +265,7 @@ bool trp_handler_has_caller(const troupe_actor_t *cell);
 /* The trace that the actor's running callback works for, or NULL. */
 const trp_trace_context_t *trp_handler_trace(const troupe_actor_t *cell);
 
-typedef enum trp_aborted {
+typedef enum trp_aborted : uint8_t {
     TRP_ABORTED_NO = 0,
     TRP_ABORTED_REQUEST, /* The actor goes on. */
     TRP_ABORTED_ACTOR,   /* The actor fails. */
@@ -303,14 +308,21 @@ const char *trp_handler_name_entity(const char *kind, troupe_text_t key, char ou
 static inline const char *trp_cell_entity_name(const troupe_actor_t *cell, char out[TRP_HANDLER_TEXT_SIZE])
 {
     out[0] = '\0';
-    return (cell->flags & TRP_CELL_ENTITY) != 0 ? cell->dispatcher->runtime->entities.name(cell, out) : out;
+    if ((cell->flags & TRP_CELL_ENTITY) == 0) {
+        return out;
+    }
+    return cell->dispatcher->runtime->entities.name(cell, out);
 }
 
 /* ---- actors of gateways and entities --------------------------------------------------------- */
 
 static inline void trp_cell_set(troupe_actor_t *cell, uint32_t flags, bool is_set)
 {
-    cell->flags = is_set ? cell->flags | flags : cell->flags & ~flags;
+    if (is_set) {
+        cell->flags |= flags;
+    } else {
+        cell->flags &= ~flags;
+    }
 }
 
 /* Declares that the last word of the actor's args is a pointer for trp_attach_port_t. */

@@ -114,7 +114,8 @@ static inline uint64_t trp_dispatcher_now(trp_dispatcher_t *d)
 
 static inline troupe_ref_t trp_dispatcher_ref(const trp_dispatcher_t *d, uint64_t id)
 {
-    return (troupe_ref_t){TRP_UNLIKELY(id == 0) ? 0 : d->uid, id};
+    const uint64_t node = TRP_UNLIKELY(id == 0) ? 0 : d->uid;
+    return (troupe_ref_t){.node = node, .id = id};
 }
 
 static inline troupe_actor_t *trp_dispatcher_next_runnable(const trp_dispatcher_t *d)
@@ -247,7 +248,7 @@ struct trp_parking {
 
 static inline void trp_parking_init(trp_parking_t *parking)
 {
-    *parking = (trp_parking_t){0};
+    *parking = (trp_parking_t){};
 }
 
 /* Parks the current actor when its callback returns. */

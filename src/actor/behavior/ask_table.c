@@ -38,7 +38,11 @@ static TRP_NOINLINE trp_ask_t *ask_table_take_fresh(trp_ask_table_t *asks)
     if (*chunk == nullptr) {
         /* No huge page for the first chunk: most nodes touch little of it. */
         const size_t size = TRP_ASK_CHUNK_LEN * sizeof(**chunk);
-        *chunk = asks->fresh == 0 ? trp_alloc_aligned(sizeof(**chunk), size) : trp_alloc_large(size);
+        if (asks->fresh == 0) {
+            *chunk = trp_alloc_aligned(sizeof(**chunk), size);
+        } else {
+            *chunk = trp_alloc_large(size);
+        }
         if (*chunk == nullptr) {
             return nullptr;
         }
@@ -110,6 +114,8 @@ TRP_NOINLINE void trp_ask_table_set_waiter(trp_ask_table_t *asks, uint64_t id, t
 troupe_ref_t trp_ask_table_waiter(const trp_ask_table_t *asks, uint64_t id)
 {
     const uint32_t index = trp_id_slot(id) - TRP_SLOT_ASK;
-    return index < asks->waiters_capacity && asks->waiters[index].ask == id ? asks->waiters[index].ref
-                                                                            : troupe_ref_none();
+    if (index >= asks->waiters_capacity || asks->waiters[index].ask != id) {
+        return troupe_ref_none();
+    }
+    return asks->waiters[index].ref;
 }

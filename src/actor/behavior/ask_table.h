@@ -34,7 +34,7 @@ constexpr uint32_t TRP_ASK_TABLE_MAX = 1u << 20; /* Open asks on one dispatcher.
 constexpr uint32_t TRP_ASK_CHUNKS = TRP_ASK_TABLE_MAX / TRP_ASK_CHUNK_LEN;
 constexpr uint32_t TRP_ASK_LATER = 8; /* Prefetch distance, in asks. */
 
-typedef enum trp_ask_kind {
+typedef enum trp_ask_kind : uint8_t {
     TRP_ASK_PLAIN,
     TRP_ASK_REQUEST, /* Over a topic. */
     TRP_ASK_SURVEY,  /* A request that takes answers until it fails. */
@@ -42,7 +42,7 @@ typedef enum trp_ask_kind {
 } trp_ask_kind_t;
 
 /* Decides how long a stop waits for the ask. */
-typedef enum trp_ask_purpose {
+typedef enum trp_ask_purpose : uint8_t {
     TRP_ASK_OWN,  /* Made in an init, for a timer or after a reply. */
     TRP_ASK_OWED, /* Made to handle another actor's message. */
     TRP_ASK_POLL, /* Known to wait for new work. */
@@ -66,9 +66,9 @@ typedef struct trp_ask {
     uint32_t copies;   /* Copies of the question, or 0 if unknown. */
     uint32_t refusals; /* Copies that were refused. */
     uint8_t refusal;   /* The troupe_err_t of the last refusal. */
-    uint8_t purpose;   /* trp_ask_purpose_t */
-    bool is_answered;  /* Its answer is in the asker's mailbox. */
-    uint8_t kind;      /* trp_ask_kind_t */
+    trp_ask_purpose_t purpose;
+    bool is_answered; /* Its answer is in the asker's mailbox. */
+    trp_ask_kind_t kind;
 } trp_ask_t;
 
 static_assert(sizeof(trp_ask_t) == 2 * TRP_CACHE_LINE, "an ask is two cache lines");
@@ -173,7 +173,10 @@ static inline trp_ask_t *trp_ask_table_find(trp_ask_table_t *asks, uint64_t id)
     }
 
     trp_ask_t *ask = trp_ask_table_at(asks, index);
-    return ask->id == id && ask->owner != nullptr ? ask : nullptr;
+    if (ask->id != id || ask->owner == nullptr) {
+        return nullptr;
+    }
+    return ask;
 }
 
 #endif

@@ -27,7 +27,7 @@ static bool feed_has_room(trp_feed_t *feed, const troupe_actor_t *parent)
         if (backlog.len > 0 && (int32_t)(backlog.taken - feed->end) < 0) {
             return false;
         }
-        *feed = (trp_feed_t){0};
+        *feed = (trp_feed_t){};
     }
 
     return !trp_mailbox_is_full(parent);
@@ -50,7 +50,8 @@ troupe_err_t trp_feed_send(troupe_actor_t *self, trp_feed_t *feed, troupe_type_t
 /* The first pause only lets the parent run. */
 troupe_err_t trp_feed_pause(troupe_actor_t *self, trp_feed_t *feed)
 {
-    const uint64_t pause_ms = trp_backoff_doubled(1, feed->pauses++, FEED_PAUSE_DOUBLINGS_MAX) / 2;
+    const uint64_t pause_ms = trp_backoff_doubled(1, feed->pauses, FEED_PAUSE_DOUBLINGS_MAX) / 2;
+    feed->pauses++;
     return troupe_timer_once(self, FEED_TIMER, pause_ms, TROUPE_TYPE_BYTES, nullptr, 0);
 }
 
@@ -63,13 +64,15 @@ static troupe_err_t feed_wake_type(troupe_node_t *node, troupe_type_t *ret_type)
 troupe_err_t trp_feed_spawn(troupe_actor_t *parent, const troupe_behavior_t *behavior, trp_view_t args,
                             troupe_ref_t *ret_child)
 {
-    troupe_ref_t child;
     if (troupe_type_resolve(troupe_actor_node(parent), feed_wake_type).id == 0) {
         return TROUPE_ENOMEM;
     }
+
+    troupe_ref_t unused;
+    troupe_ref_t *child = ret_child != nullptr ? ret_child : &unused;
     return troupe_spawn(parent, behavior,
                         TROUPE_WITH(spawn, .args = args.data, .args_size = args.size, .place = TROUPE_PLACE_SAME),
-                        ret_child != nullptr ? ret_child : &child);
+                        child);
 }
 
 void trp_feed_wake(trp_dispatcher_t *d, troupe_ref_t child)
@@ -156,7 +159,11 @@ static bool feed_is_like(trp_message_t *message, const void *context)
     const feed_marker_t *marker = context;
     const uint8_t *body = trp_message_payload(message);
     const bool is_marker = message->flags == 0 && message->sender == 0 && message->type == marker->type.id;
-    return is_marker && message->size == marker->size && trp_load_le64(body) == trp_load_le64(marker->body) &&
+    if (!is_marker || message->size != marker->size) {
+        return false;
+    }
+
+    return trp_load_le64(body) == trp_load_le64(marker->body) &&
            memcmp(body + FEED_MARKER_HEAD_SIZE, marker->body + FEED_MARKER_HEAD_SIZE,
                   marker->size - FEED_MARKER_HEAD_SIZE) == 0;
 }
@@ -170,16 +177,19 @@ bool trp_caught_up_withdraw(troupe_actor_t *cell, trp_view_t topic, uint64_t seq
 
 bool troupe_caught_up_read(troupe_node_t *node, const troupe_message_t *message, troupe_caught_up_t *ret_caught_up)
 {
-    if (!trp_node_is_usable(node) || message == nullptr || message->size <= FEED_MARKER_HEAD_SIZE ||
-        message->type.id != troupe_type_resolve(node, feed_marker_type).id) {
+    if (!trp_node_is_usable(node) || message == nullptr) {
         return false;
     }
+    if (message->size <= FEED_MARKER_HEAD_SIZE || message->type.id != troupe_type_resolve(node, feed_marker_type).id) {
+        return false;
+    }
+
     const char *body = message->body;
     if (ret_caught_up != nullptr) {
-        *ret_caught_up =
-            (troupe_caught_up_t){.topic = {body + FEED_MARKER_HEAD_SIZE, message->size - FEED_MARKER_HEAD_SIZE - 1},
-                                 .seq = trp_load_le64(body),
-                                 .missed = trp_load_le64(body + sizeof(uint64_t))};
+        const troupe_text_t topic = {.data = body + FEED_MARKER_HEAD_SIZE,
+                                     .size = message->size - FEED_MARKER_HEAD_SIZE - 1};
+        *ret_caught_up = (troupe_caught_up_t){
+            .topic = topic, .seq = trp_load_le64(body), .missed = trp_load_le64(body + sizeof(uint64_t))};
     }
     return true;
 }

@@ -19,18 +19,23 @@ const char *trp_handler_name_entity(const char *kind, troupe_text_t key, char ou
     if (key.size > 0 && memchr(key.data, '\0', key.size) != nullptr) {
         key = troupe_text_from(trp_text_escape(escaped, sizeof(escaped), key.data, key.size));
     }
-    (void)trp_text_format(raw, sizeof(raw), "%s%s%.*s", kind, key.size > 0 ? "/" : "", (int)key.size,
-                          key.size > 0 ? key.data : "");
+
+    const char *separator = key.size > 0 ? "/" : "";
+    const char *key_text = key.size > 0 ? key.data : "";
+    (void)trp_text_format(raw, sizeof(raw), "%s%s%.*s", kind, separator, (int)key.size, key_text);
     return trp_text_printable(out, TRP_HANDLER_TEXT_SIZE, raw);
 }
 
 static const char *report_ask(const trp_ask_t *ask, char out[TRP_HANDLER_TEXT_SIZE])
 {
     const trp_caller_port_t *callers = &ask->owner->dispatcher->runtime->callers;
-    const trp_ask_target_t *target = trp_handler_is_open(ask->owner) ? &ask->owner->extra->handler->last_target
-                                                                     : &trp_core(ask->owner->dispatcher)->last_target;
     if (callers->context != nullptr && callers->name_call(ask->on_reply, ask->context, out)) {
         return out;
+    }
+
+    const trp_ask_target_t *target = &trp_core(ask->owner->dispatcher)->last_target;
+    if (trp_handler_is_open(ask->owner)) {
+        target = &ask->owner->extra->handler->last_target;
     }
     if (ask->id != target->ask) {
         return ask->kind == TRP_ASK_PLAIN ? "an answer" : "a reply on a topic";
@@ -40,33 +45,37 @@ static const char *report_ask(const trp_ask_t *ask, char out[TRP_HANDLER_TEXT_SI
         static_assert(TROUPE_REF_TEXT_SIZE <= TRP_HANDLER_TEXT_SIZE, "a reference fits");
         return troupe_ref_format((troupe_ref_t){.node = ask->target_node, .id = target->actor}, out);
     }
-    return target->kind != nullptr
-               ? trp_handler_name_entity(target->kind, (troupe_text_t){.data = target->key, .size = target->key_size},
-                                         out)
-               : "a sleep";
+
+    if (target->kind == nullptr) {
+        return "a sleep";
+    }
+    return trp_handler_name_entity(target->kind, (troupe_text_t){.data = target->key, .size = target->key_size}, out);
 }
 
 static void report_append(char list[TRP_HANDLER_TEXT_SIZE], const char *item)
 {
     char joined[2 * TRP_HANDLER_TEXT_SIZE];
-    (void)trp_text_format(joined, sizeof(joined), "%s%s%s", list, list[0] != '\0' ? ", " : "", item);
+    const char *separator = list[0] != '\0' ? ", " : "";
+    (void)trp_text_format(joined, sizeof(joined), "%s%s%s", list, separator, item);
     (void)trp_text_printable(list, TRP_HANDLER_TEXT_SIZE, joined);
 }
 
 static void report_awaits(const troupe_actor_t *cell, char out[TRP_HANDLER_TEXT_SIZE])
 {
-    char text[TRP_HANDLER_TEXT_SIZE];
-    uint32_t len = 0;
     out[0] = '\0';
     if (cell->extra == nullptr) {
         return;
     }
+
+    char text[TRP_HANDLER_TEXT_SIZE];
+    uint32_t len = 0;
     TRP_LIST_FOREACH (link, &cell->extra->asks) {
-        if (len++ == REPORT_ASKS_MAX) {
+        if (len == REPORT_ASKS_MAX) {
             report_append(out, "...");
             break;
         }
         report_append(out, report_ask(TRP_CONTAINER_OF(link, trp_ask_t, owner_link), text));
+        len++;
     }
 
     if (cell->extra->offloads > 0) {
@@ -80,12 +89,17 @@ static void report_fill(const troupe_actor_t *cell, const trp_handler_t *request
                         trp_handler_report_t *ret_report)
 {
     const uint64_t now = trp_clock_now();
-    char text[TRP_HANDLER_TEXT_SIZE];
     ret_report->age_ns = now - since_ns;
-    ret_report->left_ns = request->deadline_ns != 0 ? trp_max(request->deadline_ns, now) - now : TRP_CLOCK_NEVER;
-    (void)trp_text_format(text, sizeof(text), "%s%s%s", request->subject != nullptr ? request->subject : "",
-                          request->subject != nullptr ? "." : "",
-                          request->action != nullptr ? request->action : "message");
+    ret_report->left_ns = TRP_CLOCK_NEVER;
+    if (request->deadline_ns != 0) {
+        ret_report->left_ns = trp_sub_or_zero(request->deadline_ns, now);
+    }
+
+    char text[TRP_HANDLER_TEXT_SIZE];
+    const char *subject = request->subject != nullptr ? request->subject : "";
+    const char *separator = request->subject != nullptr ? "." : "";
+    const char *action = request->action != nullptr ? request->action : "message";
+    (void)trp_text_format(text, sizeof(text), "%s%s%s", subject, separator, action);
     (void)trp_text_printable(ret_report->request, sizeof(ret_report->request), text);
 
     (void)trp_text_escape(ret_report->principal, sizeof(ret_report->principal), request->principal.data,

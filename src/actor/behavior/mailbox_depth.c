@@ -50,5 +50,8 @@ void trp_mailbox_depth_write(trp_mailbox_depths_t *gauges, const troupe_actor_t 
 uint32_t trp_mailbox_depth_read(const trp_mailbox_depths_t *gauges, uint64_t id)
 {
     const trp_mailbox_depth_t *gauge = mailbox_depth_at(gauges, id);
-    return gauge == nullptr ? 0 : atomic_load_explicit(gauge, memory_order_relaxed);
+    if (gauge == nullptr) {
+        return 0;
+    }
+    return atomic_load_explicit(gauge, memory_order_relaxed);
 }

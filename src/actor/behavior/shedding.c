@@ -21,12 +21,14 @@ bool trp_shedding_skips(trp_shedding_t *shedding, trp_deadline_t deadline, uint6
         shedding->has_skipped = true;
         return true;
     }
-    const uint64_t gap_ns = now_ns > shedding->served_ns ? now_ns - shedding->served_ns : 0;
+
+    const uint64_t gap_ns = trp_sub_or_zero(now_ns, shedding->served_ns);
     const bool may_be_late = has_more && left_ns < trp_min(gap_ns + step_ns, SHEDDING_STEPS * step_ns / 2);
     if (shedding->has_skipped || may_be_late) {
         shedding->margin_ns = trp_min(shedding->margin_ns + trp_min(gap_ns, step_ns), margin_max_ns);
     } else {
-        shedding->margin_ns -= trp_min(shedding->margin_ns, has_more ? gap_ns / SHEDDING_DECAY : gap_ns);
+        const uint64_t decay_ns = has_more ? gap_ns / SHEDDING_DECAY : gap_ns;
+        shedding->margin_ns -= trp_min(shedding->margin_ns, decay_ns);
     }
 
     shedding->served_ns = now_ns;
@@ -36,7 +38,11 @@ bool trp_shedding_skips(trp_shedding_t *shedding, trp_deadline_t deadline, uint6
 
 uint32_t trp_shedding_time_left_ms(trp_message_t *message)
 {
-    const trp_deadline_t deadline = message != nullptr ? trp_message_deadline(message) : 0;
+    if (message == nullptr) {
+        return TROUPE_NO_DEADLINE;
+    }
+
+    const trp_deadline_t deadline = trp_message_deadline(message);
     if (deadline == 0) {
         return TROUPE_NO_DEADLINE;
     }

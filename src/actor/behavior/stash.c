@@ -91,8 +91,8 @@ troupe_err_t troupe_stash(troupe_actor_t *self)
     bool is_bounded = (self->flags & TRP_CELL_BOUNDED) != 0;
     uint32_t len_max = is_bounded ? extra->bounds.len_max : TRP_MAILBOX_LEN_MAX;
     size_t size_max = is_bounded ? extra->bounds.size_max : TRP_MAILBOX_SIZE_MAX;
-    if ((extra->bounds.stash_len >= len_max || extra->stash_size >= size_max) &&
-        !trp_congestion_may_overdraw(d, self)) {
+    const bool is_full = extra->bounds.stash_len >= len_max || extra->stash_size >= size_max;
+    if (is_full && !trp_congestion_may_overdraw(d, self)) {
         return TROUPE_EFULL;
     }
 
@@ -151,6 +151,8 @@ static bool stash_may_end(const troupe_actor_t *cell, uint64_t stall_ns)
 
 bool trp_stash_awaits_senders(const troupe_actor_t *cell, uint64_t stall_ns)
 {
-    return (cell->flags & (TRP_CELL_BOUNDED | TRP_CELL_CLIENT)) == 0 && trp_stash_is_first_pass(cell) &&
-           trp_controller_is_idle(&cell->extra->congestion->controller) && !stash_may_end(cell, stall_ns);
+    if ((cell->flags & (TRP_CELL_BOUNDED | TRP_CELL_CLIENT)) != 0 || !trp_stash_is_first_pass(cell)) {
+        return false;
+    }
+    return trp_controller_is_idle(&cell->extra->congestion->controller) && !stash_may_end(cell, stall_ns);
 }

@@ -102,8 +102,10 @@ static bool timer_is_stopped(const trp_dispatcher_t *d, const trp_actor_timer_t 
 /* A stop can pause the program's tickers. The node's own actors keep theirs. */
 static bool timer_is_paused(const trp_dispatcher_t *d, const trp_actor_timer_t *timer)
 {
-    return trp_runtime_is_closed(d->runtime, TRP_CLOSED_TICKERS) && timer->is_ticker &&
-           d->index != trp_runtime_system_index(d->runtime) && timer->cell->parent != d->runtime->guardian_system;
+    if (!trp_runtime_is_closed(d->runtime, TRP_CLOSED_TICKERS) || !timer->is_ticker) {
+        return false;
+    }
+    return d->index != trp_runtime_system_index(d->runtime) && timer->cell->parent != d->runtime->guardian_system;
 }
 
 static void timer_fired(trp_dispatcher_t *d, trp_alarm_t *alarm)
@@ -113,7 +115,12 @@ static void timer_fired(trp_dispatcher_t *d, trp_alarm_t *alarm)
         trp_alarm_set(d, alarm, d->now + TIMER_PAUSE_POLL_NS);
         return;
     }
-    trp_message_t *message = timer->is_queued || timer_is_stopped(d, timer) ? nullptr : firing_new(d, timer);
+
+    trp_message_t *message = nullptr;
+    if (!timer->is_queued && !timer_is_stopped(d, timer)) {
+        message = firing_new(d, timer);
+    }
+
     if (message != nullptr) {
         timer->is_queued = true;
         trp_balance_enter(d, TRP_USER, TRP_MADE);
@@ -174,7 +181,11 @@ static troupe_err_t timer_check(troupe_actor_t *self, troupe_type_t type, size_t
     if (size != TROUPE_SIZE_OBJECT && size > TIMER_SIZE_MAX) {
         return TROUPE_ETOOBIG;
     }
-    return (self->flags & TRP_CELL_STOPPING) != 0 || trp_core(d)->is_ending ? TROUPE_ESTOPPED : TROUPE_OK;
+    if ((self->flags & TRP_CELL_STOPPING) != 0 || trp_core(d)->is_ending) {
+        return TROUPE_ESTOPPED;
+    }
+
+    return TROUPE_OK;
 }
 
 static troupe_err_t timer_enter(trp_dispatcher_t *d, trp_extra_t *extra, trp_actor_timer_t *timer)
@@ -216,10 +227,13 @@ static troupe_err_t timer_start(troupe_actor_t *self, trp_actor_timer_t spec, co
     }
 
     (void)troupe_timer_cancel(self, spec.key);
+
+    extra->timer_turn++;
     *timer = spec;
     timer->cell = self;
-    timer->turn = ++extra->timer_turn;
-    timer->is_ticker = spec.period_ns != 0 || (d->message != nullptr && (d->message->flags & TRP_MESSAGE_TIMER) != 0);
+    timer->turn = extra->timer_turn;
+    const bool is_from_firing = d->message != nullptr && (d->message->flags & TRP_MESSAGE_TIMER) != 0;
+    timer->is_ticker = spec.period_ns != 0 || is_from_firing;
     timer->alarm.fn = timer_fired;
     if (spec.size > 0) {
         memcpy(timer->body, body, spec.size);

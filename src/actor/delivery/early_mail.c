@@ -164,8 +164,12 @@ static early_mail_queue_t *early_mail_admit(trp_dispatcher_t *d, trp_message_t *
     if (source == nullptr) {
         return nullptr;
     }
-    early_mail_queue_t *queue =
-        source_has_space(early_mail, source) ? queue_get(early_mail, source, message->target) : nullptr;
+
+    early_mail_queue_t *queue = nullptr;
+    if (source_has_space(early_mail, source)) {
+        queue = queue_get(early_mail, source, message->target);
+    }
+
     if (queue == nullptr && source->messages == 0) {
         trp_table_remove(&early_mail->sources, &source->entry);
         trp_free(source);
@@ -229,7 +233,11 @@ void trp_early_mail_count(const trp_dispatcher_t *d, uint64_t *user, uint64_t *s
 {
     TRP_TABLE_FOREACH (entry, &trp_core(d)->early_mail->queues) {
         for (trp_message_t *at = queue_of(entry)->first; at != nullptr; at = at->next) {
-            *((at->flags & TRP_MESSAGE_SYSTEM) != 0 ? system : user) += 1;
+            if ((at->flags & TRP_MESSAGE_SYSTEM) != 0) {
+                *system += 1;
+            } else {
+                *user += 1;
+            }
         }
     }
 }

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Mail for leased slots whose spawn has not arrived yet. A third dispatcher can learn the reference, and its
+/* Mail for reserved slots whose spawn has not arrived yet. A third dispatcher can learn the reference, and its
  * messages can overtake the spawn. Each node gets a fair share of the messages (base/fair_share.h), and as many
  * bytes as a mailbox. Thread rule: owner dispatcher. */
 

@@ -67,7 +67,10 @@ static void injector_taken(trp_injector_t *injector, uint32_t load)
 
 trp_message_t *trp_injector_peek(trp_injector_t *injector)
 {
-    return injector->head == &injector->stub ? next_load(injector->head) : injector->head;
+    if (injector->head != &injector->stub) {
+        return injector->head;
+    }
+    return next_load(injector->head);
 }
 
 trp_message_t *trp_injector_pop(trp_injector_t *injector)

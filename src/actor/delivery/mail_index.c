@@ -31,9 +31,10 @@ static bool index_add(trp_mail_index_t *index, trp_mail_keys_fn keys_of, trp_mes
         return true;
     }
 
-    trp_mail_index_entry_t *entry = trp_multimap_reserve(&index->map, TRP_INDEX_LINKS)
-                                        ? trp_pool_take(&d->pool, trp_pool_class(sizeof(*entry)), true)
-                                        : nullptr;
+    if (!trp_multimap_reserve(&index->map, TRP_INDEX_LINKS)) {
+        return false;
+    }
+    trp_mail_index_entry_t *entry = trp_pool_take(&d->pool, trp_pool_class(sizeof(*entry)), true);
     if (entry == nullptr) {
         return false;
     }
@@ -59,8 +60,10 @@ static void index_remove(trp_mail_index_t *index, uint64_t place)
     }
 
     /* If the first message of a topic goes, the second is no successor any more. */
-    trp_mail_index_entry_t *successor =
-        entry->links[TRP_INDEX_SUCCESSOR].link.next != nullptr ? entry : trp_mail_index_next(entry);
+    trp_mail_index_entry_t *successor = entry;
+    if (entry->links[TRP_INDEX_SUCCESSOR].link.next == nullptr) {
+        successor = trp_mail_index_next(entry);
+    }
     if (successor->links[TRP_INDEX_SUCCESSOR].link.next != nullptr) {
         trp_multimap_remove(&index->map, &successor->links[TRP_INDEX_SUCCESSOR].link);
     }
@@ -119,13 +122,24 @@ static void index_on_idle(trp_dispatcher_t *d, trp_alarm_t *alarm)
 
 trp_mail_index_t *trp_mail_index_get(troupe_actor_t *cell, uint32_t len_min)
 {
-    trp_extra_t *extra = cell->extra;
-    const uint32_t queued =
-        extra != nullptr && extra->queue != nullptr ? trp_letter_queue_backlog(extra->queue).len : 0;
-    if (cell->mail_len + queued < len_min || (extra = trp_extra_get(cell)) == nullptr) {
+    uint32_t len = cell->mail_len;
+    if (cell->extra != nullptr && cell->extra->queue != nullptr) {
+        len += trp_letter_queue_backlog(cell->extra->queue).len;
+    }
+    if (len < len_min) {
         return nullptr;
     }
-    if (extra->index == nullptr && (extra->index = trp_alloc(sizeof(trp_mail_index_t))) != nullptr) {
+
+    trp_extra_t *extra = trp_extra_get(cell);
+    if (extra == nullptr) {
+        return nullptr;
+    }
+    if (extra->index != nullptr) {
+        return extra->index;
+    }
+
+    extra->index = trp_alloc(sizeof(trp_mail_index_t));
+    if (extra->index != nullptr) {
         *extra->index = (trp_mail_index_t){.cell = cell, .idle.fn = index_on_idle, .is_used = true};
         index_on_idle(cell->dispatcher, &extra->index->idle);
     }
@@ -148,9 +162,10 @@ void trp_mail_index_extend(trp_mail_index_t *index, trp_mail_keys_fn keys_of)
     }
 
     cell->flags |= TRP_CELL_INDEXED;
-    for (trp_message_t *at = index->last != nullptr ? index->last->next : cell->head;
-         at != nullptr && index_add(index, keys_of, at, (uintptr_t)at); at = at->next) {
+    trp_message_t *at = index->last != nullptr ? index->last->next : cell->head;
+    while (at != nullptr && index_add(index, keys_of, at, (uintptr_t)at)) {
         index->last = at;
+        at = at->next;
     }
 }
 
@@ -208,11 +223,13 @@ trp_message_t *trp_mail_index_remove_letter(troupe_actor_t *cell, uint64_t posit
 static trp_message_t *index_search_mailbox(troupe_actor_t *cell, trp_message_match_fn matches, const void *context,
                                            uint32_t len_max)
 {
-    for (trp_message_t *before = nullptr, *at = cell->head; at != nullptr && len_max-- > 0;
-         before = at, at = at->next) {
+    trp_message_t *before = nullptr;
+    for (trp_message_t *at = cell->head; at != nullptr && len_max > 0; at = at->next) {
         if (matches(at, context)) {
             return trp_mailbox_unlink(cell, before);
         }
+        before = at;
+        len_max--;
     }
     return nullptr;
 }
@@ -226,11 +243,17 @@ trp_message_t *trp_mailbox_take_oldest(troupe_actor_t *cell, trp_message_match_f
         for (uint64_t at = trp_letter_queue_lock(queue); found == nullptr && at < queue->tail && len_max > 0;
              at++, len_max--) {
             trp_message_t *message = trp_letter_queue_at(queue, at)->message;
-            found = message != nullptr && matches(message, context) ? trp_mail_index_remove_letter(cell, at) : nullptr;
+            if (message != nullptr && matches(message, context)) {
+                found = trp_mail_index_remove_letter(cell, at);
+            }
         }
         pthread_mutex_unlock(&queue->mutex);
     }
-    return found != nullptr ? found : index_search_mailbox(cell, matches, context, len_max);
+
+    if (found != nullptr) {
+        return found;
+    }
+    return index_search_mailbox(cell, matches, context, len_max);
 }
 
 /* ---- replacing ------------------------------------------------------------------------------- */

@@ -41,7 +41,10 @@ typedef struct trp_mail_index {
 static inline trp_mail_index_entry_t *trp_mail_index_find(const trp_mail_index_t *index, uint64_t key)
 {
     trp_multimap_link_t *link = trp_multimap_find(&index->map, key).first;
-    return link != nullptr ? TRP_CONTAINER_OF(link, trp_mail_index_link_t, link)->entry : nullptr;
+    if (link == nullptr) {
+        return nullptr;
+    }
+    return TRP_CONTAINER_OF(link, trp_mail_index_link_t, link)->entry;
 }
 
 /* The next message of the entry's topic, or the first one after the last. */

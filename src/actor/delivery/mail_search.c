@@ -46,7 +46,8 @@ static TRP_ALWAYS_INLINE void search_begin(mail_search_t *search, troupe_actor_t
     search->keys_of = keys_of;
     search->index = trp_mail_index_get(cell, index_len);
     search->locked = nullptr;
-    search->unkeyed = search->len = 0;
+    search->unkeyed = 0;
+    search->len = 0;
 
     trp_letter_queue_t *queue = cell->extra != nullptr ? cell->extra->queue : nullptr;
     if (queue != nullptr && (search->index != nullptr || trp_letter_queue_head(queue) != queue->tail)) {
@@ -99,7 +100,10 @@ static TRP_ALWAYS_INLINE bool search_matches(mail_search_t *search, trp_message_
 static TRP_ALWAYS_INLINE void search_find(mail_search_t *search, uint64_t key, uint32_t len)
 {
     const trp_mail_index_t *index = search->index;
-    const trp_mail_index_entry_t *entry = index != nullptr ? trp_mail_index_find(index, key) : nullptr;
+    const trp_mail_index_entry_t *entry = nullptr;
+    if (index != nullptr) {
+        entry = trp_mail_index_find(index, key);
+    }
     if (entry != nullptr) {
         search_add_entry(search, entry);
         if (len > 1 && trp_mail_index_next(entry) != entry) {
@@ -110,8 +114,14 @@ static TRP_ALWAYS_INLINE void search_find(mail_search_t *search, uint64_t key, u
 
     const trp_letter_queue_t *queue = search->locked;
     if (queue != nullptr) {
-        for (uint64_t at = index != nullptr ? index->end + queue->skew : trp_letter_queue_head(queue);
-             at < queue->tail && search->len < len; at++) {
+        uint64_t at = 0;
+        if (index != nullptr) {
+            at = index->end + queue->skew;
+        } else {
+            at = trp_letter_queue_head(queue);
+        }
+
+        for (; at < queue->tail && search->len < len; at++) {
             trp_message_t *message = trp_letter_queue_at(queue, at)->message;
             if (message != nullptr && search_matches(search, message, key)) {
                 search->found[search->len++] =
@@ -121,11 +131,12 @@ static TRP_ALWAYS_INLINE void search_find(mail_search_t *search, uint64_t key, u
     }
 
     trp_message_t *before = index != nullptr ? index->last : nullptr;
-    for (trp_message_t *at = before != nullptr ? before->next : search->cell->head; at != nullptr && search->len < len;
-         before = at, at = at->next) {
+    trp_message_t *at = before != nullptr ? before->next : search->cell->head;
+    for (; at != nullptr && search->len < len; at = at->next) {
         if (search_matches(search, at, key)) {
             search->found[search->len++] = (mail_place_t){.message = at, .unkeyed = search->unkeyed, .before = before};
         }
+        before = at;
     }
 }
 
@@ -134,8 +145,10 @@ static TRP_ALWAYS_INLINE void search_find(mail_search_t *search, uint64_t key, u
 /* Other letters may get new positions. */
 static trp_message_t *place_remove(troupe_actor_t *cell, const mail_place_t *place)
 {
-    return place->is_letter ? trp_mail_index_remove_letter(cell, place->position)
-                            : trp_mailbox_unlink(cell, place->before);
+    if (place->is_letter) {
+        return trp_mail_index_remove_letter(cell, place->position);
+    }
+    return trp_mailbox_unlink(cell, place->before);
 }
 
 /* Returns the message that was there. */
@@ -169,7 +182,8 @@ static trp_message_t *search_take_spare(const mail_search_t *search, bool keeps_
     const mail_place_t *first = &search->found[0];
     const mail_place_t *second = &search->found[1];
     if (keeps_order && first->unkeyed != second->unkeyed) {
-        return place_remove(cell, has_third ? second : first); /* The topic's newest message must stay. */
+        const mail_place_t *spare = has_third ? second : first; /* The topic's newest message must stay. */
+        return place_remove(cell, spare);
     }
 
     if (!second->is_letter) {
@@ -227,15 +241,18 @@ trp_message_t *trp_mailbox_thin_keyed(troupe_actor_t *cell, const trp_mail_query
     /* Only an index knows the successors, so even two messages get one. */
     mail_search_t search;
     search_begin(&search, cell, query->keys_of, 2);
-    const trp_mail_index_entry_t *successor =
-        search.index != nullptr ? trp_mail_index_find(search.index, trp_mail_index_successor_key(query->key)) : nullptr;
+
+    const trp_mail_index_entry_t *successor = nullptr;
+    if (search.index != nullptr) {
+        successor = trp_mail_index_find(search.index, trp_mail_index_successor_key(query->key));
+    }
 
     trp_message_t *taken = nullptr;
     if (successor != nullptr) {
         search_find(&search, successor->links[TRP_INDEX_TOPIC].link.key, 2);
         TRP_ASSERT(search.len == 2);
-        taken = search_take_spare(&search, query->keeps_order,
-                                  trp_mail_index_next(trp_mail_index_next(successor)) != successor);
+        const bool has_third = trp_mail_index_next(trp_mail_index_next(successor)) != successor;
+        taken = search_take_spare(&search, query->keeps_order, has_third);
     }
 
     search_end(&search);
@@ -248,7 +265,11 @@ trp_message_t *trp_mailbox_take_keyed(troupe_actor_t *cell, const trp_mail_query
     search_begin(&search, cell, query->keys_of, SEARCH_INDEX_LEN_MIN);
     search_find(&search, query->key, 1);
 
-    trp_message_t *taken = search.len > 0 ? place_remove(cell, &search.found[0]) : nullptr;
+    trp_message_t *taken = nullptr;
+    if (search.len > 0) {
+        taken = place_remove(cell, &search.found[0]);
+    }
+
     search_end(&search);
     return taken;
 }

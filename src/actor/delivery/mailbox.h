@@ -40,10 +40,11 @@ void trp_mailbox_kick(trp_dispatcher_t *d, troupe_actor_t *cell);
 
 static inline bool trp_cell_is_runnable(const troupe_actor_t *cell)
 {
-    return ((cell->flags & TRP_CELL_BLOCKED) == 0 &&
-            (cell->head != nullptr || (cell->flags & TRP_CELL_NEWBORN) != 0)) ||
-           /* Tested last, because it is on the second cache line. */
-           (cell->flags & TRP_CELL_PENDING) != 0 || cell->urgent != nullptr;
+    const bool has_turn =
+        (cell->flags & TRP_CELL_BLOCKED) == 0 && (cell->head != nullptr || (cell->flags & TRP_CELL_NEWBORN) != 0);
+
+    /* `urgent` is tested last, because it is on the second cache line. */
+    return has_turn || (cell->flags & TRP_CELL_PENDING) != 0 || cell->urgent != nullptr;
 }
 
 #endif

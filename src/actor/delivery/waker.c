@@ -14,7 +14,10 @@ troupe_err_t trp_waker_init(trp_waker_t *waker)
     atomic_init(&waker->is_sleeping, false);
     atomic_init(&waker->wakeups, 0);
     waker->fd = eventfd(0, EFD_NONBLOCK | EFD_CLOEXEC);
-    return waker->fd >= 0 ? TROUPE_OK : TROUPE_ESYSTEM;
+    if (waker->fd < 0) {
+        return TROUPE_ESYSTEM;
+    }
+    return TROUPE_OK;
 }
 
 void trp_waker_fini(trp_waker_t *waker)

@@ -18,6 +18,7 @@
 #include "actor/api/budget.h"
 #include "actor/api/mailbox.h"
 #include "base/clock.h"
+#include "base/number.h"
 
 /* An overdraft grows evenly during the default stall time, so that a fast feed is slowed and never stopped. */
 constexpr uint32_t OVERDRAFT_GROWTH_MS = 10000;
@@ -25,7 +26,7 @@ constexpr uint32_t OVERDRAFT_GROWTH_MS = 10000;
 trp_overdraft_t trp_budget_overdraft(const trp_runtime_t *runtime, uint64_t idle_ns)
 {
     if (!trp_budget_is_on(runtime) || trp_budget_is_above(runtime, TRP_MARK_LOSSY)) {
-        return (trp_overdraft_t){0};
+        return (trp_overdraft_t){};
     }
 
     const uint64_t idle_ms = trp_min(idle_ns / TRP_NS_PER_MS, OVERDRAFT_GROWTH_MS);

@@ -96,7 +96,7 @@ troupe_err_t trp_children_add_named(trp_children_t *children, trp_cell_slab_t *c
                                     uint32_t *ret_index)
 {
     if (children->names == nullptr) {
-        TROUPE_TRY(children_reserve_names(children, (uint32_t)trp_max(children->capacity, CAPACITY_MIN)));
+        TROUPE_TRY(children_reserve_names(children, trp_max_u32(children->capacity, CAPACITY_MIN)));
     }
 
     TROUPE_TRY(trp_children_add(children, cells, name->id, ret_index));
@@ -141,13 +141,14 @@ void trp_children_fini(trp_children_t *children, trp_cell_slab_t *cells)
     }
 
     children_free(children, cells);
-    *children = (trp_children_t){0};
+    *children = (trp_children_t){};
 }
 
 uint64_t trp_children_next(const trp_children_t *children, uint32_t *index)
 {
     while (*index < children->len) {
-        uint64_t entry = children->ids[(*index)++];
+        const uint64_t entry = children->ids[*index];
+        *index += 1;
         if (!entry_is_free(entry)) {
             return entry;
         }
@@ -157,7 +158,7 @@ uint64_t trp_children_next(const trp_children_t *children, uint32_t *index)
 
 uint64_t trp_children_next_match(const trp_children_t *children, const trp_name_pattern_t *pattern, uint32_t *index)
 {
-    for (uint64_t child = 0; (child = trp_children_next(children, index)) != 0;) {
+    for (uint64_t child = trp_children_next(children, index); child != 0; child = trp_children_next(children, index)) {
         const trp_name_t *name = children->names != nullptr ? children->names[*index - 1] : nullptr;
         if (children->names != nullptr && *index + CHILDREN_PREFETCH_LEN < children->len) {
             trp_names_prefetch(children->names[*index + CHILDREN_PREFETCH_LEN]);
@@ -177,8 +178,9 @@ void trp_children_tell(trp_dispatcher_t *d, troupe_actor_t *cell, trp_system_kin
     }
 
     uint32_t index = 0;
-    uint64_t child = 0;
-    while ((child = trp_children_next(&cell->extra->children, &index)) != 0) {
+    uint64_t child = trp_children_next(&cell->extra->children, &index);
+    while (child != 0) {
         trp_system_send(d, trp_dispatcher_ref(d, child), kind, cell->id, body, size);
+        child = trp_children_next(&cell->extra->children, &index);
     }
 }

@@ -43,7 +43,10 @@ static const trp_message_t *failing_find_input(const troupe_actor_t *cell, const
 static uintptr_t failing_next_input(const troupe_actor_t *cell, const trp_message_t *stash)
 {
     const trp_message_t *stashed = failing_find_input(cell, stash);
-    return (uintptr_t)(stashed != nullptr ? stashed : failing_find_input(cell, cell->head));
+    if (stashed != nullptr) {
+        return (uintptr_t)stashed;
+    }
+    return (uintptr_t)failing_find_input(cell, cell->head);
 }
 
 static bool failing_is_at_marks(const trp_failing_t *failing, const troupe_actor_t *cell, const trp_message_t *stash)
@@ -55,7 +58,11 @@ static bool failing_is_at_marks(const trp_failing_t *failing, const troupe_actor
 void trp_failing_mark(trp_failing_t *failing, const troupe_actor_t *cell)
 {
     const trp_message_t *first = failing_find_input(cell, cell->head);
-    const trp_message_t *second = first != nullptr ? failing_find_input(cell, first->next) : nullptr;
+    const trp_message_t *second = nullptr;
+    if (first != nullptr) {
+        second = failing_find_input(cell, first->next);
+    }
+
     failing->first = (uintptr_t)first;
     failing->second = (uintptr_t)second;
     failing->marked_at = cell->dispatcher->now;
@@ -85,7 +92,7 @@ static uint64_t failing_debt_left(const trp_failing_t *failing, const troupe_act
     }
 
     const uint64_t handled = trp_max(taken - failing->taken, 1) - 1;
-    return failing->debt - trp_min(handled * FAILING_SUCCESS_GAIN, failing->debt);
+    return trp_sub_or_zero(failing->debt, handled * FAILING_SUCCESS_GAIN);
 }
 
 void trp_failing_note_restart(trp_failing_t *failing, const troupe_actor_t *cell, const trp_message_t *stash,
@@ -95,7 +102,9 @@ void trp_failing_note_restart(trp_failing_t *failing, const troupe_actor_t *cell
     failing->debt = (uint8_t)trp_min(left + FAILING_RESTART_COST, FAILING_DEBT_MAX);
     failing->taken = taken;
     failing->goes_on = left > 0;
-    failing->has_worked = failing->has_worked || left == 0;
+    if (left == 0) {
+        failing->has_worked = true;
+    }
 }
 
 bool trp_failing_goes_on(trp_failing_t *failing, const troupe_actor_t *cell, const trp_message_t *stash, uint32_t taken)

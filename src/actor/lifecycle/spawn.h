@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Spawning: on this dispatcher, on another by a leased slot, and from plain threads.
+/* Spawning: on this dispatcher, on another by a reserved slot, and from plain threads.
  * Thread rule: owner dispatcher, unless a function says otherwise. */
 
 #ifndef TROUPE_ACTOR_LIFECYCLE_SPAWN_H

@@ -10,8 +10,11 @@ constexpr uint32_t CELL_PREFETCH_SLOTS = 16;
 troupe_actor_t *trp_cell_next(trp_dispatcher_t *d, uint32_t *slot)
 {
     const trp_slot_t *entry = nullptr;
-    while ((entry = trp_slot_table_entry(&d->slots, ++*slot)) != nullptr && entry->actor == nullptr) {
-    }
+    do {
+        *slot += 1;
+        entry = trp_slot_table_entry(&d->slots, *slot);
+    } while (entry != nullptr && entry->actor == nullptr);
+
     const trp_slot_t *ahead = trp_slot_table_entry(&d->slots, *slot + CELL_PREFETCH_SLOTS);
     if (ahead != nullptr && ahead->actor != nullptr) {
         __builtin_prefetch(ahead->actor);
@@ -23,8 +26,13 @@ troupe_actor_t *trp_cell_next(trp_dispatcher_t *d, uint32_t *slot)
 
 size_t trp_cell_size(const troupe_actor_t *cell, size_t *ret_stash_size)
 {
-    *ret_stash_size = cell->extra != nullptr ? cell->extra->stash_size : 0;
-    return cell->cell_size + (cell->extra != nullptr ? sizeof(*cell->extra) : 0);
+    if (cell->extra == nullptr) {
+        *ret_stash_size = 0;
+        return cell->cell_size;
+    }
+
+    *ret_stash_size = cell->extra->stash_size;
+    return cell->cell_size + sizeof(*cell->extra);
 }
 
 void trp_cell_count_taken(troupe_actor_t *cell)
@@ -54,20 +62,23 @@ bool trp_cell_owns_name(const troupe_actor_t *cell)
 
 bool trp_cell_has_mail(const troupe_actor_t *cell)
 {
-    return cell->head != nullptr || cell->urgent != nullptr ||
-           (cell->extra != nullptr && cell->extra->bounds.stash_len > 0);
+    return cell->head != nullptr || cell->urgent != nullptr || trp_mailbox_has_stash(cell);
 }
 
 bool trp_cell_is_idle(const troupe_actor_t *cell)
 {
-    const bool has_offloads = cell->extra != nullptr && cell->extra->offloads > 0;
-    return !trp_cell_has_mail(cell) && !trp_cell_has_asks(cell) && !has_offloads &&
-           (cell->flags & (TRP_CELL_BLOCKED & ~(TRP_CELL_PARKED | TRP_CELL_PAUSED))) == 0;
+    if (trp_cell_has_mail(cell) || trp_cell_awaits_result(cell)) {
+        return false;
+    }
+    return (cell->flags & (TRP_CELL_BLOCKED & ~(TRP_CELL_PARKED | TRP_CELL_PAUSED))) == 0;
 }
 
 void trp_cell_begin_entity(troupe_actor_t *cell, bool is_stateful, bool has_args)
 {
-    cell->flags |= TRP_CELL_ENTITY | (is_stateful ? TRP_CELL_STATEFUL : 0);
+    cell->flags |= TRP_CELL_ENTITY;
+    if (is_stateful) {
+        cell->flags |= TRP_CELL_STATEFUL;
+    }
     trp_cell_set(cell, TRP_CELL_ARGS, has_args);
 }
 

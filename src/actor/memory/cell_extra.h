@@ -109,7 +109,7 @@ struct trp_extra {
     size_t stash_size;
     uint32_t put_back; /* The part of `taken` that was no progress, because it is to be taken again. */
     /* behavior/hold.c */
-    uint8_t aborted; /* trp_aborted_t */
+    trp_aborted_t aborted;
     trp_alarm_t hold;
     trp_open_handler_t *handler; /* NULL: none is open. */
     /* delivery/mailbox.c */

@@ -38,7 +38,10 @@ typedef struct heap_extent {
 /* The lowest `len` bits, at least one and at most all. */
 static uint64_t heap_bits(size_t len)
 {
-    return len >= 64 ? UINT64_MAX : ((UINT64_C(1) << len) - 1) | 1;
+    if (len >= 64) {
+        return UINT64_MAX;
+    }
+    return ((UINT64_C(1) << len) - 1) | 1;
 }
 
 static size_t heap_size_of(uint64_t pages)
@@ -90,7 +93,12 @@ static bool heap_grow(trp_heap_t *heap)
     }
 
     trp_list_push_front(&heap->extents, &extent->link);
-    extent->bytes = len == 1 ? trp_alloc_aligned(size, size) : trp_alloc_large(size);
+    if (len == 1) {
+        extent->bytes = trp_alloc_aligned(size, size);
+    } else {
+        extent->bytes = trp_alloc_large(size);
+    }
+
     for (; extent->bytes != nullptr && extent->len < len; extent->len++) {
         heap_slab_t *slab = &extent->slabs[extent->len];
         slab->extent = extent;
@@ -133,7 +141,8 @@ void trp_heap_fini(trp_heap_t *heap)
     TRP_LIST_FOREACH_SAFE (link, &heap->extents) {
         heap_free_extent(heap, TRP_CONTAINER_OF(link, heap_extent_t, link));
     }
-    for (trp_large_t *large = nullptr; (large = trp_heap_evict_large(heap)) != nullptr;) {
+
+    for (trp_large_t *large = trp_heap_evict_large(heap); large != nullptr; large = trp_heap_evict_large(heap)) {
         trp_heap_free_large(heap, large);
     }
 
@@ -166,12 +175,16 @@ uint32_t trp_heap_take(trp_heap_t *heap, uint32_t class_index, void **ret_blocks
     uint64_t pages = 0;
     for (size_t page = 0, left = taken; left > 0; page += stride) {
         uint64_t word = slab->free[page];
-        /* NOLINTNEXTLINE(clang-analyzer-core.BitwiseShift): the slab has `taken` free blocks, so `page` is in it. */
-        pages |= word != 0 ? heap_bits(stride) << page : 0;
+        if (word != 0) {
+            /* NOLINTNEXTLINE(clang-analyzer-core.BitwiseShift): the slab has `taken` free blocks, so it has `page`. */
+            pages |= heap_bits(stride) << page;
+        }
+
         while (word != 0 && left > 0) {
             const size_t line = (size_t)__builtin_ctzll(word);
             word &= ~(lines << line);
-            ret_blocks[--left] = slab->bytes + page * HEAP_PAGE_SIZE + (line << TRP_POOL_BLOCK_MIN_BITS);
+            left--;
+            ret_blocks[left] = slab->bytes + page * HEAP_PAGE_SIZE + (line << TRP_POOL_BLOCK_MIN_BITS);
         }
         slab->free[page] = word;
     }
@@ -200,21 +213,26 @@ void trp_heap_put(trp_heap_t *heap, uint32_t class_index, void *const *blocks, u
         /* NOLINTNEXTLINE(performance-no-int-to-ptr) */
         heap_slab_t *slab = (heap_slab_t *)(uintptr_t)*found;
         uint64_t idle = slab->idle;
-        for (size_t at = 0; i < len && (at = (uintptr_t)blocks[i] - base) < TRP_SLAB_SIZE; i++) {
+        for (; i < len && (uintptr_t)blocks[i] - base < TRP_SLAB_SIZE; i++) {
+            const size_t at = (uintptr_t)blocks[i] - base;
             uint64_t *word = &slab->free[at / HEAP_PAGE_SIZE];
             const uint64_t own = lines << (at % HEAP_PAGE_SIZE >> TRP_POOL_BLOCK_MIN_BITS);
             TRP_ASSERT((*word & own) == 0);
 
             *word |= own;
-            idle |= *word == UINT64_MAX ? pages << at / HEAP_PAGE_SIZE : 0;
+            if (*word == UINT64_MAX) {
+                idle |= pages << at / HEAP_PAGE_SIZE;
+            }
             slab->used -= size;
         }
 
         if (idle != slab->idle) {
             heap_set_idle(heap, slab, idle);
         }
+
+        trp_list_t *list = slab->used > 0 ? &heap->partial[class_index] : &heap->empty;
         trp_list_unlink(&slab->link);
-        trp_list_push_front(slab->used > 0 ? &heap->partial[class_index] : &heap->empty, &slab->link);
+        trp_list_push_front(list, &slab->link);
     }
 }
 
@@ -279,7 +297,8 @@ trp_large_t *trp_heap_take_large(trp_heap_t *heap, size_t size)
         if (heap_fits(link, size)) {
             return heap_uncache(heap, link);
         }
-        if (++tries == HEAP_SEARCH_LEN) {
+        tries++;
+        if (tries == HEAP_SEARCH_LEN) {
             break;
         }
     }
@@ -303,7 +322,8 @@ trp_shared_block_t *trp_heap_take_shared(trp_heap_t *heap, size_t size, const tr
 
 void trp_heap_put_large(trp_heap_t *heap, trp_large_t *large)
 {
-    trp_list_push_front(large->is_shared ? &heap->shared.cache : &heap->cache, &large->link);
+    trp_list_t *cache = large->is_shared ? &heap->shared.cache : &heap->cache;
+    trp_list_push_front(cache, &large->link);
     heap->cache_size += large->size;
     heap_count_idle(heap, large->size);
 }
@@ -311,13 +331,19 @@ void trp_heap_put_large(trp_heap_t *heap, trp_large_t *large)
 trp_large_t *trp_heap_evict_large(trp_heap_t *heap)
 {
     trp_list_link_t *oldest = trp_list_last(&heap->cache);
-    return oldest != nullptr ? heap_uncache(heap, oldest) : trp_heap_evict_shared(heap);
+    if (oldest != nullptr) {
+        return heap_uncache(heap, oldest);
+    }
+    return trp_heap_evict_shared(heap);
 }
 
 trp_large_t *trp_heap_evict_shared(trp_heap_t *heap)
 {
     trp_list_link_t *oldest = trp_list_last(&heap->shared.cache);
-    return oldest != nullptr ? heap_uncache(heap, oldest) : nullptr;
+    if (oldest == nullptr) {
+        return nullptr;
+    }
+    return heap_uncache(heap, oldest);
 }
 
 void trp_heap_free_large(trp_heap_t *heap, trp_large_t *large)

@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "base/assert.h"
+#include "base/lock.h"
 #include "base/memory.h"
 #include "base/number.h"
 #include "base/shared_memory.h"
@@ -31,28 +32,27 @@ static size_t shared_block_find_uid(const uint64_t *uids, size_t len, uint64_t u
 bool trp_depot_add_reader(trp_depot_t *depot, uint64_t uid)
 {
     trp_readers_t *readers = &depot->heap.shared.readers;
-    pthread_mutex_lock(&depot->mutex);
-    const bool fits = readers->len < TRP_SHARED_READERS_MAX;
-    if (fits) {
-        readers->uids[readers->len++] = uid;
-        atomic_store_explicit(&depot->heap.shared.has_readers, true, memory_order_relaxed);
+    TRP_LOCK(&depot->mutex);
+    if (readers->len >= TRP_SHARED_READERS_MAX) {
+        return false;
     }
-    pthread_mutex_unlock(&depot->mutex);
-    return fits;
+
+    readers->uids[readers->len++] = uid;
+    atomic_store_explicit(&depot->heap.shared.has_readers, true, memory_order_relaxed);
+    return true;
 }
 
 /* The others keep their order, so that equal sets remain equal lists. */
 void trp_depot_remove_reader(trp_depot_t *depot, uint64_t uid)
 {
     trp_readers_t *readers = &depot->heap.shared.readers;
-    pthread_mutex_lock(&depot->mutex);
+    TRP_LOCK(&depot->mutex);
     const size_t at = shared_block_find_uid(readers->uids, readers->len, uid);
     TRP_ASSERT(at < readers->len);
 
     readers->len--;
     memmove(readers->uids + at, readers->uids + at + 1, (readers->len - at) * sizeof(uid));
     atomic_store_explicit(&depot->heap.shared.has_readers, readers->len > 0, memory_order_relaxed);
-    pthread_mutex_unlock(&depot->mutex);
 }
 
 bool trp_depot_may_share(const trp_depot_t *depot, size_t size)
@@ -71,13 +71,12 @@ static void shared_block_find_readers(trp_depot_t *depot, trp_receivers_t receiv
     const trp_readers_t *all = &depot->heap.shared.readers;
     ret_readers->len = 0;
 
-    pthread_mutex_lock(&depot->mutex);
+    TRP_LOCK(&depot->mutex);
     for (uint32_t i = 0; i < all->len; i++) {
         if (shared_block_find_uid(receivers.uids, receivers.len, all->uids[i]) < receivers.len) {
             ret_readers->uids[ret_readers->len++] = all->uids[i];
         }
     }
-    pthread_mutex_unlock(&depot->mutex);
 }
 
 /* ---- blocks ---------------------------------------------------------------------------------- */
@@ -90,9 +89,8 @@ void trp_shared_block_put(trp_shared_block_t *block)
         return;
     }
 
-    pthread_mutex_lock(&depot->mutex);
+    TRP_LOCK(&depot->mutex);
     trp_list_push_back(&depot->heap.shared.lent, &block->large.link);
-    pthread_mutex_unlock(&depot->mutex);
 }
 
 void trp_depot_reclaim_lent(trp_depot_t *depot)
@@ -103,7 +101,8 @@ void trp_depot_reclaim_lent(trp_depot_t *depot)
     trp_list_append(&lent, &depot->heap.shared.lent);
     pthread_mutex_unlock(&depot->mutex);
 
-    for (trp_list_link_t *link = nullptr; (link = trp_list_pop_front(&lent)) != nullptr;) {
+    while (!trp_list_is_empty(&lent)) {
+        trp_list_link_t *link = trp_list_pop_front(&lent);
         trp_shared_block_put(TRP_CONTAINER_OF(link, trp_shared_block_t, large.link));
     }
 }
@@ -152,7 +151,10 @@ static trp_shared_block_t *shared_block_create(trp_depot_t *depot, size_t size, 
 
     int fd = -1;
     trp_shared_block_t *block = trp_calloc_aligned(sizeof(*block));
-    void *bytes = block != nullptr ? trp_shared_memory_create(size, &fd) : nullptr;
+    void *bytes = nullptr;
+    if (block != nullptr) {
+        bytes = trp_shared_memory_create(size, &fd);
+    }
     if (bytes == nullptr) {
         trp_free(block);
         atomic_fetch_sub_explicit(&depot->heap.shared.len, 1, memory_order_relaxed);
@@ -167,15 +169,13 @@ static trp_shared_block_t *shared_block_create(trp_depot_t *depot, size_t size, 
 
 static trp_shared_block_t *shared_block_take_idle(trp_depot_t *depot, size_t size, const trp_readers_t *readers)
 {
-    pthread_mutex_lock(&depot->mutex);
-    trp_shared_block_t *block = trp_heap_take_shared(&depot->heap, size, readers);
-    pthread_mutex_unlock(&depot->mutex);
-    return block;
+    TRP_LOCK(&depot->mutex);
+    return trp_heap_take_shared(&depot->heap, size, readers);
 }
 
 trp_shared_block_t *trp_shared_block_take(trp_depot_t *depot, size_t size, size_t charge, trp_receivers_t receivers)
 {
-    trp_readers_t readers = {0};
+    trp_readers_t readers = {};
     shared_block_find_readers(depot, receivers, &readers);
     if (readers.len == 0) {
         return nullptr;

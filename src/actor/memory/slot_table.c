@@ -5,6 +5,7 @@
 
 #include "actor/api/actor.h"
 #include "base/assert.h"
+#include "base/lock.h"
 #include "base/memory.h"
 
 troupe_err_t trp_slot_table_init(trp_slot_table_t *slots, trp_slots_t *entries, uint32_t dispatcher)
@@ -19,7 +20,11 @@ troupe_err_t trp_slot_table_init(trp_slot_table_t *slots, trp_slots_t *entries, 
     slots->free_first = 0;
     slots->free_last = 0;
     slots->freed_len = 0;
-    return pthread_mutex_init(&slots->mutex, nullptr) == 0 ? TROUPE_OK : TROUPE_ESYSTEM;
+
+    if (pthread_mutex_init(&slots->mutex, nullptr) != 0) {
+        return TROUPE_ESYSTEM;
+    }
+    return TROUPE_OK;
 }
 
 void trp_slot_table_fini(trp_slot_table_t *slots)
@@ -82,7 +87,8 @@ static uint32_t slot_table_take_freed(trp_slot_table_t *slots)
 troupe_err_t trp_slot_table_reserve(trp_slot_table_t *slots, trp_slot_reserve_t *reserve)
 {
     TRP_ASSERT(reserve->len == 0);
-    pthread_mutex_lock(&slots->mutex);
+
+    TRP_LOCK(&slots->mutex);
     while (reserve->len < TRP_SLOT_RESERVE_LEN) {
         uint32_t slot = slot_table_take_freed(slots);
         if (slot == 0) {
@@ -94,12 +100,14 @@ troupe_err_t trp_slot_table_reserve(trp_slot_table_t *slots, trp_slot_reserve_t 
         uint32_t generation = trp_slot_generation(slot_table_at(slots, slot));
         reserve->ids[reserve->len++] = trp_id_make(slots->dispatcher, slot, generation);
     }
-    bool is_used_up = slots->fresh >= TRP_SLOT_ENTITIES;
-    pthread_mutex_unlock(&slots->mutex);
+
     if (reserve->len > 0) {
         return TROUPE_OK;
     }
-    return is_used_up ? TROUPE_EFULL : TROUPE_ENOMEM;
+    if (slots->fresh >= TRP_SLOT_ENTITIES) {
+        return TROUPE_EFULL;
+    }
+    return TROUPE_ENOMEM;
 }
 
 /* With the mutex held. */
@@ -159,7 +167,12 @@ bool trp_slot_table_has_child(trp_slot_table_t *slots, uint64_t id, uint64_t par
 static uint32_t slot_table_leave(trp_slot_t *entry)
 {
     uint32_t generation = trp_slot_generation(entry);
-    generation = generation == TRP_GENERATION_MAX ? 0 : generation + 1;
+    if (generation == TRP_GENERATION_MAX) {
+        generation = 0;
+    } else {
+        generation++;
+    }
+
     entry->actor = nullptr;
     atomic_store_explicit(&entry->next, 0, memory_order_relaxed);
     /* Release: pairs with the acquire in trp_slot_table_has_child. */

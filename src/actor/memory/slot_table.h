@@ -5,7 +5,7 @@
  *
  *     chunks[slot >> 12] -> entries[slot & 4095] = {actor, generation, next free or parent}
  *
- * Any thread may *lease* free slots (with their present generations) in batches, and so make a
+ * Any thread may *reserve* free slots (with their present generations) in batches, and so make a
  * reference to an actor of this dispatcher before the dispatcher has heard of it. So if an id has the current
  * generation of an empty entry, its spawn has yet to arrive. Freed slots go to the back of the free list with the
  * next generation. A slot whose generations are used up is retired.
@@ -13,7 +13,7 @@
  * Unnamed actors are not in the directory, so their entry's `next` holds the parent. A parent outlives its
  * children, so its generation is not needed.
  *
- * Thread rule: look-up, bind and free belong to the owner dispatcher; leasing takes the mutex. The free
+ * Thread rule: look-up, bind and free belong to the owner dispatcher; reserving takes the mutex. The free
  * list's links are only touched under the mutex, `actor` only by the owner. Any thread may ask for a child. */
 
 #ifndef TROUPE_ACTOR_MEMORY_SLOT_TABLE_H

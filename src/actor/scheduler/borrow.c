@@ -35,10 +35,13 @@ static bool borrow_take(trp_dispatcher_t *d, bool is_sending)
     }
 
     const uint64_t now = trp_clock_now();
-    if ((is_sending && now < atomic_load_explicit(&core->sent_at, memory_order_relaxed) + BORROW_GAP_NS) ||
-        !trp_runtime_may_help(d->runtime) || pthread_mutex_trylock(&core->owner) != 0) {
+    if (is_sending && now < atomic_load_explicit(&core->sent_at, memory_order_relaxed) + BORROW_GAP_NS) {
         return false;
     }
+    if (!trp_runtime_may_help(d->runtime) || pthread_mutex_trylock(&core->owner) != 0) {
+        return false;
+    }
+
     if (!trp_injector_is_empty(&core->injector) || !atomic_exchange(is_sleeping, false)) {
         pthread_mutex_unlock(&core->owner);
         return false;
@@ -88,17 +91,21 @@ bool trp_dispatcher_is_borrowed(trp_dispatcher_t *d)
 
 static bool borrow_is_task(trp_message_t *message, trp_task_fn fn)
 {
-    return message != nullptr && (message->flags & TRP_MESSAGE_SYSTEM) != 0 && message->type == TRP_SYSTEM_TASK &&
-           memcmp(trp_message_extension(message), &fn, sizeof(fn)) == 0;
+    if (message == nullptr || (message->flags & TRP_MESSAGE_SYSTEM) == 0 || message->type != TRP_SYSTEM_TASK) {
+        return false;
+    }
+    return memcmp(trp_message_extension(message), &fn, sizeof(fn)) == 0;
 }
 
 void trp_dispatcher_take_injected(trp_dispatcher_t *d, trp_task_fn fn)
 {
     trp_dispatcher_core_t *core = trp_core(d);
     const size_t backlog_max = d->backlog + TRP_BACKLOG_HIGH / 4;
-    for (uint32_t i = 0; i < BORROW_INJECTED_MAX && core->task_first == nullptr && d->backlog < backlog_max &&
-                         borrow_is_task(trp_injector_peek(&core->injector), fn);
-         i++) {
+    for (uint32_t i = 0; i < BORROW_INJECTED_MAX && core->task_first == nullptr && d->backlog < backlog_max; i++) {
+        if (!borrow_is_task(trp_injector_peek(&core->injector), fn)) {
+            return;
+        }
+
         core->is_in_task = false; /* It is the only task that can run. */
         trp_round_take_injected(d);
         core->is_in_task = true;
@@ -118,14 +125,29 @@ void trp_dispatcher_take_tasks(trp_dispatcher_t *d, uint32_t from, trp_task_fn f
     }
 }
 
+/* Whether the actor is that of an inbox or a port. */
+static bool borrow_is_helper(const trp_dispatcher_t *d, const troupe_actor_t *cell)
+{
+    return (cell->flags & TRP_CELL_UNPAUSABLE) != 0 && cell->parent == d->runtime->guardian_user;
+}
+
 void trp_dispatcher_run_helpers(trp_dispatcher_t *d)
 {
-    for (uint32_t i = 0;
-         i < BORROW_TURNS && d->run_first != nullptr && (d->run_first->flags & TRP_CELL_UNPAUSABLE) != 0 &&
-         d->run_first->parent == d->runtime->guardian_user && d->run_first->urgent == nullptr;
-         i++) {
+    for (uint32_t i = 0; i < BORROW_TURNS && d->run_first != nullptr; i++) {
+        if (!borrow_is_helper(d, d->run_first) || d->run_first->urgent != nullptr) {
+            return;
+        }
         trp_activation_run(d);
     }
+}
+
+static bool borrow_leaves_work(trp_dispatcher_t *d)
+{
+    const trp_dispatcher_core_t *core = trp_core(d);
+    if (trp_round_has_work(d) || trp_watchdog_is_due(d)) {
+        return true;
+    }
+    return core->channel_set.dirty_len > 0 || core->wheel_next < core->sleeps_until;
 }
 
 void trp_dispatcher_give_back(trp_dispatcher_t *d)
@@ -148,8 +170,10 @@ void trp_dispatcher_give_back(trp_dispatcher_t *d)
 
     atomic_store_explicit(&waker->is_sleeping, true, memory_order_relaxed);
     atomic_thread_fence(memory_order_seq_cst); /* As in dispatcher_sleep of loop.c. */
-    must_wake = must_wake || trp_round_has_work(d) || trp_watchdog_is_due(d) || core->channel_set.dirty_len > 0 ||
-                core->wheel_next < core->sleeps_until;
+
+    if (!must_wake) {
+        must_wake = borrow_leaves_work(d);
+    }
     if (must_wake) {
         core->sleeps_until = 0;
     }

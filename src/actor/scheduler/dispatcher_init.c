@@ -15,6 +15,7 @@
 #include "actor/lifecycle/watch.h"
 #include "base/clock.h"
 #include "base/memory.h"
+#include "base/number.h"
 
 void trp_dispatcher_fill_reserve(trp_dispatcher_t *d)
 {
@@ -33,8 +34,6 @@ void trp_dispatcher_fill_reserve(trp_dispatcher_t *d)
 static troupe_err_t dispatcher_open(trp_dispatcher_t *d)
 {
     trp_dispatcher_core_t *core = trp_core(d);
-    /* Edge-triggered, so the eventfd never has to be read. Its 64-bit counter cannot overflow. */
-    struct epoll_event event = {.events = EPOLLIN | EPOLLET, .data = {.ptr = nullptr}};
     TROUPE_TRY(trp_pool_open(&d->pool, d->runtime->depot));
     TROUPE_TRY(trp_early_mail_init(d));
     TROUPE_TRY(trp_waker_init(&core->channel_set.waker));
@@ -43,11 +42,31 @@ static troupe_err_t dispatcher_open(trp_dispatcher_t *d)
     if (core->reserve_len < TRP_SYSTEM_RESERVE) {
         return TROUPE_ENOMEM;
     }
+
+    /* Edge-triggered, so the eventfd never has to be read. Its 64-bit counter cannot overflow. */
+    struct epoll_event event = {.events = EPOLLIN | EPOLLET, .data = {.ptr = nullptr}};
     core->epoll_fd = epoll_create1(EPOLL_CLOEXEC);
     if (core->epoll_fd < 0 || epoll_ctl(core->epoll_fd, EPOLL_CTL_ADD, core->channel_set.waker.fd, &event) != 0) {
         return TROUPE_ESYSTEM;
     }
     return TROUPE_OK;
+}
+
+/* The steps that can fail. trp_dispatcher_destroy frees what they have built. */
+static troupe_err_t dispatcher_init_parts(trp_dispatcher_t *d)
+{
+    trp_dispatcher_core_t *core = trp_core(d);
+    TROUPE_TRY(trp_slot_table_init(&core->slot_table, &d->slots, d->index));
+
+    uint64_t seed = 0;
+    TROUPE_TRY(trp_random_system(&seed, sizeof(seed)));
+    trp_random_seed(&d->random, seed);
+
+    TROUPE_TRY(trp_injector_init(&core->injector));
+    if (core->reserves == nullptr || core->lap == nullptr) {
+        return TROUPE_ENOMEM;
+    }
+    return dispatcher_open(d);
 }
 
 troupe_err_t trp_dispatcher_create(trp_runtime_t *runtime, uint32_t index, trp_dispatcher_t **ret_dispatcher)
@@ -57,7 +76,7 @@ troupe_err_t trp_dispatcher_create(trp_runtime_t *runtime, uint32_t index, trp_d
     if (d == nullptr) {
         return TROUPE_ENOMEM;
     }
-    uint64_t seed = 0;
+
     d->runtime = runtime;
     core->channel_set.runtime = runtime;
     core->channel_set.pool = &d->pool;
@@ -69,10 +88,11 @@ troupe_err_t trp_dispatcher_create(trp_runtime_t *runtime, uint32_t index, trp_d
     d->uid = runtime->uid;
     d->member_uid = runtime->uid;
     d->index = index;
-    d->throughput = runtime->options.throughput != 0 ? runtime->options.throughput : TRP_TURN_LEN;
+    d->throughput = trp_or(runtime->options.throughput, TRP_TURN_LEN);
     trp_core(d)->prepared_flags = TRP_CELL_SLOW_BEGIN;
     d->types = &runtime->types;
-    core->groups = (trp_groups_t){.items = runtime->groups, .len = runtime->groups_len, .own = index, .next = {0}};
+    core->groups = (trp_groups_t){.items = runtime->groups, .len = runtime->groups_len, .own = index};
+
     d->now = trp_clock_now();
     trp_time_slices_init(&core->slices, &d->slots, runtime->options.slice_ns);
     trp_cell_slab_init(&core->cells);
@@ -83,17 +103,8 @@ troupe_err_t trp_dispatcher_create(trp_runtime_t *runtime, uint32_t index, trp_d
     trp_list_init(&core->flow.congestions);
     core->flow.channel_check.fn = trp_channel_stall_check;
     core->lap = trp_calloc(1, sizeof(*core->lap));
-    troupe_err_t err = trp_slot_table_init(&core->slot_table, &d->slots, index);
-    if (err == TROUPE_OK) {
-        err = trp_random_system(&seed, sizeof(seed));
-    }
-    trp_random_seed(&d->random, seed);
-    if (err == TROUPE_OK) {
-        err = trp_injector_init(&core->injector);
-    }
-    if (err == TROUPE_OK) {
-        err = core->reserves == nullptr || core->lap == nullptr ? TROUPE_ENOMEM : dispatcher_open(d);
-    }
+
+    const troupe_err_t err = dispatcher_init_parts(d);
     if (err != TROUPE_OK) {
         trp_dispatcher_destroy(&d);
         return err;

@@ -27,8 +27,11 @@ troupe_err_t trp_groups_choose(trp_groups_t *groups, const troupe_spawn_options_
         *ret_index = groups->own;
         return TROUPE_OK;
     }
-    bool is_named = options != nullptr && options->group != nullptr;
-    uint32_t at = is_named ? group_find(groups, options->group) : 0;
+
+    uint32_t at = 0;
+    if (options != nullptr && options->group != nullptr) {
+        at = group_find(groups, options->group);
+    }
     if (at == groups->len) {
         return TROUPE_ENOENT;
     }
@@ -38,7 +41,8 @@ troupe_err_t trp_groups_choose(trp_groups_t *groups, const troupe_spawn_options_
     if (place == TROUPE_PLACE_DEFAULT) {
         /* Round robin within the group. Each dispatcher starts at another offset, so that many spawners with one
          * child each also spread their children. */
-        wanted = (groups->own + groups->next[at]++) % group->len;
+        wanted = (groups->own + groups->next[at]) % group->len;
+        groups->next[at]++;
     }
 
     if (wanted >= group->len) {
@@ -55,24 +59,35 @@ troupe_err_t trp_groups_choose(trp_groups_t *groups, const troupe_spawn_options_
 static int cpu_set_allowed(cpu_set_t *ret_set)
 {
     CPU_ZERO(ret_set);
-    return sched_getaffinity(0, sizeof(*ret_set), ret_set) == 0 ? CPU_COUNT(ret_set) : 0;
+    if (sched_getaffinity(0, sizeof(*ret_set), ret_set) != 0) {
+        return 0;
+    }
+    return CPU_COUNT(ret_set);
 }
 
 uint32_t trp_cpu_set_len(void)
 {
     cpu_set_t allowed[8]; /* One set holds 1,024 processors, and Linux supports 8,192. */
     CPU_ZERO_S(sizeof(allowed), allowed);
-    int len = sched_getaffinity(0, sizeof(allowed), allowed) == 0 ? CPU_COUNT_S(sizeof(allowed), allowed) : 0;
+    if (sched_getaffinity(0, sizeof(allowed), allowed) != 0) {
+        return 1;
+    }
+
+    const int len = CPU_COUNT_S(sizeof(allowed), allowed);
     return len < 1 ? 1 : (uint32_t)len;
 }
 
 static uint32_t cpu_set_at(const cpu_set_t *allowed, uint32_t at)
 {
-    uint32_t processor = 0;
-    while (!CPU_ISSET(processor, allowed) || at-- > 0) {
-        processor++;
+    for (uint32_t processor = 0;; processor++) {
+        if (!CPU_ISSET(processor, allowed)) {
+            continue;
+        }
+        if (at == 0) {
+            return processor;
+        }
+        at--;
     }
-    return processor;
 }
 
 void trp_cpu_set_pin(uint32_t index, trp_log_t *log)

@@ -22,7 +22,10 @@ static size_t lap_step(trp_dispatcher_t *d, size_t before)
     if (backlog < before) {
         return before - backlog;
     }
-    return backlog - before < turn / 2 ? trp_max(taken * TRP_MESSAGE_WEIGHT, turn) : turn;
+    if (backlog - before >= turn / 2) {
+        return turn;
+    }
+    return trp_max(taken * TRP_MESSAGE_WEIGHT, turn);
 }
 
 void trp_lap_end(trp_dispatcher_t *d, size_t before)

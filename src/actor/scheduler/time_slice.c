@@ -21,7 +21,8 @@ void trp_time_slices_init(trp_time_slices_t *slices, trp_slots_t *slots, uint64_
 static void time_slice_blame(trp_time_slices_t *slices, uint64_t end)
 {
     bool are_kept = end - slices->checked_turn <= TRP_TIME_SLICES_KEPT;
-    for (uint64_t at = are_kept ? slices->checked_turn : end - TRP_TIME_SLICES_KEPT; at != end; at++) {
+    const uint64_t first = are_kept ? slices->checked_turn : end - TRP_TIME_SLICES_KEPT;
+    for (uint64_t at = first; at != end; at++) {
         uint64_t id = atomic_load_explicit(&slices->ids[at % TRP_TIME_SLICES_KEPT], memory_order_relaxed);
         const trp_slot_t *entry = trp_slot_table_entry(slices->slots, trp_id_slot(id));
         if (entry != nullptr && entry->actor != nullptr && entry->actor->id == id) {

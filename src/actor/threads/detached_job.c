@@ -7,6 +7,7 @@
 #include "base/clock.h"
 #include "base/latch.h"
 #include "base/memory.h"
+#include "base/number.h"
 #include "base/thread.h"
 #include "base/tsan.h"
 
@@ -63,7 +64,7 @@ static troupe_err_t job_wait(trp_detached_job_t *job, uint64_t deadline_ns)
 {
     for (;;) {
         uint64_t poll_ns = trp_clock_add(trp_clock_now(), JOB_POLL_NS);
-        if (trp_latch_wait(&job->work->latch, poll_ns < deadline_ns ? poll_ns : deadline_ns)) {
+        if (trp_latch_wait(&job->work->latch, trp_min(poll_ns, deadline_ns))) {
             return TROUPE_OK;
         }
 
@@ -84,16 +85,16 @@ troupe_err_t trp_detached_job_ask(trp_detached_job_t *job, troupe_work_fn work, 
         trp_clock_now() > trp_clock_add(job->work->ended_ns, job->keep_ns)) {
         trp_detached_job_fini(job);
     }
-    troupe_err_t err = job->work == nullptr ? job_start(job, work, context, size) : TROUPE_OK;
-    if (err == TROUPE_OK) {
-        err = job_wait(job, deadline_ns);
+
+    if (job->work == nullptr) {
+        TROUPE_TRY(job_start(job, work, context, size));
     }
-    if (err == TROUPE_OK) {
-        err = job->work->result;
-        memcpy(context, job->work->context, size);
-        trp_detached_job_fini(job);
-    }
-    return err;
+    TROUPE_TRY(job_wait(job, deadline_ns));
+
+    const troupe_err_t result = job->work->result;
+    memcpy(context, job->work->context, size);
+    trp_detached_job_fini(job);
+    return result;
 }
 
 void trp_detached_job_fini(trp_detached_job_t *job)

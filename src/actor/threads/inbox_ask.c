@@ -30,7 +30,10 @@ static troupe_err_t inbox_ask_copy_body(inbox_ask_t *ask, const trp_question_t *
     }
 
     ask->with_headers = trp_body_with_headers(runtime->depot, question->type.id, question->body, question->headers);
-    return ask->with_headers != nullptr ? TROUPE_OK : TROUPE_EOVERLOAD;
+    if (ask->with_headers == nullptr) {
+        return TROUPE_EOVERLOAD;
+    }
+    return TROUPE_OK;
 }
 
 static troupe_err_t inbox_ask_wait_for_space(void *context, uint64_t deadline_ns)
@@ -108,9 +111,10 @@ troupe_err_t trp_inbox_ask(troupe_inbox_t *inbox, const trp_question_t *question
     };
 
     const troupe_err_t err = trp_handle_try(wait.handle, question->timeout_ms, inbox_ask_wait_for_space, &ask);
-    if (err != TROUPE_OK) {
-        return err == TROUPE_EFULL ? TROUPE_ETIMEOUT : err;
+    if (err == TROUPE_EFULL) {
+        return TROUPE_ETIMEOUT;
     }
+    TROUPE_TRY(err);
 
     if (question->headers.size > 0) {
         TROUPE_TRY(inbox_ask_copy_body(&ask, question));
@@ -121,6 +125,7 @@ troupe_err_t trp_inbox_ask(troupe_inbox_t *inbox, const trp_question_t *question
 troupe_err_t troupe_inbox_ask(troupe_inbox_t *inbox, troupe_ref_t to, troupe_type_t type, const void *body, size_t size,
                               uint32_t timeout_ms, troupe_letter_t **ret_reply)
 {
-    const trp_question_t question = {.to = to, .type = type, .body = {body, size}, .timeout_ms = timeout_ms};
+    const trp_question_t question = {
+        .to = to, .type = type, .body = {.data = body, .size = size}, .timeout_ms = timeout_ms};
     return trp_inbox_ask(inbox, &question, ret_reply);
 }

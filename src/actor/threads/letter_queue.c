@@ -4,6 +4,7 @@
 #include "actor/threads/letter_queue.h"
 
 #include "base/memory.h"
+#include "base/number.h"
 
 constexpr uint32_t QUEUE_CAPACITY_MIN = 64;
 constexpr uint32_t QUEUE_HOLES_SHARE = 3; /* The most holes for each message. */
@@ -14,14 +15,17 @@ uint32_t trp_letter_queue_take(trp_letter_queue_t *queue, size_t len_max, uint64
     do {
         *ret_position = trp_letter_queue_head(queue);
         const uint64_t unread = queue->tail - *ret_position;
-        len = (uint32_t)(unread < len_max ? unread : len_max);
+        len = (uint32_t)trp_min(unread, len_max);
     } while (len > 0 && !trp_letter_queue_claim(queue, *ret_position, len));
     return len;
 }
 
 static uint64_t queue_size_before(const trp_letter_queue_t *queue, uint64_t at)
 {
-    return at < queue->tail ? trp_letter_queue_at(queue, at)->size_before : queue->size_total;
+    if (at < queue->tail) {
+        return trp_letter_queue_at(queue, at)->size_before;
+    }
+    return queue->size_total;
 }
 
 static uint64_t queue_slot_size(const trp_letter_queue_t *queue, uint64_t at)
@@ -74,12 +78,20 @@ trp_backlog_t trp_letter_queue_backlog(trp_letter_queue_t *queue)
 static TRP_NOINLINE bool queue_grow(trp_letter_queue_t *queue)
 {
     uint32_t capacity = queue->capacity == 0 ? QUEUE_CAPACITY_MIN : 2 * queue->capacity;
-    trp_letter_slot_t *slots = capacity > 0 ? trp_alloc(capacity * sizeof(*slots)) : nullptr;
+    if (capacity == 0) {
+        return false; /* The doubling has wrapped around. */
+    }
+
+    trp_letter_slot_t *slots = trp_alloc(capacity * sizeof(*slots));
     if (slots == nullptr) {
         return false;
     }
-    for (uint64_t at = queue->holes_len > 0 ? queue->holes_from : trp_letter_queue_head(queue); at < queue->tail;
-         at++) {
+
+    uint64_t at = queue->holes_from;
+    if (queue->holes_len == 0) {
+        at = trp_letter_queue_head(queue);
+    }
+    for (; at < queue->tail; at++) {
         slots[at & (capacity - 1)] = *trp_letter_queue_at(queue, at);
     }
 
@@ -94,8 +106,9 @@ bool trp_letter_queue_push(trp_letter_queue_t *queue, uint32_t len, trp_message_
     if (TRP_UNLIKELY(len + queue->holes_len >= queue->capacity) && !queue_grow(queue)) {
         return false;
     }
-    *trp_letter_queue_at(queue, queue->tail++) =
-        (trp_letter_slot_t){.message = message, .size_before = queue->size_total};
+
+    const uint64_t position = queue->tail++;
+    *trp_letter_queue_at(queue, position) = (trp_letter_slot_t){.message = message, .size_before = queue->size_total};
     queue->size_total += message->size;
     if (TRP_UNLIKELY((message->shape & TRP_SHAPE_HEADERS) != 0)) {
         queue->size_total += trp_message_headers(message).size;
@@ -112,7 +125,8 @@ static uint64_t queue_turn(trp_letter_queue_t *queue)
     queue_pass_holes(queue, head);
     queue->tail += queue->capacity;
     queue->removed += queue->capacity;
-    return queue->holes_from += queue->capacity;
+    queue->holes_from += queue->capacity;
+    return queue->holes_from;
 }
 
 uint64_t trp_letter_queue_lock(trp_letter_queue_t *queue)
@@ -128,7 +142,9 @@ static void queue_close_holes(trp_letter_queue_t *queue)
     const uint64_t head = queue_turn(queue);
     const uint64_t end = queue->tail;
     queue->tail = head;
-    queue->holes_len = queue->changed_len = queue->excess_size = 0;
+    queue->holes_len = 0;
+    queue->changed_len = 0;
+    queue->excess_size = 0;
     trp_map_fini(&queue->resized);
 
     for (uint64_t at = head; at < end; at++) {
@@ -168,8 +184,12 @@ void trp_letter_queue_replace(trp_letter_queue_t *queue, uint64_t position, trp_
     trp_letter_queue_at(queue, position)->message = message;
     queue_forget_resize(queue, position);
 
+    size_t headers_size = 0;
+    if ((message->shape & TRP_SHAPE_HEADERS) != 0) {
+        headers_size = trp_message_headers(message).size;
+    }
+
     /* Without memory, the slot counts with its old size. */
-    const size_t headers_size = (message->shape & TRP_SHAPE_HEADERS) != 0 ? trp_message_headers(message).size : 0;
     const uint64_t excess = queue_slot_size(queue, position) - message->size - headers_size;
     if (excess != 0 && trp_map_put(&queue->resized, queue_resized_key(queue, position), excess) == TROUPE_OK) {
         queue->changed_len++;
@@ -184,7 +204,10 @@ uint32_t trp_letter_queue_remove_all(trp_letter_queue_t *queue, trp_message_t **
     const uint32_t len = trp_letter_queue_take(queue, SIZE_MAX, &first);
 
     *ret_first = nullptr;
-    *ret_last = len > 0 ? trp_letter_queue_at(queue, queue->tail - 1)->message : nullptr;
+    *ret_last = nullptr;
+    if (len > 0) {
+        *ret_last = trp_letter_queue_at(queue, queue->tail - 1)->message;
+    }
     for (uint64_t at = queue->tail; at > first; at--) {
         trp_message_t *message = trp_letter_queue_at(queue, at - 1)->message;
         message->next = *ret_first;

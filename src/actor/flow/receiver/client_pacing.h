@@ -49,7 +49,8 @@ static inline bool trp_client_pacing_is_spent(const trp_client_pacing_t *pacing)
 static inline bool trp_client_pacing_may_slow(const trp_client_pacing_t *pacing, bool is_half_full, uint64_t now)
 {
     const bool gets_long_lag = is_half_full && now >= pacing->penalty_until;
-    return pacing->lag_ns < (gets_long_lag ? TRP_CLIENT_LAG_MAX_NS : TRP_CLIENT_LAG_NS);
+    const uint64_t lag_max_ns = gets_long_lag ? TRP_CLIENT_LAG_MAX_NS : TRP_CLIENT_LAG_NS;
+    return pacing->lag_ns < lag_max_ns;
 }
 
 #endif

@@ -59,10 +59,16 @@ static bool sets_visit(void *context, const trp_paced_subscription_t *subscripti
     if (sets->entries == nullptr) {
         const trp_view_t group = subscription->group;
         trp_topic_set_t *set = &sets->items[entry.set];
-        set->id += group.size > 0 ? trp_hash_bytes(group.data, group.size, entry.key) : entry.key;
+        if (group.size > 0) {
+            set->id += trp_hash_bytes(group.data, group.size, entry.key);
+        } else {
+            set->id += entry.key;
+        }
+
         set->size += entry.size;
         set->len++;
-        return ++sets->entries_len <= walk->len_max;
+        sets->entries_len++;
+        return sets->entries_len <= walk->len_max;
     }
 
     uint8_t head[SET_NAME_HEAD_SIZE] = {(uint8_t)by->space, (uint8_t)by->to};
@@ -102,14 +108,22 @@ bool trp_topic_sets_update(trp_dispatcher_t *d, trp_topic_sets_t **sets_p, uint6
         set->id -= set->id % TRP_TOPIC_SET_PAGE_LEN;
         set->id += trp_min(set->size / TRP_NOTICE_TEXT_SIZE_MAX, TRP_TOPIC_SET_PAGE_LEN - 1);
     }
-    if (*sets_p != nullptr ? memcmp(sets->items, (*sets_p)->items, sizeof(sets->items)) == 0 : sets->entries_len == 0) {
+
+    if (*sets_p == nullptr && sets->entries_len == 0) {
         return false;
     }
+    if (*sets_p != nullptr && memcmp(sets->items, (*sets_p)->items, sizeof(sets->items)) == 0) {
+        return false;
+    }
+
     trp_buf_init(&sets->names, UINT32_MAX);
     sets->entries = trp_calloc(sets->entries_len + 1, sizeof(set_entry_t));
     sets->entries_len = 0;
-    const bool is_filled = sets->entries != nullptr && topics->walk(d, receiver, sets_visit, &walk);
-    trp_topic_sets_t *made = is_filled ? trp_alloc(sizeof(*made)) : nullptr;
+
+    trp_topic_sets_t *made = nullptr;
+    if (sets->entries != nullptr && topics->walk(d, receiver, sets_visit, &walk)) {
+        made = trp_alloc(sizeof(*made));
+    }
     if (made == nullptr) {
         sets_fini(sets);
         return false;
@@ -138,7 +152,10 @@ static int sets_compare(const void *left, const void *right)
 {
     const set_entry_t *a = left;
     const set_entry_t *b = right;
-    return a->set != b->set ? a->set - b->set : (a->key > b->key) - (a->key < b->key);
+    if (a->set != b->set) {
+        return a->set - b->set;
+    }
+    return (a->key > b->key) - (a->key < b->key);
 }
 
 /* The names go in the order of their keys, so that another receiver can continue. */
@@ -168,10 +185,13 @@ uint32_t trp_topic_sets_write(trp_topic_sets_t *sets, trp_notice_t *notice, trp_
 bool trp_topic_set_next(trp_view_t *text, trp_destination_t *ret_by)
 {
     const uint8_t *head = nullptr;
-    if (trp_view_take(text, SET_NAME_HEAD_SIZE, &head) != TROUPE_OK ||
-        (head[0] != TRP_FLOW_TOPIC && head[0] != TRP_FLOW_PATTERN) || head[1] > TROUPE_TO_SUBSCRIBERS) {
+    if (trp_view_take(text, SET_NAME_HEAD_SIZE, &head) != TROUPE_OK) {
         return false;
     }
+    if ((head[0] != TRP_FLOW_TOPIC && head[0] != TRP_FLOW_PATTERN) || head[1] > TROUPE_TO_SUBSCRIBERS) {
+        return false;
+    }
+
     *ret_by = (trp_destination_t){.space = head[0], .to = head[1]};
     return trp_view_take_view(text, trp_load_le16(head + 2), &ret_by->name) == TROUPE_OK;
 }

@@ -16,8 +16,11 @@ static bool waits_has_waiting_reader(trp_dispatcher_t *d, troupe_actor_t *cell, 
     const trp_payer_t inbox = {
         .ref = trp_dispatcher_ref(d, cell->id), .now = d->now, .is_congested = true, .is_asked = true};
     const uint64_t key = trp_throttle_take_reader(throttles, cell->id);
-    const trp_credit_verdict_t verdict =
-        key != 0 ? trp_throttle_judge(throttles, key, &inbox, ret_root) : TRP_CREDIT_GO;
+    if (key == 0) {
+        return false;
+    }
+
+    const trp_credit_verdict_t verdict = trp_throttle_judge(throttles, key, &inbox, ret_root);
     if (verdict == TRP_CREDIT_CYCLE || verdict == TRP_CREDIT_OVERDRAW) {
         trp_congestion_overdraw(d, cell, key, verdict);
     }
@@ -53,9 +56,12 @@ bool trp_waits_check(trp_dispatcher_t *d, trp_congestion_t *congestion, bool has
         if (!has_progress) {
             (void)trp_ask_probe_mail(d, cell, root);
         }
-    } else if (trp_congestion_is_inbox(cell) ? has_progress || d->now > congestion->root_at + WAITS_ROOT_NS
-                                             : (cell->flags & TRP_CELL_PAUSED) == 0) {
-        root = (trp_wait_root_t){0};
+    } else if (trp_congestion_is_inbox(cell)) {
+        if (has_progress || d->now > congestion->root_at + WAITS_ROOT_NS) {
+            root = (trp_wait_root_t){};
+        }
+    } else if ((cell->flags & TRP_CELL_PAUSED) == 0) {
+        root = (trp_wait_root_t){};
     }
 
     trp_congestion_set_root(d, cell, root);
@@ -70,15 +76,12 @@ static void waits_expire_question(trp_congestion_t *congestion)
 {
     if (congestion->question.root.depth > 0 &&
         congestion->question.taken != trp_congestion_backlog(congestion->cell).taken) {
-        congestion->question = (trp_open_question_t){0};
+        congestion->question = (trp_open_question_t){};
     }
 }
 
 trp_wait_root_t trp_waits_root(trp_dispatcher_t *d, trp_congestion_t *congestion)
 {
-    const trp_payer_t self = {trp_dispatcher_ref(d, congestion->cell->id), .now = d->now};
-    const uint64_t key = congestion->owed_key != 0 ? congestion->owed_key : congestion->overdrawn_key;
-    trp_wait_root_t root = {self.ref, .depth = 0};
     waits_expire_question(congestion);
     if (congestion->root.depth > 0) {
         return congestion->root;
@@ -86,17 +89,25 @@ trp_wait_root_t trp_waits_root(trp_dispatcher_t *d, trp_congestion_t *congestion
     if (congestion->question.root.depth > 0) {
         return congestion->question.root;
     }
+
+    const trp_payer_t self = {.ref = trp_dispatcher_ref(d, congestion->cell->id), .now = d->now};
+    const uint64_t key = congestion->owed_key != 0 ? congestion->owed_key : congestion->overdrawn_key;
+    trp_wait_root_t root = {.actor = self.ref, .depth = 0};
     if (key != 0 && trp_throttle_judge(&trp_runtime_core(d->runtime)->throttles, key, &self, &root) == TRP_CREDIT_GO) {
         congestion->overdrawn_key = 0;
     }
     return root;
 }
 
+static bool waits_root_equal(trp_wait_root_t a, trp_wait_root_t b)
+{
+    return a.depth == b.depth && a.is_asked == b.is_asked && troupe_ref_equal(a.actor, b.actor);
+}
+
 void trp_congestion_set_root(trp_dispatcher_t *d, troupe_actor_t *cell, trp_wait_root_t root)
 {
     trp_congestion_t *congestion = trp_congestion_of(cell);
-    if (congestion == nullptr || (root.depth == congestion->root.depth && root.is_asked == congestion->root.is_asked &&
-                                  troupe_ref_equal(root.actor, congestion->root.actor))) {
+    if (congestion == nullptr || waits_root_equal(root, congestion->root)) {
         return;
     }
 
@@ -121,7 +132,7 @@ void trp_congestion_await(trp_dispatcher_t *d, troupe_actor_t *cell, troupe_ref_
     const bool is_due = congestion->renew_at == 0; /* Further probes must not put the sample off. */
     waits_expire_question(congestion);
     if (!troupe_ref_equal(asked, congestion->question.asked) || root.depth <= TRP_REROOT_DEPTH) {
-        root = (trp_wait_root_t){asked, .depth = TRP_REROOT_DEPTH};
+        root = (trp_wait_root_t){.actor = asked, .depth = TRP_REROOT_DEPTH};
     }
 
     root.is_asked = true;
