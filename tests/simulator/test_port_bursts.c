@@ -101,6 +101,22 @@ static void a_small_node_has_a_smaller_bound(void)
     check_bound(32 * MIB, 2 * MIB, 1000);
 }
 
+static void a_flood_gets_one_burst_until_it_pauses(void)
+{
+    begin(1024 * MIB);
+    CHECK_GE_U64(burst(UINT32_MAX, 60000), 69);
+    for (int i = 0; i < 10; i++) {
+        stage_sleep(200);
+        CHECK_LT_U64(burst(UINT32_MAX, 60000), 20);
+    }
+
+    stage_sleep(1100);
+    CHECK_GE_U64(burst(UINT32_MAX, 60000), 69);
+    stage_sleep(1000);
+    CHECK_EQ_U64(feed.got, feed.sent);
+    stage_end();
+}
+
 static void a_stop_delivers_bursts_over_a_slow_link(void)
 {
     begin(1024 * MIB);
@@ -119,6 +135,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(bursts_of_thousands_of_prices_are_taken_and_arrive_in_order),
     CHECK_CASE(the_bound_is_in_bytes_whatever_the_bodies_are),
     CHECK_CASE(a_small_node_has_a_smaller_bound),
+    CHECK_CASE(a_flood_gets_one_burst_until_it_pauses),
     CHECK_CASE(a_stop_delivers_bursts_over_a_slow_link),
 };
 
