@@ -10,7 +10,7 @@ constexpr uint32_t VALUES_CHUNK_LEN = 4096;
 constexpr uint32_t VALUES_LOCKS_LEN = 64;
 constexpr uint32_t VALUES_TOMBSTONES_LEN = 4096;
 /* A value's slot, and the records of its topic in the directory and a route cache. */
-constexpr size_t VALUES_OVERHEAD_SIZE = 400;
+constexpr size_t VALUES_OVERHEAD_SIZE = 530;
 /* New topics may fill 1/8 of the ceiling. The next eighth lets the values of the known topics grow. */
 constexpr size_t VALUES_NEW_SHARE = 8;
 constexpr size_t VALUES_KNOWN_SHARE = 4;
