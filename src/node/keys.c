@@ -19,11 +19,13 @@ troupe_err_t troupe_node_reload_keys(troupe_node_t *node)
 {
     TRP_DEFER_CANCEL();
     TRP_REFUSE_UNUSABLE(node);
+
     trp_node_t *own = trp_node_of(node);
     troupe_node_state_t state = troupe_node_state(node);
     if (state == TROUPE_NODE_CREATED || state == TROUPE_NODE_STOPPING || state == TROUPE_NODE_STOPPED) {
         return TROUPE_ESTOPPED;
     }
+
     troupe_err_t modules_err = TROUPE_OK;
     TRP_MODULES_FOREACH (module, own->settings.modules, reload) {
         const troupe_err_t err = module->reload(own);
@@ -31,9 +33,11 @@ troupe_err_t troupe_node_reload_keys(troupe_node_t *node)
             modules_err = err;
         }
     }
+
     if (own->link == nullptr || !own->settings.has_keys) {
         return modules_err;
     }
+
     char problem[TRP_OPTION_PROBLEM_SIZE];
     trp_settings_t fresh;
     troupe_err_t err = keys_apply(own, &fresh, problem);
@@ -44,6 +48,7 @@ troupe_err_t troupe_node_reload_keys(troupe_node_t *node)
         TRP_LOG(&own->log, TROUPE_LOG_NODE, TROUPE_LOG_ERROR, "node.keys_not_reloaded", "error=%s problem=%s",
                 troupe_err_name(err), problem[0] != '\0' ? problem : troupe_err_text(err));
     }
+
     explicit_bzero(&fresh.secret_key, sizeof(fresh.secret_key));
     trp_settings_fini(&fresh);
     TROUPE_TRY(err);

@@ -8,6 +8,7 @@
 
 #include "node/node_private.h"
 
+/* NULL: the record is not wanted. */
 static trp_log_t *user_log(troupe_node_t *node, troupe_log_level_t level)
 {
     trp_log_t *log = trp_node_is_usable(node) ? &trp_node_of(node)->log : nullptr;
@@ -39,6 +40,7 @@ void troupe_logf(troupe_node_t *node, troupe_log_level_t level, const char *even
     va_start(args, format);
     (void)vsnprintf(text, sizeof(text), format, args);
     va_end(args);
+
     const troupe_log_field_t field = {.key = "text", .value = text};
     troupe_log(node, level, event, &field, 1);
 }

@@ -90,6 +90,7 @@ static bool cgroup_find(const char *groups, const char *controller, char ret_pat
         }
         line = end;
     }
+
     return false;
 }
 
@@ -108,11 +109,14 @@ static bool cgroup_parse_mount(char *line, cgroup_mount_t *ret_mount)
     if (tail == nullptr) {
         return false;
     }
+
     *tail = '\0';
     tail += strlen(" - ");
+
     for (size_t i = 0; i < 3; i++) {
         (void)strsep(&line, " ");
     }
+
     ret_mount->group = strsep(&line, " ");
     ret_mount->point = strsep(&line, " ");
     ret_mount->type = strsep(&tail, " ");
@@ -133,6 +137,7 @@ static void cgroup_walk(cgroup_reader_t *reader, const cgroup_mount_t *mount, co
     if (strncmp(group, mount->group, size) != 0 || (group[size] != '/' && group[size] != '\0')) {
         return;
     }
+
     char *below = group + size;
     for (char *end = below + strlen(below); end != nullptr; end = strrchr(below, '/')) {
         *end = '\0';
@@ -147,6 +152,7 @@ static void cgroup_visit(cgroup_reader_t *reader, const cgroup_mount_t *mount)
     if (strcmp(mount->type, "cgroup2") == 0) {
         cgroup_walk(reader, mount, nullptr);
     }
+
     for (size_t i = 0; i < 2 && strcmp(mount->type, "cgroup") == 0; i++) {
         if (cgroup_has(mount->options, strlen(mount->options), controllers[i])) {
             cgroup_walk(reader, mount, controllers[i]);
@@ -166,11 +172,13 @@ troupe_err_t trp_cgroup_limits(const char *root, trp_cgroup_limits_t *ret_limits
             cgroup_visit(&reader, &mount);
         }
     }
+
     trp_free(mounts);
     trp_free(reader.groups);
     if (reader.is_out_of_memory) {
         return TROUPE_ENOMEM;
     }
+
     *ret_limits = reader.limits;
     return TROUPE_OK;
 }

@@ -35,6 +35,7 @@ static troupe_err_t config_check_scalar(config_reader_t *reader, const char *key
         return trp_config_complain(reader->config, &place, "%s: longer than %u bytes, or with a zero byte in it", key,
                                    TROUPE_CONFIG_TEXT_SIZE_MAX);
     }
+
     if (node->tag != nullptr) {
         bool is_secret = trp_config_find(reader->config, key)->kind == TRP_OPTION_SECRET;
         trp_config_warn(reader->config, &place, "%s: the tag %.40s has no effect", key,
@@ -52,6 +53,7 @@ static troupe_err_t config_read_element(config_reader_t *reader, const char *key
     if (err != TROUPE_OK || item->key == nullptr) {
         return err;
     }
+
     TROUPE_TRY(config_check_scalar(reader, key, item->key));
     char pair[2 * TROUPE_CONFIG_TEXT_SIZE_MAX + 2];
     size_t size = trp_text_format(pair, sizeof(pair), "%s=%s", item->key->text, item->value->text);
@@ -80,13 +82,16 @@ static troupe_err_t config_read_list(config_reader_t *reader, const trp_option_t
         }
         TROUPE_TRY(config_read_element(reader, option->about.key, item, &items[len++]));
     }
+
     if (!config_is_joined(option)) {
         return trp_config_assign(reader->config, &place, option, items, len);
     }
+
     char text[TROUPE_CONFIG_TEXT_SIZE_MAX + 2] = ""; /* A text that is cut off is too long. */
     for (size_t i = 0, size = 0; i < len; i++) {
         size += trp_text_format(text + size, sizeof(text) - size, "%s%s", i > 0 ? "," : "", items[i]);
     }
+
     return trp_config_assign_text(reader->config, &place, option, text);
 }
 
@@ -104,6 +109,7 @@ static troupe_err_t config_read_value(config_reader_t *reader, const trp_option_
     if (value->kind == TRP_YAML_NULL) {
         return TROUPE_OK;
     }
+
     if (value->kind == TRP_YAML_SCALAR) {
         troupe_err_t err = config_check_scalar(reader, key, value);
         /* Only the program knows whether the blanks around its own text have a meaning. */
@@ -174,10 +180,12 @@ static troupe_err_t config_skip_section(troupe_config_t *config, const trp_confi
             return TROUPE_OK;
         }
     }
+
     trp_config_skipped_t *skipped = trp_arena_take(&config->arena, 1, sizeof(*skipped));
     if (skipped == nullptr) {
         return TROUPE_ENOMEM;
     }
+
     *skipped = (trp_config_skipped_t){.origin = place->origin, .line = place->line};
     trp_option_show_key(skipped->section, sizeof(skipped->section), section);
     *last = skipped;
@@ -191,14 +199,17 @@ static troupe_err_t config_read_unknown(troupe_config_t *config, const trp_confi
     char section[TRP_OPTION_KEY_SIZE_MAX * 2];
     const char *dot = strchr(key, '.');
     trp_text_format(section, sizeof(section), "%.*s", (int)strcspn(key, "."), key);
+
     /* Top-level keys that begin with x- hold anchors, as in Compose files. */
     if (strncmp(key, "x-", 2) == 0) {
         return TROUPE_OK;
     }
+
     if (config->allows_unknown_keys && trp_option_is_section(section)) {
         trp_config_warn(config, place, "an unknown key of the section %s is ignored", section);
         return TROUPE_OK;
     }
+
     if (config->allows_unknown_keys) {
         const bool is_section = dot != nullptr || value->kind == TRP_YAML_MAPPING;
         return is_section ? config_skip_section(config, place, section) : TROUPE_OK;
@@ -232,6 +243,7 @@ static troupe_err_t config_read_entry(config_reader_t *reader, const char *secti
         mark->reading = config->reading;
         return config_read_value(reader, option, item);
     }
+
     if (!trp_config_is_section(config, key)) {
         return config_read_unknown(config, &place, key, item->value);
     }
@@ -241,6 +253,7 @@ static troupe_err_t config_read_entry(config_reader_t *reader, const char *secti
     if (item->value->kind == TRP_YAML_NULL || (item->value->kind == TRP_YAML_SCALAR && item->value->size == 0)) {
         return TROUPE_OK;
     }
+
     return trp_config_complain(config, &place, "%s: is a section; write its keys below it, indented", key);
 }
 
@@ -254,6 +267,7 @@ static troupe_err_t config_read_mapping(config_reader_t *reader, const char *sec
             return err;
         }
     }
+
     return trp_config_verdict(reader->config);
 }
 
@@ -274,6 +288,7 @@ static uint32_t config_find_bad_line(const char *text)
         }
         text += text[size] != '\0' ? size + 1 : size;
     }
+
     return 0;
 }
 
@@ -299,6 +314,7 @@ static void config_explain_refusal(config_reader_t *reader, const char *text)
             cause = "has a comment in the style of JavaScript; begin it with # instead";
         }
     }
+
     if (cause != nullptr) {
         (void)trp_config_complain(reader->config, &place, "%s", cause);
     }
@@ -318,9 +334,11 @@ static troupe_err_t config_read_document(config_reader_t *reader, const trp_text
         place.line = problem.line;
         return trp_config_complain(reader->config, &place, "%s", problem.text);
     }
+
     if (err != TROUPE_OK || root == nullptr || root->kind == TRP_YAML_NULL) {
         return err;
     }
+
     place.line = root->line;
     return root->kind == TRP_YAML_MAPPING
                ? config_read_mapping(reader, "", root)
@@ -334,19 +352,23 @@ static troupe_err_t config_load(troupe_config_t *config, const char *origin, con
 {
     trp_config_begin(config);
     config->reading += 1;
+
     config_reader_t reader = {
         .config = config, .arena = TRP_ARENA_INIT, .origin = trp_arena_keep(&config->arena, origin, strlen(origin))};
     if (reader.origin == nullptr || err == TROUPE_ENOMEM) {
         return TROUPE_ENOMEM;
     }
+
     if (err != TROUPE_OK) {
         const trp_config_place_t place = {.source = TROUPE_CONFIG_FILE, .origin = origin, .line = file->line};
         return trp_config_complain(config, &place, "%s", file->problem);
     }
+
     err = config_read_document(&reader, file);
     if (err == TROUPE_ECONFIG) {
         config_explain_refusal(&reader, file->text);
     }
+
     trp_arena_fini(&reader.arena);
     return err;
 }
@@ -356,11 +378,13 @@ troupe_err_t troupe_config_load_text(troupe_config_t *config, const char *origin
     if (config == nullptr || origin == nullptr || (text == nullptr && size > 0)) {
         return TROUPE_EINVAL;
     }
+
     if (size > TROUPE_CONFIG_FILE_SIZE_MAX) {
         const trp_config_place_t place = {.source = TROUPE_CONFIG_FILE, .origin = origin, .line = 0};
         trp_config_begin(config);
         return trp_config_complain(config, &place, "is larger than %u bytes", TROUPE_CONFIG_FILE_SIZE_MAX);
     }
+
     TRP_CLEANUP(trp_text_file_fini) trp_text_file_t file;
     troupe_err_t err = trp_text_file_decode(&file, text, size);
     return config_load(config, origin, &file, err);
@@ -374,6 +398,7 @@ static const char *config_folder_of(const char *path, char out[PATH_MAX])
     if (slash == nullptr || stat(path, &about) != 0 || !S_ISREG(about.st_mode)) {
         return nullptr;
     }
+
     (void)trp_text_format(out, PATH_MAX, "%.*s", (int)(slash - path), path);
     return out;
 }
@@ -383,8 +408,10 @@ troupe_err_t troupe_config_load_file(troupe_config_t *config, const char *path)
     if (config == nullptr || path == nullptr) {
         return TROUPE_EINVAL;
     }
+
     TRP_CLEANUP(trp_text_file_fini) trp_text_file_t file;
     troupe_err_t err = trp_text_file_read(&file, path, TROUPE_CONFIG_FILE_SIZE_MAX);
+
     char folder[PATH_MAX];
     config->folder = config_folder_of(path, folder);
     err = config_load(config, path, &file, err);

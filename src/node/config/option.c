@@ -52,6 +52,7 @@ const trp_option_t *trp_option_at(size_t index)
 const trp_option_t *trp_option_find(const char *key)
 {
     TRP_ASSERT(key != nullptr);
+
     for (size_t i = 0; i < TRP_ARRAY_LEN(option_table); i++) {
         const char *own = option_table[i].about.key;
         if (own[0] == key[0] && strcmp(own, key) == 0) {
@@ -71,6 +72,7 @@ size_t trp_option_index(const trp_option_t *option)
 bool trp_option_is_section(const char *key)
 {
     TRP_ASSERT(key != nullptr);
+
     size_t size = strlen(key);
     for (size_t i = 0; i < TRP_ARRAY_LEN(option_table); i++) {
         const char *other = option_table[i].about.key;
@@ -90,12 +92,14 @@ static const char *option_last_part(const char *key)
 const char *trp_option_suggest(const char *key)
 {
     TRP_ASSERT(key != nullptr);
+
     const char *keys[TRP_ARRAY_LEN(option_table)];
     const char *parts[TRP_ARRAY_LEN(option_table)];
     for (size_t i = 0; i < TRP_ARRAY_LEN(option_table); i++) {
         keys[i] = option_table[i].about.key;
         parts[i] = option_last_part(keys[i]);
     }
+
     /* Tries the same name in another section, then a typo in the whole key, and then a typo in its last part. */
     const char *word = option_last_part(key);
     for (size_t i = 0; i < TRP_ARRAY_LEN(option_table); i++) {
@@ -103,6 +107,7 @@ const char *trp_option_suggest(const char *key)
             return keys[i];
         }
     }
+
     const char *near = trp_text_suggest(key, keys, TRP_ARRAY_LEN(option_table));
     const char *part = near == nullptr ? trp_text_suggest(word, parts, TRP_ARRAY_LEN(option_table)) : nullptr;
     for (size_t i = 0; part != nullptr && i < TRP_ARRAY_LEN(option_table); i++) {
@@ -152,10 +157,12 @@ troupe_err_t troupe_config_variable(const char *key, char *ret_text, size_t capa
     if (key == nullptr || ret_text == nullptr) {
         return TROUPE_EINVAL;
     }
+
     size_t size = strlen(key);
     if (sizeof(prefix) + size > capacity) {
         return TROUPE_ETOOBIG;
     }
+
     memcpy(ret_text, prefix, sizeof(prefix) - 1);
     for (size_t i = 0; i <= size; i++) {
         char c = key[i];
@@ -190,6 +197,7 @@ static bool option_is_unset(const trp_option_t *option, const trp_option_values_
     case TRP_OPTION_ADDRESS:
         break;
     }
+
     const char *text = *(const char *const *)field;
     return text == nullptr || text[0] == '\0';
 }
@@ -221,6 +229,7 @@ static troupe_err_t option_show_list(const troupe_string_list_t *list, char *out
         }
         used += trp_text_format(out + used, capacity - used, "%s%s", comma, list->items[i]);
     }
+
     return TROUPE_OK;
 }
 
@@ -229,6 +238,7 @@ troupe_err_t trp_option_show(const trp_option_t *option, const trp_option_values
 {
     TRP_ASSERT(option != nullptr);
     TRP_ASSERT(values != nullptr);
+
     const void *field = option_field(option, values);
     char word[TRP_OPTION_KEY_SIZE_MAX] = "";
     const char *text = word;
@@ -246,6 +256,7 @@ troupe_err_t trp_option_show(const trp_option_t *option, const trp_option_values
     } else if (!option_is_unset(option, values)) {
         text = option->kind == TRP_OPTION_SECRET ? "***" : *(const char *const *)field;
     }
+
     return option_show_list(&(troupe_string_list_t){.items = &text, .len = 1}, ret_text, capacity);
 }
 
@@ -291,6 +302,7 @@ static uint64_t option_unit(const char *unit)
         {"K", 1u << 10},   {"M", 1u << 20},
         {"G", 1u << 30},
     };
+
     for (size_t i = 0; i < TRP_ARRAY_LEN(units); i++) {
         if (trp_ascii_casecmp(units[i].name, unit) == 0) {
             return units[i].bytes;
@@ -303,18 +315,21 @@ troupe_err_t trp_option_parse_size(const char *text, uint64_t *ret_size)
 {
     TRP_ASSERT(text != nullptr);
     TRP_ASSERT(ret_size != nullptr);
+
     char digits[24];
     size_t len = strspn(text, "0123456789");
     uint64_t number = 0;
     if (len >= sizeof(digits)) {
         return TROUPE_EINVAL;
     }
+
     memcpy(digits, text, len);
     digits[len] = '\0';
     uint64_t unit = option_unit(text + len + strspn(text + len, " "));
     if (unit == 0 || trp_text_parse_u64(digits, UINT64_MAX / unit, &number) != TROUPE_OK) {
         return TROUPE_EINVAL;
     }
+
     *ret_size = number * unit;
     return TROUPE_OK;
 }
@@ -333,12 +348,14 @@ static troupe_err_t option_set_number(const option_job_t *job, const char *value
                            is_time ? "is not a duration; give a whole number, or one with a unit, such as 1500ms or 5s"
                                    : "is no whole number; give digits only");
     }
+
     if (number < about->min || number > about->max) {
         char advice[128];
         trp_text_format(advice, sizeof(advice), "is out of range; give a number from %" PRIu64 " to %" PRIu64,
                         about->min, about->max);
         return option_fail(job, value, advice);
     }
+
     if (is_size) {
         *(uint64_t *)job->field = number;
     } else {
@@ -356,6 +373,7 @@ static troupe_err_t option_set_bool(const option_job_t *job, const char *value)
     if (!is_true && !is_false) {
         return option_fail(job, value, "is neither true nor false");
     }
+
     *(bool *)job->field = is_true;
     return TROUPE_OK;
 }
@@ -378,6 +396,7 @@ static troupe_err_t option_set_choice(const option_job_t *job, const char *value
             return TROUPE_OK;
         }
     }
+
     char advice[160];
     const char *near = trp_text_suggest(value, choices, len);
     trp_text_format(advice, sizeof(advice), "is none of %s%s%s%s", job->option->about.choices,
@@ -401,10 +420,12 @@ static troupe_err_t option_set_text(const option_job_t *job, const char *value)
     if (job->option->kind == TRP_OPTION_ADDRESS && value[0] != '\0' && option_check_address(job, value) != TROUPE_OK) {
         return TROUPE_ECONFIG;
     }
+
     char *kept = trp_arena_keep(job->arena, value, strlen(value));
     if (kept == nullptr) {
         return TROUPE_ENOMEM;
     }
+
     /* An empty text becomes NULL, like an unset field of troupe_node_options_t. */
     *(const char **)job->field = kept[0] != '\0' ? kept : nullptr;
     return TROUPE_OK;
@@ -420,6 +441,7 @@ static troupe_err_t option_check_element(const option_job_t *job, const char *va
     if (job->option->kind == TRP_OPTION_ADDRESSES) {
         return option_check_address(job, value);
     }
+
     const char *equals = strchr(value, '=');
     bool is_pair = equals != nullptr && equals != value && equals[1] != '\0';
     if (job->option->kind == TRP_OPTION_MAP && !is_pair) {
@@ -434,6 +456,7 @@ static troupe_err_t option_set_list(const option_job_t *job, const char *const *
     if (len > 0 && kept == nullptr) {
         return TROUPE_ENOMEM;
     }
+
     for (size_t i = 0; i < len; i++) {
         TROUPE_TRY(option_check_element(job, items[i]));
         kept[i] = trp_arena_keep(job->arena, items[i], strlen(items[i]));
@@ -441,6 +464,7 @@ static troupe_err_t option_set_list(const option_job_t *job, const char *const *
             return TROUPE_ENOMEM;
         }
     }
+
     troupe_string_list_t list = {.items = kept, .len = len};
     *(troupe_string_list_t *)job->field = list;
     return TROUPE_OK;
@@ -456,6 +480,7 @@ troupe_err_t trp_option_assign(const trp_option_t *option, trp_option_values_t *
     void *field = option->variable != nullptr ? option->variable : (char *)values + option->offset;
     option_job_t job = {.option = option, .arena = arena, .field = field, .problem = ret_problem};
     ret_problem[0] = '\0';
+
     switch (option->kind) {
     case TRP_OPTION_BOOL:
         return option_set_bool(&job, items[0]);
@@ -474,6 +499,7 @@ troupe_err_t trp_option_assign(const trp_option_t *option, trp_option_values_t *
     case TRP_OPTION_ADDRESS:
         break;
     }
+
     return option_set_text(&job, items[0]);
 }
 
@@ -489,6 +515,7 @@ static troupe_err_t option_adopt_scalar(const trp_option_t *option, const trp_op
         trp_text_copy(ret_problem, TRP_OPTION_PROBLEM_SIZE, "is out of range");
         return TROUPE_ECONFIG;
     }
+
     return trp_option_assign(option, to, arena, &text, 1, ret_problem);
 }
 
@@ -497,6 +524,7 @@ troupe_err_t trp_option_adopt(const trp_option_t *option, const trp_option_value
 {
     TRP_ASSERT(option != nullptr);
     TRP_ASSERT(from != to);
+
     const void *field = (const char *)from + option->offset;
     if (trp_option_is_list(option)) {
         const troupe_string_list_t *list = field;
@@ -506,9 +534,11 @@ troupe_err_t trp_option_adopt(const trp_option_t *option, const trp_option_value
         }
         return trp_option_assign(option, to, arena, list->items, list->len, ret_problem);
     }
+
     if (!option_is_unset(option, from)) {
         return option_adopt_scalar(option, from, to, arena, ret_problem);
     }
+
     const char *fallback = option->about.default_text;
     if (fallback[0] == '\0' && option->kind > TRP_OPTION_ADDRESS) {
         return TROUPE_OK;
@@ -529,12 +559,14 @@ troupe_err_t trp_option_read_secret(const trp_option_secret_t *kind, const char 
 {
     TRP_CLEANUP(trp_text_file_fini) trp_text_file_t file;
     troupe_err_t err = trp_text_file_read_secret(&file, path, OPTION_SECRET_FILE_SIZE_MAX);
+
     const char *line = trp_text_file_next_line(&file);
     if (line == nullptr || !kind->is_good(line) || (kind->is_alone && trp_text_file_next_line(&file) != nullptr)) {
         trp_text_file_explain(&file, path, err == TROUPE_OK ? kind->rule : nullptr, ret_problem,
                               TRP_OPTION_PROBLEM_SIZE);
         return err == TROUPE_ENOMEM ? err : TROUPE_ECONFIG;
     }
+
     *ret_line = trp_arena_keep(arena, line, strlen(line));
     return *ret_line != nullptr ? TROUPE_OK : TROUPE_ENOMEM;
 }

@@ -31,6 +31,7 @@ static bool paths_resolve_one(const paths_resolver_t *paths, const char **text, 
         (void)trp_file_path_existing(resolved + prefix_size, sizeof(resolved) - prefix_size, paths->folder,
                                      *text + prefix_size);
     }
+
     *text = trp_arena_keep(paths->arena, resolved, strlen(resolved));
     return *text != nullptr;
 }
@@ -58,6 +59,7 @@ troupe_err_t trp_paths_resolve(trp_option_values_t *values, trp_arena_t *arena, 
     if (folder == nullptr) {
         return TROUPE_OK;
     }
+
     *ret_folder = trp_arena_keep(arena, folder, strlen(folder));
     const paths_resolver_t *paths = &(paths_resolver_t){.node = node, .arena = arena, .folder = *ret_folder};
     bool has_memory =

@@ -26,6 +26,7 @@ troupe_err_t trp_node_address_parse(const char *text, trp_node_address_t *ret_ad
         !address_is_host(address.host, trp_address_has_brackets(text))) {
         return TROUPE_EINVAL;
     }
+
     *ret_address = address;
     return TROUPE_OK;
 }

@@ -27,8 +27,8 @@ typedef struct trp_node trp_node_t;
 
 constexpr uint32_t TRP_SEEDS_MAX = TRP_SETTINGS_SEEDS_MAX;
 
-/* The seeds of the options and then of the file, each once and as written. What cannot be read or
- * is no address is left out, and `ret_problem` names the first such place, or is empty. Any thread; blocks on the disk. ENOMEM. */
+/* The seeds of the options and then of the file, each once and as written. An entry that cannot be read or is no address
+ * is left out, and `ret_problem` names the first such place, or is empty. Any thread; blocks on the disk. ENOMEM. */
 troupe_err_t trp_seeds_gather(const trp_settings_t *settings, trp_arena_t *arena, troupe_string_list_t *ret_seeds,
                               char ret_problem[TRP_OPTION_PROBLEM_SIZE]);
 

@@ -123,6 +123,7 @@ uint64_t trp_counters_read(const trp_field_t *field, const void *record, size_t 
     if (field->size < sizeof(uint64_t)) {
         return field->size == sizeof(bool) ? *(const bool *)at : *(const uint32_t *)at;
     }
+
     uint64_t value = ((const uint64_t *)at)[index];
     for (size_t i = 1; field->reason == nullptr && i < field->size / sizeof(value); i++) {
         value += ((const uint64_t *)at)[i];

@@ -62,7 +62,9 @@ void trp_lost_members_on_down(const trp_node_t *node, const troupe_member_t *mem
         }
         return;
     }
+
     lost_record(node, TRP_INCIDENT_MEMBER_LOST, member);
+
     /* The server's next process may be up before this node hears that the last one is down. */
     for (size_t i = 0; i < len; i++) {
         if (members[i].state == TROUPE_MEMBER_UP && members[i].up_number > member->up_number &&

@@ -54,6 +54,7 @@ void trp_mail_sources_write(const troupe_actor_t *cell, char out[TRP_MAIL_TOPICS
             sources_list_add(&list, next);
         }
     }
+
     sources_list_end(&list);
 }
 

@@ -25,10 +25,12 @@ troupe_err_t trp_monitor_create(trp_node_t *node, trp_monitor_t **ret_monitor)
     if (monitor == nullptr) {
         return TROUPE_ENOMEM;
     }
+
     monitor->node = node;
     (void)pthread_mutex_init(&monitor->mutex, nullptr);
     (void)pthread_mutex_init(&monitor->collecting, nullptr);
     trp_buf_init(&monitor->report, TRP_REPORT_SIZE_MAX);
+
     troupe_err_t err = trp_snapshot_init(monitor);
     if (err == TROUPE_OK) {
         err = trp_cluster_view_init(monitor);
@@ -37,6 +39,7 @@ troupe_err_t trp_monitor_create(trp_node_t *node, trp_monitor_t **ret_monitor)
         trp_monitor_destroy(&monitor);
         return err;
     }
+
     *ret_monitor = monitor;
     return TROUPE_OK;
 }
@@ -48,6 +51,7 @@ void trp_monitor_stop(trp_monitor_t *monitor)
     monitor->is_stopped = true;
     monitor->has_worker = false;
     pthread_mutex_unlock(&monitor->mutex);
+
     if (has_worker) {
         trp_latch_open(&monitor->work);
         (void)pthread_join(monitor->worker, nullptr);
@@ -61,19 +65,23 @@ void trp_monitor_destroy(trp_monitor_t **monitor_p)
     if (monitor == nullptr) {
         return;
     }
+
     for (trp_monitor_addition_t *next = monitor->additions; next != nullptr;) {
         trp_monitor_addition_t *addition = next;
         next = addition->next;
         trp_free(addition->meter);
         trp_free(addition);
     }
+
     for (size_t i = 0; i < TRP_DISPATCHERS_MAX; i++) {
         trp_free(monitor->parts[i]);
     }
     trp_scatter_gather_unref(monitor->gather);
+
     for (size_t i = 0; i < TRP_MONITOR_PEERS_MAX; i++) {
         trp_buf_fini(&monitor->peers[i].report);
     }
+
     trp_buf_fini(&monitor->report);
     (void)pthread_mutex_destroy(&monitor->collecting);
     (void)pthread_mutex_destroy(&monitor->mutex);
@@ -115,13 +123,16 @@ static troupe_err_t addition_place(trp_monitor_t *monitor, const trp_monitor_add
 {
     trp_monitor_addition_t *_Atomic *end = &monitor->additions;
     trp_monitor_addition_t *_Atomic *family_end = nullptr;
+
     size_t len = 0;
     for (trp_monitor_addition_t *other = *end; other != nullptr; other = *end) {
         end = &other->next;
         len++;
+
         if ((other->check == nullptr) != (addition->check == nullptr) || strcmp(other->name, addition->name) != 0) {
             continue;
         }
+
         if (!meter_is_alike(other->meter, *meter)) {
             return TROUPE_EEXIST;
         }
@@ -133,8 +144,10 @@ static troupe_err_t addition_place(trp_monitor_t *monitor, const trp_monitor_add
             strcmp(other->label_value, addition->label_value) == 0) {
             return TROUPE_EEXIST;
         }
+
         family_end = end;
     }
+
     *ret_link = family_end != nullptr ? family_end : end;
     return len < TROUPE_MONITOR_ADDITIONS_MAX ? TROUPE_OK : TROUPE_EFULL;
 }
@@ -149,6 +162,7 @@ static troupe_err_t addition_add(troupe_node_t *node, const troupe_metric_t *met
     if (addition == nullptr) {
         return TROUPE_ENOMEM;
     }
+
     addition->check = check;
     addition->meter = *meter;
     addition->read = metric->read;
@@ -167,6 +181,7 @@ static troupe_err_t addition_add(troupe_node_t *node, const troupe_metric_t *met
         *link = addition;
     }
     pthread_mutex_unlock(&monitor->mutex);
+
     if (err != TROUPE_OK) {
         trp_free(addition);
     }
@@ -178,6 +193,7 @@ troupe_err_t troupe_monitor_add_check(troupe_node_t *node, const char *name, tro
     TRP_REFUSE_UNUSABLE(node);
     TRP_REFUSE_NULL(node, check);
     TRP_REFUSE_IF(node, !text_is_good(name, TROUPE_MONITOR_NAME_SIZE_MAX), "name must be 1 to 127 bytes of UTF-8");
+
     return addition_add(node, &(troupe_metric_t){.name = name, .help = "", .user = user}, check,
                         &(troupe_meter_t *){nullptr});
 }
@@ -203,6 +219,7 @@ troupe_err_t troupe_monitor_add_metric(troupe_node_t *node, const troupe_metric_
                                                !text_is_good(metric->label_value, TROUPE_MONITOR_NAME_SIZE_MAX)),
                   "label must be a Prometheus name, and label_value 1 to "
                   "127 bytes of UTF-8");
+
     return addition_add(node, metric, nullptr, &(troupe_meter_t *){nullptr});
 }
 
@@ -214,13 +231,17 @@ static bool meter_add_label(troupe_meter_t *meter, troupe_label_t label)
         !text_is_good(label.value, TROUPE_MONITOR_NAME_SIZE_MAX)) {
         return false;
     }
+
+    /* The labels are kept sorted by name, so that two meters compare with memcmp. */
     size_t at = meter->label_len++;
     for (; at > 0 && strcmp(meter->labels[at - 1].name, label.name) > 0; at--) {
         meter->labels[at] = meter->labels[at - 1];
     }
+
     memset(&meter->labels[at], 0, sizeof(meter->labels[at]));
     (void)trp_text_copy(meter->labels[at].name, sizeof(meter->labels[at].name), label.name);
     (void)trp_text_copy(meter->labels[at].value, sizeof(meter->labels[at].value), label.value);
+
     return at == 0 || strcmp(meter->labels[at - 1].name, label.name) != 0;
 }
 
@@ -245,6 +266,7 @@ troupe_err_t troupe_meter_open(troupe_node_t *node, const troupe_meter_options_t
     TRP_REFUSE_IF(node, options == nullptr, TRP_RULE_SIZED(options));
     TRP_REFUSE_NULL(node, ret_meter);
     TRP_REFUSE_IF(node, !family_is_good(options->name, options->help), MONITOR_FAMILY_RULE);
+
     troupe_meter_t *made = trp_calloc(1, sizeof(*made));
     if (made == nullptr) {
         return TROUPE_ENOMEM;
@@ -271,6 +293,7 @@ void troupe_meter_add(troupe_meter_t *meter, double value)
     while (!atomic_compare_exchange_weak_explicit(&meter->value, &sum, sum + value, memory_order_relaxed,
                                                   memory_order_relaxed)) {
     }
+
     size_t at = meter->bound_len;
     if (at > 0) {
         while (at > 0 && value <= meter->bounds[at - 1]) {

@@ -39,6 +39,7 @@ static void put_escaped(trp_prometheus_t *writer, const char *text, const char *
         const size_t size = strcspn(text, specials);
         writer->error = trp_buf_append(writer->out, text, size);
         text += size;
+
         if (*text != '\0') {
             const char escape[] = {'\\', (char)(*text == '\n' ? 'n' : *text), '\0'};
             put(writer, escape);
@@ -106,6 +107,7 @@ void trp_prometheus_labelled(trp_prometheus_t *writer, const char *name, const c
 
 void trp_prometheus_meter(trp_prometheus_t *writer, const char *name, const char *help, const troupe_meter_t *meter)
 {
+    /* `last` is the place for a bucket's bound. An empty name there ends the labels before it. */
     const char *labels[2 * TROUPE_METER_LABELS_MAX + 3];
     const char **last = labels;
     char number[32];
@@ -122,9 +124,11 @@ void trp_prometheus_meter(trp_prometheus_t *writer, const char *name, const char
         put_series(writer, name, labels, format_double(number, value, 17));
         return;
     }
+
     if (help != nullptr) {
         put_family(writer, name, help, " histogram\n");
     }
+
     uint64_t count = 0;
     last[0] = "le";
     for (size_t i = 0; i <= meter->bound_len; i++) {
@@ -133,6 +137,7 @@ void trp_prometheus_meter(trp_prometheus_t *writer, const char *name, const char
         put(writer, name);
         trp_prometheus_labelled(writer, "_bucket", labels, count);
     }
+
     last[0] = "";
     put(writer, name);
     put_series(writer, "_sum", labels, format_double(number, value, 17));
@@ -142,6 +147,7 @@ void trp_prometheus_meter(trp_prometheus_t *writer, const char *name, const char
 
 /* ---- tables ---------------------------------------------------------------------------------- */
 
+/* The number of values that the field has in a row. */
 static size_t field_width(const trp_field_t *field)
 {
     const size_t len = field->reason != nullptr ? field->size / sizeof(uint64_t) : 1;
@@ -166,17 +172,20 @@ static row_t *table_find(trp_prometheus_t *writer, trp_prometheus_table_t *table
     row_t *rows = (void *)table->rows.data;
     row_t fresh = {.key = {0}, .values = {0}};
     (void)trp_text_printable(fresh.key, sizeof(fresh.key), key);
+
     for (size_t i = 0; i < len; i++) {
         if (strcmp(rows[i].key, fresh.key) == 0) {
             return &rows[i];
         }
     }
+
     if (len == TRP_PROMETHEUS_ROWS_MAX) {
         return &rows[len - 1];
     }
     if (len == TRP_PROMETHEUS_ROWS_MAX - 1) {
         (void)trp_text_copy(fresh.key, sizeof(fresh.key), "other");
     }
+
     writer->error = trp_buf_append(&table->rows, &fresh, sizeof(fresh));
     return writer->error == TROUPE_OK ? (row_t *)(void *)table->rows.data + len : nullptr;
 }
@@ -189,6 +198,7 @@ void trp_prometheus_add(trp_prometheus_t *writer, const trp_field_t *fields, con
         table++;
     }
     TRP_ASSERT(table + 1 < writer->tables + TRP_PROMETHEUS_TABLES_MAX);
+
     if (table->fields == nullptr) {
         *table = (trp_prometheus_table_t){.fields = fields, .label = label};
         trp_buf_init(&table->rows, TRP_PROMETHEUS_ROWS_MAX * sizeof(row_t));

@@ -44,10 +44,12 @@ static size_t ports_list(const troupe_node_options_t *options, ports_listener_t 
         ports_rename(list, "*", "0.0.0.0");
         ports_rename(list, "::", "*");
     }
+
     if (len > 0 && options->link_direct) {
         list[len] = (ports_listener_t){.key = "link.direct_port", .address = list[0].address};
         list[len++].address.port = (uint16_t)options->link_direct_port;
     }
+
     len += ports_add(&list[len], "endpoint.address", options->endpoint_address);
     len += ports_add(&list[len], "monitor.address", options->monitor_address);
     len += ports_add(&list[len], "nats.address", options->nats_address);
@@ -64,6 +66,7 @@ bool trp_ports_check(const char *name, const troupe_node_options_t *options)
 {
     ports_listener_t list[PORTS_LEN_MAX];
     const size_t len = ports_list(options, list);
+
     bool is_good = true;
     for (const ports_listener_t *a = list; a < list + len; a++) {
         for (const ports_listener_t *b = a + 1; b < list + len; b++) {
@@ -75,6 +78,7 @@ bool trp_ports_check(const char *name, const troupe_node_options_t *options)
             }
         }
     }
+
     return is_good;
 }
 
@@ -87,6 +91,7 @@ static bool ports_is_missing(const char *host)
     if (!is_v4 && inet_pton(AF_INET6, host, &v6.sin6_addr) != 1) {
         return false;
     }
+
     const int fd = socket(is_v4 ? AF_INET : AF_INET6, SOCK_STREAM | SOCK_CLOEXEC, 0);
     if (fd < 0) {
         return errno == EAFNOSUPPORT;
@@ -111,5 +116,6 @@ bool trp_ports_are_local(const char *name, const char *prefix, const troupe_node
             are_local = false;
         }
     }
+
     return are_local;
 }

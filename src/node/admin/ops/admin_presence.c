@@ -28,6 +28,7 @@ static void presence_add_row(const troupe_presence_t *presence, void *context)
     if (rows->is_cut || rows->error != TROUPE_OK) {
         return;
     }
+
     rows->left--;
     trp_json_object_begin(&rows->session->json, nullptr);
     presence_write(&rows->session->json, presence);
@@ -50,6 +51,7 @@ static troupe_err_t presence_send(trp_admin_session_t *session, const troupe_mes
     if (!troupe_presence_read(&session->node->base, message, &presence)) {
         return trp_admin_reply_caught_up(session, 0);
     }
+
     trp_admin_reply_begin(session);
     presence_write(&session->json, &presence);
     return trp_admin_reply_send(session, true);
@@ -67,6 +69,7 @@ static troupe_err_t presence_watch(trp_admin_session_t *session, const char *pat
         troupe_inbox_close(&inbox);
         return trp_admin_refuse(session, err, nullptr);
     }
+
     session->is_patient = true;
     while (err == TROUPE_OK) {
         troupe_letter_t *letter = nullptr;
