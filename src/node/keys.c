@@ -45,8 +45,12 @@ troupe_err_t troupe_node_reload_keys(troupe_node_t *node)
         TRP_LOG(&own->log, TROUPE_LOG_NODE, TROUPE_LOG_INFO, "node.keys_reloaded", "public_key=%s allowed=%zu",
                 fresh.public_key.text, fresh.allowed_len);
     } else {
+        const char *text = problem;
+        if (problem[0] == '\0') {
+            text = troupe_err_text(err);
+        }
         TRP_LOG(&own->log, TROUPE_LOG_NODE, TROUPE_LOG_ERROR, "node.keys_not_reloaded", "error=%s problem=%s",
-                troupe_err_name(err), problem[0] != '\0' ? problem : troupe_err_text(err));
+                troupe_err_name(err), text);
     }
 
     explicit_bzero(&fresh.secret_key, sizeof(fresh.secret_key));

@@ -62,9 +62,13 @@ typedef struct trp_problems {
 
 static inline void trp_problems_doubt_secret(const trp_problems_t *warnings, const char *key, const char *secret)
 {
-    char text[TRP_OPTION_PROBLEM_SIZE];
-    const char *suspicion = secret != nullptr ? trp_text_suspicion(secret) : nullptr;
+    if (secret == nullptr) {
+        return;
+    }
+
+    const char *suspicion = trp_text_suspicion(secret);
     if (suspicion != nullptr) {
+        char text[TRP_OPTION_PROBLEM_SIZE];
         (void)trp_text_format(text, sizeof(text), "the secret %s", suspicion);
         warnings->add(warnings, key, text);
     }

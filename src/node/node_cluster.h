@@ -54,8 +54,6 @@ const char *trp_node_member_state(const troupe_member_t *member);
 
 /* Reports changes of the node's links on its event stream. */
 
-typedef struct trp_node trp_node_t;
-
 /* Registers for the link's events, to raise TROUPE_EVENT_LINK and to record refusals. Before the link starts. EFULL. */
 troupe_err_t trp_node_tell_links(trp_node_t *node);
 

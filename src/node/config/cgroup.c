@@ -27,11 +27,14 @@ typedef struct cgroup_reader {
 static char *cgroup_read(cgroup_reader_t *reader, const char *folder, const char *name, size_t size_max)
 {
     char path[PATH_MAX];
+    trp_text_format(path, sizeof(path), "%s%s/%s", reader->root, folder, name);
+
     char *text = nullptr;
     size_t size = 0;
-    trp_text_format(path, sizeof(path), "%s%s/%s", reader->root, folder, name);
-    troupe_err_t err = trp_file_read(path, size_max, &text, &size);
-    reader->is_out_of_memory = reader->is_out_of_memory || err == TROUPE_ENOMEM;
+    const troupe_err_t err = trp_file_read(path, size_max, &text, &size);
+    if (err == TROUPE_ENOMEM) {
+        reader->is_out_of_memory = true;
+    }
     return err == TROUPE_OK ? text : nullptr;
 }
 
@@ -39,8 +42,15 @@ static char *cgroup_read(cgroup_reader_t *reader, const char *folder, const char
 static uint64_t cgroup_number(cgroup_reader_t *reader, const char *folder, const char *name, bool is_second)
 {
     char *text = cgroup_read(reader, folder, name, CGROUP_VALUE_SIZE_MAX);
-    const char *at = text != nullptr && is_second ? strchr(text, ' ') : text;
-    long long number = at != nullptr ? strtoll(at, nullptr, 10) : 0;
+    const char *at = text;
+    if (text != nullptr && is_second) {
+        at = strchr(text, ' ');
+    }
+
+    long long number = 0;
+    if (at != nullptr) {
+        number = strtoll(at, nullptr, 10);
+    }
     trp_free(text);
     return number > 0 ? (uint64_t)number : 0;
 }
@@ -52,17 +62,32 @@ static void cgroup_lower(uint64_t *limit, uint64_t value)
     }
 }
 
-static void cgroup_apply(cgroup_reader_t *reader, const char *folder, bool is_v2)
+static void cgroup_lower_cpu(trp_cgroup_limits_t *limits, uint64_t quota, uint64_t period)
 {
-    uint64_t quota = cgroup_number(reader, folder, is_v2 ? "cpu.max" : "cpu.cfs_quota_us", false);
-    uint64_t period = cgroup_number(reader, folder, is_v2 ? "cpu.max" : "cpu.cfs_period_us", is_v2);
-    cgroup_lower(&reader->limits.processors, period != 0 ? (quota + period - 1) / period : 0);
-    cgroup_lower(&reader->limits.millicores, period != 0 ? quota * 1000 / period : 0);
-    cgroup_lower(&reader->limits.memory_size,
-                 cgroup_number(reader, folder, is_v2 ? "memory.max" : "memory.limit_in_bytes", false));
-    if (is_v2) { /* Above this limit, the kernel all but stops the process. */
-        cgroup_lower(&reader->limits.memory_size, cgroup_number(reader, folder, "memory.high", false));
+    if (period != 0) {
+        cgroup_lower(&limits->processors, (quota + period - 1) / period);
+        cgroup_lower(&limits->millicores, quota * 1000 / period);
     }
+}
+
+static void cgroup_apply_v1(cgroup_reader_t *reader, const char *folder)
+{
+    const uint64_t quota = cgroup_number(reader, folder, "cpu.cfs_quota_us", false);
+    const uint64_t period = cgroup_number(reader, folder, "cpu.cfs_period_us", false);
+    cgroup_lower_cpu(&reader->limits, quota, period);
+
+    cgroup_lower(&reader->limits.memory_size, cgroup_number(reader, folder, "memory.limit_in_bytes", false));
+}
+
+static void cgroup_apply_v2(cgroup_reader_t *reader, const char *folder)
+{
+    const uint64_t quota = cgroup_number(reader, folder, "cpu.max", false);
+    const uint64_t period = cgroup_number(reader, folder, "cpu.max", true);
+    cgroup_lower_cpu(&reader->limits, quota, period);
+
+    cgroup_lower(&reader->limits.memory_size, cgroup_number(reader, folder, "memory.max", false));
+    /* Above this limit, the kernel all but stops the process. */
+    cgroup_lower(&reader->limits.memory_size, cgroup_number(reader, folder, "memory.high", false));
 }
 
 /* True if the list, whose elements are separated by commas, has the word. */
@@ -76,16 +101,33 @@ static bool cgroup_has(const char *list, size_t size, const char *word)
     return false;
 }
 
-/* Finds the group in lines of the form "id:controllers:path". Version 2 has no controllers. */
+/* The path of a line "id:controllers:path", or NULL if the line is for other controllers. Version 2 has none. */
+static const char *cgroup_path_in(const char *line, const char *end, const char *controller)
+{
+    const char *list = memchr(line, ':', (size_t)(end - line));
+    if (list == nullptr) {
+        return nullptr;
+    }
+
+    list++;
+    const char *list_end = memchr(list, ':', (size_t)(end - list));
+    if (list_end == nullptr) {
+        return nullptr;
+    }
+
+    const size_t size = (size_t)(list_end - list);
+    const bool matches = controller == nullptr ? size == 0 : cgroup_has(list, size, controller);
+    return matches ? list_end + 1 : nullptr;
+}
+
+/* Finds the process's group for a controller, which is NULL for version 2. */
 static bool cgroup_find(const char *groups, const char *controller, char ret_path[PATH_MAX])
 {
     for (const char *line = groups; *line != '\0'; line += strspn(line, "\n")) {
         const char *end = line + strcspn(line, "\n");
-        const char *list = memchr(line, ':', (size_t)(end - line));
-        const char *path = list != nullptr ? memchr(list + 1, ':', (size_t)(end - list - 1)) : nullptr;
-        size_t size = path != nullptr ? (size_t)(path - list - 1) : 0;
-        if (path != nullptr && (controller == nullptr ? size == 0 : cgroup_has(list + 1, size, controller))) {
-            trp_text_format(ret_path, PATH_MAX, "%.*s", (int)(end - path - 1), path + 1);
+        const char *path = cgroup_path_in(line, end, controller);
+        if (path != nullptr) {
+            trp_text_format(ret_path, PATH_MAX, "%.*s", (int)(end - path), path);
             return true;
         }
         line = end;
@@ -129,20 +171,28 @@ static bool cgroup_parse_mount(char *line, cgroup_mount_t *ret_mount)
 static void cgroup_walk(cgroup_reader_t *reader, const cgroup_mount_t *mount, const char *controller)
 {
     char group[PATH_MAX];
-    char folder[PATH_MAX];
     if (!cgroup_find(reader->groups, controller, group)) {
         return;
     }
-    size_t size = strcmp(mount->group, "/") == 0 ? 0 : strlen(mount->group);
+
+    size_t size = 0;
+    if (strcmp(mount->group, "/") != 0) {
+        size = strlen(mount->group);
+    }
     if (strncmp(group, mount->group, size) != 0 || (group[size] != '/' && group[size] != '\0')) {
         return;
     }
 
     char *below = group + size;
     for (char *end = below + strlen(below); end != nullptr; end = strrchr(below, '/')) {
+        char folder[PATH_MAX];
         *end = '\0';
         trp_text_format(folder, sizeof(folder), "%s%s", mount->point, below);
-        cgroup_apply(reader, folder, controller == nullptr);
+        if (controller == nullptr) {
+            cgroup_apply_v2(reader, folder);
+        } else {
+            cgroup_apply_v1(reader, folder);
+        }
     }
 }
 
@@ -162,10 +212,14 @@ static void cgroup_visit(cgroup_reader_t *reader, const cgroup_mount_t *mount)
 
 troupe_err_t trp_cgroup_limits(const char *root, trp_cgroup_limits_t *ret_limits)
 {
-    cgroup_reader_t reader = {.root = root, .limits = {UINT64_MAX, UINT64_MAX, UINT64_MAX}};
+    cgroup_reader_t reader = {
+        .root = root, .limits = {.processors = UINT64_MAX, .memory_size = UINT64_MAX, .millicores = UINT64_MAX}};
     reader.groups = cgroup_read(&reader, "/proc/self", "cgroup", CGROUP_TABLE_SIZE_MAX);
-    char *mounts =
-        reader.groups != nullptr ? cgroup_read(&reader, "/proc/self", "mountinfo", CGROUP_TABLE_SIZE_MAX) : nullptr;
+    char *mounts = nullptr;
+    if (reader.groups != nullptr) {
+        mounts = cgroup_read(&reader, "/proc/self", "mountinfo", CGROUP_TABLE_SIZE_MAX);
+    }
+
     for (char *rest = mounts; rest != nullptr;) {
         cgroup_mount_t mount;
         if (cgroup_parse_mount(strsep(&rest, "\n"), &mount)) {

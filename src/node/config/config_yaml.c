@@ -38,8 +38,8 @@ static troupe_err_t config_check_scalar(config_reader_t *reader, const char *key
 
     if (node->tag != nullptr) {
         bool is_secret = trp_config_find(reader->config, key)->kind == TRP_OPTION_SECRET;
-        trp_config_warn(reader->config, &place, "%s: the tag %.40s has no effect", key,
-                        is_secret ? "at its start" : node->tag);
+        const char *tag = is_secret ? "at its start" : node->tag;
+        trp_config_warn(reader->config, &place, "%s: the tag %.40s has no effect", key, tag);
     }
     return TROUPE_OK;
 }
@@ -48,17 +48,20 @@ static troupe_err_t config_check_scalar(config_reader_t *reader, const char *key
 static troupe_err_t config_read_element(config_reader_t *reader, const char *key, const trp_yaml_item_t *item,
                                         const char **ret_text)
 {
-    troupe_err_t err = config_check_scalar(reader, key, item->value);
-    *ret_text = item->value->text;
-    if (err != TROUPE_OK || item->key == nullptr) {
-        return err;
+    TROUPE_TRY(config_check_scalar(reader, key, item->value));
+    if (item->key == nullptr) {
+        *ret_text = item->value->text;
+        return TROUPE_OK;
     }
 
     TROUPE_TRY(config_check_scalar(reader, key, item->key));
     char pair[2 * TROUPE_CONFIG_TEXT_SIZE_MAX + 2];
     size_t size = trp_text_format(pair, sizeof(pair), "%s=%s", item->key->text, item->value->text);
     *ret_text = trp_arena_keep(&reader->arena, pair, size);
-    return *ret_text != nullptr ? TROUPE_OK : TROUPE_ENOMEM;
+    if (*ret_text == nullptr) {
+        return TROUPE_ENOMEM;
+    }
+    return TROUPE_OK;
 }
 
 /* Such an option is a list in a file, and one text with commas in the node's options. */
@@ -80,7 +83,9 @@ static troupe_err_t config_read_list(config_reader_t *reader, const trp_option_t
             return trp_config_complain(reader->config, &place, "%s: more than %u elements", option->about.key,
                                        TROUPE_CONFIG_LIST_LEN_MAX);
         }
-        TROUPE_TRY(config_read_element(reader, option->about.key, item, &items[len++]));
+
+        TROUPE_TRY(config_read_element(reader, option->about.key, item, &items[len]));
+        len++;
     }
 
     if (!config_is_joined(option)) {
@@ -89,21 +94,43 @@ static troupe_err_t config_read_list(config_reader_t *reader, const trp_option_t
 
     char text[TROUPE_CONFIG_TEXT_SIZE_MAX + 2] = ""; /* A text that is cut off is too long. */
     for (size_t i = 0, size = 0; i < len; i++) {
-        size += trp_text_format(text + size, sizeof(text) - size, "%s%s", i > 0 ? "," : "", items[i]);
+        const char *separator = i > 0 ? "," : "";
+        size += trp_text_format(text + size, sizeof(text) - size, "%s%s", separator, items[i]);
     }
 
     return trp_config_assign_text(reader->config, &place, option, text);
 }
 
+/* Only the program knows whether the blanks around its own text have a meaning. The value must not be empty. */
+static bool config_keeps_blanks(const trp_option_t *option, const trp_yaml_node_t *value)
+{
+    if (!value->is_quoted || option->variable == nullptr || option->kind > TRP_OPTION_SECRET) {
+        return false;
+    }
+    return strchr(" \t\r\n", value->text[0]) != nullptr || strchr(" \t\r\n", value->text[value->size - 1]) != nullptr;
+}
+
+static const char *config_shape_name(const trp_option_t *option)
+{
+    if (option->kind == TRP_OPTION_MAP) {
+        return "a mapping, such as {name: value}";
+    }
+    if (trp_option_is_list(option)) {
+        return "a list, such as [a, b]";
+    }
+    return "one plain value";
+}
+
 static troupe_err_t config_read_value(config_reader_t *reader, const trp_option_t *option, const trp_yaml_item_t *item)
 {
     const trp_yaml_node_t *value = item->value;
-    const trp_config_place_t place = config_place(reader, value->size > 0 ? value : item->key);
+    const trp_yaml_node_t *shown = value->size > 0 ? value : item->key;
+    const trp_config_place_t place = config_place(reader, shown);
     const char *key = option->about.key;
-    const bool is_map = option->kind == TRP_OPTION_MAP;
+
     if (value->kind <= TRP_YAML_SCALAR && value->size == 0) {
-        trp_config_warn(reader->config, &place, "%s: has no value, and counts as not set%s", key,
-                        option->kind == TRP_OPTION_SECRET ? "; quote a value that begins with !, & or #" : "");
+        const char *advice = option->kind == TRP_OPTION_SECRET ? "; quote a value that begins with !, & or #" : "";
+        trp_config_warn(reader->config, &place, "%s: has no value, and counts as not set%s", key, advice);
         return TROUPE_OK;
     }
     if (value->kind == TRP_YAML_NULL) {
@@ -111,42 +138,44 @@ static troupe_err_t config_read_value(config_reader_t *reader, const trp_option_
     }
 
     if (value->kind == TRP_YAML_SCALAR) {
-        troupe_err_t err = config_check_scalar(reader, key, value);
-        /* Only the program knows whether the blanks around its own text have a meaning. */
-        if (err == TROUPE_OK && value->is_quoted && option->variable != nullptr && option->kind <= TRP_OPTION_SECRET &&
-            (strchr(" \t\r\n", value->text[0]) != nullptr ||
-             strchr(" \t\r\n", value->text[value->size - 1]) != nullptr)) {
+        TROUPE_TRY(config_check_scalar(reader, key, value));
+        if (config_keeps_blanks(option, value)) {
             return trp_config_assign_verbatim(reader->config, &place, option, &value->text, 1);
         }
-        TROUPE_TRY(err);
         return trp_config_assign_text(reader->config, &place, option, value->text);
     }
+
+    const bool is_map = option->kind == TRP_OPTION_MAP;
     if ((trp_option_is_list(option) || config_is_joined(option)) && (value->kind == TRP_YAML_MAPPING) == is_map) {
         return config_read_list(reader, option, value);
     }
-    const char *shape = trp_option_is_list(option) ? "a list, such as [a, b]" : "one plain value";
-    return trp_config_complain(reader->config, &place, "%s: must be %s", key,
-                               is_map ? "a mapping, such as {name: value}" : shape);
+    return trp_config_complain(reader->config, &place, "%s: must be %s", key, config_shape_name(option));
 }
 
 /* ---- sections --------------------------------------------------------------------------------- */
 
 static troupe_err_t config_read_mapping(config_reader_t *reader, const char *section, const trp_yaml_node_t *mapping);
 
+static bool config_is_misspelt(const char *option, const char *section, const char *name)
+{
+    char known[TRP_OPTION_KEY_SIZE_MAX];
+    char key[TRP_OPTION_KEY_SIZE_MAX * 2];
+    trp_text_format(known, sizeof(known), "%.*s", (int)strcspn(option, "."), option);
+    trp_text_format(key, sizeof(key), "%s.%s", known, name);
+    return strcmp(key, option) == 0 && trp_text_suggest(section, (const char *const[]){known}, 1) != nullptr;
+}
+
 /* Whether the key is a known one but for a typo in its section, as in clustr.seeds. */
 static bool config_has_misspelt_section(const troupe_config_t *config, const char *section, const char *name)
 {
-    char key[TRP_OPTION_KEY_SIZE_MAX * 2];
-    char known[TRP_OPTION_KEY_SIZE_MAX];
-    const trp_config_setting_t *own = config->settings;
-    for (size_t i = 0; i < trp_option_len() || own != nullptr; i++) {
-        const char *option = i < trp_option_len() ? trp_option_at(i)->about.key : own->declared.key;
-        if (i >= trp_option_len()) {
-            own = own->next;
+    for (size_t i = 0; i < trp_option_len(); i++) {
+        if (config_is_misspelt(trp_option_at(i)->about.key, section, name)) {
+            return true;
         }
-        trp_text_format(known, sizeof(known), "%.*s", (int)strcspn(option, "."), option);
-        trp_text_format(key, sizeof(key), "%s.%s", known, name);
-        if (strcmp(key, option) == 0 && trp_text_suggest(section, (const char *const[]){known}, 1) != nullptr) {
+    }
+
+    for (const trp_config_setting_t *own = config->settings; own != nullptr; own = own->next) {
+        if (config_is_misspelt(own->declared.key, section, name)) {
             return true;
         }
     }
@@ -163,13 +192,16 @@ static bool config_is_foreign(const troupe_config_t *config, const char *section
     if (name != nullptr) {
         return !config_has_misspelt_section(config, section, name);
     }
-    for (const trp_yaml_item_t *item = value->kind == TRP_YAML_MAPPING ? value->items : nullptr; item != nullptr;
-         item = item->next) {
+    if (value->kind != TRP_YAML_MAPPING) {
+        return false;
+    }
+
+    for (const trp_yaml_item_t *item = value->items; item != nullptr; item = item->next) {
         if (item->key->kind == TRP_YAML_SCALAR && config_has_misspelt_section(config, section, item->key->text)) {
             return false;
         }
     }
-    return value->kind == TRP_YAML_MAPPING;
+    return true;
 }
 
 static troupe_err_t config_skip_section(troupe_config_t *config, const trp_config_place_t *place, const char *section)
@@ -212,11 +244,17 @@ static troupe_err_t config_read_unknown(troupe_config_t *config, const trp_confi
 
     if (config->allows_unknown_keys) {
         const bool is_section = dot != nullptr || value->kind == TRP_YAML_MAPPING;
-        return is_section ? config_skip_section(config, place, section) : TROUPE_OK;
-    }
-    if (config->values.node.guest && config_is_foreign(config, section, dot != nullptr ? dot + 1 : nullptr, value)) {
+        if (!is_section) {
+            return TROUPE_OK;
+        }
         return config_skip_section(config, place, section);
     }
+
+    const char *name = dot != nullptr ? dot + 1 : nullptr;
+    if (config->values.node.guest && config_is_foreign(config, section, name, value)) {
+        return config_skip_section(config, place, section);
+    }
+
     /* A lone word may be a secret that a comma has cut off. */
     if (value->kind == TRP_YAML_NULL && strchr(key, ':') == nullptr && trp_config_suggest(config, key) == nullptr) {
         return trp_config_complain(config, place, "unknown key without a value; quote a value that has a comma");
@@ -228,12 +266,16 @@ static troupe_err_t config_read_entry(config_reader_t *reader, const char *secti
 {
     troupe_config_t *config = reader->config;
     const trp_config_place_t place = config_place(reader, item->key);
-    char key[TRP_OPTION_KEY_SIZE_MAX * 2];
+    const bool is_top = section[0] == '\0';
     if (item->key->kind > TRP_YAML_SCALAR || strlen(item->key->text) != item->key->size) {
-        return trp_config_complain(config, &place, "%s: a key must be a plain word",
-                                   section[0] != '\0' ? section : "top level");
+        const char *where = is_top ? "top level" : section;
+        return trp_config_complain(config, &place, "%s: a key must be a plain word", where);
     }
-    trp_text_format(key, sizeof(key), "%s%s%s", section, section[0] != '\0' ? "." : "", item->key->text);
+
+    const char *dot = is_top ? "" : ".";
+    char key[TRP_OPTION_KEY_SIZE_MAX * 2];
+    trp_text_format(key, sizeof(key), "%s%s%s", section, dot, item->key->text);
+
     const trp_option_t *option = trp_config_find(config, key);
     if (option != nullptr) {
         trp_config_mark_t *mark = trp_config_mark_of(config, option);
@@ -273,20 +315,31 @@ static troupe_err_t config_read_mapping(config_reader_t *reader, const char *sec
 
 /* ---- documents -------------------------------------------------------------------------------- */
 
+static bool config_is_text(const char *line, size_t size)
+{
+    for (size_t i = 0; i < size; i++) {
+        const unsigned char c = (unsigned char)line[i];
+        const bool is_control = c < ' ' || c == 127;
+        if (is_control && c != '\t' && c != '\r') {
+            return false;
+        }
+    }
+    return trp_text_is_utf8(line, size);
+}
+
 /* The first line with a control character or invalid UTF-8, where the parser would stop without an error; or 0. */
 static uint32_t config_find_bad_line(const char *text)
 {
     for (uint32_t line = 1; *text != '\0'; line++) {
         size_t size = strcspn(text, "\n");
-        bool is_text = trp_text_is_utf8(text, size);
-        for (size_t i = 0; is_text && i < size; i++) {
-            unsigned char c = (unsigned char)text[i];
-            is_text = c >= ' ' ? c != 127 : c == '\t' || c == '\r';
-        }
-        if (!is_text) {
+        if (!config_is_text(text, size)) {
             return line;
         }
-        text += text[size] != '\0' ? size + 1 : size;
+
+        text += size;
+        if (*text != '\0') {
+            text++;
+        }
     }
 
     return 0;
@@ -301,16 +354,22 @@ static void config_explain_refusal(config_reader_t *reader, const char *text)
     char closer = '\0'; /* Ends the current quote or comment. */
     for (const char *at = text; *at != '\0' && cause == nullptr; at++) {
         const bool is_start = at == text || strchr(" \t\n,[]{}\"", at[-1]) != nullptr;
-        place.line += *at == '\n' ? 1 : 0;
+        const bool opens_quote = *at == '"' || (is_start && *at == '\'');
+        if (*at == '\n') {
+            place.line++;
+        }
+
         if (closer != '\0') {
             if (*at == closer || *at == '\n') {
                 closer = '\0';
             }
-        } else if (*at == '"' || (is_start && (*at == '\'' || *at == '#'))) {
-            closer = *at == '#' ? '\n' : *at;
+        } else if (opens_quote) {
+            closer = *at;
+        } else if (is_start && *at == '#') {
+            closer = '\n';
         } else if (strncmp(at, "\xc2\xa0", 2) == 0) {
             cause = "has a no-break space (U+00A0); replace it with a plain space";
-        } else if (is_start && at[0] == '/' && (at[1] == '/' || at[1] == '*')) {
+        } else if (is_start && (strncmp(at, "//", 2) == 0 || strncmp(at, "/*", 2) == 0)) {
             cause = "has a comment in the style of JavaScript; begin it with # instead";
         }
     }
@@ -322,13 +381,14 @@ static void config_explain_refusal(config_reader_t *reader, const char *text)
 
 static troupe_err_t config_read_document(config_reader_t *reader, const trp_text_file_t *file)
 {
-    const trp_yaml_node_t *root = nullptr;
-    trp_yaml_problem_t problem;
     trp_config_place_t place = {
         .source = TROUPE_CONFIG_FILE, .origin = reader->origin, .line = config_find_bad_line(file->text)};
     if (place.line > 0) {
         return trp_config_complain(reader->config, &place, "has bytes that are not valid UTF-8");
     }
+
+    const trp_yaml_node_t *root = nullptr;
+    trp_yaml_problem_t problem;
     troupe_err_t err = trp_yaml_parse(&reader->arena, file->text, file->size, &root, &problem);
     if (err == TROUPE_ECONFIG) {
         place.line = problem.line;
@@ -340,10 +400,10 @@ static troupe_err_t config_read_document(config_reader_t *reader, const trp_text
     }
 
     place.line = root->line;
-    return root->kind == TRP_YAML_MAPPING
-               ? config_read_mapping(reader, "", root)
-               : trp_config_complain(reader->config, &place,
-                                     "a configuration is a mapping of sections, such as cluster:");
+    if (root->kind == TRP_YAML_MAPPING) {
+        return config_read_mapping(reader, "", root);
+    }
+    return trp_config_complain(reader->config, &place, "a configuration is a mapping of sections, such as cluster:");
 }
 
 /* `err` is the result of reading the file. */
@@ -375,7 +435,8 @@ static troupe_err_t config_load(troupe_config_t *config, const char *origin, con
 
 troupe_err_t troupe_config_load_text(troupe_config_t *config, const char *origin, const char *text, size_t size)
 {
-    if (config == nullptr || origin == nullptr || (text == nullptr && size > 0)) {
+    const bool lacks_text = text == nullptr && size > 0;
+    if (config == nullptr || origin == nullptr || lacks_text) {
         return TROUPE_EINVAL;
     }
 

@@ -109,27 +109,41 @@ const char *trp_option_suggest(const char *key)
     }
 
     const char *near = trp_text_suggest(key, keys, TRP_ARRAY_LEN(option_table));
-    const char *part = near == nullptr ? trp_text_suggest(word, parts, TRP_ARRAY_LEN(option_table)) : nullptr;
+    if (near != nullptr) {
+        return near;
+    }
+
+    const char *part = trp_text_suggest(word, parts, TRP_ARRAY_LEN(option_table));
     for (size_t i = 0; part != nullptr && i < TRP_ARRAY_LEN(option_table); i++) {
         if (parts[i] == part) {
             return keys[i];
         }
     }
-    return near;
+    return nullptr;
 }
 
 const char *trp_option_show_key(char *out, size_t capacity, const char *key)
 {
     size_t size = strspn(key, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-");
     for (size_t i = 0; i < TRP_ARRAY_LEN(option_table); i++) {
+        if (option_table[i].kind != TRP_OPTION_SECRET) {
+            continue;
+        }
         const char *name = option_table[i].about.key;
-        const char *found = option_table[i].kind == TRP_OPTION_SECRET ? strstr(key, name) : nullptr;
-        const size_t end = found != nullptr ? (size_t)(found - key) + strlen(name) : size;
+        const char *found = strstr(key, name);
+        if (found == nullptr) {
+            continue;
+        }
+
+        const size_t end = (size_t)(found - key) + strlen(name);
         if (end + strlen("_files") < size) {
             size = end; /* A shorter rest is a typing mistake. */
         }
     }
-    (void)trp_text_format(out, capacity, "%.*s%s", (int)size, key, key[size] != '\0' && key[size] != '=' ? "..." : "");
+
+    const bool is_cut = key[size] != '\0' && key[size] != '=';
+    const char *dots = is_cut ? "..." : "";
+    (void)trp_text_format(out, capacity, "%.*s%s", (int)size, key, dots);
     return out;
 }
 
@@ -166,15 +180,22 @@ troupe_err_t troupe_config_variable(const char *key, char *ret_text, size_t capa
     memcpy(ret_text, prefix, sizeof(prefix) - 1);
     for (size_t i = 0; i <= size; i++) {
         char c = key[i];
-        bool is_lower = c >= 'a' && c <= 'z';
-        ret_text[sizeof(prefix) - 1 + i] = is_lower ? (char)(c - 'a' + 'A') : c == '.' ? '_' : c;
+        if (c >= 'a' && c <= 'z') {
+            c = (char)(c - 'a' + 'A');
+        } else if (c == '.') {
+            c = '_';
+        }
+        ret_text[sizeof(prefix) - 1 + i] = c;
     }
     return TROUPE_OK;
 }
 
 static const void *option_field(const trp_option_t *option, const trp_option_values_t *values)
 {
-    return option->variable != nullptr ? option->variable : (const char *)values + option->offset;
+    if (option->variable != nullptr) {
+        return option->variable;
+    }
+    return (const char *)values + option->offset;
 }
 
 static bool option_is_unset(const trp_option_t *option, const trp_option_values_t *values)
@@ -208,14 +229,24 @@ static bool option_is_unset(const trp_option_t *option, const trp_option_values_
 static void option_choice(const trp_option_t *option, uint32_t number, char ret_text[TRP_OPTION_KEY_SIZE_MAX])
 {
     TRP_ASSERT(option->kind == TRP_OPTION_ENUM);
-    const char *from = option->about.choices;
-    for (uint32_t i = 1; i < number && from != nullptr; i++) {
-        from = strchr(from, '|');
-        from = from != nullptr ? from + 1 : nullptr;
+
+    ret_text[0] = '\0';
+    if (number == 0) {
+        return;
     }
-    size_t size = number > 0 && from != nullptr ? strcspn(from, "|") : 0;
+
+    const char *from = option->about.choices;
+    for (uint32_t i = 1; i < number; i++) {
+        from = strchr(from, '|');
+        if (from == nullptr) {
+            return;
+        }
+        from++;
+    }
+
+    const size_t size = strcspn(from, "|");
     TRP_ASSERT(size < TRP_OPTION_KEY_SIZE_MAX);
-    memcpy(ret_text, size > 0 ? from : "", size);
+    memcpy(ret_text, from, size);
     ret_text[size] = '\0';
 }
 
@@ -240,11 +271,12 @@ troupe_err_t trp_option_show(const trp_option_t *option, const trp_option_values
     TRP_ASSERT(values != nullptr);
 
     const void *field = option_field(option, values);
-    char word[TRP_OPTION_KEY_SIZE_MAX] = "";
-    const char *text = word;
     if (trp_option_is_list(option)) {
         return option_show_list(field, ret_text, capacity);
     }
+
+    char word[TRP_OPTION_KEY_SIZE_MAX] = "";
+    const char *text = word;
     if (option->kind == TRP_OPTION_BOOL) {
         text = *(const bool *)field ? "true" : "false";
     } else if (option->kind == TRP_OPTION_U32) {
@@ -318,13 +350,14 @@ troupe_err_t trp_option_parse_size(const char *text, uint64_t *ret_size)
 
     char digits[24];
     size_t len = strspn(text, "0123456789");
-    uint64_t number = 0;
     if (len >= sizeof(digits)) {
         return TROUPE_EINVAL;
     }
 
     memcpy(digits, text, len);
     digits[len] = '\0';
+
+    uint64_t number = 0;
     uint64_t unit = option_unit(text + len + strspn(text + len, " "));
     if (unit == 0 || trp_text_parse_u64(digits, UINT64_MAX / unit, &number) != TROUPE_OK) {
         return TROUPE_EINVAL;
@@ -344,9 +377,11 @@ static troupe_err_t option_set_number(const option_job_t *job, const char *value
     }
     if (!is_size && trp_text_parse_setting(about->key, value, UINT64_MAX, &number) != TROUPE_OK) {
         bool is_time = trp_text_parse_setting(about->key, "1s", UINT64_MAX, &number) == TROUPE_OK;
-        return option_fail(job, value,
-                           is_time ? "is not a duration; give a whole number, or one with a unit, such as 1500ms or 5s"
-                                   : "is no whole number; give digits only");
+        if (is_time) {
+            return option_fail(job, value,
+                               "is not a duration; give a whole number, or one with a unit, such as 1500ms or 5s");
+        }
+        return option_fail(job, value, "is no whole number; give digits only");
     }
 
     if (number < about->min || number > about->max) {
@@ -364,12 +399,22 @@ static troupe_err_t option_set_number(const option_job_t *job, const char *value
     return TROUPE_OK;
 }
 
+static bool option_is_word(const char *value, const char *const *words, size_t len)
+{
+    for (size_t i = 0; i < len; i++) {
+        if (trp_ascii_casecmp(value, words[i]) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static troupe_err_t option_set_bool(const option_job_t *job, const char *value)
 {
-    bool is_true = trp_ascii_casecmp(value, "true") == 0 || trp_ascii_casecmp(value, "yes") == 0 ||
-                   trp_ascii_casecmp(value, "on") == 0 || strcmp(value, "1") == 0;
-    bool is_false = trp_ascii_casecmp(value, "false") == 0 || trp_ascii_casecmp(value, "no") == 0 ||
-                    trp_ascii_casecmp(value, "off") == 0 || strcmp(value, "0") == 0;
+    static const char *const trues[] = {"true", "yes", "on", "1"};
+    static const char *const falses[] = {"false", "no", "off", "0"};
+    const bool is_true = option_is_word(value, trues, TRP_ARRAY_LEN(trues));
+    const bool is_false = option_is_word(value, falses, TRP_ARRAY_LEN(falses));
     if (!is_true && !is_false) {
         return option_fail(job, value, "is neither true nor false");
     }
@@ -399,8 +444,11 @@ static troupe_err_t option_set_choice(const option_job_t *job, const char *value
 
     char advice[160];
     const char *near = trp_text_suggest(value, choices, len);
-    trp_text_format(advice, sizeof(advice), "is none of %s%s%s%s", job->option->about.choices,
-                    near != nullptr ? "; did you mean " : "", near != nullptr ? near : "", near != nullptr ? "?" : "");
+    if (near != nullptr) {
+        trp_text_format(advice, sizeof(advice), "is none of %s; did you mean %s?", job->option->about.choices, near);
+    } else {
+        trp_text_format(advice, sizeof(advice), "is none of %s", job->option->about.choices);
+    }
     return option_fail(job, value, advice);
 }
 
@@ -452,9 +500,12 @@ static troupe_err_t option_check_element(const option_job_t *job, const char *va
 
 static troupe_err_t option_set_list(const option_job_t *job, const char *const *items, size_t len)
 {
-    const char **kept = len > 0 ? trp_arena_take(job->arena, len, sizeof(*kept)) : nullptr;
-    if (len > 0 && kept == nullptr) {
-        return TROUPE_ENOMEM;
+    const char **kept = nullptr;
+    if (len > 0) {
+        kept = trp_arena_take(job->arena, len, sizeof(*kept));
+        if (kept == nullptr) {
+            return TROUPE_ENOMEM;
+        }
     }
 
     for (size_t i = 0; i < len; i++) {
@@ -477,8 +528,11 @@ troupe_err_t trp_option_assign(const trp_option_t *option, trp_option_values_t *
 {
     TRP_ASSERT(option != nullptr);
     TRP_ASSERT(trp_option_is_list(option) || len == 1);
-    void *field = option->variable != nullptr ? option->variable : (char *)values + option->offset;
-    option_job_t job = {.option = option, .arena = arena, .field = field, .problem = ret_problem};
+
+    option_job_t job = {.option = option, .arena = arena, .field = option->variable, .problem = ret_problem};
+    if (job.field == nullptr) {
+        job.field = (char *)values + option->offset;
+    }
     ret_problem[0] = '\0';
 
     switch (option->kind) {
@@ -561,14 +615,18 @@ troupe_err_t trp_option_read_secret(const trp_option_secret_t *kind, const char 
     troupe_err_t err = trp_text_file_read_secret(&file, path, OPTION_SECRET_FILE_SIZE_MAX);
 
     const char *line = trp_text_file_next_line(&file);
-    if (line == nullptr || !kind->is_good(line) || (kind->is_alone && trp_text_file_next_line(&file) != nullptr)) {
-        trp_text_file_explain(&file, path, err == TROUPE_OK ? kind->rule : nullptr, ret_problem,
-                              TRP_OPTION_PROBLEM_SIZE);
-        return err == TROUPE_ENOMEM ? err : TROUPE_ECONFIG;
+    const bool is_good = line != nullptr && kind->is_good(line);
+    if (!is_good || (kind->is_alone && trp_text_file_next_line(&file) != nullptr)) {
+        const char *rule = err == TROUPE_OK ? kind->rule : nullptr;
+        trp_text_file_explain(&file, path, rule, ret_problem, TRP_OPTION_PROBLEM_SIZE);
+        return err == TROUPE_ENOMEM ? TROUPE_ENOMEM : TROUPE_ECONFIG;
     }
 
     *ret_line = trp_arena_keep(arena, line, strlen(line));
-    return *ret_line != nullptr ? TROUPE_OK : TROUPE_ENOMEM;
+    if (*ret_line == nullptr) {
+        return TROUPE_ENOMEM;
+    }
+    return TROUPE_OK;
 }
 
 troupe_err_t trp_option_problem(char *out, troupe_err_t err, const char *key, const char *text)
@@ -579,7 +637,11 @@ troupe_err_t trp_option_problem(char *out, troupe_err_t err, const char *key, co
 
 bool trp_option_is_default(const trp_option_t *option, const trp_option_values_t *values)
 {
+    if (option_is_unset(option, values)) {
+        return true;
+    }
+
     char text[TRP_OPTION_KEY_SIZE_MAX];
-    return option_is_unset(option, values) || (trp_option_show(option, values, text, sizeof(text)) == TROUPE_OK &&
-                                               strcmp(text, option->about.default_text) == 0);
+    return trp_option_show(option, values, text, sizeof(text)) == TROUPE_OK &&
+           strcmp(text, option->about.default_text) == 0;
 }

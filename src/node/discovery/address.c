@@ -14,14 +14,18 @@
 static bool address_is_host(const char *host, bool has_brackets)
 {
     struct in6_addr v6;
-    return has_brackets ? inet_pton(AF_INET6, host, &v6) == 1 : strcmp(host, "*") == 0 || trp_address_is_name(host);
+    if (has_brackets) {
+        return inet_pton(AF_INET6, host, &v6) == 1;
+    }
+    return strcmp(host, "*") == 0 || trp_address_is_name(host);
 }
 
 troupe_err_t trp_node_address_parse(const char *text, trp_node_address_t *ret_address)
 {
     TRP_ASSERT(text != nullptr);
     TRP_ASSERT(ret_address != nullptr);
-    trp_node_address_t address = {0};
+
+    trp_node_address_t address = {};
     if (!trp_address_split(text, address.host, sizeof(address.host), &address.port) ||
         !address_is_host(address.host, trp_address_has_brackets(text))) {
         return TROUPE_EINVAL;

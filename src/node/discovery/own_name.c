@@ -22,14 +22,18 @@ troupe_err_t trp_own_name_find_loopback(const char *name, char ret_address[TRP_A
     TRP_CLEANUP(trp_text_file_fini) trp_text_file_t hosts;
     const troupe_err_t err = trp_text_file_read(&hosts, "/etc/hosts", TRP_SETTINGS_FILE_SIZE_MAX);
     if (err != TROUPE_OK) {
-        return err == TROUPE_ENOMEM ? err : TROUPE_OK;
+        return err == TROUPE_ENOMEM ? TROUPE_ENOMEM : TROUPE_OK;
     }
 
     for (char *line = trp_text_file_next_line(&hosts); line != nullptr; line = trp_text_file_next_line(&hosts)) {
         line[strcspn(line, "#")] = '\0';
         char *rest = nullptr;
         const char *address = strtok_r(line, " \t", &rest);
-        const char *alias = address != nullptr ? strtok_r(nullptr, " \t", &rest) : nullptr;
+        if (address == nullptr) {
+            continue;
+        }
+
+        const char *alias = strtok_r(nullptr, " \t", &rest);
         while (alias != nullptr && trp_ascii_casecmp(alias, name) != 0) {
             alias = strtok_r(nullptr, " \t", &rest);
         }

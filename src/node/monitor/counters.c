@@ -120,8 +120,11 @@ const trp_field_t trp_link_counters[] = {
 uint64_t trp_counters_read(const trp_field_t *field, const void *record, size_t index)
 {
     const void *at = (const char *)record + field->offset;
+    if (field->size == sizeof(bool)) {
+        return *(const bool *)at;
+    }
     if (field->size < sizeof(uint64_t)) {
-        return field->size == sizeof(bool) ? *(const bool *)at : *(const uint32_t *)at;
+        return *(const uint32_t *)at;
     }
 
     uint64_t value = ((const uint64_t *)at)[index];
@@ -134,15 +137,19 @@ uint64_t trp_counters_read(const trp_field_t *field, const void *record, size_t 
 void trp_counters_write(trp_json_t *json, const trp_field_t *table, const void *record)
 {
     for (const trp_field_t *field = table; field->kind != TRP_FIELD_END; field++) {
-        if (field->key != nullptr && field->reason != nullptr) {
+        if (field->key == nullptr) {
+            continue;
+        }
+
+        if (field->reason != nullptr) {
             trp_json_object_begin(json, field->key);
             for (size_t i = 0; i < field->size / sizeof(uint64_t); i++) {
                 trp_json_u64(json, field->reason(i), trp_counters_read(field, record, i));
             }
             trp_json_object_end(json);
-        } else if (field->key != nullptr && field->size == sizeof(bool)) {
+        } else if (field->size == sizeof(bool)) {
             trp_json_bool(json, field->key, trp_counters_read(field, record, 0) != 0);
-        } else if (field->key != nullptr) {
+        } else {
             trp_json_u64(json, field->key, trp_counters_read(field, record, 0));
         }
     }

@@ -17,16 +17,20 @@ static bool lost_is_guest(const troupe_member_t *member)
 /* The label is the one that the dashboard shows for a member. */
 static trp_incident_subject_t lost_subject(const trp_node_t *node, const troupe_member_t *member)
 {
-    trp_incident_subject_t subject = {0};
+    trp_incident_subject_t subject = {};
     char program[TRP_LINK_PROGRAM_SIZE] = "";
-    char name[TRP_LINK_PROGRAM_SIZE + TROUPE_MEMBER_ADDRESS_SIZE];
     if (lost_is_guest(member)) {
         (void)trp_node_program_name(node, member->uid, program);
     } else {
         subject.place = trp_hash_bytes(member->address, strlen(member->address), 0) | 1;
     }
-    (void)trp_text_format(name, sizeof(name), "%s%s%s", program, program[0] != '\0' ? "@" : "", member->address);
-    (void)trp_label_of_name(subject.label, trp_view_from_string(member->name[0] != '\0' ? member->name : name));
+
+    char made_up[TRP_LINK_PROGRAM_SIZE + TROUPE_MEMBER_ADDRESS_SIZE];
+    const char *at_sign = program[0] != '\0' ? "@" : "";
+    (void)trp_text_format(made_up, sizeof(made_up), "%s%s%s", program, at_sign, member->address);
+
+    const char *name = member->name[0] != '\0' ? member->name : made_up;
+    (void)trp_label_of_name(subject.label, trp_view_from_string(name));
     return subject;
 }
 
@@ -52,6 +56,17 @@ void trp_lost_members_on_leave(const trp_node_t *node, const troupe_member_t *me
     }
 }
 
+/* Whether `other` is a later process of the server `member`. */
+static bool lost_is_successor(const troupe_member_t *other, const troupe_member_t *member)
+{
+    if (other->state != TROUPE_MEMBER_UP || other->up_number <= member->up_number) {
+        return false;
+    }
+
+    const bool has_same_name = member->name[0] != '\0' && strcmp(other->name, member->name) == 0;
+    return has_same_name || strcmp(other->address, member->address) == 0;
+}
+
 void trp_lost_members_on_down(const trp_node_t *node, const troupe_member_t *member, const troupe_member_t *members,
                               size_t len)
 {
@@ -67,9 +82,7 @@ void trp_lost_members_on_down(const trp_node_t *node, const troupe_member_t *mem
 
     /* The server's next process may be up before this node hears that the last one is down. */
     for (size_t i = 0; i < len; i++) {
-        if (members[i].state == TROUPE_MEMBER_UP && members[i].up_number > member->up_number &&
-            (strcmp(members[i].address, member->address) == 0 ||
-             (member->name[0] != '\0' && strcmp(members[i].name, member->name) == 0))) {
+        if (lost_is_successor(&members[i], member)) {
             trp_lost_members_on_up(node, &members[i]);
         }
     }

@@ -13,7 +13,10 @@ constexpr float SOURCES_NAMED_SHARE = 0.1f;
 static const trp_subscription_t *sources_first_subscription(const troupe_actor_t *cell)
 {
     const trp_pubsub_shard_t *shard = trp_pubsub_shard_of(cell->dispatcher);
-    return shard != nullptr ? trp_subscription_first(&shard->cache, cell->id) : nullptr;
+    if (shard == nullptr) {
+        return nullptr;
+    }
+    return trp_subscription_first(&shard->cache, cell->id);
 }
 
 /* A list such as "orders, prices and 3 more". */
@@ -25,14 +28,19 @@ typedef struct sources_list {
 
 static void sources_list_add(sources_list_t *list, const trp_subscription_t *subscription)
 {
-    char label[TRP_LABEL_SIZE];
-    const char *comma = list->size > 0 ? ", " : "";
-    if (list->left_out > 0 ||
-        list->size + strlen(comma) + strlen(trp_label_of_name(label, trp_atom_view(subscription->name))) >=
-            TRP_LABEL_SIZE) {
+    if (list->left_out > 0) {
         list->left_out++;
         return;
     }
+
+    char label[TRP_LABEL_SIZE];
+    const char *comma = list->size > 0 ? ", " : "";
+    const size_t label_size = strlen(trp_label_of_name(label, trp_atom_view(subscription->name)));
+    if (list->size + strlen(comma) + label_size >= TRP_LABEL_SIZE) {
+        list->left_out++;
+        return;
+    }
+
     list->size += trp_text_format(list->text + list->size, TRP_LABEL_SIZE - list->size, "%s%s", comma, label);
 }
 

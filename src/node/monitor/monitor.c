@@ -90,22 +90,34 @@ void trp_monitor_destroy(trp_monitor_t **monitor_p)
 
 const char *troupe_monitor_address(const troupe_node_t *node)
 {
-    return trp_node_is_usable(node) ? trp_node_of_const(node)->monitor->address : "";
+    if (!trp_node_is_usable(node)) {
+        return "";
+    }
+    return trp_node_of_const(node)->monitor->address;
 }
 
 /* ---- the program's checks and metrics -------------------------------------------------------- */
 
 static bool text_is_good(const char *text, size_t size_max)
 {
-    return text != nullptr && text[0] != '\0' && strlen(text) <= size_max && trp_text_is_utf8(text, strlen(text));
+    if (text == nullptr) {
+        return false;
+    }
+
+    const size_t size = strlen(text);
+    return size > 0 && size <= size_max && trp_text_is_utf8(text, size);
 }
 
 /* Prometheus reserves the names that begin with two underscores. */
 static bool name_is_good(const char *name)
 {
     static const char letters[] = "0123456789_abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ";
-    return text_is_good(name, TROUPE_MONITOR_NAME_SIZE_MAX) && name[strspn(name, letters)] == '\0' && name[0] > '9' &&
-           strncmp(name, "__", 2) != 0;
+    if (!text_is_good(name, TROUPE_MONITOR_NAME_SIZE_MAX) || name[strspn(name, letters)] != '\0') {
+        return false;
+    }
+
+    const bool begins_with_digit = name[0] <= '9';
+    return !begins_with_digit && strncmp(name, "__", 2) != 0;
 }
 
 static bool meter_is_alike(const troupe_meter_t *a, const troupe_meter_t *b)
@@ -149,14 +161,15 @@ static troupe_err_t addition_place(trp_monitor_t *monitor, const trp_monitor_add
     }
 
     *ret_link = family_end != nullptr ? family_end : end;
-    return len < TROUPE_MONITOR_ADDITIONS_MAX ? TROUPE_OK : TROUPE_EFULL;
+    if (len >= TROUPE_MONITOR_ADDITIONS_MAX) {
+        return TROUPE_EFULL;
+    }
+    return TROUPE_OK;
 }
 
 static troupe_err_t addition_add(troupe_node_t *node, const troupe_metric_t *metric, troupe_ready_fn check,
                                  troupe_meter_t **meter)
 {
-    trp_monitor_t *monitor = trp_node_of(node)->monitor;
-    trp_monitor_addition_t *_Atomic *link = nullptr;
     const size_t help_size = strlen(metric->help) + 1;
     trp_monitor_addition_t *addition = trp_calloc(1, sizeof(*addition) + help_size);
     if (addition == nullptr) {
@@ -173,6 +186,9 @@ static troupe_err_t addition_add(troupe_node_t *node, const troupe_metric_t *met
         (void)trp_text_copy(addition->label, sizeof(addition->label), metric->label);
         (void)trp_text_copy(addition->label_value, sizeof(addition->label_value), metric->label_value);
     }
+
+    trp_monitor_t *monitor = trp_node_of(node)->monitor;
+    trp_monitor_addition_t *_Atomic *link = nullptr;
     pthread_mutex_lock(&monitor->mutex);
     troupe_err_t err = addition_place(monitor, addition, &link, meter);
     if (err == TROUPE_OK) {
@@ -247,16 +263,27 @@ static bool meter_add_label(troupe_meter_t *meter, troupe_label_t label)
 
 static bool meter_init(troupe_meter_t *meter, const troupe_meter_options_t *options)
 {
-    bool is_good = options->label_len <= (options->labels != nullptr ? TROUPE_METER_LABELS_MAX : 0) &&
-                   options->bound_len <= (options->bounds != nullptr ? TROUPE_METER_BOUNDS_MAX : 0);
-    for (size_t i = 0; is_good && i < options->label_len; i++) {
-        is_good = meter_add_label(meter, options->labels[i]);
+    const size_t labels_max = options->labels != nullptr ? TROUPE_METER_LABELS_MAX : 0;
+    const size_t bounds_max = options->bounds != nullptr ? TROUPE_METER_BOUNDS_MAX : 0;
+    if (options->label_len > labels_max || options->bound_len > bounds_max) {
+        return false;
     }
-    for (size_t i = 0; is_good && i < options->bound_len; i++) {
+
+    for (size_t i = 0; i < options->label_len; i++) {
+        if (!meter_add_label(meter, options->labels[i])) {
+            return false;
+        }
+    }
+
+    for (size_t i = 0; i < options->bound_len; i++) {
         meter->bounds[meter->bound_len++] = options->bounds[i];
-        is_good = isfinite(meter->bounds[i]) && (i == 0 || meter->bounds[i] > meter->bounds[i - 1]);
+        const bool is_rising = i == 0 || meter->bounds[i] > meter->bounds[i - 1];
+        if (!isfinite(meter->bounds[i]) || !is_rising) {
+            return false;
+        }
     }
-    return is_good;
+
+    return true;
 }
 
 troupe_err_t troupe_meter_open(troupe_node_t *node, const troupe_meter_options_t *options, troupe_meter_t **ret_meter)
@@ -271,20 +298,26 @@ troupe_err_t troupe_meter_open(troupe_node_t *node, const troupe_meter_options_t
     if (made == nullptr) {
         return TROUPE_ENOMEM;
     }
+
+    if (!meter_init(made, options)) {
+        trp_free(made);
+        return TRP_REFUSAL(node, "labels must be at most 8 distinct Prometheus "
+                                 "names, and bounds at most 64 rising numbers");
+    }
+
     const troupe_metric_t family = {.name = options->name, .help = options->help};
     troupe_meter_t *found = made;
-    const troupe_err_t err = meter_init(made, options)
-                                 ? addition_add(node, &family, nullptr, &found)
-                                 : TRP_REFUSAL(node, "labels must be at most 8 distinct Prometheus "
-                                                     "names, and bounds at most 64 rising numbers");
-    const bool is_open = err == TROUPE_OK || found != made;
-    if (is_open) {
-        *ret_meter = found;
-    }
+    const troupe_err_t err = addition_add(node, &family, nullptr, &found);
+    const bool is_open_already = found != made;
     if (err != TROUPE_OK) {
         trp_free(made);
     }
-    return is_open ? TROUPE_OK : err;
+    if (err != TROUPE_OK && !is_open_already) {
+        return err;
+    }
+
+    *ret_meter = found;
+    return TROUPE_OK;
 }
 
 void troupe_meter_add(troupe_meter_t *meter, double value)

@@ -41,7 +41,10 @@ static void put_escaped(trp_prometheus_t *writer, const char *text, const char *
         text += size;
 
         if (*text != '\0') {
-            const char escape[] = {'\\', (char)(*text == '\n' ? 'n' : *text), '\0'};
+            char escape[] = {'\\', *text, '\0'};
+            if (*text == '\n') {
+                escape[1] = 'n';
+            }
             put(writer, escape);
             text++;
         }
@@ -57,8 +60,12 @@ static void put_series(trp_prometheus_t *writer, const char *name, const char *c
         put(writer, labels[i]);
         put(writer, "=\"");
         put_escaped(writer, labels[i + 1], "\\\n\"");
-        put(writer, labels[i + 2][0] == '\0' ? "\"}" : "\"");
+        put(writer, "\"");
     }
+    if (labels[0][0] != '\0') {
+        put(writer, "}");
+    }
+
     put(writer, " ");
     put(writer, number);
     put(writer, "\n");
@@ -78,17 +85,22 @@ static void put_family(trp_prometheus_t *writer, const char *name, const char *h
 void trp_prometheus_family(trp_prometheus_t *writer, const char *name, const char *help)
 {
     const char *suffix = strrchr(name, '_');
-    put_family(writer, name, help, suffix != nullptr && strcmp(suffix, "_total") == 0 ? " counter\n" : " gauge\n");
+    const bool is_counter = suffix != nullptr && strcmp(suffix, "_total") == 0;
+    put_family(writer, name, help, is_counter ? " counter\n" : " gauge\n");
 }
 
 static const char *format_double(char out[32], double value, int digits)
 {
+    if (isnan(value)) {
+        return "NaN";
+    }
+
     (void)trp_text_format(out, 32, "%.*g", digits, value);
     char *comma = strchr(out, ','); /* The decimal sign of the program's locale. */
     if (comma != nullptr) {
         *comma = '.';
     }
-    return isnan(value) ? "NaN" : out;
+    return out;
 }
 
 void trp_prometheus_series(trp_prometheus_t *writer, const char *name, const char *label, const char *label_value,
@@ -110,12 +122,14 @@ void trp_prometheus_meter(trp_prometheus_t *writer, const char *name, const char
     /* `last` is the place for a bucket's bound. An empty name there ends the labels before it. */
     const char *labels[2 * TROUPE_METER_LABELS_MAX + 3];
     const char **last = labels;
-    char number[32];
     for (size_t i = 0; i < meter->label_len; i++) {
         *last++ = meter->labels[i].name;
         *last++ = meter->labels[i].value;
     }
-    last[0] = last[2] = "";
+    last[0] = "";
+    last[2] = "";
+
+    char number[32];
     const double value = atomic_load_explicit(&meter->value, memory_order_relaxed);
     if (meter->bound_len == 0) {
         if (help != nullptr) {
@@ -133,7 +147,11 @@ void trp_prometheus_meter(trp_prometheus_t *writer, const char *name, const char
     last[0] = "le";
     for (size_t i = 0; i <= meter->bound_len; i++) {
         count += atomic_load_explicit(&meter->buckets[i], memory_order_relaxed);
-        last[1] = i < meter->bound_len ? format_double(number, meter->bounds[i], 15) : "+Inf";
+        last[1] = "+Inf";
+        if (i < meter->bound_len) {
+            last[1] = format_double(number, meter->bounds[i], 15);
+        }
+
         put(writer, name);
         trp_prometheus_labelled(writer, "_bucket", labels, count);
     }
@@ -150,19 +168,33 @@ void trp_prometheus_meter(trp_prometheus_t *writer, const char *name, const char
 /* The number of values that the field has in a row. */
 static size_t field_width(const trp_field_t *field)
 {
-    const size_t len = field->reason != nullptr ? field->size / sizeof(uint64_t) : 1;
-    return field->metric == nullptr ? 0 : field->kind == TRP_FIELD_TIMES ? BUCKETS + 2 : len;
+    if (field->metric == nullptr) {
+        return 0;
+    }
+    if (field->kind == TRP_FIELD_TIMES) {
+        return BUCKETS + 2;
+    }
+    if (field->reason != nullptr) {
+        return field->size / sizeof(uint64_t);
+    }
+    return 1;
 }
 
 static uint64_t field_read(const trp_field_t *field, const void *record, size_t index)
 {
-    const trp_histogram_t *times = nullptr;
     if (field->kind != TRP_FIELD_TIMES) {
         return trp_counters_read(field, record, index);
     }
+
+    const trp_histogram_t *times = nullptr;
     memcpy(&times, (const char *)record + field->offset, sizeof(void *));
-    return index > BUCKETS ? trp_counter_get(&times->sum_ns)
-                           : trp_histogram_count(times, index < BUCKETS ? BUCKET_FIRST + (uint32_t)index : 64);
+    if (index < BUCKETS) {
+        return trp_histogram_count(times, BUCKET_FIRST + (uint32_t)index);
+    }
+    if (index == BUCKETS) {
+        return trp_histogram_count(times, 64);
+    }
+    return trp_counter_get(&times->sum_ns);
 }
 
 /* NULL: no memory. */
@@ -170,7 +202,7 @@ static row_t *table_find(trp_prometheus_t *writer, trp_prometheus_table_t *table
 {
     const size_t len = table->rows.size / sizeof(row_t);
     row_t *rows = (void *)table->rows.data;
-    row_t fresh = {.key = {0}, .values = {0}};
+    row_t fresh = {};
     (void)trp_text_printable(fresh.key, sizeof(fresh.key), key);
 
     for (size_t i = 0; i < len; i++) {
@@ -187,7 +219,10 @@ static row_t *table_find(trp_prometheus_t *writer, trp_prometheus_table_t *table
     }
 
     writer->error = trp_buf_append(&table->rows, &fresh, sizeof(fresh));
-    return writer->error == TROUPE_OK ? (row_t *)(void *)table->rows.data + len : nullptr;
+    if (writer->error != TROUPE_OK) {
+        return nullptr;
+    }
+    return (row_t *)(void *)table->rows.data + len;
 }
 
 void trp_prometheus_add(trp_prometheus_t *writer, const trp_field_t *fields, const char *label, const char *key,
@@ -203,50 +238,84 @@ void trp_prometheus_add(trp_prometheus_t *writer, const trp_field_t *fields, con
         *table = (trp_prometheus_table_t){.fields = fields, .label = label};
         trp_buf_init(&table->rows, TRP_PROMETHEUS_ROWS_MAX * sizeof(row_t));
     }
-    row_t *row = writer->error == TROUPE_OK ? table_find(writer, table, key) : nullptr;
-    for (size_t at = 0; row != nullptr && fields->kind != TRP_FIELD_END; fields++) {
+
+    if (writer->error != TROUPE_OK) {
+        return;
+    }
+    row_t *row = table_find(writer, table, key);
+    if (row == nullptr) {
+        return;
+    }
+
+    for (size_t at = 0; fields->kind != TRP_FIELD_END; fields++) {
         for (size_t i = 0; i < field_width(fields); i++, at++) {
             const uint64_t value = field_read(fields, record, i);
             TRP_ASSERT(at < VALUES_MAX);
-            row->values[at] =
-                fields->kind == TRP_FIELD_MAXIMUM ? trp_max(row->values[at], value) : row->values[at] + value;
+            if (fields->kind == TRP_FIELD_MAXIMUM) {
+                row->values[at] = trp_max(row->values[at], value);
+            } else {
+                row->values[at] += value;
+            }
         }
     }
 }
 
 static const char *format_number(char out[32], uint64_t value, bool is_ns)
 {
-    const size_t size = trp_text_format(out, 32, "%" PRIu64, is_ns ? value / TRP_NS_PER_S : value);
     if (is_ns) {
-        (void)trp_text_format(out + size, 32 - size, ".%09" PRIu64, value % TRP_NS_PER_S);
+        (void)trp_text_format(out, 32, "%" PRIu64 ".%09" PRIu64, value / TRP_NS_PER_S, value % TRP_NS_PER_S);
+    } else {
+        (void)trp_text_format(out, 32, "%" PRIu64, value);
     }
     return out;
 }
 
-static void table_put_row(trp_prometheus_t *writer, const trp_field_t *field, const char *label, const char *key,
-                          const uint64_t *values)
+/* `labels` begins with the table's label and the row's key, which are left out if the table has no label. */
+static void table_put_value(trp_prometheus_t *writer, const char *name, const char *const *labels, uint64_t value,
+                            bool is_ns)
 {
-    const bool is_times = field->kind == TRP_FIELD_TIMES;
-    char name[96];
-    char bound[32];
+    if (labels[0][0] == '\0') {
+        labels += 2;
+    }
+
     char number[32];
-    /* A histogram's count is written twice: as the last bucket, and after the sum. */
-    for (size_t i = 0; i < field_width(field) + is_times; i++) {
-        const char *labels[] = {label, key, "", "", ""};
-        const char *suffix = !is_times ? "" : i == BUCKETS + 1 ? "_sum" : "_count";
-        if (is_times && i <= BUCKETS) {
-            suffix = "_bucket";
-            labels[2] = "le";
-            labels[3] = i < BUCKETS ? format_number(bound, UINT64_C(1) << (BUCKET_FIRST + i), true) : "+Inf";
-        } else if (field->reason != nullptr) {
-            labels[2] = "reason";
-            labels[3] = field->reason(i);
+    put_series(writer, name, labels, format_number(number, value, is_ns));
+}
+
+/* A histogram's count is written twice: as the last bucket, and after the sum. */
+static void table_put_times(trp_prometheus_t *writer, const char *family, const char *label, const char *key,
+                            const uint64_t *values)
+{
+    char name[96];
+    (void)trp_text_format(name, sizeof(name), "%s_bucket", family);
+    for (size_t i = 0; i <= BUCKETS; i++) {
+        char bound[32] = "+Inf";
+        if (i < BUCKETS) {
+            (void)format_number(bound, UINT64_C(1) << (BUCKET_FIRST + i), true);
         }
-        (void)trp_text_format(name, sizeof(name), "troupe_%s%s", field->metric, suffix);
-        (void)format_number(number, values[i < field_width(field) ? i : BUCKETS],
-                            is_times ? i == BUCKETS + 1 : strstr(name, "_seconds") != nullptr);
-        if (labels[3] != nullptr && strcmp(labels[3], "?") != 0) {
-            put_series(writer, name, label[0] != '\0' ? labels : labels + 2, number);
+        table_put_value(writer, name, (const char *const[]){label, key, "le", bound, ""}, values[i], false);
+    }
+
+    const char *const labels[] = {label, key, ""};
+    (void)trp_text_format(name, sizeof(name), "%s_sum", family);
+    table_put_value(writer, name, labels, values[BUCKETS + 1], true);
+    (void)trp_text_format(name, sizeof(name), "%s_count", family);
+    table_put_value(writer, name, labels, values[BUCKETS], false);
+}
+
+static void table_put_numbers(trp_prometheus_t *writer, const char *family, const trp_field_t *field, const char *label,
+                              const char *key, const uint64_t *values)
+{
+    const bool is_ns = strstr(family, "_seconds") != nullptr;
+    if (field->reason == nullptr) {
+        table_put_value(writer, family, (const char *const[]){label, key, ""}, values[0], is_ns);
+        return;
+    }
+
+    for (size_t i = 0; i < field_width(field); i++) {
+        const char *reason = field->reason(i);
+        if (reason != nullptr && strcmp(reason, "?") != 0) {
+            table_put_value(writer, family, (const char *const[]){label, key, "reason", reason, ""}, values[i], is_ns);
         }
     }
 }
@@ -254,7 +323,6 @@ static void table_put_row(trp_prometheus_t *writer, const trp_field_t *field, co
 static void table_put_field(trp_prometheus_t *writer, const trp_prometheus_table_t *table, const trp_field_t *field,
                             size_t column)
 {
-    const row_t *rows = (void *)table->rows.data;
     char name[96];
     (void)trp_text_format(name, sizeof(name), "troupe_%s", field->metric);
     if (field->kind == TRP_FIELD_TIMES) {
@@ -262,8 +330,14 @@ static void table_put_field(trp_prometheus_t *writer, const trp_prometheus_table
     } else {
         trp_prometheus_family(writer, name, field->help);
     }
+
+    const row_t *rows = (void *)table->rows.data;
     for (size_t i = 0; i < table->rows.size / sizeof(row_t); i++) {
-        table_put_row(writer, field, table->label, rows[i].key, rows[i].values + column);
+        if (field->kind == TRP_FIELD_TIMES) {
+            table_put_times(writer, name, table->label, rows[i].key, rows[i].values + column);
+        } else {
+            table_put_numbers(writer, name, field, table->label, rows[i].key, rows[i].values + column);
+        }
     }
 }
 

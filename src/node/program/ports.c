@@ -58,8 +58,16 @@ static size_t ports_list(const troupe_node_options_t *options, ports_listener_t 
 
 static bool ports_covers(const char *host, const char *other)
 {
-    return strcmp(host, other) == 0 || strcmp(host, "*") == 0 ||
-           strcmp(host, strchr(other, ':') != nullptr ? "::" : "0.0.0.0") == 0;
+    const char *wildcard = strchr(other, ':') != nullptr ? "::" : "0.0.0.0";
+    return strcmp(host, other) == 0 || strcmp(host, "*") == 0 || strcmp(host, wildcard) == 0;
+}
+
+static bool ports_collide(const trp_node_address_t *a, const trp_node_address_t *b)
+{
+    if (a->port == 0 || a->port != b->port) {
+        return false;
+    }
+    return ports_covers(a->host, b->host) || ports_covers(b->host, a->host);
 }
 
 bool trp_ports_check(const char *name, const troupe_node_options_t *options)
@@ -70,8 +78,7 @@ bool trp_ports_check(const char *name, const troupe_node_options_t *options)
     bool is_good = true;
     for (const ports_listener_t *a = list; a < list + len; a++) {
         for (const ports_listener_t *b = a + 1; b < list + len; b++) {
-            if (a->address.port != 0 && a->address.port == b->address.port &&
-                (ports_covers(a->address.host, b->address.host) || ports_covers(b->address.host, a->address.host))) {
+            if (ports_collide(&a->address, &b->address)) {
                 trp_program_complain(name, "%s and %s both use port %u; give each a port of its own", a->key, b->key,
                                      a->address.port);
                 is_good = false;
@@ -96,8 +103,14 @@ static bool ports_is_missing(const char *host)
     if (fd < 0) {
         return errno == EAFNOSUPPORT;
     }
-    const int result =
-        is_v4 ? bind(fd, (struct sockaddr *)&v4, sizeof(v4)) : bind(fd, (struct sockaddr *)&v6, sizeof(v6));
+
+    int result;
+    if (is_v4) {
+        result = bind(fd, (struct sockaddr *)&v4, sizeof(v4));
+    } else {
+        result = bind(fd, (struct sockaddr *)&v6, sizeof(v6));
+    }
+
     const bool is_missing = result != 0 && errno == EADDRNOTAVAIL;
     (void)close(fd);
     return is_missing;

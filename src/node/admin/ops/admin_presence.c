@@ -5,6 +5,8 @@
 
 #include <troupe/topics.h>
 
+#include "base/attr.h"
+#include "base/number.h"
 #include "node/admin/ops/admin_ops.h"
 #include "pubsub/subscribe/pattern.h"
 
@@ -38,11 +40,16 @@ static void presence_add_row(const troupe_presence_t *presence, void *context)
 
 static troupe_err_t presence_list(trp_admin_session_t *session, const char *pattern, uint32_t limit)
 {
-    presence_rows_t rows = {session, .left = limit > 0 ? limit : UINT64_MAX};
+    presence_rows_t rows = {.session = session, .left = limit};
+    TRP_DEFAULT(rows.left, UINT64_MAX);
+
     trp_admin_rows_begin(session, "topics");
     const troupe_err_t err = troupe_presence_list(&session->node->base, pattern, presence_add_row, &rows);
     TROUPE_TRY(rows.error);
-    return err == TROUPE_OK ? trp_admin_rows_end(session, rows.is_cut) : trp_admin_refuse(session, err, nullptr);
+    if (err != TROUPE_OK) {
+        return trp_admin_refuse(session, err, nullptr);
+    }
+    return trp_admin_rows_end(session, rows.is_cut);
 }
 
 static troupe_err_t presence_send(trp_admin_session_t *session, const troupe_message_t *message)
@@ -60,7 +67,7 @@ static troupe_err_t presence_send(trp_admin_session_t *session, const troupe_mes
 /* Goes on until the client leaves, or the node stops. */
 static troupe_err_t presence_watch(trp_admin_session_t *session, const char *pattern)
 {
-    troupe_inbox_t *inbox = nullptr;
+    TRP_CLEANUP(troupe_inbox_close) troupe_inbox_t *inbox = nullptr;
     troupe_err_t err = troupe_inbox_open(&session->node->base, nullptr, &inbox);
     if (err == TROUPE_OK) {
         err = troupe_inbox_presence_watch(inbox, pattern, nullptr);
@@ -71,16 +78,11 @@ static troupe_err_t presence_watch(trp_admin_session_t *session, const char *pat
     }
 
     session->is_patient = true;
-    while (err == TROUPE_OK) {
-        troupe_letter_t *letter = nullptr;
-        err = trp_admin_receive(session, inbox, &letter);
-        if (err == TROUPE_OK) {
-            err = presence_send(session, troupe_letter_message(letter));
-        }
-        troupe_letter_free(&letter);
+    for (;;) {
+        TRP_CLEANUP(troupe_letter_free) troupe_letter_t *letter = nullptr;
+        TROUPE_TRY(trp_admin_receive(session, inbox, &letter));
+        TROUPE_TRY(presence_send(session, troupe_letter_message(letter)));
     }
-    troupe_inbox_close(&inbox);
-    return err;
 }
 
 troupe_err_t trp_admin_presence(trp_admin_session_t *session, const trp_admin_request_t *request)
@@ -91,5 +93,9 @@ troupe_err_t trp_admin_presence(trp_admin_session_t *session, const trp_admin_re
         troupe_text_copy(given, pattern, sizeof(pattern)) != TROUPE_OK) {
         return trp_admin_refuse(session, TROUPE_EINVAL, TRP_PATTERN_RULE);
     }
-    return request->follows ? presence_watch(session, pattern) : presence_list(session, pattern, request->limit);
+
+    if (request->follows) {
+        return presence_watch(session, pattern);
+    }
+    return presence_list(session, pattern, request->limit);
 }
