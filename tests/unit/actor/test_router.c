@@ -539,6 +539,9 @@ static troupe_err_t spawn_bad(troupe_actor_t *self, probe_t *probe, void *argume
     options.behavior = &puppet_behavior;
     options.args_size = 8;
     CHECK_ERR(troupe_router_spawn(self, &options, &ref), TROUPE_EINVAL); /* No args. */
+    options.args = refs;
+    options.args_size = SIZE_MAX;
+    CHECK_ERR(troupe_router_spawn(self, &options, &ref), TROUPE_ENOMEM);
     options.behavior = NULL;
     options.routees = refs;
     options.size--;
