@@ -56,8 +56,27 @@ static void all_bodies_arrive_without_a_stall(void)
     stage_end();
 }
 
+/* The stage's end checks that the link's budget is back at zero. */
+static void a_body_whose_sender_crashes_gives_its_budget_back(void)
+{
+    stage_begin(3, 1024 * MIB);
+    troupe_inbox_t *inbox = stage_inbox(0, "frames");
+    stage_sleep(2000);
+    REQUIRE_OK(troupe_sim_bandwidth(stage.sim, 2, 0, 500000));
+    REQUIRE_OK(troupe_port_publish(stage.ports[2], "frames", TROUPE_TYPE_BULK, zeros, BODY_SIZE, 0));
+
+    stage_sleep(1000);
+    REQUIRE_OK(troupe_sim_crash(stage.sim, 2));
+    stage_sleep(60000);
+
+    troupe_letter_t *letter = nullptr;
+    CHECK_ERR(troupe_inbox_receive(inbox, 0, &letter), TROUPE_EAGAIN);
+    stage_end();
+}
+
 static const check_case_t cases[] = {
     CHECK_CASE(all_bodies_arrive_without_a_stall),
+    CHECK_CASE(a_body_whose_sender_crashes_gives_its_budget_back),
 };
 
 CHECK_MAIN("simulator.many_bodies", cases)

@@ -168,7 +168,7 @@ troupe_err_t trp_bulk_set_expect(trp_bulk_set_t *set, const trp_placeholder_t *p
 troupe_err_t trp_bulk_set_placeholder(trp_bulk_set_t *set, const trp_placeholder_t *placeholder, uint16_t type,
                                       const uint64_t mask[TRP_LINK_MASK_WORDS], trp_bulk_in_t **ret_bulk);
 
-/* Marks the entry as done. Returns a reference to its body, or NULL if it failed. */
+/* Marks the entry as done. Returns a reference to its body, or NULL if that has failed or is still open. */
 trp_body_t *trp_bulk_set_take(trp_bulk_set_t *set, trp_bulk_budget_t *budget, trp_bulk_in_t *bulk);
 
 #endif
