@@ -6,6 +6,9 @@
 #ifndef TROUPE_GATEWAY_LIMITS_H
 #define TROUPE_GATEWAY_LIMITS_H
 
+#include <stddef.h>
+#include <stdint.h>
+
 /* Bytes per read. Larger reads lose more to cache misses than they save in system calls. */
 constexpr uint32_t TRP_GATEWAY_READ_SIZE = 16u * 1024u;
 /* A partial frame up to this size is copied in front of the next read. */

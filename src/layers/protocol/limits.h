@@ -6,6 +6,8 @@
 #ifndef TROUPE_PROTOCOL_LIMITS_H
 #define TROUPE_PROTOCOL_LIMITS_H
 
+#include <stdint.h>
+
 /* The options' defaults. They suffice for hand-written messages, and that many values fit into a zone's first block. */
 constexpr uint32_t TRP_PROTOCOL_DEPTH = 16;
 constexpr uint32_t TRP_PROTOCOL_VALUES = 1024;

@@ -57,7 +57,7 @@ static void past_the_high_mark_put_says_so_and_keeps_everything(void)
     for (uint32_t i = 0; i < MESSAGES; i++) {
         CHECK_EQ_U64(trp_channel_put(channel, &messages[i]), i >= TRP_CHANNEL_HIGH);
     }
-    CHECK_EQ_U64(channel->outbox_len, MESSAGES - TRP_CHANNEL_LEN);
+    CHECK_EQ_U64(channel->overflow_len, MESSAGES - TRP_CHANNEL_LEN);
     for (uint32_t i = 0; i < MESSAGES; i++) {
         (void)trp_channel_publish(channel);
         CHECK_EQ_PTR(channel_take(channel), &messages[i]);
@@ -108,7 +108,7 @@ static void large_bodies_reach_the_marks_by_their_bytes(void)
     messages[len].size = 256 * 1024 * 1024;
     CHECK_TRUE(trp_channel_put(channel, &messages[len++]));
     CHECK_TRUE(trp_channel_put(channel, &messages[len++])); /* No place is left. */
-    CHECK_EQ_U64(channel->outbox_len, 1);
+    CHECK_EQ_U64(channel->overflow_len, 1);
     (void)trp_channel_publish(channel);
     CHECK_EQ_U64(channel_take_all(channel, 0), len - 1);
     CHECK_TRUE(trp_channel_overflow_move(channel));

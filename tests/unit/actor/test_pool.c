@@ -301,7 +301,7 @@ static void only_memory_that_stayed_idle_is_surplus(void)
     while (trp_depot_release(&pair.depot) > 0) {
     }
     CHECK_EQ_U64(trp_depot_kept(&pair.depot), 0);
-    CHECK_TRUE(trp_list_is_empty(&pair.depot.heap.regions));
+    CHECK_TRUE(trp_list_is_empty(&pair.depot.heap.extents));
     pair_close(&pair);
 }
 

@@ -36,7 +36,7 @@ static void unborn_task(trp_dispatcher_t *d, void *payload, size_t size)
     unborn_test_t *test = NULL;
     (void)size;
     memcpy(&test, payload, sizeof(test));
-    trp_slot_reserve_t *lease = &trp_core(d)->leases[d->index];
+    trp_slot_reserve_t *lease = &trp_core(d)->reserves[d->index];
     if (lease->len == 0) {
         CHECK_OK(trp_slot_table_reserve(&trp_core(d)->slot_table, lease));
     }
