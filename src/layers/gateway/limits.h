@@ -69,7 +69,7 @@ constexpr uint32_t TRP_GATEWAY_TLS_IDLE_MS = 1000;
 constexpr uint32_t TRP_GATEWAY_PAUSE_MS = 100;
 /* From the first client that finds its node without a cluster, until the listener turns all clients away. */
 constexpr uint32_t TRP_GATEWAY_CLUSTER_WAIT_MS = 5000;
-/* It listens again so soon after the cluster is back, because the node then reports that it is ready. */
+/* The listener looks this often for the cluster to be back, because the node then reports that it is ready. */
 constexpr uint32_t TRP_GATEWAY_OUTAGE_POLL_MS = 10;
 
 /* The requested kernel buffer size of a UDP socket, which absorbs bursts while actors work. */

@@ -23,10 +23,12 @@ troupe_err_t troupe_session_send_shared(troupe_actor_t *self, troupe_body_t *bod
     if (!trp_is_here(self)) {
         return trp_here_error(self);
     }
+
     trp_gateway_session_t *session = trp_gateway_session_of(self);
     TRP_REFUSE_IF(self, session == nullptr, "the actor is no session");
     TRP_REFUSE_NULL(self, body);
     TRP_REFUSE_IF(self, body->is_object, "the body is an object");
+
     return send_body(session, body);
 }
 
@@ -40,10 +42,12 @@ static troupe_err_t send_gathered(trp_gateway_session_t *session, const trp_view
         session->frames_refused++;
         return TROUPE_EOVERLOAD;
     }
+
     uint8_t *to = body->data;
     for (size_t i = 0; i < len; i++) {
         to = trp_output_copy(to, views[i]);
     }
+
     troupe_err_t err = send_body(session, body);
     trp_body_unref(body);
     return err;
@@ -60,6 +64,7 @@ static bool parts_view(const troupe_part_t *parts, size_t len, trp_view_t *ret_v
         size += parts[i].size;
         ret_views[i] = trp_view_make(parts[i].data, parts[i].size);
     }
+
     *ret_size = size;
     return true;
 }
@@ -69,6 +74,7 @@ troupe_err_t troupe_session_send_parts(troupe_actor_t *self, const troupe_part_t
     if (!trp_is_here(self)) {
         return trp_here_error(self);
     }
+
     trp_gateway_session_t *session = trp_gateway_session_of(self);
     trp_view_t views[TROUPE_PARTS_MAX];
     size_t size = 0;
@@ -76,11 +82,13 @@ troupe_err_t troupe_session_send_parts(troupe_actor_t *self, const troupe_part_t
     TRP_REFUSE_IF(self, parts == nullptr && len > 0, "parts is NULL");
     TRP_REFUSE_IF(self, len > TROUPE_PARTS_MAX, "len exceeds 64");
     TRP_REFUSE_IF(self, !parts_view(parts, len, views, &size), "a part's data is NULL, or its size is absurd");
+
     const trp_framer_t *framer = &session->source->framer;
     if (size > framer->frame_size_max) { /* Check before allocating. */
         session->frames_refused++;
         return TROUPE_ETOOBIG;
     }
+
     if (session->transport->put != nullptr || framer->delimiter_size > 0 || framer->opcode != 0) {
         return send_gathered(session, views, len, size);
     }
@@ -94,9 +102,11 @@ troupe_err_t troupe_session_send_latest(troupe_actor_t *self, uint64_t key, cons
     if (!trp_is_here(self)) {
         return trp_here_error(self);
     }
+
     trp_gateway_session_t *session = trp_gateway_session_of(self);
     TRP_REFUSE_IF(self, session == nullptr, "the actor is no session");
     TRP_REFUSE_IF(self, body == nullptr && size > 0, "body is NULL");
+
     if (session->transport->put_latest != nullptr) {
         return session->transport->put_latest(session, key, trp_view_make(body, size));
     }

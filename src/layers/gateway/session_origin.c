@@ -36,6 +36,7 @@ static const char *origin_datagram_validate(const troupe_session_options_t *opti
         {options->handshake_ms != 0, "handshake_ms applies only to TLS; leave it 0 for datagrams"},
         {options->half_closed_ms != 0, "half_closed_ms applies only to streams; leave it 0 for datagrams"},
     };
+
     for (size_t i = 0; i < TRP_ARRAY_LEN(wrong); i++) {
         if (wrong[i].is_set) {
             return wrong[i].text;
@@ -67,6 +68,7 @@ static const char *origin_options_validate(const troupe_session_options_t *optio
     if ((unsigned)options->slow_client > TROUPE_SLOW_CLIENT_DROP_OLDEST) {
         return "slow_client must be one of the TROUPE_SLOW_CLIENT_ values";
     }
+
     const char *text = origin_transport_validate(options);
     if (text == nullptr && options->keepalive_ms != TROUPE_KEEPALIVE_NEVER &&
         options->keepalive_ms >= trp_or(options->stall_ms, TRP_GATEWAY_STALL_MS)) {
@@ -136,6 +138,7 @@ static void rules_set_limits(const troupe_session_options_t *options, trp_sessio
     rules->half_closed_ms = options->half_closed_ms;
     rules->frames =
         (trp_token_bucket_t){.per_s = options->frames_per_second_max, .burst = options->frames_per_second_max};
+
     rules->timeouts.idle_ns = option_ns(options->idle_ms);
     rules->timeouts.frame_ns = option_ns(trp_or(options->frame_ms, TRP_GATEWAY_FRAME_MS));
     rules->timeouts.first_ns = option_ns(options->first_frame_ms);
@@ -154,12 +157,14 @@ troupe_err_t trp_session_rules_init(const troupe_session_options_t *options, trp
     if (*ret_text != nullptr) {
         return TROUPE_EINVAL;
     }
+
     memset(ret_rules, 0, sizeof(*ret_rules));
     ret_rules->behavior = options->behavior;
     ret_rules->args_size = (uint32_t)options->args_size;
     if (options->args_size > 0) {
         memcpy(ret_rules->args, options->args, options->args_size);
     }
+
     ret_rules->transport = options->transport;
     ret_rules->framing = options->framing;
     ret_rules->websocket = trp_ws_options_complete(options->websocket);
@@ -237,6 +242,7 @@ void trp_session_origin_add_totals(trp_session_origin_t *source, const troupe_tr
     for (uint32_t i = 0; i < TROUPE_UNSENT_LEN; i++) {
         trp_counter_add_shared(&past->unsent[i], traffic->sent.unsent[i]);
     }
+
     TRP_ASSERT((size_t)end < TROUPE_SESSION_ENDS);
     if (end != TROUPE_SESSION_OPEN) { /* OPEN: it never started, or moved to another acceptor. */
         trp_counter_add_shared(&past->ended[end], 1);

@@ -33,6 +33,7 @@ static troupe_err_t sockaddr_parse_unix(const char *path, trp_sockaddr_t *ret_en
     if (size == 0 || size >= sizeof(address->sun_path)) {
         return TROUPE_EINVAL;
     }
+
     address->sun_family = AF_UNIX;
     memcpy(address->sun_path, path, size + 1);
     ret_endpoint->size = (socklen_t)(offsetof(struct sockaddr_un, sun_path) + size + 1);
@@ -61,6 +62,7 @@ static troupe_err_t sockaddr_set_6(char *host, uint16_t port, trp_sockaddr_t *re
     if (zone != nullptr) {
         *zone++ = '\0';
     }
+
     address->sin6_family = AF_INET6;
     address->sin6_port = htons(port);
     ret_endpoint->size = sizeof(*address);
@@ -81,6 +83,7 @@ static troupe_err_t sockaddr_set_4(const char *host, uint16_t port, trp_sockaddr
     address->sin_family = AF_INET;
     address->sin_port = htons(port);
     ret_endpoint->size = sizeof(*address);
+
     if (strcmp(host, "localhost") == 0) {
         host = "127.0.0.1";
     }
@@ -98,6 +101,7 @@ troupe_err_t trp_sockaddr_parse(const char *text, trp_sockaddr_t *ret_endpoint)
     if (!trp_address_split(text, host, sizeof(host), &port)) {
         return TROUPE_EINVAL;
     }
+
     if (trp_address_has_brackets(text)) {
         return sockaddr_set_6(host, port, ret_endpoint);
     }
@@ -115,6 +119,7 @@ bool trp_sockaddr_from_host(const char *host, uint16_t port, trp_gateway_address
         ret_address->in = (struct sockaddr_in){.sin_family = AF_INET, .sin_port = htons(port)};
         return inet_pton(AF_INET, host, &ret_address->in.sin_addr) == 1;
     }
+
     ret_address->in6 = (struct sockaddr_in6){.sin6_family = AF_INET6, .sin6_port = htons(port)};
     return inet_pton(AF_INET6, host, &ret_address->in6.sin6_addr) == 1;
 }
@@ -130,6 +135,7 @@ static void sockaddr_format_6(const struct sockaddr_in6 *in, char *ret_text, siz
             (void)trp_text_format(zone, sizeof(zone), "%%%u", (unsigned)in->sin6_scope_id);
         }
     }
+
     (void)trp_text_format(ret_text, capacity, "[%s%s]:%u", host, zone, (unsigned)ntohs(in->sin6_port));
 }
 
@@ -142,10 +148,12 @@ void trp_sockaddr_format(const struct sockaddr *address, socklen_t size, char *r
         (void)trp_text_format(ret_text, capacity, "%s:%u", host, (unsigned)ntohs(in->sin_port));
         return;
     }
+
     if (address->sa_family == AF_INET6) {
         sockaddr_format_6((const void *)address, ret_text, capacity);
         return;
     }
+
     const struct sockaddr_un *un = (const void *)address;
     bool has_path = size > offsetof(struct sockaddr_un, sun_path) && un->sun_path[0] != '\0';
     (void)trp_text_format(ret_text, capacity, "unix%s%.*s", has_path ? ":" : "",
@@ -163,14 +171,17 @@ void trp_sockaddr_format_own(int fd, const void *host, char *ret_text, size_t ca
     socklen_t size = sizeof(own);
     memset(&own, 0, sizeof(own));
     ret_text[0] = '\0';
+
     if (getsockname(fd, &own.any, &size) != 0) {
         return;
     }
+
     if (host != nullptr && own.any.sa_family == AF_INET) {
         memcpy(&own.in.sin_addr, host, sizeof(own.in.sin_addr));
     } else if (host != nullptr && own.any.sa_family == AF_INET6) {
         memcpy(&own.in6.sin6_addr, host, sizeof(own.in6.sin6_addr));
     }
+
     trp_sockaddr_format(&own.any, size, ret_text, capacity);
 }
 
@@ -202,10 +213,12 @@ static void sockaddr_clear_unix(const trp_sockaddr_t *endpoint)
     if (lstat(un->sun_path, &status) != 0 || !S_ISSOCK(status.st_mode)) {
         return;
     }
+
     int fd = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
     if (fd < 0) {
         return;
     }
+
     bool is_dead =
         connect(fd, (const struct sockaddr *)&endpoint->address, endpoint->size) != 0 && errno == ECONNREFUSED;
     (void)close(fd);
@@ -259,10 +272,12 @@ static void sockaddr_set_options(const trp_sockaddr_t *endpoint, const trp_gatew
     if (how->shares) {
         (void)setsockopt(fd, SOL_SOCKET, SO_REUSEPORT, &on, sizeof(on));
     }
+
     /* Output is already batched per activation. Accepted connections inherit the option. */
     (void)setsockopt(fd, IPPROTO_TCP, TCP_NODELAY, &on, sizeof(on));
     sockaddr_set_timeouts(how->stall_ms, how->keepalive_ms, fd);
     trp_sockaddr_set_buffers(fd, how->buffer_size); /* Before TCP agrees on a window. */
+
     if (endpoint->address.ss_family == AF_INET6) {
         (void)setsockopt(fd, IPPROTO_IPV6, IPV6_V6ONLY, &only, sizeof(only));
     }
@@ -275,10 +290,12 @@ troupe_err_t trp_sockaddr_listen(trp_sockaddr_t *endpoint, const trp_gateway_lis
     if (fd < 0) {
         return trp_sockaddr_error();
     }
+
     if (trp_sockaddr_is_unix(endpoint)) {
         sockaddr_clear_unix(endpoint);
     }
     sockaddr_set_options(endpoint, how, fd);
+
     socklen_t size = sizeof(endpoint->address);
     if (bind(fd, (const struct sockaddr *)&endpoint->address, endpoint->size) != 0 ||
         listen(fd, (int)how->backlog) != 0 || getsockname(fd, (struct sockaddr *)&endpoint->address, &size) != 0) {
@@ -286,6 +303,7 @@ troupe_err_t trp_sockaddr_listen(trp_sockaddr_t *endpoint, const trp_gateway_lis
         (void)close(fd);
         return err;
     }
+
     endpoint->size = size;
     *ret_fd = fd;
     return TROUPE_OK;
@@ -298,14 +316,17 @@ int trp_sockaddr_connect(const trp_sockaddr_t *endpoint, uint32_t stall_ms, uint
     if (fd < 0) {
         return -1;
     }
+
     if (!trp_sockaddr_is_unix(endpoint)) {
         (void)setsockopt(fd, IPPROTO_TCP, TCP_NODELAY, &on, sizeof(on));
         sockaddr_set_timeouts(stall_ms, keepalive_ms, fd);
     }
+
     trp_sockaddr_set_buffers(fd, buffer_size);
     if (connect(fd, (const struct sockaddr *)&endpoint->address, endpoint->size) == 0 || errno == EINPROGRESS) {
         return fd;
     }
+
     int error = errno;
     (void)close(fd);
     errno = error;

@@ -31,9 +31,11 @@ static trp_framer_result_t framer_cut(const trp_framer_t *framer, trp_framer_sta
                                       size_t head, uint64_t size, trp_framed_t *ret_frame)
 {
     TRP_ASSERT(head <= bytes.size);
+
     if (size > framer->frame_size_max) {
         return TRP_FRAMER_TOO_LARGE;
     }
+
     size_t whole = head + (size_t)size;
     if (bytes.size < whole) {
         return framer_more(state, bytes, whole);
@@ -61,6 +63,7 @@ static trp_framer_result_t next_length(const trp_framer_t *framer, trp_framer_st
     if (bytes.size < head) {
         return framer_more(state, bytes, head);
     }
+
     uint64_t size = length_load(framer, bytes.data);
     if (size < framer->counted_size) {
         return TRP_FRAMER_BAD;
@@ -90,10 +93,12 @@ static trp_framer_result_t next_varint(const trp_framer_t *framer, trp_framer_st
             bool is_shortest = byte != 0 || i == 0;
             return is_shortest ? framer_cut(framer, state, bytes, i + 1, size, ret_frame) : TRP_FRAMER_BAD;
         }
+
         if ((uint64_t)1 << (7 * (i + 1)) > framer->frame_size_max) {
             return TRP_FRAMER_TOO_LARGE;
         }
     }
+
     return framer_more(state, bytes, bytes.size + 1);
 }
 
@@ -120,6 +125,7 @@ static trp_framer_result_t custom_check(const trp_framer_t *framer, const troupe
     if (cut->body_size > framer->frame_size_max) {
         return TRP_FRAMER_TOO_LARGE;
     }
+
     /* A frame of no bytes would be found again for ever. */
     bool is_nothing = cut->head_size + cut->body_size + cut->tail_size == 0;
     return is_nothing ? TRP_FRAMER_FAULT : TRP_FRAMER_FRAME;
@@ -143,10 +149,12 @@ static trp_framer_result_t next_custom(const trp_framer_t *framer, trp_framer_st
     if (result != TRP_FRAMER_FRAME) {
         return result;
     }
+
     size_t whole = cut.head_size + cut.body_size + cut.tail_size;
     if (bytes.size < whole) {
         return framer_more(state, bytes, whole);
     }
+
     *state = (trp_framer_state_t){.searched = 0, .needed = 0};
     *ret_frame = (trp_framed_t){.body = {bytes.data + cut.head_size, cut.body_size}, .consumed = whole};
     return TRP_FRAMER_FRAME;
@@ -178,6 +186,7 @@ static bool delimited_may_end(const trp_framer_t *framer, trp_view_t bytes, size
     if (framer->kind == TROUPE_FRAMING_LINE) {
         return bytes.size == max + 1 && bytes.data[max] == '\r';
     }
+
     for (size_t at = searched; at <= max; at++) {
         if (memcmp(bytes.data + at, framer->delimiter, bytes.size - at) == 0) {
             return true;
@@ -245,6 +254,7 @@ trp_framer_result_t trp_framer_next_other(const trp_framer_t *framer, trp_framer
     case TROUPE_FRAMING_NONE:
         break;
     }
+
     return next_none(framer, state, bytes, ret_frame);
 }
 
@@ -303,6 +313,7 @@ static const char *validate_kind(const troupe_framing_t *framing, size_t frame_s
     case TROUPE_FRAMING_CUSTOM:
         return framing->cut != nullptr ? nullptr : "framing.cut is missing";
     }
+
     return "framing.kind is not one of troupe_framing_kind_t";
 }
 
@@ -327,6 +338,7 @@ static void init_length(const troupe_framing_t *framing, trp_framer_t *framer)
     framer->counted_size = framing->length_counts_all ? size : 0;
     framer->is_big_endian = framing->is_big_endian;
     framer->is_plain = size == 4 && !framing->is_big_endian && !framing->length_counts_all;
+
     /* A short prefix cannot encode the default limit. */
     uint64_t encodable = (UINT64_MAX >> (64 - 8 * size)) - framer->counted_size;
     if (framer->frame_size_max > encodable) {
@@ -377,6 +389,7 @@ troupe_err_t trp_framer_init(const troupe_framing_t *framing, trp_framer_t *ret_
         *ret_text = text;
         return TROUPE_EINVAL;
     }
+
     trp_framer_t framer = {.frame_size_max = max, .kind = framing->kind};
     init_kind(framing, &framer);
     *ret_framer = framer;
@@ -403,6 +416,7 @@ size_t trp_framer_overhead(const trp_framer_t *framer)
     case TROUPE_FRAMING_FIXED:
         break;
     }
+
     return 0;
 }
 
@@ -474,6 +488,7 @@ troupe_err_t trp_framer_head(const trp_framer_t *framer, size_t body_size, uint8
     case TROUPE_FRAMING_LINE:
         break;
     }
+
     *ret_size = size;
     return TROUPE_OK;
 }
@@ -492,9 +507,11 @@ static bool check_ends_early(const trp_framer_t *framer, trp_view_t body)
     size_t size = framer->delimiter_size;
     size_t kept = body.size < size - 1 ? body.size : size - 1;
     TRP_ASSERT(kept + size <= sizeof(seam));
+
     if (kept == 0) {
         return false;
     }
+
     memcpy(seam, body.data + body.size - kept, kept);
     memcpy(seam + kept, framer->delimiter, size);
     return check_holds(trp_view_make(seam, kept + size - 1), framer);
@@ -509,9 +526,11 @@ static troupe_err_t framer_check(const trp_framer_t *framer, trp_view_t body)
                    ? TROUPE_OK
                    : TRP_REFUSAL(TRP_CALLER_AS("a send to a client", nullptr), "a text frame must be UTF-8");
     }
+
     if (framer->delimiter_size == 0) {
         return TROUPE_OK;
     }
+
     bool loses_cr = framer->kind == TROUPE_FRAMING_LINE && body.size > 0 && body.data[body.size - 1] == '\r';
     bool is_good = !loses_cr && !check_holds(body, framer) && !check_ends_early(framer, body);
     return is_good ? TROUPE_OK
@@ -525,6 +544,7 @@ troupe_err_t trp_framer_wrap_other(const trp_framer_t *framer, trp_view_t body, 
     size_t size = 0;
     TROUPE_TRY(trp_framer_head(framer, body.size, ret_head, &size));
     TROUPE_TRY(framer_check(framer, body));
+
     *ret_head_size = size;
     *ret_tail = trp_framer_tail(framer);
     return TROUPE_OK;

@@ -108,6 +108,7 @@ static inline trp_framer_result_t trp_framer_next(const trp_framer_t *framer, tr
         /* A length that counts itself and is too small wraps, and is larger than any limit. */
         size = trp_framer_load_inline(framer, bytes.data) - framer->counted_size;
     }
+
     if (TRP_UNLIKELY(size > framer->frame_size_max || size > bytes.size - head)) {
         return trp_framer_next_other(framer, state, bytes, ret_frame);
     }
@@ -154,11 +155,13 @@ static inline troupe_err_t trp_framer_wrap(const trp_framer_t *framer, trp_view_
     if (TRP_UNLIKELY(framer->inline_size != sizeof(value) || body.size > framer->frame_size_max)) {
         return trp_framer_wrap_other(framer, body, ret_head, ret_head_size, ret_tail);
     }
+
     if (framer->is_big_endian) {
         trp_store_be32(ret_head, value);
     } else {
         trp_store_le32(ret_head, value);
     }
+
     *ret_head_size = sizeof(value);
     *ret_tail = trp_framer_tail(framer);
     return TROUPE_OK;

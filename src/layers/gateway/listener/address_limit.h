@@ -69,6 +69,7 @@ static inline bool trp_shared_rate_take(trp_shared_rate_t *shared_rate, uint64_t
     if (shared_rate->per_s == 0) {
         return true;
     }
+
     uint64_t due_ns = atomic_load_explicit(&shared_rate->due_ns, memory_order_relaxed);
     uint64_t next_ns = 0;
     do {
@@ -78,6 +79,7 @@ static inline bool trp_shared_rate_take(trp_shared_rate_t *shared_rate, uint64_t
         next_ns = (due_ns > now_ns ? due_ns : now_ns) + TRP_NS_PER_S / shared_rate->per_s;
     } while (!atomic_compare_exchange_weak_explicit(&shared_rate->due_ns, &due_ns, next_ns, memory_order_relaxed,
                                                     memory_order_relaxed));
+
     return true;
 }
 

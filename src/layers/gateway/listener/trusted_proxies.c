@@ -24,6 +24,7 @@ static bool network_of(const struct sockaddr *address, trp_network_t *ret_networ
         const struct sockaddr_in6 *in6 = (const void *)address;
         memcpy(ret_network->bytes, &in6->sin6_addr, sizeof(in6->sin6_addr));
     }
+
     return address->sa_family == AF_INET || address->sa_family == AF_INET6;
 }
 
@@ -56,6 +57,7 @@ bool trp_trusted_proxies_add(trp_trusted_proxies_t *proxies, const char *text)
     if (proxies->len == TRP_TRUSTED_PROXIES_MAX || trp_text_copy(host, sizeof(host), text) != strlen(text)) {
         return false;
     }
+
     char *prefix = strchr(host, '/');
     if (prefix != nullptr) {
         *prefix++ = '\0';
@@ -63,11 +65,13 @@ bool trp_trusted_proxies_add(trp_trusted_proxies_t *proxies, const char *text)
     if (!host_parse(host, 0, &address)) {
         return false;
     }
+
     const unsigned skipped = address.any.sa_family == AF_INET ? PROXIES_MAPPED_BITS : 0;
     uint64_t bits = PROXIES_BITS - skipped;
     if (prefix != nullptr && trp_text_parse_u64(prefix, bits, &bits) != TROUPE_OK) {
         return false;
     }
+
     trp_network_t *network = &proxies->networks[proxies->len++];
     (void)network_of(&address.any, network);
     network->bits = (uint8_t)(skipped + bits);
@@ -80,6 +84,7 @@ bool trp_trusted_proxies_contain(const trp_trusted_proxies_t *proxies, const str
     if (!network_of(address, &host)) {
         return proxies->has_unix;
     }
+
     for (uint32_t i = 0; i < proxies->len; i++) {
         if (network_contains(&proxies->networks[i], &host)) {
             return true;
@@ -97,6 +102,7 @@ static bool hop_parse(troupe_text_t hop, trp_gateway_address_t *ret_address)
     if (hop.size >= sizeof(text)) {
         return false;
     }
+
     memcpy(text, hop.data, hop.size);
     char *zone = text + strcspn(text, "%");
     const char *rest = zone + strcspn(zone, "]");
@@ -119,6 +125,7 @@ bool trp_trusted_proxies_find_client(const trp_trusted_proxies_t *proxies, const
             is_found = true;
         }
     }
+
     return is_found;
 }
 
@@ -150,6 +157,7 @@ static troupe_err_t v1_parse_words(char *line, trp_gateway_address_t *ret_client
     for (size_t i = 0; i < V1_WORDS; i++) {
         words[i] = line != nullptr ? strsep(&line, " ") : "";
     }
+
     if (strcmp(words[0], "UNKNOWN") == 0) {
         return TROUPE_OK;
     }
@@ -178,10 +186,12 @@ static troupe_err_t v2_parse_client(unsigned family, trp_view_t block, trp_gatew
     if (family != V2_INET && family != V2_INET6) {
         return family <= V2_UNIX ? TROUPE_OK : TROUPE_EPROTOCOL;
     }
+
     const size_t host_size = family == V2_INET ? sizeof(struct in_addr) : sizeof(struct in6_addr);
     if (block.size < 2 * (host_size + sizeof(in_port_t))) {
         return TROUPE_EPROTOCOL;
     }
+
     const in_port_t port = htons(trp_load_be16(block.data + 2 * host_size));
     if (family == V2_INET) {
         client->in = (struct sockaddr_in){.sin_family = AF_INET, .sin_port = port};
@@ -190,6 +200,7 @@ static troupe_err_t v2_parse_client(unsigned family, trp_view_t block, trp_gatew
         client->in6 = (struct sockaddr_in6){.sin6_family = AF_INET6, .sin6_port = port};
         memcpy(&client->in6.sin6_addr, block.data, sizeof(struct in6_addr));
     }
+
     return TROUPE_OK;
 }
 
@@ -198,6 +209,7 @@ static troupe_err_t v2_parse(trp_view_t bytes, trp_proxy_header_t *header)
     if (bytes.size < V2_FIXED_SIZE) {
         return TROUPE_EAGAIN;
     }
+
     const uint8_t *fields = bytes.data + sizeof(V2_SIGNATURE) - 1;
     const trp_view_t block = {.data = bytes.data + V2_FIXED_SIZE, .size = trp_load_be16(fields + 2)};
     header->size = V2_FIXED_SIZE + block.size;

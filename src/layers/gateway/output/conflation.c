@@ -43,6 +43,7 @@ static troupe_err_t conflation_reserve(trp_conflation_t **conflation, trp_random
         }
         (*conflation)->seed = trp_random_next(random);
     }
+
     return trp_peer_table_reserve(&(*conflation)->keys);
 }
 
@@ -65,9 +66,11 @@ static trp_piece_t *frame_copy(trp_output_memory_t *memory, const trp_parts_t *p
     if (body == nullptr) {
         return nullptr;
     }
+
     uint8_t *to = trp_output_copy(body->data, parts->head);
     to = trp_output_copy(to, parts->body);
     (void)trp_output_copy(to, parts->tail);
+
     trp_piece_t *piece = trp_output_refer(memory, body);
     trp_body_unref(body);
     return piece;
@@ -91,6 +94,7 @@ static void conflation_append(trp_conflation_t *conflation, trp_piece_t *piece)
     } else {
         conflation->last->next = piece;
     }
+
     conflation->last = piece;
     conflation->size += piece->end;
     trp_peer_table_add(&conflation->keys, conflation_hash(conflation, piece->key), piece);
@@ -104,6 +108,7 @@ trp_piece_t *trp_conflation_take(trp_conflation_t **conflation)
     if (own->first == nullptr) {
         own->last = nullptr;
     }
+
     piece->next = nullptr;
     own->size -= piece->end;
     trp_peer_table_remove(&own->keys, conflation_hash(own, piece->key), piece);
@@ -119,15 +124,18 @@ troupe_err_t trp_conflation_put(trp_conflation_t **conflation, trp_output_memory
     if (old != nullptr || conflation_reserve(conflation, random) == TROUPE_OK) {
         piece = frame_copy(memory, parts);
     }
+
     if (piece == nullptr) {
         conflation_free_if_empty(conflation);
         return TROUPE_EOVERLOAD;
     }
+
     if (old != nullptr) {
         conflation_replace(*conflation, old, piece);
         trp_output_release(memory, piece);
         return TROUPE_OK;
     }
+
     piece->key = key;
     piece->frames = 1;
     conflation_append(*conflation, piece);
@@ -151,6 +159,7 @@ uint64_t trp_conflation_clear(trp_conflation_t **conflation, trp_output_memory_t
         trp_output_release(memory, piece);
         frames++;
     }
+
     conflation_free_if_empty(conflation);
     return frames;
 }

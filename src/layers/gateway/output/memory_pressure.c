@@ -30,10 +30,12 @@ static size_t pressure_evict_session(trp_gateway_session_t *session)
         session->frames_overtaken += frames;
         trp_gateway_session_lag(session);
     }
+
     if (frames == 0) {
         trp_gateway_session_evict(session);
         trp_gateway_shard_flush_soon(session);
     }
+
     pressure_note(shard, session->source, size, frames == 0);
     return size - trp_gateway_session_waiting(session);
 }
@@ -90,6 +92,7 @@ static bool shard_request_eviction(trp_gateway_shard_t *shard, uint32_t index)
     if (atomic_exchange_explicit(&board->is_eviction_pending, true, memory_order_relaxed)) {
         return false;
     }
+
     if (trp_dispatcher_post_task(shard->d, index, &task) != TROUPE_OK) {
         atomic_store_explicit(&board->is_eviction_pending, false, memory_order_relaxed);
         return false;
@@ -104,6 +107,7 @@ static bool pressure_find_victim(trp_gateway_shard_t *shard)
     if (index != shard->slow_clients.index) {
         return shard_request_eviction(shard, index);
     }
+
     pressure_evict(shard);
     return true;
 }

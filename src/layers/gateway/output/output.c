@@ -46,6 +46,7 @@ static trp_piece_t *piece_copy(trp_output_memory_t *memory, trp_view_t view)
 trp_piece_t *trp_output_refer(trp_output_memory_t *memory, trp_body_t *body)
 {
     TRP_ASSERT(body->size > 0 && body->size <= UINT32_MAX);
+
     trp_piece_t *piece = trp_output_memory_take(memory, SHARED_BLOCK);
     if (piece != nullptr) {
         if (trp_body_enter_output(body)) {
@@ -129,11 +130,13 @@ static bool output_reserve(trp_output_queue_t *output, trp_output_memory_t *memo
             (void)pieces_free(first, memory);
             return false;
         }
+
         piece->is_inner = space > 0;
         space += piece->capacity;
         *end = piece;
         end = &piece->next;
     }
+
     if (first != nullptr) {
         output_link(output, first);
     }
@@ -147,10 +150,12 @@ static void output_put(trp_output_queue_t *output, trp_view_t view)
             output->last = output->last->next;
             TRP_ASSERT(output->last != nullptr);
         }
+
         trp_piece_t *piece = output->last;
         size_t space = piece->capacity - piece->end;
         size_t size = view.size < space ? view.size : space;
         memcpy(piece->data + piece->end, view.data, size);
+
         piece->end += (uint32_t)size;
         output->size += size;
         view.data += size;
@@ -166,16 +171,19 @@ static bool output_append(trp_output_queue_t *output, trp_output_memory_t *memor
     for (size_t i = 0; i < len; i++) {
         size += views[i].size;
     }
+
     if (size == 0) { /* Empty frames count as written at once. */
         output->frames_written += frames;
         return true;
     }
+
     if (output_space(output) < size) {
         output_end_unit(output);
         if (!output_reserve(output, memory, size)) {
             return false;
         }
     }
+
     for (size_t i = 0; i < len; i++) {
         output_put(output, views[i]);
     }
@@ -210,6 +218,7 @@ bool trp_output_append_shared(trp_output_queue_t *output, trp_output_memory_t *m
         (void)pieces_free(shared, memory);
         return false;
     }
+
     shared->is_inner = has_head;
     shared->next = tail;
     if (has_head) {
@@ -218,6 +227,7 @@ bool trp_output_append_shared(trp_output_queue_t *output, trp_output_memory_t *m
     if (has_tail) {
         tail->is_inner = true;
     }
+
     output_link(output, has_head ? head : shared);
     output->last = has_tail ? tail : shared;
     output->last->frames = parts->frames;
@@ -232,6 +242,7 @@ void trp_output_join(trp_output_queue_t *output, trp_output_memory_t *memory, tr
         trp_output_release(memory, piece);
         return;
     }
+
     output_end_unit(output);
     output_link(output, piece);
     output->last = piece;
@@ -251,16 +262,19 @@ size_t trp_output_peek(const trp_output_queue_t *output, struct iovec *ret_piece
             len++;
         }
     }
+
     return len;
 }
 
 void trp_output_consume(trp_output_queue_t *output, trp_output_memory_t *memory, size_t size)
 {
     TRP_ASSERT(size <= output->size);
+
     if (size == output->size) {
         output->frames_written += trp_output_clear(output, memory);
         return;
     }
+
     output->size -= size;
     while (size > 0) {
         trp_piece_t *piece = output->first;
@@ -269,6 +283,7 @@ void trp_output_consume(trp_output_queue_t *output, trp_output_memory_t *memory,
             piece->begin += (uint32_t)size;
             return;
         }
+
         size -= here;
         output->first = piece->next;
         output->frames_written += piece->frames;

@@ -151,9 +151,11 @@ static inline bool trp_output_append(trp_output_queue_t *output, trp_output_memo
     if (TRP_UNLIKELY(piece == nullptr || piece->capacity - piece->end < size)) {
         return trp_output_append_slow(output, memory, parts);
     }
+
     uint8_t *to = trp_output_copy(piece->data + piece->end, parts->head);
     to = trp_output_copy(to, parts->body);
     (void)trp_output_copy(to, parts->tail);
+
     piece->end += (uint32_t)size;
     piece->frames += parts->frames;
     output->size += size;

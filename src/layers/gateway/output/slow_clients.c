@@ -10,6 +10,7 @@ void trp_slow_clients_init(trp_slow_clients_t *slow_clients, trp_slow_clients_bo
     slow_clients->board = board;
     slow_clients->index = index;
     slow_clients->top = 0;
+
     for (uint32_t kind = 0; kind < TRP_SLOW_CLIENT_KINDS; kind++) {
         for (uint32_t i = 0; i < TRP_SLOW_CLIENT_RANKS; i++) {
             trp_list_init(&slow_clients->ranks[kind][i]);
@@ -22,6 +23,7 @@ static uint8_t rank_of(size_t size)
     if (size == 0) {
         return 0;
     }
+
     uint8_t rank = 1;
     for (size >>= RANK_BITS + 1; size > 0 && rank < TRP_SLOW_CLIENT_RANKS - 1; size >>= 1) {
         rank++;
@@ -41,6 +43,7 @@ static void slow_clients_publish(trp_slow_clients_t *slow_clients)
     while (top > 0 && !slow_clients_have(slow_clients, top)) {
         top--;
     }
+
     if (top != slow_clients->top) {
         slow_clients->top = top;
         atomic_store_explicit(&slow_clients->board->tops[slow_clients->index], (uint8_t)top, memory_order_relaxed);
@@ -54,12 +57,14 @@ uint8_t trp_slow_clients_place(trp_slow_clients_t *slow_clients, trp_slow_client
     if (next == rank) {
         return rank;
     }
+
     if (rank > 0) {
         trp_list_remove(link);
     }
     if (next > 0) {
         trp_list_push_back(&slow_clients->ranks[kind][next], link);
     }
+
     slow_clients_publish(slow_clients);
     return next;
 }
@@ -80,5 +85,6 @@ uint32_t trp_slow_clients_find(const trp_slow_clients_t *slow_clients)
             who = i;
         }
     }
+
     return who;
 }

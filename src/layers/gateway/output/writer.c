@@ -11,8 +11,7 @@
 #include "gateway/limits.h"
 #include "gateway/session_origin.h"
 
-/* ---- the session's output limit
- * ------------------------------------------------------------------------------------ */
+/* ---- the session's output limit -------------------------------------------------------------- */
 
 /* Conflated frames join the output, until that has `size` bytes. */
 static void writer_join(trp_gateway_session_t *session, size_t size)
@@ -29,10 +28,12 @@ static TRP_NOINLINE troupe_err_t writer_check_slow(trp_gateway_session_t *sessio
     if (!trp_session_takes_output(&session->state)) {
         return TROUPE_ESTOPPED;
     }
+
     const size_t waiting = trp_gateway_session_waiting(session);
     if (waiting == 0 || waiting + size <= rules->send_size_max) {
         return TROUPE_OK;
     }
+
     switch (rules->slow_client) {
     case TROUPE_SLOW_CLIENT_DROP_OLDEST:
         if (session->conflation != nullptr) { /* Conflated frames must become droppable too. */
@@ -47,6 +48,7 @@ static TRP_NOINLINE troupe_err_t writer_check_slow(trp_gateway_session_t *sessio
     case TROUPE_SLOW_CLIENT_REFUSE:
         break;
     }
+
     return TROUPE_EFULL;
 }
 
@@ -225,6 +227,7 @@ troupe_err_t trp_writer_put_latest(trp_gateway_session_t *session, uint64_t key,
     if (session->output_hooks != nullptr) {
         session->output_hooks->settle(session);
     }
+
     if (!trp_gateway_session_lags(session)) {
         return trp_writer_put(session, body);
     }
@@ -232,6 +235,7 @@ troupe_err_t trp_writer_put_latest(trp_gateway_session_t *session, uint64_t key,
     if (err == TROUPE_OK) {
         err = writer_put_conflated(session, key, &parts);
     }
+
     return writer_count(session, err, 1);
 }
 
@@ -248,6 +252,7 @@ static bool writer_send(trp_gateway_session_t *session)
         }
         return false;
     }
+
     session->bytes_out += (uint64_t)sent;
     trp_output_consume(&session->output, &session->shard->memory, (size_t)sent);
     return true;
@@ -273,6 +278,7 @@ void trp_writer_push(trp_gateway_session_t *session)
 {
     while (writer_has_more(session) && writer_send(session)) {
     }
+
     if (TRP_UNLIKELY(session->output.size > 0 || session->slow_client_rank > 0)) {
         trp_gateway_session_lag(session);
     }
@@ -296,9 +302,11 @@ void trp_writer_flush(trp_gateway_session_t *session)
         trp_gateway_session_finish(session);
         return;
     }
+
     if (TRP_UNLIKELY(!trp_session_takes_output(&session->state))) {
         trp_gateway_session_shut(session);
     }
+
     trp_gateway_session_watch(session);
 }
 
@@ -395,7 +403,9 @@ bool trp_batch_next(const trp_batch_t *batch, trp_batch_span_t *span)
     if (span->next == batch->notes_len) {
         return false;
     }
+
     TRP_ASSERT(span->next < batch->notes_len && batch->body->external == nullptr);
+
     if (batch->notes == TRP_BATCH_KEYS) {
         span_of_keys(batch, span);
     } else {

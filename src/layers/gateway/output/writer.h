@@ -20,7 +20,8 @@ troupe_err_t trp_writer_put(trp_gateway_session_t *session, trp_view_t body);
 /* The same with an explicit opcode, which only WebSocket uses. */
 troupe_err_t trp_writer_put_as(trp_gateway_session_t *session, trp_ws_opcode_t opcode, trp_view_t body);
 
-/* Whether the frame fits the last piece, and no audience or conflated frame must precede it. */
+/* Whether the frame fits the last piece, and no audience or conflated frame must precede it. The test is one
+ * expression, so that the hint covers each of its parts. */
 static TRP_ALWAYS_INLINE bool trp_writer_has_space(const trp_gateway_session_t *session, size_t size)
 {
     const trp_piece_t *piece = session->output.last;
@@ -55,6 +56,7 @@ static TRP_ALWAYS_INLINE bool trp_writer_put_short(trp_gateway_session_t *sessio
     if (TRP_UNLIKELY(!trp_writer_has_space(session, size))) {
         return false;
     }
+
     uint8_t *to = trp_writer_take_space(session, size);
     trp_store_le32(to, (uint32_t)body.size);
     trp_copy_short(to + sizeof(uint32_t), body.data, body.size);

@@ -27,6 +27,7 @@ static troupe_err_t value_create(trp_attribute_value_t **values, trp_pool_t *poo
     if (value == nullptr) {
         return TROUPE_EOVERLOAD;
     }
+
     value->attribute = attribute;
     value->next = *values;
     memset(value->bytes, 0, attribute->value_size);
@@ -46,6 +47,7 @@ troupe_err_t trp_attributes_get(trp_attribute_value_t **values, trp_pool_t *pool
         }
         len++;
     }
+
     const trp_caller_t caller = {.call = "troupe_attribute_*", .runtime = nullptr};
     TRP_REFUSE_IF(caller, attribute->value_size == 0 || attribute->value_size > TROUPE_ATTRIBUTE_SIZE_MAX,
                   "attribute.value_size must be 1 to 4,096");

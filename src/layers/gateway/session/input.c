@@ -20,10 +20,12 @@ static void block_put(trp_pool_t *pool, uint8_t *block, size_t capacity)
     if (block == nullptr) {
         return;
     }
+
     if (capacity <= TRP_POOL_BLOCK_MAX) {
         trp_pool_put(pool, trp_pool_class(capacity), block);
         return;
     }
+
     trp_depot_put_large(pool->depot, block, capacity);
 }
 
@@ -42,11 +44,13 @@ static bool input_reserve(trp_input_t *input, trp_pool_t *pool, size_t space, bo
     if (input->capacity - input->size >= space) {
         return true;
     }
+
     size_t capacity = capacity_for(input->size + space);
     uint8_t *block = block_take(pool, capacity, may_use_reserve);
     if (block == nullptr) {
         return false;
     }
+
     if (input->size > 0) {
         memcpy(block, input->data, input->size);
     }
@@ -66,9 +70,11 @@ bool trp_input_append(trp_input_t *input, trp_pool_t *pool, trp_view_t bytes, bo
     if (!input_reserve(input, pool, bytes.size, may_use_reserve)) {
         return false;
     }
+
     if (bytes.size > 0) {
         memcpy(input->data + input->size, bytes.data, bytes.size);
     }
+
     input->size += bytes.size;
     return true;
 }

@@ -12,6 +12,7 @@ bool trp_session_state_allows(trp_session_state_t state, trp_session_event_t eve
     if (state.phase == TRP_SESSION_GONE) {
         return false;
     }
+
     switch (event) {
     case TRP_SESSION_ON_START:
     case TRP_SESSION_ON_DISMISS:
@@ -36,6 +37,7 @@ bool trp_session_state_allows(trp_session_state_t state, trp_session_event_t eve
     case TRP_SESSION_ON_BREAK:
         break;
     }
+
     return true;
 }
 
@@ -49,6 +51,7 @@ static void state_advance(uint8_t *part, uint8_t to)
 void trp_session_state_apply(trp_session_state_t *state, trp_session_event_t event)
 {
     TRP_ASSERT(trp_session_state_allows(*state, event));
+
     switch (event) {
     case TRP_SESSION_ON_START:
         state->phase = TRP_SESSION_OPEN;

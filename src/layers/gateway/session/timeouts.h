@@ -42,9 +42,11 @@ static inline bool trp_timeouts_heard(trp_timeouts_t *timeouts, uint64_t now, bo
         timeouts->partial_ns = 0;
         return false;
     }
+
     if (timeouts->partial_ns != 0 && !has_frame) {
         return false;
     }
+
     timeouts->partial_ns = now;
     return true;
 }
@@ -56,9 +58,11 @@ static inline bool trp_timeouts_note(trp_timeouts_t *timeouts, uint64_t now, boo
         timeouts->partial_ns = 0;
         return false;
     }
+
     if (timeouts->partial_ns != 0) {
         return false;
     }
+
     timeouts->partial_ns = now;
     return true;
 }

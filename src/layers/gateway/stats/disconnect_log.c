@@ -85,6 +85,7 @@ void trp_disconnect_log_end(trp_disconnect_log_t *log, const trp_session_origin_
         disconnect.text = text;
         disconnect.is_normal = end == TROUPE_SESSION_BY_CLIENT || code == TROUPE_CLOSE_NORMAL;
     }
+
     disconnect_write(log, source, &disconnect);
 }
 
@@ -98,6 +99,7 @@ void trp_failure_events_raise(trp_failure_events_t *limit, trp_dispatcher_t *d, 
     if (!trp_events_wanted(d, TROUPE_EVENT_GATEWAY)) {
         return;
     }
+
     if (limit != nullptr && !trp_token_bucket_take(&rate, &limit->fill, 1, trp_dispatcher_now(d))) {
         limit->unreported++;
         return;
@@ -107,9 +109,11 @@ void trp_failure_events_raise(trp_failure_events_t *limit, trp_dispatcher_t *d, 
     event.reason = item->kind;
     event.count = 1;
     event.target = trp_dispatcher_ref(d, item->who);
+
     if (limit != nullptr) {
         event.count += limit->unreported;
         limit->unreported = 0;
     }
+
     trp_events_raise(d, &event);
 }

@@ -62,9 +62,11 @@ static void heap_sink(trp_top_sessions_row_t *rows, size_t len)
                 least = child;
             }
         }
+
         if (least == at) {
             return;
         }
+
         heap_swap(rows, at, least);
         at = least;
     }
@@ -97,6 +99,7 @@ static void top_sessions_add(trp_gateway_session_t *session, void *context)
     if (gather->source[0] != '\0' && strcmp(gather->source, session->source->address) != 0) {
         return;
     }
+
     top->total++;
     if (top->len < gather->len_max) {
         row_write(session, &top->rows[top->len]);
@@ -131,6 +134,7 @@ troupe_err_t trp_top_sessions_take(trp_gateway_t *gateway, const char *source, s
                                    trp_top_sessions_t *ret_top)
 {
     TRP_ASSERT(len_max > 0 && len_max <= TRP_TOP_SESSIONS_LEN_MAX);
+
     top_sessions_gather_t *gather = trp_scatter_gather_new(sizeof(*gather), top_sessions_visit, top_sessions_free);
     if (gather == nullptr) {
         return TROUPE_ENOMEM;
@@ -146,6 +150,7 @@ troupe_err_t trp_top_sessions_take(trp_gateway_t *gateway, const char *source, s
         *ret_top = gather->top;
         gather->top = (trp_top_sessions_t){.rows = nullptr};
     }
+
     trp_scatter_gather_unref(&gather->base);
     return err;
 }
@@ -206,10 +211,12 @@ static void sessions_add(trp_gateway_session_t *session, void *context)
     if (session->source != gather->source || session->cell == nullptr) {
         return;
     }
+
     if (gather->len == gather->capacity) {
         gather->is_full = true;
         return;
     }
+
     sessions_row_t *row = &gather->rows[gather->len++];
     row->who = trp_dispatcher_ref(session->shard->d, session->cell->id);
     row->client = session->client;
@@ -236,6 +243,7 @@ static troupe_err_t sessions_take(trp_gateway_t *gateway, const trp_session_orig
     if (gather == nullptr) {
         return TROUPE_ENOMEM;
     }
+
     const uint64_t now = atomic_load_explicit(&source->connections, memory_order_relaxed);
     gather->source = source;
     gather->base.skips_named_groups = true;
@@ -247,6 +255,7 @@ static troupe_err_t sessions_take(trp_gateway_t *gateway, const trp_session_orig
         trp_scatter_gather_unref(&gather->base);
         return err;
     }
+
     *ret_gather = gather;
     return TROUPE_OK;
 }
@@ -260,6 +269,7 @@ static troupe_err_t sessions_take_all(trp_gateway_t *gateway, const trp_session_
         if (err != TROUPE_OK || !(*ret_gather)->is_full) {
             return err;
         }
+
         trp_scatter_gather_unref(&(*ret_gather)->base);
         if (trp_clock_now() >= deadline_ns) {
             return TROUPE_ETIMEOUT;
@@ -285,6 +295,7 @@ troupe_err_t troupe_sessions_visit(troupe_node_t *node, troupe_ref_t who, uint32
     sessions_gather_t *gather = nullptr;
     TRP_REFUSE_UNUSABLE(node);
     TRP_REFUSE_NULL(node, visit);
+
     trp_gateway_t *gateway = trp_gateway_of(trp_node_runtime(node));
     if (gateway != nullptr && trp_external_is_inside(gateway->runtime)) {
         return TROUPE_ETHREAD;
@@ -293,6 +304,7 @@ troupe_err_t troupe_sessions_visit(troupe_node_t *node, troupe_ref_t who, uint32
     if (listener == nullptr) {
         return TROUPE_ENOENT;
     }
+
     uint64_t deadline = trp_clock_add(trp_clock_now(), trp_clock_from_ms(timeout_ms));
     troupe_err_t err = sessions_take_all(gateway, &listener->source, deadline, &gather);
     trp_gateway_listener_unref(&listener);

@@ -40,14 +40,17 @@ static const char *config_copy(const troupe_tls_client_options_t *options, trp_t
     if ((options->certificate_file == nullptr) != (options->key_file == nullptr)) {
         return "tls: a certificate_file needs its key_file, and the other way round";
     }
+
     if (!config_text(config->server_name, sizeof(config->server_name), options->server_name) ||
         !config_path(config->ca_file, sizeof(config->ca_file), options->ca_file) ||
         !config_path(config->certificate_file, sizeof(config->certificate_file), options->certificate_file) ||
         !config_path(config->key_file, sizeof(config->key_file), options->key_file)) {
         return "tls: server_name or the path of a file is too long";
     }
+
     config->is_unverified = options->is_unverified;
     config->version_min = options->version_min;
+
     const char *text = trp_tls_config_verifier(options->crl_file, options->verify_fn, options->verify_context,
                                                !options->is_unverified, &config->verifier);
     return text != nullptr ? text
@@ -107,15 +110,18 @@ static troupe_err_t client_load(const trp_tls_client_config_t *config, SSL_CTX *
         (void)trp_text_copy(identity.key_file, sizeof(identity.key_file), config->key_file);
         TROUPE_TRY(trp_tls_load_identity(context, &identity, ret_text));
     }
+
     if (config->is_unverified) {
         return TROUPE_OK;
     }
+
     if (config->ca_file[0] != '\0') {
         TROUPE_TRY(trp_tls_load_authorities(context, config->ca_file, ret_text));
     } else if (SSL_CTX_set_default_verify_paths(context) != 1) {
         (void)trp_text_copy(ret_text, TRP_TLS_TEXT_SIZE, "the system has no CA certificates; set ca_file");
         return TROUPE_EINVAL;
     }
+
     TROUPE_TRY(trp_tls_peer_attach(&config->verifier, context, ret_text));
     return trp_tls_peer_check_lists(&config->verifier, context, ret_text);
 }
@@ -128,16 +134,19 @@ static troupe_err_t client_make_context(trp_tls_client_t *client, char *ret_text
         (void)trp_text_copy(ret_text, TRP_TLS_TEXT_SIZE, "no memory");
         return TROUPE_ENOMEM;
     }
+
     troupe_err_t err = TROUPE_EINVAL;
     if (!client_set_rules(client, context)) {
         (void)trp_text_copy(ret_text, TRP_TLS_TEXT_SIZE, "OpenSSL refuses the rules");
     } else {
         err = client_load(&client->config, context, ret_text);
     }
+
     if (err != TROUPE_OK) {
         SSL_CTX_free(context);
         return err;
     }
+
     *ret_context = context;
     return TROUPE_OK;
 }
@@ -160,12 +169,14 @@ troupe_err_t trp_tls_client_renew(trp_tls_client_t *client, char ret_text[TRP_TL
         return TROUPE_OK;
     }
     TROUPE_TRY(client_make_context(client, ret_text, &context));
+
     (void)pthread_mutex_lock(&client->mutex);
     SSL_CTX_free(client->context); /* Open connections hold their own references. */
     SSL_SESSION_free(client->ticket);
     client->context = context;
     client->ticket = nullptr;
     (void)pthread_mutex_unlock(&client->mutex);
+
     client->stamp = stamp;
     return TROUPE_OK;
 }
@@ -181,6 +192,7 @@ troupe_err_t trp_tls_client_create(const trp_tls_client_config_t *config, const 
         (void)trp_text_copy(ret_text, TRP_TLS_TEXT_SIZE, "no memory");
         return TROUPE_ENOMEM;
     }
+
     client->config = *config;
     (void)pthread_mutex_init(&client->mutex, nullptr);
     troupe_err_t err = TROUPE_EINVAL;
@@ -192,10 +204,12 @@ troupe_err_t trp_tls_client_create(const trp_tls_client_config_t *config, const 
         client->stamp = client_stamp(config); /* Before loading, so that no change is missed. */
         err = client_make_context(client, ret_text, &client->context);
     }
+
     if (err != TROUPE_OK) {
         trp_tls_client_destroy(&client);
         return err;
     }
+
     *ret_client = client;
     return TROUPE_OK;
 }
@@ -222,6 +236,7 @@ static bool connection_set_name(SSL *ssl, const char *name)
         ERR_clear_error();
         return true;
     }
+
     X509_VERIFY_PARAM_set_hostflags(rules, X509_CHECK_FLAG_NO_PARTIAL_WILDCARDS);
     /* As SSL_set_tlsext_host_name, whose cast drops the const. */
     return SSL_ctrl(ssl, SSL_CTRL_SET_TLSEXT_HOSTNAME, TLSEXT_NAMETYPE_host_name, (void *)(uintptr_t)name) == 1 &&
@@ -236,6 +251,7 @@ SSL *trp_tls_client_connect(trp_tls_client_t *client)
         SSL_free(ssl);
         return nullptr;
     }
+
     (void)pthread_mutex_lock(&client->mutex);
     if (ssl != nullptr && client->ticket != nullptr) {
         (void)SSL_set_session(ssl, client->ticket); /* On failure, a full handshake follows. */

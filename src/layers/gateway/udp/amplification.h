@@ -46,6 +46,7 @@ static inline bool trp_amplification_allows(trp_datagram_peer_t *peer, size_t si
     if (trp_amplification_covers(peer, size, len)) {
         return true;
     }
+
     own->unconfirmed += len;
     peer->udp_socket->tally.drops.unconfirmed += len;
     return false;

@@ -11,6 +11,7 @@ static void buffers_init(trp_datagram_buffers_t *buffers)
 {
     /* Leaves the data pages untouched until they are used. */
     memset(buffers, 0, sizeof(*buffers));
+
     for (uint32_t i = 0; i < TRP_DATAGRAM_IN_LEN; i++) {
         buffers->in_buffers[i].iov_base = buffers->buffers + (size_t)i * TRP_DATAGRAM_BUFFER_STRIDE;
         buffers->in_buffers[i].iov_len = TRP_DATAGRAM_BUFFER_SIZE;
@@ -19,10 +20,12 @@ static void buffers_init(trp_datagram_buffers_t *buffers)
         buffers->in[i].msg_hdr.msg_name = &buffers->in_addresses[i];
         buffers->in[i].msg_hdr.msg_control = &buffers->in_controls[i];
     }
+
     for (uint32_t i = 0; i < TRP_DATAGRAM_OUT_LEN; i++) {
         buffers->out[i].msg_hdr.msg_iov = &buffers->out_pieces[i];
         buffers->out[i].msg_hdr.msg_iovlen = 1;
     }
+
     trp_datagram_buffers_reset(buffers, TRP_DATAGRAM_IN_LEN);
 }
 

@@ -38,6 +38,7 @@ static uint32_t peer_share(trp_datagram_peer_t *peer, trp_body_t *body, const tr
     if (!is_taken) {
         return 0;
     }
+
     trp_amplification_spend(peer, size, piece->frames);
     return piece->frames;
 }
@@ -80,6 +81,7 @@ static uint32_t peer_put_conflated(trp_datagram_peer_t *peer, const trp_batch_t 
         taken += err == TROUPE_OK ? 1 : 0;
         begin = key->end;
     }
+
     return taken;
 }
 
@@ -93,6 +95,7 @@ static uint32_t peer_put(trp_datagram_peer_t *peer, const trp_batch_t *batch)
     if (batch->notes == TRP_BATCH_KEYS && peer->udp_socket->is_full) {
         return peer_put_conflated(peer, batch);
     }
+
     if (trp_datagram_join(peer, SIZE_MAX) != TROUPE_OK) { /* Conflated frames go first. */
         return 0;
     }
@@ -108,6 +111,7 @@ uint32_t trp_datagram_put_batch(trp_gateway_session_t *session, const trp_batch_
     uint32_t taken = peer_put(peer, batch);
     session->frames_out += taken;
     session->frames_refused += batch->frames - taken;
+
     if (taken > 0) {
         trp_datagram_schedule(peer);
     }

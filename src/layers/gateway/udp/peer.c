@@ -40,6 +40,7 @@ static void peer_begin_credit(trp_datagram_socket_t *udp_socket, trp_datagram_pe
         peer->session.peer.credit = TRP_AMPLIFICATION_ANY;
         return;
     }
+
     trp_list_push_back(&udp_socket->unconfirmed, &peer->session.peer.unconfirmed_link);
     udp_socket->unconfirmed_len++;
     peer->session.peer.credit = plan->amplification_max == TROUPE_AMPLIFICATION_ANY ? TRP_AMPLIFICATION_ANY : 0;
@@ -69,6 +70,7 @@ static trp_datagram_peer_t *peer_new(trp_datagram_socket_t *udp_socket, const pe
     if (peer == nullptr) {
         return nullptr;
     }
+
     memset(peer, 0, sizeof(*peer));
     peer->udp_socket = udp_socket;
     peer->segment_max = TRP_DATAGRAM_SIZE_MAX;
@@ -79,6 +81,7 @@ static trp_datagram_peer_t *peer_new(trp_datagram_socket_t *udp_socket, const pe
     peer->session.source = trp_session_origin_ref(udp_socket->plan.source);
     memcpy(&peer->session.client, key->address, key->size);
     peer->session.client_size = key->size;
+
     trp_list_push_back(&udp_socket->leaving, &peer->session.link);
     trp_session_origin_enter(udp_socket->plan.source);
     peer_begin_credit(udp_socket, peer);
@@ -92,8 +95,10 @@ static void peer_enter(trp_datagram_socket_t *udp_socket, trp_datagram_peer_t *p
     peer->session.peer.hash = hash;
     peer->session.peer.seen = udp_socket->shard->d->now;
     trp_peer_table_add(&udp_socket->peers, hash, peer);
+
     trp_list_remove(&peer->session.link);
     trp_list_push_back(&udp_socket->open, &peer->session.link);
+
     trp_datagram_socket_arm(udp_socket);
     peer_heartbeat(peer);
     atomic_fetch_add_explicit(udp_socket->plan.accepted, 1, memory_order_relaxed);
@@ -105,15 +110,18 @@ static trp_datagram_peer_t *peer_open(trp_datagram_socket_t *udp_socket, const p
     if (cell == nullptr || udp_socket->closing_ns != 0 || trp_peer_table_reserve(&udp_socket->peers) != TROUPE_OK) {
         return nullptr;
     }
+
     trp_datagram_peer_t *peer = peer_new(udp_socket, key);
     if (peer == nullptr) {
         return nullptr;
     }
+
     if (trp_gateway_session_spawn(&peer->session, cell, nullptr) != TROUPE_OK) {
         peer_unlink_unconfirmed(peer);
         trp_datagram_peer_release(peer);
         return nullptr;
     }
+
     peer_enter(udp_socket, peer, hash);
     return peer;
 }
@@ -125,6 +133,7 @@ static trp_datagram_peer_t *peer_admit(trp_datagram_socket_t *udp_socket, const 
     if (plan->admits == nullptr || !plan->admits(udp_socket, address, key->size)) {
         return nullptr;
     }
+
     trp_datagram_peer_t *peer = peer_open(udp_socket, key, hash);
     if (peer == nullptr) {
         plan->dismiss(udp_socket, address);
@@ -146,16 +155,19 @@ trp_datagram_peer_t *trp_datagram_peer_at(trp_datagram_socket_t *udp_socket, con
 {
     const peer_key_t key = {.address = address, .size = size};
     uint64_t hash = 0;
+
     trp_datagram_peer_t *peer = udp_socket->last;
     if (peer == nullptr || !peer_is(peer, &key)) {
         hash = trp_hash_bytes(address, size, udp_socket->seed);
         peer = trp_peer_table_find(&udp_socket->peers, hash, peer_is, &key);
     }
+
     if (peer != nullptr) {
         trp_amplification_earn(peer, udp_socket->credit);
     } else {
         peer = peer_admit(udp_socket, &key, hash);
     }
+
     if (peer != nullptr) {
         udp_socket->last = peer;
     }
@@ -170,6 +182,7 @@ void trp_datagram_peer_close(trp_datagram_peer_t *peer)
     if (!peer->is_open) {
         return;
     }
+
     peer->is_open = false;
     peer_unlink_unconfirmed(peer);
     trp_alarm_cancel(udp_socket->shard->d, &peer->session.deadline);
@@ -177,9 +190,11 @@ void trp_datagram_peer_close(trp_datagram_peer_t *peer)
         peer->session.is_counted = false;
         udp_socket->plan.dismiss(udp_socket, &peer->session.client.any);
     }
+
     if (udp_socket->last == peer) {
         udp_socket->last = nullptr;
     }
+
     trp_peer_table_remove(&udp_socket->peers, peer->session.peer.hash, peer);
     trp_list_remove(&peer->session.link);
     trp_list_push_back(&udp_socket->leaving, &peer->session.link);
@@ -188,12 +203,15 @@ void trp_datagram_peer_close(trp_datagram_peer_t *peer)
 static void peer_free(trp_datagram_peer_t *peer)
 {
     TRP_ASSERT(!peer->is_open && peer->runs_len == 0);
+
     trp_session_state_apply(&peer->session.state, TRP_SESSION_ON_FREE);
     trp_list_unlink(&peer->session.link);
+
     trp_dispatcher_t *d = peer->session.shard->d;
     trp_session_origin_t *source = peer->session.source;
     const troupe_traffic_t traffic = trp_gateway_session_traffic(&peer->session);
     trp_session_origin_add_totals(source, &traffic, peer->session.end);
+
     trp_pool_put(&d->pool, PEER_CLASS, peer);
     trp_session_origin_leave(source);
     trp_session_origin_unref(source);
@@ -223,12 +241,14 @@ static void peer_ended(trp_gateway_session_t *session)
     if (trp_datagram_join(peer, SIZE_MAX) != TROUPE_OK) {
         trp_datagram_forget(peer);
     }
+
     session->cell = nullptr;
     trp_session_state_apply(&session->state, TRP_SESSION_ON_ACTOR_ENDED);
     trp_alarm_cancel(session->shard->d, &session->deadline); /* A closed peer may be poisoned. */
     if (session->end == TROUPE_SESSION_OPEN) {
         session->end = TROUPE_SESSION_BY_ACTOR;
     }
+
     trp_datagram_peer_close(peer);
     trp_datagram_peer_release(peer);
 }
@@ -281,20 +301,24 @@ static void heartbeat_on_alarm(trp_dispatcher_t *d, trp_alarm_t *alarm)
     trp_udp_session_state_t *own = &peer->session.peer;
     bool is_heard = peer_heard(peer) != own->last_in;
     bool is_quiet = !is_heard || (uint32_t)peer->session.frames_out == own->last_out;
+
     if (is_heard) {
         own->asked_ns = 0;
     }
+
     if (peer_has_gone(peer, d->now)) {
         trp_datagram_peer_close(peer);
         trp_gateway_session_end(&peer->session, TROUPE_SESSION_UNANSWERED);
         return;
     }
+
     peer->was_asked = is_quiet && !peer->was_asked;
     if (peer->was_asked && peer_send_heartbeat(peer)) {
         if (!is_heard && own->asked_ns == 0) {
             own->asked_ns = d->now;
         }
     }
+
     own->last_in = peer_heard(peer);
     own->last_out = (uint32_t)peer->session.frames_out;
     trp_alarm_set(d, alarm, d->now + heartbeat_step(peer));
@@ -307,6 +331,7 @@ static void peer_heartbeat(trp_datagram_peer_t *peer)
     if (peer->session.source->rules.timeouts.beat_ns == TRP_CLOCK_NEVER) {
         return;
     }
+
     peer->was_asked = true; /* No heartbeat at the first check. */
     peer->session.deadline.fn = heartbeat_on_alarm;
     trp_alarm_set(d, &peer->session.deadline, d->now + heartbeat_step(peer));

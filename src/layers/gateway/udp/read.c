@@ -60,9 +60,11 @@ static TRP_NOINLINE bool peer_next_framed(trp_datagram_peer_t *peer, entry_t *en
             *ret_body = frame.body;
             return true;
         }
+
         entry->frames.size = 0;
         peer_count_bad(peer);
     }
+
     return false;
 }
 
@@ -72,6 +74,7 @@ static inline bool peer_next(trp_datagram_peer_t *peer, entry_t *entry, trp_view
     if (framer->kind != TROUPE_FRAMING_NONE) {
         return peer_next_framed(peer, entry, ret_body);
     }
+
     while (entry->left > 0) {
         *ret_body = entry_next_datagram(entry);
         peer->session.bytes_in += ret_body->size;
@@ -80,6 +83,7 @@ static inline bool peer_next(trp_datagram_peer_t *peer, entry_t *entry, trp_view
         }
         peer_count_bad(peer);
     }
+
     return false;
 }
 
@@ -90,10 +94,12 @@ static inline bool peer_hand_over_even(trp_datagram_peer_t *peer, entry_t *entry
 {
     trp_dispatcher_t *d = peer->session.shard->d;
     troupe_actor_t *cell = peer->session.cell;
+
     const trp_framer_t *framer = &peer->udp_socket->plan.source->framer;
     if (entry->left < 2 || framer->kind != TROUPE_FRAMING_NONE || entry->cut > framer->frame_size_max) {
         return true;
     }
+
     const uint8_t *last = entry->data + entry->cut * (entry->left - 1); /* May be shorter. */
     trp_view_t body = trp_view_make(entry->data, entry->cut);
     bool is_free = true;
@@ -102,6 +108,7 @@ static inline bool peer_hand_over_even(trp_datagram_peer_t *peer, entry_t *entry
         peer->session.frames_in++;
         is_free = trp_inline_take(d, cell, inline_batch, body);
     }
+
     const uint32_t taken_size = (uint32_t)(body.data - entry->data);
     entry->data = body.data;
     entry->size -= taken_size;
@@ -117,11 +124,13 @@ static TRP_NOINLINE bool peer_hand_over(trp_datagram_peer_t *peer, entry_t *entr
     trp_view_t body;
     trp_inline_batch_t inline_batch;
     trp_inline_begin(d, cell, &inline_batch);
+
     bool is_free = peer_hand_over_even(peer, entry, &inline_batch);
     while (is_free && peer_next(peer, entry, &body)) {
         peer->session.frames_in++;
         is_free = trp_inline_take(d, cell, &inline_batch, body);
     }
+
     trp_inline_end(d, cell);
     return entry->left > 0 || entry->frames.size > 0;
 }
@@ -161,6 +170,7 @@ static void peer_handle(trp_datagram_peer_t *peer, entry_t *entry)
         has_more = peer_hand_over(peer, entry);
         may_take = !trp_dispatcher_has_runnable(d);
     }
+
     if (has_more && peer->session.cell != nullptr) {
         peer_queue(peer, entry);
     }
@@ -185,12 +195,15 @@ static TRP_NOINLINE void peer_frame_rate(trp_datagram_peer_t *peer, entry_t *ent
     const uint64_t level = trp_token_bucket_level(rate, &peer->session.frame_rate, now) / TRP_NS_PER_S;
     const uint32_t taken = level < entry->left ? (uint32_t)level : entry->left;
     (void)trp_token_bucket_take(rate, &peer->session.frame_rate, taken, now);
+
     if (taken == entry->left) {
         return;
     }
+
     peer->session.peer.hasty += entry->left - taken;
     peer->udp_socket->tally.drops.hasty += entry->left - taken;
     entry->left = taken;
+
     /* Only the last datagram can be shorter, and it was dropped. */
     entry->size = entry->cut * taken;
 }
@@ -200,21 +213,25 @@ static void udp_socket_handle(trp_datagram_socket_t *udp_socket, entry_t *entry)
 {
     udp_socket->credit =
         udp_socket->plan.amplification_max * trp_amplification_cost(entry->address, entry->size, entry->left);
+
     while (entry->left > 0 || entry->frames.size > 0) {
         trp_datagram_peer_t *peer = trp_datagram_peer_at(udp_socket, entry->address, entry->address_size);
         if (peer == nullptr) {
             udp_socket->tally.refused += entry->left + (entry->frames.size > 0 ? 1 : 0);
             return;
         }
+
         peer_touch(udp_socket, peer);
         peer->local = entry->local;
         peer->local_size = entry->local_size;
         if (TRP_UNLIKELY(peer->session.source->rules.frames.per_s != 0)) {
             peer_frame_rate(peer, entry);
         }
+
         udp_socket->current = peer;
         peer_handle(peer, entry);
         udp_socket->current = nullptr;
+
         if (udp_socket->credit > peer->session.peer.credit) {
             udp_socket->credit = peer->session.peer.credit;
         }
@@ -240,6 +257,7 @@ static void entry_set_local(entry_t *entry, int level, const void *data)
         entry->local_size = sizeof(entry->local.in);
         return;
     }
+
     memcpy(&entry->local.in6, data, sizeof(entry->local.in6));
     const struct in6_addr *address = &entry->local.in6.ipi6_addr;
     if (!IN6_IS_ADDR_LINKLOCAL(address)) {
@@ -284,10 +302,12 @@ static uint32_t udp_socket_take(trp_datagram_socket_t *udp_socket, struct mmsghd
     if (entry.size > entry.cut) {
         entry.left = (uint32_t)((entry.size + entry.cut - 1) / entry.cut);
     }
+
     if (TRP_UNLIKELY((header->msg_flags & MSG_TRUNC) != 0)) {
         udp_socket->tally.drops.truncated += entry.left;
         return entry.left;
     }
+
     uint32_t len = entry.left;
     udp_socket_handle(udp_socket, &entry);
     return len;
@@ -311,6 +331,7 @@ static bool udp_socket_receive_batch(trp_datagram_socket_t *udp_socket, trp_data
         }
         return is_error;
     }
+
     uint32_t taken = 0;
     for (int i = 0; i < len; i++) {
         taken += udp_socket_take(udp_socket, &buffers->in[i]);
@@ -319,6 +340,7 @@ static bool udp_socket_receive_batch(trp_datagram_socket_t *udp_socket, trp_data
             taken = 0;
         }
     }
+
     trp_datagram_buffers_reset(buffers, (uint32_t)len);
     return len == TRP_DATAGRAM_IN_LEN;
 }
@@ -337,6 +359,7 @@ void trp_datagram_read(trp_datagram_socket_t *udp_socket)
         udp_socket->is_reading = true;
         may_have_more = udp_socket_receive_batch(udp_socket, buffers);
         udp_socket->is_reading = false;
+
         udp_socket_answer(udp_socket);
         may_have_more = may_have_more && !trp_dispatcher_has_runnable(udp_socket->shard->d);
     }

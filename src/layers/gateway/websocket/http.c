@@ -22,6 +22,7 @@ static troupe_text_t text_trim(troupe_text_t text)
         text.data++;
         text.size--;
     }
+
     while (text.size > 0 && is_space(text.data[text.size - 1])) {
         text.size--;
     }
@@ -140,6 +141,7 @@ static troupe_err_t query_parse(char *text, troupe_text_t query, trp_http_fields
         if (parameters->len == TROUPE_HTTP_HEADERS_MAX) {
             return TROUPE_ETOOBIG;
         }
+
         trp_http_field_t *field = &parameters->items[parameters->len++];
         field->value = trp_http_take(&query, '&');
         field->name = trp_http_take(&field->value, '=');
@@ -147,6 +149,7 @@ static troupe_err_t query_parse(char *text, troupe_text_t query, trp_http_fields
             return TROUPE_EPROTOCOL;
         }
     }
+
     return TROUPE_OK;
 }
 
@@ -163,6 +166,7 @@ troupe_err_t trp_http_parse(char *text, size_t size, bool is_response, trp_http_
     llhttp_init(&parser, is_response ? HTTP_RESPONSE : HTTP_REQUEST, &settings);
     parser.data = &parse;
     const llhttp_errno_t error = llhttp_execute(&parser, text, size);
+
     if (parse.result != TROUPE_OK) {
         return parse.result;
     }
@@ -172,6 +176,7 @@ troupe_err_t trp_http_parse(char *text, size_t size, bool is_response, trp_http_
     if (!is_response && parse.target.data[parse.target.size + 1] != 'H') {
         return TROUPE_EPROTOCOL; /* llhttp also accepts RTSP. */
     }
+
     ret_head->path = trp_http_take(&parse.target, '?');
     ret_head->query_result = query_parse(text, parse.target, &ret_head->parameters);
     return TROUPE_OK;
@@ -190,6 +195,7 @@ bool trp_http_next(trp_http_items_t *items, troupe_text_t *ret_item)
             items->rest = headers->items[items->next].value;
         }
     }
+
     *ret_item = trp_http_take(&items->rest, items->separator);
     return true;
 }
@@ -262,10 +268,12 @@ bool trp_http_is_address(troupe_text_t authority)
     if (authority.size == 0 || authority.data[0] == '[') {
         return true;
     }
+
     const troupe_text_t host = trp_http_take(&authority, ':');
     size_t at = 0;
     while (at < host.size && (host.data[at] == '.' || (host.data[at] >= '0' && host.data[at] <= '9'))) {
         at++;
     }
+
     return at == host.size || trp_http_is(host, "localhost");
 }

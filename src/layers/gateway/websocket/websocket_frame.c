@@ -50,6 +50,7 @@ static bool decoder_check_text(trp_ws_decoder_t *decoder, bool is_whole)
     if ((decoder->bits & TRP_WS_OPCODE) != TRP_WS_TEXT || size == 0) {
         return true;
     }
+
     const uint8_t *text = decoder->message.data + decoder->checked;
     const size_t open = is_whole ? 0 : text_open_size(text, size);
     decoder->checked += (uint32_t)(size - open);
@@ -66,14 +67,17 @@ static troupe_err_t head_check(const trp_ws_decoder_t *decoder, const trp_ws_rul
     if ((head->bits & forbidden) != 0 || head->is_masked != rules->is_masked || !head->is_shortest) {
         return TROUPE_EPROTOCOL;
     }
+
     if ((opcode & TRP_WS_CONTROL) != 0) {
         const bool is_good =
             opcode <= TRP_WS_PONG && (head->bits & TRP_WS_FINAL) != 0 && head->size <= TRP_WS_SHORT_SIZE_MAX;
         return is_good ? TROUPE_OK : TROUPE_EPROTOCOL;
     }
+
     if (opcode > TRP_WS_BINARY || begins != (decoder->fragments == 0)) {
         return TROUPE_EPROTOCOL;
     }
+
     const bool fits =
         head->size <= rules->size_max - decoder->message.size && decoder->fragments < rules->fragments_max;
     return fits ? TROUPE_OK : TROUPE_ETOOBIG;
@@ -114,6 +118,7 @@ static bool payload_unmask(uint8_t *to, const uint8_t *from, size_t size, uint32
         (void)trp_ws_mask(memmove(to, from, size), size, mask);
         return trp_utf8_is_ascii((const char *)to, size);
     }
+
     /* The last pair overlaps the one before it, and is read before that is written. */
     const size_t last_at = size - sizeof(trp_word_pair_t);
     const trp_word_pair_t last =
@@ -124,6 +129,7 @@ static bool payload_unmask(uint8_t *to, const uint8_t *from, size_t size, uint32
         memcpy(to + at, &pair, sizeof(pair));
         seen |= pair;
     }
+
     memcpy(to + last_at, &last, sizeof(last));
     return ((seen[0] | seen[1]) & TRP_UTF8_HIGH_BITS) == 0;
 }
@@ -135,6 +141,7 @@ static troupe_err_t decode_whole(const trp_ws_head_t *head, uint8_t *payload, tr
     const bool is_ascii = payload_unmask(to, payload, size, head->mask);
     message->opcode = (trp_ws_opcode_t)(head->bits & TRP_WS_OPCODE);
     message->body = trp_view_make(to, size);
+
     if (message->opcode == TRP_WS_TEXT) {
         return TRP_LIKELY(is_ascii) || trp_text_is_utf8(to, size) ? TROUPE_OK : TROUPE_EBODY;
     }
@@ -166,6 +173,7 @@ static troupe_err_t decoder_finish(trp_ws_decoder_t *decoder, const trp_ws_rules
     if ((decoder->bits & TRP_WS_DEFLATED) != 0 && decoder->message.size > 0) {
         TROUPE_TRY(decoder_inflate(decoder, rules));
     }
+
     decoder->fragments = 0;
     message->opcode = (trp_ws_opcode_t)(decoder->bits & TRP_WS_OPCODE);
     message->body = trp_view_make(decoder->message.data, decoder->message.size);
@@ -180,6 +188,7 @@ static TRP_NOINLINE troupe_err_t decoder_gather(trp_ws_decoder_t *decoder, const
     uint8_t *payload = bytes_take(bytes, size);
     decoder->left -= (uint32_t)size;
     decoder->mask = trp_ws_mask(payload, size, decoder->mask);
+
     if (!trp_input_append(&decoder->message, rules->pool, trp_view_make(payload, size), false)) {
         return TROUPE_EOVERLOAD;
     }
@@ -200,9 +209,11 @@ static troupe_err_t decode_frame(trp_ws_decoder_t *decoder, const trp_ws_rules_t
         uint8_t *frame = bytes_take(bytes, head_size + (size_t)head.size);
         return decode_whole(&head, frame + head_size, message);
     }
+
     if ((head.bits & TRP_WS_CONTROL) != 0) {
         return TROUPE_EAGAIN;
     }
+
     (void)bytes_take(bytes, head_size);
     decoder_begin_frame(decoder, &head);
     return decoder_gather(decoder, rules, bytes, message);
@@ -214,6 +225,7 @@ troupe_err_t trp_ws_decode(trp_ws_decoder_t *decoder, const trp_ws_rules_t *rule
     if (TRP_UNLIKELY(decoder->message.data != nullptr && decoder->fragments == 0)) {
         trp_input_clear(&decoder->message, rules->pool);
     }
+
     troupe_err_t err = TROUPE_EAGAIN;
     for (size_t before = 0; err == TROUPE_EAGAIN && bytes->size != before;) {
         before = bytes->size;

@@ -50,6 +50,7 @@ static inline size_t trp_ws_head_get(const uint8_t *data, size_t size, trp_ws_he
     if (size < 2) {
         return 0;
     }
+
     const unsigned size_field = data[1] & ~TRP_WS_MASKED;
     const bool is_masked = (data[1] & TRP_WS_MASKED) != 0;
     const size_t bare = size_field == TRP_WS_SIZE_64 ? 10 : size_field == TRP_WS_SIZE_16 ? 4 : 2;
@@ -85,11 +86,13 @@ static inline size_t trp_ws_head_put(uint8_t *out, unsigned bits, size_t size)
         out[1] = (uint8_t)size;
         return 2;
     }
+
     if (size <= UINT16_MAX) {
         out[1] = TRP_WS_SIZE_16;
         trp_store_be16(out + 2, (uint16_t)size);
         return 4;
     }
+
     out[1] = TRP_WS_SIZE_64;
     trp_store_be64(out + 2, size);
     return 10;
@@ -104,6 +107,7 @@ static inline uint32_t trp_ws_mask(uint8_t *data, size_t size, uint32_t mask)
         uint8_t *word = data + i * sizeof(wide);
         trp_store_le64(word, trp_load_le64(word) ^ wide);
     }
+
     for (size_t i = words * sizeof(wide); i < size; i++) {
         data[i] ^= (uint8_t)mask;
         mask = mask >> 8 | mask << 24;

@@ -70,6 +70,7 @@ static uint8_t offer_bits(troupe_text_t value)
     if (value.size >= 2 && value.data[0] == '"' && value.data[value.size - 1] == '"') {
         value = (troupe_text_t){.data = value.data + 1, .size = value.size - 2};
     }
+
     for (size_t i = 0; i < TRP_ARRAY_LEN(names); i++) {
         if (trp_http_is(value, names[i])) {
             return (uint8_t)(WINDOW_BITS_MIN + i);
@@ -194,6 +195,7 @@ static authority_t authority_parse(troupe_text_t text, troupe_text_t port)
     if (colon == nullptr || text.data[text.size - 1] == ']') {
         return (authority_t){.host = text, .port = port};
     }
+
     const size_t size = (size_t)(colon - text.data);
     return (authority_t){.host = {text.data, size}, .port = {colon + 1, text.size - size - 1}};
 }
@@ -206,6 +208,7 @@ static bool origin_has_authority(troupe_text_t origin, troupe_text_t other)
                                                 : trp_http_is(scheme, "http:") ? "80"
                                                                                : "");
     (void)trp_http_take(&origin, '/');
+
     const authority_t one = authority_parse(origin, port);
     const authority_t two = authority_parse(other, port);
     return origin.size > 0 && trp_http_same(one.host, two.host) && trp_http_same(one.port, two.port);
@@ -232,6 +235,7 @@ static bool origin_is_allowed(const char *origins, const trp_http_head_t *reques
     if (origins != nullptr) {
         return strcmp(origins, "*") == 0 || list_find(origins, origin, origin_is_listed_as).size > 0;
     }
+
     /* Without TLS, nothing proves that a name belongs to this server. */
     const troupe_text_t host = troupe_http_header(request, "Host");
     return origin_has_authority(origin, host) &&
@@ -242,11 +246,13 @@ static trp_ws_terms_t terms_choose(const troupe_websocket_options_t *options, co
 {
     trp_http_items_t subprotocols = {.head = request, .name = "Sec-WebSocket-Protocol", .separator = ','};
     trp_http_items_t offers = {.head = request, .name = "Sec-WebSocket-Extensions", .separator = ','};
+
     trp_ws_terms_t terms = {.inflates = false};
     troupe_text_t item;
     while (terms.subprotocol.size == 0 && trp_http_next(&subprotocols, &item)) {
         terms.subprotocol = list_find(options->subprotocols, item, troupe_text_equal);
     }
+
     while (options->deflate.is_on && !terms.inflates && trp_http_next(&offers, &item)) {
         offer_t offer;
         if (offer_parse(item, &offer)) {
@@ -255,6 +261,7 @@ static trp_ws_terms_t terms_choose(const troupe_websocket_options_t *options, co
             terms.window_bits = offer.server_bits;
         }
     }
+
     return terms;
 }
 
@@ -264,6 +271,7 @@ static trp_ws_verdict_t check_upgrade(const troupe_websocket_options_t *options,
         return request->query_result == TROUPE_ETOOBIG ? refusal(431, "the query has more than 64 parameters")
                                                        : refusal(400, "the query is not percent-encoded");
     }
+
     const troupe_websocket_route_t *route = route_find(options, request);
     if (route == nullptr) {
         return refusal(404, "there is nothing at this path");
@@ -274,12 +282,14 @@ static trp_ws_verdict_t check_upgrade(const troupe_websocket_options_t *options,
     if (trp_http_count(request, "Host") != 1 || trp_http_count(request, "Origin") > 1 || !request_has_key(request)) {
         return refusal(400, "Host, Origin or Sec-WebSocket-Key is missing, malformed or repeated");
     }
+
     if (!trp_http_is(troupe_http_header(request, "Sec-WebSocket-Version"), "13")) {
         return refusal(426, "Sec-WebSocket-Version is not 13");
     }
     if (!origin_is_allowed(options->origins, request)) {
         return refusal(403, "the page's origin is not allowed; add it to the listener's origins");
     }
+
     return (trp_ws_verdict_t){.status = TRP_HTTP_SWITCHING, .route = route, .terms = terms_choose(options, request)};
 }
 
@@ -307,18 +317,21 @@ size_t trp_ws_write_accept(const trp_http_head_t *request, const trp_ws_terms_t 
     if (!key_prove(troupe_http_header(request, "Sec-WebSocket-Key").data, proof)) {
         return 0;
     }
+
     size_t size = trp_text_format(
         out, space, "HTTP/1.1 101 Switching Protocols\r\n" UPGRADE_LINES "Sec-WebSocket-Accept: %s", proof);
     if (terms->subprotocol.size > 0) {
         size += trp_text_format(out + size, space - size, "\r\nSec-WebSocket-Protocol: %.*s",
                                 (int)terms->subprotocol.size, terms->subprotocol.data);
     }
+
     if (terms->inflates) {
         size += trp_text_copy(out + size, space - size, "\r\n" DEFLATE_LINE);
     }
     if (terms->window_bits != 0) {
         size += trp_text_format(out + size, space - size, "; server_max_window_bits=%u", terms->window_bits);
     }
+
     return size + trp_text_copy(out + size, space - size, "\r\n\r\n");
 }
 
@@ -340,11 +353,13 @@ static const char *status_phrase(uint32_t status)
         {431, "Request Header Fields Too Large"},
         {503, "Service Unavailable"},
     };
+
     for (size_t i = 0; i < TRP_ARRAY_LEN(phrases); i++) {
         if (phrases[i].status == status) {
             return phrases[i].phrase;
         }
     }
+
     return "Refused";
 }
 
@@ -403,6 +418,7 @@ static const char *terms_accept(const troupe_websocket_options_t *options, const
         terms.inflates = true;
         terms.deflates = true;
     }
+
     *ret_terms = terms;
     return nullptr;
 }
@@ -422,6 +438,7 @@ const char *trp_ws_check_response(const troupe_websocket_options_t *options, con
     default:
         return "the server has refused the upgrade";
     }
+
     if (!head_upgrades(response) || !response_proves(response, nonce)) {
         return "the server's Upgrade, Connection or Sec-WebSocket-Accept is wrong";
     }
@@ -482,12 +499,14 @@ static const char *handshake_options_validate(const troupe_websocket_options_t *
     if ((given->routes == nullptr && given->route_len > 0) || (given->files == nullptr && given->file_len > 0)) {
         return "websocket.routes or files are missing";
     }
+
     if (given->target != nullptr && (given->target[0] != '/' || strpbrk(given->target, " \r\n") != nullptr)) {
         return "websocket.target does not begin with /, or is not percent-encoded";
     }
     if (given->headers != nullptr && !are_lines(given->headers)) {
         return "websocket.headers has an empty line, or one that does not end with CR LF";
     }
+
     const char *text = nullptr;
     for (size_t i = 0; text == nullptr && i < given->route_len; i++) {
         text = route_validate(&given->routes[i]);
@@ -506,9 +525,11 @@ const char *trp_ws_options_validate(const troupe_session_options_t *session)
                                                "framing; set both or neither"
                                              : nullptr;
     }
+
     if (session->transport != TROUPE_TRANSPORT_STREAM || session->half_closed_ms != 0) {
         return "a WebSocket cannot use datagrams or half_closed_ms; leave both unset";
     }
+
     return handshake_options_validate(TRP_SIZED_READ_OPTIONAL(session->websocket));
 }
 
@@ -521,12 +542,14 @@ troupe_websocket_options_t trp_ws_options_complete(const troupe_websocket_option
         options.routes = &any_path;
         options.route_len = 1;
     }
+
     TRP_DEFAULT(options.fragments_max, OPTIONS_FRAGMENTS_MAX);
 #ifdef TRP_WITHOUT_DEFLATE
     options.deflate.is_on = false;
 #endif
     TRP_DEFAULT(options.deflate.size_min, OPTIONS_DEFLATE_SIZE_MIN);
     TRP_DEFAULT(options.deflate.ratio_max, TRP_DEFLATE_RATIO_MAX);
+
     if (options.health_path == nullptr) {
         options.health_path = "/healthz";
     }
