@@ -76,11 +76,12 @@ troupe_err_t troupe_session_send_parts(troupe_actor_t *self, const troupe_part_t
     }
 
     trp_gateway_session_t *session = trp_gateway_session_of(self);
-    trp_view_t views[TROUPE_PARTS_MAX];
-    size_t size = 0;
     TRP_REFUSE_IF(self, session == nullptr, "the actor is no session");
     TRP_REFUSE_IF(self, parts == nullptr && len > 0, "parts is NULL");
     TRP_REFUSE_IF(self, len > TROUPE_PARTS_MAX, "len exceeds 64");
+
+    trp_view_t views[TROUPE_PARTS_MAX];
+    size_t size = 0;
     TRP_REFUSE_IF(self, !parts_view(parts, len, views, &size), "a part's data is NULL, or its size is absurd");
 
     const trp_framer_t *framer = &session->source->framer;

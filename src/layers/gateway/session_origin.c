@@ -17,7 +17,10 @@
 /* 0 also disables the timeout. */
 static uint64_t option_ns(uint32_t option_ms)
 {
-    return option_ms != 0 && option_ms != TROUPE_FRAME_FOREVER ? trp_clock_from_ms(option_ms) : TRP_CLOCK_NEVER;
+    if (option_ms == 0 || option_ms == TROUPE_FRAME_FOREVER) {
+        return TRP_CLOCK_NEVER;
+    }
+    return trp_clock_from_ms(option_ms);
 }
 
 /* Returns an error text if an option does not apply to datagrams, or NULL. */
@@ -50,7 +53,10 @@ static const char *origin_transport_validate(const troupe_session_options_t *opt
     if ((unsigned)options->transport > TROUPE_TRANSPORT_DATAGRAM) {
         return "transport must be one of the TROUPE_TRANSPORT_ values";
     }
-    return options->transport == TROUPE_TRANSPORT_DATAGRAM ? origin_datagram_validate(options) : nullptr;
+    if (options->transport != TROUPE_TRANSPORT_DATAGRAM) {
+        return nullptr;
+    }
+    return origin_datagram_validate(options);
 }
 
 /* Checks the options that do not depend on the framing. Returns an error text, or NULL. */
@@ -70,28 +76,36 @@ static const char *origin_options_validate(const troupe_session_options_t *optio
     }
 
     const char *text = origin_transport_validate(options);
-    if (text == nullptr && options->keepalive_ms != TROUPE_KEEPALIVE_NEVER &&
-        options->keepalive_ms >= trp_or(options->stall_ms, TRP_GATEWAY_STALL_MS)) {
-        text = "keepalive_ms must be less than stall_ms";
+    if (text != nullptr) {
+        return text;
     }
-    return text != nullptr ? text : trp_ws_options_validate(options);
+
+    if (options->keepalive_ms != TROUPE_KEEPALIVE_NEVER &&
+        options->keepalive_ms >= trp_or(options->stall_ms, TRP_GATEWAY_STALL_MS)) {
+        return "keepalive_ms must be less than stall_ms";
+    }
+    return trp_ws_options_validate(options);
 }
 
 /* A heartbeat must be a valid frame. Returns an error text, or NULL. */
 static const char *heartbeat_validate(const troupe_session_options_t *options, const trp_framer_t *framer)
 {
     const troupe_heartbeat_t *heartbeat = &options->heartbeat;
-    const bool is_datagram = options->transport == TROUPE_TRANSPORT_DATAGRAM;
-    uint8_t head[TRP_FRAMER_HEAD_MAX];
-    size_t head_size = 0;
-    trp_view_t tail;
     if (heartbeat->after_ms == 0) {
-        return heartbeat->answer_ms != 0 || heartbeat->size != 0 ? "heartbeat has no after_ms" : nullptr;
+        if (heartbeat->answer_ms != 0 || heartbeat->size != 0) {
+            return "heartbeat has no after_ms";
+        }
+        return nullptr;
     }
     if (heartbeat->size > TROUPE_HEARTBEAT_SIZE_MAX || (heartbeat->body == nullptr && heartbeat->size > 0)) {
         return "heartbeat is too large, or missing";
     }
+
+    const bool is_datagram = options->transport == TROUPE_TRANSPORT_DATAGRAM;
     const trp_view_t body = trp_view_make(heartbeat->body, heartbeat->size);
+    uint8_t head[TRP_FRAMER_HEAD_MAX];
+    size_t head_size = 0;
+    trp_view_t tail;
     if (trp_framer_wrap(framer, body, head, &head_size, &tail) != TROUPE_OK ||
         (head_size + body.size + tail.size == 0 && !is_datagram)) {
         return "heartbeat is not a valid frame; give bytes that fit the framing";
@@ -102,14 +116,19 @@ static const char *heartbeat_validate(const troupe_session_options_t *options, c
 /* Datagrams can be lost, so by default a UDP heartbeat needs no answer, and idle_ms detects a dead client. */
 static void rules_set_heartbeat(const troupe_heartbeat_t *heartbeat, trp_session_rules_t *rules)
 {
-    const uint32_t answer_ms = heartbeat->answer_ms != 0 ? heartbeat->answer_ms : heartbeat->after_ms;
-    const bool is_awaited = heartbeat->answer_ms != 0 || rules->transport != TROUPE_TRANSPORT_DATAGRAM;
     rules->timeouts.beat_ns = TRP_CLOCK_NEVER;
     if (heartbeat->after_ms == 0) {
         return;
     }
+
+    const uint32_t answer_ms = trp_or(heartbeat->answer_ms, heartbeat->after_ms);
+    const bool is_awaited = heartbeat->answer_ms != 0 || rules->transport != TROUPE_TRANSPORT_DATAGRAM;
     rules->timeouts.beat_ns = trp_clock_from_ms(heartbeat->after_ms);
-    rules->timeouts.answer_ns = is_awaited ? trp_clock_from_ms(answer_ms) : TRP_CLOCK_NEVER;
+    rules->timeouts.answer_ns = TRP_CLOCK_NEVER;
+    if (is_awaited) {
+        rules->timeouts.answer_ns = trp_clock_from_ms(answer_ms);
+    }
+
     rules->heartbeat_size = (uint32_t)heartbeat->size;
     if (heartbeat->size > 0) {
         memcpy(rules->heartbeat, heartbeat->body, heartbeat->size);
@@ -119,17 +138,20 @@ static void rules_set_heartbeat(const troupe_heartbeat_t *heartbeat, trp_session
 /* Frames get half of the mailbox, so that a client cannot lock out other senders. */
 static void rules_set_mail(const troupe_session_options_t *options, trp_session_rules_t *rules)
 {
-    const uint32_t len = options->mail_len_max / 2 + options->mail_len_max % 2;
-    const size_t size = options->mail_size_max / 2 + options->mail_size_max % 2;
     rules->mail_len_max = options->mail_len_max;
     rules->mail_size_max = options->mail_size_max;
-    rules->mail.len = len != 0 && len < TRP_GATEWAY_MAIL_LEN ? len : TRP_GATEWAY_MAIL_LEN;
-    rules->mail.size = size != 0 && size < TRP_GATEWAY_MAIL_SIZE ? size : TRP_GATEWAY_MAIL_SIZE;
+
+    const uint32_t len = options->mail_len_max / 2 + options->mail_len_max % 2;
+    size_t size = options->mail_size_max / 2 + options->mail_size_max % 2;
+    TRP_DEFAULT(size, TRP_GATEWAY_MAIL_SIZE);
+    rules->mail.len = trp_min_u32(trp_or(len, TRP_GATEWAY_MAIL_LEN), TRP_GATEWAY_MAIL_LEN);
+    rules->mail.size = trp_min(size, TRP_GATEWAY_MAIL_SIZE);
 }
 
 static void rules_set_limits(const troupe_session_options_t *options, trp_session_rules_t *rules)
 {
-    rules->send_size_max = options->send_size_max != 0 ? options->send_size_max : TRP_GATEWAY_SEND_SIZE;
+    rules->send_size_max = options->send_size_max;
+    TRP_DEFAULT(rules->send_size_max, TRP_GATEWAY_SEND_SIZE);
     rules->socket_buffer_size = options->socket_buffer_size;
     rules->handshake_ms = trp_or(options->handshake_ms, TRP_GATEWAY_HANDSHAKE_MS);
     rules->stall_ms = trp_or(options->stall_ms, TRP_GATEWAY_STALL_MS);
@@ -147,11 +169,12 @@ static void rules_set_limits(const troupe_session_options_t *options, trp_sessio
 troupe_err_t trp_session_rules_init(const troupe_session_options_t *options, trp_session_rules_t *ret_rules,
                                     const char **ret_text)
 {
-    trp_framer_t framer;
     *ret_text = origin_options_validate(options);
     if (*ret_text != nullptr) {
         return TROUPE_EINVAL;
     }
+
+    trp_framer_t framer;
     TROUPE_TRY(trp_framer_init(&options->framing, &framer, ret_text));
     *ret_text = heartbeat_validate(options, &framer);
     if (*ret_text != nullptr) {
@@ -177,11 +200,12 @@ troupe_err_t trp_session_rules_init(const troupe_session_options_t *options, trp
 void trp_session_origin_init(trp_session_origin_t *source, trp_drain_gate_t *drain_gate,
                              const trp_session_origin_ops_t *ops, const trp_session_rules_t *rules)
 {
-    const char *text = nullptr;
     atomic_init(&source->refs, 1);
     source->drain_gate = drain_gate;
     source->ops = ops;
     source->rules = *rules;
+
+    const char *text = nullptr;
     troupe_err_t err = trp_framer_init(&rules->framing, &source->framer, &text);
     TRP_ASSERT(err == TROUPE_OK); /* It was checked with the rules. */
 }
@@ -199,9 +223,12 @@ bool trp_session_origin_has_space(const trp_session_origin_t *source, uint32_t c
 {
     const trp_drain_gate_t *drain_gate = source->drain_gate;
     const uint64_t more = is_counted ? 0 : 1;
-    return atomic_load_explicit(&source->connections, memory_order_relaxed) + more <= connections_max &&
-           (drain_gate->connections_max == 0 ||
-            atomic_load_explicit(&drain_gate->connections, memory_order_relaxed) + more <= drain_gate->connections_max);
+    if (atomic_load_explicit(&source->connections, memory_order_relaxed) + more > connections_max) {
+        return false;
+    }
+
+    return drain_gate->connections_max == 0 ||
+           atomic_load_explicit(&drain_gate->connections, memory_order_relaxed) + more <= drain_gate->connections_max;
 }
 
 void trp_session_origin_enter(trp_session_origin_t *source)

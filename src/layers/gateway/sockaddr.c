@@ -6,6 +6,7 @@
 #include <troupe/gateway.h>
 
 #include "base/fork.h"
+#include "base/number.h"
 #include "gateway/limits.h"
 
 #include <arpa/inet.h>
@@ -43,13 +44,15 @@ static troupe_err_t sockaddr_parse_unix(const char *path, trp_sockaddr_t *ret_en
 /* Finds an interface by name or number (RFC 4007). Returns 0 if there is none. */
 static uint32_t sockaddr_find_interface(const char *zone)
 {
-    char name[IF_NAMESIZE];
     uint32_t index = if_nametoindex(zone);
-    if (index == 0 && strspn(zone, "0123456789") == strlen(zone)) {
-        index = (uint32_t)strtoul(zone, nullptr, 10);
-        if (if_indextoname(index, name) == nullptr) {
-            index = 0;
-        }
+    if (index != 0 || strspn(zone, "0123456789") != strlen(zone)) {
+        return index;
+    }
+
+    char name[IF_NAMESIZE];
+    index = (uint32_t)strtoul(zone, nullptr, 10);
+    if (if_indextoname(index, name) == nullptr) {
+        return 0;
     }
     return index;
 }
@@ -60,19 +63,30 @@ static troupe_err_t sockaddr_set_6(char *host, uint16_t port, trp_sockaddr_t *re
     struct sockaddr_in6 *address = (struct sockaddr_in6 *)&ret_endpoint->address;
     char *zone = strchr(host, '%');
     if (zone != nullptr) {
-        *zone++ = '\0';
+        *zone = '\0';
+        zone++;
     }
 
     address->sin6_family = AF_INET6;
     address->sin6_port = htons(port);
     ret_endpoint->size = sizeof(*address);
-    if (inet_pton(AF_INET6, host, &address->sin6_addr) != 1 ||
-        (zone == nullptr ? IN6_IS_ADDR_LINKLOCAL(&address->sin6_addr) : *zone == '\0')) {
+    if (inet_pton(AF_INET6, host, &address->sin6_addr) != 1) {
         return TROUPE_EINVAL;
     }
-    if (zone != nullptr) {
-        address->sin6_scope_id = sockaddr_find_interface(zone);
-        return address->sin6_scope_id != 0 ? TROUPE_OK : TROUPE_ENOENT;
+
+    if (zone == nullptr) {
+        if (IN6_IS_ADDR_LINKLOCAL(&address->sin6_addr)) {
+            return TROUPE_EINVAL;
+        }
+        return TROUPE_OK;
+    }
+    if (*zone == '\0') {
+        return TROUPE_EINVAL;
+    }
+
+    address->sin6_scope_id = sockaddr_find_interface(zone);
+    if (address->sin6_scope_id == 0) {
+        return TROUPE_ENOENT;
     }
     return TROUPE_OK;
 }
@@ -87,17 +101,21 @@ static troupe_err_t sockaddr_set_4(const char *host, uint16_t port, trp_sockaddr
     if (strcmp(host, "localhost") == 0) {
         host = "127.0.0.1";
     }
-    return inet_pton(AF_INET, host, &address->sin_addr) == 1 ? TROUPE_OK : TROUPE_EINVAL;
+    if (inet_pton(AF_INET, host, &address->sin_addr) != 1) {
+        return TROUPE_EINVAL;
+    }
+    return TROUPE_OK;
 }
 
 troupe_err_t trp_sockaddr_parse(const char *text, trp_sockaddr_t *ret_endpoint)
 {
-    char host[INET6_ADDRSTRLEN + IF_NAMESIZE + 1];
-    uint16_t port = 0;
     memset(ret_endpoint, 0, sizeof(*ret_endpoint));
     if (strncmp(text, "unix:", 5) == 0) {
         return sockaddr_parse_unix(text + 5, ret_endpoint);
     }
+
+    char host[INET6_ADDRSTRLEN + IF_NAMESIZE + 1];
+    uint16_t port = 0;
     if (!trp_address_split(text, host, sizeof(host), &port)) {
         return TROUPE_EINVAL;
     }
@@ -127,8 +145,9 @@ bool trp_sockaddr_from_host(const char *host, uint16_t port, trp_gateway_address
 static void sockaddr_format_6(const struct sockaddr_in6 *in, char *ret_text, size_t capacity)
 {
     char host[INET6_ADDRSTRLEN] = "?";
-    char zone[IF_NAMESIZE + 1] = "";
     (void)inet_ntop(AF_INET6, &in->sin6_addr, host, sizeof(host));
+
+    char zone[IF_NAMESIZE + 1] = "";
     if (in->sin6_scope_id != 0) {
         zone[0] = '%';
         if (if_indextoname(in->sin6_scope_id, zone + 1) == nullptr) { /* The interface was removed. */
@@ -156,8 +175,11 @@ void trp_sockaddr_format(const struct sockaddr *address, socklen_t size, char *r
 
     const struct sockaddr_un *un = (const void *)address;
     bool has_path = size > offsetof(struct sockaddr_un, sun_path) && un->sun_path[0] != '\0';
-    (void)trp_text_format(ret_text, capacity, "unix%s%.*s", has_path ? ":" : "",
-                          has_path ? (int)sizeof(un->sun_path) : 0, un->sun_path);
+    if (has_path) {
+        (void)trp_text_format(ret_text, capacity, "unix:%.*s", (int)sizeof(un->sun_path), un->sun_path);
+    } else {
+        (void)trp_text_format(ret_text, capacity, "unix");
+    }
 }
 
 void trp_sockaddr_format_own(int fd, const void *host, char *ret_text, size_t capacity)
@@ -231,21 +253,22 @@ static void sockaddr_clear_unix(const trp_sockaddr_t *endpoint)
 static int sockaddr_seconds(uint32_t ms)
 {
     const uint32_t most = 32767;
-    uint32_t seconds = ms / 1000 + (ms % 1000 != 0 ? 1 : 0);
-    return (int)(seconds == 0 ? 1 : seconds < most ? seconds : most);
+    const uint64_t seconds = ((uint64_t)ms + 999) / 1000;
+    return (int)trp_min(trp_max(seconds, 1), most);
 }
 
 /* Unacknowledged data or keepalive probes abort the connection after `stall_ms`. With TCP_USER_TIMEOUT the kernel
  * ignores TCP_KEEPCNT, and checks the timeout whenever a probe is due. */
 static void sockaddr_set_timeouts(uint32_t stall_ms, uint32_t keepalive_ms, int fd)
 {
-    int on = 1;
-    int idle_s = sockaddr_seconds(keepalive_ms);
-    int timeout_ms = stall_ms < INT_MAX ? (int)stall_ms : INT_MAX; /* The kernel's maximum. */
+    int timeout_ms = (int)trp_min_u32(stall_ms, INT_MAX); /* The kernel's maximum. */
     (void)setsockopt(fd, IPPROTO_TCP, TCP_USER_TIMEOUT, &timeout_ms, sizeof(timeout_ms));
     if (keepalive_ms == TROUPE_KEEPALIVE_NEVER) {
         return;
     }
+
+    int on = 1;
+    int idle_s = sockaddr_seconds(keepalive_ms);
     int interval_s = sockaddr_seconds((stall_ms - keepalive_ms) / TRP_GATEWAY_KEEPALIVES);
     (void)setsockopt(fd, SOL_SOCKET, SO_KEEPALIVE, &on, sizeof(on));
     (void)setsockopt(fd, IPPROTO_TCP, TCP_KEEPIDLE, &idle_s, sizeof(idle_s));
@@ -254,7 +277,7 @@ static void sockaddr_set_timeouts(uint32_t stall_ms, uint32_t keepalive_ms, int 
 
 void trp_sockaddr_set_buffers(int fd, uint32_t size)
 {
-    int requested = size < INT_MAX / 2 ? (int)size : INT_MAX / 2; /* The kernel doubles it. */
+    int requested = (int)trp_min_u32(size, INT_MAX / 2); /* The kernel doubles it. */
     if (size > 0) {
         (void)setsockopt(fd, SOL_SOCKET, SO_RCVBUF, &requested, sizeof(requested));
         (void)setsockopt(fd, SOL_SOCKET, SO_SNDBUF, &requested, sizeof(requested));
@@ -263,11 +286,11 @@ void trp_sockaddr_set_buffers(int fd, uint32_t size)
 
 static void sockaddr_set_options(const trp_sockaddr_t *endpoint, const trp_gateway_listening_t *how, int fd)
 {
-    int on = 1;
-    int only = endpoint->is_dual ? 0 : 1;
     if (trp_sockaddr_is_unix(endpoint)) {
         return;
     }
+
+    int on = 1;
     (void)setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &on, sizeof(on));
     if (how->shares) {
         (void)setsockopt(fd, SOL_SOCKET, SO_REUSEPORT, &on, sizeof(on));
@@ -279,6 +302,7 @@ static void sockaddr_set_options(const trp_sockaddr_t *endpoint, const trp_gatew
     trp_sockaddr_set_buffers(fd, how->buffer_size); /* Before TCP agrees on a window. */
 
     if (endpoint->address.ss_family == AF_INET6) {
+        int only = endpoint->is_dual ? 0 : 1;
         (void)setsockopt(fd, IPPROTO_IPV6, IPV6_V6ONLY, &only, sizeof(only));
     }
 }
@@ -311,13 +335,13 @@ troupe_err_t trp_sockaddr_listen(trp_sockaddr_t *endpoint, const trp_gateway_lis
 
 int trp_sockaddr_connect(const trp_sockaddr_t *endpoint, uint32_t stall_ms, uint32_t keepalive_ms, uint32_t buffer_size)
 {
-    int on = 1;
     int fd = trp_fork_claim(socket(endpoint->address.ss_family, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0));
     if (fd < 0) {
         return -1;
     }
 
     if (!trp_sockaddr_is_unix(endpoint)) {
+        int on = 1;
         (void)setsockopt(fd, IPPROTO_TCP, TCP_NODELAY, &on, sizeof(on));
         sockaddr_set_timeouts(stall_ms, keepalive_ms, fd);
     }

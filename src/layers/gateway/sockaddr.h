@@ -35,9 +35,14 @@ bool trp_sockaddr_from_host(const char *host, uint16_t port, trp_gateway_address
 
 static inline socklen_t trp_sockaddr_client_size(const struct sockaddr *address)
 {
-    return address->sa_family == AF_INET    ? sizeof(struct sockaddr_in)
-           : address->sa_family == AF_INET6 ? sizeof(struct sockaddr_in6)
-                                            : sizeof(sa_family_t);
+    switch (address->sa_family) {
+    case AF_INET:
+        return sizeof(struct sockaddr_in);
+    case AF_INET6:
+        return sizeof(struct sockaddr_in6);
+    default:
+        return sizeof(sa_family_t);
+    }
 }
 
 /* Truncates the text to fit. */

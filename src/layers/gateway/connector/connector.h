@@ -59,7 +59,10 @@ typedef struct trp_connector_config {
 
 static inline trp_drain_gate_t *trp_connector_gate(const trp_connector_config_t *config)
 {
-    return config->drain_gate != nullptr ? config->drain_gate : &config->gateway->drain_gate;
+    if (config->drain_gate != nullptr) {
+        return config->drain_gate;
+    }
+    return &config->gateway->drain_gate;
 }
 
 /* The args of the connector's actor. */

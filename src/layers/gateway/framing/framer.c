@@ -40,7 +40,8 @@ static trp_framer_result_t framer_cut(const trp_framer_t *framer, trp_framer_sta
     if (bytes.size < whole) {
         return framer_more(state, bytes, whole);
     }
-    *ret_frame = (trp_framed_t){.body = {bytes.data + head, (size_t)size}, .consumed = whole};
+
+    *ret_frame = (trp_framed_t){.body = trp_view_make(bytes.data + head, (size_t)size), .consumed = whole};
     return TRP_FRAMER_FRAME;
 }
 
@@ -50,7 +51,10 @@ static uint64_t length_load(const trp_framer_t *framer, const uint8_t *data)
     case 1:
         return data[0];
     case 8:
-        return framer->is_big_endian ? trp_load_be64(data) : trp_load_le64(data);
+        if (framer->is_big_endian) {
+            return trp_load_be64(data);
+        }
+        return trp_load_le64(data);
     default:
         return trp_framer_load_inline(framer, data);
     }
@@ -91,7 +95,10 @@ static trp_framer_result_t next_varint(const trp_framer_t *framer, trp_framer_st
         size |= (uint64_t)(byte & 0x7f) << (7 * i);
         if ((byte & 0x80) == 0) {
             bool is_shortest = byte != 0 || i == 0;
-            return is_shortest ? framer_cut(framer, state, bytes, i + 1, size, ret_frame) : TRP_FRAMER_BAD;
+            if (!is_shortest) {
+                return TRP_FRAMER_BAD;
+            }
+            return framer_cut(framer, state, bytes, i + 1, size, ret_frame);
         }
 
         if ((uint64_t)1 << (7 * (i + 1)) > framer->frame_size_max) {
@@ -108,12 +115,18 @@ static trp_framer_result_t next_varint(const trp_framer_t *framer, trp_framer_st
 static trp_framer_result_t custom_more(const trp_framer_t *framer, trp_framer_state_t *state, trp_view_t bytes,
                                        size_t searched)
 {
-    size_t enough = framer->frame_size_max + trp_framer_overhead(framer);
     if (searched > bytes.size) {
         return TRP_FRAMER_FAULT;
     }
-    state->searched = bytes.size < enough ? (uint32_t)searched : 0;
-    return bytes.size < enough ? framer_more(state, bytes, bytes.size + 1) : TRP_FRAMER_TOO_LARGE;
+
+    const size_t enough = framer->frame_size_max + trp_framer_overhead(framer);
+    if (bytes.size >= enough) {
+        state->searched = 0;
+        return TRP_FRAMER_TOO_LARGE;
+    }
+
+    state->searched = (uint32_t)searched;
+    return framer_more(state, bytes, bytes.size + 1);
 }
 
 /* Bounds each size before adding them, to prevent overflow. */
@@ -134,18 +147,23 @@ static trp_framer_result_t custom_check(const trp_framer_t *framer, const troupe
 static trp_framer_result_t next_custom(const trp_framer_t *framer, trp_framer_state_t *state, trp_view_t bytes,
                                        trp_framed_t *ret_frame)
 {
-    troupe_frame_cut_t cut = {.searched = state->searched};
     if (bytes.size == 0) {
         return framer_more(state, bytes, 1);
     }
     if (bytes.size < state->needed) {
         return TRP_FRAMER_MORE; /* The frame's size is already known. */
     }
+
+    troupe_frame_cut_t cut = {.searched = state->searched};
     troupe_err_t err = framer->cut(framer->context, bytes.data, bytes.size, &cut);
     if (err == TROUPE_EAGAIN) {
         return custom_more(framer, state, bytes, cut.searched);
     }
-    trp_framer_result_t result = err == TROUPE_OK ? custom_check(framer, &cut) : TRP_FRAMER_BAD;
+    if (err != TROUPE_OK) {
+        return TRP_FRAMER_BAD;
+    }
+
+    trp_framer_result_t result = custom_check(framer, &cut);
     if (result != TRP_FRAMER_FRAME) {
         return result;
     }
@@ -156,7 +174,7 @@ static trp_framer_result_t next_custom(const trp_framer_t *framer, trp_framer_st
     }
 
     *state = (trp_framer_state_t){.searched = 0, .needed = 0};
-    *ret_frame = (trp_framed_t){.body = {bytes.data + cut.head_size, cut.body_size}, .consumed = whole};
+    *ret_frame = (trp_framed_t){.body = trp_view_make(bytes.data + cut.head_size, cut.body_size), .consumed = whole};
     return TRP_FRAMER_FRAME;
 }
 
@@ -172,7 +190,8 @@ static trp_framer_result_t delimited_found(const trp_framer_t *framer, trp_view_
     if (size > framer->frame_size_max) {
         return TRP_FRAMER_TOO_LARGE;
     }
-    *ret_frame = (trp_framed_t){.body = {bytes.data, size}, .consumed = at + framer->delimiter_size};
+
+    *ret_frame = (trp_framed_t){.body = trp_view_make(bytes.data, size), .consumed = at + framer->delimiter_size};
     return TRP_FRAMER_FRAME;
 }
 
@@ -199,24 +218,26 @@ static trp_framer_result_t next_delimited(const trp_framer_t *framer, trp_framer
                                           trp_framed_t *ret_frame)
 {
     TRP_ASSERT(state->searched <= bytes.size);
-    size_t size_max = framer->frame_size_max + trp_framer_overhead(framer);
-    size_t kept = framer->delimiter_size - 1u; /* May be the beginning of a delimiter. */
+
     if (bytes.size == 0) {
         return framer_more(state, bytes, framer->delimiter_size);
     }
-    bytes.size = trp_min(bytes.size, size_max);
+
+    bytes.size = trp_min(bytes.size, framer->frame_size_max + trp_framer_overhead(framer));
     const uint8_t *found =
         memmem(bytes.data + state->searched, bytes.size - state->searched, framer->delimiter, framer->delimiter_size);
     if (found != nullptr) {
         state->searched = 0;
         return delimited_found(framer, bytes, (size_t)(found - bytes.data), ret_frame);
     }
-    state->searched = bytes.size > kept ? (uint32_t)(bytes.size - kept) : 0;
+
+    size_t kept = framer->delimiter_size - 1u; /* May be the beginning of a delimiter. */
+    state->searched = (uint32_t)trp_sub_or_zero(bytes.size, kept);
     if (!delimited_may_end(framer, bytes, state->searched)) {
         return TRP_FRAMER_TOO_LARGE;
     }
-    bool is_short = bytes.size < framer->delimiter_size;
-    return framer_more(state, bytes, is_short ? framer->delimiter_size : bytes.size + 1);
+
+    return framer_more(state, bytes, trp_max(framer->delimiter_size, bytes.size + 1));
 }
 
 /* ---- all kinds ------------------------------------------------------------------------------------- */
@@ -224,12 +245,12 @@ static trp_framer_result_t next_delimited(const trp_framer_t *framer, trp_framer
 static trp_framer_result_t next_none(const trp_framer_t *framer, trp_framer_state_t *state, trp_view_t bytes,
                                      trp_framed_t *ret_frame)
 {
-    size_t max = framer->frame_size_max;
     if (bytes.size == 0) {
         return framer_more(state, bytes, 1);
     }
-    size_t size = bytes.size < max ? bytes.size : max;
-    *ret_frame = (trp_framed_t){.body = {bytes.data, size}, .consumed = size};
+
+    size_t size = trp_min(bytes.size, framer->frame_size_max);
+    *ret_frame = (trp_framed_t){.body = trp_view_make(bytes.data, size), .consumed = size};
     return TRP_FRAMER_FRAME;
 }
 
@@ -273,16 +294,23 @@ constexpr size_t LINE_END_SIZE_MAX = 2;
 
 static const char *validate_length(const troupe_framing_t *framing)
 {
-    uint32_t size = framing->length_size;
-    bool is_good = size == 1 || size == 2 || size == 4 || size == 8;
-    return is_good ? nullptr : "framing.length_size is not 1, 2, 4 or 8";
+    switch (framing->length_size) {
+    case 1:
+    case 2:
+    case 4:
+    case 8:
+        return nullptr;
+    default:
+        return "framing.length_size is not 1, 2, 4 or 8";
+    }
 }
 
 static const char *validate_delimiter(const troupe_framing_t *framing)
 {
-    uint32_t size = framing->delimiter_size;
-    bool is_good = size >= 1 && size <= TROUPE_DELIMITER_SIZE_MAX;
-    return is_good ? nullptr : "framing.delimiter_size is not 1 to 16";
+    if (framing->delimiter_size == 0 || framing->delimiter_size > TROUPE_DELIMITER_SIZE_MAX) {
+        return "framing.delimiter_size is not 1 to 16";
+    }
+    return nullptr;
 }
 
 static const char *validate_fixed(const troupe_framing_t *framing, size_t frame_size_max)
@@ -290,8 +318,10 @@ static const char *validate_fixed(const troupe_framing_t *framing, size_t frame_
     if (framing->fixed_size == 0) {
         return "framing.fixed_size is 0";
     }
-    bool is_good = framing->fixed_size <= frame_size_max;
-    return is_good ? nullptr : "framing.fixed_size is more than framing.frame_size_max";
+    if (framing->fixed_size > frame_size_max) {
+        return "framing.fixed_size is more than framing.frame_size_max";
+    }
+    return nullptr;
 }
 
 /* Returns an error text, or NULL. */
@@ -334,16 +364,15 @@ static void init_length(const troupe_framing_t *framing, trp_framer_t *framer)
 {
     uint8_t size = (uint8_t)framing->length_size;
     framer->length_size = size;
-    framer->inline_size = size == 2 || size == 4 ? size : 0;
+    const bool is_inline = size == 2 || size == 4;
+    framer->inline_size = is_inline ? size : 0;
     framer->counted_size = framing->length_counts_all ? size : 0;
     framer->is_big_endian = framing->is_big_endian;
     framer->is_plain = size == 4 && !framing->is_big_endian && !framing->length_counts_all;
 
     /* A short prefix cannot encode the default limit. */
     uint64_t encodable = (UINT64_MAX >> (64 - 8 * size)) - framer->counted_size;
-    if (framer->frame_size_max > encodable) {
-        framer->frame_size_max = (size_t)encodable;
-    }
+    framer->frame_size_max = trp_min(framer->frame_size_max, encodable);
 }
 
 static void init_kind(const troupe_framing_t *framing, trp_framer_t *framer)
@@ -383,7 +412,9 @@ static void init_kind(const troupe_framing_t *framing, trp_framer_t *framer)
 troupe_err_t trp_framer_init(const troupe_framing_t *framing, trp_framer_t *ret_framer, const char **ret_text)
 {
     TRP_ASSERT(framing != nullptr);
-    size_t max = framing->frame_size_max != 0 ? framing->frame_size_max : TROUPE_FRAME_SIZE_DEFAULT;
+
+    size_t max = framing->frame_size_max;
+    TRP_DEFAULT(max, TROUPE_FRAME_SIZE_DEFAULT);
     const char *text = validate(framing, max);
     if (text != nullptr) {
         *ret_text = text;
@@ -422,12 +453,18 @@ size_t trp_framer_overhead(const trp_framer_t *framer)
 
 bool trp_framer_is_same(const trp_framer_t *one, const trp_framer_t *other)
 {
-    return one->kind == other->kind && one->frame_size_max == other->frame_size_max &&
-           one->length_size == other->length_size && one->counted_size == other->counted_size &&
-           one->is_big_endian == other->is_big_endian && one->fixed_size == other->fixed_size &&
-           one->delimiter_size == other->delimiter_size &&
-           memcmp(one->delimiter, other->delimiter, one->delimiter_size) == 0 && one->cut == other->cut &&
-           one->head == other->head && one->context == other->context;
+    const bool has_same_sizes = one->frame_size_max == other->frame_size_max && one->fixed_size == other->fixed_size;
+    if (one->kind != other->kind || !has_same_sizes) {
+        return false;
+    }
+
+    const bool has_same_length = one->length_size == other->length_size && one->counted_size == other->counted_size &&
+                                 one->is_big_endian == other->is_big_endian;
+    const bool has_same_delimiter = one->delimiter_size == other->delimiter_size &&
+                                    memcmp(one->delimiter, other->delimiter, one->delimiter_size) == 0;
+    const bool has_same_functions =
+        one->cut == other->cut && one->head == other->head && one->context == other->context;
+    return has_same_length && has_same_delimiter && has_same_functions;
 }
 
 /* ---- headers --------------------------------------------------------------------------- */
@@ -446,27 +483,26 @@ static size_t head_length(const trp_framer_t *framer, size_t body_size, uint8_t 
 static troupe_err_t head_custom(const trp_framer_t *framer, size_t body_size, uint8_t *ret_head, size_t *ret_size)
 {
     size_t size = 0;
-    troupe_err_t err = TROUPE_OK;
     if (framer->head != nullptr) {
-        err = framer->head(framer->context, body_size, ret_head, &size);
+        TROUPE_TRY(framer->head(framer->context, body_size, ret_head, &size));
     }
-    if (err == TROUPE_OK && size > TRP_FRAMER_HEAD_MAX) {
-        err = TRP_REFUSAL(TRP_CALLER_AS("a send to a client", nullptr), "the framing's head exceeds 32");
+    if (size > TRP_FRAMER_HEAD_MAX) {
+        return TRP_REFUSAL(TRP_CALLER_AS("a send to a client", nullptr), "the framing's head exceeds 32");
     }
-    if (err == TROUPE_OK) {
-        *ret_size = size;
-    }
-    return err;
+
+    *ret_size = size;
+    return TROUPE_OK;
 }
 
 troupe_err_t trp_framer_head(const trp_framer_t *framer, size_t body_size, uint8_t ret_head[TRP_FRAMER_HEAD_MAX],
                              size_t *ret_size)
 {
     const trp_caller_t caller = {.call = "a send to a client", .runtime = nullptr};
-    size_t size = 0;
     if (body_size > framer->frame_size_max) {
         return TROUPE_ETOOBIG;
     }
+
+    size_t size = 0;
     switch (framer->kind) {
     case TROUPE_FRAMING_CUSTOM:
         return head_custom(framer, body_size, ret_head, ret_size);
@@ -505,7 +541,7 @@ static bool check_ends_early(const trp_framer_t *framer, trp_view_t body)
 {
     uint8_t seam[2 * TROUPE_DELIMITER_SIZE_MAX];
     size_t size = framer->delimiter_size;
-    size_t kept = body.size < size - 1 ? body.size : size - 1;
+    size_t kept = trp_min(body.size, size - 1);
     TRP_ASSERT(kept + size <= sizeof(seam));
 
     if (kept == 0) {
@@ -522,9 +558,10 @@ static bool check_ends_early(const trp_framer_t *framer, trp_view_t body)
 static troupe_err_t framer_check(const trp_framer_t *framer, trp_view_t body)
 {
     if (framer->opcode == TRP_WS_TEXT) {
-        return trp_utf8_check(body.data, body.size)
-                   ? TROUPE_OK
-                   : TRP_REFUSAL(TRP_CALLER_AS("a send to a client", nullptr), "a text frame must be UTF-8");
+        if (!trp_utf8_check(body.data, body.size)) {
+            return TRP_REFUSAL(TRP_CALLER_AS("a send to a client", nullptr), "a text frame must be UTF-8");
+        }
+        return TROUPE_OK;
     }
 
     if (framer->delimiter_size == 0) {
@@ -532,10 +569,11 @@ static troupe_err_t framer_check(const trp_framer_t *framer, trp_view_t body)
     }
 
     bool loses_cr = framer->kind == TROUPE_FRAMING_LINE && body.size > 0 && body.data[body.size - 1] == '\r';
-    bool is_good = !loses_cr && !check_holds(body, framer) && !check_ends_early(framer, body);
-    return is_good ? TROUPE_OK
-                   : TRP_REFUSAL(TRP_CALLER_AS("a send to a client", nullptr),
-                                 "the body contains the framing's delimiter, or ends with a part of it");
+    if (loses_cr || check_holds(body, framer) || check_ends_early(framer, body)) {
+        return TRP_REFUSAL(TRP_CALLER_AS("a send to a client", nullptr),
+                           "the body contains the framing's delimiter, or ends with a part of it");
+    }
+    return TROUPE_OK;
 }
 
 troupe_err_t trp_framer_wrap_other(const trp_framer_t *framer, trp_view_t body, uint8_t ret_head[TRP_FRAMER_HEAD_MAX],

@@ -82,9 +82,16 @@ size_t trp_framer_overhead(const trp_framer_t *framer);
 static inline uint64_t trp_framer_load_inline(const trp_framer_t *framer, const uint8_t *data)
 {
     if (framer->inline_size == sizeof(uint32_t)) {
-        return framer->is_big_endian ? trp_load_be32(data) : trp_load_le32(data);
+        if (framer->is_big_endian) {
+            return trp_load_be32(data);
+        }
+        return trp_load_le32(data);
     }
-    return framer->is_big_endian ? trp_load_be16(data) : trp_load_le16(data);
+
+    if (framer->is_big_endian) {
+        return trp_load_be16(data);
+    }
+    return trp_load_le16(data);
 }
 
 trp_framer_result_t trp_framer_next_other(const trp_framer_t *framer, trp_framer_state_t *state, trp_view_t bytes,
@@ -112,7 +119,9 @@ static inline trp_framer_result_t trp_framer_next(const trp_framer_t *framer, tr
     if (TRP_UNLIKELY(size > framer->frame_size_max || size > bytes.size - head)) {
         return trp_framer_next_other(framer, state, bytes, ret_frame);
     }
-    *ret_frame = (trp_framed_t){.body = {bytes.data + head, (size_t)size}, .consumed = head + (size_t)size};
+
+    *ret_frame =
+        (trp_framed_t){.body = {.data = bytes.data + head, .size = (size_t)size}, .consumed = head + (size_t)size};
     return TRP_FRAMER_FRAME;
 }
 
@@ -121,11 +130,15 @@ static inline trp_framer_result_t trp_framer_next_message(const trp_framer_t *fr
                                                           trp_view_t bytes, trp_framed_t *ret_frame)
 {
     const size_t head = sizeof(uint32_t);
-    const size_t size = bytes.size >= head ? trp_load_le32(bytes.data) & ~TRP_FRAMER_TEXT : 0;
+    size_t size = 0;
+    if (bytes.size >= head) {
+        size = trp_load_le32(bytes.data) & ~TRP_FRAMER_TEXT;
+    }
     if (TRP_UNLIKELY(head + size > bytes.size)) {
         return trp_framer_next_other(framer, state, bytes, ret_frame);
     }
-    *ret_frame = (trp_framed_t){.body = {bytes.data + head, size}, .consumed = head + size};
+
+    *ret_frame = (trp_framed_t){.body = {.data = bytes.data + head, .size = size}, .consumed = head + size};
     return TRP_FRAMER_FRAME;
 }
 

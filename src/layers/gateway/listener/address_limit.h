@@ -15,6 +15,7 @@
 #include <sys/socket.h>
 
 #include "base/clock.h"
+#include "base/number.h"
 #include "gateway/udp/peer_table.h"
 
 typedef struct trp_address_limit {
@@ -53,14 +54,17 @@ typedef struct trp_shared_rate {
 static inline uint64_t trp_shared_rate_wait_for(uint32_t per_s, uint64_t due_ns, uint64_t now_ns)
 {
     uint64_t earliest = now_ns + TRP_NS_PER_S - TRP_NS_PER_S / per_s;
-    return due_ns > earliest ? due_ns - earliest : 0;
+    return trp_sub_or_zero(due_ns, earliest);
 }
 
 /* The time until a token is available, or 0. */
 static inline uint64_t trp_shared_rate_wait(const trp_shared_rate_t *shared_rate, uint64_t now_ns)
 {
     uint64_t due_ns = atomic_load_explicit(&shared_rate->due_ns, memory_order_relaxed);
-    return shared_rate->per_s == 0 ? 0 : trp_shared_rate_wait_for(shared_rate->per_s, due_ns, now_ns);
+    if (shared_rate->per_s == 0) {
+        return 0;
+    }
+    return trp_shared_rate_wait_for(shared_rate->per_s, due_ns, now_ns);
 }
 
 /* Takes a token if one is available. */
@@ -76,7 +80,7 @@ static inline bool trp_shared_rate_take(trp_shared_rate_t *shared_rate, uint64_t
         if (trp_shared_rate_wait_for(shared_rate->per_s, due_ns, now_ns) > 0) {
             return false;
         }
-        next_ns = (due_ns > now_ns ? due_ns : now_ns) + TRP_NS_PER_S / shared_rate->per_s;
+        next_ns = trp_max(due_ns, now_ns) + TRP_NS_PER_S / shared_rate->per_s;
     } while (!atomic_compare_exchange_weak_explicit(&shared_rate->due_ns, &due_ns, next_ns, memory_order_relaxed,
                                                     memory_order_relaxed));
 

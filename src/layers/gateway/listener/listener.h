@@ -81,7 +81,10 @@ typedef struct trp_gateway_listener_args {
 
 static inline size_t trp_gateway_listener_args_size(const trp_gateway_listener_args_t *args)
 {
-    return args->config.rules.has_tls ? sizeof(*args) : offsetof(trp_gateway_listener_args_t, tls);
+    if (args->config.rules.has_tls) {
+        return sizeof(*args);
+    }
+    return offsetof(trp_gateway_listener_args_t, tls);
 }
 
 typedef struct trp_gateway_listener {

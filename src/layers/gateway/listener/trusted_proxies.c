@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "base/address.h"
+#include "base/number.h"
 #include "base/text.h"
 #include "base/view.h"
 #include "gateway/websocket/http.h"
@@ -39,29 +40,36 @@ static bool network_contains(const trp_network_t *network, const trp_network_t *
 /* An IPv6 address may be in brackets. */
 static bool host_parse(const char *host, uint16_t port, trp_gateway_address_t *ret_address)
 {
+    int size = (int)strlen(host);
+    if (host[0] == '[' && host[size - 1] == ']') {
+        host++;
+        size -= 2;
+    }
+
     char bare[PROXIES_TEXT_SIZE];
-    const size_t size = strlen(host);
-    const int bracket = host[0] == '[' && host[size - 1] == ']';
-    (void)trp_text_format(bare, sizeof(bare), "%.*s", (int)size - 2 * bracket, host + bracket);
+    (void)trp_text_format(bare, sizeof(bare), "%.*s", size, host);
     return trp_sockaddr_from_host(bare, port, ret_address);
 }
 
 bool trp_trusted_proxies_add(trp_trusted_proxies_t *proxies, const char *text)
 {
-    char host[PROXIES_TEXT_SIZE];
-    trp_gateway_address_t address;
     if (strcmp(text, "unix") == 0) {
         proxies->has_unix = true;
         return true;
     }
+
+    char host[PROXIES_TEXT_SIZE];
     if (proxies->len == TRP_TRUSTED_PROXIES_MAX || trp_text_copy(host, sizeof(host), text) != strlen(text)) {
         return false;
     }
 
     char *prefix = strchr(host, '/');
     if (prefix != nullptr) {
-        *prefix++ = '\0';
+        *prefix = '\0';
+        prefix++;
     }
+
+    trp_gateway_address_t address;
     if (!host_parse(host, 0, &address)) {
         return false;
     }
@@ -97,8 +105,6 @@ bool trp_trusted_proxies_contain(const trp_trusted_proxies_t *proxies, const str
 static bool hop_parse(troupe_text_t hop, trp_gateway_address_t *ret_address)
 {
     char text[PROXIES_TEXT_SIZE] = "";
-    char host[PROXIES_TEXT_SIZE];
-    uint16_t port = 0;
     if (hop.size >= sizeof(text)) {
         return false;
     }
@@ -107,6 +113,9 @@ static bool hop_parse(troupe_text_t hop, trp_gateway_address_t *ret_address)
     char *zone = text + strcspn(text, "%");
     const char *rest = zone + strcspn(zone, "]");
     memmove(zone, rest, strlen(rest) + 1);
+
+    char host[PROXIES_TEXT_SIZE];
+    uint16_t port = 0;
     return host_parse(text, 0, ret_address) ||
            (trp_address_split(text, host, sizeof(host), &port) && trp_sockaddr_from_host(host, port, ret_address));
 }
@@ -147,34 +156,49 @@ constexpr uint32_t V2_UNIX = 3;
 
 static bool header_may_begin_with(trp_view_t bytes, const char *signature, size_t size)
 {
-    return memcmp(bytes.data, signature, bytes.size < size ? bytes.size : size) == 0;
+    return memcmp(bytes.data, signature, trp_min(bytes.size, size)) == 0;
 }
 
 static troupe_err_t v1_parse_words(char *line, trp_gateway_address_t *ret_client)
 {
     const char *words[V1_WORDS];
-    uint64_t port = 0;
     for (size_t i = 0; i < V1_WORDS; i++) {
-        words[i] = line != nullptr ? strsep(&line, " ") : "";
+        words[i] = "";
+        if (line != nullptr) {
+            words[i] = strsep(&line, " ");
+        }
     }
 
     if (strcmp(words[0], "UNKNOWN") == 0) {
         return TROUPE_OK;
     }
-    const bool is_good = (strcmp(words[0], "TCP4") == 0 || strcmp(words[0], "TCP6") == 0) && line == nullptr &&
-                         words[4][0] != '\0' && trp_text_parse_u64(words[3], UINT16_MAX, &port) == TROUPE_OK &&
-                         trp_sockaddr_from_host(words[1], (uint16_t)port, ret_client);
-    return is_good ? TROUPE_OK : TROUPE_EPROTOCOL;
+
+    const bool is_tcp = strcmp(words[0], "TCP4") == 0 || strcmp(words[0], "TCP6") == 0;
+    const bool has_all_words = line == nullptr && words[4][0] != '\0';
+    if (!is_tcp || !has_all_words) {
+        return TROUPE_EPROTOCOL;
+    }
+
+    uint64_t port = 0;
+    if (trp_text_parse_u64(words[3], UINT16_MAX, &port) != TROUPE_OK ||
+        !trp_sockaddr_from_host(words[1], (uint16_t)port, ret_client)) {
+        return TROUPE_EPROTOCOL;
+    }
+    return TROUPE_OK;
 }
 
 static troupe_err_t v1_parse(trp_view_t bytes, trp_proxy_header_t *header)
 {
-    char line[V1_SIZE_MAX];
-    const uint8_t *end = memmem(bytes.data, bytes.size < V1_SIZE_MAX ? bytes.size : V1_SIZE_MAX, "\r\n", 2);
+    const uint8_t *end = memmem(bytes.data, trp_min(bytes.size, V1_SIZE_MAX), "\r\n", 2);
     if (end == nullptr) {
-        return bytes.size < V1_SIZE_MAX ? TROUPE_EAGAIN : TROUPE_EPROTOCOL;
+        if (bytes.size < V1_SIZE_MAX) {
+            return TROUPE_EAGAIN;
+        }
+        return TROUPE_EPROTOCOL;
     }
+
     const size_t size = (size_t)(end - bytes.data);
+    char line[V1_SIZE_MAX];
     memcpy(line, bytes.data, size);
     line[size] = '\0';
     header->size = size + 2;
@@ -183,8 +207,11 @@ static troupe_err_t v1_parse(trp_view_t bytes, trp_proxy_header_t *header)
 
 static troupe_err_t v2_parse_client(unsigned family, trp_view_t block, trp_gateway_address_t *client)
 {
+    if (family > V2_UNIX) {
+        return TROUPE_EPROTOCOL;
+    }
     if (family != V2_INET && family != V2_INET6) {
-        return family <= V2_UNIX ? TROUPE_OK : TROUPE_EPROTOCOL;
+        return TROUPE_OK;
     }
 
     const size_t host_size = family == V2_INET ? sizeof(struct in_addr) : sizeof(struct in6_addr);
@@ -219,23 +246,28 @@ static troupe_err_t v2_parse(trp_view_t bytes, trp_proxy_header_t *header)
     if (bytes.size < header->size) {
         return TROUPE_EAGAIN;
     }
-    return fields[0] == V2_LOCAL ? TROUPE_OK : v2_parse_client(fields[1] >> 4, block, &header->client);
+
+    if (fields[0] == V2_LOCAL) {
+        return TROUPE_OK;
+    }
+    return v2_parse_client(fields[1] >> 4, block, &header->client);
 }
 
 troupe_err_t trp_proxy_header_parse(trp_view_t bytes, trp_proxy_header_t *ret_header)
 {
-    trp_proxy_header_t header = {.client.any.sa_family = AF_UNSPEC};
-    troupe_err_t err = TROUPE_EPROTOCOL;
     if (bytes.size == 0) {
         return TROUPE_EAGAIN;
     }
+
+    trp_proxy_header_t header = {.client.any.sa_family = AF_UNSPEC};
     if (header_may_begin_with(bytes, V1_SIGNATURE, strlen(V1_SIGNATURE))) {
-        err = v1_parse(bytes, &header);
+        TROUPE_TRY(v1_parse(bytes, &header));
     } else if (header_may_begin_with(bytes, V2_SIGNATURE, sizeof(V2_SIGNATURE) - 1)) {
-        err = v2_parse(bytes, &header);
+        TROUPE_TRY(v2_parse(bytes, &header));
+    } else {
+        return TROUPE_EPROTOCOL;
     }
-    if (err == TROUPE_OK) {
-        *ret_header = header;
-    }
-    return err;
+
+    *ret_header = header;
+    return TROUPE_OK;
 }

@@ -20,6 +20,7 @@
 
 #include <troupe/gateway.h>
 
+#include "base/attr.h"
 #include "base/counter.h"
 #include "base/list.h"
 #include "gateway/output/writer.h"
@@ -55,7 +56,7 @@ struct troupe_audience {
     _Atomic size_t in_flight_size; /* Bytes on their way to other dispatchers. */
     _Atomic uint64_t write_ns;     /* Duration of the last write of a batch. */
     uint32_t parts_len;
-    trp_audience_part_t parts[];
+    trp_audience_part_t parts[] TRP_COUNTED_BY(parts_len);
 };
 
 /* A session in an audience. */

@@ -21,9 +21,10 @@ static bool piece_is_of(const void *piece, const void *key)
 
 static trp_piece_t *conflation_find(const trp_conflation_t *conflation, uint64_t key)
 {
-    return conflation == nullptr
-               ? nullptr
-               : trp_peer_table_find(&conflation->keys, conflation_hash(conflation, key), piece_is_of, &key);
+    if (conflation == nullptr) {
+        return nullptr;
+    }
+    return trp_peer_table_find(&conflation->keys, conflation_hash(conflation, key), piece_is_of, &key);
 }
 
 size_t trp_conflation_size(const trp_conflation_t *conflation, uint64_t key)

@@ -54,13 +54,17 @@ static size_t pressure_evict_udp(trp_datagram_socket_t *udp_socket)
 static bool pressure_evict_one(trp_gateway_shard_t *shard, size_t *size)
 {
     trp_list_link_t *udp_socket = trp_slow_clients_slowest(&shard->slow_clients, TRP_SLOW_CLIENT_UDP);
-    trp_list_link_t *session = trp_slow_clients_slowest(&shard->slow_clients, TRP_SLOW_CLIENT_SESSION);
     if (udp_socket != nullptr) {
         *size += pressure_evict_udp(TRP_CONTAINER_OF(udp_socket, trp_datagram_socket_t, slow_client_link));
-    } else if (session != nullptr) {
-        *size += pressure_evict_session(TRP_CONTAINER_OF(session, trp_gateway_session_t, slow_client_link));
+        return true;
     }
-    return udp_socket != nullptr || session != nullptr;
+
+    trp_list_link_t *session = trp_slow_clients_slowest(&shard->slow_clients, TRP_SLOW_CLIENT_SESSION);
+    if (session != nullptr) {
+        *size += pressure_evict_session(TRP_CONTAINER_OF(session, trp_gateway_session_t, slow_client_link));
+        return true;
+    }
+    return false;
 }
 
 /* Evicts while the limit is exceeded and no other dispatcher has a slower client. */
@@ -68,8 +72,10 @@ static void pressure_evict(trp_gateway_shard_t *shard)
 {
     const trp_slow_clients_t *slow_clients = &shard->slow_clients;
     size_t size = 0;
-    while (trp_gateway_shard_is_over_limit(shard) && trp_slow_clients_find(slow_clients) == slow_clients->index &&
-           pressure_evict_one(shard, &size)) {
+    while (trp_gateway_shard_is_over_limit(shard) && trp_slow_clients_find(slow_clients) == slow_clients->index) {
+        if (!pressure_evict_one(shard, &size)) {
+            return;
+        }
     }
 }
 
@@ -147,8 +153,10 @@ static void shard_push(trp_gateway_shard_t *shard)
 static void shard_shed_step(trp_gateway_shard_t *shard)
 {
     size_t size = 0;
-    while (size < (size_t)TRP_OUTPUT_STEP_SIZE && trp_gateway_shard_is_over_limit(shard) &&
-           pressure_evict_one(shard, &size)) {
+    while (size < (size_t)TRP_OUTPUT_STEP_SIZE && trp_gateway_shard_is_over_limit(shard)) {
+        if (!pressure_evict_one(shard, &size)) {
+            return;
+        }
     }
 }
 

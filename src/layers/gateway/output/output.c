@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "base/assert.h"
+#include "base/number.h"
 #include "gateway/limits.h"
 
 constexpr uint32_t PIECE_BLOCK = 8;  /* 16 KiB: one write of a busy session. An idle session has none. */
@@ -20,13 +21,17 @@ static_assert(sizeof(trp_piece_t) <= 1u << TRP_POOL_BLOCK_MIN_BITS, "a piece wit
 
 static trp_piece_t *piece_new(const trp_output_queue_t *output, trp_output_memory_t *memory)
 {
-    uint32_t block = output->unit_block != 0 ? output->unit_block : PIECE_BLOCK;
+    uint32_t block = trp_or(output->unit_block, PIECE_BLOCK);
     trp_piece_t *piece = trp_output_memory_take(memory, block);
-    if (piece != nullptr) {
-        *piece = (trp_piece_t){.bytes = piece->data,
-                               .capacity = (uint32_t)(trp_pool_block_size(block) - offsetof(trp_piece_t, data)),
-                               .block = (uint8_t)block};
+    if (piece == nullptr) {
+        return nullptr;
     }
+
+    *piece = (trp_piece_t){
+        .bytes = piece->data,
+        .capacity = (uint32_t)(trp_pool_block_size(block) - offsetof(trp_piece_t, data)),
+        .block = (uint8_t)block,
+    };
     return piece;
 }
 
@@ -35,11 +40,17 @@ static trp_piece_t *piece_copy(trp_output_memory_t *memory, trp_view_t view)
 {
     uint32_t block = trp_pool_class(offsetof(trp_piece_t, data) + view.size);
     trp_piece_t *piece = trp_output_memory_take(memory, block);
-    if (piece != nullptr) {
-        *piece = (trp_piece_t){
-            .bytes = piece->data, .end = (uint32_t)view.size, .capacity = (uint32_t)view.size, .block = (uint8_t)block};
-        (void)trp_output_copy(piece->data, view);
+    if (piece == nullptr) {
+        return nullptr;
     }
+
+    *piece = (trp_piece_t){
+        .bytes = piece->data,
+        .end = (uint32_t)view.size,
+        .capacity = (uint32_t)view.size,
+        .block = (uint8_t)block,
+    };
+    (void)trp_output_copy(piece->data, view);
     return piece;
 }
 
@@ -48,16 +59,21 @@ trp_piece_t *trp_output_refer(trp_output_memory_t *memory, trp_body_t *body)
     TRP_ASSERT(body->size > 0 && body->size <= UINT32_MAX);
 
     trp_piece_t *piece = trp_output_memory_take(memory, SHARED_BLOCK);
-    if (piece != nullptr) {
-        if (trp_body_enter_output(body)) {
-            trp_output_memory_check(memory);
-        }
-        *piece = (trp_piece_t){.body = trp_body_ref(body),
-                               .bytes = trp_body_bytes(body),
-                               .end = (uint32_t)body->size,
-                               .capacity = (uint32_t)body->size,
-                               .block = SHARED_BLOCK};
+    if (piece == nullptr) {
+        return nullptr;
     }
+
+    if (trp_body_enter_output(body)) {
+        trp_output_memory_check(memory);
+    }
+
+    *piece = (trp_piece_t){
+        .body = trp_body_ref(body),
+        .bytes = trp_body_bytes(body),
+        .end = (uint32_t)body->size,
+        .capacity = (uint32_t)body->size,
+        .block = SHARED_BLOCK,
+    };
     return piece;
 }
 
@@ -96,7 +112,10 @@ void trp_output_keep_units(trp_output_queue_t *output, size_t size_max)
 
 static size_t output_space(const trp_output_queue_t *output)
 {
-    return output->last == nullptr ? 0 : output->last->capacity - output->last->end;
+    if (output->last == nullptr) {
+        return 0;
+    }
+    return output->last->capacity - output->last->end;
 }
 
 /* The next frame begins a unit. */
@@ -152,8 +171,7 @@ static void output_put(trp_output_queue_t *output, trp_view_t view)
         }
 
         trp_piece_t *piece = output->last;
-        size_t space = piece->capacity - piece->end;
-        size_t size = view.size < space ? view.size : space;
+        size_t size = trp_min(view.size, piece->capacity - piece->end);
         memcpy(piece->data + piece->end, view.data, size);
 
         piece->end += (uint32_t)size;
@@ -207,10 +225,18 @@ bool trp_output_append_views(trp_output_queue_t *output, trp_output_memory_t *me
 bool trp_output_append_shared(trp_output_queue_t *output, trp_output_memory_t *memory, const trp_parts_t *parts,
                               trp_body_t *body)
 {
-    bool has_head = parts->head.size > 0;
-    bool has_tail = parts->tail.size > 0;
-    trp_piece_t *head = has_head ? piece_copy(memory, parts->head) : nullptr;
-    trp_piece_t *tail = has_tail ? piece_copy(memory, parts->tail) : nullptr;
+    const bool has_head = parts->head.size > 0;
+    trp_piece_t *head = nullptr;
+    if (has_head) {
+        head = piece_copy(memory, parts->head);
+    }
+
+    const bool has_tail = parts->tail.size > 0;
+    trp_piece_t *tail = nullptr;
+    if (has_tail) {
+        tail = piece_copy(memory, parts->tail);
+    }
+
     trp_piece_t *shared = trp_output_refer(memory, body);
     if (shared == nullptr || has_head != (head != nullptr) || has_tail != (tail != nullptr)) {
         (void)pieces_free(head, memory);
@@ -257,8 +283,10 @@ size_t trp_output_peek(const trp_output_queue_t *output, struct iovec *ret_piece
     for (trp_piece_t *piece = output->first; piece != nullptr && len < capacity; piece = piece->next) {
         if (piece->end > piece->begin) {
             /* The cast is safe: the bytes are only read. */
-            ret_pieces[len] =
-                (struct iovec){(void *)(uintptr_t)(piece->bytes + piece->begin), piece->end - piece->begin};
+            ret_pieces[len] = (struct iovec){
+                .iov_base = (void *)(uintptr_t)(piece->bytes + piece->begin),
+                .iov_len = piece->end - piece->begin,
+            };
             len++;
         }
     }
@@ -304,20 +332,27 @@ uint64_t trp_output_frames(const trp_output_queue_t *output)
 
 uint64_t trp_output_drop(trp_output_queue_t *output, trp_output_memory_t *memory, size_t size)
 {
-    uint64_t frames = 0;
-    size_t size_after = output->size - (size < output->size ? size : output->size);
     trp_piece_t *kept = output->first;
-    while (kept != nullptr && kept->next != nullptr && kept->next->is_inner) {
+    if (kept == nullptr) {
+        return 0;
+    }
+
+    /* The first unit stays, because it may be partly written. */
+    while (kept->next != nullptr && kept->next->is_inner) {
         kept = kept->next;
     }
-    while (kept != nullptr && kept->next != nullptr && (output->size > size_after || kept->next->is_inner)) {
+
+    const size_t size_after = trp_sub_or_zero(output->size, size);
+    uint64_t frames = 0;
+    while (kept->next != nullptr && (output->size > size_after || kept->next->is_inner)) {
         trp_piece_t *piece = kept->next;
         kept->next = piece->next;
         output->size -= piece->end;
         frames += piece->frames;
         trp_output_release(memory, piece);
     }
-    if (kept != nullptr && kept->next == nullptr) {
+
+    if (kept->next == nullptr) {
         output->last = kept;
     }
     return frames;

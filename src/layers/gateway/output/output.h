@@ -72,12 +72,14 @@ static inline void trp_output_memory_report(trp_output_memory_t *memory)
 static inline void *trp_output_memory_take(trp_output_memory_t *memory, uint32_t block)
 {
     void *taken = trp_pool_take(memory->pool, block, false);
-    if (taken != nullptr) {
-        memory->unreported += (ptrdiff_t)trp_pool_block_size(block);
-        if (TRP_UNLIKELY(memory->unreported >= TRP_OUTPUT_STEP_SIZE)) {
-            trp_output_memory_report(memory);
-            trp_output_memory_check(memory);
-        }
+    if (taken == nullptr) {
+        return nullptr;
+    }
+
+    memory->unreported += (ptrdiff_t)trp_pool_block_size(block);
+    if (TRP_UNLIKELY(memory->unreported >= TRP_OUTPUT_STEP_SIZE)) {
+        trp_output_memory_report(memory);
+        trp_output_memory_check(memory);
     }
     return taken;
 }

@@ -71,7 +71,10 @@ uint8_t trp_slow_clients_place(trp_slow_clients_t *slow_clients, trp_slow_client
 
 trp_list_link_t *trp_slow_clients_slowest(trp_slow_clients_t *slow_clients, trp_slow_client_kind_t kind)
 {
-    return slow_clients->top > 0 ? trp_list_first(&slow_clients->ranks[kind][slow_clients->top]) : nullptr;
+    if (slow_clients->top == 0) {
+        return nullptr;
+    }
+    return trp_list_first(&slow_clients->ranks[kind][slow_clients->top]);
 }
 
 uint32_t trp_slow_clients_find(const trp_slow_clients_t *slow_clients)

@@ -8,6 +8,7 @@
 #include <troupe/gateway.h>
 
 #include "base/assert.h"
+#include "base/number.h"
 #include "gateway/limits.h"
 #include "gateway/session_origin.h"
 
@@ -102,6 +103,22 @@ static inline trp_ws_opcode_t writer_opcode(const trp_gateway_session_t *session
     return (trp_ws_opcode_t)session->source->framer.opcode;
 }
 
+/* Checks the session's limit, and then queues a copy of the parts, or a reference to `shared` in place of their body. */
+static TRP_ALWAYS_INLINE troupe_err_t writer_append(trp_gateway_session_t *session, const trp_parts_t *parts,
+                                                    trp_body_t *shared, bool is_copied)
+{
+    TROUPE_TRY(writer_check(session, trp_parts_size(parts)));
+
+    trp_output_memory_t *memory = &session->shard->memory;
+    bool is_queued = false;
+    if (is_copied) {
+        is_queued = trp_output_append(&session->output, memory, parts);
+    } else {
+        is_queued = trp_output_append_shared(&session->output, memory, parts, shared);
+    }
+    return is_queued ? TROUPE_OK : TROUPE_EOVERLOAD;
+}
+
 /* Queues a copy of `body`, or a reference to `shared`. Framing comes first, so that an invalid frame cannot trigger
  * the slow-client policy. */
 static inline troupe_err_t writer_put(trp_gateway_session_t *session, trp_ws_opcode_t opcode, trp_view_t body,
@@ -109,18 +126,15 @@ static inline troupe_err_t writer_put(trp_gateway_session_t *session, trp_ws_opc
 {
     uint8_t head[TRP_FRAMER_HEAD_MAX];
     trp_parts_t parts = {.body = body, .frames = 1};
-    trp_output_memory_t *memory = &session->shard->memory;
-    troupe_err_t err = writer_wrap(session, opcode, head, &parts);
+    const troupe_err_t err = writer_wrap(session, opcode, head, &parts);
+    if (err != TROUPE_OK) {
+        return writer_count(session, err, 1);
+    }
+
+    /* A transport may have replaced the body, and `shared` then has the wrong bytes. */
     const bool is_copied = shared == nullptr || parts.body.data != body.data;
-    if (err == TROUPE_OK) {
-        writer_settle(session);
-        err = writer_check(session, trp_parts_size(&parts));
-    }
-    if (err == TROUPE_OK && !(is_copied ? trp_output_append(&session->output, memory, &parts)
-                                        : trp_output_append_shared(&session->output, memory, &parts, shared))) {
-        err = TROUPE_EOVERLOAD;
-    }
-    return writer_count(session, err, 1);
+    writer_settle(session);
+    return writer_count(session, writer_append(session, &parts, shared, is_copied), 1);
 }
 
 troupe_err_t trp_writer_put(trp_gateway_session_t *session, trp_view_t body)
@@ -135,26 +149,31 @@ troupe_err_t trp_writer_put_as(trp_gateway_session_t *session, trp_ws_opcode_t o
 
 troupe_err_t trp_writer_put_shared(trp_gateway_session_t *session, trp_body_t *body)
 {
-    return writer_put(session, writer_opcode(session), trp_view_make(trp_body_bytes(body), body->size),
-                      body->size >= TRP_GATEWAY_SHARED_SIZE ? body : nullptr);
+    trp_body_t *shared = body->size >= TRP_GATEWAY_SHARED_SIZE ? body : nullptr;
+    return writer_put(session, writer_opcode(session), trp_view_make(trp_body_bytes(body), body->size), shared);
 }
 
 troupe_err_t trp_writer_put_views(trp_gateway_session_t *session, const trp_view_t *views, size_t len)
 {
     const trp_framer_t *framer = &session->source->framer;
-    uint8_t head[TRP_FRAMER_HEAD_MAX];
-    trp_view_t all[1 + TROUPE_PARTS_MAX];
-    size_t head_size = 0;
-    size_t size = 0;
     TRP_ASSERT(len <= TROUPE_PARTS_MAX && framer->delimiter_size == 0);
+
+    trp_view_t all[1 + TROUPE_PARTS_MAX];
+    size_t size = 0;
     for (size_t i = 0; i < len; i++) {
         all[1 + i] = views[i];
         size += views[i].size;
     }
+
+    uint8_t head[TRP_FRAMER_HEAD_MAX];
+    size_t head_size = 0;
     troupe_err_t err = trp_framer_head(framer, size, head, &head_size);
+    if (err != TROUPE_OK) {
+        return writer_count(session, err, 1);
+    }
+
     all[0] = trp_view_make(head, head_size);
-    return err == TROUPE_OK ? trp_writer_put_wrapped(session, all, 1 + len, head_size + size)
-                            : writer_count(session, err, 1);
+    return trp_writer_put_wrapped(session, all, 1 + len, head_size + size);
 }
 
 troupe_err_t trp_writer_put_wrapped(trp_gateway_session_t *session, const trp_view_t *views, size_t len, size_t size)
@@ -174,17 +193,12 @@ troupe_err_t trp_writer_put_frames(trp_gateway_session_t *session, trp_body_t *b
 
 troupe_err_t trp_writer_put_body(trp_gateway_session_t *session, trp_body_t *body, uint32_t frames, bool is_copied)
 {
-    trp_output_memory_t *memory = &session->shard->memory;
     const trp_parts_t parts = {.body = trp_view_make(trp_body_bytes(body), body->size), .frames = frames};
     if (TRP_UNLIKELY(session->conflation != nullptr)) {
         writer_join(session, SIZE_MAX);
     }
-    troupe_err_t err = writer_check(session, body->size);
-    if (err == TROUPE_OK && !(is_copied ? trp_output_append(&session->output, memory, &parts)
-                                        : trp_output_append_shared(&session->output, memory, &parts, body))) {
-        err = TROUPE_EOVERLOAD;
-    }
-    return writer_count(session, err, frames);
+
+    return writer_count(session, writer_append(session, &parts, body, is_copied), frames);
 }
 
 /* ---- conflation ----------------------------------------------------------------------------------- */
@@ -194,24 +208,35 @@ static troupe_err_t writer_put_conflated(trp_gateway_session_t *session, uint64_
 {
     size_t size = trp_parts_size(parts);
     size_t before = trp_conflation_size(session->conflation, key);
-    size_t more = size > before ? size - before : 0;
-    troupe_err_t err = !trp_session_takes_output(&session->state) ? TROUPE_ESTOPPED : TROUPE_OK;
-    if (err == TROUPE_OK && size == 0) { /* An empty unframed message. */
+    size_t more = trp_sub_or_zero(size, before);
+
+    if (!trp_session_takes_output(&session->state)) {
+        return TROUPE_ESTOPPED;
+    }
+    if (size == 0) { /* An empty unframed message. */
         session->output.frames_written++;
         return TROUPE_OK;
     }
-    if (err == TROUPE_OK && trp_gateway_session_waiting(session) + more > session->source->rules.send_size_max) {
-        err = more > 0 ? writer_check_slow(session, more) : TROUPE_OK;
+
+    if (more > 0 && trp_gateway_session_waiting(session) + more > session->source->rules.send_size_max) {
+        TROUPE_TRY(writer_check_slow(session, more));
     }
-    if (err == TROUPE_OK && !trp_gateway_session_lags(session)) { /* The client has caught up. */
-        return trp_output_append(&session->output, &session->shard->memory, parts) ? TROUPE_OK : TROUPE_EOVERLOAD;
+
+    if (!trp_gateway_session_lags(session)) { /* The client has caught up. */
+        if (!trp_output_append(&session->output, &session->shard->memory, parts)) {
+            return TROUPE_EOVERLOAD;
+        }
+        return TROUPE_OK;
     }
-    if (err == TROUPE_OK) { /* The previous frame may have moved to the output meanwhile. */
-        before = trp_conflation_size(session->conflation, key);
-        err = trp_conflation_put(&session->conflation, &session->shard->memory, &session->shard->d->random, key, parts);
-        session->frames_replaced += err == TROUPE_OK && before > 0 ? 1 : 0;
+
+    /* The previous frame may have moved to the output meanwhile. */
+    before = trp_conflation_size(session->conflation, key);
+    TROUPE_TRY(
+        trp_conflation_put(&session->conflation, &session->shard->memory, &session->shard->d->random, key, parts));
+    if (before > 0) {
+        session->frames_replaced++;
     }
-    return err;
+    return TROUPE_OK;
 }
 
 troupe_err_t trp_writer_put_framed(trp_gateway_session_t *session, uint64_t key, trp_view_t frame)
@@ -222,8 +247,6 @@ troupe_err_t trp_writer_put_framed(trp_gateway_session_t *session, uint64_t key,
 
 troupe_err_t trp_writer_put_latest(trp_gateway_session_t *session, uint64_t key, trp_view_t body)
 {
-    uint8_t head[TRP_FRAMER_HEAD_MAX];
-    trp_parts_t parts = {.body = body, .frames = 1};
     if (session->output_hooks != nullptr) {
         session->output_hooks->settle(session);
     }
@@ -231,6 +254,9 @@ troupe_err_t trp_writer_put_latest(trp_gateway_session_t *session, uint64_t key,
     if (!trp_gateway_session_lags(session)) {
         return trp_writer_put(session, body);
     }
+
+    uint8_t head[TRP_FRAMER_HEAD_MAX];
+    trp_parts_t parts = {.body = body, .frames = 1};
     troupe_err_t err = writer_wrap(session, writer_opcode(session), head, &parts);
     if (err == TROUPE_OK) {
         err = writer_put_conflated(session, key, &parts);
@@ -337,21 +363,30 @@ const trp_batch_key_t *trp_batch_key(const trp_batch_t *batch, uint32_t index)
 
 size_t trp_batch_space(const trp_batch_t *batch)
 {
-    size_t note = batch->notes == TRP_BATCH_KEYS   ? sizeof(trp_batch_key_t)
-                  : batch->notes == TRP_BATCH_CUTS ? sizeof(frame_batch_cut_t)
-                                                   : 0;
+    size_t note = 0;
+    if (batch->notes == TRP_BATCH_KEYS) {
+        note = sizeof(trp_batch_key_t);
+    } else if (batch->notes == TRP_BATCH_CUTS) {
+        note = sizeof(frame_batch_cut_t);
+    }
+
     const uint8_t *end = frame_batch_end(batch);
     return (size_t)(end - batch->body->data) - batch->size - note * batch->notes_len;
 }
 
 static void frame_batch_note_cut(trp_batch_t *batch, size_t size)
 {
-    frame_batch_cut_t *last = batch->notes_len > 0 ? frame_batch_cut(batch, batch->notes_len - 1) : nullptr;
-    if (last != nullptr && last->size == size) {
-        last->frames++;
-        return;
+    if (batch->notes_len > 0) {
+        frame_batch_cut_t *last = frame_batch_cut(batch, batch->notes_len - 1);
+        if (last->size == size) {
+            last->frames++;
+            return;
+        }
     }
-    *frame_batch_cut(batch, batch->notes_len++) = (frame_batch_cut_t){.size = (uint32_t)size, .frames = 1};
+
+    frame_batch_cut_t *note = frame_batch_cut(batch, batch->notes_len);
+    batch->notes_len++;
+    *note = (frame_batch_cut_t){.size = (uint32_t)size, .frames = 1};
 }
 
 void trp_batch_note(trp_batch_t *batch, const uint64_t *key, size_t size)
@@ -361,7 +396,8 @@ void trp_batch_note(trp_batch_t *batch, const uint64_t *key, size_t size)
     if (batch->notes == TRP_BATCH_CUTS) {
         frame_batch_note_cut(batch, size);
     } else if (batch->notes == TRP_BATCH_KEYS) {
-        trp_batch_key_t *note = (trp_batch_key_t *)frame_batch_end(batch) - 1 - batch->notes_len++;
+        trp_batch_key_t *note = (trp_batch_key_t *)frame_batch_end(batch) - 1 - batch->notes_len;
+        batch->notes_len++;
         *note = (trp_batch_key_t){.key = *key, .end = batch->size};
     }
 }
@@ -370,7 +406,10 @@ void trp_batch_note(trp_batch_t *batch, const uint64_t *key, size_t size)
 
 static size_t key_begin(const trp_batch_t *batch, uint32_t index)
 {
-    return index == 0 ? 0 : trp_batch_key(batch, index - 1)->end;
+    if (index == 0) {
+        return 0;
+    }
+    return trp_batch_key(batch, index - 1)->end;
 }
 
 static size_t key_size(const trp_batch_t *batch, uint32_t index)
@@ -391,8 +430,13 @@ static void span_of_keys(const trp_batch_t *batch, trp_batch_span_t *span)
 
 static void span_of_cut(const trp_batch_t *batch, trp_batch_span_t *span)
 {
+    if (span->next == 0) {
+        span->data = batch->body->data;
+    } else {
+        span->data += span->cut * span->frames;
+    }
+
     const frame_batch_cut_t *cut = frame_batch_cut(batch, span->next);
-    span->data = span->next == 0 ? batch->body->data : span->data + span->cut * span->frames;
     span->cut = cut->size;
     span->frames = cut->frames;
     span->next++;

@@ -51,7 +51,11 @@ troupe_err_t trp_attributes_get(trp_attribute_value_t **values, trp_pool_t *pool
     const trp_caller_t caller = {.call = "troupe_attribute_*", .runtime = nullptr};
     TRP_REFUSE_IF(caller, attribute->value_size == 0 || attribute->value_size > TROUPE_ATTRIBUTE_SIZE_MAX,
                   "attribute.value_size must be 1 to 4,096");
-    return len < TROUPE_ATTRIBUTES_MAX ? value_create(values, pool, attribute, ret_value) : TROUPE_EFULL;
+
+    if (len >= TROUPE_ATTRIBUTES_MAX) {
+        return TROUPE_EFULL;
+    }
+    return value_create(values, pool, attribute, ret_value);
 }
 
 void trp_attributes_end(trp_attribute_value_t **values, trp_pool_t *pool)

@@ -14,14 +14,20 @@
 static inline uint64_t trp_bytes_readable(int fd)
 {
     int size = 0;
-    return ioctl(fd, FIONREAD, &size) == 0 && size > 0 ? (uint64_t)size : 0;
+    if (ioctl(fd, FIONREAD, &size) != 0 || size < 0) {
+        return 0;
+    }
+    return (uint64_t)size;
 }
 
 /* Bytes written but not yet sent; 0 if unknown. */
 static inline uint64_t trp_bytes_unsent(int fd)
 {
     int size = 0;
-    return ioctl(fd, SIOCOUTQNSD, &size) == 0 && size > 0 ? (uint64_t)size : 0;
+    if (ioctl(fd, SIOCOUTQNSD, &size) != 0 || size < 0) {
+        return 0;
+    }
+    return (uint64_t)size;
 }
 
 #endif

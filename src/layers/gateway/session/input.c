@@ -93,5 +93,5 @@ void trp_input_consume(trp_input_t *input, trp_pool_t *pool, size_t size)
 void trp_input_clear(trp_input_t *input, trp_pool_t *pool)
 {
     block_put(pool, input->data, input->capacity);
-    *input = (trp_input_t){.data = nullptr, .size = 0, .capacity = 0};
+    *input = (trp_input_t){};
 }

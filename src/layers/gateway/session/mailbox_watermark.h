@@ -26,8 +26,11 @@ typedef struct trp_mail_mark {
 static inline bool trp_mail_mark_is_reached(const trp_mail_mark_t *mark, const troupe_actor_t *cell)
 {
     const trp_mailbox_bounds_t *bounds = (const void *)cell->extra;
-    return cell->mail_len + (bounds != nullptr ? bounds->stashed_frames : 0) >= mark->len ||
-           cell->mail_size + (bounds != nullptr ? bounds->stashed_frames_size : 0) >= mark->size;
+    if (bounds == nullptr) {
+        return cell->mail_len >= mark->len || cell->mail_size >= mark->size;
+    }
+    return cell->mail_len + bounds->stashed_frames >= mark->len ||
+           cell->mail_size + bounds->stashed_frames_size >= mark->size;
 }
 
 /* Whether another frame fits. The stash can fill the mailbox below the mark; only actors with `extra` have one. */

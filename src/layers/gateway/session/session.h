@@ -175,7 +175,10 @@ void trp_gateway_session_throttle(trp_gateway_session_t *session, bool is_full);
 /* Bytes that wait for the client. */
 static inline size_t trp_gateway_session_waiting(const trp_gateway_session_t *session)
 {
-    return session->output.size + (session->conflation == nullptr ? 0 : session->conflation->size);
+    if (session->conflation == nullptr) {
+        return session->output.size;
+    }
+    return session->output.size + session->conflation->size;
 }
 /* Whether the last write left output queued. */
 static inline bool trp_gateway_session_lags(const trp_gateway_session_t *session)

@@ -41,13 +41,6 @@ bool trp_session_state_allows(trp_session_state_t state, trp_session_event_t eve
     return true;
 }
 
-static void state_advance(uint8_t *part, uint8_t to)
-{
-    if (*part < to) {
-        *part = to;
-    }
-}
-
 void trp_session_state_apply(trp_session_state_t *state, trp_session_event_t event)
 {
     TRP_ASSERT(trp_session_state_allows(*state, event));
@@ -74,13 +67,17 @@ void trp_session_state_apply(trp_session_state_t *state, trp_session_event_t eve
         state->input = TRP_SESSION_INPUT_HALF_CLOSED;
         break;
     case TRP_SESSION_ON_END_INPUT:
-        state_advance(&state->input, TRP_SESSION_INPUT_ENDED);
+        if (state->input < TRP_SESSION_INPUT_ENDED) {
+            state->input = TRP_SESSION_INPUT_ENDED;
+        }
         break;
     case TRP_SESSION_ON_CLIENT_CLOSED:
         state->input = TRP_SESSION_INPUT_CLOSED;
         break;
     case TRP_SESSION_ON_END_OUTPUT:
-        state_advance(&state->output, TRP_SESSION_OUTPUT_FLUSHING);
+        if (state->output == TRP_SESSION_OUTPUT_OPEN) {
+            state->output = TRP_SESSION_OUTPUT_FLUSHING;
+        }
         break;
     case TRP_SESSION_ON_SHUT:
         state->output = TRP_SESSION_OUTPUT_SHUT;
@@ -123,7 +120,10 @@ static const char *const end_names[] = {
 
 const char *troupe_session_end_name(troupe_session_end_t end)
 {
-    return (size_t)end < TRP_ARRAY_LEN(end_names) ? end_names[end] : "?";
+    if ((size_t)end >= TRP_ARRAY_LEN(end_names)) {
+        return "?";
+    }
+    return end_names[end];
 }
 
 static const char *const unsent_names[] = {
@@ -135,5 +135,8 @@ static_assert(TRP_ARRAY_LEN(unsent_names) == TROUPE_UNSENT_LEN, "each reason has
 
 const char *trp_session_unsent_name(troupe_unsent_t reason)
 {
-    return (size_t)reason < TRP_ARRAY_LEN(unsent_names) ? unsent_names[reason] : "?";
+    if ((size_t)reason >= TRP_ARRAY_LEN(unsent_names)) {
+        return "?";
+    }
+    return unsent_names[reason];
 }

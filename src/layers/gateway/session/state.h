@@ -24,7 +24,7 @@
 
 #include <troupe/gateway.h>
 
-typedef enum trp_session_phase {
+typedef enum trp_session_phase : uint8_t {
     TRP_SESSION_HANDSHAKE, /* No actor exists yet. */
     TRP_SESSION_OPEN,      /* The actor runs. */
     TRP_SESSION_ABORTED,   /* The actor is being killed. */
@@ -33,14 +33,14 @@ typedef enum trp_session_phase {
     TRP_SESSION_GONE,
 } trp_session_phase_t;
 
-typedef enum trp_session_input {
+typedef enum trp_session_input : uint8_t {
     TRP_SESSION_INPUT_OPEN,
     TRP_SESSION_INPUT_HALF_CLOSED, /* The client sends no more, and the actor continues. */
     TRP_SESSION_INPUT_ENDED,       /* The actor gets no more input. It is ending, or has ended. */
     TRP_SESSION_INPUT_CLOSED,      /* The actor has ended, and the client has closed its side. */
 } trp_session_input_t;
 
-typedef enum trp_session_output {
+typedef enum trp_session_output : uint8_t {
     TRP_SESSION_OUTPUT_OPEN,
     TRP_SESSION_OUTPUT_FLUSHING, /* Sends are refused. Queued output is still written. */
     TRP_SESSION_OUTPUT_SHUT,     /* The client was told that the output has ended. */
@@ -48,17 +48,17 @@ typedef enum trp_session_output {
 } trp_session_output_t;
 
 /* See drain.c. */
-typedef enum trp_session_drain {
+typedef enum trp_session_drain : uint8_t {
     TRP_SESSION_DRAIN_NONE,
     TRP_SESSION_DRAIN_READING,  /* The input from before the drain is being read. */
     TRP_SESSION_DRAIN_READ_OUT, /* That input has been read, and nothing more will be. */
 } trp_session_drain_t;
 
 typedef struct trp_session_state {
-    uint8_t phase;  /* trp_session_phase_t */
-    uint8_t input;  /* trp_session_input_t */
-    uint8_t output; /* trp_session_output_t */
-    uint8_t drain;  /* trp_session_drain_t */
+    trp_session_phase_t phase;
+    trp_session_input_t input;
+    trp_session_output_t output;
+    trp_session_drain_t drain;
 } trp_session_state_t;
 
 typedef enum trp_session_event {

@@ -78,26 +78,36 @@ static inline void trp_timeouts_restart(trp_timeouts_t *timeouts, uint64_t now)
 static inline uint64_t trp_timeouts_silence(const trp_timeouts_limits_t *limits, bool has_input, bool has_output)
 {
     const bool is_listening = limits->lets_listen && has_output;
-    return !has_input && !is_listening && limits->first_ns < limits->idle_ns ? limits->first_ns : limits->idle_ns;
+    if (has_input || is_listening) {
+        return limits->idle_ns;
+    }
+    return trp_min(limits->first_ns, limits->idle_ns);
 }
 
 static inline uint64_t trp_timeouts_frame_due(const trp_timeouts_t *timeouts, const trp_timeouts_limits_t *limits)
 {
-    return timeouts->partial_ns != 0 ? trp_clock_add(timeouts->partial_ns, limits->frame_ns) : TRP_CLOCK_NEVER;
+    if (timeouts->partial_ns == 0) {
+        return TRP_CLOCK_NEVER;
+    }
+    return trp_clock_add(timeouts->partial_ns, limits->frame_ns);
 }
 
 /* TRP_CLOCK_NEVER if no heartbeat is unanswered. */
 static inline uint64_t trp_timeouts_answer_due(const trp_timeouts_t *timeouts, const trp_timeouts_limits_t *limits)
 {
-    return timeouts->asked_ns > timeouts->heard_ns ? trp_clock_add(timeouts->asked_ns, limits->answer_ns)
-                                                   : TRP_CLOCK_NEVER;
+    if (timeouts->asked_ns <= timeouts->heard_ns) {
+        return TRP_CLOCK_NEVER;
+    }
+    return trp_clock_add(timeouts->asked_ns, limits->answer_ns);
 }
 
 /* When to send a heartbeat; TRP_CLOCK_NEVER while one is unanswered. */
 static inline uint64_t trp_timeouts_beat_due(const trp_timeouts_t *timeouts, const trp_timeouts_limits_t *limits)
 {
-    return timeouts->asked_ns > timeouts->heard_ns ? TRP_CLOCK_NEVER
-                                                   : trp_clock_add(timeouts->heard_ns, limits->beat_ns);
+    if (timeouts->asked_ns > timeouts->heard_ns) {
+        return TRP_CLOCK_NEVER;
+    }
+    return trp_clock_add(timeouts->heard_ns, limits->beat_ns);
 }
 
 static inline uint64_t trp_timeouts_idle_due(const trp_timeouts_t *timeouts, const trp_timeouts_limits_t *limits)
@@ -110,7 +120,11 @@ static inline uint64_t trp_timeouts_idle_due(const trp_timeouts_t *timeouts, con
 static inline void trp_timeouts_extend_idle(trp_timeouts_t *timeouts, const trp_timeouts_limits_t *limits, uint64_t now,
                                             bool is_kept, uint32_t frames, uint32_t *seen)
 {
-    if (limits->is_mutual && trp_timeouts_idle_due(timeouts, limits) <= now && (is_kept || frames != *seen)) {
+    if (!limits->is_mutual || trp_timeouts_idle_due(timeouts, limits) > now) {
+        return;
+    }
+
+    if (is_kept || frames != *seen) {
         *seen = frames;
         timeouts->heard_ns = now;
     }
@@ -131,7 +145,10 @@ static inline troupe_session_end_t trp_timeouts_check(const trp_timeouts_t *time
     if (trp_timeouts_answer_due(timeouts, limits) <= now) {
         return TROUPE_SESSION_UNANSWERED;
     }
-    return trp_timeouts_idle_due(timeouts, limits) <= now ? TROUPE_SESSION_IDLE : TROUPE_SESSION_OPEN;
+    if (trp_timeouts_idle_due(timeouts, limits) <= now) {
+        return TROUPE_SESSION_IDLE;
+    }
+    return TROUPE_SESSION_OPEN;
 }
 
 /* The time of the next timeout or heartbeat. */

@@ -23,18 +23,27 @@ static void disconnect_write(trp_disconnect_log_t *own, const trp_session_origin
     if (disconnect->end == TROUPE_SESSION_SLOW) { /* The client has lost messages. */
         level = TROUPE_LOG_WARN;
     }
-    char client[TROUPE_CLIENT_ADDRESS_SIZE];
-    uint64_t suppressed = 0;
-    if (!trp_log_is_on(log, TROUPE_LOG_GATEWAY, level) ||
-        (!trp_log_is_on(log, TROUPE_LOG_GATEWAY, TROUPE_LOG_DEBUG) &&
-         !trp_log_limit_pass(&own->limits[disconnect->end], own->d->now, TRP_LOG_LIMIT_NS, &suppressed))) {
+
+    if (!trp_log_is_on(log, TROUPE_LOG_GATEWAY, level)) {
         return;
     }
+
+    uint64_t suppressed = 0;
+    if (!trp_log_is_on(log, TROUPE_LOG_GATEWAY, TROUPE_LOG_DEBUG) &&
+        !trp_log_limit_pass(&own->limits[disconnect->end], own->d->now, TRP_LOG_LIMIT_NS, &suppressed)) {
+        return;
+    }
+
+    const char *reason = "refused";
+    if (disconnect->end != TROUPE_SESSION_OPEN) {
+        reason = troupe_session_end_name(disconnect->end);
+    }
+
+    char client[TROUPE_CLIENT_ADDRESS_SIZE];
     trp_sockaddr_format(disconnect->client, trp_sockaddr_client_size(disconnect->client), client, sizeof(client));
     trp_log_write(log, TROUPE_LOG_GATEWAY, level, "client.disconnected",
-                  "peer=%s at=%s reason=%s text=%s suppressed=%llu", client, source->address,
-                  disconnect->end == TROUPE_SESSION_OPEN ? "refused" : troupe_session_end_name(disconnect->end),
-                  disconnect->text, (unsigned long long)suppressed);
+                  "peer=%s at=%s reason=%s text=%s suppressed=%llu", client, source->address, reason, disconnect->text,
+                  (unsigned long long)suppressed);
 }
 
 void trp_disconnect_log_refusal(trp_disconnect_log_t *log, const trp_session_origin_t *source,
@@ -71,13 +80,15 @@ static const char *end_explain(const trp_disconnect_t *ended)
 void trp_disconnect_log_end(trp_disconnect_log_t *log, const trp_session_origin_t *source,
                             const trp_disconnect_t *ended)
 {
-    char text[TROUPE_CLOSE_REASON_SIZE_MAX + sizeof("close code 65535: ")];
     const troupe_session_end_t end = ended->end != TROUPE_SESSION_OPEN ? ended->end : TROUPE_SESSION_BY_ACTOR;
-    disconnect_t disconnect = {.client = ended->client,
-                               .end = end,
-                               .text = end_explain(ended),
-                               .is_normal = end == TROUPE_SESSION_BY_CLIENT ||
-                                            (end == TROUPE_SESSION_BY_ACTOR && !ended->has_failed)};
+    disconnect_t disconnect = {
+        .client = ended->client,
+        .end = end,
+        .text = end_explain(ended),
+        .is_normal = end == TROUPE_SESSION_BY_CLIENT || (end == TROUPE_SESSION_BY_ACTOR && !ended->has_failed),
+    };
+
+    char text[TROUPE_CLOSE_REASON_SIZE_MAX + sizeof("close code 65535: ")];
     const uint32_t code = ended->close_code;
     if (code != 0) {
         (void)trp_text_format(text, sizeof(text), "close code %u: %.*s", (unsigned)code, (int)ended->close_reason.size,
@@ -94,8 +105,6 @@ void trp_disconnect_log_end(trp_disconnect_log_t *log, const trp_session_origin_
 void trp_failure_events_raise(trp_failure_events_t *limit, trp_dispatcher_t *d, const trp_failure_events_item_t *item)
 {
     static const trp_token_bucket_t rate = {.per_s = TRP_GATEWAY_NEWS_PER_S, .burst = TRP_GATEWAY_NEWS_PER_S};
-    char text[TROUPE_EVENT_TEXT_SIZE];
-    troupe_event_t event;
     if (!trp_events_wanted(d, TROUPE_EVENT_GATEWAY)) {
         return;
     }
@@ -104,7 +113,10 @@ void trp_failure_events_raise(trp_failure_events_t *limit, trp_dispatcher_t *d, 
         limit->unreported++;
         return;
     }
+
+    char text[TROUPE_EVENT_TEXT_SIZE];
     size_t size = trp_text_format(text, sizeof(text), "%s: %s", item->other, item->text);
+    troupe_event_t event;
     trp_event_init(&event, TROUPE_EVENT_GATEWAY, text, size);
     event.reason = item->kind;
     event.count = 1;

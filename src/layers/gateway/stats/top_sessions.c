@@ -15,6 +15,7 @@
 #include "base/cancel.h"
 #include "base/clock.h"
 #include "base/memory.h"
+#include "base/number.h"
 #include "base/text.h"
 #include "gateway/gateway.h"
 #include "gateway/listener/listener.h"
@@ -74,20 +75,33 @@ static void heap_sink(trp_top_sessions_row_t *rows, size_t len)
 
 /* ---- on the dispatchers ---------------------------------------------------------------------- */
 
+/* Asks one of the gateway's hooks about the actor. Either may be NULL. */
+static const char *row_ask(const char *(*hook)(const troupe_actor_t *session), const troupe_actor_t *cell)
+{
+    if (cell == nullptr || hook == nullptr) {
+        return "";
+    }
+    return hook(cell);
+}
+
 static void row_write(const trp_gateway_session_t *session, trp_top_sessions_row_t *row)
 {
     const trp_dispatcher_t *d = session->shard->d;
     const troupe_actor_t *cell = session->cell;
     trp_sockaddr_format(&session->client.any, session->client_size, row->client, sizeof(row->client));
     (void)trp_text_copy(row->source, sizeof(row->source), session->source->address);
-    row->who = cell != nullptr ? trp_dispatcher_ref(d, cell->id) : troupe_ref_none();
+
+    row->who = troupe_ref_none();
+    if (cell != nullptr) {
+        row->who = trp_dispatcher_ref(d, cell->id);
+    }
+
     const trp_gateway_t *gateway = trp_gateway_of(d->runtime);
-    (void)trp_text_printable(row->user, sizeof(row->user),
-                             cell != nullptr && gateway->user_of != nullptr ? gateway->user_of(cell) : "");
-    (void)trp_text_printable(row->name, sizeof(row->name),
-                             cell != nullptr && gateway->name_of != nullptr ? gateway->name_of(cell) : "");
+    (void)trp_text_printable(row->user, sizeof(row->user), row_ask(gateway->user_of, cell));
+    (void)trp_text_printable(row->name, sizeof(row->name), row_ask(gateway->name_of, cell));
+
     row->id = session->actor;
-    row->age_ns = d->now > session->since_ns ? d->now - session->since_ns : 0;
+    row->age_ns = trp_sub_or_zero(d->now, session->since_ns);
     row->traffic = trp_gateway_session_traffic(session);
     row->dropped = trp_gateway_session_drops(session);
 }
@@ -127,7 +141,10 @@ static int top_sessions_compare(const void *a, const void *b)
 {
     uint64_t first = row_frames(a);
     uint64_t second = row_frames(b);
-    return first < second ? 1 : first > second ? -1 : 0;
+    if (first == second) {
+        return 0;
+    }
+    return first < second ? 1 : -1;
 }
 
 troupe_err_t trp_top_sessions_take(trp_gateway_t *gateway, const char *source, size_t len_max, uint64_t deadline_ns,
@@ -139,12 +156,19 @@ troupe_err_t trp_top_sessions_take(trp_gateway_t *gateway, const char *source, s
     if (gather == nullptr) {
         return TROUPE_ENOMEM;
     }
-    (void)trp_text_copy(gather->source, sizeof(gather->source), source != nullptr ? source : "");
+
+    if (source == nullptr) {
+        source = "";
+    }
+    (void)trp_text_copy(gather->source, sizeof(gather->source), source);
     gather->len_max = len_max;
     gather->top.rows = trp_calloc(len_max, sizeof(*gather->top.rows));
-    troupe_err_t err = gather->top.rows != nullptr
-                           ? trp_scatter_gather_take(&gather->base, gateway->runtime, deadline_ns)
-                           : TROUPE_ENOMEM;
+    if (gather->top.rows == nullptr) {
+        trp_scatter_gather_unref(&gather->base);
+        return TROUPE_ENOMEM;
+    }
+
+    troupe_err_t err = trp_scatter_gather_take(&gather->base, gateway->runtime, deadline_ns);
     if (err == TROUPE_OK) {
         qsort(gather->top.rows, gather->top.len, sizeof(*gather->top.rows), top_sessions_compare);
         *ret_top = gather->top;
@@ -167,7 +191,10 @@ static int top_sessions_compare_ids(const void *a, const void *b)
 {
     const trp_top_sessions_row_t *first = a;
     const trp_top_sessions_row_t *second = b;
-    return first->id > second->id ? 1 : first->id < second->id ? -1 : 0;
+    if (first->id == second->id) {
+        return 0;
+    }
+    return first->id > second->id ? 1 : -1;
 }
 
 void trp_top_sessions_index(trp_top_sessions_t *top)
@@ -178,8 +205,10 @@ void trp_top_sessions_index(trp_top_sessions_t *top)
 const trp_top_sessions_row_t *trp_top_sessions_find(const trp_top_sessions_t *earlier,
                                                     const trp_top_sessions_row_t *row)
 {
-    return row->id == 0 ? nullptr
-                        : bsearch(row, earlier->rows, earlier->len, sizeof(*earlier->rows), top_sessions_compare_ids);
+    if (row->id == 0) {
+        return nullptr;
+    }
+    return bsearch(row, earlier->rows, earlier->len, sizeof(*earlier->rows), top_sessions_compare_ids);
 }
 
 /* ---- visiting all sessions ------------------------------------------------------------------- */
@@ -249,8 +278,12 @@ static troupe_err_t sessions_take(trp_gateway_t *gateway, const trp_session_orig
     gather->base.skips_named_groups = true;
     gather->capacity = now + now / 8 + SESSIONS_MORE;
     gather->rows = trp_calloc(gather->capacity, sizeof(*gather->rows));
-    troupe_err_t err =
-        gather->rows != nullptr ? trp_scatter_gather_take(&gather->base, gateway->runtime, deadline_ns) : TROUPE_ENOMEM;
+    if (gather->rows == nullptr) {
+        trp_scatter_gather_unref(&gather->base);
+        return TROUPE_ENOMEM;
+    }
+
+    troupe_err_t err = trp_scatter_gather_take(&gather->base, gateway->runtime, deadline_ns);
     if (err != TROUPE_OK) {
         trp_scatter_gather_unref(&gather->base);
         return err;
@@ -292,25 +325,29 @@ troupe_err_t troupe_sessions_visit(troupe_node_t *node, troupe_ref_t who, uint32
                                    troupe_session_visit_fn visit, void *context)
 {
     TRP_DEFER_CANCEL();
-    sessions_gather_t *gather = nullptr;
     TRP_REFUSE_UNUSABLE(node);
     TRP_REFUSE_NULL(node, visit);
 
     trp_gateway_t *gateway = trp_gateway_of(trp_node_runtime(node));
-    if (gateway != nullptr && trp_external_is_inside(gateway->runtime)) {
+    if (gateway == nullptr) {
+        return TROUPE_ENOENT;
+    }
+    if (trp_external_is_inside(gateway->runtime)) {
         return TROUPE_ETHREAD;
     }
-    trp_gateway_listener_t *listener = gateway == nullptr ? nullptr : trp_gateway_find(gateway, who.id);
+
+    trp_gateway_listener_t *listener = trp_gateway_find(gateway, who.id);
     if (listener == nullptr) {
         return TROUPE_ENOENT;
     }
 
     uint64_t deadline = trp_clock_add(trp_clock_now(), trp_clock_from_ms(timeout_ms));
+    sessions_gather_t *gather = nullptr;
     troupe_err_t err = sessions_take_all(gateway, &listener->source, deadline, &gather);
     trp_gateway_listener_unref(&listener);
-    if (err == TROUPE_OK) {
-        sessions_show(gather, visit, context);
-        trp_scatter_gather_unref(&gather->base);
-    }
-    return err;
+    TROUPE_TRY(err);
+
+    sessions_show(gather, visit, context);
+    trp_scatter_gather_unref(&gather->base);
+    return TROUPE_OK;
 }

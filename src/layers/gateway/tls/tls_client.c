@@ -9,6 +9,7 @@
 #include <openssl/x509v3.h>
 
 #include "base/file_path.h"
+#include "base/lock.h"
 #include "base/memory.h"
 #include "base/sized.h"
 #include "base/text.h"
@@ -28,6 +29,13 @@ static bool config_path(char *out, size_t capacity, const char *path)
     return path == nullptr || trp_file_path_existing(out, capacity, nullptr, path);
 }
 
+static bool config_paths(const troupe_tls_client_options_t *options, trp_tls_client_config_t *config)
+{
+    return config_path(config->ca_file, sizeof(config->ca_file), options->ca_file) &&
+           config_path(config->certificate_file, sizeof(config->certificate_file), options->certificate_file) &&
+           config_path(config->key_file, sizeof(config->key_file), options->key_file);
+}
+
 static const char *config_copy(const troupe_tls_client_options_t *options, trp_tls_client_config_t *config)
 {
     options = TRP_SIZED_READ(options);
@@ -42,9 +50,7 @@ static const char *config_copy(const troupe_tls_client_options_t *options, trp_t
     }
 
     if (!config_text(config->server_name, sizeof(config->server_name), options->server_name) ||
-        !config_path(config->ca_file, sizeof(config->ca_file), options->ca_file) ||
-        !config_path(config->certificate_file, sizeof(config->certificate_file), options->certificate_file) ||
-        !config_path(config->key_file, sizeof(config->key_file), options->key_file)) {
+        !config_paths(options, config)) {
         return "tls: server_name or the path of a file is too long";
     }
 
@@ -53,8 +59,10 @@ static const char *config_copy(const troupe_tls_client_options_t *options, trp_t
 
     const char *text = trp_tls_config_verifier(options->crl_file, options->verify_fn, options->verify_context,
                                                !options->is_unverified, &config->verifier);
-    return text != nullptr ? text
-                           : trp_tls_config_protocols(options->protocols, config->protocols, &config->protocols_size);
+    if (text != nullptr) {
+        return text;
+    }
+    return trp_tls_config_protocols(options->protocols, config->protocols, &config->protocols_size);
 }
 
 troupe_err_t trp_tls_client_configure(const troupe_tls_client_options_t *options, trp_tls_client_config_t *ret_config,
@@ -62,7 +70,10 @@ troupe_err_t trp_tls_client_configure(const troupe_tls_client_options_t *options
 {
     memset(ret_config, 0, sizeof(*ret_config));
     *ret_text = config_copy(options, ret_config);
-    return *ret_text == nullptr ? TROUPE_OK : TROUPE_EINVAL;
+    if (*ret_text != nullptr) {
+        return TROUPE_EINVAL;
+    }
+    return TROUPE_OK;
 }
 
 /* ---- the context ------------------------------------------------------------------------------ */
@@ -75,31 +86,36 @@ static int client_on_ticket(SSL *ssl, SSL_SESSION *ticket)
     if (client->config.verifier.crl_file[0] != '\0') {
         return 0;
     }
-    (void)pthread_mutex_lock(&client->mutex);
-    bool is_kept = SSL_get_SSL_CTX(ssl) == client->context;
-    if (is_kept) {
-        SSL_SESSION_free(client->ticket);
-        client->ticket = ticket;
+
+    TRP_LOCK(&client->mutex);
+    if (SSL_get_SSL_CTX(ssl) != client->context) {
+        return 0;
     }
-    (void)pthread_mutex_unlock(&client->mutex);
-    return is_kept; /* 1 keeps the reference. */
+
+    SSL_SESSION_free(client->ticket);
+    client->ticket = ticket;
+    return 1; /* 1 keeps the reference. */
 }
 
 static bool client_set_rules(trp_tls_client_t *client, SSL_CTX *context)
 {
     const trp_tls_client_config_t *config = &client->config;
-    int version = config->version_min == TROUPE_TLS_1_3 ? TLS1_3_VERSION : TLS1_2_VERSION;
     (void)SSL_CTX_set_options(context, SSL_OP_NO_RENEGOTIATION | SSL_OP_NO_COMPRESSION);
     (void)SSL_CTX_set_mode(context, SSL_MODE_ENABLE_PARTIAL_WRITE | SSL_MODE_ACCEPT_MOVING_WRITE_BUFFER);
     (void)SSL_CTX_set_session_cache_mode(context, SSL_SESS_CACHE_CLIENT | SSL_SESS_CACHE_NO_INTERNAL);
     SSL_CTX_sess_set_new_cb(context, client_on_ticket);
     SSL_CTX_set_read_ahead(context, 1);
     SSL_CTX_set_app_data(context, client);
-    SSL_CTX_set_verify(context, config->is_unverified ? SSL_VERIFY_NONE : SSL_VERIFY_PEER, nullptr);
-    return SSL_CTX_set_min_proto_version(context, version) == 1 &&
-           SSL_CTX_set_cipher_list(context, TRP_TLS_CIPHERS) == 1 &&
-           (config->protocols_size == 0 ||
-            SSL_CTX_set_alpn_protos(context, config->protocols, config->protocols_size) == 0);
+    const int mode = config->is_unverified ? SSL_VERIFY_NONE : SSL_VERIFY_PEER;
+    SSL_CTX_set_verify(context, mode, nullptr);
+
+    const int version = config->version_min == TROUPE_TLS_1_3 ? TLS1_3_VERSION : TLS1_2_VERSION;
+    if (SSL_CTX_set_min_proto_version(context, version) != 1 ||
+        SSL_CTX_set_cipher_list(context, TRP_TLS_CIPHERS) != 1) {
+        return false;
+    }
+    return config->protocols_size == 0 ||
+           SSL_CTX_set_alpn_protos(context, config->protocols, config->protocols_size) == 0;
 }
 
 static troupe_err_t client_load(const trp_tls_client_config_t *config, SSL_CTX *context, char *ret_text)
@@ -164,10 +180,11 @@ static uint64_t client_stamp(const trp_tls_client_config_t *config)
 troupe_err_t trp_tls_client_renew(trp_tls_client_t *client, char ret_text[TRP_TLS_TEXT_SIZE])
 {
     const uint64_t stamp = client_stamp(&client->config);
-    SSL_CTX *context = nullptr;
     if (stamp == client->stamp) {
         return TROUPE_OK;
     }
+
+    SSL_CTX *context = nullptr;
     TROUPE_TRY(client_make_context(client, ret_text, &context));
 
     (void)pthread_mutex_lock(&client->mutex);
@@ -186,7 +203,6 @@ troupe_err_t trp_tls_client_renew(trp_tls_client_t *client, char ret_text[TRP_TL
 troupe_err_t trp_tls_client_create(const trp_tls_client_config_t *config, const char *server_name,
                                    char ret_text[TRP_TLS_TEXT_SIZE], trp_tls_client_t **ret_client)
 {
-    const char *name = config->server_name[0] != '\0' ? config->server_name : server_name;
     trp_tls_client_t *client = trp_calloc(1, sizeof(*client));
     if (client == nullptr) {
         (void)trp_text_copy(ret_text, TRP_TLS_TEXT_SIZE, "no memory");
@@ -195,6 +211,8 @@ troupe_err_t trp_tls_client_create(const trp_tls_client_config_t *config, const 
 
     client->config = *config;
     (void)pthread_mutex_init(&client->mutex, nullptr);
+
+    const char *name = config->server_name[0] != '\0' ? config->server_name : server_name;
     troupe_err_t err = TROUPE_EINVAL;
     if (name[0] == '\0' && !config->is_unverified) {
         (void)trp_text_copy(ret_text, TRP_TLS_TEXT_SIZE, "tls.server_name is needed for a unix socket");
@@ -247,18 +265,20 @@ SSL *trp_tls_client_connect(trp_tls_client_t *client)
 {
     ERR_clear_error();
     SSL *ssl = SSL_new(client->context);
-    if (ssl != nullptr && !connection_set_name(ssl, client->server_name)) {
+    if (ssl == nullptr) {
+        return nullptr;
+    }
+    if (!connection_set_name(ssl, client->server_name)) {
         SSL_free(ssl);
         return nullptr;
     }
 
     (void)pthread_mutex_lock(&client->mutex);
-    if (ssl != nullptr && client->ticket != nullptr) {
+    if (client->ticket != nullptr) {
         (void)SSL_set_session(ssl, client->ticket); /* On failure, a full handshake follows. */
     }
     (void)pthread_mutex_unlock(&client->mutex);
-    if (ssl != nullptr) {
-        SSL_set_connect_state(ssl);
-    }
+
+    SSL_set_connect_state(ssl);
     return ssl;
 }

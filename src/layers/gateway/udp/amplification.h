@@ -22,7 +22,8 @@ static inline uint64_t trp_amplification_cost(const trp_gateway_address_t *addre
 {
     const bool is_ipv6 =
         TRP_UNLIKELY(address->any.sa_family == AF_INET6) && !IN6_IS_ADDR_V4MAPPED(&address->in6.sin6_addr);
-    return size + (uint64_t)len * (is_ipv6 ? 48 : 28); /* The headers of IP and UDP. */
+    const uint64_t headers_size = is_ipv6 ? 48 : 28; /* The headers of IP and UDP. */
+    return size + len * headers_size;
 }
 
 static inline void trp_amplification_earn(trp_datagram_peer_t *peer, uint64_t credit)

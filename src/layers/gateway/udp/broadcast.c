@@ -18,7 +18,9 @@ static uint32_t peer_copy(trp_datagram_peer_t *peer, const uint8_t *data, size_t
     uint32_t taken = 0;
     for (uint32_t i = 0; i < len; i++) {
         const trp_parts_t parts = {.body = trp_view_make(data + i * cut, cut)};
-        taken += trp_datagram_put_parts(peer, &parts) == TROUPE_OK ? 1 : 0;
+        if (trp_datagram_put_parts(peer, &parts) == TROUPE_OK) {
+            taken++;
+        }
     }
     return taken;
 }
@@ -32,9 +34,11 @@ static uint32_t peer_share(trp_datagram_peer_t *peer, trp_body_t *body, const tr
     if (!trp_amplification_allows(peer, size, piece->frames) || trp_datagram_check_space(peer, size) != TROUPE_OK) {
         return 0;
     }
-    bool is_taken = trp_datagram_run_share(peer, body, piece->data, piece->cut, piece->frames) ||
-                    (trp_datagram_relieve(peer->udp_socket) &&
-                     trp_datagram_run_share(peer, body, piece->data, piece->cut, piece->frames));
+
+    bool is_taken = trp_datagram_run_share(peer, body, piece->data, piece->cut, piece->frames);
+    if (!is_taken && trp_datagram_relieve(peer->udp_socket)) {
+        is_taken = trp_datagram_run_share(peer, body, piece->data, piece->cut, piece->frames);
+    }
     if (!is_taken) {
         return 0;
     }
@@ -46,17 +50,20 @@ static uint32_t peer_share(trp_datagram_peer_t *peer, trp_body_t *body, const tr
 /* How many of the span's frames fit one run. */
 static uint32_t span_run_len(const trp_batch_span_t *span)
 {
-    size_t len = span->cut == 0 ? TRP_DATAGRAM_RUN_LEN : TRP_DATAGRAM_SIZE_MAX / span->cut;
-    len = trp_min(len, TRP_DATAGRAM_RUN_LEN);
-    return len < span->frames ? (uint32_t)len : span->frames;
+    size_t len = TRP_DATAGRAM_RUN_LEN;
+    if (span->cut > 0) {
+        len = trp_min(len, TRP_DATAGRAM_SIZE_MAX / span->cut);
+    }
+    return (uint32_t)trp_min(len, span->frames);
 }
 
 static uint32_t peer_put_span(trp_datagram_peer_t *peer, trp_body_t *body, trp_batch_span_t span)
 {
-    uint32_t taken = 0;
     if (span.cut > TRP_DATAGRAM_SIZE_MAX) {
         return 0;
     }
+
+    uint32_t taken = 0;
     while (span.frames > 0) {
         trp_batch_span_t piece = span;
         piece.frames = span_run_len(&span);
@@ -76,9 +83,16 @@ static uint32_t peer_put_conflated(trp_datagram_peer_t *peer, const trp_batch_t 
     for (uint32_t i = 0; i < batch->frames; i++) {
         const trp_batch_key_t *key = trp_batch_key(batch, i);
         const trp_parts_t parts = {.body = trp_view_make(bytes + begin, key->end - begin)};
-        troupe_err_t err = parts.body.size > 0 ? trp_datagram_put_conflated(peer, key->key, &parts)
-                                               : trp_datagram_put_parts(peer, &parts);
-        taken += err == TROUPE_OK ? 1 : 0;
+        troupe_err_t err = TROUPE_OK;
+        if (parts.body.size > 0) {
+            err = trp_datagram_put_conflated(peer, key->key, &parts);
+        } else {
+            err = trp_datagram_put_parts(peer, &parts);
+        }
+
+        if (err == TROUPE_OK) {
+            taken++;
+        }
         begin = key->end;
     }
 
@@ -87,8 +101,6 @@ static uint32_t peer_put_conflated(trp_datagram_peer_t *peer, const trp_batch_t 
 
 static uint32_t peer_put(trp_datagram_peer_t *peer, const trp_batch_t *batch)
 {
-    trp_batch_span_t span = {.next = 0};
-    uint32_t taken = 0;
     if (peer->udp_socket == nullptr) {
         return 0;
     }
@@ -99,6 +111,9 @@ static uint32_t peer_put(trp_datagram_peer_t *peer, const trp_batch_t *batch)
     if (trp_datagram_join(peer, SIZE_MAX) != TROUPE_OK) { /* Conflated frames go first. */
         return 0;
     }
+
+    trp_batch_span_t span = {};
+    uint32_t taken = 0;
     while (trp_batch_next(batch, &span)) {
         taken += peer_put_span(peer, batch->body, span);
     }

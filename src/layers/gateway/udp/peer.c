@@ -43,7 +43,8 @@ static void peer_begin_credit(trp_datagram_socket_t *udp_socket, trp_datagram_pe
 
     trp_list_push_back(&udp_socket->unconfirmed, &peer->session.peer.unconfirmed_link);
     udp_socket->unconfirmed_len++;
-    peer->session.peer.credit = plan->amplification_max == TROUPE_AMPLIFICATION_ANY ? TRP_AMPLIFICATION_ANY : 0;
+    const bool is_unlimited = plan->amplification_max == TROUPE_AMPLIFICATION_ANY;
+    peer->session.peer.credit = is_unlimited ? TRP_AMPLIFICATION_ANY : 0;
     trp_amplification_earn(peer, udp_socket->credit);
 }
 
@@ -313,10 +314,9 @@ static void heartbeat_on_alarm(trp_dispatcher_t *d, trp_alarm_t *alarm)
     }
 
     peer->was_asked = is_quiet && !peer->was_asked;
-    if (peer->was_asked && peer_send_heartbeat(peer)) {
-        if (!is_heard && own->asked_ns == 0) {
-            own->asked_ns = d->now;
-        }
+    const bool is_sent = peer->was_asked && peer_send_heartbeat(peer);
+    if (is_sent && !is_heard && own->asked_ns == 0) {
+        own->asked_ns = d->now;
     }
 
     own->last_in = peer_heard(peer);

@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "base/assert.h"
+#include "base/number.h"
 #include "gateway/limits.h"
 #include "gateway/session_origin.h"
 #include "gateway/udp/amplification.h"
@@ -29,7 +30,7 @@ typedef struct entry {
 
 static inline trp_view_t entry_next_datagram(entry_t *entry)
 {
-    size_t size = entry->cut < entry->size ? entry->cut : entry->size;
+    size_t size = trp_min(entry->cut, entry->size);
     trp_view_t datagram = trp_view_make(entry->data, size);
     entry->data += size;
     entry->size -= size;
@@ -48,12 +49,13 @@ static TRP_NOINLINE bool peer_next_framed(trp_datagram_peer_t *peer, entry_t *en
 {
     const trp_framer_t *framer = &peer->udp_socket->plan.source->framer;
     while (entry->frames.size > 0 || entry->left > 0) {
-        trp_framer_state_t state = {.searched = 0, .needed = 0};
-        trp_framed_t frame;
         if (entry->frames.size == 0) {
             entry->frames = entry_next_datagram(entry);
             peer->session.bytes_in += entry->frames.size;
         }
+
+        trp_framer_state_t state = {};
+        trp_framed_t frame;
         if (entry->frames.size > 0 && trp_framer_next(framer, &state, entry->frames, &frame) == TRP_FRAMER_FRAME) {
             entry->frames.data += frame.consumed;
             entry->frames.size -= frame.consumed;
@@ -149,12 +151,15 @@ static void peer_queue(trp_datagram_peer_t *peer, entry_t *entry)
             peer->udp_socket->tally.drops.busy++;
             continue;
         }
-        trp_incoming_t in = {.target = cell->id,
-                             .data = body.data,
-                             .size = body.size,
-                             .type = TROUPE_TYPE_BYTES.id,
-                             .is_frame = true,
-                             .origin = TRP_RECEIVED};
+
+        trp_incoming_t in = {
+            .target = cell->id,
+            .data = body.data,
+            .size = body.size,
+            .type = TROUPE_TYPE_BYTES.id,
+            .is_frame = true,
+            .origin = TRP_RECEIVED,
+        };
         peer->session.frames_in++;
         trp_deliver_user(d, &in);
     }
@@ -165,10 +170,11 @@ static void peer_handle(trp_datagram_peer_t *peer, entry_t *entry)
 {
     const trp_dispatcher_t *d = peer->session.shard->d;
     bool has_more = true;
-    bool may_take = true;
-    while (has_more && may_take && peer->session.cell != nullptr && trp_inline_is_possible(peer->session.cell)) {
+    while (has_more && peer->session.cell != nullptr && trp_inline_is_possible(peer->session.cell)) {
         has_more = peer_hand_over(peer, entry);
-        may_take = !trp_dispatcher_has_runnable(d);
+        if (trp_dispatcher_has_runnable(d)) {
+            break;
+        }
     }
 
     if (has_more && peer->session.cell != nullptr) {
@@ -193,7 +199,7 @@ static TRP_NOINLINE void peer_frame_rate(trp_datagram_peer_t *peer, entry_t *ent
     const trp_token_bucket_t *rate = &peer->session.source->rules.frames;
     const uint64_t now = peer->session.shard->d->now;
     const uint64_t level = trp_token_bucket_level(rate, &peer->session.frame_rate, now) / TRP_NS_PER_S;
-    const uint32_t taken = level < entry->left ? (uint32_t)level : entry->left;
+    const uint32_t taken = (uint32_t)trp_min(level, entry->left);
     (void)trp_token_bucket_take(rate, &peer->session.frame_rate, taken, now);
 
     if (taken == entry->left) {
@@ -217,7 +223,10 @@ static void udp_socket_handle(trp_datagram_socket_t *udp_socket, entry_t *entry)
     while (entry->left > 0 || entry->frames.size > 0) {
         trp_datagram_peer_t *peer = trp_datagram_peer_at(udp_socket, entry->address, entry->address_size);
         if (peer == nullptr) {
-            udp_socket->tally.refused += entry->left + (entry->frames.size > 0 ? 1 : 0);
+            udp_socket->tally.refused += entry->left;
+            if (entry->frames.size > 0) { /* The current datagram counts too. */
+                udp_socket->tally.refused++;
+            }
             return;
         }
 
@@ -263,7 +272,17 @@ static void entry_set_local(entry_t *entry, int level, const void *data)
     if (!IN6_IS_ADDR_LINKLOCAL(address)) {
         entry->local.in6.ipi6_ifindex = 0;
     }
-    entry->local_size = IN6_IS_ADDR_MULTICAST(address) ? 0 : sizeof(entry->local.in6);
+
+    const bool is_multicast = IN6_IS_ADDR_MULTICAST(address);
+    entry->local_size = is_multicast ? 0 : sizeof(entry->local.in6);
+}
+
+static bool control_is_local_address(const struct cmsghdr *control)
+{
+    if (control->cmsg_level == IPPROTO_IP) {
+        return control->cmsg_type == IP_PKTINFO;
+    }
+    return control->cmsg_level == IPPROTO_IPV6 && control->cmsg_type == IPV6_PKTINFO;
 }
 
 static void entry_read_control(trp_datagram_socket_t *udp_socket, struct msghdr *header, entry_t *entry)
@@ -279,8 +298,7 @@ static void entry_read_control(trp_datagram_socket_t *udp_socket, struct msghdr 
             uint32_t total = 0;
             memcpy(&total, CMSG_DATA(at), sizeof(total));
             udp_socket_count_overrun(udp_socket, total);
-        } else if ((at->cmsg_level == IPPROTO_IP && at->cmsg_type == IP_PKTINFO) ||
-                   (at->cmsg_level == IPPROTO_IPV6 && at->cmsg_type == IPV6_PKTINFO)) {
+        } else if (control_is_local_address(at)) {
             entry_set_local(entry, at->cmsg_level, CMSG_DATA(at));
         }
     }
@@ -290,12 +308,15 @@ static void entry_read_control(trp_datagram_socket_t *udp_socket, struct msghdr 
 static uint32_t udp_socket_take(trp_datagram_socket_t *udp_socket, struct mmsghdr *message)
 {
     struct msghdr *header = &message->msg_hdr;
-    entry_t entry = {.data = header->msg_iov->iov_base,
-                     .size = message->msg_len,
-                     .cut = message->msg_len,
-                     .left = 1,
-                     .address = header->msg_name,
-                     .address_size = header->msg_namelen};
+    entry_t entry = {
+        .data = header->msg_iov->iov_base,
+        .size = message->msg_len,
+        .cut = message->msg_len,
+        .left = 1,
+        .address = header->msg_name,
+        .address_size = header->msg_namelen,
+    };
+
     if (header->msg_controllen > 0) {
         entry_read_control(udp_socket, header, &entry);
     }
@@ -354,13 +375,15 @@ void trp_datagram_read(trp_datagram_socket_t *udp_socket)
         trp_datagram_socket_pause(udp_socket);
         return;
     }
-    bool may_have_more = true;
-    for (uint32_t i = 0; i < TRP_GATEWAY_READS_MAX && may_have_more; i++) {
+
+    for (uint32_t i = 0; i < TRP_GATEWAY_READS_MAX; i++) {
         udp_socket->is_reading = true;
-        may_have_more = udp_socket_receive_batch(udp_socket, buffers);
+        const bool may_have_more = udp_socket_receive_batch(udp_socket, buffers);
         udp_socket->is_reading = false;
 
         udp_socket_answer(udp_socket);
-        may_have_more = may_have_more && !trp_dispatcher_has_runnable(udp_socket->shard->d);
+        if (!may_have_more || trp_dispatcher_has_runnable(udp_socket->shard->d)) {
+            break;
+        }
     }
 }

@@ -28,7 +28,10 @@ static inline troupe_err_t trp_datagram_check_space(trp_datagram_peer_t *peer, s
 {
     size_t waiting = peer->session.output.size + peer->runs_len * sizeof(trp_datagram_run_t);
     bool is_full = waiting > 0 && waiting + size > peer->session.source->rules.send_size_max;
-    return TRP_UNLIKELY(is_full) ? trp_datagram_make_space(peer, size) : TROUPE_OK;
+    if (TRP_UNLIKELY(is_full)) {
+        return trp_datagram_make_space(peer, size);
+    }
+    return TROUPE_OK;
 }
 
 /* Updates the socket's rank among the slow clients. It has one only while it is full. */

@@ -34,9 +34,15 @@ troupe_text_t trp_http_take(troupe_text_t *list, char separator)
     if (list->size == 0) {
         return *list;
     }
+
+    troupe_text_t item = *list;
+    size_t taken = list->size;
     const char *end = memchr(list->data, separator, list->size);
-    const troupe_text_t item = {.data = list->data, .size = end != nullptr ? (size_t)(end - list->data) : list->size};
-    const size_t taken = item.size + (end != nullptr ? 1 : 0);
+    if (end != nullptr) {
+        item.size = (size_t)(end - list->data);
+        taken = item.size + 1;
+    }
+
     *list = (troupe_text_t){.data = list->data + taken, .size = list->size - taken};
     return text_trim(item);
 }
@@ -44,16 +50,24 @@ troupe_text_t trp_http_take(troupe_text_t *list, char separator)
 /* Independent of the locale. */
 static int lower(char c)
 {
-    return c >= 'A' && c <= 'Z' ? c - 'A' + 'a' : c;
+    if (c >= 'A' && c <= 'Z') {
+        return c - 'A' + 'a';
+    }
+    return c;
 }
 
 bool trp_http_same(troupe_text_t one, troupe_text_t other)
 {
-    bool is_same = one.size == other.size;
-    for (size_t i = 0; is_same && i < one.size; i++) {
-        is_same = lower(one.data[i]) == lower(other.data[i]);
+    if (one.size != other.size) {
+        return false;
     }
-    return is_same;
+
+    for (size_t i = 0; i < one.size; i++) {
+        if (lower(one.data[i]) != lower(other.data[i])) {
+            return false;
+        }
+    }
+    return true;
 }
 
 /* ---- parsing --------------------------------------------------------------------------------- */
@@ -93,7 +107,8 @@ static int parse_on_name(llhttp_t *parser, const char *at, size_t size)
         parse->result = TROUPE_ETOOBIG;
         return -1;
     }
-    headers->items[headers->len++] = (trp_http_field_t){.name = {at, size}, .value = {at, 0}};
+
+    headers->items[headers->len++] = (trp_http_field_t){.name = {.data = at, .size = size}, .value = {.data = at}};
     return 0;
 }
 
@@ -108,14 +123,25 @@ static int parse_on_value(llhttp_t *parser, const char *at, size_t size)
     return 0;
 }
 
+static trp_http_method_t parse_method(const llhttp_t *parser)
+{
+    switch (parser->method) {
+    case HTTP_GET:
+        return TRP_HTTP_GET;
+    case HTTP_HEAD:
+        return TRP_HTTP_HEAD;
+    case HTTP_OPTIONS:
+        return TRP_HTTP_OPTIONS;
+    default:
+        return TRP_HTTP_OTHER;
+    }
+}
+
 static int parse_on_head(llhttp_t *parser)
 {
     http_parse_t *parse = parser->data;
     trp_http_head_t *head = parse->head;
-    head->method = parser->method == HTTP_GET       ? TRP_HTTP_GET
-                   : parser->method == HTTP_HEAD    ? TRP_HTTP_HEAD
-                   : parser->method == HTTP_OPTIONS ? TRP_HTTP_OPTIONS
-                                                    : TRP_HTTP_OTHER;
+    head->method = parse_method(parser);
     head->status = parser->status_code;
     head->is_current = parser->http_major == 1 && parser->http_minor == 1;
     head->has_body = parser->content_length > 0 || trp_http_count(head, "Transfer-Encoding") > 0;
@@ -155,14 +181,17 @@ static troupe_err_t query_parse(char *text, troupe_text_t query, trp_http_fields
 
 troupe_err_t trp_http_parse(char *text, size_t size, bool is_response, trp_http_head_t *ret_head)
 {
-    static const llhttp_settings_t settings = {.on_url = parse_on_target,
-                                               .on_header_field = parse_on_name,
-                                               .on_header_value = parse_on_value,
-                                               .on_headers_complete = parse_on_head};
-    http_parse_t parse = {.head = ret_head, .target = {text, 0}, .result = TROUPE_EPROTOCOL};
-    llhttp_t parser;
+    static const llhttp_settings_t settings = {
+        .on_url = parse_on_target,
+        .on_header_field = parse_on_name,
+        .on_header_value = parse_on_value,
+        .on_headers_complete = parse_on_head,
+    };
     ret_head->headers.len = 0;
     ret_head->parameters.len = 0;
+
+    http_parse_t parse = {.head = ret_head, .target = {.data = text}, .result = TROUPE_EPROTOCOL};
+    llhttp_t parser;
     llhttp_init(&parser, is_response ? HTTP_RESPONSE : HTTP_REQUEST, &settings);
     parser.data = &parse;
     const llhttp_errno_t error = llhttp_execute(&parser, text, size);
@@ -215,7 +244,9 @@ uint32_t trp_http_count(const trp_http_head_t *head, const char *name)
 {
     uint32_t count = 0;
     for (uint32_t i = 0; i < head->headers.len; i++) {
-        count += trp_http_is(head->headers.items[i].name, name) ? 1 : 0;
+        if (trp_http_is(head->headers.items[i].name, name)) {
+            count++;
+        }
     }
     return count;
 }
@@ -238,13 +269,18 @@ troupe_text_t trp_http_parameter(const trp_http_head_t *head, troupe_text_t name
 
 troupe_text_t troupe_http_path(const troupe_http_request_t *request)
 {
-    return request != nullptr ? request->path : troupe_text_from(nullptr);
+    if (request == nullptr) {
+        return troupe_text_from(nullptr);
+    }
+    return request->path;
 }
 
 troupe_text_t troupe_http_header(const troupe_http_request_t *request, const char *name)
 {
-    return request != nullptr ? fields_find(&request->headers, troupe_text_from(name), trp_http_same)
-                              : troupe_text_from(nullptr);
+    if (request == nullptr) {
+        return troupe_text_from(nullptr);
+    }
+    return fields_find(&request->headers, troupe_text_from(name), trp_http_same);
 }
 
 troupe_text_t troupe_http_cookie(const troupe_http_request_t *request, const char *name)
@@ -260,7 +296,15 @@ troupe_text_t troupe_http_cookie(const troupe_http_request_t *request, const cha
 
 troupe_text_t troupe_http_query(const troupe_http_request_t *request, const char *name)
 {
-    return request != nullptr ? trp_http_parameter(request, troupe_text_from(name)) : troupe_text_from(nullptr);
+    if (request == nullptr) {
+        return troupe_text_from(nullptr);
+    }
+    return trp_http_parameter(request, troupe_text_from(name));
+}
+
+static bool http_is_ipv4_char(char c)
+{
+    return c == '.' || (c >= '0' && c <= '9');
 }
 
 bool trp_http_is_address(troupe_text_t authority)
@@ -271,7 +315,7 @@ bool trp_http_is_address(troupe_text_t authority)
 
     const troupe_text_t host = trp_http_take(&authority, ':');
     size_t at = 0;
-    while (at < host.size && (host.data[at] == '.' || (host.data[at] >= '0' && host.data[at] <= '9'))) {
+    while (at < host.size && http_is_ipv4_char(host.data[at])) {
         at++;
     }
 

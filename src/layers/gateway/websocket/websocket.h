@@ -18,7 +18,7 @@
 #include "gateway/websocket/websocket_frame.h"
 #include "gateway/websocket/websocket_handshake.h"
 
-typedef enum trp_ws_state {
+typedef enum trp_ws_state : uint8_t {
     TRP_WS_UPGRADING, /* There is no actor. */
     TRP_WS_GUARDED,   /* The actor has to accept or refuse. */
     TRP_WS_REFUSED,
@@ -53,7 +53,7 @@ typedef struct trp_websocket {
     uint32_t given;    /* and the bytes of it already passed on. */
     /* Bytes of the last read. Earlier complete messages have reached the actor. */
     uint32_t fetched;
-    uint8_t state;  /* trp_ws_state_t */
+    trp_ws_state_t state;
     uint8_t end;    /* A troupe_session_end_t, reported after the decoded messages. */
     bool is_behind; /* There may be messages in `rest`. */
     bool may_read;  /* The last read was full. */
@@ -65,7 +65,10 @@ typedef struct trp_websocket {
 /* NULL if the session is not a WebSocket. */
 static inline trp_websocket_t *trp_websocket_of(const trp_gateway_session_t *session)
 {
-    return session->transport->wrap != nullptr ? (trp_websocket_t *)(uintptr_t)session->transport : nullptr;
+    if (session->transport->wrap == nullptr) {
+        return nullptr;
+    }
+    return (trp_websocket_t *)(uintptr_t)session->transport;
 }
 
 /* ---- reading --------------------------------------------------------------------------------- */

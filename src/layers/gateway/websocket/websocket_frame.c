@@ -21,7 +21,13 @@ static uint8_t *bytes_take(trp_ws_bytes_t *bytes, size_t size)
 
 static size_t character_size(uint8_t first)
 {
-    return first >= 0xf0 ? 4 : first >= 0xe0 ? 3 : first >= 0xc0 ? 2 : 1;
+    if (first >= 0xf0) {
+        return 4;
+    }
+    if (first >= 0xe0) {
+        return 3;
+    }
+    return first >= 0xc0 ? 2 : 1;
 }
 
 /* The size of an incomplete UTF-8 sequence at the end. */
@@ -40,7 +46,10 @@ static bool character_may_end(const uint8_t *beginning, size_t size)
 {
     uint8_t whole[UTF8_SIZE_MAX] = {0x80, 0x80, 0x80, 0x80};
     memcpy(whole, beginning, size);
-    return size == 1 ? whole[0] >= 0xc2 && whole[0] <= 0xf4 : trp_text_is_utf8(whole, character_size(whole[0]));
+    if (size == 1) {
+        return whole[0] >= 0xc2 && whole[0] <= 0xf4;
+    }
+    return trp_text_is_utf8(whole, character_size(whole[0]));
 }
 
 /* Validates text incrementally, so that invalid UTF-8 fails at once. */
@@ -52,7 +61,11 @@ static bool decoder_check_text(trp_ws_decoder_t *decoder, bool is_whole)
     }
 
     const uint8_t *text = decoder->message.data + decoder->checked;
-    const size_t open = is_whole ? 0 : text_open_size(text, size);
+    size_t open = 0;
+    if (!is_whole) {
+        open = text_open_size(text, size);
+    }
+
     decoder->checked += (uint32_t)(size - open);
     return trp_utf8_check(text, size - open) && (open == 0 || character_may_end(text + size - open, open));
 }
@@ -63,7 +76,11 @@ static troupe_err_t head_check(const trp_ws_decoder_t *decoder, const trp_ws_rul
 {
     const unsigned opcode = head->bits & TRP_WS_OPCODE;
     const bool begins = opcode == TRP_WS_TEXT || opcode == TRP_WS_BINARY;
-    const unsigned forbidden = TRP_WS_RESERVED | (begins && rules->deflate != nullptr ? 0 : TRP_WS_DEFLATED);
+    unsigned forbidden = TRP_WS_RESERVED;
+    if (!begins || rules->deflate == nullptr) {
+        forbidden |= TRP_WS_DEFLATED;
+    }
+
     if ((head->bits & forbidden) != 0 || head->is_masked != rules->is_masked || !head->is_shortest) {
         return TROUPE_EPROTOCOL;
     }
@@ -71,7 +88,10 @@ static troupe_err_t head_check(const trp_ws_decoder_t *decoder, const trp_ws_rul
     if ((opcode & TRP_WS_CONTROL) != 0) {
         const bool is_good =
             opcode <= TRP_WS_PONG && (head->bits & TRP_WS_FINAL) != 0 && head->size <= TRP_WS_SHORT_SIZE_MAX;
-        return is_good ? TROUPE_OK : TROUPE_EPROTOCOL;
+        if (!is_good) {
+            return TROUPE_EPROTOCOL;
+        }
+        return TROUPE_OK;
     }
 
     if (opcode > TRP_WS_BINARY || begins != (decoder->fragments == 0)) {
@@ -80,7 +100,10 @@ static troupe_err_t head_check(const trp_ws_decoder_t *decoder, const trp_ws_rul
 
     const bool fits =
         head->size <= rules->size_max - decoder->message.size && decoder->fragments < rules->fragments_max;
-    return fits ? TROUPE_OK : TROUPE_ETOOBIG;
+    if (!fits) {
+        return TROUPE_ETOOBIG;
+    }
+    return TROUPE_OK;
 }
 
 /* Whether the frame is a complete, uncompressed message. */
@@ -101,7 +124,11 @@ static troupe_err_t close_check(trp_view_t body)
     if (body.size < code || !trp_ws_is_close_code(trp_load_be16(body.data))) {
         return TROUPE_EPROTOCOL;
     }
-    return trp_utf8_check(body.data + code, body.size - code) ? TROUPE_OK : TROUPE_EBODY;
+    if (!trp_utf8_check(body.data + code, body.size - code)) {
+        return TROUPE_EBODY;
+    }
+
+    return TROUPE_OK;
 }
 
 static trp_word_pair_t pair_unmask(const uint8_t *from, uint32_t mask)
@@ -143,19 +170,27 @@ static troupe_err_t decode_whole(const trp_ws_head_t *head, uint8_t *payload, tr
     message->body = trp_view_make(to, size);
 
     if (message->opcode == TRP_WS_TEXT) {
-        return TRP_LIKELY(is_ascii) || trp_text_is_utf8(to, size) ? TROUPE_OK : TROUPE_EBODY;
+        if (TRP_LIKELY(is_ascii) || trp_text_is_utf8(to, size)) {
+            return TROUPE_OK;
+        }
+        return TROUPE_EBODY;
     }
-    return message->opcode == TRP_WS_CLOSE ? close_check(message->body) : TROUPE_OK;
+    if (message->opcode == TRP_WS_CLOSE) {
+        return close_check(message->body);
+    }
+    return TROUPE_OK;
 }
 
 /* ---- messages in parts ----------------------------------------------------------------------- */
 
 static void decoder_begin_frame(trp_ws_decoder_t *decoder, const trp_ws_head_t *head)
 {
-    if (decoder->fragments++ == 0) {
+    if (decoder->fragments == 0) {
         decoder->bits = head->bits;
         decoder->checked = 0;
     }
+
+    decoder->fragments++;
     decoder->left = (uint32_t)head->size;
     decoder->mask = head->mask;
     decoder->is_final = (head->bits & TRP_WS_FINAL) != 0;
@@ -177,14 +212,18 @@ static troupe_err_t decoder_finish(trp_ws_decoder_t *decoder, const trp_ws_rules
     decoder->fragments = 0;
     message->opcode = (trp_ws_opcode_t)(decoder->bits & TRP_WS_OPCODE);
     message->body = trp_view_make(decoder->message.data, decoder->message.size);
-    return decoder_check_text(decoder, true) ? TROUPE_OK : TROUPE_EBODY;
+    if (!decoder_check_text(decoder, true)) {
+        return TROUPE_EBODY;
+    }
+
+    return TROUPE_OK;
 }
 
 /* Appends the available payload. EAGAIN: the message is incomplete. */
 static TRP_NOINLINE troupe_err_t decoder_gather(trp_ws_decoder_t *decoder, const trp_ws_rules_t *rules,
                                                 trp_ws_bytes_t *bytes, trp_ws_message_t *message)
 {
-    const size_t size = bytes->size < decoder->left ? bytes->size : decoder->left;
+    const size_t size = trp_min(bytes->size, decoder->left);
     uint8_t *payload = bytes_take(bytes, size);
     decoder->left -= (uint32_t)size;
     decoder->mask = trp_ws_mask(payload, size, decoder->mask);
@@ -195,8 +234,11 @@ static TRP_NOINLINE troupe_err_t decoder_gather(trp_ws_decoder_t *decoder, const
     if (decoder->left == 0 && decoder->is_final) {
         return decoder_finish(decoder, rules, message);
     }
-    const bool is_good = (decoder->bits & TRP_WS_DEFLATED) != 0 || decoder_check_text(decoder, false);
-    return is_good ? TROUPE_EAGAIN : TROUPE_EBODY;
+
+    if ((decoder->bits & TRP_WS_DEFLATED) == 0 && !decoder_check_text(decoder, false)) {
+        return TROUPE_EBODY;
+    }
+    return TROUPE_EAGAIN;
 }
 
 static troupe_err_t decode_frame(trp_ws_decoder_t *decoder, const trp_ws_rules_t *rules, trp_ws_bytes_t *bytes,
@@ -204,7 +246,11 @@ static troupe_err_t decode_frame(trp_ws_decoder_t *decoder, const trp_ws_rules_t
 {
     trp_ws_head_t head;
     const size_t head_size = trp_ws_head_get(bytes->data, bytes->size, &head);
-    TROUPE_TRY(head_size > 0 ? head_check(decoder, rules, &head) : TROUPE_EAGAIN);
+    if (head_size == 0) {
+        return TROUPE_EAGAIN;
+    }
+    TROUPE_TRY(head_check(decoder, rules, &head));
+
     if (TRP_LIKELY(head_stands_alone(&head) && head.size <= bytes->size - head_size)) {
         uint8_t *frame = bytes_take(bytes, head_size + (size_t)head.size);
         return decode_whole(&head, frame + head_size, message);
@@ -229,8 +275,11 @@ troupe_err_t trp_ws_decode(trp_ws_decoder_t *decoder, const trp_ws_rules_t *rule
     troupe_err_t err = TROUPE_EAGAIN;
     for (size_t before = 0; err == TROUPE_EAGAIN && bytes->size != before;) {
         before = bytes->size;
-        err = decoder->left > 0 ? decoder_gather(decoder, rules, bytes, message)
-                                : decode_frame(decoder, rules, bytes, message);
+        if (decoder->left > 0) {
+            err = decoder_gather(decoder, rules, bytes, message);
+        } else {
+            err = decode_frame(decoder, rules, bytes, message);
+        }
     }
     return err;
 }

@@ -52,17 +52,33 @@ static inline size_t trp_ws_head_get(const uint8_t *data, size_t size, trp_ws_he
     }
 
     const unsigned size_field = data[1] & ~TRP_WS_MASKED;
+    size_t bare = 2;
+    if (size_field == TRP_WS_SIZE_64) {
+        bare = 10;
+    } else if (size_field == TRP_WS_SIZE_16) {
+        bare = 4;
+    }
+
     const bool is_masked = (data[1] & TRP_WS_MASKED) != 0;
-    const size_t bare = size_field == TRP_WS_SIZE_64 ? 10 : size_field == TRP_WS_SIZE_16 ? 4 : 2;
-    const size_t whole = bare + (is_masked ? sizeof(uint32_t) : 0);
+    const size_t mask_size = is_masked ? sizeof(uint32_t) : 0;
+    const size_t whole = bare + mask_size;
     if (size < whole) {
         return 0;
     }
-    *ret_head = (trp_ws_head_t){.size = size_field,
-                                .mask = is_masked ? trp_load_le32(data + bare) : 0,
-                                .bits = data[0],
-                                .is_masked = is_masked,
-                                .is_shortest = true};
+
+    uint32_t mask = 0;
+    if (is_masked) {
+        mask = trp_load_le32(data + bare);
+    }
+
+    *ret_head = (trp_ws_head_t){
+        .size = size_field,
+        .mask = mask,
+        .bits = data[0],
+        .is_masked = is_masked,
+        .is_shortest = true,
+    };
+
     if (size_field == TRP_WS_SIZE_16) {
         ret_head->size = trp_load_be16(data + 2);
         ret_head->is_shortest = ret_head->size > TRP_WS_SHORT_SIZE_MAX;
@@ -75,7 +91,10 @@ static inline size_t trp_ws_head_get(const uint8_t *data, size_t size, trp_ws_he
 
 static inline size_t trp_ws_head_size(size_t size)
 {
-    return size <= TRP_WS_SHORT_SIZE_MAX ? 2 : size <= UINT16_MAX ? 4 : 10;
+    if (size <= TRP_WS_SHORT_SIZE_MAX) {
+        return 2;
+    }
+    return size <= UINT16_MAX ? 4 : 10;
 }
 
 /* Writes the head of a final frame without a mask; returns its size. */
@@ -118,7 +137,8 @@ static inline uint32_t trp_ws_mask(uint8_t *data, size_t size, uint32_t mask)
 /* Whether a close frame may carry the code (7.4, and IANA's registry). */
 static inline bool trp_ws_is_close_code(uint32_t code)
 {
-    return (code >= 1000 && code <= 1003) || (code >= 1007 && code <= 1014) || (code >= 3000 && code <= 4999);
+    const bool is_standard = (code >= 1000 && code <= 1003) || (code >= 1007 && code <= 1014);
+    return is_standard || (code >= 3000 && code <= 4999);
 }
 
 /* ---- the decoder ----------------------------------------------------------------------------- */

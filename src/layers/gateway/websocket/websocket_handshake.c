@@ -99,14 +99,20 @@ static bool offer_take(offer_t *offer, troupe_text_t parameter)
     if (trp_http_is(name, "server_max_window_bits")) {
         return offer_set(&offer->server_bits, offer_bits(value));
     }
-    return trp_http_is(name, "client_max_window_bits") &&
-           offer_set(&offer->client_bits, value.size == 0 ? WINDOW_BITS_MAX : offer_bits(value));
+    if (!trp_http_is(name, "client_max_window_bits")) {
+        return false;
+    }
+
+    if (value.size == 0) {
+        return offer_set(&offer->client_bits, WINDOW_BITS_MAX);
+    }
+    return offer_set(&offer->client_bits, offer_bits(value));
 }
 
 /* Returns false for another extension, or an unknown, invalid or repeated parameter. */
 static bool offer_parse(troupe_text_t text, offer_t *ret_offer)
 {
-    *ret_offer = (offer_t){.server_forgets = 0, .client_forgets = 0, .server_bits = 0, .client_bits = 0};
+    *ret_offer = (offer_t){};
     bool is_good = trp_http_is(trp_http_take(&text, ';'), "permessage-deflate");
     while (is_good && text.size > 0) {
         is_good = offer_take(ret_offer, trp_http_take(&text, ';'));
@@ -126,11 +132,15 @@ static trp_ws_verdict_t refusal(uint32_t status, const char *text)
 /* A browser sends spaces and letters beyond ASCII percent-encoded. */
 static bool file_is_at(const troupe_http_file_t *file, troupe_text_t path)
 {
+    const troupe_text_t own = troupe_text_from(file->path);
+    if (troupe_text_equal(path, own)) {
+        return true;
+    }
+
     char decoded[FILE_PATH_SIZE_MAX];
     troupe_text_t text = {.data = decoded, .size = 0};
-    return troupe_text_equal(path, troupe_text_from(file->path)) ||
-           (trp_text_percent_decode(path.data, path.size, decoded, sizeof(decoded), &text.size) == TROUPE_OK &&
-            troupe_text_equal(text, troupe_text_from(file->path)));
+    return trp_text_percent_decode(path.data, path.size, decoded, sizeof(decoded), &text.size) == TROUPE_OK &&
+           troupe_text_equal(text, own);
 }
 
 static const troupe_http_file_t *file_find(const troupe_websocket_options_t *options, troupe_text_t path)
@@ -140,7 +150,11 @@ static const troupe_http_file_t *file_find(const troupe_websocket_options_t *opt
             return &options->files[i];
         }
     }
-    return troupe_text_equal(path, troupe_text_from(options->health_path)) ? &trp_ws_health_page : nullptr;
+
+    if (troupe_text_equal(path, troupe_text_from(options->health_path))) {
+        return &trp_ws_health_page;
+    }
+    return nullptr;
 }
 
 static bool path_matches(troupe_text_t path, troupe_text_t pattern)
@@ -177,10 +191,14 @@ static const troupe_websocket_route_t *route_find(const troupe_websocket_options
 static bool request_has_key(const trp_http_head_t *request)
 {
     const troupe_text_t key = troupe_http_header(request, "Sec-WebSocket-Key");
+    if (trp_http_count(request, "Sec-WebSocket-Key") != 1 || key.size != KEY_SIZE) {
+        return false;
+    }
+
+    /* 16 bytes in base64 end with exactly two padding characters. */
+    const bool is_padded = memchr(key.data, '=', KEY_SIZE) == key.data + KEY_SIZE - 2 && key.data[KEY_SIZE - 1] == '=';
     uint8_t nonce[KEY_SIZE];
-    return trp_http_count(request, "Sec-WebSocket-Key") == 1 && key.size == KEY_SIZE &&
-           memchr(key.data, '=', KEY_SIZE) == key.data + KEY_SIZE - 2 && key.data[KEY_SIZE - 1] == '=' &&
-           EVP_DecodeBlock(nonce, (const uint8_t *)key.data, KEY_SIZE) > 0;
+    return is_padded && EVP_DecodeBlock(nonce, (const uint8_t *)key.data, KEY_SIZE) > 0;
 }
 
 /* "host" or "host:port", with the port made explicit. `port` is the default, and may be empty. */
@@ -191,22 +209,37 @@ typedef struct authority {
 
 static authority_t authority_parse(troupe_text_t text, troupe_text_t port)
 {
-    const char *colon = text.size > 0 ? memrchr(text.data, ':', text.size) : nullptr;
+    const char *colon = nullptr;
+    if (text.size > 0) {
+        colon = memrchr(text.data, ':', text.size);
+    }
     if (colon == nullptr || text.data[text.size - 1] == ']') {
         return (authority_t){.host = text, .port = port};
     }
 
     const size_t size = (size_t)(colon - text.data);
-    return (authority_t){.host = {text.data, size}, .port = {colon + 1, text.size - size - 1}};
+    return (authority_t){
+        .host = {.data = text.data, .size = size},
+        .port = {.data = colon + 1, .size = text.size - size - 1},
+    };
+}
+
+static const char *scheme_default_port(troupe_text_t scheme)
+{
+    if (trp_http_is(scheme, "https:")) {
+        return "443";
+    }
+    if (trp_http_is(scheme, "http:")) {
+        return "80";
+    }
+    return "";
 }
 
 /* Whether the origin's host and port are those of `other`, which takes its default port from the origin's scheme. */
 static bool origin_has_authority(troupe_text_t origin, troupe_text_t other)
 {
     const troupe_text_t scheme = trp_http_take(&origin, '/');
-    const troupe_text_t port = troupe_text_from(trp_http_is(scheme, "https:")  ? "443"
-                                                : trp_http_is(scheme, "http:") ? "80"
-                                                                               : "");
+    const troupe_text_t port = troupe_text_from(scheme_default_port(scheme));
     (void)trp_http_take(&origin, '/');
 
     const authority_t one = authority_parse(origin, port);
@@ -217,13 +250,16 @@ static bool origin_has_authority(troupe_text_t origin, troupe_text_t other)
 /* A listed origin may name its default port, and end with a slash. Others, such as "null", are compared as text. */
 static bool origin_is_listed_as(troupe_text_t listed, troupe_text_t origin)
 {
+    if (trp_http_same(listed, origin)) {
+        return true;
+    }
+
     troupe_text_t listed_rest = listed;
     troupe_text_t rest = origin;
     const bool is_same_scheme = trp_http_same(trp_http_take(&listed_rest, '/'), trp_http_take(&rest, '/'));
     (void)trp_http_take(&listed_rest, '/');
     const troupe_text_t authority = trp_http_take(&listed_rest, '/');
-    return trp_http_same(listed, origin) ||
-           (is_same_scheme && listed_rest.size == 0 && origin_has_authority(origin, authority));
+    return is_same_scheme && listed_rest.size == 0 && origin_has_authority(origin, authority);
 }
 
 static bool origin_is_allowed(const char *origins, const trp_http_head_t *request)
@@ -268,8 +304,10 @@ static trp_ws_terms_t terms_choose(const troupe_websocket_options_t *options, co
 static trp_ws_verdict_t check_upgrade(const troupe_websocket_options_t *options, const trp_http_head_t *request)
 {
     if (request->query_result != TROUPE_OK && head_upgrades(request)) {
-        return request->query_result == TROUPE_ETOOBIG ? refusal(431, "the query has more than 64 parameters")
-                                                       : refusal(400, "the query is not percent-encoded");
+        if (request->query_result == TROUPE_ETOOBIG) {
+            return refusal(431, "the query has more than 64 parameters");
+        }
+        return refusal(400, "the query is not percent-encoded");
     }
 
     const troupe_websocket_route_t *route = route_find(options, request);
@@ -305,9 +343,14 @@ trp_ws_verdict_t trp_ws_check_request(const troupe_websocket_options_t *options,
     if (request->has_body) {
         return refusal(400, "the request has a body");
     }
-    const troupe_http_file_t *file =
-        trp_http_lists(request, "Upgrade", "websocket") ? nullptr : file_find(options, request->path);
-    return file != nullptr ? (trp_ws_verdict_t){.status = TRP_HTTP_OK, .file = file} : check_upgrade(options, request);
+
+    if (!trp_http_lists(request, "Upgrade", "websocket")) {
+        const troupe_http_file_t *file = file_find(options, request->path);
+        if (file != nullptr) {
+            return (trp_ws_verdict_t){.status = TRP_HTTP_OK, .file = file};
+        }
+    }
+    return check_upgrade(options, request);
 }
 
 size_t trp_ws_write_accept(const trp_http_head_t *request, const trp_ws_terms_t *terms, char out[TRP_WS_ANSWER_SIZE])
@@ -379,15 +422,17 @@ troupe_err_t trp_ws_write_request(const troupe_websocket_options_t *options, con
 {
     char key[KEY_SIZE + 1];
     (void)EVP_EncodeBlock((uint8_t *)key, nonce, TRP_WS_NONCE_SIZE);
-    troupe_err_t err = trp_buf_append_format(
-        out,
-        "GET %s HTTP/1.1\r\nHost: %s\r\n" UPGRADE_LINES "Sec-WebSocket-Version: 13\r\nSec-WebSocket-Key: %s\r\n%s%s",
-        options->target, host, key, options->deflate.is_on ? DEFLATE_LINE "\r\n" : "",
-        options->headers != nullptr ? options->headers : "");
-    if (err == TROUPE_OK && options->subprotocols != nullptr) {
-        err = trp_buf_append_format(out, "Sec-WebSocket-Protocol: %s\r\n", options->subprotocols);
+
+    const char *deflate_line = options->deflate.is_on ? DEFLATE_LINE "\r\n" : "";
+    const char *headers = options->headers != nullptr ? options->headers : "";
+    TROUPE_TRY(trp_buf_append_format(out,
+                                     "GET %s HTTP/1.1\r\nHost: %s\r\n" UPGRADE_LINES
+                                     "Sec-WebSocket-Version: 13\r\nSec-WebSocket-Key: %s\r\n%s%s",
+                                     options->target, host, key, deflate_line, headers));
+
+    if (options->subprotocols != nullptr) {
+        TROUPE_TRY(trp_buf_append_format(out, "Sec-WebSocket-Protocol: %s\r\n", options->subprotocols));
     }
-    TROUPE_TRY(err);
     return trp_buf_append_string(out, "\r\n");
 }
 
@@ -400,19 +445,25 @@ static bool response_proves(const trp_http_head_t *response, const uint8_t nonce
            troupe_text_equal(troupe_http_header(response, "Sec-WebSocket-Accept"), troupe_text_from(proof));
 }
 
+/* Whether the server's choice fits what trp_ws_write_request offers. */
+static bool offer_is_acceptable(troupe_text_t text)
+{
+    offer_t offer;
+    return offer_parse(text, &offer) && offer.server_forgets != 0 && offer.client_bits == 0;
+}
+
 static const char *terms_accept(const troupe_websocket_options_t *options, const trp_http_head_t *response,
                                 trp_ws_terms_t *ret_terms)
 {
     const troupe_text_t chosen = troupe_http_header(response, "Sec-WebSocket-Protocol");
-    trp_http_items_t offers = {.head = response, .name = "Sec-WebSocket-Extensions", .separator = ','};
     trp_ws_terms_t terms = {.subprotocol = list_find(options->subprotocols, chosen, troupe_text_equal)};
     if (terms.subprotocol.size != chosen.size) {
         return "the server has chosen a subprotocol that was not offered";
     }
+
+    trp_http_items_t offers = {.head = response, .name = "Sec-WebSocket-Extensions", .separator = ','};
     for (troupe_text_t item; trp_http_next(&offers, &item);) {
-        offer_t offer;
-        if (!options->deflate.is_on || terms.inflates || !offer_parse(item, &offer) || offer.server_forgets == 0 ||
-            offer.client_bits != 0) {
+        if (!options->deflate.is_on || terms.inflates || !offer_is_acceptable(item)) {
             return "the server has chosen an extension or a parameter that was not offered";
         }
         terms.inflates = true;
@@ -475,17 +526,22 @@ static const char *route_validate(const troupe_websocket_route_t *route)
     if (route->path != nullptr && route->path[0] != '/') {
         return "websocket.routes: a path does not begin with /";
     }
-    const bool is_good = behavior == nullptr || (TRP_SIZED_IS_VALID(behavior) && behavior->receive != nullptr);
-    return is_good ? nullptr : "websocket.routes: a behavior is invalid; give it a receive function";
+    if (behavior != nullptr && (!TRP_SIZED_IS_VALID(behavior) || behavior->receive == nullptr)) {
+        return "websocket.routes: a behavior is invalid; give it a receive function";
+    }
+    return nullptr;
 }
 
 static const char *file_validate(const troupe_http_file_t *file)
 {
-    if (file->path == nullptr || file->path[0] != '/' || file->type == nullptr || !fits_header(file->type)) {
+    const bool has_path = file->path != nullptr && file->path[0] == '/';
+    if (!has_path || file->type == nullptr || !fits_header(file->type)) {
         return "websocket.files: each file needs a type, and a path that begins with /";
     }
-    const bool is_good = file->size <= OPTIONS_FILE_SIZE_MAX && (file->data != nullptr || file->size == 0);
-    return is_good ? nullptr : "websocket.files: each file needs data, of at most 1 MiB";
+    if (file->size > OPTIONS_FILE_SIZE_MAX || (file->data == nullptr && file->size > 0)) {
+        return "websocket.files: each file needs data, of at most 1 MiB";
+    }
+    return nullptr;
 }
 
 static const char *handshake_options_validate(const troupe_websocket_options_t *given)
@@ -496,7 +552,10 @@ static const char *handshake_options_validate(const troupe_websocket_options_t *
     if (given->subprotocols != nullptr && !fits_header(given->subprotocols)) {
         return "websocket.subprotocols must be one line of at most 255 bytes";
     }
-    if ((given->routes == nullptr && given->route_len > 0) || (given->files == nullptr && given->file_len > 0)) {
+
+    const bool lacks_routes = given->routes == nullptr && given->route_len > 0;
+    const bool lacks_files = given->files == nullptr && given->file_len > 0;
+    if (lacks_routes || lacks_files) {
         return "websocket.routes or files are missing";
     }
 
@@ -521,9 +580,10 @@ const char *trp_ws_options_validate(const troupe_session_options_t *session)
 {
     const troupe_framing_kind_t kind = session->framing.kind;
     if (kind != TROUPE_FRAMING_WEBSOCKET_TEXT && kind != TROUPE_FRAMING_WEBSOCKET_BINARY) {
-        return session->websocket != nullptr ? "websocket is set, but framing.kind is not a WebSocket "
-                                               "framing; set both or neither"
-                                             : nullptr;
+        if (session->websocket != nullptr) {
+            return "websocket is set, but framing.kind is not a WebSocket framing; set both or neither";
+        }
+        return nullptr;
     }
 
     if (session->transport != TROUPE_TRANSPORT_STREAM || session->half_closed_ms != 0) {
