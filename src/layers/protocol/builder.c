@@ -64,10 +64,12 @@ static troupe_err_t builder_options_take(const troupe_protocol_options_t *option
     if (options == nullptr || !builder_options_check(options)) {
         return TROUPE_EINVAL;
     }
+
     *ret_options = *options;
     ret_options->key_size = trp_or(options->key_size, TRP_PROTOCOL_KEY_SIZE);
     ret_options->depth_max = trp_or(options->depth_max, TRP_PROTOCOL_DEPTH);
     ret_options->values_max = trp_or(options->values_max, TRP_PROTOCOL_VALUES);
+
     if (options->key_member == nullptr) {
         ret_options->key_member = TRP_PROTOCOL_KEY_MEMBER;
     }
@@ -105,10 +107,12 @@ troupe_err_t troupe_protocol_create(const troupe_protocol_options_t *options, tr
     if (ret_protocol == nullptr || builder_options_take(TRP_SIZED_READ(options), &taken) != TROUPE_OK) {
         return TROUPE_EINVAL;
     }
+
     troupe_protocol_t *protocol = trp_calloc(1, sizeof(*protocol));
     if (protocol == nullptr) {
         return TROUPE_ENOMEM;
     }
+
     protocol->options = taken;
     protocol->limits = (trp_scan_limits_t){.depth_max = taken.depth_max, .values_max = taken.values_max};
     builder_options_policies(&taken, protocol->policies);
@@ -116,6 +120,7 @@ troupe_err_t troupe_protocol_create(const troupe_protocol_options_t *options, tr
         trp_free(protocol);
         return TROUPE_EINVAL;
     }
+
     *ret_protocol = protocol;
     return TROUPE_OK;
 }
@@ -125,6 +130,7 @@ void troupe_protocol_destroy(troupe_protocol_t **protocol)
     if (protocol == nullptr || *protocol == nullptr) {
         return;
     }
+
     troupe_protocol_t *gone = *protocol;
     *protocol = nullptr;
     trp_key_numbers_fini(&gone->numbers);
@@ -145,6 +151,7 @@ troupe_err_t trp_protocol_fail(troupe_protocol_t *protocol, troupe_err_t err, co
         va_end(arguments);
         protocol->error = err;
     }
+
     return protocol->error;
 }
 
@@ -177,6 +184,7 @@ bool trp_protocol_can_say(const troupe_protocol_t *protocol, troupe_key_t key, c
     if (size == 0 || size > TROUPE_KEY_NAME_SIZE_MAX) {
         return false;
     }
+
     *ret_text = "in JSON its name must be UTF-8 without quotes, backslashes and control characters";
     return protocol->options.key_kind == TROUPE_KEY_NAME ||
            (trp_text_is_utf8(key.name, size) && builder_is_plain(key.name));
@@ -194,6 +202,7 @@ static const char *builder_check_fields(const troupe_handler_t *handler)
     if (handler->codec == TROUPE_CODEC_RAW && (handler->field_len > 0 || handler->kinds != 0)) {
         return "raw bytes have no kinds and no fields";
     }
+
     for (size_t i = 0; i < handler->field_len; i++) {
         if (handler->fields[i].name == nullptr) {
             return "a field has no name";
@@ -208,6 +217,7 @@ static const char *builder_check_middleware(const troupe_protocol_t *protocol, c
         handler->middleware_len > TROUPE_MIDDLEWARE_MAX - protocol->use_len) {
         return "its middleware and their number don't fit";
     }
+
     for (size_t i = 0; i < handler->middleware_len; i++) {
         if (!TRP_SIZED_IS_VALID(&handler->middleware[i])) {
             return "a middleware has another size";
@@ -230,6 +240,7 @@ static const char *builder_check_handler(const troupe_protocol_t *protocol, cons
     if (handler->name != nullptr && strlen(handler->name) > TROUPE_KEY_NAME_SIZE_MAX) {
         return "its name is too long";
     }
+
     if ((unsigned)handler->codec > TROUPE_CODEC_MSGPACK) {
         return "there is no such codec";
     }
@@ -239,6 +250,7 @@ static const char *builder_check_handler(const troupe_protocol_t *protocol, cons
     if (handler->body_size_max != 0 && handler->body_size_max < handler->body_size_min) {
         return "its smallest body is larger than its largest";
     }
+
     text = builder_check_fields(handler);
     return text != nullptr ? text : builder_check_middleware(protocol, handler);
 }
@@ -260,6 +272,7 @@ troupe_err_t troupe_protocol_add(troupe_protocol_t *protocol, const troupe_handl
     if (protocol->len == TROUPE_HANDLERS_MAX) {
         return trp_protocol_fail(protocol, TROUPE_EFULL, "there are too many handlers");
     }
+
     /* The last row is kept for frames that no handler takes. */
     if (TRP_ARRAY_RESERVE(protocol->rows, protocol->capacity, protocol->len + 2, BUILDER_CAPACITY) != TROUPE_OK) {
         return trp_protocol_fail(protocol, TROUPE_ENOMEM, "out of memory");
@@ -281,6 +294,7 @@ troupe_err_t trp_protocol_add_step(troupe_protocol_t *protocol, const trp_step_t
     if (protocol->use_len == TROUPE_MIDDLEWARE_MAX) {
         return trp_protocol_fail(protocol, TROUPE_EFULL, "there are too many middleware");
     }
+
     protocol->uses[protocol->use_len] = *step;
     protocol->use_len += 1;
     return TROUPE_OK;
@@ -355,6 +369,7 @@ static trp_step_t *compile_chain_part(const troupe_protocol_t *protocol, const t
             *out++ = protocol->uses[i];
         }
     }
+
     for (size_t i = 0; i < row->handler.middleware_len; i++) {
         const troupe_middleware_t *own = &row->handler.middleware[i];
         if (own->is_early == is_early) {
@@ -372,6 +387,7 @@ static trp_step_t *compile_chain(const troupe_protocol_t *protocol, trp_protocol
     if (row->handler.handle != nullptr) {
         end = compile_chain_part(protocol, row, false, middle);
     }
+
     row->steps = out;
     row->early_len = (uint32_t)(middle - out);
     row->step_len = (uint32_t)(end - out);
@@ -388,6 +404,7 @@ static troupe_err_t compile_check_row(troupe_protocol_t *protocol, const trp_pro
         return trp_protocol_fail(protocol, TROUPE_EINVAL, "handler %" PRIu32 " \"%.64s\": it costs more than a burst",
                                  row->handler.number, (const char *)row->name.data);
     }
+
     return TROUPE_OK;
 }
 
@@ -403,14 +420,17 @@ static troupe_err_t compile_chains(troupe_protocol_t *protocol)
         TROUPE_TRY(compile_check_row(protocol, &protocol->rows[i]));
         step_len += protocol->use_len + protocol->rows[i].handler.middleware_len;
     }
+
     protocol->steps = trp_calloc(step_len + 1, sizeof(*protocol->steps));
     if (protocol->steps == nullptr) {
         return TROUPE_ENOMEM;
     }
+
     trp_step_t *out = protocol->steps;
     for (uint32_t i = 0; i <= protocol->len; i++) {
         out = compile_chain(protocol, &protocol->rows[i], out);
     }
+
     TRP_ASSERT(out <= protocol->steps + step_len);
     return TROUPE_OK;
 }
@@ -441,10 +461,12 @@ troupe_err_t troupe_protocol_build(troupe_protocol_t *protocol)
     if (protocol->len == 0) {
         return trp_protocol_fail(protocol, TROUPE_EINVAL, "there are no handlers");
     }
+
     troupe_err_t err = compile_all(protocol);
     if (err != TROUPE_OK) {
         return trp_protocol_fail(protocol, err, "out of memory");
     }
+
     protocol->is_built = true;
     return TROUPE_OK;
 }

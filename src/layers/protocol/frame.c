@@ -23,6 +23,7 @@ static trp_view_t frame_trim(trp_view_t text)
         text.data += 1;
         text.size -= 1;
     }
+
     while (text.size > 0 && frame_is_space(text.data[text.size - 1])) {
         text.size -= 1;
     }
@@ -49,6 +50,7 @@ static troupe_err_t frame_put_object(const troupe_protocol_t *protocol, troupe_k
     TRP_REFUSE_IF(TRP_CALLER_AS("troupe_protocol_*", nullptr),
                   text.size < 2 || text.data[0] != '{' || text.data[text.size - 1] != '}',
                   "the body must be a JSON object");
+
     trp_view_t members = frame_trim(trp_view_make(text.data + 1, text.size - 2));
     troupe_err_t err = frame_put_member(protocol, key, out);
     if (err == TROUPE_OK && members.size > 0) {
@@ -114,16 +116,13 @@ troupe_err_t trp_frame_put_error(const troupe_protocol_t *protocol, uint32_t cod
         trp_store_le16(head, (uint16_t)code);
     }
     head[2] = (uint8_t)about.size;
+
     TROUPE_TRY(trp_frame_put(protocol, protocol->options.error_key, trp_view_make(head, sizeof(head)), out));
     TROUPE_TRY(trp_buf_append(out, about.data, about.size));
     return trp_buf_append(out, text.data, text.size);
 }
 
-/* ---- key ------------------------------------------------------------------------------------- */
-
-/* Reading and writing keys. */
-
-/* ---- reading --------------------------------------------------------------------------------- */
+/* ---- reading keys ---------------------------------------------------------------------------- */
 
 static troupe_outcome_t key_enter(trp_run_t *run, uint32_t row)
 {
@@ -168,6 +167,7 @@ static troupe_outcome_t key_find_number(trp_run_t *run, trp_view_t frame)
     if (trp_view_take(&frame, protocol->options.key_size, &data) != TROUPE_OK) {
         return key_bad(run, "the key is cut off");
     }
+
     key_split(run, trp_view_make(data, protocol->options.key_size), frame);
     return key_enter(run, trp_key_numbers_find(&protocol->numbers, key_load(&protocol->options, data)));
 }
@@ -179,6 +179,7 @@ static troupe_outcome_t key_find_name(trp_run_t *run, trp_view_t frame)
     if (trp_view_take_u8(&frame, &size) != TROUPE_OK || trp_view_take(&frame, size, &data) != TROUPE_OK) {
         return key_bad(run, "the key is cut off");
     }
+
     key_split(run, trp_view_make(data, size), frame);
     return key_enter(run, trp_key_names_find(&run->in.protocol->names, trp_view_make(data, size)));
 }
@@ -190,6 +191,7 @@ static troupe_outcome_t key_find_member_name(trp_run_t *run, trp_view_t frame)
     if (!trp_json_member_text(run->json, protocol->options.key_member, &name)) {
         return key_bad(run, "the key's member is missing or no text");
     }
+
     key_split(run, name, frame);
     return key_enter(run, trp_key_names_find(&protocol->names, name));
 }
@@ -200,6 +202,7 @@ static troupe_outcome_t key_find_member_number(trp_run_t *run, trp_view_t frame)
     if (!trp_json_member_number(run->json, protocol->options.key_member, &run->number)) {
         return key_bad(run, "the key's member is missing or no number");
     }
+
     key_split(run, trp_view_make(&run->number, sizeof(run->number)), frame);
     return key_enter(run, trp_key_numbers_find(&protocol->numbers, run->number));
 }
@@ -212,6 +215,7 @@ static troupe_outcome_t key_find_member(trp_run_t *run, trp_view_t frame)
         run->in.error = err;
         return err == TROUPE_EPROTOCOL ? TROUPE_OUTCOME_MALFORMED : TROUPE_OUTCOME_FAILED;
     }
+
     run->in.json = run->json;
     return protocol->options.key_kind == TROUPE_KEY_MEMBER ? key_find_member_name(run, frame)
                                                            : key_find_member_number(run, frame);
@@ -224,6 +228,7 @@ troupe_outcome_t trp_key_find(trp_run_t *run)
     run->row = &protocol->rows[protocol->len];
     run->in.body = frame.data;
     run->in.size = frame.size;
+
     switch (protocol->options.key_kind) {
     case TROUPE_KEY_NUMBER:
         return key_find_number(run, frame);
@@ -233,10 +238,11 @@ troupe_outcome_t trp_key_find(trp_run_t *run)
     case TROUPE_KEY_MEMBER_NUMBER:
         break;
     }
+
     return key_find_member(run, frame);
 }
 
-/* ---- writing --------------------------------------------------------------------------------- */
+/* ---- writing keys ---------------------------------------------------------------------------- */
 
 static size_t key_put_number(const troupe_protocol_options_t *options, uint32_t number, uint8_t *data)
 {
@@ -252,6 +258,7 @@ size_t trp_key_put(const troupe_protocol_t *protocol, troupe_key_t key, uint8_t 
     if (protocol->options.key_kind == TROUPE_KEY_NUMBER) {
         return key_put_number(&protocol->options, key.number, ret_data);
     }
+
     size_t size = strlen(key.name);
     ret_data[0] = (uint8_t)size;
     memcpy(ret_data + 1, key.name, size);

@@ -84,6 +84,7 @@ static bool json_scan_members(json_scan_t *scan, uint32_t depth, char close)
     if (trp_json_take(&scan->json, close)) {
         return true;
     }
+
     do {
         if ((close == '}' && !json_scan_name(scan)) || !json_scan_value(scan, depth)) {
             return false;
@@ -97,6 +98,7 @@ static bool json_scan_value(json_scan_t *scan, uint32_t depth)
     if (scan->values == 0) {
         return json_bad(scan, "too many values");
     }
+
     scan->values -= 1;
     const char first = trp_json_peek(&scan->json);
     switch (first) {
@@ -119,6 +121,7 @@ static bool json_scan_value(json_scan_t *scan, uint32_t depth)
 bool trp_json_scan(trp_view_t text, const trp_scan_limits_t *limits, trp_trouble_t *ret_trouble)
 {
     TRP_ASSERT(limits->depth_max <= TROUPE_BODY_DEPTH_MAX);
+
     const char *data = (const char *)text.data;
     json_scan_t scan = {.json = {data, data + text.size}, .values = limits->values_max, .trouble = ret_trouble};
     if (!trp_utf8_check(data, text.size)) {
@@ -127,6 +130,7 @@ bool trp_json_scan(trp_view_t text, const trp_scan_limits_t *limits, trp_trouble
     if (!json_scan_value(&scan, limits->depth_max)) {
         return false;
     }
+
     (void)trp_json_peek(&scan.json);
     return scan.json.at == scan.json.end || json_bad(&scan, "something behind the value");
 }
@@ -139,6 +143,7 @@ troupe_err_t trp_json_decode(trp_view_t body, const trp_scan_limits_t *limits, t
     if (!trp_json_scan(body, limits, ret_trouble)) {
         return TROUPE_EPROTOCOL;
     }
+
     cJSON *json = cJSON_ParseWithLength((const char *)body.data, body.size);
     /* The scan found the text good, so cJSON lacks memory or has met a lone surrogate. */
     char *copy = json == nullptr ? trp_memdup(body.data, body.size) : nullptr;
@@ -150,6 +155,7 @@ troupe_err_t trp_json_decode(trp_view_t body, const trp_scan_limits_t *limits, t
     if (json == nullptr) {
         return TROUPE_ENOMEM;
     }
+
     *ret_json = json;
     return TROUPE_OK;
 }
@@ -197,6 +203,7 @@ bool trp_json_check_shape(const troupe_handler_t *handler, const struct cJSON *j
         }
         is_good = trp_schema_check_field(field, item != nullptr ? &value : nullptr, ret_trouble);
     }
+
     return is_good;
 }
 

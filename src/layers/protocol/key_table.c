@@ -19,6 +19,7 @@ troupe_err_t trp_key_numbers_init(trp_key_numbers_t *numbers, size_t len, uint32
     if (number_max >= TRP_PROTOCOL_DENSE_MIN && number_max / TRP_PROTOCOL_SPARSE_MAX >= len) {
         return trp_hash_table_reserve(&numbers->sparse, &trp_key_slot_kind, len, nullptr);
     }
+
     numbers->places = trp_calloc((size_t)number_max + 1, sizeof(*numbers->places));
     numbers->place_len = numbers->places != nullptr ? (size_t)number_max + 1 : 0;
     return numbers->places != nullptr ? TROUPE_OK : TROUPE_ENOMEM;
@@ -34,6 +35,7 @@ void trp_key_numbers_fini(trp_key_numbers_t *numbers)
 void trp_key_numbers_add(trp_key_numbers_t *numbers, uint32_t number, uint32_t row)
 {
     TRP_ASSERT(trp_key_numbers_find(numbers, number) == TRP_ROW_NONE);
+
     if (numbers->places != nullptr) {
         TRP_ASSERT(number < numbers->place_len);
         numbers->places[number] = row + 1;
@@ -85,6 +87,7 @@ uint32_t trp_key_names_find(const trp_key_names_t *names, trp_view_t name)
     if (names->len == 0) {
         return TRP_ROW_NONE;
     }
+
     const key_table_name_t key = key_table_name(name, 0);
     const key_table_name_t *slot = trp_hash_table_probe(names, &key_table_kind, key.hash, key_table_matches, &key);
     return slot->place - 1u;

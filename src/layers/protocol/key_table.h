@@ -55,6 +55,7 @@ static inline uint32_t trp_key_numbers_find(const trp_key_numbers_t *numbers, ui
     if (numbers->sparse.slots == nullptr) {
         return TRP_ROW_NONE;
     }
+
     const trp_key_slot_t *slot =
         trp_hash_table_probe(&numbers->sparse, &trp_key_slot_kind, trp_hash_u64(number), trp_key_slot_matches, &number);
     return slot->place - 1u;

@@ -24,6 +24,7 @@ troupe_err_t trp_msgpack_decode(trp_unpack_zone_t **zone_p, trp_view_t body, con
         (void)trp_trouble_set(ret_trouble, wrong != nullptr ? wrong : "something behind the value", nullptr);
         return TROUPE_EPROTOCOL;
     }
+
     return trp_unpack_tree(zone_p, TRP_PROTOCOL_ZONE_SIZE, body, ret_object);
 }
 
@@ -51,6 +52,7 @@ static trp_shaped_t msgpack_shaped(const msgpack_object *object)
     case MSGPACK_OBJECT_NIL:
         break;
     }
+
     return (trp_shaped_t){.kind = TROUPE_KIND_NIL, .size = 0};
 }
 
@@ -80,5 +82,6 @@ bool trp_msgpack_check_shape(const troupe_handler_t *handler, const struct msgpa
         }
         is_good = trp_schema_check_field(field, item != nullptr ? &value : nullptr, ret_trouble);
     }
+
     return is_good;
 }

@@ -56,12 +56,14 @@ static inline bool trp_schema_check_field(const troupe_field_t *field, const trp
     if (value == nullptr || (value->kind == TROUPE_KIND_NIL && field->is_optional)) {
         return field->is_optional || trp_trouble_set(trouble, "is missing", field->name);
     }
+
     if (!trp_schema_is_kind(field->kinds, *value)) {
         return trp_trouble_set(trouble, "is of another kind", field->name);
     }
     if (field->size_max != 0 && value->size > field->size_max) {
         return trp_trouble_set(trouble, "is too large", field->name);
     }
+
     return true;
 }
 

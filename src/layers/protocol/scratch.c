@@ -55,6 +55,7 @@ trp_scratch_t *trp_scratch_take(const trp_scratch_pool_t *pool, uint32_t dispatc
             trp_buf_init(&scratch->frame, TRP_PROTOCOL_FRAME_SIZE_MAX);
         }
     }
+
     return scratch;
 }
 
@@ -64,11 +65,13 @@ void trp_scratch_give(const trp_scratch_pool_t *pool, uint32_t dispatcher, trp_s
     if (given == nullptr) {
         return;
     }
+
     *scratch = nullptr;
     trp_buf_clear(&given->frame);
     if (given->frame.capacity > TRP_PROTOCOL_KEPT_SIZE) {
         trp_buf_fini(&given->frame);
     }
+
     trp_tsan_give(scratch_place(pool, dispatcher));
     /* Release: pairs with trp_scratch_take. Acquire: for what is freed then. */
     given = atomic_exchange_explicit(scratch_place(pool, dispatcher), given, memory_order_acq_rel);

@@ -25,6 +25,7 @@ troupe_err_t trp_protocol_stats_init(trp_protocol_stats_t *counts, uint32_t row_
     size_t size = protocol_stats_size(row_len);
     memset(counts, 0, sizeof(*counts));
     counts->row_len = row_len;
+
     for (size_t i = 0; i < TRP_PROTOCOL_SHARDS; i++) {
         counts->shards[i] = trp_calloc_aligned(size);
         if (counts->shards[i] == nullptr) {
@@ -69,6 +70,7 @@ void trp_protocol_stats_sum(const trp_protocol_stats_t *counts, uint32_t row, tr
                             uint64_t *ret_lost)
 {
     TRP_ASSERT(row < counts->row_len);
+
     memset(ret_info, 0, sizeof(*ret_info));
     *ret_lost = 0;
     for (size_t i = 0; i < TRP_PROTOCOL_SHARDS; i++) {
