@@ -24,7 +24,7 @@ static bool builder_options_check_key(const troupe_protocol_options_t *options)
     if ((unsigned)options->key_kind > TROUPE_KEY_MEMBER_NUMBER) {
         return false;
     }
-    return options->key_size == 0 || options->key_size == 1 || options->key_size == 2 || options->key_size == 4;
+    return options->key_size <= 2 || options->key_size == 4; /* 0 means the default. */
 }
 
 /* The member's name is written into frames without escaping. */
@@ -32,7 +32,8 @@ static bool builder_options_check_member(const char *member)
 {
     size_t size = strlen(member);
     for (size_t i = 0; i < size; i++) {
-        if (member[i] <= ' ' || member[i] > '~' || member[i] == '"' || member[i] == '\\') {
+        const bool is_visible = member[i] > ' ' && member[i] <= '~';
+        if (!is_visible || member[i] == '"' || member[i] == '\\') {
             return false;
         }
     }
@@ -41,20 +42,36 @@ static bool builder_options_check_member(const char *member)
 
 static bool builder_options_check_policy(const troupe_protocol_options_t *options, troupe_policy_t policy)
 {
-    return (unsigned)policy <= TROUPE_POLICY_CALL && (policy != TROUPE_POLICY_ANSWER || options->has_error_key) &&
-           (policy != TROUPE_POLICY_CALL || options->refuse != nullptr);
+    if (policy == TROUPE_POLICY_ANSWER) {
+        return options->has_error_key;
+    }
+    if (policy == TROUPE_POLICY_CALL) {
+        return options->refuse != nullptr;
+    }
+    return (unsigned)policy <= TROUPE_POLICY_CALL;
 }
 
 static bool builder_options_check(const troupe_protocol_options_t *options)
 {
-    return builder_options_check_key(options) &&
-           (options->key_member == nullptr || builder_options_check_member(options->key_member)) &&
-           options->depth_max <= TROUPE_BODY_DEPTH_MAX && options->values_max <= TROUPE_BODY_VALUES_MAX &&
-           builder_options_check_policy(options, options->on_unknown) &&
-           builder_options_check_policy(options, options->on_malformed) &&
-           builder_options_check_policy(options, options->on_forbidden) &&
-           builder_options_check_policy(options, options->on_limited) &&
-           builder_options_check_policy(options, options->on_failed);
+    if (!builder_options_check_key(options)) {
+        return false;
+    }
+    if (options->key_member != nullptr && !builder_options_check_member(options->key_member)) {
+        return false;
+    }
+    if (options->depth_max > TROUPE_BODY_DEPTH_MAX || options->values_max > TROUPE_BODY_VALUES_MAX) {
+        return false;
+    }
+
+    const troupe_policy_t policies[] = {
+        options->on_unknown, options->on_malformed, options->on_forbidden, options->on_limited, options->on_failed,
+    };
+    for (size_t i = 0; i < TRP_ARRAY_LEN(policies); i++) {
+        if (!builder_options_check_policy(options, policies[i])) {
+            return false;
+        }
+    }
+    return true;
 }
 
 /* Validates the options, and fills in their defaults. EINVAL. */
@@ -85,10 +102,11 @@ static troupe_policy_t builder_options_policy(troupe_policy_t policy, troupe_pol
 static void builder_options_policies(const troupe_protocol_options_t *options,
                                      troupe_policy_t ret_policies[TROUPE_OUTCOME_LEN])
 {
-    troupe_policy_t tell = options->has_error_key ? TROUPE_POLICY_ANSWER : TROUPE_POLICY_CLOSE;
     for (size_t i = 0; i < TROUPE_OUTCOME_LEN; i++) {
         ret_policies[i] = TROUPE_POLICY_IGNORE;
     }
+
+    const troupe_policy_t tell = options->has_error_key ? TROUPE_POLICY_ANSWER : TROUPE_POLICY_CLOSE;
     ret_policies[TROUPE_OUTCOME_UNKNOWN] = builder_options_policy(options->on_unknown, tell);
     ret_policies[TROUPE_OUTCOME_MALFORMED] = builder_options_policy(options->on_malformed, TROUPE_POLICY_CLOSE);
     ret_policies[TROUPE_OUTCOME_FORBIDDEN] = builder_options_policy(options->on_forbidden, tell);
@@ -103,7 +121,6 @@ constexpr uint32_t BUILDER_CAPACITY = 16;
 troupe_err_t troupe_protocol_create(const troupe_protocol_options_t *options, troupe_protocol_t **ret_protocol)
 {
     troupe_protocol_options_t taken;
-    const char *text = nullptr;
     if (ret_protocol == nullptr || builder_options_take(TRP_SIZED_READ(options), &taken) != TROUPE_OK) {
         return TROUPE_EINVAL;
     }
@@ -116,6 +133,8 @@ troupe_err_t troupe_protocol_create(const troupe_protocol_options_t *options, tr
     protocol->options = taken;
     protocol->limits = (trp_scan_limits_t){.depth_max = taken.depth_max, .values_max = taken.values_max};
     builder_options_policies(&taken, protocol->policies);
+
+    const char *text = nullptr;
     if (taken.has_error_key && !trp_protocol_can_say(protocol, taken.error_key, &text)) {
         trp_free(protocol);
         return TROUPE_EINVAL;
@@ -160,6 +179,15 @@ const char *troupe_protocol_problem(const troupe_protocol_t *protocol)
     return protocol != nullptr ? protocol->problem : "";
 }
 
+/* Whether the protocol may still change. EBUSY: it is built; or else its first error. */
+static troupe_err_t builder_check_open(const troupe_protocol_t *protocol)
+{
+    if (protocol->is_built) {
+        return TROUPE_EBUSY;
+    }
+    return protocol->error;
+}
+
 /* ---- handlers -------------------------------------------------------------------------------- */
 
 /* Whether the text needs no escaping in a JSON string. */
@@ -179,8 +207,13 @@ bool trp_protocol_can_say(const troupe_protocol_t *protocol, troupe_key_t key, c
         *ret_text = "its number is larger than keys can say";
         return key.number <= trp_protocol_number_max(protocol);
     }
-    size_t size = key.name != nullptr ? strlen(key.name) : 0;
+
     *ret_text = "it needs a name of 1 to 255 bytes";
+    if (key.name == nullptr) {
+        return false;
+    }
+
+    const size_t size = strlen(key.name);
     if (size == 0 || size > TROUPE_KEY_NAME_SIZE_MAX) {
         return false;
     }
@@ -192,8 +225,8 @@ bool trp_protocol_can_say(const troupe_protocol_t *protocol, troupe_key_t key, c
 
 static const char *builder_check_fields(const troupe_handler_t *handler)
 {
-    if (handler->layout != nullptr &&
-        (handler->codec == TROUPE_CODEC_RAW || handler->kinds != 0 || handler->fields != nullptr)) {
+    const bool has_shape = handler->kinds != 0 || handler->fields != nullptr;
+    if (handler->layout != nullptr && (handler->codec == TROUPE_CODEC_RAW || has_shape)) {
         return "a message of a contract is JSON or MessagePack, and has no kinds and fields here";
     }
     if ((handler->fields == nullptr) != (handler->field_len == 0) || handler->field_len > TROUPE_FIELDS_MAX) {
@@ -229,11 +262,12 @@ static const char *builder_check_middleware(const troupe_protocol_t *protocol, c
 /* Validates one handler apart from the others. Returns the problem, or NULL. */
 static const char *builder_check_handler(const troupe_protocol_t *protocol, const troupe_handler_t *handler)
 {
-    const char *text = nullptr;
-    troupe_key_t key = {.number = handler->number, .name = handler->name};
     if (handler->handle == nullptr) {
         return "it has no function";
     }
+
+    const troupe_key_t key = {.number = handler->number, .name = handler->name};
+    const char *text = nullptr;
     if (!trp_protocol_can_say(protocol, key, &text)) {
         return text;
     }
@@ -252,7 +286,10 @@ static const char *builder_check_handler(const troupe_protocol_t *protocol, cons
     }
 
     text = builder_check_fields(handler);
-    return text != nullptr ? text : builder_check_middleware(protocol, handler);
+    if (text != nullptr) {
+        return text;
+    }
+    return builder_check_middleware(protocol, handler);
 }
 
 troupe_err_t troupe_protocol_add(troupe_protocol_t *protocol, const troupe_handler_t *handler)
@@ -260,9 +297,8 @@ troupe_err_t troupe_protocol_add(troupe_protocol_t *protocol, const troupe_handl
     if (protocol == nullptr || !TRP_SIZED_IS_VALID(handler)) {
         return TROUPE_EINVAL;
     }
-    if (protocol->is_built || protocol->error != TROUPE_OK) {
-        return protocol->is_built ? TROUPE_EBUSY : protocol->error;
-    }
+    TROUPE_TRY(builder_check_open(protocol));
+
     const char *name = handler->name != nullptr ? handler->name : "";
     const char *text = builder_check_handler(protocol, handler);
     if (text != nullptr) {
@@ -277,9 +313,8 @@ troupe_err_t troupe_protocol_add(troupe_protocol_t *protocol, const troupe_handl
     if (TRP_ARRAY_RESERVE(protocol->rows, protocol->capacity, protocol->len + 2, BUILDER_CAPACITY) != TROUPE_OK) {
         return trp_protocol_fail(protocol, TROUPE_ENOMEM, "out of memory");
     }
-    trp_protocol_row_t row = {
-        .handler = *handler, .name = trp_view_from_string(name), .steps = nullptr, .step_len = 0, .early_len = 0};
-    protocol->rows[protocol->len] = row;
+
+    protocol->rows[protocol->len] = (trp_protocol_row_t){.handler = *handler, .name = trp_view_from_string(name)};
     protocol->len += 1;
     return TROUPE_OK;
 }
@@ -288,9 +323,7 @@ troupe_err_t troupe_protocol_add(troupe_protocol_t *protocol, const troupe_handl
 
 troupe_err_t trp_protocol_add_step(troupe_protocol_t *protocol, const trp_step_t *step)
 {
-    if (protocol->is_built || protocol->error != TROUPE_OK) {
-        return protocol->is_built ? TROUPE_EBUSY : protocol->error;
-    }
+    TROUPE_TRY(builder_check_open(protocol));
     if (protocol->use_len == TROUPE_MIDDLEWARE_MAX) {
         return trp_protocol_fail(protocol, TROUPE_EFULL, "there are too many middleware");
     }
@@ -305,10 +338,13 @@ troupe_err_t troupe_protocol_use(troupe_protocol_t *protocol, const troupe_middl
     if (protocol == nullptr || !TRP_SIZED_IS_VALID(middleware)) {
         return TROUPE_EINVAL;
     }
-    trp_step_t step = {.begin = middleware->begin,
-                       .end = middleware->end,
-                       .context = middleware->context,
-                       .is_early = middleware->is_early};
+
+    trp_step_t step = {
+        .begin = middleware->begin,
+        .end = middleware->end,
+        .context = middleware->context,
+        .is_early = middleware->is_early,
+    };
     return trp_protocol_add_step(protocol, &step);
 }
 
@@ -325,27 +361,27 @@ static troupe_err_t compile_numbers(troupe_protocol_t *protocol)
 {
     uint32_t max = 0;
     for (uint32_t i = 0; i < protocol->len; i++) {
-        uint32_t number = protocol->rows[i].handler.number;
-        if (number > max) {
-            max = number;
-        }
+        max = trp_max_u32(max, protocol->rows[i].handler.number);
     }
-    troupe_err_t err = trp_key_numbers_init(&protocol->numbers, protocol->len, max);
-    for (uint32_t i = 0; i < protocol->len && err == TROUPE_OK; i++) {
+    TROUPE_TRY(trp_key_numbers_init(&protocol->numbers, protocol->len, max));
+
+    for (uint32_t i = 0; i < protocol->len; i++) {
         uint32_t number = protocol->rows[i].handler.number;
         if (trp_key_numbers_find(&protocol->numbers, number) != TRP_ROW_NONE) {
             return trp_protocol_fail(protocol, TROUPE_EEXIST, "two handlers have the number %" PRIu32, number);
         }
         trp_key_numbers_add(&protocol->numbers, number, i);
     }
-    return err;
+
+    return TROUPE_OK;
 }
 
 /* Handlers need unique names, even if frames select them by number. */
 static troupe_err_t compile_names(troupe_protocol_t *protocol)
 {
-    troupe_err_t err = trp_key_names_init(&protocol->names, protocol->len);
-    for (uint32_t i = 0; i < protocol->len && err == TROUPE_OK; i++) {
+    TROUPE_TRY(trp_key_names_init(&protocol->names, protocol->len));
+
+    for (uint32_t i = 0; i < protocol->len; i++) {
         trp_view_t name = protocol->rows[i].name;
         if (name.size == 0) {
             continue;
@@ -356,7 +392,8 @@ static troupe_err_t compile_names(troupe_protocol_t *protocol)
         }
         trp_key_names_add(&protocol->names, name, i);
     }
-    return err;
+
+    return TROUPE_OK;
 }
 
 /* ---- chains ---------------------------------------------------------------------------------- */
@@ -410,12 +447,10 @@ static troupe_err_t compile_check_row(troupe_protocol_t *protocol, const trp_pro
 
 static troupe_err_t compile_chains(troupe_protocol_t *protocol)
 {
+    protocol->rows[protocol->len] =
+        (trp_protocol_row_t){.handler = compile_no_handler, .name = trp_view_from_string("")};
+
     size_t step_len = 0;
-    protocol->rows[protocol->len] = (trp_protocol_row_t){.handler = compile_no_handler,
-                                                         .name = trp_view_from_string(""),
-                                                         .steps = nullptr,
-                                                         .step_len = 0,
-                                                         .early_len = 0};
     for (uint32_t i = 0; i <= protocol->len; i++) {
         TROUPE_TRY(compile_check_row(protocol, &protocol->rows[i]));
         step_len += protocol->use_len + protocol->rows[i].handler.middleware_len;
@@ -439,11 +474,9 @@ static troupe_err_t compile_chains(troupe_protocol_t *protocol)
 
 static troupe_err_t compile_all(troupe_protocol_t *protocol)
 {
-    troupe_err_t err = TROUPE_OK;
     if (trp_protocol_is_numbered(protocol)) {
-        err = compile_numbers(protocol);
+        TROUPE_TRY(compile_numbers(protocol));
     }
-    TROUPE_TRY(err);
     TROUPE_TRY(compile_names(protocol));
     TROUPE_TRY(compile_chains(protocol));
     TROUPE_TRY(trp_protocol_stats_init(&protocol->counts, protocol->len + 1));
@@ -455,9 +488,7 @@ troupe_err_t troupe_protocol_build(troupe_protocol_t *protocol)
     if (protocol == nullptr) {
         return TROUPE_EINVAL;
     }
-    if (protocol->is_built || protocol->error != TROUPE_OK) {
-        return protocol->is_built ? TROUPE_EBUSY : protocol->error;
-    }
+    TROUPE_TRY(builder_check_open(protocol));
     if (protocol->len == 0) {
         return trp_protocol_fail(protocol, TROUPE_EINVAL, "there are no handlers");
     }

@@ -52,11 +52,10 @@ static troupe_err_t frame_put_object(const troupe_protocol_t *protocol, troupe_k
                   "the body must be a JSON object");
 
     trp_view_t members = frame_trim(trp_view_make(text.data + 1, text.size - 2));
-    troupe_err_t err = frame_put_member(protocol, key, out);
-    if (err == TROUPE_OK && members.size > 0) {
-        err = trp_buf_append_u8(out, ',');
+    TROUPE_TRY(frame_put_member(protocol, key, out));
+    if (members.size > 0) {
+        TROUPE_TRY(trp_buf_append_u8(out, ','));
     }
-    TROUPE_TRY(err);
     TROUPE_TRY(trp_buf_append(out, members.data, members.size));
     return trp_buf_append_u8(out, '}');
 }
@@ -70,13 +69,14 @@ static troupe_err_t frame_put_text(trp_buf_t *out, const char *name, trp_view_t 
 
 static troupe_err_t frame_put_about(const troupe_protocol_t *protocol, trp_view_t about, trp_buf_t *out)
 {
-    uint32_t number = 0;
     if (about.size == 0) {
         return TROUPE_OK;
     }
     if (protocol->options.key_kind == TROUPE_KEY_MEMBER) {
         return frame_put_text(out, "about", about);
     }
+
+    uint32_t number = 0;
     memcpy(&number, about.data, sizeof(number));
     return trp_buf_append_format(out, ",\"about\":%" PRIu32, number);
 }
@@ -95,10 +95,11 @@ static troupe_err_t frame_put_error_object(const troupe_protocol_t *protocol, ui
 
 troupe_err_t trp_frame_put(const troupe_protocol_t *protocol, troupe_key_t key, trp_view_t body, trp_buf_t *out)
 {
-    uint8_t data[TRP_KEY_SIZE_MAX];
     if (trp_protocol_is_member(protocol)) {
         return frame_put_object(protocol, key, body, out);
     }
+
+    uint8_t data[TRP_KEY_SIZE_MAX];
     TROUPE_TRY(trp_buf_append(out, data, trp_key_put(protocol, key, data)));
     return trp_buf_append(out, body.data, body.size);
 }
@@ -106,10 +107,11 @@ troupe_err_t trp_frame_put(const troupe_protocol_t *protocol, troupe_key_t key, 
 troupe_err_t trp_frame_put_error(const troupe_protocol_t *protocol, uint32_t code, trp_view_t about, trp_view_t text,
                                  trp_buf_t *out)
 {
-    uint8_t head[3];
     if (trp_protocol_is_member(protocol)) {
         return frame_put_error_object(protocol, code, about, text, out);
     }
+
+    uint8_t head[3];
     if (protocol->options.is_big_endian) {
         trp_store_be16(head, (uint16_t)code);
     } else {
@@ -154,9 +156,15 @@ static uint32_t key_load(const troupe_protocol_options_t *options, const uint8_t
     case sizeof(uint8_t):
         return data[0];
     case sizeof(uint16_t):
-        return options->is_big_endian ? trp_load_be16(data) : trp_load_le16(data);
+        if (options->is_big_endian) {
+            return trp_load_be16(data);
+        }
+        return trp_load_le16(data);
     default:
-        return options->is_big_endian ? trp_load_be32(data) : trp_load_le32(data);
+        if (options->is_big_endian) {
+            return trp_load_be32(data);
+        }
+        return trp_load_le32(data);
     }
 }
 
@@ -213,12 +221,17 @@ static troupe_outcome_t key_find_member(trp_run_t *run, trp_view_t frame)
     troupe_err_t err = trp_json_decode(frame, &protocol->limits, &run->trouble, &run->json);
     if (err != TROUPE_OK) {
         run->in.error = err;
-        return err == TROUPE_EPROTOCOL ? TROUPE_OUTCOME_MALFORMED : TROUPE_OUTCOME_FAILED;
+        if (err == TROUPE_EPROTOCOL) {
+            return TROUPE_OUTCOME_MALFORMED;
+        }
+        return TROUPE_OUTCOME_FAILED;
     }
 
     run->in.json = run->json;
-    return protocol->options.key_kind == TROUPE_KEY_MEMBER ? key_find_member_name(run, frame)
-                                                           : key_find_member_number(run, frame);
+    if (protocol->options.key_kind == TROUPE_KEY_MEMBER) {
+        return key_find_member_name(run, frame);
+    }
+    return key_find_member_number(run, frame);
 }
 
 troupe_outcome_t trp_key_find(trp_run_t *run)

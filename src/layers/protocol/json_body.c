@@ -32,32 +32,42 @@ static bool json_scan_value(json_scan_t *scan, uint32_t depth);
 
 static bool json_bad(const json_scan_t *scan, const char *text)
 {
-    return trp_trouble_set(scan->trouble,
-                           trp_json_is_at_comment(scan->json) ? "a comment, which JSON does not allow" : text, nullptr);
+    if (trp_json_is_at_comment(scan->json)) {
+        text = "a comment, which JSON does not allow";
+    }
+    return trp_trouble_set(scan->trouble, text, nullptr);
 }
 
 /* Whether \u0000 is among the well-formed escapes from `at` to `end`. */
 static bool json_has_zero(const char *at, const char *end)
 {
-    for (; (at = memchr(at, '\\', (size_t)(end - at))) != nullptr; at += 2) {
+    for (;;) {
+        at = memchr(at, '\\', (size_t)(end - at));
+        if (at == nullptr) {
+            return false;
+        }
         if (at[1] == 'u' && memcmp(at + 2, "0000", 4) == 0) {
             return true;
         }
+        at += 2;
     }
-    return false;
 }
 
 static bool json_scan_string(json_scan_t *scan)
 {
     trp_json_reader_t *json = &scan->json;
     const char *from = json->at;
-    trp_json_string_t string = {.raw = {nullptr, 0}, .has_escapes = false};
-    bool is_good = trp_json_take_string(json, &string);
-    if ((string.has_escapes && json_has_zero(from, json->at)) ||
-        (!is_good && json->at < json->end && *json->at == '\\')) {
+    trp_json_string_t string = {};
+    const bool is_good = trp_json_take_string(json, &string);
+
+    const bool stops_at_escape = !is_good && json->at < json->end && *json->at == '\\';
+    if ((string.has_escapes && json_has_zero(from, json->at)) || stops_at_escape) {
         return json_bad(scan, "a bad escape in a string");
     }
-    return is_good || json_bad(scan, "a string that does not end");
+    if (!is_good) {
+        return json_bad(scan, "a string that does not end");
+    }
+    return true;
 }
 
 static bool json_scan_number(json_scan_t *scan)
@@ -66,7 +76,10 @@ static bool json_scan_number(json_scan_t *scan)
     if (!trp_json_pass_number(&scan->json)) {
         return json_bad(scan, "no JSON value");
     }
-    return (size_t)(scan->json.at - from) <= JSON_NUMBER_SIZE_MAX || json_bad(scan, "a number with too many digits");
+    if ((size_t)(scan->json.at - from) > JSON_NUMBER_SIZE_MAX) {
+        return json_bad(scan, "a number with too many digits");
+    }
+    return true;
 }
 
 /* A name and its colon. */
@@ -75,7 +88,13 @@ static bool json_scan_name(json_scan_t *scan)
     if (trp_json_peek(&scan->json) != '"') {
         return json_bad(scan, "no name in an object");
     }
-    return json_scan_string(scan) && (trp_json_take(&scan->json, ':') || json_bad(scan, "no colon behind a name"));
+    if (!json_scan_string(scan)) {
+        return false;
+    }
+    if (!trp_json_take(&scan->json, ':')) {
+        return json_bad(scan, "no colon behind a name");
+    }
+    return true;
 }
 
 /* The opening bracket has been read. */
@@ -90,7 +109,11 @@ static bool json_scan_members(json_scan_t *scan, uint32_t depth, char close)
             return false;
         }
     } while (trp_json_take(&scan->json, ','));
-    return trp_json_take(&scan->json, close) || json_bad(scan, "an array or object that does not end");
+
+    if (!trp_json_take(&scan->json, close)) {
+        return json_bad(scan, "an array or object that does not end");
+    }
+    return true;
 }
 
 static bool json_scan_value(json_scan_t *scan, uint32_t depth)
@@ -105,14 +128,19 @@ static bool json_scan_value(json_scan_t *scan, uint32_t depth)
     case '{':
     case '[':
         scan->json.at += 1;
-        return depth > 0 ? json_scan_members(scan, depth - 1, first == '{' ? '}' : ']')
-                         : json_bad(scan, "too many levels");
+        if (depth == 0) {
+            return json_bad(scan, "too many levels");
+        }
+        return json_scan_members(scan, depth - 1, first == '{' ? '}' : ']');
     case '"':
         return json_scan_string(scan);
     case 't':
     case 'f':
     case 'n':
-        return trp_json_skip(&scan->json, 0) || json_bad(scan, "no JSON value");
+        if (!trp_json_skip(&scan->json, 0)) {
+            return json_bad(scan, "no JSON value");
+        }
+        return true;
     default:
         return json_scan_number(scan);
     }
@@ -123,7 +151,8 @@ bool trp_json_scan(trp_view_t text, const trp_scan_limits_t *limits, trp_trouble
     TRP_ASSERT(limits->depth_max <= TROUPE_BODY_DEPTH_MAX);
 
     const char *data = (const char *)text.data;
-    json_scan_t scan = {.json = {data, data + text.size}, .values = limits->values_max, .trouble = ret_trouble};
+    json_scan_t scan = {
+        .json = {.at = data, .end = data + text.size}, .values = limits->values_max, .trouble = ret_trouble};
     if (!trp_utf8_check(data, text.size)) {
         return json_bad(&scan, "not UTF-8");
     }
@@ -132,10 +161,26 @@ bool trp_json_scan(trp_view_t text, const trp_scan_limits_t *limits, trp_trouble
     }
 
     (void)trp_json_peek(&scan.json);
-    return scan.json.at == scan.json.end || json_bad(&scan, "something behind the value");
+    if (scan.json.at != scan.json.end) {
+        return json_bad(&scan, "something behind the value");
+    }
+    return true;
 }
 
 /* ---- trees ----------------------------------------------------------------------------------- */
+
+static cJSON *json_parse_without_surrogates(trp_view_t body)
+{
+    char *copy = trp_memdup(body.data, body.size);
+    if (copy == nullptr) {
+        return nullptr;
+    }
+
+    trp_json_replace_surrogates(copy, body.size);
+    cJSON *json = cJSON_ParseWithLength(copy, body.size);
+    trp_free(copy);
+    return json;
+}
 
 troupe_err_t trp_json_decode(trp_view_t body, const trp_scan_limits_t *limits, trp_trouble_t *ret_trouble,
                              struct cJSON **ret_json)
@@ -145,12 +190,9 @@ troupe_err_t trp_json_decode(trp_view_t body, const trp_scan_limits_t *limits, t
     }
 
     cJSON *json = cJSON_ParseWithLength((const char *)body.data, body.size);
-    /* The scan found the text good, so cJSON lacks memory or has met a lone surrogate. */
-    char *copy = json == nullptr ? trp_memdup(body.data, body.size) : nullptr;
-    if (copy != nullptr) {
-        trp_json_replace_surrogates(copy, body.size);
-        json = cJSON_ParseWithLength(copy, body.size);
-        trp_free(copy);
+    if (json == nullptr) {
+        /* The scan found the text good, so cJSON lacks memory or has met a lone surrogate. */
+        json = json_parse_without_surrogates(body);
     }
     if (json == nullptr) {
         return TROUPE_ENOMEM;
@@ -188,7 +230,10 @@ static trp_shaped_t json_shaped(const cJSON *json)
     if (cJSON_IsArray(json)) {
         return (trp_shaped_t){.kind = TROUPE_KIND_ARRAY, .size = (size_t)cJSON_GetArraySize(json)};
     }
-    return (trp_shaped_t){.kind = cJSON_IsBool(json) ? TROUPE_KIND_BOOL : TROUPE_KIND_NIL, .size = 0};
+    if (cJSON_IsBool(json)) {
+        return (trp_shaped_t){.kind = TROUPE_KIND_BOOL, .size = 0};
+    }
+    return (trp_shaped_t){.kind = TROUPE_KIND_NIL, .size = 0};
 }
 
 bool trp_json_check_shape(const troupe_handler_t *handler, const struct cJSON *json, trp_trouble_t *ret_trouble)
@@ -220,11 +265,15 @@ bool trp_json_member_text(const struct cJSON *json, const char *member, trp_view
 bool trp_json_member_number(const struct cJSON *json, const char *member, uint32_t *ret_number)
 {
     const cJSON *item = cJSON_GetObjectItemCaseSensitive(json, member);
-    if (!cJSON_IsObject(json) || !cJSON_IsNumber(item) ||
-        json_kind_of_number(item->valuedouble) != TROUPE_KIND_INTEGER || item->valuedouble < 0 ||
-        item->valuedouble > (double)UINT32_MAX) {
+    if (!cJSON_IsObject(json) || !cJSON_IsNumber(item)) {
         return false;
     }
-    *ret_number = (uint32_t)item->valuedouble;
+
+    const double value = item->valuedouble;
+    if (json_kind_of_number(value) != TROUPE_KIND_INTEGER || value < 0 || value > (double)UINT32_MAX) {
+        return false;
+    }
+
+    *ret_number = (uint32_t)value;
     return true;
 }

@@ -17,41 +17,45 @@ static troupe_err_t print_value(const cJSON *json, uint32_t depth, trp_buf_t *ou
 
 static troupe_err_t print_string(const char *text, trp_buf_t *out)
 {
-    return trp_json_append_quoted(out, trp_view_from_string(text != nullptr ? text : ""),
-                                  TRP_JSON_SHORT_QUOTES | TRP_JSON_SHORT_CONTROLS);
+    if (text == nullptr) {
+        text = "";
+    }
+    return trp_json_append_quoted(out, trp_view_from_string(text), TRP_JSON_SHORT_QUOTES | TRP_JSON_SHORT_CONTROLS);
 }
 
 static troupe_err_t print_number(double value, trp_buf_t *out)
 {
-    char text[TRP_FLOAT_TEXT_SIZE];
     if (!isfinite(value)) {
         return trp_buf_append_string(out, "null");
     }
     if (value >= -PRINT_INTEGER_MAX && value <= PRINT_INTEGER_MAX && (double)(long long)value == value) {
         return trp_buf_append_format(out, "%lld", (long long)value);
     }
+
+    char text[TRP_FLOAT_TEXT_SIZE];
     return trp_buf_append(out, text, trp_float_text_format(value, false, text));
 }
 
 static troupe_err_t print_members(const cJSON *json, uint32_t depth, trp_buf_t *out)
 {
-    const bool is_object = cJSON_IsObject(json);
-    troupe_err_t err = depth < CJSON_NESTING_LIMIT ? trp_buf_append_u8(out, is_object ? '{' : '[')
-                                                   : TRP_REFUSAL(TRP_CALLER_AS("troupe_protocol_send_json", nullptr),
-                                                                 "json has too many levels");
-    for (const cJSON *item = json->child; item != nullptr && err == TROUPE_OK; item = item->next) {
-        err = item != json->child ? trp_buf_append_u8(out, ',') : TROUPE_OK;
-        if (err == TROUPE_OK && is_object) {
-            err = print_string(item->string, out);
-            if (err == TROUPE_OK) {
-                err = trp_buf_append_u8(out, ':');
-            }
-        }
-        if (err == TROUPE_OK) {
-            err = print_value(item, depth + 1, out);
-        }
+    if (depth >= CJSON_NESTING_LIMIT) {
+        return TRP_REFUSAL(TRP_CALLER_AS("troupe_protocol_send_json", nullptr), "json has too many levels");
     }
-    TROUPE_TRY(err);
+
+    const bool is_object = cJSON_IsObject(json);
+    TROUPE_TRY(trp_buf_append_u8(out, is_object ? '{' : '['));
+
+    for (const cJSON *item = json->child; item != nullptr; item = item->next) {
+        if (item != json->child) {
+            TROUPE_TRY(trp_buf_append_u8(out, ','));
+        }
+        if (is_object) {
+            TROUPE_TRY(print_string(item->string, out));
+            TROUPE_TRY(trp_buf_append_u8(out, ':'));
+        }
+        TROUPE_TRY(print_value(item, depth + 1, out));
+    }
+
     return trp_buf_append_u8(out, is_object ? '}' : ']');
 }
 
@@ -69,9 +73,11 @@ static troupe_err_t print_value(const cJSON *json, uint32_t depth, trp_buf_t *ou
     case cJSON_String:
         return print_string(json->valuestring, out);
     case cJSON_Raw:
-        return json->valuestring != nullptr ? trp_buf_append_string(out, json->valuestring)
-                                            : TRP_REFUSAL(TRP_CALLER_AS("troupe_protocol_send_json", nullptr),
-                                                          "json has a raw item without a text");
+        if (json->valuestring == nullptr) {
+            return TRP_REFUSAL(TRP_CALLER_AS("troupe_protocol_send_json", nullptr),
+                               "json has a raw item without a text");
+        }
+        return trp_buf_append_string(out, json->valuestring);
     case cJSON_Array:
     case cJSON_Object:
         return print_members(json, depth, out);

@@ -15,21 +15,25 @@ constexpr uint64_t KEY_TABLE_SEED = 0x9e3779b97f4a7c15;
 
 troupe_err_t trp_key_numbers_init(trp_key_numbers_t *numbers, size_t len, uint32_t number_max)
 {
-    *numbers = (trp_key_numbers_t){0};
+    *numbers = (trp_key_numbers_t){};
     if (number_max >= TRP_PROTOCOL_DENSE_MIN && number_max / TRP_PROTOCOL_SPARSE_MAX >= len) {
         return trp_hash_table_reserve(&numbers->sparse, &trp_key_slot_kind, len, nullptr);
     }
 
     numbers->places = trp_calloc((size_t)number_max + 1, sizeof(*numbers->places));
-    numbers->place_len = numbers->places != nullptr ? (size_t)number_max + 1 : 0;
-    return numbers->places != nullptr ? TROUPE_OK : TROUPE_ENOMEM;
+    if (numbers->places == nullptr) {
+        return TROUPE_ENOMEM;
+    }
+
+    numbers->place_len = (size_t)number_max + 1;
+    return TROUPE_OK;
 }
 
 void trp_key_numbers_fini(trp_key_numbers_t *numbers)
 {
     trp_free(numbers->places);
     trp_hash_table_fini(&numbers->sparse);
-    *numbers = (trp_key_numbers_t){0};
+    *numbers = (trp_key_numbers_t){};
 }
 
 void trp_key_numbers_add(trp_key_numbers_t *numbers, uint32_t number, uint32_t row)
@@ -72,7 +76,7 @@ static bool key_table_matches(const void *slot, const void *key)
 
 troupe_err_t trp_key_names_init(trp_key_names_t *names, size_t len)
 {
-    *names = (trp_key_names_t){0};
+    *names = (trp_key_names_t){};
     return trp_hash_table_reserve(names, &key_table_kind, len, nullptr);
 }
 

@@ -20,8 +20,11 @@ troupe_err_t trp_msgpack_decode(trp_unpack_zone_t **zone_p, trp_view_t body, con
 {
     trp_view_t rest = body;
     const char *wrong = trp_unpack_scan(&rest, limits->depth_max, limits->values_max);
-    if (wrong != nullptr || rest.size > 0) {
-        (void)trp_trouble_set(ret_trouble, wrong != nullptr ? wrong : "something behind the value", nullptr);
+    if (wrong == nullptr && rest.size > 0) {
+        wrong = "something behind the value";
+    }
+    if (wrong != nullptr) {
+        (void)trp_trouble_set(ret_trouble, wrong, nullptr);
         return TROUPE_EPROTOCOL;
     }
 
@@ -38,7 +41,10 @@ static trp_shaped_t msgpack_shaped(const msgpack_object *object)
         return (trp_shaped_t){.kind = TROUPE_KIND_INTEGER, .size = 0};
     case MSGPACK_OBJECT_FLOAT32:
     case MSGPACK_OBJECT_FLOAT64:
-        return (trp_shaped_t){.kind = isfinite(object->via.f64) ? TROUPE_KIND_REAL : 0, .size = 0};
+        if (!isfinite(object->via.f64)) {
+            return (trp_shaped_t){.kind = 0, .size = 0};
+        }
+        return (trp_shaped_t){.kind = TROUPE_KIND_REAL, .size = 0};
     case MSGPACK_OBJECT_STR:
         return (trp_shaped_t){.kind = TROUPE_KIND_TEXT, .size = object->via.str.size};
     case MSGPACK_OBJECT_BIN:

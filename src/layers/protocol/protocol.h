@@ -80,8 +80,10 @@ static inline bool trp_protocol_is_numbered(const troupe_protocol_t *protocol)
 static inline uint32_t trp_protocol_number_max(const troupe_protocol_t *protocol)
 {
     uint32_t size = protocol->options.key_size;
-    return protocol->options.key_kind != TROUPE_KEY_NUMBER || size == sizeof(uint32_t) ? UINT32_MAX
-                                                                                       : (1u << (8 * size)) - 1;
+    if (protocol->options.key_kind != TROUPE_KEY_NUMBER || size == sizeof(uint32_t)) {
+        return UINT32_MAX;
+    }
+    return (1u << (8 * size)) - 1;
 }
 
 /* Whether the key format can encode the key. If not, `ret_text` has the reason. */

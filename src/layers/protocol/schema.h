@@ -53,8 +53,11 @@ static inline bool trp_schema_check_body(const troupe_handler_t *handler, trp_sh
 static inline bool trp_schema_check_field(const troupe_field_t *field, const trp_shaped_t *value,
                                           trp_trouble_t *trouble)
 {
+    if (value == nullptr && !field->is_optional) {
+        return trp_trouble_set(trouble, "is missing", field->name);
+    }
     if (value == nullptr || (value->kind == TROUPE_KIND_NIL && field->is_optional)) {
-        return field->is_optional || trp_trouble_set(trouble, "is missing", field->name);
+        return true;
     }
 
     if (!trp_schema_is_kind(field->kinds, *value)) {
