@@ -86,12 +86,14 @@ static bool remote_topics_match(const trp_remote_topics_t *topics, uint64_t pare
         if (!remote_topics_find(topics, key)) {
             continue;
         }
+
         if (is_last) {
             is_found = remote_topics_find(topics, remote_topics_end_key(key));
         } else if (depth < TRP_PATTERN_DEPTH_MAX) {
             is_found = remote_topics_match(topics, key, rest, depth + 1);
         }
     }
+
     return is_found;
 }
 
@@ -121,12 +123,14 @@ void trp_remote_topics_add(trp_remote_topics_t *topics, const trp_atom_t *name, 
         remote_topics_put(topics, remote_topics_name_key(topics, space, rest, is_group));
         return;
     }
+
     uint64_t key = remote_topics_root_key(topics, is_group);
     bool is_done = false;
     for (trp_view_t token; trp_pattern_next(&rest, &is_done, &token);) {
         key = remote_topics_child_key(key, token);
         remote_topics_put(topics, key);
     }
+
     remote_topics_put(topics, remote_topics_end_key(key));
 }
 

@@ -93,6 +93,7 @@ static const trp_subscription_t *samples_find_subscription(const trp_pubsub_shar
         }
         next = next->actor_next;
     }
+
     return nullptr;
 }
 

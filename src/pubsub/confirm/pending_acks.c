@@ -24,6 +24,7 @@ troupe_err_t trp_pending_acks_grow(trp_pending_acks_t *awaited)
     if (nodes == nullptr) {
         return TROUPE_ENOMEM;
     }
+
     memset(nodes + awaited->capacity, 0, 2 * sizeof(*nodes));
     awaited->nodes = nodes;
     awaited->capacity += 2;
@@ -51,6 +52,7 @@ static trp_pending_acks_node_t *pending_acks_new(trp_pending_acks_t *awaited, ui
     if (awaited->len == awaited->capacity) {
         return nullptr;
     }
+
     trp_pending_acks_node_t *node = &awaited->nodes[awaited->len++];
     node->uid = uid;
     return node;
@@ -80,11 +82,13 @@ void trp_pending_acks_expect(trp_pending_acks_t *awaited, uint64_t uid, uint32_t
     if (node == nullptr) {
         return;
     }
+
     if (node->owed == TRP_PENDING_ACKS_PARTS) {
         node->jobs += answers;
     } else {
         node->owed = answers == TRP_PENDING_ACKS_PARTS ? answers : node->owed + answers;
     }
+
     if (!node->is_asked) {
         node->is_asked = true;
         awaited->taken += node->taken;
@@ -101,9 +105,11 @@ void trp_pending_acks_add(trp_pending_acks_t *awaited, const trp_confirm_answer_
     if (node == nullptr) {
         return;
     }
+
     if (node->owed == TRP_PENDING_ACKS_PARTS && (answer->parts > 1 || !awaited->has_jobs)) {
         node->owed = answer->parts + node->jobs;
     }
+
     node->given++;
     node->taken += answer->taken;
     node->missed += answer->missed;
@@ -111,6 +117,7 @@ void trp_pending_acks_add(trp_pending_acks_t *awaited, const trp_confirm_answer_
         awaited->taken += answer->taken;
         awaited->missed += answer->missed;
     }
+
     if (answer->next != 0) {
         trp_pending_acks_expect(awaited, answer->next, 1);
     }

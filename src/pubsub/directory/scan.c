@@ -17,9 +17,11 @@ static bool scan_index(trp_directory_t *directory, trp_topic_t *topic)
     if (own == nullptr) {
         return false;
     }
+
     trp_list_remove(&topic->unindexed_link);
     topic->keys = own;
     topic->key_len = (uint8_t)len;
+
     for (uint32_t i = 0; i < len; i++) {
         own[i].topic = topic;
         trp_multimap_add(&directory->by_key, &own[i].link, keys[i]);
@@ -56,6 +58,7 @@ void trp_scan_begin(trp_directory_t *directory, trp_scan_t *scan, trp_view_t pat
     const trp_atom_t *name = nullptr;
     *scan = (trp_scan_t){.pattern = pattern};
     trp_list_push_back(&directory->scans, &scan->link);
+
     if (pattern.size == 0 || trp_pattern_has_wildcard(pattern)) {
         scan->end_id = directory->topic_capacity;
         scan->to_index = pattern.size > 0 ? directory->topic_len + 1 : 0;
@@ -104,6 +107,7 @@ void trp_scans_forget(trp_directory_t *directory, trp_topic_t *topic)
         }
         trp_multimap_remove(&directory->by_key, &topic->keys[i].link);
     }
+
     if (topic->key_len > 0) {
         trp_free(topic->keys);
     } else {

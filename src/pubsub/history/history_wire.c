@@ -38,6 +38,7 @@ uint8_t *trp_history_entry_write(const trp_history_entry_t *entry, uint8_t *out)
     trp_store_le32(out + 4, entry->age_ms);
     trp_store_le64(out + 8, entry->type_version);
     out[16] = (uint8_t)entry->type_name.size;
+
     size_t body_at = wire_put(out, WIRE_ENTRY_HEAD_SIZE, entry->type_name);
     return out + wire_put(out, body_at, entry->body);
 }
@@ -48,6 +49,7 @@ bool trp_history_entry_take(trp_view_t *entries, trp_history_entry_t *ret_entry)
     if (entries->size < WIRE_ENTRY_HEAD_SIZE) {
         return false;
     }
+
     trp_history_entry_t entry = {
         .age_ms = trp_load_le32(head + 4),
         .type_version = trp_load_le64(head + 8),
@@ -58,6 +60,7 @@ bool trp_history_entry_take(trp_view_t *entries, trp_history_entry_t *ret_entry)
         trp_view_take(entries, trp_history_entry_size(&entry), &head) != TROUPE_OK) {
         return false;
     }
+
     entry.body.data = head + wire_padded(WIRE_ENTRY_HEAD_SIZE + entry.type_name.size);
     *ret_entry = entry;
     return true;
@@ -116,6 +119,7 @@ static bool wire_fits_kind(const trp_history_note_t *note, size_t len)
     case TRP_NOTE_RESUME:
         return !is_named && len == 0;
     }
+
     return false;
 }
 
@@ -139,6 +143,7 @@ troupe_err_t trp_note_read(trp_view_t bytes, trp_history_note_t *ret_note)
         trp_view_take(&bytes, wire_padded(trp_load_le16(head + 2)), &topic) != TROUPE_OK) {
         return TROUPE_EPROTOCOL;
     }
+
     const trp_history_note_t note = {
         .kind = (trp_note_kind_t)head[0],
         .hops = head[1],
@@ -153,6 +158,7 @@ troupe_err_t trp_note_read(trp_view_t bytes, trp_history_note_t *ret_note)
     if (!wire_is_valid(&note)) {
         return TROUPE_EPROTOCOL;
     }
+
     *ret_note = note;
     return TROUPE_OK;
 }

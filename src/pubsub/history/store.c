@@ -38,8 +38,10 @@ static bool store_push(trp_history_store_t *store, trp_history_t *history, const
     if (kept == nullptr) {
         return false;
     }
+
     *kept = (kept_t){.history = history, .born = now - entry->age_ms * TRP_NS_PER_MS, .size = size};
     (void)trp_history_entry_write(entry, kept->packed);
+
     trp_list_push_back(&history->entries, &kept->in_history);
     trp_list_push_back(&store->entries, &kept->in_store);
     history->len++;
@@ -53,6 +55,7 @@ static void store_pop(trp_history_store_t *store, trp_history_t *history)
 {
     trp_list_link_t *oldest = trp_list_pop_front(&history->entries);
     TRP_ASSERT(oldest != nullptr);
+
     kept_t *kept = kept_at(oldest);
     trp_list_remove(&kept->in_store);
     history->len--;
@@ -88,6 +91,7 @@ static void store_trim(trp_history_store_t *store, trp_history_t *history, uint6
     while (history_has_excess(history, now)) {
         store_pop(store, history);
     }
+
     while (store->size > store->options.size_max) {
         const kept_t *oldest = TRP_CONTAINER_OF(store->entries.head.next, kept_t, in_store);
         store->evicted += history_has_excess(oldest->history, now) ? 0 : 1;
@@ -103,6 +107,7 @@ static void store_lru_add(trp_history_store_t *store, trp_history_t *history)
         store->evicted += idle->len;
         trp_history_store_remove(store, idle);
     }
+
     trp_list_push_back(&lru->histories, &history->by_use);
     lru->len++;
     history->lru = lru;
@@ -140,8 +145,10 @@ static void store_free(trp_history_store_t *store, trp_history_t *history)
 void trp_history_store_init(trp_history_store_t *store, const trp_history_store_options_t *options)
 {
     TRP_ASSERT(options->histories_max > 0);
+
     *store = (trp_history_store_t){.options = *options};
     trp_random_seed(&store->random, options->seed);
+
     /* The LRU lists bound it. */
     trp_table_init(&store->histories, trp_random_next(&store->random), UINT32_MAX);
     trp_list_init(&store->blank.histories);
@@ -173,12 +180,14 @@ troupe_err_t trp_history_store_add(trp_history_store_t *store, trp_view_t topic,
     if (history == nullptr) {
         return TROUPE_ENOMEM;
     }
+
     history->topic = trp_view_make(memcpy(history + 1, topic.data, topic.size), topic.size);
     troupe_err_t err = trp_table_add(&store->histories, &history->by_topic, history->topic.data, topic.size);
     if (err != TROUPE_OK) {
         trp_free(history);
         return err;
     }
+
     trp_list_init(&history->entries);
     trp_history_store_renew(store, history);
     store_lru_add(store, history);
@@ -211,6 +220,7 @@ void trp_history_store_append(trp_history_store_t *store, trp_history_t *history
             store_clear(store, history);
         }
     }
+
     history->retention = note->retention;
     store_touch(store, history, now);
 }
@@ -234,6 +244,7 @@ trp_excerpt_t trp_history_store_excerpt(trp_history_store_t *store, trp_history_
         excerpt.first = excerpt.first->prev;
         excerpt.size += kept_at(excerpt.first)->size;
     }
+
     return excerpt;
 }
 
@@ -246,6 +257,7 @@ void trp_excerpt_write(const trp_excerpt_t *excerpt, uint64_t now, uint8_t *out)
         trp_history_entry_t entry;
         bool is_whole = trp_history_entry_take(&packed, &entry);
         TRP_ASSERT(is_whole);
+
         entry.age_ms = kept_age_ms(kept, now);
         out = trp_history_entry_write(&entry, out);
     }

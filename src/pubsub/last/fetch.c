@@ -166,6 +166,7 @@ static void fetch_count_value(trp_pubsub_shard_t *shard, trp_replay_source_t *so
     if (is_missed) {
         fetch_miss(source);
     }
+
     source->page.arrived++;
     source->replay->has_new_values = true;
     trp_fetch_renew_timeout(shard, source);
@@ -206,9 +207,11 @@ void trp_fetch_take_end(trp_pubsub_shard_t *shard, const trp_last_page_t *end)
     if (end->lacks_value) {
         fetch_miss(source);
     }
+
     source->page.has_end = true;
     source->page.len = end->len;
     source->page.next_cursor = end->cursor;
+
     trp_fetch_renew_timeout(shard, source);
     fetch_finish_page(shard, source);
 }

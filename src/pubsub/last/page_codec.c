@@ -28,6 +28,7 @@ size_t trp_page_encode(const trp_page_message_t *message, uint8_t ret_bytes[TRP_
     ret_bytes[0] = TRP_CONFIRM_REPLY_MARK;
     trp_store_le32(ret_bytes + PAGE_AT_KEY, page->key);
     trp_store_le32(ret_bytes + PAGE_AT_CURSOR, page->cursor);
+
     if (message->name.size == 0) {
         trp_store_le32(ret_bytes + PAGE_AT_LEN, page->len);
         ret_bytes[PAGE_AT_LACKS_VALUE] = page->lacks_value;
@@ -66,6 +67,7 @@ bool trp_page_decode(trp_view_t bytes, trp_page_message_t *ret_message)
     if (message.page.key == 0 || (message.space == TRP_SPACE_PATTERN && trp_pattern_check(message.name) != TROUPE_OK)) {
         return false;
     }
+
     *ret_message = message;
     return true;
 }

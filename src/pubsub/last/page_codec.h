@@ -37,8 +37,8 @@ typedef struct trp_last_page {
 /* A PAGE or an END on the wire, which has neither the node nor the atom of its page. */
 typedef struct trp_page_message {
     trp_last_page_t page;
-    uint64_t
-        version;     /* The source sends no value until this version of the asker's subscriptions is in effect there. */
+    /* The source sends no value until this version of the asker's subscriptions is in effect there. */
+    uint64_t version;
     trp_view_t name; /* It is empty in an END. */
     trp_space_t space;
 } trp_page_message_t;

@@ -19,6 +19,7 @@ constexpr uint32_t REPLAY_MAILBOX_SHARE = 4;
 
 /* An actor that fails on a value asks for that value again at each restart. So its replays back off. */
 constexpr uint64_t REPLAY_REPEAT_FIRST_NS = 100 * TRP_NS_PER_MS;
+
 static trp_replay_t *replay_of(const trp_subscription_t *subscription)
 {
     return TRP_CONTAINER_OR_NULL(subscription->notes, trp_replay_t, notes);
@@ -113,6 +114,7 @@ static bool replay_ask_round(trp_pubsub_shard_t *shard, trp_replay_t *replay, ui
     if (cell == nullptr) {
         return false;
     }
+
     const trp_backlog_t backlog = trp_mailbox_backlog(cell);
     if (backlog.len > 0 && ((int32_t)(backlog.taken - replay->round_end) < 0 || trp_mailbox_is_full(cell))) {
         return false;
@@ -232,12 +234,14 @@ static void replay_step(trp_pubsub_shard_t *shard, trp_replay_t *replay)
         next_ns = now + trp_replay_pause_ns(replay->pauses);
         replay->pauses++;
     }
+
     TRP_LIST_FOREACH (link, &replay->sources) {
         const uint64_t due_ns = TRP_CONTAINER_OF(link, trp_replay_source_t, link)->due_ns;
         if (due_ns > now) {
             next_ns = trp_min(next_ns, due_ns);
         }
     }
+
     if (next_ns != UINT64_MAX) {
         trp_alarm_set(d, &replay->alarm, next_ns);
     }
@@ -284,6 +288,7 @@ void trp_replay_take_ack(trp_pubsub_shard_t *shard, const trp_acked_message_t *a
         replay->stage = TRP_REPLAY_CATCHING_UP;
         replay->missed += acked->members - acked->nodes + (acked->error == TROUPE_ENOMEM);
     }
+
     replay_step(shard, replay);
 }
 

@@ -61,12 +61,14 @@ void trp_values_destroy(trp_values_t **values_p)
     }
 
     TRP_ASSERT(atomic_load(&values->len) == 0);
+
     for (uint32_t i = 0; i * VALUES_CHUNK_LEN < trp_values_id_end(values); i++) {
         trp_free(atomic_load(&values->chunks[i]));
     }
     for (uint32_t i = 0; i < VALUES_LOCKS_LEN; i++) {
         (void)pthread_mutex_destroy(&values->locks[i].mutex);
     }
+
     trp_free(values);
     *values_p = nullptr;
 }
@@ -344,6 +346,7 @@ bool trp_values_next(trp_pubsub_shard_t *shard, uint64_t filter, uint32_t *id, u
             return true;
         }
     }
+
     *id = end;
     return false;
 }

@@ -25,6 +25,7 @@ static void committed_release(trp_dispatcher_t *d, const trp_effect_t *effect, t
                                     .size = (uint32_t)publish->body->size,
                                     .type = publish->body->type,
                                     .deadline = publish->deadline};
+
     trp_pubsub_shard_t *shard = trp_pubsub_shard_of(d);
     trp_route_cache_topic_t *topic = nullptr;
     if (loss == TROUPE_OK && shard != nullptr &&
@@ -37,6 +38,7 @@ static void committed_release(trp_dispatcher_t *d, const trp_effect_t *effect, t
             publish->form.abandon(shard, &publish->form);
         }
     }
+
     trp_body_unref(publish->body);
 }
 
@@ -51,9 +53,11 @@ troupe_err_t trp_committed_defer(trp_pubsub_shard_t *shard, const trp_route_cach
         trp_events_overload(d);
         return TROUPE_EOVERLOAD;
     }
+
     committed_publish_t publish; /* An initializer would also clear the long name. */
     const trp_view_t name = trp_atom_view(topic->name);
     TRP_ASSERT(name.size <= sizeof(publish.topic));
+
     publish.effect = (trp_effect_t){.fn = committed_release,
                                     .size = (uint32_t)(offsetof(committed_publish_t, topic) + name.size),
                                     .weight = trp_body_weight(copy.shared)};
@@ -63,6 +67,7 @@ troupe_err_t trp_committed_defer(trp_pubsub_shard_t *shard, const trp_route_cach
     publish.body = copy.shared;
     publish.space = (trp_space_t)topic->name->space;
     memcpy(publish.topic, name.data, name.size);
+
     const troupe_err_t err = d->runtime->entities.defer_effect(d, &publish.effect);
     if (err != TROUPE_OK) {
         trp_events_overload(d);

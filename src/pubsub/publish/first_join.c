@@ -54,6 +54,7 @@ void trp_pubsub_end_first_join(trp_pubsub_t *pubsub, bool has_joined)
     if (pubsub == nullptr) {
         return;
     }
+
     TRP_LOCK(&pubsub->first_join_lock);
     pubsub->awaits_first_join = false;
 

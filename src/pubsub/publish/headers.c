@@ -23,17 +23,20 @@ troupe_err_t trp_publish_headers_encode_some(const troupe_header_t *headers, siz
             headers[i].name.size > UINT8_MAX || (headers[i].value.data == nullptr && headers[i].value.size > 0)) {
             return TROUPE_EINVAL;
         }
+
         const troupe_header_t header = headers[i];
         uint8_t *at = buffer + size;
         size += HEADER_FIXED_SIZE + header.name.size + header.value.size;
         if (header.value.size > TROUPE_PUBLISH_HEADERS_SIZE_MAX || size > TROUPE_PUBLISH_HEADERS_SIZE_MAX) {
             return TROUPE_ETOOBIG;
         }
+
         at[0] = (uint8_t)header.name.size;
         trp_store_le16(at + 1, (uint16_t)header.value.size);
         trp_copy(at + HEADER_FIXED_SIZE, header.name.data, header.name.size);
         trp_copy(at + HEADER_FIXED_SIZE + header.name.size, header.value.data, header.value.size);
     }
+
     *ret_encoded = (trp_view_t){.data = buffer, .size = size};
     return TROUPE_OK;
 }
@@ -59,6 +62,7 @@ troupe_err_t trp_publish_headers_body_new(trp_runtime_t *runtime, uint16_t type,
     uint8_t buffer[TROUPE_PUBLISH_HEADERS_SIZE_MAX];
     trp_view_t encoded;
     const trp_caller_t caller = {.call = "a send with headers", .runtime = runtime};
+
     troupe_err_t err = trp_publish_headers_encode(headers, len, buffer, &encoded);
     if (err != TROUPE_OK) {
         return trp_refusal_of_rule(caller, err, TRP_PUBLISH_HEADERS_RULE);
@@ -67,6 +71,7 @@ troupe_err_t trp_publish_headers_body_new(trp_runtime_t *runtime, uint16_t type,
         err = trp_object_copy(runtime, (troupe_type_t){type}, bytes.data, encoded, ret_body);
         return err == TROUPE_OK ? err : trp_refusal_of_body(caller, err, (troupe_type_t){type}, bytes.data, bytes.size);
     }
+
     *ret_body = trp_body_with_headers(runtime->depot, type, bytes, encoded);
     return *ret_body != nullptr ? TROUPE_OK : TROUPE_EOVERLOAD;
 }
@@ -76,6 +81,7 @@ bool trp_publish_headers_next(trp_view_t *rest, troupe_header_t *ret_header)
     if (rest->size < HEADER_FIXED_SIZE) {
         return false;
     }
+
     const char *text = (const char *)rest->data + HEADER_FIXED_SIZE;
     size_t name_size = rest->data[0];
     size_t value_size = trp_load_le16(rest->data + 1);
@@ -99,6 +105,7 @@ bool trp_publish_headers_find(trp_message_t *message, const char *name, size_t i
             return true;
         }
     }
+
     return false;
 }
 
@@ -127,6 +134,7 @@ troupe_err_t troupe_tell_with_headers(troupe_actor_t *self, troupe_ref_t to, tro
          !trp_types_means_object(self->dispatcher->types, type, size))) {
         return troupe_tell(self, to, type, body, size);
     }
+
     trp_dispatcher_t *d = self->dispatcher;
     trp_body_t *shared = nullptr;
     troupe_err_t err = trp_publish_headers_body_new(d->runtime, type.id, trp_view_make(body, size), headers.items,
@@ -134,9 +142,11 @@ troupe_err_t troupe_tell_with_headers(troupe_actor_t *self, troupe_ref_t to, tro
     if (err == TROUPE_EOVERLOAD) {
         trp_events_overload(d);
     }
+
     if (err == TROUPE_OK) {
         err = trp_send_shared(d, to, self->id, shared);
     }
+
     trp_body_unref(shared);
     return err;
 }

@@ -18,6 +18,7 @@ typedef enum trp_scope {
     TRP_SCOPE_PLAIN = TRP_SCOPE_HERE | TRP_SCOPE_OTHERS,
     TRP_SCOPE_ALL = TRP_SCOPE_PLAIN | TRP_SCOPE_GROUPS,
 } trp_scope_t;
+
 /* To all subscribers in the scope; where there are none it is dropped. */
 void trp_publish_all(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *topic, const trp_publication_t *what,
                      trp_scope_t scope);

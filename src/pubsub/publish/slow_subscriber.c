@@ -24,11 +24,13 @@ static void slow_subscriber_tell(trp_dispatcher_t *d, trp_subscription_t *subscr
     char text[TROUPE_EVENT_TEXT_SIZE];
     trp_publish_text(trp_cell_find(d, subscription->actor), loss->name, text);
     trp_event_init(&event, TROUPE_EVENT_DEAD_LETTER, text, strlen(text));
+
     event.reason = TROUPE_DROP_SLOW_SUBSCRIBER;
     event.target = trp_dispatcher_ref(d, subscription->actor);
     event.sender = loss->sender;
     event.type = loss->type;
     event.count = subscription->untold;
+
     subscription->untold = 0;
     trp_dead_letter_tell(d, &event);
 }
@@ -41,6 +43,7 @@ static void slow_subscriber_dropped(trp_dispatcher_t *d, trp_subscription_t *sub
     if (loss->type == TROUPE_TYPE_EVENT.id) {
         return; /* A dropped notice causes no further notice. */
     }
+
     subscription->untold++;
     if (!subscription->is_slow_told && trp_dead_letters_are_told(d)) {
         subscription->is_slow_told = true;
@@ -83,6 +86,7 @@ static bool slow_subscriber_keys_of(trp_dispatcher_t *d, trp_message_t *message,
         (trp_message_words(message) - first) % trp_slow_subscriber_words(true) != 0) {
         return false;
     }
+
     trp_space_t space = TRP_SPACE_TOPIC;
     const trp_view_t name = trp_published_name(message, &space);
     ret_keys[0] = ((const uint64_t *)trp_message_payload(message))[-2];
@@ -136,6 +140,7 @@ static bool slow_subscriber_drop_oldest(const trp_route_cache_topic_t *topic, tr
     if (victim == nullptr && (is_pattern || *message_p != nullptr)) {
         victim = trp_mailbox_take_keyed(cell, &query);
     }
+
     if (victim != nullptr) {
         slow_subscriber_drop(d, subscription, subscription->name, victim);
     }

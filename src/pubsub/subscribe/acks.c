@@ -58,6 +58,7 @@ static uint64_t acks_settled(const trp_acks_t *acks)
         uint64_t has = acks->owed[i] - 1 > acks->applied[i] ? acks->owed[i] - 1 : acks->applied[i];
         settled = trp_min(settled, has);
     }
+
     return settled;
 }
 
@@ -77,12 +78,15 @@ static bool acks_try_cluster(trp_acks_t *acks, const trp_ack_request_t *request,
     ack.request = *request;
     ack.nodes = acks->sink.count(acks->sink.context, request->version, ack.missing, TROUPE_PUBSUB_MISSING_MAX,
                                  &ack.missing_len);
+
     if (ack.missing_len > 0 && now < request->deadline) {
         return false;
     }
+
     if (ack.missing_len > 0) {
         ack.request.error = TROUPE_ETIMEOUT;
     }
+
     acks->sink.done(acks->sink.context, &ack);
     return true;
 }
@@ -94,9 +98,11 @@ static void acks_near_done(trp_acks_t *acks, acks_entry_t *entry)
         trp_list_push_back(&acks->cluster, &entry->link);
         return;
     }
+
     if (entry->request.kind != TRP_ACK_CLUSTER) {
         acks_done(acks, &entry->request);
     }
+
     acks->len--;
     trp_free(entry);
 }
@@ -153,6 +159,7 @@ void trp_acks_updated(trp_acks_t *acks, uint64_t updates, int64_t *budget)
         acks_entry(link)->sequence = acks->sequence;
         trp_list_push_back(&acks->near, link);
     }
+
     acks_settle(acks);
 }
 
