@@ -79,7 +79,9 @@ static bool remote_topics_match(const trp_remote_topics_t *topics, uint64_t pare
     trp_view_t tokens[2] = {trp_view_from_string("*")};
     bool is_last = false;
     (void)trp_pattern_next(&rest, &is_last, &tokens[1]);
-    const size_t tokens_len = trp_view_equal(tokens[0], tokens[1]) ? 1 : 2;
+
+    const bool is_star = trp_view_equal(tokens[0], tokens[1]);
+    const size_t tokens_len = is_star ? 1 : 2;
     bool is_found = remote_topics_find(topics, remote_topics_child_key(parent, trp_view_from_string(">")));
     for (size_t i = 0; i < tokens_len && !is_found; i++) {
         const uint64_t key = remote_topics_child_key(parent, tokens[i]);
@@ -138,7 +140,8 @@ bool trp_remote_topics_has(const trp_remote_topics_t *topics, const trp_atom_t *
 {
     const trp_view_t bytes = trp_view_make(name->bytes, name->size);
     const trp_space_t space = (trp_space_t)name->space;
-    return remote_topics_find(topics, remote_topics_name_key(topics, space, bytes, is_group)) ||
-           (space == TRP_SPACE_TOPIC &&
-            remote_topics_match(topics, remote_topics_root_key(topics, is_group), bytes, 1));
+    if (remote_topics_find(topics, remote_topics_name_key(topics, space, bytes, is_group))) {
+        return true;
+    }
+    return space == TRP_SPACE_TOPIC && remote_topics_match(topics, remote_topics_root_key(topics, is_group), bytes, 1);
 }

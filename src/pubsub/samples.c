@@ -72,9 +72,11 @@ static trp_sampled_backlog_t *samples_claim_backlog(trp_pubsub_shard_t *shard, u
 
     samples->next_victim = (samples->next_victim + 1) % TRP_SAMPLES_BACKLOGS_LEN;
     trp_sampled_backlog_t *entry = &samples->backlogs[samples->next_victim];
-    const troupe_actor_t *holder = entry->actor != 0 ? trp_cell_find(shard->d, entry->actor) : nullptr;
-    if (holder != nullptr && trp_mailbox_backlog(holder).len >= len) {
-        return nullptr;
+    if (entry->actor != 0) {
+        const troupe_actor_t *holder = trp_cell_find(shard->d, entry->actor);
+        if (holder != nullptr && trp_mailbox_backlog(holder).len >= len) {
+            return nullptr;
+        }
     }
 
     *entry = (trp_sampled_backlog_t){.actor = actor};
@@ -125,8 +127,11 @@ static void samples_add_mail(trp_pubsub_shard_t *shard, const trp_atom_t *topic,
     trp_backlog_t now = trp_mailbox_backlog(cell);
     now.len += len;
     trp_sampled_backlog_t *entry = samples_claim_backlog(shard, cell->id, now.len);
-    const trp_subscription_t *subscription =
-        entry != nullptr ? samples_find_subscription(shard, cell->id, topic) : nullptr;
+    if (entry == nullptr) {
+        return;
+    }
+
+    const trp_subscription_t *subscription = samples_find_subscription(shard, cell->id, topic);
     if (subscription == nullptr) {
         return;
     }

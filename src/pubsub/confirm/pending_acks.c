@@ -85,8 +85,10 @@ void trp_pending_acks_expect(trp_pending_acks_t *awaited, uint64_t uid, uint32_t
 
     if (node->owed == TRP_PENDING_ACKS_PARTS) {
         node->jobs += answers;
+    } else if (answers == TRP_PENDING_ACKS_PARTS) {
+        node->owed = TRP_PENDING_ACKS_PARTS;
     } else {
-        node->owed = answers == TRP_PENDING_ACKS_PARTS ? answers : node->owed + answers;
+        node->owed += answers;
     }
 
     if (!node->is_asked) {
@@ -137,7 +139,9 @@ uint32_t trp_pending_acks_nodes(const trp_pending_acks_t *awaited)
 {
     uint32_t len = 0;
     for (uint32_t i = 0; i < awaited->len; i++) {
-        len += awaited->nodes[i].is_asked && awaited->nodes[i].taken > 0 ? 1 : 0;
+        if (awaited->nodes[i].is_asked && awaited->nodes[i].taken > 0) {
+            len++;
+        }
     }
     return len;
 }

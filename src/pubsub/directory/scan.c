@@ -13,7 +13,11 @@ static bool scan_index(trp_directory_t *directory, trp_topic_t *topic)
 {
     uint64_t keys[TRP_PATTERN_KEYS_MAX];
     const uint32_t len = trp_pattern_keys(trp_atom_view(topic->name), false, directory->trie.seed, keys);
-    trp_topic_key_t *own = trp_multimap_reserve(&directory->by_key, len) ? trp_alloc(len * sizeof(*own)) : nullptr;
+    if (!trp_multimap_reserve(&directory->by_key, len)) {
+        return false;
+    }
+
+    trp_topic_key_t *own = trp_alloc(len * sizeof(*own));
     if (own == nullptr) {
         return false;
     }
@@ -34,17 +38,20 @@ static bool scan_index(trp_directory_t *directory, trp_topic_t *topic)
 static void scan_prepare(trp_directory_t *directory, trp_scan_t *scan)
 {
     trp_list_link_t *link = trp_list_first(&directory->unindexed);
-    if (link != nullptr && --scan->to_index > 0) {
+    scan->to_index--;
+    if (link != nullptr && scan->to_index > 0) {
         if (!scan_index(directory, TRP_CONTAINER_OF(link, trp_topic_t, unindexed_link))) {
             scan->to_index = 0;
         }
         return;
     }
+
+    scan->to_index = 0;
+
     uint64_t keys[TRP_PATTERN_KEYS_MAX];
     size_t fewest = SIZE_MAX;
-    scan->to_index = 0;
-    for (uint32_t i = trp_pattern_keys(scan->pattern, true, directory->trie.seed, keys); i-- > 0;) {
-        const trp_multimap_ring_t ring = trp_multimap_find(&directory->by_key, keys[i]);
+    for (uint32_t left = trp_pattern_keys(scan->pattern, true, directory->trie.seed, keys); left > 0; left--) {
+        const trp_multimap_ring_t ring = trp_multimap_find(&directory->by_key, keys[left - 1]);
         if (ring.len < fewest) {
             fewest = ring.len;
             scan->next = ring.first != nullptr ? ring.first->prev : nullptr;
@@ -61,7 +68,9 @@ void trp_scan_begin(trp_directory_t *directory, trp_scan_t *scan, trp_view_t pat
 
     if (pattern.size == 0 || trp_pattern_has_wildcard(pattern)) {
         scan->end_id = directory->topic_capacity;
-        scan->to_index = pattern.size > 0 ? directory->topic_len + 1 : 0;
+        if (pattern.size > 0) {
+            scan->to_index = directory->topic_len + 1;
+        }
     } else if (trp_intern_find(directory->names, TRP_SPACE_TOPIC, pattern, &name) == TROUPE_OK) {
         scan->first_id = name->id;
         scan->end_id = name->id + 1;
@@ -74,8 +83,10 @@ trp_topic_t *trp_scan_topic(const trp_directory_t *directory, const trp_scan_t *
     if (scan->to_index > 0) {
         return nullptr;
     }
-    return scan->next != nullptr ? TRP_CONTAINER_OF(scan->next, trp_topic_key_t, link)->topic
-                                 : trp_directory_find_topic(directory, scan->end_id - 1, 0);
+    if (scan->next != nullptr) {
+        return TRP_CONTAINER_OF(scan->next, trp_topic_key_t, link)->topic;
+    }
+    return trp_directory_find_topic(directory, scan->end_id - 1, 0);
 }
 
 void trp_scan_advance(trp_directory_t *directory, trp_scan_t *scan)
@@ -84,7 +95,8 @@ void trp_scan_advance(trp_directory_t *directory, trp_scan_t *scan)
     if (scan->to_index > 0) {
         scan_prepare(directory, scan);
     } else if (at != nullptr) {
-        scan->next = trp_multimap_find(&directory->by_key, at->key).first != at ? at->prev : nullptr;
+        const bool is_last = trp_multimap_find(&directory->by_key, at->key).first == at;
+        scan->next = is_last ? nullptr : at->prev;
     } else {
         scan->end_id--;
     }
@@ -93,7 +105,7 @@ void trp_scan_advance(trp_directory_t *directory, trp_scan_t *scan)
 void trp_scan_end(trp_scan_t *scan)
 {
     trp_list_unlink(&scan->link);
-    *scan = (trp_scan_t){0};
+    *scan = (trp_scan_t){};
 }
 
 void trp_scans_forget(trp_directory_t *directory, trp_topic_t *topic)

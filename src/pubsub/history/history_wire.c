@@ -53,8 +53,8 @@ bool trp_history_entry_take(trp_view_t *entries, trp_history_entry_t *ret_entry)
     trp_history_entry_t entry = {
         .age_ms = trp_load_le32(head + 4),
         .type_version = trp_load_le64(head + 8),
-        .type_name = {head + WIRE_ENTRY_HEAD_SIZE, head[16]},
-        .body = {nullptr, trp_load_le32(head)},
+        .type_name = {.data = head + WIRE_ENTRY_HEAD_SIZE, .size = head[16]},
+        .body = {.size = trp_load_le32(head)},
     };
     if (entry.body.size > TROUPE_HISTORY_SIZE_MAX ||
         trp_view_take(entries, trp_history_entry_size(&entry), &head) != TROUPE_OK) {
@@ -92,7 +92,9 @@ void trp_note_write(const trp_history_note_t *note, uint8_t *out)
     trp_store_le64(out + 32, note->tag);
     trp_store_le64(out + 40, note->count);
     trp_note_write_origin(note->origin, out);
-    (void)wire_put(out, wire_put(out, WIRE_NOTE_HEAD_SIZE, note->topic), note->entries);
+
+    const size_t entries_at = wire_put(out, WIRE_NOTE_HEAD_SIZE, note->topic);
+    (void)wire_put(out, entries_at, note->entries);
 }
 
 /* Whether a note with `len` entries has the fields that its kind requires. */
@@ -131,8 +133,10 @@ static bool wire_is_valid(const trp_history_note_t *note)
     while (trp_history_entry_take(&rest, &entry)) {
         len++;
     }
-    return rest.size == 0 && note->topic.size <= TROUPE_HISTORY_NAME_SIZE_MAX &&
-           note->retention.size_max <= TROUPE_HISTORY_SIZE_MAX && wire_fits_kind(note, len);
+
+    const bool is_in_bounds =
+        note->topic.size <= TROUPE_HISTORY_NAME_SIZE_MAX && note->retention.size_max <= TROUPE_HISTORY_SIZE_MAX;
+    return rest.size == 0 && is_in_bounds && wire_fits_kind(note, len);
 }
 
 troupe_err_t trp_note_read(trp_view_t bytes, trp_history_note_t *ret_note)
@@ -147,12 +151,14 @@ troupe_err_t trp_note_read(trp_view_t bytes, trp_history_note_t *ret_note)
     const trp_history_note_t note = {
         .kind = (trp_note_kind_t)head[0],
         .hops = head[1],
-        .retention = {trp_load_le32(head + 4), trp_load_le32(head + 8), trp_load_le32(head + 12)},
-        .position = {trp_load_le64(head + 16), trp_load_le64(head + 24)},
+        .retention = {.len_max = trp_load_le32(head + 4),
+                      .age_max_ms = trp_load_le32(head + 8),
+                      .size_max = trp_load_le32(head + 12)},
+        .position = {.epoch = trp_load_le64(head + 16), .seq = trp_load_le64(head + 24)},
         .tag = trp_load_le64(head + 32),
         .count = trp_load_le64(head + 40),
-        .origin = {trp_load_le64(head + 48), trp_load_le64(head + 56)},
-        .topic = {topic, trp_load_le16(head + 2)},
+        .origin = {.node = trp_load_le64(head + 48), .id = trp_load_le64(head + 56)},
+        .topic = {.data = topic, .size = trp_load_le16(head + 2)},
         .entries = bytes,
     };
     if (!wire_is_valid(&note)) {

@@ -93,8 +93,10 @@ static inline uint64_t trp_cursor_missed(troupe_history_position_t cursor, troup
     if (cursor.epoch == 0) {
         return 0;
     }
-    bool is_known = start.epoch == cursor.epoch && start.seq >= cursor.seq;
-    return is_known ? start.seq - cursor.seq : TROUPE_HISTORY_MISSED_UNKNOWN;
+    if (start.epoch != cursor.epoch || start.seq < cursor.seq) {
+        return TROUPE_HISTORY_MISSED_UNKNOWN;
+    }
+    return start.seq - cursor.seq;
 }
 
 #endif

@@ -6,6 +6,7 @@
 #include "pubsub/history/store.h"
 
 #include "base/clock.h"
+#include "base/number.h"
 
 typedef struct kept {
     trp_list_link_t in_history;
@@ -26,8 +27,7 @@ static kept_t *kept_at(trp_list_link_t *link)
 
 static uint32_t kept_age_ms(const kept_t *kept, uint64_t now)
 {
-    uint64_t age_ms = (now - kept->born) / TRP_NS_PER_MS;
-    return age_ms < UINT32_MAX ? (uint32_t)age_ms : UINT32_MAX;
+    return (uint32_t)trp_min((now - kept->born) / TRP_NS_PER_MS, UINT32_MAX);
 }
 
 static bool store_push(trp_history_store_t *store, trp_history_t *history, const trp_history_entry_t *entry,
@@ -78,7 +78,7 @@ static void store_clear(trp_history_store_t *store, trp_history_t *history)
 static bool history_has_excess(const trp_history_t *history, uint64_t now)
 {
     const troupe_history_retention_t *bounds = &history->retention;
-    size_t size_max = bounds->size_max != 0 ? bounds->size_max : TROUPE_HISTORY_SIZE_MAX;
+    const size_t size_max = trp_or(bounds->size_max, TROUPE_HISTORY_SIZE_MAX);
     if (history->len > 1 && (history->len > bounds->len_max || history->size > size_max)) {
         return true;
     }
@@ -94,7 +94,9 @@ static void store_trim(trp_history_store_t *store, trp_history_t *history, uint6
 
     while (store->size > store->options.size_max) {
         const kept_t *oldest = TRP_CONTAINER_OF(store->entries.head.next, kept_t, in_store);
-        store->evicted += history_has_excess(oldest->history, now) ? 0 : 1;
+        if (!history_has_excess(oldest->history, now)) {
+            store->evicted++;
+        }
         store_pop(store, oldest->history);
     }
 }
@@ -229,15 +231,22 @@ void trp_history_store_append(trp_history_store_t *store, trp_history_t *history
 
 static uint64_t history_len_after(const trp_history_t *history, troupe_history_position_t after)
 {
-    bool is_known = after.epoch == history->head.epoch && after.seq <= history->head.seq;
-    return is_known ? history->head.seq - after.seq : history->len;
+    if (after.epoch != history->head.epoch || after.seq > history->head.seq) {
+        return history->len;
+    }
+    return history->head.seq - after.seq;
 }
 
 trp_excerpt_t trp_history_store_excerpt(trp_history_store_t *store, trp_history_t *history,
                                         troupe_history_position_t after, uint64_t last, uint64_t now)
 {
     store_touch(store, history, now);
-    uint64_t wanted = after.epoch != 0 ? history_len_after(history, after) : last;
+
+    uint64_t wanted = last;
+    if (after.epoch != 0) {
+        wanted = history_len_after(history, after);
+    }
+
     trp_excerpt_t excerpt = {.start = history->head, .first = &history->entries.head};
     for (uint32_t i = 0; i < wanted && i < history->len; i++) {
         excerpt.start.seq--;

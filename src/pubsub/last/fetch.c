@@ -158,7 +158,10 @@ static void fetch_finish_page(trp_pubsub_shard_t *shard, trp_replay_source_t *so
 
 static trp_replay_source_t *fetch_find_page(const trp_pubsub_shard_t *shard, uint32_t key)
 {
-    return key != 0 ? trp_map_get(&shard->pages, key) : nullptr;
+    if (key == 0) {
+        return nullptr;
+    }
+    return trp_map_get(&shard->pages, key);
 }
 
 static void fetch_count_value(trp_pubsub_shard_t *shard, trp_replay_source_t *source, bool is_missed)

@@ -52,7 +52,10 @@ static notes_note_t *notes_place(trp_notes_t *notes, uint32_t id)
     if (chunk == nullptr) {
         chunk = notes_add_chunk(notes, key);
     }
-    return chunk != nullptr ? &chunk[id % NOTES_CHUNK_LEN] : nullptr;
+    if (chunk == nullptr) {
+        return nullptr;
+    }
+    return &chunk[id % NOTES_CHUNK_LEN];
 }
 
 void trp_notes_take_live(trp_notes_t *notes, const trp_route_cache_topic_t *topic, const trp_publication_t *what,
@@ -85,7 +88,8 @@ bool trp_notes_take_value(trp_notes_t *notes, const trp_route_cache_topic_t *top
      * node has one value for a topic, which is no older than any message that it had sent before it was asked. */
     const bool is_same_node = note->process == value.process;
     const bool is_same_sender = is_same_node && note->sender == value.sender;
-    if (!is_same_sender && note->time_ns >= (is_same_node ? (int64_t)asked_ns : value.time_ns)) {
+    const int64_t newer_from_ns = is_same_node ? (int64_t)asked_ns : value.time_ns;
+    if (!is_same_sender && note->time_ns >= newer_from_ns) {
         return false;
     }
 

@@ -3,6 +3,7 @@
 
 #include "pubsub/last/page.h"
 
+#include "base/number.h"
 #include "pubsub/last/fetch.h"
 #include "pubsub/last/values.h"
 #include "pubsub/publish/publish.h"
@@ -71,15 +72,20 @@ static troupe_drop_t page_send(trp_pubsub_shard_t *shard, const trp_last_page_t 
     }
 
     const trp_routing_words_t words = {.route = TRP_ROUTE_VALUE, .token = token};
-    return trp_publish_routed(shard, topic, index, &what, &words) ? TROUPE_DROP_LEN : TROUPE_DROP_OVERLOAD;
+    if (!trp_publish_routed(shard, topic, index, &what, &words)) {
+        return TROUPE_DROP_OVERLOAD;
+    }
+    return TROUPE_DROP_LEN;
 }
 
 /* Whether the link may take the same value later. */
 static bool page_may_retry(troupe_drop_t reason)
 {
-    return reason == TROUPE_DROP_LINK_QUEUE_FULL || reason == TROUPE_DROP_OVERLOAD || reason == TROUPE_DROP_NO_MEMORY ||
-           reason == TROUPE_DROP_NODE_UNREACHABLE || reason == TROUPE_DROP_UNKNOWN_NODE ||
-           reason == TROUPE_DROP_STOPPED;
+    const bool lacks_room =
+        reason == TROUPE_DROP_LINK_QUEUE_FULL || reason == TROUPE_DROP_OVERLOAD || reason == TROUPE_DROP_NO_MEMORY;
+    const bool lacks_link =
+        reason == TROUPE_DROP_NODE_UNREACHABLE || reason == TROUPE_DROP_UNKNOWN_NODE || reason == TROUPE_DROP_STOPPED;
+    return lacks_room || lacks_link;
 }
 
 /* Adds the value of a topic if it matches. False: the page must end before it. */
@@ -119,8 +125,13 @@ static bool page_fill(trp_pubsub_shard_t *shard, trp_last_page_t *page)
 {
     const bool is_pattern = page->name->space == TRP_SPACE_PATTERN;
     const uint64_t filter = trp_values_filter(trp_atom_view(page->name), is_pattern);
-    const uint32_t last_end = is_pattern ? trp_values_id_end(shard->pubsub->values) : page->name->id + 1;
-    uint32_t id = is_pattern ? page->cursor % (1u << TRP_PAGE_INDEX_SHIFT) : page->name->id;
+
+    uint32_t id = page->name->id;
+    uint32_t last_end = id + 1;
+    if (is_pattern) {
+        id = page->cursor % (1u << TRP_PAGE_INDEX_SHIFT);
+        last_end = trp_values_id_end(shard->pubsub->values);
+    }
     const uint32_t end = (uint32_t)trp_min(last_end, id + PAGE_SCAN_LEN);
 
     trp_value_t value;

@@ -59,7 +59,8 @@ bool trp_page_decode(trp_view_t bytes, trp_page_message_t *ret_message)
         message.page.len_max = trp_load_le32(bytes.data + PAGE_AT_LEN);
         message.page.size_max = trp_load_le32(bytes.data + PAGE_AT_SIZE);
         message.version = trp_load_le64(bytes.data + PAGE_AT_VERSION);
-        message.space = bytes.data[PAGE_AT_SPACE] == TRP_SPACE_PATTERN ? TRP_SPACE_PATTERN : TRP_SPACE_TOPIC;
+        const bool is_pattern = bytes.data[PAGE_AT_SPACE] == TRP_SPACE_PATTERN;
+        message.space = is_pattern ? TRP_SPACE_PATTERN : TRP_SPACE_TOPIC;
         message.name = trp_view_make(bytes.data + PAGE_AT_NAME, bytes.size - PAGE_AT_NAME);
     }
 

@@ -69,7 +69,11 @@ static inline int64_t trp_page_token_age_ns(uint64_t token)
     const uint32_t bits = (uint32_t)token;
     float age = 0;
     memcpy(&age, &bits, sizeof(age));
-    return age > 0 && age < age_max ? (int64_t)(age * (float)TRP_NS_PER_S) : 0;
+
+    if (age > 0 && age < age_max) {
+        return (int64_t)(age * (float)TRP_NS_PER_S);
+    }
+    return 0;
 }
 
 #endif

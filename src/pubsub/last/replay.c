@@ -4,6 +4,7 @@
 #include "pubsub/last/replay.h"
 
 #include "base/memory.h"
+#include "base/number.h"
 #include "pubsub/last/fetch.h"
 #include "pubsub/publish/fanout.h"
 
@@ -145,7 +146,9 @@ static bool replay_fetch(trp_pubsub_shard_t *shard, trp_replay_t *replay)
             trp_fetch_give_up(source);
             trp_fetch_close_page(shard, source);
         }
-        may_ask = may_ask || replay_may_ask(shard, source);
+        if (replay_may_ask(shard, source)) {
+            may_ask = true;
+        }
         sources++;
     }
 
@@ -204,9 +207,15 @@ static bool replay_catch_up(trp_pubsub_shard_t *shard, trp_replay_t *replay)
     }
 
     const trp_subscription_t *subscription = replay->subscription;
-    const troupe_caught_up_t marker = {.topic = {(const char *)subscription->name->bytes, subscription->name->size},
-                                       .seq = replay->tag,
-                                       .missed = replay->missed + !trp_pubsub_knows_all(shard->pubsub)};
+    troupe_caught_up_t marker = {
+        .topic = {.data = (const char *)subscription->name->bytes, .size = subscription->name->size},
+        .seq = replay->tag,
+        .missed = replay->missed,
+    };
+    if (!trp_pubsub_knows_all(shard->pubsub)) {
+        marker.missed++;
+    }
+
     if (trp_caught_up_send(shard->d, subscription->actor, &marker) != TROUPE_OK) {
         return false;
     }
@@ -224,7 +233,12 @@ static void replay_step(trp_pubsub_shard_t *shard, trp_replay_t *replay)
     }
 
     const uint64_t now = trp_dispatcher_now_exact(d);
-    bool must_pause = replay->stage == TRP_REPLAY_WAITING ? !replay_place(shard, replay) : !replay_fetch(shard, replay);
+    bool must_pause;
+    if (replay->stage == TRP_REPLAY_WAITING) {
+        must_pause = !replay_place(shard, replay);
+    } else {
+        must_pause = !replay_fetch(shard, replay);
+    }
     if (replay->stage == TRP_REPLAY_CATCHING_UP && !replay_catch_up(shard, replay)) {
         must_pause = true;
     }
@@ -260,12 +274,16 @@ static void replay_start_asking(trp_pubsub_shard_t *shard, trp_replay_t *replay,
         return;
     }
 
-    const troupe_actor_t *cell = trp_cell_find(shard->d, replay->subscription->actor);
     replay->stage = TRP_REPLAY_AWAITING_MEMBERS;
     replay->version = acked->version;
     replay->sync_due_ns = shard->d->now + trp_clock_from_ms(replay->timeout_ms);
     replay->round_len = REPLAY_ROUND_LEN_FIRST;
-    replay->round_end = cell != nullptr ? trp_mailbox_backlog(cell).taken : 0;
+
+    const troupe_actor_t *cell = trp_cell_find(shard->d, replay->subscription->actor);
+    replay->round_end = 0;
+    if (cell != nullptr) {
+        replay->round_end = trp_mailbox_backlog(cell).taken;
+    }
     replay->pauses = 0;
     replay->missed = 0;
 
@@ -286,7 +304,10 @@ void trp_replay_take_ack(trp_pubsub_shard_t *shard, const trp_acked_message_t *a
     } else if (replay->stage == TRP_REPLAY_AWAITING_MEMBERS) {
         /* A member that is silent or out of reach may have become a source meanwhile. */
         replay->stage = TRP_REPLAY_CATCHING_UP;
-        replay->missed += acked->members - acked->nodes + (acked->error == TROUPE_ENOMEM);
+        replay->missed += acked->members - acked->nodes;
+        if (acked->error == TROUPE_ENOMEM) {
+            replay->missed++;
+        }
     }
 
     replay_step(shard, replay);

@@ -18,7 +18,7 @@ troupe_err_t trp_retain_admit(trp_pubsub_t *pubsub, uint32_t topic, troupe_publi
     if (what->type == TROUPE_TYPE_CLEARED.id) {
         return TROUPE_OK;
     }
-    return trp_values_admit(pubsub, topic, what->shared != nullptr ? trp_body_weight(what->shared) : what->size);
+    return trp_values_admit(pubsub, topic, trp_publication_weight(what));
 }
 
 /* Other nodes ask only the sources for values. Without memory, the next store tries again. */
@@ -78,10 +78,11 @@ void trp_retain_apply(trp_pubsub_shard_t *shard, const trp_route_cache_topic_t *
 {
     if (what->type == TROUPE_TYPE_CLEARED.id) {
         retain_clear(shard, topic, what);
-    } else {
-        if (is_entity && !trp_values_has(shard->pubsub->values, topic->id)) {
-            retain_supersede(shard, topic, what);
-        }
-        retain_store(shard, topic, what);
+        return;
     }
+
+    if (is_entity && !trp_values_has(shard->pubsub->values, topic->id)) {
+        retain_supersede(shard, topic, what);
+    }
+    retain_store(shard, topic, what);
 }

@@ -31,7 +31,8 @@ static troupe_err_t sources_change(trp_last_sources_t *sources, trp_dispatcher_t
                                    trp_source_state_t state)
 {
     const uint64_t *known = trp_map_find(&sources->states, uid);
-    if (state == (known != nullptr ? *known : TRP_SOURCE_GONE)) {
+    const uint64_t before = known != nullptr ? *known : TRP_SOURCE_GONE;
+    if (state == before) {
         return TROUPE_OK;
     }
 
@@ -53,8 +54,10 @@ troupe_err_t trp_last_sources_set(trp_last_sources_t *sources, const trp_registr
                                   uint64_t uid, bool has_entry)
 {
     const trp_registry_peer_t *peer = trp_registry_peer(registry, uid);
-    return sources_change(sources, d, uid,
-                          has_entry && peer != nullptr ? sources_state(peer->is_reachable) : TRP_SOURCE_GONE);
+    if (!has_entry || peer == nullptr) {
+        return sources_change(sources, d, uid, TRP_SOURCE_GONE);
+    }
+    return sources_change(sources, d, uid, sources_state(peer->is_reachable));
 }
 
 void trp_last_sources_set_reachable(trp_last_sources_t *sources, trp_dispatcher_t *d, uint64_t uid, bool is_reachable)

@@ -5,6 +5,7 @@
 
 #include "base/lock.h"
 #include "base/memory.h"
+#include "base/number.h"
 
 constexpr uint32_t VALUES_CHUNK_LEN = 4096;
 constexpr uint32_t VALUES_LOCKS_LEN = 64;
@@ -89,12 +90,18 @@ static values_slot_t *values_slot(const trp_values_t *values, uint32_t id)
 
     /* Acquire: pairs with the exchange in values_make_slot, so the chunk is seen zeroed. */
     values_slot_t *chunk = atomic_load_explicit(&values->chunks[id / VALUES_CHUNK_LEN], memory_order_acquire);
-    return chunk != nullptr ? &chunk[id % VALUES_CHUNK_LEN] : nullptr;
+    if (chunk == nullptr) {
+        return nullptr;
+    }
+    return &chunk[id % VALUES_CHUNK_LEN];
 }
 
 static uint64_t values_tag(const values_slot_t *slot)
 {
-    return slot != nullptr ? atomic_load_explicit(&slot->tag, memory_order_relaxed) : 0;
+    if (slot == nullptr) {
+        return 0;
+    }
+    return atomic_load_explicit(&slot->tag, memory_order_relaxed);
 }
 
 /* NULL without memory. */
@@ -139,7 +146,10 @@ static bool values_is_tombstone(const trp_body_t *body)
 /* Tombstones have a bound of their own, so a clear makes room at once. */
 static size_t values_body_size(const trp_body_t *body)
 {
-    return body != nullptr && !values_is_tombstone(body) ? trp_max(body->charge, trp_body_weight(body)) : 0;
+    if (body == nullptr || values_is_tombstone(body)) {
+        return 0;
+    }
+    return trp_max(body->charge, trp_body_weight(body));
 }
 
 /* Accounts for a body of `size` bytes that replaces `old`, and releases that. The bodies are pinned, because no wait frees
@@ -291,7 +301,11 @@ void trp_values_clear(trp_pubsub_shard_t *shard, const trp_route_cache_topic_t *
 void trp_values_remove_held(trp_pubsub_shard_t *shard)
 {
     trp_values_t *values = shard->pubsub->values;
-    const uint32_t end = trp_values_has_holder(values, shard->d->index) ? trp_values_id_end(values) : 0;
+    if (!trp_values_has_holder(values, shard->d->index)) {
+        return;
+    }
+
+    const uint32_t end = trp_values_id_end(values);
     for (uint32_t id = 0; id < end; id++) {
         TRP_LOCK(values_lock_of(values, id));
         values_slot_t *slot = values_slot(values, id);

@@ -32,8 +32,8 @@ static void committed_release(trp_dispatcher_t *d, const trp_effect_t *effect, t
         trp_route_cache_resolve(&shard->cache, publish->space, name, &topic) == TROUPE_OK) {
         publish->form.send(shard, topic, &what, &publish->form);
     } else {
-        trp_drop_new(d, TRP_MADE, loss == TROUPE_OK ? TROUPE_DROP_NO_MEMORY : TROUPE_DROP_STOPPED, troupe_ref_none(),
-                     trp_dispatcher_ref(d, what.sender), what.type);
+        const troupe_drop_t reason = loss == TROUPE_OK ? TROUPE_DROP_NO_MEMORY : TROUPE_DROP_STOPPED;
+        trp_drop_new(d, TRP_MADE, reason, troupe_ref_none(), trp_dispatcher_ref(d, what.sender), what.type);
         if (shard != nullptr && publish->form.abandon != nullptr) {
             publish->form.abandon(shard, &publish->form);
         }

@@ -27,7 +27,11 @@ bool trp_first_join_count(trp_pubsub_t *pubsub, const trp_atom_t *name, const tr
     }
 
     trp_map_t *counts = &pubsub->first_join_counts;
-    const uint64_t key = (uintptr_t)name | (is_taken ? FIRST_JOIN_TAKEN : 0);
+    uint64_t key = (uintptr_t)name;
+    if (is_taken) {
+        key |= FIRST_JOIN_TAKEN;
+    }
+
     uint64_t *count = trp_map_find(counts, key);
     if (count != nullptr) {
         *count += 1;

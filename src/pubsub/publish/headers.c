@@ -14,13 +14,18 @@
 
 constexpr size_t HEADER_FIXED_SIZE = 3;
 
+static inline bool headers_is_valid(const troupe_header_t *header)
+{
+    const bool has_name = header->name.data != nullptr && header->name.size != 0 && header->name.size <= UINT8_MAX;
+    return has_name && (header->value.data != nullptr || header->value.size == 0);
+}
+
 troupe_err_t trp_publish_headers_encode_some(const troupe_header_t *headers, size_t len,
                                              uint8_t buffer[TROUPE_PUBLISH_HEADERS_SIZE_MAX], trp_view_t *ret_encoded)
 {
     size_t size = 0;
     for (size_t i = 0; i < len; i++) {
-        if (headers == nullptr || headers[i].name.data == nullptr || headers[i].name.size == 0 ||
-            headers[i].name.size > UINT8_MAX || (headers[i].value.data == nullptr && headers[i].value.size > 0)) {
+        if (headers == nullptr || !headers_is_valid(&headers[i])) {
             return TROUPE_EINVAL;
         }
 
@@ -53,7 +58,10 @@ troupe_err_t trp_publish_headers_prepare_ask(trp_caller_t caller, const troupe_a
 
     const troupe_err_t err =
         trp_publish_headers_encode(options->headers, options->headers_len, buffer, &question->headers);
-    return err == TROUPE_OK ? TROUPE_OK : trp_refusal_of_rule(caller, err, TRP_PUBLISH_HEADERS_RULE);
+    if (err != TROUPE_OK) {
+        return trp_refusal_of_rule(caller, err, TRP_PUBLISH_HEADERS_RULE);
+    }
+    return TROUPE_OK;
 }
 
 troupe_err_t trp_publish_headers_body_new(trp_runtime_t *runtime, uint16_t type, trp_view_t bytes,
@@ -67,13 +75,21 @@ troupe_err_t trp_publish_headers_body_new(trp_runtime_t *runtime, uint16_t type,
     if (err != TROUPE_OK) {
         return trp_refusal_of_rule(caller, err, TRP_PUBLISH_HEADERS_RULE);
     }
-    if (trp_types_means_object(&runtime->types, (troupe_type_t){type}, bytes.size)) {
-        err = trp_object_copy(runtime, (troupe_type_t){type}, bytes.data, encoded, ret_body);
-        return err == TROUPE_OK ? err : trp_refusal_of_body(caller, err, (troupe_type_t){type}, bytes.data, bytes.size);
+
+    const troupe_type_t body_type = {.id = type};
+    if (trp_types_means_object(&runtime->types, body_type, bytes.size)) {
+        err = trp_object_copy(runtime, body_type, bytes.data, encoded, ret_body);
+        if (err != TROUPE_OK) {
+            return trp_refusal_of_body(caller, err, body_type, bytes.data, bytes.size);
+        }
+        return TROUPE_OK;
     }
 
     *ret_body = trp_body_with_headers(runtime->depot, type, bytes, encoded);
-    return *ret_body != nullptr ? TROUPE_OK : TROUPE_EOVERLOAD;
+    if (*ret_body == nullptr) {
+        return TROUPE_EOVERLOAD;
+    }
+    return TROUPE_OK;
 }
 
 bool trp_publish_headers_next(trp_view_t *rest, troupe_header_t *ret_header)
@@ -89,18 +105,28 @@ bool trp_publish_headers_next(trp_view_t *rest, troupe_header_t *ret_header)
     if (size > rest->size) {
         return false;
     }
-    *ret_header = (troupe_header_t){.name = {text, name_size}, .value = {text + name_size, value_size}};
+
+    *ret_header = (troupe_header_t){.name = {.data = text, .size = name_size},
+                                    .value = {.data = text + name_size, .size = value_size}};
     *rest = trp_view_make(rest->data + size, rest->size - size);
     return true;
 }
 
 bool trp_publish_headers_find(trp_message_t *message, const char *name, size_t index, troupe_header_t *ret_header)
 {
-    trp_view_t rest = message != nullptr ? trp_message_headers(message) : trp_view_make(nullptr, 0);
+    if (message == nullptr) {
+        return false;
+    }
+
+    trp_view_t rest = trp_message_headers(message);
     troupe_header_t header;
     for (size_t i = 0; trp_publish_headers_next(&rest, &header); i++) {
-        if (name != nullptr ? trp_view_equal_string(trp_view_make(header.name.data, header.name.size), name)
-                            : i == index) {
+        bool is_wanted = i == index;
+        if (name != nullptr) {
+            is_wanted = trp_view_equal_string(trp_view_make(header.name.data, header.name.size), name);
+        }
+
+        if (is_wanted) {
             *ret_header = header;
             return true;
         }
@@ -111,13 +137,16 @@ bool trp_publish_headers_find(trp_message_t *message, const char *name, size_t i
 
 bool troupe_message_header(const troupe_actor_t *self, const char *name, troupe_text_t *ret_value)
 {
-    troupe_header_t header;
-    bool is_found = trp_is_here(self) && name != nullptr && ret_value != nullptr &&
-                    trp_publish_headers_find(self->dispatcher->message, name, 0, &header);
-    if (is_found) {
-        *ret_value = header.value;
+    if (!trp_is_here(self) || name == nullptr || ret_value == nullptr) {
+        return false;
     }
-    return is_found;
+
+    troupe_header_t header;
+    if (!trp_publish_headers_find(self->dispatcher->message, name, 0, &header)) {
+        return false;
+    }
+    *ret_value = header.value;
+    return true;
 }
 
 bool troupe_message_header_at(const troupe_actor_t *self, size_t index, troupe_header_t *ret_header)
@@ -129,13 +158,17 @@ bool troupe_message_header_at(const troupe_actor_t *self, size_t index, troupe_h
 troupe_err_t troupe_tell_with_headers(troupe_actor_t *self, troupe_ref_t to, troupe_header_list_t headers,
                                       troupe_type_t type, const void *body, size_t size)
 {
-    if (!trp_is_here(self) || headers.len == 0 || (body == nullptr && size > 0) ||
-        (!trp_types_fits(self->dispatcher->types, type, size) &&
-         !trp_types_means_object(self->dispatcher->types, type, size))) {
+    /* troupe_tell also reports the wrong arguments. */
+    if (!trp_is_here(self) || headers.len == 0) {
         return troupe_tell(self, to, type, body, size);
     }
 
     trp_dispatcher_t *d = self->dispatcher;
+    const bool lacks_body = body == nullptr && size > 0;
+    if (lacks_body || (!trp_types_fits(d->types, type, size) && !trp_types_means_object(d->types, type, size))) {
+        return troupe_tell(self, to, type, body, size);
+    }
+
     trp_body_t *shared = nullptr;
     troupe_err_t err = trp_publish_headers_body_new(d->runtime, type.id, trp_view_make(body, size), headers.items,
                                                     headers.len, &shared);

@@ -127,7 +127,10 @@ static bool slow_subscriber_drop_oldest(const trp_route_cache_topic_t *topic, tr
         return true;
     }
 
-    const bool is_bounded = has_policy ? subscription->slow == TROUPE_SLOW_DROP_OLDEST : trp_mailbox_is_full(cell);
+    bool is_bounded = subscription->slow == TROUPE_SLOW_DROP_OLDEST;
+    if (!has_policy) {
+        is_bounded = trp_mailbox_is_full(cell);
+    }
     if (!is_bounded) {
         return false;
     }
@@ -200,7 +203,10 @@ static trp_room_t slow_subscriber_bound(trp_pubsub_shard_t *shard, const trp_rou
     /* A smaller bound of the subscriber's own would drop the newest. */
     bool has_dropped = false;
     while (subscription->slow == TROUPE_SLOW_DROP_OLDEST && trp_mailbox_is_full(cell) &&
-           !trp_budget_spares_lossy(cell) && slow_subscriber_drop_oldest(topic, subscription, cell, &message)) {
+           !trp_budget_spares_lossy(cell)) {
+        if (!slow_subscriber_drop_oldest(topic, subscription, cell, &message)) {
+            break;
+        }
         if (message == nullptr) {
             return TRP_ROOM_IN_PLACE;
         }

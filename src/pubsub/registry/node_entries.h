@@ -83,7 +83,8 @@ void trp_node_entries_drop(trp_node_entries_t *bucket, trp_registry_entry_t *ent
 
 static inline uint64_t trp_node_entries_key(const trp_atom_t *name, const trp_atom_t *group)
 {
-    return (uint64_t)name->id << 32 | (group != nullptr ? group->id : 0);
+    const uint32_t group_id = group != nullptr ? group->id : 0;
+    return (uint64_t)name->id << 32 | group_id;
 }
 
 static inline trp_registry_entry_t *trp_node_entries_entry(const trp_map_entry_t *item)

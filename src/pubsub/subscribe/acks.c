@@ -33,9 +33,8 @@ static acks_entry_t *acks_entry(trp_list_link_t *link)
 
 static void acks_free_all(trp_list_t *list)
 {
-    acks_entry_t *entry = nullptr;
-    while ((entry = acks_entry(trp_list_pop_front(list))) != nullptr) {
-        trp_free(entry);
+    while (!trp_list_is_empty(list)) {
+        trp_free(acks_entry(trp_list_pop_front(list)));
     }
 }
 
@@ -55,8 +54,7 @@ static uint64_t acks_settled(const trp_acks_t *acks)
         if (acks->applied[i] >= acks->told[i]) {
             continue;
         }
-        uint64_t has = acks->owed[i] - 1 > acks->applied[i] ? acks->owed[i] - 1 : acks->applied[i];
-        settled = trp_min(settled, has);
+        settled = trp_min(settled, trp_max(acks->owed[i] - 1, acks->applied[i]));
     }
 
     return settled;
@@ -64,18 +62,14 @@ static uint64_t acks_settled(const trp_acks_t *acks)
 
 static void acks_done(trp_acks_t *acks, const trp_ack_request_t *request)
 {
-    trp_subscribe_ack_t ack;
-    memset(&ack, 0, sizeof(ack));
-    ack.request = *request;
+    const trp_subscribe_ack_t ack = {.request = *request};
     acks->sink.done(acks->sink.context, &ack);
 }
 
 /* Completes a cluster-wide request if all members have the change, or its deadline has passed. */
 static bool acks_try_cluster(trp_acks_t *acks, const trp_ack_request_t *request, uint64_t now)
 {
-    trp_subscribe_ack_t ack;
-    memset(&ack, 0, sizeof(ack));
-    ack.request = *request;
+    trp_subscribe_ack_t ack = {.request = *request};
     ack.nodes = acks->sink.count(acks->sink.context, request->version, ack.missing, TROUPE_PUBSUB_MISSING_MAX,
                                  &ack.missing_len);
 
@@ -128,22 +122,37 @@ void trp_acks_applied(trp_acks_t *acks, uint32_t cache, uint64_t sequence)
     }
 }
 
+static void acks_fail(trp_acks_t *acks, const trp_ack_request_t *request, troupe_err_t err)
+{
+    if (request->kind != TRP_ACK_PEER) {
+        trp_ack_request_t failed = *request;
+        failed.error = err;
+        acks_done(acks, &failed);
+    }
+}
+
 void trp_acks_add(trp_acks_t *acks, const trp_ack_request_t *request)
 {
-    acks_entry_t *entry = request->error == TROUPE_OK ? trp_alloc(sizeof(*entry)) : nullptr;
-    if (entry == nullptr) {
-        trp_ack_request_t failed = *request;
-        failed.error = request->error == TROUPE_OK ? TROUPE_ENOMEM : request->error;
-        if (request->kind != TRP_ACK_PEER) {
-            acks_done(acks, &failed);
-        }
+    if (request->error != TROUPE_OK) {
+        acks_fail(acks, request, request->error);
         return;
     }
+
+    acks_entry_t *entry = trp_alloc(sizeof(*entry));
+    if (entry == nullptr) {
+        acks_fail(acks, request, TROUPE_ENOMEM);
+        return;
+    }
+
     trp_list_link_init(&entry->link);
     entry->sequence = acks->sequence;
     entry->request = *request;
-    const bool is_held = request->updates > acks->updates || !trp_list_is_empty(&acks->held);
-    trp_list_push_back(is_held ? &acks->held : &acks->near, &entry->link);
+
+    if (request->updates > acks->updates || !trp_list_is_empty(&acks->held)) {
+        trp_list_push_back(&acks->held, &entry->link);
+    } else {
+        trp_list_push_back(&acks->near, &entry->link);
+    }
     acks->len++;
     acks_settle(acks);
 }
@@ -152,9 +161,15 @@ void trp_acks_updated(trp_acks_t *acks, uint64_t updates, int64_t *budget)
 {
     acks->updates = updates;
     TRP_LIST_FOREACH_SAFE (link, &acks->held) {
-        if (acks_entry(link)->request.updates > updates || (*budget)-- <= 0) {
+        if (acks_entry(link)->request.updates > updates) {
             break;
         }
+
+        (*budget)--;
+        if (*budget < 0) {
+            break;
+        }
+
         trp_list_remove(link);
         acks_entry(link)->sequence = acks->sequence;
         trp_list_push_back(&acks->near, link);

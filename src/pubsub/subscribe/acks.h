@@ -77,7 +77,8 @@ void trp_acks_fini(trp_acks_t *acks);
 /* The number for the next change. */
 static inline uint64_t trp_acks_next(trp_acks_t *acks)
 {
-    return ++acks->sequence;
+    acks->sequence++;
+    return acks->sequence;
 }
 
 /* The dispatcher was told of the change with that number. */

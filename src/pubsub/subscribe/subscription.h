@@ -18,7 +18,7 @@
 
 constexpr uint32_t TRP_SUBSCRIBERS_MAX = 1u << 24; /* For one topic on one dispatcher. */
 
-typedef enum trp_subscription_state {
+typedef enum trp_subscription_state : uint8_t {
     TRP_SUBSCRIPTION_PENDING = 1,
     TRP_SUBSCRIPTION_ACTIVE = 2,
     TRP_SUBSCRIPTION_NOTING = 3,    /* Active with `last`. It takes no shortcut, because its messages must be noted. */
@@ -57,9 +57,9 @@ struct trp_subscription {
     uint32_t number;               /* Unique among the dispatcher's recent subscriptions. */
     uint32_t id;                   /* Chosen by the actor, to tell its subscriptions apart. */
     uint64_t untold;               /* Drops that no dead letter has reported yet. */
-    uint8_t state;                 /* trp_subscription_state_t */
-    uint8_t slow;                  /* troupe_slow_t */
-    uint8_t avoid;                 /* TRP_AVOID_* */
+    trp_subscription_state_t state;
+    uint8_t slow;  /* troupe_slow_t */
+    uint8_t avoid; /* TRP_AVOID_* */
     bool with_topic;
     bool no_echo;
     bool is_viewer;    /* See remote.h. */

@@ -8,6 +8,7 @@
 #include "actor/api/send.h"
 #include "base/cancel.h"
 #include "base/cond.h"
+#include "base/lock.h"
 #include "base/number.h"
 #include "pubsub/publish/publish.h"
 
@@ -26,7 +27,7 @@ static bool bypass_is_allowed(const trp_runtime_t *runtime)
 /* Returns whether the port's earlier records are all published. Only the first bypass of a flood waits for that. */
 static bool bypass_await_buffers(trp_port_publisher_t *publisher, uint64_t deadline_ns)
 {
-    pthread_mutex_lock(&publisher->mutex);
+    TRP_LOCK(&publisher->mutex);
     const uint64_t number = publisher->bypass.has_begun ? 0 : publisher->begun;
     while (publisher->done < number && !publisher->is_over &&
            trp_cond_wait(&publisher->changed, &publisher->mutex, deadline_ns)) {
@@ -34,7 +35,6 @@ static bool bypass_await_buffers(trp_port_publisher_t *publisher, uint64_t deadl
 
     const bool is_empty = publisher->done == publisher->begun && !publisher->is_over;
     publisher->bypass.has_begun = is_empty;
-    pthread_mutex_unlock(&publisher->mutex);
     return is_empty;
 }
 
@@ -75,7 +75,11 @@ static trp_route_cache_topic_t *bypass_find_topic(trp_pubsub_shard_t *shard, con
     } else if (!trp_route_cache_is_stale(&shard->cache)) {
         topic = trp_route_cache_at(&shard->cache, publish->handle.id, publish->handle.generation);
     }
-    return topic != nullptr && trp_topic_has_one_node(topic) && topic->targets->nodes[0] == node ? topic : nullptr;
+
+    if (topic == nullptr || !trp_topic_has_one_node(topic) || topic->targets->nodes[0] != node) {
+        return nullptr;
+    }
+    return topic;
 }
 
 typedef struct bypass_call {
