@@ -35,6 +35,7 @@ bool trp_rpc_buffer_set(trp_rpc_buffer_t *bytes, const void *data, size_t size)
         }
         memcpy(bytes->data, data, size);
     }
+
     bytes->size = (uint32_t)size;
     return true;
 }
@@ -48,6 +49,7 @@ bool trp_rpc_buffer_append(trp_rpc_buffer_t *bytes, const void *data, size_t siz
     if (TRP_ARRAY_RESERVE(bytes->data, bytes->capacity, whole, 2 * whole) != TROUPE_OK) {
         return false;
     }
+
     memcpy(bytes->data + bytes->size, data, size);
     bytes->size = (uint32_t)whole;
     return true;

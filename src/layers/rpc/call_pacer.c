@@ -24,11 +24,13 @@ static trp_call_queue_t *key_create(trp_call_pacer_t *pacer, uint64_t key)
     if (queue == nullptr) {
         return nullptr;
     }
+
     queue->pacer = pacer;
     if (pacer->sampler.doublings > 0) {
         queue->window = pacer->sampler;
     }
     trp_list_init(&queue->calls);
+
     trp_multimap_add(&pacer->by_key, &queue->by_key, key);
     trp_list_push_back(&pacer->empty, &queue->link);
     return queue;
@@ -73,6 +75,7 @@ static bool key_take(const trp_call_pacer_t *pacer, trp_paced_call_t *call)
     if (!key_holds_calls(queue)) {
         return false;
     }
+
     trp_list_push_back(&queue->calls, &call->link);
     key_settle(queue);
     return true;
@@ -93,6 +96,7 @@ void trp_call_pacer_fini(trp_call_pacer_t *pacer)
 {
     const trp_paced_call_t *waiting = trp_call_pacer_pop(pacer, false); /* Settles all queues. */
     TRP_ASSERT(waiting == nullptr);
+
     TRP_LIST_FOREACH_SAFE (link, &pacer->empty) {
         key_destroy(TRP_CONTAINER_OF(link, trp_call_queue_t, link));
     }
@@ -120,6 +124,7 @@ trp_paced_call_t *trp_call_pacer_pop(trp_call_pacer_t *pacer, bool is_paced)
     } else if (!trp_call_pacer_has_room(pacer)) {
         return nullptr;
     }
+
     while (!trp_list_is_empty(&pacer->ready)) {
         trp_call_queue_t *queue = TRP_CONTAINER_OF(trp_list_first(&pacer->ready), trp_call_queue_t, link);
         if (!trp_list_is_empty(&queue->calls) && (!is_paced || trp_call_window_is_open(&queue->window))) {
@@ -127,6 +132,7 @@ trp_paced_call_t *trp_call_pacer_pop(trp_call_pacer_t *pacer, bool is_paced)
         }
         key_settle(queue);
     }
+
     trp_paced_call_t *call = queue_pop(&pacer->servant);
     while (call != nullptr && is_paced && key_take(pacer, call)) {
         call = queue_pop(&pacer->servant);
@@ -165,12 +171,14 @@ static void key_count(trp_call_pacer_t *pacer, trp_dispatcher_t *d, const trp_se
     trp_call_window_t *window = queue != nullptr ? &queue->window : &pacer->sampler;
     (void)trp_call_window_on_call(window, call->frame.size, d->now);
     pacer->unprobed_size += call->frame.size;
+
     if (queue != nullptr) {
         if (trp_call_window_needs_probe(window)) {
             queue_send_probe(queue, call, true);
         }
         return;
     }
+
     const uint32_t gap_max = TRP_CALL_WINDOW_PROBES * trp_call_window_batch_len(window);
     if (window->weight > pacer->gap % gap_max && (queue = key_create(pacer, call->key)) != nullptr) {
         window->weight = 0;
@@ -189,6 +197,7 @@ void trp_call_pacer_send_probes(trp_call_pacer_t *pacer, trp_dispatcher_t *d, co
     if (trp_call_window_needs_probe(&pacer->servant.window)) {
         queue_send_probe(&pacer->servant, call, has_own_key);
     }
+
     if (call->key != 0 && !has_own_key && (flags & TRP_REQUEST_ONEWAY) != 0) {
         pacer->servant.window.is_at_host = true;
         key_count(pacer, d, call);
@@ -200,10 +209,12 @@ void trp_call_pacer_end_probe(trp_call_queue_t *queue, bool is_answered)
     trp_call_pacer_t *pacer = queue->pacer;
     const uint64_t sent_ns = queue->probes[0].sent_ns;
     const uint64_t now_ns = trp_clock_now();
+
     pacer->probed_size -= queue->probes[0].calls_size;
     memmove(queue->probes, queue->probes + 1, sizeof(queue->probes) - sizeof(trp_call_probe_t));
     trp_call_window_on_probe_ended(&queue->window, is_answered, sent_ns, now_ns);
     pacer->probes--;
+
     if (queue != &pacer->servant) {
         pacer->sampler.best_ns = pacer->servant.window.best_ns;
         trp_call_window_resize(&pacer->sampler, is_answered, sent_ns, now_ns);

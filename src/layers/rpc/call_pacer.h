@@ -89,10 +89,12 @@ static inline trp_call_charge_t trp_call_window_on_call(trp_call_window_t *windo
 {
     const trp_call_charge_t charge = {.batch = window->batch,
                                       .weight = 1 + (uint32_t)(size / TRP_CALL_WINDOW_UNIT_SIZE)};
+
     while (window->doublings > 0 && window->probes == 0 && window->sized_ns + TRP_CALL_WINDOW_DECAY_NS < now_ns) {
         window->doublings--;
         window->sized_ns += TRP_CALL_WINDOW_DECAY_NS;
     }
+
     window->weight += charge.weight;
     return charge;
 }
@@ -129,6 +131,7 @@ static inline void trp_call_window_resize(trp_call_window_t *window, bool is_ans
     if (is_answered && (window->best_ns == 0 || took_ns < window->best_ns)) {
         window->best_ns = took_ns;
     }
+
     const uint64_t target_ns = window->best_ns + window->best_ns / 2 + TRP_CALL_WINDOW_DELAY_NS;
     const uint64_t len = trp_call_window_batch_len(window);
     if (!is_answered || took_ns > target_ns || window->answers_size > TRP_CALL_WINDOW_ANSWERS_SIZE) {
@@ -141,6 +144,7 @@ static inline void trp_call_window_resize(trp_call_window_t *window, bool is_ans
                 (window->is_at_host || len * TRP_CALL_WINDOW_CALL_NS < window->best_ns))) {
         window->doublings++;
     }
+
     window->answers_size = 0;
     window->sized_ns = now_ns;
 }

@@ -47,6 +47,7 @@ bool trp_exposure_bind_key(const trp_exposure_t *exposure, troupe_text_t user, t
     if (user.size == 0 || (key->size > 0 && !troupe_text_equal(*key, user))) {
         return false;
     }
+
     *key = user;
     return true;
 }
@@ -56,6 +57,7 @@ bool trp_exposure_check_servant(const trp_exposure_t *exposure, uint32_t instanc
     if (!exposure->user_is_key || instances != TROUPE_INSTANCE_SINGLE) {
         return true;
     }
+
     TRP_LOG(log, TROUPE_LOG_RPC, TROUPE_LOG_ERROR, "service.not_keyed", "service=%s problem=%s",
             exposure->service->name,
             "all users would share one instance; serve it with TROUPE_INSTANCE_KEY, or remove "

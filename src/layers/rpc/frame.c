@@ -17,6 +17,7 @@ static troupe_err_t frame_split(trp_view_t rest, uint32_t headers_size, trp_view
     if (headers_size > TROUPE_HEADERS_SIZE_MAX || headers_size > rest.size) {
         return TROUPE_EPROTOCOL;
     }
+
     *ret_headers = trp_view_make(rest.data, headers_size);
     *ret_body = trp_view_make(rest.data + headers_size, rest.size - headers_size);
     return TROUPE_OK;
@@ -30,6 +31,7 @@ troupe_err_t trp_request_get(trp_view_t frame, trp_request_t *ret_request, trp_v
         head[0] > TRP_REQUEST_PULL) {
         return TROUPE_EPROTOCOL;
     }
+
     const trp_request_t request = {
         .kind = head[0],
         .flags = head[TRP_REQUEST_FLAGS_OFFSET],
@@ -40,6 +42,7 @@ troupe_err_t trp_request_get(trp_view_t frame, trp_request_t *ret_request, trp_v
         .id = trp_load_le64(head + TRP_REQUEST_ID_OFFSET),
     };
     TROUPE_TRY(frame_split(frame, request.headers_size, ret_headers, ret_body));
+
     *ret_request = request;
     return TROUPE_OK;
 }
@@ -50,6 +53,7 @@ troupe_err_t trp_answer_get(trp_view_t frame, trp_answer_t *ret_answer, trp_view
     if (trp_view_take(&frame, TRP_ANSWER_SIZE, &head) != TROUPE_OK || head[0] != 1) {
         return TROUPE_EPROTOCOL;
     }
+
     const trp_answer_t answer = {
         .flags = head[TRP_ANSWER_FLAGS_OFFSET],
         .status = trp_load_le16(head + TRP_ANSWER_STATUS_OFFSET),
@@ -58,6 +62,7 @@ troupe_err_t trp_answer_get(trp_view_t frame, trp_answer_t *ret_answer, trp_view
         .detail = trp_load_le64(head + TRP_ANSWER_DETAIL_OFFSET),
     };
     TROUPE_TRY(frame_split(frame, answer.headers_size, ret_headers, ret_body));
+
     *ret_answer = answer;
     return TROUPE_OK;
 }
@@ -67,13 +72,16 @@ troupe_err_t trp_answer_get(trp_view_t frame, trp_answer_t *ret_answer, trp_view
 TRP_NOINLINE troupe_err_t trp_headers_add(trp_headers_t *headers, troupe_text_t name, troupe_text_t value)
 {
     TRP_ASSERT(headers->size <= headers->capacity);
+
     if (name.size == 0 || name.size > TRP_HEADER_NAME_SIZE_MAX) {
         return TROUPE_EINVAL;
     }
+
     size_t size = TRP_HEADER_SIZE + name.size + value.size;
     if (value.size > UINT16_MAX || size > headers->capacity - headers->size) {
         return TROUPE_ETOOBIG;
     }
+
     uint8_t *out = headers->data + headers->size;
     out[0] = (uint8_t)name.size;
     out[1] = 0;
@@ -82,6 +90,7 @@ TRP_NOINLINE troupe_err_t trp_headers_add(trp_headers_t *headers, troupe_text_t 
     if (value.size > 0) {
         memcpy(out + TRP_HEADER_SIZE + name.size, value.data, value.size);
     }
+
     headers->size += size;
     return TROUPE_OK;
 }
@@ -96,6 +105,7 @@ bool trp_headers_take(trp_view_t *headers, troupe_text_t *ret_name, troupe_text_
         trp_view_take(headers, trp_load_le16(sizes + 2), &value) != TROUPE_OK) {
         return false;
     }
+
     *ret_name = (troupe_text_t){.data = (const char *)name, .size = sizes[0]};
     *ret_value = (troupe_text_t){.data = (const char *)value, .size = trp_load_le16(sizes + 2)};
     return true;
@@ -111,6 +121,7 @@ troupe_text_t trp_headers_find_or(trp_view_t headers, const char *name, troupe_t
             return value;
         }
     }
+
     return fallback;
 }
 

@@ -16,6 +16,7 @@ troupe_text_t troupe_exchange_header(const troupe_exchange_t *exchange, const ch
     if (exchange == nullptr || name == nullptr) {
         return none;
     }
+
     const trp_exchange_t *own = (const trp_exchange_t *)exchange; /* Its first member. */
     trp_view_t added =
         own->added != nullptr ? trp_view_make(own->added->data, own->added->size) : trp_view_make(nullptr, 0);
@@ -35,6 +36,7 @@ troupe_err_t troupe_exchange_set_header(troupe_exchange_t *exchange, const char 
     TRP_REFUSE_NULL(nullptr, exchange);
     TRP_REFUSE_NULL(nullptr, name);
     TRP_REFUSE_IF(nullptr, value.data == nullptr && value.size > 0, "value.data is NULL");
+
     trp_exchange_t *own = (trp_exchange_t *)exchange;
     return own->added != nullptr ? interceptors_add_header(own->added, name, value) : TROUPE_EBUSY;
 }
@@ -46,6 +48,7 @@ troupe_err_t troupe_exchange_set_attempts_max(troupe_exchange_t *exchange, uint3
     if (exchange->is_servant) {
         return TROUPE_EBUSY;
     }
+
     const char digit = (char)('0' + attempts_max);
     return troupe_exchange_set_header(exchange, TRP_HEADER_ATTEMPTS_MAX, (troupe_text_t){.data = &digit, .size = 1});
 }
@@ -62,6 +65,7 @@ troupe_err_t troupe_exchange_set_answer_header(troupe_exchange_t *exchange, cons
     TRP_REFUSE_NULL(nullptr, exchange);
     TRP_REFUSE_NULL(nullptr, name);
     TRP_REFUSE_IF(nullptr, value.data == nullptr && value.size > 0, "value.data is NULL");
+
     trp_headers_t *out = ((trp_exchange_t *)exchange)->out;
     return out != nullptr ? trp_answer_headers_add(out, name, value) : TROUPE_EBUSY;
 }
@@ -75,6 +79,7 @@ troupe_err_t trp_answer_headers_add(trp_headers_t *out, const char *name, troupe
         }
         out->capacity = TROUPE_HEADERS_SIZE_MAX;
     }
+
     return interceptors_add_header(out, name, value);
 }
 
@@ -91,8 +96,10 @@ TRP_NOINLINE troupe_err_t trp_interceptors_begin(const troupe_interceptor_t *cha
             trp_interceptors_end(chain, memos, exchange);
             return err;
         }
+
         memos->len++;
     }
+
     return TROUPE_OK;
 }
 
@@ -111,6 +118,7 @@ troupe_err_t trp_interceptors_copy(trp_caller_t caller, const troupe_interceptor
 {
     TRP_REFUSE_IF(caller, len > TROUPE_INTERCEPTORS_MAX, "options.interceptor_len exceeds 8");
     TRP_REFUSE_IF(caller, chain == nullptr && len > 0, "options.interceptors is NULL");
+
     if (len > 0) {
         memcpy(ret_chain, chain, len * sizeof(*chain));
     }

@@ -38,10 +38,12 @@ bool trp_login_schedule(uint64_t expires_ms, trp_login_times_t *ret_times)
         *ret_times = (trp_login_times_t){.renew_ns = TRP_CLOCK_NEVER, .end_ns = TRP_CLOCK_NEVER, .expires_ms = 0};
         return true;
     }
+
     const uint64_t now_ms = trp_clock_wall_ms();
     if (expires_ms <= now_ms) {
         return false;
     }
+
     const uint64_t left_ns = trp_clock_from_ms(expires_ms - now_ms);
     const uint64_t end_ns = trp_clock_add(trp_clock_now(), left_ns);
     *ret_times = (trp_login_times_t){

@@ -40,11 +40,13 @@ static bool payload_write_object(trp_payload_t *payload, trp_payload_buffer_t *b
         size > TRP_OBJECT_SIZE_MAX) {
         return false;
     }
+
     if (has_space) {
         uint64_t address = (uint64_t)(uintptr_t)out;
         memset(buffer->frame + buffer->size, 0, head_at - buffer->size);
         memcpy(buffer->frame + head_at, &address, sizeof(address));
     }
+
     buffer->size = at + size;
     return true;
 }
@@ -55,6 +57,7 @@ TRP_NOINLINE troupe_err_t trp_payload_write(trp_payload_t *payload, trp_payload_
     if (payload->is_object) {
         return TROUPE_OK;
     }
+
     size_t size = 0;
     troupe_err_t err = troupe_layout_pack(payload->layout, payload->message, buffer->frame + buffer->size,
                                           buffer->capacity - buffer->size, &size, payload->problem);
@@ -89,6 +92,7 @@ void *trp_object_open(const troupe_layout_t *layout, const void *object)
     uint64_t address = (uint64_t)(uintptr_t)message;
     uint64_t from = 0;
     memcpy(&from, head, sizeof(from));
+
     if (from != address) {
         trp_layout_image_moved(layout, message, from);
         memcpy(head, &address, sizeof(address));
@@ -101,12 +105,15 @@ troupe_err_t trp_request_pack(const troupe_layout_t *layout, trp_view_t request,
     size_t at = TRP_REQUEST_SIZE + trp_load_le32(request.data + TRP_REQUEST_HEADERS_OFFSET);
     trp_view_t object = trp_object_find(trp_view_make(request.data + at, request.size - at));
     const void *message = trp_object_open(layout, object.data);
+
     size_t size = 0;
     troupe_err_t err = troupe_layout_pack(layout, message, nullptr, 0, &size, nullptr);
     TRP_ASSERT(err == TROUPE_OK); /* The object was validated when it was written. */
+
     if (trp_rpc_buffer_reserve(ret_request, at + size) == nullptr) {
         return TROUPE_ENOMEM;
     }
+
     memcpy(ret_request->data, request.data, at);
     ret_request->data[TRP_REQUEST_FLAGS_OFFSET] &= (uint8_t)~(TRP_REQUEST_LOCAL | TRP_REQUEST_OBJECT);
     err = troupe_layout_pack(layout, message, ret_request->data + at, size, &size, nullptr);

@@ -15,6 +15,7 @@ troupe_err_t trp_rpc_post(const trp_rpc_t *rpc, troupe_ref_t servant, uint64_t i
     if (servant.node != rpc->runtime->uid && rpc->link != nullptr) {
         /* A dummy sender for one-way calls, because the link's fast path needs a sender. */
         const troupe_ref_t nobody = {.node = rpc->runtime->uid, .id = trp_id_make(TRP_CALLER_DISPATCHER, 0, 0)};
+
         const trp_outgoing_t message = {
             .to = servant,
             .sender = id != 0 ? caller : nobody,
@@ -24,6 +25,7 @@ troupe_err_t trp_rpc_post(const trp_rpc_t *rpc, troupe_ref_t servant, uint64_t i
         };
         return trp_external_batchers_send(rpc->outboxes, &message, space_deadline_ns, is_last);
     }
+
     const trp_external_letter_t letter = {.to = servant,
                                           .from = caller,
                                           .type = trp_rpc_type_of(rpc, frame.data),
@@ -50,6 +52,7 @@ void trp_rpc_watch_deadline(trp_rpc_t *rpc, uint64_t deadline_ns)
         if (!atomic_compare_exchange_weak(&rpc->sweep_ns, &at, deadline_ns)) {
             continue;
         }
+
         if (trp_runtime_post(rpc->runtime, trp_runtime_system_index(rpc->runtime), sweep_task, &rpc, sizeof(rpc)) !=
             TROUPE_OK) {
             atomic_store(&rpc->sweep_ns, TRP_CLOCK_NEVER); /* The next call tries again. */

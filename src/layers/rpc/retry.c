@@ -28,6 +28,7 @@ trp_retry_t trp_retry_decide(trp_attempt_t *attempt, troupe_err_t error)
         trp_request_get(frame, &head, &headers, &body) != TROUPE_OK) {
         return TRP_RETRY_NONE;
     }
+
     /* The actor that has ended may be only an instance. Another host would then create a second one for its key. */
     const bool has_ended = error == TROUPE_ENOACTOR || error == TROUPE_ESTOPPED;
     const bool stays = attempt->key_hash != 0 && has_ended && attempt->repeats < TRP_REPEATS_MAX;
@@ -39,6 +40,7 @@ trp_retry_t trp_retry_decide(trp_attempt_t *attempt, troupe_err_t error)
     if (stays) {
         return TRP_RETRY_SAME_HOST;
     }
+
     /* A session holds state, so it leaves only a host that is lost. A key moves only when the directory changes. */
     const bool is_host_lost = has_ended || error == TROUPE_EUNREACHABLE || error == TROUPE_ENODE;
     const bool is_session = (head.flags & TRP_REQUEST_OWN_KEY) != 0;

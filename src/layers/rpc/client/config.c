@@ -27,6 +27,7 @@ troupe_proxy_options_t trp_client_complete(const trp_client_t *client, const tro
     if (whole.principal == nullptr) {
         whole.principal = client->principal;
     }
+
     TRP_DEFAULT(whole.timeout_ms, client->timeout_ms);
     TRP_DEFAULT(whole.dispatch_timeout_ms, client->dispatch_timeout_ms);
     TRP_DEFAULT(whole.connect_timeout_ms, client->connect_timeout_ms);

@@ -41,6 +41,7 @@ troupe_err_t trp_proxy_ref(troupe_proxy_t *proxy)
         before - atomic_load_explicit(&proxy->held, memory_order_relaxed) <= proxy->calls_max) {
         return TROUPE_OK;
     }
+
     trp_proxy_unref(proxy);
     return TROUPE_EFULL;
 }
@@ -97,6 +98,7 @@ static troupe_proxy_t *proxy_new(const troupe_proxy_options_t *options, const ch
     if (proxy == nullptr) {
         return nullptr;
     }
+
     atomic_init(&proxy->refs, 1);
     proxy->fork_depth = trp_fork_depth;
     proxy->service = options->service;
@@ -139,6 +141,7 @@ static troupe_err_t proxy_bind(troupe_proxy_t *proxy, troupe_node_t *node, const
     if (proxy->dispatch_timeout_ms == 0) {
         proxy->dispatch_timeout_ms = rpc != nullptr ? rpc->dispatch_timeout_ms : PROXY_DISPATCH_MS;
     }
+
     if (is_endpoint(options)) {
         return trp_refusal_of_rule(TRP_CALLER_AS("troupe_proxy_open", node), proxy_bind_endpoint(proxy, options),
                                    "address must be troupe+tcp://HOST:PORT, or "
@@ -147,6 +150,7 @@ static troupe_err_t proxy_bind(troupe_proxy_t *proxy, troupe_node_t *node, const
     if (rpc == nullptr) {
         return TROUPE_ENOTREADY;
     }
+
     proxy->rpc = rpc;
     proxy->pending = proxy->rpc->pending;
     proxy->fixed.servant = options->servant;
@@ -173,6 +177,7 @@ troupe_err_t troupe_proxy_open(troupe_node_t *node, const troupe_proxy_options_t
     TRP_REFUSE_NULL(node, ret_proxy);
     TRP_REFUSE_IF(node, !options_are_good(node, options),
                   "options need a service, and at most one of servant and address");
+
     troupe_proxy_options_t whole = *options;
     const trp_client_t *client = proxy_client(node, options);
     if (client != nullptr) {
@@ -195,9 +200,11 @@ troupe_err_t troupe_proxy_open(troupe_node_t *node, const troupe_proxy_options_t
         trp_proxy_unref(proxy);
         return err;
     }
+
     if (proxy->entry != nullptr || proxy->version_entry != nullptr) {
         trp_rpc_check_versions(proxy->rpc);
     }
+
     *ret_proxy = proxy;
     return TROUPE_OK;
 }
@@ -222,6 +229,7 @@ static void proxy_linger(const proxy_linger_t *linger, const _Atomic uint64_t *e
         TRP_LOG(linger->rpc->log, TROUPE_LOG_RPC, TROUPE_LOG_WARN, "proxy.unsent", "service=%s bytes=%llu",
                 linger->service, (unsigned long long)left);
     }
+
     trp_proxy_unref(linger->proxy);
     trp_tsan_give(&linger->rpc->lingering);
     atomic_fetch_sub(&linger->rpc->lingering, 1);
@@ -251,6 +259,7 @@ static void proxy_start_linger(troupe_proxy_t *proxy, trp_rpc_t *rpc)
         }
         trp_free(copy);
     }
+
     const _Atomic uint64_t end_ns = trp_clock_now() + TRP_NS_PER_S;
     proxy_linger(&linger, &end_ns);
 }
@@ -262,8 +271,10 @@ void troupe_proxy_close(troupe_proxy_t **proxy_p)
     if (!trp_proxy_is_usable(proxy)) {
         return;
     }
+
     *proxy_p = nullptr;
     atomic_store(&proxy->is_closed, true);
+
     if (proxy->connection != nullptr) {
         if (*trp_here == nullptr) {
             trp_rpc_connection_await_oneways(proxy->connection);
@@ -276,10 +287,12 @@ void troupe_proxy_close(troupe_proxy_t **proxy_p)
     } else {
         trp_pending_table_end_all(proxy->pending, slot_is_of, proxy, TROUPE_ESTOPPED);
     }
+
     /* An actor's notice follows its calls. A thread's could overtake calls that other threads have batched. */
     if (*trp_here != nullptr && proxy->rpc != nullptr && (*trp_here)->dispatcher->runtime == proxy->rpc->runtime) {
         trp_cancel_sessions(*trp_here, trp_proxy_session_host(proxy), proxy->number);
     }
+
     trp_proxy_unref(proxy);
 }
 
@@ -298,6 +311,7 @@ troupe_err_t troupe_proxy_wait(troupe_proxy_t *proxy, uint32_t timeout_ms)
 {
     TRP_CANCEL_ON_ENTRY();
     TRP_REFUSE_IF(nullptr, !trp_proxy_is_usable(proxy), "proxy is NULL");
+
     uint64_t deadline = trp_clock_add(trp_clock_now(), trp_clock_from_ms(timeout_ms));
     if (*trp_here != nullptr || trp_slot_callback_depth > 0) {
         return TROUPE_ETHREAD;
@@ -311,10 +325,12 @@ troupe_err_t troupe_proxy_wait(troupe_proxy_t *proxy, uint32_t timeout_ms)
     if (trp_external_is_inside(proxy->rpc->runtime)) {
         return TROUPE_ETHREAD;
     }
+
     trp_rpc_check_versions(proxy->rpc); /* Repeats checks that failed earlier. */
     if (proxy->entry != nullptr) {
         return trp_service_directory_wait(&proxy->rpc->directory, proxy->entry, deadline);
     }
+
     char text[TRP_SERVICE_DIRECTORY_TEXT_SIZE];
     troupe_err_t err = trp_service_directory_compare(&proxy->rpc->directory, proxy->version_entry,
                                                      proxy->fixed.contract, deadline, text);
@@ -361,6 +377,7 @@ static troupe_err_t locate_begin(trp_rpc_t *rpc, troupe_ref_t lookup, const char
     troupe_type_t type;
     TROUPE_TRY(trp_types_find(&rpc->runtime->types, LOCATE_TYPE, strlen(LOCATE_TYPE), &type));
     TROUPE_TRY(trp_pending_table_take(rpc->pending, &inflight, &attempt, &slot));
+
     const trp_external_letter_t letter = {.to = lookup,
                                           .from = {rpc->runtime->uid, slot->id},
                                           .type = type,
@@ -373,6 +390,7 @@ static troupe_err_t locate_begin(trp_rpc_t *rpc, troupe_ref_t lookup, const char
         trp_pending_table_put(slot);
         return err;
     }
+
     *ret_slot = slot;
     return TROUPE_OK;
 }
@@ -385,12 +403,14 @@ static troupe_err_t locate_remote(trp_rpc_t *rpc, troupe_ref_t lookup, const cha
     if (!trp_slots_await(&slot, 1, 1, deadline_ns)) {
         (void)trp_slot_end(slot, TROUPE_ETIMEOUT);
     }
+
     troupe_err_t err = slot->error;
     if (err == TROUPE_OK && slot->size == sizeof(*ret_ref)) {
         memcpy(ret_ref, trp_slot_data(slot), sizeof(*ret_ref));
     } else if (err == TROUPE_OK) {
         err = TROUPE_EPROTOCOL;
     }
+
     trp_pending_table_put(slot);
     return err;
 }
@@ -408,6 +428,7 @@ static troupe_err_t proxy_locate(troupe_node_t *node, const char *address, uint3
                       "troupe:// for a member's actor, or be a path such as /user/shop");
         return troupe_node_lookup(node, address, ret_ref);
     }
+
     if (*trp_here != nullptr || trp_slot_callback_depth > 0 || trp_external_is_inside(rpc->runtime)) {
         return TROUPE_ETHREAD;
     }

@@ -205,6 +205,7 @@ static inline void trp_inflight_begin(trp_inflight_t *inflight, const troupe_req
     inflight->tally = fresh;
     inflight->memos.len = 0;
     inflight->memos.headers = trp_view_make(nullptr, 0);
+
     if (request->proxy->client_stats != nullptr &&
         TRP_UNLIKELY(trp_client_stats_is_dumped(request->proxy->client_stats))) {
         trp_inflight_log(inflight, request->message);

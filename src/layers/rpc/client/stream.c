@@ -23,13 +23,16 @@ static bool stream_cut(trp_view_t *rest, bool is_local, trp_answer_body_t *ret_i
     if (trp_view_take_u32(rest, &size) != TROUPE_OK) {
         return false;
     }
+
     if (is_local && (size & TRP_REPLY_STREAM_OBJECT) != 0) {
         size -= TRP_REPLY_STREAM_OBJECT;
         item.is_object = true;
     }
+
     if (trp_view_take_view(rest, size, &item.bytes) != TROUPE_OK) {
         return false;
     }
+
     *ret_item = item;
     return true;
 }
@@ -55,6 +58,7 @@ troupe_err_t trp_reply_stream_take(trp_reply_stream_in_t *stream, trp_outcome_t 
     stream->is_pulled = false;
     stream->items.size = 0;
     stream->at = 0;
+
     if (outcome->error != TROUPE_OK) {
         return outcome->error;
     }
@@ -64,15 +68,18 @@ troupe_err_t trp_reply_stream_take(trp_reply_stream_in_t *stream, trp_outcome_t 
     if (answer.status != TROUPE_OK) {
         return (troupe_err_t)answer.status;
     }
+
     /* Setting the outcome's error keeps it from being decoded as an ordinary answer. */
     if (!stream_is_whole(body, outcome->is_local)) {
         outcome->error = TROUPE_EPROTOCOL;
         return TROUPE_EPROTOCOL;
     }
+
     if (!trp_rpc_buffer_set(&stream->items, body.data, body.size)) {
         outcome->error = TROUPE_ENOMEM;
         return TROUPE_ENOMEM;
     }
+
     stream->has_more = (answer.flags & TRP_ANSWER_MORE) != 0;
     stream->id = answer.detail;
     stream->is_local = outcome->is_local;
@@ -85,10 +92,12 @@ bool trp_reply_stream_next(trp_reply_stream_in_t *stream, trp_answer_body_t *ret
     if (stream->at == stream->items.size) { /* `items.data` may still be NULL. */
         return false;
     }
+
     trp_view_t rest = trp_view_make(stream->items.data + stream->at, stream->items.size - stream->at);
     if (!stream_cut(&rest, stream->is_local, ret_item)) {
         return false;
     }
+
     stream->at = stream->items.size - rest.size;
     return true;
 }
@@ -128,6 +137,7 @@ static void slot_pull(troupe_slot_t *slot, trp_reply_stream_in_t *stream)
     uint64_t id = trp_pending_table_renew(slot, servant, now + life);
     trp_reply_stream_put_pull(frame, stream, id, is_here ? now + life : life);
     stream->is_pulled = true;
+
     troupe_err_t err = trp_proxy_post(proxy, servant, id, trp_view_make(frame, sizeof(frame)), now + life);
     if (err != TROUPE_OK) {
         (void)trp_slot_end(slot, err);
@@ -144,6 +154,7 @@ static troupe_err_t slot_await_more(troupe_slot_t *slot, trp_reply_stream_in_t *
         }
         (void)trp_slot_end(slot, TROUPE_ETIMEOUT);
     }
+
     stream->is_pulled = false;
     return TROUPE_OK;
 }
@@ -167,6 +178,7 @@ static bool slot_give_next(troupe_slot_t *slot, trp_reply_stream_in_t *stream, t
     if (!trp_reply_stream_next(stream, &item)) {
         return false;
     }
+
     *ret_err = trp_result_read_item(result, &slot->inflight, stream->servant, &item);
     if (stream->has_more && !stream->is_pulled) {
         slot_pull(slot, stream);
@@ -186,6 +198,7 @@ troupe_err_t troupe_slot_next(troupe_slot_t *slot, uint32_t timeout_ms, troupe_r
     if (*trp_here != nullptr || trp_slot_callback_depth > 0) {
         return trp_result_fail(result, nullptr, TROUPE_ETHREAD);
     }
+
     trp_reply_stream_in_t *stream = slot_stream(slot);
     uint64_t deadline = trp_clock_now() + trp_clock_from_ms(timeout_ms);
     troupe_err_t err = stream != nullptr ? TROUPE_OK : TROUPE_ENOMEM;
@@ -196,10 +209,12 @@ troupe_err_t troupe_slot_next(troupe_slot_t *slot, uint32_t timeout_ms, troupe_r
             const trp_outcome_t last = trp_slot_outcome(slot);
             return trp_result_read_end(result, &slot->inflight, &last);
         }
+
         err = slot_await_more(slot, stream, deadline);
         if (err != TROUPE_OK) {
             return trp_result_fail(result, nullptr, err);
         }
+
         trp_outcome_t outcome = trp_slot_outcome(slot);
         err = trp_reply_stream_take(stream, &outcome);
         if (err != TROUPE_OK) { /* Decoded like the failure of any call, with its text and data. */

@@ -36,6 +36,7 @@ static bool background_send(trp_rpc_connection_t *connection)
     bool is_full = connection->out.size > 0;
     int fd = has_work ? connection->sock.fd : -1; /* Otherwise the leader may be setting it. */
     (void)pthread_mutex_unlock(&connection->mutex);
+
     if (err != TROUPE_OK) {
         trp_rpc_connection_lose(connection, epoch, err);
     } else if (has_work && is_full) {
@@ -45,6 +46,7 @@ static bool background_send(trp_rpc_connection_t *connection)
         trp_latch_init(&pause);
         (void)trp_latch_wait(&pause, trp_clock_now() + BACKGROUND_GATHER_NS);
     }
+
     return has_work;
 }
 
@@ -54,11 +56,13 @@ static bool background_must_lead(trp_rpc_connection_t *connection)
     if (atomic_load(&connection->epoch) != 0) {
         atomic_store(&connection->must_connect, false);
     }
+
     if (atomic_load(&connection->must_read) && trp_pending_table_waiting(connection->pending) == 0) {
         atomic_store(&connection->must_read, false);
         /* Checks again, for a call that was added before the flag was cleared. */
         atomic_store(&connection->must_read, trp_pending_table_waiting(connection->pending) > 0);
     }
+
     return atomic_load(&connection->must_read) || atomic_load(&connection->must_connect);
 }
 
@@ -78,6 +82,7 @@ static void background_lead(trp_rpc_connection_t *connection)
     trp_latch_init(&latch);
     uint64_t now = trp_clock_now();
     background_sweep(connection, now);
+
     if (trp_leader_await(&connection->leader, &latch, false, connection->sweep_ns)) {
         bool is_connected = atomic_load(&connection->epoch) != 0;
         trp_rpc_connection_step(connection, &latch, is_connected ? connection->sweep_ns : now + connection->connect_ns);
@@ -101,9 +106,11 @@ static bool background_close(trp_rpc_connection_t *connection, uint64_t used_ns)
         atomic_store(&connection->epoch, 0);
     }
     (void)pthread_mutex_unlock(&connection->mutex);
+
     if (is_unused) {
         trp_rpc_connection_disconnect(connection);
     }
+
     trp_leader_pass(&connection->leader);
     return is_unused;
 }
@@ -115,11 +122,13 @@ static bool background_watch_idle(trp_rpc_connection_t *connection)
     if (connection->idle_ns == 0 || !is_there) {
         return false;
     }
+
     uint64_t now = trp_clock_now();
     uint64_t read_ns = atomic_load_explicit(&connection->read_ns, memory_order_relaxed);
     (void)pthread_mutex_lock(&connection->mutex);
     uint64_t used = connection->burst_ns > read_ns ? connection->burst_ns : read_ns;
     (void)pthread_mutex_unlock(&connection->mutex);
+
     uint64_t end = trp_clock_add(used, connection->idle_ns);
     if (now < end || !background_close(connection, used)) {
         (void)trp_latch_wait(&connection->lazy_thread.latch, now < end ? end : now + connection->idle_ns);

@@ -44,6 +44,7 @@ troupe_err_t trp_lazy_thread_wake(trp_lazy_thread_t *lazy_thread)
     if (atomic_load(&lazy_thread->latch.state) == TRP_LATCH_OPEN) {
         return TROUPE_OK;
     }
+
     (void)pthread_mutex_lock(&lazy_thread->mutex);
     if (!lazy_thread->is_started && !atomic_load(&lazy_thread->must_end)) {
         lazy_thread->is_started =
@@ -64,6 +65,7 @@ void trp_lazy_thread_stop(trp_lazy_thread_t *lazy_thread)
     lazy_thread->is_started = false;
     atomic_store(&lazy_thread->must_end, true);
     (void)pthread_mutex_unlock(&lazy_thread->mutex);
+
     if (is_started) {
         TRP_ASSERT(!pthread_equal(pthread_self(), lazy_thread->thread));
         trp_latch_open(&lazy_thread->latch);

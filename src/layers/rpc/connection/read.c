@@ -31,17 +31,22 @@ troupe_err_t trp_rpc_input_next(trp_rpc_input_t *in, size_t size_max, size_t *at
     in->skip -= skipped;
     left -= skipped;
     *at += skipped;
+
     if (left < TRP_FRAME_HEAD_SIZE) {
         return TROUPE_EAGAIN;
     }
+
     size_t size = trp_load_le32(in->buf.data + *at);
     if (size < TRP_ANSWER_SIZE || size > READ_FRAME_SIZE_MAX) {
         return TROUPE_EPROTOCOL;
     }
+
+    /* Only the head of an oversized frame is read, which names its call. The rest is skipped. */
     size_t wanted = size <= size_max ? size : TRP_ANSWER_SIZE;
     if (wanted > left - TRP_FRAME_HEAD_SIZE) {
         return TROUPE_EAGAIN;
     }
+
     *ret_frame = trp_view_make(in->buf.data + *at + TRP_FRAME_HEAD_SIZE, wanted);
     *at += TRP_FRAME_HEAD_SIZE + wanted;
     in->skip = size - wanted;
@@ -78,10 +83,12 @@ troupe_err_t trp_rpc_connection_parse(trp_rpc_connection_t *connection, trp_rpc_
             trp_rpc_connection_deliver(connection, frame, TROUPE_EVERSION);
         }
     }
+
     trp_buf_consume(&in->buf, at);
     if (in->buf.size == 0 && in->buf.capacity > READ_KEEP_MAX) {
         trp_buf_fini(&in->buf);
     }
+
     return err == TROUPE_EAGAIN ? TROUPE_OK : err;
 }
 
@@ -91,6 +98,7 @@ void trp_rpc_connection_read(trp_rpc_connection_t *connection, uint64_t epoch, u
     if (err == TROUPE_ETIMEOUT) {
         return;
     }
+
     atomic_store_explicit(&connection->read_ns, trp_clock_coarse(), memory_order_relaxed);
     if (err == TROUPE_OK) {
         err = trp_rpc_connection_parse(connection, &connection->in);
@@ -98,6 +106,7 @@ void trp_rpc_connection_read(trp_rpc_connection_t *connection, uint64_t epoch, u
     if (TRP_UNLIKELY(connection->has_goaway)) {
         trp_rpc_connection_hand_off(connection);
     }
+
     if (err != TROUPE_OK) {
         trp_rpc_connection_lose(connection, epoch, err);
     }

@@ -126,6 +126,7 @@ struct trp_rpc_connection {
     _Atomic bool is_suspended;
     _Atomic uint64_t read_ns; /* Coarse time of the last read or probe. */
     trp_leader_t leader;
+
     /* Only the leader uses these fields. */
     trp_resolve_t target;
     trp_detached_job_t lookup; /* Resolves the target's name. */
@@ -141,6 +142,7 @@ struct trp_rpc_connection {
     uint64_t next_ns;   /* Earliest time of the next connect. */
     troupe_err_t error; /* Why the last connect failed. */
     uint64_t last_epoch;
+
     /* Protected by the mutex. */
     pthread_mutex_t mutex;
     /* The leader opens, reads and closes the socket. Closing and writing need the mutex. */
@@ -155,6 +157,7 @@ struct trp_rpc_connection {
     bool has_progress;                       /* It has had its one notice of progress. */
     uint32_t notices;                        /* The answers to such requests. Each shows progress. */
     char text[TRP_RPC_CONNECTION_TEXT_SIZE]; /* Why there is no connection. */
+
     /* For the background thread: see background.c. */
     trp_lazy_thread_t lazy_thread;
     _Atomic bool must_read;

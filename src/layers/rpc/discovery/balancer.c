@@ -40,6 +40,7 @@ static void balancer_reserve(trp_balancer_t *choices, uint32_t len)
     if (len <= choices->capacity) {
         return;
     }
+
     uint32_t capacity = choices->capacity < CAPACITY_MIN ? CAPACITY_MIN : len * 2;
     if (capacity < len) {
         capacity = len;
@@ -48,11 +49,13 @@ static void balancer_reserve(trp_balancer_t *choices, uint32_t len)
     if (row == nullptr) {
         return;
     }
+
     trp_balancer_choice_row_t *old = atomic_load_explicit(&choices->row, memory_order_relaxed);
     if (old != nullptr) {
         old->outgrown = choices->outgrown;
         choices->outgrown = old;
     }
+
     choices->capacity = capacity;
     /* Release: pairs with the acquire in balancer_try. */
     atomic_store_explicit(&choices->row, row, memory_order_release);
@@ -62,8 +65,10 @@ void trp_balancer_begin(trp_balancer_t *choices, uint32_t len_max, bool is_shard
 {
     uint32_t turn = atomic_load_explicit(&choices->turn, memory_order_relaxed);
     atomic_store_explicit(&choices->turn, turn + 1, memory_order_relaxed);
+
     /* Orders the odd turn before what is written; pairs with the fence of the reader. */
     atomic_thread_fence(memory_order_seq_cst);
+
     balancer_reserve(choices, len_max);
     atomic_store_explicit(&choices->is_sharded, is_sharded, memory_order_relaxed);
     atomic_store_explicit(&choices->len, 0, memory_order_relaxed);
@@ -76,6 +81,7 @@ void trp_balancer_add(trp_balancer_t *choices, const trp_balancer_choice_t *choi
     if (len == choices->capacity) {
         return;
     }
+
     trp_balancer_choice_row_t *row = atomic_load_explicit(&choices->row, memory_order_relaxed);
     balancer_choice_cell_t *cell = &row->cells[len];
     atomic_store_explicit(&cell->node, choice->servant.node, memory_order_relaxed);
@@ -85,6 +91,7 @@ void trp_balancer_add(trp_balancer_t *choices, const trp_balancer_choice_t *choi
     atomic_store_explicit(&cell->service, choice->service, memory_order_relaxed);
     atomic_store_explicit(&cell->is_once, choice->is_once, memory_order_relaxed);
     atomic_store_explicit(&cell->first_missing, choice->first_missing, memory_order_relaxed);
+
     /* Release: a reader that sees this length also sees an array that is long enough. */
     atomic_store_explicit(&choices->len, len + 1, memory_order_release);
 }
@@ -143,12 +150,14 @@ static TRP_NOINLINE uint32_t row_find_key(const trp_balancer_choice_row_t *row, 
         if (rank == options->home && standing > 0) { /* Even if a neighbor on its node failed. */
             return i;
         }
+
         if (standing > best_standing || (standing == best_standing && rank >= best_rank)) {
             best_standing = standing;
             best_rank = rank;
             best = i;
         }
     }
+
     return best;
 }
 
@@ -170,6 +179,7 @@ static uint32_t row_find_turn(const trp_balancer_choice_row_t *row, uint32_t len
             best = index;
         }
     }
+
     return best;
 }
 
@@ -179,10 +189,12 @@ static bool balancer_try(trp_balancer_t *choices, const trp_balancer_options_t *
 {
     /* Acquire: pairs with the release in trp_balancer_end. */
     uint32_t turn = atomic_load_explicit(&choices->turn, memory_order_acquire);
+
     uint32_t len = atomic_load_explicit(&choices->reachable_len, memory_order_acquire);
     if (len == 0) {
         len = atomic_load_explicit(&choices->len, memory_order_acquire);
     }
+
     if (len > 0) {
         const trp_balancer_choice_row_t *row = atomic_load_explicit(&choices->row, memory_order_acquire);
         bool is_sharded = atomic_load_explicit(&choices->is_sharded, memory_order_relaxed);
@@ -190,6 +202,7 @@ static bool balancer_try(trp_balancer_t *choices, const trp_balancer_options_t *
             options->key_hash != 0 ? row_find_key(row, len, options, is_sharded) : row_find_turn(row, len, options);
         *ret_choice = cell_read(&row->cells[index]);
     }
+
     *ret_len = len;
     /* Orders the reads before the second load of `turn`; pairs with the fence in trp_balancer_begin. */
     atomic_thread_fence(memory_order_acquire);

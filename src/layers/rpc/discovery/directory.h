@@ -134,6 +134,7 @@ typedef struct trp_unjudged {
     uint64_t contract;
     trp_call_terms_t terms; /* Part of the verdict. */
 } trp_unjudged_t;
+
 bool trp_service_directory_take_unjudged(trp_service_directory_t *directory, trp_unjudged_t *ret_unjudged);
 /* Records a verdict. OPEN means that the check failed, and is repeated on next use. `text` may be NULL. */
 void trp_service_directory_judge(trp_service_directory_t *directory, const trp_unjudged_t *unjudged,

@@ -53,6 +53,7 @@ static troupe_err_t exposed_add(trp_exposed_t *exposed, const troupe_endpoint_se
                                   .user_is_key = given->user_is_key,
                                   .client_names_key = given->client_names_key,
                                   .is_anonymous = given->is_anonymous};
+
     const char *problem = "service: is NULL, or is listed twice";
     if (service != nullptr && exposed_find(exposed, trp_view_from_string(service->name)) == nullptr) {
         problem = trp_exposure_validate(&rules);
@@ -80,6 +81,7 @@ troupe_err_t trp_exposed_create(trp_runtime_t *runtime, const troupe_endpoint_se
     if (exposed == nullptr) {
         return TROUPE_ENOMEM;
     }
+
     exposed->cleanup.destroy = exposed_destroy;
     for (size_t i = 0; i < len; i++) {
         const troupe_err_t err = exposed_add(exposed, &services[i], runtime->log);
@@ -88,6 +90,7 @@ troupe_err_t trp_exposed_create(trp_runtime_t *runtime, const troupe_endpoint_se
             return err;
         }
     }
+
     trp_runtime_add_cleanup(runtime, &exposed->cleanup);
     *ret_exposed = exposed;
     return TROUPE_OK;
@@ -106,6 +109,7 @@ static const trp_exposure_t *exposed_find_version(const troupe_actor_t *self, co
             return &exposed->items[i].rules;
         }
     }
+
     return nullptr;
 }
 
@@ -115,10 +119,12 @@ troupe_err_t trp_exposed_admit(const troupe_actor_t *self, trp_endpoint_client_t
     if (head->method == TRP_METHOD_DESCRIBE) {
         return exposed_find(client->exposed, body) != nullptr ? TROUPE_OK : TROUPE_ENOENT;
     }
+
     if (client->exposure == nullptr || client->exposure_contract != head->contract) {
         client->exposure = exposed_find_version(self, client->exposed, head->contract);
         client->exposure_contract = head->contract;
     }
+
     const trp_exposure_t *rules = client->exposure;
     if (rules == nullptr) {
         return TROUPE_EVERSION;
@@ -170,6 +176,7 @@ static void list_visit(void *context, const troupe_service_info_t *info)
     if (writer->exposed != nullptr && exposed_find(writer->exposed, trp_view_make(info->name, size)) == nullptr) {
         return;
     }
+
     if (writer->error == TROUPE_OK && info->is_reachable && !list_has(&writer->rows, info, size)) {
         writer->error = list_add(&writer->rows, info, size);
     }
@@ -186,6 +193,7 @@ troupe_err_t trp_service_list_send(troupe_actor_t *self, void *state, const trp_
     if (writer.error == TROUPE_OK) {
         answer.rest = trp_buf_view(&writer.rows);
     }
+
     troupe_err_t err = client->on_answer(self, state, &answer);
     trp_buf_fini(&writer.rows);
     return err;

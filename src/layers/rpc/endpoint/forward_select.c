@@ -24,6 +24,7 @@ static trp_client_route_t *route_open(trp_endpoint_client_t *client, const trp_b
             return route;
         }
     }
+
     trp_client_route_t *route = trp_alloc(sizeof(*route));
     if (route != nullptr) {
         *route = (trp_client_route_t){.servant = choice->servant, .contract = choice->contract, .used_ns = now_ns};
@@ -40,6 +41,7 @@ static void routes_sweep(trp_endpoint_client_t *client, uint64_t now_ns)
     if (link == trp_list_last(&client->routes)) {
         return;
     }
+
     trp_client_route_t *route = TRP_CONTAINER_OF(link, trp_client_route_t, link);
     trp_list_remove(link);
     if (route->forwards == 0 && !route->is_home && route->used_ns + ROUTE_IDLE_NS < now_ns) {
@@ -79,6 +81,7 @@ static troupe_err_t forward_use_own_key(trp_endpoint_client_t *client, trp_forwa
     if (client->own_key == 0 && trp_random_system(&client->own_key, sizeof(client->own_key)) != TROUPE_OK) {
         return TROUPE_ESYSTEM;
     }
+
     parts->head.flags |= TRP_REQUEST_OWN_KEY;
     parts->key = (troupe_text_t){.data = (const char *)&client->own_key, .size = sizeof(client->own_key)};
     parts->key_hash = trp_key_hash(parts->key.data, parts->key.size);
@@ -98,6 +101,7 @@ troupe_err_t trp_forward_choose(const troupe_actor_t *self, trp_endpoint_client_
     if (client->exposed != nullptr) {
         TROUPE_TRY(trp_exposed_admit(self, client, &parts->head, parts->body, &parts->key));
     }
+
     if (is_describe) {
         client->unserved = 0; /* The client is renegotiating. */
         seek.purpose = TRP_SEEK_DESCRIPTION;
@@ -115,19 +119,23 @@ troupe_err_t trp_forward_choose(const troupe_actor_t *self, trp_endpoint_client_
     if (!trp_service_directory_find(&trp_rpc_shard_of(self->dispatcher)->rpc->directory, &seek, &choice)) {
         return is_describe ? TROUPE_ENOENT : TROUPE_EVERSION;
     }
+
     if (client->exposed != nullptr && !is_describe &&
         !trp_exposure_check_servant(client->exposure, choice.instances, trp_rpc_shard_of(self->dispatcher)->rpc->log)) {
         return TROUPE_ECONFIG;
     }
+
     routes_sweep(client, self->dispatcher->now);
     parts->route = route_open(client, &choice, self->dispatcher->now);
     if (parts->route == nullptr) {
         return TROUPE_ENOMEM;
     }
+
     parts->head.flags &= TRP_REQUEST_ONEWAY | TRP_REQUEST_IDEMPOTENT; /* A client may set no others. */
     if (!client->is_trusted) {
         parts->head.flags |= TRP_REQUEST_OUTSIDE;
     }
+
     parts->key_hash = seek.key_hash;
     parts->is_per_caller = choice.instances == TROUPE_INSTANCE_CALLER;
     parts->is_keyed = trp_balancer_choice_is_keyed(&choice);
@@ -145,6 +153,7 @@ bool trp_forward_choose_again(const troupe_actor_t *self, trp_forward_t *forward
     if (retry == TRP_RETRY_NONE) {
         return false;
     }
+
     trp_attempt_t *attempt = &forward->attempt;
     trp_seek_t seek = {.near = troupe_self(self), .contract = forward->route->contract};
     trp_balancer_choice_t choice;
@@ -167,6 +176,7 @@ bool trp_forward_choose_again(const troupe_actor_t *self, trp_forward_t *forward
         }
         routes_set_home(forward->client, home);
     }
+
     attempt->servant = choice.servant;
     return true;
 }

@@ -51,6 +51,7 @@ static const char *call_log_next(call_log_t *call_log, char out[CALL_LOG_PART_SI
             size--; /* Do not split a UTF-8 character. */
         }
     }
+
     memcpy(out, rest, size);
     out[size] = '\0';
     call_log->at += size;
@@ -85,6 +86,7 @@ static void call_log_reply(const troupe_call_t *call, const trp_reply_t *reply, 
     if (reply->text.size > 0) {
         (void)trp_text_escape(call_log->text, sizeof(call_log->text), reply->text.data, reply->text.size);
     }
+
     TRP_LOG(call_log->log, TROUPE_LOG_RPC, TROUPE_LOG_INFO, "answer",
             "service=%s method=%s caller=%s error=%s reply=%s", call->instance->served->service->name,
             call->method != nullptr ? call->method->name : "?", call_log->id, troupe_err_name(reply->status),
@@ -102,17 +104,20 @@ TRP_NOINLINE void trp_call_log(troupe_call_t *call, const void *request, const t
     }
     call_log.log = call->instance->served->rpc->log;
     call_log.id = troupe_ref_format(call->caller, caller);
+
     if (reply == nullptr) {
         call_log_print(&call_log, call->method->request, request);
         call_log_request(call, &call_log);
         return;
     }
+
     if (!call->is_logged) { /* Every logged answer gets a call record. */
         call_log.at = 0;
         (void)trp_text_copy(call_log.text, sizeof(call_log.text),
                             call->due != nullptr ? "(it came before)" : "(it was not read)");
         call_log_request(call, &call_log);
     }
+
     call_log_reply(call, reply, &call_log);
 }
 
@@ -169,9 +174,11 @@ TRP_NOINLINE void trp_inflight_log(trp_inflight_t *inflight, const void *message
     char id[16];
     char part[CALL_LOG_PART_SIZE + 1];
     call_log_t call_log;
+
     inflight->tally.dump = trp_client_stats_dump_number(inflight->proxy->client_stats);
     call_log_begin(&call_log, inflight, id);
     call_log_print(&call_log, method->request, message);
+
     TRP_LOG(call_log.log, TROUPE_LOG_RPC, TROUPE_LOG_INFO, "called", "service=%s method=%s call=%s request=%s",
             inflight->proxy->service->name, method->name, id, call_log_next(&call_log, part));
     call_log_rest(&call_log);
@@ -221,6 +228,7 @@ TRP_NOINLINE void trp_inflight_log_result(const trp_inflight_t *inflight, troupe
     if (result != nullptr && result->reply == nullptr) {
         (void)trp_text_copy(call_log.text, sizeof(call_log.text), result->text);
     }
+
     TRP_LOG(call_log.log, TROUPE_LOG_RPC, TROUPE_LOG_INFO, "result",
             "service=%s method=%s call=%s servant=%s error=%s reply=%s", inflight->proxy->service->name, method->name,
             id, troupe_ref_format(result != nullptr ? result->servant : troupe_ref_none(), servant),

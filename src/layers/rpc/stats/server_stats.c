@@ -22,6 +22,7 @@ void trp_server_stats_free(trp_server_stats_t *counts)
     if (counts == nullptr) {
         return;
     }
+
     for (uint32_t i = 0; i < TRP_DISPATCHERS_MAX; i++) {
         trp_free(atomic_load_explicit(&counts->rows[i], memory_order_relaxed));
     }
