@@ -19,11 +19,19 @@ uint8_t *trp_rpc_buffer_reserve(trp_rpc_buffer_t *bytes, size_t size)
     if (size > UINT32_MAX) {
         return nullptr;
     }
-    uint8_t *data = size < BUFFER_LARGE_MIN ? trp_alloc(size) : trp_alloc_large(size);
-    if (data != nullptr) {
-        trp_free(bytes->data);
-        *bytes = (trp_rpc_buffer_t){.data = data, .size = 0, .capacity = (uint32_t)size};
+
+    uint8_t *data;
+    if (size < BUFFER_LARGE_MIN) {
+        data = trp_alloc(size);
+    } else {
+        data = trp_alloc_large(size);
     }
+    if (data == nullptr) {
+        return nullptr;
+    }
+
+    trp_free(bytes->data);
+    *bytes = (trp_rpc_buffer_t){.data = data, .size = 0, .capacity = (uint32_t)size};
     return data;
 }
 
@@ -42,10 +50,11 @@ bool trp_rpc_buffer_set(trp_rpc_buffer_t *bytes, const void *data, size_t size)
 
 bool trp_rpc_buffer_append(trp_rpc_buffer_t *bytes, const void *data, size_t size)
 {
-    size_t whole = bytes->size + size;
     if (size == 0) {
         return true;
     }
+
+    const size_t whole = bytes->size + size;
     if (TRP_ARRAY_RESERVE(bytes->data, bytes->capacity, whole, 2 * whole) != TROUPE_OK) {
         return false;
     }
@@ -59,7 +68,8 @@ void trp_rpc_buffer_clear(trp_rpc_buffer_t *bytes, uint32_t keep_max)
 {
     bytes->size = 0;
     if (bytes->capacity > keep_max) {
-        trp_free_large(bytes->data, bytes->capacity < BUFFER_LARGE_MIN ? 0 : bytes->capacity);
+        const size_t large_size = bytes->capacity < BUFFER_LARGE_MIN ? 0 : bytes->capacity;
+        trp_free_large(bytes->data, large_size);
         *bytes = (trp_rpc_buffer_t){.data = nullptr, .size = 0, .capacity = 0};
     }
 }

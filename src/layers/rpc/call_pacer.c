@@ -20,7 +20,11 @@ static trp_call_queue_t *key_find(const trp_call_pacer_t *pacer, uint64_t key)
 /* If the sampled keys have been quick, the window begins as large as they have allowed. NULL without memory. */
 static trp_call_queue_t *key_create(trp_call_pacer_t *pacer, uint64_t key)
 {
-    trp_call_queue_t *queue = trp_multimap_reserve(&pacer->by_key, 1) ? trp_calloc(1, sizeof(*queue)) : nullptr;
+    if (!trp_multimap_reserve(&pacer->by_key, 1)) {
+        return nullptr;
+    }
+
+    trp_call_queue_t *queue = trp_calloc(1, sizeof(*queue));
     if (queue == nullptr) {
         return nullptr;
     }
@@ -46,14 +50,22 @@ static void key_destroy(trp_call_queue_t *queue)
 /* Moves the queue to the list that fits it, or frees it if it has neither calls nor probes. */
 static void key_settle(trp_call_queue_t *queue)
 {
-    trp_call_pacer_t *pacer = queue->pacer;
-    trp_list_t *list = &pacer->empty;
-    if (!trp_list_is_empty(&queue->calls)) {
-        list = trp_call_window_is_open(&queue->window) ? &pacer->ready : &pacer->blocked;
-    } else if (queue->window.probes == 0) {
+    const bool has_calls = !trp_list_is_empty(&queue->calls);
+    if (!has_calls && queue->window.probes == 0) {
         key_destroy(queue);
         return;
     }
+
+    trp_call_pacer_t *pacer = queue->pacer;
+    trp_list_t *list;
+    if (!has_calls) {
+        list = &pacer->empty;
+    } else if (trp_call_window_is_open(&queue->window)) {
+        list = &pacer->ready;
+    } else {
+        list = &pacer->blocked;
+    }
+
     trp_list_remove(&queue->link);
     trp_list_push_back(list, &queue->link);
 }
@@ -152,16 +164,19 @@ static void queue_send_probe(trp_call_queue_t *queue, const trp_sent_call_t *cal
         memcpy(probe + TRP_REQUEST_SIZE, call->frame.data + TRP_REQUEST_SIZE, head.headers_size);
     }
     trp_request_put(probe, &head);
-    if (trp_call_window_is_open(&queue->window) &&
-        call->send_probe(call->context, queue, probe, TRP_REQUEST_SIZE + head.headers_size)) {
-        trp_call_pacer_t *pacer = queue->pacer;
-        const size_t size = queue != &pacer->servant ? pacer->unprobed_size : 0;
-        queue->probes[queue->window.probes] = (trp_call_probe_t){.sent_ns = trp_clock_now(), .calls_size = size};
-        trp_call_window_on_probe_sent(&queue->window);
-        pacer->probes++;
-        pacer->probed_size += size;
-        pacer->unprobed_size -= size;
+
+    if (!trp_call_window_is_open(&queue->window) ||
+        !call->send_probe(call->context, queue, probe, TRP_REQUEST_SIZE + head.headers_size)) {
+        return;
     }
+
+    trp_call_pacer_t *pacer = queue->pacer;
+    const size_t size = queue != &pacer->servant ? pacer->unprobed_size : 0;
+    queue->probes[queue->window.probes] = (trp_call_probe_t){.sent_ns = trp_clock_now(), .calls_size = size};
+    trp_call_window_on_probe_sent(&queue->window);
+    pacer->probes++;
+    pacer->probed_size += size;
+    pacer->unprobed_size -= size;
 }
 
 /* The gap is random, so that no pattern of keys escapes the samples. */
@@ -180,12 +195,19 @@ static void key_count(trp_call_pacer_t *pacer, trp_dispatcher_t *d, const trp_se
     }
 
     const uint32_t gap_max = TRP_CALL_WINDOW_PROBES * trp_call_window_batch_len(window);
-    if (window->weight > pacer->gap % gap_max && (queue = key_create(pacer, call->key)) != nullptr) {
-        window->weight = 0;
-        pacer->gap = (uint32_t)trp_random_next(&d->random);
-        queue_send_probe(queue, call, true);
-        key_settle(queue);
+    if (window->weight <= pacer->gap % gap_max) {
+        return;
     }
+
+    queue = key_create(pacer, call->key);
+    if (queue == nullptr) {
+        return;
+    }
+
+    window->weight = 0;
+    pacer->gap = (uint32_t)trp_random_next(&d->random);
+    queue_send_probe(queue, call, true);
+    key_settle(queue);
 }
 
 /* A client's own session is its only instance, so the servant's window measures that. Two-way calls need no window for

@@ -2,7 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 
 /* Decides when the calls of one outside client go to one servant. Every call waits for the servant's window
- * (above). If the servant is a host, it answers that window's probes itself, and does not see the mailboxes of
+ * (below). If the servant is a host, it answers that window's probes itself, and does not see the mailboxes of
  * its keys. So a key that gets one-way calls can have a window of its own, and only its calls wait for that.
  *
  *     calls --> the servant's queue --+----------------------+--> host --> instances
@@ -102,7 +102,9 @@ static inline trp_call_charge_t trp_call_window_on_call(trp_call_window_t *windo
 /* Counts an answer from the servant. A call that is cancelled or times out may still be queued, and stays charged. */
 static inline void trp_call_window_on_answer(trp_call_window_t *window, trp_call_charge_t charge, size_t size)
 {
-    window->weight -= charge.batch == window->batch ? charge.weight : 0;
+    if (charge.batch == window->batch) {
+        window->weight -= charge.weight;
+    }
     window->answers_size += size;
 }
 
@@ -123,6 +125,15 @@ static inline void trp_call_window_on_probe_sent(trp_call_window_t *window)
     window->weight = 0;
 }
 
+static inline bool trp_call_window_may_grow(const trp_call_window_t *window)
+{
+    const uint64_t len = trp_call_window_batch_len(window);
+    if (len < TRP_CALL_WINDOW_BATCH_NEAR) {
+        return true;
+    }
+    return len < TRP_CALL_WINDOW_BATCH_MAX && (window->is_at_host || len * TRP_CALL_WINDOW_CALL_NS < window->best_ns);
+}
+
 /* Adapts the batch to the time that a probe has taken. */
 static inline void trp_call_window_resize(trp_call_window_t *window, bool is_answered, uint64_t sent_ns,
                                           uint64_t now_ns)
@@ -133,15 +144,14 @@ static inline void trp_call_window_resize(trp_call_window_t *window, bool is_ans
     }
 
     const uint64_t target_ns = window->best_ns + window->best_ns / 2 + TRP_CALL_WINDOW_DELAY_NS;
-    const uint64_t len = trp_call_window_batch_len(window);
     if (!is_answered || took_ns > target_ns || window->answers_size > TRP_CALL_WINDOW_ANSWERS_SIZE) {
         do {
-            window->doublings -= window->doublings > 0 ? 1 : 0;
+            if (window->doublings > 0) {
+                window->doublings--;
+            }
             took_ns /= 2;
         } while (took_ns > target_ns);
-    } else if (len < TRP_CALL_WINDOW_BATCH_NEAR ||
-               (len < TRP_CALL_WINDOW_BATCH_MAX &&
-                (window->is_at_host || len * TRP_CALL_WINDOW_CALL_NS < window->best_ns))) {
+    } else if (trp_call_window_may_grow(window)) {
         window->doublings++;
     }
 
@@ -221,8 +231,10 @@ static inline bool trp_call_pacer_has_room(const trp_call_pacer_t *pacer)
 /* Whether a new call may be sent at once. Otherwise it must be pushed. */
 static inline bool trp_call_pacer_is_open(const trp_call_pacer_t *pacer, uint64_t key)
 {
-    return trp_list_is_empty(&pacer->servant.calls) && trp_call_pacer_has_room(pacer) &&
-           (key == 0 || !trp_call_pacer_holds_key(pacer, key));
+    if (!trp_list_is_empty(&pacer->servant.calls) || !trp_call_pacer_has_room(pacer)) {
+        return false;
+    }
+    return key == 0 || !trp_call_pacer_holds_key(pacer, key);
 }
 
 void trp_call_pacer_push(trp_call_pacer_t *pacer, trp_paced_call_t *call);

@@ -36,17 +36,19 @@ void trp_cancel_sessions(troupe_actor_t *self, troupe_ref_t host, uint64_t own_k
 static inline trp_view_t trp_attempt_headers(const trp_attempt_t *attempt)
 {
     const trp_rpc_buffer_t *request = &attempt->request;
-    return request->size > 0 ? trp_view_make(request->data + TRP_REQUEST_SIZE,
-                                             trp_load_le32(request->data + TRP_REQUEST_HEADERS_OFFSET))
-                             : trp_view_make(nullptr, 0);
+    if (request->size == 0) {
+        return trp_view_make(nullptr, 0);
+    }
+    return trp_view_make(request->data + TRP_REQUEST_SIZE, trp_load_le32(request->data + TRP_REQUEST_HEADERS_OFFSET));
 }
 
 /* The key, if it may be shown. */
 static inline troupe_text_t trp_attempt_public_key(const trp_attempt_t *attempt)
 {
-    return attempt != nullptr && attempt->has_public_key
-               ? trp_headers_find(trp_attempt_headers(attempt), TRP_HEADER_KEY)
-               : troupe_text_from("");
+    if (attempt != nullptr && attempt->has_public_key) {
+        return trp_headers_find(trp_attempt_headers(attempt), TRP_HEADER_KEY);
+    }
+    return troupe_text_from("");
 }
 
 #endif

@@ -13,7 +13,9 @@ static size_t exposure_count_words(const char *list, const char *word)
     size_t len = 0;
     for (list += strspn(list, " "); *list != '\0'; list += strspn(list, " ")) {
         const troupe_text_t next = {.data = list, .size = strcspn(list, " ")};
-        len += word == nullptr || troupe_text_equal(next, troupe_text_from(word));
+        if (word == nullptr || troupe_text_equal(next, troupe_text_from(word))) {
+            len++;
+        }
         list += next.size;
     }
     return len;
@@ -27,16 +29,21 @@ bool trp_exposure_has_method(const trp_exposure_t *exposure, const troupe_method
 
 const char *trp_exposure_validate(const trp_exposure_t *exposure)
 {
-    size_t len = 0;
     if (exposure->user_is_key && (exposure->client_names_key || exposure->is_anonymous)) {
         return "user_is_key: excludes is_anonymous, and a key that the client names";
     }
+
+    size_t len = 0;
     for (uint32_t i = 0; i < exposure->service->method_len; i++) {
-        len += trp_exposure_has_method(exposure, &exposure->service->methods[i]);
+        if (trp_exposure_has_method(exposure, &exposure->service->methods[i])) {
+            len++;
+        }
     }
-    return exposure->methods != nullptr && exposure_count_words(exposure->methods, nullptr) != len
-               ? "methods: a name is repeated, or is not a method of the service"
-               : nullptr;
+
+    if (exposure->methods != nullptr && exposure_count_words(exposure->methods, nullptr) != len) {
+        return "methods: a name is repeated, or is not a method of the service";
+    }
+    return nullptr;
 }
 
 bool trp_exposure_bind_key(const trp_exposure_t *exposure, troupe_text_t user, troupe_text_t *key)

@@ -98,10 +98,13 @@ TRP_NOINLINE troupe_err_t trp_headers_add(trp_headers_t *headers, troupe_text_t 
 bool trp_headers_take(trp_view_t *headers, troupe_text_t *ret_name, troupe_text_t *ret_value)
 {
     const uint8_t *sizes = nullptr;
+    if (trp_view_take(headers, TRP_HEADER_SIZE, &sizes) != TROUPE_OK || sizes[0] == 0) {
+        return false;
+    }
+
     const uint8_t *name = nullptr;
     const uint8_t *value = nullptr;
-    if (trp_view_take(headers, TRP_HEADER_SIZE, &sizes) != TROUPE_OK || sizes[0] == 0 ||
-        trp_view_take(headers, sizes[0], &name) != TROUPE_OK ||
+    if (trp_view_take(headers, sizes[0], &name) != TROUPE_OK ||
         trp_view_take(headers, trp_load_le16(sizes + 2), &value) != TROUPE_OK) {
         return false;
     }

@@ -18,10 +18,14 @@ troupe_text_t troupe_exchange_header(const troupe_exchange_t *exchange, const ch
     }
 
     const trp_exchange_t *own = (const trp_exchange_t *)exchange; /* Its first member. */
-    trp_view_t added =
-        own->added != nullptr ? trp_view_make(own->added->data, own->added->size) : trp_view_make(nullptr, 0);
-    troupe_text_t value = trp_headers_find(added, name);
-    return value.size > 0 ? value : trp_headers_find(own->headers, name);
+    if (own->added != nullptr) {
+        const troupe_text_t value = trp_headers_find(trp_view_make(own->added->data, own->added->size), name);
+        if (value.size > 0) {
+            return value;
+        }
+    }
+
+    return trp_headers_find(own->headers, name);
 }
 
 static troupe_err_t interceptors_add_header(trp_headers_t *headers, const char *name, troupe_text_t value)
@@ -38,7 +42,10 @@ troupe_err_t troupe_exchange_set_header(troupe_exchange_t *exchange, const char 
     TRP_REFUSE_IF(nullptr, value.data == nullptr && value.size > 0, "value.data is NULL");
 
     trp_exchange_t *own = (trp_exchange_t *)exchange;
-    return own->added != nullptr ? interceptors_add_header(own->added, name, value) : TROUPE_EBUSY;
+    if (own->added == nullptr) {
+        return TROUPE_EBUSY;
+    }
+    return interceptors_add_header(own->added, name, value);
 }
 
 troupe_err_t troupe_exchange_set_attempts_max(troupe_exchange_t *exchange, uint32_t attempts_max)
@@ -57,7 +64,10 @@ troupe_text_t troupe_exchange_answer_header(const troupe_exchange_t *exchange, c
 {
     const troupe_text_t none = {.data = "", .size = 0};
     const trp_exchange_t *own = (const trp_exchange_t *)exchange;
-    return own != nullptr && name != nullptr ? trp_headers_find(own->answer, name) : none;
+    if (own == nullptr || name == nullptr) {
+        return none;
+    }
+    return trp_headers_find(own->answer, name);
 }
 
 troupe_err_t troupe_exchange_set_answer_header(troupe_exchange_t *exchange, const char *name, troupe_text_t value)
@@ -67,7 +77,10 @@ troupe_err_t troupe_exchange_set_answer_header(troupe_exchange_t *exchange, cons
     TRP_REFUSE_IF(nullptr, value.data == nullptr && value.size > 0, "value.data is NULL");
 
     trp_headers_t *out = ((trp_exchange_t *)exchange)->out;
-    return out != nullptr ? trp_answer_headers_add(out, name, value) : TROUPE_EBUSY;
+    if (out == nullptr) {
+        return TROUPE_EBUSY;
+    }
+    return trp_answer_headers_add(out, name, value);
 }
 
 troupe_err_t trp_answer_headers_add(trp_headers_t *out, const char *name, troupe_text_t value)
@@ -89,8 +102,10 @@ TRP_NOINLINE troupe_err_t trp_interceptors_begin(const troupe_interceptor_t *cha
     memos->len = 0;
     for (uint32_t i = 0; i < len; i++) {
         memos->items[i] = 0;
-        troupe_err_t err =
-            chain[i].begin != nullptr ? chain[i].begin(chain[i].context, &exchange->seen, &memos->items[i]) : TROUPE_OK;
+        troupe_err_t err = TROUPE_OK;
+        if (chain[i].begin != nullptr) {
+            err = chain[i].begin(chain[i].context, &exchange->seen, &memos->items[i]);
+        }
         if (err != TROUPE_OK) {
             exchange->seen.error = err;
             trp_interceptors_end(chain, memos, exchange);
@@ -106,7 +121,8 @@ TRP_NOINLINE troupe_err_t trp_interceptors_begin(const troupe_interceptor_t *cha
 void trp_interceptors_end(const troupe_interceptor_t *chain, trp_memos_t *memos, const trp_exchange_t *exchange)
 {
     while (memos->len > 0) {
-        uint32_t i = --memos->len;
+        memos->len--;
+        const uint32_t i = memos->len;
         if (chain[i].end != nullptr) {
             chain[i].end(chain[i].context, &exchange->seen, memos->items[i]);
         }

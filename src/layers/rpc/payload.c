@@ -29,14 +29,16 @@ static size_t object_gap(size_t at)
 /* False: the message is invalid, or too large for an object. The caller then packs it, which reports any error. */
 static bool payload_write_object(trp_payload_t *payload, trp_payload_buffer_t *buffer)
 {
-    size_t head_at = buffer->size + object_gap(buffer->size);
-    size_t at = head_at + OBJECT_HEAD_SIZE;
-    bool has_space = at <= buffer->capacity;
-    size_t size = 0;
-    uint8_t *out = has_space ? buffer->frame + at : nullptr;
     TRP_ASSERT((uintptr_t)buffer->frame % TRP_FLAT_ALIGN == 0);
-    if (!trp_layout_image_checked(payload->layout, payload->message, out, has_space ? buffer->capacity - at : 0,
-                                  &size) ||
+
+    const size_t head_at = buffer->size + object_gap(buffer->size);
+    const size_t at = head_at + OBJECT_HEAD_SIZE;
+    const bool has_space = at <= buffer->capacity;
+    uint8_t *out = has_space ? buffer->frame + at : nullptr;
+    const size_t capacity = has_space ? buffer->capacity - at : 0;
+
+    size_t size = 0;
+    if (!trp_layout_image_checked(payload->layout, payload->message, out, capacity, &size) ||
         size > TRP_OBJECT_SIZE_MAX) {
         return false;
     }
@@ -53,7 +55,9 @@ static bool payload_write_object(trp_payload_t *payload, trp_payload_buffer_t *b
 
 TRP_NOINLINE troupe_err_t trp_payload_write(trp_payload_t *payload, trp_payload_buffer_t *buffer)
 {
-    payload->is_object = payload->is_object && payload_write_object(payload, buffer);
+    if (payload->is_object) {
+        payload->is_object = payload_write_object(payload, buffer);
+    }
     if (payload->is_object) {
         return TROUPE_OK;
     }
@@ -65,15 +69,18 @@ TRP_NOINLINE troupe_err_t trp_payload_write(trp_payload_t *payload, trp_payload_
         err = trp_pack_answer(payload->layout, payload->message, buffer->frame + buffer->size,
                               buffer->capacity - buffer->size, &size, payload->problem);
     }
-    if (err == TROUPE_OK && size > TROUPE_BULK_SIZE_MAX - buffer->size) {
+    TROUPE_TRY(err);
+
+    if (size > TROUPE_BULK_SIZE_MAX - buffer->size) {
         if (payload->problem != nullptr) {
             trp_text_format(payload->problem->text, sizeof(payload->problem->text), "%zu bytes packed, at most %zu",
                             size, TROUPE_BULK_SIZE_MAX - buffer->size);
         }
         return TROUPE_ETOOBIG;
     }
-    buffer->size += err == TROUPE_OK ? size : 0;
-    return err;
+
+    buffer->size += size;
+    return TROUPE_OK;
 }
 
 /* ---- reading --------------------------------------------------------------------------------- */

@@ -16,6 +16,7 @@
 #include "base/cancel.h"
 #include "base/clock.h"
 #include "base/memory.h"
+#include "base/number.h"
 #include "base/random.h"
 #include "base/sized.h"
 #include "base/text.h"
@@ -79,9 +80,17 @@ static bool is_endpoint(const troupe_proxy_options_t *options)
 
 static bool options_are_good(const troupe_node_t *node, const troupe_proxy_options_t *options)
 {
-    bool has_servant = !troupe_ref_is_none(options->servant);
-    return options->service != nullptr && (node != nullptr ? trp_node_is_usable(node) : is_endpoint(options)) &&
-           !(has_servant && options->address != nullptr);
+    if (options->service == nullptr) {
+        return false;
+    }
+    if (!troupe_ref_is_none(options->servant) && options->address != nullptr) {
+        return false;
+    }
+
+    if (node == nullptr) {
+        return is_endpoint(options);
+    }
+    return trp_node_is_usable(node);
 }
 
 /* The service's configuration. NULL if there is none, or if the program gave an address or a servant. */
@@ -89,7 +98,10 @@ static const trp_client_t *proxy_client(const troupe_node_t *node, const troupe_
 {
     const trp_rpc_t *rpc = trp_rpc_of(node);
     bool is_open = options->address == nullptr && troupe_ref_is_none(options->servant);
-    return rpc != nullptr && is_open ? trp_client_find(rpc->clients, rpc->client_len, options->service->name) : nullptr;
+    if (rpc == nullptr || !is_open) {
+        return nullptr;
+    }
+    return trp_client_find(rpc->clients, rpc->client_len, options->service->name);
 }
 
 static troupe_proxy_t *proxy_new(const troupe_proxy_options_t *options, const char *token)
@@ -104,12 +116,19 @@ static troupe_proxy_t *proxy_new(const troupe_proxy_options_t *options, const ch
     proxy->service = options->service;
     proxy->timeout_ms = options->timeout_ms;
     proxy->dispatch_timeout_ms = options->dispatch_timeout_ms;
-    proxy->calls_max = options->calls_max != 0 ? options->calls_max : PROXY_CALLS_MAX;
+    proxy->calls_max = trp_or(options->calls_max, PROXY_CALLS_MAX);
     proxy->reply_size_max = options->reply_size_max;
-    proxy->principal = options->principal != nullptr ? trp_strdup(options->principal) : nullptr;
-    proxy->token = token != nullptr ? trp_strdup(token) : nullptr;
-    if ((options->principal != nullptr && proxy->principal == nullptr) ||
-        (token != nullptr && proxy->token == nullptr)) {
+
+    if (options->principal != nullptr) {
+        proxy->principal = trp_strdup(options->principal);
+    }
+    if (token != nullptr) {
+        proxy->token = trp_strdup(token);
+    }
+
+    const bool lacks_principal = options->principal != nullptr && proxy->principal == nullptr;
+    const bool lacks_token = token != nullptr && proxy->token == nullptr;
+    if (lacks_principal || lacks_token) {
         trp_proxy_unref(proxy);
         return nullptr;
     }
@@ -134,12 +153,14 @@ static troupe_err_t proxy_bind_endpoint(troupe_proxy_t *proxy, const troupe_prox
 static troupe_err_t proxy_bind(troupe_proxy_t *proxy, troupe_node_t *node, const troupe_proxy_options_t *options)
 {
     trp_rpc_t *rpc = trp_rpc_of(node);
-    proxy->client_stats = rpc != nullptr ? trp_client_stats_open(&rpc->client_stats_table, options->service) : nullptr;
-    proxy->log = rpc != nullptr ? rpc->log : nullptr;
-    proxy->tracer = rpc != nullptr ? rpc->runtime->tracer : nullptr;
-    proxy->slow_ns = rpc != nullptr ? rpc->slow_ns : 0;
-    if (proxy->dispatch_timeout_ms == 0) {
-        proxy->dispatch_timeout_ms = rpc != nullptr ? rpc->dispatch_timeout_ms : PROXY_DISPATCH_MS;
+    if (rpc != nullptr) {
+        proxy->client_stats = trp_client_stats_open(&rpc->client_stats_table, options->service);
+        proxy->log = rpc->log;
+        proxy->tracer = rpc->runtime->tracer;
+        proxy->slow_ns = rpc->slow_ns;
+        TRP_DEFAULT(proxy->dispatch_timeout_ms, rpc->dispatch_timeout_ms);
+    } else {
+        TRP_DEFAULT(proxy->dispatch_timeout_ms, PROXY_DISPATCH_MS);
     }
 
     if (is_endpoint(options)) {
@@ -154,19 +175,28 @@ static troupe_err_t proxy_bind(troupe_proxy_t *proxy, troupe_node_t *node, const
     proxy->rpc = rpc;
     proxy->pending = proxy->rpc->pending;
     proxy->fixed.servant = options->servant;
-    troupe_err_t err = TROUPE_OK;
+
     if (options->address != nullptr) {
-        err = proxy_locate(node, options->address, options->connect_timeout_ms, &proxy->fixed.servant);
+        TROUPE_TRY(proxy_locate(node, options->address, options->connect_timeout_ms, &proxy->fixed.servant));
     } else if (troupe_ref_is_none(options->servant)) {
         return trp_service_directory_open(&proxy->rpc->directory, proxy->service, &proxy->entry);
     }
-    if (err == TROUPE_OK) {
-        trp_rpc_resolve_servant(proxy->rpc, proxy->service, &proxy->fixed);
+
+    trp_rpc_resolve_servant(proxy->rpc, proxy->service, &proxy->fixed);
+    if (proxy->fixed.contract == proxy->service->hash) {
+        return TROUPE_OK;
     }
-    if (err == TROUPE_OK && proxy->fixed.contract != proxy->service->hash) {
-        err = trp_service_directory_open(&proxy->rpc->directory, proxy->service, &proxy->version_entry);
-    }
-    return err;
+    return trp_service_directory_open(&proxy->rpc->directory, proxy->service, &proxy->version_entry);
+}
+
+static troupe_err_t proxy_set_up(troupe_proxy_t *proxy, troupe_node_t *node, const troupe_proxy_options_t *options)
+{
+    TROUPE_TRY(trp_interceptors_copy(TRP_CALLER_AS("troupe_proxy_open", node), options->interceptors,
+                                     options->interceptor_len, proxy->interceptors));
+    proxy->interceptor_len = (uint32_t)options->interceptor_len;
+
+    TROUPE_TRY(trp_random_system(&proxy->number, sizeof(proxy->number)));
+    return proxy_bind(proxy, node, options);
 }
 
 troupe_err_t troupe_proxy_open(troupe_node_t *node, const troupe_proxy_options_t *options, troupe_proxy_t **ret_proxy)
@@ -179,23 +209,19 @@ troupe_err_t troupe_proxy_open(troupe_node_t *node, const troupe_proxy_options_t
                   "options need a service, and at most one of servant and address");
 
     troupe_proxy_options_t whole = *options;
+    const char *token = nullptr;
     const trp_client_t *client = proxy_client(node, options);
     if (client != nullptr) {
         whole = trp_client_complete(client, options);
+        token = client->token;
     }
-    troupe_proxy_t *proxy = proxy_new(&whole, client != nullptr ? client->token : nullptr);
+
+    troupe_proxy_t *proxy = proxy_new(&whole, token);
     if (proxy == nullptr) {
         return TROUPE_ENOMEM;
     }
-    troupe_err_t err =
-        trp_interceptors_copy(TRP_CALLER(node), options->interceptors, options->interceptor_len, proxy->interceptors);
-    proxy->interceptor_len = err == TROUPE_OK ? (uint32_t)options->interceptor_len : 0;
-    if (err == TROUPE_OK) {
-        err = trp_random_system(&proxy->number, sizeof(proxy->number));
-    }
-    if (err == TROUPE_OK) {
-        err = proxy_bind(proxy, node, &whole);
-    }
+
+    const troupe_err_t err = proxy_set_up(proxy, node, &whole);
     if (err != TROUPE_OK) {
         trp_proxy_unref(proxy);
         return err;
@@ -248,8 +274,12 @@ static void proxy_start_linger(troupe_proxy_t *proxy, trp_rpc_t *rpc)
 {
     proxy_linger_t linger = {.proxy = proxy, .rpc = rpc};
     (void)trp_text_copy(linger.service, sizeof(linger.service), proxy->service->name);
-    proxy_linger_t *copy =
-        atomic_fetch_add(&rpc->lingering, 1) < PROXY_LINGERING_MAX ? trp_alloc(sizeof(*copy)) : nullptr;
+
+    proxy_linger_t *copy = nullptr;
+    if (atomic_fetch_add(&rpc->lingering, 1) < PROXY_LINGERING_MAX) {
+        copy = trp_alloc(sizeof(*copy));
+    }
+
     if (copy != nullptr) {
         pthread_t thread;
         *copy = linger;
@@ -343,9 +373,10 @@ TRP_NOINLINE troupe_err_t trp_proxy_explain(const troupe_proxy_t *proxy, char re
     if (proxy->entry != nullptr) {
         return trp_service_directory_explain(directory, proxy->entry, ret_text);
     }
-    return proxy->version_entry != nullptr
-               ? trp_service_directory_compare(directory, proxy->version_entry, proxy->fixed.contract, 0, ret_text)
-               : TROUPE_OK;
+    if (proxy->version_entry == nullptr) {
+        return TROUPE_OK;
+    }
+    return trp_service_directory_compare(directory, proxy->version_entry, proxy->fixed.contract, 0, ret_text);
 }
 
 /* ---- posting --------------------------------------------------------------------------------- */
@@ -379,7 +410,7 @@ static troupe_err_t locate_begin(trp_rpc_t *rpc, troupe_ref_t lookup, const char
     TROUPE_TRY(trp_pending_table_take(rpc->pending, &inflight, &attempt, &slot));
 
     const trp_external_letter_t letter = {.to = lookup,
-                                          .from = {rpc->runtime->uid, slot->id},
+                                          .from = {.node = rpc->runtime->uid, .id = slot->id},
                                           .type = type,
                                           .body = address,
                                           .size = strlen(address),
@@ -420,7 +451,6 @@ static troupe_err_t locate_remote(trp_rpc_t *rpc, troupe_ref_t lookup, const cha
 static troupe_err_t proxy_locate(troupe_node_t *node, const char *address, uint32_t timeout_ms, troupe_ref_t *ret_ref)
 {
     trp_rpc_t *rpc = trp_rpc_of(node);
-    troupe_ref_t lookup;
     if (strncmp(address, LOCATE_SCHEME, strlen(LOCATE_SCHEME)) != 0) {
         /* It may be an endpoint's address with its password, so the log does not show it. */
         TRP_REFUSE_IF(TRP_CALLER_AS("troupe_proxy_open", node), address[0] != '/',
@@ -432,10 +462,13 @@ static troupe_err_t proxy_locate(troupe_node_t *node, const char *address, uint3
     if (*trp_here != nullptr || trp_slot_callback_depth > 0 || trp_external_is_inside(rpc->runtime)) {
         return TROUPE_ETHREAD;
     }
+
+    troupe_ref_t lookup;
     troupe_err_t err = troupe_node_lookup(node, LOCATE_PATH, &lookup);
     if (err != TROUPE_OK) {
         return TROUPE_ENOTREADY; /* The node hasn't started. */
     }
-    uint64_t timeout = trp_clock_from_ms(timeout_ms != 0 ? timeout_ms : LOCATE_MS);
+
+    const uint64_t timeout = trp_clock_from_ms(trp_or(timeout_ms, LOCATE_MS));
     return locate_remote(rpc, lookup, address, trp_clock_now() + timeout, ret_ref);
 }

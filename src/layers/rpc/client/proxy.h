@@ -60,15 +60,20 @@ struct troupe_proxy {
 /* False in a forked child for a proxy of the parent. */
 static inline bool trp_proxy_is_usable(const troupe_proxy_t *proxy)
 {
-    return proxy != nullptr && (proxy->rpc != nullptr ? !trp_runtime_is_inherited(proxy->rpc->runtime)
-                                                      : proxy->fork_depth == trp_fork_depth);
+    if (proxy == nullptr) {
+        return false;
+    }
+    if (proxy->rpc != nullptr) {
+        return !trp_runtime_is_inherited(proxy->rpc->runtime);
+    }
+    return proxy->fork_depth == trp_fork_depth;
 }
 
 /* For TRP_REFUSE_IF. A proxy for an endpoint has no node. */
 static inline trp_caller_t trp_proxy_caller(const char *call, const troupe_proxy_t *proxy)
 {
-    return (trp_caller_t){.call = call,
-                          .runtime = proxy != nullptr && proxy->rpc != nullptr ? proxy->rpc->runtime : nullptr};
+    const bool has_node = proxy != nullptr && proxy->rpc != nullptr;
+    return (trp_caller_t){.call = call, .runtime = has_node ? proxy->rpc->runtime : nullptr};
 }
 
 static inline trp_caller_t trp_request_caller(const troupe_request_t *request)

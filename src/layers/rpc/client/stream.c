@@ -12,6 +12,7 @@
 #include "base/cancel.h"
 #include "base/clock.h"
 #include "base/memory.h"
+#include "base/number.h"
 
 /* ---- batches ----------------------------------------------------------------------------- */
 
@@ -51,9 +52,6 @@ static bool stream_is_whole(trp_view_t batch, bool is_local)
 
 troupe_err_t trp_reply_stream_take(trp_reply_stream_in_t *stream, trp_outcome_t *outcome)
 {
-    trp_answer_t answer;
-    trp_view_t headers;
-    trp_view_t body;
     stream->has_more = false;
     stream->is_pulled = false;
     stream->items.size = 0;
@@ -62,6 +60,10 @@ troupe_err_t trp_reply_stream_take(trp_reply_stream_in_t *stream, trp_outcome_t 
     if (outcome->error != TROUPE_OK) {
         return outcome->error;
     }
+
+    trp_answer_t answer;
+    trp_view_t headers;
+    trp_view_t body;
     if (trp_answer_get(outcome->frame, &answer, &headers, &body) != TROUPE_OK) {
         return TROUPE_EPROTOCOL;
     }
@@ -121,21 +123,23 @@ void trp_reply_stream_free(trp_reply_stream_in_t *stream)
 
 static uint64_t slot_life_ns(const troupe_slot_t *slot)
 {
-    uint32_t timeout_ms = slot->inflight.proxy->timeout_ms;
-    return trp_clock_from_ms(timeout_ms != 0 ? timeout_ms : TROUPE_CALL_TIMEOUT_MS);
+    return trp_clock_from_ms(trp_or(slot->inflight.proxy->timeout_ms, TROUPE_CALL_TIMEOUT_MS));
 }
 
 /* Requests the next batch while the program consumes this one. */
 static void slot_pull(troupe_slot_t *slot, trp_reply_stream_in_t *stream)
 {
-    uint8_t frame[TRP_REQUEST_SIZE];
     const troupe_proxy_t *proxy = slot->inflight.proxy;
     troupe_ref_t servant = stream->servant;
     uint64_t life = slot_life_ns(slot);
     uint64_t now = trp_clock_now();
     bool is_here = proxy->rpc != nullptr && servant.node == proxy->rpc->runtime->uid;
     uint64_t id = trp_pending_table_renew(slot, servant, now + life);
-    trp_reply_stream_put_pull(frame, stream, id, is_here ? now + life : life);
+
+    /* A local frame carries the deadline, and any other the time left. */
+    const uint64_t left_ns = is_here ? now + life : life;
+    uint8_t frame[TRP_REQUEST_SIZE];
+    trp_reply_stream_put_pull(frame, stream, id, left_ns);
     stream->is_pulled = true;
 
     troupe_err_t err = trp_proxy_post(proxy, servant, id, trp_view_make(frame, sizeof(frame)), now + life);
@@ -148,7 +152,7 @@ static void slot_pull(troupe_slot_t *slot, trp_reply_stream_in_t *stream)
 static troupe_err_t slot_await_more(troupe_slot_t *slot, trp_reply_stream_in_t *stream, uint64_t deadline_ns)
 {
     uint64_t end = slot->attempt.deadline_ns;
-    if (!trp_slots_await(&slot, 1, 1, deadline_ns < end ? deadline_ns : end)) {
+    if (!trp_slots_await(&slot, 1, 1, trp_min(deadline_ns, end))) {
         if (deadline_ns < end) {
             return TROUPE_ETIMEOUT;
         }
@@ -186,11 +190,19 @@ static bool slot_give_next(troupe_slot_t *slot, trp_reply_stream_in_t *stream, t
     return true;
 }
 
+static bool stream_accepts_slot(const troupe_slot_t *slot)
+{
+    if (slot == nullptr || !trp_proxy_is_usable(slot->inflight.proxy)) {
+        return false;
+    }
+    return slot->inflight.method != nullptr && (slot->inflight.method->flags & TROUPE_METHOD_STREAM) != 0;
+}
+
 troupe_err_t troupe_slot_next(troupe_slot_t *slot, uint32_t timeout_ms, troupe_result_t *result)
 {
     TRP_CANCEL_ON_ENTRY();
-    if (slot == nullptr || !trp_proxy_is_usable(slot->inflight.proxy) || result == nullptr ||
-        slot->inflight.method == nullptr || (slot->inflight.method->flags & TROUPE_METHOD_STREAM) == 0) {
+
+    if (!stream_accepts_slot(slot) || result == nullptr) {
         return trp_result_fail(
             result, nullptr,
             TRP_REFUSAL(trp_slot_caller(__func__, slot), "slot or result is NULL, or the method is no stream"));
@@ -201,8 +213,12 @@ troupe_err_t troupe_slot_next(troupe_slot_t *slot, uint32_t timeout_ms, troupe_r
 
     trp_reply_stream_in_t *stream = slot_stream(slot);
     uint64_t deadline = trp_clock_now() + trp_clock_from_ms(timeout_ms);
-    troupe_err_t err = stream != nullptr ? TROUPE_OK : TROUPE_ENOMEM;
-    while (err == TROUPE_OK && !slot_give_next(slot, stream, result, &err)) {
+    if (stream == nullptr) {
+        return trp_result_fail(result, nullptr, TROUPE_ENOMEM);
+    }
+
+    troupe_err_t err = TROUPE_OK;
+    while (!slot_give_next(slot, stream, result, &err)) {
         if (!stream->is_pulled && stream->has_more) {
             slot_pull(slot, stream); /* An empty batch is a keepalive. */
         } else if (!stream->is_pulled) {
@@ -221,5 +237,6 @@ troupe_err_t troupe_slot_next(troupe_slot_t *slot, uint32_t timeout_ms, troupe_r
             return trp_result_read(result, &slot->inflight, &outcome);
         }
     }
-    return stream != nullptr ? err : trp_result_fail(result, nullptr, err);
+
+    return err;
 }

@@ -7,6 +7,7 @@
 #include <poll.h>
 
 #include "base/clock.h"
+#include "base/number.h"
 #include "rpc/connection/state.h"
 #include "rpc/pending/table.h"
 
@@ -17,13 +18,16 @@ constexpr uint64_t BACKGROUND_GATHER_NS = 100 * TRP_NS_PER_US; /* The pause in w
 static void background_await_space(trp_rpc_connection_t *connection, int fd, uint64_t epoch)
 {
     const bool leads = trp_leader_try(&connection->leader);
-    (void)trp_client_socket_poll(fd, leads ? POLLOUT | POLLIN : POLLOUT, trp_clock_now() + BACKGROUND_SLICE_NS);
-    if (leads && atomic_load(&connection->epoch) == epoch) {
+    const short events = leads ? POLLOUT | POLLIN : POLLOUT;
+    (void)trp_client_socket_poll(fd, events, trp_clock_now() + BACKGROUND_SLICE_NS);
+    if (!leads) {
+        return;
+    }
+
+    if (atomic_load(&connection->epoch) == epoch) {
         trp_rpc_connection_read(connection, epoch, 0);
     }
-    if (leads) {
-        trp_leader_pass(&connection->leader);
-    }
+    trp_leader_pass(&connection->leader);
 }
 
 /* Sends buffered output. False: there was none. */
@@ -32,9 +36,13 @@ static bool background_send(trp_rpc_connection_t *connection)
     (void)pthread_mutex_lock(&connection->mutex);
     uint64_t epoch = atomic_load(&connection->epoch);
     bool has_work = epoch != 0 && connection->out.size > 0;
-    troupe_err_t err = has_work ? trp_rpc_connection_flush(connection) : TROUPE_OK;
+    troupe_err_t err = TROUPE_OK;
+    int fd = -1;
+    if (has_work) { /* Otherwise the leader may be setting the socket. */
+        err = trp_rpc_connection_flush(connection);
+        fd = connection->sock.fd;
+    }
     bool is_full = connection->out.size > 0;
-    int fd = has_work ? connection->sock.fd : -1; /* Otherwise the leader may be setting it. */
     (void)pthread_mutex_unlock(&connection->mutex);
 
     if (err != TROUPE_OK) {
@@ -71,7 +79,7 @@ static void background_sweep(trp_rpc_connection_t *connection, uint64_t now)
 {
     if (now >= connection->sweep_ns) {
         const uint64_t next = trp_pending_table_sweep(connection->pending, now);
-        connection->sweep_ns = next < now + BACKGROUND_SLICE_NS ? next : now + BACKGROUND_SLICE_NS;
+        connection->sweep_ns = trp_min(next, now + BACKGROUND_SLICE_NS);
     }
 }
 
@@ -85,9 +93,19 @@ static void background_lead(trp_rpc_connection_t *connection)
 
     if (trp_leader_await(&connection->leader, &latch, false, connection->sweep_ns)) {
         bool is_connected = atomic_load(&connection->epoch) != 0;
-        trp_rpc_connection_step(connection, &latch, is_connected ? connection->sweep_ns : now + connection->connect_ns);
+        const uint64_t deadline_ns = is_connected ? connection->sweep_ns : now + connection->connect_ns;
+        trp_rpc_connection_step(connection, &latch, deadline_ns);
         trp_leader_pass(&connection->leader);
     }
+}
+
+/* With the mutex held. */
+static bool background_is_idle(const trp_rpc_connection_t *connection, uint64_t used_ns)
+{
+    if (connection->burst_ns > used_ns || connection->out.size > 0) {
+        return false;
+    }
+    return !connection->terms.is_per_caller && trp_rpc_connection_is_confirmed(connection);
 }
 
 /* Closes the socket if it is unused. A two-way call holds a slot, and a one-way call updates `burst_ns`.
@@ -97,11 +115,12 @@ static bool background_close(trp_rpc_connection_t *connection, uint64_t used_ns)
     if (!trp_leader_try(&connection->leader)) {
         return false;
     }
-    bool is_unused = trp_pending_table_is_unused(connection->pending) &&
-                     trp_rpc_connection_confirm(connection, false, trp_clock_now() + BACKGROUND_SLICE_NS);
+
+    const bool has_no_calls = trp_pending_table_is_unused(connection->pending) &&
+                              trp_rpc_connection_confirm(connection, false, trp_clock_now() + BACKGROUND_SLICE_NS);
+
     (void)pthread_mutex_lock(&connection->mutex);
-    is_unused = is_unused && connection->burst_ns <= used_ns && connection->out.size == 0 &&
-                !connection->terms.is_per_caller && trp_rpc_connection_is_confirmed(connection);
+    const bool is_unused = has_no_calls && background_is_idle(connection, used_ns);
     if (is_unused) {
         atomic_store(&connection->epoch, 0);
     }
@@ -126,12 +145,14 @@ static bool background_watch_idle(trp_rpc_connection_t *connection)
     uint64_t now = trp_clock_now();
     uint64_t read_ns = atomic_load_explicit(&connection->read_ns, memory_order_relaxed);
     (void)pthread_mutex_lock(&connection->mutex);
-    uint64_t used = connection->burst_ns > read_ns ? connection->burst_ns : read_ns;
+    uint64_t used = trp_max(connection->burst_ns, read_ns);
     (void)pthread_mutex_unlock(&connection->mutex);
 
     uint64_t end = trp_clock_add(used, connection->idle_ns);
-    if (now < end || !background_close(connection, used)) {
-        (void)trp_latch_wait(&connection->lazy_thread.latch, now < end ? end : now + connection->idle_ns);
+    if (now < end) {
+        (void)trp_latch_wait(&connection->lazy_thread.latch, end);
+    } else if (!background_close(connection, used)) {
+        (void)trp_latch_wait(&connection->lazy_thread.latch, now + connection->idle_ns);
     }
     return true;
 }
@@ -143,11 +164,12 @@ bool trp_rpc_connection_work(void *context)
         background_sweep(connection, trp_clock_now());
         return true;
     }
-    bool must_lead = background_must_lead(connection);
-    if (must_lead) {
+
+    if (background_must_lead(connection)) {
         background_lead(connection);
+        return true;
     }
-    return must_lead || background_watch_idle(connection);
+    return background_watch_idle(connection);
 }
 
 troupe_err_t trp_rpc_connection_attend(void *context)

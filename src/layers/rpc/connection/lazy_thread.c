@@ -52,10 +52,14 @@ troupe_err_t trp_lazy_thread_wake(trp_lazy_thread_t *lazy_thread)
     }
     bool is_there = lazy_thread->is_started;
     (void)pthread_mutex_unlock(&lazy_thread->mutex);
-    if (is_there && trp_latch_set(&lazy_thread->latch)) {
+
+    if (!is_there) {
+        return TROUPE_ENOMEM;
+    }
+    if (trp_latch_set(&lazy_thread->latch)) {
         trp_latch_wake(&lazy_thread->latch);
     }
-    return is_there ? TROUPE_OK : TROUPE_ENOMEM;
+    return TROUPE_OK;
 }
 
 void trp_lazy_thread_stop(trp_lazy_thread_t *lazy_thread)

@@ -4,6 +4,7 @@
 /* Reads frames from a socket, and delivers them to the pending calls. */
 
 #include "base/clock.h"
+#include "base/number.h"
 #include "rpc/connection/state.h"
 
 constexpr size_t READ_SIZE = (size_t)4 * 1024;          /* Minimum free space for a read. */
@@ -15,11 +16,12 @@ constexpr size_t READ_FRAME_SIZE_MAX = (size_t)TROUPE_BULK_SIZE_MAX + 1024 * 102
 troupe_err_t trp_rpc_input_fill(trp_rpc_input_t *in, trp_client_socket_t *sock, uint64_t deadline_ns)
 {
     trp_buf_t *buf = &in->buf;
+    const size_t wanted = buf->capacity == 0 ? READ_INITIAL_SIZE : READ_SIZE;
+    TROUPE_TRY(trp_buf_reserve(buf, wanted));
+
     size_t got = 0;
-    troupe_err_t err = trp_buf_reserve(buf, buf->capacity == 0 ? READ_INITIAL_SIZE : READ_SIZE);
-    if (err == TROUPE_OK) {
-        err = trp_client_socket_read(sock, buf->data + buf->size, buf->capacity - buf->size, deadline_ns, &got);
-    }
+    const troupe_err_t err =
+        trp_client_socket_read(sock, buf->data + buf->size, buf->capacity - buf->size, deadline_ns, &got);
     buf->size += got;
     return err;
 }
@@ -27,7 +29,7 @@ troupe_err_t trp_rpc_input_fill(trp_rpc_input_t *in, trp_client_socket_t *sock, 
 troupe_err_t trp_rpc_input_next(trp_rpc_input_t *in, size_t size_max, size_t *at, trp_view_t *ret_frame)
 {
     size_t left = in->buf.size - *at;
-    size_t skipped = in->skip < left ? in->skip : left;
+    size_t skipped = trp_min(in->skip, left);
     in->skip -= skipped;
     left -= skipped;
     *at += skipped;
@@ -50,7 +52,7 @@ troupe_err_t trp_rpc_input_next(trp_rpc_input_t *in, size_t size_max, size_t *at
     *ret_frame = trp_view_make(in->buf.data + *at + TRP_FRAME_HEAD_SIZE, wanted);
     *at += TRP_FRAME_HEAD_SIZE + wanted;
     in->skip = size - wanted;
-    return size <= size_max ? TROUPE_OK : TROUPE_ETOOBIG;
+    return size > size_max ? TROUPE_ETOOBIG : TROUPE_OK;
 }
 
 void trp_rpc_connection_deliver(const trp_rpc_connection_t *connection, trp_view_t frame, troupe_err_t error)
@@ -68,11 +70,15 @@ void trp_rpc_connection_deliver(const trp_rpc_connection_t *connection, trp_view
 troupe_err_t trp_rpc_connection_parse(trp_rpc_connection_t *connection, trp_rpc_input_t *in)
 {
     bool is_current = in == &connection->in;
-    trp_view_t frame;
     size_t at = 0;
     troupe_err_t err = TROUPE_OK;
-    while ((err = trp_rpc_input_next(in, connection->answer_size_max, &at, &frame)) == TROUPE_OK ||
-           err == TROUPE_ETOOBIG) {
+    for (;;) {
+        trp_view_t frame;
+        err = trp_rpc_input_next(in, connection->answer_size_max, &at, &frame);
+        if (err != TROUPE_OK && err != TROUPE_ETOOBIG) {
+            break;
+        }
+
         uint64_t id = trp_load_le64(frame.data + TRP_ANSWER_ID_OFFSET);
         uint16_t status = trp_load_le16(frame.data + TRP_ANSWER_STATUS_OFFSET);
         if (TRP_LIKELY(id > TRP_RPC_CONNECTION_ASK_ID && status != TROUPE_EVERSION)) {

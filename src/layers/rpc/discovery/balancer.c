@@ -7,6 +7,7 @@
 
 #include "base/attr.h"
 #include "base/memory.h"
+#include "base/number.h"
 
 constexpr uint32_t CAPACITY_MIN = 8;
 
@@ -42,9 +43,8 @@ static void balancer_reserve(trp_balancer_t *choices, uint32_t len)
     }
 
     uint32_t capacity = choices->capacity < CAPACITY_MIN ? CAPACITY_MIN : len * 2;
-    if (capacity < len) {
-        capacity = len;
-    }
+    capacity = trp_max_u32(capacity, len);
+
     trp_balancer_choice_row_t *row = trp_calloc(1, sizeof(*row) + capacity * sizeof(row->cells[0]));
     if (row == nullptr) {
         return;
@@ -134,7 +134,10 @@ static bool cell_may_lack(const balancer_choice_cell_t *cell, uint16_t method)
 /* Preference after a failure: 2 on another node, 1 on the same node, 0 for the failed servant itself. */
 static uint32_t standing_after(troupe_ref_t failed, troupe_ref_t servant)
 {
-    return failed.node != servant.node ? 2 : failed.id != servant.id ? 1 : 0;
+    if (failed.node != servant.node) {
+        return 2;
+    }
+    return failed.id != servant.id ? 1 : 0;
 }
 
 static TRP_NOINLINE uint32_t row_find_key(const trp_balancer_choice_row_t *row, uint32_t len,
@@ -164,10 +167,11 @@ static TRP_NOINLINE uint32_t row_find_key(const trp_balancer_choice_row_t *row, 
 static uint32_t row_find_turn(const trp_balancer_choice_row_t *row, uint32_t len, const trp_balancer_options_t *options)
 {
     uint32_t best = len > 1 ? options->turn % len : 0; /* A division is slow. */
-    uint32_t best_standing = 0;
     if (troupe_ref_is_none(options->failed) && !cell_may_lack(&row->cells[best], options->method)) {
         return best;
     }
+
+    uint32_t best_standing = 0;
     for (uint32_t i = 0; i < len; i++) {
         uint32_t index = (uint32_t)(((uint64_t)options->turn + i) % len);
         uint32_t standing = standing_after(options->failed, cell_read(&row->cells[index]).servant);
@@ -198,8 +202,12 @@ static bool balancer_try(trp_balancer_t *choices, const trp_balancer_options_t *
     if (len > 0) {
         const trp_balancer_choice_row_t *row = atomic_load_explicit(&choices->row, memory_order_acquire);
         bool is_sharded = atomic_load_explicit(&choices->is_sharded, memory_order_relaxed);
-        uint32_t index =
-            options->key_hash != 0 ? row_find_key(row, len, options, is_sharded) : row_find_turn(row, len, options);
+        uint32_t index;
+        if (options->key_hash != 0) {
+            index = row_find_key(row, len, options, is_sharded);
+        } else {
+            index = row_find_turn(row, len, options);
+        }
         *ret_choice = cell_read(&row->cells[index]);
     }
 

@@ -59,19 +59,27 @@ static troupe_err_t exposed_add(trp_exposed_t *exposed, const troupe_endpoint_se
         problem = trp_exposure_validate(&rules);
     }
     if (problem != nullptr) {
-        TRP_LOG(log, TROUPE_LOG_RPC, TROUPE_LOG_ERROR, "endpoint.options", "service=%s text=%s",
-                service != nullptr ? service->name : "", problem);
+        const char *name = service != nullptr ? service->name : "";
+        TRP_LOG(log, TROUPE_LOG_RPC, TROUPE_LOG_ERROR, "endpoint.options", "service=%s text=%s", name, problem);
         return TROUPE_EINVAL;
     }
-    exposed_item_t *item = &exposed->items[exposed->len++];
+
+    exposed_item_t *item = &exposed->items[exposed->len];
+    exposed->len++;
     item->name = trp_strdup(service->name);
-    item->methods = given->methods != nullptr ? trp_strdup(given->methods) : nullptr;
+    if (given->methods != nullptr) {
+        item->methods = trp_strdup(given->methods);
+    }
     item->service =
         (troupe_service_t){.name = item->name, .methods = service->methods, .method_len = service->method_len};
     item->rules = rules;
     item->rules.service = &item->service;
     item->rules.methods = item->methods;
-    return item->name != nullptr && (item->methods != nullptr || given->methods == nullptr) ? TROUPE_OK : TROUPE_ENOMEM;
+
+    if (item->name == nullptr || (given->methods != nullptr && item->methods == nullptr)) {
+        return TROUPE_ENOMEM;
+    }
+    return TROUPE_OK;
 }
 
 troupe_err_t trp_exposed_create(trp_runtime_t *runtime, const troupe_endpoint_service_t *services, size_t len,
@@ -103,8 +111,11 @@ static const trp_exposure_t *exposed_find_version(const troupe_actor_t *self, co
     trp_service_directory_t *directory = &trp_rpc_shard_of(self->dispatcher)->rpc->directory;
     const trp_seek_t seek = {.purpose = TRP_SEEK_PLACE, .contract = contract};
     trp_balancer_choice_t choice;
-    const bool is_served = trp_service_directory_find(directory, &seek, &choice);
-    for (size_t i = 0; is_served && i < exposed->len; i++) {
+    if (!trp_service_directory_find(directory, &seek, &choice)) {
+        return nullptr;
+    }
+
+    for (size_t i = 0; i < exposed->len; i++) {
         if (trp_service_directory_look_up(directory, exposed->items[i].name, &choice)) {
             return &exposed->items[i].rules;
         }
@@ -117,7 +128,10 @@ troupe_err_t trp_exposed_admit(const troupe_actor_t *self, trp_endpoint_client_t
                                trp_view_t body, troupe_text_t *key)
 {
     if (head->method == TRP_METHOD_DESCRIBE) {
-        return exposed_find(client->exposed, body) != nullptr ? TROUPE_OK : TROUPE_ENOENT;
+        if (exposed_find(client->exposed, body) == nullptr) {
+            return TROUPE_ENOENT;
+        }
+        return TROUPE_OK;
     }
 
     if (client->exposure == nullptr || client->exposure_contract != head->contract) {
@@ -132,9 +146,14 @@ troupe_err_t trp_exposed_admit(const troupe_actor_t *self, trp_endpoint_client_t
     if (!trp_exposure_has_method(rules, trp_service_method(rules->service, head->method))) {
         return TROUPE_EMETHOD;
     }
-    return (client->principal.size > 0 || rules->is_anonymous) && trp_exposure_bind_key(rules, client->principal, key)
-               ? TROUPE_OK
-               : TROUPE_EPERM;
+    if (client->principal.size == 0 && !rules->is_anonymous) {
+        return TROUPE_EPERM;
+    }
+    if (!trp_exposure_bind_key(rules, client->principal, key)) {
+        return TROUPE_EPERM;
+    }
+
+    return TROUPE_OK;
 }
 
 /* ---- service list ---------------------------------------------------------------------------- */
@@ -185,9 +204,10 @@ static void list_visit(void *context, const troupe_service_info_t *info)
 troupe_err_t trp_service_list_send(troupe_actor_t *self, void *state, const trp_endpoint_client_t *client, uint64_t id)
 {
     list_writer_t writer = {.exposed = client->exposed};
-    trp_forward_answer_t answer = {.headers = {nullptr, 0}};
     trp_buf_init(&writer.rows, LIST_SIZE_MAX);
     trp_service_directory_visit(&trp_rpc_shard_of(self->dispatcher)->rpc->directory, list_visit, &writer);
+
+    trp_forward_answer_t answer = {};
     const trp_answer_t head = {.status = (uint16_t)writer.error, .id = id};
     trp_answer_put(answer.head, &head);
     if (writer.error == TROUPE_OK) {

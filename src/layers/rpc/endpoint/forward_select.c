@@ -68,7 +68,11 @@ static void routes_set_home(trp_endpoint_client_t *client, trp_client_route_t *h
 {
     TRP_LIST_FOREACH (link, &client->routes) {
         trp_client_route_t *route = TRP_CONTAINER_OF(link, trp_client_route_t, link);
-        route->is_home = route == home || (route->is_home && route->contract != home->contract);
+        if (route == home) {
+            route->is_home = true;
+        } else if (route->contract == home->contract) {
+            route->is_home = false;
+        }
     }
     home->has_session = true;
 }
@@ -94,7 +98,6 @@ troupe_err_t trp_forward_choose(const troupe_actor_t *self, trp_endpoint_client_
 {
     const bool is_describe = parts->head.method == TRP_METHOD_DESCRIBE;
     trp_seek_t seek = {.near = troupe_self(self), .contract = parts->head.contract};
-    trp_balancer_choice_t choice;
     if (!is_describe) {
         parts->key = trp_headers_find(parts->headers, TRP_HEADER_KEY);
     }
@@ -116,6 +119,8 @@ troupe_err_t trp_forward_choose(const troupe_actor_t *self, trp_endpoint_client_
     } else {
         seek.home = routes_home(client, seek.contract);
     }
+
+    trp_balancer_choice_t choice;
     if (!trp_service_directory_find(&trp_rpc_shard_of(self->dispatcher)->rpc->directory, &seek, &choice)) {
         return is_describe ? TROUPE_ENOENT : TROUPE_EVERSION;
     }
@@ -139,8 +144,11 @@ troupe_err_t trp_forward_choose(const troupe_actor_t *self, trp_endpoint_client_
     parts->key_hash = seek.key_hash;
     parts->is_per_caller = choice.instances == TROUPE_INSTANCE_CALLER;
     parts->is_keyed = trp_balancer_choice_is_keyed(&choice);
-    return parts->is_per_caller && !is_describe && parts->key.size == 0 ? forward_use_own_key(client, parts)
-                                                                        : TROUPE_OK;
+    if (!parts->is_per_caller || is_describe || parts->key.size != 0) {
+        return TROUPE_OK;
+    }
+
+    return forward_use_own_key(client, parts);
 }
 
 static bool forward_has_own_key(const trp_forward_t *forward)
@@ -156,7 +164,6 @@ bool trp_forward_choose_again(const troupe_actor_t *self, trp_forward_t *forward
 
     trp_attempt_t *attempt = &forward->attempt;
     trp_seek_t seek = {.near = troupe_self(self), .contract = forward->route->contract};
-    trp_balancer_choice_t choice;
     if (forward_has_own_key(forward)) {
         seek.home = routes_home(forward->client, seek.contract);
     } else if (attempt->key_hash != 0) {
@@ -164,11 +171,18 @@ bool trp_forward_choose_again(const troupe_actor_t *self, trp_forward_t *forward
     } else {
         seek.home = attempt->servant;
     }
-    seek.failed = retry == TRP_RETRY_ELSEWHERE ? attempt->servant : troupe_ref_none();
-    if (!trp_service_directory_find(&forward->shard->rpc->directory, &seek, &choice) ||
-        (retry != TRP_RETRY_SAME_HOST && troupe_ref_equal(choice.servant, attempt->servant))) {
+    if (retry == TRP_RETRY_ELSEWHERE) {
+        seek.failed = attempt->servant;
+    }
+
+    trp_balancer_choice_t choice;
+    if (!trp_service_directory_find(&forward->shard->rpc->directory, &seek, &choice)) {
         return false;
     }
+    if (retry != TRP_RETRY_SAME_HOST && troupe_ref_equal(choice.servant, attempt->servant)) {
+        return false;
+    }
+
     if (forward_has_own_key(forward)) {
         trp_client_route_t *home = route_open(forward->client, &choice, self->dispatcher->now);
         if (home == nullptr) {

@@ -138,7 +138,10 @@ static inline troupe_slot_t *trp_pending_table_shard_find(const trp_pending_tabl
     }
 
     troupe_slot_t *slot = trp_pending_table_shard_at(shard, index);
-    return slot->id == id && slot->state == TRP_SLOT_WAITING ? slot : nullptr;
+    if (slot->id != id || slot->state != TRP_SLOT_WAITING) {
+        return nullptr;
+    }
+    return slot;
 }
 
 /* ---- table ----------------------------------------------------------------------------------- */

@@ -173,7 +173,10 @@ static inline bool trp_call_is_open(const troupe_call_t *call)
 /* The live copy of a call, which for a deferred call is in its due. NULL: the call was answered. */
 static inline troupe_call_t *trp_call_present(troupe_call_t *call)
 {
-    return !trp_call_is_open(call) ? nullptr : call->due != nullptr ? &call->due->call : call;
+    if (!trp_call_is_open(call)) {
+        return nullptr;
+    }
+    return call->due != nullptr ? &call->due->call : call;
 }
 
 /* Writes the request to the node's log, or, with `reply`, its answer. */

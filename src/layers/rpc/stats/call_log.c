@@ -69,13 +69,17 @@ static void call_log_rest(call_log_t *call_log)
 
 /* ---- servants -------------------------------------------------------------------------------- */
 
+static const char *call_log_method(const troupe_call_t *call)
+{
+    return call->method != nullptr ? call->method->name : "?";
+}
+
 static void call_log_request(troupe_call_t *call, call_log_t *call_log)
 {
     char part[CALL_LOG_PART_SIZE + 1];
     call->is_logged = true;
     TRP_LOG(call_log->log, TROUPE_LOG_RPC, TROUPE_LOG_INFO, "call", "service=%s method=%s caller=%s request=%s",
-            call->instance->served->service->name, call->method != nullptr ? call->method->name : "?", call_log->id,
-            call_log_next(call_log, part));
+            call->instance->served->service->name, call_log_method(call), call_log->id, call_log_next(call_log, part));
     call_log_rest(call_log);
 }
 
@@ -89,19 +93,19 @@ static void call_log_reply(const troupe_call_t *call, const trp_reply_t *reply, 
 
     TRP_LOG(call_log->log, TROUPE_LOG_RPC, TROUPE_LOG_INFO, "answer",
             "service=%s method=%s caller=%s error=%s reply=%s", call->instance->served->service->name,
-            call->method != nullptr ? call->method->name : "?", call_log->id, troupe_err_name(reply->status),
-            call_log_next(call_log, part));
+            call_log_method(call), call_log->id, troupe_err_name(reply->status), call_log_next(call_log, part));
     call_log_rest(call_log);
 }
 
 TRP_NOINLINE void trp_call_log(troupe_call_t *call, const void *request, const trp_reply_t *reply)
 {
-    char caller[TROUPE_REF_TEXT_SIZE];
-    call_log_t call_log;
     bool is_description = reply != nullptr && reply->status == TROUPE_OK && call->method == nullptr;
     if (is_description) { /* Describe requests are not logged. */
         return;
     }
+
+    char caller[TROUPE_REF_TEXT_SIZE];
+    call_log_t call_log;
     call_log.log = call->instance->served->rpc->log;
     call_log.id = troupe_ref_format(call->caller, caller);
 
@@ -113,8 +117,8 @@ TRP_NOINLINE void trp_call_log(troupe_call_t *call, const void *request, const t
 
     if (!call->is_logged) { /* Every logged answer gets a call record. */
         call_log.at = 0;
-        (void)trp_text_copy(call_log.text, sizeof(call_log.text),
-                            call->due != nullptr ? "(it came before)" : "(it was not read)");
+        const char *request_text = call->due != nullptr ? "(it came before)" : "(it was not read)";
+        (void)trp_text_copy(call_log.text, sizeof(call_log.text), request_text);
         call_log_request(call, &call_log);
     }
 
@@ -133,33 +137,47 @@ TRP_NOINLINE void trp_call_log_trouble(const troupe_call_t *call, const trp_repl
     const uint64_t duration_ns = now - call->taken_ns;
     const bool is_stream = call->method != nullptr && (call->method->flags & TROUPE_METHOD_STREAM) != 0;
     const bool is_expired = !is_stream && call->deadline_ns != 0 && now >= call->deadline_ns;
-    const troupe_err_t error = reply->status == TROUPE_ECANCELED && is_expired ? TROUPE_ETIMEOUT : reply->status;
+    troupe_err_t error = reply->status;
+    if (error == TROUPE_ECANCELED && is_expired) {
+        error = TROUPE_ETIMEOUT;
+    }
+
     /* A declared error is one of the method's results, and a cancellation is the caller's choice. */
     const bool has_failed = error != TROUPE_OK && error != TROUPE_ERAISED && error != TROUPE_ECANCELED;
-    char key[CALL_LOG_FIELD_SIZE];
-    char principal[CALL_LOG_FIELD_SIZE];
-    char text[CALL_LOG_FIELD_SIZE];
     if (!has_failed && (is_stream || duration_ns < served->rpc->slow_ns)) {
         return;
     }
-    trp_trace_scope_t scope = {0};
+
+    trp_trace_scope_t scope = {};
     if (call->is_traced) {
         trp_trace_enter(&scope, &call->trace);
     }
+
     /* The key of a per-caller session may be a secret. */
     const bool shows_key = served->instances != TROUPE_INSTANCE_CALLER;
-    TRP_LOG_LIMITED(served->rpc->log, has_failed ? &served->counts->failed_limit : &served->counts->slow_limit, now,
-                    TROUPE_LOG_RPC, TROUPE_LOG_WARN, has_failed ? "call.failed" : "call.slow",
-                    "service=%s method=%s key=%s principal=%s duration_ms=%llu error=%s text=%s", served->service->name,
-                    call->method != nullptr ? call->method->name : "?",
-                    shows_key ? call_log_escape(troupe_call_key(call), key) : "",
-                    call_log_escape(troupe_call_principal(call), principal),
-                    (unsigned long long)(duration_ns / TRP_NS_PER_MS), troupe_err_name(error),
-                    has_failed ? call_log_escape(reply->text, text) : "");
+    trp_log_limit_t *limit = has_failed ? &served->counts->failed_limit : &served->counts->slow_limit;
+
+    char key[CALL_LOG_FIELD_SIZE];
+    char principal[CALL_LOG_FIELD_SIZE];
+    char text[CALL_LOG_FIELD_SIZE];
+    TRP_LOG_LIMITED(
+        served->rpc->log, limit, now, TROUPE_LOG_RPC, TROUPE_LOG_WARN, has_failed ? "call.failed" : "call.slow",
+        "service=%s method=%s key=%s principal=%s duration_ms=%llu error=%s text=%s", served->service->name,
+        call_log_method(call), shows_key ? call_log_escape(troupe_call_key(call), key) : "",
+        call_log_escape(troupe_call_principal(call), principal), (unsigned long long)(duration_ns / TRP_NS_PER_MS),
+        troupe_err_name(error), has_failed ? call_log_escape(reply->text, text) : "");
     trp_trace_leave(&scope);
 }
 
 /* ---- callers --------------------------------------------------------------------------------- */
+
+static troupe_ref_t call_log_servant(const troupe_result_t *result)
+{
+    if (result == nullptr) {
+        return troupe_ref_none();
+    }
+    return result->servant;
+}
 
 static void call_log_begin(call_log_t *call_log, const trp_inflight_t *inflight, char ret_id[16])
 {
@@ -190,19 +208,20 @@ TRP_NOINLINE void trp_inflight_log_slow(const trp_inflight_t *inflight, troupe_e
 {
     const troupe_proxy_t *proxy = inflight->proxy;
     const uint64_t now = trp_clock_now();
-    char servant[TROUPE_REF_TEXT_SIZE];
-    char key[CALL_LOG_FIELD_SIZE];
     if ((inflight->method->flags & TROUPE_METHOD_STREAM) != 0 || error == TROUPE_ECANCELED) {
         return;
     }
-    trp_trace_scope_t scope = {0};
+
+    trp_trace_scope_t scope = {};
     if (inflight->tally.is_traced) {
         trp_trace_enter(&scope, &inflight->trace);
     }
+
+    char servant[TROUPE_REF_TEXT_SIZE];
+    char key[CALL_LOG_FIELD_SIZE];
     TRP_LOG_LIMITED(proxy->log, trp_client_stats_slow_limit(proxy->client_stats), now, TROUPE_LOG_RPC, TROUPE_LOG_WARN,
                     "call.slow", "service=%s method=%s side=caller servant=%s duration_ms=%llu error=%s key=%s",
-                    proxy->service->name, inflight->method->name,
-                    troupe_ref_format(result != nullptr ? result->servant : troupe_ref_none(), servant),
+                    proxy->service->name, inflight->method->name, troupe_ref_format(call_log_servant(result), servant),
                     (unsigned long long)((now - inflight->begun_ns) / TRP_NS_PER_MS), troupe_err_name(error),
                     call_log_escape(trp_attempt_public_key(inflight->attempt), key));
     trp_trace_leave(&scope);
@@ -210,7 +229,11 @@ TRP_NOINLINE void trp_inflight_log_slow(const trp_inflight_t *inflight, troupe_e
 
 static const troupe_layout_t *result_layout(const troupe_method_t *method, const troupe_result_t *result)
 {
-    const troupe_layout_t *error = result->raised != 0 ? trp_method_find_error(method, result->raised) : nullptr;
+    if (result->raised == 0) {
+        return method->reply;
+    }
+
+    const troupe_layout_t *error = trp_method_find_error(method, result->raised);
     return error != nullptr ? error : method->reply;
 }
 
@@ -223,15 +246,19 @@ TRP_NOINLINE void trp_inflight_log_result(const trp_inflight_t *inflight, troupe
     char part[CALL_LOG_PART_SIZE + 1];
     call_log_t call_log;
     call_log_begin(&call_log, inflight, id);
-    call_log_print(&call_log, result != nullptr ? result_layout(method, result) : nullptr,
-                   result != nullptr ? result->reply : nullptr);
-    if (result != nullptr && result->reply == nullptr) {
-        (void)trp_text_copy(call_log.text, sizeof(call_log.text), result->text);
+
+    if (result == nullptr) {
+        call_log_print(&call_log, nullptr, nullptr);
+    } else {
+        call_log_print(&call_log, result_layout(method, result), result->reply);
+        if (result->reply == nullptr) {
+            (void)trp_text_copy(call_log.text, sizeof(call_log.text), result->text);
+        }
     }
 
     TRP_LOG(call_log.log, TROUPE_LOG_RPC, TROUPE_LOG_INFO, "result",
             "service=%s method=%s call=%s servant=%s error=%s reply=%s", inflight->proxy->service->name, method->name,
-            id, troupe_ref_format(result != nullptr ? result->servant : troupe_ref_none(), servant),
-            troupe_err_name(error), call_log_next(&call_log, part));
+            id, troupe_ref_format(call_log_servant(result), servant), troupe_err_name(error),
+            call_log_next(&call_log, part));
     call_log_rest(&call_log);
 }
