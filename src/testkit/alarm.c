@@ -54,12 +54,15 @@ static void alarm_sift(alarm_item_t item, size_t index)
                 child = i;
             }
         }
+
         if (!alarm_is_before(&items[child], &item)) {
             break;
         }
+
         alarm_put(&items[child], index);
         index = child;
     }
+
     alarm_put(&item, index);
 }
 
@@ -84,6 +87,7 @@ void trp_sim_alarm_cancel(trp_sim_alarm_t *alarm)
     if (last.alarm != alarm) {
         alarm_sift(last, alarm->place - 1);
     }
+
     alarm->place = 0;
 }
 
@@ -94,9 +98,11 @@ uint64_t trp_sim_alarms_fire(void)
         if (first.at > trp_world.now) {
             return first.at;
         }
+
         trp_sim_alarm_cancel(first.alarm);
         first.alarm->fire(first.alarm);
     }
+
     return TRP_CLOCK_NEVER;
 }
 

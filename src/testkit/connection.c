@@ -95,20 +95,24 @@ static void connection_put(connection_end_t *end, trp_mock_packet_t *packet)
         trp_mock_packet_destroy(packet);
         return;
     }
+
     const trp_world_route_t *route = connection_route(end);
     uint64_t at = end->busy_until > trp_world.now ? end->busy_until : trp_world.now;
     if (end->socket != nullptr && end->socket->context->busy_until > at) {
         at = end->socket->context->busy_until;
     }
+
     packet->begins_at = at;
     at += connection_duration(route, packet);
     end->busy_until = at;
     packet->leaves_at = at;
     packet->arrives_at =
         at + route->delay_ns + CONNECTION_DELAY_NS + trp_random_below(&trp_world.random, CONNECTION_JITTER_NS);
+
     if (trp_list_is_empty(&end->under_way)) {
         trp_sim_alarm_set(&end->arrival, packet->arrives_at, connection_on_arrival);
     }
+
     trp_list_push_back(&end->under_way, &packet->link);
 }
 
@@ -133,6 +137,7 @@ static bool connection_is_full(const connection_end_t *end)
             }
         }
     }
+
     return false;
 }
 
@@ -158,6 +163,7 @@ void trp_connections_send(trp_mock_socket_t *socket, trp_mock_part_t part)
         trp_world.bytes_sent += part.bytes->size;
         trp_world.bytes_hash = trp_hash_bytes(part.bytes->data, part.bytes->size, trp_world.bytes_hash);
     }
+
     trp_mock_packet_t *packet = trp_mock_packet_create(TRP_MOCK_DATA, part);
     if (end->state == CONNECTION_OPEN) {
         connection_put(end, packet);
@@ -177,6 +183,7 @@ static void connection_drop_unsent(connection_end_t *end)
         if (packet->leaves_at <= trp_world.now) {
             return;
         }
+
         trp_list_remove(at);
         trp_mock_packet_destroy(packet);
     }
@@ -197,6 +204,7 @@ static void connection_close(connection_end_t *end, bool reports)
         bool was_refused = end->state == CONNECTION_DIALLING;
         trp_mock_socket_report(socket, was_refused ? ZMQ_EVENT_CLOSED : ZMQ_EVENT_DISCONNECTED, fd);
     }
+
     if (socket != nullptr && socket->is_stream) {
         trp_descriptor_signal(socket->signal, 1);
     }
@@ -206,11 +214,13 @@ static void connection_close(connection_end_t *end, bool reports)
     if (end->descriptor != nullptr) {
         trp_descriptor_close(end->descriptor);
     }
+
     trp_list_unlink(&end->link);
     end->descriptor = nullptr;
     end->socket = nullptr;
     end->state = CONNECTION_CLOSED;
     trp_sim_alarm_cancel(&end->timer);
+
     connection_drop_unsent(end);
     connection_put_control(end, TRP_MOCK_CLOSE);
 }
@@ -266,12 +276,14 @@ void trp_connections_end_stream(trp_descriptor_t *descriptor)
     if (descriptor == nullptr || descriptor->kind != TRP_DESCRIPTOR_STREAM) {
         return;
     }
+
     trp_mock_socket_t *socket = descriptor->owner;
     TRP_LIST_FOREACH_SAFE (at, &socket->context->sockets) {
         trp_descriptor_t *waiting = TRP_CONTAINER_OF(at, trp_mock_socket_t, link)->signal;
         connection_free_stream(waiting->owner);
         trp_descriptor_close(waiting);
     }
+
     connection_free_stream(socket);
     descriptor->kind = TRP_DESCRIPTOR_SOCKET;
     descriptor->owner = nullptr;
@@ -287,6 +299,7 @@ void trp_connections_end_process(const trp_process_t *process)
                 connection_close(ends[i], false);
             }
         }
+
         connection_collect(connection);
     }
 }
@@ -311,6 +324,7 @@ static uint64_t connection_received(connection_end_t *end)
     if (at == nullptr || !connection_is_passable(end->peer)) {
         return end->counts.received;
     }
+
     const trp_mock_packet_t *packet = TRP_CONTAINER_OF(at, trp_mock_packet_t, link);
     const uint64_t length = packet->leaves_at - packet->begins_at;
     const uint64_t left = packet->arrives_at > trp_world.now ? packet->arrives_at - trp_world.now : 0;
@@ -324,6 +338,7 @@ trp_connection_counts_t trp_connections_count(connection_end_t *end)
         uint64_t acked = connection_received(end->peer);
         end->counts.acked = trp_max(end->counts.acked, acked);
     }
+
     trp_connection_counts_t counts = end->counts;
     counts.received = connection_received(end);
     return counts;
@@ -380,6 +395,7 @@ static void connection_begin_greeting(connection_end_t *end, uint16_t event, trp
     end->descriptor = trp_descriptor_open(TRP_DESCRIPTOR_SOCKET);
     end->descriptor->owner = end;
     end->descriptor->port = end == &end->connection->server ? end->connection->port : 0;
+
     trp_mock_socket_report(end->socket, event, end->descriptor->fd);
     connection_set_timer(end, end->socket->handshake_ns, connection_on_timeout);
     connection_put_control(end, answer);
@@ -390,15 +406,18 @@ static void connection_accept(connection_end_t *end)
     if (!connection_meets(end->connection, TROUPE_SIM_REJECT)) {
         end->socket = connection_find_router(end->host, end->connection->port);
     }
+
     /* A simulated ROUTER has no bytes of ZMTP, so the link's probe for its greeting would only wait. */
     const trp_mock_socket_t *client = end->connection->client.socket;
     if (end->socket != nullptr && !end->socket->is_stream && client != nullptr && client->is_stream) {
         end->socket = nullptr;
     }
+
     if (end->socket == nullptr) {
         connection_close(end, false);
         return;
     }
+
     if (end->socket->is_stream) {
         trp_mock_socket_t *listener = end->socket;
         end->socket = trp_mock_stream_create(trp_descriptor_open(TRP_DESCRIPTOR_STREAM), listener->context->process);
@@ -408,6 +427,7 @@ static void connection_accept(connection_end_t *end)
     } else {
         trp_list_push_back(&end->socket->accepted, &end->link);
     }
+
     connection_begin_greeting(end, ZMQ_EVENT_ACCEPTED, TRP_MOCK_ACCEPT);
 }
 
@@ -417,6 +437,7 @@ static void connection_end_greeting(connection_end_t *end)
     if (end == &end->connection->server) {
         connection_put_control(end, TRP_MOCK_GREETING);
     }
+
     trp_mock_socket_report(end->socket, ZMQ_EVENT_HANDSHAKE_SUCCEEDED, 0);
     connection_set_timer(end, end->socket->keepalive_ns, connection_on_keepalive);
     for (trp_list_link_t *at; (at = trp_list_pop_front(&end->unsent)) != nullptr;) {
@@ -433,6 +454,7 @@ static void connection_take_data(connection_end_t *end, trp_mock_part_t *part)
             .bytes = trp_mock_bytes_create(id, sizeof(*id)), .has_more = true, .source_fd = part->source_fd};
         trp_mock_socket_receive(end->socket, head);
     }
+
     end->is_within_message = part->has_more;
     trp_mock_socket_receive(end->socket, *part);
     part->bytes = nullptr;
@@ -465,6 +487,7 @@ static uint64_t connection_ready_at(const connection_end_t *end)
     if (end->socket == nullptr) {
         return 0;
     }
+
     const trp_mock_context_t *context = end->socket->context;
     return context->process->is_frozen ? trp_world.now + CONNECTION_PAUSED_NS : context->busy_until;
 }
@@ -481,6 +504,7 @@ static bool connection_has_message(connection_end_t *end)
             return true;
         }
     }
+
     return false;
 }
 
@@ -492,14 +516,17 @@ static void connection_on_reading(trp_sim_alarm_t *alarm)
             trp_sim_alarm_set(alarm, connection_ready_at(end), connection_on_reading);
             return;
         }
+
         trp_list_link_t *at = trp_list_pop_front(&end->unread);
         trp_mock_packet_t *packet = TRP_CONTAINER_OF(at, trp_mock_packet_t, link);
         end->counts.unread -= connection_size(packet);
         if (end->state != CONNECTION_CLOSED) {
             connection_take(end, packet);
         }
+
         trp_mock_packet_destroy(packet);
     }
+
     connection_signal_room(end->peer);
     connection_collect(end->connection);
 }
@@ -515,6 +542,7 @@ static void connection_on_arrival(trp_sim_alarm_t *alarm)
         end->retry_ns *= end->retry_ns < CONNECTION_RETRY_MAX_NS ? 2 : 1;
         return;
     }
+
     end->retry_ns = 0;
     TRP_LIST_FOREACH_SAFE (at, &end->under_way) {
         const trp_mock_packet_t *packet = TRP_CONTAINER_OF(at, trp_mock_packet_t, link);
@@ -522,14 +550,17 @@ static void connection_on_arrival(trp_sim_alarm_t *alarm)
             trp_sim_alarm_set(alarm, packet->arrives_at, connection_on_arrival);
             break;
         }
+
         trp_list_remove(at);
         trp_list_push_back(&end->peer->unread, at);
         end->peer->counts.received += connection_size(packet);
         end->peer->counts.unread += connection_size(packet);
     }
+
     if (connection_is_passable(end->peer)) {
         end->counts.acked = end->peer->counts.received;
     }
+
     connection_on_reading(&end->peer->reading);
 }
 
@@ -561,6 +592,7 @@ static void connection_init_end(connection_t *connection, connection_end_t *end,
     end->connection = connection;
     end->peer = end == &connection->client ? &connection->server : &connection->client;
     end->host = host;
+
     trp_list_link_init(&end->link);
     trp_list_init(&end->unsent);
     trp_list_init(&end->under_way);
@@ -574,11 +606,13 @@ void trp_connections_dial(trp_mock_socket_t *dealer, trp_world_host_t *host, uin
     connection->id = connection_table.next_id++;
     connection->port = port;
     connection->is_silenced = host == nullptr || process->is_crashed;
+
     connection_init_end(connection, &connection->client, process->host);
     connection_init_end(connection, &connection->server, host);
     connection->client.state = CONNECTION_DIALLING;
     connection->client.socket = dealer;
     dealer->end = &connection->client;
+
     trp_list_push_back(&connection_table.all, &connection->link);
     connection_put_control(&connection->client, TRP_MOCK_CONNECT);
 }
@@ -616,6 +650,7 @@ static void connection_retime(connection_end_t *end)
         if (packet->leaves_at <= trp_world.now || packet->leaves_at == packet->begins_at) {
             continue;
         }
+
         const uint64_t flight = packet->arrives_at - packet->leaves_at;
         const uint64_t duration = connection_duration(connection_route(end), packet);
         const double share_left =
@@ -624,6 +659,7 @@ static void connection_retime(connection_end_t *end)
         packet->leaves_at = end->busy_until;
         packet->begins_at = packet->leaves_at > duration ? packet->leaves_at - duration : 0;
         packet->arrives_at = packet->leaves_at + flight;
+
         if (at == trp_list_first(&end->under_way)) {
             trp_sim_alarm_set(&end->arrival, packet->arrives_at, connection_on_arrival);
         }
@@ -635,6 +671,7 @@ void trp_connections_set_bandwidth(trp_world_route_t *route, uint64_t bytes_per_
     if (route->bytes_per_s == bytes_per_s) {
         return;
     }
+
     route->bytes_per_s = bytes_per_s;
     TRP_LIST_FOREACH (at, &connection_table.all) {
         connection_t *connection = TRP_CONTAINER_OF(at, connection_t, link);
@@ -658,9 +695,11 @@ bool trp_connections_harm(const trp_world_host_t *from, const trp_world_host_t *
             chosen = connection;
         }
     }
+
     if (chosen == nullptr) {
         return false;
     }
+
     connection_clear(&chosen->client);
     connection_clear(&chosen->server);
     chosen->is_silenced = silently;

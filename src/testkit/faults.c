@@ -35,6 +35,7 @@ troupe_err_t troupe_sim_drift(troupe_sim_t *sim, uint32_t index, int32_t ppm)
     if (!faults_is_choice(sim, index) || ppm > FAULTS_DRIFT_PPM_MAX || ppm < -FAULTS_DRIFT_PPM_MAX) {
         return TROUPE_EINVAL;
     }
+
     for (uint32_t i = 0; i < trp_world.hosts_len; i++) {
         if (faults_matches(index, i)) {
             trp_world_set_drift(&trp_world.hosts[i], ppm);
@@ -48,6 +49,7 @@ troupe_err_t troupe_sim_name_service(troupe_sim_t *sim, uint32_t index, uint32_t
     if (!faults_is_choice(sim, index)) {
         return TROUPE_EINVAL;
     }
+
     for (uint32_t i = 0; i < trp_world.hosts_len; i++) {
         if (faults_matches(index, i)) {
             trp_world.hosts[i].lookup_delay_ns = trp_clock_from_ms(delay_ms);
@@ -71,6 +73,7 @@ troupe_err_t troupe_sim_store_delay(troupe_sim_t *sim, uint32_t index, uint32_t 
     if (!faults_is_choice(sim, index) || trp_world.store == nullptr) {
         return TROUPE_EINVAL;
     }
+
     for (uint32_t i = 0; i < trp_world.hosts_len; i++) {
         if (faults_matches(index, i)) {
             trp_world.hosts[i].store_delay_ns = trp_clock_from_ms(delay_ms);
@@ -84,6 +87,7 @@ troupe_err_t troupe_sim_store_outage(troupe_sim_t *sim, uint32_t index, bool is_
     if (!faults_is_choice(sim, index) || trp_world.store == nullptr) {
         return TROUPE_EINVAL;
     }
+
     for (uint32_t i = 0; i < trp_world.hosts_len; i++) {
         if (faults_matches(index, i)) {
             trp_world.hosts[i].store_is_out = is_out;
@@ -97,6 +101,7 @@ troupe_err_t troupe_sim_store_lose_answers(troupe_sim_t *sim, uint32_t index, ui
     if (!faults_is_choice(sim, index) || trp_world.store == nullptr) {
         return TROUPE_EINVAL;
     }
+
     for (uint32_t i = 0; i < trp_world.hosts_len; i++) {
         if (faults_matches(index, i)) {
             trp_world.hosts[i].store_answers_to_lose = count;
@@ -187,6 +192,7 @@ static troupe_err_t faults_set_routes(const troupe_sim_t *sim, uint32_t from, ui
     if (!faults_is_choice(sim, from) || !faults_is_choice(sim, to)) {
         return TROUPE_EINVAL;
     }
+
     for (uint32_t i = faults_first(from); i < faults_end(from); i++) {
         for (uint32_t j = faults_first(to); j < faults_end(to); j++) {
             if (i != j) {
@@ -229,6 +235,7 @@ troupe_err_t troupe_sim_partition(troupe_sim_t *sim, const uint32_t *side, size_
         }
         is_inside[side[i]] = true;
     }
+
     for (uint32_t i = 0; i < trp_world.hosts_len; i++) {
         for (uint32_t j = 0; j < trp_world.hosts_len; j++) {
             trp_world.hosts[i].routes[j].is_cut |= is_inside[i] != is_inside[j];
@@ -253,6 +260,7 @@ troupe_err_t troupe_sim_nat(troupe_sim_t *sim, uint32_t index, bool is_behind_na
     if (trp_simulation_program(sim, index) != nullptr) {
         return TROUPE_EBUSY;
     }
+
     trp_world.hosts[index].is_behind_nat = is_behind_nat;
     return TROUPE_OK;
 }

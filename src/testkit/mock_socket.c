@@ -15,6 +15,7 @@ trp_mock_bytes_t *trp_mock_bytes_create(const void *data, size_t size)
     if (bytes == nullptr) {
         trp_world_abort("out of memory");
     }
+
     bytes->refs = 1;
     bytes->size = size;
     if (data != nullptr) {
@@ -68,9 +69,11 @@ void trp_mock_socket_report(trp_mock_socket_t *socket, uint16_t event, int value
     if (socket->monitor == nullptr || (socket->events & event) == 0) {
         return;
     }
+
     trp_mock_bytes_t *bytes = trp_mock_bytes_create(nullptr, sizeof(event) + sizeof(value));
     memcpy(bytes->data, &event, sizeof(event));
     memcpy(bytes->data + sizeof(event), &value, sizeof(value));
+
     trp_mock_socket_receive(socket->monitor, (trp_mock_part_t){.bytes = bytes, .has_more = true});
     trp_mock_socket_receive(socket->monitor, (trp_mock_part_t){0}); /* The endpoint. */
 }
@@ -85,6 +88,7 @@ trp_mock_socket_t *trp_mock_stream_create(trp_descriptor_t *descriptor, trp_proc
     trp_list_init(&socket->context->sockets);
     trp_list_init(&socket->inbox);
     trp_list_init(&socket->accepted);
+
     descriptor->kind = TRP_DESCRIPTOR_STREAM;
     descriptor->owner = socket;
     return socket;

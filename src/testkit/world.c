@@ -25,6 +25,7 @@ void trp_world_open(uint64_t seed, uint32_t hosts_len)
     trp_list_init(&trp_world.late_commits);
     trp_random_seed(&trp_world.random, seed);
     trp_world.hosts = trp_world_alloc(hosts_len * sizeof(trp_world_host_t));
+
     for (uint32_t i = 0; i < hosts_len; i++) {
         trp_world_host_t *host = &trp_world.hosts[i];
         host->index = i;
@@ -65,6 +66,7 @@ void *trp_world_grow(void *array, size_t len, size_t *capacity)
     if (len < *capacity) {
         return array;
     }
+
     *capacity = 2 * len + 64;
     void *larger = trp_realloc(array, *capacity * sizeof(void *));
     if (larger == nullptr) {
@@ -96,10 +98,12 @@ uint64_t trp_world_time_of(const trp_world_host_t *host, uint64_t clock_ns)
     if (clock_ns <= clock) {
         return trp_world.now;
     }
+
     uint64_t left = clock_ns - clock;
     if (host != nullptr && host->drift_ppm != 0 && left < TRP_CLOCK_NEVER / 4) {
         left = world_scale(left, WORLD_MILLION, (uint64_t)(WORLD_MILLION + host->drift_ppm)) + 2;
     }
+
     return trp_clock_add(trp_world.now, left);
 }
 
@@ -133,6 +137,7 @@ static trp_world_host_t *world_balance(void)
             chosen = host;
         }
     }
+
     return chosen;
 }
 
@@ -141,6 +146,7 @@ trp_world_host_t *trp_world_host_at(trp_world_host_t *from, uint32_t ip)
     if (ip >> 24 == IN_LOOPBACKNET || (ip == TRP_WORLD_PRIVATE_IP && from != nullptr && from->is_behind_nat)) {
         return from;
     }
+
     for (uint32_t i = 0; i < trp_world.hosts_len && ip != 0; i++) {
         if (trp_world.hosts[i].ip == ip) {
             return &trp_world.hosts[i];

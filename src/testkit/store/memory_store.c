@@ -71,6 +71,7 @@ static int memory_compare(const memory_node_t *node, const troupe_store_row_t *r
     if (node->table == MEMORY_DUE && node->row.time_ms != row->time_ms) {
         return memory_compare_numbers(node->row.time_ms, row->time_ms);
     }
+
     order = memory_compare_texts(node->row.key, row->key);
     if (order != 0) {
         return order;
@@ -93,6 +94,7 @@ static memory_node_t *memory_seek(memory_node_t *node, const troupe_store_row_t 
         }
         node = node->children[order <= 0];
     }
+
     return above;
 }
 
@@ -108,6 +110,7 @@ static void memory_link(memory_store_t *self, memory_node_t *node)
     while (*place != nullptr && (*place)->priority > node->priority) {
         place = &(*place)->children[memory_compare(*place, &node->row) < 0];
     }
+
     /* The subtree that was there is split into the node's two children. */
     memory_node_t **ends[2] = {&node->children[0], &node->children[1]};
     for (memory_node_t *rest = *place; rest != nullptr;) {
@@ -116,6 +119,7 @@ static void memory_link(memory_store_t *self, memory_node_t *node)
         ends[side] = &rest->children[!side];
         rest = rest->children[!side];
     }
+
     *ends[0] = nullptr;
     *ends[1] = nullptr;
     *place = node;
@@ -127,6 +131,7 @@ static void memory_unlink(memory_store_t *self, const memory_node_t *node)
     while (*place != node) {
         place = &(*place)->children[memory_compare(*place, &node->row) < 0];
     }
+
     /* The node's two children are merged in its place. */
     memory_node_t *rests[2] = {node->children[0], node->children[1]};
     while (rests[0] != nullptr && rests[1] != nullptr) {
@@ -162,9 +167,11 @@ void trp_memory_store_roll_back(troupe_store_t *store)
             memory_link(self, node);
             continue;
         }
+
         if (!node->is_removed) {
             memory_unlink(self, node);
         }
+
         trp_free(node);
     }
 }
@@ -186,6 +193,7 @@ static void memory_remove(memory_store_t *self, memory_node_t *node)
     if (node == nullptr) {
         return;
     }
+
     memory_unlink(self, node);
     node->is_removed = true;
     if (!node->is_added) {
@@ -201,6 +209,7 @@ static troupe_err_t memory_put(memory_store_t *self, memory_table_t table, troup
     if (node == nullptr) {
         return TROUPE_ENOMEM;
     }
+
     memory_remove(self, memory_find(self, table, &row));
     row.op = 0;
     *node = (memory_node_t){.changed_before = self->changed,
@@ -208,6 +217,7 @@ static troupe_err_t memory_put(memory_store_t *self, memory_table_t table, troup
                             .table = table,
                             .is_added = true,
                             .row = row};
+
     troupe_text_t *texts[] = {&node->row.key, &node->row.name, &node->row.type, &node->row.body};
     char *at = node->bytes;
     for (size_t i = 0; i < TRP_ARRAY_LEN(texts); i++) {
@@ -217,6 +227,7 @@ static troupe_err_t memory_put(memory_store_t *self, memory_table_t table, troup
         texts[i]->data = at;
         at += texts[i]->size;
     }
+
     self->changed = node;
     memory_link(self, node);
     return TROUPE_OK;
@@ -262,6 +273,7 @@ static troupe_err_t memory_end(troupe_store_t *store, uint64_t writer, uint64_t 
     if (node->row.seq != turn) {
         return memory_refuse(self);
     }
+
     memory_begin(self);
     memory_remove(self, node);
     return TROUPE_OK;
@@ -301,6 +313,7 @@ static troupe_err_t memory_change_cell(memory_store_t *self, troupe_store_row_t 
         memory_remove(self, memory_find(self, MEMORY_DUE, &old->row));
         memory_remove(self, old);
     }
+
     if (row.op == TROUPE_STORE_DELETE) {
         return TROUPE_OK;
     }
@@ -314,9 +327,11 @@ static troupe_err_t memory_change_shard(memory_store_t *self, uint64_t writer, c
     const memory_node_t *shard = memory_find_id(self, MEMORY_SHARDS, row->shard);
     const uint64_t owner = shard != nullptr ? shard->row.version : 0;
     const uint64_t epoch = shard != nullptr ? shard->row.seq : 0;
+
     if (row->op == TROUPE_STORE_FREE) {
         return owner == writer ? memory_put_id(self, MEMORY_SHARDS, row->shard, epoch, 0) : TROUPE_OK;
     }
+
     bool wins = epoch == row->seq && memory_find_id(self, MEMORY_WRITERS, owner) == nullptr;
     const uint64_t next = row->time_ms > epoch ? row->time_ms : epoch + 1;
     return wins ? memory_put_id(self, MEMORY_SHARDS, row->shard, next, writer) : TROUPE_OK;
@@ -342,6 +357,7 @@ static troupe_err_t memory_change(memory_store_t *self, uint64_t writer, const t
     case TROUPE_STORE_TRIM: /* After all appends. */
         break;
     }
+
     return TROUPE_OK;
 }
 
@@ -373,16 +389,19 @@ static troupe_err_t memory_commit(troupe_store_t *store, const troupe_store_batc
         *ret_turn = writer != nullptr ? writer->row.seq : 0;
         return memory_refuse(self);
     }
+
     memory_begin(self);
     troupe_err_t err = memory_put_id(self, MEMORY_WRITERS, batch->writer, batch->turn + 1, writer->row.version);
     for (size_t i = 0; i < batch->len && err == TROUPE_OK; i++) {
         err = memory_change(self, batch->writer, &batch->rows[i]);
     }
+
     for (size_t i = 0; i < batch->len && err == TROUPE_OK; i++) {
         if (batch->rows[i].op == TROUPE_STORE_TRIM) {
             memory_trim(self, &batch->rows[i]);
         }
     }
+
     return memory_finish(self, err);
 }
 
@@ -410,6 +429,7 @@ static const troupe_store_row_t *memory_next_key(const memory_store_t *self, tro
             first = at;
         }
     }
+
     return first != nullptr ? &first->row : nullptr;
 }
 
@@ -424,6 +444,7 @@ static void memory_read_all(const memory_store_t *self, const troupe_store_query
     memory_node_t *root = self->roots[query->range == TROUPE_STORE_ALL_CELLS ? MEMORY_CELLS : MEMORY_LOG];
     const troupe_store_row_t from = {.shard = query->from.shard, .key = query->from.key};
     const memory_node_t *at = memory_seek(root, &from, true);
+
     size_t rows = 0;
     size_t size = 0;
     while (rows < query->len_max && size < query->size_max && at != nullptr && at->row.shard <= query->from.seq) {
@@ -476,6 +497,7 @@ static troupe_err_t memory_read(troupe_store_t *store, const troupe_store_query_
             at = memory_seek(root, &at->row, false);
         }
     }
+
     return TROUPE_OK;
 }
 
@@ -505,6 +527,7 @@ troupe_err_t trp_memory_store_copy(troupe_store_t *to, const troupe_store_t *fro
     troupe_err_t err = TROUPE_OK;
     memory_clear(self);
     self->id = original->id;
+
     for (memory_table_t table = 0; table < MEMORY_TABLES_LEN; table++) {
         memory_node_t *root = original->roots[table];
         for (const memory_node_t *at = memory_seek(root, &(troupe_store_row_t){0}, true);
@@ -512,6 +535,7 @@ troupe_err_t trp_memory_store_copy(troupe_store_t *to, const troupe_store_t *fro
             err = memory_put(self, table, at->row);
         }
     }
+
     memory_begin(self);
     return err;
 }
@@ -522,6 +546,7 @@ troupe_err_t trp_memory_store_create(uint64_t id, troupe_store_t **ret_store)
     if (self == nullptr) {
         return TROUPE_ENOMEM;
     }
+
     self->id = id;
     self->base = (troupe_store_t){.open = memory_open,
                                   .commit = memory_commit,
