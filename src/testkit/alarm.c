@@ -30,7 +30,10 @@ static alarm_heap_t alarm_heap;
 
 static bool alarm_is_before(const alarm_item_t *a, const alarm_item_t *b)
 {
-    return a->at != b->at ? a->at < b->at : a->order < b->order;
+    if (a->at != b->at) {
+        return a->at < b->at;
+    }
+    return a->order < b->order;
 }
 
 static void alarm_put(const alarm_item_t *item, size_t index)
@@ -47,7 +50,9 @@ static void alarm_sift(alarm_item_t item, size_t index)
         alarm_put(&items[(index - 1) / ALARM_FAN_OUT], index);
         index = (index - 1) / ALARM_FAN_OUT;
     }
-    for (size_t first; (first = ALARM_FAN_OUT * index + 1) < alarm_heap.len;) {
+
+    while (ALARM_FAN_OUT * index + 1 < alarm_heap.len) {
+        const size_t first = ALARM_FAN_OUT * index + 1;
         size_t child = first;
         for (size_t i = first + 1; i < first + ALARM_FAN_OUT && i < alarm_heap.len; i++) {
             if (alarm_is_before(&items[i], &items[child])) {
@@ -70,12 +75,16 @@ void trp_sim_alarm_set(trp_sim_alarm_t *alarm, uint64_t at, trp_sim_alarm_fn fir
 {
     alarm->fire = fire;
     if (alarm->place == 0) {
-        alarm->place = ++alarm_heap.len;
+        alarm_heap.len++;
+        alarm->place = alarm_heap.len;
         if (TRP_ARRAY_RESERVE(alarm_heap.items, alarm_heap.capacity, alarm_heap.len, 64) != TROUPE_OK) {
             trp_world_abort("out of memory");
         }
     }
-    alarm_sift((alarm_item_t){.at = at, .order = alarm_heap.next_order++, .alarm = alarm}, alarm->place - 1);
+
+    const alarm_item_t item = {.at = at, .order = alarm_heap.next_order, .alarm = alarm};
+    alarm_heap.next_order++;
+    alarm_sift(item, alarm->place - 1);
 }
 
 void trp_sim_alarm_cancel(trp_sim_alarm_t *alarm)
@@ -83,7 +92,9 @@ void trp_sim_alarm_cancel(trp_sim_alarm_t *alarm)
     if (alarm->place == 0) {
         return;
     }
-    const alarm_item_t last = alarm_heap.items[--alarm_heap.len];
+
+    alarm_heap.len--;
+    const alarm_item_t last = alarm_heap.items[alarm_heap.len];
     if (last.alarm != alarm) {
         alarm_sift(last, alarm->place - 1);
     }
@@ -109,5 +120,5 @@ uint64_t trp_sim_alarms_fire(void)
 void trp_sim_alarms_close(void)
 {
     trp_free(alarm_heap.items);
-    alarm_heap = (alarm_heap_t){0};
+    alarm_heap = (alarm_heap_t){};
 }

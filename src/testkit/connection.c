@@ -80,12 +80,18 @@ static trp_world_route_t *connection_route(const connection_end_t *end)
 
 static uint64_t connection_size(const trp_mock_packet_t *packet)
 {
-    return CONNECTION_HEADER_SIZE + (packet->part.bytes != nullptr ? packet->part.bytes->size : 0);
+    if (packet->part.bytes == nullptr) {
+        return CONNECTION_HEADER_SIZE;
+    }
+    return CONNECTION_HEADER_SIZE + packet->part.bytes->size;
 }
 
 static uint64_t connection_duration(const trp_world_route_t *route, const trp_mock_packet_t *packet)
 {
-    return route->bytes_per_s != 0 ? connection_size(packet) * TRP_NS_PER_S / route->bytes_per_s : 0;
+    if (route->bytes_per_s == 0) {
+        return 0;
+    }
+    return connection_size(packet) * TRP_NS_PER_S / route->bytes_per_s;
 }
 
 static void connection_put(connection_end_t *end, trp_mock_packet_t *packet)
@@ -97,9 +103,9 @@ static void connection_put(connection_end_t *end, trp_mock_packet_t *packet)
     }
 
     const trp_world_route_t *route = connection_route(end);
-    uint64_t at = end->busy_until > trp_world.now ? end->busy_until : trp_world.now;
-    if (end->socket != nullptr && end->socket->context->busy_until > at) {
-        at = end->socket->context->busy_until;
+    uint64_t at = trp_max(end->busy_until, trp_world.now);
+    if (end->socket != nullptr) {
+        at = trp_max(at, end->socket->context->busy_until);
     }
 
     packet->begins_at = at;
@@ -118,7 +124,7 @@ static void connection_put(connection_end_t *end, trp_mock_packet_t *packet)
 
 static void connection_put_control(connection_end_t *end, trp_mock_packet_kind_t kind)
 {
-    connection_put(end, trp_mock_packet_create(kind, (trp_mock_part_t){0}));
+    connection_put(end, trp_mock_packet_create(kind, (trp_mock_part_t){}));
 }
 
 /* A message counts towards the high-water mark if the kernels have no room for it. */
@@ -131,7 +137,9 @@ static bool connection_is_full(const connection_end_t *end)
         TRP_LIST_FOREACH (at, queues[i]) {
             const trp_mock_packet_t *packet = TRP_CONTAINER_OF(at, trp_mock_packet_t, link);
             size += connection_size(packet);
-            len += size > CONNECTION_BUFFER_SIZE && !packet->part.has_more;
+            if (size > CONNECTION_BUFFER_SIZE && !packet->part.has_more) {
+                len++;
+            }
             if (len == end->socket->send_len_max) {
                 return true;
             }
@@ -144,7 +152,9 @@ static bool connection_is_full(const connection_end_t *end)
 bool trp_connections_is_full(trp_mock_socket_t *router)
 {
     const bool is_full = connection_is_full(router->end);
-    router->end->awaits_room |= is_full;
+    if (is_full) {
+        router->end->awaits_room = true;
+    }
     return is_full;
 }
 
@@ -178,7 +188,9 @@ static void connection_drop_unsent(connection_end_t *end)
 {
     trp_mock_packets_clear(&end->unsent);
     end->busy_until = 0;
-    for (trp_list_link_t *at; (at = trp_list_last(&end->under_way)) != nullptr;) {
+
+    while (!trp_list_is_empty(&end->under_way)) {
+        trp_list_link_t *at = trp_list_last(&end->under_way);
         trp_mock_packet_t *packet = TRP_CONTAINER_OF(at, trp_mock_packet_t, link);
         if (packet->leaves_at <= trp_world.now) {
             return;
@@ -192,17 +204,18 @@ static void connection_drop_unsent(connection_end_t *end)
 /* Closes one end, and tells its peer. Its own socket is told if `reports`. */
 static void connection_close(connection_end_t *end, bool reports)
 {
-    trp_mock_socket_t *socket = end->socket;
     if (end->state == CONNECTION_CLOSED) {
         return;
     }
+
+    trp_mock_socket_t *socket = end->socket;
     int fd = end->descriptor != nullptr ? end->descriptor->fd : 0;
     if (socket != nullptr && reports) {
         if (end->state == CONNECTION_GREETING) {
             trp_mock_socket_report(socket, ZMQ_EVENT_HANDSHAKE_FAILED_NO_DETAIL, 0);
         }
-        bool was_refused = end->state == CONNECTION_DIALLING;
-        trp_mock_socket_report(socket, was_refused ? ZMQ_EVENT_CLOSED : ZMQ_EVENT_DISCONNECTED, fd);
+        const uint16_t event = end->state == CONNECTION_DIALLING ? ZMQ_EVENT_CLOSED : ZMQ_EVENT_DISCONNECTED;
+        trp_mock_socket_report(socket, event, fd);
     }
 
     if (socket != nullptr && socket->is_stream) {
@@ -327,8 +340,13 @@ static uint64_t connection_received(connection_end_t *end)
 
     const trp_mock_packet_t *packet = TRP_CONTAINER_OF(at, trp_mock_packet_t, link);
     const uint64_t length = packet->leaves_at - packet->begins_at;
-    const uint64_t left = packet->arrives_at > trp_world.now ? packet->arrives_at - trp_world.now : 0;
-    return end->counts.received + (left < length ? (length - left) / (length / connection_size(packet) + 1) : 0);
+    const uint64_t left = trp_sub_or_zero(packet->arrives_at, trp_world.now);
+    if (left >= length) {
+        return end->counts.received;
+    }
+
+    const uint64_t byte_ns = length / connection_size(packet) + 1;
+    return end->counts.received + (length - left) / byte_ns;
 }
 
 /* Acknowledgements take no time, but they do not cross a cut. */
@@ -362,10 +380,17 @@ static void connection_on_keepalive(trp_sim_alarm_t *alarm)
 {
     connection_end_t *end = TRP_CONTAINER_OF(alarm, connection_end_t, timer);
     const trp_connection_counts_t counts = trp_connections_count(end);
-    bool is_missed = counts.acked == counts.sent && !(connection_is_passable(end) && connection_is_passable(end->peer));
-    end->probes_missed = is_missed ? end->probes_missed + 1 : 0;
-    bool is_dead = end->probes_missed >= end->socket->keepalive_probes;
-    connection_set_timer(end, end->socket->keepalive_ns, is_dead ? connection_on_timeout : connection_on_keepalive);
+    const bool is_missed =
+        counts.acked == counts.sent && !(connection_is_passable(end) && connection_is_passable(end->peer));
+    if (is_missed) {
+        end->probes_missed++;
+    } else {
+        end->probes_missed = 0;
+    }
+
+    const bool is_dead = end->probes_missed >= end->socket->keepalive_probes;
+    const trp_sim_alarm_fn fire = is_dead ? connection_on_timeout : connection_on_keepalive;
+    connection_set_timer(end, end->socket->keepalive_ns, fire);
 }
 
 /* ---- receiving ------------------------------------------------------------------------------- */
@@ -409,7 +434,8 @@ static void connection_accept(connection_end_t *end)
 
     /* A simulated ROUTER has no bytes of ZMTP, so the link's probe for its greeting would only wait. */
     const trp_mock_socket_t *client = end->connection->client.socket;
-    if (end->socket != nullptr && !end->socket->is_stream && client != nullptr && client->is_stream) {
+    const bool is_from_stream = client != nullptr && client->is_stream;
+    if (end->socket != nullptr && !end->socket->is_stream && is_from_stream) {
         end->socket = nullptr;
     }
 
@@ -440,7 +466,9 @@ static void connection_end_greeting(connection_end_t *end)
 
     trp_mock_socket_report(end->socket, ZMQ_EVENT_HANDSHAKE_SUCCEEDED, 0);
     connection_set_timer(end, end->socket->keepalive_ns, connection_on_keepalive);
-    for (trp_list_link_t *at; (at = trp_list_pop_front(&end->unsent)) != nullptr;) {
+
+    while (!trp_list_is_empty(&end->unsent)) {
+        trp_list_link_t *at = trp_list_pop_front(&end->unsent);
         connection_put(end, TRP_CONTAINER_OF(at, trp_mock_packet_t, link));
     }
 }
@@ -489,7 +517,10 @@ static uint64_t connection_ready_at(const connection_end_t *end)
     }
 
     const trp_mock_context_t *context = end->socket->context;
-    return context->process->is_frozen ? trp_world.now + CONNECTION_PAUSED_NS : context->busy_until;
+    if (context->process->is_frozen) {
+        return trp_world.now + CONNECTION_PAUSED_NS;
+    }
+    return context->busy_until;
 }
 
 static bool connection_has_message(connection_end_t *end)
@@ -535,11 +566,11 @@ static void connection_on_arrival(trp_sim_alarm_t *alarm)
 {
     connection_end_t *end = TRP_CONTAINER_OF(alarm, connection_end_t, arrival);
     if (!connection_is_passable(end) || connection_meets(end->connection, TROUPE_SIM_DROP)) {
-        if (end->retry_ns == 0) {
-            end->retry_ns = CONNECTION_RETRY_MIN_NS;
-        }
+        TRP_DEFAULT(end->retry_ns, CONNECTION_RETRY_MIN_NS);
         trp_sim_alarm_set(alarm, trp_world.now + end->retry_ns, connection_on_arrival);
-        end->retry_ns *= end->retry_ns < CONNECTION_RETRY_MAX_NS ? 2 : 1;
+        if (end->retry_ns < CONNECTION_RETRY_MAX_NS) {
+            end->retry_ns *= 2;
+        }
         return;
     }
 
@@ -603,7 +634,8 @@ void trp_connections_dial(trp_mock_socket_t *dealer, trp_world_host_t *host, uin
 {
     const trp_process_t *process = dealer->context->process;
     connection_t *connection = trp_world_alloc(sizeof(*connection));
-    connection->id = connection_table.next_id++;
+    connection->id = connection_table.next_id;
+    connection_table.next_id++;
     connection->port = port;
     connection->is_silenced = host == nullptr || process->is_crashed;
 
@@ -629,13 +661,19 @@ void trp_connections_select(trp_mock_socket_t *router, const void *routing_id, s
     }
 }
 
+static bool connection_is_open(const connection_t *connection)
+{
+    return connection->client.state == CONNECTION_OPEN && connection->server.state == CONNECTION_OPEN;
+}
+
 uint64_t trp_connections_open_len(void)
 {
     uint64_t len = 0;
     TRP_LIST_FOREACH (at, &connection_table.all) {
         const connection_t *connection = TRP_CONTAINER_OF(at, connection_t, link);
-        len += connection->client.state == CONNECTION_OPEN && connection->server.state == CONNECTION_OPEN &&
-               connection->client.host != connection->server.host;
+        if (connection_is_open(connection) && connection->client.host != connection->server.host) {
+            len++;
+        }
     }
     return len;
 }
@@ -655,9 +693,14 @@ static void connection_retime(connection_end_t *end)
         const uint64_t duration = connection_duration(connection_route(end), packet);
         const double share_left =
             (double)(packet->leaves_at - trp_world.now) / (double)(packet->leaves_at - packet->begins_at);
-        end->busy_until += share_left < 1 ? (uint64_t)(share_left * (double)duration) : duration;
+        if (share_left < 1) {
+            end->busy_until += (uint64_t)(share_left * (double)duration);
+        } else {
+            end->busy_until += duration;
+        }
+
         packet->leaves_at = end->busy_until;
-        packet->begins_at = packet->leaves_at > duration ? packet->leaves_at - duration : 0;
+        packet->begins_at = trp_sub_or_zero(packet->leaves_at, duration);
         packet->arrives_at = packet->leaves_at + flight;
 
         if (at == trp_list_first(&end->under_way)) {
@@ -683,15 +726,29 @@ void trp_connections_set_bandwidth(trp_world_route_t *route, uint64_t bytes_per_
     }
 }
 
+/* NULL stands for any host. */
+static bool connection_is_between(const connection_t *connection, const trp_world_host_t *from,
+                                  const trp_world_host_t *to)
+{
+    const bool is_from = from == nullptr || connection->client.host == from;
+    const bool is_to = to == nullptr || connection->server.host == to;
+    return is_from && is_to;
+}
+
 bool trp_connections_harm(const trp_world_host_t *from, const trp_world_host_t *to, bool silently)
 {
     connection_t *chosen = nullptr;
     uint64_t seen = 0;
     TRP_LIST_FOREACH (at, &connection_table.all) {
         connection_t *connection = TRP_CONTAINER_OF(at, connection_t, link);
-        if (connection->client.state == CONNECTION_OPEN && connection->server.state == CONNECTION_OPEN &&
-            !connection->is_silenced && (from == nullptr || connection->client.host == from) &&
-            (to == nullptr || connection->server.host == to) && trp_random_below(&trp_world.random, ++seen) == 0) {
+        if (!connection_is_open(connection) || connection->is_silenced ||
+            !connection_is_between(connection, from, to)) {
+            continue;
+        }
+
+        /* The n-th candidate replaces the choice with a chance of 1 in n, so all are equally likely. */
+        seen++;
+        if (trp_random_below(&trp_world.random, seen) == 0) {
             chosen = connection;
         }
     }

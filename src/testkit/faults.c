@@ -20,7 +20,8 @@ typedef enum faults_field {
 
 static bool faults_is_choice(const troupe_sim_t *sim, uint32_t choice)
 {
-    return trp_simulation_has(sim, choice == TROUPE_SIM_ALL ? 0 : choice);
+    const uint32_t index = choice == TROUPE_SIM_ALL ? 0 : choice;
+    return trp_simulation_has(sim, index);
 }
 
 static bool faults_matches(uint32_t choice, uint32_t index)
@@ -133,7 +134,9 @@ troupe_err_t troupe_sim_store_copy(troupe_sim_t *sim, uint32_t index, bool has_c
     if (!trp_simulation_has(sim, index) || trp_world.store == nullptr) {
         return TROUPE_EINVAL;
     }
-    trp_store_clients_copy(&trp_world.hosts[index].store_copy, has_copy ? trp_world.store : nullptr);
+
+    const troupe_store_t *original = has_copy ? trp_world.store : nullptr;
+    trp_store_clients_copy(&trp_world.hosts[index].store_copy, original);
     return TROUPE_OK;
 }
 
@@ -225,10 +228,11 @@ troupe_err_t troupe_sim_heal(troupe_sim_t *sim)
 
 troupe_err_t troupe_sim_partition(troupe_sim_t *sim, const uint32_t *side, size_t len)
 {
-    bool is_inside[TROUPE_SIM_NODES_MAX] = {false};
     if (sim == nullptr || (side == nullptr && len > 0)) {
         return TROUPE_EINVAL;
     }
+
+    bool is_inside[TROUPE_SIM_NODES_MAX] = {};
     for (size_t i = 0; i < len; i++) {
         if (!trp_simulation_has(sim, side[i])) {
             return TROUPE_EINVAL;
@@ -238,7 +242,9 @@ troupe_err_t troupe_sim_partition(troupe_sim_t *sim, const uint32_t *side, size_
 
     for (uint32_t i = 0; i < trp_world.hosts_len; i++) {
         for (uint32_t j = 0; j < trp_world.hosts_len; j++) {
-            trp_world.hosts[i].routes[j].is_cut |= is_inside[i] != is_inside[j];
+            if (is_inside[i] != is_inside[j]) {
+                trp_world.hosts[i].routes[j].is_cut = true;
+            }
         }
     }
     return TROUPE_OK;
@@ -267,14 +273,22 @@ troupe_err_t troupe_sim_nat(troupe_sim_t *sim, uint32_t index, bool is_behind_na
 
 /* ---- connections ----------------------------------------------------------------------------- */
 
+/* NULL stands for any host. */
+static const trp_world_host_t *faults_host(uint32_t choice)
+{
+    return choice == TROUPE_SIM_ALL ? nullptr : &trp_world.hosts[choice];
+}
+
 static troupe_err_t faults_harm(const troupe_sim_t *sim, uint32_t from, uint32_t to, bool silently)
 {
     if (!faults_is_choice(sim, from) || !faults_is_choice(sim, to)) {
         return TROUPE_EINVAL;
     }
-    bool has_hit = trp_connections_harm(from == TROUPE_SIM_ALL ? nullptr : &trp_world.hosts[from],
-                                        to == TROUPE_SIM_ALL ? nullptr : &trp_world.hosts[to], silently);
-    return has_hit ? TROUPE_OK : TROUPE_ENOENT;
+
+    if (!trp_connections_harm(faults_host(from), faults_host(to), silently)) {
+        return TROUPE_ENOENT;
+    }
+    return TROUPE_OK;
 }
 
 troupe_err_t troupe_sim_break_connection(troupe_sim_t *sim, uint32_t from, uint32_t to)

@@ -26,7 +26,12 @@ trp_mock_bytes_t *trp_mock_bytes_create(const void *data, size_t size)
 
 void trp_mock_bytes_unref(trp_mock_bytes_t *bytes)
 {
-    if (bytes != nullptr && --bytes->refs == 0) {
+    if (bytes == nullptr) {
+        return;
+    }
+
+    bytes->refs--;
+    if (bytes->refs == 0) {
         trp_free(bytes);
     }
 }
@@ -75,7 +80,7 @@ void trp_mock_socket_report(trp_mock_socket_t *socket, uint16_t event, int value
     memcpy(bytes->data + sizeof(event), &value, sizeof(value));
 
     trp_mock_socket_receive(socket->monitor, (trp_mock_part_t){.bytes = bytes, .has_more = true});
-    trp_mock_socket_receive(socket->monitor, (trp_mock_part_t){0}); /* The endpoint. */
+    trp_mock_socket_receive(socket->monitor, (trp_mock_part_t){}); /* The endpoint. */
 }
 
 trp_mock_socket_t *trp_mock_stream_create(trp_descriptor_t *descriptor, trp_process_t *process)

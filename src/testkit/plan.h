@@ -68,7 +68,9 @@ typedef struct trp_plan {
 
 static inline bool trp_fault_ends_process(uint32_t kind)
 {
-    return (kind >= TRP_FAULT_CRASH && kind <= TRP_FAULT_LOSS) || (kind >= TRP_FAULT_REPLACE && kind <= TRP_FAULT_SWAP);
+    const bool stays_in_place = kind >= TRP_FAULT_CRASH && kind <= TRP_FAULT_LOSS;
+    const bool moves = kind >= TRP_FAULT_REPLACE && kind <= TRP_FAULT_SWAP;
+    return stays_in_place || moves;
 }
 
 static inline uint32_t trp_plan_between(trp_random_t *random, uint32_t low, uint32_t high)

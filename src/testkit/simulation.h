@@ -52,7 +52,10 @@ struct troupe_sim {
 static inline trp_program_t *trp_simulation_program(const troupe_sim_t *sim, uint32_t index)
 {
     trp_program_t *program = sim->nodes[index].program;
-    return program != nullptr && !program->has_exited && !program->process.is_crashed ? program : nullptr;
+    if (program == nullptr || program->has_exited || program->process.is_crashed) {
+        return nullptr;
+    }
+    return program;
 }
 
 static inline bool trp_simulation_has(const troupe_sim_t *sim, uint32_t index)

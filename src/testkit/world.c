@@ -123,7 +123,10 @@ uint32_t trp_world_own_ip(const trp_world_host_t *host)
 
 troupe_sim_firewall_t trp_world_firewall(const trp_world_host_t *from, const trp_world_host_t *to)
 {
-    return to->is_behind_nat && from != to ? TROUPE_SIM_DROP : from->routes[to->index].firewall;
+    if (to->is_behind_nat && from != to) {
+        return TROUPE_SIM_DROP;
+    }
+    return from->routes[to->index].firewall;
 }
 
 static trp_world_host_t *world_balance(void)
@@ -132,8 +135,13 @@ static trp_world_host_t *world_balance(void)
     uint64_t seen = 0;
     for (uint32_t i = 0; i < trp_world.hosts_len; i++) {
         trp_world_host_t *host = &trp_world.hosts[i];
-        if (host->ip != 0 && !host->is_unlisted && !host->is_behind_nat &&
-            trp_random_below(&trp_world.random, ++seen) == 0) {
+        if (host->ip == 0 || host->is_unlisted || host->is_behind_nat) {
+            continue;
+        }
+
+        /* The n-th candidate replaces the choice with a chance of 1 in n, so all are equally likely. */
+        seen++;
+        if (trp_random_below(&trp_world.random, seen) == 0) {
             chosen = host;
         }
     }
@@ -143,7 +151,8 @@ static trp_world_host_t *world_balance(void)
 
 trp_world_host_t *trp_world_host_at(trp_world_host_t *from, uint32_t ip)
 {
-    if (ip >> 24 == IN_LOOPBACKNET || (ip == TRP_WORLD_PRIVATE_IP && from != nullptr && from->is_behind_nat)) {
+    const bool is_own_private_ip = ip == TRP_WORLD_PRIVATE_IP && from != nullptr && from->is_behind_nat;
+    if (ip >> 24 == IN_LOOPBACKNET || is_own_private_ip) {
         return from;
     }
 
@@ -152,7 +161,11 @@ trp_world_host_t *trp_world_host_at(trp_world_host_t *from, uint32_t ip)
             return &trp_world.hosts[i];
         }
     }
-    return ip == TRP_WORLD_BALANCER_IP ? world_balance() : nullptr;
+
+    if (ip != TRP_WORLD_BALANCER_IP) {
+        return nullptr;
+    }
+    return world_balance();
 }
 
 uint32_t trp_world_free_ip(void)
@@ -181,7 +194,11 @@ uint32_t trp_world_listed_ip(const trp_world_host_t *from, uint32_t index)
     if (from->has_stale_names) {
         return from->routes[index].stale_ip;
     }
-    return host->is_unlisted || host->is_replaced ? 0 : host->ip;
+    if (host->is_unlisted || host->is_replaced) {
+        return 0;
+    }
+
+    return host->ip;
 }
 
 uint32_t trp_world_resolve(const trp_world_host_t *from, const char *name)
@@ -192,7 +209,10 @@ uint32_t trp_world_resolve(const trp_world_host_t *from, const char *name)
     if (index < trp_world.hosts_len && strcmp(name, known) == 0) {
         return trp_world_listed_ip(from, (uint32_t)index);
     }
-    return strcmp(name, "localhost") == 0 ? INADDR_LOOPBACK : 0;
+    if (strcmp(name, "localhost") == 0) {
+        return INADDR_LOOPBACK;
+    }
+    return 0;
 }
 
 void trp_world_set_stale(trp_world_host_t *host, bool is_stale)

@@ -16,6 +16,7 @@
 
 #include "base/hash.h"
 #include "base/memory.h"
+#include "base/number.h"
 #include "base/text.h"
 #include "store/rows.h"
 
@@ -57,9 +58,15 @@ static int memory_compare_numbers(uint64_t a, uint64_t b)
 
 static int memory_compare_texts(troupe_text_t a, troupe_text_t b)
 {
-    size_t size = a.size < b.size ? a.size : b.size;
-    int order = size > 0 ? memcmp(a.data, b.data, size) : 0;
-    return order != 0 ? order : memory_compare_numbers(a.size, b.size);
+    const size_t size = trp_min(a.size, b.size);
+    int order = 0;
+    if (size > 0) {
+        order = memcmp(a.data, b.data, size);
+    }
+    if (order != 0) {
+        return order;
+    }
+    return memory_compare_numbers(a.size, b.size);
 }
 
 static int memory_compare(const memory_node_t *node, const troupe_store_row_t *row)
@@ -76,8 +83,11 @@ static int memory_compare(const memory_node_t *node, const troupe_store_row_t *r
     if (order != 0) {
         return order;
     }
-    return node->table == MEMORY_LOG ? memory_compare_numbers(node->row.seq, row->seq)
-                                     : memory_compare_texts(node->row.name, row->name);
+    if (node->table == MEMORY_LOG) {
+        return memory_compare_numbers(node->row.seq, row->seq);
+    }
+
+    return memory_compare_texts(node->row.name, row->name);
 }
 
 /* The first node above the row, or else the equal one if `takes_equal` is set. */
@@ -101,7 +111,10 @@ static memory_node_t *memory_seek(memory_node_t *node, const troupe_store_row_t 
 static memory_node_t *memory_find(const memory_store_t *self, memory_table_t table, const troupe_store_row_t *row)
 {
     memory_node_t *node = memory_seek(self->roots[table], row, true);
-    return node != nullptr && memory_compare(node, row) == 0 ? node : nullptr;
+    if (node == nullptr || memory_compare(node, row) != 0) {
+        return nullptr;
+    }
+    return node;
 }
 
 static void memory_link(memory_store_t *self, memory_node_t *node)
@@ -140,7 +153,8 @@ static void memory_unlink(memory_store_t *self, const memory_node_t *node)
         place = &rests[side]->children[!side];
         rests[side] = *place;
     }
-    *place = rests[rests[0] == nullptr];
+
+    *place = rests[0] != nullptr ? rests[0] : rests[1];
 }
 
 /* ---- transactions ---------------------------------------------------------------------------- */
@@ -148,7 +162,8 @@ static void memory_unlink(memory_store_t *self, const memory_node_t *node)
 /* Begins a transaction. The last one can no longer be undone. */
 static void memory_begin(memory_store_t *self)
 {
-    for (memory_node_t *node; (node = self->changed) != nullptr;) {
+    while (self->changed != nullptr) {
+        memory_node_t *node = self->changed;
         self->changed = node->changed_before;
         node->is_added = false;
         if (node->is_removed) {
@@ -160,7 +175,8 @@ static void memory_begin(memory_store_t *self)
 void trp_memory_store_roll_back(troupe_store_t *store)
 {
     memory_store_t *self = (memory_store_t *)store;
-    for (memory_node_t *node; (node = self->changed) != nullptr;) {
+    while (self->changed != nullptr) {
+        memory_node_t *node = self->changed;
         self->changed = node->changed_before;
         if (!node->is_added) {
             node->is_removed = false;
@@ -179,10 +195,15 @@ void trp_memory_store_roll_back(troupe_store_t *store)
 /* Ends a transaction, and undoes it after an error. */
 static troupe_err_t memory_finish(memory_store_t *self, troupe_err_t err)
 {
-    if (err != TROUPE_OK) {
-        trp_memory_store_roll_back(&self->base);
-        trp_text_copy(self->base.problem, sizeof(self->base.problem),
-                      err == TROUPE_EBODY ? "the log has that row already" : troupe_err_text(err));
+    if (err == TROUPE_OK) {
+        return TROUPE_OK;
+    }
+
+    trp_memory_store_roll_back(&self->base);
+    if (err == TROUPE_EBODY) {
+        trp_text_copy(self->base.problem, sizeof(self->base.problem), "the log has that row already");
+    } else {
+        trp_text_copy(self->base.problem, sizeof(self->base.problem), troupe_err_text(err));
     }
     return err;
 }
@@ -212,8 +233,9 @@ static troupe_err_t memory_put(memory_store_t *self, memory_table_t table, troup
 
     memory_remove(self, memory_find(self, table, &row));
     row.op = 0;
+    self->nodes_created++;
     *node = (memory_node_t){.changed_before = self->changed,
-                            .priority = trp_hash_u64(++self->nodes_created),
+                            .priority = trp_hash_u64(self->nodes_created),
                             .table = table,
                             .is_added = true,
                             .row = row};
@@ -317,9 +339,15 @@ static troupe_err_t memory_change_cell(memory_store_t *self, troupe_store_row_t 
     if (row.op == TROUPE_STORE_DELETE) {
         return TROUPE_OK;
     }
-    troupe_err_t err = memory_put(self, MEMORY_CELLS, row);
-    row.type = row.body = (troupe_text_t){0};
-    return err == TROUPE_OK && row.time_ms != 0 ? memory_put(self, MEMORY_DUE, row) : err;
+
+    TROUPE_TRY(memory_put(self, MEMORY_CELLS, row));
+    if (row.time_ms == 0) {
+        return TROUPE_OK;
+    }
+
+    row.type = (troupe_text_t){};
+    row.body = (troupe_text_t){};
+    return memory_put(self, MEMORY_DUE, row);
 }
 
 static troupe_err_t memory_change_shard(memory_store_t *self, uint64_t writer, const troupe_store_row_t *row)
@@ -329,18 +357,28 @@ static troupe_err_t memory_change_shard(memory_store_t *self, uint64_t writer, c
     const uint64_t epoch = shard != nullptr ? shard->row.seq : 0;
 
     if (row->op == TROUPE_STORE_FREE) {
-        return owner == writer ? memory_put_id(self, MEMORY_SHARDS, row->shard, epoch, 0) : TROUPE_OK;
+        if (owner != writer) {
+            return TROUPE_OK;
+        }
+        return memory_put_id(self, MEMORY_SHARDS, row->shard, epoch, 0);
     }
 
     bool wins = epoch == row->seq && memory_find_id(self, MEMORY_WRITERS, owner) == nullptr;
+    if (!wins) {
+        return TROUPE_OK;
+    }
+
     const uint64_t next = row->time_ms > epoch ? row->time_ms : epoch + 1;
-    return wins ? memory_put_id(self, MEMORY_SHARDS, row->shard, next, writer) : TROUPE_OK;
+    return memory_put_id(self, MEMORY_SHARDS, row->shard, next, writer);
 }
 
 static troupe_err_t memory_append(memory_store_t *self, troupe_store_row_t row)
 {
     row.name = troupe_text_from("");
-    return memory_find(self, MEMORY_LOG, &row) != nullptr ? TROUPE_EBODY : memory_put(self, MEMORY_LOG, row);
+    if (memory_find(self, MEMORY_LOG, &row) != nullptr) {
+        return TROUPE_EBODY;
+    }
+    return memory_put(self, MEMORY_LOG, row);
 }
 
 static troupe_err_t memory_change(memory_store_t *self, uint64_t writer, const troupe_store_row_t *row)
@@ -364,9 +402,10 @@ static troupe_err_t memory_change(memory_store_t *self, uint64_t writer, const t
 static void memory_trim(memory_store_t *self, const troupe_store_row_t *row)
 {
     const troupe_store_row_t start = {.shard = row->shard, .key = row->key};
-    for (memory_node_t *node;
-         (node = memory_seek(self->roots[MEMORY_LOG], &start, true)) != nullptr && memory_compare(node, row) <= 0;) {
+    memory_node_t *node = memory_seek(self->roots[MEMORY_LOG], &start, true);
+    while (node != nullptr && memory_compare(node, row) <= 0) {
         memory_remove(self, node);
+        node = memory_seek(self->roots[MEMORY_LOG], &start, true);
     }
 }
 
@@ -410,11 +449,21 @@ static troupe_err_t memory_swap(troupe_store_t *store, const troupe_store_row_t 
     memory_store_t *self = (memory_store_t *)store;
     const memory_node_t *old = memory_find(self, MEMORY_CELLS, cell);
     memory_begin(self);
-    return memory_finish(self, (old != nullptr ? old->row.seq : 0) == seq ? memory_change_cell(self, *cell)
-                                                                          : TROUPE_EREFUSED);
+
+    const uint64_t old_seq = old != nullptr ? old->row.seq : 0;
+    if (old_seq != seq) {
+        return memory_finish(self, TROUPE_EREFUSED);
+    }
+    return memory_finish(self, memory_change_cell(self, *cell));
 }
 
 /* ---- read ------------------------------------------------------------------------------------ */
+
+/* `node` may be NULL. */
+static bool memory_has_key(const memory_node_t *node, const troupe_store_row_t *row)
+{
+    return node != nullptr && node->row.shard == row->shard && troupe_text_equal(node->row.key, row->key);
+}
 
 /* The first row of the log or the cells that has this key or, with `is_after`, a later one. NULL: there is none. */
 static const troupe_store_row_t *memory_next_key(const memory_store_t *self, troupe_store_row_t from, bool is_after)
@@ -422,7 +471,7 @@ static const troupe_store_row_t *memory_next_key(const memory_store_t *self, tro
     const memory_node_t *first = nullptr;
     for (memory_table_t table = MEMORY_LOG; table <= MEMORY_CELLS; table++) {
         const memory_node_t *at = memory_seek(self->roots[table], &from, true);
-        while (is_after && at != nullptr && at->row.shard == from.shard && troupe_text_equal(at->row.key, from.key)) {
+        while (is_after && memory_has_key(at, &from)) {
             at = memory_seek(self->roots[table], &at->row, false);
         }
         if (at != nullptr && (first == nullptr || memory_compare(first, &at->row) > 0)) {
@@ -441,13 +490,18 @@ static bool memory_has_prefix(troupe_text_t key, troupe_text_t prefix)
 static void memory_read_all(const memory_store_t *self, const troupe_store_query_t *query, size_t index,
                             troupe_store_row_fn fn, void *context)
 {
-    memory_node_t *root = self->roots[query->range == TROUPE_STORE_ALL_CELLS ? MEMORY_CELLS : MEMORY_LOG];
+    const memory_table_t table = query->range == TROUPE_STORE_ALL_CELLS ? MEMORY_CELLS : MEMORY_LOG;
+    memory_node_t *root = self->roots[table];
     const troupe_store_row_t from = {.shard = query->from.shard, .key = query->from.key};
     const memory_node_t *at = memory_seek(root, &from, true);
 
     size_t rows = 0;
     size_t size = 0;
-    while (rows < query->len_max && size < query->size_max && at != nullptr && at->row.shard <= query->from.seq) {
+    while (rows < query->len_max && size < query->size_max) {
+        if (at == nullptr || at->row.shard > query->from.seq) {
+            break;
+        }
+
         if (memory_has_prefix(at->row.key, query->from.name)) {
             fn(context, index, &at->row);
             size += at->row.body.size;
@@ -473,28 +527,41 @@ static void memory_read_keys(const memory_store_t *self, const troupe_store_quer
     }
 }
 
-static troupe_err_t memory_read(troupe_store_t *store, const troupe_store_query_t *queries, size_t len,
-                                troupe_store_row_fn fn, void *context)
+/* Reads the cells or the log of one key, or the due cells of one shard. */
+static void memory_read_range(const memory_store_t *self, const troupe_store_query_t *query, size_t index,
+                              troupe_store_row_fn fn, void *context)
 {
     static const memory_table_t tables[] = {
         [TROUPE_STORE_CELLS] = MEMORY_CELLS, [TROUPE_STORE_LOG] = MEMORY_LOG, [TROUPE_STORE_DUE] = MEMORY_DUE};
+
+    memory_node_t *root = self->roots[tables[query->range]];
+    const memory_node_t *at = memory_seek(root, &query->from, true);
+    for (size_t rows = 0, size = 0; rows < query->len_max && size < query->size_max; rows++) {
+        if (at == nullptr || at->row.shard != query->from.shard) {
+            break;
+        }
+        if (at->table != MEMORY_DUE && memory_compare_texts(at->row.key, query->from.key) != 0) {
+            break;
+        }
+
+        fn(context, index, &at->row);
+        size += at->row.body.size;
+        at = memory_seek(root, &at->row, false);
+    }
+}
+
+static troupe_err_t memory_read(troupe_store_t *store, const troupe_store_query_t *queries, size_t len,
+                                troupe_store_row_fn fn, void *context)
+{
+    const memory_store_t *self = (memory_store_t *)store;
     for (size_t i = 0; i < len; i++) {
         const troupe_store_query_t *query = &queries[i];
-        if (query->range >= TROUPE_STORE_KEYS) {
-            (query->range == TROUPE_STORE_KEYS ? memory_read_keys : memory_read_all)((memory_store_t *)store, query, i,
-                                                                                     fn, context);
-            continue;
-        }
-        memory_node_t *root = ((memory_store_t *)store)->roots[tables[query->range]];
-        const memory_node_t *at = memory_seek(root, &query->from, true);
-        for (size_t rows = 0, size = 0; rows < query->len_max && size < query->size_max; rows++) {
-            if (at == nullptr || at->row.shard != query->from.shard ||
-                (at->table != MEMORY_DUE && memory_compare_texts(at->row.key, query->from.key) != 0)) {
-                break;
-            }
-            fn(context, i, &at->row);
-            size += at->row.body.size;
-            at = memory_seek(root, &at->row, false);
+        if (query->range < TROUPE_STORE_KEYS) {
+            memory_read_range(self, query, i, fn, context);
+        } else if (query->range == TROUPE_STORE_KEYS) {
+            memory_read_keys(self, query, i, fn, context);
+        } else {
+            memory_read_all(self, query, i, fn, context);
         }
     }
 
@@ -507,7 +574,8 @@ static void memory_clear(memory_store_t *self)
 {
     memory_begin(self);
     for (size_t i = 0; i < MEMORY_TABLES_LEN; i++) {
-        for (memory_node_t *node; (node = self->roots[i]) != nullptr;) {
+        while (self->roots[i] != nullptr) {
+            memory_node_t *node = self->roots[i];
             memory_unlink(self, node);
             trp_free(node);
         }
@@ -530,7 +598,7 @@ troupe_err_t trp_memory_store_copy(troupe_store_t *to, const troupe_store_t *fro
 
     for (memory_table_t table = 0; table < MEMORY_TABLES_LEN; table++) {
         memory_node_t *root = original->roots[table];
-        for (const memory_node_t *at = memory_seek(root, &(troupe_store_row_t){0}, true);
+        for (const memory_node_t *at = memory_seek(root, &(troupe_store_row_t){}, true);
              at != nullptr && err == TROUPE_OK; at = memory_seek(root, &at->row, false)) {
             err = memory_put(self, table, at->row);
         }
