@@ -31,9 +31,11 @@ troupe_err_t trp_engine_check_meta(troupe_store_t *store, trp_engine_meta_t *met
                         (unsigned long long)meta->version, (unsigned long long)version_max);
         return TROUPE_EVERSION;
     }
+
     if (known_id != 0 && (meta->id != known_id || meta->version != version_max)) {
         return trp_engine_fail(store, TROUPE_EBODY, "the database was replaced by another");
     }
+
     if (meta->version == 0) {
         if (trp_random_system(&meta->id, sizeof(meta->id)) != TROUPE_OK) {
             return trp_engine_fail(store, TROUPE_ESYSTEM, "the system gives no random numbers");

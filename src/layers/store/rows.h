@@ -76,6 +76,7 @@ static inline bool trp_store_rows_grow(const troupe_store_row_t *rows, size_t le
         has_state |= row->op == TROUPE_STORE_PUT && row->name.size == 0 && row->body.size > 0 &&
                      row->shard < TRP_STORE_OWN_SHARD;
     }
+
     return has_state && !has_trim;
 }
 

@@ -56,6 +56,7 @@ static PGconn *start_call(const PQconninfoOption *url, const char *const *host, 
     /* In an array, libpq fills empty values from the environment. In a connection string, they stay empty. */
     const char *keywords[START_OPTIONS_LEN_MAX + 3] = {"dbname"};
     const char *values[START_OPTIONS_LEN_MAX + 3] = {is_probe ? "" : "host='' hostaddr='' port=''"};
+
     size_t len = 1;
     for (; len < START_OPTIONS_LEN_MAX && url->keyword != nullptr; len++, url++) {
         keywords[len] = url->keyword;
@@ -66,6 +67,7 @@ static PGconn *start_call(const PQconninfoOption *url, const char *const *host, 
             }
         }
     }
+
     /* The last value of a keyword counts. */
     keywords[len] = "application_name";
     values[len] = "troupe";
@@ -118,6 +120,7 @@ static size_t start_list(const PQconninfoOption *effective, const PQconninfoOpti
             memcpy(server->options, options, sizeof(options));
         }
     }
+
     if (server->host >= hosts_len) {
         server->host = 0;
     }
@@ -145,11 +148,14 @@ static void start_look_up(trp_pg_server_t *server)
             continue;
         }
         server->addresses_len++;
+
+        /* The address that was current comes first. */
         if (strcmp(address, last) == 0) {
             memmove(server->addresses[1], server->addresses[0], (server->addresses_len - 1) * sizeof(last));
             memcpy(server->addresses[0], last, sizeof(last));
         }
     }
+
     freeaddrinfo(found);
 }
 
@@ -170,6 +176,7 @@ static bool start_merge(const PQconninfoOption *url, PQconninfoOption *merged[2]
         }
         PQfinish(probe);
     }
+
     return true;
 }
 
@@ -189,12 +196,14 @@ troupe_err_t trp_pg_check_sslmode(const PQconninfoOption *url)
     if (trp_pg_option(url, "sslmode")[0] != '\0' || getenv("PGSSLMODE") != nullptr) {
         return TROUPE_OK;
     }
+
     PQconninfoOption *merged[2];
     PGconn *failed = nullptr;
     if (!start_merge(url, merged, &failed)) { /* trp_pg_effective_options has found any other cause. */
         PQfinish(failed);
         return TROUPE_ENOMEM;
     }
+
     /* libpq does not tell its default from a `prefer` in a service file. */
     const bool is_chosen = strcmp(trp_pg_option(merged[0], "sslmode"), "prefer") != 0;
     troupe_err_t err = TROUPE_OK;
@@ -203,6 +212,7 @@ troupe_err_t trp_pg_check_sslmode(const PQconninfoOption *url)
         len = start_list(merged[0], merged[1], &server);
         err = start_is_local(&server) ? TROUPE_OK : TROUPE_EPERM;
     }
+
     PQconninfoFree(merged[0]);
     PQconninfoFree(merged[1]);
     return err;
@@ -230,10 +240,12 @@ static void start_default_authorities(char out[PATH_MAX])
     char texts[PATH_MAX];
     struct passwd user;
     struct passwd *found = nullptr;
+
     if (home == nullptr || home[0] == '\0') {
         (void)getpwuid_r(geteuid(), &user, texts, sizeof(texts), &found);
         home = found != nullptr ? found->pw_dir : "";
     }
+
     trp_text_format(out, PATH_MAX, "%s/.postgresql/root.crt", home);
 }
 
@@ -267,11 +279,13 @@ static PGconn *start_connect(trp_pg_start_t *start, const PQconninfoOption *url)
         if (!start_merge(url, merged, &failed)) {
             return failed;
         }
+
         atomic_store(&start->hosts_len, start_list(merged[0], merged[1], server));
         PQconninfoFree(merged[0]);
         PQconninfoFree(merged[1]);
         start_look_up(server);
     }
+
     const char *const host[] = {server->options[TRP_PG_HOST], server->addresses[server->address],
                                 server->options[TRP_PG_PORT]};
     return start_call(url, host, false);
@@ -283,6 +297,7 @@ static void *start_run(void *context)
     PQconninfoOption *url = PQconninfoParse(start->url, nullptr);
     atomic_store(&start->conn, url != nullptr ? start_connect(start, url) : nullptr);
     PQconninfoFree(url);
+
     (void)eventfd_write(start->fd, 1);
     trp_pg_start_destroy(&start);
     return nullptr;
@@ -294,6 +309,7 @@ trp_pg_start_t *trp_pg_start_create(const char *url, const trp_pg_server_t *serv
     if (start == nullptr) {
         return nullptr;
     }
+
     memcpy(start->url, url, strlen(url) + 1);
     start->server = *server;
     pthread_t thread;
@@ -303,6 +319,7 @@ trp_pg_start_t *trp_pg_start_create(const char *url, const trp_pg_server_t *serv
         (void)pthread_detach(thread);
         return start;
     }
+
     atomic_store(&start->refs, 1);
     trp_pg_start_destroy(&start);
     return nullptr;

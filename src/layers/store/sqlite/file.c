@@ -107,9 +107,11 @@ int trp_sqlite_file_allocate(trp_sqlite_file_t *file, uint64_t size)
     if (size > file->allocated && fstat(file->fd, &status) == 0 && (uint64_t)status.st_size > file->allocated) {
         file->allocated = (uint64_t)status.st_size;
     }
+
     if (size <= file->allocated) {
         return 0;
     }
+
     const int error = file_allocate(file->fd, file->allocated, size + FILE_GROWTH_SIZE);
     (void)trp_sqlite_file_has_changed(file);
     file->allocated = error == 0 ? size + FILE_GROWTH_SIZE : 0;
@@ -121,15 +123,18 @@ static bool file_reserve(trp_sqlite_file_t *file, const char *path, uint64_t siz
     if (file->reserve_fd >= 0) {
         return true;
     }
+
     char name[PATH_MAX];
     trp_text_format(name, sizeof(name), "%s-reserve", path);
     file->reserve_fd = open(name, O_RDWR | O_CREAT | O_EXCL | O_CLOEXEC, FILE_MODE);
     if (file->reserve_fd < 0) {
         return errno != ENOSPC && errno != EDQUOT;
     }
+
     if (file_allocate(file->reserve_fd, 0, size) != 0) {
         (void)trp_sqlite_file_release(file, path);
     }
+
     return file->reserve_fd >= 0;
 }
 
@@ -155,6 +160,7 @@ bool trp_sqlite_file_release(trp_sqlite_file_t *file, const char *path)
     if (stat(name, &status) == 0 && status.st_size == 0) {
         (void)unlink(name);
     }
+
     const bool is_held = file->reserve_fd >= 0;
     if (is_held) {
         (void)!ftruncate(file->reserve_fd, 0);
@@ -170,6 +176,7 @@ bool trp_sqlite_file_has_changed(trp_sqlite_file_t *file)
         (status.st_mtim.tv_sec == file->modified.tv_sec && status.st_mtim.tv_nsec == file->modified.tv_nsec)) {
         return false;
     }
+
     file->modified = status.st_mtim;
     file->allocated = 0; /* A checkpoint cuts off what was allocated ahead. */
     return true;
@@ -181,12 +188,14 @@ static bool file_lacks_turn(const trp_sqlite_file_t *file, uint64_t writer, uint
     sqlite3 *db = nullptr;
     sqlite3_stmt *statement = nullptr;
     trp_text_format(text, sizeof(text), "file:/proc/self/fd/%d?immutable=1", file->fd);
+
     int code = sqlite3_open_v2(text, &db, SQLITE_OPEN_READONLY | SQLITE_OPEN_URI, nullptr);
     if (code == SQLITE_OK) {
         /* In another program's checkpoint, the header can count pages that the file does not have yet. With this
          * setting, SQLite reads such a file. The schema and the one page of the writers are always there. */
         code = sqlite3_db_config(db, SQLITE_DBCONFIG_WRITABLE_SCHEMA, 1, nullptr);
     }
+
     trp_text_format(text, sizeof(text), "SELECT 1 FROM troupe_writers WHERE id = %llu AND turn >= %llu",
                     (unsigned long long)writer, (unsigned long long)turn);
     if (code == SQLITE_OK) {
@@ -195,6 +204,7 @@ static bool file_lacks_turn(const trp_sqlite_file_t *file, uint64_t writer, uint
     if (code == SQLITE_OK) {
         code = sqlite3_step(statement);
     }
+
     (void)sqlite3_finalize(statement);
     (void)sqlite3_close(db);
     return code == SQLITE_DONE || code == SQLITE_ERROR || code == SQLITE_CORRUPT || code == SQLITE_NOTADB;
