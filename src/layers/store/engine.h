@@ -31,7 +31,10 @@ troupe_err_t trp_engine_check_meta(troupe_store_t *store, trp_engine_meta_t *met
 /* The last id of a range, for SQL's signed numbers. It is below `first` if the range is empty. */
 static inline uint64_t trp_engine_last_id(uint64_t first, uint64_t len)
 {
-    return len > INT64_MAX - first ? INT64_MAX : first + len - 1;
+    if (len > INT64_MAX - first) {
+        return INT64_MAX;
+    }
+    return first + len - 1;
 }
 
 #endif

@@ -32,13 +32,19 @@ constexpr uint32_t TRP_STORE_OUTBOX_NAME_SIZE = 24;
 /* The parts of an outbox cell's name. A malformed name comes before all others. */
 static inline uint64_t trp_store_outbox_clock(const troupe_store_row_t *cell)
 {
-    return cell->name.size == TRP_STORE_OUTBOX_NAME_SIZE ? trp_load_be64(cell->name.data) : 0;
+    if (cell->name.size != TRP_STORE_OUTBOX_NAME_SIZE) {
+        return 0;
+    }
+    return trp_load_be64(cell->name.data);
 }
 
 /* Never 0. */
 static inline uint64_t trp_store_outbox_source(const troupe_store_row_t *cell)
 {
-    return cell->name.size == TRP_STORE_OUTBOX_NAME_SIZE ? trp_load_be64(cell->name.data + 8) | 1u : 1u;
+    if (cell->name.size != TRP_STORE_OUTBOX_NAME_SIZE) {
+        return 1;
+    }
+    return trp_load_be64(cell->name.data + 8) | 1u;
 }
 
 static inline bool trp_store_row_fills_outbox(const troupe_store_row_t *row)
@@ -60,21 +66,44 @@ static inline troupe_store_row_t trp_store_cluster_row(const char *name)
                                 .body = troupe_text_from(name)};
 }
 
+/* Whether the row adds data, whatever else its batch holds. */
+static inline bool trp_store_row_grows(const troupe_store_row_t *row)
+{
+    if (row->op == TROUPE_STORE_APPEND && row->name.size == 0) {
+        return true;
+    }
+    if (trp_store_row_fills_outbox(row) || (row->op == TROUPE_STORE_PUT && row->shard == TRP_STORE_DELAYED_SHARD)) {
+        return true;
+    }
+    return row->shard == TRP_STORE_RESULTS_SHARD && row->type.size > 0 && row->seq != TRP_STORE_MOVED_SEQ;
+}
+
+static inline bool trp_store_row_puts_state(const troupe_store_row_t *row)
+{
+    if (row->op != TROUPE_STORE_PUT) {
+        return false;
+    }
+    return row->name.size == 0 && row->body.size > 0 && row->shard < TRP_STORE_OWN_SHARD;
+}
+
 /* Whether rows add to the program's data: an entry, a job's value, an event, or a state that replaces no events. A full
  * database refuses these, and keeps its last room for leases, positions, moved rows, retention and deletion. */
 static inline bool trp_store_rows_grow(const troupe_store_row_t *rows, size_t len)
 {
     bool has_state = false;
     bool has_trim = false;
-    for (const troupe_store_row_t *row = rows; len > 0; row++, len--) {
-        if ((row->op == TROUPE_STORE_APPEND && row->name.size == 0) || trp_store_row_fills_outbox(row) ||
-            (row->op == TROUPE_STORE_PUT && row->shard == TRP_STORE_DELAYED_SHARD) ||
-            (row->shard == TRP_STORE_RESULTS_SHARD && row->type.size > 0 && row->seq != TRP_STORE_MOVED_SEQ)) {
+    for (size_t i = 0; i < len; i++) {
+        const troupe_store_row_t *row = &rows[i];
+        if (trp_store_row_grows(row)) {
             return true;
         }
-        has_trim |= row->op == TROUPE_STORE_TRIM || row->shard == TRP_STORE_TRIMS_SHARD;
-        has_state |= row->op == TROUPE_STORE_PUT && row->name.size == 0 && row->body.size > 0 &&
-                     row->shard < TRP_STORE_OWN_SHARD;
+
+        if (row->op == TROUPE_STORE_TRIM || row->shard == TRP_STORE_TRIMS_SHARD) {
+            has_trim = true;
+        }
+        if (trp_store_row_puts_state(row)) {
+            has_state = true;
+        }
     }
 
     return has_state && !has_trim;

@@ -79,7 +79,7 @@ static PGconn *start_call(const PQconninfoOption *url, const char *const *host, 
 static size_t start_count(const char *list)
 {
     size_t len = 1;
-    for (; (list = strchr(list, ',')) != nullptr; list++) {
+    for (const char *comma = strchr(list, ','); comma != nullptr; comma = strchr(comma + 1, ',')) {
         len++;
     }
     return len;
@@ -112,13 +112,22 @@ static size_t start_list(const PQconninfoOption *effective, const PQconninfoOpti
             start_pick(options[i], trp_pg_option(effective, start_keywords[i]), n % len);
             start_pick(filler, trp_pg_option(fallback, start_keywords[i]), n % len);
             if (options[i][0] == '\0' && filler[0] != '\0') {
-                is_listed = is_listed || strcmp(filler, START_DEFAULT_PORT) != 0;
+                if (strcmp(filler, START_DEFAULT_PORT) != 0) {
+                    is_listed = true;
+                }
                 trp_text_copy(options[i], sizeof(options[i]), n < len ? filler : "");
             }
         }
-        if (is_listed && (hosts_len++ == server->host || n == 0)) {
+
+        if (!is_listed) {
+            continue;
+        }
+
+        /* The first host stands in if the server's index is beyond the list. */
+        if (hosts_len == server->host || n == 0) {
             memcpy(server->options, options, sizeof(options));
         }
+        hosts_len++;
     }
 
     if (server->host >= hosts_len) {
@@ -127,20 +136,31 @@ static size_t start_list(const PQconninfoOption *effective, const PQconninfoOpti
     return hosts_len;
 }
 
+/* An empty host is libpq's default socket. */
+static bool start_is_socket(const char *host)
+{
+    return host[0] == '\0' || host[0] == '/' || host[0] == '@';
+}
+
 /* Keeps the resolver's order, as libpq does. If the lookup fails, libpq gets the name, and reports the reason. */
 static void start_look_up(trp_pg_server_t *server)
 {
-    const char *host = server->options[TRP_PG_HOST];
     char last[TRP_ADDRESS_NUMERIC_SIZE];
-    struct addrinfo *found = nullptr;
     trp_text_copy(last, sizeof(last), server->addresses[server->address]);
     trp_text_copy(server->addresses[0], sizeof(last), server->options[TRP_PG_HOSTADDR]);
     server->addresses_len = 0;
     server->address = 0;
-    if (server->addresses[0][0] != '\0' || host[0] == '\0' || host[0] == '/' || host[0] == '@' ||
-        getaddrinfo(host, nullptr, &(struct addrinfo){.ai_socktype = SOCK_STREAM}, &found) != 0) {
+
+    const char *host = server->options[TRP_PG_HOST];
+    if (server->addresses[0][0] != '\0' || start_is_socket(host)) {
         return;
     }
+
+    struct addrinfo *found = nullptr;
+    if (getaddrinfo(host, nullptr, &(struct addrinfo){.ai_socktype = SOCK_STREAM}, &found) != 0) {
+        return;
+    }
+
     for (const struct addrinfo *at = found; at != nullptr && server->addresses_len < TRP_ADDRESS_LIST_LEN_MAX;
          at = at->ai_next) {
         char *address = server->addresses[server->addresses_len];
@@ -163,8 +183,10 @@ static void start_look_up(trp_pg_server_t *server)
  * both. If that fails, there is nothing to free, and `ret_failed` gets a connection whose message says why. */
 static bool start_merge(const PQconninfoOption *url, PQconninfoOption *merged[2], PGconn **ret_failed)
 {
-    const char *const no_host[TRP_PG_HOST_OPTIONS_LEN] = {0};
-    merged[0] = merged[1] = nullptr;
+    const char *const no_host[TRP_PG_HOST_OPTIONS_LEN] = {};
+    merged[0] = nullptr;
+    merged[1] = nullptr;
+
     for (size_t i = 0; i < 2; i++) {
         PGconn *probe = start_call(url, i == 0 ? nullptr : no_host, true);
         merged[i] = PQconninfo(probe);
@@ -187,7 +209,7 @@ static bool start_is_local(const trp_pg_server_t *server)
     if (host[0] == '\0') {
         host = server->options[TRP_PG_HOST];
     }
-    return host[0] == '\0' || host[0] == '/' || host[0] == '@' || trp_address_is_loopback(host);
+    return start_is_socket(host) || trp_address_is_loopback(host);
 }
 
 troupe_err_t trp_pg_check_sslmode(const PQconninfoOption *url)
@@ -210,7 +232,9 @@ troupe_err_t trp_pg_check_sslmode(const PQconninfoOption *url)
     for (size_t i = 0, len = 1; !is_chosen && err == TROUPE_OK && i < len; i++) {
         trp_pg_server_t server = {.host = i};
         len = start_list(merged[0], merged[1], &server);
-        err = start_is_local(&server) ? TROUPE_OK : TROUPE_EPERM;
+        if (!start_is_local(&server)) {
+            err = TROUPE_EPERM;
+        }
     }
 
     PQconninfoFree(merged[0]);
@@ -267,7 +291,10 @@ troupe_err_t trp_pg_check_authorities(const PQconninfoOption *effective)
     }
 
     const bool is_system = strcmp(path, "system") == 0 && PQlibVersion() >= START_SYSTEM_AUTHORITIES_VERSION;
-    return is_system || access(path, F_OK) == 0 || errno != ENOENT ? TROUPE_OK : TROUPE_ENOENT;
+    if (!is_system && access(path, F_OK) != 0 && errno == ENOENT) {
+        return TROUPE_ENOENT;
+    }
+    return TROUPE_OK;
 }
 
 static PGconn *start_connect(trp_pg_start_t *start, const PQconninfoOption *url)
@@ -295,7 +322,11 @@ static void *start_run(void *context)
 {
     trp_pg_start_t *start = context;
     PQconninfoOption *url = PQconninfoParse(start->url, nullptr);
-    atomic_store(&start->conn, url != nullptr ? start_connect(start, url) : nullptr);
+    PGconn *conn = nullptr;
+    if (url != nullptr) {
+        conn = start_connect(start, url);
+    }
+    atomic_store(&start->conn, conn);
     PQconninfoFree(url);
 
     (void)eventfd_write(start->fd, 1);
@@ -312,9 +343,10 @@ trp_pg_start_t *trp_pg_start_create(const char *url, const trp_pg_server_t *serv
 
     memcpy(start->url, url, strlen(url) + 1);
     start->server = *server;
-    pthread_t thread;
     atomic_init(&start->refs, 2);
     start->fd = eventfd(0, EFD_CLOEXEC);
+
+    pthread_t thread;
     if (start->fd >= 0 && trp_thread_start("troupe-lookup", start_run, start, &thread) == TROUPE_OK) {
         (void)pthread_detach(thread);
         return start;

@@ -28,7 +28,10 @@ constexpr uint64_t FILE_GROWTH_SIZE = UINT64_C(128) * 1024;
 static int file_lock(int fd, short type, off_t at, off_t size)
 {
     struct flock lock = {.l_type = type, .l_whence = SEEK_SET, .l_start = at, .l_len = size};
-    return fcntl(fd, F_OFD_SETLK, &lock) == 0 ? 0 : errno;
+    if (fcntl(fd, F_OFD_SETLK, &lock) != 0) {
+        return errno;
+    }
+    return 0;
 }
 
 /* A new child may still share the description, so closing alone could leave its locks. */
@@ -45,7 +48,11 @@ static void file_close(int *fd)
 /* An existing file is not opened, because closing it would end the locks of other connections in this process. */
 void trp_sqlite_file_create(const char *path)
 {
-    const int fd = access(path, F_OK) != 0 ? open(path, O_WRONLY | O_CREAT | O_CLOEXEC, FILE_MODE) : -1;
+    if (access(path, F_OK) == 0) {
+        return;
+    }
+
+    const int fd = open(path, O_WRONLY | O_CREAT | O_CLOEXEC, FILE_MODE);
     if (fd >= 0) {
         (void)close(fd);
     }
@@ -54,13 +61,19 @@ void trp_sqlite_file_create(const char *path)
 int trp_sqlite_file_open(trp_sqlite_file_t *file, const char *path)
 {
     file->fd = trp_fork_claim(open(path, O_RDWR | O_CREAT | O_CLOEXEC, FILE_MODE));
-    return file->fd < 0 ? errno : file_lock(file->fd, F_WRLCK, FILE_NODE_AT, 1);
+    if (file->fd < 0) {
+        return errno;
+    }
+    return file_lock(file->fd, F_WRLCK, FILE_NODE_AT, 1);
 }
 
 int trp_sqlite_file_open_to_read(trp_sqlite_file_t *file, const char *path)
 {
     file->fd = trp_fork_claim(open(path, O_RDONLY | O_CLOEXEC));
-    return file->fd < 0 ? errno : file_lock(file->fd, F_RDLCK, FILE_NODE_AT, 1);
+    if (file->fd < 0) {
+        return errno;
+    }
+    return file_lock(file->fd, F_RDLCK, FILE_NODE_AT, 1);
 }
 
 int trp_sqlite_file_share(trp_sqlite_file_t *file, const char *path)
@@ -71,8 +84,14 @@ int trp_sqlite_file_share(trp_sqlite_file_t *file, const char *path)
     if (file->shm_fd < 0 && errno != ENOENT) { /* A program's own VFS may have no such file. */
         return errno;
     }
-    const int error = file->shm_fd >= 0 ? file_lock(file->shm_fd, F_RDLCK, FILE_SHM_IN_USE_AT, 1) : 0;
-    return error != 0 ? error : file_lock(file->fd, F_RDLCK, FILE_SHARED_AT, FILE_SHARED_SIZE);
+
+    if (file->shm_fd >= 0) {
+        const int error = file_lock(file->shm_fd, F_RDLCK, FILE_SHM_IN_USE_AT, 1);
+        if (error != 0) {
+            return error;
+        }
+    }
+    return file_lock(file->fd, F_RDLCK, FILE_SHARED_AT, FILE_SHARED_SIZE);
 }
 
 /* Newer releases of SQLite make no checkpoint at their close while the WAL's index has another lock. */
@@ -98,7 +117,10 @@ void trp_sqlite_file_close(trp_sqlite_file_t *file)
 static int file_allocate(int fd, uint64_t from, uint64_t to)
 {
     const bool is_done = fallocate(fd, FALLOC_FL_KEEP_SIZE, (off_t)from, (off_t)(to - from)) == 0;
-    return !is_done && (errno == ENOSPC || errno == EDQUOT) ? errno : 0;
+    if (!is_done && (errno == ENOSPC || errno == EDQUOT)) {
+        return errno;
+    }
+    return 0;
 }
 
 int trp_sqlite_file_allocate(trp_sqlite_file_t *file, uint64_t size)
@@ -207,7 +229,9 @@ static bool file_lacks_turn(const trp_sqlite_file_t *file, uint64_t writer, uint
 
     (void)sqlite3_finalize(statement);
     (void)sqlite3_close(db);
-    return code == SQLITE_DONE || code == SQLITE_ERROR || code == SQLITE_CORRUPT || code == SQLITE_NOTADB;
+
+    const bool is_damaged = code == SQLITE_ERROR || code == SQLITE_CORRUPT || code == SQLITE_NOTADB;
+    return code == SQLITE_DONE || is_damaged;
 }
 
 /* No lock protects the read, so it can meet a page that a checkpoint has half written. */
@@ -224,23 +248,33 @@ bool trp_sqlite_file_lacks_turn(const trp_sqlite_file_t *file, uint64_t writer, 
 static int file_sync(const char *path)
 {
     const int fd = trp_fork_claim(open(path, O_RDONLY | O_CLOEXEC));
-    const int error = fd >= 0 && fsync(fd) == 0 ? 0 : errno;
-    if (fd >= 0) {
-        (void)close(fd);
+    if (fd < 0) {
+        return errno;
     }
+
+    int error = 0;
+    if (fsync(fd) != 0) {
+        error = errno;
+    }
+    (void)close(fd);
     return error;
 }
 
 int trp_sqlite_file_publish(const char *from, const char *to)
 {
+    const int error = file_sync(from);
+    if (error != 0) {
+        return error;
+    }
+
+    if (renameat2(AT_FDCWD, from, AT_FDCWD, to, RENAME_NOREPLACE) != 0) {
+        if (errno != EINVAL || link(from, to) != 0) { /* NFS has no such rename. */
+            return errno;
+        }
+    }
+
     char folder[PATH_MAX];
     trp_text_copy(folder, sizeof(folder), to);
-    int error = file_sync(from);
-    if (error == 0 && renameat2(AT_FDCWD, from, AT_FDCWD, to, RENAME_NOREPLACE) != 0) {
-        error = errno == EINVAL && link(from, to) == 0 ? 0 : errno; /* NFS has no such rename. */
-    }
-    if (error == 0) {
-        (void)file_sync(dirname(folder)); /* NOLINT(concurrency-mt-unsafe): glibc's is. */
-    }
-    return error;
+    (void)file_sync(dirname(folder)); /* NOLINT(concurrency-mt-unsafe): glibc's is. */
+    return 0;
 }

@@ -60,13 +60,24 @@ constexpr int SQLITE_RUN_BODY = 9; /* The parameter of the first body. The other
 
 static inline bool sqlite_is_run(const troupe_store_row_t *rows, size_t len)
 {
-    bool is_run = len >= SQLITE_RUN_LEN;
-    for (size_t i = 0; i < SQLITE_RUN_LEN && is_run; i++) {
-        is_run = rows[i].op == TROUPE_STORE_APPEND && rows[i].shard == rows->shard && rows[i].seq == rows->seq + i &&
-                 rows[i].time_ms == rows->time_ms && rows[i].version == rows->version && rows[i].body.size > 0 &&
-                 troupe_text_equal(rows[i].key, rows->key) && troupe_text_equal(rows[i].type, rows->type);
+    if (len < SQLITE_RUN_LEN) {
+        return false;
     }
-    return is_run;
+
+    for (size_t i = 0; i < SQLITE_RUN_LEN; i++) {
+        const troupe_store_row_t *row = &rows[i];
+        if (row->op != TROUPE_STORE_APPEND || row->shard != rows->shard || row->seq != rows->seq + i) {
+            return false;
+        }
+        if (row->time_ms != rows->time_ms || row->version != rows->version || row->body.size == 0) {
+            return false;
+        }
+        if (!troupe_text_equal(row->key, rows->key) || !troupe_text_equal(row->type, rows->type)) {
+            return false;
+        }
+    }
+
+    return true;
 }
 
 /* Parameters: ?1 writer, ?2 shard, ?3 seq, ?4 time_ms, ?5 version, ?6 key, ?7 name, ?8 type, ?9 body. */
