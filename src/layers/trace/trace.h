@@ -138,7 +138,8 @@ void trp_trace_set_state(trp_trace_context_t *context, const void *value, size_t
 
 static inline troupe_text_t trp_trace_state(const trp_trace_context_t *context)
 {
-    return (troupe_text_t){.data = context->state_size > 0 ? context->state : "", .size = context->state_size};
+    const char *data = context->state_size > 0 ? context->state : "";
+    return (troupe_text_t){.data = data, .size = context->state_size};
 }
 
 /* For the core's asks and requests (trace.c). */
@@ -174,9 +175,11 @@ static inline trp_span_t *trp_span_begin(trp_tracer_t *tracer, trp_span_kind_t k
     if (is_root) {
         trp_trace_start(tracer, context);
     }
-    return TRP_UNLIKELY(trp_trace_is_sampled(context)) && tracer->rate.per_s != 0
-               ? trp_span_record(tracer, kind, context, is_root)
-               : nullptr;
+
+    if (TRP_UNLIKELY(trp_trace_is_sampled(context)) && tracer->rate.per_s != 0) {
+        return trp_span_record(tracer, kind, context, is_root);
+    }
+    return nullptr;
 }
 
 void trp_span_name(trp_span_t *span, troupe_text_t subject, troupe_text_t member);
