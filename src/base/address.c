@@ -25,11 +25,13 @@ bool trp_address_split(const char *text, char *ret_host, size_t capacity, uint16
     if (colon == nullptr || colon == text || trp_text_parse_u64(colon + 1, UINT16_MAX, &port) != TROUPE_OK) {
         return false;
     }
+
     const size_t bracket = trp_address_has_brackets(text) ? 1 : 0;
     const size_t size = (size_t)(colon - text) - 2 * bracket;
     if (size >= capacity) {
         return false;
     }
+
     memcpy(ret_host, text + bracket, size);
     ret_host[size] = '\0';
     *ret_port = (uint16_t)port;
@@ -42,6 +44,7 @@ bool trp_address_is_loopback(const char *host)
     if (inet_pton(AF_INET, host, &v4) == 1) {
         return (ntohl(v4.s_addr) >> 24) == 127;
     }
+
     struct in6_addr v6;
     if (inet_pton(AF_INET6, host, &v6) == 1) {
         return IN6_IS_ADDR_LOOPBACK(&v6);
@@ -87,6 +90,7 @@ void trp_address_look_up(const char *host, uint16_t port, int first_family, trp_
     if (first_family != AF_UNSPEC) {
         address_add_family(list, found, first_family == AF_INET ? AF_INET6 : AF_INET, port);
     }
+
     freeaddrinfo(found);
     list->problem = list->len == 0 ? "the name has no IP address" : nullptr;
 }

@@ -31,6 +31,7 @@ static bool arena_take_here(troupe_memory_t *memory, size_t size, void **ret_dat
     if (memory->left < gap || memory->left - gap < size) {
         return false;
     }
+
     *ret_data = memory->at + gap;
     memory->at += gap + size;
     memory->left -= gap + size;
@@ -46,10 +47,12 @@ static troupe_err_t arena_grow(troupe_memory_t *memory, size_t size)
     }
     wanted = trp_max(wanted, size);
     wanted = trp_min(wanted, allowed);
+
     arena_block_t *block = trp_alloc(sizeof(*block) + wanted);
     if (block == nullptr) {
         return TROUPE_ENOMEM;
     }
+
     block->next = memory->blocks;
     memory->blocks = block;
     memory->at = (char *)(block + 1);
@@ -63,13 +66,16 @@ troupe_err_t troupe_memory_take(troupe_memory_t *memory, size_t size, void **ret
     if (memory == nullptr || ret_data == nullptr) {
         return TROUPE_EINVAL;
     }
+
     if (memory->at == nullptr && memory->room != nullptr) {
         memory->at = memory->room;
         memory->left = memory->room_size;
     }
+
     if (memory->at != nullptr && arena_take_here(memory, size, ret_data)) {
         return TROUPE_OK;
     }
+
     TROUPE_TRY(arena_grow(memory, size));
     (void)arena_take_here(memory, size, ret_data);
     return TROUPE_OK;
@@ -80,12 +86,14 @@ void troupe_memory_free(troupe_memory_t *memory)
     if (memory == nullptr) {
         return;
     }
+
     arena_block_t *block = memory->blocks;
     while (block != nullptr) {
         arena_block_t *next = block->next;
         trp_free(block);
         block = next;
     }
+
     memory->at = nullptr;
     memory->left = 0;
     memory->allocated = 0;

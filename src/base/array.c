@@ -16,6 +16,7 @@ uint32_t trp_array_grow(void *items_p, size_t item_size, size_t capacity, size_t
     if (wanted > UINT32_MAX || wanted > SIZE_MAX / item_size) {
         return (uint32_t)capacity;
     }
+
     /* The owner's pointer has another type than void *, so it is copied and not cast. */
     void *items = nullptr;
     memcpy(&items, items_p, sizeof(items));
@@ -23,6 +24,7 @@ uint32_t trp_array_grow(void *items_p, size_t item_size, size_t capacity, size_t
     if (items == nullptr) {
         return (uint32_t)capacity;
     }
+
     memcpy(items_p, &items, sizeof(items));
     return (uint32_t)wanted;
 }

@@ -28,10 +28,12 @@ static uint64_t backoff_delay(const trp_backoff_t *backoff)
 uint64_t trp_backoff_next(trp_backoff_t *backoff, trp_random_t *random)
 {
     TRP_ASSERT(backoff->min_ns > 0);
+
     uint64_t delay = backoff_delay(backoff);
     if (backoff->attempts < UINT32_MAX) {
         backoff->attempts++;
     }
+
     double cut = (double)delay * backoff->jitter * trp_random_unit(random);
     uint64_t cut_ns = (uint64_t)cut;
     return cut_ns >= delay ? 0 : delay - cut_ns;

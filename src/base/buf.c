@@ -52,20 +52,24 @@ static size_t buf_next_capacity(const trp_buf_t *buf, size_t needed)
 troupe_err_t trp_buf_reserve(trp_buf_t *buf, size_t extra)
 {
     TRP_ASSERT(buf->size <= buf->capacity);
+
     if (extra <= buf->capacity - buf->size) {
         return TROUPE_OK;
     }
     if (buf->size > buf->limit || extra > buf->limit - buf->size) {
         return TROUPE_ETOOBIG;
     }
+
     size_t capacity = buf_next_capacity(buf, buf->size + extra);
     if (buf->owner != nullptr && capacity > TRP_BUF_SMALL_MAX && !buf->owner->on_grow(buf->owner, buf)) {
         return TROUPE_ENOMEM;
     }
+
     uint8_t *data = trp_realloc(buf->data, capacity);
     if (data == nullptr) {
         return TROUPE_ENOMEM;
     }
+
     buf->data = data;
     buf->capacity = capacity;
     return TROUPE_OK;
@@ -74,10 +78,12 @@ troupe_err_t trp_buf_reserve(trp_buf_t *buf, size_t extra)
 troupe_err_t trp_buf_append(trp_buf_t *buf, const void *data, size_t size)
 {
     TRP_ASSERT(data != nullptr || size == 0);
+
     troupe_err_t err = trp_buf_reserve(buf, size);
     if (err != TROUPE_OK || size == 0) {
         return err;
     }
+
     memcpy(buf->data + buf->size, data, size);
     buf->size += size;
     return TROUPE_OK;
@@ -114,6 +120,7 @@ troupe_err_t trp_buf_append_block(trp_buf_t *buf, const void *data, size_t size)
     if (err == TROUPE_OK) {
         err = trp_buf_append(buf, data, size);
     }
+
     if (err != TROUPE_OK) {
         buf->size = before;
     }
@@ -126,14 +133,17 @@ troupe_err_t trp_buf_append_format(trp_buf_t *buf, const char *format, ...)
     va_start(args, format);
     int size = vsnprintf(nullptr, 0, format, args);
     va_end(args);
+
     if (size < 0) {
         return TROUPE_EINVAL;
     }
+
     /* One byte more for the zero that vsnprintf insists on; it doesn't count as written. */
     TROUPE_TRY(trp_buf_reserve(buf, (size_t)size + 1));
     va_start(args, format);
     (void)vsnprintf((char *)buf->data + buf->size, (size_t)size + 1, format, args);
     va_end(args);
+
     buf->size += (size_t)size;
     return TROUPE_OK;
 }
@@ -144,6 +154,7 @@ void trp_buf_consume(trp_buf_t *buf, size_t size)
     if (size == 0) {
         return;
     }
+
     buf->size -= size;
     memmove(buf->data, buf->data + size, buf->size);
 }

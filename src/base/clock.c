@@ -52,6 +52,7 @@ int trp_clock_poll_ms(uint64_t deadline_ns)
     if (deadline_ns <= now) {
         return 0;
     }
+
     uint64_t ms = (deadline_ns - now + TRP_NS_PER_MS - 1) / TRP_NS_PER_MS;
     return ms > INT_MAX ? INT_MAX : (int)ms;
 }

@@ -16,6 +16,7 @@ const char *troupe_err_name(troupe_err_t err)
         TROUPE_ERROR_TABLE(ERROR_NAME)
 #undef ERROR_NAME
     }
+
     return "TROUPE_E?";
 }
 
@@ -28,6 +29,7 @@ const char *troupe_err_text(troupe_err_t err)
         TROUPE_ERROR_TABLE(ERROR_TEXT)
 #undef ERROR_TEXT
     }
+
     return "an error of no known number";
 }
 

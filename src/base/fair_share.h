@@ -16,7 +16,7 @@
 
 constexpr uint32_t TRP_FAIR_SHARE_OF_REST = 2;
 
-/* Whether one who has `own` of the `used` may have `more`, when there are `max` for all. */
+/* Whether a user that has `own` of the `used` may have `more`, when there are `max` for all. */
 static inline bool trp_fair_share_allows(uint64_t own, uint64_t used, uint64_t max, uint64_t more)
 {
     if (used > max || more > max - used) {

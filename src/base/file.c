@@ -47,8 +47,10 @@ static troupe_err_t file_read_all(int fd, size_t size_max, char *out, size_t *re
         if (got == 0) {
             break;
         }
+
         size += (size_t)got;
     }
+
     out[size] = '\0';
     *ret_size = size;
     return TROUPE_OK;
@@ -58,6 +60,7 @@ static troupe_err_t file_read(const char *path, size_t size_max, mode_t forbidde
 {
     TRP_DEFER_CANCEL();
     TRP_ASSERT(path != nullptr);
+
     TRP_CLEANUP(file_close)
     int fd = open(trp_file_path_usable(path), O_RDONLY | O_CLOEXEC | O_NOCTTY);
     struct stat about;
@@ -67,6 +70,7 @@ static troupe_err_t file_read(const char *path, size_t size_max, mode_t forbidde
     if ((about.st_mode & forbidden) != 0) {
         return TROUPE_EPERM;
     }
+
     /* A file that says its size needs no more; pipes and those of /proc don't say it. */
     bool is_sized = S_ISREG(about.st_mode) && about.st_size > 0 && (size_t)about.st_size < size_max;
     size_t room = is_sized ? (size_t)about.st_size + 1 : size_max;
@@ -74,6 +78,7 @@ static troupe_err_t file_read(const char *path, size_t size_max, mode_t forbidde
     if (text == nullptr) {
         return TROUPE_ENOMEM;
     }
+
     troupe_err_t err = file_read_all(fd, room, text, ret_size);
     if (err != TROUPE_OK) {
         int saved = errno;
@@ -81,6 +86,7 @@ static troupe_err_t file_read(const char *path, size_t size_max, mode_t forbidde
         errno = saved;
         return err;
     }
+
     *ret_text = text;
     return TROUPE_OK;
 }
@@ -105,10 +111,11 @@ static bool file_write_all(int fd, const char *data, size_t size)
         data += put > 0 ? put : 0;
         size -= put > 0 ? (size_t)put : 0;
     }
+
     return true;
 }
 
-/* No link is followed: who may write to the folder can't have another file overwritten. */
+/* No link is followed, so someone who may write to the folder can't have another file overwritten. */
 static bool file_write(const char *path, const void *data, size_t size)
 {
     const int flags = O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC | O_NOFOLLOW;
@@ -127,12 +134,14 @@ static bool file_sync_folder(char *path)
 troupe_err_t trp_file_replace(const char *path, const void *data, size_t size)
 {
     TRP_ASSERT(path != nullptr);
+
     path = trp_file_path_usable(path);
     size_t room = strlen(path) + sizeof(FILE_BESIDE);
     char *beside = trp_alloc(room);
     if (beside == nullptr) {
         return TROUPE_ENOMEM;
     }
+
     trp_text_format(beside, room, "%s" FILE_BESIDE, path);
     bool is_done = file_write(beside, data, size) && rename(beside, path) == 0;
     int saved = errno;
@@ -142,6 +151,7 @@ troupe_err_t trp_file_replace(const char *path, const void *data, size_t size)
     } else {
         (void)unlink(beside);
     }
+
     trp_free(beside);
     errno = saved;
     return is_done ? TROUPE_OK : TROUPE_ESYSTEM;

@@ -69,6 +69,7 @@ int trp_file_path_check_writable(const char *path)
     if (stat(path, &about) != 0) {
         return errno == ENOENT ? trp_file_path_check_folder(path) : errno;
     }
+
     if (S_ISDIR(about.st_mode)) {
         return EISDIR;
     }

@@ -34,8 +34,10 @@ static void fork_set(int fd, uint64_t identity)
     if (fd < 0 || fd >= FORK_DESCRIPTORS_MAX) {
         return;
     }
+
     atomic_store_explicit(&fork_identities[fd], identity, memory_order_relaxed);
 
+    /* Raises the length to cover the descriptor, unless another thread raises it further. */
     int len = atomic_load(&fork_len);
     while (len <= fd && !atomic_compare_exchange_weak(&fork_len, &len, fd + 1)) {
     }
@@ -64,6 +66,7 @@ static void fork_on_child(void)
 {
     TRP_DEFER_CANCEL();
     const int saved = errno;
+
     const int len = atomic_exchange(&fork_len, 0);
     for (int fd = 0; fd < len; fd++) {
         const uint64_t identity = atomic_exchange_explicit(&fork_identities[fd], 0, memory_order_relaxed);
@@ -71,6 +74,7 @@ static void fork_on_child(void)
             (void)close(fd);
         }
     }
+
     errno = saved;
 }
 

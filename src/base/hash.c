@@ -45,6 +45,7 @@ static inline void hash_load_tail(const uint8_t *data, size_t size, uint64_t *re
 uint64_t trp_hash_stable(const void *data, size_t size, uint64_t seed)
 {
     TRP_ASSERT_DEBUG(data != nullptr || size == 0);
+
     const uint8_t *at = data;
     size_t left = size;
     uint64_t secret = hash_fold(seed ^ HASH_K0, HASH_K1);
@@ -54,6 +55,7 @@ uint64_t trp_hash_stable(const void *data, size_t size, uint64_t seed)
         at += 16;
         left -= 16;
     }
+
     uint64_t a = 0;
     uint64_t b = 0;
     hash_load_tail(at, left, &a, &b);

@@ -33,12 +33,14 @@ troupe_err_t trp_hash_table_resize(trp_hash_table_t *table, const trp_hash_kind_
     if (other.slots == nullptr) {
         return TROUPE_ENOMEM;
     }
+
     for (size_t at = 0; other.len < table->len; at++) {
         const void *slot = trp_hash_table_at(table, kind, at);
         if (trp_hash_table_is_used(kind, slot)) {
             memcpy(trp_hash_table_add(&other, kind, kind->hash(slot, context)), slot, kind->slot_size);
         }
     }
+
     trp_free(table->slots);
     *table = other;
     return TROUPE_OK;

@@ -98,6 +98,7 @@ static TRP_ALWAYS_INLINE void *trp_hash_table_probe(const trp_hash_table_t *tabl
 static TRP_ALWAYS_INLINE void *trp_hash_table_find(const trp_hash_table_t *table, const trp_hash_kind_t *kind,
                                                    uint64_t hash, trp_hash_match_fn matches, const void *key)
 {
+    /* An empty table may have no slots to probe. */
     void *slot = table->len > 0 ? trp_hash_table_probe(table, kind, hash, matches, key) : nullptr;
     return slot != nullptr && trp_hash_table_is_used(kind, slot) ? slot : nullptr;
 }
@@ -115,6 +116,7 @@ static TRP_ALWAYS_INLINE void trp_hash_table_remove(trp_hash_table_t *table, con
                                                     const void *context)
 {
     TRP_ASSERT(trp_hash_table_is_used(kind, slot));
+
     const trp_hash_table_t same = *table;
     size_t gap = (size_t)((char *)slot - (char *)same.slots) / kind->slot_size;
     for (size_t at = (gap + 1) & same.mask;; at = (at + 1) & same.mask) {
@@ -128,6 +130,7 @@ static TRP_ALWAYS_INLINE void trp_hash_table_remove(trp_hash_table_t *table, con
             gap = at;
         }
     }
+
     memset(slot, 0, kind->tag_size);
     table->len = same.len - 1;
 }

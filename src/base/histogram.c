@@ -5,6 +5,7 @@
 
 void trp_histogram_add(trp_histogram_t *histogram, uint64_t ns)
 {
+    /* The highest bit gives the power of two, and the two bits below it the step within that power. */
     const uint32_t power = 63u - (uint32_t)__builtin_clzll(ns | 4u);
     const uint32_t step = 4 * power + ((uint32_t)(ns >> (power - 2)) & 3u);
     trp_counter_add(&histogram->steps[step < TRP_HISTOGRAM_STEPS ? step : TRP_HISTOGRAM_STEPS - 1], 1);
@@ -38,5 +39,6 @@ uint64_t trp_histogram_quantile(const trp_histogram_t *histogram, uint32_t permi
             return (UINT64_C(1) << i / 4) / 4 * (5 + i % 4) - 1;
         }
     }
+
     return 0;
 }

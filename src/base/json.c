@@ -48,6 +48,7 @@ bool trp_json_take_word(trp_json_reader_t *json, const char *word)
     if ((size_t)(json->end - json->at) < size || memcmp(json->at, word, size) != 0) {
         return false;
     }
+
     json->at += size;
     return true;
 }
@@ -65,6 +66,7 @@ static int32_t json_hex(const char *at, const char *end)
         }
         value = value * 16 + digit;
     }
+
     return value;
 }
 
@@ -77,9 +79,11 @@ static TRP_NOINLINE int32_t json_read_escape(const char *at, const char *end, si
     if (name != nullptr) {
         return json_escape_bytes[name - json_escape_names];
     }
+
     if (end - at < 5 || *at != 'u') {
         return -1;
     }
+
     int32_t first = json_hex(at + 1, end);
     *ret_size = 5;
     if (first < 0xd800 || first > 0xdfff) {
@@ -88,10 +92,12 @@ static TRP_NOINLINE int32_t json_read_escape(const char *at, const char *end, si
     if (first > 0xdbff || end - at < 11 || at[5] != '\\' || at[6] != 'u') {
         return JSON_REPLACEMENT;
     }
+
     int32_t second = json_hex(at + 7, end);
     if (second < 0xdc00 || second > 0xdfff) {
         return JSON_REPLACEMENT;
     }
+
     *ret_size = 11;
     return 0x10000 + ((first - 0xd800) << 10) + (second - 0xdc00);
 }
@@ -114,6 +120,7 @@ static const char *json_pass_plain(const char *at, const char *end)
             return at + __builtin_ctzll(found) / 8;
         }
     }
+
     while (at < end && *at != '"' && *at != '\\' && (uint8_t)*at >= ' ') {
         at += 1;
     }
@@ -125,6 +132,7 @@ bool trp_json_take_string(trp_json_reader_t *json, trp_json_string_t *ret_string
     if (!trp_json_take(json, '"')) {
         return false;
     }
+
     const char *from = json->at;
     ret_string->has_escapes = false;
     while ((json->at = json_pass_plain(json->at, json->end)) < json->end && *json->at != '"') {
@@ -135,6 +143,7 @@ bool trp_json_take_string(trp_json_reader_t *json, trp_json_string_t *ret_string
         ret_string->has_escapes = true;
         json->at += 1 + size;
     }
+
     ret_string->raw = (troupe_text_t){.data = from, .size = (size_t)(json->at - from)};
     return trp_json_take(json, '"');
 }
@@ -153,6 +162,7 @@ size_t trp_json_unescape(const trp_json_string_t *string, char *out)
         written += trp_text_put_utf8(out + written, (uint32_t)json_read_escape(at + 1, end, &size));
         at += 1 + size;
     }
+
     return written;
 }
 
@@ -178,6 +188,7 @@ bool trp_json_take_number(trp_json_reader_t *json, troupe_text_t *ret_number)
     while (json->at < json->end && *json->at != '\0' && strchr("0123456789+-.eE", *json->at)) {
         json->at += 1;
     }
+
     *ret_number = (troupe_text_t){.data = from, .size = (size_t)(json->at - from)};
     return json->at > from;
 }
@@ -235,11 +246,13 @@ static bool json_skip_number(trp_json_reader_t *json)
     while (at < json->end && *at >= '0' && *at <= '9') {
         at += 1;
     }
+
     const size_t size = (size_t)(at - json->at);
     const bool is_whole = size == 1 || (size > 1 && size <= TRP_JSON_NUMBER_SIZE_MAX && *json->at != '0');
     if (!is_whole || at == json->end || (*at != ',' && *at != ']' && *at != '}')) {
         return json_skip_real(json);
     }
+
     json->at = at;
     return true;
 }
@@ -260,6 +273,7 @@ static TRP_NOINLINE TRP_FLATTEN bool json_skip_members(trp_json_reader_t *json, 
             return false;
         }
     } while (trp_json_take(json, ','));
+
     return trp_json_take(json, close);
 }
 
@@ -332,6 +346,7 @@ TRP_FLATTEN troupe_err_t trp_json_append_quoted(trp_buf_t *out, trp_view_t text,
     for (size_t i = plain_size; i < text.size; i++) {
         size += trp_json_escape(escaped, (char)text.data[i], style);
     }
+
     TROUPE_TRY(trp_buf_reserve(out, size));
     char *at = (char *)out->data + out->size;
     if (size == 2 + text.size && text.size > 0) { /* Nothing needs an escape. */
@@ -341,6 +356,7 @@ TRP_FLATTEN troupe_err_t trp_json_append_quoted(trp_buf_t *out, trp_view_t text,
     } else {
         (void)trp_json_quote(at, text, style);
     }
+
     out->size += size;
     return TROUPE_OK;
 }

@@ -49,6 +49,7 @@ static void json_put_key(trp_json_t *json, const char *key, const char *suffix)
         json_put_line(json);
     }
     json->has_members |= bit;
+
     if (key != nullptr) {
         json_put_string(json, "\"");
         json_put_string(json, key);
@@ -132,6 +133,7 @@ void trp_json_u64(trp_json_t *json, const char *key, uint64_t number)
         *--at = (char)('0' + number % 10);
         number /= 10;
     } while (number > 0);
+
     json_put_key(json, key, "");
     json_put(json, at, (size_t)(text + sizeof(text) - at));
 }

@@ -38,10 +38,12 @@ static size_t label_take(trp_view_t *rest, bool is_path, char piece[LABEL_PIECE_
         size = taken = trp_text_printable_size((const char *)rest->data, rest->size);
         memcpy(piece, rest->data, size);
     }
+
     if (size == 0) {
         size = trp_text_format(piece, LABEL_PIECE_SIZE, "\\x%02x", rest->data[0]);
         taken = 1;
     }
+
     *rest = trp_view_make(rest->data + taken, rest->size - taken);
     return size;
 }
@@ -53,6 +55,7 @@ static const char *label_write(char out[TRP_LABEL_SIZE], trp_view_t name, bool i
     for (trp_view_t rest = name; rest.size > 0;) {
         whole_size += label_take(&rest, is_path, piece);
     }
+
     const bool fits = whole_size < TRP_LABEL_SIZE;
     bool has_mark = false;
     size_t used = 0;
@@ -68,6 +71,7 @@ static const char *label_write(char out[TRP_LABEL_SIZE], trp_view_t name, bool i
         }
         at += size;
     }
+
     out[used] = '\0';
     if (!fits) {
         (void)trp_text_format(out + used, TRP_LABEL_SIZE - used, " #%08x",

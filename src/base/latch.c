@@ -35,6 +35,7 @@ void trp_latch_doze(trp_latch_t *latch, uint64_t deadline_ns)
             return;
         }
     }
+
     if (state == TRP_LATCH_ROUSED) { /* Unless it is opened just now. */
         (void)atomic_compare_exchange_strong_explicit(&latch->state, &state, TRP_LATCH_SHUT, memory_order_relaxed,
                                                       memory_order_relaxed);

@@ -34,8 +34,8 @@ static inline void trp_latch_init(trp_latch_t *latch)
     atomic_init(&latch->state, TRP_LATCH_SHUT);
 }
 
-/* Shuts it again, for who waits at it time after time. What was done before an opening that this undoes must be looked
- * for after it. */
+/* Shuts it again, for a thread that waits at it repeatedly. The caller must then look for what was done before an opening
+ * that this undoes. */
 static inline void trp_latch_shut(trp_latch_t *latch)
 {
     /* An exchange, and not a store: what was done before an opening that it undoes is seen by who shuts it. Sequentially
@@ -65,11 +65,13 @@ static inline bool trp_latch_rouse(trp_latch_t *latch)
 {
     uint32_t state = atomic_load_explicit(&latch->state, memory_order_relaxed);
     trp_tsan_give(latch);
+
     /* Release: as in trp_latch_set. */
     while (state != TRP_LATCH_OPEN &&
            !atomic_compare_exchange_weak_explicit(&latch->state, &state, TRP_LATCH_ROUSED, memory_order_release,
                                                   memory_order_relaxed)) {
     }
+
     return state == TRP_LATCH_SLEEPING;
 }
 

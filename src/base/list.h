@@ -113,6 +113,7 @@ static inline void trp_list_append(trp_list_t *list, trp_list_t *from)
     if (trp_list_is_empty(from)) {
         return;
     }
+
     from->head.next->prev = list->head.prev;
     from->head.prev->next = &list->head;
     list->head.prev->next = from->head.next;

@@ -63,6 +63,7 @@ static size_t log_print(char *out, size_t capacity, const char *format, size_t s
     char part[LOG_FORMAT_SIZE_MAX];
     TRP_ASSERT(size < sizeof(part));
     (void)trp_text_copy(part, size + 1, format);
+
     va_list copy;
     va_copy(copy, args);
 #pragma GCC diagnostic push
@@ -70,6 +71,7 @@ static size_t log_print(char *out, size_t capacity, const char *format, size_t s
     const int printed = vsnprintf(out, capacity, part, copy);
 #pragma GCC diagnostic pop
     va_end(copy);
+
     return printed > 0 ? (size_t)printed : 0;
 }
 
@@ -87,6 +89,7 @@ static size_t log_print_fields(char text[TRP_LOG_TEXT_SIZE_MAX], const char *for
         if (format[at] != '\0') {
             end = trp_min(log_print(nullptr, 0, format, at, args), size);
         }
+
         text[end] = '\0';
         char *equals = strchr(text + begin, '=');
         if (equals != nullptr) { /* Otherwise the text was cut off within the key. */
@@ -94,8 +97,10 @@ static size_t log_print_fields(char text[TRP_LOG_TEXT_SIZE_MAX], const char *for
             log_make_printable(equals + 1);
             fields[len++] = (troupe_log_field_t){.key = text + begin, .value = equals + 1};
         }
+
         begin = end + 1;
     }
+
     return len;
 }
 
@@ -104,12 +109,14 @@ void trp_log_write(trp_log_t *log, troupe_log_room_t room, troupe_log_level_t le
 {
     TRP_DEFER_CANCEL();
     TRP_ASSERT(log->sink != nullptr);
+
     char text[TRP_LOG_TEXT_SIZE_MAX];
     troupe_log_field_t fields[TROUPE_LOG_FIELDS_MAX];
     va_list args;
     va_start(args, format);
     const size_t len = log_print_fields(text, format, args, fields);
     va_end(args);
+
     troupe_log_record_t record = {.wall_ms = trp_clock_wall_ms(),
                                   .level = level,
                                   .room = room,
@@ -125,6 +132,7 @@ static const char *log_copy(char text[TRP_LOG_TEXT_SIZE_MAX], size_t *used, cons
     if (from == nullptr || *used == TRP_LOG_TEXT_SIZE_MAX) {
         return "";
     }
+
     char *to = text + *used;
     size_t size = strnlen(from, TRP_LOG_TEXT_SIZE_MAX - *used - 1);
     memcpy(to, from, size);
@@ -137,6 +145,7 @@ static const char *log_copy(char text[TRP_LOG_TEXT_SIZE_MAX], size_t *used, cons
 void trp_log_write_record(trp_log_t *log, const troupe_log_record_t *record)
 {
     TRP_DEFER_CANCEL();
+
     char text[TRP_LOG_TEXT_SIZE_MAX];
     troupe_log_field_t fields[TROUPE_LOG_FIELDS_MAX];
     size_t used = 0;
@@ -146,17 +155,20 @@ void trp_log_write_record(trp_log_t *log, const troupe_log_record_t *record)
                                 .event = log_copy(text, &used, record->event),
                                 .fields = fields,
                                 .field_count = 0};
+
     while (copy.field_count < record->field_count && copy.field_count < TROUPE_LOG_FIELDS_MAX && used < sizeof(text)) {
         const troupe_log_field_t *field = &record->fields[copy.field_count];
         fields[copy.field_count].key = log_copy(text, &used, field->key);
         fields[copy.field_count++].value = log_copy(text, &used, field->value);
     }
+
     log->sink(&copy, log->user);
 }
 
 bool trp_log_limit_pass(trp_log_limit_t *limit, uint64_t now_ns, uint64_t interval_ns, uint64_t *ret_suppressed)
 {
     TRP_ASSERT(limit != nullptr);
+
     /* All relaxed: the numbers order nothing but themselves. Of several threads at the end of an
      * interval the one whose exchange succeeds passes. */
     uint64_t open = atomic_load_explicit(&limit->open_ns, memory_order_relaxed);
@@ -166,6 +178,7 @@ bool trp_log_limit_pass(trp_log_limit_t *limit, uint64_t now_ns, uint64_t interv
         atomic_fetch_add_explicit(&limit->suppressed, 1, memory_order_relaxed);
         return false;
     }
+
     *ret_suppressed = atomic_exchange_explicit(&limit->suppressed, 0, memory_order_relaxed);
     return true;
 }

@@ -37,6 +37,7 @@ troupe_err_t trp_log_level_parse(const char *name, troupe_log_level_t *ret_level
     if (name == nullptr || ret_level == nullptr) {
         return TROUPE_EINVAL;
     }
+
     for (size_t i = TROUPE_LOG_TRACE; i < TRP_ARRAY_LEN(log_level_names); i++) {
         if (trp_ascii_casecmp(name, log_level_names[i]) == 0) {
             *ret_level = (troupe_log_level_t)i;
@@ -51,6 +52,7 @@ troupe_err_t trp_log_room_parse(const char *name, troupe_log_room_t *ret_room)
     if (name == nullptr || ret_room == nullptr) {
         return TROUPE_EINVAL;
     }
+
     for (size_t i = 0; i < TRP_ARRAY_LEN(log_room_names); i++) {
         if (trp_ascii_casecmp(name, log_room_names[i]) == 0) {
             *ret_room = (troupe_log_room_t)i;
@@ -110,6 +112,7 @@ static void log_line_time(log_line_t *line, uint64_t wall_ms)
     if (gmtime_r(&seconds, &parts) != nullptr) {
         (void)strftime(day, sizeof(day), "%Y-%m-%dT%H:%M:%S", &parts);
     }
+
     char text[LOG_TIME_SIZE + 8];
     (void)trp_text_format(text, sizeof(text), "%s.%03uZ", day, (unsigned)(wall_ms % 1000));
     log_line_puts(line, text);
@@ -136,6 +139,7 @@ size_t troupe_log_format_text(const troupe_log_record_t *record, char *out, size
     if (record == nullptr || !log_line_init(&line, out, capacity)) {
         return 0;
     }
+
     log_line_time(&line, record->wall_ms);
     log_line_put(&line, ' ');
     log_line_puts(&line, troupe_log_level_name(record->level));
@@ -143,6 +147,7 @@ size_t troupe_log_format_text(const troupe_log_record_t *record, char *out, size
     log_line_puts(&line, troupe_log_room_name(record->room));
     log_line_put(&line, ' ');
     log_line_puts(&line, record->event);
+
     for (size_t i = 0; i < record->field_count; i++) {
         const troupe_log_field_t *field = &record->fields[i];
         log_line_put(&line, ' ');
@@ -154,6 +159,7 @@ size_t troupe_log_format_text(const troupe_log_record_t *record, char *out, size
             log_line_puts(&line, field->value);
         }
     }
+
     return line.size;
 }
 
@@ -171,16 +177,19 @@ size_t troupe_log_format_json(const troupe_log_record_t *record, char *out, size
     if (record == nullptr || !log_line_init(&line, out, capacity)) {
         return 0;
     }
+
     log_line_puts(&line, "{\"time\":\"");
     log_line_time(&line, record->wall_ms);
     log_line_put(&line, '"');
     log_line_member(&line, "level", troupe_log_level_name(record->level));
     log_line_member(&line, "room", troupe_log_room_name(record->room));
     log_line_member(&line, "event", record->event);
+
     for (size_t i = 0; i < record->field_count; i++) {
         log_line_member(&line, record->fields[i].key, record->fields[i].value);
     }
     log_line_put(&line, '}');
+
     if (line.is_cut) {
         out[0] = '\0';
         return 0;

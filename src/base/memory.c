@@ -55,10 +55,12 @@ static bool memory_must_fail(void)
     if (s->mode == MEMORY_SOUND) {
         return memory_counts_down();
     }
+
     if (s->left > 0) {
         s->left--;
         return false;
     }
+
     if (s->mode == MEMORY_FAIL_ONCE) {
         s->mode = MEMORY_SOUND;
     }
@@ -146,6 +148,7 @@ void *trp_realloc(void *block, size_t size)
     if (memory_must_fail()) {
         return nullptr;
     }
+
     void *moved = realloc(block, memory_at_least_one(size));
     if (block == nullptr) {
         return memory_count(moved);
@@ -156,6 +159,7 @@ void *trp_realloc(void *block, size_t size)
 void *trp_alloc_aligned(size_t align, size_t size)
 {
     TRP_ASSERT(align >= sizeof(void *) && (align & (align - 1)) == 0);
+
     void *block = nullptr;
     if (memory_must_fail() || posix_memalign(&block, align, memory_at_least_one(size)) != 0) {
         return nullptr;
@@ -174,6 +178,7 @@ void *trp_alloc_large(size_t size)
     if (size < MEMORY_LARGE) {
         return trp_alloc_aligned(TRP_CACHE_LINE, size);
     }
+
     char *block = trp_alloc_aligned(MEMORY_HUGE_PAGE, size);
     if (block != nullptr) {
         /* Whole huge pages only; a kernel that has none says so, and nothing is lost. */
@@ -185,11 +190,13 @@ void *trp_alloc_large(size_t size)
 char *trp_strndup(const char *text, size_t size)
 {
     TRP_ASSERT(text != nullptr);
+
     size_t len = strnlen(text, size);
     char *copy = trp_alloc(len + 1);
     if (copy == nullptr) {
         return nullptr;
     }
+
     memcpy(copy, text, len);
     copy[len] = '\0';
     return copy;

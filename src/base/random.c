@@ -36,6 +36,7 @@ void trp_random_seed(trp_random_t *random, uint64_t seed)
 uint64_t trp_random_below(trp_random_t *random, uint64_t bound)
 {
     TRP_ASSERT(bound > 0);
+
     uint64_t result = 0;
     uint64_t low = trp_bits_multiply(trp_random_next(random), bound, &result);
     if (low < bound) {
@@ -44,6 +45,7 @@ uint64_t trp_random_below(trp_random_t *random, uint64_t bound)
             low = trp_bits_multiply(trp_random_next(random), bound, &result);
         }
     }
+
     return result;
 }
 
@@ -58,6 +60,7 @@ static void random_swap(uint8_t *a, uint8_t *b, size_t size)
 void trp_random_shuffle(trp_random_t *random, void *array, size_t len, size_t size)
 {
     TRP_ASSERT(size > 0 && size <= TRP_RANDOM_SHUFFLE_SIZE_MAX);
+
     uint8_t *bytes = array;
     for (size_t left = len; left > 1; left--) {
         size_t chosen = (size_t)trp_random_below(random, left);
@@ -71,6 +74,7 @@ troupe_err_t trp_random_system(void *out, size_t size)
 {
     TRP_DEFER_CANCEL();
     TRP_ASSERT(out != nullptr || size == 0);
+
     uint8_t *bytes = out;
     while (size > 0) {
         ssize_t got = getrandom(bytes, size, 0);
@@ -80,8 +84,10 @@ troupe_err_t trp_random_system(void *out, size_t size)
         if (got <= 0) {
             return TROUPE_ESYSTEM;
         }
+
         bytes += got;
         size -= (size_t)got;
     }
+
     return TROUPE_OK;
 }

@@ -28,6 +28,7 @@ troupe_err_t troupe_ref_parse(const char *text, troupe_ref_t *ret_ref)
     if (text == nullptr || ret_ref == nullptr || text[0] != '#') {
         return TROUPE_EINVAL;
     }
+
     troupe_ref_t ref = {.node = 0, .id = 0};
     if (!trp_text_parse_hex(text + 1, REF_DIGITS, &ref.node) || text[REF_DOT] != '.' ||
         !trp_text_parse_hex(text + REF_DOT + 1, REF_DIGITS, &ref.id) || text[REF_END] != '\0') {
@@ -36,6 +37,7 @@ troupe_err_t troupe_ref_parse(const char *text, troupe_ref_t *ret_ref)
     if (ref.node == 0 && ref.id != 0) {
         return TROUPE_EINVAL;
     }
+
     *ret_ref = ref;
     return TROUPE_OK;
 }

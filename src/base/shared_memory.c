@@ -102,6 +102,7 @@ static bool shared_memory_allocate(int fd, uint8_t *bytes, size_t size)
 void *trp_shared_memory_create(size_t size, int *ret_fd)
 {
     TRP_DEFER_CANCEL();
+
     const size_t file_size = size + TRP_SHARED_MEMORY_TAIL_MAX;
     struct rlimit limit;
     if (getrlimit(RLIMIT_FSIZE, &limit) != 0 || limit.rlim_cur < file_size) {
@@ -121,6 +122,7 @@ void *trp_shared_memory_create(size_t size, int *ret_fd)
         (void)close(fd);
         return nullptr;
     }
+
     if (!shared_memory_allocate(fd, bytes, size) || fcntl(fd, F_ADD_SEALS, SHARED_MEMORY_SEALS) != 0) {
         trp_shared_memory_destroy(bytes, size, fd);
         return nullptr;
@@ -142,6 +144,7 @@ int trp_shared_memory_lend(int fd)
 {
     char path[sizeof("/proc/thread-self/fd/-2147483648")];
     (void)snprintf(path, sizeof(path), "/proc/thread-self/fd/%d", fd);
+
     const int loan = open(path, O_RDONLY | O_CLOEXEC);
     if (loan >= 0 && fcntl(loan, F_OFD_SETLK, &(struct flock){.l_type = F_RDLCK}) != 0) {
         (void)close(loan);
@@ -202,6 +205,7 @@ bool trp_shared_memory_works(void)
 
     const uint8_t *view = trp_shared_memory_map_own(fd, 1);
     const bool works = view != nullptr && trp_shared_memory_is_lent(fd);
+
     if (view != nullptr) {
         trp_shared_memory_unmap(view, 1);
     }

@@ -36,7 +36,7 @@ void trp_space_wait_fini(trp_space_wait_t *room);
 /* ETIMEOUT: it was still full when the deadline had passed. */
 troupe_err_t trp_space_wait_block(trp_space_wait_t *room, trp_space_wait_is_full_fn is_full, void *context,
                                   uint64_t deadline_ns);
-/* There may be room for those who wait. */
+/* There may be space for those who wait. */
 void trp_space_wait_tell(trp_space_wait_t *room);
 
 #endif

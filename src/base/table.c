@@ -40,6 +40,7 @@ troupe_err_t trp_table_add(trp_table_t *table, trp_table_entry_t *entry, const v
 {
     TRP_ASSERT(entry != nullptr && key != nullptr);
     TRP_ASSERT(key_size <= UINT_MAX);
+
     unsigned hash = table_hash(table, key, key_size);
     if (table_find_hashed(table, key, key_size, hash) != nullptr) {
         return TROUPE_EEXIST;
@@ -47,6 +48,7 @@ troupe_err_t trp_table_add(trp_table_t *table, trp_table_entry_t *entry, const v
     if (trp_table_len(table) >= table->len_max) {
         return TROUPE_EFULL;
     }
+
     /* uthash takes the entry back out when it can't grow, and says so by a table of NULL. */
     HASH_ADD_KEYPTR_BYHASHVALUE(hh, table->head, key, (unsigned)key_size, hash, entry);
     return entry->hh.tbl == nullptr ? TROUPE_ENOMEM : TROUPE_OK;

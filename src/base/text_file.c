@@ -47,10 +47,13 @@ static troupe_err_t text_file_take_utf16(trp_text_file_t *file, const uint8_t *d
     for (size_t at = 0; at < size; at += 2) {
         uint32_t code = size - at >= 2 ? text_file_unit(data + at, is_big) : 0;
         uint32_t low = size - at >= 4 ? text_file_unit(data + at + 2, is_big) : 0;
+
+        /* A pair of surrogates stands for one character. */
         if (code >> 10 == 0xd800 >> 10 && low >> 10 == 0xdc00 >> 10) {
             code = 0x10000 + ((code & 0x3ff) << 10) + (low & 0x3ff);
             at += 2;
         }
+
         if (code == 0 || (code >= 0xd800 && code <= 0xdfff)) {
             return text_file_fail_here(file, "is not valid UTF-16; save the file as UTF-8");
         }
@@ -58,6 +61,7 @@ static troupe_err_t text_file_take_utf16(trp_text_file_t *file, const uint8_t *d
             file->size += trp_text_put_utf8(file->text + file->size, code);
         }
     }
+
     return TROUPE_OK;
 }
 
@@ -121,6 +125,7 @@ static troupe_err_t text_file_read(trp_text_file_t *file, const char *path, size
     } else {
         err = trp_text_file_decode(file, data, size);
     }
+
     if (data != nullptr) {
         explicit_bzero(data, size);
     }
@@ -171,6 +176,7 @@ static size_t text_blank_size(const char *text, size_t size, bool at_end)
 {
     /* The last three: a no-break space, a zero-width space, and the mark of a file that was appended. */
     static const char *const blanks[] = {" ", "\t", "\r", "\n", "\xc2\xa0", "\xe2\x80\x8b", TEXT_FILE_BOM};
+
     for (size_t i = 0; i < TRP_ARRAY_LEN(blanks); i++) {
         size_t blank = strlen(blanks[i]);
         if (blank <= size && memcmp(text + (at_end ? size - blank : 0), blanks[i], blank) == 0) {
@@ -201,11 +207,13 @@ char *trp_text_file_next_line(trp_text_file_t *file)
         file->rest = *end == '\0' ? nullptr : end + (end[0] == '\r' && end[1] == '\n' ? 2 : 1);
         file->line += 1;
         *end = '\0';
+
         line = trp_text_trim(line);
         if (line[0] != '\0' && (line[0] != '#' || strchr(" \t", line[1]) == nullptr)) {
             return line;
         }
     }
+
     return nullptr;
 }
 
@@ -238,11 +246,13 @@ const char *trp_text_suspicion(const char *text)
 {
     static const char *const placeholders[] = {"${", "$(", "{{", "<no value>", "<nil>"};
     size_t size = strlen(text);
+
     for (size_t i = 0; i < TRP_ARRAY_LEN(placeholders); i++) {
         if (strstr(text, placeholders[i]) != nullptr) {
             return "has a placeholder that was not filled in";
         }
     }
+
     if (text[0] == '<' && text[size - 1] == '>') {
         return "is a placeholder that was not filled in";
     }
@@ -252,6 +262,7 @@ const char *trp_text_suspicion(const char *text)
     if (size > 0 && (strchr("\"'[", text[0]) != nullptr || strncmp(text, "\xe2\x80\x9c", 3) == 0)) {
         return "begins with a quote or a bracket, which is part of the value";
     }
+
     if (strstr(text, "\xc2\xa0") != nullptr) {
         return "has a no-break space, which is part of the value";
     }

@@ -48,12 +48,14 @@ static void signals_on_signal(int number)
         signals_passed_to = 0;
         return;
     }
+
     pid_t reader = 0;
     bool is_sent = false;
     while (!is_sent && reader != signals_reader) { /* A reader may end after another has taken over. */
         reader = signals_reader;
         is_sent = gettid() != reader && syscall(SYS_tgkill, getpid(), reader, number) == 0;
     }
+
     /* A forked child has no reader, and a reader that has unblocked the signal no longer reads it. */
     if (!is_sent && trp_clock_now() >= signals_ignored_until) {
         (void)sigaction(number, &(struct sigaction){.sa_handler = SIG_DFL}, nullptr);
@@ -66,6 +68,7 @@ void trp_signals_forward(const sigset_t *signals)
     const struct sigaction action = {.sa_handler = signals_on_signal, .sa_flags = SA_RESTART};
     signals_reader = gettid();
     signals_ignored_until = 0;
+
     for (int number = 1; number < NSIG; number++) {
         if (sigismember(signals, number) == 1) {
             (void)sigaction(number, &action, nullptr);
@@ -95,6 +98,7 @@ void trp_signals_restore(int number, const struct sigaction *before, uint64_t un
     if (is_late) {
         signals_ignored_until = until_ns;
     }
+
     (void)sigaction(number, &(struct sigaction){.sa_handler = SIG_IGN}, nullptr);
     signals_reader = 0;
     (void)sigaction(number, is_late ? &late : before, nullptr);
@@ -109,6 +113,7 @@ static uint64_t signals_blocked_by(const char *path)
         (void)!read(fd, text, sizeof(text) - 1);
         (void)close(fd);
     }
+
     const char *line = strstr(text, "\nSigBlk:");
     return line != nullptr ? strtoull(line + strlen("\nSigBlk:"), nullptr, 16) : 0;
 }
@@ -129,10 +134,12 @@ void trp_signals_pass_hang_up(void)
     (void)sigaction(SIGHUP, nullptr, &action);
     const bool has_handler =
         action.sa_handler != signals_on_signal && action.sa_handler != SIG_DFL && action.sa_handler != SIG_IGN;
+
     DIR *threads = opendir("/proc/self/task");
     if (threads == nullptr) {
         return;
     }
+
     // NOLINTNEXTLINE(concurrency-mt-unsafe): no other thread has this stream.
     for (const struct dirent *entry = nullptr; (entry = readdir(threads)) != nullptr;) {
         const long thread = strtol(entry->d_name, nullptr, 10);
@@ -142,6 +149,7 @@ void trp_signals_pass_hang_up(void)
             break;
         }
     }
+
     (void)closedir(threads);
 }
 
@@ -165,6 +173,7 @@ void trp_signals_unblock(sigset_t blocked)
             (void)(is_harmless ? sigdelset : sigaddset)(&blocked, number);
         }
     }
+
     (void)pthread_sigmask(SIG_SETMASK, &blocked, nullptr);
 }
 
@@ -178,6 +187,7 @@ int trp_thread_niceness(void)
         thread_priority.niceness = getpriority(PRIO_PROCESS, 0) + offset;
         thread_priority.valid_until = now + THREAD_PRIORITY_AGE_NS;
     }
+
     return thread_priority.niceness;
 }
 
@@ -190,6 +200,7 @@ troupe_err_t trp_thread_start(const char *name, void *(*run)(void *), void *cont
     if (failed != 0) {
         return TROUPE_ESYSTEM;
     }
+
     (void)pthread_setname_np(*ret_thread, name);
     return TROUPE_OK;
 }

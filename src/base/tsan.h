@@ -67,6 +67,7 @@ static inline bool trp_refs_drop(_Atomic uint32_t *refs)
     if (before > 1) {
         return false;
     }
+
     TRP_ASSERT(before == 1);
     trp_tsan_take(refs);
     return true;

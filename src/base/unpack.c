@@ -35,17 +35,38 @@ static const struct {
     uint8_t width;
     uint8_t amount;
 } unpack_forms[32] = {
-    {FORM_FIXED, 0, 0},                                                             /* nil */
-    {FORM_NEVER, 0, 0}, {FORM_FIXED, 0, 0},                                         /* false, true */
-    {FORM_FIXED, 0, 0}, {FORM_SIZED, 1, 0},                                         /* bin */
-    {FORM_SIZED, 2, 0}, {FORM_SIZED, 4, 0}, {FORM_SIZED, 1, 1},                     /* ext, with a byte of type */
-    {FORM_SIZED, 2, 1}, {FORM_SIZED, 4, 1}, {FORM_FIXED, 0, 4},                     /* float */
-    {FORM_FIXED, 0, 8}, {FORM_FIXED, 0, 1},                                         /* uint */
-    {FORM_FIXED, 0, 2}, {FORM_FIXED, 0, 4}, {FORM_FIXED, 0, 8}, {FORM_FIXED, 0, 1}, /* int */
-    {FORM_FIXED, 0, 2}, {FORM_FIXED, 0, 4}, {FORM_FIXED, 0, 8}, {FORM_FIXED, 0, 2}, /* fixext */
-    {FORM_FIXED, 0, 3}, {FORM_FIXED, 0, 5}, {FORM_FIXED, 0, 9}, {FORM_FIXED, 0, 17}, {FORM_SIZED, 1, 0}, /* str */
-    {FORM_SIZED, 2, 0}, {FORM_SIZED, 4, 0}, {FORM_ARRAY, 2, 0}, {FORM_ARRAY, 4, 0},  {FORM_MAP, 2, 0},
-    {FORM_MAP, 4, 0},
+    {FORM_FIXED, 0, 0},  /* nil */
+    {FORM_NEVER, 0, 0},  /* unused */
+    {FORM_FIXED, 0, 0},  /* false */
+    {FORM_FIXED, 0, 0},  /* true */
+    {FORM_SIZED, 1, 0},  /* bin 8 */
+    {FORM_SIZED, 2, 0},  /* bin 16 */
+    {FORM_SIZED, 4, 0},  /* bin 32 */
+    {FORM_SIZED, 1, 1},  /* ext 8, with a byte of type */
+    {FORM_SIZED, 2, 1},  /* ext 16 */
+    {FORM_SIZED, 4, 1},  /* ext 32 */
+    {FORM_FIXED, 0, 4},  /* float 32 */
+    {FORM_FIXED, 0, 8},  /* float 64 */
+    {FORM_FIXED, 0, 1},  /* uint 8 */
+    {FORM_FIXED, 0, 2},  /* uint 16 */
+    {FORM_FIXED, 0, 4},  /* uint 32 */
+    {FORM_FIXED, 0, 8},  /* uint 64 */
+    {FORM_FIXED, 0, 1},  /* int 8 */
+    {FORM_FIXED, 0, 2},  /* int 16 */
+    {FORM_FIXED, 0, 4},  /* int 32 */
+    {FORM_FIXED, 0, 8},  /* int 64 */
+    {FORM_FIXED, 0, 2},  /* fixext 1 */
+    {FORM_FIXED, 0, 3},  /* fixext 2 */
+    {FORM_FIXED, 0, 5},  /* fixext 4 */
+    {FORM_FIXED, 0, 9},  /* fixext 8 */
+    {FORM_FIXED, 0, 17}, /* fixext 16 */
+    {FORM_SIZED, 1, 0},  /* str 8 */
+    {FORM_SIZED, 2, 0},  /* str 16 */
+    {FORM_SIZED, 4, 0},  /* str 32 */
+    {FORM_ARRAY, 2, 0},  /* array 16 */
+    {FORM_ARRAY, 4, 0},  /* array 32 */
+    {FORM_MAP, 2, 0},    /* map 16 */
+    {FORM_MAP, 4, 0},    /* map 32 */
 };
 
 /* Takes a big-endian number. */
@@ -59,6 +80,7 @@ static bool unpack_take_number(trp_view_t *rest, size_t width, uint64_t *ret_num
     for (size_t i = 0; i < width; i++) {
         number = number << 8 | data[i];
     }
+
     *ret_number = number;
     return true;
 }
@@ -72,6 +94,7 @@ static TRP_ALWAYS_INLINE bool unpack_take_wide(trp_view_t *rest, uint8_t byte, u
     if (form == FORM_NEVER || !unpack_take_number(rest, unpack_forms[at].width, &number)) {
         return false;
     }
+
     if (form == FORM_ARRAY || form == FORM_MAP) {
         *ret_head =
             (unpack_head_t){.payload = 0, .children = form == FORM_MAP ? 2 * number : number, .is_container = true};
@@ -90,6 +113,7 @@ static TRP_ALWAYS_INLINE bool unpack_take_head(trp_view_t *rest, unpack_head_t *
     if (byte >= 0xc0 && byte < 0xe0) {
         return unpack_take_wide(rest, byte, ret_head);
     }
+
     if (byte >= 0xa0 && byte < 0xc0) {
         *ret_head = (unpack_head_t){.payload = byte & 0x1fu, .children = 0, .is_container = false};
     } else if (byte >= 0x90 && byte < 0xa0) {
@@ -99,6 +123,7 @@ static TRP_ALWAYS_INLINE bool unpack_take_head(trp_view_t *rest, unpack_head_t *
     } else {
         *ret_head = (unpack_head_t){.payload = 0, .children = 0, .is_container = false};
     }
+
     return true;
 }
 
@@ -131,6 +156,7 @@ bool trp_unpack_skip(trp_view_t *bytes)
 const char *trp_unpack_scan(trp_view_t *bytes, uint32_t depth_max, uint32_t values_max)
 {
     TRP_ASSERT(depth_max <= TRP_UNPACK_DEPTH_MAX);
+
     uint64_t needed[TRP_UNPACK_DEPTH_MAX + 1] = {1}; /* Values that each open level still needs. */
     uint32_t depth = 0;
     for (uint64_t values = 1; needed[depth] > 0; values++) {
@@ -142,6 +168,7 @@ const char *trp_unpack_scan(trp_view_t *bytes, uint32_t depth_max, uint32_t valu
         if (values > values_max || head.children > values_max) {
             return "too many values";
         }
+
         needed[depth] -= 1;
         /* An empty container is a level too, as it is for msgpack-c. */
         if (head.is_container) {
@@ -150,10 +177,12 @@ const char *trp_unpack_scan(trp_view_t *bytes, uint32_t depth_max, uint32_t valu
             }
             needed[++depth] = head.children;
         }
+
         while (depth > 0 && needed[depth] == 0) {
             depth -= 1;
         }
     }
+
     return nullptr;
 }
 
@@ -198,6 +227,7 @@ troupe_err_t trp_unpack_tree(trp_unpack_zone_t **zone_p, size_t kept_size, trp_v
     if (*zone_p == nullptr) {
         *zone_p = unpack_zone_create(kept_size);
     }
+
     trp_unpack_zone_t *zone = *zone_p;
     if (zone == nullptr) {
         return TROUPE_ENOMEM;
@@ -209,6 +239,7 @@ troupe_err_t trp_unpack_tree(trp_unpack_zone_t **zone_p, size_t kept_size, trp_v
     if (result != MSGPACK_UNPACK_SUCCESS) {
         return result == MSGPACK_UNPACK_NOMEM_ERROR ? TROUPE_ENOMEM : TROUPE_EPROTOCOL;
     }
+
     *ret_object = &zone->object;
     return TROUPE_OK;
 }
@@ -237,6 +268,7 @@ static const msgpack_object *unpack_peek(const trp_unpack_t *reader)
     if (reader->container->type == MSGPACK_OBJECT_ARRAY) {
         return &reader->container->via.array.ptr[reader->at];
     }
+
     const msgpack_object_kv *pair = &reader->container->via.map.ptr[reader->at / 2];
     return reader->at % 2 == 0 ? &pair->key : &pair->val;
 }

@@ -26,9 +26,11 @@ static inline bool trp_utf8_is_ascii(const char *data, size_t size)
         }
         return (seen & 0x80) == 0;
     }
+
     for (size_t i = 0; i + sizeof(seen) < size; i += sizeof(seen)) {
         seen |= trp_load_le64(data + i);
     }
+
     seen |= trp_load_le64(data + size - sizeof(seen));
     return (seen & TRP_UTF8_HIGH_BITS) == 0;
 }

@@ -10,10 +10,12 @@
 troupe_err_t trp_view_take_varint(trp_view_t *view, uint64_t *ret_value)
 {
     TRP_ASSERT(view != nullptr);
+
     size_t used = trp_varint_get(view->data, view->size, ret_value);
     if (used == 0) {
         return TROUPE_EPROTOCOL;
     }
+
     view->data += used;
     view->size -= used;
     return TROUPE_OK;
@@ -23,6 +25,7 @@ troupe_err_t trp_view_take_varint(trp_view_t *view, uint64_t *ret_value)
 troupe_err_t trp_view_take_block(trp_view_t *view, size_t size_max, trp_view_t *ret_view)
 {
     TRP_ASSERT(view != nullptr);
+
     uint64_t size = 0;
     const size_t used = trp_varint_get(view->data, view->size, &size);
     if (used != 0 && size > size_max) {
@@ -31,6 +34,7 @@ troupe_err_t trp_view_take_block(trp_view_t *view, size_t size_max, trp_view_t *
     if (used == 0 || size > view->size - used) {
         return TROUPE_EPROTOCOL;
     }
+
     const uint8_t *block = view->data + used;
     const size_t rest_size = view->size - used - (size_t)size;
     *ret_view = trp_view_make(block, (size_t)size);

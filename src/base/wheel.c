@@ -25,12 +25,14 @@ typedef struct wheel_place {
 void trp_wheel_init(trp_wheel_t *wheel, uint64_t now_ns)
 {
     TRP_ASSERT(wheel != nullptr);
+
     wheel->tick = now_ns >> TRP_WHEEL_TICK_BITS;
     wheel->base = wheel->tick + 1;
     wheel->len = 0;
     wheel->advancing = false;
     trp_list_init(&wheel->due);
     trp_list_init(&wheel->firing);
+
     for (unsigned level = 0; level < TRP_WHEEL_LEVELS; level++) {
         wheel->used[level] = 0;
         for (unsigned slot = 0; slot < TRP_WHEEL_SLOTS; slot++) {
@@ -54,9 +56,11 @@ static void wheel_place(trp_wheel_t *wheel, trp_wheel_timer_t *timer)
 {
     uint64_t tick = wheel_tick_of(timer->deadline_ns);
     TRP_ASSERT_DEBUG(tick >= wheel->base);
+
     uint64_t differing = (tick ^ wheel->base) | 1;
     unsigned level = (63u - (unsigned)__builtin_clzll(differing)) / TRP_WHEEL_SLOT_BITS;
     unsigned slot = wheel_digit(tick, level);
+
     trp_list_push_back(&wheel->slots[level][slot], &timer->link);
     wheel->used[level] |= UINT64_C(1) << slot;
 }
@@ -64,12 +68,14 @@ static void wheel_place(trp_wheel_t *wheel, trp_wheel_timer_t *timer)
 void trp_wheel_add(trp_wheel_t *wheel, trp_wheel_timer_t *timer, uint64_t deadline_ns)
 {
     TRP_ASSERT(!trp_wheel_is_armed(timer));
+
     timer->deadline_ns = deadline_ns;
     wheel->len++;
     if (wheel_tick_of(deadline_ns) <= wheel->tick) {
         trp_list_push_back(&wheel->due, &timer->link);
         return;
     }
+
     wheel_place(wheel, timer);
 }
 
@@ -87,6 +93,7 @@ void trp_wheel_cancel(trp_wheel_t *wheel, trp_wheel_timer_t *timer)
     if (!trp_wheel_is_armed(timer)) {
         return;
     }
+
     TRP_ASSERT(wheel->len > 0);
     trp_list_remove(&timer->link);
     wheel->len--;
@@ -102,9 +109,11 @@ static bool wheel_find_on_level(trp_wheel_t *wheel, unsigned level, unsigned *re
             *ret_slot = slot;
             return true;
         }
+
         wheel->used[level] &= ~(UINT64_C(1) << slot);
         candidates &= candidates - 1;
     }
+
     return false;
 }
 
@@ -120,11 +129,12 @@ static bool wheel_find(trp_wheel_t *wheel, wheel_place_t *ret_place)
             return true;
         }
     }
+
     return false;
 }
 
-/* The tick to wake up for: in a slot above level 0 that of its first timer, lest who sleeps be woken just
- * to move timers down; the slot's start when it has more timers than are worth a look. */
+/* The tick to wake up for. In a slot above level 0 it is that of the first timer, so that a sleeper is not woken just
+ * to move timers down. It is the slot's start if the slot has more timers than are worth a look. */
 static uint64_t wheel_first_tick(trp_wheel_t *wheel, const wheel_place_t *place)
 {
     trp_list_link_t *head = &wheel->slots[place->level][place->slot].head;
@@ -137,6 +147,7 @@ static uint64_t wheel_first_tick(trp_wheel_t *wheel, const wheel_place_t *place)
         uint64_t tick = wheel_tick_of(TRP_CONTAINER_OF(link, trp_wheel_timer_t, link)->deadline_ns);
         first = trp_min(first, tick);
     }
+
     return first;
 }
 
@@ -148,10 +159,12 @@ uint64_t trp_wheel_next(trp_wheel_t *wheel)
     if (!trp_list_is_empty(&wheel->due)) {
         return wheel->tick << TRP_WHEEL_TICK_BITS;
     }
+
     wheel_place_t place;
     if (!wheel_find(wheel, &place) || place.start > UINT64_MAX >> TRP_WHEEL_TICK_BITS) {
         return TRP_CLOCK_NEVER;
     }
+
     uint64_t tick = wheel_first_tick(wheel, &place);
     return tick > UINT64_MAX >> TRP_WHEEL_TICK_BITS ? TRP_CLOCK_NEVER : tick << TRP_WHEEL_TICK_BITS;
 }
@@ -204,16 +217,19 @@ size_t trp_wheel_advance(trp_wheel_t *wheel, uint64_t now_ns, trp_wheel_fire_fn 
     wheel->advancing = true;
     trp_list_append(&wheel->firing, &wheel->due);
     size_t fired = wheel_fire(wheel, fire, user);
-    wheel_place_t place;
+
     /* A slot that begins with target + 1 moves down too, for base ends there. */
+    wheel_place_t place;
     while (wheel_find(wheel, &place) && place.start <= target + (place.level > 0)) {
         if (place.level > 0) {
             wheel_cascade(wheel, &place);
             continue;
         }
+
         wheel_collect(wheel, &place);
         fired += wheel_fire(wheel, fire, user);
     }
+
     wheel->tick = target;
     wheel->base = target + 1;
     wheel->advancing = false;
