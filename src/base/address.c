@@ -60,35 +60,52 @@ bool trp_address_is_name(const char *host)
 
 void trp_address_format(char *out, size_t capacity, const char *host, uint16_t port)
 {
-    (void)trp_text_format(out, capacity, strchr(host, ':') != nullptr ? "[%s]:%u" : "%s:%u", host, (unsigned)port);
+    if (strchr(host, ':') != nullptr) {
+        (void)trp_text_format(out, capacity, "[%s]:%u", host, (unsigned)port);
+    } else {
+        (void)trp_text_format(out, capacity, "%s:%u", host, (unsigned)port);
+    }
 }
 
 static void address_add_family(trp_address_list_t *list, const struct addrinfo *found, int family, uint16_t port)
 {
     for (; found != nullptr && list->len < TRP_ADDRESS_LIST_LEN_MAX; found = found->ai_next) {
+        if (family != AF_UNSPEC && found->ai_family != family) {
+            continue;
+        }
+
         char host[TRP_ADDRESS_NUMERIC_SIZE - sizeof("[]:65535") + 1];
-        if ((family == AF_UNSPEC || found->ai_family == family) &&
-            getnameinfo(found->ai_addr, found->ai_addrlen, host, sizeof(host), nullptr, 0, NI_NUMERICHOST) == 0) {
-            trp_address_format(list->items[list->len++], TRP_ADDRESS_NUMERIC_SIZE, host, port);
+        if (getnameinfo(found->ai_addr, found->ai_addrlen, host, sizeof(host), nullptr, 0, NI_NUMERICHOST) == 0) {
+            trp_address_format(list->items[list->len], TRP_ADDRESS_NUMERIC_SIZE, host, port);
+            list->len++;
         }
     }
 }
 
 void trp_address_look_up(const char *host, uint16_t port, int first_family, trp_address_list_t *list)
 {
-    const struct addrinfo hints = {.ai_socktype = SOCK_STREAM,
-                                   .ai_flags = first_family == AF_UNSPEC ? AI_ADDRCONFIG : 0};
+    struct addrinfo hints = {.ai_socktype = SOCK_STREAM};
+    if (first_family == AF_UNSPEC) {
+        hints.ai_flags = AI_ADDRCONFIG;
+    }
+
     struct addrinfo *found = nullptr;
     int error = getaddrinfo(host, nullptr, &hints, &found);
     list->len = 0;
     list->is_denied = error == EAI_NONAME || error == EAI_NODATA;
-    if (error != 0) {
-        list->problem = error == EAI_SYSTEM ? trp_text_of_errno(errno) : gai_strerror(error);
+    if (error == EAI_SYSTEM) {
+        list->problem = trp_text_of_errno(errno);
         return;
     }
+    if (error != 0) {
+        list->problem = gai_strerror(error);
+        return;
+    }
+
     address_add_family(list, found, first_family, port);
     if (first_family != AF_UNSPEC) {
-        address_add_family(list, found, first_family == AF_INET ? AF_INET6 : AF_INET, port);
+        const int other_family = first_family == AF_INET ? AF_INET6 : AF_INET;
+        address_add_family(list, found, other_family, port);
     }
 
     freeaddrinfo(found);

@@ -8,6 +8,7 @@
 
 #include "base/arena.h"
 
+#include <stdckdint.h>
 #include <string.h>
 
 #include "base/memory.h"
@@ -40,11 +41,12 @@ static bool arena_take_here(troupe_memory_t *memory, size_t size, void **ret_dat
 
 static troupe_err_t arena_grow(troupe_memory_t *memory, size_t size)
 {
-    size_t allowed = memory->size_max - memory->allocated;
-    size_t wanted = memory->allocated > ARENA_BLOCK_SIZE ? memory->allocated : ARENA_BLOCK_SIZE;
+    const size_t allowed = memory->size_max - memory->allocated;
     if (size > allowed) {
         return TROUPE_ETOOBIG;
     }
+
+    size_t wanted = trp_max(memory->allocated, ARENA_BLOCK_SIZE);
     wanted = trp_max(wanted, size);
     wanted = trp_min(wanted, allowed);
 
@@ -112,11 +114,17 @@ void trp_arena_fini(trp_arena_t *arena)
 
 void *trp_arena_take(trp_arena_t *arena, size_t len, size_t size)
 {
-    void *data = nullptr;
-    if (size == 0 || len <= SIZE_MAX / size) {
-        (void)troupe_memory_take(arena, len * size, &data); /* An error leaves `data` NULL. */
+    size_t total = 0;
+    if (ckd_mul(&total, len, size)) {
+        return nullptr;
     }
-    return data != nullptr ? memset(data, 0, len * size) : nullptr;
+
+    void *data = nullptr;
+    (void)troupe_memory_take(arena, total, &data); /* An error leaves `data` NULL. */
+    if (data == nullptr) {
+        return nullptr;
+    }
+    return memset(data, 0, total);
 }
 
 char *trp_arena_keep(trp_arena_t *arena, const char *text, size_t size)

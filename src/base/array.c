@@ -3,6 +3,7 @@
 
 #include "base/array.h"
 
+#include <stdckdint.h>
 #include <string.h>
 
 #include "base/memory.h"
@@ -13,14 +14,16 @@ uint32_t trp_array_grow(void *items_p, size_t item_size, size_t capacity, size_t
     while (wanted < len && wanted <= UINT32_MAX) {
         wanted *= 2;
     }
-    if (wanted > UINT32_MAX || wanted > SIZE_MAX / item_size) {
+
+    size_t size = 0;
+    if (wanted > UINT32_MAX || ckd_mul(&size, wanted, item_size)) {
         return (uint32_t)capacity;
     }
 
     /* The owner's pointer has another type than void *, so it is copied and not cast. */
     void *items = nullptr;
     memcpy(&items, items_p, sizeof(items));
-    items = trp_realloc(items, wanted * item_size);
+    items = trp_realloc(items, size);
     if (items == nullptr) {
         return (uint32_t)capacity;
     }

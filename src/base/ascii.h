@@ -14,7 +14,10 @@
 
 static inline int trp_ascii_lower(char letter)
 {
-    return letter >= 'A' && letter <= 'Z' ? letter - 'A' + 'a' : (unsigned char)letter;
+    if (letter >= 'A' && letter <= 'Z') {
+        return letter - 'A' + 'a';
+    }
+    return (unsigned char)letter;
 }
 
 /* As strncasecmp in the locale "C". */

@@ -6,6 +6,7 @@
 #include "base/backoff.h"
 
 #include "base/assert.h"
+#include "base/number.h"
 
 constexpr int BACKOFF_DOUBLINGS_MAX = 63; /* A shift by more is undefined. */
 
@@ -35,6 +36,5 @@ uint64_t trp_backoff_next(trp_backoff_t *backoff, trp_random_t *random)
     }
 
     double cut = (double)delay * backoff->jitter * trp_random_unit(random);
-    uint64_t cut_ns = (uint64_t)cut;
-    return cut_ns >= delay ? 0 : delay - cut_ns;
+    return trp_sub_or_zero(delay, (uint64_t)cut);
 }

@@ -11,6 +11,7 @@
 
 #include "base/assert.h"
 #include "base/memory.h"
+#include "base/number.h"
 
 constexpr int BUF_CAPACITY_MIN = 64; /* One small message; doubled from there. */
 
@@ -39,14 +40,12 @@ void trp_buf_trim(trp_buf_t *buf, size_t keep_max)
 /* At least `needed`, at least double, at most the limit. */
 static size_t buf_next_capacity(const trp_buf_t *buf, size_t needed)
 {
-    size_t capacity = buf->capacity > buf->limit / 2 ? buf->limit : buf->capacity * 2;
-    if (capacity < BUF_CAPACITY_MIN) {
-        capacity = BUF_CAPACITY_MIN;
+    if (buf->capacity > buf->limit / 2) {
+        return buf->limit;
     }
-    if (capacity < needed) {
-        capacity = needed;
-    }
-    return capacity > buf->limit ? buf->limit : capacity;
+
+    const size_t doubled = trp_max(buf->capacity * 2, BUF_CAPACITY_MIN);
+    return trp_min(trp_max(doubled, needed), buf->limit);
 }
 
 troupe_err_t trp_buf_reserve(trp_buf_t *buf, size_t extra)

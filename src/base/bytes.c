@@ -40,7 +40,7 @@ size_t trp_varint_put(uint8_t *out, size_t capacity, uint64_t value)
 
 /* Whether the byte at `index` can't be part of the one right encoding: bits beyond the 64th, or a last
  * byte that adds nothing. */
-static int varint_is_wrong(uint8_t byte, size_t index)
+static bool varint_is_wrong(uint8_t byte, size_t index)
 {
     if (index == TRP_VARINT_SIZE_MAX - 1) {
         return byte != 1;

@@ -8,6 +8,8 @@
 #include <limits.h>
 #include <time.h>
 
+#include "base/number.h"
+
 /* No clock can fail on Linux: all exist since long before the oldest kernel that we run on. */
 
 uint64_t trp_clock_now(void)
@@ -54,5 +56,5 @@ int trp_clock_poll_ms(uint64_t deadline_ns)
     }
 
     uint64_t ms = (deadline_ns - now + TRP_NS_PER_MS - 1) / TRP_NS_PER_MS;
-    return ms > INT_MAX ? INT_MAX : (int)ms;
+    return (int)trp_min(ms, INT_MAX);
 }

@@ -10,6 +10,8 @@
 
 #include <stdint.h>
 
+#include "base/number.h"
+
 constexpr uint64_t TRP_NS_PER_US = 1000;
 constexpr uint64_t TRP_NS_PER_MS = 1000000;
 constexpr uint64_t TRP_NS_PER_S = 1000000000;
@@ -44,8 +46,8 @@ static inline uint64_t trp_clock_from_ms(uint64_t ms)
 static inline uint32_t trp_clock_left_ms(uint64_t deadline_ns)
 {
     uint64_t now = trp_clock_now();
-    uint64_t ms = deadline_ns > now ? (deadline_ns - now) / TRP_NS_PER_MS : 0;
-    return ms < UINT32_MAX ? (uint32_t)ms + 1 : UINT32_MAX;
+    uint64_t ms = trp_sub_or_zero(deadline_ns, now) / TRP_NS_PER_MS;
+    return (uint32_t)trp_min(ms + 1, UINT32_MAX);
 }
 
 /* The timeout of poll(2) for a deadline, rounded up so that the wait does not end early. */

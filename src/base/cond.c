@@ -17,10 +17,15 @@ void trp_cond_init(pthread_cond_t *cond)
     (void)pthread_condattr_destroy(&attributes);
 }
 
+static struct timespec cond_timespec(uint64_t ns)
+{
+    return (struct timespec){.tv_sec = (time_t)(ns / TRP_NS_PER_S), .tv_nsec = (long)(ns % TRP_NS_PER_S)};
+}
+
 bool trp_cond_wait(pthread_cond_t *cond, pthread_mutex_t *mutex, uint64_t deadline_ns)
 {
     TRP_DEFER_CANCEL();
-    const struct timespec deadline = {(time_t)(deadline_ns / TRP_NS_PER_S), (long)(deadline_ns % TRP_NS_PER_S)};
+    const struct timespec deadline = cond_timespec(deadline_ns);
     return pthread_cond_timedwait(cond, mutex, &deadline) == 0;
 }
 
@@ -29,7 +34,7 @@ bool trp_mutex_lock_soon(pthread_mutex_t *mutex)
     if (pthread_mutex_trylock(mutex) == 0) {
         return true;
     }
-    const uint64_t ns = trp_clock_wall_ns() + COND_LOCK_WAIT_NS;
-    const struct timespec deadline = {(time_t)(ns / TRP_NS_PER_S), (long)(ns % TRP_NS_PER_S)};
+
+    const struct timespec deadline = cond_timespec(trp_clock_wall_ns() + COND_LOCK_WAIT_NS);
     return pthread_mutex_timedlock(mutex, &deadline) == 0;
 }

@@ -1,9 +1,8 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* How several share a bounded store, so that none of them can use it up: who wants more gets it while he
- * has then at most twice what is left. Alone he gets two thirds, and whoever comes then two thirds of the
- * rest.
+/* How several users share a bounded store, so that none of them can use it up. A user gets more if it then has at most
+ * twice what is left. So one user alone gets two thirds, and the next one two thirds of the rest.
  *
  *     [aaaaaaaaaaaaaaaaaa|bbbbbb|   ]
  *

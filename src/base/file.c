@@ -108,8 +108,10 @@ static bool file_write_all(int fd, const char *data, size_t size)
         if (put < 0 && errno != EINTR) {
             return false;
         }
-        data += put > 0 ? put : 0;
-        size -= put > 0 ? (size_t)put : 0;
+        if (put > 0) {
+            data += put;
+            size -= (size_t)put;
+        }
     }
 
     return true;
@@ -154,5 +156,9 @@ troupe_err_t trp_file_replace(const char *path, const void *data, size_t size)
 
     trp_free(beside);
     errno = saved;
-    return is_done ? TROUPE_OK : TROUPE_ESYSTEM;
+
+    if (!is_done) {
+        return TROUPE_ESYSTEM;
+    }
+    return TROUPE_OK;
 }

@@ -15,16 +15,21 @@
 
 void trp_file_path_absolute(char *out, size_t capacity, const char *folder, const char *path)
 {
-    char working[PATH_MAX];
     (void)trp_text_copy(out, capacity, path);
     if (path[0] == '/' || path[0] == '\0') {
         return;
     }
+
+    char working[PATH_MAX];
     if (folder == nullptr) {
         folder = getcwd(working, sizeof(working));
     }
-    if (folder != nullptr && strlen(folder) + strlen(path) + sizeof(FILE_PATH_JOINT) <= capacity &&
-        access(folder, X_OK) == 0) {
+    if (folder == nullptr) {
+        return;
+    }
+
+    const size_t size = strlen(folder) + strlen(path) + sizeof(FILE_PATH_JOINT);
+    if (size <= capacity && access(folder, X_OK) == 0) {
         (void)trp_text_format(out, capacity, "%s" FILE_PATH_JOINT "%s", folder, path);
     }
 }
@@ -41,37 +46,55 @@ bool trp_file_path_existing(char *out, size_t capacity, const char *folder, cons
 const char *trp_file_path_given(const char *path)
 {
     const char *joint = strstr(path, FILE_PATH_JOINT);
-    return joint != nullptr ? joint + strlen(FILE_PATH_JOINT) : path;
+    if (joint == nullptr) {
+        return path;
+    }
+    return joint + strlen(FILE_PATH_JOINT);
 }
 
 const char *trp_file_path_usable(const char *path)
 {
-    char folder[PATH_MAX];
     const char *given = trp_file_path_given(path);
     if (given == path) {
         return path;
     }
+
+    char folder[PATH_MAX];
     (void)trp_text_format(folder, sizeof(folder), "%.*s", (int)(given - path), path);
-    return access(folder, X_OK) == 0 ? path : given;
+    if (access(folder, X_OK) != 0) {
+        return given;
+    }
+    return path;
 }
 
 int trp_file_path_check_folder(const char *path)
 {
-    char folder[PATH_MAX + sizeof(".")];
     const char *slash = strrchr(path, '/');
-    (void)trp_text_format(folder, sizeof(folder), "%.*s.", slash != nullptr ? (int)(slash - path) + 1 : 0, path);
-    return access(folder, W_OK | X_OK) == 0 ? 0 : errno;
+    const int folder_size = slash != nullptr ? (int)(slash - path) + 1 : 0;
+    char folder[PATH_MAX + sizeof(".")];
+    (void)trp_text_format(folder, sizeof(folder), "%.*s.", folder_size, path);
+
+    if (access(folder, W_OK | X_OK) != 0) {
+        return errno;
+    }
+    return 0;
 }
 
 int trp_file_path_check_writable(const char *path)
 {
     struct stat about;
     if (stat(path, &about) != 0) {
-        return errno == ENOENT ? trp_file_path_check_folder(path) : errno;
+        if (errno != ENOENT) {
+            return errno;
+        }
+        return trp_file_path_check_folder(path);
     }
 
     if (S_ISDIR(about.st_mode)) {
         return EISDIR;
     }
-    return access(path, W_OK) == 0 ? 0 : errno;
+    if (access(path, W_OK) != 0) {
+        return errno;
+    }
+    return 0;
 }

@@ -6,13 +6,14 @@
 #include "base/hash_table.h"
 
 #include "base/memory.h"
+#include "base/number.h"
 
 constexpr uint32_t HASH_TABLE_LEN_MIN = 8; /* A table that allocates has space for so many entries. */
 
 void trp_hash_table_fini(trp_hash_table_t *table)
 {
     trp_free(table->slots);
-    *table = (trp_hash_table_t){0};
+    *table = (trp_hash_table_t){};
 }
 
 size_t trp_hash_table_slots_for(const trp_hash_kind_t *kind, size_t len)
@@ -28,7 +29,8 @@ troupe_err_t trp_hash_table_resize(trp_hash_table_t *table, const trp_hash_kind_
                                    const void *context)
 {
     TRP_ASSERT(len >= table->len);
-    const size_t capacity = trp_hash_table_slots_for(kind, len > HASH_TABLE_LEN_MIN ? len : HASH_TABLE_LEN_MIN);
+
+    const size_t capacity = trp_hash_table_slots_for(kind, trp_max(len, HASH_TABLE_LEN_MIN));
     trp_hash_table_t other = {.slots = trp_calloc(capacity, kind->slot_size), .mask = capacity - 1, .len = 0};
     if (other.slots == nullptr) {
         return TROUPE_ENOMEM;
@@ -37,7 +39,8 @@ troupe_err_t trp_hash_table_resize(trp_hash_table_t *table, const trp_hash_kind_
     for (size_t at = 0; other.len < table->len; at++) {
         const void *slot = trp_hash_table_at(table, kind, at);
         if (trp_hash_table_is_used(kind, slot)) {
-            memcpy(trp_hash_table_add(&other, kind, kind->hash(slot, context)), slot, kind->slot_size);
+            void *moved = trp_hash_table_add(&other, kind, kind->hash(slot, context));
+            memcpy(moved, slot, kind->slot_size);
         }
     }
 

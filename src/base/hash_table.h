@@ -59,9 +59,10 @@ troupe_err_t trp_hash_table_resize(trp_hash_table_t *table, const trp_hash_kind_
 static TRP_ALWAYS_INLINE troupe_err_t trp_hash_table_reserve(trp_hash_table_t *table, const trp_hash_kind_t *kind,
                                                              size_t len, const void *context)
 {
-    return table->slots != nullptr && len <= trp_hash_table_len_max(kind, table->mask + 1)
-               ? TROUPE_OK
-               : trp_hash_table_resize(table, kind, len, context);
+    if (table->slots != nullptr && len <= trp_hash_table_len_max(kind, table->mask + 1)) {
+        return TROUPE_OK;
+    }
+    return trp_hash_table_resize(table, kind, len, context);
 }
 
 static inline size_t trp_hash_table_capacity(const trp_hash_table_t *table)
@@ -124,7 +125,10 @@ static TRP_ALWAYS_INLINE void trp_hash_table_remove(trp_hash_table_t *table, con
         if (!trp_hash_table_is_used(kind, next)) {
             break;
         }
-        if (((at - (size_t)kind->hash(next, context)) & same.mask) >= ((at - gap) & same.mask)) {
+
+        const size_t from_home = (at - (size_t)kind->hash(next, context)) & same.mask;
+        const size_t from_gap = (at - gap) & same.mask;
+        if (from_home >= from_gap) {
             memcpy(slot, next, kind->slot_size);
             slot = next;
             gap = at;

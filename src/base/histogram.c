@@ -3,12 +3,15 @@
 
 #include "base/histogram.h"
 
+#include "base/number.h"
+
 void trp_histogram_add(trp_histogram_t *histogram, uint64_t ns)
 {
     /* The highest bit gives the power of two, and the two bits below it the step within that power. */
     const uint32_t power = 63u - (uint32_t)__builtin_clzll(ns | 4u);
     const uint32_t step = 4 * power + ((uint32_t)(ns >> (power - 2)) & 3u);
-    trp_counter_add(&histogram->steps[step < TRP_HISTOGRAM_STEPS ? step : TRP_HISTOGRAM_STEPS - 1], 1);
+
+    trp_counter_add(&histogram->steps[trp_min_u32(step, TRP_HISTOGRAM_STEPS - 1)], 1);
     trp_counter_add(&histogram->sum_ns, ns);
 }
 
@@ -36,7 +39,8 @@ uint64_t trp_histogram_quantile(const trp_histogram_t *histogram, uint32_t permi
     for (uint32_t i = 0; i < TRP_HISTOGRAM_STEPS && wanted > 0; i++) {
         seen += trp_counter_get(&histogram->steps[i]);
         if (seen >= wanted) {
-            return (UINT64_C(1) << i / 4) / 4 * (5 + i % 4) - 1;
+            const uint64_t step_width = (UINT64_C(1) << i / 4) / 4;
+            return step_width * (5 + i % 4) - 1;
         }
     }
 

@@ -31,14 +31,19 @@ char trp_json_peek(trp_json_reader_t *json)
 
 bool trp_json_is_at_comment(trp_json_reader_t json)
 {
-    return trp_json_peek(&json) == '/' && json.end - json.at > 1 && (json.at[1] == '/' || json.at[1] == '*');
+    if (trp_json_peek(&json) != '/' || json.end - json.at < 2) {
+        return false;
+    }
+    return json.at[1] == '/' || json.at[1] == '*';
 }
 
 bool trp_json_take(trp_json_reader_t *json, char c)
 {
-    bool is_there = trp_json_peek(json) == c && json->at < json->end;
-    json->at += is_there ? 1 : 0;
-    return is_there;
+    if (trp_json_peek(json) != c || json->at >= json->end) {
+        return false;
+    }
+    json->at += 1;
+    return true;
 }
 
 bool trp_json_take_word(trp_json_reader_t *json, const char *word)
@@ -58,9 +63,13 @@ bool trp_json_take_word(trp_json_reader_t *json, const char *word)
 /* Four hexadecimal digits; -1: they aren't. */
 static int32_t json_hex(const char *at, const char *end)
 {
+    if (end - at < 4) {
+        return -1;
+    }
+
     int32_t value = 0;
     for (int i = 0; i < 4; i++) {
-        int32_t digit = i < end - at ? trp_text_hex_digit(at[i]) : -1;
+        int32_t digit = trp_text_hex_digit(at[i]);
         if (digit < 0) {
             return -1;
         }
@@ -74,10 +83,12 @@ static int32_t json_hex(const char *at, const char *end)
  * A surrogate without its partner, as in a text that was cut inside an emoji, is U+FFFD. */
 static TRP_NOINLINE int32_t json_read_escape(const char *at, const char *end, size_t *ret_size)
 {
-    const char *name = at < end && *at != '\0' ? strchr(json_escape_names, *at) : nullptr;
     *ret_size = 1;
-    if (name != nullptr) {
-        return json_escape_bytes[name - json_escape_names];
+    if (at < end && *at != '\0') {
+        const char *name = strchr(json_escape_names, *at);
+        if (name != nullptr) {
+            return json_escape_bytes[name - json_escape_names];
+        }
     }
 
     if (end - at < 5 || *at != 'u') {
@@ -89,7 +100,10 @@ static TRP_NOINLINE int32_t json_read_escape(const char *at, const char *end, si
     if (first < 0xd800 || first > 0xdfff) {
         return first;
     }
-    if (first > 0xdbff || end - at < 11 || at[5] != '\\' || at[6] != 'u') {
+
+    /* A high surrogate needs a low one in the next escape. */
+    const bool has_next_escape = end - at >= 11 && at[5] == '\\' && at[6] == 'u';
+    if (first > 0xdbff || !has_next_escape) {
         return JSON_REPLACEMENT;
     }
 
@@ -135,7 +149,12 @@ bool trp_json_take_string(trp_json_reader_t *json, trp_json_string_t *ret_string
 
     const char *from = json->at;
     ret_string->has_escapes = false;
-    while ((json->at = json_pass_plain(json->at, json->end)) < json->end && *json->at != '"') {
+    for (;;) {
+        json->at = json_pass_plain(json->at, json->end);
+        if (json->at >= json->end || *json->at == '"') {
+            break;
+        }
+
         size_t size = 0;
         if (*json->at != '\\' || json_read_escape(json->at + 1, json->end, &size) < 0) {
             return false;
@@ -154,11 +173,12 @@ size_t trp_json_unescape(const trp_json_string_t *string, char *out)
     const char *end = at + string->raw.size;
     size_t written = 0;
     while (at < end) {
-        size_t size = 0;
         if (*at != '\\') {
             out[written++] = *at++;
             continue;
         }
+
+        size_t size = 0;
         written += trp_text_put_utf8(out + written, (uint32_t)json_read_escape(at + 1, end, &size));
         at += 1 + size;
     }
@@ -169,7 +189,13 @@ size_t trp_json_unescape(const trp_json_string_t *string, char *out)
 void trp_json_replace_surrogates(char *text, size_t size)
 {
     char *end = text + size;
-    for (char *at = text; at < end && (at = memchr(at, '\\', (size_t)(end - at))) != nullptr;) {
+    char *at = text;
+    while (at < end) {
+        at = memchr(at, '\\', (size_t)(end - at));
+        if (at == nullptr) {
+            return;
+        }
+
         size_t escape_size = 0;
         if (json_read_escape(at + 1, end, &escape_size) == JSON_REPLACEMENT) {
             memset(at + 2, 'f', 3);
@@ -196,9 +222,11 @@ bool trp_json_take_number(trp_json_reader_t *json, troupe_text_t *ret_number)
 /* Passes that character, with no white space before it. */
 static bool json_pass(trp_json_reader_t *json, char c)
 {
-    bool is_there = json->at < json->end && *json->at == c;
-    json->at += is_there ? 1 : 0;
-    return is_there;
+    if (json->at >= json->end || *json->at != c) {
+        return false;
+    }
+    json->at += 1;
+    return true;
 }
 
 static bool json_pass_digits(trp_json_reader_t *json)
@@ -214,13 +242,19 @@ static bool json_pass_digits(trp_json_reader_t *json)
 bool trp_json_pass_number(trp_json_reader_t *json)
 {
     (void)json_pass(json, '-');
-    if ((!json_pass(json, '0') && !json_pass_digits(json)) || (json_pass(json, '.') && !json_pass_digits(json))) {
+    if (!json_pass(json, '0') && !json_pass_digits(json)) {
         return false;
     }
+    if (json_pass(json, '.') && !json_pass_digits(json)) {
+        return false;
+    }
+
     if (!json_pass(json, 'e') && !json_pass(json, 'E')) {
         return true;
     }
-    (void)(json_pass(json, '+') || json_pass(json, '-'));
+    if (!json_pass(json, '+')) {
+        (void)json_pass(json, '-');
+    }
     return json_pass_digits(json);
 }
 
@@ -261,10 +295,11 @@ static bool json_skip_number(trp_json_reader_t *json)
 static TRP_NOINLINE TRP_FLATTEN bool json_skip_members(trp_json_reader_t *json, uint32_t depth, bool is_object)
 {
     char close = is_object ? '}' : ']';
-    trp_json_string_t name;
     if (trp_json_take(json, close)) {
         return true;
     }
+
+    trp_json_string_t name;
     do {
         if (is_object && (!trp_json_take_string(json, &name) || !trp_json_take(json, ':'))) {
             return false;
@@ -302,13 +337,15 @@ bool trp_json_skip(trp_json_reader_t *json, uint32_t depth)
 
 static TRP_NOINLINE size_t json_write_escape(char *out, char c, unsigned style)
 {
-    static const char digits[] = "0123456789abcdef";
     const char *special = c != '\0' ? strchr(json_escape_bytes, c) : nullptr;
+    const unsigned short_style = c < ' ' ? TRP_JSON_SHORT_CONTROLS : TRP_JSON_SHORT_QUOTES;
     out[0] = '\\';
-    if (special != nullptr && (style & (c < ' ' ? TRP_JSON_SHORT_CONTROLS : TRP_JSON_SHORT_QUOTES)) != 0) {
+    if (special != nullptr && (style & short_style) != 0) {
         out[1] = json_escape_names[special - json_escape_bytes];
         return 2;
     }
+
+    static const char digits[] = "0123456789abcdef";
     const char code[] = {'u', '0', '0', digits[(uint8_t)c >> 4], digits[(uint8_t)c & 15]};
     memcpy(out + 1, code, sizeof(code));
     return TRP_JSON_ESCAPE_SIZE_MAX;
@@ -336,12 +373,13 @@ TRP_FLATTEN size_t trp_json_quote(char *out, trp_view_t text, unsigned style)
 
 TRP_FLATTEN troupe_err_t trp_json_append_quoted(trp_buf_t *out, trp_view_t text, unsigned style)
 {
-    char escaped[TRP_JSON_ESCAPE_SIZE_MAX];
     size_t plain_size = trp_text_skip_ascii(text.data, text.size);
     if (plain_size > 0 &&
         (memchr(text.data, '"', plain_size) != nullptr || memchr(text.data, '\\', plain_size) != nullptr)) {
         plain_size = 0;
     }
+
+    char escaped[TRP_JSON_ESCAPE_SIZE_MAX];
     size_t size = 2 + plain_size;
     for (size_t i = plain_size; i < text.size; i++) {
         size += trp_json_escape(escaped, (char)text.data[i], style);

@@ -33,8 +33,9 @@ static void json_put_string(trp_json_t *json, const char *text)
 
 static void json_put_line(trp_json_t *json)
 {
-    for (uint32_t i = 0; i <= json->depth; i++) {
-        json_put_string(json, i == 0 ? "\n" : "  ");
+    json_put_string(json, "\n");
+    for (uint32_t i = 0; i < json->depth; i++) {
+        json_put_string(json, "  ");
     }
 }
 
@@ -43,7 +44,8 @@ static void json_put_key(trp_json_t *json, const char *key, const char *suffix)
 {
     uint32_t bit = 1u << json->depth;
     if ((json->has_members & bit) != 0) {
-        json_put_string(json, json->indent_depth > 0 && json->depth > json->indent_depth ? ", " : ",");
+        const bool is_inline = json->indent_depth > 0 && json->depth > json->indent_depth;
+        json_put_string(json, is_inline ? ", " : ",");
     }
     if (json->depth > 0 && json->depth <= json->indent_depth) {
         json_put_line(json);
@@ -111,10 +113,14 @@ static void json_put_hex(trp_json_t *json, const unsigned char *data, size_t siz
 void trp_json_bytes(trp_json_t *json, const char *key, const void *data, size_t size)
 {
     bool is_text = size == 0 || (memchr(data, '\0', size) == nullptr && trp_text_is_utf8(data, size));
-    json_put_key(json, key, is_text ? "" : "_hex");
     if (!is_text) {
+        json_put_key(json, key, "_hex");
         json_put_hex(json, data, size);
-    } else if (json->error == TROUPE_OK) {
+        return;
+    }
+
+    json_put_key(json, key, "");
+    if (json->error == TROUPE_OK) {
         json->error = trp_json_append_quoted(json->out, trp_view_make(data, size), json->style);
     }
 }

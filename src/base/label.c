@@ -18,24 +18,36 @@ static_assert(LABEL_HEAD_SIZE + LABEL_TAIL_SIZE + sizeof("... #01234567") <= TRP
 static size_t label_decode(trp_view_t text, char piece[LABEL_PIECE_SIZE])
 {
     size_t len = 0;
-    size_t size = 0;
-    while (len < LABEL_PIECE_SIZE - 1 && text.size >= 3 * (len + 1) && text.data[3 * len] == '%' &&
-           trp_text_percent_decode((const char *)text.data + 3 * len, 3, piece + len, 1, &size) == TROUPE_OK) {
+    while (len < LABEL_PIECE_SIZE - 1 && text.size >= 3 * (len + 1)) {
+        const char *encoded = (const char *)text.data + 3 * len;
+        size_t decoded_size = 0;
+        if (encoded[0] != '%' || trp_text_percent_decode(encoded, 3, piece + len, 1, &decoded_size) != TROUPE_OK) {
+            break;
+        }
         len++;
     }
-    size = trp_text_printable_size(piece, len);
 
     /* These characters have a meaning in a path, a selection or a label, or would split a table's cell. */
-    return size == 1 && strchr("/%*?\\ ", piece[0]) != nullptr ? 0 : size;
+    const size_t size = trp_text_printable_size(piece, len);
+    if (size == 1 && strchr("/%*?\\ ", piece[0]) != nullptr) {
+        return 0;
+    }
+    return size;
 }
 
 /* Takes the next character off `rest`, and writes how it is shown. Returns the size of that. */
 static size_t label_take(trp_view_t *rest, bool is_path, char piece[LABEL_PIECE_SIZE])
 {
-    size_t size = is_path ? label_decode(*rest, piece) : 0;
-    size_t taken = 3 * size;
+    size_t size = 0;
+    size_t taken = 0;
+    if (is_path) {
+        size = label_decode(*rest, piece);
+        taken = 3 * size;
+    }
+
     if (size == 0) {
-        size = taken = trp_text_printable_size((const char *)rest->data, rest->size);
+        size = trp_text_printable_size((const char *)rest->data, rest->size);
+        taken = size;
         memcpy(piece, rest->data, size);
     }
 

@@ -38,7 +38,7 @@ static inline void trp_latch_init(trp_latch_t *latch)
  * that this undoes. */
 static inline void trp_latch_shut(trp_latch_t *latch)
 {
-    /* An exchange, and not a store: what was done before an opening that it undoes is seen by who shuts it. Sequentially
+    /* An exchange, and not a store, so that the caller sees what was done before an opening that it undoes. Sequentially
      * consistent, for those who only look whether it is open already. */
     (void)atomic_exchange(&latch->state, TRP_LATCH_SHUT);
     trp_tsan_take(latch);

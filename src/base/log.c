@@ -80,10 +80,13 @@ static size_t log_print(char *out, size_t capacity, const char *format, size_t s
 static size_t log_print_fields(char text[TRP_LOG_TEXT_SIZE_MAX], const char *format, va_list args,
                                troupe_log_field_t fields[TROUPE_LOG_FIELDS_MAX])
 {
-    const size_t size = trp_min(log_print(text, TRP_LOG_TEXT_SIZE_MAX, format, strlen(format), args),
-                                (size_t)TRP_LOG_TEXT_SIZE_MAX - 1);
+    const size_t printed = log_print(text, TRP_LOG_TEXT_SIZE_MAX, format, strlen(format), args);
+    const size_t size = trp_min(printed, (size_t)TRP_LOG_TEXT_SIZE_MAX - 1);
+
     size_t len = 0;
-    for (size_t at = 0, begin = 0; format[at] != '\0' && begin < size && len < TROUPE_LOG_FIELDS_MAX;) {
+    size_t at = 0;    /* In the format. */
+    size_t begin = 0; /* In the text. */
+    while (format[at] != '\0' && begin < size && len < TROUPE_LOG_FIELDS_MAX) {
         at = log_field_end(format, at);
         size_t end = size;
         if (format[at] != '\0') {
@@ -159,7 +162,8 @@ void trp_log_write_record(trp_log_t *log, const troupe_log_record_t *record)
     while (copy.field_count < record->field_count && copy.field_count < TROUPE_LOG_FIELDS_MAX && used < sizeof(text)) {
         const troupe_log_field_t *field = &record->fields[copy.field_count];
         fields[copy.field_count].key = log_copy(text, &used, field->key);
-        fields[copy.field_count++].value = log_copy(text, &used, field->value);
+        fields[copy.field_count].value = log_copy(text, &used, field->value);
+        copy.field_count++;
     }
 
     log->sink(&copy, log->user);

@@ -24,12 +24,18 @@ static_assert(TRP_ARRAY_LEN(log_level_names) == TROUPE_LOG_OFF + 1, "each level 
 
 const char *troupe_log_level_name(troupe_log_level_t level)
 {
-    return (size_t)level < TRP_ARRAY_LEN(log_level_names) ? log_level_names[level] : "?";
+    if ((size_t)level >= TRP_ARRAY_LEN(log_level_names)) {
+        return "?";
+    }
+    return log_level_names[level];
 }
 
 const char *troupe_log_room_name(troupe_log_room_t room)
 {
-    return (size_t)room < TRP_ARRAY_LEN(log_room_names) ? log_room_names[room] : "?";
+    if ((size_t)room >= TRP_ARRAY_LEN(log_room_names)) {
+        return "?";
+    }
+    return log_room_names[room];
 }
 
 troupe_err_t trp_log_level_parse(const char *name, troupe_log_level_t *ret_level)

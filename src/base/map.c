@@ -7,7 +7,7 @@
 
 void trp_map_init(trp_map_t *map)
 {
-    *map = (trp_map_t){0};
+    *map = (trp_map_t){};
 }
 
 void trp_map_fini(trp_map_t *map)

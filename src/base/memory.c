@@ -11,6 +11,7 @@
 #include <unistd.h>
 
 #include "base/assert.h"
+#include "base/number.h"
 
 constexpr size_t MEMORY_HUGE_PAGE = (size_t)2 << 20;
 constexpr size_t MEMORY_KEEP_MAX = (size_t)24 << 20; /* glibc learns nothing from blocks above 32 MiB. */
@@ -170,7 +171,10 @@ void *trp_alloc_aligned(size_t align, size_t size)
 void *trp_calloc_aligned(size_t size)
 {
     void *block = trp_alloc_aligned(TRP_CACHE_LINE, size);
-    return block != nullptr ? memset(block, 0, size) : nullptr;
+    if (block == nullptr) {
+        return nullptr;
+    }
+    return memset(block, 0, size);
 }
 
 void *trp_alloc_large(size_t size)
@@ -255,7 +259,7 @@ void trp_free_large(void *block, size_t size)
 void trp_memory_keep(size_t size)
 {
     /* Volatile, or the compiler sees that nobody uses the block and takes it out. */
-    void *volatile block = malloc(size < MEMORY_KEEP_MAX ? size : MEMORY_KEEP_MAX);
+    void *volatile block = malloc(trp_min(size, MEMORY_KEEP_MAX));
     free(block);
 }
 

@@ -40,7 +40,11 @@ void trp_pack_nil(trp_pack_t *pack)
 
 void trp_pack_bool(trp_pack_t *pack, bool value)
 {
-    (void)(value ? msgpack_pack_true(PACK_PACKER(pack)) : msgpack_pack_false(PACK_PACKER(pack)));
+    if (value) {
+        (void)msgpack_pack_true(PACK_PACKER(pack));
+    } else {
+        (void)msgpack_pack_false(PACK_PACKER(pack));
+    }
 }
 
 void trp_pack_u64(trp_pack_t *pack, uint64_t value)

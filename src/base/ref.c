@@ -30,8 +30,10 @@ troupe_err_t troupe_ref_parse(const char *text, troupe_ref_t *ret_ref)
     }
 
     troupe_ref_t ref = {.node = 0, .id = 0};
-    if (!trp_text_parse_hex(text + 1, REF_DIGITS, &ref.node) || text[REF_DOT] != '.' ||
-        !trp_text_parse_hex(text + REF_DOT + 1, REF_DIGITS, &ref.id) || text[REF_END] != '\0') {
+    if (!trp_text_parse_hex(text + 1, REF_DIGITS, &ref.node) || text[REF_DOT] != '.') {
+        return TROUPE_EINVAL;
+    }
+    if (!trp_text_parse_hex(text + REF_DOT + 1, REF_DIGITS, &ref.id) || text[REF_END] != '\0') {
         return TROUPE_EINVAL;
     }
     if (ref.node == 0 && ref.id != 0) {

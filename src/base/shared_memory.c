@@ -34,7 +34,10 @@ constexpr size_t SHARED_MEMORY_HUGE_PAGE = (size_t)2 * 1024 * 1024;
 size_t trp_shared_memory_descriptor_limit(void)
 {
     struct rlimit limit;
-    return getrlimit(RLIMIT_NOFILE, &limit) == 0 ? (size_t)trp_min(limit.rlim_cur, INT_MAX) : 0;
+    if (getrlimit(RLIMIT_NOFILE, &limit) != 0) {
+        return 0;
+    }
+    return (size_t)trp_min(limit.rlim_cur, INT_MAX);
 }
 
 /* New descriptors get the lowest free number, so the highest numbers are the last to be taken. */
@@ -45,11 +48,17 @@ bool trp_shared_memory_has_spare_descriptors(void)
     for (size_t i = 0; i < TRP_ARRAY_LEN(highest); i++) {
         highest[i] = (struct pollfd){.fd = limit - 1 - (int)i};
     }
-    bool are_free = poll(highest, TRP_ARRAY_LEN(highest), 0) > 0;
-    for (size_t i = 0; i < TRP_ARRAY_LEN(highest); i++) {
-        are_free = are_free && highest[i].revents == POLLNVAL;
+
+    if (poll(highest, TRP_ARRAY_LEN(highest), 0) <= 0) {
+        return false;
     }
-    return are_free;
+
+    for (size_t i = 0; i < TRP_ARRAY_LEN(highest); i++) {
+        if (highest[i].revents != POLLNVAL) {
+            return false;
+        }
+    }
+    return true;
 }
 
 /* Returns a readable and writable mapping, or NULL. It is aligned so that a huge page takes one fault. */
@@ -117,7 +126,10 @@ void *trp_shared_memory_create(size_t size, int *ret_fd)
         return nullptr;
     }
 
-    uint8_t *bytes = ftruncate(fd, (off_t)file_size) == 0 ? shared_memory_map_file(fd, size, MAP_SHARED) : nullptr;
+    uint8_t *bytes = nullptr;
+    if (ftruncate(fd, (off_t)file_size) == 0) {
+        bytes = shared_memory_map_file(fd, size, MAP_SHARED);
+    }
     if (bytes == nullptr) {
         (void)close(fd);
         return nullptr;
@@ -161,12 +173,15 @@ bool trp_shared_memory_is_lent(int fd)
 
 const uint8_t *trp_shared_memory_map(int loan, size_t size, trp_view_t tail)
 {
-    const size_t whole = size + tail.size;
+    /* A read beyond the end of the file raises SIGBUS, so the file must be sealed and large enough. */
     const int seals = fcntl(loan, F_GET_SEALS);
+    if (seals < 0 || (seals & SHARED_MEMORY_SEALS) != SHARED_MEMORY_SEALS) {
+        return nullptr;
+    }
+
+    const size_t whole = size + tail.size;
     struct stat about;
-    /* A read beyond the end of the file raises SIGBUS. */
-    if (seals < 0 || (seals & SHARED_MEMORY_SEALS) != SHARED_MEMORY_SEALS || fstat(loan, &about) != 0 ||
-        (uint64_t)about.st_size < whole) {
+    if (fstat(loan, &about) != 0 || (uint64_t)about.st_size < whole) {
         return nullptr;
     }
 

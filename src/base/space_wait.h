@@ -1,13 +1,13 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Room: threads sleep until there is room in something that others fill and empty without a lock.
+/* Threads sleep here until there is space in something that others fill and empty without a lock.
  *
- *     who sends:   trp_space_wait_block(&room, is_full, what, deadline)
- *     who empties: take some out; trp_space_wait_tell(&room)
+ *     sender:   trp_space_wait_block(&room, is_full, what, deadline)
+ *     receiver: take some out; trp_space_wait_tell(&room)
  *
- * Both sides change and read what `is_full` looks at sequentially consistently: either the sleeper sees the room, or
- * who has made it sees the sleeper. To tell costs one look while nobody sleeps.
+ * Both sides change and read what `is_full` looks at sequentially consistently: either the sleeper sees the space, or
+ * the thread that has made it sees the sleeper. To tell costs one load while nobody sleeps.
  *
  * Thread rule: any. */
 

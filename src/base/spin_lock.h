@@ -1,8 +1,8 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Locks that are held for some ten nanoseconds, by threads that take them all the time. Who finds one taken waits awake
- * for a moment: going to sleep, and being woken, would take a thousand times as long as the lock is held.
+/* Locks that are held for some ten nanoseconds, by threads that take them all the time. A thread that finds one taken
+ * spins for a moment: going to sleep, and being woken, would take a thousand times as long as the lock is held.
  *
  * Thread rule: any. */
 

@@ -51,7 +51,10 @@ troupe_err_t trp_table_add(trp_table_t *table, trp_table_entry_t *entry, const v
 
     /* uthash takes the entry back out when it can't grow, and says so by a table of NULL. */
     HASH_ADD_KEYPTR_BYHASHVALUE(hh, table->head, key, (unsigned)key_size, hash, entry);
-    return entry->hh.tbl == nullptr ? TROUPE_ENOMEM : TROUPE_OK;
+    if (entry->hh.tbl == nullptr) {
+        return TROUPE_ENOMEM;
+    }
+    return TROUPE_OK;
 }
 
 trp_table_entry_t *trp_table_find(const trp_table_t *table, const void *key, size_t key_size)

@@ -13,6 +13,7 @@
 #include "base/file.h"
 #include "base/file_path.h"
 #include "base/memory.h"
+#include "base/number.h"
 #include "base/text.h"
 
 #define TEXT_FILE_BOM "\xef\xbb\xbf"
@@ -32,14 +33,19 @@ static troupe_err_t text_file_fail_here(trp_text_file_t *file, const char *probl
 {
     file->line = 1;
     for (size_t i = 0; i < file->size; i++) {
-        file->line += file->text[i] == '\n' ? 1 : 0;
+        if (file->text[i] == '\n') {
+            file->line++;
+        }
     }
     return text_file_fail(file, TROUPE_ECONFIG, problem);
 }
 
 static uint32_t text_file_unit(const uint8_t *at, bool is_big)
 {
-    return is_big ? (uint32_t)at[0] << 8 | at[1] : (uint32_t)at[1] << 8 | at[0];
+    if (is_big) {
+        return (uint32_t)at[0] << 8 | at[1];
+    }
+    return (uint32_t)at[1] << 8 | at[0];
 }
 
 static troupe_err_t text_file_take_utf16(trp_text_file_t *file, const uint8_t *data, size_t size, bool is_big)
@@ -57,7 +63,9 @@ static troupe_err_t text_file_take_utf16(trp_text_file_t *file, const uint8_t *d
         if (code == 0 || (code >= 0xd800 && code <= 0xdfff)) {
             return text_file_fail_here(file, "is not valid UTF-16; save the file as UTF-8");
         }
-        if (at > 0 || code != 0xfeff) {
+
+        const bool is_byte_order_mark = at == 0 && code == 0xfeff;
+        if (!is_byte_order_mark) {
             file->size += trp_text_put_utf8(file->text + file->size, code);
         }
     }
@@ -67,16 +75,21 @@ static troupe_err_t text_file_take_utf16(trp_text_file_t *file, const uint8_t *d
 
 static troupe_err_t text_file_take_bytes(trp_text_file_t *file, const char *data, size_t size)
 {
-    size_t mark = size >= 3 && memcmp(data, TEXT_FILE_BOM, 3) == 0 ? 3 : 0;
-    file->size = strnlen(data + mark, size - mark);
-    memcpy(file->text, data + mark, file->size);
-    return file->size == size - mark ? TROUPE_OK
-                                     : text_file_fail_here(file, "has a zero byte; save the file as UTF-8 text");
+    if (size >= 3 && memcmp(data, TEXT_FILE_BOM, 3) == 0) {
+        data += 3;
+        size -= 3;
+    }
+
+    file->size = strnlen(data, size);
+    memcpy(file->text, data, file->size);
+    if (file->size != size) {
+        return text_file_fail_here(file, "has a zero byte; save the file as UTF-8 text");
+    }
+    return TROUPE_OK;
 }
 
 troupe_err_t trp_text_file_decode(trp_text_file_t *file, const void *data, size_t size)
 {
-    const uint8_t *bytes = data;
     /* Two bytes of UTF-16 become at most three. */
     *file = (trp_text_file_t){.text = trp_calloc(size + size / 2 + 1, 1)};
     if (file->text == nullptr) {
@@ -85,32 +98,48 @@ troupe_err_t trp_text_file_decode(trp_text_file_t *file, const void *data, size_
     if (size == 0) {
         return TROUPE_OK;
     }
+
+    const uint8_t *bytes = data;
     bool is_little = size >= 2 && text_file_unit(bytes, false) == 0xfeff;
     bool is_big = size >= 2 && text_file_unit(bytes, true) == 0xfeff;
-    troupe_err_t err =
-        is_little || is_big ? text_file_take_utf16(file, bytes, size, is_big) : text_file_take_bytes(file, data, size);
-    file->rest = err == TROUPE_OK ? file->text : nullptr;
-    return err;
+    if (is_little || is_big) {
+        TROUPE_TRY(text_file_take_utf16(file, bytes, size, is_big));
+    } else {
+        TROUPE_TRY(text_file_take_bytes(file, data, size));
+    }
+
+    file->rest = file->text;
+    return TROUPE_OK;
 }
 
 /* ---- reading --------------------------------------------------------------------------------- */
 
 bool trp_text_is_path(const char *path)
 {
-    char folder[PATH_MAX];
     const char *slash = strchr(path + strspn(path, "/"), '/');
-    (void)trp_text_format(folder, sizeof(folder), "%.*s", slash != nullptr ? (int)(slash - path) : 0, path);
-    return access(path, F_OK) == 0 || access(folder, F_OK) == 0 ||
-           (strpbrk(path, "/.") != nullptr && path[strspn(path, "abcdefghijklmnopqrstuvwxyz0123456789/._-")] == '\0');
+    const int folder_size = slash != nullptr ? (int)(slash - path) : 0;
+    char folder[PATH_MAX];
+    (void)trp_text_format(folder, sizeof(folder), "%.*s", folder_size, path);
+    if (access(path, F_OK) == 0 || access(folder, F_OK) == 0) {
+        return true;
+    }
+
+    return strpbrk(path, "/.") != nullptr && path[strspn(path, "abcdefghijklmnopqrstuvwxyz0123456789/._-")] == '\0';
 }
 
 static troupe_err_t text_file_read(trp_text_file_t *file, const char *path, size_t size_max, bool is_secret)
 {
+    *file = (trp_text_file_t){};
+
     char *data = nullptr;
     size_t size = 0;
-    *file = (trp_text_file_t){.text = nullptr};
-    troupe_err_t err = is_secret ? trp_file_read_secret(path, size_max + 1, &data, &size)
-                                 : trp_file_read(path, size_max + 1, &data, &size);
+    troupe_err_t err = TROUPE_OK;
+    if (is_secret) {
+        err = trp_file_read_secret(path, size_max + 1, &data, &size);
+    } else {
+        err = trp_file_read(path, size_max + 1, &data, &size);
+    }
+
     if (err == TROUPE_ESYSTEM) {
         err = errno == ENOENT ? TROUPE_ENOENT : TROUPE_ECONFIG;
         (void)trp_text_format(file->problem, sizeof(file->problem), "can't be read: %s", trp_text_of_errno(errno));
@@ -155,17 +184,25 @@ void trp_text_file_fini(trp_text_file_t *file)
 const char *trp_text_file_explain(const trp_text_file_t *file, const char *path, const char *problem, char *out,
                                   size_t capacity)
 {
-    char line[16] = "";
     char shown[PATH_MAX];
-    path =
-        file->hides_path ? TRP_TEXT_HIDDEN_PATH : trp_text_hide_secret(shown, sizeof(shown), trp_file_path_given(path));
-    size_t size = strlen(path);
-    size_t cut = size > TEXT_FILE_PATH_SHOWN ? size - TEXT_FILE_PATH_SHOWN : 0;
+    if (file->hides_path) {
+        path = TRP_TEXT_HIDDEN_PATH;
+    } else {
+        path = trp_text_hide_secret(shown, sizeof(shown), trp_file_path_given(path));
+    }
+
+    char line[16] = "";
     if (file->line > 0) {
         (void)trp_text_format(line, sizeof(line), ":%u", file->line);
     }
-    (void)trp_text_format(out, capacity, "%s%s%s: %s", cut > 0 ? "..." : "", path + cut, line,
-                          problem != nullptr ? problem : file->problem);
+
+    if (problem == nullptr) {
+        problem = file->problem;
+    }
+
+    const size_t cut = trp_sub_or_zero(strlen(path), TEXT_FILE_PATH_SHOWN);
+    const char *dots = cut > 0 ? "..." : "";
+    (void)trp_text_format(out, capacity, "%s%s%s: %s", dots, path + cut, line, problem);
     return out;
 }
 
@@ -179,7 +216,12 @@ static size_t text_blank_size(const char *text, size_t size, bool at_end)
 
     for (size_t i = 0; i < TRP_ARRAY_LEN(blanks); i++) {
         size_t blank = strlen(blanks[i]);
-        if (blank <= size && memcmp(text + (at_end ? size - blank : 0), blanks[i], blank) == 0) {
+        if (blank > size) {
+            continue;
+        }
+
+        const size_t at = at_end ? size - blank : 0;
+        if (memcmp(text + at, blanks[i], blank) == 0) {
             return blank;
         }
     }
@@ -189,13 +231,18 @@ static size_t text_blank_size(const char *text, size_t size, bool at_end)
 char *trp_text_trim(char *text)
 {
     size_t size = strlen(text);
-    for (size_t blank = 1; blank > 0; size -= blank) {
+    size_t blank = 0;
+    do {
         blank = text_blank_size(text, size, true);
-    }
+        size -= blank;
+    } while (blank > 0);
     text[size] = '\0';
-    for (size_t blank = 1; blank > 0; size -= blank, text += blank) {
+
+    do {
         blank = text_blank_size(text, size, false);
-    }
+        size -= blank;
+        text += blank;
+    } while (blank > 0);
     return text;
 }
 
@@ -204,12 +251,19 @@ char *trp_text_file_next_line(trp_text_file_t *file)
     while (file->rest != nullptr) {
         char *line = file->rest;
         char *end = line + strcspn(line, "\r\n");
-        file->rest = *end == '\0' ? nullptr : end + (end[0] == '\r' && end[1] == '\n' ? 2 : 1);
+        if (*end == '\0') {
+            file->rest = nullptr;
+        } else if (end[0] == '\r' && end[1] == '\n') {
+            file->rest = end + 2;
+        } else {
+            file->rest = end + 1;
+        }
         file->line += 1;
         *end = '\0';
 
         line = trp_text_trim(line);
-        if (line[0] != '\0' && (line[0] != '#' || strchr(" \t", line[1]) == nullptr)) {
+        const bool is_comment = line[0] == '#' && strchr(" \t", line[1]) != nullptr;
+        if (line[0] != '\0' && !is_comment) {
             return line;
         }
     }
@@ -220,7 +274,8 @@ char *trp_text_file_next_line(trp_text_file_t *file)
 static char *text_unquote(char *word)
 {
     size_t size = strlen(word);
-    if (size > 2 && (word[0] == '"' || word[0] == '\'') && word[size - 1] == word[0]) {
+    const bool has_quote = word[0] == '"' || word[0] == '\'';
+    if (has_quote && size > 2 && word[size - 1] == word[0]) {
         word[size - 1] = '\0';
         return word + 1;
     }
@@ -229,7 +284,14 @@ static char *text_unquote(char *word)
 
 char *trp_text_file_next_word(trp_text_file_t *file)
 {
-    while (file->words != nullptr || (file->words = trp_text_file_next_line(file)) != nullptr) {
+    for (;;) {
+        if (file->words == nullptr) {
+            file->words = trp_text_file_next_line(file);
+        }
+        if (file->words == nullptr) {
+            return nullptr;
+        }
+
         char *word = trp_text_trim(strsep(&file->words, TEXT_FILE_SEPARATORS));
         if (word[0] == '#') {
             file->words = nullptr;
@@ -237,7 +299,6 @@ char *trp_text_file_next_word(trp_text_file_t *file)
             return text_unquote(word);
         }
     }
-    return nullptr;
 }
 
 /* ---- values ---------------------------------------------------------------------------------- */
@@ -256,7 +317,9 @@ const char *trp_text_suspicion(const char *text)
     if (text[0] == '<' && text[size - 1] == '>') {
         return "is a placeholder that was not filled in";
     }
-    if (text[0] == '$' || (size > 2 && text[0] == '%' && text[size - 1] == '%') || strncmp(text, "~/", 2) == 0) {
+
+    const bool is_windows_variable = size > 2 && text[0] == '%' && text[size - 1] == '%';
+    if (text[0] == '$' || is_windows_variable || strncmp(text, "~/", 2) == 0) {
         return "was not expanded by a shell";
     }
     if (size > 0 && (strchr("\"'[", text[0]) != nullptr || strncmp(text, "\xe2\x80\x9c", 3) == 0)) {
@@ -269,18 +332,30 @@ const char *trp_text_suspicion(const char *text)
     if (strstr(text, " #") != nullptr || strstr(text, " //") != nullptr) {
         return "has a comment, which is part of the value";
     }
-    for (size_t step = 1; size > 0 && step > 0; text += step, size -= step) {
-        step = trp_text_printable_size(text, size);
+
+    while (size > 0) {
+        const size_t step = trp_text_printable_size(text, size);
+        if (step == 0) {
+            return "has a control character, or is not UTF-8";
+        }
+        text += step;
+        size -= step;
     }
-    return size > 0 ? "has a control character, or is not UTF-8" : nullptr;
+    return nullptr;
 }
 
 const char *trp_text_hide_secret(char *out, size_t capacity, const char *text)
 {
     static const char *const labels[] = {"password", "pwd", "token", "secret_key", "-----BEGIN"};
-    const char *colon = strchr(text, ':');
     const size_t size = strlen(text);
-    size_t shown = colon != nullptr && strchr(colon, '@') != nullptr ? (size_t)(colon - text) + 1 : size;
+    size_t shown = size;
+
+    /* As in user:password@host. */
+    const char *colon = strchr(text, ':');
+    if (colon != nullptr && strchr(colon, '@') != nullptr) {
+        shown = (size_t)(colon - text) + 1;
+    }
+
     for (size_t at = 0; at < shown; at++) {
         for (size_t i = 0; i < TRP_ARRAY_LEN(labels); i++) {
             const size_t end = at + strlen(labels[i]);
@@ -290,6 +365,8 @@ const char *trp_text_hide_secret(char *out, size_t capacity, const char *text)
             }
         }
     }
-    (void)trp_text_format(out, capacity, "%.*s%s", (int)shown, text, shown < size ? "***" : "");
+
+    const char *stars = shown < size ? "***" : "";
+    (void)trp_text_format(out, capacity, "%.*s%s", (int)shown, text, stars);
     return out;
 }

@@ -79,9 +79,9 @@ void trp_signals_forward(const sigset_t *signals)
 int trp_signals_wait(const sigset_t *signals, uint64_t deadline_ns)
 {
     /* A library that sets SIGPIPE to be ignored discards a pending wake-up, so a wait ends within a second. */
-    const uint64_t now = trp_clock_now();
-    const uint64_t left_ns = deadline_ns > now ? deadline_ns - now : 0;
-    const struct timespec timeout = {0, (long)trp_min(left_ns, TRP_NS_PER_S - 1)};
+    const uint64_t left_ns = trp_sub_or_zero(deadline_ns, trp_clock_now());
+    const struct timespec timeout = {.tv_nsec = (long)trp_min(left_ns, TRP_NS_PER_S - 1)};
+
     const int number = sigtimedwait(signals, nullptr, &timeout);
     return number > 0 ? number : 0;
 }
@@ -115,7 +115,10 @@ static uint64_t signals_blocked_by(const char *path)
     }
 
     const char *line = strstr(text, "\nSigBlk:");
-    return line != nullptr ? strtoull(line + strlen("\nSigBlk:"), nullptr, 16) : 0;
+    if (line == nullptr) {
+        return 0;
+    }
+    return strtoull(line + strlen("\nSigBlk:"), nullptr, 16);
 }
 
 /* During sigwait, a thread's mask lacks the awaited signals. Jobs and early threads lack SIGTERM too. */
@@ -124,7 +127,9 @@ static bool signals_is_wanted_by(long thread, bool has_handler)
     char path[THREAD_PATH_SIZE];
     (void)snprintf(path, sizeof(path), "/proc/self/task/%ld/status", thread);
     const uint64_t mask = signals_blocked_by(path);
-    return (mask & 1u << (SIGHUP - 1)) == 0 && (has_handler || (mask & 1u << (SIGTERM - 1)) != 0);
+    const bool blocks_hang_up = (mask & 1u << (SIGHUP - 1)) != 0;
+    const bool blocks_term = (mask & 1u << (SIGTERM - 1)) != 0;
+    return !blocks_hang_up && (has_handler || blocks_term);
 }
 
 /* A second signal to the whole process would interrupt whichever thread the kernel picks, such as a job. */
@@ -141,7 +146,7 @@ void trp_signals_pass_hang_up(void)
     }
 
     // NOLINTNEXTLINE(concurrency-mt-unsafe): no other thread has this stream.
-    for (const struct dirent *entry = nullptr; (entry = readdir(threads)) != nullptr;) {
+    for (const struct dirent *entry = readdir(threads); entry != nullptr; entry = readdir(threads)) {
         const long thread = strtol(entry->d_name, nullptr, 10);
         if (thread > 0 && thread != gettid() && signals_is_wanted_by(thread, has_handler)) {
             signals_passed_to = (pid_t)thread;
@@ -158,19 +163,31 @@ static uint64_t signals_of_main_thread(void)
 {
     const uint64_t mask = signals_blocked_by("/proc/self/status");
     /* While a thread starts another, it blocks all signals for a moment, up to the last. */
-    return mask >> 63 != 0 ? 0 : mask;
+    if (mask >> 63 != 0) {
+        return 0;
+    }
+    return mask;
 }
 
 void trp_signals_unblock(sigset_t blocked)
 {
     /* A failed write raises these two, and must only return its error. */
     uint64_t kept = signals_of_main_thread() | 1u << (SIGPIPE - 1) | 1u << (SIGXFSZ - 1);
-    for (int number = 1; number < NSIG; number++, kept >>= 1) {
+    for (int number = 1; number < NSIG; number++) {
+        const bool is_wanted = (kept & 1u) != 0 || sigismember(&blocked, number) == 1;
+        kept >>= 1;
+
         struct sigaction action;
-        if (((kept & 1u) != 0 || sigismember(&blocked, number) == 1) && sigaction(number, nullptr, &action) == 0) {
-            /* During system(), a job would discard SIGINT. */
-            bool is_harmless = action.sa_handler == signals_on_signal && number != SIGINT;
-            (void)(is_harmless ? sigdelset : sigaddset)(&blocked, number);
+        if (!is_wanted || sigaction(number, nullptr, &action) != 0) {
+            continue;
+        }
+
+        /* During system(), a job would discard SIGINT. */
+        const bool is_harmless = action.sa_handler == signals_on_signal && number != SIGINT;
+        if (is_harmless) {
+            (void)sigdelset(&blocked, number);
+        } else {
+            (void)sigaddset(&blocked, number);
         }
     }
 
@@ -182,8 +199,13 @@ int trp_thread_niceness(void)
     const uint64_t now = trp_clock_coarse();
     if (now >= thread_priority.valid_until) {
         const int policy = sched_getscheduler(0) & ~SCHED_RESET_ON_FORK;
-        const bool is_background = policy == SCHED_BATCH || policy == SCHED_IDLE;
-        const int offset = is_background ? THREAD_NICE_RANGE : policy > SCHED_OTHER ? -THREAD_NICE_RANGE : 0;
+        int offset = 0;
+        if (policy == SCHED_BATCH || policy == SCHED_IDLE) {
+            offset = THREAD_NICE_RANGE;
+        } else if (policy > SCHED_OTHER) {
+            offset = -THREAD_NICE_RANGE;
+        }
+
         thread_priority.niceness = getpriority(PRIO_PROCESS, 0) + offset;
         thread_priority.valid_until = now + THREAD_PRIORITY_AGE_NS;
     }

@@ -11,6 +11,7 @@
 #include <stdint.h>
 
 #include "base/clock.h"
+#include "base/number.h"
 
 /* The settings of a bucket. */
 typedef struct trp_token_bucket {
@@ -33,9 +34,13 @@ static inline uint64_t trp_token_bucket_level(const trp_token_bucket_t *bucket, 
     if (!fill->is_used || bucket->per_s == 0) {
         return full;
     }
-    uint64_t passed = now_ns > fill->at_ns ? now_ns - fill->at_ns : 0;
-    uint64_t missing = full > fill->tokens ? full - fill->tokens : 0;
-    return passed >= missing / bucket->per_s + 1 ? full : fill->tokens + passed * bucket->per_s;
+
+    uint64_t passed = trp_sub_or_zero(now_ns, fill->at_ns);
+    uint64_t missing = trp_sub_or_zero(full, fill->tokens);
+    if (passed >= missing / bucket->per_s + 1) {
+        return full;
+    }
+    return fill->tokens + passed * bucket->per_s;
 }
 
 /* Takes tokens for `cost` times; false: there are not so many, and none was taken. */
@@ -45,7 +50,8 @@ static inline bool trp_token_bucket_take(const trp_token_bucket_t *bucket, trp_t
     uint64_t price = (uint64_t)cost * TRP_NS_PER_S;
     uint64_t level = trp_token_bucket_level(bucket, fill, now_ns);
     bool is_enough = bucket->per_s == 0 || level >= price;
-    fill->tokens = is_enough && level >= price ? level - price : level;
+
+    fill->tokens = level >= price ? level - price : level;
     fill->at_ns = now_ns;
     fill->is_used = true;
     return is_enough;
@@ -56,7 +62,10 @@ static inline uint64_t trp_token_bucket_wait(const trp_token_bucket_t *bucket, c
                                              uint64_t now_ns)
 {
     uint64_t level = trp_token_bucket_level(bucket, fill, now_ns);
-    return bucket->per_s == 0 || level >= TRP_NS_PER_S ? 0 : (TRP_NS_PER_S - level + bucket->per_s - 1) / bucket->per_s;
+    if (bucket->per_s == 0 || level >= TRP_NS_PER_S) {
+        return 0;
+    }
+    return (TRP_NS_PER_S - level + bucket->per_s - 1) / bucket->per_s;
 }
 
 #endif

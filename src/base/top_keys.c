@@ -17,7 +17,13 @@ static trp_top_key_t *top_place(trp_top_keys_t *top, uint64_t key)
             lightest = item;
         }
     }
-    trp_top_key_t *place = top->len < TRP_TOP_KEYS_LEN ? &top->items[top->len++] : lightest;
+
+    trp_top_key_t *place = lightest;
+    if (top->len < TRP_TOP_KEYS_LEN) {
+        place = &top->items[top->len];
+        top->len++;
+    }
+
     *place = (trp_top_key_t){.key = key, .inherited = place->weight + place->inherited};
     return place;
 }

@@ -54,8 +54,14 @@ static inline void trp_tsan_take(const void *address)
 /* Hides this thread's memory accesses from the sanitizer, or shows them again. Calls come in pairs. */
 static inline void trp_tsan_hide(bool is_hidden)
 {
-    if (trp_tsan_is_marked()) {
-        (is_hidden ? __tsan_ignore_thread_begin : __tsan_ignore_thread_end)();
+    if (!trp_tsan_is_marked()) {
+        return;
+    }
+
+    if (is_hidden) {
+        __tsan_ignore_thread_begin();
+    } else {
+        __tsan_ignore_thread_end();
     }
 }
 

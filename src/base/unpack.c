@@ -22,7 +22,7 @@ typedef struct unpack_head {
 } unpack_head_t;
 
 /* How the size of a value is written, for the heads 0xc0 to 0xdf. */
-typedef enum unpack_form {
+typedef enum unpack_form : uint8_t {
     FORM_NEVER = 0, /* 0xc1 is no value. */
     FORM_FIXED,     /* `amount` bytes. */
     FORM_SIZED,     /* A number of `width` bytes says how many; `amount` more. */
@@ -31,7 +31,7 @@ typedef enum unpack_form {
 } unpack_form_t;
 
 static const struct {
-    uint8_t form;
+    unpack_form_t form;
     uint8_t width;
     uint8_t amount;
 } unpack_forms[32] = {
@@ -73,10 +73,11 @@ static const struct {
 static bool unpack_take_number(trp_view_t *rest, size_t width, uint64_t *ret_number)
 {
     const uint8_t *data = nullptr;
-    uint64_t number = 0;
     if (trp_view_take(rest, width, &data) != TROUPE_OK) {
         return false;
     }
+
+    uint64_t number = 0;
     for (size_t i = 0; i < width; i++) {
         number = number << 8 | data[i];
     }
@@ -90,14 +91,14 @@ static TRP_ALWAYS_INLINE bool unpack_take_wide(trp_view_t *rest, uint8_t byte, u
 {
     uint64_t number = 0;
     unsigned at = byte & 0x1fu;
-    unsigned form = unpack_forms[at].form;
+    unpack_form_t form = unpack_forms[at].form;
     if (form == FORM_NEVER || !unpack_take_number(rest, unpack_forms[at].width, &number)) {
         return false;
     }
 
     if (form == FORM_ARRAY || form == FORM_MAP) {
-        *ret_head =
-            (unpack_head_t){.payload = 0, .children = form == FORM_MAP ? 2 * number : number, .is_container = true};
+        const uint64_t children = form == FORM_MAP ? 2 * number : number;
+        *ret_head = (unpack_head_t){.payload = 0, .children = children, .is_container = true};
     } else {
         *ret_head = (unpack_head_t){.payload = unpack_forms[at].amount + number, .children = 0, .is_container = false};
     }
@@ -130,13 +131,14 @@ static TRP_ALWAYS_INLINE bool unpack_take_head(trp_view_t *rest, unpack_head_t *
 /* Takes one value off, without its children; NULL, or what is wrong. */
 static TRP_ALWAYS_INLINE const char *unpack_take_value(trp_view_t *rest, unpack_head_t *ret_head)
 {
-    const uint8_t *data = nullptr;
     if (!unpack_take_head(rest, ret_head)) {
         return "no MessagePack value";
     }
     if (ret_head->payload > rest->size || ret_head->children > rest->size) {
         return "a value is longer than the remaining data";
     }
+
+    const uint8_t *data = nullptr;
     (void)trp_view_take(rest, (size_t)ret_head->payload, &data);
     return nullptr;
 }
@@ -175,7 +177,8 @@ const char *trp_unpack_scan(trp_view_t *bytes, uint32_t depth_max, uint32_t valu
             if (depth == depth_max) {
                 return "too many levels";
             }
-            needed[++depth] = head.children;
+            depth += 1;
+            needed[depth] = head.children;
         }
 
         while (depth > 0 && needed[depth] == 0) {
@@ -201,14 +204,18 @@ static trp_unpack_zone_t *unpack_zone_create(size_t kept_size)
         trp_free(zone);
         return nullptr;
     }
-    zone->outer = (msgpack_object){.type = MSGPACK_OBJECT_ARRAY, .via.array = {1, &zone->object}};
+
+    zone->outer = (msgpack_object){.type = MSGPACK_OBJECT_ARRAY, .via.array = {.size = 1, .ptr = &zone->object}};
     return zone;
 }
 
 troupe_err_t trp_unpack_zone_create(trp_unpack_zone_t **ret_zone)
 {
     *ret_zone = unpack_zone_create(UNPACK_ZONE_SIZE);
-    return *ret_zone != nullptr ? TROUPE_OK : TROUPE_ENOMEM;
+    if (*ret_zone == nullptr) {
+        return TROUPE_ENOMEM;
+    }
+    return TROUPE_OK;
 }
 
 void trp_unpack_zone_destroy(trp_unpack_zone_t **zone_p)
@@ -232,12 +239,17 @@ troupe_err_t trp_unpack_tree(trp_unpack_zone_t **zone_p, size_t kept_size, trp_v
     if (zone == nullptr) {
         return TROUPE_ENOMEM;
     }
-    size_t end = 0;
+
     msgpack_zone_clear(&zone->zone);
+
+    size_t end = 0;
     msgpack_unpack_return result =
         msgpack_unpack((const char *)value.data, value.size, &end, &zone->zone, &zone->object);
+    if (result == MSGPACK_UNPACK_NOMEM_ERROR) {
+        return TROUPE_ENOMEM;
+    }
     if (result != MSGPACK_UNPACK_SUCCESS) {
-        return result == MSGPACK_UNPACK_NOMEM_ERROR ? TROUPE_ENOMEM : TROUPE_EPROTOCOL;
+        return TROUPE_EPROTOCOL;
     }
 
     *ret_object = &zone->object;
@@ -249,11 +261,12 @@ troupe_err_t trp_unpack_tree(trp_unpack_zone_t **zone_p, size_t kept_size, trp_v
 troupe_err_t trp_unpack_open(trp_unpack_zone_t **zone_p, trp_view_t *bytes, trp_unpack_t *ret_reader)
 {
     trp_view_t value = *bytes;
-    const msgpack_object *object = nullptr;
     if (trp_unpack_scan(bytes, TRP_UNPACK_DEPTH_MAX, UINT32_MAX) != nullptr) {
         return TROUPE_EPROTOCOL;
     }
     value.size -= bytes->size;
+
+    const msgpack_object *object = nullptr;
     TROUPE_TRY(trp_unpack_tree(zone_p, UNPACK_ZONE_SIZE, value, &object));
     *ret_reader = (trp_unpack_t){.container = &(*zone_p)->outer, .len = 1};
     return TROUPE_OK;
@@ -276,7 +289,9 @@ static const msgpack_object *unpack_peek(const trp_unpack_t *reader)
 /* Takes the next element if it fits, and makes the reader bad otherwise. */
 static bool unpack_accept(trp_unpack_t *reader, bool fits)
 {
-    reader->at += fits ? 1 : 0;
+    if (fits) {
+        reader->at += 1;
+    }
     reader->is_bad = !fits;
     return fits;
 }
@@ -290,7 +305,10 @@ uint64_t trp_unpack_uint(trp_unpack_t *reader, uint64_t max)
 {
     const msgpack_object *next = unpack_peek(reader);
     bool fits = unpack_is(next, MSGPACK_OBJECT_POSITIVE_INTEGER) && next->via.u64 <= max;
-    return unpack_accept(reader, fits) ? next->via.u64 : 0;
+    if (!unpack_accept(reader, fits)) {
+        return 0;
+    }
+    return next->via.u64;
 }
 
 bool trp_unpack_bool(trp_unpack_t *reader)
@@ -310,7 +328,11 @@ trp_view_t trp_unpack_string(trp_unpack_t *reader, unsigned types, size_t size_m
     } else {
         reader->is_bad = true;
     }
-    return unpack_accept(reader, !reader->is_bad && string.size <= size_max) ? string : trp_view_make(nullptr, 0);
+
+    if (!unpack_accept(reader, !reader->is_bad && string.size <= size_max)) {
+        return trp_view_make(nullptr, 0);
+    }
+    return string;
 }
 
 bool trp_unpack_nil(trp_unpack_t *reader)
@@ -321,14 +343,17 @@ bool trp_unpack_nil(trp_unpack_t *reader)
 trp_unpack_t trp_unpack_array(trp_unpack_t *reader)
 {
     const msgpack_object *next = unpack_peek(reader);
-    bool fits = unpack_accept(reader, unpack_is(next, MSGPACK_OBJECT_ARRAY));
-    return (trp_unpack_t){.container = next, .at = 0, .len = fits ? next->via.array.size : 0, .is_bad = !fits};
+    if (!unpack_accept(reader, unpack_is(next, MSGPACK_OBJECT_ARRAY))) {
+        return (trp_unpack_t){.container = next, .is_bad = true};
+    }
+    return (trp_unpack_t){.container = next, .len = next->via.array.size};
 }
 
 trp_unpack_t trp_unpack_map(trp_unpack_t *reader)
 {
     const msgpack_object *next = unpack_peek(reader);
-    bool fits = unpack_accept(reader, unpack_is(next, MSGPACK_OBJECT_MAP));
-    return (trp_unpack_t){
-        .container = next, .at = 0, .len = fits ? 2 * (size_t)next->via.map.size : 0, .is_bad = !fits};
+    if (!unpack_accept(reader, unpack_is(next, MSGPACK_OBJECT_MAP))) {
+        return (trp_unpack_t){.container = next, .is_bad = true};
+    }
+    return (trp_unpack_t){.container = next, .len = 2 * (size_t)next->via.map.size};
 }

@@ -141,9 +141,11 @@ static uint64_t wheel_first_tick(trp_wheel_t *wheel, const wheel_place_t *place)
     uint64_t first = UINT64_MAX;
     unsigned looked = 0;
     for (trp_list_link_t *link = head->next; link != head; link = link->next) {
-        if (place->level == 0 || looked++ == WHEEL_LOOKS_MAX) {
+        if (place->level == 0 || looked == WHEEL_LOOKS_MAX) {
             return place->start;
         }
+        looked++;
+
         uint64_t tick = wheel_tick_of(TRP_CONTAINER_OF(link, trp_wheel_timer_t, link)->deadline_ns);
         first = trp_min(first, tick);
     }
@@ -166,7 +168,10 @@ uint64_t trp_wheel_next(trp_wheel_t *wheel)
     }
 
     uint64_t tick = wheel_first_tick(wheel, &place);
-    return tick > UINT64_MAX >> TRP_WHEEL_TICK_BITS ? TRP_CLOCK_NEVER : tick << TRP_WHEEL_TICK_BITS;
+    if (tick > UINT64_MAX >> TRP_WHEEL_TICK_BITS) {
+        return TRP_CLOCK_NEVER;
+    }
+    return tick << TRP_WHEEL_TICK_BITS;
 }
 
 /* Calls for all timers in `firing`. Each is unlinked before its call, so the call may free it; what
@@ -174,8 +179,8 @@ uint64_t trp_wheel_next(trp_wheel_t *wheel)
 static size_t wheel_fire(trp_wheel_t *wheel, trp_wheel_fire_fn fire, void *user)
 {
     size_t fired = 0;
-    trp_list_link_t *link = nullptr;
-    while ((link = trp_list_pop_front(&wheel->firing)) != nullptr) {
+    while (!trp_list_is_empty(&wheel->firing)) {
+        trp_list_link_t *link = trp_list_pop_front(&wheel->firing);
         wheel->len--;
         fired++;
         fire(wheel, TRP_CONTAINER_OF(link, trp_wheel_timer_t, link), user);
@@ -191,8 +196,9 @@ static void wheel_cascade(trp_wheel_t *wheel, const wheel_place_t *place)
     trp_list_append(&moving, &wheel->slots[place->level][place->slot]);
     wheel->used[place->level] &= ~(UINT64_C(1) << place->slot);
     wheel->base = place->start;
-    trp_list_link_t *link = nullptr;
-    while ((link = trp_list_pop_front(&moving)) != nullptr) {
+
+    while (!trp_list_is_empty(&moving)) {
+        trp_list_link_t *link = trp_list_pop_front(&moving);
         wheel_place(wheel, TRP_CONTAINER_OF(link, trp_wheel_timer_t, link));
     }
 }
@@ -210,10 +216,8 @@ size_t trp_wheel_advance(trp_wheel_t *wheel, uint64_t now_ns, trp_wheel_fire_fn 
 {
     TRP_ASSERT(!wheel->advancing);
     TRP_ASSERT(fire != nullptr);
-    uint64_t target = now_ns >> TRP_WHEEL_TICK_BITS;
-    if (target < wheel->tick) {
-        target = wheel->tick;
-    }
+
+    const uint64_t target = trp_max(now_ns >> TRP_WHEEL_TICK_BITS, wheel->tick);
     wheel->advancing = true;
     trp_list_append(&wheel->firing, &wheel->due);
     size_t fired = wheel_fire(wheel, fire, user);
