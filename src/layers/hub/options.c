@@ -44,9 +44,11 @@ static void options_complete(troupe_hub_options_t *options)
     options->name = text_or(options->name, "hub");
     options->token_parameter = text_or(options->token_parameter, "token");
     options->error_prefix = text_or(options->error_prefix, "troupe");
+
     for (size_t i = 0; i < TROUPE_HUB_ERROR_LEN; i++) {
         options->error_names[i] = text_or(options->error_names[i], error_names[i]);
     }
+
     options->limits = limits_complete(&options->limits);
 }
 
@@ -87,6 +89,7 @@ static bool handler_check(const troupe_hub_handler_t *handler, size_t index, tro
                               "handlers[%zu]: actions or filters are missing", index);
         return false;
     }
+
     for (size_t i = 0; i < handler->action_len; i++) {
         const char *text = action_validate(handler, &handler->actions[i]);
         if (text != nullptr) {
@@ -95,6 +98,7 @@ static bool handler_check(const troupe_hub_handler_t *handler, size_t index, tro
             return false;
         }
     }
+
     return true;
 }
 
@@ -104,11 +108,13 @@ static const char *words_validate(const troupe_hub_options_t *options)
     if (size == 0 || size > OPTIONS_NAME_SIZE_MAX || strspn(options->name, OPTIONS_NAME_LETTERS) != size) {
         return "name is not 1 to 64 letters, digits, - and _";
     }
+
     for (size_t i = 0; i < TROUPE_HUB_ERROR_LEN; i++) {
         if (!make_name(options->error_prefix, ":error:", options->error_names[i])) {
             return "error_prefix or one of error_names is empty, not UTF-8, or too long";
         }
     }
+
     for (size_t i = 0; i < options->group_rule_len; i++) {
         const troupe_hub_group_rule_t *rule = &options->group_rules[i];
         if (rule->prefix == nullptr || (rule->history_ms != 0 && rule->history_len == 0)) {
@@ -151,10 +157,12 @@ troupe_err_t trp_hub_options_complete(const troupe_hub_options_t *given, troupe_
         options_complete(ret_options);
         text = options_validate(ret_options);
     }
+
     if (text != nullptr) {
         (void)trp_text_copy(ret_problem->text, sizeof(ret_problem->text), text);
         return TROUPE_EINVAL;
     }
+
     for (size_t i = 0; i < given->handler_len; i++) {
         if (!handler_check(&given->handlers[i], i, ret_problem)) {
             return TROUPE_EINVAL;
@@ -173,6 +181,7 @@ const troupe_hub_group_rule_t *trp_hub_options_rule(const troupe_hub_options_t *
 {
     static const troupe_hub_group_rule_t nothing = {
         .prefix = "", .has_presence = false, .history_len = 0, .history_ms = 0};
+
     for (size_t i = 0; i < options->group_rule_len; i++) {
         const troupe_text_t prefix = troupe_text_from(options->group_rules[i].prefix);
         if (prefix.size <= group.size &&
@@ -180,5 +189,6 @@ const troupe_hub_group_rule_t *trp_hub_options_rule(const troupe_hub_options_t *
             return &options->group_rules[i];
         }
     }
+
     return &nothing;
 }

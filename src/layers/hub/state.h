@@ -59,7 +59,7 @@ typedef enum trp_hub_buffer {
     TRP_HUB_BUFFER_BROADCAST,
     TRP_HUB_BUFFER_JOINED,
     TRP_HUB_BUFFER_PACKED,
-    TRP_HUB_BUFFER_TARGET, /* The series's target and its frames: broadcast/fanout.h. */
+    TRP_HUB_BUFFER_TARGET, /* The target and the frames of a series: broadcast/fanout.h. */
     TRP_HUB_BUFFER_SERIES,
     TRP_HUB_BUFFER_LEN
 } trp_hub_buffer_t;

@@ -37,9 +37,11 @@ static void host_queue(trp_bridge_t *bridge, const trp_hub_broadcast_t *broadcas
     if (err == TROUPE_OK) {
         err = trp_bridge_queue_put(&bridge->queue, trp_buf_view(&packed));
     }
+
     if (err != TROUPE_OK && trp_hub_is_order(broadcast)) {
         atomic_store(&bridge->owes_recheck, true);
     }
+
     if (err == TROUPE_ESTOPPED) {
         trp_bridge_queue_drop(&bridge->queue, TROUPE_BACKPLANE_DROP_STOPPED);
     } else if (err == TROUPE_EFULL) {
@@ -78,11 +80,13 @@ static void host_on_received(troupe_backplane_host_t *host, const void *bytes, s
     if (host->is_send_only || trp_bridge_envelope_has_head(envelope, &bridge->head)) {
         return;
     }
+
     if (size > host->envelope_size_max) {
         host_drop(bridge, TROUPE_BACKPLANE_DROP_OVERSIZE, "the envelope is larger than envelope_size_max");
     } else {
         host_read(bridge, envelope);
     }
+
     trp_inbound_actor_wake(bridge);
 }
 
@@ -118,9 +122,11 @@ static void host_on_connected(troupe_backplane_host_t *host)
     if (!host_change(bridge, true)) {
         return;
     }
+
     if (trp_bridge_is_open(bridge) && !host->is_send_only) {
         trp_bridge_queue_mark_gap(&bridge->queue, TROUPE_BACKPLANE_GAP_OUTAGE);
     }
+
     TRP_LOG(bridge->hub->runtime->log, TROUPE_LOG_HUB, TROUPE_LOG_INFO, "backplane.connected",
             "hub=%s unsent=%" PRIu64 " lost=%" PRIu64, bridge->hub->options.name, atomic_load(&bridge->unsent),
             atomic_load(&bridge->lost));
@@ -135,6 +141,7 @@ static void host_on_disconnected(troupe_backplane_host_t *host, const char *why)
     const troupe_log_level_t level = is_change ? TROUPE_LOG_WARN : TROUPE_LOG_DEBUG;
     TRP_LOG(bridge->hub->runtime->log, TROUPE_LOG_HUB, level, "backplane.disconnected", "hub=%s text=%s",
             bridge->hub->options.name, host_escape(why, buffer));
+
     if (is_change) {
         atomic_fetch_add(&bridge->outages, 1);
         host_announce(bridge);

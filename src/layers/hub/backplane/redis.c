@@ -48,6 +48,7 @@ static bool redis_run_any(redis_t *redis, const trp_resolve_t *target, bool take
             return true;
         }
     }
+
     return false;
 }
 
@@ -57,10 +58,12 @@ static void redis_attempt(redis_t *redis)
 {
     trp_redis_client_t *client = &redis->client;
     const bool takes_replica = client->discovery.master == nullptr;
+
     trp_resolve_t target;
     if (!trp_redis_discovery_find(&client->discovery, &client->is_stopping, &target, client->why)) {
         return;
     }
+
     const bool wants_primary = !takes_replica || target.len > 1;
     if (!(wants_primary && redis_run_any(redis, &target, false)) && takes_replica) {
         (void)redis_run_any(redis, &target, true);
@@ -80,6 +83,7 @@ static void redis_report(trp_redis_client_t *client)
     if (client->unconfirmed > 0 || (client->has_doubt && !is_stopping)) {
         client->host->lost(client->host, client->unconfirmed, why);
     }
+
     client->unconfirmed = 0;
     client->has_doubt = false;
 }
@@ -118,6 +122,7 @@ static troupe_err_t redis_start(troupe_backplane_t *backplane, troupe_backplane_
     uint64_t seed = 0;
     TROUPE_TRY(trp_random_system(&seed, sizeof(seed)));
     trp_random_seed(&redis->random, seed);
+
     redis->client.host = host;
     return trp_thread_start("troupe-redis", redis_run, redis, &redis->thread);
 }
@@ -160,10 +165,12 @@ static void options_fill(troupe_redis_options_t *options)
     if (options->address == nullptr) {
         options->address = REDIS_ADDRESS;
     }
+
     options->timeout_ms = trp_or(options->timeout_ms, REDIS_TIMEOUT_MS);
     options->outbox_size_max = trp_or(options->outbox_size_max, REDIS_OUTBOX_SIZE_MAX);
     options->backoff_min_ms = trp_or(options->backoff_min_ms, REDIS_BACKOFF_MIN_MS);
     options->backoff_max_ms = trp_or(options->backoff_max_ms, REDIS_BACKOFF_MAX_MS);
+
     if (options->backoff_min_ms > options->backoff_max_ms) {
         options->backoff_min_ms = options->backoff_max_ms;
     }
@@ -178,6 +185,7 @@ static troupe_err_t redis_init(redis_t *redis, const troupe_redis_options_t *opt
                      trp_clock_from_ms(options->backoff_max_ms), REDIS_BACKOFF_JITTER);
     client->timeout_ms = options->timeout_ms;
     TROUPE_TRY(trp_redis_outbox_init(&client->outbox, options->outbox_size_max));
+
     client->channel = trp_strdup(options->channel);
     return client->channel != nullptr ? trp_redis_discovery_init(&client->discovery, options) : TROUPE_ENOMEM;
 }
@@ -189,17 +197,21 @@ troupe_err_t troupe_redis_create(const troupe_redis_options_t *options, troupe_b
     if (!options_are_good(options) || ret_backplane == nullptr) {
         return TROUPE_EINVAL;
     }
+
     troupe_redis_options_t own = *options;
     options_fill(&own);
+
     redis_t *redis = trp_calloc(1, sizeof(*redis));
     if (redis == nullptr) {
         return TROUPE_ENOMEM;
     }
+
     troupe_err_t err = redis_init(redis, &own);
     if (err != TROUPE_OK) {
         redis_destroy(&redis->backplane);
         return err;
     }
+
     *ret_backplane = &redis->backplane;
     return TROUPE_OK;
 }

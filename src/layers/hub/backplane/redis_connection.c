@@ -39,12 +39,14 @@ typedef struct trp_redis_guard {
 troupe_err_t trp_redis_append(trp_buf_t *commands, const trp_view_t *words, size_t len)
 {
     TRP_ASSERT(len <= TRP_REDIS_WORDS_MAX);
+
     const char *texts[TRP_REDIS_WORDS_MAX] = {nullptr};
     size_t sizes[TRP_REDIS_WORDS_MAX] = {0};
     for (size_t i = 0; i < len; i++) {
         texts[i] = (const char *)words[i].data;
         sizes[i] = words[i].size;
     }
+
     char *command = nullptr;
     long long size = redisFormatCommandArgv(&command, (int)len, texts, sizes);
     troupe_err_t err = size < 0 ? TROUPE_ENOMEM : trp_buf_append(commands, command, (size_t)size);
@@ -78,6 +80,7 @@ static void *connection_make_array(const redisReadTask *task, connection_array_l
     for (const redisReadTask *at = task; at != nullptr; at = at->parent) {
         depth++;
     }
+
     guard->has_refused = depth > CONNECTION_DEPTH_MAX || len > CONNECTION_ARRAY_LEN_MAX;
     return guard->has_refused ? nullptr : guard->plain->createArray(task, len);
 }
@@ -90,6 +93,7 @@ static bool connection_create_reader(trp_redis_connection_t *connection)
         trp_free(guard);
         return false;
     }
+
     *guard = (trp_redis_guard_t){.plain = connection->reader->fn, .bounded = *connection->reader->fn};
     guard->bounded.createArray = connection_make_array;
     connection->reader->fn = &guard->bounded;
@@ -105,12 +109,14 @@ bool trp_redis_connection_open(trp_redis_connection_t *connection, const trp_red
     if (!connection_create_reader(connection)) {
         return trp_redis_connection_fail(connection, troupe_err_text(TROUPE_ENOMEM));
     }
+
     trp_client_socket_init(&connection->socket, is_over);
     const uint64_t deadline_ns = trp_clock_now() + trp_clock_from_ms(connection->timeout_ms);
     troupe_err_t err = trp_client_socket_open(&connection->socket, place, server->tls, deadline_ns, connection->why);
     if (err != TROUPE_OK) {
         return connection->why[0] == '\0' && trp_redis_connection_fail(connection, troupe_err_text(err));
     }
+
     connection_set_due(connection);
     return server->password == nullptr || trp_redis_connection_ask(connection, "AUTH", server->user, server->password);
 }
@@ -120,11 +126,13 @@ void trp_redis_connection_close(trp_redis_connection_t *connection)
     if (connection->reader == nullptr) {
         return;
     }
+
     if (connection->socket.fd >= 0) {
         /* Reset the connection, so that the kernel does not send abandoned commands after newer ones. */
         const struct linger none = {.l_onoff = 1, .l_linger = 0};
         (void)setsockopt(connection->socket.fd, SOL_SOCKET, SO_LINGER, &none, sizeof(none));
     }
+
     trp_client_socket_fini(&connection->socket);
     redisReaderFree(connection->reader);
     connection->reader = nullptr;
@@ -143,6 +151,7 @@ bool trp_redis_connection_ask(trp_redis_connection_t *connection, const char *co
             words[len++] = trp_view_from_string(texts[i]);
         }
     }
+
     troupe_err_t err = trp_redis_append(&connection->output, words, len);
     return err == TROUPE_OK || trp_redis_connection_fail(connection, troupe_err_text(err));
 }
@@ -203,12 +212,14 @@ static trp_redis_reply_t reply_classify(redisReply *reply, char buffer[TROUPE_CO
         const redisReply *body = reply->element[2];
         return (trp_redis_reply_t){.kind = TRP_REDIS_MESSAGE, .text = body->str, .size = body->len};
     }
+
     if (reply->type == REDIS_REPLY_ERROR) {
         /* After the comma, "unknown command" repeats the arguments, which may be a password or a broadcast. */
         size_t size = strcspn(reply->str, ",");
         reply->str[size] = '\0';
         return (trp_redis_reply_t){.kind = TRP_REDIS_ERROR, .text = reply->str, .size = size};
     }
+
     if (reply_format_address(reply, buffer)) {
         return (trp_redis_reply_t){.kind = TRP_REDIS_ADDRESS, .text = buffer, .size = strlen(buffer)};
     }
@@ -228,6 +239,7 @@ static bool connection_take_replies(trp_redis_connection_t *connection)
             return connection->reply_size <= connection->reply_size_max ||
                    trp_redis_connection_fail(connection, "a message is too large even to be skipped");
         }
+
         connection->reply_size = 0;
         char buffer[TROUPE_CONNECT_ADDRESS_SIZE];
         const trp_redis_reply_t reply = reply_classify(whole, buffer);
@@ -254,6 +266,7 @@ static bool connection_read(trp_redis_connection_t *connection)
 {
     char bytes[CONNECTION_READ_SIZE];
     connection->has_more = true;
+
     for (uint32_t i = 0; i < CONNECTION_READS_MAX && connection->has_more; i++) {
         size_t size = 0;
         troupe_err_t err = trp_client_socket_read(&connection->socket, bytes, sizeof(bytes), 0, &size);
@@ -261,12 +274,15 @@ static bool connection_read(trp_redis_connection_t *connection)
             connection->has_more = false;
             return err == TROUPE_ETIMEOUT || connection_lose(connection);
         }
+
         if (!connection_feed(connection, bytes, size)) {
             return false;
         }
+
         /* TLS gives one record at a time, and may have read ahead. */
         connection->has_more = size == sizeof(bytes) || connection->socket.ssl != nullptr;
     }
+
     return true;
 }
 
@@ -291,6 +307,7 @@ static bool connection_write(trp_redis_connection_t *connection)
         /* The server's last reply may give the reason. */
         return connection_read(connection) && connection_lose(connection);
     }
+
     connection->written += size;
     if (connection->written == connection->output.size) {
         connection_clear_output(connection);
@@ -304,6 +321,7 @@ static bool connection_on_silence(trp_redis_connection_t *connection)
     if (connection->is_pinged) {
         return trp_redis_connection_fail(connection, "the server does not answer");
     }
+
     connection->is_pinged = true;
     connection_set_due(connection);
     return connection->ping == nullptr || connection->ping(connection);

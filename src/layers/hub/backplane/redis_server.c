@@ -15,6 +15,7 @@ static troupe_err_t server_replace(char **field, const char *text)
     if (text == nullptr) {
         return TROUPE_OK;
     }
+
     trp_free(*field);
     *field = trp_strdup(text);
     return *field != nullptr ? TROUPE_OK : TROUPE_ENOMEM;
@@ -40,6 +41,7 @@ static troupe_err_t url_take_part(char **field, char *text)
         memchr(text, '\0', size) != nullptr) {
         return TROUPE_EINVAL;
     }
+
     text[size] = '\0';
     return server_replace(field, size > 0 ? text : nullptr);
 }
@@ -51,6 +53,7 @@ static troupe_err_t url_take_login(trp_redis_server_t *server, char *login)
     if (colon == nullptr) {
         return url_take_part(&server->password, login);
     }
+
     *colon = '\0';
     TROUPE_TRY(url_take_part(&server->user, login));
     return url_take_part(&server->password, colon + 1);
@@ -68,6 +71,7 @@ static troupe_err_t url_parse(trp_redis_server_t *server, char *rest, uint16_t d
     } else {
         host = rest;
     }
+
     char *database = strchr(host, '/');
     if (database != nullptr) {
         *database++ = '\0';
@@ -75,6 +79,7 @@ static troupe_err_t url_parse(trp_redis_server_t *server, char *rest, uint16_t d
             err = TROUPE_EINVAL;
         }
     }
+
     const char *colon = strrchr(host, ':');
     if (colon != nullptr && strchr(colon, ']') == nullptr) {
         (void)trp_text_copy(server->name, sizeof(server->name), host);

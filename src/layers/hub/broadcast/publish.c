@@ -9,6 +9,7 @@ troupe_err_t trp_hub_publish(troupe_actor_t *self, troupe_hub_t *hub, const trp_
 {
     trp_buf_t *packed = trp_hub_buffer(trp_hub_shard_of(hub, self), TRP_HUB_BUFFER_BROADCAST);
     TROUPE_TRY(trp_hub_broadcast_pack(broadcast, packed));
+
     trp_hub_pace_sender(trp_hub_shard_of(hub, self));
     if (trp_hub_is_numbered(hub, broadcast)) {
         return trp_hub_numbered_append(self, hub, broadcast->to.id, trp_buf_view(packed));

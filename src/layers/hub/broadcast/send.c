@@ -15,6 +15,7 @@ bool trp_hub_broadcast_fits(const troupe_hub_t *hub, const trp_hub_broadcast_t *
     const trp_hub_envelope_t envelope = trp_hub_envelope_of_broadcast(broadcast->action, broadcast->data, buffer);
     trp_hub_pieces_t pieces;
     trp_hub_envelope_write(&envelope, TRP_HUB_TEXT(""), &pieces);
+
     return pieces.size <= hub->options.limits.message_size_max &&
            (pieces.size <= TROUPE_HISTORY_SIZE_MAX / 2 || !trp_hub_is_numbered(hub, broadcast));
 }
@@ -27,6 +28,7 @@ troupe_err_t trp_hub_broadcast_of(const troupe_hub_t *hub, const troupe_hub_broa
     TRP_REFUSE_IF(caller, !trp_hub_is_name(ret_broadcast->action) || broadcast->action[0] == '@',
                   "action must be 1 to 255 bytes of UTF-8, and not begin with @");
     TRP_REFUSE_IF(caller, !trp_hub_target_check(&broadcast->to), TRP_HUB_RULE_TARGET);
+
     troupe_err_t err = trp_hub_json_of(&broadcast->data, scratch, &ret_broadcast->data);
     if (err != TROUPE_OK) {
         return trp_refusal_of_message(caller, err, broadcast->data.layout, broadcast->data.message);
@@ -61,10 +63,12 @@ static troupe_err_t actor_broadcast_of(const troupe_actor_t *self, troupe_hub_t 
     if (!trp_is_here(self)) {
         return trp_here_error(self);
     }
+
     const trp_caller_t caller = {.call = "troupe_hub_broadcast*", .runtime = nullptr};
     TRP_REFUSE_NULL(caller, hub);
     TRP_REFUSE_NULL(caller, broadcast);
     TRP_REFUSE_IF(caller, hub->runtime != self->dispatcher->runtime, "the hub belongs to another node");
+
     return trp_hub_broadcast_of(hub, broadcast, trp_hub_buffer(trp_hub_shard_of(hub, self), TRP_HUB_BUFFER_DATA),
                                 ret_broadcast);
 }
@@ -82,6 +86,7 @@ troupe_err_t troupe_hub_broadcast_confirmed(troupe_actor_t *self, troupe_hub_t *
     trp_hub_broadcast_t checked;
     TROUPE_TRY(actor_broadcast_of(self, hub, broadcast, &checked));
     TROUPE_TRY(trp_hub_receipt_expect(self, hub, tag, &checked.receipt_to));
+
     troupe_err_t err = trp_hub_send(self, hub, &checked);
     if (err != TROUPE_OK) {
         trp_hub_receipt_cancel(self, hub, &checked.receipt_to);
@@ -104,6 +109,7 @@ troupe_err_t trp_hub_post(troupe_hub_t *hub, const trp_hub_broadcast_t *broadcas
     if (hub->bridge != nullptr) {
         TROUPE_TRY(trp_bridge_check(hub->bridge, broadcast));
     }
+
     TROUPE_TRY(trp_hub_broadcast_pack(broadcast, &packed));
     return troupe_port_tell(hub->port, hub->root_actor, troupe_ref_none(), hub->types[TRP_HUB_MAIL_BROADCAST],
                             packed.data, packed.size, timeout_ms);
@@ -113,6 +119,7 @@ troupe_err_t troupe_hub_post(troupe_hub_t *hub, const troupe_hub_broadcast_t *br
 {
     TRP_HUB_ENTER(hub);
     TRP_REFUSE_NULL(hub->runtime, broadcast);
+
     TRP_CLEANUP(trp_buf_fini) trp_buf_t data = {.limit = hub->options.limits.message_size_max};
     trp_hub_broadcast_t checked;
     TROUPE_TRY(trp_hub_broadcast_of(hub, broadcast, &data, &checked));

@@ -54,6 +54,7 @@ static bool call_check(const troupe_hub_call_t *given, const char **ret_subject)
     case TROUPE_HUB_CALL_DISCONNECT:
         return true;
     }
+
     return false;
 }
 
@@ -91,6 +92,7 @@ static troupe_err_t call_init(trp_hub_client_call_t *call, troupe_hub_client_t *
     if (subject != nullptr && call->subject == nullptr) {
         return TROUPE_ENOMEM;
     }
+
     return call_keep_data(call, &given->data);
 }
 
@@ -103,6 +105,7 @@ troupe_err_t trp_hub_client_call_create(troupe_hub_client_t *client, const troup
         trp_hub_client_call_destroy(&call);
         return err;
     }
+
     *ret_call = call;
     return TROUPE_OK;
 }
@@ -112,6 +115,7 @@ troupe_err_t trp_hub_client_call_admit(trp_hub_client_call_t *call, const trp_hu
     troupe_hub_client_t *client = call->client;
     uint64_t spare = call->kind == TROUPE_HUB_CALL_REQUEST ? 0 : CALL_SPARE_LEN;
     troupe_err_t err = TROUPE_OK;
+
     trp_hub_client_lock(client);
     if (client->is_disposed) {
         err = TROUPE_ESTOPPED;
@@ -134,12 +138,14 @@ void trp_hub_client_call_destroy(trp_hub_client_call_t **call_p)
     if (call == nullptr) {
         return;
     }
+
     if (!trp_hub_client_call_is_own(call)) {
         trp_hub_client_lock(call->client);
         call->client->info.pending--;
         trp_hub_client_unlock(call->client);
         trp_hub_client_unref(call->client);
     }
+
     trp_buf_fini(&call->data);
     trp_free(call->subject);
     trp_free_p(call_p);
@@ -176,6 +182,7 @@ static troupe_err_t reply_fill(troupe_hub_reply_t *reply, const troupe_layout_t 
         TROUPE_TRY(reply_keep(reply, outcome->data, &reply->data.data));
         reply->data.size = outcome->data.size;
     }
+
     if (outcome->error == TROUPE_ERAISED) {
         return reply_keep(reply, troupe_text_from(outcome->text), &reply->code);
     }
@@ -211,14 +218,17 @@ void trp_hub_client_call_reply(trp_dispatcher_t *d, trp_hub_client_call_t *call,
     troupe_hub_reply_t reply;
     reply_make(call, outcome, &reply);
     trp_hub_client_call_destroy(&call); /* First, so that the receiver can make another call. */
+
     if (receiver.borrow != nullptr) {
         receiver.borrow(receiver.context, &reply);
     }
+
     if (receiver.keep != nullptr) {
         receiver.keep(d, receiver.context, &reply);
     } else {
         troupe_hub_reply_fini(&reply);
     }
+
     trp_hub_client_unref(client);
 }
 

@@ -34,6 +34,7 @@ static trp_hub_client_queued_t *queued_create(const troupe_hub_event_t *event)
     if (queued == nullptr) {
         return nullptr;
     }
+
     char *at = queued->strings;
     *queued = (trp_hub_client_queued_t){.event = *event};
     queued->event.action = queued_keep(&at, troupe_text_from(event->action));
@@ -56,6 +57,7 @@ static void events_queue_push(troupe_hub_client_t *client, const troupe_hub_even
         client->info.lost_events++;
         return;
     }
+
     queued->lost = queue->lost;
     queue->lost = 0;
     queue->len++;
@@ -67,10 +69,12 @@ static troupe_err_t queue_pop_loss(uint64_t *lost, troupe_hub_event_t **ret_even
 {
     troupe_hub_event_t event = trp_hub_client_event_make(TROUPE_HUB_EVENT_OVERFLOW);
     event.missed = *lost;
+
     troupe_hub_event_t *copy = trp_memdup(&event, sizeof(event));
     if (copy == nullptr) {
         return TROUPE_ENOMEM;
     }
+
     *lost = 0;
     *ret_event = copy;
     return TROUPE_OK;
@@ -83,10 +87,12 @@ static troupe_err_t events_queue_pop(trp_hub_client_queue_t *queue, troupe_hub_e
     if (link == nullptr) {
         return queue->lost > 0 ? queue_pop_loss(&queue->lost, ret_event) : TROUPE_EAGAIN;
     }
+
     trp_hub_client_queued_t *first = TRP_CONTAINER_OF(link, trp_hub_client_queued_t, link);
     if (first->lost > 0) {
         return queue_pop_loss(&first->lost, ret_event);
     }
+
     trp_list_remove(link);
     queue->len--;
     queue->size -= first->event.data.size;
@@ -94,7 +100,7 @@ static troupe_err_t events_queue_pop(trp_hub_client_queue_t *queue, troupe_hub_e
     return TROUPE_OK;
 }
 
-/* ---- emitting ---------------------------------------------------------------------------- */
+/* ---- emitting -------------------------------------------------------------------------------- */
 
 /* The state and its event change under one lock, so a thread that sees DISPOSED and an empty queue has missed
  * nothing. */
@@ -109,6 +115,7 @@ void trp_hub_client_emit(troupe_hub_client_t *client, const troupe_hub_event_t *
         events_queue_push(client, event);
     }
     trp_hub_client_unlock(client);
+
     trp_space_wait_tell(&client->wait);
     if (client->options.on_event != nullptr) {
         client->options.on_event(client->options.context, event);
@@ -152,9 +159,11 @@ troupe_err_t troupe_hub_client_next(troupe_hub_client_t *client, uint32_t timeou
     TRP_REFUSE_NULL(client->runtime, ret_event);
     TRP_REFUSE_IF(client->runtime, client->options.on_event != nullptr,
                   "the client has on_event, which gets its events");
+
     if (timeout_ms > 0 && trp_external_is_inside(client->runtime)) {
         return TROUPE_ETHREAD;
     }
+
     taking_t taking = {.client = trp_hub_client_ref(client), .ret_event = ret_event, .err = TROUPE_OK};
     uint64_t deadline_ns = timeout_ms > 0 ? trp_clock_now() + trp_clock_from_ms(timeout_ms) : 0;
     troupe_err_t err = trp_space_wait_block(&client->wait, taking_must_wait, &taking, deadline_ns);

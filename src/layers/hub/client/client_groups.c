@@ -51,12 +51,14 @@ static troupe_err_t groups_add(trp_hub_client_groups_t *groups, const char *name
     if (group == nullptr) {
         return TROUPE_ENOMEM;
     }
+
     memcpy(group->name, name, size + 1);
     troupe_err_t err = trp_table_add(&groups->table, &group->entry, group->name, size);
     if (err != TROUPE_OK) {
         trp_free(group);
         return err;
     }
+
     *ret_group = group;
     return TROUPE_OK;
 }
@@ -69,9 +71,11 @@ troupe_err_t trp_hub_client_groups_enter(trp_hub_client_groups_t *groups, const 
         *ret_group = group;
         return TROUPE_OK;
     }
+
     if (trp_table_len(&groups->table) == TRP_HUB_CLIENT_GROUPS_MAX) {
         groups_evict(groups);
     }
+
     return groups_add(groups, name, ret_group);
 }
 
@@ -104,12 +108,14 @@ trp_hub_client_group_t *trp_hub_client_groups_due(trp_hub_client_groups_t *group
     if (!groups->has_due) {
         return nullptr;
     }
+
     TRP_TABLE_FOREACH (entry, &groups->table) {
         trp_hub_client_group_t *group = group_of(entry);
         if (group->is_due && group->call == nullptr) {
             return group;
         }
     }
+
     groups->has_due = false;
     return nullptr;
 }
@@ -131,6 +137,7 @@ void trp_hub_client_group_end(trp_hub_client_groups_t *groups, trp_hub_client_gr
                               const troupe_hub_position_t *answer)
 {
     TRP_ASSERT(group->call != nullptr);
+
     group->call = nullptr;
     /* A group that the program did not join catches up at its next broadcast. */
     if (answer == nullptr) {
@@ -162,10 +169,12 @@ bool trp_hub_client_group_take(trp_hub_client_groups_t *groups, trp_hub_client_g
     if (group_has_reached(group, &event->position) && (!is_gap || event->missed > 0)) {
         return false;
     }
+
     if (is_gap || group_is_next(group, event)) {
         group->position = event->position;
         return true;
     }
+
     group->early = event->position;
     if (group->call == nullptr) {
         group_set_due(groups, group);

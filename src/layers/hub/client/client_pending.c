@@ -68,6 +68,7 @@ static void pending_leave(trp_hub_client_call_t *call)
     } else if (trp_list_is_linked(&call->link)) {
         trp_list_remove(&call->link);
     }
+
     if (client->socket.command == call) {
         client->socket.command = nullptr;
     }
@@ -80,6 +81,7 @@ void trp_hub_client_pending_wait(trp_hub_client_call_t *call)
     while (place->prev != end && pending_of_link(place->prev)->turn > call->turn) {
         place = place->prev;
     }
+
     trp_list_insert_before(place, &call->link);
     pending_enter(call, TROUPE_HUB_PHASE_WAIT, call->wait_ms);
 }
@@ -89,6 +91,7 @@ static troupe_err_t pending_write(trp_hub_client_call_t *call)
     troupe_hub_client_t *client = call->client;
     size_t size = trp_text_format(call->id, sizeof(call->id), "%" PRIu64, ++client->ids);
     TROUPE_TRY(trp_table_add(&client->sent, &call->entry, call->id, size));
+
     troupe_err_t err = trp_hub_client_wire_send(call);
     if (err != TROUPE_OK) {
         trp_table_remove(&client->sent, &call->entry);
@@ -103,6 +106,7 @@ static troupe_err_t pending_write_for_group(trp_hub_client_call_t *call)
     if (trp_hub_client_is_position(&group->position)) {
         call->after = group->position;
     }
+
     TROUPE_TRY(pending_write(call));
     group->position = call->after;
     trp_hub_client_group_begin(group, call);
@@ -118,13 +122,14 @@ troupe_err_t trp_hub_client_pending_send(trp_hub_client_call_t *call)
     call->number = call->client->socket.sent_len;
     call->was_sent_before = call->was_sent;
     call->was_sent = true;
+
     if (trp_hub_client_call_is_command(call)) {
         call->client->socket.command = call;
     }
     return TROUPE_OK;
 }
 
-/* ---- effects of results ------------------------------------------------------------------ */
+/* ---- effects of results ---------------------------------------------------------------------- */
 
 /* If the client's automatic `auth:` is refused, the token is kept, so that it never becomes anonymous by itself. */
 static void pending_settle_token(const trp_hub_client_call_t *call, troupe_err_t error)
@@ -197,6 +202,7 @@ static void pending_settle(trp_hub_client_call_t *call, const trp_hub_client_out
     if (call->kind == TROUPE_HUB_CALL_LOGOUT || call->kind == TROUPE_HUB_CALL_LEAVE) {
         pending_overrule_earlier(call);
     }
+
     if (trp_hub_client_call_is_command(call)) {
         pending_settle_token(call, outcome->error);
     } else if (group != nullptr && call->kind == TROUPE_HUB_CALL_LEAVE) {
@@ -211,10 +217,12 @@ static void pending_settle(trp_hub_client_call_t *call, const trp_hub_client_out
 void trp_hub_client_pending_retry(trp_hub_client_call_t *call, const trp_hub_client_outcome_t *outcome)
 {
     TRP_ASSERT(call->phase == TROUPE_HUB_PHASE_ANSWER);
+
     if (call->retries == 0) {
         trp_hub_client_pending_end(call, outcome);
         return;
     }
+
     call->retries--;
     pending_settle(call, outcome);
     trp_hub_client_pending_wait(call);

@@ -13,13 +13,16 @@ troupe_err_t trp_hub_client_create(trp_runtime_t *runtime, troupe_hub_client_t *
         trp_free(client);
         return err;
     }
+
     client->runtime = runtime;
     client->refs = 1;
     trp_list_init(&client->queue.events);
     trp_list_init(&client->waiting);
+
     /* Bounded by the limits of calls and groups. */
     trp_table_init(&client->sent, runtime->uid, SIZE_MAX);
     trp_hub_client_groups_init(&client->groups, runtime->uid);
+
     *ret_client = client;
     return TROUPE_OK;
 }
@@ -27,9 +30,11 @@ troupe_err_t trp_hub_client_create(trp_runtime_t *runtime, troupe_hub_client_t *
 static void client_free(troupe_hub_client_t *client)
 {
     TRP_ASSERT(client->info.pending == 0);
+
     TRP_LIST_FOREACH_SAFE (at, &client->queue.events) {
         trp_free(TRP_CONTAINER_OF(at, trp_hub_client_queued_t, link));
     }
+
     trp_hub_client_groups_fini(&client->groups);
     trp_table_fini(&client->sent);
     trp_space_wait_fini(&client->wait);
@@ -54,6 +59,7 @@ void trp_hub_client_unref(troupe_hub_client_t *client)
         (void)pthread_cond_broadcast(&client->wait.changed);
     }
     trp_hub_client_unlock(client);
+
     if (refs == 0) {
         client_free(client);
     }

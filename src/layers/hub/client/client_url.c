@@ -34,6 +34,7 @@ bool trp_hub_client_url_parse(const char *text, trp_hub_client_url_t *ret_url)
     if (strncmp(text, scheme, strlen(scheme)) != 0 || !url_is_encoded(text)) {
         return false;
     }
+
     const char *authority = text + strlen(scheme);
     const char *target = authority + strcspn(authority, "/?");
     if (strlen(target) + sizeof("/") > sizeof(ret_url->target)) {

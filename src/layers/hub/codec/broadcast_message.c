@@ -80,6 +80,7 @@ static void message_put_target(trp_buf_t *out, const troupe_hub_target_t *target
 {
     const troupe_text_t *names = nullptr;
     const size_t len = target_names(target, &names);
+
     *message_put(out, 1) = (uint8_t)target->kind;
     message_put_name(out, target->except_connection);
     message_put_name(out, target->except_session);
@@ -182,6 +183,7 @@ bool trp_hub_broadcast_unpack(trp_view_t bytes, trp_hub_names_t *names, trp_hub_
         !message_take_name(&bytes, &ret_broadcast->action)) {
         return false;
     }
+
     ret_broadcast->data = trp_hub_text(bytes);
     return trp_hub_is_name(ret_broadcast->action) && (bytes.size == 0 || trp_hub_json_check(ret_broadcast->data));
 }

@@ -28,6 +28,7 @@ bool trp_hub_json_check(troupe_text_t text)
     if (text.data == nullptr || !trp_utf8_check(text.data, text.size)) {
         return false;
     }
+
     trp_json_reader_t json = {.at = text.data, .end = text.data + text.size};
     return trp_json_skip(&json, TRP_HUB_DEPTH_MAX) && json_is_at_end(&json);
 }
@@ -50,11 +51,13 @@ static bool json_take_member(trp_json_reader_t *json, const troupe_text_t *names
     if (!trp_json_take_string(json, &key) || !trp_json_take(json, ':')) {
         return false;
     }
+
     (void)trp_json_peek(json);
     const char *value = json->at;
     if (!trp_json_skip(json, TRP_HUB_DEPTH_MAX)) {
         return false;
     }
+
     char buffer[TRP_HUB_QUOTED_SIZE];
     const troupe_text_t name = string_name(&key, buffer);
     for (size_t i = 0; i < len; i++) {
@@ -63,6 +66,7 @@ static bool json_take_member(trp_json_reader_t *json, const troupe_text_t *names
             break;
         }
     }
+
     return true;
 }
 
@@ -72,15 +76,18 @@ bool trp_hub_json_members(troupe_text_t object, const troupe_text_t *names, size
     if (object.size == 0) {
         return false;
     }
+
     trp_json_reader_t json = {.at = object.data, .end = object.data + object.size};
     if (!trp_json_take(&json, '{')) {
         return false;
     }
+
     for (bool has_more = trp_json_peek(&json) != '}'; has_more; has_more = trp_json_take(&json, ',')) {
         if (!json_take_member(&json, names, len, ret_values)) {
             return false;
         }
     }
+
     return trp_json_take(&json, '}') && json_is_at_end(&json);
 }
 
@@ -100,6 +107,7 @@ bool trp_hub_json_u64(troupe_text_t value, uint64_t *ret_number)
     if (value.size == 0 || value.size >= sizeof(digits)) {
         return false;
     }
+
     memcpy(digits, value.data, value.size);
     return trp_text_parse_u64(digits, UINT64_MAX, ret_number) == TROUPE_OK;
 }
@@ -133,10 +141,12 @@ TRP_NOINLINE troupe_err_t trp_hub_json_of(const troupe_hub_data_t *data, trp_buf
         TROUPE_TRY(trp_layout_write_json(data->layout, data->message, scratch));
         json = trp_hub_text(trp_buf_view(scratch));
     }
+
     /* An encoded struct is checked too, because its lists may nest too deeply. */
     if (json.size > 0 && !trp_hub_json_check(json)) {
         return TROUPE_EBODY;
     }
+
     *ret_json = json;
     return TROUPE_OK;
 }
@@ -165,6 +175,7 @@ bool trp_hub_envelope_has_id(const trp_hub_envelope_t *envelope)
     if (TRP_LIKELY(id_is_ordinary(envelope->id))) {
         return true;
     }
+
     char buffer[TRP_HUB_QUOTED_SIZE];
     const troupe_text_t id = trp_hub_json_name(envelope->id, buffer);
     return id.size > 0 && !troupe_text_equal(id, TRP_HUB_TEXT("@")) && !troupe_text_equal(id, TRP_HUB_TEXT("@auth"));
@@ -188,6 +199,7 @@ void trp_hub_envelope_write(const trp_hub_envelope_t *envelope, troupe_text_t mo
 {
     ret_pieces->len = 0;
     ret_pieces->size = 0;
+
     pieces_add(ret_pieces, TRP_HUB_VIEW(""));
     pieces_add_member(ret_pieces, TRP_HUB_VIEW("{\"id\":"), envelope->id);
     pieces_add_member(ret_pieces, TRP_HUB_VIEW(",\"action\":"), envelope->action);

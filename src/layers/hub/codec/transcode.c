@@ -68,10 +68,12 @@ static troupe_err_t unpack_scalar(transcoder_t *from)
     double real = 0;
     size_t size = 0;
     bool is_true = false;
+
     if (unpack_took(from, trp_msgpack_read_integer(from->at, from->end, &integer))) {
         return integer.is_negative ? trp_buf_append_format(from->out, "-%" PRIu64, 0 - integer.bits)
                                    : trp_buf_append_format(from->out, "%" PRIu64, integer.bits);
     }
+
     if (unpack_took(from, trp_msgpack_read_real(from->at, from->end, &real))) {
         return write_real(from->out, real);
     }
@@ -85,6 +87,7 @@ static troupe_err_t unpack_scalar(transcoder_t *from)
         from->at++;
         return trp_buf_append_string(from->out, "null");
     }
+
     return unpack_text(from);
 }
 
@@ -125,6 +128,7 @@ troupe_err_t trp_hub_json_from_msgpack(trp_view_t packed, trp_buf_t *out)
     if (packed.size == 0) {
         return TROUPE_EBODY;
     }
+
     transcoder_t from = {.at = packed.data, .end = packed.data + packed.size, .out = out};
     troupe_err_t err = unpack_value(&from, ENVELOPE_DEPTH_MAX);
     return err == TROUPE_OK && from.at != from.end ? TROUPE_EBODY : err;
@@ -141,6 +145,7 @@ static troupe_err_t pack_head(trp_buf_t *out, size_t begin, size_t (*write)(uint
     uint8_t head[TRP_MSGPACK_HEAD_SIZE_MAX];
     const size_t size = write(head, (uint32_t)count);
     TROUPE_TRY(trp_buf_reserve(out, size));
+
     memmove(out->data + begin + size, out->data + begin, out->size - begin);
     memcpy(out->data + begin, head, size);
     out->size += size;
@@ -172,6 +177,7 @@ static size_t number_pack(troupe_text_t text, uint8_t buffer[TRP_MSGPACK_HEAD_SI
         buffer[0] = TRP_MSGPACK_NIL; /* As JSON.stringify does for 1e999. */
         return 1;
     }
+
     memcpy(&bits, &real, sizeof(bits));
     return trp_msgpack_f64(buffer, bits);
 }
@@ -202,6 +208,7 @@ static troupe_err_t pack_members(trp_json_reader_t *json, uint32_t depth, bool i
 {
     const char close = is_map ? '}' : ']';
     const size_t begin = out->size;
+
     size_t len = 0;
     for (bool has_more = trp_json_peek(json) != close; has_more; has_more = trp_json_take(json, ',')) {
         if (is_map) {
@@ -228,6 +235,7 @@ troupe_err_t trp_hub_msgpack_from_json(troupe_text_t json, trp_buf_t *out)
     if (json.size == 0) {
         return TROUPE_EBODY;
     }
+
     trp_json_reader_t from = {.at = json.data, .end = json.data + json.size};
     troupe_err_t err = pack_value(&from, ENVELOPE_DEPTH_MAX, out);
     (void)trp_json_peek(&from);

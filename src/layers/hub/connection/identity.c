@@ -28,10 +28,12 @@ troupe_err_t trp_hub_identity_create(const troupe_hub_session_t *session, trp_hu
     if (!session_check(session)) {
         return TROUPE_EINVAL;
     }
+
     trp_hub_identity_t *identity = trp_alloc(sizeof(*identity) + session_size(session));
     if (identity == nullptr) {
         return TROUPE_ENOMEM;
     }
+
     char *cursor = (char *)&identity->groups[session->group_len];
     identity->refs = 1;
     identity->times = (trp_login_times_t){.renew_ns = TRP_CLOCK_NEVER, .end_ns = TRP_CLOCK_NEVER, .expires_ms = 0};
@@ -39,9 +41,11 @@ troupe_err_t trp_hub_identity_create(const troupe_hub_session_t *session, trp_hu
     identity->session.user = trp_hub_text_keep(session->user, &cursor);
     identity->session.groups = identity->groups;
     identity->session.group_len = session->group_len;
+
     for (size_t i = 0; i < session->group_len; i++) {
         identity->groups[i] = trp_hub_text_keep(session->groups[i], &cursor);
     }
+
     *ret_identity = identity;
     return TROUPE_OK;
 }

@@ -112,12 +112,14 @@ bool trp_hub_output_send_success(trp_hub_connection_t *connection, troupe_text_t
     const trp_view_t before_data = TRP_HUB_VIEW(",\"data\":");
     const size_t size = before_id.size + id.size + before_data.size + data.size + 1;
     const size_t frame_size = trp_ws_head_size(size) + size;
+
     trp_gateway_session_t *socket = connection->socket;
     if (TRP_UNLIKELY(socket == nullptr || connection->form != 0 || data.size == 0 || socket->shard->current != socket ||
                      size > connection->hub->options.limits.message_size_max ||
                      !trp_writer_has_space(socket, frame_size))) {
         return false;
     }
+
     uint8_t *to = trp_writer_take_space(socket, frame_size);
     to = trp_output_copy(to + trp_ws_head_put(to, TRP_WS_TEXT, size), before_id);
     trp_copy(to, id.data, id.size);

@@ -42,10 +42,12 @@ troupe_err_t trp_hub_routes_add(trp_hub_routes_t *routes, const troupe_hub_handl
     if (trp_hub_routes_find(routes, (troupe_text_t){.data = name, .size = size}) != nullptr) {
         return TROUPE_EEXIST;
     }
+
     char *kept = trp_strdup(name);
     if (kept == nullptr) {
         return TROUPE_ENOMEM;
     }
+
     trp_hub_route_t *route = trp_hash_table_add(routes, &routes_kind, trp_hash_bytes(name, size, 0));
     *route = (trp_hub_route_t){
         .name = kept, .name_size = size, .handler = handler, .action = action, .key_member = key_member};

@@ -40,6 +40,7 @@ static troupe_err_t topic_deliver(troupe_actor_t *self, troupe_hub_t *hub, const
 {
     trp_hub_shard_t *shard = trp_hub_shard_of(hub, self);
     trp_buf_t *packed = trp_hub_buffer(shard, TRP_HUB_BUFFER_BROADCAST);
+
     trp_hub_broadcast_t checked;
     troupe_err_t err = trp_hub_broadcast_of(hub, broadcast, trp_hub_buffer(shard, TRP_HUB_BUFFER_DATA), &checked);
     if (err == TROUPE_OK) {
@@ -79,6 +80,7 @@ static troupe_err_t topic_forward(troupe_actor_t *self, const exposed_topic_t *e
     if (err == TROUPE_OK) {
         err = topic_deliver(self, exposed->hub, &broadcast);
     }
+
     troupe_layout_free(copy);
     return err;
 }
@@ -95,6 +97,7 @@ static troupe_err_t topic_receive(troupe_actor_t *self, void *state, const troup
         }
         return TROUPE_OK;
     }
+
     if (message->type.id == TROUPE_TYPE_CLEARED.id) {
         return TROUPE_OK; /* Browsers get only live messages, so they have no value to clear. */
     }
@@ -129,16 +132,19 @@ troupe_err_t troupe_hub_expose_topic(troupe_hub_t *hub, const char *pattern, con
     TRP_HUB_ENTER(hub);
     TRP_REFUSE_NULL(hub->runtime, pattern);
     TRP_REFUSE_IF(hub->runtime, options == nullptr, TRP_RULE_SIZED(options));
+
     const char *action = options->action != nullptr ? options->action : pattern;
     if (!trp_hub_is_name(troupe_text_from(action)) || action[0] == '@') {
         TRP_LOG(hub->runtime->log, TROUPE_LOG_HUB, TROUPE_LOG_ERROR, "hub.options", "text=%s",
                 "a topic's action must be 1 to 255 bytes of UTF-8, and must not begin with @");
         return TROUPE_EINVAL;
     }
+
     exposed_topic_t *exposed = trp_calloc(1, sizeof(*exposed) + strlen(pattern) + 1);
     if (exposed == nullptr) {
         return TROUPE_ENOMEM;
     }
+
     exposed->cleanup.destroy = topic_destroy;
     exposed->hub = hub;
     exposed->is_public = options->is_public;
@@ -146,8 +152,10 @@ troupe_err_t troupe_hub_expose_topic(troupe_hub_t *hub, const char *pattern, con
     (void)trp_text_copy(exposed->action, sizeof(exposed->action), options->action != nullptr ? action : "");
     memcpy(exposed->pattern, pattern, strlen(pattern) + 1);
     trp_runtime_add_cleanup(hub->runtime, &exposed->cleanup);
+
     /* The program only passes these messages on, so its code need not name their types. */
     atomic_store(&hub->runtime->types.takes_linked, true);
+
     const troupe_spawn_options_t spawn = TRP_SPAWN_WITH(exposed);
     TROUPE_TRY(troupe_node_spawn(hub->runtime->node, &topic_behavior, &spawn, nullptr));
     (void)trp_latch_wait(&exposed->subscribed, trp_clock_now() + trp_clock_from_ms(TOPIC_READY_MS));

@@ -33,6 +33,7 @@ troupe_text_t trp_hub_numbered_topic(const troupe_hub_t *hub, troupe_text_t grou
             buffer[size++] = byte;
         }
     }
+
     return (troupe_text_t){.data = buffer, .size = size};
 }
 
@@ -103,10 +104,12 @@ void trp_hub_numbered_put(trp_hub_shard_t *shard, const trp_hub_broadcast_t *bro
     char buffer[STAMP_SIZE];
     const troupe_hub_target_t *to = &broadcast->to;
     const troupe_text_t stamp = stamp_write(to->id, position, false, buffer);
+
     const trp_hub_target_set_t *one = trp_hub_target_set_find(shard, TROUPE_HUB_CONNECTION, to->except_connection);
     if (one != nullptr && !is_of_session(one->members[0], to->except_session)) {
         skip_target_set(shard, one, to->id, stamp);
     }
+
     skip_target_set(shard, trp_hub_target_set_find(shard, TROUPE_HUB_SESSION, to->except_session), to->id, stamp);
     trp_hub_fanout_put(shard, broadcast, stamp);
 }
@@ -119,6 +122,7 @@ static void replay_gap(trp_hub_connection_t *connection, uint64_t missed, troupe
     if (missed != TROUPE_HISTORY_MISSED_UNKNOWN) {
         (void)trp_text_format(data, sizeof(data), "{\"missed\":%" PRIu64 "}", missed);
     }
+
     const trp_hub_broadcast_t gap = {.action = TROUPE_TEXT("@gap"), .data = troupe_text_from(data)};
     (void)trp_hub_fanout_single(connection, &gap, stamp);
 }

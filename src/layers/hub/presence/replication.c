@@ -73,6 +73,7 @@ static troupe_err_t replication_put(trp_replication_t *replication, trp_replicat
         }
         return TROUPE_OK;
     }
+
     replication_remove(replication, entry);
     troupe_err_t err = trp_hub_presence_table_add(&replication->table, record,
                                                   replication_queue(replication, record->connection), &entry);
@@ -80,6 +81,7 @@ static troupe_err_t replication_put(trp_replication_t *replication, trp_replicat
         replication->info.refused++;
         return err;
     }
+
     trp_list_push_back(&origin->listed, &entry->in_origin);
     replication->info.joins++;
     return TROUPE_OK;
@@ -95,6 +97,7 @@ static void replication_sweep(trp_replication_t *replication, trp_list_t *entrie
 troupe_err_t trp_replication_enter(trp_replication_t *replication, const trp_hub_presence_record_t *record)
 {
     TRP_ASSERT(record->connection.node == replication->own.uid);
+
     const trp_sync_message_item_t longest = item_of(TRP_SYNC_MESSAGE_LEAVE, *record);
     if (!sync_message_fits(&replication->writer, &longest)) {
         replication->info.refused++;
@@ -142,12 +145,14 @@ static peer_t *peer_create(trp_replication_t *replication, const trp_sync_messag
     if (peer == nullptr) {
         return nullptr;
     }
+
     origin_init(&peer->origin, first->from);
     peer->origin.seq = first->seq - 1;
     if (trp_table_add(&replication->peers, &peer->entry, &peer->origin.uid, sizeof(uint64_t)) != TROUPE_OK) {
         trp_free(peer);
         return nullptr;
     }
+
     replication->info.nodes++;
     return peer;
 }
@@ -198,6 +203,7 @@ void trp_replication_tick(trp_replication_t *replication)
 {
     replication->now++;
     replication->allowance = TRP_REPLICATION_PACE;
+
     TRP_TABLE_FOREACH (entry, &replication->peers) {
         peer_t *peer = peer_of(entry);
         if (replication->now - peer->heard_at > TRP_REPLICATION_SILENCE_TICKS) {
@@ -257,8 +263,10 @@ static void peer_read(trp_replication_t *replication, peer_t *peer, trp_sync_mes
         peer->origin.is_listing = false;
         peer_want_snapshot(peer, replication->now);
     }
+
     peer->origin.seq = sync_message->seq;
     peer->heard_at = replication->now;
+
     trp_sync_message_item_t item;
     while (!peer->is_gone && sync_message_take(sync_message, &item)) {
         peer_apply(replication, peer, &item);
@@ -270,10 +278,12 @@ void trp_replication_read(trp_replication_t *replication, trp_sync_message_t *sy
     if (sync_message->from == replication->own.uid) {
         return;
     }
+
     peer_t *peer = peer_find(replication, sync_message->from);
     if (peer == nullptr) {
         peer = peer_create(replication, sync_message);
     }
+
     if (peer == nullptr) {
         replication->info.refused++;
     } else if (!peer->is_gone && sync_message->seq > peer->origin.seq) {
@@ -325,6 +335,7 @@ static bool write_unlisted(trp_replication_t *replication)
         replication->allowance--;
         link_move(link, &replication->own.listed);
     }
+
     return true;
 }
 
@@ -337,6 +348,7 @@ static void write_snapshot(trp_replication_t *replication)
         replication->owes_snapshot = false;
         replication->info.snapshots++;
     }
+
     if (own->is_listing && write_unlisted(replication) && write_verb(replication, TRP_SYNC_MESSAGE_END, 0)) {
         own->is_listing = false;
         replication->next_snapshot_at = replication->now + TRP_REPLICATION_REST_TICKS;
@@ -350,9 +362,11 @@ troupe_text_t trp_replication_write(trp_replication_t *replication)
     if (write_changes(replication)) { /* A snapshot must not overtake earlier changes. */
         write_snapshot(replication);
     }
+
     if (replication->writer.len == 0 && replication->now < replication->beat_at) {
         return TRP_HUB_TEXT("");
     }
+
     replication->own.seq++;
     replication->beat_at = replication->now + TRP_REPLICATION_BEAT_TICKS;
     return trp_sync_message_end(&replication->writer);
@@ -384,8 +398,10 @@ void trp_replication_fini(trp_replication_t *replication)
     TRP_TABLE_FOREACH (entry, &replication->peers) {
         peer_destroy(replication, peer_of(entry));
     }
+
     origin_clear(replication, &replication->own);
     trp_list_append(&replication->unreported, &replication->unsent);
+
     while (!trp_list_is_empty(&replication->unreported)) {
         trp_hub_presence_table_retire(&replication->table, &replication->unreported);
     }
@@ -432,6 +448,7 @@ void trp_sync_message_begin(trp_sync_writer_t *writer, uint64_t from, uint64_t s
 {
     TRP_ASSERT(writer->size_max >= TRP_SYNC_MESSAGE_SIZE_MIN);
     TRP_ASSERT(writer->size_max <= TRP_SYNC_MESSAGE_SIZE_MAX);
+
     writer->len = 0;
     writer->size = trp_text_format(writer->text, HEAD_SIZE_MAX,
                                    "{\"from\":\"%" PRIu64 "\",\"seq\":%" PRIu64 ",\"items\":[", from, seq);
@@ -445,6 +462,7 @@ static bool sync_message_add(trp_sync_writer_t *writer, const trp_sync_message_i
     if (writer->size + size + TAIL_SIZE > writer->size_max) {
         return false;
     }
+
     memcpy(writer->text + writer->size, text, size);
     writer->size += size;
     writer->len++;
@@ -466,6 +484,7 @@ static bool take_field(trp_json_reader_t *json, char end, char buffer[TRP_HUB_QU
     if (!trp_json_take_string(json, &string)) {
         return false;
     }
+
     const troupe_text_t quoted = {.data = string.raw.data - 1, .size = string.raw.size + 2};
     *ret_field = trp_hub_json_name(quoted, buffer);
     return (string.raw.size == 0 || trp_hub_is_name(*ret_field)) && trp_json_take(json, end);
@@ -501,13 +520,16 @@ static bool items_parse(troupe_text_t value, trp_sync_message_t *sync_message)
     if (value.size == 0 || value.data[0] != '[') {
         return false;
     }
+
     const trp_json_reader_t all = {.at = value.data + 1, .end = value.data + value.size};
     trp_sync_message_item_t item;
     bool is_good = true;
     sync_message->items = all;
+
     while (is_good && trp_json_peek(&sync_message->items) != ']') {
         is_good = sync_message_take(sync_message, &item);
     }
+
     sync_message->items = all;
     return is_good;
 }

@@ -28,10 +28,12 @@ static trp_hub_presence_group_t *presence_group_create(trp_hub_presence_table_t 
     if (presence_group == nullptr) {
         return nullptr;
     }
+
     char *cursor = presence_group->text;
     presence_group->group = trp_hub_text_keep(group, &cursor);
     presence_group->refs = 1;
     trp_list_init(&presence_group->entries);
+
     if (trp_table_add(&table->groups, &presence_group->entry, presence_group->text, group.size) != TROUPE_OK) {
         trp_free(presence_group);
         return nullptr;
@@ -80,16 +82,19 @@ static trp_hub_presence_entry_t *presence_entry_create(trp_hub_presence_table_t 
                                                        const trp_hub_presence_record_t *record)
 {
     TRP_ASSERT(record->user.size <= UINT8_MAX);
+
     trp_hub_presence_entry_t *entry = trp_calloc(1, sizeof(*entry) + record->user.size);
     if (entry == nullptr) {
         return nullptr;
     }
+
     table->space--;
     char *cursor = entry->user;
     entry->user_size = (uint8_t)trp_hub_text_keep(record->user, &cursor).size;
     entry->join.is_join = true;
     entry->key = (trp_hub_presence_entry_key_t){.connection = record->connection,
                                                 .presence_group = presence_group_ref(table, record->group)};
+
     if (entry->key.presence_group == nullptr ||
         trp_table_add(&table->entries, &entry->entry, &entry->key, sizeof(entry->key)) != TROUPE_OK) {
         presence_entry_destroy(table, entry);
@@ -104,10 +109,12 @@ troupe_err_t trp_hub_presence_table_add(trp_hub_presence_table_t *table, const t
     if (table->space == 0) {
         return TROUPE_EFULL;
     }
+
     trp_hub_presence_entry_t *entry = presence_entry_create(table, record);
     if (entry == nullptr) {
         return TROUPE_ENOMEM;
     }
+
     entry->key.presence_group->len++;
     trp_list_push_back(&entry->key.presence_group->entries, &entry->in_group);
     trp_list_push_back(changes, &entry->join.link);
@@ -153,6 +160,7 @@ void trp_hub_presence_table_retire(trp_hub_presence_table_t *table, trp_list_t *
 {
     trp_hub_presence_change_t *change = trp_hub_presence_change_oldest(changes);
     TRP_ASSERT(change != nullptr);
+
     trp_list_remove(&change->link);
     if (!change->is_join) {
         TRP_ASSERT(!trp_list_is_linked(&presence_change_entry(change)->join.link));
