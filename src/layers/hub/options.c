@@ -79,7 +79,10 @@ static const char *action_validate(const troupe_hub_handler_t *handler, const tr
     if (!is_plain(handler->name) || !is_plain(action->name)) {
         return "a name has a colon, or begins with @";
     }
-    return action->run == nullptr ? "it has no `run`" : nullptr;
+    if (action->run == nullptr) {
+        return "it has no `run`";
+    }
+    return nullptr;
 }
 
 static bool handler_check(const troupe_hub_handler_t *handler, size_t index, troupe_problem_t *ret_problem)
@@ -126,8 +129,13 @@ static const char *words_validate(const troupe_hub_options_t *options)
 
 static bool backplane_check(const troupe_backplane_t *backplane)
 {
-    return TRP_SIZED_IS_VALID(backplane) && backplane->start != nullptr && backplane->publish != nullptr &&
-           backplane->stop != nullptr && backplane->destroy != nullptr &&
+    if (!TRP_SIZED_IS_VALID(backplane)) {
+        return false;
+    }
+
+    const bool has_life_cycle =
+        backplane->start != nullptr && backplane->stop != nullptr && backplane->destroy != nullptr;
+    return has_life_cycle && backplane->publish != nullptr &&
            trp_or(backplane->policy.envelope_size_max, UINT32_MAX) >= OPTIONS_ENVELOPE_SIZE_MIN;
 }
 
@@ -143,8 +151,10 @@ static const char *options_validate(const troupe_hub_options_t *options)
     if (options->state_size > OPTIONS_STATE_SIZE_MAX) {
         return "state_size is more than 4,096";
     }
-    return options->limits.message_size_max > OPTIONS_MESSAGE_SIZE_MAX ? "limits.message_size_max is more than 16 MiB"
-                                                                       : words_validate(options);
+    if (options->limits.message_size_max > OPTIONS_MESSAGE_SIZE_MAX) {
+        return "limits.message_size_max is more than 16 MiB";
+    }
+    return words_validate(options);
 }
 
 troupe_err_t trp_hub_options_complete(const troupe_hub_options_t *given, troupe_hub_options_t *ret_options,

@@ -96,11 +96,18 @@ static void host_on_received(troupe_backplane_host_t *host, const void *bytes, s
 static bool host_change(trp_bridge_t *bridge, bool is_connected)
 {
     uint64_t phase = atomic_load(&bridge->phase);
+    uint64_t next;
     do {
-        if (phase > 0 && (phase % 2 == 1) == is_connected) {
+        const bool was_connected = phase % 2 == 1;
+        if (phase > 0 && was_connected == is_connected) {
             return false;
         }
-    } while (!atomic_compare_exchange_weak(&bridge->phase, &phase, (phase / 2 + 1) * 2 + is_connected));
+
+        next = (phase / 2 + 1) * 2;
+        if (is_connected) {
+            next++;
+        }
+    } while (!atomic_compare_exchange_weak(&bridge->phase, &phase, next));
     return true;
 }
 
@@ -152,7 +159,12 @@ static void host_on_lost(troupe_backplane_host_t *host, uint64_t count, const ch
 {
     trp_bridge_t *bridge = bridge_of(host);
     char buffer[HOST_WHY_SIZE];
-    trp_bridge_owe_notice(bridge, trp_bridge_is_connected(bridge) ? host_escape(why, buffer) : nullptr);
+    const char *escaped = nullptr;
+    if (trp_bridge_is_connected(bridge)) {
+        escaped = host_escape(why, buffer);
+    }
+
+    trp_bridge_owe_notice(bridge, escaped);
     atomic_fetch_add(&bridge->lost, count);
 }
 

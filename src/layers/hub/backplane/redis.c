@@ -65,7 +65,10 @@ static void redis_attempt(redis_t *redis)
     }
 
     const bool wants_primary = !takes_replica || target.len > 1;
-    if (!(wants_primary && redis_run_any(redis, &target, false)) && takes_replica) {
+    if (wants_primary && redis_run_any(redis, &target, false)) {
+        return;
+    }
+    if (takes_replica) {
         (void)redis_run_any(redis, &target, true);
     }
 }
@@ -74,9 +77,14 @@ static void redis_report(trp_redis_client_t *client)
 {
     const trp_redis_discovery_t *discovery = &client->discovery;
     const bool is_stopping = trp_redis_is_stopping(client);
+
+    const char *name = discovery->server.name;
+    if (name[0] == '\0') {
+        name = discovery->master;
+    }
     char why[TROUPE_CONNECT_ADDRESS_SIZE + TRP_REDIS_WHY_SIZE];
-    (void)trp_text_format(why, sizeof(why), "redis %s: %s",
-                          discovery->server.name[0] != '\0' ? discovery->server.name : discovery->master, client->why);
+    (void)trp_text_format(why, sizeof(why), "redis %s: %s", name, client->why);
+
     if (!is_stopping) {
         client->host->disconnected(client->host, why);
     }
@@ -155,9 +163,13 @@ static void redis_destroy(troupe_backplane_t *backplane)
 
 static bool options_are_good(const troupe_redis_options_t *options)
 {
-    return options != nullptr && options->channel != nullptr && options->channel[0] != '\0' &&
-           (options->sentinel_master == nullptr ||
-            (options->sentinel_master[0] != '\0' && options->address != nullptr));
+    if (options == nullptr || options->channel == nullptr || options->channel[0] == '\0') {
+        return false;
+    }
+    if (options->sentinel_master == nullptr) {
+        return true;
+    }
+    return options->sentinel_master[0] != '\0' && options->address != nullptr;
 }
 
 static void options_fill(troupe_redis_options_t *options)
@@ -187,7 +199,10 @@ static troupe_err_t redis_init(redis_t *redis, const troupe_redis_options_t *opt
     TROUPE_TRY(trp_redis_outbox_init(&client->outbox, options->outbox_size_max));
 
     client->channel = trp_strdup(options->channel);
-    return client->channel != nullptr ? trp_redis_discovery_init(&client->discovery, options) : TROUPE_ENOMEM;
+    if (client->channel == nullptr) {
+        return TROUPE_ENOMEM;
+    }
+    return trp_redis_discovery_init(&client->discovery, options);
 }
 
 troupe_err_t troupe_redis_create(const troupe_redis_options_t *options, troupe_backplane_t **ret_backplane)

@@ -41,7 +41,7 @@ troupe_err_t trp_redis_append(trp_buf_t *commands, const trp_view_t *words, size
     TRP_ASSERT(len <= TRP_REDIS_WORDS_MAX);
 
     const char *texts[TRP_REDIS_WORDS_MAX] = {nullptr};
-    size_t sizes[TRP_REDIS_WORDS_MAX] = {0};
+    size_t sizes[TRP_REDIS_WORDS_MAX] = {};
     for (size_t i = 0; i < len; i++) {
         texts[i] = (const char *)words[i].data;
         sizes[i] = words[i].size;
@@ -49,7 +49,11 @@ troupe_err_t trp_redis_append(trp_buf_t *commands, const trp_view_t *words, size
 
     char *command = nullptr;
     long long size = redisFormatCommandArgv(&command, (int)len, texts, sizes);
-    troupe_err_t err = size < 0 ? TROUPE_ENOMEM : trp_buf_append(commands, command, (size_t)size);
+    troupe_err_t err = TROUPE_ENOMEM;
+    if (size >= 0) {
+        err = trp_buf_append(commands, command, (size_t)size);
+    }
+
     redisFreeCommand(command);
     return err;
 }
@@ -63,7 +67,10 @@ bool trp_redis_connection_fail(trp_redis_connection_t *connection, const char *w
 static bool connection_lose(trp_redis_connection_t *connection)
 {
     const char *problem = connection->socket.tls_problem;
-    return trp_redis_connection_fail(connection, problem != nullptr ? problem : "the server has closed the connection");
+    if (problem == nullptr) {
+        problem = "the server has closed the connection";
+    }
+    return trp_redis_connection_fail(connection, problem);
 }
 
 static void connection_set_due(trp_redis_connection_t *connection)
@@ -82,13 +89,20 @@ static void *connection_make_array(const redisReadTask *task, connection_array_l
     }
 
     guard->has_refused = depth > CONNECTION_DEPTH_MAX || len > CONNECTION_ARRAY_LEN_MAX;
-    return guard->has_refused ? nullptr : guard->plain->createArray(task, len);
+    if (guard->has_refused) {
+        return nullptr;
+    }
+    return guard->plain->createArray(task, len);
 }
 
 static bool connection_create_reader(trp_redis_connection_t *connection)
 {
     trp_redis_guard_t *guard = trp_alloc(sizeof(*guard));
-    connection->reader = guard != nullptr ? redisReaderCreate() : nullptr;
+    if (guard == nullptr) {
+        return false;
+    }
+
+    connection->reader = redisReaderCreate();
     if (connection->reader == nullptr) {
         trp_free(guard);
         return false;
@@ -114,11 +128,17 @@ bool trp_redis_connection_open(trp_redis_connection_t *connection, const trp_red
     const uint64_t deadline_ns = trp_clock_now() + trp_clock_from_ms(connection->timeout_ms);
     troupe_err_t err = trp_client_socket_open(&connection->socket, place, server->tls, deadline_ns, connection->why);
     if (err != TROUPE_OK) {
-        return connection->why[0] == '\0' && trp_redis_connection_fail(connection, troupe_err_text(err));
+        if (connection->why[0] != '\0') {
+            return false;
+        }
+        return trp_redis_connection_fail(connection, troupe_err_text(err));
     }
 
     connection_set_due(connection);
-    return server->password == nullptr || trp_redis_connection_ask(connection, "AUTH", server->user, server->password);
+    if (server->password == nullptr) {
+        return true;
+    }
+    return trp_redis_connection_ask(connection, "AUTH", server->user, server->password);
 }
 
 void trp_redis_connection_close(trp_redis_connection_t *connection)
@@ -144,7 +164,7 @@ bool trp_redis_connection_ask(trp_redis_connection_t *connection, const char *co
                               const char *second)
 {
     const char *const texts[TRP_REDIS_WORDS_MAX] = {command, first, second};
-    trp_view_t words[TRP_REDIS_WORDS_MAX] = {{nullptr, 0}};
+    trp_view_t words[TRP_REDIS_WORDS_MAX] = {};
     size_t len = 0;
     for (size_t i = 0; i < TRP_REDIS_WORDS_MAX; i++) {
         if (texts[i] != nullptr) {
@@ -153,13 +173,19 @@ bool trp_redis_connection_ask(trp_redis_connection_t *connection, const char *co
     }
 
     troupe_err_t err = trp_redis_append(&connection->output, words, len);
-    return err == TROUPE_OK || trp_redis_connection_fail(connection, troupe_err_text(err));
+    if (err != TROUPE_OK) {
+        return trp_redis_connection_fail(connection, troupe_err_text(err));
+    }
+    return true;
 }
 
 struct pollfd trp_redis_connection_interest(const trp_redis_connection_t *connection)
 {
-    return (struct pollfd){.fd = connection->socket.fd,
-                           .events = connection->output.size > 0 ? POLLIN | POLLOUT : POLLIN};
+    struct pollfd fd = {.fd = connection->socket.fd, .events = POLLIN};
+    if (connection->output.size > 0) {
+        fd.events |= POLLOUT;
+    }
+    return fd;
 }
 
 /* ---- reading --------------------------------------------------------------------------------- */
@@ -191,17 +217,40 @@ static trp_redis_reply_kind_t reply_role(const redisReply *hello)
     if (reply_has(hello, "mode", "sentinel")) {
         return TRP_REDIS_SENTINEL;
     }
-    return reply_has(hello, "role", "replica") && !reply_has(hello, "mode", "cluster") ? TRP_REDIS_REPLICA
-                                                                                       : TRP_REDIS_PRIMARY;
+    if (reply_has(hello, "role", "replica") && !reply_has(hello, "mode", "cluster")) {
+        return TRP_REDIS_REPLICA;
+    }
+    return TRP_REDIS_PRIMARY;
+}
+
+/* The kind of a reply that has no text. */
+static trp_redis_reply_kind_t reply_plain_kind(const redisReply *reply)
+{
+    if (reply->type == REDIS_REPLY_INTEGER) {
+        return TRP_REDIS_NUMBER;
+    }
+    if (reply_is_push(reply, "subscribe")) {
+        return TRP_REDIS_SUBSCRIBED;
+    }
+
+    const bool is_hello = reply->elements > 0 && reply_says(reply->element[0], "server");
+    if (is_hello) {
+        return reply_role(reply);
+    }
+    return TRP_REDIS_OTHER;
 }
 
 static bool reply_format_address(const redisReply *reply, char address[TROUPE_CONNECT_ADDRESS_SIZE])
 {
-    uint64_t port = 0;
-    if (reply->elements != 2 || reply->element[0]->str == nullptr || reply->element[1]->str == nullptr ||
-        trp_text_parse_u64(reply->element[1]->str, UINT16_MAX, &port) != TROUPE_OK) {
+    if (reply->elements != 2 || reply->element[0]->str == nullptr || reply->element[1]->str == nullptr) {
         return false;
     }
+
+    uint64_t port = 0;
+    if (trp_text_parse_u64(reply->element[1]->str, UINT16_MAX, &port) != TROUPE_OK) {
+        return false;
+    }
+
     trp_address_format(address, TROUPE_CONNECT_ADDRESS_SIZE, reply->element[0]->str, (uint16_t)port);
     return true;
 }
@@ -223,12 +272,8 @@ static trp_redis_reply_t reply_classify(redisReply *reply, char buffer[TROUPE_CO
     if (reply_format_address(reply, buffer)) {
         return (trp_redis_reply_t){.kind = TRP_REDIS_ADDRESS, .text = buffer, .size = strlen(buffer)};
     }
-    const bool is_hello = reply->elements > 0 && reply_says(reply->element[0], "server");
-    trp_redis_reply_kind_t kind = reply->type == REDIS_REPLY_INTEGER  ? TRP_REDIS_NUMBER
-                                  : reply_is_push(reply, "subscribe") ? TRP_REDIS_SUBSCRIBED
-                                  : is_hello                          ? reply_role(reply)
-                                                                      : TRP_REDIS_OTHER;
-    return (trp_redis_reply_t){.kind = kind, .text = "", .size = 0};
+
+    return (trp_redis_reply_t){.kind = reply_plain_kind(reply), .text = "", .size = 0};
 }
 
 static bool connection_take_replies(trp_redis_connection_t *connection)
@@ -236,8 +281,10 @@ static bool connection_take_replies(trp_redis_connection_t *connection)
     void *whole = nullptr;
     while (redisReaderGetReply(connection->reader, &whole) == REDIS_OK) {
         if (whole == nullptr) {
-            return connection->reply_size <= connection->reply_size_max ||
-                   trp_redis_connection_fail(connection, "a message is too large even to be skipped");
+            if (connection->reply_size > connection->reply_size_max) {
+                return trp_redis_connection_fail(connection, "a message is too large even to be skipped");
+            }
+            return true;
         }
 
         connection->reply_size = 0;
@@ -249,8 +296,11 @@ static bool connection_take_replies(trp_redis_connection_t *connection)
             return false;
         }
     }
-    return trp_redis_connection_fail(connection, connection->guard->has_refused ? "an array is too deep or too long"
-                                                                                : connection->reader->errstr);
+
+    if (connection->guard->has_refused) {
+        return trp_redis_connection_fail(connection, "an array is too deep or too long");
+    }
+    return trp_redis_connection_fail(connection, connection->reader->errstr);
 }
 
 static bool connection_feed(trp_redis_connection_t *connection, const char *bytes, size_t size)
@@ -272,7 +322,10 @@ static bool connection_read(trp_redis_connection_t *connection)
         troupe_err_t err = trp_client_socket_read(&connection->socket, bytes, sizeof(bytes), 0, &size);
         if (err != TROUPE_OK) {
             connection->has_more = false;
-            return err == TROUPE_ETIMEOUT || connection_lose(connection);
+            if (err == TROUPE_ETIMEOUT) {
+                return true;
+            }
+            return connection_lose(connection);
         }
 
         if (!connection_feed(connection, bytes, size)) {
@@ -301,7 +354,7 @@ static bool connection_write(trp_redis_connection_t *connection)
 {
     size_t left = connection->output.size - connection->written;
     const trp_view_t share = {.data = connection->output.data + connection->written,
-                              .size = left < CONNECTION_WRITE_SIZE_MAX ? left : CONNECTION_WRITE_SIZE_MAX};
+                              .size = trp_min(left, CONNECTION_WRITE_SIZE_MAX)};
     size_t size = 0;
     if (trp_client_socket_write(&connection->socket, share, trp_view_make(nullptr, 0), &size) != TROUPE_OK) {
         /* The server's last reply may give the reason. */
@@ -329,7 +382,8 @@ static bool connection_on_silence(trp_redis_connection_t *connection)
 
 bool trp_redis_connection_serve(trp_redis_connection_t *connection, short events, uint64_t now_ns)
 {
-    if (((events & ~POLLOUT) != 0 || connection->has_more) && !connection_read(connection)) {
+    const bool should_read = (events & ~POLLOUT) != 0 || connection->has_more;
+    if (should_read && !connection_read(connection)) {
         return false;
     }
     if (now_ns >= connection->due_ns && !connection_on_silence(connection)) {

@@ -18,16 +18,21 @@ static troupe_err_t server_replace(char **field, const char *text)
 
     trp_free(*field);
     *field = trp_strdup(text);
-    return *field != nullptr ? TROUPE_OK : TROUPE_ENOMEM;
+    if (*field == nullptr) {
+        return TROUPE_ENOMEM;
+    }
+    return TROUPE_OK;
 }
 
 troupe_err_t trp_redis_server_set_login(trp_redis_server_t *server, const char *user, const char *password)
 {
-    troupe_err_t err = server_replace(&server->user, user);
-    if (err == TROUPE_OK) {
-        err = server_replace(&server->password, password);
+    TROUPE_TRY(server_replace(&server->user, user));
+    TROUPE_TRY(server_replace(&server->password, password));
+
+    if (server->user != nullptr && server->password == nullptr) {
+        return TROUPE_EINVAL;
     }
-    return err == TROUPE_OK && server->user != nullptr && server->password == nullptr ? TROUPE_EINVAL : err;
+    return TROUPE_OK;
 }
 
 /* ---- URLs ------------------------------------------------------------------------------------ */
@@ -43,7 +48,10 @@ static troupe_err_t url_take_part(char **field, char *text)
     }
 
     text[size] = '\0';
-    return server_replace(field, size > 0 ? text : nullptr);
+    if (size == 0) {
+        return TROUPE_OK;
+    }
+    return server_replace(field, text);
 }
 
 /* As in redis-cli, a single word is the password. */
@@ -93,17 +101,17 @@ troupe_err_t trp_redis_server_parse(trp_redis_server_t *server, char *text, uint
 {
     static const char plain[] = "redis://";
     static const char secure[] = "rediss://";
-    troupe_err_t err = TROUPE_OK;
+
     text = trp_text_trim(text);
     if (trp_ascii_ncasecmp(text, secure, strlen(secure)) == 0) {
         server->wants_tls = true;
-        err = url_parse(server, text + strlen(secure), default_port);
+        TROUPE_TRY(url_parse(server, text + strlen(secure), default_port));
     } else if (trp_ascii_ncasecmp(text, plain, strlen(plain)) == 0) {
-        err = url_parse(server, text + strlen(plain), default_port);
+        TROUPE_TRY(url_parse(server, text + strlen(plain), default_port));
     } else {
         (void)trp_text_copy(server->name, sizeof(server->name), text);
     }
-    TROUPE_TRY(err);
+
     return trp_resolve_parse(server->name, &server->target);
 }
 

@@ -48,6 +48,6 @@ void trp_hub_pace_shard_actor(trp_hub_shard_t *shard)
 void trp_hub_pace_client(trp_hub_connection_t *connection, uint64_t cost_ns)
 {
     const uint64_t now = connection->shard->d->now;
-    const uint64_t earliest = now > BACKPRESSURE_CREDIT_NS ? now - BACKPRESSURE_CREDIT_NS : 0;
-    connection->throttled_ns = (connection->throttled_ns > earliest ? connection->throttled_ns : earliest) + cost_ns;
+    const uint64_t earliest = trp_sub_or_zero(now, BACKPRESSURE_CREDIT_NS);
+    connection->throttled_ns = trp_max(connection->throttled_ns, earliest) + cost_ns;
 }

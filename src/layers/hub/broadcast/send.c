@@ -33,7 +33,11 @@ troupe_err_t trp_hub_broadcast_of(const troupe_hub_t *hub, const troupe_hub_broa
     if (err != TROUPE_OK) {
         return trp_refusal_of_message(caller, err, broadcast->data.layout, broadcast->data.message);
     }
-    return trp_hub_broadcast_fits(hub, ret_broadcast) ? TROUPE_OK : TROUPE_ETOOBIG;
+
+    if (!trp_hub_broadcast_fits(hub, ret_broadcast)) {
+        return TROUPE_ETOOBIG;
+    }
+    return TROUPE_OK;
 }
 
 /* The backplane would take the broadcast at once. A tell waits for the entity's commit, so the root actor sends it. */
@@ -50,10 +54,18 @@ troupe_err_t trp_hub_send(troupe_actor_t *self, troupe_hub_t *hub, const trp_hub
     if (hub->bridge != nullptr && trp_cell_is_stateful(self)) {
         return send_after_commit(self, hub, broadcast);
     }
-    troupe_err_t err =
-        hub->bridge != nullptr ? trp_bridge_send(self, hub->bridge, broadcast) : trp_hub_publish(self, hub, broadcast);
-    trp_hub_count(trp_hub_shard_of(hub, self), TRP_HUB_BROADCASTS,
-                  err == TROUPE_OK && broadcast->action.data[0] != '@');
+
+    troupe_err_t err;
+    if (hub->bridge != nullptr) {
+        err = trp_bridge_send(self, hub->bridge, broadcast);
+    } else {
+        err = trp_hub_publish(self, hub, broadcast);
+    }
+
+    /* The hub's own broadcasts, whose actions begin with @, are not counted. */
+    if (err == TROUPE_OK && broadcast->action.data[0] != '@') {
+        trp_hub_count(trp_hub_shard_of(hub, self), TRP_HUB_BROADCASTS, 1);
+    }
     return err;
 }
 
@@ -96,9 +108,13 @@ troupe_err_t troupe_hub_broadcast_confirmed(troupe_actor_t *self, troupe_hub_t *
 
 const troupe_hub_receipt_t *troupe_hub_receipt(const troupe_hub_t *hub, const troupe_message_t *message)
 {
-    const bool is_one = hub != nullptr && message != nullptr && trp_hub_is_mail(hub, message, TRP_HUB_MAIL_RECEIPT) &&
-                        message->size == sizeof(troupe_hub_receipt_t);
-    return is_one ? message->body : nullptr;
+    if (hub == nullptr || message == nullptr) {
+        return nullptr;
+    }
+    if (!trp_hub_is_mail(hub, message, TRP_HUB_MAIL_RECEIPT) || message->size != sizeof(troupe_hub_receipt_t)) {
+        return nullptr;
+    }
+    return message->body;
 }
 
 /* A plain thread can't publish: the root actor does it for all of them. */

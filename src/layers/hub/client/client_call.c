@@ -67,30 +67,38 @@ static troupe_err_t call_keep_data(trp_hub_client_call_t *call, const troupe_hub
         return trp_refusal_of_message(TRP_CALLER_AS("troupe_hub_client_*", call->client->runtime), err, data->layout,
                                       data->message);
     }
-    return data->layout == nullptr ? trp_buf_append(&call->data, json.data, json.size) : TROUPE_OK;
+
+    if (data->layout != nullptr) {
+        return TROUPE_OK;
+    }
+    return trp_buf_append(&call->data, json.data, json.size);
 }
 
 static troupe_err_t call_init(trp_hub_client_call_t *call, troupe_hub_client_t *client, const troupe_hub_call_t *given)
 {
-    const char *subject = nullptr;
     *call = (trp_hub_client_call_t){
         .client = client,
         .kind = given->kind,
         .reply_layout = given->reply_layout,
         .after = given->after,
         .last = given->last,
-        .wait_ms = given->wait_ms != 0 ? given->wait_ms : client->options.wait_ms,
-        .answer_ms = given->answer_ms != 0 ? given->answer_ms : client->options.answer_ms,
+        .wait_ms = trp_or(given->wait_ms, client->options.wait_ms),
+        .answer_ms = trp_or(given->answer_ms, client->options.answer_ms),
         .retries = given->retries,
     };
     trp_buf_init(&call->data, client->options.message_size_max);
+
+    const char *subject = nullptr;
     const trp_caller_t caller = {.call = "troupe_hub_client_*", .runtime = client->runtime};
     TRP_REFUSE_IF(caller, !call_check(given, &subject),
                   "the call's kind is unknown, or its action, token or group is not valid text; an "
                   "action must not begin with @");
-    call->subject = subject != nullptr ? trp_strdup(subject) : nullptr;
-    if (subject != nullptr && call->subject == nullptr) {
-        return TROUPE_ENOMEM;
+
+    if (subject != nullptr) {
+        call->subject = trp_strdup(subject);
+        if (call->subject == nullptr) {
+            return TROUPE_ENOMEM;
+        }
     }
 
     return call_keep_data(call, &given->data);
@@ -100,7 +108,11 @@ troupe_err_t trp_hub_client_call_create(troupe_hub_client_t *client, const troup
                                         trp_hub_client_call_t **ret_call)
 {
     trp_hub_client_call_t *call = trp_alloc(sizeof(*call));
-    troupe_err_t err = call != nullptr ? call_init(call, client, given) : TROUPE_ENOMEM;
+    if (call == nullptr) {
+        return TROUPE_ENOMEM;
+    }
+
+    const troupe_err_t err = call_init(call, client, given);
     if (err != TROUPE_OK) {
         trp_hub_client_call_destroy(&call);
         return err;
@@ -155,7 +167,11 @@ static troupe_err_t reply_keep(troupe_hub_reply_t *reply, troupe_text_t text, co
 {
     void *buffer = nullptr;
     TROUPE_TRY(troupe_memory_take(&reply->memory, text.size + 1, &buffer));
-    char *kept = text.size > 0 ? memcpy(buffer, text.data, text.size) : buffer;
+
+    char *kept = buffer;
+    if (text.size > 0) {
+        memcpy(kept, text.data, text.size);
+    }
     kept[text.size] = '\0';
     *ret_kept = kept;
     return TROUPE_OK;
@@ -164,15 +180,16 @@ static troupe_err_t reply_keep(troupe_hub_reply_t *reply, troupe_text_t text, co
 /* As in the hub, absent data means a message without fields. */
 static troupe_err_t reply_unpack(troupe_hub_reply_t *reply, const troupe_layout_t *layout, troupe_problem_t *problem)
 {
-    bool is_empty = reply->data.size == 0 || strcmp(reply->data.data, "null") == 0;
-    troupe_text_t json = is_empty ? troupe_text_from("{}") : reply->data;
-    void *message = nullptr;
-    troupe_err_t err = troupe_memory_take(&reply->memory, layout->size, &message);
-    if (err == TROUPE_OK) {
-        err = troupe_layout_unpack_json(layout, json.data, json.size, &reply->memory, message, problem);
+    troupe_text_t json = reply->data;
+    if (json.size == 0 || strcmp(json.data, "null") == 0) {
+        json = troupe_text_from("{}");
     }
-    reply->message = err == TROUPE_OK ? message : nullptr;
-    return err;
+
+    void *message = nullptr;
+    TROUPE_TRY(troupe_memory_take(&reply->memory, layout->size, &message));
+    TROUPE_TRY(troupe_layout_unpack_json(layout, json.data, json.size, &reply->memory, message, problem));
+    reply->message = message;
+    return TROUPE_OK;
 }
 
 static troupe_err_t reply_fill(troupe_hub_reply_t *reply, const troupe_layout_t *layout,
@@ -186,24 +203,32 @@ static troupe_err_t reply_fill(troupe_hub_reply_t *reply, const troupe_layout_t 
     if (outcome->error == TROUPE_ERAISED) {
         return reply_keep(reply, troupe_text_from(outcome->text), &reply->code);
     }
-    return outcome->error == TROUPE_OK && layout != nullptr ? reply_unpack(reply, layout, problem) : TROUPE_OK;
+    if (outcome->error != TROUPE_OK || layout == nullptr) {
+        return TROUPE_OK;
+    }
+
+    return reply_unpack(reply, layout, problem);
 }
 
 static void reply_fail(troupe_hub_reply_t *reply, troupe_err_t error, const char *text)
 {
+    if (text == nullptr || text[0] == '\0') {
+        text = troupe_err_text(error);
+    }
+
     reply->error = error;
-    (void)trp_text_copy(reply->problem.text, sizeof(reply->problem.text),
-                        text != nullptr && text[0] != '\0' ? text : troupe_err_text(error));
+    (void)trp_text_copy(reply->problem.text, sizeof(reply->problem.text), text);
 }
 
 static void reply_make(const trp_hub_client_call_t *call, const trp_hub_client_outcome_t *outcome,
                        troupe_hub_reply_t *reply)
 {
-    troupe_problem_t problem = {""};
     trp_hub_client_reply_init(reply, outcome->error, outcome->text);
     reply->phase = call->phase;
     reply->was_sent = call->was_sent;
     reply->memory.size_max = (size_t)call->client->options.message_size_max * REPLY_LARGEST_MAX;
+
+    troupe_problem_t problem = {};
     troupe_err_t err = reply_fill(reply, call->reply_layout, outcome, &problem);
     if (err != TROUPE_OK) {
         reply_fail(reply, err, problem.text);

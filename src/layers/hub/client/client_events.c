@@ -51,7 +51,10 @@ static void events_queue_push(troupe_hub_client_t *client, const troupe_hub_even
     trp_hub_client_queue_t *queue = &client->queue;
     bool has_space =
         queue->len < client->options.events_max && queue->size / EVENTS_LARGEST_MAX < client->options.message_size_max;
-    trp_hub_client_queued_t *queued = has_space ? queued_create(event) : nullptr;
+    trp_hub_client_queued_t *queued = nullptr;
+    if (has_space) {
+        queued = queued_create(event);
+    }
     if (queued == nullptr) {
         queue->lost++;
         client->info.lost_events++;
@@ -85,7 +88,10 @@ static troupe_err_t events_queue_pop(trp_hub_client_queue_t *queue, troupe_hub_e
 {
     trp_list_link_t *link = trp_list_first(&queue->events);
     if (link == nullptr) {
-        return queue->lost > 0 ? queue_pop_loss(&queue->lost, ret_event) : TROUPE_EAGAIN;
+        if (queue->lost == 0) {
+            return TROUPE_EAGAIN;
+        }
+        return queue_pop_loss(&queue->lost, ret_event);
     }
 
     trp_hub_client_queued_t *first = TRP_CONTAINER_OF(link, trp_hub_client_queued_t, link);
@@ -109,7 +115,9 @@ void trp_hub_client_emit(troupe_hub_client_t *client, const troupe_hub_event_t *
     trp_hub_client_lock(client);
     if (event->kind == TROUPE_HUB_EVENT_STATE) {
         client->info.state = event->state;
-        client->info.connections += event->state == TROUPE_HUB_CLIENT_CONNECTED;
+        if (event->state == TROUPE_HUB_CLIENT_CONNECTED) {
+            client->info.connections++;
+        }
     }
     if (client->options.on_event == nullptr) {
         events_queue_push(client, event);
@@ -165,10 +173,15 @@ troupe_err_t troupe_hub_client_next(troupe_hub_client_t *client, uint32_t timeou
     }
 
     taking_t taking = {.client = trp_hub_client_ref(client), .ret_event = ret_event, .err = TROUPE_OK};
-    uint64_t deadline_ns = timeout_ms > 0 ? trp_clock_now() + trp_clock_from_ms(timeout_ms) : 0;
-    troupe_err_t err = trp_space_wait_block(&client->wait, taking_must_wait, &taking, deadline_ns);
+    uint64_t deadline_ns = 0;
+    if (timeout_ms > 0) {
+        deadline_ns = trp_clock_now() + trp_clock_from_ms(timeout_ms);
+    }
+
+    const troupe_err_t err = trp_space_wait_block(&client->wait, taking_must_wait, &taking, deadline_ns);
     trp_hub_client_unref(client);
-    return err == TROUPE_OK ? taking.err : err;
+    TROUPE_TRY(err);
+    return taking.err;
 }
 
 void troupe_hub_event_free(troupe_hub_event_t **event)

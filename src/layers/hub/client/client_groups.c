@@ -29,7 +29,10 @@ void trp_hub_client_groups_fini(trp_hub_client_groups_t *groups)
 trp_hub_client_group_t *trp_hub_client_groups_find(const trp_hub_client_groups_t *groups, const char *name)
 {
     trp_table_entry_t *entry = trp_table_find(&groups->table, name, strlen(name));
-    return entry != nullptr ? group_of(entry) : nullptr;
+    if (entry == nullptr) {
+        return nullptr;
+    }
+    return group_of(entry);
 }
 
 /* The hub does not say when it takes a client out of a group, so positions pile up. */
@@ -125,7 +128,7 @@ void trp_hub_client_group_begin(trp_hub_client_group_t *group, const struct trp_
     TRP_ASSERT(group->call == nullptr);
     group->call = call;
     group->is_due = false;
-    group->early = (troupe_hub_position_t){0};
+    group->early = (troupe_hub_position_t){};
 }
 
 static bool group_has_reached(const trp_hub_client_group_t *group, const troupe_hub_position_t *position)
@@ -146,9 +149,14 @@ void trp_hub_client_group_end(trp_hub_client_groups_t *groups, trp_hub_client_gr
         if (!trp_hub_client_is_position(&group->position)) {
             group->position = *answer;
         }
-        group->is_due |= trp_hub_client_is_position(&group->early) && !group_has_reached(group, &group->early);
+        if (trp_hub_client_is_position(&group->early) && !group_has_reached(group, &group->early)) {
+            group->is_due = true;
+        }
     }
-    groups->has_due |= group->is_due;
+
+    if (group->is_due) {
+        groups->has_due = true;
+    }
 }
 
 /* ---- broadcasts ------------------------------------------------------------------------------ */

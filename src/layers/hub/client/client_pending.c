@@ -29,20 +29,33 @@ static bool pending_changes_group(const trp_hub_client_call_t *call)
 /* The group that the call joins or leaves. NULL for another kind of call, or an unknown group. */
 static trp_hub_client_group_t *pending_group(const trp_hub_client_call_t *call)
 {
-    return pending_changes_group(call) ? trp_hub_client_groups_find(&call->client->groups, call->subject) : nullptr;
+    if (!pending_changes_group(call)) {
+        return nullptr;
+    }
+    return trp_hub_client_groups_find(&call->client->groups, call->subject);
 }
 
 trp_hub_client_call_t *trp_hub_client_pending_first(troupe_hub_client_t *client)
 {
     trp_list_link_t *link = trp_list_first(&client->waiting);
-    return link != nullptr ? pending_of_link(link) : nullptr;
+    if (link == nullptr) {
+        return nullptr;
+    }
+    return pending_of_link(link);
 }
 
 trp_hub_client_call_t *trp_hub_client_pending_find(const troupe_hub_client_t *client, const char *id)
 {
     trp_table_entry_t *entry = trp_table_find(&client->sent, id, strlen(id));
-    trp_hub_client_call_t *call = entry != nullptr ? pending_of_entry(entry) : nullptr;
-    return call != client->socket.command ? call : nullptr; /* A command's id is never sent. */
+    if (entry == nullptr) {
+        return nullptr;
+    }
+
+    trp_hub_client_call_t *call = pending_of_entry(entry);
+    if (call == client->socket.command) { /* A command's id is never sent. */
+        return nullptr;
+    }
+    return call;
 }
 
 bool trp_hub_client_pending_is_blocked(const trp_hub_client_call_t *call)
@@ -89,7 +102,8 @@ void trp_hub_client_pending_wait(trp_hub_client_call_t *call)
 static troupe_err_t pending_write(trp_hub_client_call_t *call)
 {
     troupe_hub_client_t *client = call->client;
-    size_t size = trp_text_format(call->id, sizeof(call->id), "%" PRIu64, ++client->ids);
+    client->ids++;
+    const size_t size = trp_text_format(call->id, sizeof(call->id), "%" PRIu64, client->ids);
     TROUPE_TRY(trp_table_add(&client->sent, &call->entry, call->id, size));
 
     troupe_err_t err = trp_hub_client_wire_send(call);
@@ -116,7 +130,13 @@ static troupe_err_t pending_write_for_group(trp_hub_client_call_t *call)
 troupe_err_t trp_hub_client_pending_send(trp_hub_client_call_t *call)
 {
     TRP_ASSERT(call->phase == TROUPE_HUB_PHASE_WAIT);
-    TROUPE_TRY(pending_changes_group(call) ? pending_write_for_group(call) : pending_write(call));
+
+    if (pending_changes_group(call)) {
+        TROUPE_TRY(pending_write_for_group(call));
+    } else {
+        TROUPE_TRY(pending_write(call));
+    }
+
     pending_leave(call);
     pending_enter(call, TROUPE_HUB_PHASE_ANSWER, call->answer_ms);
     call->number = call->client->socket.sent_len;
@@ -150,8 +170,8 @@ static void pending_tell_refusal(const trp_hub_client_call_t *call, const trp_hu
                                  const char *code)
 {
     if (group->is_joined || trp_hub_client_call_is_own(call) || trp_hub_client_is_position(&group->early)) {
-        troupe_hub_event_t event =
-            trp_hub_client_event_make(group->is_joined ? TROUPE_HUB_EVENT_LEFT : TROUPE_HUB_EVENT_GAP);
+        const troupe_hub_event_kind_t kind = group->is_joined ? TROUPE_HUB_EVENT_LEFT : TROUPE_HUB_EVENT_GAP;
+        troupe_hub_event_t event = trp_hub_client_event_make(kind);
         event.group = group->name;
         event.reason = TROUPE_ERAISED;
         event.text = code;
@@ -165,7 +185,9 @@ static void pending_settle_join(const trp_hub_client_call_t *call, trp_hub_clien
     trp_hub_client_groups_t *groups = &call->client->groups;
     if (outcome->error == TROUPE_OK) {
         troupe_hub_position_t answer = trp_hub_client_wire_position(outcome->data);
-        group->is_joined |= !trp_hub_client_call_is_own(call) && !call->is_overruled;
+        if (!trp_hub_client_call_is_own(call) && !call->is_overruled) {
+            group->is_joined = true;
+        }
         trp_hub_client_group_end(groups, group, &answer);
     } else if (outcome->error == TROUPE_ERAISED) {
         pending_tell_refusal(call, group, outcome->text);
@@ -175,12 +197,20 @@ static void pending_settle_join(const trp_hub_client_call_t *call, trp_hub_clien
     }
 }
 
+/* Whether `other` would undo `call`, which is a LOGOUT or a LEAVE. */
+static bool pending_is_opposite(const trp_hub_client_call_t *call, const trp_hub_client_call_t *other)
+{
+    if (call->kind == TROUPE_HUB_CALL_LOGOUT) {
+        return other->kind == TROUPE_HUB_CALL_AUTHENTICATE;
+    }
+    return other->kind == TROUPE_HUB_CALL_JOIN && strcmp(other->subject, call->subject) == 0;
+}
+
 static void pending_overrule(const trp_hub_client_call_t *call, trp_hub_client_call_t *other)
 {
-    bool is_opposite = call->kind == TROUPE_HUB_CALL_LOGOUT
-                           ? other->kind == TROUPE_HUB_CALL_AUTHENTICATE
-                           : other->kind == TROUPE_HUB_CALL_JOIN && strcmp(other->subject, call->subject) == 0;
-    other->is_overruled |= is_opposite && other->turn < call->turn;
+    if (pending_is_opposite(call, other) && other->turn < call->turn) {
+        other->is_overruled = true;
+    }
 }
 
 /* A LOGOUT or LEAVE takes effect whatever its result, even if it ends before earlier calls. */

@@ -8,7 +8,11 @@
 troupe_err_t trp_hub_client_create(trp_runtime_t *runtime, troupe_hub_client_t **ret_client)
 {
     troupe_hub_client_t *client = trp_calloc(1, sizeof(*client));
-    troupe_err_t err = client != nullptr ? trp_space_wait_init(&client->wait) : TROUPE_ENOMEM;
+    if (client == nullptr) {
+        return TROUPE_ENOMEM;
+    }
+
+    const troupe_err_t err = trp_space_wait_init(&client->wait);
     if (err != TROUPE_OK) {
         trp_free(client);
         return err;
@@ -53,7 +57,8 @@ troupe_hub_client_t *trp_hub_client_ref(troupe_hub_client_t *client)
 void trp_hub_client_unref(troupe_hub_client_t *client)
 {
     trp_hub_client_lock(client);
-    uint32_t refs = --client->refs;
+    client->refs--;
+    const uint32_t refs = client->refs;
     /* Under the lock, because the woken troupe_hub_client_close frees the client. */
     if (refs == 1) {
         (void)pthread_cond_broadcast(&client->wait.changed);

@@ -21,9 +21,13 @@ static bool url_set_address(trp_hub_client_url_t *url, const char *authority, si
     if (size == 0 || size + sizeof(":443") > sizeof(url->address) || memchr(authority, '@', size) != nullptr) {
         return false;
     }
-    bool has_port = authority[size - 1] != ']' && memchr(authority, ':', size) != nullptr;
-    const char *port = url->is_secure ? ":443" : ":80";
-    trp_text_format(url->address, sizeof(url->address), "%.*s%s", (int)size, authority, has_port ? "" : port);
+
+    const bool has_port = authority[size - 1] != ']' && memchr(authority, ':', size) != nullptr;
+    const char *port = "";
+    if (!has_port) {
+        port = url->is_secure ? ":443" : ":80";
+    }
+    trp_text_format(url->address, sizeof(url->address), "%.*s%s", (int)size, authority, port);
     return true;
 }
 
@@ -40,7 +44,9 @@ bool trp_hub_client_url_parse(const char *text, trp_hub_client_url_t *ret_url)
     if (strlen(target) + sizeof("/") > sizeof(ret_url->target)) {
         return false;
     }
-    trp_text_format(ret_url->target, sizeof(ret_url->target), "%s%s", target[0] == '/' ? "" : "/", target);
+
+    const char *slash = target[0] == '/' ? "" : "/";
+    trp_text_format(ret_url->target, sizeof(ret_url->target), "%s%s", slash, target);
     return url_set_address(ret_url, authority, (size_t)(target - authority));
 }
 
@@ -51,6 +57,8 @@ bool trp_hub_client_url_set_query(trp_hub_client_url_t *url, const char *query)
     if (!url_is_encoded(query) || strlen(query) + sizeof("?") > space) {
         return false;
     }
-    trp_text_format(url->target + path_size, space, "%s%s", query[0] != '\0' ? "?" : "", query);
+
+    const char *mark = query[0] != '\0' ? "?" : "";
+    trp_text_format(url->target + path_size, space, "%s%s", mark, query);
     return true;
 }

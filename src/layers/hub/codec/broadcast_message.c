@@ -11,19 +11,28 @@ static_assert(TROUPE_HUB_NAME_SIZE_MAX <= UINT8_MAX, "a byte says the size of a 
 
 bool trp_hub_groups_check(const troupe_text_t *groups, size_t len)
 {
-    bool is_good = len <= TROUPE_HUB_GROUPS_MAX && (groups != nullptr || len == 0);
-    for (size_t i = 0; is_good && i < len; i++) {
-        is_good = trp_hub_is_name(groups[i]);
+    if (len > TROUPE_HUB_GROUPS_MAX || (groups == nullptr && len > 0)) {
+        return false;
     }
-    return is_good;
+
+    for (size_t i = 0; i < len; i++) {
+        if (!trp_hub_is_name(groups[i])) {
+            return false;
+        }
+    }
+    return true;
 }
 
 /* The target's names: its groups, its id, or none. */
 static size_t target_names(const troupe_hub_target_t *target, const troupe_text_t **ret_names)
 {
-    const bool is_union = target->kind == TROUPE_HUB_GROUPS;
-    *ret_names = is_union ? target->groups : &target->id;
-    return is_union ? target->group_len : target->kind != TROUPE_HUB_ALL;
+    if (target->kind == TROUPE_HUB_GROUPS) {
+        *ret_names = target->groups;
+        return target->group_len;
+    }
+
+    *ret_names = &target->id;
+    return target->kind == TROUPE_HUB_ALL ? 0 : 1;
 }
 
 static bool is_name_or_none(troupe_text_t text)
@@ -34,13 +43,17 @@ static bool is_name_or_none(troupe_text_t text)
 /* A name with TROUPE_HUB_ALL means that the program forgot to set the kind, so it must not reach all clients. */
 bool trp_hub_target_check(const troupe_hub_target_t *target)
 {
-    const troupe_text_t *names = nullptr;
-    const size_t len = target_names(target, &names);
+    if ((unsigned)target->kind > TROUPE_HUB_GROUPS) {
+        return false;
+    }
     if (target->kind == TROUPE_HUB_ALL && (target->id.size > 0 || target->group_len > 0)) {
         return false;
     }
-    return (unsigned)target->kind <= TROUPE_HUB_GROUPS && trp_hub_groups_check(names, len) &&
-           is_name_or_none(target->except_connection) && is_name_or_none(target->except_session);
+
+    const troupe_text_t *names = nullptr;
+    const size_t len = target_names(target, &names);
+    return trp_hub_groups_check(names, len) && is_name_or_none(target->except_connection) &&
+           is_name_or_none(target->except_session);
 }
 
 /* ---- packing --------------------------------------------------------------------------------- */
@@ -112,8 +125,10 @@ troupe_err_t trp_hub_target_pack(const troupe_hub_target_t *target, trp_buf_t *o
 troupe_err_t trp_hub_broadcast_pack(const trp_hub_broadcast_t *broadcast, trp_buf_t *out)
 {
     trp_buf_clear(out);
-    TROUPE_TRY(trp_buf_reserve(out, 1 + RECEIPT_TO_SIZE + target_size(&broadcast->to) + 1 + broadcast->action.size +
-                                        broadcast->data.size));
+    const size_t size =
+        1 + RECEIPT_TO_SIZE + target_size(&broadcast->to) + 1 + broadcast->action.size + broadcast->data.size;
+    TROUPE_TRY(trp_buf_reserve(out, size));
+
     put_receipt_to(out, &broadcast->receipt_to);
     message_put_target(out, &broadcast->to);
     message_put_name(out, broadcast->action);
@@ -136,39 +151,57 @@ static bool message_take_name(trp_view_t *bytes, troupe_text_t *ret_name)
 
 static bool take_target(trp_view_t *bytes, trp_hub_names_t *names, troupe_hub_target_t *ret_target)
 {
-    troupe_hub_target_t target = {.kind = TROUPE_HUB_ALL};
     uint8_t kind = 0;
+    if (trp_view_take_u8(bytes, &kind) != TROUPE_OK) {
+        return false;
+    }
+
+    troupe_hub_target_t target = {.kind = (troupe_hub_target_kind_t)kind};
+    if (!message_take_name(bytes, &target.except_connection) || !message_take_name(bytes, &target.except_session)) {
+        return false;
+    }
+
+    const size_t len_max = kind == TROUPE_HUB_GROUPS ? TROUPE_HUB_GROUPS_MAX : 1;
     uint16_t len = 0;
-    bool is_good = trp_view_take_u8(bytes, &kind) == TROUPE_OK && message_take_name(bytes, &target.except_connection) &&
-                   message_take_name(bytes, &target.except_session) && trp_view_take_u16(bytes, &len) == TROUPE_OK &&
-                   len <= (kind == TROUPE_HUB_GROUPS ? TROUPE_HUB_GROUPS_MAX : 1);
+    if (trp_view_take_u16(bytes, &len) != TROUPE_OK || len > len_max) {
+        return false;
+    }
+
     troupe_text_t *items = &target.id;
     if (kind == TROUPE_HUB_GROUPS) {
         items = names->items;
         target.groups = items;
         target.group_len = len;
     }
-    for (size_t i = 0; is_good && i < len; i++) {
-        is_good = message_take_name(bytes, &items[i]);
+
+    for (size_t i = 0; i < len; i++) {
+        if (!message_take_name(bytes, &items[i])) {
+            return false;
+        }
     }
-    target.kind = (troupe_hub_target_kind_t)kind;
+
     *ret_target = target;
-    return is_good && trp_hub_target_check(&target);
+    return trp_hub_target_check(&target);
 }
 
 static bool take_receipt_to(trp_view_t *bytes, trp_hub_receipt_to_t *ret_receipt_to)
 {
+    *ret_receipt_to = (trp_hub_receipt_to_t){};
     uint8_t has_receipt = 0;
-    const uint8_t *at = nullptr;
-    *ret_receipt_to = (trp_hub_receipt_to_t){.token = 0};
-    if (trp_view_take_u8(bytes, &has_receipt) != TROUPE_OK || has_receipt > 1 ||
-        trp_view_take(bytes, has_receipt * RECEIPT_TO_SIZE, &at) != TROUPE_OK) {
+    if (trp_view_take_u8(bytes, &has_receipt) != TROUPE_OK || has_receipt > 1) {
         return false;
     }
-    if (has_receipt != 0) {
-        *ret_receipt_to = (trp_hub_receipt_to_t){.collector = {trp_load_le64(at), trp_load_le64(at + 8)},
-                                                 .token = trp_load_le64(at + 16)};
+    if (has_receipt == 0) {
+        return true;
     }
+
+    const uint8_t *at = nullptr;
+    if (trp_view_take(bytes, RECEIPT_TO_SIZE, &at) != TROUPE_OK) {
+        return false;
+    }
+
+    *ret_receipt_to = (trp_hub_receipt_to_t){.collector = {.node = trp_load_le64(at), .id = trp_load_le64(at + 8)},
+                                             .token = trp_load_le64(at + 16)};
     return true;
 }
 

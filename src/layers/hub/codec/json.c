@@ -11,8 +11,10 @@
 
 bool trp_hub_is_name(troupe_text_t text)
 {
-    return text.data != nullptr && text.size > 0 && text.size <= TROUPE_HUB_NAME_SIZE_MAX &&
-           memchr(text.data, '\0', text.size) == nullptr && trp_utf8_check(text.data, text.size);
+    if (text.data == nullptr || text.size == 0 || text.size > TROUPE_HUB_NAME_SIZE_MAX) {
+        return false;
+    }
+    return memchr(text.data, '\0', text.size) == nullptr && trp_utf8_check(text.data, text.size);
 }
 
 /* ---- reading --------------------------------------------------------------------------------- */
@@ -96,7 +98,8 @@ troupe_text_t trp_hub_json_name(troupe_text_t value, char buffer[TRP_HUB_QUOTED_
     if (value.size < 2 || value.data[0] != '"') {
         return TRP_HUB_TEXT("");
     }
-    const trp_json_string_t string = {.raw = {value.data + 1, value.size - 2},
+
+    const trp_json_string_t string = {.raw = {.data = value.data + 1, .size = value.size - 2},
                                       .has_escapes = memchr(value.data, '\\', value.size) != nullptr};
     return string_name(&string, buffer);
 }
@@ -127,11 +130,10 @@ troupe_err_t trp_hub_json_quote(trp_buf_t *out, troupe_text_t text)
 
 troupe_err_t trp_hub_json_append(trp_buf_t *out, const trp_view_t *views, size_t len)
 {
-    troupe_err_t err = TROUPE_OK;
-    for (size_t i = 0; err == TROUPE_OK && i < len; i++) {
-        err = trp_buf_append(out, views[i].data, views[i].size);
+    for (size_t i = 0; i < len; i++) {
+        TROUPE_TRY(trp_buf_append(out, views[i].data, views[i].size));
     }
-    return err;
+    return TROUPE_OK;
 }
 
 TRP_NOINLINE troupe_err_t trp_hub_json_of(const troupe_hub_data_t *data, trp_buf_t *scratch, troupe_text_t *ret_json)
@@ -166,8 +168,10 @@ TRP_FLATTEN bool trp_hub_envelope_parse(troupe_text_t text, trp_hub_envelope_t *
 /* Most ids need no unescaping: that only shortens a string, and the reserved ids begin with @. */
 static bool id_is_ordinary(troupe_text_t value)
 {
-    return value.size > 2 && value.size <= TROUPE_HUB_NAME_SIZE_MAX && value.data[0] == '"' && value.data[1] != '@' &&
-           value.data[1] != '\\';
+    if (value.size <= 2 || value.size > TROUPE_HUB_NAME_SIZE_MAX) {
+        return false;
+    }
+    return value.data[0] == '"' && value.data[1] != '@' && value.data[1] != '\\';
 }
 
 bool trp_hub_envelope_has_id(const trp_hub_envelope_t *envelope)

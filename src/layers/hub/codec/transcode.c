@@ -46,20 +46,24 @@ static troupe_err_t unpack_text(transcoder_t *from)
 
 static troupe_err_t write_base64(trp_buf_t *out, const uint8_t *data, size_t size)
 {
-    troupe_err_t err = trp_buf_append_u8(out, '"');
-    for (size_t i = 0; err == TROUPE_OK && i < size; i += 3) {
+    TROUPE_TRY(trp_buf_append_u8(out, '"'));
+    for (size_t i = 0; i < size; i += 3) {
         char digits[4];
         trp_base64_encode(data + i, size - i, digits);
-        err = trp_buf_append(out, digits, sizeof(digits));
+        TROUPE_TRY(trp_buf_append(out, digits, sizeof(digits)));
     }
-    TROUPE_TRY(err);
     return trp_buf_append_u8(out, '"');
 }
 
 static troupe_err_t write_real(trp_buf_t *out, double real)
 {
+    if (!isfinite(real)) {
+        return TROUPE_EBODY;
+    }
+
     char digits[TRP_FLOAT_TEXT_SIZE];
-    return isfinite(real) ? trp_buf_append(out, digits, trp_float_text_format(real, false, digits)) : TROUPE_EBODY;
+    const size_t size = trp_float_text_format(real, false, digits);
+    return trp_buf_append(out, digits, size);
 }
 
 static troupe_err_t unpack_scalar(transcoder_t *from)
@@ -70,8 +74,10 @@ static troupe_err_t unpack_scalar(transcoder_t *from)
     bool is_true = false;
 
     if (unpack_took(from, trp_msgpack_read_integer(from->at, from->end, &integer))) {
-        return integer.is_negative ? trp_buf_append_format(from->out, "-%" PRIu64, 0 - integer.bits)
-                                   : trp_buf_append_format(from->out, "%" PRIu64, integer.bits);
+        if (integer.is_negative) {
+            return trp_buf_append_format(from->out, "-%" PRIu64, 0 - integer.bits);
+        }
+        return trp_buf_append_format(from->out, "%" PRIu64, integer.bits);
     }
 
     if (unpack_took(from, trp_msgpack_read_real(from->at, from->end, &real))) {
@@ -99,18 +105,20 @@ static troupe_err_t unpack_key(transcoder_t *from)
 
 static troupe_err_t unpack_members(transcoder_t *from, uint32_t depth, uint32_t len, bool is_map)
 {
-    troupe_err_t err = trp_buf_append_u8(from->out, is_map ? '{' : '[');
-    for (uint32_t i = 0; err == TROUPE_OK && i < len; i++) {
-        err = i > 0 ? trp_buf_append_u8(from->out, ',') : TROUPE_OK;
-        if (err == TROUPE_OK && is_map) {
-            err = unpack_key(from);
+    const uint8_t open = is_map ? '{' : '[';
+    const uint8_t close = is_map ? '}' : ']';
+
+    TROUPE_TRY(trp_buf_append_u8(from->out, open));
+    for (uint32_t i = 0; i < len; i++) {
+        if (i > 0) {
+            TROUPE_TRY(trp_buf_append_u8(from->out, ','));
         }
-        if (err == TROUPE_OK) {
-            err = unpack_value(from, depth);
+        if (is_map) {
+            TROUPE_TRY(unpack_key(from));
         }
+        TROUPE_TRY(unpack_value(from, depth));
     }
-    TROUPE_TRY(err);
-    return trp_buf_append_u8(from->out, is_map ? '}' : ']');
+    return trp_buf_append_u8(from->out, close);
 }
 
 static troupe_err_t unpack_value(transcoder_t *from, uint32_t depth)
@@ -120,7 +128,11 @@ static troupe_err_t unpack_value(transcoder_t *from, uint32_t depth)
     if (!is_map && !unpack_took(from, trp_msgpack_read_list(from->at, from->end, &len))) {
         return unpack_scalar(from);
     }
-    return depth > 0 ? unpack_members(from, depth - 1, len, is_map) : TROUPE_EBODY;
+
+    if (depth == 0) {
+        return TROUPE_EBODY;
+    }
+    return unpack_members(from, depth - 1, len, is_map);
 }
 
 troupe_err_t trp_hub_json_from_msgpack(trp_view_t packed, trp_buf_t *out)
@@ -130,8 +142,11 @@ troupe_err_t trp_hub_json_from_msgpack(trp_view_t packed, trp_buf_t *out)
     }
 
     transcoder_t from = {.at = packed.data, .end = packed.data + packed.size, .out = out};
-    troupe_err_t err = unpack_value(&from, ENVELOPE_DEPTH_MAX);
-    return err == TROUPE_OK && from.at != from.end ? TROUPE_EBODY : err;
+    TROUPE_TRY(unpack_value(&from, ENVELOPE_DEPTH_MAX));
+    if (from.at != from.end) {
+        return TROUPE_EBODY;
+    }
+    return TROUPE_OK;
 }
 
 /* ---- to MessagePack -------------------------------------------------------------------------- */
@@ -155,7 +170,11 @@ static troupe_err_t pack_head(trp_buf_t *out, size_t begin, size_t (*write)(uint
 static troupe_err_t pack_string(trp_json_reader_t *json, trp_buf_t *out)
 {
     trp_json_string_t string;
-    TROUPE_TRY(trp_json_take_string(json, &string) ? trp_buf_reserve(out, string.raw.size + 1) : TROUPE_EBODY);
+    if (!trp_json_take_string(json, &string)) {
+        return TROUPE_EBODY;
+    }
+
+    TROUPE_TRY(trp_buf_reserve(out, string.raw.size + 1));
     const size_t size = trp_json_unescape(&string, (char *)out->data + out->size);
     out->size += size;
     return pack_head(out, out->size - size, trp_msgpack_text, size);
@@ -165,14 +184,17 @@ static troupe_err_t pack_string(trp_json_reader_t *json, trp_buf_t *out)
 static size_t number_pack(troupe_text_t text, uint8_t buffer[TRP_MSGPACK_HEAD_SIZE_MAX])
 {
     uint64_t bits = 0;
-    double real = 0;
     if (trp_hub_json_u64(text, &bits)) {
         return trp_msgpack_unsigned(buffer, bits);
     }
-    if (text.data[0] == '-' && trp_hub_json_u64((troupe_text_t){.data = text.data + 1, .size = text.size - 1}, &bits) &&
-        bits - 1 <= INT64_MAX) {
+
+    /* The subtraction wraps for "-0", which is thus packed as a real. */
+    const troupe_text_t digits = {.data = text.data + 1, .size = text.size - 1};
+    if (text.data[0] == '-' && trp_hub_json_u64(digits, &bits) && bits - 1 <= INT64_MAX) {
         return trp_msgpack_signed(buffer, -(int64_t)(bits - 1) - 1);
     }
+
+    double real = 0;
     if (!trp_float_text_parse(text.data, text.size, &real) || !isfinite(real)) {
         buffer[0] = TRP_MSGPACK_NIL; /* As JSON.stringify does for 1e999. */
         return 1;
@@ -184,7 +206,6 @@ static size_t number_pack(troupe_text_t text, uint8_t buffer[TRP_MSGPACK_HEAD_SI
 
 static troupe_err_t pack_scalar(trp_json_reader_t *json, trp_buf_t *out)
 {
-    uint8_t buffer[TRP_MSGPACK_HEAD_SIZE_MAX];
     const char *begin = json->at;
     if (!trp_json_skip(json, 0)) {
         return TROUPE_EBODY;
@@ -192,16 +213,24 @@ static troupe_err_t pack_scalar(trp_json_reader_t *json, trp_buf_t *out)
     if (*begin == 'n') {
         return trp_buf_append_u8(out, TRP_MSGPACK_NIL);
     }
-    const size_t size = *begin == 't' || *begin == 'f'
-                            ? trp_msgpack_bool(buffer, *begin == 't')
-                            : number_pack((troupe_text_t){.data = begin, .size = (size_t)(json->at - begin)}, buffer);
+
+    uint8_t buffer[TRP_MSGPACK_HEAD_SIZE_MAX];
+    size_t size;
+    if (*begin == 't' || *begin == 'f') {
+        size = trp_msgpack_bool(buffer, *begin == 't');
+    } else {
+        size = number_pack((troupe_text_t){.data = begin, .size = (size_t)(json->at - begin)}, buffer);
+    }
     return trp_buf_append(out, buffer, size);
 }
 
 static troupe_err_t pack_key(trp_json_reader_t *json, trp_buf_t *out)
 {
-    troupe_err_t err = pack_string(json, out);
-    return err != TROUPE_OK || trp_json_take(json, ':') ? err : TROUPE_EBODY;
+    TROUPE_TRY(pack_string(json, out));
+    if (!trp_json_take(json, ':')) {
+        return TROUPE_EBODY;
+    }
+    return TROUPE_OK;
 }
 
 static troupe_err_t pack_members(trp_json_reader_t *json, uint32_t depth, bool is_map, trp_buf_t *out)
@@ -217,17 +246,27 @@ static troupe_err_t pack_members(trp_json_reader_t *json, uint32_t depth, bool i
         TROUPE_TRY(pack_value(json, depth, out));
         len++;
     }
-    return trp_json_take(json, close) ? pack_head(out, begin, is_map ? trp_msgpack_map : trp_msgpack_list, len)
-                                      : TROUPE_EBODY;
+
+    if (!trp_json_take(json, close)) {
+        return TROUPE_EBODY;
+    }
+    return pack_head(out, begin, is_map ? trp_msgpack_map : trp_msgpack_list, len);
 }
 
 static troupe_err_t pack_value(trp_json_reader_t *json, uint32_t depth, trp_buf_t *out)
 {
     const bool is_map = trp_json_take(json, '{');
     if (is_map || trp_json_take(json, '[')) {
-        return depth > 0 ? pack_members(json, depth - 1, is_map, out) : TROUPE_EBODY;
+        if (depth == 0) {
+            return TROUPE_EBODY;
+        }
+        return pack_members(json, depth - 1, is_map, out);
     }
-    return trp_json_peek(json) == '"' ? pack_string(json, out) : pack_scalar(json, out);
+
+    if (trp_json_peek(json) == '"') {
+        return pack_string(json, out);
+    }
+    return pack_scalar(json, out);
 }
 
 troupe_err_t trp_hub_msgpack_from_json(troupe_text_t json, trp_buf_t *out)
@@ -237,7 +276,11 @@ troupe_err_t trp_hub_msgpack_from_json(troupe_text_t json, trp_buf_t *out)
     }
 
     trp_json_reader_t from = {.at = json.data, .end = json.data + json.size};
-    troupe_err_t err = pack_value(&from, ENVELOPE_DEPTH_MAX, out);
-    (void)trp_json_peek(&from);
-    return err == TROUPE_OK && from.at != from.end ? TROUPE_EBODY : err;
+    TROUPE_TRY(pack_value(&from, ENVELOPE_DEPTH_MAX, out));
+
+    (void)trp_json_peek(&from); /* Skips trailing white space. */
+    if (from.at != from.end) {
+        return TROUPE_EBODY;
+    }
+    return TROUPE_OK;
 }

@@ -9,9 +9,13 @@
 
 static bool session_check(const troupe_hub_session_t *session)
 {
-    return session != nullptr && trp_hub_is_name(session->id) &&
-           (session->user.size == 0 || trp_hub_is_name(session->user)) &&
-           trp_hub_groups_check(session->groups, session->group_len);
+    if (session == nullptr || !trp_hub_is_name(session->id)) {
+        return false;
+    }
+    if (session->user.size > 0 && !trp_hub_is_name(session->user)) {
+        return false;
+    }
+    return trp_hub_groups_check(session->groups, session->group_len);
 }
 
 static size_t session_size(const troupe_hub_session_t *session)
@@ -60,8 +64,14 @@ trp_hub_identity_t *trp_hub_identity_ref(trp_hub_identity_t *identity)
 
 void trp_hub_identity_unref(trp_hub_identity_t **identity_p)
 {
-    if (*identity_p != nullptr && --(*identity_p)->refs == 0) {
-        trp_free(*identity_p);
+    trp_hub_identity_t *identity = *identity_p;
+    if (identity == nullptr) {
+        return;
+    }
+
+    identity->refs--;
+    if (identity->refs == 0) {
+        trp_free(identity);
     }
     *identity_p = nullptr;
 }

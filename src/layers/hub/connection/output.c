@@ -84,16 +84,25 @@ static TRP_NOINLINE bool socket_send_packed(trp_hub_connection_t *connection, co
         trp_hub_msgpack_from_json(trp_hub_text(trp_buf_view(json)), packed) != TROUPE_OK) {
         return false;
     }
-    trp_view_t views[] = {{nullptr, 0}, trp_buf_view(packed)};
+
+    trp_view_t views[] = {{}, trp_buf_view(packed)};
     return trp_ws_send_views(connection->socket, TRP_WS_BINARY, views, TRP_ARRAY_LEN(views), packed->size) == TROUPE_OK;
+}
+
+static bool output_put(trp_hub_connection_t *connection, trp_hub_pieces_t *pieces, bool is_packed)
+{
+    if (connection->socket == nullptr) {
+        return sink_send(connection, pieces);
+    }
+    if (is_packed) {
+        return socket_send_packed(connection, pieces);
+    }
+    return trp_ws_send_views(connection->socket, TRP_WS_TEXT, pieces->views, pieces->len, pieces->size) == TROUPE_OK;
 }
 
 static bool output_send(trp_hub_connection_t *connection, trp_hub_pieces_t *pieces, bool is_packed)
 {
-    const bool is_sent = connection->socket == nullptr ? sink_send(connection, pieces)
-                         : is_packed ? socket_send_packed(connection, pieces)
-                                     : trp_ws_send_views(connection->socket, TRP_WS_TEXT, pieces->views, pieces->len,
-                                                         pieces->size) == TROUPE_OK;
+    const bool is_sent = output_put(connection, pieces, is_packed);
     connection->own_size += pieces->size;
     if (TRP_UNLIKELY(!is_sent)) {
         trp_hub_output_cut(connection);
@@ -114,8 +123,10 @@ bool trp_hub_output_send_success(trp_hub_connection_t *connection, troupe_text_t
     const size_t frame_size = trp_ws_head_size(size) + size;
 
     trp_gateway_session_t *socket = connection->socket;
-    if (TRP_UNLIKELY(socket == nullptr || connection->form != 0 || data.size == 0 || socket->shard->current != socket ||
-                     size > connection->hub->options.limits.message_size_max ||
+    if (TRP_UNLIKELY(socket == nullptr || connection->form != 0 || data.size == 0)) {
+        return false;
+    }
+    if (TRP_UNLIKELY(socket->shard->current != socket || size > connection->hub->options.limits.message_size_max ||
                      !trp_writer_has_space(socket, frame_size))) {
         return false;
     }
@@ -137,9 +148,13 @@ void trp_hub_output_send_text(trp_hub_connection_t *connection, const char *text
 void trp_hub_output_pong(trp_hub_connection_t *connection)
 {
     const trp_gateway_session_t *socket = connection->socket;
-    if (socket == nullptr || socket->bytes_out >= connection->pong_end) {
-        trp_hub_output_send_text(connection, "pong");
-        connection->pong_end = socket != nullptr ? socket->bytes_out + socket->output.size : 0;
+    if (socket != nullptr && socket->bytes_out < connection->pong_end) {
+        return;
+    }
+
+    trp_hub_output_send_text(connection, "pong");
+    if (socket != nullptr) {
+        connection->pong_end = socket->bytes_out + socket->output.size;
     }
 }
 

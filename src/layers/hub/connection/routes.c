@@ -12,7 +12,7 @@ static const trp_hash_kind_t routes_kind = {
 
 troupe_err_t trp_hub_routes_init(trp_hub_routes_t *routes, size_t len)
 {
-    *routes = (trp_hub_routes_t){0};
+    *routes = (trp_hub_routes_t){};
     return trp_hash_table_reserve(routes, &routes_kind, len, nullptr);
 }
 
@@ -36,9 +36,13 @@ troupe_err_t trp_hub_routes_add(trp_hub_routes_t *routes, const troupe_hub_handl
                                 const troupe_hub_action_t *action, const char *key_member)
 {
     char name[TROUPE_HUB_NAME_SIZE_MAX + 1];
-    const size_t size = handler->name != nullptr
-                            ? trp_text_format(name, sizeof(name), "%s:%s", handler->name, action->name)
-                            : trp_text_copy(name, sizeof(name), action->name);
+    size_t size;
+    if (handler->name != nullptr) {
+        size = trp_text_format(name, sizeof(name), "%s:%s", handler->name, action->name);
+    } else {
+        size = trp_text_copy(name, sizeof(name), action->name);
+    }
+
     if (trp_hub_routes_find(routes, (troupe_text_t){.data = name, .size = size}) != nullptr) {
         return TROUPE_EEXIST;
     }
@@ -61,9 +65,11 @@ const trp_hub_route_t *trp_hub_routes_find(const trp_hub_routes_t *routes, troup
 
 TRP_NOINLINE const trp_hub_route_t *trp_hub_routes_find_more(const trp_hub_more_routes_t *more, troupe_text_t name)
 {
-    const trp_hub_route_t *route = nullptr;
-    for (; more != nullptr && route == nullptr; more = more->next) {
-        route = trp_hub_routes_find(&more->routes, name);
+    for (; more != nullptr; more = more->next) {
+        const trp_hub_route_t *route = trp_hub_routes_find(&more->routes, name);
+        if (route != nullptr) {
+            return route;
+        }
     }
-    return route;
+    return nullptr;
 }

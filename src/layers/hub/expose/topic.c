@@ -31,8 +31,10 @@ typedef struct exposed_topic {
 
 static troupe_err_t topic_init(troupe_actor_t *self, void *state, const void *args)
 {
+    memcpy(state, args, sizeof(exposed_topic_t *));
+    const exposed_topic_t *exposed = *(exposed_topic_t **)state;
+
     const troupe_subscribe_options_t options = {.cluster = true};
-    const exposed_topic_t *exposed = *(exposed_topic_t **)memcpy(state, args, sizeof(exposed_topic_t *));
     return troupe_subscribe_pattern(self, exposed->pattern, strlen(exposed->pattern), &options);
 }
 
@@ -42,42 +44,58 @@ static troupe_err_t topic_deliver(troupe_actor_t *self, troupe_hub_t *hub, const
     trp_buf_t *packed = trp_hub_buffer(shard, TRP_HUB_BUFFER_BROADCAST);
 
     trp_hub_broadcast_t checked;
-    troupe_err_t err = trp_hub_broadcast_of(hub, broadcast, trp_hub_buffer(shard, TRP_HUB_BUFFER_DATA), &checked);
-    if (err == TROUPE_OK) {
-        err = trp_hub_broadcast_pack(&checked, packed);
-    }
-    for (uint32_t i = 0; err == TROUPE_OK && i < hub->shards_len; i++) {
-        if (!troupe_ref_is_none(hub->shards[i].shard_actor)) {
-            err = troupe_tell(self, hub->shards[i].shard_actor, hub->types[TRP_HUB_MAIL_BROADCAST], packed->data,
-                              packed->size);
+    TROUPE_TRY(trp_hub_broadcast_of(hub, broadcast, trp_hub_buffer(shard, TRP_HUB_BUFFER_DATA), &checked));
+    TROUPE_TRY(trp_hub_broadcast_pack(&checked, packed));
+
+    for (uint32_t i = 0; i < hub->shards_len; i++) {
+        const troupe_ref_t shard_actor = hub->shards[i].shard_actor;
+        if (!troupe_ref_is_none(shard_actor)) {
+            TROUPE_TRY(troupe_tell(self, shard_actor, hub->types[TRP_HUB_MAIL_BROADCAST], packed->data, packed->size));
         }
     }
-    return err;
+    return TROUPE_OK;
+}
+
+/* Whether the body of such a message may be JSON. */
+static bool topic_is_raw_type(troupe_type_t type)
+{
+    const bool is_binary =
+        type.id == TROUPE_TYPE_BYTES.id || type.id == TROUPE_TYPE_BLOB.id || type.id == TROUPE_TYPE_BULK.id;
+    return is_binary || type.id == TROUPE_TYPE_TEXT.id;
 }
 
 static troupe_err_t topic_forward(troupe_actor_t *self, const exposed_topic_t *exposed, const char *topic,
                                   const troupe_message_t *message)
 {
-    troupe_node_t *node = exposed->hub->runtime->node;
-    const troupe_layout_t *layout = troupe_type_layout(node, message->type);
-    void *copy = nullptr;
-    if (layout == nullptr && message->type.id != TROUPE_TYPE_TEXT.id && message->type.id != TROUPE_TYPE_BYTES.id &&
-        message->type.id != TROUPE_TYPE_BLOB.id && message->type.id != TROUPE_TYPE_BULK.id) {
-        return TROUPE_ETYPE;
+    troupe_hub_broadcast_t broadcast = {.action = topic};
+    if (exposed->action[0] != '\0') {
+        broadcast.action = exposed->action;
     }
-    troupe_err_t err =
-        layout != nullptr && troupe_type_forms(node, message->type).bytes.id == message->type.id
-            ? troupe_layout_unpack_copy(layout, message->body, message->size, TROUPE_MESSAGE_MEMORY_MAX, &copy, nullptr)
-            : TROUPE_OK;
-    troupe_hub_broadcast_t broadcast = {
-        .action = exposed->action[0] != '\0' ? exposed->action : topic,
-        .data = layout != nullptr ? troupe_hub_message(layout, copy != nullptr ? copy : message->body)
-                                  : troupe_hub_json((troupe_text_t){.data = message->body, .size = message->size}),
-    };
     if (!exposed->is_public) {
         broadcast.to = (troupe_hub_target_t){.kind = TROUPE_HUB_GROUP, .id = troupe_text_from(topic)};
     }
+
+    troupe_node_t *node = exposed->hub->runtime->node;
+    const troupe_layout_t *layout = troupe_type_layout(node, message->type);
+    if (layout == nullptr) {
+        if (!topic_is_raw_type(message->type)) {
+            return TROUPE_ETYPE;
+        }
+        broadcast.data = troupe_hub_json((troupe_text_t){.data = message->body, .size = message->size});
+        return topic_deliver(self, exposed->hub, &broadcast);
+    }
+
+    if (troupe_type_forms(node, message->type).bytes.id != message->type.id) {
+        broadcast.data = troupe_hub_message(layout, message->body);
+        return topic_deliver(self, exposed->hub, &broadcast);
+    }
+
+    /* The message is packed, and JSON is written only from a struct. */
+    void *copy = nullptr;
+    troupe_err_t err =
+        troupe_layout_unpack_copy(layout, message->body, message->size, TROUPE_MESSAGE_MEMORY_MAX, &copy, nullptr);
     if (err == TROUPE_OK) {
+        broadcast.data = troupe_hub_message(layout, copy);
         err = topic_deliver(self, exposed->hub, &broadcast);
     }
 
@@ -89,7 +107,7 @@ static troupe_err_t topic_receive(troupe_actor_t *self, void *state, const troup
 {
     exposed_topic_t *exposed = *(exposed_topic_t **)state;
     trp_hub_shard_t *shard = trp_hub_shard_of(exposed->hub, self);
-    char name[TROUPE_HUB_NAME_SIZE_MAX + 1] = "";
+
     troupe_text_t topic;
     if (!troupe_message_subscription(self, nullptr, &topic)) {
         if (message->type.id == TROUPE_TYPE_PUBSUB_ACK.id && trp_latch_set(&exposed->subscribed)) {
@@ -101,11 +119,18 @@ static troupe_err_t topic_receive(troupe_actor_t *self, void *state, const troup
     if (message->type.id == TROUPE_TYPE_CLEARED.id) {
         return TROUPE_OK; /* Browsers get only live messages, so they have no value to clear. */
     }
-    const troupe_err_t err = trp_hub_is_name(topic)
-                                 ? topic_forward(self, exposed, memcpy(name, topic.data, topic.size), message)
-                                 : TROUPE_EINVAL;
-    trp_hub_count(shard, err == TROUPE_OK ? TRP_HUB_BROADCASTS : TRP_HUB_DROPPED, 1);
-    if (err != TROUPE_OK) {
+
+    char name[TROUPE_HUB_NAME_SIZE_MAX + 1] = "";
+    troupe_err_t err = TROUPE_EINVAL;
+    if (trp_hub_is_name(topic)) {
+        memcpy(name, topic.data, topic.size);
+        err = topic_forward(self, exposed, name, message);
+    }
+
+    if (err == TROUPE_OK) {
+        trp_hub_count(shard, TRP_HUB_BROADCASTS, 1);
+    } else {
+        trp_hub_count(shard, TRP_HUB_DROPPED, 1);
         TRP_HUB_LOG(shard, TROUPE_LOG_WARN, "broadcast.dropped", "topic=%s type=%s error=%s",
                     trp_text_escape(name, sizeof(name), topic.data, topic.size),
                     troupe_type_name(exposed->hub->runtime->node, message->type), troupe_err_name(err));
@@ -149,7 +174,9 @@ troupe_err_t troupe_hub_expose_topic(troupe_hub_t *hub, const char *pattern, con
     exposed->hub = hub;
     exposed->is_public = options->is_public;
     trp_latch_init(&exposed->subscribed);
-    (void)trp_text_copy(exposed->action, sizeof(exposed->action), options->action != nullptr ? action : "");
+    if (options->action != nullptr) {
+        (void)trp_text_copy(exposed->action, sizeof(exposed->action), options->action);
+    }
     memcpy(exposed->pattern, pattern, strlen(pattern) + 1);
     trp_runtime_add_cleanup(hub->runtime, &exposed->cleanup);
 

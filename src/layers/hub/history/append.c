@@ -75,9 +75,9 @@ static troupe_text_t stamp_write(troupe_text_t group, troupe_history_position_t 
 {
     char name[TRP_HUB_QUOTED_SIZE];
     const troupe_text_t quoted = trp_hub_text(trp_hub_json_quote_name(group, name));
-    const size_t size =
-        trp_text_format(buffer, STAMP_SIZE, ",\"group\":%.*s," TRP_HUB_POSITION_FORMAT "%s", (int)quoted.size,
-                        quoted.data, position.epoch, position.seq, is_replay ? ",\"replay\":true" : "");
+    const char *replay = is_replay ? ",\"replay\":true" : "";
+    const size_t size = trp_text_format(buffer, STAMP_SIZE, ",\"group\":%.*s," TRP_HUB_POSITION_FORMAT "%s",
+                                        (int)quoted.size, quoted.data, position.epoch, position.seq, replay);
     return (troupe_text_t){.data = buffer, .size = size};
 }
 
@@ -135,7 +135,8 @@ static void replay_entry(trp_hub_connection_t *connection, trp_view_t packed, tr
     const bool is_for_it = trp_hub_broadcast_unpack(packed, &names, &broadcast) &&
                            !troupe_text_equal(broadcast.to.except_connection, troupe_text_from(connection->id)) &&
                            !is_of_session(connection, broadcast.to.except_session);
-    (void)trp_hub_fanout_single(connection, is_for_it ? &broadcast : &skip_broadcast, stamp);
+    const trp_hub_broadcast_t *sent = is_for_it ? &broadcast : &skip_broadcast;
+    (void)trp_hub_fanout_single(connection, sent, stamp);
 }
 
 troupe_history_position_t trp_hub_numbered_replay(trp_hub_connection_t *connection, troupe_text_t group,
@@ -143,13 +144,14 @@ troupe_history_position_t trp_hub_numbered_replay(trp_hub_connection_t *connecti
 {
     char buffer[STAMP_SIZE];
     troupe_history_position_t position = replay->position;
-    trp_view_t entries = replay->entries;
-    trp_history_entry_t entry;
     const uint64_t missed = trp_cursor_missed(cursor, position);
     (void)trp_hub_fanout_flush(connection->shard);
     if (missed > 0) {
         replay_gap(connection, missed, stamp_write(group, position, true, buffer));
     }
+
+    trp_view_t entries = replay->entries;
+    trp_history_entry_t entry;
     while (trp_history_entry_take(&entries, &entry)) {
         position.seq++;
         replay_entry(connection, entry.body, stamp_write(group, position, true, buffer));

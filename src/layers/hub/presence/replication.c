@@ -49,7 +49,10 @@ static void link_move(trp_list_link_t *link, trp_list_t *to)
 
 static trp_list_t *replication_queue(trp_replication_t *replication, troupe_ref_t connection)
 {
-    return connection.node == replication->own.uid ? &replication->unsent : &replication->unreported;
+    if (connection.node == replication->own.uid) {
+        return &replication->unsent;
+    }
+    return &replication->unreported;
 }
 
 /* Accepts NULL. */
@@ -135,7 +138,10 @@ static void origin_clear(trp_replication_t *replication, trp_replication_origin_
 static peer_t *peer_find(const trp_replication_t *replication, uint64_t uid)
 {
     trp_table_entry_t *entry = trp_table_find(&replication->peers, &uid, sizeof(uid));
-    return entry != nullptr ? peer_of(entry) : nullptr;
+    if (entry == nullptr) {
+        return nullptr;
+    }
+    return peer_of(entry);
 }
 
 /* `want_at` is 0, so a snapshot is requested at once. That also introduces this node. NULL: full, or no memory. */
@@ -160,7 +166,9 @@ static peer_t *peer_create(trp_replication_t *replication, const trp_sync_messag
 static void peer_dismiss(trp_replication_t *replication, peer_t *peer)
 {
     origin_clear(replication, &peer->origin);
-    replication->info.nodes -= peer->is_gone ? 0 : 1;
+    if (!peer->is_gone) {
+        replication->info.nodes--;
+    }
     peer->is_gone = true;
     peer->want_at = NEVER;
 }
@@ -207,7 +215,9 @@ void trp_replication_tick(trp_replication_t *replication)
     TRP_TABLE_FOREACH (entry, &replication->peers) {
         peer_t *peer = peer_of(entry);
         if (replication->now - peer->heard_at > TRP_REPLICATION_SILENCE_TICKS) {
-            replication->info.expired += peer->is_gone ? 0 : 1;
+            if (!peer->is_gone) {
+                replication->info.expired++;
+            }
             peer_destroy(replication, peer);
         }
     }
@@ -226,7 +236,8 @@ static void peer_apply(trp_replication_t *replication, peer_t *peer, const trp_s
 {
     trp_replication_origin_t *origin = &peer->origin;
     const trp_hub_presence_record_t record = {
-        .connection = {origin->uid, item->id}, .group = item->group, .user = item->user};
+        .connection = {.node = origin->uid, .id = item->id}, .group = item->group, .user = item->user};
+
     switch (item->verb) {
     case TRP_SYNC_MESSAGE_JOIN:
         if (replication_put(replication, origin, &record) != TROUPE_OK) {
@@ -247,7 +258,9 @@ static void peer_apply(trp_replication_t *replication, peer_t *peer, const trp_s
         origin->is_listing = false;
         break;
     case TRP_SYNC_MESSAGE_WANT:
-        replication->owes_snapshot = replication->owes_snapshot || item->id == replication->own.uid;
+        if (item->id == replication->own.uid) {
+            replication->owes_snapshot = true;
+        }
         break;
     default:
         peer_dismiss(replication, peer);
@@ -300,7 +313,8 @@ static bool write_verb(trp_replication_t *replication, trp_sync_message_verb_t v
 
 static bool write_record(trp_replication_t *replication, bool is_join, trp_hub_presence_record_t record)
 {
-    const trp_sync_message_item_t item = item_of(is_join ? TRP_SYNC_MESSAGE_JOIN : TRP_SYNC_MESSAGE_LEAVE, record);
+    const trp_sync_message_verb_t verb = is_join ? TRP_SYNC_MESSAGE_JOIN : TRP_SYNC_MESSAGE_LEAVE;
+    const trp_sync_message_item_t item = item_of(verb, record);
     return sync_message_add(&replication->writer, &item);
 }
 
@@ -374,7 +388,8 @@ troupe_text_t trp_replication_write(trp_replication_t *replication)
 
 troupe_text_t trp_replication_write_bye(trp_replication_t *replication)
 {
-    trp_sync_message_begin(&replication->writer, replication->own.uid, ++replication->own.seq);
+    replication->own.seq++;
+    trp_sync_message_begin(&replication->writer, replication->own.uid, replication->own.seq);
     (void)write_verb(replication, TRP_SYNC_MESSAGE_BYE, 0);
     return trp_sync_message_end(&replication->writer);
 }
@@ -432,8 +447,10 @@ static size_t item_write(const trp_sync_message_item_t *item, bool is_first, cha
     char user[TRP_HUB_QUOTED_SIZE];
     const int group_size = (int)trp_hub_json_quote_name(item->group, group).size;
     const int user_size = (int)trp_hub_json_quote_name(item->user, user).size;
-    return trp_text_format(out, ITEM_SIZE, "%s[\"%s\",\"%" PRIu64 "\",%.*s,%.*s]", is_first ? "" : ",",
-                           verbs[item->verb], item->id, group_size, group, user_size, user);
+
+    const char *separator = is_first ? "" : ",";
+    return trp_text_format(out, ITEM_SIZE, "%s[\"%s\",\"%" PRIu64 "\",%.*s,%.*s]", separator, verbs[item->verb],
+                           item->id, group_size, group, user_size, user);
 }
 
 /* Whether the item fits in any empty sync message. */
@@ -505,14 +522,27 @@ static bool verb_parse(troupe_text_t word, trp_sync_message_verb_t *ret_verb)
 static bool sync_message_take(trp_sync_message_t *sync_message, trp_sync_message_item_t *ret_item)
 {
     trp_json_reader_t *json = &sync_message->items;
+    (void)trp_json_take(json, ',');
+    if (!trp_json_take(json, '[')) {
+        return false;
+    }
+
     char buffer[TRP_HUB_QUOTED_SIZE];
     troupe_text_t word;
-    (void)trp_json_take(json, ',');
-    return trp_json_take(json, '[') && take_field(json, ',', buffer, &word) && verb_parse(word, &ret_item->verb) &&
-           take_field(json, ',', buffer, &word) && trp_hub_json_u64(word, &ret_item->id) &&
-           take_field(json, ',', sync_message->group, &ret_item->group) &&
-           take_field(json, ']', sync_message->user, &ret_item->user) &&
-           (ret_item->group.size > 0) == (ret_item->verb <= TRP_SYNC_MESSAGE_LEAVE);
+    if (!take_field(json, ',', buffer, &word) || !verb_parse(word, &ret_item->verb)) {
+        return false;
+    }
+    if (!take_field(json, ',', buffer, &word) || !trp_hub_json_u64(word, &ret_item->id)) {
+        return false;
+    }
+    if (!take_field(json, ',', sync_message->group, &ret_item->group) ||
+        !take_field(json, ']', sync_message->user, &ret_item->user)) {
+        return false;
+    }
+
+    const bool has_group = ret_item->group.size > 0;
+    const bool needs_group = ret_item->verb <= TRP_SYNC_MESSAGE_LEAVE;
+    return has_group == needs_group;
 }
 
 static bool items_parse(troupe_text_t value, trp_sync_message_t *sync_message)
@@ -539,9 +569,18 @@ bool trp_sync_message_parse(troupe_text_t text, trp_sync_message_t *ret_sync_mes
     enum { FROM, SEQ, ITEMS, LEN };
     static const troupe_text_t names[LEN] = {TROUPE_TEXT("from"), TROUPE_TEXT("seq"), TROUPE_TEXT("items")};
     troupe_text_t values[LEN];
+    if (text.size > TRP_SYNC_MESSAGE_SIZE_MAX || !trp_hub_json_members(text, names, LEN, values)) {
+        return false;
+    }
+
     char buffer[TRP_HUB_QUOTED_SIZE];
-    return text.size <= TRP_SYNC_MESSAGE_SIZE_MAX && trp_hub_json_members(text, names, LEN, values) &&
-           trp_hub_json_u64(trp_hub_json_name(values[FROM], buffer), &ret_sync_message->from) &&
-           trp_hub_json_u64(values[SEQ], &ret_sync_message->seq) && ret_sync_message->from != 0 &&
-           ret_sync_message->seq != 0 && items_parse(values[ITEMS], ret_sync_message);
+    if (!trp_hub_json_u64(trp_hub_json_name(values[FROM], buffer), &ret_sync_message->from) ||
+        !trp_hub_json_u64(values[SEQ], &ret_sync_message->seq)) {
+        return false;
+    }
+    if (ret_sync_message->from == 0 || ret_sync_message->seq == 0) {
+        return false;
+    }
+
+    return items_parse(values[ITEMS], ret_sync_message);
 }

@@ -54,7 +54,12 @@ static trp_hub_presence_group_t *presence_group_ref(trp_hub_presence_table_t *ta
 
 static void presence_group_unref(trp_hub_presence_table_t *table, trp_hub_presence_group_t *presence_group)
 {
-    if (presence_group != nullptr && --presence_group->refs == 0) {
+    if (presence_group == nullptr) {
+        return;
+    }
+
+    presence_group->refs--;
+    if (presence_group->refs == 0) {
         trp_table_remove(&table->groups, &presence_group->entry);
         trp_free(presence_group);
     }
@@ -135,15 +140,17 @@ trp_hub_presence_record_t trp_hub_presence_entry_record(const trp_hub_presence_e
 {
     return (trp_hub_presence_record_t){.connection = entry->key.connection,
                                        .group = entry->key.presence_group->group,
-                                       .user = {entry->user, entry->user_size}};
+                                       .user = {.data = entry->user, .size = entry->user_size}};
 }
 
 /* ---- changes --------------------------------------------------------------------------------- */
 
 static trp_hub_presence_entry_t *presence_change_entry(trp_hub_presence_change_t *change)
 {
-    return change->is_join ? TRP_CONTAINER_OF(change, trp_hub_presence_entry_t, join)
-                           : TRP_CONTAINER_OF(change, trp_hub_presence_entry_t, leave);
+    if (change->is_join) {
+        return TRP_CONTAINER_OF(change, trp_hub_presence_entry_t, join);
+    }
+    return TRP_CONTAINER_OF(change, trp_hub_presence_entry_t, leave);
 }
 
 trp_hub_presence_change_t *trp_hub_presence_change_oldest(trp_list_t *changes)
