@@ -21,6 +21,10 @@ user trader
     deny-publish m.secret
     subscribe _INBOX.> ticks jobs
     allow-type market.order market.fill market.bulk market.point market.later
+user many
+    token many
+    publish m.>
+    allow-type market.>
 user plain
     token plain
     publish m.> jobs
@@ -279,6 +283,21 @@ def test_an_unknown_type_is_fetched_once_in_ten_seconds():
         equal(bystander.request("m.order", ORDER, named("market.order")).body, FILL)
         equal(["knows no contract" in line for line in client.flush()], [True] * 500)
     assert 2 <= cluster.fetches() <= 2 + (time.monotonic() - begin) // 10
+
+
+def test_only_two_types_are_fetched_at_a_time():
+    cluster = Cluster()
+    before, clients = cluster.fetches(), [typed(cluster.edge, "many") for _ in range(6)]
+    cluster.market.process.send_signal(signal.SIGSTOP)  # Each fetch now waits for it.
+    for number, client in enumerate(clients):
+        client.send(pub("m.a", "{}", headers=named(f"market.unknown{number}")))
+    until(lambda: cluster.fetches() >= before + 2)
+    equal(cluster.fetches(), before + 2)
+
+    cluster.market.process.send_signal(signal.SIGCONT)
+    for client in clients:
+        equal(["knows no contract" in line for line in client.flush()], [True])
+    equal(cluster.fetches(), before + 6)
 
 
 def test_only_a_signed_subject_ends_an_open_ask():

@@ -238,6 +238,19 @@ static void a_job_that_is_slower_than_its_period_never_lags(void)
     }
 }
 
+static void a_run_that_is_postponed_behind_its_key_has_not_begun(void)
+{
+    begin();
+    work_add_with((job_t){.ms = 1000}, 3000, sizeof(job_t), TROUPE_WITH(entry, .key = troupe_text_from("k")));
+    work_start_threads(GUEST, 4);
+    set_job(10000, (job_t){}, "k");
+
+    stage_sleep(MINUTE_MS + 5000);
+    CHECK_EQ_U64(listed_len(), 1);
+    CHECK_EQ_U64(listed.skipped, 5);
+    stage_end();
+}
+
 static void an_abandoned_consumer_makes_no_other_lose_a_run(void)
 {
     begin();
@@ -405,6 +418,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(many_schedules_are_listed_and_served_and_go_with_their_topic),
     CHECK_CASE(one_run_waits_for_absent_workers_and_the_others_are_counted),
     CHECK_CASE(a_job_that_is_slower_than_its_period_never_lags),
+    CHECK_CASE(a_run_that_is_postponed_behind_its_key_has_not_begun),
     CHECK_CASE(an_abandoned_consumer_makes_no_other_lose_a_run),
     CHECK_CASE(schedules_go_on_after_the_clock_is_set_back),
     CHECK_CASE(a_small_step_back_repeats_no_time_of_the_day),
