@@ -19,7 +19,7 @@
 #include "base/memory.h"
 
 /* Out of memory is a result for the caller, and memory comes through our own door. */
-constexpr int HASH_NONFATAL_OOM = 1;
+#define HASH_NONFATAL_OOM 1
 #define uthash_malloc(size) trp_alloc(size)
 #define uthash_free(block, size) trp_free(block)
 #include <uthash.h>
