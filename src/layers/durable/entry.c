@@ -53,6 +53,7 @@ bool trp_durable_take_entry(trp_view_t *in, trp_durable_entry_t *ret_entry)
         trp_view_take_block(&rest, TRP_DURABLE_WRAPPED_SIZE_MAX, &entry.body) != TROUPE_OK) {
         return false;
     }
+
     *in = rest;
     *ret_entry = entry;
     return true;
@@ -72,6 +73,7 @@ bool trp_durable_take_new_entry(trp_view_t *in, trp_durable_new_entry_t *ret_ent
     if (!trp_durable_take_entry(in, &form)) {
         return false;
     }
+
     *ret_entry = (trp_durable_new_entry_t){
         .delay_ms = form.time_ms, .version = form.version, .type = form.type, .body = form.body};
     return true;
@@ -104,6 +106,7 @@ trp_durable_extras_t trp_durable_unwrap(trp_durable_entry_t *entry)
         !trp_durable_take_entry(&in, &inner) || inner.body.size > TROUPE_DURABLE_BODY_SIZE_MAX) {
         return (trp_durable_extras_t){0};
     }
+
     entry->version = inner.version;
     entry->type = inner.type;
     entry->body = inner.body;
@@ -131,5 +134,6 @@ trp_view_t trp_durable_key(const trp_durable_extras_t *extras)
             return value;
         }
     }
+
     return trp_view_make(nullptr, 0);
 }

@@ -24,7 +24,9 @@ static troupe_err_t lease_prepare_verdict(trp_worker_t *worker, troupe_node_t *n
     TRP_REFUSE_IF(caller, given->lease.id == 0, "the lease is empty");
     TRP_REFUSE_IF(caller, given->verdict < TROUPE_LEASE_DONE || given->verdict > TROUPE_LEASE_WORKING,
                   "verdict is unknown");
+
     TROUPE_TRY(trp_worker_init(worker, node, options));
+
     trp_durable_settlement_t settlement = {.lease = given->lease, .verdict = given->verdict};
     if (given->value != nullptr) {
         worker->attempt.lease = given->lease;
@@ -34,6 +36,7 @@ static troupe_err_t lease_prepare_verdict(trp_worker_t *worker, troupe_node_t *n
         }
         settlement = trp_worker_success(&worker->attempt);
     }
+
     TROUPE_TRY(trp_durable_put_settlement(&worker->verdicts, &settlement));
     *ret_frame = (trp_durable_frame_t){.op = TRP_DURABLE_SETTLE,
                                        .consumer = trp_view_from_string(worker->name),

@@ -132,6 +132,7 @@ void trp_patience_watch(trp_patience_t *patience, trp_dispatcher_t *d, uint64_t 
     const trp_durable_frame_t *frame = request->frame;
     patience_watch_t *watch = trp_alloc(sizeof(*watch) + topic.size + frame->consumer.size);
     if (watch == nullptr) {
+        /* Without a watch, the ask has a plain timeout. */
         trp_ask_postpone(d, ask, trp_dispatcher_now(d) + trp_clock_from_ms(request->timeout_ms));
         return;
     }

@@ -54,6 +54,7 @@ static troupe_err_t schedule_check(const troupe_schedule_options_t *options, con
         (void)trp_text_copy(problem->text, sizeof(problem->text), fault);
         return TROUPE_EINVAL;
     }
+
     if (form->cron.size > 0) {
         TROUPE_TRY(trp_cron_parse(form->cron, &(trp_cron_t){0}, problem));
     }
@@ -80,6 +81,7 @@ static troupe_err_t schedule_encode(troupe_node_t *node, const troupe_schedule_o
                                    .data = options->body,
                                    .size = options->body_size};
     TROUPE_TRY(trp_producer_encode(node, &extras, &body, nullptr, &scratch, out));
+
     trp_view_t bytes = trp_buf_view(out);
     return trp_durable_take_entry(&bytes, ret_entry) ? TROUPE_OK : TROUPE_ETOOBIG;
 }
@@ -90,6 +92,7 @@ static troupe_err_t schedule_set(troupe_node_t *node, const troupe_schedule_opti
     TRP_CLEANUP(trp_buf_fini) trp_buf_t rules = {.limit = TRP_ZONE_RULES_SIZE_MAX};
     TRP_CLEANUP(trp_buf_fini) trp_buf_t entry = {.limit = 2 * (size_t)TRP_DURABLE_FRAME_SIZE_MAX};
     TRP_CLEANUP(trp_reader_close) trp_reader_t reader = {0};
+
     trp_durable_frame_t frame = {.op = TRP_DURABLE_SCHEDULE,
                                  .schedule = {.name = schedule_view(options->name),
                                               .at_ms = options->at_ms,
@@ -142,6 +145,7 @@ troupe_err_t troupe_schedule_cancel(troupe_node_t *node, const char *topic, cons
     TRP_CLEANUP(trp_reader_close) trp_reader_t reader = {0};
     TROUPE_TRY(trp_durable_check_name(TRP_CALLER(node), name));
     TROUPE_TRY(trp_reader_open(&reader, node, topic, timeout_ms));
+
     const trp_durable_frame_t frame = {.op = TRP_DURABLE_CANCEL, .named.name = trp_view_from_string(name)};
     TROUPE_TRY(trp_reader_call(&reader, &frame));
     return reader.answer.frame.deleted.has_existed ? TROUPE_OK : TROUPE_ENOENT;
@@ -175,12 +179,14 @@ troupe_err_t troupe_schedule_list(troupe_node_t *node, const char *topic, uint32
 {
     TRP_DEFER_CANCEL();
     TRP_REFUSE_NULL(node, fn);
+
     TRP_CLEANUP(trp_reader_close) trp_reader_t reader = {0};
     schedule_listing_t listing = {.fn = fn, .context = context};
     trp_durable_delivery_t delivery = {.fn = schedule_give, .context = &listing, .topic = topic};
     uint8_t after[TROUPE_DURABLE_NAME_SIZE_MAX];
     trp_durable_frame_t frame = {.op = TRP_DURABLE_SCHEDULES, .named.name = {after, 0}};
     TROUPE_TRY(trp_reader_open(&reader, node, topic, timeout_ms));
+
     do {
         TROUPE_TRY(trp_reader_call(&reader, &frame));
         for (trp_view_t items = reader.answer.frame.schedules; trp_durable_take_schedule(&items, &listing.form);) {
@@ -189,9 +195,11 @@ troupe_err_t troupe_schedule_list(troupe_node_t *node, const char *topic, uint32
             troupe_err_t err = TROUPE_OK;
             TROUPE_TRY(trp_durable_deliver(node, &entry, &delivery, &err));
             TROUPE_TRY(err);
+
             memcpy(after, listing.form.name.data, listing.form.name.size);
             frame.named.name.size = listing.form.name.size;
         }
     } while (reader.answer.frame.schedules.size > 0);
+
     return TROUPE_OK;
 }

@@ -34,10 +34,12 @@ static troupe_err_t zone_add(const zone_writer_t *writer, int64_t time_s, int64_
     if (offset_s <= -ZONE_BIAS_S || offset_s >= ZONE_BIAS_S) {
         return TROUPE_EPROTOCOL;
     }
+
     if (time_s <= writer->from_s) {
         trp_buf_clear(writer->rules);
         time_s = 0;
     }
+
     TROUPE_TRY(trp_buf_append_varint(writer->rules, (uint64_t)time_s));
     return trp_buf_append_varint(writer->rules, (uint64_t)(offset_s + ZONE_BIAS_S));
 }
@@ -55,6 +57,7 @@ trp_zone_span_t trp_zone_span(trp_view_t rules, int64_t time_s)
         }
         span.offset_s = (int64_t)offset_s - ZONE_BIAS_S;
     }
+
     return span;
 }
 
@@ -95,6 +98,7 @@ static int64_t zone_take_time(const char **at)
 {
     const int sign = zone_skip(at, '-') ? -1 : 1;
     (void)zone_skip(at, '+');
+
     int64_t time_s = zone_take_number(at) * ZONE_HOUR_S;
     for (int64_t unit_s = 60; unit_s > 0 && zone_skip(at, ':'); unit_s /= 60) {
         time_s += zone_take_number(at) * unit_s;
@@ -144,6 +148,7 @@ static troupe_err_t zone_add_year(const zone_writer_t *writer, const char *at, i
         }
         starts_s[1 - i] = zone_take_change(&at, year) - offsets_s[i];
     }
+
     const size_t first = starts_s[0] < starts_s[1] ? 0 : 1;
     for (size_t i = first; i < first + 2; i++) {
         if (starts_s[i % 2] > writer->listed_s) {
@@ -162,6 +167,7 @@ static troupe_err_t zone_add_line(const zone_writer_t *writer, const char *at)
     if (*at == '\0' || gmtime_r(&(time_t){writer->from_s}, &today) == nullptr) {
         return TROUPE_OK;
     }
+
     zone_skip_name(&at);
     offsets_s[1] = *at == ',' ? offsets_s[0] + ZONE_HOUR_S : -zone_take_time(&at);
     for (int year = today.tm_year - 1; year <= today.tm_year + TRP_ZONE_YEARS; year++) {
@@ -191,6 +197,7 @@ static troupe_err_t zone_take_block(trp_view_t *file, size_t time_size, zone_blo
     if (memcmp(bytes, "TZif", 4) != 0 || lens[LEAP_SECONDS] != 0 || lens[TYPES] == 0) {
         return TROUPE_EPROTOCOL;
     }
+
     TROUPE_TRY(trp_view_take_view(file, lens[TIMES] * time_size, &ret_block->times));
     TROUPE_TRY(trp_view_take_view(file, lens[TIMES], &ret_block->indexes));
     TROUPE_TRY(trp_view_take_view(file, lens[TYPES] * ZONE_TYPE_SIZE, &ret_block->types));
@@ -206,6 +213,7 @@ troupe_err_t trp_zone_parse(trp_view_t file, int64_t now_s, trp_buf_t *rules)
     TROUPE_TRY(zone_take_block(&file, sizeof(int32_t), &block));
     TROUPE_TRY(zone_take_block(&file, sizeof(int64_t), &block));
     TROUPE_TRY(zone_add(&writer, INT64_MIN, (int32_t)trp_load_be32(block.types.data)));
+
     for (size_t i = 0; i < block.indexes.size; i++) {
         const size_t type_at = (size_t)block.indexes.data[i] * ZONE_TYPE_SIZE;
         if (type_at >= block.types.size) {
@@ -217,6 +225,7 @@ troupe_err_t trp_zone_parse(trp_view_t file, int64_t now_s, trp_buf_t *rules)
     if (file.size < 2 || file.size > sizeof(line)) {
         return TROUPE_EPROTOCOL;
     }
+
     memcpy(line, file.data + 1, file.size - 2); /* It lies between two line feeds. */
     return zone_add_line(&writer, line);
 }

@@ -57,10 +57,12 @@ troupe_err_t trp_durable_append(trp_durable_topic_t *topic, const trp_durable_ne
         }
         return TROUPE_OK;
     }
+
     if (entry->delay_ms == 0) {
         *ret_receipt = (trp_durable_receipt_t){.seq = topic->entries.last + 1};
         return append_to_log(topic, trp_durable_entry_of(entry), &id, now_ms, false);
     }
+
     *ret_receipt = (trp_durable_receipt_t){.seq = TROUPE_DURABLE_END};
     TROUPE_TRY(trp_durable_delayed_add(topic, entry, now_ms));
     return trp_ids_add(topic, id, TRP_IDS_DELAYED | topic->queue.serial);
@@ -78,6 +80,7 @@ troupe_err_t trp_durable_append_due(trp_durable_topic_t *topic, trp_durable_new_
         append_log_id(topic, "entry.due_twice", trp_durable_entry_of(&entry));
         return TROUPE_OK;
     }
+
     return append_to_log(topic, trp_durable_entry_of(&entry), &due, now_ms, true);
 }
 
@@ -94,6 +97,7 @@ trp_durable_receipt_t trp_durable_append_recall(const trp_durable_topic_t *topic
             return receipt;
         }
     }
+
     if (is_delayed) {
         next->serial++;
         return (trp_durable_receipt_t){.seq = TROUPE_DURABLE_END};

@@ -29,11 +29,13 @@ static trp_view_t followers_newest(const trp_durable_topic_t *topic, uint64_t fi
         *ret_before_ms = topic->last_ms;
         return trp_view_make(nullptr, 0);
     }
+
     trp_view_t entries = trp_buf_view(&followers->newest);
     trp_durable_entry_t entry = {.time_ms = followers->before_ms};
     for (uint64_t seq = topic->entries.last + 1 - followers->newest_len; seq < first; seq++) {
         (void)trp_durable_take_entry(&entries, &entry);
     }
+
     *ret_before_ms = entry.time_ms;
     return entries;
 }
@@ -63,6 +65,7 @@ static troupe_err_t followers_on_page(trp_durable_topic_t *topic, const trp_dura
         }
         rows = rest;
     }
+
     const trp_durable_frame_t answer = {.op = TRP_DURABLE_FOLLOWED,
                                         .followed = {.next_seq = follow.next_seq, .last_seq = read->last}};
     return trp_durable_log_send_page(topic, read, follow.next_seq, &answer, rows);
@@ -78,6 +81,7 @@ static troupe_err_t followers_answer(trp_durable_topic_t *topic, troupe_ref_t as
         return trp_durable_log_ask(topic, asker, &frame, can_compare ? first - 1 : first, TRP_DURABLE_BATCH_LEN,
                                    followers_on_page);
     }
+
     uint64_t before_ms = 0;
     const trp_durable_frame_t answer = {
         .op = TRP_DURABLE_FOLLOWED,
@@ -111,6 +115,7 @@ static troupe_err_t followers_wait(trp_durable_topic_t *topic, troupe_ref_t aske
         trp_durable_refuse(topic, asker, TROUPE_EBUSY);
         return TROUPE_OK;
     }
+
     followers->waiting[followers->len++] = (trp_durable_waiting_follower_t){.asker = asker, .next_seq = next_seq};
     if (followers->len == 1) {
         followers->until_ns = troupe_now(topic->self) + trp_clock_from_ms(TRP_DURABLE_WAIT_MAX_MS);
@@ -127,6 +132,7 @@ troupe_err_t trp_followers_receive(trp_durable_topic_t *topic, const trp_durable
 {
     const troupe_ref_t asker = troupe_sender(topic->self);
     topic->followers.are_known = true;
+
     if (follow->next_seq == 0 || followers_has_lost_place(topic, follow)) {
         return followers_answer(topic, asker,
                                 (trp_durable_follow_t){.next_seq = followers_start(topic, follow->last_len)});
@@ -143,6 +149,7 @@ void trp_followers_offer(trp_durable_topic_t *topic, const trp_durable_entry_t *
     if (!followers->are_known) {
         return;
     }
+
     if (followers->newest_len == 0 || followers->newest_len == TRP_DURABLE_BATCH_LEN ||
         followers->newest.size >= TRP_DURABLE_BATCH_SIZE) {
         trp_buf_clear(&followers->newest);

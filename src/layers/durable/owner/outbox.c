@@ -77,6 +77,7 @@ static troupe_err_t outbox_take_cell(trp_durable_topic_t *topic, const troupe_st
             (void)troupe_tell(topic->self, asker, topic->type, bytes, sizeof(bytes));
         }
     }
+
     return TROUPE_OK;
 }
 
@@ -106,6 +107,7 @@ static troupe_err_t outbox_take_page(trp_durable_topic_t *topic, troupe_ref_t, t
     if (trp_journal_is_full(topic->self)) { /* The next sweep of the outbox tries again. */
         return TROUPE_OK;
     }
+
     uint64_t clock = topic->outbox.from + OUTBOX_OVERLAP_MS;
     while (err == TROUPE_OK && written->size < OUTBOX_ROWS_SIZE_MAX && trp_rows_take(&rows, &cell) &&
            outbox_is_next(topic, &cell)) {
@@ -134,8 +136,10 @@ static troupe_err_t outbox_on_page(troupe_actor_t *, void *state, trp_view_t row
     if (!trp_ids_need_lookup(topic)) {
         return outbox_take_page(topic, troupe_ref_none(), rows);
     }
+
     trp_ids_lookup_t *lookup = nullptr;
     TROUPE_TRY(trp_ids_lookup_begin(topic, troupe_ref_none(), rows, outbox_take_page, &lookup));
+
     for (troupe_store_row_t cell; trp_rows_take(&rows, &cell);) {
         troupe_ref_t asker;
         trp_durable_new_entry_t entry;
@@ -143,6 +147,7 @@ static troupe_err_t outbox_on_page(troupe_actor_t *, void *state, trp_view_t row
             TROUPE_TRY(trp_ids_lookup_add(topic, lookup, &entry));
         }
     }
+
     return trp_ids_lookup_end(topic, lookup);
 }
 
@@ -153,9 +158,11 @@ static troupe_err_t outbox_read(trp_durable_topic_t *topic)
     if (topic->outbox.is_reading) {
         return TROUPE_OK;
     }
+
     if (topic->outbox.taken.len > OUTBOX_SOURCES_MAX) {
         trp_map_fini(&topic->outbox.taken);
     }
+
     topic->outbox.is_reading = true;
     topic->outbox.from = topic->outbox.next - trp_min(topic->outbox.next, OUTBOX_OVERLAP_MS);
     topic->outbox.next = UINT64_MAX;

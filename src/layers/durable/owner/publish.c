@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Stores batches, and keeps the marks of their producers. */
+/* Stores batches, and remembers each producer's last one. */
 
 #include "durable/owner/publish.h"
 
@@ -15,7 +15,7 @@
 #include "entity/state/journal.h"
 
 constexpr size_t PUBLISH_LAST_BATCHES_MAX = 65536;
-constexpr size_t PUBLISH_LAST_BATCHES_SWEEP_LEN = 16; /* Marks that are checked for each new producer. */
+constexpr size_t PUBLISH_LAST_BATCHES_SWEEP_LEN = 16; /* So many are checked for each new producer. */
 constexpr uint64_t PUBLISH_GRACE_NS = 60 * TRP_NS_PER_S;
 
 typedef struct publish_last_batch {
@@ -39,7 +39,7 @@ constexpr size_t PUBLISH_LAST_BATCH_FIELDS_MIN = 3;
 
 #define LAST_BATCH_OF(at) TRP_CONTAINER_OF(at, publish_last_batch_t, link)
 
-/* ---- marks ----------------------------------------------------------------------------------- */
+/* ---- last batches ---------------------------------------------------------------------------- */
 
 static publish_last_batch_t *publish_find_last_batch(const trp_durable_topic_t *topic, uint64_t producer)
 {
@@ -55,6 +55,7 @@ static publish_last_batch_t *publish_add_last_batch(trp_durable_topic_t *topic, 
         trp_free(last_batch);
         return nullptr;
     }
+
     last_batch->producer = producer;
     trp_list_push_back(&topic->last_batches, &last_batch->link);
     return last_batch;
@@ -79,6 +80,7 @@ static troupe_err_t publish_forget(trp_durable_topic_t *topic, publish_last_batc
     if (last_batch == nullptr) {
         return TROUPE_OK;
     }
+
     troupe_err_t err = publish_write_last_batch(topic, last_batch, false);
     trp_map_remove(&topic->last_batches_by_id, last_batch->producer, nullptr);
     trp_list_remove(&last_batch->link);
@@ -86,8 +88,8 @@ static troupe_err_t publish_forget(trp_durable_topic_t *topic, publish_last_batc
     return err;
 }
 
-/* After a load or a long gap, such as an outage of the store, old retries may still wait in the mailbox. Their marks
- * must stay until those retries are handled. */
+/* After a load or a long gap, such as an outage of the store, old retries may still wait in the mailbox. The last
+ * batches of their producers must stay until those retries are handled. */
 void trp_durable_publish_note_mail(trp_durable_topic_t *topic)
 {
     const uint64_t now_ns = trp_clock_boot();
@@ -97,7 +99,7 @@ void trp_durable_publish_note_mail(trp_durable_topic_t *topic)
     topic->mail_ns = now_ns;
 }
 
-/* Checks the next few marks in turn, and removes those that have expired. */
+/* Checks the next few last batches in turn, and removes those that have expired. */
 static troupe_err_t publish_sweep_last_batches(trp_durable_topic_t *topic, uint64_t now_ms)
 {
     troupe_err_t err = TROUPE_OK;
@@ -116,6 +118,7 @@ troupe_err_t trp_durable_publish_restore(trp_durable_topic_t *topic, const troup
     if (name.size != sizeof(uint64_t) || trp_load_be64(name.data) == 0) {
         return TROUPE_EBODY;
     }
+
     publish_last_batch_t *last_batch = publish_add_last_batch(topic, trp_load_be64(name.data));
     if (last_batch == nullptr) {
         return TROUPE_ENOMEM;
@@ -141,8 +144,8 @@ void trp_durable_publish_fini(trp_durable_topic_t *topic)
 
 /* ---- publishing ------------------------------------------------------------------------------ */
 
-/* The receipts are computed from the mark and the ids, which gives a retried batch the same ones. `entries` is empty if
- * no entry needs one. */
+/* The receipts are computed from the last batch and the ids, which gives a retried batch the same ones. `entries` is
+ * empty if no entry needs one. */
 static troupe_err_t publish_confirm(trp_durable_topic_t *topic, const publish_last_batch_t *last_batch,
                                     troupe_ref_t asker, trp_view_t entries)
 {
@@ -154,6 +157,7 @@ static troupe_err_t publish_confirm(trp_durable_topic_t *topic, const publish_la
         const trp_durable_receipt_t receipt = trp_durable_append_recall(topic, &entry, &next);
         TROUPE_TRY(trp_durable_put_receipt(&topic->out, &receipt));
     }
+
     trp_durable_answer_send(topic, asker);
     return TROUPE_OK;
 }
@@ -171,10 +175,13 @@ static troupe_err_t publish_append(trp_durable_topic_t *topic, publish_last_batc
     for (; trp_durable_take_new_entry(&entries, &entry); len++) {
         TROUPE_TRY(trp_durable_append(topic, &entry, now_ms, &receipt));
     }
+
     last_batch->batch = publish->batch;
     last_batch->last = topic->entries.last;
     last_batch->time_ms = now_ms;
     TROUPE_TRY(publish_write_last_batch(topic, last_batch, true));
+
+    /* If each entry has got the next number, the producer needs no receipts. */
     const bool are_all_appended = last_batch->last - last_batch->before == len;
     TROUPE_TRY(
         publish_confirm(topic, last_batch, asker, are_all_appended ? trp_view_make(nullptr, 0) : publish->new_entries));
@@ -197,14 +204,17 @@ static troupe_err_t publish_take_batch(trp_durable_topic_t *topic, troupe_ref_t 
     if ((last_batch == nullptr || publish->batch > last_batch->batch) && trp_journal_is_full(topic->self)) {
         return trp_durable_publish_refuse_full(topic, asker);
     }
+
     bool must_sweep = last_batch == nullptr && topic->mail_ns >= topic->sweep_ns;
     if (must_sweep) {
         TROUPE_TRY(publish_sweep_last_batches(topic, now_ms));
     }
+
     if (last_batch == nullptr && topic->last_batches_by_id.len >= PUBLISH_LAST_BATCHES_MAX) {
         trp_durable_refuse(topic, asker, TROUPE_EBUSY);
         return TROUPE_OK;
     }
+
     if (last_batch == nullptr) {
         last_batch = publish_add_last_batch(topic, publish->producer);
     }
@@ -234,11 +244,13 @@ troupe_err_t trp_durable_publish_receive(trp_durable_topic_t *topic, const trp_d
         trp_durable_refuse(topic, asker, TROUPE_EBUSY);
         return TROUPE_OK;
     }
+
     trp_ids_lookup_t *lookup = nullptr;
     trp_durable_new_entry_t entry;
     trp_buf_clear(&topic->out);
     TROUPE_TRY(trp_durable_put_frame(&topic->out, frame));
     TROUPE_TRY(trp_ids_lookup_begin(topic, asker, trp_buf_view(&topic->out), publish_on_batch_ids, &lookup));
+
     for (trp_view_t rest = frame->publish.new_entries; trp_durable_take_new_entry(&rest, &entry);) {
         TROUPE_TRY(trp_ids_lookup_add(topic, lookup, &entry));
     }

@@ -13,7 +13,7 @@
 
 #include "durable/owner/log.h"
 
-/* Takes a mark at the load. EBODY, ENOMEM. */
+/* Takes a producer's last batch at the load. EBODY, ENOMEM. */
 troupe_err_t trp_durable_publish_restore(trp_durable_topic_t *topic, const troupe_store_row_t *row);
 void trp_durable_publish_fini(trp_durable_topic_t *topic);
 

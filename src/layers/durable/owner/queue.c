@@ -74,10 +74,12 @@ troupe_err_t trp_durable_queue_note_start(trp_durable_topic_t *topic, uint64_t h
     if (trp_durable_queue_skipped_len(topic) == 0) {
         queue->handled = trp_max(queue->handled, highest);
     }
+
     if (start > trp_max(queue->skipped, queue_handled(topic))) {
         queue->skipped = start;
         queue->is_changed = true;
     }
+
     return trp_durable_queue_save(topic);
 }
 

@@ -43,6 +43,7 @@ static troupe_err_t release_read(trp_durable_topic_t *topic, uint64_t era, uint6
                                         .from = trp_durable_delayed_row(topic, era, due_ms, 0, name),
                                         .len_max = len,
                                         .size_max = RELEASE_PAGE_SIZE};
+
     topic->delayed.is_reading = true;
     topic->delayed.page_ms = due_ms;
     topic->delayed.page_len = len;
@@ -67,9 +68,11 @@ static troupe_err_t release_search(troupe_actor_t *, void *state, trp_view_t row
         delayed->high_ms = delayed->page_ms;
         delayed->next_ms = trp_min(delayed->next_ms, delayed->page_ms);
     }
+
     if (delayed->high_ms <= delayed->low_ms + 1) {
         return trp_durable_delayed_schedule(topic);
     }
+
     const uint64_t middle_ms = delayed->low_ms + (delayed->high_ms - delayed->low_ms) / 2;
     return release_read(topic, topic->queue.era, middle_ms, 1, release_search);
 }
@@ -83,10 +86,12 @@ static troupe_err_t release_pass_damage(trp_durable_topic_t *topic, uint64_t now
     TRP_LOG_LIMITED(d->runtime->log, &topic->log_limit, d->now, TROUPE_LOG_ENTITY, TROUPE_LOG_ERROR,
                     "entry.delayed_unreadable", "topic=%s",
                     trp_text_escape(text, sizeof(text), topic->gauge.topic.data, topic->gauge.topic.size));
+
     if (delayed->retry_ms == 0) {
         delayed->damage_ms = delayed->page_ms;
         delayed->retry_ms = now_ms + TRP_DELAYED_RETRY_MS;
     }
+
     delayed->high_ms = now_ms + TRP_DELAYED_RETRY_MS;
     return release_search(topic->self, topic, trp_view_make(nullptr, 0), true, nullptr);
 }
@@ -100,11 +105,13 @@ static troupe_err_t release_take_page(troupe_actor_t *, void *state, trp_view_t 
     uint64_t due_ms = delayed->page_ms;
     troupe_store_row_t row;
     delayed->is_reading = false;
+
     /* An engine may fail a whole page for one of its later cells. */
     if (release_is_unreadable(rows, is_full)) {
         return delayed->page_len > 1 ? release_read(topic, queue->era, due_ms, 1, release_take_page)
                                      : release_pass_damage(topic, now_ms);
     }
+
     if (!trp_durable_log_may_move(topic)) { /* The timer is set for a retry. */
         delayed->next_ms = trp_min(delayed->next_ms, due_ms);
         return TROUPE_OK;
@@ -117,6 +124,7 @@ static troupe_err_t release_take_page(troupe_actor_t *, void *state, trp_view_t 
             has_more = true;
             break;
         }
+
         const trp_durable_new_entry_t entry = {
             .version = row.version, .type = trp_durable_view(row.type), .body = trp_durable_view(row.body)};
         TROUPE_TRY(release_delete(topic, &row));
@@ -124,6 +132,7 @@ static troupe_err_t release_take_page(troupe_actor_t *, void *state, trp_view_t 
         queue->delayed_len -= trp_min(queue->delayed_len, 1);
         queue->is_changed = true;
     }
+
     if (has_more || rows.size > 0) {
         delayed->next_ms = trp_min(delayed->next_ms, due_ms);
     }
@@ -131,6 +140,7 @@ static troupe_err_t release_take_page(troupe_actor_t *, void *state, trp_view_t 
         queue->delayed_len = 0; /* An operator has deleted damaged cells. */
         queue->is_changed = true;
     }
+
     TROUPE_TRY(trp_durable_delayed_schedule(topic));
     return queue->is_changed ? trp_durable_append_finish(topic) : TROUPE_OK;
 }
@@ -168,6 +178,7 @@ troupe_err_t trp_durable_delayed_release(trp_durable_topic_t *topic)
 
     TROUPE_TRY(trp_durable_log_signal_at(topic, TRP_DURABLE_TIMER_DELAYED, TRP_DURABLE_RELEASE,
                                          now_ms + TRP_DELAYED_RETRY_MS));
+
     if (queue->has_stale && !trp_durable_sweep_is_running(&delayed->sweep)) {
         delayed->swept_era = queue->era;
         TROUPE_TRY(trp_durable_sweep_begin(topic, &delayed->sweep, &release_sweep_rule, TRP_STORE_DELAYED_SHARD,
@@ -181,6 +192,7 @@ troupe_err_t trp_durable_delayed_release(trp_durable_topic_t *topic)
         delayed->next_ms = trp_min(delayed->next_ms, delayed->damage_ms);
         delayed->retry_ms = 0;
     }
+
     if (queue->delayed_len > 0 && delayed->next_ms <= now_ms) {
         const uint64_t from_ms = delayed->next_ms;
         delayed->next_ms = RELEASE_NEVER;

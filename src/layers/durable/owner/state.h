@@ -72,7 +72,7 @@ typedef struct trp_durable_ids {
     const struct trp_ids_lookup *finished_lookup; /* Its request is being handled. */
 } trp_durable_ids_t;
 
-/* The sweep of postponed entries' cells (park.h). */
+/* The sweep of postponed entries' cells (postpone/postpone.h). */
 typedef struct trp_durable_postponing {
     trp_durable_sweep_t sweep;
     bool must_sweep;
@@ -175,7 +175,7 @@ typedef struct trp_durable_topic {
     trp_list_t last_batches; /* The last batch of each producer. */
     trp_map_t last_batches_by_id;
     uint64_t mail_ns; /* When the last message was handled, by trp_clock_boot. */
-    /* No mark expires before this time. 0: no message has come since the load. */
+    /* No last batch expires before this time. 0: no message has come since the load. */
     uint64_t sweep_ns;
     trp_durable_ids_t ids;
     trp_durable_outbox_reader_t outbox;

@@ -68,6 +68,7 @@ static troupe_err_t sweep_take_page(troupe_actor_t *self, void *state, trp_view_
         }
         last_name = trp_durable_view(cell.name);
     }
+
     if (!is_full) {
         return sweep_end(topic, sweep, true);
     }

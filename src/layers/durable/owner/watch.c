@@ -53,6 +53,7 @@ troupe_err_t trp_durable_watch(trp_durable_topic_t *topic)
         topic->queue.delayed_len == 0 && watch_use(topic) != TRP_DURABLE_UNCONSUMED_QUEUE) {
         return TROUPE_OK;
     }
+
     trp_entity_touch(trp_entity_of(topic->self));
     return trp_durable_log_wake_later(topic, TRP_DURABLE_TIMER_WATCH, TRP_DURABLE_WATCH_MS);
 }

@@ -12,7 +12,8 @@
 
 constexpr uint64_t TRP_DURABLE_WATCH_MS = 60000; /* The period of that timer. */
 
-/* Adds the topic's gauge once it has anything to show. A request for any name starts a topic, and must not add a series to the metrics. */
+/* Adds the topic's gauge once it has anything to show. A request for any name starts a topic, and must not add a series
+ * to the metrics. */
 void trp_durable_watch_show(trp_durable_topic_t *topic);
 /* The same, and sets the timer. Call it at the end of each request. */
 troupe_err_t trp_durable_watch(trp_durable_topic_t *topic);

@@ -26,6 +26,7 @@ troupe_err_t trp_worker_init(trp_worker_t *worker, troupe_node_t *node, const tr
                   "options.tries_max must be at most 254, or TROUPE_CONSUMER_TRIES_UNLIMITED");
     TRP_REFUSE_IF(caller, options->result_age_ms != 0 && !options->results,
                   "options.result_age_ms needs options.results");
+
     *worker = (trp_worker_t){0};
     TROUPE_TRY(trp_durable_check_name(caller, options->name));
     TROUPE_TRY(trp_durable_client_init(&worker->client, node, options->topic));
@@ -42,6 +43,7 @@ troupe_err_t trp_worker_init(trp_worker_t *worker, troupe_node_t *node, const tr
     if (options->results) {
         worker->fetch.result_age_ms = trp_or(options->result_age_ms, TRP_DURABLE_RESULT_AGE_MS);
     }
+
     worker->attempt.lacks_results = !options->results;
     return TROUPE_OK;
 }
@@ -85,14 +87,17 @@ void trp_worker_note_answer(trp_worker_t *worker, trp_durable_batch_t *batch)
     if (worker->job->is_renewed) { /* Another worker may have stored a longer one. */
         batch->ack_timeout_ms = trp_min(batch->ack_timeout_ms, TRP_DURABLE_ACK_TIMEOUT_MS);
     }
+
     trp_job_note_answer(worker->job);
     worker->fetch.blames_all = false;
     trp_buf_clear(&worker->verdicts);
     worker->fetch.serial++;
+
     const uint64_t fetch_ns = trp_clock_boot() - worker->fetched_ns + 1;
     if (worker->has_batch && (worker->fetch_ns == 0 || fetch_ns < worker->fetch_ns)) {
         worker->fetch_ns = fetch_ns;
     }
+
     worker->busy_ns = 0;
     worker->has_batch = batch->entries.size > 0;
 }
@@ -103,6 +108,7 @@ bool trp_worker_make_receipt(const trp_worker_t *worker, trp_view_t entries, trp
     if (!trp_durable_take_entry(&entries, &entry) || entries.size > 0) {
         return false;
     }
+
     *ret_frame = (trp_durable_frame_t){.op = TRP_DURABLE_PROGRESS,
                                        .consumer = trp_view_from_string(worker->name),
                                        .progress = {worker->fetch.worker, entry.seq}};
@@ -132,6 +138,7 @@ void trp_worker_size_next_batch(trp_worker_t *worker)
     while (trp_durable_take_settlement(&verdicts, &verdict)) {
         len++;
     }
+
     const uint64_t by_speed = len * trp_worker_batch_ns(worker) / (worker->busy_ns + 1);
     const uint64_t len_max = trp_min(trp_max(2 * len, worker->fetch.len),
                                      worker->confirm != nullptr ? WORKER_CONFIRMED_LEN : TRP_DURABLE_BATCH_TIMER_LEN);
@@ -176,6 +183,7 @@ static trp_durable_settlement_t worker_verdict(const trp_durable_delivery_t *del
                    ? (trp_durable_settlement_t){.lease = delivery->attempt->lease, .verdict = TRP_DURABLE_KEEP}
                    : trp_worker_success(delivery->attempt);
     }
+
     trp_durable_settlement_t failure = trp_worker_failure(delivery->attempt, result);
     if (delivery->is_given_up) {
         failure.verdict = TROUPE_LEASE_GIVE_UP;
@@ -223,6 +231,7 @@ static bool worker_begin_entry(trp_worker_round_t *round, trp_durable_entry_t *r
     if (trp_worker_rollback(round->node) != round->rollback || !trp_durable_take_entry(&round->items, ret_entry)) {
         return worker_end_round(round, TRP_WORKER_GOES_ON);
     }
+
     if (worker != nullptr) {
         if (trp_worker_is_node_stopping(worker)) {
             return worker_end_round(round, TRP_WORKER_NODE_STOPS);
@@ -232,8 +241,10 @@ static bool worker_begin_entry(trp_worker_round_t *round, trp_durable_entry_t *r
         }
         trp_job_set_entry(worker->job, ret_entry->seq);
     }
+
     worker_begin_try(round->delivery->attempt,
                      (troupe_lease_t){.seq = ret_entry->seq, .id = batch->lease_id, .generation = batch->generation});
+
     /* An entry whose verdict would find no room must not run, or it would run twice. */
     if (trp_buf_reserve(round->verdicts, TRP_DURABLE_SETTLEMENT_SIZE_MAX) != TROUPE_OK) {
         return worker_end_round(round, TRP_WORKER_LACKS_MEMORY);
@@ -250,10 +261,12 @@ static bool worker_end_entry(trp_worker_round_t *round, troupe_err_t result)
     if (result == TROUPE_ECANCELED) {
         return worker_end_round(round, TRP_WORKER_ENDS);
     }
+
     const trp_durable_settlement_t verdict = worker_verdict(round->delivery, result);
     if (trp_durable_put_settlement(round->verdicts, &verdict) != TROUPE_OK) { /* For its result. */
         return worker_end_round(round, TRP_WORKER_LACKS_MEMORY);
     }
+
     const bool is_cut = round->worker != nullptr && !trp_durable_batch_timer_next(round->worker->batch_timer, &verdict);
     round->now_ns = trp_clock_boot();
     if (result == TROUPE_EEND) {
@@ -290,6 +303,7 @@ trp_worker_outcome_t trp_worker_handle(troupe_node_t *node, const trp_durable_ba
             (void)worker_end_entry(&round, result);
         }
     }
+
     delivery->round = nullptr;
     return round.outcome;
 }
@@ -297,6 +311,7 @@ trp_worker_outcome_t trp_worker_handle(troupe_node_t *node, const trp_durable_ba
 troupe_err_t troupe_entry_next(const troupe_entry_t *entry, troupe_err_t result)
 {
     TRP_REFUSE_NULL(nullptr, entry);
+
     trp_worker_round_t *round = trp_durable_delivery_of(entry)->round;
     trp_durable_entry_t next;
     if (round == nullptr) {
@@ -305,6 +320,7 @@ troupe_err_t troupe_entry_next(const troupe_entry_t *entry, troupe_err_t result)
     if (round->is_over || !worker_end_entry(round, result) || !worker_begin_entry(round, &next)) {
         return TROUPE_EEND;
     }
+
     if (trp_durable_deliver_next(round->node, &next, entry, result) != TROUPE_OK) {
         (void)worker_end_round(round, TRP_WORKER_LACKS_MEMORY);
         return TROUPE_EEND;

@@ -73,6 +73,7 @@ static trp_durable_consumer_info_t consumer_describe(const trp_durable_topic_t *
         info.failed_len += item->failures > 0;
         info.begun_len += trp_window_is_held(item) || item->failures > 0;
     }
+
     return info;
 }
 
@@ -86,6 +87,7 @@ troupe_err_t trp_durable_cursors_describe(trp_durable_topic_t *topic, bool has_s
             TROUPE_TRY(trp_durable_put_consumer_status(&topic->out, &status));
         }
     }
+
     return TROUPE_OK;
 }
 
@@ -127,17 +129,20 @@ static void consumer_fail(const trp_durable_topic_t *topic, trp_cursor_t *cursor
     if (counts) {
         trp_cursor_fail(topic, cursor, item, gives_up ? TRP_WINDOW_GIVEN_UP : TRP_WINDOW_FAILED, is_blamed);
     }
+
     if (gives_up) {
         item->cause = TRP_WINDOW_GIVEN_UP;
     } else if (settlement->delay_ms > 0 && item->state != TRP_WINDOW_DEAD_LETTER) {
         const uint64_t due_ns = troupe_now(topic->self) + trp_clock_from_ms(settlement->delay_ms);
         item->due_ns = is_held ? due_ns : trp_max(item->due_ns, due_ns);
     }
+
     /* A late text must not stand for the try of another worker. */
     if (counts || gives_up || (!trp_window_is_held(item) && item->error == nullptr)) {
         trp_window_set_error(item, settlement->text);
         trp_status_note_failure(topic, cursor, item, settlement->delay_ms > 0);
     }
+
     item->spent = settlement->lease.id;
     trp_window_set_state(item, gives_up ? TRP_WINDOW_DEAD_LETTER : item->state);
     cursor->window.is_changed = true;
@@ -151,6 +156,7 @@ static troupe_err_t consumer_apply(trp_durable_topic_t *topic, trp_cursor_t *cur
 {
     const troupe_lease_t lease = settlement->lease;
     const uint64_t verdict = settlement->verdict;
+
     trp_window_item_t *item = trp_window_find(&cursor->window, lease.seq);
     const bool is_held = item != nullptr && trp_window_is_held(item) && lease.generation >= cursor->window.generation &&
                          (item->worker == lease.id || trp_durable_lease_id(item->worker, item->serial) == lease.id);
@@ -158,6 +164,7 @@ static troupe_err_t consumer_apply(trp_durable_topic_t *topic, trp_cursor_t *cur
         (!is_held || lease.seq > consumer_last_vouched(topic, cursor))) {
         return TROUPE_OK;
     }
+
     const troupe_err_t err = trp_window_reach(&cursor->window, lease.seq);
     item = trp_window_find(&cursor->window, lease.seq);
     if (item == nullptr || (!is_held && verdict != TROUPE_LEASE_DONE && item->spent == lease.id)) {
@@ -182,6 +189,7 @@ static troupe_err_t consumer_apply(trp_durable_topic_t *topic, trp_cursor_t *cur
     } else if (is_held) {
         trp_cursor_give_back(topic, cursor, item);
     }
+
     TROUPE_TRY(err);
     return verdict == TROUPE_LEASE_DONE ? trp_results_note_done(topic, cursor, lease.seq, settlement->result)
                                         : TROUPE_OK;
@@ -213,10 +221,12 @@ static void consumer_take_back(const trp_durable_topic_t *topic, trp_cursor_t *c
     cursor->window.is_changed |= !cursor->has_worker;
     cursor->has_worker = true;
     cursor->attended_ns = troupe_now(topic->self);
+
     trp_cursor_waiter_t *earlier = consumer_find_waiter(cursor, worker);
     if (earlier != nullptr) {
         trp_cursor_remove_waiter(cursor, earlier);
     }
+
     TRP_WINDOW_FOREACH (item, &cursor->window) {
         if (item->worker == worker) {
             trp_cursor_give_back(topic, cursor, item);
@@ -236,6 +246,7 @@ static troupe_err_t consumer_add_waiter(const trp_durable_topic_t *topic, trp_cu
     if (waiter == nullptr) {
         return TROUPE_ENOMEM;
     }
+
     *waiter = *request;
     cursor->status.knows_options = true;
     cursor->status.workers_renew = request->renews;
@@ -265,6 +276,7 @@ static bool consumer_refuse_values(const trp_durable_topic_t *topic, trp_cursor_
             item->due_ns = trp_max(item->due_ns, trp_cursor_deadline(topic, cursor, false));
         }
     }
+
     trp_durable_refuse(topic, troupe_sender(topic->self), TROUPE_EBUSY);
     return true;
 }
@@ -281,13 +293,16 @@ static troupe_err_t consumer_fetch(trp_durable_topic_t *topic, trp_cursor_t *cur
                                          .is_by_speed = fetch->is_by_speed,
                                          .is_watched = fetch->is_watched,
                                          .is_on_guest = fetch->is_on_guest};
+
     if (consumer_refuse_values(topic, cursor, fetch->settlements)) {
         return TROUPE_OK;
     }
+
     if (!fetch->keeps_options) {
         trp_window_take_worker_options(&cursor->window, &fetch->options);
         TROUPE_TRY(trp_results_configure(topic, cursor, fetch->result_age_ms));
     }
+
     consumer_allow_postponing(cursor, fetch->options.window);
     TROUPE_TRY(consumer_apply_all(topic, cursor, fetch->settlements, !fetch->blames_all));
     consumer_take_back(topic, cursor, fetch->worker);
@@ -304,13 +319,16 @@ static troupe_err_t consumer_count_pulls(trp_durable_topic_t *topic, trp_cursor_
     if (waiter == nullptr) {
         return TROUPE_OK;
     }
+
     cursor->pulls_len -= waiter->pulls_len;
     waiter->pulls_len = (uint32_t)pull->pulls_len;
     cursor->pulls_len += waiter->pulls_len;
+
     const uint64_t limit = cursor->window.options.stated_waiting;
     if (limit == 0 || cursor->pulls_len <= limit || pull->new_pulls_len == 0 || cursor->reading != 0) {
         return TROUPE_OK;
     }
+
     const trp_durable_frame_t answer = {.op = TRP_DURABLE_PULLED,
                                         .pulled.excess_len = trp_min(cursor->pulls_len - limit, pull->new_pulls_len)};
     TROUPE_TRY(trp_durable_answer(topic, waiter->asker, &answer));
@@ -326,17 +344,21 @@ static troupe_err_t consumer_pull(trp_durable_topic_t *topic, trp_cursor_t *curs
                                          .until_ns = troupe_now(topic->self) + trp_clock_from_ms(pull->wait_ms),
                                          .is_pull = true};
     const trp_cursor_waiter_t *earlier = consumer_find_waiter(cursor, pull->worker);
+
     if (pull->len == 0 && pull->pulls_len > 0) {
         return consumer_count_pulls(topic, cursor, pull);
     }
+
     if (pull->len == 0 && earlier != nullptr) {
         (void)trp_cursor_answer_empty(topic, cursor, earlier);
     }
+
     consumer_take_back(topic, cursor, pull->worker);
     consumer_allow_postponing(cursor, cursor->window.options.stated_len);
     if (pull->len > 0) {
         TROUPE_TRY(consumer_add_waiter(topic, cursor, &request));
     }
+
     TROUPE_TRY(trp_cursor_serve(topic, cursor));
     return consumer_count_pulls(topic, cursor, pull);
 }
@@ -347,11 +369,13 @@ static troupe_err_t consumer_note_progress(trp_durable_topic_t *topic, trp_curso
     if (progress->begun_seq != 0) {
         return trp_cursor_lease(topic, cursor, progress->worker, progress->begun_seq);
     }
+
     TRP_WINDOW_FOREACH (item, &cursor->window) {
         if (item->worker == progress->worker) {
             item->due_ns = trp_cursor_deadline(topic, cursor, false);
         }
     }
+
     trp_cursor_expect_workers(topic, cursor);
     return TROUPE_OK;
 }
@@ -364,16 +388,19 @@ static troupe_err_t consumer_renew(trp_durable_topic_t *topic, trp_cursor_t *cur
         if (item->worker != renew->worker || item->serial != renew->serial) {
             continue;
         }
+
         if (item->seq > renew->running_seq) {
             trp_cursor_give_back(topic, cursor, item);
             continue;
         }
+
         item->due_ns = trp_cursor_deadline(topic, cursor, false);
         item->is_renewed = true;
         if (!trp_window_is_leased(item)) {
             trp_cursor_keep(topic, cursor, item);
         }
     }
+
     return trp_cursor_serve(topic, cursor);
 }
 
@@ -383,11 +410,13 @@ static troupe_err_t consumer_settle(trp_durable_topic_t *topic, trp_cursor_t *cu
     if (cursor != nullptr && consumer_refuse_values(topic, cursor, frame->settle.settlements)) {
         return TROUPE_OK;
     }
+
     if (cursor != nullptr) {
         cursor->attended_ns = troupe_now(topic->self);
         TROUPE_TRY(consumer_apply_all(topic, cursor, frame->settle.settlements, true));
         TROUPE_TRY(trp_cursor_serve(topic, cursor));
     }
+
     if (cursor != nullptr && frame->op == TRP_DURABLE_SETTLE_MANY) {
         /* A PULL will follow, and need not wait for the store a second time. */
         TROUPE_TRY(trp_cursor_fill(topic, cursor));
@@ -416,6 +445,7 @@ static void consumer_seek(trp_durable_topic_t *topic, trp_cursor_t *cursor, uint
     cursor->id = ++topic->cursors_made;
     cursor->reading = 0;
     cursor->status = (trp_cursor_status_t){};
+
     trp_window_fini(window);
     trp_window_init(window, seq == 0 ? topic->entries.expired : trp_min(seq - 1, topic->entries.last));
     window->options = options;
@@ -432,6 +462,7 @@ static troupe_err_t consumer_start(trp_durable_topic_t *topic, trp_cursor_t *cur
     TRP_LIST_FOREACH (link, &topic->cursors) {
         highest = trp_max(highest, trp_window_finished(&TRP_CURSOR_OF(link)->window));
     }
+
     consumer_seek(topic, cursor, seq);
     cursor->finished = trp_window_finished(&cursor->window);
     TROUPE_TRY(trp_durable_queue_note_start(topic, highest, cursor->finished));
@@ -447,6 +478,7 @@ static void consumer_configure(trp_window_t *window, const trp_durable_configure
         options.start_seq = configure->start_seq;
         options.tries_max = TROUPE_CONSUMER_TRIES_UNLIMITED;
     }
+
     if (configure->options.window != 0) {
         options.stated_len = stated->window;
     }
@@ -460,11 +492,13 @@ static void consumer_configure(trp_window_t *window, const trp_durable_configure
         memset(options.description, 0, sizeof(options.description));
         memcpy(options.description, stated->description.data, stated->description.size);
     }
+
     if (memcmp(&options, &window->options, sizeof(options)) != 0) {
         window->options = options;
         window->is_changed = true;
         window->has_second_cell = true;
     }
+
     trp_window_take_options(window, &configure->options);
 }
 
@@ -477,8 +511,10 @@ static void consumer_void_lost_work(trp_durable_topic_t *topic, trp_cursor_t *cu
     if (rollback == 0 || window->generation > rollback) {
         return;
     }
+
     window->generation = trp_max(rollback, troupe_entity_epoch(topic->self)) + 1;
     window->is_changed = true;
+
     TRP_WINDOW_FOREACH (item, window) {
         if (trp_window_is_held(item)) {
             trp_cursor_give_back(topic, cursor, item);
@@ -495,6 +531,7 @@ static troupe_err_t consumer_open(trp_durable_topic_t *topic, trp_cursor_t *curs
         (void)troupe_reply_error(topic->self, TROUPE_EFULL);
         return TROUPE_OK;
     }
+
     if (is_new) {
         cursor = trp_cursor_create(topic, frame->consumer);
         if (cursor == nullptr) {
@@ -502,9 +539,11 @@ static troupe_err_t consumer_open(trp_durable_topic_t *topic, trp_cursor_t *curs
         }
         TROUPE_TRY(consumer_start(topic, cursor, start_seq));
     }
+
     if (frame->op == TRP_DURABLE_FETCH) {
         return consumer_fetch(topic, cursor, &frame->fetch);
     }
+
     if (frame->op == TRP_DURABLE_CONFIGURE) {
         consumer_configure(&cursor->window, &frame->configure, is_new);
         cursor->status.knows_options = true;
@@ -512,10 +551,12 @@ static troupe_err_t consumer_open(trp_durable_topic_t *topic, trp_cursor_t *curs
         cursor->window.has_default_tries &= frame->configure.options.tries_max == 0;
         return consumer_answer_described(topic, cursor);
     }
+
     if (!is_new) {
         TROUPE_TRY(trp_postpone_clear(topic, cursor));
         consumer_seek(topic, cursor, start_seq);
     }
+
     TROUPE_TRY(trp_cursor_serve(topic, cursor));
     return trp_durable_answer_done(topic);
 }
@@ -526,6 +567,7 @@ troupe_err_t trp_durable_cursor_receive(trp_durable_topic_t *topic, const trp_du
     if (cursor != nullptr) {
         consumer_void_lost_work(topic, cursor);
     }
+
     switch (frame->op) {
     case TRP_DURABLE_FETCH:
         return consumer_open(topic, cursor, frame, frame->fetch.start_seq);
@@ -547,6 +589,7 @@ troupe_err_t trp_durable_cursor_receive(trp_durable_topic_t *topic, const trp_du
     default:
         break;
     }
+
     if (cursor == nullptr) {
         (void)troupe_reply_error(topic->self, TROUPE_ENOENT);
         return TROUPE_OK;

@@ -130,6 +130,7 @@ void trp_cursor_fail(const trp_durable_topic_t *topic, trp_cursor_t *cursor, trp
     if (trp_window_is_retry(item) && trp_window_is_held(item) && item->node != 0) {
         cursor_yield_retries(topic, cursor, item);
     }
+
     trp_window_count_failure(window, item, cause);
     atomic_store_explicit(&cursor->gauge.is_failing, true, memory_order_relaxed);
     const bool is_dead_letter = item->state == TRP_WINDOW_DEAD_LETTER || cause == TRP_WINDOW_GIVEN_UP ||
@@ -139,6 +140,7 @@ void trp_cursor_fail(const trp_durable_topic_t *topic, trp_cursor_t *cursor, trp
                        ? 0
                        : troupe_now(topic->self) + trp_clock_from_ms(backoff_ms);
     window->is_changed = true;
+
     if (!is_dead_letter && window->loaded_size > TRP_CURSOR_LOADED_SIZE_MAX / 2) {
         trp_window_unload(window, item);
     }
@@ -162,10 +164,12 @@ static troupe_err_t cursor_make_dead_letter(trp_durable_topic_t *topic, trp_curs
                 cursor_escape(text, error));
     trp_durable_count_dead_letter(troupe_actor_node(topic->self));
     trp_status_note_dead_letter(topic, trp_status_item_error(item));
+
     troupe_err_t err = trp_durable_log_append_dead(topic, letter, error);
     if (err == TROUPE_OK) {
         err = trp_results_note_dead(topic, cursor, item->seq, error);
     }
+
     trp_window_finish(&cursor->window, item);
     return err;
 }
@@ -199,6 +203,7 @@ static bool cursor_check_worker(trp_durable_topic_t *topic, trp_cursor_t *cursor
         trp_cursor_give_back(topic, cursor, item);
         return false;
     }
+
     if (is_remote && item->node != *alive && trp_journal_is_gone(topic->self, item->node)) {
         if (trp_journal_has_left(topic->self, item->node)) {
             trp_cursor_give_back(topic, cursor, item);
@@ -208,17 +213,21 @@ static bool cursor_check_worker(trp_durable_topic_t *topic, trp_cursor_t *cursor
         }
         return false;
     }
+
     *alive = item->node;
+
     /* Verdicts cannot arrive during an outage of the store. */
     if (item->due_ns <= troupe_now(topic->self)) {
         const uint64_t resumed_ns = atomic_load(&trp_local_of(topic->self->dispatcher)->entities->store.resumed_ns);
         item->due_ns = trp_max(item->due_ns, resumed_ns + trp_clock_from_ms(cursor->window.options.ack_timeout_ms));
     }
+
     /* If a callback has blocked this dispatcher, the renewals wait in the mailbox. */
     if (item->due_ns <= troupe_now(topic->self) && item->is_renewed) {
         item->due_ns = troupe_now(topic->self) + CURSOR_GRACE_NS;
         item->is_renewed = false;
     }
+
     if (item->due_ns <= troupe_now(topic->self) && cursor->waiters_len > 0) {
         /* The worker may still be in that job, and does not know that another one gets it. */
         CURSOR_WARN(topic, cursor, timeout_log_limit, "consumer.timed_out", "seq=%llu worker=%s timeout_ms=%llu",
@@ -227,6 +236,7 @@ static bool cursor_check_worker(trp_durable_topic_t *topic, trp_cursor_t *cursor
         trp_cursor_fail(topic, cursor, item, TRP_WINDOW_TIMED_OUT, item->node == 0);
         trp_status_note_failure(topic, cursor, item, false);
     }
+
     return is_remote && trp_window_is_held(item);
 }
 
@@ -241,6 +251,7 @@ static troupe_err_t cursor_review(trp_durable_topic_t *topic, trp_cursor_t *curs
     troupe_err_t err = TROUPE_OK;
     bool has_acked = false;
     cursor->has_leases = false;
+
     TRP_WINDOW_FOREACH (item, &cursor->window) {
         bool must_look = trp_window_is_held(item) && cursor_check_worker(topic, cursor, item, &alive);
         if (item->is_acked && !trp_window_is_held(item)) {
@@ -248,6 +259,7 @@ static troupe_err_t cursor_review(trp_durable_topic_t *topic, trp_cursor_t *curs
             has_acked = true;
             continue;
         }
+
         if (item->state == TRP_WINDOW_DUE && item->failures >= 2 && trp_window_tries_left(&cursor->window, item) == 0) {
             trp_window_set_state(item, TRP_WINDOW_DEAD_LETTER);
         }
@@ -259,6 +271,7 @@ static troupe_err_t cursor_review(trp_durable_topic_t *topic, trp_cursor_t *curs
         } else if (err == TROUPE_OK && is_dead_letter) { /* A dead letter needs the body. */
             err = trp_cursor_read(topic, cursor, item->seq, 1);
         }
+
         if (item->due_ns > now) {
             *wake_ns = trp_min(*wake_ns, item->due_ns);
         }
@@ -269,6 +282,7 @@ static troupe_err_t cursor_review(trp_durable_topic_t *topic, trp_cursor_t *curs
     if (err != TROUPE_OK || (topic->dead.last == dead_last && !has_acked)) {
         return err;
     }
+
     trp_window_compact(&cursor->window);
     return trp_durable_log_save(topic);
 }
@@ -313,10 +327,12 @@ static uint64_t cursor_share(const trp_durable_topic_t *topic, trp_cursor_t *cur
         len = trp_min(len, cursor->window.options.len);
     }
     len -= cursor->window.blocked_len;
+
     if (cursor->waiters_len >= cursor->recent_len || now >= cursor->recent_until_ns) {
         cursor->recent_len = cursor->waiters_len;
         cursor->recent_until_ns = now + CURSOR_RECENT_NS;
     }
+
     TRP_ASSERT(cursor->recent_len > 0);
     return (len + cursor->recent_len - 1) / cursor->recent_len;
 }
@@ -333,6 +349,7 @@ static bool cursor_awaits_turn(const trp_window_t *window, const trp_window_item
     if (!cursor_is_suspect(window, waiting)) {
         return false;
     }
+
     TRP_WINDOW_FOREACH (item, window) {
         if (trp_window_is_held(item) && cursor_is_suspect(window, item)) {
             return true;
@@ -359,6 +376,7 @@ static troupe_err_t cursor_hand_out(trp_durable_topic_t *topic, trp_cursor_t *cu
     item->entry->failures = item->failures;
     item->entry->missed = item->seq == window->missed_at ? window->missed : 0;
     const troupe_err_t err = trp_durable_put_entry(&topic->out, item->entry);
+
     /* An entry with a key leaves as a stored lease, or the next owner would give it to a second worker. */
     window->is_changed |= trp_keys_has_key(item);
     if (waiter->is_pull || trp_keys_has_key(item)) {
@@ -380,6 +398,7 @@ static troupe_err_t cursor_begin_batch(trp_durable_topic_t *topic, const trp_cur
                                                       .ack_timeout_ms = window->options.ack_timeout_ms}};
         return trp_durable_answer_begin(topic, &answer);
     }
+
     const trp_durable_frame_t answer = {.op = TRP_DURABLE_PULLED,
                                         .pulled = {.lease_id = lease_id,
                                                    .generation = generation,
@@ -401,14 +420,17 @@ static size_t cursor_take_turn(trp_cursor_t *cursor, uint64_t now)
     const trp_window_item_t *items = trp_window_items(window);
     const size_t len = trp_min(trp_window_len(window), window->options.len);
     cursor->postponing.is_crowded = false;
+
     if (now >= cursor->retries_yield_until_ns) {
         return 0;
     }
+
     for (size_t i = 0; i < len; i++) {
         if (trp_window_is_due(&items[i], now) && items[i].failures == 0) {
             return items[i].entry != nullptr ? i : 0;
         }
     }
+
     cursor->postponing.is_crowded = true;
     return 0;
 }
@@ -438,6 +460,7 @@ static troupe_err_t cursor_write_batch(trp_durable_topic_t *topic, trp_cursor_t 
         if (item->entry == nullptr || (needs_front && len == 0 && item->seq > topic->entries.expired + 1)) {
             break;
         }
+
         last = item;
         item->due_ns = deadline_ns;
         err = cursor_hand_out(topic, cursor, waiter, item);
@@ -445,6 +468,7 @@ static troupe_err_t cursor_write_batch(trp_durable_topic_t *topic, trp_cursor_t 
             break;
         }
     }
+
     /* If only its worker's speed parts an entry from a backlog, the loss of that worker makes no dead letter of it. */
     if (len == 1) {
         if (last->seq < window->high) {
@@ -452,6 +476,7 @@ static troupe_err_t cursor_write_batch(trp_durable_topic_t *topic, trp_cursor_t 
         }
         last->is_alone = !waiter->is_by_speed || last->failures > 0 || last->seq > cursor->backlog_end;
     }
+
     *ret_len = len;
     return err;
 }
@@ -471,6 +496,7 @@ static troupe_err_t cursor_serve_waiters(trp_durable_topic_t *topic, trp_cursor_
     uint64_t len = 1; /* Once one worker gets nothing, so do the rest. */
     uint64_t until_ns = UINT64_MAX;
     troupe_err_t err = trp_cursor_fill(topic, cursor);
+
     TRP_LIST_FOREACH_SAFE (link, &cursor->waiters) {
         trp_cursor_waiter_t *waiter = TRP_WAITER_OF(link);
         if (len == 0 && now < cursor->waits_until_ns) {
@@ -478,17 +504,20 @@ static troupe_err_t cursor_serve_waiters(trp_durable_topic_t *topic, trp_cursor_
             wake_ns = trp_min(wake_ns, until_ns);
             break;
         }
+
         bool is_over = waiter->until_ns <= now && cursor->reading == 0;
         if ((len > 0 || is_over) && trp_journal_is_gone(topic->self, waiter->asker.node)) {
             trp_cursor_remove_waiter(cursor, waiter);
             continue;
         }
+
         if (len > 0 && !trp_journal_may_answer(topic->self, waiter->asker.node, 0)) {
             wake_ns = trp_min(wake_ns, now + CURSOR_LOOK_NS);
             until_ns = trp_min(until_ns, waiter->until_ns);
             cursor_pass_over(topic, cursor, waiter);
             continue;
         }
+
         if (err == TROUPE_OK && (len > 0 || is_over)) {
             err = cursor_write_batch(topic, cursor, waiter, &len);
         }
@@ -503,6 +532,7 @@ static troupe_err_t cursor_serve_waiters(trp_durable_topic_t *topic, trp_cursor_
             }
         }
     }
+
     cursor->waits_until_ns = until_ns;
     if (cursor_is_short_of_room(topic, cursor)) {
         wake_ns = trp_min(wake_ns, now + CURSOR_LOOK_NS);
@@ -525,10 +555,12 @@ troupe_err_t trp_durable_cursors_trim(trp_durable_topic_t *topic)
     if (!topic->queue.removes_finished || topic->cursors_len == 0) {
         return trp_durable_queue_trim(topic, 0);
     }
+
     uint64_t finished = topic->entries.last;
     TRP_LIST_FOREACH (link, &topic->cursors) {
         finished = trp_min(finished, trp_window_finished(&TRP_CURSOR_OF(link)->window));
     }
+
     return trp_durable_queue_trim(topic, finished);
 }
 
@@ -539,6 +571,7 @@ troupe_err_t trp_cursor_save(trp_durable_topic_t *topic, trp_cursor_t *cursor)
     }
     cursor->window.is_changed |= cursor->save_ns != 0;
     cursor->save_ns = 0;
+
     TROUPE_TRY(trp_postpone_save(topic, cursor));
     return trp_window_save(topic, &cursor->window, cursor->gauge.consumer, false);
 }
@@ -564,6 +597,7 @@ static void cursor_log_missed(trp_durable_topic_t *topic, trp_cursor_t *cursor)
         CURSOR_WARN(topic, cursor, missed_log_limit, "consumer.missed", "entries=%llu before_seq=%llu",
                     (unsigned long long)window->missed, (unsigned long long)window->missed_at);
     }
+
     if (is_wanted || window->missed < cursor->missed_logged) {
         cursor->missed_logged = window->missed;
     }
@@ -597,12 +631,14 @@ void trp_cursor_expect_workers(const trp_durable_topic_t *topic, trp_cursor_t *c
         cursor_attend(cursor, now + trp_clock_from_ms(TRP_DURABLE_WAIT_MAX_MS));
         return;
     }
+
     TRP_WINDOW_FOREACH (item, &cursor->window) {
         if (trp_window_is_held(item) && item->due_ns > now) {
             cursor_attend(cursor, trp_cursor_deadline(topic, cursor, false));
             return;
         }
     }
+
     cursor_attend(cursor, cursor->attended_ns);
 }
 
@@ -632,18 +668,21 @@ troupe_err_t trp_cursor_serve(trp_durable_topic_t *topic, trp_cursor_t *cursor)
     } else {
         (void)trp_cursor_block(topic, cursor); /* For the gauge. */
     }
+
     trp_cursor_expect_workers(topic, cursor);
     const uint64_t lag = trp_cursor_lag(topic, cursor);
     cursor_show_lag(topic, cursor, lag);
     topic->is_caught_up = topic->is_caught_up && lag == 0;
     TROUPE_TRY(err);
     TROUPE_TRY(trp_status_show(topic, cursor));
+
     const uint64_t before = cursor->finished;
     cursor->finished = trp_window_finished(&cursor->window);
     if (cursor->finished != before) {
         TROUPE_TRY(trp_durable_queue_note_progress(topic, before, cursor->finished));
         TROUPE_TRY(trp_durable_cursors_trim(topic));
     }
+
     return trp_cursor_save(topic, cursor);
 }
 

@@ -26,6 +26,7 @@ trp_cursor_t *trp_cursor_create(trp_durable_topic_t *topic, trp_view_t name)
     if (cursor == nullptr) {
         return nullptr;
     }
+
     trp_copy(cursor->name, name.data, name.size);
     if (trp_table_add(&topic->cursors_by_name, &cursor->by_name, cursor->name, name.size) != TROUPE_OK) {
         trp_free(cursor);
@@ -59,10 +60,12 @@ troupe_err_t trp_durable_cursor_restore(trp_durable_topic_t *topic, const troupe
 {
     const trp_view_t name = trp_durable_view(row->name);
     const trp_view_t body = trp_durable_view(row->body);
+
     const trp_view_t consumer = trp_view_make(name.data + 1, name.size - 1);
     if (consumer.size == 0 || consumer.size > TROUPE_DURABLE_NAME_SIZE_MAX) {
         return TROUPE_EBODY;
     }
+
     if (name.data[0] == TRP_DURABLE_CELL_CONSUMER && consumer.data[0] == 0) {
         trp_cursor_t *cursor = trp_cursor_find(topic, trp_durable_view(row->type));
         if (cursor == nullptr) {
@@ -71,6 +74,7 @@ troupe_err_t trp_durable_cursor_restore(trp_durable_topic_t *topic, const troupe
         cursor->window.has_archive = true;
         return cursors_copy(&cursor->archive, row->body);
     }
+
     if (name.data[0] == TRP_DURABLE_CELL_CONSUMER) {
         trp_cursor_t *cursor = trp_cursor_find(topic, consumer);
         if (cursor == nullptr) {
@@ -78,10 +82,12 @@ troupe_err_t trp_durable_cursor_restore(trp_durable_topic_t *topic, const troupe
         }
         return trp_window_merge(&cursor->window, body, trp_durable_view(row->type));
     }
+
     trp_cursor_t *cursor = trp_cursor_create(topic, consumer);
     if (cursor == nullptr) {
         return TROUPE_ENOMEM;
     }
+
     cursor->loaded_epoch = row->version;
     TROUPE_TRY(cursors_copy(&cursor->recent, row->type));
     return trp_window_restore(&cursor->window, body);
@@ -101,6 +107,7 @@ troupe_err_t trp_durable_cursors_start(trp_durable_topic_t *topic)
         trp_buf_fini(&cursor->recent);
         trp_buf_fini(&cursor->archive);
     }
+
     return err;
 }
 
@@ -108,10 +115,12 @@ static void cursors_destroy(trp_durable_topic_t *topic, trp_cursor_t *cursor)
 {
     trp_cursor_dismiss_waiters(topic, cursor);
     TRP_ASSERT(cursor->waiters_len == 0 && topic->cursors_len > 0);
+
     trp_window_fini(&cursor->window);
     trp_buf_fini(&cursor->recent);
     trp_buf_fini(&cursor->archive);
     trp_durable_remove_gauge(troupe_actor_node(topic->self), &cursor->gauge);
+
     trp_list_remove(&cursor->link);
     trp_table_remove(&topic->cursors_by_name, &cursor->by_name);
     trp_hash_table_fini(&cursor->by_worker);
@@ -128,6 +137,7 @@ troupe_err_t trp_cursor_delete(trp_durable_topic_t *topic, trp_cursor_t *cursor)
     if (err == TROUPE_OK) {
         err = trp_results_clear(topic, cursor);
     }
+
     cursors_destroy(topic, cursor);
     return err;
 }

@@ -14,6 +14,7 @@ void trp_keys_note(trp_window_t *window, trp_window_item_t *item, trp_view_t key
         item->key = TRP_WINDOW_KEY_NONE;
         return;
     }
+
     item->key = trp_hash_bytes(key.data, key.size, 0) | KEYS_HASH_MARK;
     window->has_keys = true;
 }
@@ -25,6 +26,7 @@ static bool keys_add(uint64_t set[KEYS_SET_LEN], uint64_t hash)
     while (set[at] != 0 && set[at] != hash) {
         at = (at + 1) % KEYS_SET_LEN;
     }
+
     const bool was_there = set[at] != 0;
     set[at] = hash;
     return was_there;
@@ -35,12 +37,14 @@ const trp_window_item_t *trp_keys_block(trp_window_t *window, uint64_t expired, 
     if (!window->has_keys) {
         return nullptr;
     }
+
     uint64_t seen[KEYS_SET_LEN] = {0};
     const size_t len = trp_min(trp_window_len(window), window->options.len);
     const trp_window_item_t *unknown = nullptr;
     const trp_window_item_t *blocking = nullptr;
     const bool has_postponed = trp_postponed_len(&window->postponed) > 0;
     window->blocked_len = 0;
+
     for (size_t i = 0; i < len; i++) {
         trp_window_item_t *item = &trp_window_items(window)[i];
         if (item->key == TRP_WINDOW_KEY_UNKNOWN && unknown == nullptr && item->seq > expired) {
@@ -58,6 +62,7 @@ const trp_window_item_t *trp_keys_block(trp_window_t *window, uint64_t expired, 
             trp_window_unload(window, item);
         }
     }
+
     return blocking;
 }
 
@@ -72,9 +77,11 @@ const trp_window_item_t *trp_keys_find_majority(const trp_window_t *window, trp_
         }
         lead = item->key == candidate ? lead + 1 : lead - 1;
     }
+
     const trp_window_item_t *first = nullptr;
     size_t len = 0;
     *ret_key = trp_view_make("", 0);
+
     TRP_WINDOW_FOREACH (item, window) {
         if (item->key != candidate || !trp_keys_has_key(item)) {
             continue;

@@ -37,9 +37,11 @@ static troupe_err_t loading_entry(const trp_durable_topic_t *topic, trp_cursor_t
     } else if ((item = trp_window_extend(window)) == nullptr) {
         return TROUPE_ENOMEM;
     }
+
     trp_durable_entry_t inner = *entry;
     const trp_durable_extras_t extras = trp_durable_unwrap(&inner);
     trp_keys_note(window, item, trp_durable_key(&extras));
+
     const bool is_awaited = entry->seq == cursor->reading &&
                             (item->state == TRP_WINDOW_DEAD_LETTER || trp_window_is_due(item, troupe_now(topic->self)));
     if (trp_window_is_held(item) || (window->loaded_size >= TRP_CURSOR_LOADED_SIZE_MAX && !is_awaited)) {
@@ -62,6 +64,7 @@ static troupe_err_t loading_take_page(troupe_actor_t *self, void *state, trp_vie
     if (cursor == nullptr) {
         return TROUPE_OK;
     }
+
     const uint64_t expired = topic->entries.expired;
     bool has_entry = trp_durable_log_take(&rows, &entry);
     bool has_hole = cursor->reading > expired && (!has_entry || entry.seq != cursor->reading);
@@ -73,6 +76,7 @@ static troupe_err_t loading_take_page(troupe_actor_t *self, void *state, trp_vie
     for (; err == TROUPE_OK && has_entry; has_entry = trp_durable_log_take(&rows, &entry)) {
         err = loading_entry(topic, cursor, &entry);
     }
+
     cursor->reading = 0;
     TROUPE_TRY(err);
     return cursor->on_pages(topic, cursor);
@@ -105,6 +109,7 @@ static uint64_t loading_plan_read(const trp_durable_topic_t *topic, const trp_cu
         }
         may_read &= !trp_window_is_due(&items[i], now);
     }
+
     *ret_len = window->options.len - len;
     return window->high < topic->entries.last && loading_has_room(cursor) ? window->high + 1 : 0;
 }
@@ -115,11 +120,13 @@ troupe_err_t trp_cursor_read(trp_durable_topic_t *topic, trp_cursor_t *cursor, u
     if (cursor->reading != 0 || (first == cursor->unreadable && troupe_now(topic->self) < cursor->reread_ns)) {
         return TROUPE_OK;
     }
+
     cursor->reading = first;
     const troupe_store_query_t query = {.range = TROUPE_STORE_LOG,
                                         .from = {.key = troupe_entity_self(topic->self).key, .seq = cursor->reading},
                                         .len_max = (uint32_t)len,
                                         .size_max = (uint32_t)(TRP_CURSOR_LOADED_SIZE_MAX - loaded_size)};
+
     /* NOLINTNEXTLINE(performance-no-int-to-ptr): the context is a number, and is never followed. */
     return trp_journal_read_partly(topic->self, &query, loading_take_page, (void *)cursor->id);
 }
@@ -136,7 +143,7 @@ const trp_window_item_t *trp_cursor_block(const trp_durable_topic_t *topic, trp_
 troupe_err_t trp_cursor_fill(trp_durable_topic_t *topic, trp_cursor_t *cursor)
 {
     const trp_window_item_t *unknown = trp_cursor_block(topic, cursor);
-    /* A item that is due is read anyway. */
+    /* An item that is due is read anyway. */
     if (unknown != nullptr && !trp_window_is_due(unknown, troupe_now(topic->self))) {
         TROUPE_TRY(trp_cursor_read(topic, cursor, unknown->seq, cursor->window.options.len));
     }

@@ -16,7 +16,7 @@ const char *trp_status_item_error(const trp_window_item_t *item)
     return item->error != nullptr ? item->error : trp_window_cause_name(item->cause);
 }
 
-/* A item loses its text at the next try, and a postponed entry has no item. */
+/* An item loses its text at the next try, and a postponed entry has no item. */
 const char *trp_status_job_error(const trp_cursor_t *cursor, uint64_t seq)
 {
     const trp_window_item_t *item = trp_window_find(&cursor->window, seq);
@@ -113,6 +113,7 @@ troupe_err_t trp_status_show(trp_durable_topic_t *topic, trp_cursor_t *cursor)
             return TROUPE_OK;
         }
     }
+
     return trp_durable_wake_by(topic, cursor->status.due_ns);
 }
 

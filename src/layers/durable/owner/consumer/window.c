@@ -114,6 +114,7 @@ void trp_window_count_failure(const trp_window_t *window, trp_window_item_t *ite
     if (item->failures == UINT32_MAX - 1) {
         return;
     }
+
     item->failures++;
     if (cause == TRP_WINDOW_NODE_LOST && item->losses < UINT8_MAX) {
         item->losses++;
@@ -176,6 +177,7 @@ trp_window_item_t *trp_window_find(const trp_window_t *window, uint64_t seq)
             high = middle;
         }
     }
+
     return nullptr;
 }
 
@@ -192,13 +194,16 @@ trp_window_item_t *trp_window_extend(trp_window_t *window)
 troupe_err_t trp_window_insert(trp_window_t *window, const trp_window_item_t *item)
 {
     TROUPE_TRY(trp_buf_append(&window->items, item, sizeof(*item)));
+
     trp_window_item_t *items = trp_window_items(window);
     size_t at = trp_window_len(window) - 1;
     for (; at > 0 && items[at - 1].seq >= item->seq; at--) {
         items[at] = items[at - 1];
     }
     items[at] = *item;
+
     window->is_changed = true;
+
     /* Only a damaged store has an entry both in the window and postponed. */
     const bool is_twice = at + 1 < trp_window_len(window) && items[at + 1].seq == item->seq;
     return is_twice || item->seq > window->high ? TROUPE_EBODY : TROUPE_OK;
@@ -217,16 +222,19 @@ troupe_err_t trp_window_reach(trp_window_t *window, uint64_t seq)
 troupe_err_t trp_window_load(trp_window_t *window, trp_window_item_t *item, const trp_durable_entry_t *entry)
 {
     TRP_ASSERT(item->entry == nullptr && item->state != TRP_WINDOW_DONE && item->seq == entry->seq);
+
     trp_durable_entry_t *copy = trp_alloc(sizeof(*copy) + entry->type.size + entry->body.size);
     if (copy == nullptr) {
         return TROUPE_ENOMEM;
     }
+
     uint8_t *bytes = (uint8_t *)(copy + 1);
     *copy = *entry;
     copy->type.data = bytes;
     copy->body.data = bytes + entry->type.size;
     trp_copy(bytes, entry->type.data, entry->type.size);
     trp_copy(bytes + entry->type.size, entry->body.data, entry->body.size);
+
     item->entry = copy;
     window->loaded_size += entry->body.size;
     return TROUPE_OK;
@@ -284,6 +292,7 @@ void trp_window_compact(trp_window_t *window)
             window->missed = 0;
         }
     }
+
     window->items.size = len * sizeof(trp_window_item_t);
 }
 
@@ -329,12 +338,14 @@ static troupe_err_t window_put_record(trp_buf_t *out, const trp_window_item_t *i
     const uint64_t failure = (uint64_t)item->failing_since << WINDOW_SINCE_SHIFT |
                              (uint64_t)item->losses << WINDOW_LOSSES_SHIFT |
                              (uint64_t)item->cause << WINDOW_CAUSE_SHIFT;
+
     if (!trp_window_is_held(item)) {
         const uint64_t dead_letter = item->state == TRP_WINDOW_DEAD_LETTER ? WINDOW_DEAD_LETTER : 0;
         const uint64_t numbers[] = {
             item->seq, 0, 0, trp_clock_wall_ms() + left_ms, left_ms, run | failure | dead_letter};
         return trp_durable_put_numbers(out, numbers, TRP_ARRAY_LEN(numbers));
     }
+
     const bool is_leased = trp_window_is_leased(item);
     const uint64_t flags = (is_stopping ? item->is_alone : run | (is_leased ? 0 : WINDOW_BATCHED)) |
                            (is_leased && item->is_on_guest ? WINDOW_ON_GUEST : 0) | failure;
@@ -396,10 +407,12 @@ static troupe_err_t window_save_records(trp_durable_topic_t *topic, trp_window_t
     if (err == TROUPE_OK) {
         err = window_put_records(topic, window, is_update, is_stopping, &topic->out);
     }
+
     if (err == TROUPE_OK && !is_stopping && topic->out.size > WINDOW_RECENT_SIZE_MAX) {
         TRP_WINDOW_FOREACH (item, window) {
             item->is_archived = true;
         }
+
         head[2] = true;
         trp_buf_clear(&topic->out);
         err = trp_durable_put_numbers(&topic->out, head, TRP_ARRAY_LEN(head));
@@ -409,6 +422,7 @@ static troupe_err_t window_save_records(trp_durable_topic_t *topic, trp_window_t
     } else if (is_update || !window->has_archive) {
         return err;
     }
+
     window->has_archive = topic->cell.size > 0;
     TROUPE_TRY(err);
     return window_put_archive(topic, name, trp_buf_view(&topic->cell));
@@ -438,12 +452,14 @@ static troupe_err_t window_take_records(const trp_durable_topic_t *topic, trp_wi
         left_ms = taken.worker != 0 ? trp_max(left_ms, timeout_ms)
                                     : trp_min(left_ms, taken.serial - trp_min(taken.serial, trp_clock_wall_ms()));
         taken.due_ns = troupe_now(topic->self) + trp_clock_from_ms(trp_min(left_ms, UINT32_MAX));
+
         taken.is_alone = (flags & WINDOW_ALONE) != 0;
         trp_window_set_state(&taken, window_stored_state(taken.worker, flags));
         taken.is_on_guest = (flags & WINDOW_ON_GUEST) != 0 && taken.worker != 0;
         taken.cause = (uint8_t)(flags >> WINDOW_CAUSE_SHIFT & WINDOW_CAUSE_MASK);
         taken.losses = (uint8_t)(flags >> WINDOW_LOSSES_SHIFT);
         taken.failing_since = (uint32_t)(flags >> WINDOW_SINCE_SHIFT);
+
         for (; err == TROUPE_OK && seq <= trp_min(last, topic->entries.last); seq++) {
             err = trp_window_reach(window, seq);
             trp_window_item_t *item = trp_window_find(window, seq);
@@ -454,6 +470,7 @@ static troupe_err_t window_take_records(const trp_durable_topic_t *topic, trp_wi
             }
         }
     }
+
     return err;
 }
 
@@ -468,16 +485,19 @@ troupe_err_t trp_window_restore_records(const trp_durable_topic_t *topic, trp_wi
     trp_view_t rest = recent;
     const bool has_crashed =
         trp_durable_take_numbers(&rest, (uint64_t *const[]){&mark, &owner, &is_update}, 3) && mark == WINDOW_RUNNING;
+
     const uint64_t timeout_ms = has_crashed ? window->options.ack_timeout_ms : 0;
     troupe_err_t err =
         has_crashed && is_update != 0 ? window_take_records(topic, window, archive, timeout_ms) : TROUPE_OK;
     if (err == TROUPE_OK) {
         err = window_take_records(topic, window, has_crashed ? rest : recent, timeout_ms);
     }
+
     TRP_WINDOW_FOREACH (item, window) {
         if (!trp_window_is_held(item)) {
             continue;
         }
+
         const bool is_lost = has_crashed && item->node == owner && owner != troupe_self(topic->self).node;
         const bool is_awaited = item->is_on_guest && !trp_journal_is_gone(topic->self, item->node);
         if (is_lost) {
@@ -489,6 +509,7 @@ troupe_err_t trp_window_restore_records(const trp_durable_topic_t *topic, trp_wi
             item->due_ns = 0;
         }
     }
+
     return err;
 }
 
@@ -503,6 +524,7 @@ static troupe_err_t window_encode_first(const trp_window_t *window, trp_buf_t *o
     size_t len = trp_min(window->high - finished, WINDOW_SPAN);
     *ret_is_whole = len == window->high - finished;
     memset(failures, WINDOW_DONE, len);
+
     TRP_WINDOW_FOREACH (item, window) {
         const uint64_t count = item->failures;
         if (item->seq - finished <= len) {
@@ -510,9 +532,11 @@ static troupe_err_t window_encode_first(const trp_window_t *window, trp_buf_t *o
         }
         *ret_is_whole &= count < WINDOW_DONE;
     }
+
     while (len > 0 && failures[len - 1] == 0) {
         len--;
     }
+
     TROUPE_TRY(trp_durable_put_numbers(out, numbers, TRP_ARRAY_LEN(numbers)));
     return trp_buf_append(out, failures, len);
 }
@@ -564,6 +588,7 @@ troupe_err_t trp_window_save(trp_durable_topic_t *topic, trp_window_t *window, t
     if (!window->is_changed && !is_stopping) {
         return TROUPE_OK;
     }
+
     TROUPE_TRY(window_save_records(topic, window, name, is_stopping));
     if (!window->is_changed && topic->out.size == 0) {
         return TROUPE_OK;
@@ -595,6 +620,7 @@ troupe_err_t trp_window_restore(trp_window_t *window, trp_view_t body)
         window->high >= INT64_MAX) {
         return TROUPE_EBODY;
     }
+
     window->missed_at = window->high + 1;
     for (size_t i = 0; i < body.size; i++) {
         trp_window_item_t *item = trp_window_extend(window);
@@ -606,6 +632,7 @@ troupe_err_t trp_window_restore(trp_window_t *window, trp_view_t body)
             trp_window_set_state(item, TRP_WINDOW_DONE);
         }
     }
+
     trp_window_compact(window);
     return TROUPE_OK;
 }

@@ -47,7 +47,7 @@ typedef enum trp_window_state {
     TRP_WINDOW_DONE,        /* The next trp_window_compact removes the item. */
 } trp_window_state_t;
 
-/* The values of a item's `key` that are no hash. */
+/* The values of an item's `key` that are no hash. */
 enum { TRP_WINDOW_KEY_UNKNOWN, TRP_WINDOW_KEY_NONE };
 
 typedef struct trp_window_item {
@@ -184,7 +184,7 @@ uint64_t trp_window_backoff_ms(const trp_window_t *window, const trp_window_item
 
 /* NULL: the entry has no item. */
 trp_window_item_t *trp_window_find(const trp_window_t *window, uint64_t seq);
-/* Adds a item for the entry after `high`. The other items may move. NULL: no memory. */
+/* Adds an item for the entry after `high`. The other items may move. NULL: no memory. */
 trp_window_item_t *trp_window_extend(trp_window_t *window);
 /* Adds a copy of the item, for an entry that was postponed. The other items may move. ENOMEM. */
 troupe_err_t trp_window_insert(trp_window_t *window, const trp_window_item_t *item);
@@ -196,7 +196,7 @@ troupe_err_t trp_window_load(trp_window_t *window, trp_window_item_t *item, cons
 void trp_window_unload(trp_window_t *window, trp_window_item_t *item);
 /* An empty text removes the error. So does a lack of memory. */
 void trp_window_set_error(trp_window_item_t *item, trp_view_t text);
-/* These end a item, because its entry is postponed or finished. Follow them with trp_window_compact. */
+/* These end an item, because its entry is postponed or finished. Follow them with trp_window_compact. */
 void trp_window_release(trp_window_t *window, trp_window_item_t *item);
 void trp_window_finish(trp_window_t *window, trp_window_item_t *item);
 void trp_window_compact(trp_window_t *window);

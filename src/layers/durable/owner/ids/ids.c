@@ -91,11 +91,13 @@ trp_ids_record_t trp_ids_describe(const trp_durable_new_entry_t *entry)
     if (extras.id.size == 0) {
         return (trp_ids_record_t){0};
     }
+
     const trp_view_t parts[] = {inner.type, trp_durable_key(&extras), inner.body};
     uint64_t content = entry->delay_ms > 0 ? 1 : 0;
     for (size_t i = 0; i < TRP_ARRAY_LEN(parts); i++) {
         content = trp_hash_bytes(parts[i].data, parts[i].size, content);
     }
+
     return (trp_ids_record_t){.key = trp_hash_bytes(extras.id.data, extras.id.size, 0) | 1u,
                               .check = trp_hash_bytes(extras.id.data, extras.id.size, IDS_SEED),
                               .content = content | 1u};
@@ -132,6 +134,7 @@ const trp_ids_record_t *trp_ids_find(const trp_durable_topic_t *topic, const trp
     if (id->key == 0) {
         return nullptr;
     }
+
     const trp_ids_lookup_t *lookup = topic->ids.finished_lookup;
     const trp_ids_record_t *record = ids_find_in_memory(&topic->ids, id->key);
     if (record == nullptr && lookup != nullptr) {
@@ -147,6 +150,7 @@ troupe_err_t trp_ids_add(trp_durable_topic_t *topic, trp_ids_record_t record, ui
     if (record.key == 0) {
         return TROUPE_OK;
     }
+
     const uint64_t index = ids->added.size / sizeof(record);
     record.seq = seq;
     record.time_ms = trp_clock_wall_ms();
@@ -192,6 +196,7 @@ static troupe_err_t ids_write_block(trp_durable_topic_t *topic, const ids_block_
     trp_buf_clear(&topic->out);
     TROUPE_TRY(trp_buf_reserve(&topic->cell, block->len * IDS_RECORD_SIZE));
     TROUPE_TRY(trp_buf_reserve(&topic->out, block->len * sizeof(uint64_t)));
+
     for (const trp_ids_record_t *at = block->records; at < block->records + block->len; at++) {
         uint8_t *bytes = topic->cell.data + topic->cell.size;
         trp_store_le64(bytes + IDS_KEY, at->key);
@@ -202,6 +207,7 @@ static troupe_err_t ids_write_block(trp_durable_topic_t *topic, const ids_block_
         trp_store_le64(topic->out.data + topic->out.size, at->content);
         topic->out.size += sizeof(uint64_t);
     }
+
     return ids_put_block(topic, block, trp_buf_view(&topic->out), trp_buf_view(&topic->cell));
 }
 
@@ -214,10 +220,12 @@ static troupe_err_t ids_restore_block(trp_durable_ids_t *ids, const troupe_store
         (contents.size != 0 && contents.size != len * sizeof(uint64_t))) {
         return TROUPE_EBODY;
     }
+
     ids_block_t *block = ids_add_block(ids, trp_load_be64(row->name.data + 1), len);
     if (block == nullptr) {
         return TROUPE_ENOMEM;
     }
+
     for (size_t i = 0; i < len; i++) {
         const uint8_t *bytes = body.data + i * IDS_RECORD_SIZE;
         block->records[i] =
@@ -227,6 +235,7 @@ static troupe_err_t ids_restore_block(trp_durable_ids_t *ids, const troupe_store
                                .time_ms = trp_load_le64(bytes + IDS_TIME),
                                .content = contents.size != 0 ? trp_load_le64(contents.data + i * sizeof(uint64_t)) : 0};
     }
+
     return ids_index_block(ids, block);
 }
 
@@ -399,9 +408,11 @@ troupe_err_t trp_ids_lookup_begin(trp_durable_topic_t *topic, troupe_ref_t asker
     if (lookup == nullptr) {
         return TROUPE_ENOMEM;
     }
+
     *lookup = (trp_ids_lookup_t){.fn = fn, .asker = asker, .position = ids_position(topic), .size = request.size};
     trp_copy(lookup->request, request.data, request.size);
     trp_buf_init(&lookup->records, SIZE_MAX);
+
     trp_list_push_back(&topic->ids.lookups, &lookup->link);
     topic->ids.lookups_size += sizeof(*lookup) + lookup->size;
     *ret_lookup = lookup;
@@ -426,6 +437,7 @@ static troupe_err_t ids_lookup_keep(const trp_durable_topic_t *topic, trp_ids_lo
     if (!ids_is_recent(topic, record)) {
         return TROUPE_OK;
     }
+
     TROUPE_TRY(trp_buf_append(&lookup->records, record, sizeof(*record)));
     return trp_map_put(&lookup->by_key, record->key, index);
 }
@@ -435,6 +447,7 @@ troupe_err_t trp_ids_lookup_end(trp_durable_topic_t *topic, trp_ids_lookup_t *lo
     if (lookup->reads_len > 0) {
         return TROUPE_OK;
     }
+
     const trp_ids_lookup_t *outer = topic->ids.finished_lookup;
     topic->ids.finished_lookup = lookup;
     const troupe_err_t err = lookup->fn(topic, lookup->asker, trp_view_make(lookup->request, lookup->size));
@@ -486,6 +499,7 @@ troupe_err_t trp_ids_lookup_add(trp_durable_topic_t *topic, trp_ids_lookup_t *lo
     if (id.key == 0) {
         return TROUPE_OK;
     }
+
     const trp_ids_record_t *record = ids_find_in_memory(ids, id.key);
     if (record != nullptr) {
         return ids_lookup_keep(topic, lookup, record);
@@ -497,6 +511,7 @@ troupe_err_t trp_ids_lookup_add(trp_durable_topic_t *topic, trp_ids_lookup_t *lo
     if (lookup->pages.len > 0) {
         TROUPE_TRY(trp_map_put(&lookup->wanted, id.key, 1));
     }
+
     if (!ids_has_single_records(ids)) {
         return TROUPE_OK;
     }
@@ -533,6 +548,7 @@ void trp_ids_fini(trp_durable_topic_t *topic)
     TRP_LIST_FOREACH_SAFE (link, &ids->blocks) {
         trp_free(IDS_BLOCK_OF(link));
     }
+
     trp_runs_fini(topic);
     trp_map_fini(&ids->by_key);
     trp_buf_fini(&ids->added);

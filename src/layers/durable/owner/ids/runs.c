@@ -121,6 +121,7 @@ bool trp_runs_take_record(trp_view_t *page, trp_ids_record_t *ret_record)
     for (size_t i = 0; i < TRP_ARRAY_LEN(words); i++) {
         *words[i] = trp_load_le64(page->data + i * sizeof(uint64_t));
     }
+
     *page = trp_view_make(page->data + RUNS_RECORD_SIZE, page->size - RUNS_RECORD_SIZE);
     return true;
 }
@@ -205,6 +206,7 @@ static troupe_err_t runs_put_cell(trp_durable_topic_t *topic, const runs_run_t *
 troupe_err_t trp_runs_add(trp_durable_topic_t *topic, uint64_t position, const trp_ids_record_t *records, size_t len)
 {
     TRP_ASSERT(position > topic->ids.runs_position);
+
     runs_run_t *run = runs_create(topic, position, len / RUNS_IDS_PER_LINE + 1);
     if (run == nullptr) {
         return TROUPE_ENOMEM;
@@ -238,6 +240,7 @@ troupe_err_t trp_runs_restore(trp_durable_topic_t *topic, const troupe_store_row
     if (run == nullptr) {
         return TROUPE_ENOMEM;
     }
+
     run->head = head;
     memcpy(run->filter, body.data, body.size);
     return TROUPE_OK;
@@ -269,6 +272,7 @@ troupe_err_t trp_runs_expire(trp_durable_topic_t *topic)
         TROUPE_TRY(runs_delete(topic, runs_of(link)));
         deleted++;
     }
+
     return TROUPE_OK;
 }
 

@@ -77,6 +77,7 @@ static bool postpone_read_cell(const troupe_store_row_t *row, postpone_cell_t *r
     if (name.size != POSTPONE_NAME_SIZE || name.data[0] != TRP_DURABLE_CELL_POSTPONED) {
         return false;
     }
+
     postpone_cell_t cell = {.id = trp_load_be64(name.data + POSTPONE_ID),
                             .is_blocked = name.data[POSTPONE_KIND] == POSTPONE_BLOCKED,
                             .seq = trp_load_be64(name.data + POSTPONE_SEQ)};
@@ -144,6 +145,7 @@ static troupe_err_t postpone_restore_id(trp_durable_topic_t *topic, const troupe
     if (cursor == nullptr) {
         return TROUPE_EBODY;
     }
+
     trp_cursor_postponing_t *postponing = &cursor->postponing;
     TROUPE_TRY(trp_durable_cell_restore(row, TRP_DURABLE_LAYOUT(postpone_consumer_fields), postponing));
     cursor->window.postponed.id = postponing->stored_id;
@@ -161,6 +163,7 @@ troupe_err_t trp_postpone_restore(trp_durable_topic_t *topic, const troupe_store
     if (!postpone_read_cell(row, &cell) || cell.seq > topic->entries.last) {
         return TROUPE_EBODY;
     }
+
     trp_window_t *window = postpone_find_window(topic, cell.id);
     if (window == nullptr || cell.seq <= window->postponed.skipped) {
         topic->postponing.must_sweep = true;
@@ -192,11 +195,13 @@ troupe_err_t trp_postpone_save(trp_durable_topic_t *topic, trp_cursor_t *cursor)
         trp_postponed_fini(postponed);
         trp_postponed_init(postponed);
     }
+
     if (postponed->id != postponing->stored_id || postponed->skipped != postponing->stored_skipped) {
         postponing->stored_id = postponed->id;
         postponing->stored_skipped = postponed->skipped;
         TROUPE_TRY(postpone_save_id(topic, cursor));
     }
+
     return trp_postpone_sweep(topic);
 }
 
@@ -299,6 +304,7 @@ static troupe_err_t postpone_waiting(trp_durable_topic_t *topic, trp_cursor_t *c
             return trp_cursor_read(topic, cursor, items[i].seq, window->options.len);
         }
     }
+
     (void)trp_cursor_block(topic, cursor);
     troupe_err_t err = TROUPE_OK;
     for (size_t i = 0; i < len && err == TROUPE_OK; i++) {
@@ -312,6 +318,7 @@ static troupe_err_t postpone_waiting(trp_durable_topic_t *topic, trp_cursor_t *c
             err = postpone_item(topic, window, &items[i]);
         }
     }
+
     const uint64_t missed = window->missed; /* A postponed entry may still have to report these. */
     trp_window_compact(window);
     window->missed = missed;
@@ -337,10 +344,12 @@ static bool postpone_is_due(const trp_durable_topic_t *topic, trp_cursor_t *curs
     if (has_idle_worker && postpone_can_return(&window->postponed)) {
         return true;
     }
+
     /* A full store keeps its last room for the writes that can free some. */
     if (!postponing->is_allowed || window->high >= topic->entries.last || trp_journal_is_full(topic->self)) {
         return false;
     }
+
     const uint64_t now = troupe_now(topic->self);
     if (postponing->full_ns == 0 || window->high >= postponing->full_high + TROUPE_CONSUMER_WINDOW_MAX) {
         postponing->full_ns = now;
@@ -349,6 +358,7 @@ static bool postpone_is_due(const trp_durable_topic_t *topic, trp_cursor_t *curs
     if (trp_postponed_len(&window->postponed) > 0 || now >= postponing->full_ns + POSTPONE_PATIENCE_NS) {
         return true;
     }
+
     *wake_ns = trp_min(*wake_ns, postponing->full_ns + POSTPONE_PATIENCE_NS);
     return false;
 }
@@ -369,7 +379,6 @@ static troupe_err_t postpone_return_cell(const trp_durable_topic_t *topic, trp_w
         .state = cell->is_dead_letter ? TRP_WINDOW_DEAD_LETTER : TRP_WINDOW_DUE,
         .cause = (uint8_t)cell->cause};
     TROUPE_TRY(trp_window_insert(window, &item));
-
     trp_window_set_error(trp_window_find(window, cell->seq), cell->error);
     return TROUPE_OK;
 }
@@ -382,11 +391,13 @@ static troupe_err_t postpone_take_retries(trp_durable_topic_t *topic, trp_cursor
     uint64_t next_ms = UINT64_MAX;
     postpone_cell_t cell;
     cursor->postponing.due_len = 0;
+
     while (postpone_take_cell(&rows, &cell) && cell.id == postponed->id) {
         if (cell.due_ms > now_ms) {
             next_ms = cell.due_ms;
             break;
         }
+
         next_ms = is_full ? cell.due_ms : UINT64_MAX;
         cursor->postponing.due_len++;
         TROUPE_TRY(postpone_delete_cell(topic, &cell));
@@ -394,6 +405,7 @@ static troupe_err_t postpone_take_retries(trp_durable_topic_t *topic, trp_cursor
             TROUPE_TRY(postpone_return_cell(topic, &cursor->window, &cell));
         }
     }
+
     postponed->due_ms = next_ms;
     return postponed->retries.len == 0 || next_ms != UINT64_MAX ? TROUPE_OK : TROUPE_EBODY;
 }
@@ -409,6 +421,7 @@ static troupe_err_t postpone_take_queue(trp_durable_topic_t *topic, trp_cursor_t
             TROUPE_TRY(postpone_return_cell(topic, &cursor->window, &cell));
         }
     }
+
     trp_postponed_wake(postponed, read->key); /* The whole page may have expired meanwhile. */
     const trp_postponed_queue_t *queue = trp_map_get(&postponed->queue_of_key, read->key);
     return queue == nullptr || queue->first != read->first ? TROUPE_OK : TROUPE_EBODY;
@@ -422,6 +435,7 @@ static troupe_err_t postpone_take_page(troupe_actor_t *, void *state, trp_view_t
     if (cursor == nullptr) {
         return TROUPE_OK;
     }
+
     trp_cursor_postponing_t *postponing = &cursor->postponing;
     const trp_cursor_page_t *read = &postponing->reads[(uintptr_t)context % TRP_CURSOR_PAGES_MAX];
     TROUPE_TRY(read->key != 0 ? postpone_take_queue(topic, cursor, read, rows)
@@ -443,6 +457,7 @@ static troupe_err_t postpone_begin_read(trp_durable_topic_t *topic, trp_cursor_t
     if (read.key != 0) {
         from = (postpone_cell_t){from.id, .is_blocked = true, .seq = read.first, .key = read.key};
     }
+
     const uintptr_t context = cursor->id * TRP_CURSOR_PAGES_MAX + postponing->reads_len;
     postponing->reads[postponing->reads_len++] = read;
     postponing->returning_len += read.len;
@@ -464,6 +479,7 @@ static bool postpone_has_earlier_entry(const trp_window_t *window, const trp_pos
             return true;
         }
     }
+
     const uint64_t *retry = trp_map_find(&window->postponed.retry_of_key, queue->key);
     return retry != nullptr && *retry < queue->first;
 }
@@ -478,12 +494,14 @@ static troupe_err_t postpone_return(trp_durable_topic_t *topic, trp_cursor_t *cu
     if (window->high < topic->entries.last) {
         room = (room + 1) / 2;
     }
+
     /* A page of retries is only about as long as the last one was useful. */
     if (room > 0 && postponed->retries.len > 0 && postponed->due_ms <= trp_clock_wall_ms()) {
         const size_t len = trp_min((room + 1) / 2, 2 * (size_t)postponing->due_len + 2);
         TROUPE_TRY(
             postpone_begin_read(topic, cursor, (trp_cursor_page_t){.first = postponed->due_ms, .len = (uint32_t)len}));
     }
+
     /* If many keys wait, long pages would fill the window with entries that must leave it again. */
     const size_t share = trp_min(room / (postponed->queue_of_key.len + 1), POSTPONE_QUEUE_PAGE_LEN);
     while (postponing->returning_len < room && postponing->reads_len < TRP_CURSOR_PAGES_MAX &&
@@ -496,6 +514,7 @@ static troupe_err_t postpone_return(trp_durable_topic_t *topic, trp_cursor_t *cu
                 topic, cursor, (trp_cursor_page_t){.key = queue->key, .first = queue->first, .len = (uint32_t)len}));
         }
     }
+
     return TROUPE_OK;
 }
 
@@ -507,6 +526,7 @@ troupe_err_t trp_postpone_serve(trp_durable_topic_t *topic, trp_cursor_t *cursor
     if (cursor->postponing.reads_len > 0) {
         return TROUPE_OK;
     }
+
     if ((has_idle_worker || cursor->postponing.is_crowded) &&
         postpone_is_due(topic, cursor, has_idle_worker, wake_ns)) {
         TROUPE_TRY(postpone_waiting(topic, cursor, has_idle_worker));
@@ -514,11 +534,13 @@ troupe_err_t trp_postpone_serve(trp_durable_topic_t *topic, trp_cursor_t *cursor
     if (trp_postponed_len(postponed) == 0) {
         return TROUPE_OK;
     }
+
     const uint64_t now_ms = trp_clock_wall_ms();
     if (postponed->retries.len > 0 && postponed->due_ms > now_ms) {
         *wake_ns =
             trp_min(*wake_ns, trp_clock_add(troupe_now(topic->self), trp_clock_from_ms(postponed->due_ms - now_ms)));
     }
+
     TROUPE_TRY(postpone_return(topic, cursor));
     return cursor->waiters_len > 0 ? trp_cursor_fill(topic, cursor) : TROUPE_OK;
 }

@@ -47,6 +47,7 @@ troupe_err_t trp_postponed_add_blocked(trp_postponed_t *postponed, uint64_t seq,
         *queue = (trp_postponed_queue_t){.key = key, .first = seq, .last = seq};
         trp_list_push_back(&postponed->ready, &queue->ready);
     }
+
     queue->first = trp_min(queue->first, seq);
     queue->last = trp_max(queue->last, seq);
     return trp_seq_set_add(&postponed->blocked, seq);
@@ -74,6 +75,7 @@ bool trp_postponed_take_blocked(trp_postponed_t *postponed, uint64_t seq, uint64
     if (queue == nullptr || !trp_seq_set_remove(&postponed->blocked, seq)) {
         return false;
     }
+
     queue->first = seq + 1;
     if (queue->first > queue->last) {
         postponed_remove_queue(postponed, queue);
@@ -110,10 +112,12 @@ static void postponed_free_keys(trp_postponed_t *postponed)
             err = trp_map_put(&kept, entry->key, entry->value);
         }
     }
+
     if (err != TROUPE_OK) {
         trp_map_fini(&kept);
         return;
     }
+
     trp_map_fini(&postponed->retry_of_key);
     postponed->retry_of_key = kept;
 }
@@ -122,6 +126,7 @@ static void postponed_cut_queues(trp_postponed_t *postponed, uint64_t expired)
 {
     trp_list_t empty;
     trp_list_init(&empty);
+
     TRP_MAP_FOREACH (entry, &postponed->queue_of_key) {
         trp_postponed_queue_t *queue = (void *)(uintptr_t)entry->value;
         queue->first = trp_max(queue->first, expired + 1);
@@ -130,6 +135,7 @@ static void postponed_cut_queues(trp_postponed_t *postponed, uint64_t expired)
             trp_list_push_back(&empty, &queue->ready);
         }
     }
+
     TRP_LIST_FOREACH_SAFE (link, &empty) {
         postponed_remove_queue(postponed, TRP_CONTAINER_OF(link, trp_postponed_queue_t, ready));
     }
@@ -140,6 +146,7 @@ uint64_t trp_postponed_skip(trp_postponed_t *postponed, uint64_t expired)
     if (trp_postponed_lowest(postponed) > expired) {
         return 0;
     }
+
     const uint64_t len =
         trp_seq_set_remove_up_to(&postponed->retries, expired) + trp_seq_set_remove_up_to(&postponed->blocked, expired);
     postponed->skipped = expired;

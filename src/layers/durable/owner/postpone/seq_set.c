@@ -32,6 +32,7 @@ static uint64_t seq_set_find_next(const trp_seq_set_t *set)
             return seq_set_lowest_of(key, *word);
         }
     }
+
     uint64_t lowest = UINT64_MAX;
     TRP_MAP_FOREACH (entry, &set->words) {
         lowest = trp_min(lowest, seq_set_lowest_of(entry->key, entry->value));
@@ -56,6 +57,7 @@ troupe_err_t trp_seq_set_add(trp_seq_set_t *set, uint64_t seq)
     const uint64_t *found = trp_map_find(&set->words, seq_set_key(seq));
     const uint64_t word = found != nullptr ? *found : 0;
     TROUPE_TRY(trp_map_put(&set->words, seq_set_key(seq), word | seq_set_bit(seq)));
+
     set->lowest = trp_min(trp_seq_set_lowest(set), seq);
     if ((word & seq_set_bit(seq)) == 0) {
         set->len++;
@@ -69,6 +71,7 @@ bool trp_seq_set_remove(trp_seq_set_t *set, uint64_t seq)
     if (word == nullptr || (*word & seq_set_bit(seq)) == 0) {
         return false;
     }
+
     *word &= ~seq_set_bit(seq);
     if (*word == 0) {
         (void)trp_map_remove(&set->words, seq_set_key(seq), nullptr);
