@@ -11,11 +11,10 @@
 
 troupe_err_t trp_durable_put_numbers(trp_buf_t *out, const uint64_t *numbers, size_t len)
 {
-    troupe_err_t err = TROUPE_OK;
-    for (size_t i = 0; i < len && err == TROUPE_OK; i++) {
-        err = trp_buf_append_varint(out, numbers[i]);
+    for (size_t i = 0; i < len; i++) {
+        TROUPE_TRY(trp_buf_append_varint(out, numbers[i]));
     }
-    return err;
+    return TROUPE_OK;
 }
 
 bool trp_durable_take_numbers(trp_view_t *in, uint64_t *const *numbers, size_t len)
@@ -33,12 +32,13 @@ troupe_err_t trp_durable_put_entry(trp_buf_t *out, const trp_durable_entry_t *en
 {
     const uint64_t numbers[] = {entry->seq,      entry->time_ms,    entry->missed,
                                 entry->failures, entry->origin_seq, entry->version};
+    TROUPE_TRY(trp_durable_put_numbers(out, numbers, TRP_ARRAY_LEN(numbers)));
+
     const trp_view_t blocks[] = {entry->consumer, entry->type, entry->body};
-    troupe_err_t err = trp_durable_put_numbers(out, numbers, TRP_ARRAY_LEN(numbers));
-    for (size_t i = 0; i < TRP_ARRAY_LEN(blocks) && err == TROUPE_OK; i++) {
-        err = trp_buf_append_block(out, blocks[i].data, blocks[i].size);
+    for (size_t i = 0; i < TRP_ARRAY_LEN(blocks); i++) {
+        TROUPE_TRY(trp_buf_append_block(out, blocks[i].data, blocks[i].size));
     }
-    return err;
+    return TROUPE_OK;
 }
 
 bool trp_durable_take_entry(trp_view_t *in, trp_durable_entry_t *ret_entry)
@@ -47,8 +47,10 @@ bool trp_durable_take_entry(trp_view_t *in, trp_durable_entry_t *ret_entry)
     trp_durable_entry_t entry;
     uint64_t *const numbers[] = {&entry.seq,      &entry.time_ms,    &entry.missed,
                                  &entry.failures, &entry.origin_seq, &entry.version};
-    if (!trp_durable_take_numbers(&rest, numbers, TRP_ARRAY_LEN(numbers)) ||
-        trp_view_take_block(&rest, TROUPE_DURABLE_NAME_SIZE_MAX, &entry.consumer) != TROUPE_OK ||
+    if (!trp_durable_take_numbers(&rest, numbers, TRP_ARRAY_LEN(numbers))) {
+        return false;
+    }
+    if (trp_view_take_block(&rest, TROUPE_DURABLE_NAME_SIZE_MAX, &entry.consumer) != TROUPE_OK ||
         trp_view_take_block(&rest, TROUPE_TYPE_NAME_SIZE_MAX, &entry.type) != TROUPE_OK ||
         trp_view_take_block(&rest, TRP_DURABLE_WRAPPED_SIZE_MAX, &entry.body) != TROUPE_OK) {
         return false;
@@ -81,30 +83,42 @@ bool trp_durable_take_new_entry(trp_view_t *in, trp_durable_new_entry_t *ret_ent
 
 /* ---- wrappers -------------------------------------------------------------------------------- */
 
+static troupe_err_t entry_put_wrapper(trp_buf_t *out, const trp_durable_extras_t *extras,
+                                      const trp_durable_entry_t *entry)
+{
+    TROUPE_TRY(trp_buf_append_block(out, extras->id.data, extras->id.size));
+    TROUPE_TRY(trp_buf_append_block(out, extras->headers.data, extras->headers.size));
+    return trp_durable_put_entry(out, entry);
+}
+
 troupe_err_t trp_durable_wrap(trp_buf_t *out, const trp_durable_extras_t *extras, trp_durable_entry_t *entry)
 {
     trp_buf_clear(out);
-    troupe_err_t err = trp_buf_append_block(out, extras->id.data, extras->id.size);
-    if (err == TROUPE_OK) {
-        err = trp_buf_append_block(out, extras->headers.data, extras->headers.size);
-    }
-    if (err == TROUPE_OK) {
-        err = trp_durable_put_entry(out, entry);
-    }
+    const troupe_err_t err = entry_put_wrapper(out, extras, entry);
     *entry = (trp_durable_entry_t){.type = trp_view_from_string(TRP_DURABLE_WRAPPER), .body = trp_buf_view(out)};
-    return err == TROUPE_OK && out->size > TRP_DURABLE_WRAPPED_SIZE_MAX ? TROUPE_ETOOBIG : err;
+
+    if (err == TROUPE_OK && out->size > TRP_DURABLE_WRAPPED_SIZE_MAX) {
+        return TROUPE_ETOOBIG;
+    }
+    return err;
 }
 
 trp_durable_extras_t trp_durable_unwrap(trp_durable_entry_t *entry)
 {
-    trp_durable_extras_t extras;
-    trp_durable_entry_t inner;
+    if (!trp_view_equal_string(entry->type, TRP_DURABLE_WRAPPER)) {
+        return (trp_durable_extras_t){};
+    }
+
     trp_view_t in = entry->body;
-    if (!trp_view_equal_string(entry->type, TRP_DURABLE_WRAPPER) ||
-        trp_view_take_block(&in, TROUPE_ENTRY_ID_SIZE_MAX, &extras.id) != TROUPE_OK ||
-        trp_view_take_block(&in, 2 * (size_t)TROUPE_ENTRY_HEADERS_SIZE_MAX, &extras.headers) != TROUPE_OK ||
-        !trp_durable_take_entry(&in, &inner) || inner.body.size > TROUPE_DURABLE_BODY_SIZE_MAX) {
-        return (trp_durable_extras_t){0};
+    trp_durable_extras_t extras;
+    if (trp_view_take_block(&in, TROUPE_ENTRY_ID_SIZE_MAX, &extras.id) != TROUPE_OK ||
+        trp_view_take_block(&in, 2 * (size_t)TROUPE_ENTRY_HEADERS_SIZE_MAX, &extras.headers) != TROUPE_OK) {
+        return (trp_durable_extras_t){};
+    }
+
+    trp_durable_entry_t inner;
+    if (!trp_durable_take_entry(&in, &inner) || inner.body.size > TROUPE_DURABLE_BODY_SIZE_MAX) {
+        return (trp_durable_extras_t){};
     }
 
     entry->version = inner.version;

@@ -80,7 +80,8 @@ static inline trp_view_t trp_durable_view(troupe_text_t text)
 
 static inline troupe_text_t trp_durable_text(trp_view_t view)
 {
-    return (troupe_text_t){.data = view.size > 0 ? (const char *)view.data : "", .size = view.size};
+    const char *data = view.size > 0 ? (const char *)view.data : "";
+    return (troupe_text_t){.data = data, .size = view.size};
 }
 
 #endif

@@ -48,61 +48,56 @@ static troupe_err_t lease_settle(troupe_node_t *node, const troupe_consumer_opti
                                  const lease_verdict_t *given, uint32_t timeout_ms)
 {
     TRP_DEFER_CANCEL();
-    trp_worker_t worker = {0};
+    TRP_CLEANUP(trp_worker_fini) trp_worker_t worker = {};
     trp_durable_frame_t frame;
-    trp_durable_answer_t answer = {0};
-    troupe_err_t err = lease_prepare_verdict(&worker, node, options, given, &frame);
-    if (err == TROUPE_OK) {
-        err = trp_durable_client_open(&worker.client, &worker.inbox);
-    }
-    if (err == TROUPE_OK) {
-        err = trp_durable_client_call(&worker.client, worker.inbox, &frame,
-                                      trp_clock_now() + trp_clock_from_ms(timeout_ms), &answer);
-        troupe_letter_free(&answer.letter);
-        troupe_inbox_close(&worker.inbox);
-    }
-    trp_worker_fini(&worker);
+    TROUPE_TRY(lease_prepare_verdict(&worker, node, options, given, &frame));
+    TROUPE_TRY(trp_durable_client_open(&worker.client, &worker.inbox));
+
+    trp_durable_answer_t answer = {};
+    const troupe_err_t err = trp_durable_client_call(&worker.client, worker.inbox, &frame,
+                                                     trp_clock_now() + trp_clock_from_ms(timeout_ms), &answer);
+    troupe_letter_free(&answer.letter);
+    troupe_inbox_close(&worker.inbox);
     return err;
 }
 
 static troupe_err_t lease_tell(troupe_actor_t *self, const troupe_consumer_options_t *options,
                                const lease_verdict_t *given)
 {
-    trp_worker_t worker = {0};
-    trp_durable_frame_t frame;
     if (!trp_is_here(self)) {
         return trp_here_error(self);
     }
-    troupe_err_t err = lease_prepare_verdict(&worker, troupe_actor_node(self), options, given, &frame);
-    if (err == TROUPE_OK) {
-        err = trp_durable_client_send(self, &worker.client, &frame, nullptr);
-    }
-    trp_worker_fini(&worker);
-    return err;
+
+    TRP_CLEANUP(trp_worker_fini) trp_worker_t worker = {};
+    trp_durable_frame_t frame;
+    TROUPE_TRY(lease_prepare_verdict(&worker, troupe_actor_node(self), options, given, &frame));
+    return trp_durable_client_send(self, &worker.client, &frame, nullptr);
 }
 
 troupe_err_t troupe_consumer_settle(troupe_node_t *node, const troupe_consumer_options_t *options, troupe_lease_t lease,
                                     troupe_lease_verdict_t verdict, uint32_t timeout_ms)
 {
-    return lease_settle(node, options, &(lease_verdict_t){lease, verdict, .value = nullptr}, timeout_ms);
+    return lease_settle(node, options, &(lease_verdict_t){.lease = lease, .verdict = verdict}, timeout_ms);
 }
 
 troupe_err_t troupe_consumer_settle_with(troupe_node_t *node, const troupe_consumer_options_t *options,
                                          troupe_lease_t lease, const troupe_job_value_t *value, uint32_t timeout_ms)
 {
     TRP_REFUSE_NULL(node, value);
-    return lease_settle(node, options, &(lease_verdict_t){lease, TROUPE_LEASE_DONE, .value = value}, timeout_ms);
+    const lease_verdict_t given = {.lease = lease, .verdict = TROUPE_LEASE_DONE, .value = value};
+    return lease_settle(node, options, &given, timeout_ms);
 }
 
 troupe_err_t troupe_consumer_tell(troupe_actor_t *self, const troupe_consumer_options_t *options, troupe_lease_t lease,
                                   troupe_lease_verdict_t verdict)
 {
-    return lease_tell(self, options, &(lease_verdict_t){lease, verdict, .value = nullptr});
+    return lease_tell(self, options, &(lease_verdict_t){.lease = lease, .verdict = verdict});
 }
 
 troupe_err_t troupe_consumer_tell_with(troupe_actor_t *self, const troupe_consumer_options_t *options,
                                        troupe_lease_t lease, const troupe_job_value_t *value)
 {
     TRP_REFUSE_NULL(self, value);
-    return lease_tell(self, options, &(lease_verdict_t){lease, TROUPE_LEASE_DONE, .value = value});
+    const lease_verdict_t given = {.lease = lease, .verdict = TROUPE_LEASE_DONE, .value = value};
+    return lease_tell(self, options, &given);
 }

@@ -137,9 +137,10 @@ void trp_patience_watch(trp_patience_t *patience, trp_dispatcher_t *d, uint64_t 
         return;
     }
 
+    const uint64_t worker = frame->op == TRP_DURABLE_FETCH ? frame->fetch.worker : 0;
     *watch = (patience_watch_t){.alarm.fn = patience_on_timeout,
                                 .ask = ask,
-                                .worker = frame->op == TRP_DURABLE_FETCH ? frame->fetch.worker : 0,
+                                .worker = worker,
                                 .consumer = trp_view_make(watch->names + topic.size, frame->consumer.size),
                                 .request = *request};
     trp_copy(watch->names, topic.data, topic.size);

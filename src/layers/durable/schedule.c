@@ -41,14 +41,16 @@ static const char *schedule_find_fault(const troupe_schedule_options_t *options,
     if (trp_max(form->delay_ms, form->every_ms) > TROUPE_ENTRY_DELAY_MAX_MS) {
         return "a schedule's delay or period is at most 366 days";
     }
-    return form->at_ms > TRP_DURABLE_TIME_MAX_MS ? "a schedule's time is after the year 9999" : nullptr;
+    if (form->at_ms > TRP_DURABLE_TIME_MAX_MS) {
+        return "a schedule's time is after the year 9999";
+    }
+    return nullptr;
 }
 
 /* Also loads the zone's rules. */
 static troupe_err_t schedule_check(const troupe_schedule_options_t *options, const trp_durable_schedule_t *form,
                                    trp_buf_t *rules, troupe_problem_t *problem)
 {
-    char shown[64];
     const char *fault = schedule_find_fault(options, form);
     if (fault != nullptr) {
         (void)trp_text_copy(problem->text, sizeof(problem->text), fault);
@@ -58,11 +60,16 @@ static troupe_err_t schedule_check(const troupe_schedule_options_t *options, con
     if (form->cron.size > 0) {
         TROUPE_TRY(trp_cron_parse(form->cron, &(trp_cron_t){0}, problem));
     }
-    const troupe_err_t err =
-        form->zone.size > 0 ? trp_zone_load(options->zone, (int64_t)(trp_clock_wall_ms() / 1000), rules) : TROUPE_OK;
+    if (form->zone.size == 0) {
+        return TROUPE_OK;
+    }
+
+    const troupe_err_t err = trp_zone_load(options->zone, (int64_t)(trp_clock_wall_ms() / 1000), rules);
     if (err != TROUPE_ENOENT) {
         return err;
     }
+
+    char shown[64];
     (void)trp_text_format(problem->text, sizeof(problem->text),
                           "the zone \"%s\" is unknown; give a name such as Europe/Berlin, on a "
                           "machine with the package tzdata; older names such as US/Eastern may need tzdata-legacy",
@@ -77,13 +84,15 @@ static troupe_err_t schedule_encode(troupe_node_t *node, const troupe_schedule_o
     TRP_CLEANUP(trp_buf_fini) trp_buf_t scratch = {.limit = TRP_DURABLE_FRAME_SIZE_MAX};
     const troupe_entry_options_t extras = {
         .headers = options->headers, .headers_len = options->headers_len, .key = options->key};
-    const trp_typed_body_t body = {.type = options->type.id != 0 ? options->type : TROUPE_TYPE_BYTES,
-                                   .data = options->body,
-                                   .size = options->body_size};
+    const troupe_type_t type = options->type.id != 0 ? options->type : TROUPE_TYPE_BYTES;
+    const trp_typed_body_t body = {.type = type, .data = options->body, .size = options->body_size};
     TROUPE_TRY(trp_producer_encode(node, &extras, &body, nullptr, &scratch, out));
 
     trp_view_t bytes = trp_buf_view(out);
-    return trp_durable_take_entry(&bytes, ret_entry) ? TROUPE_OK : TROUPE_ETOOBIG;
+    if (!trp_durable_take_entry(&bytes, ret_entry)) {
+        return TROUPE_ETOOBIG;
+    }
+    return TROUPE_OK;
 }
 
 static troupe_err_t schedule_set(troupe_node_t *node, const troupe_schedule_options_t *options, uint32_t timeout_ms,
@@ -124,9 +133,10 @@ troupe_err_t troupe_schedule_set(troupe_node_t *node, const troupe_schedule_opti
                                  uint64_t *ret_next_ms, troupe_problem_t *ret_problem)
 {
     TRP_DEFER_CANCEL();
-    troupe_problem_t problem = {""};
     TRP_REFUSE_UNUSABLE(node);
     TRP_REFUSE_IF(node, !TRP_SIZED_IS_VALID(options), TRP_RULE_SIZED(options));
+
+    troupe_problem_t problem = {.text = ""};
     const troupe_err_t err = schedule_set(node, options, timeout_ms, ret_next_ms, &problem);
     if (ret_problem != nullptr) {
         *ret_problem = problem;
@@ -148,7 +158,10 @@ troupe_err_t troupe_schedule_cancel(troupe_node_t *node, const char *topic, cons
 
     const trp_durable_frame_t frame = {.op = TRP_DURABLE_CANCEL, .named.name = trp_view_from_string(name)};
     TROUPE_TRY(trp_reader_call(&reader, &frame));
-    return reader.answer.frame.deleted.has_existed ? TROUPE_OK : TROUPE_ENOENT;
+    if (!reader.answer.frame.deleted.has_existed) {
+        return TROUPE_ENOENT;
+    }
+    return TROUPE_OK;
 }
 
 typedef struct schedule_listing {
@@ -184,7 +197,7 @@ troupe_err_t troupe_schedule_list(troupe_node_t *node, const char *topic, uint32
     schedule_listing_t listing = {.fn = fn, .context = context};
     trp_durable_delivery_t delivery = {.fn = schedule_give, .context = &listing, .topic = topic};
     uint8_t after[TROUPE_DURABLE_NAME_SIZE_MAX];
-    trp_durable_frame_t frame = {.op = TRP_DURABLE_SCHEDULES, .named.name = {after, 0}};
+    trp_durable_frame_t frame = {.op = TRP_DURABLE_SCHEDULES, .named.name = {.data = after, .size = 0}};
     TROUPE_TRY(trp_reader_open(&reader, node, topic, timeout_ms));
 
     do {

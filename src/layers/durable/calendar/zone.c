@@ -44,13 +44,21 @@ static troupe_err_t zone_add(const zone_writer_t *writer, int64_t time_s, int64_
     return trp_buf_append_varint(writer->rules, (uint64_t)(offset_s + ZONE_BIAS_S));
 }
 
+/* False: the rules end, or are malformed. */
+static bool zone_take_rule(trp_view_t *rules, uint64_t *start_s, uint64_t *offset_s)
+{
+    if (trp_view_take_varint(rules, start_s) != TROUPE_OK || *start_s >= ZONE_TIME_MAX_S) {
+        return false;
+    }
+    return trp_view_take_varint(rules, offset_s) == TROUPE_OK && *offset_s < 2 * ZONE_BIAS_S;
+}
+
 trp_zone_span_t trp_zone_span(trp_view_t rules, int64_t time_s)
 {
     trp_zone_span_t span = {.end_s = INT64_MAX};
     uint64_t start_s = 0;
     uint64_t offset_s = 0;
-    while (trp_view_take_varint(&rules, &start_s) == TROUPE_OK && start_s < ZONE_TIME_MAX_S &&
-           trp_view_take_varint(&rules, &offset_s) == TROUPE_OK && offset_s < 2 * ZONE_BIAS_S) {
+    while (zone_take_rule(&rules, &start_s, &offset_s)) {
         if ((int64_t)start_s > time_s) {
             span.end_s = (int64_t)start_s;
             break;
@@ -88,28 +96,42 @@ static bool zone_skip(const char **at, char wanted)
 static int zone_take_number(const char **at)
 {
     int value = 0;
-    for (int i = 0; i < 3 && **at >= '0' && **at <= '9'; i++, ++*at) {
+    for (int i = 0; i < 3 && **at >= '0' && **at <= '9'; i++) {
         value = 10 * value + **at - '0';
+        (*at)++;
     }
     return value;
 }
 
 static int64_t zone_take_time(const char **at)
 {
-    const int sign = zone_skip(at, '-') ? -1 : 1;
+    const bool is_negative = zone_skip(at, '-');
     (void)zone_skip(at, '+');
 
     int64_t time_s = zone_take_number(at) * ZONE_HOUR_S;
     for (int64_t unit_s = 60; unit_s > 0 && zone_skip(at, ':'); unit_s /= 60) {
         time_s += zone_take_number(at) * unit_s;
     }
-    return sign * time_s;
+    return is_negative ? -time_s : time_s;
 }
 
 static void zone_skip_name(const char **at)
 {
-    *at += **at == '<' ? strcspn(*at, ">") : strspn(*at, ZONE_LETTERS);
+    if (**at == '<') {
+        *at += strcspn(*at, ">");
+    } else {
+        *at += strspn(*at, ZONE_LETTERS);
+    }
     (void)zone_skip(at, '>');
+}
+
+/* 0 if no dot follows. */
+static int zone_take_dotted_number(const char **at)
+{
+    if (!zone_skip(at, '.')) {
+        return 0;
+    }
+    return zone_take_number(at);
 }
 
 /* Returns the local time of the change in that year, which counts from 1900. */
@@ -117,9 +139,12 @@ static int64_t zone_take_change(const char **at, int year)
 {
     struct tm date = {.tm_year = year, .tm_mday = 1};
     if (zone_skip(at, 'M')) { /* A month, a week of which 5 is the last, and a weekday. */
-        const int month = date.tm_mon = zone_take_number(at) - 1;
-        const int week = zone_skip(at, '.') ? zone_take_number(at) : 0;
-        const int weekday = zone_skip(at, '.') ? zone_take_number(at) : 0;
+        const int month = zone_take_number(at) - 1;
+        const int week = zone_take_dotted_number(at);
+        const int weekday = zone_take_dotted_number(at);
+
+        /* timegm normalizes the date, and sets its weekday. */
+        date.tm_mon = month;
         (void)timegm(&date);
         date.tm_mday += (weekday - date.tm_wday + 7) % 7 + 7 * (week - 1);
         (void)timegm(&date);
@@ -135,7 +160,12 @@ static int64_t zone_take_change(const char **at, int year)
     } else {
         date.tm_mday += zone_take_number(at);
     }
-    return timegm(&date) + (zone_skip(at, '/') ? zone_take_time(at) : 2 * ZONE_HOUR_S);
+
+    int64_t time_s = 2 * ZONE_HOUR_S;
+    if (zone_skip(at, '/')) {
+        time_s = zone_take_time(at);
+    }
+    return timegm(&date) + time_s;
 }
 
 /* `offsets_s` are those of standard time and of daylight saving time. */
@@ -155,21 +185,31 @@ static troupe_err_t zone_add_year(const zone_writer_t *writer, const char *at, i
             TROUPE_TRY(zone_add(writer, starts_s[i % 2], offsets_s[i % 2]));
         }
     }
-    return *at == '\0' ? TROUPE_OK : TROUPE_EPROTOCOL;
+
+    if (*at != '\0') {
+        return TROUPE_EPROTOCOL;
+    }
+    return TROUPE_OK;
 }
 
 static troupe_err_t zone_add_line(const zone_writer_t *writer, const char *at)
 {
     int64_t offsets_s[2];
-    struct tm today;
     zone_skip_name(&at);
     offsets_s[0] = -zone_take_time(&at);
+
+    struct tm today;
     if (*at == '\0' || gmtime_r(&(time_t){writer->from_s}, &today) == nullptr) {
         return TROUPE_OK;
     }
 
     zone_skip_name(&at);
-    offsets_s[1] = *at == ',' ? offsets_s[0] + ZONE_HOUR_S : -zone_take_time(&at);
+    if (*at == ',') {
+        offsets_s[1] = offsets_s[0] + ZONE_HOUR_S;
+    } else {
+        offsets_s[1] = -zone_take_time(&at);
+    }
+
     for (int year = today.tm_year - 1; year <= today.tm_year + TRP_ZONE_YEARS; year++) {
         TROUPE_TRY(zone_add_year(writer, at, year, offsets_s));
     }
@@ -189,8 +229,9 @@ static troupe_err_t zone_take_block(trp_view_t *file, size_t time_size, zone_blo
 {
     enum { UT_FLAGS, STANDARD_FLAGS, LEAP_SECONDS, TIMES, TYPES, LETTERS, COUNTS };
     const uint8_t *bytes = nullptr;
-    size_t lens[COUNTS];
     TROUPE_TRY(trp_view_take(file, ZONE_HEADER_SIZE, &bytes));
+
+    size_t lens[COUNTS];
     for (size_t i = 0; i < COUNTS; i++) {
         lens[i] = trp_load_be32(bytes + ZONE_HEADER_SIZE - (COUNTS - i) * sizeof(uint32_t));
     }
@@ -209,7 +250,6 @@ troupe_err_t trp_zone_parse(trp_view_t file, int64_t now_s, trp_buf_t *rules)
 {
     zone_writer_t writer = {.rules = rules, .from_s = now_s - 2 * TRP_ZONE_DAY_S, .listed_s = INT64_MIN};
     zone_block_t block;
-    char line[ZONE_LINE_SIZE] = "";
     TROUPE_TRY(zone_take_block(&file, sizeof(int32_t), &block));
     TROUPE_TRY(zone_take_block(&file, sizeof(int64_t), &block));
     TROUPE_TRY(zone_add(&writer, INT64_MIN, (int32_t)trp_load_be32(block.types.data)));
@@ -222,6 +262,8 @@ troupe_err_t trp_zone_parse(trp_view_t file, int64_t now_s, trp_buf_t *rules)
         writer.listed_s = (int64_t)trp_load_be64(block.times.data + i * sizeof(int64_t));
         TROUPE_TRY(zone_add(&writer, writer.listed_s, (int32_t)trp_load_be32(block.types.data + type_at)));
     }
+
+    char line[ZONE_LINE_SIZE] = "";
     if (file.size < 2 || file.size > sizeof(line)) {
         return TROUPE_EPROTOCOL;
     }
@@ -233,22 +275,30 @@ troupe_err_t trp_zone_parse(trp_view_t file, int64_t now_s, trp_buf_t *rules)
 /* A name has no dots, so it cannot leave the folder. */
 troupe_err_t trp_zone_load(const char *name, int64_t now_s, trp_buf_t *rules)
 {
-    const char *folder = getenv("TZDIR"); /* NOLINT(concurrency-mt-unsafe): as libc reads it. */
-    char path[PATH_MAX];
-    char *bytes = nullptr;
-    size_t size = 0;
     if (strcmp(name, "UTC") == 0) {
         return TROUPE_OK;
     }
     if (name[strspn(name, ZONE_LETTERS "0123456789/_+-")] != '\0') {
         return TROUPE_ENOENT;
     }
-    (void)trp_text_format(path, sizeof(path), "%s/%s", folder != nullptr && folder[0] != '\0' ? folder : ZONE_FOLDER,
-                          name);
+
+    const char *folder = getenv("TZDIR"); /* NOLINT(concurrency-mt-unsafe): as libc reads it. */
+    if (folder == nullptr || folder[0] == '\0') {
+        folder = ZONE_FOLDER;
+    }
+    char path[PATH_MAX];
+    (void)trp_text_format(path, sizeof(path), "%s/%s", folder, name);
+
+    char *bytes = nullptr;
+    size_t size = 0;
     troupe_err_t err = trp_file_read(path, ZONE_FILE_SIZE_MAX, &bytes, &size);
     if (err == TROUPE_OK) {
         err = trp_zone_parse(trp_view_make(bytes, size), now_s, rules);
     }
     trp_free(bytes);
-    return err == TROUPE_OK || err == TROUPE_ENOMEM ? err : TROUPE_ENOENT;
+
+    if (err == TROUPE_OK || err == TROUPE_ENOMEM) {
+        return err;
+    }
+    return TROUPE_ENOENT;
 }

@@ -19,8 +19,9 @@ static trp_durable_receipt_t append_judge(const trp_durable_new_entry_t *entry, 
 {
     const bool is_same = first->content == 0 || first->content == id->content;
     const bool is_delayed = entry->delay_ms > 0 || (first->seq & TRP_IDS_DELAYED) != 0;
-    return (trp_durable_receipt_t){.seq = is_delayed ? TROUPE_DURABLE_END : first->seq,
-                                   .outcome = is_same ? TRP_DURABLE_DUPLICATE : TRP_DURABLE_ID_IN_USE};
+    const uint64_t seq = is_delayed ? TROUPE_DURABLE_END : first->seq;
+    const uint64_t outcome = is_same ? TRP_DURABLE_DUPLICATE : TRP_DURABLE_ID_IN_USE;
+    return (trp_durable_receipt_t){.seq = seq, .outcome = outcome};
 }
 
 /* A flush only tells that some entry was refused, and nobody waits for a delayed one. */
@@ -92,8 +93,9 @@ trp_durable_receipt_t trp_durable_append_recall(const trp_durable_topic_t *topic
     const trp_ids_record_t *first = trp_ids_find(topic, &id);
     if (first != nullptr) {
         const trp_durable_receipt_t receipt = append_judge(entry, &id, first);
-        if (receipt.outcome == TRP_DURABLE_ID_IN_USE ||
-            first->seq != (is_delayed ? TRP_IDS_DELAYED | next->serial : next->seq)) {
+        /* The record is the entry's own if it has the number that the entry would have got. */
+        const uint64_t own_seq = is_delayed ? TRP_IDS_DELAYED | next->serial : next->seq;
+        if (receipt.outcome == TRP_DURABLE_ID_IN_USE || first->seq != own_seq) {
             return receipt;
         }
     }
@@ -102,7 +104,10 @@ trp_durable_receipt_t trp_durable_append_recall(const trp_durable_topic_t *topic
         next->serial++;
         return (trp_durable_receipt_t){.seq = TROUPE_DURABLE_END};
     }
-    return (trp_durable_receipt_t){.seq = next->seq++};
+
+    const uint64_t seq = next->seq;
+    next->seq++;
+    return (trp_durable_receipt_t){.seq = seq};
 }
 
 troupe_err_t trp_durable_append_finish(trp_durable_topic_t *topic)

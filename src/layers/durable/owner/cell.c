@@ -39,7 +39,10 @@ size_t trp_durable_cell_decode(trp_view_t *in, trp_durable_layout_t layout, void
 troupe_err_t trp_durable_cell_restore(const troupe_store_row_t *row, trp_durable_layout_t layout, void *record)
 {
     trp_view_t body = trp_durable_view(row->body);
-    return trp_durable_cell_decode(&body, layout, record) == layout.len ? TROUPE_OK : TROUPE_EBODY;
+    if (trp_durable_cell_decode(&body, layout, record) != layout.len) {
+        return TROUPE_EBODY;
+    }
+    return TROUPE_OK;
 }
 
 troupe_err_t trp_durable_cell_put(trp_durable_topic_t *topic, trp_durable_cell_kind_t kind, trp_view_t name,
@@ -52,12 +55,19 @@ troupe_err_t trp_durable_cell_put(trp_durable_topic_t *topic, trp_durable_cell_k
 
     char side_key[TROUPE_ENTITY_KEY_SIZE_MAX + 1];
     const trp_entity_t *entity = trp_entity_of(topic->self);
-    troupe_store_row_t row = {.op = body.size > 0 ? TROUPE_STORE_PUT : TROUPE_STORE_DELETE,
-                              .key = kind <= 'Z' ? trp_entity_side_key(entity, side_key) : trp_entity_key(entity),
+    troupe_store_row_t row = {.op = TROUPE_STORE_PUT,
                               .name = {.data = whole_name, .size = 1 + name.size},
                               .type = trp_durable_text(type),
                               .version = troupe_entity_epoch(topic->self),
                               .body = trp_durable_text(body)};
+    if (body.size == 0) {
+        row.op = TROUPE_STORE_DELETE;
+    }
+    if (kind <= 'Z') {
+        row.key = trp_entity_side_key(entity, side_key);
+    } else {
+        row.key = trp_entity_key(entity);
+    }
     return trp_journal_write(topic->self, &row);
 }
 

@@ -78,14 +78,15 @@ static troupe_err_t followers_answer(trp_durable_topic_t *topic, troupe_ref_t as
     if (followers_needs_store(topic, first)) {
         const trp_durable_frame_t frame = {.op = TRP_DURABLE_FOLLOW, .follow = follow};
         const bool can_compare = follow.seen_ms != 0 && first > log->expired + 1;
-        return trp_durable_log_ask(topic, asker, &frame, can_compare ? first - 1 : first, TRP_DURABLE_BATCH_LEN,
-                                   followers_on_page);
+        const uint64_t read_seq = can_compare ? first - 1 : first;
+        return trp_durable_log_ask(topic, asker, &frame, read_seq, TRP_DURABLE_BATCH_LEN, followers_on_page);
     }
 
     uint64_t before_ms = 0;
+    const trp_view_t entries = followers_newest(topic, first, &before_ms);
     const trp_durable_frame_t answer = {
         .op = TRP_DURABLE_FOLLOWED,
-        .followed = {follow.next_seq, log->last, followers_newest(topic, first, &before_ms)}};
+        .followed = {.next_seq = follow.next_seq, .last_seq = log->last, .entries = entries}};
     TROUPE_TRY(trp_durable_answer_begin(topic, &answer));
     trp_durable_answer_offer(topic, asker);
     return TROUPE_OK;
@@ -95,13 +96,14 @@ static troupe_err_t followers_answer(trp_durable_topic_t *topic, troupe_ref_t as
  * has lost. If only the store has that entry, followers_on_page compares it. */
 static bool followers_has_lost_place(const trp_durable_topic_t *topic, const trp_durable_follow_t *follow)
 {
-    uint64_t before_ms = 0;
     if (follow->next_seq > topic->entries.last + 1) {
         return true;
     }
     if (follow->seen_ms == 0 || followers_needs_store(topic, follow->next_seq)) {
         return false;
     }
+
+    uint64_t before_ms = 0;
     (void)followers_newest(topic, follow->next_seq, &before_ms);
     return before_ms != follow->seen_ms;
 }
@@ -137,9 +139,10 @@ troupe_err_t trp_followers_receive(trp_durable_topic_t *topic, const trp_durable
         return followers_answer(topic, asker,
                                 (trp_durable_follow_t){.next_seq = followers_start(topic, follow->last_len)});
     }
-    return follow->may_wait && followers_is_at_end(topic, follow->next_seq)
-               ? followers_wait(topic, asker, follow->next_seq)
-               : followers_answer(topic, asker, *follow);
+    if (follow->may_wait && followers_is_at_end(topic, follow->next_seq)) {
+        return followers_wait(topic, asker, follow->next_seq);
+    }
+    return followers_answer(topic, asker, *follow);
 }
 
 /* The newest entries always fit one answer. Without memory, the followers get them from the store. */
@@ -156,8 +159,12 @@ void trp_followers_offer(trp_durable_topic_t *topic, const trp_durable_entry_t *
         followers->newest_len = 0;
         followers->before_ms = before_ms;
     }
-    const bool is_kept = trp_durable_put_entry(&followers->newest, entry) == TROUPE_OK;
-    followers->newest_len = is_kept ? followers->newest_len + 1 : 0;
+
+    if (trp_durable_put_entry(&followers->newest, entry) == TROUPE_OK) {
+        followers->newest_len++;
+    } else {
+        followers->newest_len = 0;
+    }
 }
 
 troupe_err_t trp_followers_serve(trp_durable_topic_t *topic)
@@ -171,7 +178,8 @@ troupe_err_t trp_followers_serve(trp_durable_topic_t *topic)
     }
 
     while (followers->len > 0) {
-        const trp_durable_waiting_follower_t *follower = &followers->waiting[--followers->len];
+        followers->len--;
+        const trp_durable_waiting_follower_t *follower = &followers->waiting[followers->len];
         TROUPE_TRY(followers_answer(topic, follower->asker, (trp_durable_follow_t){.next_seq = follower->next_seq}));
     }
     return TROUPE_OK;

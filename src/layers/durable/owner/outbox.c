@@ -31,8 +31,6 @@ static bool outbox_take_item(trp_view_t *items, troupe_ref_t *ret_asker, trp_dur
 /* A cell that cannot be read stays in the outbox, and the later ones go on. */
 static bool outbox_can_read(trp_durable_topic_t *topic, const troupe_store_row_t *cell)
 {
-    char text[TRP_LOG_TEXT_SIZE_MAX / 2];
-    trp_dispatcher_t *d = topic->self->dispatcher;
     trp_view_t items = trp_durable_view(cell->body);
     troupe_ref_t asker;
     trp_durable_new_entry_t entry;
@@ -40,9 +38,14 @@ static bool outbox_can_read(trp_durable_topic_t *topic, const troupe_store_row_t
     while (is_good && items.size > 0) {
         is_good = outbox_take_item(&items, &asker, &entry);
     }
-    TRP_LOG_LIMITED(is_good ? nullptr : d->runtime->log, &topic->log_limit, d->now, TROUPE_LOG_ENTITY, TROUPE_LOG_ERROR,
-                    "outbox.unreadable", "topic=%s",
-                    trp_text_escape(text, sizeof(text), cell->key.data, cell->key.size));
+
+    if (!is_good) {
+        char text[TRP_LOG_TEXT_SIZE_MAX / 2];
+        trp_dispatcher_t *d = topic->self->dispatcher;
+        TRP_LOG_LIMITED(d->runtime->log, &topic->log_limit, d->now, TROUPE_LOG_ENTITY, TROUPE_LOG_ERROR,
+                        "outbox.unreadable", "topic=%s",
+                        trp_text_escape(text, sizeof(text), cell->key.data, cell->key.size));
+    }
     return is_good;
 }
 
@@ -59,20 +62,21 @@ static troupe_err_t outbox_dead_letter_refused(trp_durable_topic_t *topic, const
 static troupe_err_t outbox_take_cell(trp_durable_topic_t *topic, const troupe_store_row_t *cell)
 {
     const uint64_t now_ms = trp_clock_wall_ms();
-    trp_view_t items = trp_durable_view(cell->body);
-    troupe_ref_t asker;
-    trp_durable_new_entry_t entry;
     troupe_store_row_t removal = {
         .op = TROUPE_STORE_DELETE, .shard = TRP_STORE_OUTBOX_SHARD, .key = cell->key, .name = cell->name};
     TROUPE_TRY(trp_journal_write(topic->self, &removal));
+
+    trp_view_t items = trp_durable_view(cell->body);
+    troupe_ref_t asker;
+    trp_durable_new_entry_t entry;
     while (outbox_take_item(&items, &asker, &entry)) {
-        uint8_t bytes[TRP_DURABLE_REPLY_SIZE];
         trp_durable_receipt_t receipt;
         TROUPE_TRY(trp_durable_append(topic, &entry, now_ms, &receipt));
         if (receipt.outcome == TRP_DURABLE_ID_IN_USE) {
             TROUPE_TRY(outbox_dead_letter_refused(topic, &entry, now_ms));
             trp_durable_refuse(topic, asker, TROUPE_EEXIST);
         } else if (asker.id != 0) {
+            uint8_t bytes[TRP_DURABLE_REPLY_SIZE];
             trp_durable_write_reply(&receipt, bytes);
             (void)troupe_tell(topic->self, asker, topic->type, bytes, sizeof(bytes));
         }
@@ -97,35 +101,43 @@ static bool outbox_is_next(trp_durable_topic_t *topic, const troupe_store_row_t 
 
 static troupe_err_t outbox_read(trp_durable_topic_t *topic);
 
-static troupe_err_t outbox_take_page(trp_durable_topic_t *topic, troupe_ref_t, trp_view_t rows)
+/* Takes cells off `rows` for as long as they are next, and the callback has room. `clock` follows them. */
+static troupe_err_t outbox_take_cells(trp_durable_topic_t *topic, trp_view_t *rows, uint64_t *clock)
 {
     const trp_buf_t *written = &trp_local_of(topic->self->dispatcher)->rows;
-    const bool is_full = topic->outbox.is_page_full;
     troupe_store_row_t cell;
-    troupe_err_t err = TROUPE_OK;
+    while (written->size < OUTBOX_ROWS_SIZE_MAX && trp_rows_take(rows, &cell) && outbox_is_next(topic, &cell)) {
+        *clock = trp_store_outbox_clock(&cell);
+        TROUPE_TRY(trp_map_put(&topic->outbox.taken, trp_store_outbox_source(&cell), *clock));
+        if (outbox_can_read(topic, &cell)) {
+            TROUPE_TRY(outbox_take_cell(topic, &cell));
+        }
+    }
+    return TROUPE_OK;
+}
+
+static troupe_err_t outbox_take_page(trp_durable_topic_t *topic, troupe_ref_t, trp_view_t rows)
+{
+    const bool is_full = topic->outbox.is_page_full;
     topic->outbox.is_reading = false;
     if (trp_journal_is_full(topic->self)) { /* The next sweep of the outbox tries again. */
         return TROUPE_OK;
     }
 
     uint64_t clock = topic->outbox.from + OUTBOX_OVERLAP_MS;
-    while (err == TROUPE_OK && written->size < OUTBOX_ROWS_SIZE_MAX && trp_rows_take(&rows, &cell) &&
-           outbox_is_next(topic, &cell)) {
-        clock = trp_store_outbox_clock(&cell);
-        err = trp_map_put(&topic->outbox.taken, trp_store_outbox_source(&cell), clock);
-        if (err == TROUPE_OK && outbox_can_read(topic, &cell)) {
-            err = outbox_take_cell(topic, &cell);
-        }
-    }
+    const troupe_err_t err = outbox_take_cells(topic, &rows, &clock);
     topic->outbox.next = trp_min(topic->outbox.next, clock);
-    const bool has_taken = written->size > 0;
-    if (err == TROUPE_OK && has_taken) {
-        err = trp_durable_append_finish(topic);
-    }
-    if (err == TROUPE_OK && (topic->outbox.is_due || (has_taken && (is_full || rows.size > 0)))) {
-        err = outbox_read(topic);
-    }
     TROUPE_TRY(err);
+
+    const bool has_taken = trp_local_of(topic->self->dispatcher)->rows.size > 0;
+    if (has_taken) {
+        TROUPE_TRY(trp_durable_append_finish(topic));
+    }
+
+    const bool has_more = is_full || rows.size > 0;
+    if (topic->outbox.is_due || (has_taken && has_more)) {
+        TROUPE_TRY(outbox_read(topic));
+    }
     return trp_durable_watch(topic);
 }
 
@@ -153,7 +165,6 @@ static troupe_err_t outbox_on_page(troupe_actor_t *, void *state, trp_view_t row
 
 static troupe_err_t outbox_read(trp_durable_topic_t *topic)
 {
-    uint8_t name[sizeof(uint64_t)];
     topic->outbox.is_due = topic->outbox.is_reading;
     if (topic->outbox.is_reading) {
         return TROUPE_OK;
@@ -164,16 +175,18 @@ static troupe_err_t outbox_read(trp_durable_topic_t *topic)
     }
 
     topic->outbox.is_reading = true;
-    topic->outbox.from = topic->outbox.next - trp_min(topic->outbox.next, OUTBOX_OVERLAP_MS);
+    topic->outbox.from = trp_sub_or_zero(topic->outbox.next, OUTBOX_OVERLAP_MS);
     topic->outbox.next = UINT64_MAX;
+
+    uint8_t name[sizeof(uint64_t)];
     trp_store_be64(name, topic->outbox.from);
-    const troupe_store_query_t query = {
-        .range = TROUPE_STORE_CELLS,
-        .from = {.shard = TRP_STORE_OUTBOX_SHARD,
-                 .key = troupe_entity_self(topic->self).key,
-                 .name = {(const char *)name, topic->outbox.from > 0 ? sizeof(name) : 0}},
-        .len_max = OUTBOX_PAGE_LEN,
-        .size_max = OUTBOX_PAGE_SIZE};
+    const size_t name_size = topic->outbox.from > 0 ? sizeof(name) : 0;
+    const troupe_store_query_t query = {.range = TROUPE_STORE_CELLS,
+                                        .from = {.shard = TRP_STORE_OUTBOX_SHARD,
+                                                 .key = troupe_entity_self(topic->self).key,
+                                                 .name = {.data = (const char *)name, .size = name_size}},
+                                        .len_max = OUTBOX_PAGE_LEN,
+                                        .size_max = OUTBOX_PAGE_SIZE};
     return trp_journal_read(topic->self, &query, outbox_on_page, nullptr);
 }
 

@@ -102,14 +102,15 @@ void trp_durable_publish_note_mail(trp_durable_topic_t *topic)
 /* Checks the next few last batches in turn, and removes those that have expired. */
 static troupe_err_t publish_sweep_last_batches(trp_durable_topic_t *topic, uint64_t now_ms)
 {
-    troupe_err_t err = TROUPE_OK;
     uint64_t left = trp_min(topic->last_batches_by_id.len, PUBLISH_LAST_BATCHES_SWEEP_LEN);
-    for (; left > 0 && err == TROUPE_OK; left--) {
+    for (; left > 0; left--) {
         publish_last_batch_t *last_batch = LAST_BATCH_OF(trp_list_pop_front(&topic->last_batches));
         trp_list_push_back(&topic->last_batches, &last_batch->link);
-        err = last_batch->time_ms + TRP_DURABLE_LAST_BATCH_MS < now_ms ? publish_forget(topic, last_batch) : TROUPE_OK;
+        if (last_batch->time_ms + TRP_DURABLE_LAST_BATCH_MS < now_ms) {
+            TROUPE_TRY(publish_forget(topic, last_batch));
+        }
     }
-    return err;
+    return TROUPE_OK;
 }
 
 troupe_err_t trp_durable_publish_restore(trp_durable_topic_t *topic, const troupe_store_row_t *row)
@@ -126,7 +127,10 @@ troupe_err_t trp_durable_publish_restore(trp_durable_topic_t *topic, const troup
 
     trp_view_t body = trp_durable_view(row->body);
     const size_t len = trp_durable_cell_decode(&body, TRP_DURABLE_LAYOUT(publish_last_batch_fields), last_batch);
-    return len >= PUBLISH_LAST_BATCH_FIELDS_MIN ? TROUPE_OK : TROUPE_EBODY;
+    if (len < PUBLISH_LAST_BATCH_FIELDS_MIN) {
+        return TROUPE_EBODY;
+    }
+    return TROUPE_OK;
 }
 
 troupe_err_t trp_durable_publish_forget(trp_durable_topic_t *topic, uint64_t producer)
@@ -150,9 +154,10 @@ static troupe_err_t publish_confirm(trp_durable_topic_t *topic, const publish_la
                                     troupe_ref_t asker, trp_view_t entries)
 {
     const trp_durable_frame_t answer = {.op = TRP_DURABLE_PUBLISHED, .published.last_seq = last_batch->last};
+    TROUPE_TRY(trp_durable_answer_begin(topic, &answer));
+
     trp_durable_new_entry_t entry;
     trp_durable_next_t next = {.seq = last_batch->before + 1, .serial = last_batch->serial_before + 1};
-    TROUPE_TRY(trp_durable_answer_begin(topic, &answer));
     while (trp_durable_take_new_entry(&entries, &entry)) {
         const trp_durable_receipt_t receipt = trp_durable_append_recall(topic, &entry, &next);
         TROUPE_TRY(trp_durable_put_receipt(&topic->out, &receipt));
@@ -166,12 +171,13 @@ static troupe_err_t publish_confirm(trp_durable_topic_t *topic, const publish_la
 static troupe_err_t publish_append(trp_durable_topic_t *topic, publish_last_batch_t *last_batch, troupe_ref_t asker,
                                    const trp_durable_publish_t *publish, uint64_t now_ms)
 {
+    last_batch->before = topic->entries.last;
+    last_batch->serial_before = topic->queue.serial;
+
     trp_view_t entries = publish->new_entries;
     trp_durable_new_entry_t entry;
     trp_durable_receipt_t receipt;
     uint64_t len = 0;
-    last_batch->before = topic->entries.last;
-    last_batch->serial_before = topic->queue.serial;
     for (; trp_durable_take_new_entry(&entries, &entry); len++) {
         TROUPE_TRY(trp_durable_append(topic, &entry, now_ms, &receipt));
     }
@@ -183,8 +189,8 @@ static troupe_err_t publish_append(trp_durable_topic_t *topic, publish_last_batc
 
     /* If each entry has got the next number, the producer needs no receipts. */
     const bool are_all_appended = last_batch->last - last_batch->before == len;
-    TROUPE_TRY(
-        publish_confirm(topic, last_batch, asker, are_all_appended ? trp_view_make(nullptr, 0) : publish->new_entries));
+    const trp_view_t confirmed = are_all_appended ? (trp_view_t){} : publish->new_entries;
+    TROUPE_TRY(publish_confirm(topic, last_batch, asker, confirmed));
     return trp_durable_append_finish(topic);
 }
 
@@ -193,7 +199,10 @@ troupe_err_t trp_durable_publish_refuse_full(trp_durable_topic_t *topic, troupe_
 {
     trp_durable_log_t *log = &topic->entries;
     trp_durable_refuse(topic, asker, TROUPE_EFULL);
-    return trp_durable_log_is_too_big(topic, log) && log->trim_len == 0 ? trp_durable_log_trim(topic, log) : TROUPE_OK;
+    if (!trp_durable_log_is_too_big(topic, log) || log->trim_len != 0) {
+        return TROUPE_OK;
+    }
+    return trp_durable_log_trim(topic, log);
 }
 
 static troupe_err_t publish_take_batch(trp_durable_topic_t *topic, troupe_ref_t asker,
@@ -221,9 +230,12 @@ static troupe_err_t publish_take_batch(trp_durable_topic_t *topic, troupe_ref_t 
     if (last_batch == nullptr) {
         return TROUPE_ENOMEM;
     }
-    /* A batch that is older than the mark is a stale retry, and nobody waits for its answer. */
-    return publish->batch > last_batch->batch ? publish_append(topic, last_batch, asker, publish, now_ms)
-                                              : publish_confirm(topic, last_batch, asker, publish->new_entries);
+
+    /* A batch that is older than the last one is a stale retry, and nobody waits for its answer. */
+    if (publish->batch > last_batch->batch) {
+        return publish_append(topic, last_batch, asker, publish, now_ms);
+    }
+    return publish_confirm(topic, last_batch, asker, publish->new_entries);
 }
 
 static troupe_err_t publish_on_batch_ids(trp_durable_topic_t *topic, troupe_ref_t asker, trp_view_t request)

@@ -3,8 +3,8 @@
 
 /* Takes producers' batches, and stores a retried batch once.
  *
- * A producer has one batch in flight, and numbers its batches. The topic keeps a *mark* for each producer, in the
- * transaction of the batch: the batch's number, and the answer to it.
+ * A producer has one batch in flight, and numbers its batches. The topic remembers each producer's *last batch*, in the
+ * transaction that stores the batch: its number, and the answer to it.
  *
  * Thread rule: as log.h. */
 

@@ -64,7 +64,7 @@ static uint64_t queue_handled(const trp_durable_topic_t *topic)
 
 uint64_t trp_durable_queue_skipped_len(const trp_durable_topic_t *topic)
 {
-    return topic->queue.skipped - trp_min(topic->queue.skipped, queue_handled(topic));
+    return trp_sub_or_zero(topic->queue.skipped, queue_handled(topic));
 }
 
 troupe_err_t trp_durable_queue_note_start(trp_durable_topic_t *topic, uint64_t highest, uint64_t start)
@@ -95,8 +95,13 @@ troupe_err_t trp_durable_queue_note_progress(trp_durable_topic_t *topic, uint64_
 
 troupe_err_t trp_durable_queue_trim(trp_durable_topic_t *topic, uint64_t finished)
 {
-    const bool has_skipped = trp_durable_queue_skipped_len(topic) > 0;
-    topic->queue.removable = has_skipped ? trp_min(finished, queue_handled(topic)) : finished;
-    return topic->queue.removable > topic->entries.expired ? trp_durable_log_trim_soon(topic, &topic->entries)
-                                                           : TROUPE_OK;
+    topic->queue.removable = finished;
+    if (trp_durable_queue_skipped_len(topic) > 0) {
+        topic->queue.removable = trp_min(finished, queue_handled(topic));
+    }
+
+    if (topic->queue.removable <= topic->entries.expired) {
+        return TROUPE_OK;
+    }
+    return trp_durable_log_trim_soon(topic, &topic->entries);
 }

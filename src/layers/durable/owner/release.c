@@ -20,10 +20,14 @@ constexpr uint64_t RELEASE_NEVER = UINT64_MAX;
 static bool release_take_row(trp_view_t *rows, troupe_store_row_t *ret_row)
 {
     trp_view_t rest = *rows;
-    if (!trp_rows_take(&rest, ret_row) || ret_row->name.size != TRP_DELAYED_NAME_SIZE ||
-        ret_row->type.size > TROUPE_TYPE_NAME_SIZE_MAX || ret_row->body.size > TRP_DURABLE_WRAPPED_SIZE_MAX) {
+    if (!trp_rows_take(&rest, ret_row)) {
         return false;
     }
+    if (ret_row->name.size != TRP_DELAYED_NAME_SIZE || ret_row->type.size > TROUPE_TYPE_NAME_SIZE_MAX ||
+        ret_row->body.size > TRP_DURABLE_WRAPPED_SIZE_MAX) {
+        return false;
+    }
+
     *rows = rest;
     return true;
 }
@@ -103,19 +107,22 @@ static troupe_err_t release_take_page(troupe_actor_t *, void *state, trp_view_t 
     trp_durable_delayed_t *delayed = &topic->delayed;
     const uint64_t now_ms = trp_clock_wall_ms();
     uint64_t due_ms = delayed->page_ms;
-    troupe_store_row_t row;
     delayed->is_reading = false;
 
     /* An engine may fail a whole page for one of its later cells. */
     if (release_is_unreadable(rows, is_full)) {
-        return delayed->page_len > 1 ? release_read(topic, queue->era, due_ms, 1, release_take_page)
-                                     : release_pass_damage(topic, now_ms);
+        if (delayed->page_len > 1) {
+            return release_read(topic, queue->era, due_ms, 1, release_take_page);
+        }
+        return release_pass_damage(topic, now_ms);
     }
 
     if (!trp_durable_log_may_move(topic)) { /* The timer is set for a retry. */
         delayed->next_ms = trp_min(delayed->next_ms, due_ms);
         return TROUPE_OK;
     }
+
+    troupe_store_row_t row;
     bool has_more = is_full;
     for (delayed->taken_len = 0; release_take_row(&rows, &row); delayed->taken_len++) {
         due_ms = trp_load_be64(row.name.data + TRP_DELAYED_DUE);
@@ -129,7 +136,7 @@ static troupe_err_t release_take_page(troupe_actor_t *, void *state, trp_view_t 
             .version = row.version, .type = trp_durable_view(row.type), .body = trp_durable_view(row.body)};
         TROUPE_TRY(release_delete(topic, &row));
         TROUPE_TRY(trp_durable_append_due(topic, entry, now_ms));
-        queue->delayed_len -= trp_min(queue->delayed_len, 1);
+        queue->delayed_len = trp_sub_or_zero(queue->delayed_len, 1);
         queue->is_changed = true;
     }
 
@@ -142,7 +149,10 @@ static troupe_err_t release_take_page(troupe_actor_t *, void *state, trp_view_t 
     }
 
     TROUPE_TRY(trp_durable_delayed_schedule(topic));
-    return queue->is_changed ? trp_durable_append_finish(topic) : TROUPE_OK;
+    if (!queue->is_changed) {
+        return TROUPE_OK;
+    }
+    return trp_durable_append_finish(topic);
 }
 
 static troupe_err_t release_judge(trp_durable_topic_t *topic, const troupe_store_row_t *cell,
@@ -160,7 +170,11 @@ static troupe_err_t release_end_sweep(trp_durable_topic_t *topic, bool)
     topic->queue.has_stale = topic->queue.era != topic->delayed.swept_era;
     topic->queue.is_changed = true;
     TROUPE_TRY(trp_durable_queue_save(topic));
-    return topic->delayed.is_reading ? TROUPE_OK : trp_durable_delayed_schedule(topic);
+
+    if (topic->delayed.is_reading) {
+        return TROUPE_OK;
+    }
+    return trp_durable_delayed_schedule(topic);
 }
 
 static const trp_durable_sweep_rule_t release_sweep_rule = {.judge = release_judge, .end = release_end_sweep};

@@ -33,9 +33,11 @@ static bool watch_awaits_first_worker(trp_durable_topic_t *topic)
 
 void trp_durable_watch_show(trp_durable_topic_t *topic)
 {
-    atomic_store_explicit(&topic->gauge.use, (uint8_t)watch_use(topic), memory_order_relaxed);
-    if (!topic->has_gauge &&
-        (topic->entries.last > topic->deleted_last || topic->cursors_len > 0 || topic->queue.delayed_len > 0)) {
+    atomic_store_explicit(&topic->gauge.use, watch_use(topic), memory_order_relaxed);
+
+    const bool is_used =
+        topic->entries.last > topic->deleted_last || topic->cursors_len > 0 || topic->queue.delayed_len > 0;
+    if (!topic->has_gauge && is_used) {
         topic->has_gauge = true;
         trp_durable_add_gauge(troupe_actor_node(topic->self), &topic->gauge);
     }
@@ -47,10 +49,13 @@ troupe_err_t trp_durable_watch(trp_durable_topic_t *topic)
     if (troupe_entity_timer_is_active(topic->self, TRP_DURABLE_TIMER_WATCH)) {
         return TROUPE_OK;
     }
-    topic->is_caught_up = topic->is_caught_up || !trp_durable_cursors_lag(topic);
+
+    if (!topic->is_caught_up) {
+        topic->is_caught_up = !trp_durable_cursors_lag(topic);
+    }
     const bool awaits_worker = watch_awaits_first_worker(topic);
-    if (topic->is_caught_up && !awaits_worker && topic->dead.last == topic->dead.expired &&
-        topic->queue.delayed_len == 0 && watch_use(topic) != TRP_DURABLE_UNCONSUMED_QUEUE) {
+    const bool has_jobs = !topic->is_caught_up || awaits_worker || watch_use(topic) == TRP_DURABLE_UNCONSUMED_QUEUE;
+    if (!has_jobs && topic->dead.last == topic->dead.expired && topic->queue.delayed_len == 0) {
         return TROUPE_OK;
     }
 

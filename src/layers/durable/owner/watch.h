@@ -1,7 +1,8 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Keeps a topic visible to the monitor. Only a topic that runs has gauges. So while it has unfinished jobs, dead letters or delayed entries, a timer starts it after a move, and keeps it from being idle.
+/* Keeps a topic visible to the monitor. Only a topic that runs has gauges. So while it has unfinished jobs, dead
+ * letters or delayed entries, a timer starts it after a move, and keeps it from being idle.
  *
  * Thread rule: as log.h. */
 

@@ -33,13 +33,16 @@ troupe_err_t trp_worker_init(trp_worker_t *worker, troupe_node_t *node, const tr
     memcpy(worker->name, options->name, strlen(options->name) + 1);
     trp_buf_init(&worker->verdicts, TRP_DURABLE_VERDICTS_SIZE_MAX);
     trp_buf_init(&worker->batch, UINT32_MAX);
-    worker->fetch = (trp_durable_fetch_t){
-        .worker = worker->client.id,
-        .len = trp_min(trp_or(options->batch_len, 1), TRP_DURABLE_BATCH_LEN),
-        .start_seq = options->start_seq,
-        .options = {options->window, options->ack_timeout_ms, options->tries_max, options->backoff_ms},
-        .is_by_speed = options->batch_len == 0,
-        .is_on_guest = trp_entities_of(node)->self.is_guest};
+
+    worker->fetch = (trp_durable_fetch_t){.worker = worker->client.id,
+                                          .len = trp_min(trp_or(options->batch_len, 1), TRP_DURABLE_BATCH_LEN),
+                                          .start_seq = options->start_seq,
+                                          .options = {.window = options->window,
+                                                      .ack_timeout_ms = options->ack_timeout_ms,
+                                                      .tries_max = options->tries_max,
+                                                      .backoff_ms = options->backoff_ms},
+                                          .is_by_speed = options->batch_len == 0,
+                                          .is_on_guest = trp_entities_of(node)->self.is_guest};
     if (options->results) {
         worker->fetch.result_age_ms = trp_or(options->result_age_ms, TRP_DURABLE_RESULT_AGE_MS);
     }
@@ -70,7 +73,11 @@ trp_durable_frame_t trp_worker_frame(const trp_worker_t *worker, uint64_t wait_m
     if (worker->is_ending || worker->is_retired || worker->is_stuck) {
         fetch.len = 0;
     }
-    fetch.wait_ms = fetch.len == 0 ? 0 : trp_min(wait_ms, TRP_WORKER_WAIT_MS);
+    fetch.wait_ms = 0;
+    if (fetch.len > 0) {
+        fetch.wait_ms = trp_min(wait_ms, TRP_WORKER_WAIT_MS);
+    }
+
     return (trp_durable_frame_t){
         .op = TRP_DURABLE_FETCH, .consumer = trp_view_from_string(worker->name), .fetch = fetch};
 }
@@ -111,7 +118,7 @@ bool trp_worker_make_receipt(const trp_worker_t *worker, trp_view_t entries, trp
 
     *ret_frame = (trp_durable_frame_t){.op = TRP_DURABLE_PROGRESS,
                                        .consumer = trp_view_from_string(worker->name),
-                                       .progress = {worker->fetch.worker, entry.seq}};
+                                       .progress = {.worker = worker->fetch.worker, .begun_seq = entry.seq}};
     return true;
 }
 
@@ -122,26 +129,28 @@ uint64_t trp_worker_batch_ns(const trp_worker_t *worker)
 
 uint64_t trp_worker_time_left(const trp_worker_t *worker)
 {
-    return worker != nullptr && worker->fetch.is_by_speed
-               ? trp_worker_batch_ns(worker) - trp_min(worker->busy_ns, trp_worker_batch_ns(worker))
-               : UINT64_MAX;
+    if (worker == nullptr || !worker->fetch.is_by_speed) {
+        return UINT64_MAX;
+    }
+    return trp_sub_or_zero(trp_worker_batch_ns(worker), worker->busy_ns);
 }
 
 void trp_worker_size_next_batch(trp_worker_t *worker)
 {
-    trp_view_t verdicts = trp_buf_view(&worker->verdicts);
-    trp_durable_settlement_t verdict;
-    uint64_t len = 0;
     if (!worker->fetch.is_by_speed) {
         return;
     }
+
+    trp_view_t verdicts = trp_buf_view(&worker->verdicts);
+    trp_durable_settlement_t verdict;
+    uint64_t len = 0;
     while (trp_durable_take_settlement(&verdicts, &verdict)) {
         len++;
     }
 
     const uint64_t by_speed = len * trp_worker_batch_ns(worker) / (worker->busy_ns + 1);
-    const uint64_t len_max = trp_min(trp_max(2 * len, worker->fetch.len),
-                                     worker->confirm != nullptr ? WORKER_CONFIRMED_LEN : TRP_DURABLE_BATCH_TIMER_LEN);
+    const uint64_t limit = worker->confirm != nullptr ? WORKER_CONFIRMED_LEN : TRP_DURABLE_BATCH_TIMER_LEN;
+    const uint64_t len_max = trp_min(trp_max(2 * len, worker->fetch.len), limit);
     worker->fetch.len = trp_max(trp_min(by_speed, len_max), 1);
 }
 
@@ -158,13 +167,15 @@ bool trp_worker_is_node_stopping(const trp_worker_t *worker)
 
 trp_durable_settlement_t trp_worker_failure(const trp_durable_try_t *attempt, troupe_err_t error)
 {
-    const bool has_text = attempt->text[0] != '\0' || error == TROUPE_EFAILED;
-    const char *text = has_text ? attempt->text : troupe_err_name(error);
+    const char *text = attempt->text;
+    if (text[0] == '\0' && error != TROUPE_EFAILED) {
+        text = troupe_err_name(error);
+    }
+
     const bool is_hopeless = attempt->result_error != TROUPE_OK && attempt->result_error != TROUPE_ENOMEM;
-    return (trp_durable_settlement_t){.lease = attempt->lease,
-                                      .verdict = is_hopeless ? TROUPE_LEASE_GIVE_UP : TROUPE_LEASE_RETRY,
-                                      .delay_ms = attempt->delay_ms,
-                                      .text = trp_view_from_string(text)};
+    const troupe_lease_verdict_t verdict = is_hopeless ? TROUPE_LEASE_GIVE_UP : TROUPE_LEASE_RETRY;
+    return (trp_durable_settlement_t){
+        .lease = attempt->lease, .verdict = verdict, .delay_ms = attempt->delay_ms, .text = trp_view_from_string(text)};
 }
 
 trp_durable_settlement_t trp_worker_success(const trp_durable_try_t *attempt)
@@ -179,9 +190,10 @@ trp_durable_settlement_t trp_worker_success(const trp_durable_try_t *attempt)
 static trp_durable_settlement_t worker_verdict(const trp_durable_delivery_t *delivery, troupe_err_t result)
 {
     if (result == TROUPE_OK || result == TROUPE_EEND) {
-        return delivery->is_kept
-                   ? (trp_durable_settlement_t){.lease = delivery->attempt->lease, .verdict = TRP_DURABLE_KEEP}
-                   : trp_worker_success(delivery->attempt);
+        if (delivery->is_kept) {
+            return (trp_durable_settlement_t){.lease = delivery->attempt->lease, .verdict = TRP_DURABLE_KEEP};
+        }
+        return trp_worker_success(delivery->attempt);
     }
 
     trp_durable_settlement_t failure = trp_worker_failure(delivery->attempt, result);
@@ -288,13 +300,20 @@ trp_worker_outcome_t trp_worker_handle(troupe_node_t *node, const trp_durable_ba
                                 .delivery = delivery,
                                 .verdicts = verdicts,
                                 .items = batch->entries,
-                                .rollback = worker != nullptr ? worker->rollback : trp_worker_rollback(node),
                                 .now_ns = now_ns,
                                 .until_ns = now_ns + trp_min(trp_worker_time_left(worker), part_ns)};
-    trp_durable_entry_t entry;
+    if (worker != nullptr) {
+        round.rollback = worker->rollback;
+    } else {
+        round.rollback = trp_worker_rollback(node);
+    }
+
+    const bool is_thread = worker != nullptr && worker->inbox != nullptr;
     delivery->batch = batch;
     delivery->tracer = trp_node_runtime(node)->tracer;
-    delivery->round = worker != nullptr && worker->inbox != nullptr ? &round : nullptr;
+    delivery->round = is_thread ? &round : nullptr;
+
+    trp_durable_entry_t entry;
     while (!round.is_over && worker_begin_entry(&round, &entry)) {
         troupe_err_t result = TROUPE_OK;
         if (trp_durable_deliver(node, &entry, delivery, &result) != TROUPE_OK) {
@@ -313,10 +332,11 @@ troupe_err_t troupe_entry_next(const troupe_entry_t *entry, troupe_err_t result)
     TRP_REFUSE_NULL(nullptr, entry);
 
     trp_worker_round_t *round = trp_durable_delivery_of(entry)->round;
-    trp_durable_entry_t next;
     if (round == nullptr) {
         return TROUPE_EPERM;
     }
+
+    trp_durable_entry_t next;
     if (round->is_over || !worker_end_entry(round, result) || !worker_begin_entry(round, &next)) {
         return TROUPE_EEND;
     }

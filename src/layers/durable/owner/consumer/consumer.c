@@ -41,11 +41,12 @@ bool trp_durable_cursors_await(const trp_durable_topic_t *topic, uint64_t seq)
 
 bool trp_durable_cursors_lag(const trp_durable_topic_t *topic)
 {
-    bool has_lag = false;
     TRP_LIST_FOREACH (link, &topic->cursors) {
-        has_lag |= trp_cursor_lag(topic, TRP_CURSOR_OF(link)) > 0;
+        if (trp_cursor_lag(topic, TRP_CURSOR_OF(link)) > 0) {
+            return true;
+        }
     }
-    return has_lag;
+    return false;
 }
 
 /* The views point into the cursor. */
@@ -55,23 +56,35 @@ static trp_durable_consumer_info_t consumer_describe(const trp_durable_topic_t *
     const trp_window_options_t *options = &window->options;
     trp_window_skip(&cursor->window, topic->entries.expired);
     (void)trp_cursor_block(topic, cursor);
-    trp_durable_consumer_info_t info = {
-        .name = cursor->gauge.consumer,
-        .generation = window->generation,
-        .start_seq = options->start_seq,
-        .next_seq = trp_window_finished(window) + 1,
-        .lag = trp_cursor_lag(topic, cursor),
-        .failed_len = window->postponed.retries.len,
-        .begun_len = window->postponed.retries.len,
-        .blocked_len = trp_window_blocked_len(window),
-        .waiters_len = cursor->waiters_len,
-        .options = {options->len, options->ack_timeout_ms, options->tries_max, options->backoff_ms},
-        .stated = {options->stated_len, options->stated_timeout_ns, options->stated_waiting,
-                   trp_view_from_string(options->description)}};
+
+    trp_durable_consumer_info_t info = {.name = cursor->gauge.consumer,
+                                        .generation = window->generation,
+                                        .start_seq = options->start_seq,
+                                        .next_seq = trp_window_finished(window) + 1,
+                                        .lag = trp_cursor_lag(topic, cursor),
+                                        .failed_len = window->postponed.retries.len,
+                                        .begun_len = window->postponed.retries.len,
+                                        .blocked_len = trp_window_blocked_len(window),
+                                        .waiters_len = cursor->waiters_len,
+                                        .options = {.window = options->len,
+                                                    .ack_timeout_ms = options->ack_timeout_ms,
+                                                    .tries_max = options->tries_max,
+                                                    .backoff_ms = options->backoff_ms},
+                                        .stated = {.window = options->stated_len,
+                                                   .ack_timeout_ns = options->stated_timeout_ns,
+                                                   .waiting_max = options->stated_waiting,
+                                                   .description = trp_view_from_string(options->description)}};
+
     TRP_WINDOW_FOREACH (item, window) {
-        info.held_len += trp_window_is_held(item);
-        info.failed_len += item->failures > 0;
-        info.begun_len += trp_window_is_held(item) || item->failures > 0;
+        if (trp_window_is_held(item)) {
+            info.held_len++;
+        }
+        if (item->failures > 0) {
+            info.failed_len++;
+        }
+        if (trp_window_is_held(item) || item->failures > 0) {
+            info.begun_len++;
+        }
     }
 
     return info;
@@ -94,8 +107,9 @@ troupe_err_t trp_durable_cursors_describe(trp_durable_topic_t *topic, bool has_s
 static troupe_err_t consumer_answer_described(trp_durable_topic_t *topic, trp_cursor_t *cursor)
 {
     TROUPE_TRY(trp_cursor_serve(topic, cursor));
-    const trp_durable_frame_t answer = {.op = TRP_DURABLE_DESCRIBED,
-                                        .described = {topic->entries.last, consumer_describe(topic, cursor)}};
+    const trp_durable_frame_t answer = {
+        .op = TRP_DURABLE_DESCRIBED,
+        .described = {.last_seq = topic->entries.last, .consumer = consumer_describe(topic, cursor)}};
     return trp_durable_answer(topic, troupe_sender(topic->self), &answer);
 }
 
@@ -109,7 +123,10 @@ static uint64_t consumer_last_known(const trp_durable_topic_t *topic, const trp_
     if (generation == trp_max(least, troupe_entity_epoch(topic->self))) {
         return topic->entries.last;
     }
-    return generation == trp_max(least, trp_max(cursor->loaded_epoch, topic->loaded_epoch)) ? topic->loaded_last : 0;
+    if (generation == trp_max(least, trp_max(cursor->loaded_epoch, topic->loaded_epoch))) {
+        return topic->loaded_last;
+    }
+    return 0;
 }
 
 /* The last owner vouches for the leases that it has stored, also for those that it had from earlier owners. */
@@ -125,20 +142,25 @@ static void consumer_fail(const trp_durable_topic_t *topic, trp_cursor_t *cursor
                           const trp_durable_settlement_t *settlement, bool is_held, bool is_blamed)
 {
     const bool gives_up = settlement->verdict == TROUPE_LEASE_GIVE_UP;
-    const bool counts = is_held || (trp_window_is_held(item) ? gives_up : item->failures == 0);
+    const bool counts_late = trp_window_is_held(item) ? gives_up : item->failures == 0;
+    const bool counts = is_held || counts_late;
     if (counts) {
-        trp_cursor_fail(topic, cursor, item, gives_up ? TRP_WINDOW_GIVEN_UP : TRP_WINDOW_FAILED, is_blamed);
+        const trp_window_cause_t cause = gives_up ? TRP_WINDOW_GIVEN_UP : TRP_WINDOW_FAILED;
+        trp_cursor_fail(topic, cursor, item, cause, is_blamed);
     }
 
     if (gives_up) {
         item->cause = TRP_WINDOW_GIVEN_UP;
     } else if (settlement->delay_ms > 0 && item->state != TRP_WINDOW_DEAD_LETTER) {
         const uint64_t due_ns = troupe_now(topic->self) + trp_clock_from_ms(settlement->delay_ms);
-        item->due_ns = is_held ? due_ns : trp_max(item->due_ns, due_ns);
+        if (is_held || due_ns > item->due_ns) {
+            item->due_ns = due_ns;
+        }
     }
 
     /* A late text must not stand for the try of another worker. */
-    if (counts || gives_up || (!trp_window_is_held(item) && item->error == nullptr)) {
+    const bool lacks_text = !trp_window_is_held(item) && item->error == nullptr;
+    if (counts || gives_up || lacks_text) {
         trp_window_set_error(item, settlement->text);
         trp_status_note_failure(topic, cursor, item, settlement->delay_ms > 0);
     }
@@ -147,6 +169,15 @@ static void consumer_fail(const trp_durable_topic_t *topic, trp_cursor_t *cursor
     trp_window_set_state(item, gives_up ? TRP_WINDOW_DEAD_LETTER : item->state);
     cursor->window.is_changed = true;
     cursor->has_worker = true; /* After a move, the dead letter must not wait for a FETCH. */
+}
+
+/* Whether the entry's present worker has that lease. `item` may be NULL. */
+static bool consumer_is_held_by(const trp_cursor_t *cursor, const trp_window_item_t *item, troupe_lease_t lease)
+{
+    if (item == nullptr || !trp_window_is_held(item) || lease.generation < cursor->window.generation) {
+        return false;
+    }
+    return item->worker == lease.id || trp_durable_lease_id(item->worker, item->serial) == lease.id;
 }
 
 /* Applies any verdict by the entry's number. It can overtake the FETCH which says that the entry is kept. After a worker
@@ -158,8 +189,7 @@ static troupe_err_t consumer_apply(trp_durable_topic_t *topic, trp_cursor_t *cur
     const uint64_t verdict = settlement->verdict;
 
     trp_window_item_t *item = trp_window_find(&cursor->window, lease.seq);
-    const bool is_held = item != nullptr && trp_window_is_held(item) && lease.generation >= cursor->window.generation &&
-                         (item->worker == lease.id || trp_durable_lease_id(item->worker, item->serial) == lease.id);
+    const bool is_held = consumer_is_held_by(cursor, item, lease);
     if (lease.seq > consumer_last_known(topic, cursor, lease.generation) &&
         (!is_held || lease.seq > consumer_last_vouched(topic, cursor))) {
         return TROUPE_OK;
@@ -167,13 +197,20 @@ static troupe_err_t consumer_apply(trp_durable_topic_t *topic, trp_cursor_t *cur
 
     const troupe_err_t err = trp_window_reach(&cursor->window, lease.seq);
     item = trp_window_find(&cursor->window, lease.seq);
-    if (item == nullptr || (!is_held && verdict != TROUPE_LEASE_DONE && item->spent == lease.id)) {
+    if (item == nullptr) {
         return err;
     }
-    if (verdict == TROUPE_LEASE_DONE && !is_held && trp_window_is_held(item) && trp_keys_has_key(item)) {
-        item->is_acked = true;
-    } else if (verdict == TROUPE_LEASE_DONE) {
-        trp_window_finish(&cursor->window, item);
+    if (!is_held && verdict != TROUPE_LEASE_DONE && item->spent == lease.id) {
+        return err;
+    }
+
+    if (verdict == TROUPE_LEASE_DONE) {
+        /* A late acknowledgement frees the key only when the entry's present worker has finished too. */
+        if (!is_held && trp_window_is_held(item) && trp_keys_has_key(item)) {
+            item->is_acked = true;
+        } else {
+            trp_window_finish(&cursor->window, item);
+        }
     } else if (verdict == TROUPE_LEASE_RETRY || verdict == TROUPE_LEASE_GIVE_UP) {
         consumer_fail(topic, cursor, item, settlement, is_held, is_blamed);
     } else if (verdict == TROUPE_LEASE_WORKING) {
@@ -191,8 +228,10 @@ static troupe_err_t consumer_apply(trp_durable_topic_t *topic, trp_cursor_t *cur
     }
 
     TROUPE_TRY(err);
-    return verdict == TROUPE_LEASE_DONE ? trp_results_note_done(topic, cursor, lease.seq, settlement->result)
-                                        : TROUPE_OK;
+    if (verdict != TROUPE_LEASE_DONE) {
+        return TROUPE_OK;
+    }
+    return trp_results_note_done(topic, cursor, lease.seq, settlement->result);
 }
 
 static troupe_err_t consumer_apply_all(trp_durable_topic_t *topic, trp_cursor_t *cursor, trp_view_t settlements,
@@ -218,7 +257,9 @@ static trp_cursor_waiter_t *consumer_find_waiter(const trp_cursor_t *cursor, uin
 static void consumer_take_back(const trp_durable_topic_t *topic, trp_cursor_t *cursor, uint64_t worker)
 {
     /* The next owner must find this one's epoch. */
-    cursor->window.is_changed |= !cursor->has_worker;
+    if (!cursor->has_worker) {
+        cursor->window.is_changed = true;
+    }
     cursor->has_worker = true;
     cursor->attended_ns = troupe_now(topic->self);
 
@@ -242,7 +283,11 @@ static troupe_err_t consumer_add_waiter(const trp_durable_topic_t *topic, trp_cu
         (void)troupe_reply_error(topic->self, TROUPE_EFULL);
         return TROUPE_OK;
     }
-    trp_cursor_waiter_t *waiter = trp_multimap_reserve(&cursor->by_worker, 1) ? trp_alloc(sizeof(*waiter)) : nullptr;
+
+    if (!trp_multimap_reserve(&cursor->by_worker, 1)) {
+        return TROUPE_ENOMEM;
+    }
+    trp_cursor_waiter_t *waiter = trp_alloc(sizeof(*waiter));
     if (waiter == nullptr) {
         return TROUPE_ENOMEM;
     }
@@ -306,8 +351,12 @@ static troupe_err_t consumer_fetch(trp_durable_topic_t *topic, trp_cursor_t *cur
     consumer_allow_postponing(cursor, fetch->options.window);
     TROUPE_TRY(consumer_apply_all(topic, cursor, fetch->settlements, !fetch->blames_all));
     consumer_take_back(topic, cursor, fetch->worker);
-    TROUPE_TRY(fetch->len > 0 ? consumer_add_waiter(topic, cursor, &request)
-                              : trp_cursor_answer_empty(topic, cursor, &request));
+
+    if (fetch->len > 0) {
+        TROUPE_TRY(consumer_add_waiter(topic, cursor, &request));
+    } else {
+        TROUPE_TRY(trp_cursor_answer_empty(topic, cursor, &request));
+    }
     return trp_cursor_serve(topic, cursor);
 }
 
@@ -325,7 +374,8 @@ static troupe_err_t consumer_count_pulls(trp_durable_topic_t *topic, trp_cursor_
     cursor->pulls_len += waiter->pulls_len;
 
     const uint64_t limit = cursor->window.options.stated_waiting;
-    if (limit == 0 || cursor->pulls_len <= limit || pull->new_pulls_len == 0 || cursor->reading != 0) {
+    const bool has_excess = limit != 0 && cursor->pulls_len > limit;
+    if (!has_excess || pull->new_pulls_len == 0 || cursor->reading != 0) {
         return TROUPE_OK;
     }
 
@@ -421,7 +471,11 @@ static troupe_err_t consumer_settle(trp_durable_topic_t *topic, trp_cursor_t *cu
         /* A PULL will follow, and need not wait for the store a second time. */
         TROUPE_TRY(trp_cursor_fill(topic, cursor));
     }
-    return trp_id_is_ask(troupe_sender(topic->self).id) ? trp_durable_answer_done(topic) : TROUPE_OK;
+
+    if (!trp_id_is_ask(troupe_sender(topic->self).id)) {
+        return TROUPE_OK;
+    }
+    return trp_durable_answer_done(topic);
 }
 
 /* `cursor` may be NULL. */
@@ -441,13 +495,19 @@ static void consumer_seek(trp_durable_topic_t *topic, trp_cursor_t *cursor, uint
     trp_window_t *window = &cursor->window;
     const trp_window_options_t options = window->options;
     const uint64_t generation = trp_max(window->generation, troupe_entity_epoch(topic->self)) + 1;
+    uint64_t before_seq = topic->entries.expired;
+    if (seq != 0) {
+        before_seq = trp_min(seq - 1, topic->entries.last);
+    }
+
     trp_cursor_dismiss_waiters(topic, cursor);
-    cursor->id = ++topic->cursors_made;
+    topic->cursors_made++;
+    cursor->id = topic->cursors_made;
     cursor->reading = 0;
     cursor->status = (trp_cursor_status_t){};
 
     trp_window_fini(window);
-    trp_window_init(window, seq == 0 ? topic->entries.expired : trp_min(seq - 1, topic->entries.last));
+    trp_window_init(window, before_seq);
     window->options = options;
     window->generation = trp_max(generation, trp_clock_wall_ms());
     window->has_archive = true;
@@ -548,7 +608,9 @@ static troupe_err_t consumer_open(trp_durable_topic_t *topic, trp_cursor_t *curs
         consumer_configure(&cursor->window, &frame->configure, is_new);
         cursor->status.knows_options = true;
         cursor->status.workers_renew = false;
-        cursor->window.has_default_tries &= frame->configure.options.tries_max == 0;
+        if (frame->configure.options.tries_max != 0) {
+            cursor->window.has_default_tries = false;
+        }
         return consumer_answer_described(topic, cursor);
     }
 
@@ -576,9 +638,15 @@ troupe_err_t trp_durable_cursor_receive(trp_durable_topic_t *topic, const trp_du
     case TRP_DURABLE_CONFIGURE:
         return consumer_open(topic, cursor, frame, frame->configure.start_seq);
     case TRP_DURABLE_PROGRESS:
-        return cursor != nullptr ? consumer_note_progress(topic, cursor, &frame->progress) : TROUPE_OK;
+        if (cursor == nullptr) {
+            return TROUPE_OK;
+        }
+        return consumer_note_progress(topic, cursor, &frame->progress);
     case TRP_DURABLE_RENEW:
-        return cursor != nullptr ? consumer_renew(topic, cursor, &frame->renew) : TROUPE_OK;
+        if (cursor == nullptr) {
+            return TROUPE_OK;
+        }
+        return consumer_renew(topic, cursor, &frame->renew);
     case TRP_DURABLE_SETTLE:
     case TRP_DURABLE_SETTLE_MANY:
         return consumer_settle(topic, cursor, frame);
@@ -594,6 +662,9 @@ troupe_err_t trp_durable_cursor_receive(trp_durable_topic_t *topic, const trp_du
         (void)troupe_reply_error(topic->self, TROUPE_ENOENT);
         return TROUPE_OK;
     }
-    return frame->op == TRP_DURABLE_PULL ? consumer_pull(topic, cursor, &frame->pull)
-                                         : consumer_answer_described(topic, cursor);
+
+    if (frame->op == TRP_DURABLE_PULL) {
+        return consumer_pull(topic, cursor, &frame->pull);
+    }
+    return consumer_answer_described(topic, cursor);
 }

@@ -61,10 +61,14 @@ void trp_cursor_remove_waiter(trp_cursor_t *cursor, trp_cursor_waiter_t *waiter)
 troupe_err_t trp_cursor_answer_empty(trp_durable_topic_t *topic, const trp_cursor_t *cursor,
                                      const trp_cursor_waiter_t *waiter)
 {
-    const trp_durable_frame_t pulled = {.op = TRP_DURABLE_PULLED, .pulled.lease_id = 0};
+    if (waiter->is_pull) {
+        const trp_durable_frame_t pulled = {.op = TRP_DURABLE_PULLED, .pulled.lease_id = 0};
+        return trp_durable_answer(topic, waiter->asker, &pulled);
+    }
+
     const trp_durable_frame_t batch = {.op = TRP_DURABLE_BATCH,
                                        .batch.ack_timeout_ms = cursor->window.options.ack_timeout_ms};
-    return trp_durable_answer(topic, waiter->asker, waiter->is_pull ? &pulled : &batch);
+    return trp_durable_answer(topic, waiter->asker, &batch);
 }
 
 void trp_cursor_dismiss_waiters(trp_durable_topic_t *topic, trp_cursor_t *cursor)
@@ -101,12 +105,16 @@ void trp_cursor_keep(const trp_durable_topic_t *topic, trp_cursor_t *cursor, trp
 {
     TRP_ASSERT(trp_window_is_held(item));
     cursor_mark_kept(topic, cursor, item);
-    cursor->window.is_changed |= trp_window_tries_left(&cursor->window, item) <= 1;
+    if (trp_window_tries_left(&cursor->window, item) <= 1) {
+        cursor->window.is_changed = true;
+    }
 }
 
 void trp_cursor_give_back(const trp_durable_topic_t *topic, trp_cursor_t *cursor, trp_window_item_t *item)
 {
-    cursor->window.is_changed |= trp_window_is_leased(item) || cursor_is_local(topic, item);
+    if (trp_window_is_leased(item) || cursor_is_local(topic, item)) {
+        cursor->window.is_changed = true;
+    }
     trp_window_set_state(item, TRP_WINDOW_DUE);
     item->due_ns = 0;
 }
@@ -117,7 +125,7 @@ void trp_cursor_give_back(const trp_durable_topic_t *topic, trp_cursor_t *cursor
 static void cursor_yield_retries(const trp_durable_topic_t *topic, trp_cursor_t *cursor, const trp_window_item_t *item)
 {
     const uint64_t deadline_ns = trp_cursor_deadline(topic, cursor, false);
-    const uint64_t taken_ns = deadline_ns - trp_min(deadline_ns, item->due_ns);
+    const uint64_t taken_ns = trp_sub_or_zero(deadline_ns, item->due_ns);
     cursor->retries_yield_until_ns = trp_max(cursor->retries_yield_until_ns, troupe_now(topic->self) + taken_ns);
 }
 
@@ -133,12 +141,16 @@ void trp_cursor_fail(const trp_durable_topic_t *topic, trp_cursor_t *cursor, trp
 
     trp_window_count_failure(window, item, cause);
     atomic_store_explicit(&cursor->gauge.is_failing, true, memory_order_relaxed);
-    const bool is_dead_letter = item->state == TRP_WINDOW_DEAD_LETTER || cause == TRP_WINDOW_GIVEN_UP ||
-                                ((is_blamed || item->is_alone) && trp_window_tries_left(window, item) == 0);
+
+    const bool is_given_up = item->state == TRP_WINDOW_DEAD_LETTER || cause == TRP_WINDOW_GIVEN_UP;
+    const bool is_culprit = is_blamed || item->is_alone;
+    const bool is_dead_letter = is_given_up || (is_culprit && trp_window_tries_left(window, item) == 0);
     trp_window_set_state(item, is_dead_letter ? TRP_WINDOW_DEAD_LETTER : TRP_WINDOW_DUE);
-    item->due_ns = is_dead_letter || item->node == 0 || cause == TRP_WINDOW_NODE_LOST
-                       ? 0
-                       : troupe_now(topic->self) + trp_clock_from_ms(backoff_ms);
+    if (is_dead_letter || item->node == 0 || cause == TRP_WINDOW_NODE_LOST) {
+        item->due_ns = 0;
+    } else {
+        item->due_ns = troupe_now(topic->self) + trp_clock_from_ms(backoff_ms);
+    }
     window->is_changed = true;
 
     if (!is_dead_letter && window->loaded_size > TRP_CURSOR_LOADED_SIZE_MAX / 2) {
@@ -149,8 +161,7 @@ void trp_cursor_fail(const trp_durable_topic_t *topic, trp_cursor_t *cursor, trp
 static troupe_err_t cursor_make_dead_letter(trp_durable_topic_t *topic, trp_cursor_t *cursor, trp_window_item_t *item)
 {
     TRP_ASSERT(item->state == TRP_WINDOW_DEAD_LETTER);
-    char text[TRP_LOG_TEXT_SIZE_MAX / 4];
-    const trp_view_t error = trp_view_from_string(trp_status_item_error(item));
+
     trp_durable_entry_t letter = *item->entry;
     trp_durable_entry_t inner = letter;
     (void)trp_durable_unwrap(&inner); /* A resent job keeps its first number. */
@@ -159,6 +170,9 @@ static troupe_err_t cursor_make_dead_letter(trp_durable_topic_t *topic, trp_curs
     letter.failures = item->failures;
     letter.missed = 0;
     letter.consumer = cursor->gauge.consumer;
+
+    char text[TRP_LOG_TEXT_SIZE_MAX / 4];
+    const trp_view_t error = trp_view_from_string(trp_status_item_error(item));
     CURSOR_WARN(topic, cursor, log_limit, "consumer.gave_up", "seq=%llu failures=%u reason=%s error=%s",
                 (unsigned long long)item->seq, item->failures, trp_window_cause_name(item->cause),
                 cursor_escape(text, error));
@@ -177,9 +191,10 @@ static troupe_err_t cursor_make_dead_letter(trp_durable_topic_t *topic, trp_curs
 /* In a full store, only the oldest entry becomes a dead letter, and only if it is then removed. */
 static bool cursor_has_room_for_letter(const trp_durable_topic_t *topic, const trp_window_item_t *item)
 {
-    return !trp_journal_is_full(topic->self) ||
-           (topic->queue.removes_finished && item->seq <= topic->entries.expired + 1 &&
-            trp_durable_log_may_move(topic));
+    if (!trp_journal_is_full(topic->self)) {
+        return true;
+    }
+    return topic->queue.removes_finished && item->seq <= topic->entries.expired + 1 && trp_durable_log_may_move(topic);
 }
 
 /* A node that was a member only of an earlier cluster is never reported down. A guest that has reconnected is found by its
@@ -240,7 +255,7 @@ static bool cursor_check_worker(trp_durable_topic_t *topic, trp_cursor_t *cursor
     return is_remote && trp_window_is_held(item);
 }
 
-/* Checks the workers, and writes the dead letters. `wake_ns` is lowered to the next time at which a item may change.
+/* Checks the workers, and writes the dead letters. `wake_ns` is lowered to the next time at which an item may change.
  * Failures that were counted at the load are judged here. The first of them may be another entry's fault. */
 static troupe_err_t cursor_review(trp_durable_topic_t *topic, trp_cursor_t *cursor, uint64_t *wake_ns)
 {
@@ -263,11 +278,17 @@ static troupe_err_t cursor_review(trp_durable_topic_t *topic, trp_cursor_t *curs
         if (item->state == TRP_WINDOW_DUE && item->failures >= 2 && trp_window_tries_left(&cursor->window, item) == 0) {
             trp_window_set_state(item, TRP_WINDOW_DEAD_LETTER);
         }
-        cursor->has_leases |= trp_window_is_leased(item);
+
+        if (trp_window_is_leased(item)) {
+            cursor->has_leases = true;
+        }
+
         const bool is_dead_letter = item->state == TRP_WINDOW_DEAD_LETTER;
         if (err == TROUPE_OK && is_dead_letter && item->entry != nullptr) {
             must_look = !cursor_has_room_for_letter(topic, item) || rows->size > CURSOR_ROWS_SIZE_MAX;
-            err = must_look ? TROUPE_OK : cursor_make_dead_letter(topic, cursor, item);
+            if (!must_look) {
+                err = cursor_make_dead_letter(topic, cursor, item);
+            }
         } else if (err == TROUPE_OK && is_dead_letter) { /* A dead letter needs the body. */
             err = trp_cursor_read(topic, cursor, item->seq, 1);
         }
@@ -279,8 +300,10 @@ static troupe_err_t cursor_review(trp_durable_topic_t *topic, trp_cursor_t *curs
             *wake_ns = trp_min(*wake_ns, now + CURSOR_LOOK_NS);
         }
     }
-    if (err != TROUPE_OK || (topic->dead.last == dead_last && !has_acked)) {
-        return err;
+
+    TROUPE_TRY(err);
+    if (topic->dead.last == dead_last && !has_acked) {
+        return TROUPE_OK;
     }
 
     trp_window_compact(&cursor->window);
@@ -292,7 +315,10 @@ static troupe_err_t cursor_review(trp_durable_topic_t *topic, trp_cursor_t *curs
 uint64_t trp_cursor_deadline(const trp_durable_topic_t *topic, const trp_cursor_t *cursor, bool is_pulled)
 {
     const uint64_t timeout_ns = trp_clock_from_ms(cursor->window.options.ack_timeout_ms);
-    return troupe_now(topic->self) + timeout_ns + (is_pulled ? 0 : timeout_ns / TRP_DURABLE_BATCH_PART);
+    if (is_pulled) {
+        return troupe_now(topic->self) + timeout_ns;
+    }
+    return troupe_now(topic->self) + timeout_ns + timeout_ns / TRP_DURABLE_BATCH_PART;
 }
 
 /* How many more entries the window lets workers take. */
@@ -300,7 +326,9 @@ static uint64_t cursor_free_len(const trp_window_t *window, uint64_t now)
 {
     uint64_t len = window->options.len;
     TRP_WINDOW_FOREACH (item, window) {
-        len -= len > 0 && !trp_window_is_due(item, now);
+        if (len > 0 && !trp_window_is_due(item, now)) {
+            len--;
+        }
     }
     return len;
 }
@@ -309,7 +337,9 @@ static uint64_t cursor_undelivered_len(const trp_durable_topic_t *topic, const t
 {
     uint64_t len = trp_cursor_lag(topic, cursor) - cursor->window.postponed.retries.len;
     TRP_WINDOW_FOREACH (item, &cursor->window) {
-        len -= trp_window_is_held(item) || item->failures > 0;
+        if (trp_window_is_held(item) || item->failures > 0) {
+            len--;
+        }
     }
     return len;
 }
@@ -372,13 +402,18 @@ static troupe_err_t cursor_hand_out(trp_durable_topic_t *topic, trp_cursor_t *cu
     item->is_on_guest = waiter->is_on_guest;
     trp_window_set_state(item, TRP_WINDOW_IN_BATCH);
     trp_window_set_error(item, trp_view_make(nullptr, 0));
-    window->is_changed |= cursor_is_local(topic, item);
+    if (cursor_is_local(topic, item)) {
+        window->is_changed = true;
+    }
+
     item->entry->failures = item->failures;
     item->entry->missed = item->seq == window->missed_at ? window->missed : 0;
     const troupe_err_t err = trp_durable_put_entry(&topic->out, item->entry);
 
     /* An entry with a key leaves as a stored lease, or the next owner would give it to a second worker. */
-    window->is_changed |= trp_keys_has_key(item);
+    if (trp_keys_has_key(item)) {
+        window->is_changed = true;
+    }
     if (waiter->is_pull || trp_keys_has_key(item)) {
         trp_cursor_keep(topic, cursor, item);
     }
@@ -443,28 +478,39 @@ static troupe_err_t cursor_write_batch(trp_durable_topic_t *topic, trp_cursor_t 
     trp_window_t *window = &cursor->window;
     const uint64_t now = troupe_now(topic->self);
     const uint64_t deadline_ns = trp_cursor_deadline(topic, cursor, waiter->is_pull);
-    const bool shares = waiter->is_pull || waiter->is_by_speed;
-    const uint64_t len_max = shares ? trp_min(waiter->len, cursor_share(topic, cursor, waiter)) : waiter->len;
-    trp_window_item_t *last = nullptr;
-    uint64_t len = 0;
+    uint64_t len_max = waiter->len;
+    if (waiter->is_pull || waiter->is_by_speed) {
+        len_max = trp_min(len_max, cursor_share(topic, cursor, waiter));
+    }
+
     troupe_err_t err = cursor_begin_batch(topic, cursor, waiter);
     const bool needs_front = cursor_is_short_of_room(topic, cursor);
-    for (size_t i = needs_front ? 0 : cursor_take_turn(cursor, now);
-         i < trp_min(trp_window_len(window), window->options.len) && err == TROUPE_OK; i++) {
+    size_t first = 0;
+    if (!needs_front) {
+        first = cursor_take_turn(cursor, now);
+    }
+
+    trp_window_item_t *last = nullptr;
+    uint64_t len = 0;
+    for (size_t i = first; i < trp_min(trp_window_len(window), window->options.len) && err == TROUPE_OK; i++) {
         trp_window_item_t *item = &trp_window_items(window)[i];
-        const bool goes_alone = item->failures > 0 && !waiter->is_pull;
-        if (!trp_window_is_due(item, now) || item->state == TRP_WINDOW_DEAD_LETTER || (goes_alone && len > 0) ||
-            cursor_awaits_turn(window, item)) {
+        if (!trp_window_is_due(item, now) || item->state == TRP_WINDOW_DEAD_LETTER) {
             continue;
         }
-        if (item->entry == nullptr || (needs_front && len == 0 && item->seq > topic->entries.expired + 1)) {
+        const bool goes_alone = item->failures > 0 && !waiter->is_pull;
+        if ((goes_alone && len > 0) || cursor_awaits_turn(window, item)) {
+            continue;
+        }
+        const bool misses_front = needs_front && len == 0 && item->seq > topic->entries.expired + 1;
+        if (item->entry == nullptr || misses_front) {
             break;
         }
 
         last = item;
         item->due_ns = deadline_ns;
         err = cursor_hand_out(topic, cursor, waiter, item);
-        if (++len >= len_max || goes_alone || topic->out.size >= TRP_DURABLE_BATCH_SIZE) {
+        len++;
+        if (len >= len_max || goes_alone || topic->out.size >= TRP_DURABLE_BATCH_SIZE) {
             break;
         }
     }
@@ -537,17 +583,20 @@ static troupe_err_t cursor_serve_waiters(trp_durable_topic_t *topic, trp_cursor_
     if (cursor_is_short_of_room(topic, cursor)) {
         wake_ns = trp_min(wake_ns, now + CURSOR_LOOK_NS);
     }
-    if (err == TROUPE_OK) {
-        err = trp_postpone_serve(topic, cursor, len == 0, &wake_ns);
+    TROUPE_TRY(err);
+
+    TROUPE_TRY(trp_postpone_serve(topic, cursor, len == 0, &wake_ns));
+    if (cursor->waiters_len == 0) {
+        return TROUPE_OK;
     }
-    return err == TROUPE_OK && cursor->waiters_len > 0 ? trp_durable_wake_by(topic, wake_ns) : err;
+    return trp_durable_wake_by(topic, wake_ns);
 }
 
 uint64_t trp_cursor_lag(const trp_durable_topic_t *topic, const trp_cursor_t *cursor)
 {
     const uint64_t high = trp_max(cursor->window.high, topic->entries.expired);
-    return trp_window_len(&cursor->window) + trp_postponed_len(&cursor->window.postponed) + topic->entries.last -
-           trp_min(topic->entries.last, high);
+    const uint64_t unseen_len = trp_sub_or_zero(topic->entries.last, high);
+    return trp_window_len(&cursor->window) + trp_postponed_len(&cursor->window.postponed) + unseen_len;
 }
 
 troupe_err_t trp_durable_cursors_trim(trp_durable_topic_t *topic)
@@ -569,7 +618,10 @@ troupe_err_t trp_cursor_save(trp_durable_topic_t *topic, trp_cursor_t *cursor)
     if (!cursor->window.is_changed && troupe_now(topic->self) < cursor->save_ns) {
         return trp_durable_wake_by(topic, cursor->save_ns);
     }
-    cursor->window.is_changed |= cursor->save_ns != 0;
+
+    if (cursor->save_ns != 0) {
+        cursor->window.is_changed = true;
+    }
     cursor->save_ns = 0;
 
     TROUPE_TRY(trp_postpone_save(topic, cursor));
@@ -579,13 +631,21 @@ troupe_err_t trp_cursor_save(trp_durable_topic_t *topic, trp_cursor_t *cursor)
 troupe_err_t trp_cursor_lease(trp_durable_topic_t *topic, trp_cursor_t *cursor, uint64_t worker, uint64_t seq)
 {
     trp_window_item_t *item = trp_window_find(&cursor->window, seq);
-    const bool is_short = cursor->window.loaded_size > TRP_CURSOR_LOADED_SIZE_MAX / 2;
-    /* A worker of this node ends with the topic, so it needs a lease only to free the entry's memory. */
-    if (item == nullptr || item->worker != worker || (cursor_is_local(topic, item) && !is_short)) {
+    if (item == nullptr || item->worker != worker) {
         return TROUPE_OK;
     }
+
+    /* A worker of this node ends with the topic, so it needs a lease only to free the entry's memory. */
+    const bool is_short = cursor->window.loaded_size > TRP_CURSOR_LOADED_SIZE_MAX / 2;
+    if (cursor_is_local(topic, item) && !is_short) {
+        return TROUPE_OK;
+    }
+
     cursor_mark_kept(topic, cursor, item);
-    return is_short ? trp_cursor_serve(topic, cursor) : trp_cursor_save(topic, cursor);
+    if (is_short) {
+        return trp_cursor_serve(topic, cursor);
+    }
+    return trp_cursor_save(topic, cursor);
 }
 
 /* While a consumer has no workers, only the beginning of its gap is logged, so that it fills no log. */
@@ -607,16 +667,21 @@ static void cursor_log_missed(trp_durable_topic_t *topic, trp_cursor_t *cursor)
 static void cursor_log_full_window(trp_durable_topic_t *topic, trp_cursor_t *cursor)
 {
     const trp_window_t *window = &cursor->window;
-    char text[TRP_LOG_TEXT_SIZE_MAX / 4];
-    trp_view_t key;
     if (window->blocked_len < (window->options.len + 1) / 2) {
         cursor->logged_key = 0;
         return;
     }
-    const bool is_stalled = cursor->waiters_len > 0 && !cursor->postponing.is_allowed &&
-                            trp_window_len(window) >= window->options.len && window->high < topic->entries.last;
-    const trp_window_item_t *first = is_stalled ? trp_keys_find_majority(window, &key) : nullptr;
+
+    const bool is_full = trp_window_len(window) >= window->options.len && window->high < topic->entries.last;
+    const bool is_stalled = is_full && cursor->waiters_len > 0 && !cursor->postponing.is_allowed;
+    if (!is_stalled) {
+        return;
+    }
+
+    trp_view_t key;
+    const trp_window_item_t *first = trp_keys_find_majority(window, &key);
     if (first != nullptr && first->key != cursor->logged_key) {
+        char text[TRP_LOG_TEXT_SIZE_MAX / 4];
         cursor->logged_key = first->key;
         CURSOR_WARN(topic, cursor, key_log_limit, "consumer.key_fills_window", "key=%s seq=%llu blocked=%zu",
                     cursor_escape(text, key), (unsigned long long)first->seq, window->blocked_len);
@@ -658,7 +723,11 @@ troupe_err_t trp_cursor_serve(trp_durable_topic_t *topic, trp_cursor_t *cursor)
 {
     uint64_t wake_ns = trp_cursor_deadline(topic, cursor, false);
     trp_window_skip(&cursor->window, topic->entries.expired);
-    troupe_err_t err = cursor->has_worker ? cursor_review(topic, cursor, &wake_ns) : TROUPE_OK;
+    troupe_err_t err = TROUPE_OK;
+    if (cursor->has_worker) {
+        err = cursor_review(topic, cursor, &wake_ns);
+    }
+
     /* A failure may have dropped its copy. */
     trp_window_skip(&cursor->window, topic->entries.expired);
     cursor_log_missed(topic, cursor);
@@ -672,7 +741,9 @@ troupe_err_t trp_cursor_serve(trp_durable_topic_t *topic, trp_cursor_t *cursor)
     trp_cursor_expect_workers(topic, cursor);
     const uint64_t lag = trp_cursor_lag(topic, cursor);
     cursor_show_lag(topic, cursor, lag);
-    topic->is_caught_up = topic->is_caught_up && lag == 0;
+    if (lag != 0) {
+        topic->is_caught_up = false;
+    }
     TROUPE_TRY(err);
     TROUPE_TRY(trp_status_show(topic, cursor));
 
@@ -688,11 +759,9 @@ troupe_err_t trp_cursor_serve(trp_durable_topic_t *topic, trp_cursor_t *cursor)
 
 troupe_err_t trp_durable_cursors_serve(trp_durable_topic_t *topic)
 {
-    troupe_err_t err = trp_postpone_sweep(topic);
+    TROUPE_TRY(trp_postpone_sweep(topic));
     TRP_LIST_FOREACH (link, &topic->cursors) {
-        if (err == TROUPE_OK) {
-            err = trp_cursor_serve(topic, TRP_CURSOR_OF(link));
-        }
+        TROUPE_TRY(trp_cursor_serve(topic, TRP_CURSOR_OF(link)));
     }
-    return err;
+    return TROUPE_OK;
 }

@@ -140,8 +140,8 @@ void trp_cursor_dismiss_waiters(trp_durable_topic_t *topic, trp_cursor_t *cursor
 /* Removes the stored cells too. */
 troupe_err_t trp_cursor_delete(trp_durable_topic_t *topic, trp_cursor_t *cursor);
 /* Counts a failure, and takes the entry from its worker. If `is_blamed` is false, another entry of its batch may be the
- * cause, so the entry gets at least one more try, alone. A pulled entry has no back-off, nor has one
- * whose node is lost. */
+ * cause, so the entry gets at least one more try, alone. A pulled entry has no back-off, nor has one whose node is
+ * lost. */
 void trp_cursor_fail(const trp_durable_topic_t *topic, trp_cursor_t *cursor, trp_window_item_t *item,
                      trp_window_cause_t cause, bool is_blamed);
 /* The time at which an entry that is delivered now times out. */

@@ -33,7 +33,8 @@ trp_cursor_t *trp_cursor_create(trp_durable_topic_t *topic, trp_view_t name)
         return nullptr;
     }
 
-    cursor->id = ++topic->cursors_made;
+    topic->cursors_made++;
+    cursor->id = topic->cursors_made;
     cursor->on_pages = trp_cursor_serve;
     trp_window_init(&cursor->window, 0);
     trp_list_init(&cursor->waiters);
@@ -144,13 +145,10 @@ troupe_err_t trp_cursor_delete(trp_durable_topic_t *topic, trp_cursor_t *cursor)
 
 troupe_err_t trp_durable_cursors_delete(trp_durable_topic_t *topic)
 {
-    troupe_err_t err = TROUPE_OK;
     TRP_LIST_FOREACH_SAFE (link, &topic->cursors) {
-        if (err == TROUPE_OK) {
-            err = trp_cursor_delete(topic, TRP_CURSOR_OF(link));
-        }
+        TROUPE_TRY(trp_cursor_delete(topic, TRP_CURSOR_OF(link)));
     }
-    return err;
+    return TROUPE_OK;
 }
 
 void trp_durable_cursors_fini(trp_durable_topic_t *topic)

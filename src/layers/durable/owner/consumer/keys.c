@@ -53,11 +53,16 @@ const trp_window_item_t *trp_keys_block(trp_window_t *window, uint64_t expired, 
         if (!trp_keys_has_key(item)) {
             continue;
         }
-        const bool must_wait = keys_add(seen, item->key) || unknown != nullptr ||
-                               (has_postponed && trp_postponed_blocks(&window->postponed, item->seq, item->key));
+
+        const bool follows_item = keys_add(seen, item->key) || unknown != nullptr;
+        const bool must_wait =
+            follows_item || (has_postponed && trp_postponed_blocks(&window->postponed, item->seq, item->key));
         blocking = unknown;
         item->is_blocked = must_wait && item->state == TRP_WINDOW_DUE;
-        window->blocked_len += item->is_blocked;
+        if (item->is_blocked) {
+            window->blocked_len++;
+        }
+
         if (item->is_blocked && window->loaded_size > size_max) {
             trp_window_unload(window, item);
         }
@@ -75,7 +80,11 @@ const trp_window_item_t *trp_keys_find_majority(const trp_window_t *window, trp_
         if (lead == 0) {
             candidate = item->key;
         }
-        lead = item->key == candidate ? lead + 1 : lead - 1;
+        if (item->key == candidate) {
+            lead++;
+        } else {
+            lead--;
+        }
     }
 
     const trp_window_item_t *first = nullptr;
@@ -86,14 +95,19 @@ const trp_window_item_t *trp_keys_find_majority(const trp_window_t *window, trp_
         if (item->key != candidate || !trp_keys_has_key(item)) {
             continue;
         }
-        if (len++ == 0) {
+
+        if (len == 0) {
             first = item;
         }
+        len++;
+
         if (ret_key->size == 0 && item->entry != nullptr) {
             trp_durable_entry_t entry = *item->entry;
             const trp_durable_extras_t extras = trp_durable_unwrap(&entry);
             *ret_key = trp_durable_key(&extras);
         }
     }
-    return len > trp_window_len(window) / 2 ? first : nullptr;
+
+    const bool has_majority = len > trp_window_len(window) / 2;
+    return has_majority ? first : nullptr;
 }

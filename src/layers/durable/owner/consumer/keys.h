@@ -1,9 +1,9 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Order by key. A item keeps a hash of its entry's key. It is *blocked* while an earlier item or postponed entry has the
- * same hash, so two keys with one hash only wait for each other. After a load, a item's key is unknown until its entry
- * is read, and blocks all later keys.
+/* Order by key. An item keeps a hash of its entry's key. It is *blocked* while an earlier item or postponed entry has
+ * the same hash, so two keys with one hash only wait for each other. After a load, an item's key is unknown until its
+ * entry is read, and blocks all later keys.
  *
  *     key       a  b  a  -  ?  c
  *     blocked         x        x

@@ -14,8 +14,10 @@ constexpr uint32_t LOADING_GAP_MAX = 16; /* A page steps over so many entries to
 static bool loading_has_room(const trp_cursor_t *cursor)
 {
     const trp_window_t *window = &cursor->window;
-    const uint64_t outside_len =
-        cursor->postponing.is_allowed ? cursor->postponing.returning_len : trp_postponed_len(&window->postponed);
+    uint64_t outside_len = cursor->postponing.returning_len;
+    if (!cursor->postponing.is_allowed) {
+        outside_len = trp_postponed_len(&window->postponed);
+    }
     return cursor->has_worker && trp_window_len(window) + outside_len < window->options.len &&
            window->loaded_size < TRP_CURSOR_LOADED_SIZE_MAX;
 }
@@ -34,8 +36,11 @@ static troupe_err_t loading_entry(const trp_durable_topic_t *topic, trp_cursor_t
         }
     } else if (entry->seq != window->high + 1 || !loading_has_room(cursor)) {
         return TROUPE_OK;
-    } else if ((item = trp_window_extend(window)) == nullptr) {
-        return TROUPE_ENOMEM;
+    } else {
+        item = trp_window_extend(window);
+        if (item == nullptr) {
+            return TROUPE_ENOMEM;
+        }
     }
 
     trp_durable_entry_t inner = *entry;
@@ -50,7 +55,10 @@ static troupe_err_t loading_entry(const trp_durable_topic_t *topic, trp_cursor_t
     if (inner.consumer.size == 0 || trp_view_equal(inner.consumer, cursor->gauge.consumer)) {
         return trp_window_load(window, item, entry);
     }
-    window->missed_at += window->missed_at == entry->seq;
+
+    if (window->missed_at == entry->seq) {
+        window->missed_at++;
+    }
     trp_window_finish(window, item);
     trp_window_compact(window);
     return TROUPE_OK;
@@ -59,20 +67,21 @@ static troupe_err_t loading_entry(const trp_durable_topic_t *topic, trp_cursor_t
 static troupe_err_t loading_take_page(troupe_actor_t *self, void *state, trp_view_t rows, bool, void *context)
 {
     trp_durable_topic_t *topic = state;
-    trp_durable_entry_t entry;
     trp_cursor_t *cursor = trp_cursor_find_id(topic, (uintptr_t)context);
     if (cursor == nullptr) {
         return TROUPE_OK;
     }
 
     const uint64_t expired = topic->entries.expired;
+    trp_durable_entry_t entry;
     bool has_entry = trp_durable_log_take(&rows, &entry);
-    bool has_hole = cursor->reading > expired && (!has_entry || entry.seq != cursor->reading);
-    troupe_err_t err = TROUPE_OK;
+    const bool has_hole = cursor->reading > expired && (!has_entry || entry.seq != cursor->reading);
     trp_durable_log_note_read(topic, cursor->reading, !has_hole);
     cursor->unreadable = has_hole ? cursor->reading : 0;
     cursor->reread_ns = troupe_now(self) + LOADING_REREAD_NS;
     trp_window_skip(&cursor->window, expired);
+
+    troupe_err_t err = TROUPE_OK;
     for (; err == TROUPE_OK && has_entry; has_entry = trp_durable_log_take(&rows, &entry)) {
         err = loading_entry(topic, cursor, &entry);
     }
@@ -86,8 +95,11 @@ static troupe_err_t loading_take_page(troupe_actor_t *self, void *state, trp_vie
 static uint64_t loading_page_len(const trp_window_item_t *items, size_t len)
 {
     size_t last = 0;
-    while (last + 1 < len && items[last + 1].entry == nullptr && !items[last + 1].is_blocked &&
-           items[last + 1].seq - items[last].seq <= LOADING_GAP_MAX) {
+    while (last + 1 < len) {
+        const trp_window_item_t *next = &items[last + 1];
+        if (next->entry != nullptr || next->is_blocked || next->seq - items[last].seq > LOADING_GAP_MAX) {
+            break;
+        }
         last++;
     }
     return trp_min(items[last].seq - items[0].seq + 1, TROUPE_CONSUMER_WINDOW_MAX);
@@ -101,17 +113,25 @@ static uint64_t loading_plan_read(const trp_durable_topic_t *topic, const trp_cu
     const trp_window_item_t *items = trp_window_items(window);
     const uint64_t now = troupe_now(topic->self);
     const size_t len = trp_min(trp_window_len(window), window->options.len);
-    bool may_read = true;
+
+    bool is_first_due = true;
     for (size_t i = 0; i < len; i++) {
-        if (trp_window_is_due(&items[i], now) && items[i].entry == nullptr) {
-            *ret_len = loading_page_len(&items[i], len - i);
-            return may_read || window->loaded_size < TRP_CURSOR_LOADED_SIZE_MAX ? items[i].seq : 0;
+        if (!trp_window_is_due(&items[i], now)) {
+            continue;
         }
-        may_read &= !trp_window_is_due(&items[i], now);
+        if (items[i].entry == nullptr) {
+            *ret_len = loading_page_len(&items[i], len - i);
+            const bool may_read = is_first_due || window->loaded_size < TRP_CURSOR_LOADED_SIZE_MAX;
+            return may_read ? items[i].seq : 0;
+        }
+        is_first_due = false;
     }
 
     *ret_len = window->options.len - len;
-    return window->high < topic->entries.last && loading_has_room(cursor) ? window->high + 1 : 0;
+    if (window->high < topic->entries.last && loading_has_room(cursor)) {
+        return window->high + 1;
+    }
+    return 0;
 }
 
 troupe_err_t trp_cursor_read(trp_durable_topic_t *topic, trp_cursor_t *cursor, uint64_t first, uint64_t len)
@@ -147,20 +167,25 @@ troupe_err_t trp_cursor_fill(trp_durable_topic_t *topic, trp_cursor_t *cursor)
     if (unknown != nullptr && !trp_window_is_due(unknown, troupe_now(topic->self))) {
         TROUPE_TRY(trp_cursor_read(topic, cursor, unknown->seq, cursor->window.options.len));
     }
+
+    if (cursor->reading != 0) {
+        return TROUPE_OK;
+    }
+
     uint64_t len = 0;
-    const uint64_t first = cursor->reading == 0 ? loading_plan_read(topic, cursor, &len) : 0;
-    return first != 0 ? trp_cursor_read(topic, cursor, first, len) : TROUPE_OK;
+    const uint64_t first = loading_plan_read(topic, cursor, &len);
+    if (first == 0) {
+        return TROUPE_OK;
+    }
+    return trp_cursor_read(topic, cursor, first, len);
 }
 
 troupe_err_t trp_durable_cursors_offer(trp_durable_topic_t *topic, const trp_durable_entry_t *entry)
 {
-    troupe_err_t err = TROUPE_OK;
     TRP_LIST_FOREACH (link, &topic->cursors) {
-        if (err == TROUPE_OK) {
-            err = loading_entry(topic, TRP_CURSOR_OF(link), entry);
-        }
+        TROUPE_TRY(loading_entry(topic, TRP_CURSOR_OF(link), entry));
     }
-    return err;
+    return TROUPE_OK;
 }
 
 void trp_durable_cursors_purge(trp_durable_topic_t *topic)

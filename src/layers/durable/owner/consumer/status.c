@@ -13,7 +13,10 @@ constexpr uint64_t STATUS_PERIOD_NS = TRP_NS_PER_S;
 
 const char *trp_status_item_error(const trp_window_item_t *item)
 {
-    return item->error != nullptr ? item->error : trp_window_cause_name(item->cause);
+    if (item->error != nullptr) {
+        return item->error;
+    }
+    return trp_window_cause_name(item->cause);
 }
 
 /* An item loses its text at the next try, and a postponed entry has no item. */
@@ -51,8 +54,10 @@ void trp_status_note_dead_letter(trp_durable_topic_t *topic, const char *error)
 /* The items come in order. Of one batch, the entries up to the running one become leases, so the last lease runs. */
 static bool status_is_older(const trp_window_item_t *item, const trp_window_item_t *oldest)
 {
-    return oldest == nullptr || item->held_ns < oldest->held_ns ||
-           (item->worker == oldest->worker && trp_window_is_leased(item) && item->node != 0);
+    if (oldest == nullptr || item->held_ns < oldest->held_ns) {
+        return true;
+    }
+    return item->worker == oldest->worker && trp_window_is_leased(item) && item->node != 0;
 }
 
 static void status_name_worker(const trp_durable_topic_t *topic, const trp_window_item_t *item,
@@ -64,7 +69,8 @@ static void status_name_worker(const trp_durable_topic_t *topic, const trp_windo
     }
 
     const troupe_member_t member = trp_journal_find_member(topic->self, item->node);
-    (void)trp_text_copy(out, TRP_DURABLE_WORKER_SIZE, member.name[0] != '\0' ? member.name : member.address);
+    const char *name = member.name[0] != '\0' ? member.name : member.address;
+    (void)trp_text_copy(out, TRP_DURABLE_WORKER_SIZE, name);
 }
 
 static void status_renew(const trp_durable_topic_t *topic, trp_cursor_t *cursor)
@@ -73,7 +79,9 @@ static void status_renew(const trp_durable_topic_t *topic, trp_cursor_t *cursor)
     const trp_window_item_t *oldest = nullptr;
     status->retrying = cursor->window.postponed.retries.len;
     TRP_WINDOW_FOREACH (item, &cursor->window) {
-        status->retrying += item->failures > 0;
+        if (item->failures > 0) {
+            status->retrying++;
+        }
         if (!trp_window_is_held(item)) {
             continue;
         }
@@ -123,19 +131,27 @@ trp_durable_consumer_status_t trp_status_describe(const trp_durable_topic_t *top
     const uint64_t now = troupe_now(topic->self);
     status_renew(topic, cursor);
 
+    trp_durable_consumer_status_t described = {.running_seq = status->running_seq,
+                                               .worker = trp_view_from_string(status->worker),
+                                               .error_seq = status->error_seq,
+                                               .error = trp_view_from_string(status->error)};
+    if (status->running_seq != 0) {
+        described.running_ms = (now - status->running_ns) / TRP_NS_PER_MS;
+    }
+    if (status->error_seq != 0) {
+        described.error_age_ms = (now - status->error_ns) / TRP_NS_PER_MS;
+    }
+
     /* The store has the options' values, but not whether a worker has chosen them. So until a worker has come, the
      * values of the defaults count as the defaults. */
     const trp_window_options_t *options = &cursor->window.options;
-    const bool is_known = cursor->status.knows_options;
-    const bool looks_default = options->ack_timeout_ms == TRP_DURABLE_ACK_TIMEOUT_MS && options->stated_timeout_ns == 0;
-
-    return (trp_durable_consumer_status_t){
-        .has_no_timeout = is_known ? cursor->status.workers_renew : looks_default,
-        .has_default_tries = is_known ? cursor->window.has_default_tries : options->tries_max == TRP_DURABLE_TRIES,
-        .running_seq = status->running_seq,
-        .running_ms = status->running_seq != 0 ? (now - status->running_ns) / TRP_NS_PER_MS : 0,
-        .worker = trp_view_from_string(status->worker),
-        .error_seq = status->error_seq,
-        .error_age_ms = status->error_seq != 0 ? (now - status->error_ns) / TRP_NS_PER_MS : 0,
-        .error = trp_view_from_string(status->error)};
+    if (cursor->status.knows_options) {
+        described.has_no_timeout = cursor->status.workers_renew;
+        described.has_default_tries = cursor->window.has_default_tries;
+    } else {
+        described.has_no_timeout =
+            options->ack_timeout_ms == TRP_DURABLE_ACK_TIMEOUT_MS && options->stated_timeout_ns == 0;
+        described.has_default_tries = options->tries_max == TRP_DURABLE_TRIES;
+    }
+    return described;
 }

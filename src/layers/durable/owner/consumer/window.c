@@ -34,8 +34,10 @@ enum {
 void trp_window_init(trp_window_t *window, uint64_t finished)
 {
     *window = (trp_window_t){.high = finished,
-                             .options = {TROUPE_CONSUMER_WINDOW_MAX, TRP_DURABLE_ACK_TIMEOUT_MS, TRP_DURABLE_TRIES,
-                                         TRP_DURABLE_BACKOFF_MS, 0, 0, 0, 0, ""}};
+                             .options = {.len = TROUPE_CONSUMER_WINDOW_MAX,
+                                         .ack_timeout_ms = TRP_DURABLE_ACK_TIMEOUT_MS,
+                                         .tries_max = TRP_DURABLE_TRIES,
+                                         .backoff_ms = TRP_DURABLE_BACKOFF_MS}};
     trp_buf_init(&window->items, WINDOW_ITEMS_SIZE_MAX);
     trp_postponed_init(&window->postponed);
 }
@@ -110,7 +112,7 @@ void trp_window_count_failure(const trp_window_t *window, trp_window_item_t *ite
         item->failing_since = trp_or(window_seconds_since(0), 1);
     }
 
-    item->cause = (uint8_t)cause;
+    item->cause = cause;
     if (item->failures == UINT32_MAX - 1) {
         return;
     }
@@ -130,12 +132,15 @@ uint64_t trp_window_tries_left(const trp_window_t *window, const trp_window_item
     const bool has_time_left =
         item->failing_since != 0 && tries_max == TRP_DURABLE_TRIES && window_is_recent(item->failing_since);
     if (!window->has_default_tries && !has_time_left) {
-        return tries_max - trp_min(tries_max, item->failures);
+        return trp_sub_or_zero(tries_max, item->failures);
     }
 
-    const uint64_t others = item->failures - trp_min(item->failures, item->losses);
-    const uint64_t others_left = has_time_left ? tries_max : tries_max - trp_min(tries_max, others);
-    return trp_min(others_left, TRP_DURABLE_LOSSES - trp_min(TRP_DURABLE_LOSSES, item->losses));
+    uint64_t others_left = tries_max;
+    if (!has_time_left) {
+        const uint64_t others = trp_sub_or_zero(item->failures, item->losses);
+        others_left = trp_sub_or_zero(tries_max, others);
+    }
+    return trp_min(others_left, trp_sub_or_zero(TRP_DURABLE_LOSSES, item->losses));
 }
 
 uint64_t trp_window_backoff_ms(const trp_window_t *window, const trp_window_item_t *item)
@@ -152,7 +157,8 @@ uint64_t trp_window_backoff_ms(const trp_window_t *window, const trp_window_item
 void trp_window_set_state(trp_window_item_t *item, trp_window_state_t state)
 {
     TRP_ASSERT(item->state != TRP_WINDOW_DONE || state == TRP_WINDOW_DONE);
-    item->state = (uint8_t)state;
+
+    item->state = state;
     item->is_archived = false;
     if (trp_window_is_held(item)) {
         TRP_ASSERT(item->worker != 0);
@@ -206,7 +212,10 @@ troupe_err_t trp_window_insert(trp_window_t *window, const trp_window_item_t *it
 
     /* Only a damaged store has an entry both in the window and postponed. */
     const bool is_twice = at + 1 < trp_window_len(window) && items[at + 1].seq == item->seq;
-    return is_twice || item->seq > window->high ? TROUPE_EBODY : TROUPE_OK;
+    if (is_twice || item->seq > window->high) {
+        return TROUPE_EBODY;
+    }
+    return TROUPE_OK;
 }
 
 troupe_err_t trp_window_reach(trp_window_t *window, uint64_t seq)
@@ -252,11 +261,17 @@ void trp_window_unload(trp_window_t *window, trp_window_item_t *item)
 
 void trp_window_set_error(trp_window_item_t *item, trp_view_t text)
 {
-    const size_t size = trp_min(text.size, TROUPE_ENTRY_ERROR_SIZE_MAX);
     if (item->error != nullptr) {
         trp_free(item->error);
+        item->error = nullptr;
     }
-    item->error = size > 0 ? trp_calloc(1, size + 1) : nullptr;
+
+    const size_t size = trp_min(text.size, TROUPE_ENTRY_ERROR_SIZE_MAX);
+    if (size == 0) {
+        return;
+    }
+
+    item->error = trp_calloc(1, size + 1);
     if (item->error != nullptr) {
         memcpy(item->error, text.data, size);
     }
@@ -287,7 +302,8 @@ void trp_window_compact(trp_window_t *window)
         TRP_ASSERT(item->state != TRP_WINDOW_DONE || item->entry == nullptr);
         before = item->seq;
         if (item->state != TRP_WINDOW_DONE) {
-            trp_window_items(window)[len++] = *item;
+            trp_window_items(window)[len] = *item;
+            len++;
         } else if (item->seq == window->missed_at) {
             window->missed = 0;
         }
@@ -304,11 +320,11 @@ static bool window_outlasts_its_row(const trp_window_item_t *item)
 
 void trp_window_skip(trp_window_t *window, uint64_t expired)
 {
-    uint64_t missed = window->missed;
     if (trp_window_finished(window) >= expired) {
         return;
     }
-    missed += trp_postponed_skip(&window->postponed, expired);
+
+    uint64_t missed = window->missed + trp_postponed_skip(&window->postponed, expired);
     uint64_t next = trp_min(trp_max(window->high, expired) + 1, trp_postponed_lowest(&window->postponed));
     TRP_WINDOW_FOREACH (item, window) {
         if (item->seq > expired) {
@@ -318,7 +334,8 @@ void trp_window_skip(trp_window_t *window, uint64_t expired)
             missed++;
         }
     }
-    missed += expired - trp_min(expired, window->high);
+
+    missed += trp_sub_or_zero(expired, window->high);
     if (missed != window->missed) {
         trp_window_compact(window);
         window->high = trp_max(window->high, expired);
@@ -340,15 +357,29 @@ static troupe_err_t window_put_record(trp_buf_t *out, const trp_window_item_t *i
                              (uint64_t)item->cause << WINDOW_CAUSE_SHIFT;
 
     if (!trp_window_is_held(item)) {
-        const uint64_t dead_letter = item->state == TRP_WINDOW_DEAD_LETTER ? WINDOW_DEAD_LETTER : 0;
-        const uint64_t numbers[] = {
-            item->seq, 0, 0, trp_clock_wall_ms() + left_ms, left_ms, run | failure | dead_letter};
+        uint64_t flags = run | failure;
+        if (item->state == TRP_WINDOW_DEAD_LETTER) {
+            flags |= WINDOW_DEAD_LETTER;
+        }
+        const uint64_t numbers[] = {item->seq, 0, 0, trp_clock_wall_ms() + left_ms, left_ms, flags};
         return trp_durable_put_numbers(out, numbers, TRP_ARRAY_LEN(numbers));
     }
 
     const bool is_leased = trp_window_is_leased(item);
-    const uint64_t flags = (is_stopping ? item->is_alone : run | (is_leased ? 0 : WINDOW_BATCHED)) |
-                           (is_leased && item->is_on_guest ? WINDOW_ON_GUEST : 0) | failure;
+    uint64_t flags = failure;
+    if (is_stopping && item->is_alone) {
+        flags |= WINDOW_ALONE;
+    }
+    if (!is_stopping) {
+        flags |= run;
+    }
+    if (!is_stopping && !is_leased) {
+        flags |= WINDOW_BATCHED;
+    }
+    if (is_leased && item->is_on_guest) {
+        flags |= WINDOW_ON_GUEST;
+    }
+
     const uint64_t numbers[] = {item->seq, item->worker, item->node, item->serial, left_ms, flags};
     return trp_durable_put_numbers(out, numbers, TRP_ARRAY_LEN(numbers));
 }
@@ -356,10 +387,12 @@ static troupe_err_t window_put_record(trp_buf_t *out, const trp_window_item_t *i
 static bool window_continues_run(const trp_window_item_t *item)
 {
     const trp_window_item_t *before = item - 1;
-    return item->seq == before->seq + 1 && item->worker == before->worker && item->serial == before->serial &&
-           item->due_ns == before->due_ns && item->state == before->state && item->is_archived == before->is_archived &&
-           item->cause == before->cause && item->losses == before->losses &&
-           item->failing_since == before->failing_since;
+    const bool has_same_delivery =
+        item->worker == before->worker && item->serial == before->serial && item->due_ns == before->due_ns;
+    const bool has_same_state = item->state == before->state && item->is_archived == before->is_archived;
+    const bool has_same_failure =
+        item->cause == before->cause && item->losses == before->losses && item->failing_since == before->failing_since;
+    return item->seq == before->seq + 1 && has_same_delivery && has_same_state && has_same_failure;
 }
 
 /* Appends all records, or with `is_update` those that replace the archive's. A topic that stops writes no runs. */
@@ -368,20 +401,25 @@ static troupe_err_t window_put_records(const trp_durable_topic_t *topic, const t
 {
     const trp_window_item_t *items = trp_window_items(window);
     const uint64_t now = troupe_now(topic->self);
-    troupe_err_t err = TROUPE_OK;
-    for (size_t i = 0, len = 1; i < trp_window_len(window) && err == TROUPE_OK; i += len, len = 1) {
+    for (size_t i = 0; i < trp_window_len(window);) {
         const trp_window_item_t *item = &items[i];
-        const bool is_plain =
-            item->state == TRP_WINDOW_DUE && item->due_ns <= now && item->losses == 0 && item->failing_since == 0;
-        if (is_update ? item->is_archived : is_plain) {
+        const bool has_failure = item->losses != 0 || item->failing_since != 0;
+        const bool is_plain = item->state == TRP_WINDOW_DUE && item->due_ns <= now && !has_failure;
+        const bool is_left_out = is_update ? item->is_archived : is_plain;
+        if (is_left_out) {
+            i++;
             continue;
         }
+
+        size_t len = 1;
         while (!is_stopping && i + len < trp_window_len(window) && window_continues_run(item + len)) {
             len++;
         }
-        err = window_put_record(out, item, len, is_stopping);
+        TROUPE_TRY(window_put_record(out, item, len, is_stopping));
+        i += len;
     }
-    return err;
+
+    return TROUPE_OK;
 }
 
 /* An empty body removes the archive. */
@@ -392,18 +430,29 @@ static troupe_err_t window_put_archive(trp_durable_topic_t *topic, trp_view_t na
     return trp_durable_cell_put(topic, TRP_DURABLE_CELL_CONSUMER, trp_view_make(bytes, sizeof(bytes)), name, body);
 }
 
+static bool window_has_archived_item(const trp_window_t *window)
+{
+    TRP_WINDOW_FOREACH (item, window) {
+        if (item->is_archived) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* Leaves the records for the first cell in `out`, and writes or removes the archive. */
 static troupe_err_t window_save_records(trp_durable_topic_t *topic, trp_window_t *window, trp_view_t name,
                                         bool is_stopping)
 {
-    bool is_update = false;
-    for (size_t i = 0; window->has_archive && !is_stopping && i < trp_window_len(window); i++) {
-        is_update |= trp_window_items(window)[i].is_archived;
-    }
+    const bool is_update = window->has_archive && !is_stopping && window_has_archived_item(window);
     uint64_t head[] = {WINDOW_RUNNING, troupe_self(topic->self).node, is_update};
     trp_buf_clear(&topic->out);
     trp_buf_clear(&topic->cell);
-    troupe_err_t err = trp_durable_put_numbers(&topic->out, head, is_stopping ? 0 : TRP_ARRAY_LEN(head));
+
+    troupe_err_t err = TROUPE_OK;
+    if (!is_stopping) {
+        err = trp_durable_put_numbers(&topic->out, head, TRP_ARRAY_LEN(head));
+    }
     if (err == TROUPE_OK) {
         err = window_put_records(topic, window, is_update, is_stopping, &topic->out);
     }
@@ -443,20 +492,24 @@ static troupe_err_t window_take_records(const trp_durable_topic_t *topic, trp_wi
     uint64_t seq = 0;
     uint64_t left_ms = 0;
     uint64_t flags = 0;
-    trp_window_item_t taken = {0};
+    trp_window_item_t taken = {};
     uint64_t *const numbers[] = {&seq, &taken.worker, &taken.node, &taken.serial, &left_ms, &flags};
     troupe_err_t err = TROUPE_OK;
     while (err == TROUPE_OK && trp_durable_take_numbers(&in, numbers, TRP_ARRAY_LEN(numbers)) &&
            seq <= topic->entries.last) {
         const uint64_t last = seq + trp_min((uint32_t)flags >> WINDOW_RUN_SHIFT, WINDOW_SPAN);
-        left_ms = taken.worker != 0 ? trp_max(left_ms, timeout_ms)
-                                    : trp_min(left_ms, taken.serial - trp_min(taken.serial, trp_clock_wall_ms()));
+        if (taken.worker != 0) {
+            left_ms = trp_max(left_ms, timeout_ms);
+        } else {
+            /* The record of an entry that is not held has the end of its delay in place of the serial. */
+            left_ms = trp_min(left_ms, trp_sub_or_zero(taken.serial, trp_clock_wall_ms()));
+        }
         taken.due_ns = troupe_now(topic->self) + trp_clock_from_ms(trp_min(left_ms, UINT32_MAX));
 
         taken.is_alone = (flags & WINDOW_ALONE) != 0;
         trp_window_set_state(&taken, window_stored_state(taken.worker, flags));
         taken.is_on_guest = (flags & WINDOW_ON_GUEST) != 0 && taken.worker != 0;
-        taken.cause = (uint8_t)(flags >> WINDOW_CAUSE_SHIFT & WINDOW_CAUSE_MASK);
+        taken.cause = (trp_window_cause_t)(flags >> WINDOW_CAUSE_SHIFT & WINDOW_CAUSE_MASK);
         taken.losses = (uint8_t)(flags >> WINDOW_LOSSES_SHIFT);
         taken.failing_since = (uint32_t)(flags >> WINDOW_SINCE_SHIFT);
 
@@ -487,10 +540,13 @@ troupe_err_t trp_window_restore_records(const trp_durable_topic_t *topic, trp_wi
         trp_durable_take_numbers(&rest, (uint64_t *const[]){&mark, &owner, &is_update}, 3) && mark == WINDOW_RUNNING;
 
     const uint64_t timeout_ms = has_crashed ? window->options.ack_timeout_ms : 0;
-    troupe_err_t err =
-        has_crashed && is_update != 0 ? window_take_records(topic, window, archive, timeout_ms) : TROUPE_OK;
+    const trp_view_t records = has_crashed ? rest : recent;
+    troupe_err_t err = TROUPE_OK;
+    if (has_crashed && is_update != 0) {
+        err = window_take_records(topic, window, archive, timeout_ms);
+    }
     if (err == TROUPE_OK) {
-        err = window_take_records(topic, window, has_crashed ? rest : recent, timeout_ms);
+        err = window_take_records(topic, window, records, timeout_ms);
     }
 
     TRP_WINDOW_FOREACH (item, window) {
@@ -503,8 +559,10 @@ troupe_err_t trp_window_restore_records(const trp_durable_topic_t *topic, trp_wi
         if (is_lost) {
             trp_window_count_failure(window, item, TRP_WINDOW_NODE_LOST);
         }
+
+        const bool needs_member = item->node != 0 && !is_awaited;
         if (is_lost || item->state == TRP_WINDOW_IN_BATCH ||
-            (item->node != 0 && !is_awaited && !trp_journal_is_alive(topic->self, item->node))) {
+            (needs_member && !trp_journal_is_alive(topic->self, item->node))) {
             trp_window_set_state(item, TRP_WINDOW_DUE);
             item->due_ns = 0;
         }
@@ -530,7 +588,9 @@ static troupe_err_t window_encode_first(const trp_window_t *window, trp_buf_t *o
         if (item->seq - finished <= len) {
             failures[item->seq - finished - 1] = (uint8_t)trp_min(count, WINDOW_DONE - 1);
         }
-        *ret_is_whole &= count < WINDOW_DONE;
+        if (count >= WINDOW_DONE) {
+            *ret_is_whole = false;
+        }
     }
 
     while (len > 0 && failures[len - 1] == 0) {
@@ -544,17 +604,20 @@ static troupe_err_t window_encode_first(const trp_window_t *window, trp_buf_t *o
 static troupe_err_t window_encode_second(const trp_window_t *window, bool has_items, trp_buf_t *out)
 {
     const trp_window_options_t *options = &window->options;
+    const uint64_t high = has_items ? window->high : 0;
     const uint64_t numbers[] = {options->len,        options->ack_timeout_ms, options->tries_max,
-                                options->backoff_ms, window->generation,      has_items ? window->high : 0};
+                                options->backoff_ms, window->generation,      high};
+    TROUPE_TRY(trp_durable_put_numbers(out, numbers, TRP_ARRAY_LEN(numbers)));
+    if (!has_items) {
+        return TROUPE_OK;
+    }
+
     uint64_t seq = 0;
-    troupe_err_t err = trp_durable_put_numbers(out, numbers, TRP_ARRAY_LEN(numbers));
     TRP_WINDOW_FOREACH (item, window) {
-        if (err == TROUPE_OK && has_items) {
-            err = trp_durable_put_numbers(out, (uint64_t[]){item->seq - seq, item->failures}, 2);
-        }
+        TROUPE_TRY(trp_durable_put_numbers(out, (uint64_t[]){item->seq - seq, item->failures}, 2));
         seq = item->seq;
     }
-    return err;
+    return TROUPE_OK;
 }
 
 static const trp_durable_field_t window_stated_fields[] = {
@@ -571,8 +634,8 @@ static troupe_err_t window_save_second(trp_durable_topic_t *topic, const trp_win
     uint8_t room[TRP_ARRAY_LEN(window_stated_fields) * TRP_VARINT_SIZE_MAX + TRP_DURABLE_DESCRIPTION_SIZE];
     trp_buf_t stated = trp_buf_fixed(room, sizeof(room));
     const size_t text_size = strlen(options->description);
-    if ((options->start_seq | options->stated_len | options->stated_timeout_ns | options->stated_waiting | text_size) !=
-        0) {
+    const bool has_stated = options->stated_len != 0 || options->stated_timeout_ns != 0 || options->stated_waiting != 0;
+    if (options->start_seq != 0 || has_stated || text_size > 0) {
         TROUPE_TRY(trp_durable_cell_encode(&stated, TRP_DURABLE_LAYOUT(window_stated_fields), options));
         TROUPE_TRY(trp_buf_append(&stated, options->description, text_size));
     }
@@ -603,7 +666,10 @@ troupe_err_t trp_window_save(trp_durable_topic_t *topic, trp_window_t *window, t
     const bool needs_second = !is_whole || window->has_second_cell;
     window->is_changed = false;
     window->has_second_cell = !is_whole;
-    return needs_second ? window_save_second(topic, window, name, !is_whole) : TROUPE_OK;
+    if (!needs_second) {
+        return TROUPE_OK;
+    }
+    return window_save_second(topic, window, name, !is_whole);
 }
 
 troupe_err_t trp_window_remove(trp_durable_topic_t *topic, trp_view_t name)
@@ -637,35 +703,46 @@ troupe_err_t trp_window_restore(trp_window_t *window, trp_view_t body)
     return TROUPE_OK;
 }
 
+/* Ends the items from index `at` on that come before that entry. Returns the index of the next one. */
+static size_t window_end_items_before(trp_window_t *window, size_t at, uint64_t seq)
+{
+    for (; at < trp_window_len(window) && trp_window_items(window)[at].seq < seq; at++) {
+        trp_window_set_state(&trp_window_items(window)[at], TRP_WINDOW_DONE);
+    }
+    return at;
+}
+
 /* An entry is unfinished only if neither cell says that it is done. */
 static troupe_err_t window_merge_items(trp_window_t *window, uint64_t high, trp_view_t list)
 {
     const uint64_t known = window->high;
     uint64_t seq = 0;
-    uint64_t step = 0;
-    uint64_t failures = 0;
     size_t at = 0;
-    for (bool is_end = false; !is_end;) {
-        is_end = list.size == 0;
-        if (!is_end && (!trp_durable_take_numbers(&list, (uint64_t *const[]){&step, &failures}, 2) || step == 0 ||
-                        step > high - seq)) {
+    while (list.size > 0) {
+        uint64_t step = 0;
+        uint64_t failures = 0;
+        if (!trp_durable_take_numbers(&list, (uint64_t *const[]){&step, &failures}, 2) || step == 0 ||
+            step > high - seq) {
             return TROUPE_EBODY;
         }
-        seq = is_end ? high + 1 : seq + step;
-        for (; at < trp_window_len(window) && trp_window_items(window)[at].seq < seq; at++) {
-            trp_window_set_state(&trp_window_items(window)[at], TRP_WINDOW_DONE);
-        }
-        if (!is_end && seq > known) {
+
+        seq += step;
+        at = window_end_items_before(window, at, seq);
+        if (seq > known) {
             window->high = seq - 1;
             if (trp_window_extend(window) == nullptr) {
                 return TROUPE_ENOMEM;
             }
         }
-        if (!is_end && at < trp_window_len(window) && trp_window_items(window)[at].seq == seq) {
-            trp_window_item_t *item = &trp_window_items(window)[at++];
+
+        if (at < trp_window_len(window) && trp_window_items(window)[at].seq == seq) {
+            trp_window_item_t *item = &trp_window_items(window)[at];
             item->failures = (uint32_t)trp_max(item->failures, trp_min(failures, UINT32_MAX - 1));
+            at++;
         }
     }
+
+    (void)window_end_items_before(window, at, high + 1);
     window->high = trp_max(known, high);
     trp_window_compact(window);
     return TROUPE_OK;
@@ -681,11 +758,19 @@ troupe_err_t trp_window_merge(trp_window_t *window, trp_view_t body, trp_view_t 
     uint64_t high = 0;
     uint64_t *const numbers[] = {
         &options->len, &options->ack_timeout_ms, &options->tries_max, &options->backoff_ms, &generation, &high};
-    if (!trp_durable_take_numbers(&body, numbers, TRP_ARRAY_LEN(numbers)) || high >= INT64_MAX || options->len == 0 ||
-        options->len > TROUPE_CONSUMER_WINDOW_MAX ||
-        (options->ack_timeout_ms | options->tries_max | options->backoff_ms) > UINT32_MAX) {
+    if (!trp_durable_take_numbers(&body, numbers, TRP_ARRAY_LEN(numbers)) || high >= INT64_MAX) {
         return TROUPE_EBODY;
     }
+    if (options->len == 0 || options->len > TROUPE_CONSUMER_WINDOW_MAX) {
+        return TROUPE_EBODY;
+    }
+    if (options->ack_timeout_ms > UINT32_MAX || options->tries_max > UINT32_MAX || options->backoff_ms > UINT32_MAX) {
+        return TROUPE_EBODY;
+    }
+
     window->has_second_cell = high > 0;
-    return generation == window->generation ? window_merge_items(window, high, body) : TROUPE_OK;
+    if (generation != window->generation) {
+        return TROUPE_OK;
+    }
+    return window_merge_items(window, high, body);
 }

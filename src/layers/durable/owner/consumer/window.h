@@ -1,8 +1,8 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* A consumer's position: a *item* for each unfinished entry up to `high`. All other entries up to there are finished,
- * or postponed (parked.h).
+/* A consumer's position: an *item* for each unfinished entry up to `high`. All other entries up to there are finished,
+ * or postponed (postpone/postponed.h).
  *
  *     finished | item  done  done  item  item  done | not looked at
  *                                               high
@@ -11,7 +11,7 @@
  * options, and all items if the first cannot hold them. Neither calls an unfinished entry done, so the two can be
  * merged even if the first is newer.
  *
- * A item that is held or delayed, is to become a dead letter, or has failed, also has a *record*. The records are
+ * An item that is held or delayed, is to become a dead letter, or has failed, also has a *record*. The records are
  * the `type` of the first cell, so each write of the position also replaces or clears them. If they outgrow
  * WINDOW_RECENT_SIZE_MAX, they move to a third cell, the *archive*, and later saves hold only the records that have
  * changed since.
@@ -27,7 +27,7 @@
 #include "durable/owner/postpone/postponed.h"
 
 /* Why a delivery has failed. The values are stored. */
-typedef enum trp_window_cause {
+typedef enum trp_window_cause : uint8_t {
     TRP_WINDOW_FAILED,
     TRP_WINDOW_GIVEN_UP,
     TRP_WINDOW_TIMED_OUT,
@@ -38,7 +38,7 @@ typedef enum trp_window_cause {
  *
  * A worker *holds* the entry in the last three. Each of these returns to DUE, and any state can end in DEAD_LETTER or
  * DONE. */
-typedef enum trp_window_state {
+typedef enum trp_window_state : uint8_t {
     TRP_WINDOW_DUE,         /* It goes to a worker at `due_ns`. */
     TRP_WINDOW_IN_BATCH,    /* It comes again at once if the topic's node crashes. */
     TRP_WINDOW_LEASED,      /* It outlasts such a crash, and its copy may have been dropped. */
@@ -63,9 +63,9 @@ typedef struct trp_window_item {
     uint32_t failures;
     /* With the default tries and back-off: the first failure, in the low 24 bits of Unix seconds; 0: not known. */
     uint32_t failing_since;
-    uint8_t losses;             /* The failures in which the worker's node was lost. */
-    uint8_t state;              /* A trp_window_state_t. */
-    uint8_t cause;              /* A trp_window_cause_t, for the last failure. */
+    uint8_t losses; /* The failures in which the worker's node was lost. */
+    trp_window_state_t state;
+    trp_window_cause_t cause;   /* For the last failure. */
     bool is_archived;           /* The archive has its present record. */
     bool is_alone;              /* It was the only entry of its batch. */
     bool is_blocked;            /* An earlier item has its key, or may have it. */
@@ -125,7 +125,10 @@ static inline trp_window_item_t *trp_window_items(const trp_window_t *window)
 /* The entry before the first item. */
 static inline uint64_t trp_window_base(const trp_window_t *window)
 {
-    return trp_window_len(window) > 0 ? trp_window_items(window)->seq - 1 : window->high;
+    if (trp_window_len(window) == 0) {
+        return window->high;
+    }
+    return trp_window_items(window)->seq - 1;
 }
 
 /* All entries up to this one are acknowledged, dead or expired. */

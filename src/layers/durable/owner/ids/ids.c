@@ -40,7 +40,7 @@ typedef struct ids_block {
     trp_list_link_t link;
     uint64_t position; /* Names the cell. */
     size_t len;
-    trp_ids_record_t records[];
+    trp_ids_record_t records[] TRP_COUNTED_BY(len);
 } ids_block_t;
 
 struct trp_ids_lookup {
@@ -54,7 +54,7 @@ struct trp_ids_lookup {
     trp_buf_t records;
     trp_map_t by_key; /* The index of a record. */
     size_t size;
-    uint8_t request[];
+    uint8_t request[] TRP_COUNTED_BY(size);
 };
 
 #define IDS_BLOCK_OF(at) TRP_CONTAINER_OF(at, ids_block_t, link)
@@ -74,7 +74,7 @@ static uint64_t ids_hour(uint64_t time_ms)
 /* The oldest hour that can have recent records. */
 static uint64_t ids_first_hour(void)
 {
-    return trp_max(ids_hour(trp_clock_wall_ms()), 1) - 1;
+    return trp_sub_or_zero(ids_hour(trp_clock_wall_ms()), 1);
 }
 
 static const trp_ids_record_t *ids_record_at(const trp_buf_t *records, size_t index)
@@ -111,12 +111,18 @@ trp_ids_record_t trp_ids_when_due(trp_ids_record_t record)
     return record;
 }
 
+static bool ids_is_deleted(const trp_durable_topic_t *topic, const trp_ids_record_t *record)
+{
+    if ((record->seq & TRP_IDS_DELAYED) != 0) {
+        return (record->seq & ~TRP_IDS_DELAYED) <= topic->queue.era;
+    }
+    return record->seq <= topic->deleted_last;
+}
+
 /* The deletion of a topic ends its ids. */
 static bool ids_is_recent(const trp_durable_topic_t *topic, const trp_ids_record_t *record)
 {
-    const bool is_deleted = (record->seq & TRP_IDS_DELAYED) != 0 ? (record->seq & ~TRP_IDS_DELAYED) <= topic->queue.era
-                                                                 : record->seq <= topic->deleted_last;
-    return !is_deleted && record->time_ms + TRP_DURABLE_ID_AGE_MS > trp_clock_wall_ms();
+    return !ids_is_deleted(topic, record) && record->time_ms + TRP_DURABLE_ID_AGE_MS > trp_clock_wall_ms();
 }
 
 /* The map has the address of a record. While the record is in no block yet, it has its index, doubled and plus one. */
@@ -126,7 +132,10 @@ static const trp_ids_record_t *ids_find_in_memory(const trp_durable_ids_t *ids, 
     if (value == nullptr) {
         return nullptr;
     }
-    return *value % 2 == 1 ? ids_record_at(&ids->added, *value / 2) : (const trp_ids_record_t *)(uintptr_t)*value;
+    if (*value % 2 == 1) {
+        return ids_record_at(&ids->added, *value / 2);
+    }
+    return (const trp_ids_record_t *)(uintptr_t)*value;
 }
 
 const trp_ids_record_t *trp_ids_find(const trp_durable_topic_t *topic, const trp_ids_record_t *id)
@@ -139,9 +148,15 @@ const trp_ids_record_t *trp_ids_find(const trp_durable_topic_t *topic, const trp
     const trp_ids_record_t *record = ids_find_in_memory(&topic->ids, id->key);
     if (record == nullptr && lookup != nullptr) {
         const uint64_t *index = trp_map_find(&lookup->by_key, id->key);
-        record = index != nullptr ? ids_record_at(&lookup->records, *index) : nullptr;
+        if (index != nullptr) {
+            record = ids_record_at(&lookup->records, *index);
+        }
     }
-    return record != nullptr && record->check == id->check && ids_is_recent(topic, record) ? record : nullptr;
+
+    if (record == nullptr || record->check != id->check || !ids_is_recent(topic, record)) {
+        return nullptr;
+    }
+    return record;
 }
 
 troupe_err_t trp_ids_add(trp_durable_topic_t *topic, trp_ids_record_t record, uint64_t seq)
@@ -216,8 +231,9 @@ static troupe_err_t ids_restore_block(trp_durable_ids_t *ids, const troupe_store
     const trp_view_t body = trp_durable_view(row->body);
     const trp_view_t contents = trp_durable_view(row->type);
     const size_t len = body.size / IDS_RECORD_SIZE;
-    if (len == 0 || body.size % IDS_RECORD_SIZE != 0 || row->name.size != 1 + sizeof(uint64_t) ||
-        (contents.size != 0 && contents.size != len * sizeof(uint64_t))) {
+    const bool has_records = len > 0 && body.size % IDS_RECORD_SIZE == 0;
+    const bool contents_fit = contents.size == 0 || contents.size == len * sizeof(uint64_t);
+    if (!has_records || !contents_fit || row->name.size != 1 + sizeof(uint64_t)) {
         return TROUPE_EBODY;
     }
 
@@ -228,12 +244,13 @@ static troupe_err_t ids_restore_block(trp_durable_ids_t *ids, const troupe_store
 
     for (size_t i = 0; i < len; i++) {
         const uint8_t *bytes = body.data + i * IDS_RECORD_SIZE;
-        block->records[i] =
-            (trp_ids_record_t){.key = trp_load_le64(bytes + IDS_KEY) | 1u,
-                               .check = trp_load_le64(bytes + IDS_CHECK),
-                               .seq = trp_load_le64(bytes + IDS_SEQ),
-                               .time_ms = trp_load_le64(bytes + IDS_TIME),
-                               .content = contents.size != 0 ? trp_load_le64(contents.data + i * sizeof(uint64_t)) : 0};
+        block->records[i] = (trp_ids_record_t){.key = trp_load_le64(bytes + IDS_KEY) | 1u,
+                                               .check = trp_load_le64(bytes + IDS_CHECK),
+                                               .seq = trp_load_le64(bytes + IDS_SEQ),
+                                               .time_ms = trp_load_le64(bytes + IDS_TIME)};
+        if (contents.size != 0) {
+            block->records[i].content = trp_load_le64(contents.data + i * sizeof(uint64_t));
+        }
     }
 
     return ids_index_block(ids, block);
@@ -261,7 +278,7 @@ static troupe_store_row_t ids_spilled_row(const trp_durable_topic_t *topic, uint
     trp_store_be64(name + IDS_NAME_CHECK, id->check);
     return (troupe_store_row_t){.shard = TRP_STORE_IDS_SHARD,
                                 .key = trp_durable_text(topic->gauge.topic),
-                                .name = {(const char *)name, IDS_NAME_SIZE}};
+                                .name = {.data = (const char *)name, .size = IDS_NAME_SIZE}};
 }
 
 static troupe_err_t ids_judge(trp_durable_topic_t *, const troupe_store_row_t *cell,
@@ -467,7 +484,11 @@ static troupe_err_t ids_lookup_take_cell(const trp_durable_topic_t *topic, trp_i
         return ids_lookup_keep(topic, lookup, &record);
     }
 
-    trp_view_t page = trp_runs_is_page(cell) ? trp_durable_view(cell->body) : (trp_view_t){};
+    if (!trp_runs_is_page(cell)) {
+        return TROUPE_OK;
+    }
+
+    trp_view_t page = trp_durable_view(cell->body);
     while (trp_runs_take_record(&page, &record)) {
         if (record.key != 0 && trp_map_find(&lookup->wanted, record.key) != nullptr) {
             TROUPE_TRY(ids_lookup_keep(topic, lookup, &record));
@@ -518,7 +539,7 @@ troupe_err_t trp_ids_lookup_add(trp_durable_topic_t *topic, trp_ids_lookup_t *lo
 
     /* If the clock was set back, the last records lie in the future. Only their last two hours are read. */
     const uint64_t last_hour = ids_hour(ids->spilled_ms);
-    uint64_t hour = trp_max(trp_max(ids->spilled_hour, ids_first_hour()), trp_max(last_hour, 1) - 1);
+    uint64_t hour = trp_max(trp_max(ids->spilled_hour, ids_first_hour()), trp_sub_or_zero(last_hour, 1));
     for (; hour <= last_hour; hour++) {
         uint8_t name[IDS_NAME_SIZE];
         const troupe_store_query_t query = {

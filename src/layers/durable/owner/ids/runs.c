@@ -63,8 +63,9 @@ static uint64_t runs_bit(const trp_ids_record_t *id, size_t word)
 static void runs_note(runs_run_t *run, const trp_ids_record_t *id)
 {
     uint8_t *word = runs_line(run, id);
-    for (size_t i = 0; i < RUNS_LINE_WORDS; i++, word += sizeof(uint64_t)) {
+    for (size_t i = 0; i < RUNS_LINE_WORDS; i++) {
         trp_store_le64(word, trp_load_le64(word) | runs_bit(id, i));
+        word += sizeof(uint64_t);
     }
 }
 
@@ -72,8 +73,9 @@ static bool runs_may_have(runs_run_t *run, const trp_ids_record_t *id)
 {
     const uint8_t *word = runs_line(run, id);
     uint64_t missing = 0;
-    for (size_t i = 0; i < RUNS_LINE_WORDS; i++, word += sizeof(uint64_t)) {
+    for (size_t i = 0; i < RUNS_LINE_WORDS; i++) {
         missing |= runs_bit(id, i) & ~trp_load_le64(word);
+        word += sizeof(uint64_t);
     }
     return missing == 0;
 }

@@ -64,8 +64,13 @@ static trp_view_t postpone_name(const postpone_cell_t *cell, uint8_t name[POSTPO
 {
     name[0] = TRP_DURABLE_CELL_POSTPONED;
     trp_store_be64(name + POSTPONE_ID, cell->id);
-    name[POSTPONE_KIND] = cell->is_blocked ? POSTPONE_BLOCKED : POSTPONE_RETRY;
-    trp_store_be64(name + POSTPONE_ORDER, cell->is_blocked ? cell->key : cell->due_ms);
+    if (cell->is_blocked) {
+        name[POSTPONE_KIND] = POSTPONE_BLOCKED;
+        trp_store_be64(name + POSTPONE_ORDER, cell->key);
+    } else {
+        name[POSTPONE_KIND] = POSTPONE_RETRY;
+        trp_store_be64(name + POSTPONE_ORDER, cell->due_ms);
+    }
     trp_store_be64(name + POSTPONE_SEQ, cell->seq);
     return trp_view_make(name, POSTPONE_NAME_SIZE);
 }
@@ -83,13 +88,19 @@ static bool postpone_read_cell(const troupe_store_row_t *row, postpone_cell_t *r
                             .seq = trp_load_be64(name.data + POSTPONE_SEQ)};
     cell.error = trp_durable_view(row->body);
     const size_t len = trp_durable_cell_decode(&cell.error, TRP_DURABLE_LAYOUT(postpone_cell_fields), &cell);
+    *ret_cell = cell;
 
     uint8_t expected[POSTPONE_NAME_SIZE];
-    const bool is_good = len >= POSTPONE_CELL_FIELDS_MIN && trp_view_equal(name, postpone_name(&cell, expected)) &&
-                         cell.id != 0 && cell.seq != 0 && (cell.key != 0 || !cell.is_blocked) &&
-                         cell.failures < UINT32_MAX && cell.losses <= UINT8_MAX && cell.cause <= TRP_WINDOW_NODE_LOST;
-    *ret_cell = cell;
-    return is_good;
+    if (len < POSTPONE_CELL_FIELDS_MIN || !trp_view_equal(name, postpone_name(&cell, expected))) {
+        return false;
+    }
+    if (cell.id == 0 || cell.seq == 0) {
+        return false;
+    }
+    if (cell.is_blocked && cell.key == 0) {
+        return false;
+    }
+    return cell.failures < UINT32_MAX && cell.losses <= UINT8_MAX && cell.cause <= TRP_WINDOW_NODE_LOST;
 }
 
 /* Takes a cell off a page. False: the page has no further cell of a postponed entry. */
@@ -122,8 +133,10 @@ static troupe_err_t postpone_delete_cell(trp_durable_topic_t *topic, const postp
 
 static troupe_err_t postpone_index_cell(trp_postponed_t *postponed, const postpone_cell_t *cell)
 {
-    return cell->is_blocked ? trp_postponed_add_blocked(postponed, cell->seq, cell->key)
-                            : trp_postponed_add_retry(postponed, cell->seq, cell->key, cell->due_ms);
+    if (cell->is_blocked) {
+        return trp_postponed_add_blocked(postponed, cell->seq, cell->key);
+    }
+    return trp_postponed_add_retry(postponed, cell->seq, cell->key, cell->due_ms);
 }
 
 /* NULL: the cells with that id belong to no consumer. */
@@ -156,10 +169,11 @@ static troupe_err_t postpone_restore_id(trp_durable_topic_t *topic, const troupe
 /* The cells come by name, so a consumer's first cell precedes its id, and that its postponed entries. */
 troupe_err_t trp_postpone_restore(trp_durable_topic_t *topic, const troupe_store_row_t *row)
 {
-    postpone_cell_t cell;
     if (row->name.data[0] == TRP_DURABLE_CELL_POSTPONING) {
         return postpone_restore_id(topic, row);
     }
+
+    postpone_cell_t cell;
     if (!postpone_read_cell(row, &cell) || cell.seq > topic->entries.last) {
         return TROUPE_EBODY;
     }
@@ -169,7 +183,10 @@ troupe_err_t trp_postpone_restore(trp_durable_topic_t *topic, const troupe_store
         topic->postponing.must_sweep = true;
         return TROUPE_OK;
     }
-    window->has_keys |= cell.key != 0;
+
+    if (cell.key != 0) {
+        window->has_keys = true;
+    }
     return postpone_index_cell(&window->postponed, &cell);
 }
 
@@ -189,7 +206,10 @@ troupe_err_t trp_postpone_save(trp_durable_topic_t *topic, trp_cursor_t *cursor)
     if (postponed->id == 0 && postponing->stored_id == 0) {
         return TROUPE_OK;
     }
-    topic->postponing.must_sweep |= postponed->has_dropped;
+
+    if (postponed->has_dropped) {
+        topic->postponing.must_sweep = true;
+    }
     postponed->has_dropped = false;
     if (trp_postponed_len(postponed) == 0) {
         trp_postponed_fini(postponed);
@@ -208,7 +228,10 @@ troupe_err_t trp_postpone_save(trp_durable_topic_t *topic, trp_cursor_t *cursor)
 troupe_err_t trp_postpone_clear(trp_durable_topic_t *topic, trp_cursor_t *cursor)
 {
     trp_postponed_t *postponed = &cursor->window.postponed;
-    topic->postponing.must_sweep |= postponed->id != 0;
+    if (postponed->id != 0) {
+        topic->postponing.must_sweep = true;
+    }
+
     trp_postponed_fini(postponed);
     trp_postponed_init(postponed);
     cursor->postponing.reads_len = 0;
@@ -222,8 +245,12 @@ troupe_err_t trp_postpone_clear(trp_durable_topic_t *topic, trp_cursor_t *cursor
 static bool postpone_is_indexed(const trp_durable_topic_t *topic, const postpone_cell_t *cell)
 {
     const trp_window_t *window = postpone_find_window(topic, cell->id);
-    return window != nullptr &&
-           trp_seq_set_has(cell->is_blocked ? &window->postponed.blocked : &window->postponed.retries, cell->seq);
+    if (window == nullptr) {
+        return false;
+    }
+
+    const trp_seq_set_t *set = cell->is_blocked ? &window->postponed.blocked : &window->postponed.retries;
+    return trp_seq_set_has(set, cell->seq);
 }
 
 static troupe_err_t postpone_judge(trp_durable_topic_t *topic, const troupe_store_row_t *row,
@@ -232,8 +259,10 @@ static troupe_err_t postpone_judge(trp_durable_topic_t *topic, const troupe_stor
     postpone_cell_t cell;
     if (!postpone_read_cell(row, &cell)) {
         *ret_verdict = TRP_DURABLE_SWEEP_END;
+    } else if (postpone_is_indexed(topic, &cell)) {
+        *ret_verdict = TRP_DURABLE_SWEEP_KEEP;
     } else {
-        *ret_verdict = postpone_is_indexed(topic, &cell) ? TRP_DURABLE_SWEEP_KEEP : TRP_DURABLE_SWEEP_DELETE;
+        *ret_verdict = TRP_DURABLE_SWEEP_DELETE;
     }
     return TROUPE_OK;
 }
@@ -263,8 +292,12 @@ troupe_err_t trp_postpone_sweep(trp_durable_topic_t *topic)
 
 static bool postpone_can_leave(const trp_window_item_t *item, uint64_t now, bool has_idle_worker)
 {
-    return item->state == TRP_WINDOW_DUE && !item->is_acked &&
-           (item->is_blocked || item->due_ns > now || (!has_idle_worker && trp_window_is_retry(item)));
+    if (item->state != TRP_WINDOW_DUE || item->is_acked) {
+        return false;
+    }
+
+    const bool crowds_out_new = !has_idle_worker && trp_window_is_retry(item);
+    return item->is_blocked || item->due_ns > now || crowds_out_new;
 }
 
 static troupe_err_t postpone_item(trp_durable_topic_t *topic, trp_window_t *window, trp_window_item_t *item)
@@ -272,20 +305,25 @@ static troupe_err_t postpone_item(trp_durable_topic_t *topic, trp_window_t *wind
     while (window->postponed.id == 0) {
         TROUPE_TRY(trp_random_system(&window->postponed.id, sizeof(window->postponed.id)));
     }
-    const bool has_due_time = !item->is_blocked || item->due_ns > troupe_now(topic->self);
-    /* The clocks are rounded down, so two more milliseconds keep the retry from coming early. */
-    const postpone_cell_t cell = {.id = window->postponed.id,
-                                  .is_blocked = item->is_blocked,
-                                  .seq = item->seq,
-                                  .key = trp_keys_has_key(item) ? item->key : 0,
-                                  .due_ms =
-                                      has_due_time ? trp_clock_wall_ms() + trp_clock_left_ms(item->due_ns) + 1 : 0,
-                                  .failures = item->failures,
-                                  .losses = item->losses,
-                                  .cause = item->cause,
-                                  .failing_since = item->failing_since,
-                                  .is_dead_letter = item->state == TRP_WINDOW_DEAD_LETTER,
-                                  .error = trp_view_from_string(item->error != nullptr ? item->error : "")};
+
+    const char *error = item->error != nullptr ? item->error : "";
+    postpone_cell_t cell = {.id = window->postponed.id,
+                            .is_blocked = item->is_blocked,
+                            .seq = item->seq,
+                            .failures = item->failures,
+                            .losses = item->losses,
+                            .cause = item->cause,
+                            .failing_since = item->failing_since,
+                            .is_dead_letter = item->state == TRP_WINDOW_DEAD_LETTER,
+                            .error = trp_view_from_string(error)};
+    if (trp_keys_has_key(item)) {
+        cell.key = item->key;
+    }
+    if (!item->is_blocked || item->due_ns > troupe_now(topic->self)) {
+        /* The clocks are rounded down, so two more milliseconds keep the retry from coming early. */
+        cell.due_ms = trp_clock_wall_ms() + trp_clock_left_ms(item->due_ns) + 1;
+    }
+
     TROUPE_TRY(postpone_index_cell(&window->postponed, &cell));
     TROUPE_TRY(postpone_put_cell(topic, &cell));
     trp_window_release(window, item);
@@ -368,16 +406,25 @@ static bool postpone_is_due(const trp_durable_topic_t *topic, trp_cursor_t *curs
 static troupe_err_t postpone_return_cell(const trp_durable_topic_t *topic, trp_window_t *window,
                                          const postpone_cell_t *cell)
 {
-    const uint64_t left_ms = cell->due_ms - trp_min(cell->due_ms, trp_clock_wall_ms());
-    const trp_window_item_t item = {
-        .seq = cell->seq,
-        .due_ns = left_ms > 0 ? trp_clock_add(troupe_now(topic->self), trp_clock_from_ms(left_ms)) : 0,
-        .key = cell->key != 0 ? cell->key : TRP_WINDOW_KEY_NONE,
-        .failures = (uint32_t)cell->failures,
-        .losses = (uint8_t)cell->losses,
-        .failing_since = (uint32_t)cell->failing_since,
-        .state = cell->is_dead_letter ? TRP_WINDOW_DEAD_LETTER : TRP_WINDOW_DUE,
-        .cause = (uint8_t)cell->cause};
+    trp_window_item_t item = {.seq = cell->seq,
+                              .key = TRP_WINDOW_KEY_NONE,
+                              .failures = (uint32_t)cell->failures,
+                              .losses = (uint8_t)cell->losses,
+                              .failing_since = (uint32_t)cell->failing_since,
+                              .state = TRP_WINDOW_DUE,
+                              .cause = (trp_window_cause_t)cell->cause};
+    if (cell->key != 0) {
+        item.key = cell->key;
+    }
+    if (cell->is_dead_letter) {
+        item.state = TRP_WINDOW_DEAD_LETTER;
+    }
+
+    const uint64_t left_ms = trp_sub_or_zero(cell->due_ms, trp_clock_wall_ms());
+    if (left_ms > 0) {
+        item.due_ns = trp_clock_add(troupe_now(topic->self), trp_clock_from_ms(left_ms));
+    }
+
     TROUPE_TRY(trp_window_insert(window, &item));
     trp_window_set_error(trp_window_find(window, cell->seq), cell->error);
     return TROUPE_OK;
@@ -407,7 +454,10 @@ static troupe_err_t postpone_take_retries(trp_durable_topic_t *topic, trp_cursor
     }
 
     postponed->due_ms = next_ms;
-    return postponed->retries.len == 0 || next_ms != UINT64_MAX ? TROUPE_OK : TROUPE_EBODY;
+    if (postponed->retries.len != 0 && next_ms == UINT64_MAX) {
+        return TROUPE_EBODY;
+    }
+    return TROUPE_OK;
 }
 
 static troupe_err_t postpone_take_queue(trp_durable_topic_t *topic, trp_cursor_t *cursor, const trp_cursor_page_t *read,
@@ -415,7 +465,11 @@ static troupe_err_t postpone_take_queue(trp_durable_topic_t *topic, trp_cursor_t
 {
     trp_postponed_t *postponed = &cursor->window.postponed;
     postpone_cell_t cell;
-    while (postpone_take_cell(&rows, &cell) && cell.id == postponed->id && cell.is_blocked && cell.key == read->key) {
+    while (postpone_take_cell(&rows, &cell)) {
+        if (cell.id != postponed->id || !cell.is_blocked || cell.key != read->key) {
+            break;
+        }
+
         TROUPE_TRY(postpone_delete_cell(topic, &cell));
         if (trp_postponed_take_blocked(postponed, cell.seq, cell.key)) {
             TROUPE_TRY(postpone_return_cell(topic, &cursor->window, &cell));
@@ -424,7 +478,10 @@ static troupe_err_t postpone_take_queue(trp_durable_topic_t *topic, trp_cursor_t
 
     trp_postponed_wake(postponed, read->key); /* The whole page may have expired meanwhile. */
     const trp_postponed_queue_t *queue = trp_map_get(&postponed->queue_of_key, read->key);
-    return queue == nullptr || queue->first != read->first ? TROUPE_OK : TROUPE_EBODY;
+    if (queue != nullptr && queue->first == read->first) {
+        return TROUPE_EBODY;
+    }
+    return TROUPE_OK;
 }
 
 /* If the store lacks a cell of the index, the topic fails, and builds a new index. */
@@ -438,8 +495,12 @@ static troupe_err_t postpone_take_page(troupe_actor_t *, void *state, trp_view_t
 
     trp_cursor_postponing_t *postponing = &cursor->postponing;
     const trp_cursor_page_t *read = &postponing->reads[(uintptr_t)context % TRP_CURSOR_PAGES_MAX];
-    TROUPE_TRY(read->key != 0 ? postpone_take_queue(topic, cursor, read, rows)
-                              : postpone_take_retries(topic, cursor, rows, is_full));
+    if (read->key != 0) {
+        TROUPE_TRY(postpone_take_queue(topic, cursor, read, rows));
+    } else {
+        TROUPE_TRY(postpone_take_retries(topic, cursor, rows, is_full));
+    }
+
     postponing->returning_len -= read->len;
     postponing->reads_len--;
     if (postponing->reads_len == 0) {
@@ -455,7 +516,7 @@ static troupe_err_t postpone_begin_read(trp_durable_topic_t *topic, trp_cursor_t
     trp_cursor_postponing_t *postponing = &cursor->postponing;
     postpone_cell_t from = {.id = cursor->window.postponed.id, .due_ms = read.first};
     if (read.key != 0) {
-        from = (postpone_cell_t){from.id, .is_blocked = true, .seq = read.first, .key = read.key};
+        from = (postpone_cell_t){.id = from.id, .is_blocked = true, .seq = read.first, .key = read.key};
     }
 
     const uintptr_t context = cursor->id * TRP_CURSOR_PAGES_MAX + postponing->reads_len;
@@ -490,7 +551,7 @@ static troupe_err_t postpone_return(trp_durable_topic_t *topic, trp_cursor_t *cu
     trp_window_t *window = &cursor->window;
     trp_postponed_t *postponed = &window->postponed;
     trp_cursor_postponing_t *postponing = &cursor->postponing;
-    size_t room = TROUPE_CONSUMER_WINDOW_MAX - trp_min(trp_window_len(window), TROUPE_CONSUMER_WINDOW_MAX);
+    size_t room = trp_sub_or_zero(TROUPE_CONSUMER_WINDOW_MAX, trp_window_len(window));
     if (window->high < topic->entries.last) {
         room = (room + 1) / 2;
     }
@@ -542,5 +603,8 @@ troupe_err_t trp_postpone_serve(trp_durable_topic_t *topic, trp_cursor_t *cursor
     }
 
     TROUPE_TRY(postpone_return(topic, cursor));
-    return cursor->waiters_len > 0 ? trp_cursor_fill(topic, cursor) : TROUPE_OK;
+    if (cursor->waiters_len == 0) {
+        return TROUPE_OK;
+    }
+    return trp_cursor_fill(topic, cursor);
 }

@@ -8,7 +8,7 @@
  *     w | the consumer's id 8 | k | key's hash 8 | number 8      an entry that waits for its key
  *
  * The item leaves or returns in the transaction that writes or deletes its cell. A load reads all cells once, and keeps
- * only their index (parked.h). A seek gives the consumer a new id, and a sweep deletes the cells that no index has.
+ * only their index (postponed.h). A seek gives the consumer a new id, and a sweep deletes the cells that no index has.
  *
  * Thread rule: as log.h. */
 

@@ -86,8 +86,12 @@ bool trp_postponed_take_blocked(trp_postponed_t *postponed, uint64_t seq, uint64
 bool trp_postponed_blocks(const trp_postponed_t *postponed, uint64_t seq, uint64_t key)
 {
     const uint64_t *retry = trp_map_find(&postponed->retry_of_key, key);
+    if (retry != nullptr && *retry < seq) {
+        return true;
+    }
+
     const trp_postponed_queue_t *queue = trp_map_get(&postponed->queue_of_key, key);
-    return (retry != nullptr && *retry < seq) || (queue != nullptr && queue->first <= seq);
+    return queue != nullptr && queue->first <= seq;
 }
 
 void trp_postponed_wake(trp_postponed_t *postponed, uint64_t key)

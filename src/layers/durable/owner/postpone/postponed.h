@@ -2,7 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 
 /* The index of a consumer's *postponed* entries, which have left the window to wait for a retry or for their key. Their
- * items are cells in the store (park.h). Memory has a bit for each entry, and a record for each key.
+ * items are cells in the store (postpone.h). Memory has a bit for each entry, and a record for each key.
  *
  * The unfinished entries of one key lie in this order, and any part may be empty:
  *

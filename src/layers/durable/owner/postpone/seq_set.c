@@ -76,7 +76,9 @@ bool trp_seq_set_remove(trp_seq_set_t *set, uint64_t seq)
     if (*word == 0) {
         (void)trp_map_remove(&set->words, seq_set_key(seq), nullptr);
     }
-    if (--set->len == 0) {
+
+    set->len--;
+    if (set->len == 0) {
         trp_seq_set_fini(set);
     } else if (seq == set->lowest) {
         set->lowest = seq_set_find_next(set);
