@@ -233,7 +233,7 @@ typedef struct trp_local {
     trp_log_limit_t notice_limit;  /* and for the rest. */
     uint32_t tenure;               /* The last one that was given out. */
 
-    /* envelope.c */
+    /* keyed_message.c */
     trp_buf_t tags; /* By type id. */
     trp_map_t ids;  /* By tag. */
 

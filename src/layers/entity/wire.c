@@ -16,6 +16,7 @@ bool trp_keyed_message_is_valid(trp_view_t keyed)
     if (keyed.size < TRP_TRAILER_SIZE) {
         return false;
     }
+
     size_t rest = keyed.size - TRP_TRAILER_SIZE;
     const trp_trailer_t trailer = trp_trailer_get(keyed.data + rest);
     return (trailer.op == TRP_OP_DELIVER || trailer.op == TRP_OP_RETURN) &&
@@ -86,6 +87,7 @@ troupe_err_t trp_control_write(trp_buf_t *out, const trp_control_t *control)
         wire_put_set(fields + WIRE_CLAIM_SIZE, &control->free);
         wire_put_set(fields + WIRE_CLAIM_SIZE + WIRE_SET_SIZE, &control->states);
     }
+
     TROUPE_TRY(trp_buf_append(out, bytes, WIRE_HEAD_SIZE + wire_fields_size(control->kind)));
     return trp_buf_append(out, control->bytes.data, control->bytes.size);
 }
@@ -124,6 +126,7 @@ troupe_err_t trp_control_read(trp_view_t data, trp_control_t *ret_control)
         trp_view_take(&data, wire_fields_size(head[0]), &fields) != TROUPE_OK) {
         return TROUPE_EPROTOCOL;
     }
+
     trp_control_t control = {.kind = head[0], .flags = head[1], .id = trp_load_le64(head + 2)};
     if (control.kind == TRP_CONTROL_STATUS) {
         control.offers = data;
@@ -193,6 +196,7 @@ troupe_err_t trp_store_call_write_row(trp_buf_t *out, uint64_t tag, const troupe
     for (size_t i = 0; i < TRP_ARRAY_LEN(texts); i++) {
         TROUPE_TRY(trp_buf_append_block(out, texts[i].data, texts[i].size));
     }
+
     return TROUPE_OK;
 }
 

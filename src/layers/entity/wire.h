@@ -26,7 +26,7 @@
 constexpr uint32_t TRP_KINDS_MAX = 1024;
 constexpr uint32_t TRP_TENURE_BITS = 22;
 
-/* ---- keyed messages ------------------------------------------------------------------------------- */
+/* ---- keyed messages -------------------------------------------------------------------------- */
 
 constexpr uint32_t TRP_TRAILER_SIZE = 16;
 /* A marker's body: serial, and from the owner a ticket and its front actor. */
@@ -87,8 +87,8 @@ static inline trp_trailer_t trp_trailer_get(const uint8_t in[TRP_TRAILER_SIZE])
 /* Whether another node may have sent this keyed message. */
 bool trp_keyed_message_is_valid(trp_view_t keyed);
 
-/* A *ticket* is the target of an keyed message: a dispatcher, its index of the kind, and the *tenure*, which names one period
- * in which that dispatcher has the shard. Tenure 0 is never valid. */
+/* A *ticket* is the target of a keyed message: a dispatcher, its index of the kind, and the *tenure*, which names one
+ * period in which that dispatcher has the shard. Tenure 0 is never valid. */
 static inline uint64_t trp_ticket_make(uint32_t dispatcher, uint32_t kind, uint32_t tenure)
 {
     return trp_id_make(dispatcher, TRP_SLOT_ENTITIES, kind << TRP_TENURE_BITS | tenure);

@@ -110,6 +110,7 @@ static bool proxy_transfer(trp_writer_t *writer, trp_view_t call)
             writer,
             &(trp_control_t){.kind = TRP_CONTROL_CALL, .flags = TRP_PART_FETCH, .id = proxy->calls, .serial = at});
     }
+
     return flags == 0;
 }
 
@@ -187,6 +188,7 @@ static troupe_err_t proxy_read_some(troupe_store_t *store, const troupe_store_qu
     while (trp_store_call_take_row(&answer.rows, &index, &row) && index < answer.first) {
         fn(context, index, &row);
     }
+
     *len = answer.first;
     return TROUPE_OK;
 }
@@ -231,6 +233,7 @@ bool trp_proxy_is_needed(trp_writer_t *writer)
 {
     const trp_writer_status_t *status = writer->options.status;
     const bool has_shards = atomic_load(&status->has_shards);
+
     TRP_LOCK(&writer->mutex);
     return writer->shown_id != 0 && !writer->is_stopping &&
            (has_shards || writer->position != trp_writer_confirmed(status));
@@ -254,6 +257,7 @@ static void proxy_switch(trp_writer_t *writer, uint64_t node)
 
     trp_buf_clear(&proxy->call);
     trp_buf_trim(&proxy->call, 0);
+
     TRP_LOCK(&writer->mutex);
     trp_buf_clear(&proxy->answer);
     trp_buf_trim(&proxy->answer, 0);
@@ -398,6 +402,7 @@ static troupe_err_t proxy_serve_read(proxy_job_t *job)
     } else {
         TROUPE_TRY(engine->read(engine, queries, len, proxy_on_row, job));
     }
+
     job->number = len;
     return TROUPE_OK;
 }

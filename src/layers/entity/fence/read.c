@@ -14,6 +14,7 @@ trp_read_t *trp_read_create(const troupe_store_query_t *query)
     if (read == nullptr) {
         return nullptr;
     }
+
     read->query = *query;
     read->query.from.key.data = read->texts;
     read->query.from.name.data = read->texts + from->key.size;
@@ -23,6 +24,7 @@ trp_read_t *trp_read_create(const troupe_store_query_t *query)
     if (from->name.size > 0) {
         memcpy(read->texts + from->key.size, from->name.data, from->name.size);
     }
+
     trp_buf_init(&read->rows, READ_PAGE_SIZE_MAX);
     return read;
 }

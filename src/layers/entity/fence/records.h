@@ -24,7 +24,8 @@ typedef enum trp_records_verdict {
 /* Reads the records. The store's errors. */
 troupe_err_t trp_records_check(trp_writer_t *writer, trp_records_verdict_t *ret_verdict);
 
-/* Whether the database has that writer's last mark. Rarely, a later writer has reused the cell. The store's errors. */
+/* Whether the database has that writer's last checkpoint. Rarely, a later writer has reused the cell. The store's
+ * errors. */
 troupe_err_t trp_records_find_checkpoint(trp_writer_t *writer, const trp_last_write_t *write, bool *ret_is_found);
 
 /* Adds the records that are due to the batch that is being formed. ENOMEM. */

@@ -29,6 +29,7 @@ troupe_err_t trp_rows_add(trp_buf_t *rows, const troupe_store_row_t *row)
         head.sizes[i] = (uint32_t)texts[i].size;
         size += texts[i].size;
     }
+
     TROUPE_TRY(trp_buf_reserve(rows, size));
     memcpy(rows->data + rows->size, &head, sizeof(head));
     rows->size += sizeof(head);
@@ -38,6 +39,7 @@ troupe_err_t trp_rows_add(trp_buf_t *rows, const troupe_store_row_t *row)
             rows->size += texts[i].size;
         }
     }
+
     return TROUPE_OK;
 }
 
@@ -53,12 +55,14 @@ bool trp_rows_take(trp_view_t *rows, troupe_store_row_t *ret_row)
                                     .seq = head.seq,
                                     .time_ms = head.time_ms,
                                     .version = head.version};
+
     troupe_text_t *texts[] = {&ret_row->key, &ret_row->name, &ret_row->type, &ret_row->body};
     size_t at = sizeof(head);
     for (size_t i = 0; i < TRP_ARRAY_LEN(texts); i++) {
         *texts[i] = (troupe_text_t){.data = (const char *)rows->data + at, .size = head.sizes[i]};
         at += head.sizes[i];
     }
+
     *rows = trp_view_make(rows->data + at, rows->size - at);
     return true;
 }
@@ -76,6 +80,7 @@ static uint32_t *rows_find_cell(const troupe_store_row_t *rows, const troupe_sto
             break;
         }
     }
+
     return &slots[at];
 }
 
@@ -88,7 +93,9 @@ troupe_err_t trp_rows_merge(troupe_store_row_t *rows, size_t len, trp_buf_t *slo
     if (trp_buf_reserve(slots, capacity * sizeof(uint32_t)) != TROUPE_OK) {
         return TROUPE_ENOMEM;
     }
+
     memset(slots->data, 0, capacity * sizeof(uint32_t));
+
     uint32_t kept = 0;
     for (size_t i = 0; i < len; i++) {
         uint32_t place = kept + 1;
@@ -99,9 +106,11 @@ troupe_err_t trp_rows_merge(troupe_store_row_t *rows, size_t len, trp_buf_t *slo
             }
             place = *slot;
         }
+
         rows[place - 1] = rows[i];
         kept += place > kept;
     }
+
     *ret_len = kept;
     return TROUPE_OK;
 }

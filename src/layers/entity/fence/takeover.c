@@ -89,10 +89,12 @@ troupe_err_t trp_takeover_look(trp_writer_t *writer)
     const troupe_store_visitor_t visitor = {
         .writer = takeover_on_writer, .shard = trp_writer_skip_shard, .context = &look};
     trp_buf_init(&look.others, writer->others.limit);
+
     troupe_err_t err = writer->store->look(writer->store, 0, 0, &visitor);
     if (err == TROUPE_OK) {
         err = look.err;
     }
+
     uint64_t now = trp_clock_now();
     takeover_other_t *others = (void *)look.others.data;
     writer->look_at = now + TRP_LEASE_RENEW_NS;
@@ -105,12 +107,14 @@ troupe_err_t trp_takeover_look(trp_writer_t *writer)
         if (takeover_spares(writer, others[i].node)) {
             continue;
         }
+
         if (now >= end_at) {
             err = takeover_end(writer, &others[i]);
         } else if (end_at < writer->look_at) {
             writer->look_at = end_at;
         }
     }
+
     trp_buf_fini(&writer->others);
     writer->others = look.others;
     return err;

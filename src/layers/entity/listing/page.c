@@ -109,6 +109,7 @@ troupe_err_t trp_page_write_end(trp_buf_t *out, const trp_inspect_position_t *ne
 
 troupe_err_t trp_page_read(trp_view_t data, trp_page_t *ret_page)
 {
+    /* The rows are only checked here, to find their end. */
     trp_page_t page = {.rows = data};
     troupe_store_row_t row;
     uint8_t tag = 0;
@@ -118,10 +119,12 @@ troupe_err_t trp_page_read(trp_view_t data, trp_page_t *ret_page)
     if (trp_view_take_u8(&data, &tag) != TROUPE_OK || (tag != PAGE_LAST && tag != PAGE_MORE)) {
         return TROUPE_EPROTOCOL;
     }
+
     page.has_more = tag == PAGE_MORE;
     if (page.has_more && !page_take_position(&data, &page.next)) {
         return TROUPE_EPROTOCOL;
     }
+
     *ret_page = page;
     return TROUPE_OK;
 }

@@ -61,6 +61,7 @@ static bool states_read_cursor(const char *cursor, trp_inspect_position_t *posit
         }
         position->text[position->size++] = (char)byte;
     }
+
     return position->seq <= INT64_MAX; /* The engines store signed numbers. */
 }
 
@@ -95,6 +96,7 @@ static troupe_err_t states_prepare(trp_runtime_t *runtime, const char *kind, con
                   options->after != nullptr && options->after[0] != '\0' &&
                       !states_read_cursor(options->after, &request.from),
                   "after must be the cursor of a page");
+
     if (request.key.size > TROUPE_ENTITY_KEY_SIZE_MAX) {
         return TROUPE_ETOOBIG;
     }
@@ -167,6 +169,7 @@ static troupe_err_t states_give(trp_types_t *types, const troupe_store_row_t *st
     if (decoded == TROUPE_ENOMEM) {
         return decoded;
     }
+
     const troupe_err_t err = fn(&row, context);
     if (decoded == TROUPE_OK) {
         trp_stored_free(types, &row.message);
@@ -182,12 +185,14 @@ troupe_err_t troupe_states_read(troupe_node_t *node, const troupe_message_t *pag
     TRP_REFUSE_NULL(node, page);
     TRP_REFUSE_NULL(node, fn);
     TRP_REFUSE_NULL(node, ret_next);
+
     trp_page_t opened;
     troupe_store_row_t row;
     TROUPE_TRY(states_open_page(trp_entities_of(node), page, &opened));
     while (trp_page_take_row(&opened.rows, &row)) {
         TROUPE_TRY(states_give(&trp_node_runtime(node)->types, &row, fn, context));
     }
+
     ret_next[0] = '\0';
     if (opened.has_more) {
         states_write_cursor(&opened.next, ret_next);
@@ -223,8 +228,10 @@ troupe_err_t trp_states_inspect(const trp_inspection_t *inspection)
     if (inspection->entity.key.size > TROUPE_ENTITY_KEY_SIZE_MAX) {
         return TROUPE_ETOOBIG;
     }
+
     TRP_CLEANUP(troupe_inbox_close) troupe_inbox_t *inbox = nullptr;
     TROUPE_TRY(troupe_inbox_open(inspection->entity.kind->entities->runtime->node, nullptr, &inbox));
+
     for (trp_page_t page = {.has_more = true}; page.has_more;) {
         TROUPE_TRY(states_inspect_page(inbox, inspection, &page));
     }

@@ -25,6 +25,7 @@ static void askers_prune(const trp_dispatcher_t *d, trp_entity_extra_t *extra)
             (void)trp_ref_map_set(&waiting, slot->ref, slot->value);
         }
     }
+
     trp_hash_table_fini(&extra->askers);
     extra->askers = waiting;
     extra->askers_until_prune = (uint32_t)waiting.len + ASKERS_PRUNE_LEN;
@@ -37,10 +38,12 @@ void trp_askers_add(troupe_actor_t *cell, troupe_ref_t asker, trp_deadline_t dea
     if (trp_kind_has_topics(trp_entity_config(entity)->kind) || trp_entity_extra(entity) == nullptr) {
         return;
     }
+
     trp_entity_extra_t *extra = entity->extra;
     if (extra->askers.len >= ASKERS_PRUNE_LEN && extra->askers_until_prune-- == 0) {
         askers_prune(cell->dispatcher, extra);
     }
+
     if (extra->askers.len < ASKERS_MAX) {
         (void)trp_ref_map_set(&extra->askers, asker, deadline);
     }
@@ -61,11 +64,13 @@ void trp_askers_end(trp_entity_t *entity, bool is_moving)
     if (extra == nullptr) {
         return;
     }
+
     for (size_t i = 0; is_moving && i < trp_hash_table_capacity(&extra->askers); i++) {
         const trp_ref_map_slot_t *slot = trp_ref_map_at(&extra->askers, i);
         if (askers_is_waiting(d, slot)) {
             trp_ask_reply_fail(d, slot->ref, TROUPE_ESTOPPED);
         }
     }
+
     trp_hash_table_fini(&extra->askers);
 }

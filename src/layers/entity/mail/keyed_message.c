@@ -30,9 +30,12 @@ troupe_err_t trp_typed_body_encode(trp_types_t *types, const trp_typed_body_t *b
         }
         return err == TROUPE_OK ? err : keyed_message_refuse(types, err, body, body->size);
     }
+
     if (body->data == nullptr) {
         return keyed_message_refuse(types, TROUPE_EINVAL, body, TROUPE_SIZE_OBJECT);
     }
+
+    /* The encoder tells the size that it needs, so a second round has enough space. */
     size_t size = KEYED_MESSAGE_OBJECT_SIZE;
     trp_buf_clear(scratch);
     do {
@@ -44,6 +47,7 @@ troupe_err_t trp_typed_body_encode(trp_types_t *types, const trp_typed_body_t *b
             return err != TROUPE_OK ? keyed_message_refuse(types, err, body, TROUPE_SIZE_OBJECT) : TROUPE_ETOOBIG;
         }
     } while (size > scratch->capacity);
+
     *ret_bytes = trp_view_make(scratch->data, size);
     return TROUPE_OK;
 }
@@ -58,6 +62,7 @@ trp_message_t *trp_keyed_message_take_large(trp_local_t *local, uint32_t words, 
         troupe_body_unref(&body);
         return nullptr;
     }
+
     body->type = local->entities->local_type.id;
     message->flags |= TRP_MESSAGE_SHARED;
     message->size = (uint32_t)size;
@@ -72,9 +77,11 @@ void trp_keyed_message_set_headers(trp_local_t *local, trp_message_t *message, t
     if (body == nullptr) {
         return;
     }
+
     if ((message->flags & TRP_MESSAGE_SHARED) != 0) {
         trp_body_unref(trp_message_body(message));
     }
+
     message->flags |= TRP_MESSAGE_SHARED;
     memcpy(trp_message_payload(message), &body, sizeof(trp_body_t *));
 }
@@ -87,14 +94,17 @@ bool trp_keyed_message_make_writable(trp_message_t *message)
     if (!mapped->is_object) {
         message->size = (uint32_t)mapped->size;
     }
+
     if (!trp_body_is_shared(mapped) && !is_slice) {
         return true;
     }
+
     trp_body_t *copy = trp_body_with_headers(mapped->depot, mapped->type,
                                              trp_view_make(trp_body_bytes(mapped), mapped->size), headers);
     if (copy == nullptr) {
         return false;
     }
+
     memcpy(trp_message_payload(message), &copy, sizeof(trp_body_t *));
     trp_body_unref(mapped);
     return true;
@@ -133,6 +143,7 @@ bool trp_keyed_message_export(trp_local_t *local, trp_keyed_message_view_t *keye
         trp_keyed_message_drop(local, keyed, TROUPE_DROP_UNKNOWN_TYPE);
         return false;
     }
+
     keyed->trailer.type = tag;
     keyed->message->type = local->entities->wire_type.id;
     return true;
@@ -150,10 +161,12 @@ static TRP_NOINLINE uint64_t keyed_message_register_named(trp_local_t *local, ui
 void trp_keyed_message_import(trp_local_t *local, trp_keyed_message_view_t *keyed)
 {
     uint64_t tag = keyed->trailer.type | 1u;
+
     /* A new type can also take over the tag of a packed one. */
     if (TRP_UNLIKELY(local->tags.size / sizeof(uint64_t) < atomic_load(&local->d->types->len))) {
         keyed_message_learn_types(local);
     }
+
     const uint64_t *id = trp_map_find(&local->ids, tag);
     keyed->trailer.type = id != nullptr ? *id : keyed_message_register_named(local, tag);
 }
@@ -170,6 +183,7 @@ void trp_keyed_message_drop(trp_local_t *local, const trp_keyed_message_view_t *
     trp_message_free(&d->pool, message);
 }
 
+/* Returns TROUPE_DROP_LEN if there is no reason to drop the message, as the next function does. */
 static TRP_ALWAYS_INLINE troupe_drop_t keyed_message_decode(trp_dispatcher_t *d, const trp_type_t *type,
                                                             trp_view_t bytes, trp_body_t **ret_body)
 {
@@ -181,12 +195,14 @@ static TRP_ALWAYS_INLINE troupe_drop_t keyed_message_decode(trp_dispatcher_t *d,
     if (bytes.size > type->size_max || type->decode(bytes.data, bytes.size, &object) != TROUPE_OK) {
         return TROUPE_DROP_BAD_BODY;
     }
+
     trp_body_t *body = trp_body_new(d->runtime->depot, 0, false);
     if (body == nullptr || !trp_body_set_object(body, object, trp_type_weigh(type, object, bytes.size))) {
         troupe_body_unref(&body);
         type->free_object(object);
         return TROUPE_DROP_OVERLOAD;
     }
+
     body->type = type->id;
     body->free_object = type->free_object;
     *ret_body = body;
@@ -217,6 +233,7 @@ static TRP_ALWAYS_INLINE trp_message_t *keyed_message_open_anew(trp_local_t *loc
                          .size = keyed->body.size,
                          .type = (uint16_t)keyed->trailer.type,
                          .deadline = trp_message_deadline(keyed->message)};
+
     const trp_type_t *type = trp_types_at(d->types, in.type);
     troupe_drop_t reason = TROUPE_DROP_LEN;
     if (type == nullptr) {
@@ -230,6 +247,7 @@ static TRP_ALWAYS_INLINE trp_message_t *keyed_message_open_anew(trp_local_t *loc
     }
     trp_message_t *message = reason == TROUPE_DROP_LEN ? trp_incoming_block(d, &in, false) : nullptr;
     troupe_body_unref(&in.shared);
+
     if (message == nullptr) {
         trp_keyed_message_drop(local, keyed, reason == TROUPE_DROP_LEN ? TROUPE_DROP_OVERLOAD : reason);
     } else {
@@ -259,6 +277,7 @@ trp_message_t *trp_keyed_message_open(trp_local_t *local, const trp_keyed_messag
     if (TRP_UNLIKELY(!trp_types_fits(local->d->types, type, keyed->body.size))) {
         return keyed_message_open_slowly(local, keyed);
     }
+
     message->type = type.id;
     message->size = (uint32_t)keyed->body.size;
     return message;

@@ -63,6 +63,7 @@ static TRP_ALWAYS_INLINE trp_message_t *trp_keyed_message_make_question(trp_loca
         message->type = local->entities->local_type.id;
         trp_keyed_message_write(trp_keyed_message_bytes(message), body, key, trailer);
     }
+
     return message;
 }
 
@@ -72,7 +73,7 @@ static TRP_ALWAYS_INLINE trp_message_t *trp_keyed_message_make(trp_local_t *loca
     return trp_keyed_message_make_question(local, words, body, key, trailer, 0);
 }
 
-/* An keyed message that is known to be valid. Only its holder has its bytes, so it may write the trailer back. */
+/* A keyed message that is known to be valid. Only its holder has its bytes, so it may write the trailer back. */
 typedef struct trp_keyed_message_view {
     trp_message_t *message;
     trp_view_t body;

@@ -37,7 +37,7 @@ troupe_ref_t trp_router_ticket(const trp_local_t *local, uint32_t kind, uint32_t
 /* Takes over a local keyed message, which is counted as made. Parks the running actor if much mail waits. */
 void trp_router_send(trp_local_t *local, trp_keyed_message_view_t *keyed);
 
-/* Takes over an keyed message with TRP_OP_RETURN. */
+/* Takes over a keyed message with TRP_OP_RETURN. */
 void trp_router_take_back(trp_local_t *local, trp_keyed_message_view_t *keyed);
 
 /* Says what happens to a kind's keyed messages with TRP_MAIL_CALL whose owner is another node. ENOMEM. */

@@ -109,6 +109,7 @@ static void proxies_on_served(trp_dispatcher_t *, trp_read_t *read)
         read->rows = (trp_buf_t){};
         proxies_send_answer(entities, peer, 0);
     }
+
     trp_read_destroy(read);
 }
 
@@ -145,6 +146,7 @@ static troupe_err_t proxies_take_part(trp_entities_t *entities, trp_entity_peer_
         trp_buf_init(&peer->call, PROXIES_CALL_SIZE_MAX);
         peer->call_id = part->id;
     }
+
     if (part->id != peer->call_id || part->serial != peer->call.size || part->bytes.size == 0) {
         return TROUPE_EPROTOCOL;
     }

@@ -53,6 +53,7 @@ static uint64_t move_oldest_handler(const trp_local_t *local, trp_shard_t *shard
     TRP_LIST_FOREACH (link, &shard->entities) {
         const trp_entity_t *entity = TRP_CONTAINER_OF(link, trp_entity_t, link);
         troupe_actor_t *cell = entity->cell;
+
         /* A job that was cut short would run again, perhaps beside its offloaded work. */
         const bool is_consumer = entity->extra != nullptr && entity->extra->is_consumer;
         if (is_consumer || trp_clock_add(trp_handler_since(cell), MOVE_HANDLER_NS) > now) {
@@ -62,6 +63,7 @@ static uint64_t move_oldest_handler(const trp_local_t *local, trp_shard_t *shard
             oldest = trp_min(oldest, extension->deferred_since(cell));
         }
     }
+
     return oldest;
 }
 
@@ -132,6 +134,7 @@ static void move_end_own_work(trp_local_t *local, trp_shard_t *shard, bool has_h
             trp_entity_extra(entity) == nullptr) {
             continue;
         }
+
         entity->extra->holds_up_move = true;
         move_note_own_work(local, entity);
         if (topics->ended != nullptr && !move_spares_subscriptions(entity)) {
@@ -149,6 +152,7 @@ static bool move_entity_is_done(const trp_local_t *local, trp_entity_t *entity)
         (entity->cell->flags & TRP_CELL_STOPPING) != 0) {
         return true;
     }
+
     const bool has_work = trp_cell_has_mail(entity->cell) || trp_transaction_is_open(local, entity);
     if (now + (has_work ? 0 : MOVE_CLOSE_NS - MOVE_WAIT_NS) < shard->until_ns) {
         return false;
@@ -175,8 +179,10 @@ static void move_stop_entities(trp_local_t *local, trp_shard_t *shard, uint64_t 
         trp_shard_wake(local->d, shard, poll_at);
         return;
     }
+
     shard->state = TRP_SHARD_ABSENT;
     trp_alarm_cancel(local->d, &shard->alarm);
+
     pthread_mutex_lock(&kind->entities->mutex);
     trp_shard_set_add(&kind->closed, shard->number);
     pthread_mutex_unlock(&kind->entities->mutex);
@@ -189,9 +195,11 @@ static void move_step_reopened(trp_local_t *local, trp_shard_t *shard, uint64_t 
 {
     const uint64_t now = local->d->now;
     TRP_ASSERT(shard->state == TRP_SHARD_OPEN);
+
     if (shard->closes_ns == 0 && oldest_ns > shard->reopened_ns) {
         shard->closes_ns = now + shard->region->config->extension.linger_ns;
     }
+
     if (shard->closes_ns != 0 && now >= shard->closes_ns) {
         if (atomic_load(&local->entities->handlers_until_ns) != 0) {
             shard->reopenings_left = 0; /* A node that leaves has no time for further handlers. */
@@ -210,6 +218,7 @@ void trp_move_step(trp_local_t *local, trp_shard_t *shard)
         move_step_reopened(local, shard, oldest_ns);
         return;
     }
+
     TRP_ASSERT(shard->state == TRP_SHARD_CLOSING && shard->tenure == 0);
 
     /* Without the database, the entities cannot work off their mail. So their time begins again when it is back. */
@@ -223,10 +232,12 @@ void trp_move_step(trp_local_t *local, trp_shard_t *shard)
     if (now >= shard->until_ns - MOVE_CLOSE_NS + MOVE_SLOW_NS) {
         move_end_own_work(local, shard, oldest_ns != TRP_CLOCK_NEVER);
     }
+
     if (oldest_ns == TRP_CLOCK_NEVER) {
         move_stop_entities(local, shard, poll_at);
         return;
     }
+
     if (shard->reopenings_left > 0 && now >= trp_max(oldest_ns, shard->until_ns - MOVE_CLOSE_NS) + MOVE_SLOW_NS) {
         shard->reopenings_left--;
         shard->state = TRP_SHARD_OPEN;
@@ -234,5 +245,6 @@ void trp_move_step(trp_local_t *local, trp_shard_t *shard)
         shard->until_ns = 0;
         trp_shard_begin_tenure(local, shard);
     }
+
     trp_shard_wake(local->d, shard, poll_at);
 }

@@ -23,7 +23,7 @@ troupe_actor_t *trp_shard_find(trp_local_t *local, uint64_t ticket, uint32_t num
 /* The hook `prefetch`. */
 void trp_shard_prefetch(trp_dispatcher_t *d, trp_message_t *const *messages, uint32_t len);
 
-/* Takes over an keyed message with TRP_OP_DELIVER, and delivers or returns it. */
+/* Takes over a keyed message with TRP_OP_DELIVER, and delivers or returns it. */
 void trp_shard_take(trp_local_t *local, trp_keyed_message_view_t *keyed);
 
 #endif

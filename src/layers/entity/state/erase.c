@@ -23,10 +23,12 @@ static troupe_err_t erase_read(trp_entity_t *entity, troupe_ref_t asker, troupe_
     query.from.key = trp_entity_key(entity);
     query.len_max = entity->has_started ? 1 : ERASE_PAGE_LEN;
     query.size_max = ERASE_PAGE_SIZE;
+
     trp_read_t *read = trp_read_create(&query);
     if (read == nullptr) {
         return TROUPE_ENOMEM;
     }
+
     read->done = erase_on_page;
     read->owner = entity->cell->id;
     read->asker = asker;
@@ -61,6 +63,7 @@ static troupe_err_t erase_take_rows(trp_entity_t *entity, const trp_read_t *read
         trp_transaction_settle(entity->cell->dispatcher, entity->cell);
         return erase_read(entity, read->asker, read->is_full && !has_cells ? log : cells);
     }
+
     trp_cell_set_loading(entity->cell, false);
     atomic_fetch_sub(&trp_entity_config(entity)->kind->loading, 1);
     entity->is_deleted = false;
@@ -113,6 +116,7 @@ void trp_erase_take(trp_local_t *local, trp_entity_t *entity, trp_message_t *req
         err = erase_read(entity, asker, (troupe_store_query_t){.range = TROUPE_STORE_LOG});
         entity->is_deleted = err == TROUPE_OK && !entity->has_started;
     }
+
     if (err != TROUPE_OK) {
         trp_ask_reply_fail(d, asker, err);
     }

@@ -40,8 +40,8 @@ troupe_member_t trp_journal_find_member(const troupe_actor_t *self, uint64_t nod
 typedef troupe_err_t (*trp_journal_page_fn)(troupe_actor_t *self, void *state, trp_view_t rows, bool is_full,
                                             void *context);
 
-/* Reads a page of the entity's shard, the outbox or the delayed entries, with all that this callback writes. `fn` runs as a callback of the
- * entity, unless that has stopped. If the page is corrupt, the entity fails. ENOMEM. */
+/* Reads a page of the entity's shard, the outbox or the delayed entries, with all that this callback writes. `fn` runs
+ * as a callback of the entity, unless that has stopped. If the page is corrupt, the entity fails. ENOMEM. */
 troupe_err_t trp_journal_read(troupe_actor_t *self, const troupe_store_query_t *query, trp_journal_page_fn fn,
                               void *context);
 /* The same, but a corrupt page only ends early, and counts as full. */

@@ -26,10 +26,12 @@ troupe_err_t trp_stored_decode(trp_types_t *types, const troupe_store_row_t *row
     if (trp_types_find(types, row->type.data, row->type.size, &message.type) != TROUPE_OK) {
         return TROUPE_ETYPE;
     }
+
     const trp_type_t *type = trp_types_at(types, message.type.id);
     if (type->layout == nullptr && type->version != row->version) {
         return TROUPE_ETYPE;
     }
+
     void *body = nullptr;
     if (type->decode != nullptr) {
         if (type->decode(row->body.data, row->body.size, &body) != TROUPE_OK) {
@@ -41,6 +43,7 @@ troupe_err_t trp_stored_decode(trp_types_t *types, const troupe_store_row_t *row
     } else if ((body = trp_memdup(row->body.data, row->body.size)) == nullptr) { /* A row is not aligned. */
         return TROUPE_ENOMEM;
     }
+
     message.body = body;
     *ret_message = message;
     return TROUPE_OK;
@@ -73,6 +76,7 @@ troupe_err_t trp_stored_note_unknown(trp_entity_t *entity, const troupe_store_ro
     if (unknown == TRP_UNKNOWN_NONE) {
         return TROUPE_OK;
     }
+
     trp_entity_extra_t *extra = trp_entity_extra(entity);
     if (extra == nullptr) {
         return TROUPE_ENOMEM;
@@ -83,6 +87,7 @@ troupe_err_t trp_stored_note_unknown(trp_entity_t *entity, const troupe_store_ro
         extra->unknown_type = trp_types_first_id(types, id.id);
         return trp_buf_append(&extra->unknown, body.data, body.size);
     }
+
     const troupe_err_t err = trp_unknown_add_element(&extra->unknown_events, layout, body);
     extra->would_erase |= err == TROUPE_ETOOBIG;
     return err == TROUPE_ETOOBIG ? TROUPE_OK : err;
@@ -98,6 +103,7 @@ static troupe_err_t stored_replace_unknown(trp_entity_extra_t *extra, const trou
         extra->unknown.size = size;
         return TROUPE_ENOMEM;
     }
+
     trp_buf_clear(&extra->unknown_events);
     trp_buf_trim(&extra->unknown_events, 0);
     return TROUPE_OK;
@@ -123,6 +129,7 @@ troupe_err_t trp_stored_keep_unknown(const trp_entity_t *entity, troupe_type_t t
     if (extra == nullptr || extra->unknown.size + extra->unknown_events.size == 0) {
         return TROUPE_OK;
     }
+
     trp_buf_t *out = &trp_local_of(entity->cell->dispatcher)->entry;
     const troupe_layout_t *layout = trp_types_at(entity->cell->dispatcher->types, type.id)->layout;
     const uint16_t id = trp_types_first_id(entity->cell->dispatcher->types, type.id);
@@ -132,15 +139,18 @@ troupe_err_t trp_stored_keep_unknown(const trp_entity_t *entity, troupe_type_t t
         err = trp_unknown_merge(layout, trp_view_make(row->body.data, row->body.size), trp_buf_view(&extra->unknown),
                                 trp_buf_view(&extra->unknown_events), out);
     }
+
     if (err == TROUPE_EVERSION) {
         trp_stored_log(entity, TROUPE_LOG_ERROR, "entity.save_refused",
                        "the save would erase what a newer contract has stored; upgrade this program, or "
                        "reserve the numbers that it has removed");
     }
+
     TROUPE_TRY(err);
     if (out->size > trp_or(layout->size_max, TROUPE_ENTITY_BODY_SIZE_MAX)) {
         return TROUPE_ETOOBIG;
     }
+
     row->body = (troupe_text_t){.data = (const char *)out->data, .size = out->size};
     extra->unknown_type = id;
     stored_report_dropped(entity, layout, trp_buf_view(out));
@@ -176,9 +186,11 @@ void trp_stored_report_handler(const trp_entity_t *entity, troupe_err_t error, c
     trp_dispatcher_t *d = entity->cell->dispatcher;
     trp_local_t *local = trp_local_of(d);
     const troupe_text_t key = trp_entity_key(entity);
+
     if (text == nullptr) {
         text = troupe_err_text(error);
     }
+
     TRP_LOG_LIMITED(local->entities->log, &local->handler_limit, d->now, TROUPE_LOG_ENTITY, TROUPE_LOG_WARN,
                     "entity.handler_failed", "kind=%s key=%s error=%s text=%s", trp_entity_config(entity)->kind->name,
                     trp_text_escape(escaped[0], sizeof(escaped[0]), key.data, key.size), troupe_err_name(error),
