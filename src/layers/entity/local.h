@@ -35,7 +35,11 @@ typedef struct trp_mail_queue {
 static inline void trp_mail_queue_push(trp_mail_queue_t *queue, trp_message_t *message)
 {
     message->next = nullptr;
-    *(queue->first == nullptr ? &queue->first : &queue->last->next) = message;
+    if (queue->first == nullptr) {
+        queue->first = message;
+    } else {
+        queue->last->next = message;
+    }
     queue->last = message;
 }
 
@@ -51,7 +55,7 @@ static inline trp_message_t *trp_mail_queue_pop(trp_mail_queue_t *queue)
 constexpr uint32_t TRP_SHARD_SWEEPS = 4; /* How often idle entities are looked for within one idle time. */
 constexpr uint32_t TRP_CROWDED_IDLE_MS = 500;
 
-typedef enum trp_shard_state {
+typedef enum trp_shard_state : uint8_t {
     TRP_SHARD_ABSENT = 0,
     TRP_SHARD_RESTORING, /* Takes only saved states. */
     TRP_SHARD_OPEN,
@@ -62,7 +66,7 @@ typedef struct trp_shard {
     trp_kind_region_t *region;
     uint32_t tenure; /* Valid tickets have this number; 0: none is valid. */
     uint16_t number;
-    uint8_t state;
+    trp_shard_state_t state;
     bool is_rescanning; /* The scan reads all timers, and not only the due ones. */
     bool is_scanning;   /* The store is being asked for its timers. */
     bool has_restarted; /* No further scan needs to read the restart cells (state/restart.h). */
@@ -101,8 +105,19 @@ static inline bool trp_region_is_running(const trp_kind_region_t *region)
 
 static inline trp_shard_t *trp_region_shard(trp_kind_region_t *region, uint32_t number)
 {
-    return region->places[number] != 0 ? &region->shards[region->places[number] - 1] : nullptr;
+    if (region->places[number] == 0) {
+        return nullptr;
+    }
+    return &region->shards[region->places[number] - 1];
 }
+
+/* See state/transaction.h. */
+typedef enum trp_guard_state : uint8_t {
+    TRP_GUARD_NONE = 0,
+    TRP_GUARD_WANTED,
+    TRP_GUARD_STORED,
+    TRP_GUARD_SUSPECT, /* Stored, and it is this entity's turn. */
+} trp_guard_state_t;
 
 /* State that only some entities need. It is allocated on first use. */
 typedef struct trp_entity_extra {
@@ -124,7 +139,7 @@ typedef struct trp_entity_extra {
     bool is_consumer;     /* It has spawned a worker of a durable topic. */
     bool was_consumer;    /* An earlier entity of its key had done that (state/restart.h). */
     bool is_starting;     /* The handler of `start` is open. Set only if timers may have been loaded. */
-    uint8_t guard;        /* trp_guard_state_t */
+    trp_guard_state_t guard;
     /* Parts that a newer program has stored, and this one cannot read (stored.h). */
     bool would_erase;
     uint16_t unknown_type;
@@ -166,8 +181,8 @@ static inline void trp_entity_touch(trp_entity_t *entity)
 
 static inline trp_destination_t trp_entity_destination(const troupe_entity_t *to)
 {
-    return (trp_destination_t){TRP_FLOW_ENTITY, .ref.id = to->kind->id,
-                               .name = trp_view_make(to->key.data, to->key.size)};
+    return (trp_destination_t){
+        .space = TRP_FLOW_ENTITY, .ref.id = to->kind->id, .name = trp_view_make(to->key.data, to->key.size)};
 }
 
 /* The time after which an entity is idle. The last eighth of the limit takes new keys while the sweeps catch up. */
@@ -206,9 +221,10 @@ static inline uint32_t trp_entity_now_ms(const trp_dispatcher_t *d)
 /* Whether the entity has had no mail for its idle time, and keeps no state in memory. */
 static inline bool trp_entity_is_unused(const trp_dispatcher_t *d, const trp_entity_t *entity)
 {
-    return entity->used_ms != 0 &&
-           trp_entity_now_ms(d) - entity->used_ms >= trp_kind_idle_ms(trp_entity_config(entity)) &&
-           (entity->extra == nullptr || entity->extra->saved.size == 0);
+    if (entity->used_ms == 0 || trp_entity_now_ms(d) - entity->used_ms < trp_kind_idle_ms(trp_entity_config(entity))) {
+        return false;
+    }
+    return entity->extra == nullptr || entity->extra->saved.size == 0;
 }
 
 static inline bool trp_entity_holds_up_move(const trp_entity_t *entity)

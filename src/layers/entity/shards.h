@@ -27,7 +27,10 @@ static inline uint32_t trp_shard_of_hash(uint64_t hash)
 /* The empty key has shard 0, which is a singleton's only one. */
 static inline uint32_t trp_shard_of_key(troupe_text_t key)
 {
-    return key.size == 0 ? 0 : trp_shard_of_hash(trp_hash_stable(key.data, key.size, 0));
+    if (key.size == 0) {
+        return 0;
+    }
+    return trp_shard_of_hash(trp_hash_stable(key.data, key.size, 0));
 }
 
 /* The node with the highest rank wants the shard (rendezvous hashing). Never 0. */

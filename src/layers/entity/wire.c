@@ -19,10 +19,17 @@ bool trp_keyed_message_is_valid(trp_view_t keyed)
 
     size_t rest = keyed.size - TRP_TRAILER_SIZE;
     const trp_trailer_t trailer = trp_trailer_get(keyed.data + rest);
-    return (trailer.op == TRP_OP_DELIVER || trailer.op == TRP_OP_RETURN) &&
-           (trailer.flags & ~TRP_MAIL_WIRE_FLAGS) == 0 && trailer.key_size <= rest &&
-           trailer.shard < TROUPE_KIND_SHARDS && trailer.origin_kind < TRP_KINDS_MAX &&
-           ((trailer.flags & TRP_MAIL_MARKER) == 0 || rest - trailer.key_size == TRP_MARKER_SIZE);
+    if (trailer.op != TRP_OP_DELIVER && trailer.op != TRP_OP_RETURN) {
+        return false;
+    }
+    if ((trailer.flags & ~TRP_MAIL_WIRE_FLAGS) != 0 || trailer.key_size > rest) {
+        return false;
+    }
+    if (trailer.shard >= TROUPE_KIND_SHARDS || trailer.origin_kind >= TRP_KINDS_MAX) {
+        return false;
+    }
+
+    return (trailer.flags & TRP_MAIL_MARKER) == 0 || rest - trailer.key_size == TRP_MARKER_SIZE;
 }
 
 static void wire_put_set(uint8_t *out, const trp_shard_set_t *set)
@@ -67,8 +74,9 @@ static size_t wire_fields_size(uint8_t kind)
 troupe_err_t trp_control_write(trp_buf_t *out, const trp_control_t *control)
 {
     uint8_t bytes[WIRE_HEAD_SIZE + WIRE_GRANT_SIZE] = {control->kind, control->flags};
-    uint8_t *fields = bytes + WIRE_HEAD_SIZE;
     trp_store_le64(bytes + 2, control->id);
+
+    uint8_t *fields = bytes + WIRE_HEAD_SIZE;
     if (control->kind == TRP_CONTROL_STATUS) {
         trp_store_le64(fields, control->serial);
         trp_store_le64(fields + 8, control->rollback);
@@ -107,13 +115,20 @@ bool trp_control_take_offer(trp_view_t *offers, trp_wire_offer_t *ret_offer)
     const uint8_t *head = nullptr;
     trp_view_t name;
     if (trp_view_take(&rest, WIRE_OFFER_SIZE, &head) != TROUPE_OK ||
-        trp_view_take_view(&rest, head[5], &name) != TROUPE_OK || name.size == 0 ||
-        memchr(name.data, '\0', name.size) != nullptr || trp_load_le16(head) >= TRP_KINDS_MAX || head[4] == 0 ||
-        head[3] + head[4] >= UINT8_MAX) {
+        trp_view_take_view(&rest, head[5], &name) != TROUPE_OK) {
         return false;
     }
-    *ret_offer = (trp_wire_offer_t){
+
+    const trp_wire_offer_t offer = {
         .name = name, .index = trp_load_le16(head), .flags = head[2], .region_first = head[3], .region_len = head[4]};
+    if (name.size == 0 || memchr(name.data, '\0', name.size) != nullptr) {
+        return false;
+    }
+    if (offer.index >= TRP_KINDS_MAX || offer.region_len == 0 || offer.region_first + offer.region_len >= UINT8_MAX) {
+        return false;
+    }
+
+    *ret_offer = offer;
     *offers = rest;
     return true;
 }
@@ -169,11 +184,9 @@ troupe_err_t trp_control_read(trp_view_t data, trp_control_t *ret_control)
 trp_control_t trp_control_part(trp_control_kind_t kind, uint64_t id, trp_view_t whole, size_t at)
 {
     const size_t size = trp_min(whole.size - at, TRP_PART_SIZE_MAX);
-    return (trp_control_t){.kind = kind,
-                           .flags = at + size < whole.size ? TRP_PART_MORE : 0,
-                           .id = id,
-                           .serial = at,
-                           .bytes = trp_view_make(whole.data + at, size)};
+    const uint8_t flags = at + size < whole.size ? TRP_PART_MORE : 0;
+    return (trp_control_t){
+        .kind = kind, .flags = flags, .id = id, .serial = at, .bytes = trp_view_make(whole.data + at, size)};
 }
 
 troupe_err_t trp_store_call_write(trp_buf_t *out, const trp_store_call_t *call)
@@ -232,8 +245,10 @@ bool trp_store_call_take_row(trp_view_t *rows, uint64_t *ret_tag, troupe_store_r
 troupe_err_t trp_store_call_read(trp_view_t data, trp_store_call_t *ret_call)
 {
     trp_store_call_t call = {};
-    if (trp_view_take_u8(&data, &call.code) != TROUPE_OK || trp_view_take_u64(&data, &call.connection) != TROUPE_OK ||
-        trp_view_take_u64(&data, &call.first) != TROUPE_OK || trp_view_take_u64(&data, &call.second) != TROUPE_OK) {
+    if (trp_view_take_u8(&data, &call.code) != TROUPE_OK || trp_view_take_u64(&data, &call.connection) != TROUPE_OK) {
+        return TROUPE_EPROTOCOL;
+    }
+    if (trp_view_take_u64(&data, &call.first) != TROUPE_OK || trp_view_take_u64(&data, &call.second) != TROUPE_OK) {
         return TROUPE_EPROTOCOL;
     }
 

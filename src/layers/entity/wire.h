@@ -3,7 +3,7 @@
 
 /* The bytes of the entity module's messages (spec/entities.md).
  *
- * Mail goes from dispatcher to dispatcher in an keyed message. Its fields follow the body, so that a receiver opens it
+ * Mail goes from dispatcher to dispatcher in a keyed message. Its fields follow the body, so that a receiver opens it
  * without a copy:
  *
  *     body | key | type 8 | origin's kind 2 | shard 2 | origin's dispatcher 1 | op 1 | flags 1 | key size 1

@@ -53,14 +53,21 @@ void trp_proxy_take_answer(trp_writer_t *writer, uint64_t node, const trp_contro
 
 troupe_err_t trp_proxy_send_part(trp_link_t *link, uint64_t node, const trp_control_t *part)
 {
-    trp_buf_t out;
+    TRP_CLEANUP(trp_buf_fini) trp_buf_t out;
     trp_buf_init(&out, TRP_LINK_SERVICE_SIZE_MAX);
-    troupe_err_t err = trp_control_write(&out, part);
-    if (err == TROUPE_OK) {
-        err = trp_link_control_send(link, node, TRP_SERVICE_ENTITY, out.data, out.size);
+    TROUPE_TRY(trp_control_write(&out, part));
+    return trp_link_control_send(link, node, TRP_SERVICE_ENTITY, out.data, out.size);
+}
+
+static void proxy_await_reply(trp_writer_t *writer, uint64_t until)
+{
+    trp_writer_proxy_t *proxy = &writer->proxy;
+    while (!trp_latch_wait(&proxy->answered, trp_clock_now() + PROXY_POLL_NS)) {
+        const bool is_chosen = atomic_load(&writer->options.status->proxy) == proxy->node;
+        if (!is_chosen || trp_clock_now() >= until || proxy_is_stopping(writer)) {
+            return;
+        }
     }
-    trp_buf_fini(&out);
-    return err;
 }
 
 /* Sends one message to the proxy, and returns the flags of its reply. */
@@ -75,11 +82,8 @@ static uint8_t proxy_exchange(trp_writer_t *writer, const trp_control_t *part)
     }
 
     const uint64_t until = trp_clock_now() + PROXY_SILENCE_NS;
-    bool waits = trp_proxy_send_part(writer->options.link, proxy->node, part) == TROUPE_OK;
-    while (waits) {
-        const bool is_answered = trp_latch_wait(&proxy->answered, trp_clock_now() + PROXY_POLL_NS);
-        const bool is_chosen = atomic_load(&writer->options.status->proxy) == proxy->node;
-        waits = !is_answered && is_chosen && trp_clock_now() < until && !proxy_is_stopping(writer);
+    if (trp_proxy_send_part(writer->options.link, proxy->node, part) == TROUPE_OK) {
+        proxy_await_reply(writer, until);
     }
 
     TRP_LOCK(&writer->mutex);
@@ -106,9 +110,9 @@ static bool proxy_transfer(trp_writer_t *writer, trp_view_t call)
     /* A reply that brings nothing would not end the loop. */
     for (size_t at = 0; flags == TRP_PART_MORE && proxy->answer.size > at;) {
         at = proxy->answer.size;
-        flags = proxy_exchange(
-            writer,
-            &(trp_control_t){.kind = TRP_CONTROL_CALL, .flags = TRP_PART_FETCH, .id = proxy->calls, .serial = at});
+        const trp_control_t fetch = {
+            .kind = TRP_CONTROL_CALL, .flags = TRP_PART_FETCH, .id = proxy->calls, .serial = at};
+        flags = proxy_exchange(writer, &fetch);
     }
 
     return flags == 0;
@@ -179,7 +183,10 @@ static troupe_err_t proxy_read_some(troupe_store_t *store, const troupe_store_qu
 
     trp_store_call_t answer = {};
     TROUPE_TRY(proxy_finish(store, &answer));
-    if (answer.first == 0 || answer.first > *len || (size == 0 && answer.first < *len)) {
+
+    /* Only a read with a size may be answered in part. */
+    const size_t len_min = size == 0 ? *len : 1;
+    if (answer.first == 0 || answer.first < len_min || answer.first > *len) {
         return proxy_fail(store);
     }
 
@@ -209,7 +216,11 @@ static troupe_err_t proxy_look(troupe_store_t *store, uint64_t first, uint64_t l
     uint64_t is_shard = 0;
     troupe_store_row_t row;
     while (trp_store_call_take_row(&answer.rows, &is_shard, &row)) {
-        (is_shard != 0 ? visitor->shard : visitor->writer)(visitor->context, row.shard, row.version, row.seq);
+        if (is_shard != 0) {
+            visitor->shard(visitor->context, row.shard, row.version, row.seq);
+        } else {
+            visitor->writer(visitor->context, row.shard, row.version, row.seq);
+        }
     }
     return TROUPE_OK;
 }
@@ -235,8 +246,10 @@ bool trp_proxy_is_needed(trp_writer_t *writer)
     const bool has_shards = atomic_load(&status->has_shards);
 
     TRP_LOCK(&writer->mutex);
-    return writer->shown_id != 0 && !writer->is_stopping &&
-           (has_shards || writer->position != trp_writer_confirmed(status));
+    if (writer->shown_id == 0 || writer->is_stopping) {
+        return false;
+    }
+    return has_shards || writer->position != trp_writer_confirmed(status);
 }
 
 /* The other way may lead to another server, so the database is checked as after a failed call. */
@@ -357,10 +370,13 @@ static troupe_err_t proxy_serve_commit(proxy_job_t *job)
     uint64_t op = 0;
     troupe_store_row_t row;
     while (trp_store_call_take_row(&job->call.rows, &op, &row)) {
-        if (op < TROUPE_STORE_APPEND || op > TROUPE_STORE_FREE || row.key.size > TROUPE_STORE_KEY_SIZE_MAX ||
-            row.name.size > TROUPE_STORE_KEY_SIZE_MAX) {
+        if (op < TROUPE_STORE_APPEND || op > TROUPE_STORE_FREE) {
             return TROUPE_EPROTOCOL;
         }
+        if (row.key.size > TROUPE_STORE_KEY_SIZE_MAX || row.name.size > TROUPE_STORE_KEY_SIZE_MAX) {
+            return TROUPE_EPROTOCOL;
+        }
+
         row.op = (troupe_store_op_t)op;
         TROUPE_TRY(trp_buf_append(&job->arguments, &row, sizeof(row)));
     }
@@ -384,8 +400,9 @@ static troupe_err_t proxy_serve_read(proxy_job_t *job)
         query.range = (troupe_store_range_t)range;
         query.len_max = (uint32_t)limits.seq;
         query.size_max = (uint32_t)limits.version;
-        if (range == 0 || range > trp_max(engine->range_max, TROUPE_STORE_DUE) || query.len_max == 0 ||
-            query.size_max == 0) {
+
+        const bool is_known_range = range != 0 && range <= trp_max(engine->range_max, TROUPE_STORE_DUE);
+        if (!is_known_range || query.len_max == 0 || query.size_max == 0) {
             return TROUPE_EPROTOCOL;
         }
         TROUPE_TRY(trp_buf_append(&job->arguments, &query, sizeof(query)));
@@ -416,15 +433,20 @@ static troupe_err_t proxy_serve_call(proxy_job_t *job)
     if (job->call.code == TRP_STORE_CALL_READ) {
         return proxy_serve_read(job);
     }
-    return job->call.code == TRP_STORE_CALL_COMMIT ? proxy_serve_commit(job) : TROUPE_EPROTOCOL;
+    if (job->call.code == TRP_STORE_CALL_COMMIT) {
+        return proxy_serve_commit(job);
+    }
+    return TROUPE_EPROTOCOL;
 }
 
 /* After a failure, the engine may reach another server. The caller must then check the database too, so its call fails
  * if this node has had a failure since the caller's last one. */
 static bool proxy_may_serve(const trp_writer_t *writer, const trp_store_call_t *call)
 {
-    return writer->store == writer->engine && writer->id != 0 && writer->recheck.state == TRP_RECHECK_DONE &&
-           (call->connection == 0 || call->connection == writer->doubts + 1);
+    if (writer->store != writer->engine || writer->id == 0 || writer->recheck.state != TRP_RECHECK_DONE) {
+        return false;
+    }
+    return call->connection == 0 || call->connection == writer->doubts + 1;
 }
 
 void trp_proxy_serve(trp_writer_t *writer, trp_read_t *read)

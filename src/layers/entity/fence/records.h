@@ -5,8 +5,8 @@
  *
  * The *cluster's name* goes with the first data. A node of another cluster is refused.
  *
- * A writer's *mark* is a cell with its id and a recent turn. Unlike the writer's row, it outlives a takeover. So a
- * writer that has lost its row can tell a takeover from a restore: after a restore, its last mark is missing.
+ * A writer's *checkpoint* is a cell with its id and a recent turn. Unlike the writer's row, it outlives a takeover. So
+ * a writer that has lost its row can tell a takeover from a restore: after a restore, its last checkpoint is missing.
  *
  * Thread rule: the writer's thread. */
 

@@ -22,7 +22,7 @@ troupe_err_t trp_rows_add(trp_buf_t *rows, const troupe_store_row_t *row)
                         .seq = row->seq,
                         .time_ms = row->time_ms,
                         .version = row->version,
-                        .sizes = {0},
+                        .sizes = {},
                         .op = (uint64_t)row->op};
     size_t size = sizeof(head);
     for (size_t i = 0; i < TRP_ARRAY_LEN(texts); i++) {
@@ -45,10 +45,11 @@ troupe_err_t trp_rows_add(trp_buf_t *rows, const troupe_store_row_t *row)
 
 bool trp_rows_take(trp_view_t *rows, troupe_store_row_t *ret_row)
 {
-    rows_head_t head;
     if (rows->size == 0) {
         return false;
     }
+
+    rows_head_t head;
     memcpy(&head, rows->data, sizeof(head));
     *ret_row = (troupe_store_row_t){.op = (troupe_store_op_t)head.op,
                                     .shard = head.shard,
@@ -108,7 +109,9 @@ troupe_err_t trp_rows_merge(troupe_store_row_t *rows, size_t len, trp_buf_t *slo
         }
 
         rows[place - 1] = rows[i];
-        kept += place > kept;
+        if (place > kept) {
+            kept++;
+        }
     }
 
     *ret_len = kept;

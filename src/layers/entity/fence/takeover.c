@@ -2,6 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 
 #include "entity/fence/takeover.h"
+#include "base/lock.h"
 #include "base/number.h"
 #include "base/place.h"
 
@@ -43,25 +44,36 @@ static uint64_t takeover_since(const trp_writer_t *writer, const takeover_other_
 /* An earlier writer of this node is never spared. While a stop stands, all others are. */
 static bool takeover_spares(trp_writer_t *writer, uint64_t node)
 {
-    pthread_mutex_lock(&writer->mutex);
-    const uint64_t *nodes = (void *)writer->spared.data;
-    bool spares = nodes == nullptr || atomic_load(&writer->options.status->is_stop_stored);
-    for (size_t i = 0; i < writer->spared.size / sizeof(*nodes) && !spares; i++) {
-        spares = nodes[i] == node;
+    if (node == writer->options.runtime->uid) {
+        return false;
     }
-    pthread_mutex_unlock(&writer->mutex);
-    return spares && node != writer->options.runtime->uid;
+
+    TRP_LOCK(&writer->mutex);
+    const uint64_t *nodes = (void *)writer->spared.data;
+    if (nodes == nullptr || atomic_load(&writer->options.status->is_stop_stored)) {
+        return true;
+    }
+
+    for (size_t i = 0; i < writer->spared.size / sizeof(*nodes); i++) {
+        if (nodes[i] == node) {
+            return true;
+        }
+    }
+    return false;
 }
 
 static troupe_err_t takeover_end(trp_writer_t *writer, const takeover_other_t *other)
 {
     troupe_err_t err = writer->store->end(writer->store, other->id, other->turn);
-    if (err == TROUPE_OK) {
-        TRP_LOG(writer->options.runtime->log, TROUPE_LOG_ENTITY, TROUPE_LOG_INFO, "store.takeover", "node=%016llx",
-                (unsigned long long)other->node);
-        trp_writer_tell_change(writer);
+    if (err == TROUPE_EREFUSED) {
+        return TROUPE_OK;
     }
-    return err == TROUPE_EREFUSED ? TROUPE_OK : err;
+    TROUPE_TRY(err);
+
+    TRP_LOG(writer->options.runtime->log, TROUPE_LOG_ENTITY, TROUPE_LOG_INFO, "store.takeover", "node=%016llx",
+            (unsigned long long)other->node);
+    trp_writer_tell_change(writer);
+    return TROUPE_OK;
 }
 
 /* This node ends writers only once it is up, and so has its port. A writer that has appeared or committed since the first
@@ -77,10 +89,16 @@ static uint64_t takeover_end_at(const trp_writer_t *writer, const takeover_other
     const trp_writer_status_t *status = writer->options.status;
     const uint64_t end_at = other->since_ns + TRP_LEASE_WAIT_NS;
     if (other->node != writer->options.runtime->uid) {
-        return takeover_is_predecessor(writer, other) ? now : end_at;
+        if (takeover_is_predecessor(writer, other)) {
+            return now;
+        }
+        return end_at;
     }
-    return atomic_load(&status->released) == trp_writer_generation(status) ? now
-                                                                           : trp_min(end_at, now + TAKEOVER_OWN_NS);
+
+    if (atomic_load(&status->released) == trp_writer_generation(status)) {
+        return now;
+    }
+    return trp_min(end_at, now + TAKEOVER_OWN_NS);
 }
 
 troupe_err_t trp_takeover_look(trp_writer_t *writer)
@@ -96,11 +114,12 @@ troupe_err_t trp_takeover_look(trp_writer_t *writer)
     }
 
     uint64_t now = trp_clock_now();
-    takeover_other_t *others = (void *)look.others.data;
     writer->look_at = now + TRP_LEASE_RENEW_NS;
     if (writer->first_look_ns == 0 && err == TROUPE_OK) {
         writer->first_look_ns = now;
     }
+
+    takeover_other_t *others = (void *)look.others.data;
     for (size_t i = 0; i < look.others.size / sizeof(*others) && err == TROUPE_OK; i++) {
         others[i].since_ns = takeover_since(writer, &others[i], now);
         uint64_t end_at = takeover_end_at(writer, &others[i], now);
@@ -128,9 +147,10 @@ void trp_takeover_forget(trp_writer_t *writer)
 bool trp_takeover_has_seen(const trp_writer_t *writer, uint64_t id)
 {
     const takeover_other_t *others = (void *)writer->others.data;
-    bool has_seen = false;
     for (size_t i = 0; i < writer->others.size / sizeof(*others); i++) {
-        has_seen |= others[i].id == id;
+        if (others[i].id == id) {
+            return true;
+        }
     }
-    return has_seen;
+    return false;
 }

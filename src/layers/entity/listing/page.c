@@ -22,7 +22,9 @@ static bool page_take_text(trp_view_t *in, size_t size_max, troupe_text_t *ret_t
     if (!page_take_view(in, size_max, &view)) {
         return false;
     }
-    *ret_text = (troupe_text_t){.data = view.size > 0 ? (const char *)view.data : "", .size = view.size};
+
+    const char *data = view.size > 0 ? (const char *)view.data : "";
+    *ret_text = (troupe_text_t){.data = data, .size = view.size};
     return true;
 }
 
@@ -55,14 +57,22 @@ troupe_err_t trp_page_write_request(trp_buf_t *out, const trp_page_request_t *re
 troupe_err_t trp_page_read_request(trp_view_t data, trp_page_request_t *ret_request)
 {
     uint8_t subject = 0;
-    trp_page_request_t request;
-    if (trp_view_take_u8(&data, &subject) != TROUPE_OK || subject < TRP_INSPECT_KEYS || subject > TRP_INSPECT_STATES ||
-        trp_view_take_varint(&data, &request.len) != TROUPE_OK || request.len == 0 ||
-        request.len > TROUPE_STATES_LEN_MAX || !page_take_view(&data, TROUPE_KIND_NAME_SIZE_MAX, &request.kind) ||
-        request.kind.size == 0 || !page_take_view(&data, TROUPE_ENTITY_KEY_SIZE_MAX, &request.key) ||
-        !page_take_position(&data, &request.from)) {
+    if (trp_view_take_u8(&data, &subject) != TROUPE_OK || subject < TRP_INSPECT_KEYS || subject > TRP_INSPECT_STATES) {
         return TROUPE_EPROTOCOL;
     }
+
+    trp_page_request_t request;
+    if (trp_view_take_varint(&data, &request.len) != TROUPE_OK || request.len == 0 ||
+        request.len > TROUPE_STATES_LEN_MAX) {
+        return TROUPE_EPROTOCOL;
+    }
+    if (!page_take_view(&data, TROUPE_KIND_NAME_SIZE_MAX, &request.kind) || request.kind.size == 0) {
+        return TROUPE_EPROTOCOL;
+    }
+    if (!page_take_view(&data, TROUPE_ENTITY_KEY_SIZE_MAX, &request.key) || !page_take_position(&data, &request.from)) {
+        return TROUPE_EPROTOCOL;
+    }
+
     request.subject = (trp_inspect_subject_t)subject;
     *ret_request = request;
     return TROUPE_OK;
@@ -84,17 +94,29 @@ troupe_err_t trp_page_write_row(trp_buf_t *out, const troupe_store_row_t *row)
 bool trp_page_take_row(trp_view_t *rows, troupe_store_row_t *ret_row)
 {
     trp_view_t in = *rows;
-    troupe_store_row_t row = {0};
     uint8_t tag = 0;
-    uint8_t op = 0;
-    if (trp_view_take_u8(&in, &tag) != TROUPE_OK || tag != PAGE_ROW || trp_view_take_u8(&in, &op) != TROUPE_OK ||
-        op > TROUPE_STORE_PUT || trp_view_take_u64(&in, &row.seq) != TROUPE_OK ||
-        trp_view_take_u64(&in, &row.time_ms) != TROUPE_OK || trp_view_take_u64(&in, &row.version) != TROUPE_OK ||
-        !page_take_text(&in, TROUPE_STORE_KEY_SIZE_MAX, &row.key) ||
-        !page_take_text(&in, TROUPE_STORE_KEY_SIZE_MAX, &row.name) || !page_take_text(&in, in.size, &row.type) ||
-        !page_take_text(&in, in.size, &row.body)) {
+    if (trp_view_take_u8(&in, &tag) != TROUPE_OK || tag != PAGE_ROW) {
         return false;
     }
+
+    uint8_t op = 0;
+    if (trp_view_take_u8(&in, &op) != TROUPE_OK || op > TROUPE_STORE_PUT) {
+        return false;
+    }
+
+    troupe_store_row_t row = {};
+    if (trp_view_take_u64(&in, &row.seq) != TROUPE_OK || trp_view_take_u64(&in, &row.time_ms) != TROUPE_OK ||
+        trp_view_take_u64(&in, &row.version) != TROUPE_OK) {
+        return false;
+    }
+    if (!page_take_text(&in, TROUPE_STORE_KEY_SIZE_MAX, &row.key) ||
+        !page_take_text(&in, TROUPE_STORE_KEY_SIZE_MAX, &row.name)) {
+        return false;
+    }
+    if (!page_take_text(&in, in.size, &row.type) || !page_take_text(&in, in.size, &row.body)) {
+        return false;
+    }
+
     row.op = (troupe_store_op_t)op;
     *rows = in;
     *ret_row = row;
@@ -103,8 +125,12 @@ bool trp_page_take_row(trp_view_t *rows, troupe_store_row_t *ret_row)
 
 troupe_err_t trp_page_write_end(trp_buf_t *out, const trp_inspect_position_t *next)
 {
-    TROUPE_TRY(trp_buf_append_u8(out, next != nullptr ? PAGE_MORE : PAGE_LAST));
-    return next != nullptr ? page_write_position(out, next) : TROUPE_OK;
+    if (next == nullptr) {
+        return trp_buf_append_u8(out, PAGE_LAST);
+    }
+
+    TROUPE_TRY(trp_buf_append_u8(out, PAGE_MORE));
+    return page_write_position(out, next);
 }
 
 troupe_err_t trp_page_read(trp_view_t data, trp_page_t *ret_page)
@@ -112,10 +138,11 @@ troupe_err_t trp_page_read(trp_view_t data, trp_page_t *ret_page)
     /* The rows are only checked here, to find their end. */
     trp_page_t page = {.rows = data};
     troupe_store_row_t row;
-    uint8_t tag = 0;
     while (trp_page_take_row(&data, &row)) {
     }
     page.rows.size -= data.size;
+
+    uint8_t tag = 0;
     if (trp_view_take_u8(&data, &tag) != TROUPE_OK || (tag != PAGE_LAST && tag != PAGE_MORE)) {
         return TROUPE_EPROTOCOL;
     }

@@ -50,10 +50,13 @@ static void states_write_cursor(const trp_inspect_position_t *position, char out
 static bool states_read_cursor(const char *cursor, trp_inspect_position_t *position)
 {
     const size_t size = strnlen(cursor, TROUPE_STATES_CURSOR_SIZE);
-    if (size < STATES_SEQ_DIGITS || size % 2 != 0 || size > STATES_SEQ_DIGITS + 2 * TROUPE_ENTITY_KEY_SIZE_MAX ||
-        !trp_text_parse_hex(cursor, STATES_SEQ_DIGITS, &position->seq)) {
+    if (size < STATES_SEQ_DIGITS || size % 2 != 0 || size > STATES_SEQ_DIGITS + 2 * TROUPE_ENTITY_KEY_SIZE_MAX) {
         return false;
     }
+    if (!trp_text_parse_hex(cursor, STATES_SEQ_DIGITS, &position->seq)) {
+        return false;
+    }
+
     for (const char *at = cursor + STATES_SEQ_DIGITS; *at != '\0'; at += 2) {
         uint64_t byte = 0;
         if (!trp_text_parse_hex(at, 2, &byte)) {
@@ -88,10 +91,12 @@ static troupe_err_t states_prepare(trp_runtime_t *runtime, const char *kind, con
     TRP_REFUSE_IF(caller, kind == nullptr || kind[0] == '\0' || strlen(kind) > TROUPE_KIND_NAME_SIZE_MAX,
                   "kind must have 1 to 255 bytes");
     TRP_REFUSE_IF(caller, options->len > TROUPE_STATES_LEN_MAX, "len must be at most 4096");
+
+    const char *prefix = options->prefix != nullptr ? options->prefix : "";
     trp_page_request_t request = {.kind = trp_view_from_string(kind),
-                                  .key = trp_view_from_string(options->prefix != nullptr ? options->prefix : ""),
+                                  .key = trp_view_from_string(prefix),
                                   .subject = TRP_INSPECT_STATES,
-                                  .len = options->len != 0 ? options->len : STATES_LEN};
+                                  .len = trp_or(options->len, STATES_LEN)};
     TRP_REFUSE_IF(caller,
                   options->after != nullptr && options->after[0] != '\0' &&
                       !states_read_cursor(options->after, &request.from),
@@ -100,7 +105,8 @@ static troupe_err_t states_prepare(trp_runtime_t *runtime, const char *kind, con
     if (request.key.size > TROUPE_ENTITY_KEY_SIZE_MAX) {
         return TROUPE_ETOOBIG;
     }
-    question->timeout_ms = options->timeout_ms != 0 ? options->timeout_ms : STATES_TIMEOUT_MS;
+
+    question->timeout_ms = trp_or(options->timeout_ms, STATES_TIMEOUT_MS);
     return states_address(runtime->entities.context, &request, question);
 }
 
@@ -110,7 +116,8 @@ troupe_err_t troupe_states_ask(troupe_actor_t *self, const char *kind, const tro
     if (!trp_is_here(self)) {
         return trp_here_error(self);
     }
-    TRP_CLEANUP(states_question_fini) states_question_t question = {0};
+
+    TRP_CLEANUP(states_question_fini) states_question_t question = {};
     TROUPE_TRY(states_prepare(self->dispatcher->runtime, kind, options, &question));
     return troupe_entity_ask(self, question.to, question.type, question.body.data, question.body.size,
                              question.timeout_ms, on_reply, context);
@@ -121,10 +128,14 @@ troupe_err_t troupe_inbox_states_ask(troupe_inbox_t *inbox, const char *kind, co
 {
     TRP_DEFER_CANCEL();
     TRP_REFUSE_NULL(nullptr, inbox);
-    troupe_refusal_t *refusal = TRP_SIZED_IS_VALID(options) ? options->refusal : nullptr;
+
+    troupe_refusal_t *refusal = nullptr;
+    if (TRP_SIZED_IS_VALID(options)) {
+        refusal = options->refusal;
+    }
     trp_ask_clear_refusal(refusal);
 
-    TRP_CLEANUP(states_question_fini) states_question_t question = {0};
+    TRP_CLEANUP(states_question_fini) states_question_t question = {};
     TROUPE_TRY(states_prepare(trp_inbox_runtime(inbox), kind, options, &question));
     const trp_question_t asked = {.type = question.type,
                                   .body = trp_buf_view(&question.body),
@@ -139,7 +150,8 @@ troupe_err_t troupe_inbox_states_ask_begin(troupe_inbox_t *inbox, const char *ki
     TRP_REFUSE_NULL(nullptr, inbox);
     ask = TRP_SIZED_READ_OPTIONAL(ask);
     TRP_REFUSE_IF(inbox, ask == nullptr, TRP_RULE_SIZED(ask));
-    TRP_CLEANUP(states_question_fini) states_question_t question = {0};
+
+    TRP_CLEANUP(states_question_fini) states_question_t question = {};
     TROUPE_TRY(states_prepare(trp_inbox_runtime(inbox), kind, options, &question));
     const trp_typed_body_t body = {.type = question.type, .data = question.body.data, .size = question.body.size};
     return trp_inbox_entity_ask_begin(inbox, question.to, &body, trp_view_make("", 0), ask);
@@ -187,8 +199,9 @@ troupe_err_t troupe_states_read(troupe_node_t *node, const troupe_message_t *pag
     TRP_REFUSE_NULL(node, ret_next);
 
     trp_page_t opened;
-    troupe_store_row_t row;
     TROUPE_TRY(states_open_page(trp_entities_of(node), page, &opened));
+
+    troupe_store_row_t row;
     while (trp_page_take_row(&opened.rows, &row)) {
         TROUPE_TRY(states_give(&trp_node_runtime(node)->types, &row, fn, context));
     }
@@ -210,13 +223,15 @@ static troupe_err_t states_inspect_page(troupe_inbox_t *inbox, const trp_inspect
                                         .subject = inspection->subject,
                                         .len = TROUPE_STATES_LEN_MAX,
                                         .from = page->next};
-    TRP_CLEANUP(states_question_fini) states_question_t question = {0};
-    TRP_CLEANUP(troupe_letter_free) troupe_letter_t *answer = nullptr;
-    troupe_store_row_t row;
+    TRP_CLEANUP(states_question_fini) states_question_t question = {};
     TROUPE_TRY(states_address(kind->entities, &request, &question));
+
+    TRP_CLEANUP(troupe_letter_free) troupe_letter_t *answer = nullptr;
     TROUPE_TRY(troupe_inbox_entity_ask(inbox, question.to, question.type, question.body.data, question.body.size,
                                        inspection->timeout_ms, &answer));
     TROUPE_TRY(states_open_page(kind->entities, troupe_letter_message(answer), page));
+
+    troupe_store_row_t row;
     while (trp_page_take_row(&page->rows, &row)) {
         TROUPE_TRY(inspection->fn(inspection->user, &row));
     }

@@ -18,7 +18,7 @@ static bool askers_is_waiting(const trp_dispatcher_t *d, const trp_ref_map_slot_
 
 static void askers_prune(const trp_dispatcher_t *d, trp_entity_extra_t *extra)
 {
-    trp_ref_map_t waiting = {0};
+    trp_ref_map_t waiting = {};
     for (size_t i = 0; i < trp_hash_table_capacity(&extra->askers); i++) {
         const trp_ref_map_slot_t *slot = trp_ref_map_at(&extra->askers, i);
         if (askers_is_waiting(d, slot)) {
@@ -40,8 +40,12 @@ void trp_askers_add(troupe_actor_t *cell, troupe_ref_t asker, trp_deadline_t dea
     }
 
     trp_entity_extra_t *extra = entity->extra;
-    if (extra->askers.len >= ASKERS_PRUNE_LEN && extra->askers_until_prune-- == 0) {
-        askers_prune(cell->dispatcher, extra);
+    if (extra->askers.len >= ASKERS_PRUNE_LEN) {
+        if (extra->askers_until_prune == 0) {
+            askers_prune(cell->dispatcher, extra);
+        } else {
+            extra->askers_until_prune--;
+        }
     }
 
     if (extra->askers.len < ASKERS_MAX) {

@@ -28,7 +28,10 @@ troupe_err_t trp_typed_body_encode(trp_types_t *types, const trp_typed_body_t *b
         if (err == TROUPE_OK && body->data == nullptr && body->size > 0) {
             err = TROUPE_EINVAL;
         }
-        return err == TROUPE_OK ? err : keyed_message_refuse(types, err, body, body->size);
+        if (err != TROUPE_OK) {
+            return keyed_message_refuse(types, err, body, body->size);
+        }
+        return TROUPE_OK;
     }
 
     if (body->data == nullptr) {
@@ -43,8 +46,12 @@ troupe_err_t trp_typed_body_encode(trp_types_t *types, const trp_typed_body_t *b
         if (err == TROUPE_OK) {
             err = type->encode(body->data, scratch->data, scratch->capacity, &size);
         }
-        if (err != TROUPE_OK || size > type->size_max) {
-            return err != TROUPE_OK ? keyed_message_refuse(types, err, body, TROUPE_SIZE_OBJECT) : TROUPE_ETOOBIG;
+
+        if (err != TROUPE_OK) {
+            return keyed_message_refuse(types, err, body, TROUPE_SIZE_OBJECT);
+        }
+        if (size > type->size_max) {
+            return TROUPE_ETOOBIG;
         }
     } while (size > scratch->capacity);
 
@@ -54,10 +61,17 @@ troupe_err_t trp_typed_body_encode(trp_types_t *types, const trp_typed_body_t *b
 
 trp_message_t *trp_keyed_message_take_large(trp_local_t *local, uint32_t words, size_t size)
 {
-    trp_body_t *body = size <= KEYED_MESSAGE_SIZE_MAX ? trp_body_new(local->d->runtime->depot, size, false) : nullptr;
+    if (size > KEYED_MESSAGE_SIZE_MAX) {
+        return nullptr;
+    }
+
+    trp_body_t *body = trp_body_new(local->d->runtime->depot, size, false);
+    if (body == nullptr) {
+        return nullptr;
+    }
+
     trp_message_t *message =
-        body != nullptr ? trp_message_take(&local->d->pool, words, sizeof(trp_body_t *) + sizeof(trp_deadline_t), false)
-                        : nullptr;
+        trp_message_take(&local->d->pool, words, sizeof(trp_body_t *) + sizeof(trp_deadline_t), false);
     if (message == nullptr) {
         troupe_body_unref(&body);
         return nullptr;
@@ -124,9 +138,19 @@ static TRP_NOINLINE void keyed_message_learn_types(trp_local_t *local)
 {
     for (size_t id = local->tags.size / sizeof(uint64_t); id < TROUPE_TYPES_MAX; id++) {
         const trp_type_t *type = trp_types_at(local->d->types, (uint16_t)id);
-        uint64_t tag = type != nullptr && !type->is_local ? keyed_message_tag(type) : 0;
-        if ((type == nullptr && id > 0) || (tag != 0 && trp_map_put(&local->ids, tag, id) != TROUPE_OK) ||
-            trp_buf_append_u64(&local->tags, tag) != TROUPE_OK) {
+        if (type == nullptr && id > 0) {
+            return;
+        }
+
+        uint64_t tag = 0;
+        if (type != nullptr && !type->is_local) {
+            tag = keyed_message_tag(type);
+        }
+
+        if (tag != 0 && trp_map_put(&local->ids, tag, id) != TROUPE_OK) {
+            return;
+        }
+        if (trp_buf_append_u64(&local->tags, tag) != TROUPE_OK) {
             return;
         }
     }
@@ -138,7 +162,11 @@ bool trp_keyed_message_export(trp_local_t *local, trp_keyed_message_view_t *keye
     if (TRP_UNLIKELY(at >= local->tags.size)) {
         keyed_message_learn_types(local);
     }
-    uint64_t tag = at < local->tags.size ? trp_load_le64(local->tags.data + at) : 0;
+
+    uint64_t tag = 0;
+    if (at < local->tags.size) {
+        tag = trp_load_le64(local->tags.data + at);
+    }
     if (TRP_UNLIKELY(tag == 0)) {
         trp_keyed_message_drop(local, keyed, TROUPE_DROP_UNKNOWN_TYPE);
         return false;
@@ -168,7 +196,11 @@ void trp_keyed_message_import(trp_local_t *local, trp_keyed_message_view_t *keye
     }
 
     const uint64_t *id = trp_map_find(&local->ids, tag);
-    keyed->trailer.type = id != nullptr ? *id : keyed_message_register_named(local, tag);
+    if (id != nullptr) {
+        keyed->trailer.type = *id;
+    } else {
+        keyed->trailer.type = keyed_message_register_named(local, tag);
+    }
 }
 
 /* ---- opening --------------------------------------------------------------------------------- */
@@ -187,11 +219,12 @@ void trp_keyed_message_drop(trp_local_t *local, const trp_keyed_message_view_t *
 static TRP_ALWAYS_INLINE troupe_drop_t keyed_message_decode(trp_dispatcher_t *d, const trp_type_t *type,
                                                             trp_view_t bytes, trp_body_t **ret_body)
 {
-    void *object = nullptr;
     *ret_body = trp_flat_body_decode(d->runtime->depot, type, bytes, trp_view_make(nullptr, 0));
     if (*ret_body != nullptr) {
         return TROUPE_DROP_LEN;
     }
+
+    void *object = nullptr;
     if (bytes.size > type->size_max || type->decode(bytes.data, bytes.size, &object) != TROUPE_OK) {
         return TROUPE_DROP_BAD_BODY;
     }
@@ -216,7 +249,12 @@ static troupe_drop_t keyed_message_keep_headers(trp_dispatcher_t *d, const trp_t
     if (*ret_body == nullptr) {
         return TROUPE_DROP_OVERLOAD;
     }
-    const troupe_err_t err = type->decode != nullptr ? trp_object_from_bytes(d->runtime, ret_body) : TROUPE_OK;
+
+    if (type->decode == nullptr) {
+        return TROUPE_DROP_LEN;
+    }
+
+    const troupe_err_t err = trp_object_from_bytes(d->runtime, ret_body);
     if (err != TROUPE_OK) {
         return err == TROUPE_EOVERLOAD ? TROUPE_DROP_OVERLOAD : TROUPE_DROP_BAD_BODY;
     }
@@ -242,14 +280,19 @@ static TRP_ALWAYS_INLINE trp_message_t *keyed_message_open_anew(trp_local_t *loc
         reason = keyed_message_keep_headers(d, type, keyed, &in.shared);
     } else if (type->decode != nullptr) {
         reason = keyed_message_decode(d, type, keyed->body, &in.shared);
-    } else if (!trp_types_fits(d->types, (troupe_type_t){in.type}, in.size)) {
+    } else if (!trp_types_fits(d->types, (troupe_type_t){.id = in.type}, in.size)) {
         reason = in.size > type->size_max ? TROUPE_DROP_OVERSIZE : TROUPE_DROP_BAD_BODY;
     }
-    trp_message_t *message = reason == TROUPE_DROP_LEN ? trp_incoming_block(d, &in, false) : nullptr;
+
+    trp_message_t *message = nullptr;
+    if (reason == TROUPE_DROP_LEN) {
+        message = trp_incoming_block(d, &in, false);
+        reason = TROUPE_DROP_OVERLOAD; /* In case there is no message. */
+    }
     troupe_body_unref(&in.shared);
 
     if (message == nullptr) {
-        trp_keyed_message_drop(local, keyed, reason == TROUPE_DROP_LEN ? TROUPE_DROP_OVERLOAD : reason);
+        trp_keyed_message_drop(local, keyed, reason);
     } else {
         trp_message_free(&d->pool, keyed->message);
     }
@@ -270,7 +313,7 @@ static TRP_NOINLINE trp_message_t *keyed_message_open_slowly(trp_local_t *local,
 trp_message_t *trp_keyed_message_open(trp_local_t *local, const trp_keyed_message_view_t *keyed)
 {
     trp_message_t *message = keyed->message;
-    const troupe_type_t type = {(uint16_t)keyed->trailer.type};
+    const troupe_type_t type = {.id = (uint16_t)keyed->trailer.type};
     if (TRP_UNLIKELY((message->flags & TRP_MESSAGE_SHARED) != 0)) {
         return keyed_message_open_shared(local, keyed);
     }

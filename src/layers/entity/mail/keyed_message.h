@@ -52,9 +52,13 @@ static TRP_ALWAYS_INLINE trp_message_t *trp_keyed_message_make_question(trp_loca
                                                                         trp_deadline_t deadline)
 {
     size_t size = body.size + key.size + TRP_TRAILER_SIZE;
-    trp_message_t *message = TRP_LIKELY(size + words * sizeof(uint64_t) <= TRP_INLINE_SIZE_MAX)
-                                 ? trp_message_take(&local->d->pool, words, size + trp_deadline_size(deadline), false)
-                                 : trp_keyed_message_take_large(local, words, size);
+    trp_message_t *message;
+    if (TRP_LIKELY(size + words * sizeof(uint64_t) <= TRP_INLINE_SIZE_MAX)) {
+        message = trp_message_take(&local->d->pool, words, size + trp_deadline_size(deadline), false);
+    } else {
+        message = trp_keyed_message_take_large(local, words, size);
+    }
+
     if (TRP_LIKELY(message != nullptr)) {
         if (deadline != 0) {
             message->size = (uint32_t)size;
@@ -89,8 +93,8 @@ static inline trp_keyed_message_view_t trp_keyed_message_view(trp_message_t *mes
     const trp_trailer_t trailer = trp_trailer_get(trailer_at);
     size_t size = message->size - TRP_TRAILER_SIZE - trailer.key_size;
     return (trp_keyed_message_view_t){.message = message,
-                                      .body = {bytes, size},
-                                      .key = {(const char *)bytes + size, trailer.key_size},
+                                      .body = {.data = bytes, .size = size},
+                                      .key = {.data = (const char *)bytes + size, .size = trailer.key_size},
                                       .trailer_at = trailer_at,
                                       .trailer = trailer};
 }

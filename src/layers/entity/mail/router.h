@@ -4,12 +4,12 @@
 /* The router: finds the owner of a shard for the mail of one dispatcher, and keeps that mail in order when the owner
  * changes.
  *
- *                 .------ an keyed message comes back, or another node wants the shard ------.
+ *                 .--- a keyed message comes back, or another node wants the shard -----.
  *                 v                                                                     |
  *     marker along the old route --> markers to the node that wants the shard --> ticket: mail flows
  *
- * An owner returns every keyed message whose ticket has ended, and a ticket never becomes valid again. So when the marker
- * is back, all undelivered mail is back too. The router sends that mail first, and then the mail that has waited
+ * An owner returns every keyed message whose ticket has ended, and a ticket never becomes valid again. So when the
+ * marker is back, all undelivered mail is back too. The router sends that mail first, and then the mail that has waited
  * meanwhile.
  *
  * If the session with the owner ends, the next mail begins the same way. So it waits here for the owner or its successor.

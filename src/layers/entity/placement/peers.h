@@ -38,8 +38,10 @@ static inline bool trp_peer_counts(const trp_entities_t *entities, const trp_ent
 
 static inline bool trp_peer_is_older(const trp_entity_peer_t *peer, const trp_entity_peer_t *other)
 {
-    /* Up number 0 becomes the highest. */
-    return peer->up_number != other->up_number ? peer->up_number - 1 < other->up_number - 1 : peer->uid < other->uid;
+    if (peer->up_number == other->up_number) {
+        return peer->uid < other->uid;
+    }
+    return peer->up_number - 1 < other->up_number - 1; /* Up number 0 becomes the highest. */
 }
 
 /* Keeps the offers of a WITHHELD for the status that follows it. ENOMEM. */

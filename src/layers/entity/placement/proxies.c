@@ -15,9 +15,11 @@ constexpr uint64_t PROXIES_STUCK_NS = 60 * TRP_NS_PER_S;
 
 static bool proxies_is_admitted(trp_entities_t *entities)
 {
-    return entities->proof.store_id != 0 && trp_proof_holds(&entities->proof) &&
-           !atomic_load(&entities->is_store_refused) && !entities->notice.is_found &&
-           entities->self.state < TROUPE_MEMBER_DOWN;
+    if (entities->proof.store_id == 0 || !trp_proof_holds(&entities->proof) ||
+        atomic_load(&entities->is_store_refused)) {
+        return false;
+    }
+    return !entities->notice.is_found && entities->self.state < TROUPE_MEMBER_DOWN;
 }
 
 /* Whether both nodes are members that were admitted to the same database. */
@@ -48,8 +50,9 @@ void trp_proxies_step(trp_entities_t *entities)
     const uint64_t last = atomic_load(&entities->store.proxy);
     uint64_t chosen = 0;
     TRP_PEERS_FOREACH (peer, entities) {
-        const bool can_serve = (peer->flags & TRP_STATUS_PROXY) != 0 && peer->has_session && !peer->is_unreachable &&
-                               proxies_share_store(entities, peer);
+        const bool is_linked = peer->has_session && !peer->is_unreachable;
+        const bool can_serve =
+            (peer->flags & TRP_STATUS_PROXY) != 0 && is_linked && proxies_share_store(entities, peer);
         if (can_serve && (chosen == 0 || peer->uid == last)) {
             chosen = peer->uid;
         }
@@ -72,11 +75,15 @@ bool trp_proxies_can_serve(trp_entities_t *entities)
 /* Without a proxy, the database may be away for all, so that time does not count. */
 bool trp_proxies_has_unsaved(trp_entities_t *entities)
 {
-    const trp_writer_status_t *store = &entities->store;
     trp_writer_t *writer = atomic_load(&entities->writer);
+    if (writer == nullptr || !proxies_is_admitted(entities)) {
+        return false;
+    }
+
+    const trp_writer_status_t *store = &entities->store;
     const uint64_t since = trp_max(atomic_load(&store->lease_until), atomic_load(&store->progress_at));
     const bool is_stuck = atomic_load(&store->proxy) != 0 && trp_clock_boot() >= since + PROXIES_STUCK_NS;
-    return writer != nullptr && proxies_is_admitted(entities) && !is_stuck && trp_proxy_is_needed(writer);
+    return !is_stuck && trp_proxy_is_needed(writer);
 }
 
 static void proxies_reply(trp_entities_t *entities, const trp_entity_peer_t *peer, uint64_t id, uint8_t flags)

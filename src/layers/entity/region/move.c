@@ -41,15 +41,17 @@ void trp_move_begin(trp_local_t *local, trp_shard_t *shard)
  * deferred without a hold may be waiting for mail, so it counts only while the shard can still take mail. */
 static uint64_t move_oldest_handler(const trp_local_t *local, trp_shard_t *shard)
 {
-    const trp_kind_extension_t *extension = &shard->region->config->extension;
     const uint64_t now = local->d->now;
     const uint64_t until_ns = atomic_load(&local->entities->handlers_until_ns);
+    const bool is_node_late = until_ns != 0 && now >= until_ns;
+    const bool is_shard_late = shard->reopened_ns == 0 && now >= shard->until_ns;
+    if (trp_shard_is_lost(local, shard) || is_node_late || is_shard_late) {
+        return TRP_CLOCK_NEVER;
+    }
+
+    const trp_kind_extension_t *extension = &shard->region->config->extension;
     const bool may_serve = shard->reopened_ns != 0 || shard->reopenings_left > 0;
     uint64_t oldest = TRP_CLOCK_NEVER;
-    if (trp_shard_is_lost(local, shard) || (until_ns != 0 && now >= until_ns) ||
-        (shard->reopened_ns == 0 && now >= shard->until_ns)) {
-        return oldest;
-    }
     TRP_LIST_FOREACH (link, &shard->entities) {
         const trp_entity_t *entity = TRP_CONTAINER_OF(link, trp_entity_t, link);
         troupe_actor_t *cell = entity->cell;
@@ -78,10 +80,15 @@ static bool move_may_need_own_work(const trp_entity_t *entity)
     const trp_shard_t *shard = entity->shard;
     const trp_kind_extension_t *extension = &shard->region->config->extension;
     troupe_actor_t *cell = entity->cell;
-    return trp_mailbox_has_stash(cell) ||
-           (extension->deferred_since != nullptr && extension->deferred_since(cell) != TRP_CLOCK_NEVER) ||
-           (extension->is_busy != nullptr && extension->is_busy(cell) &&
-            cell->dispatcher->now + MOVE_CLOSE_NS - MOVE_WAIT_NS < shard->until_ns);
+    if (trp_mailbox_has_stash(cell)) {
+        return true;
+    }
+    if (extension->deferred_since != nullptr && extension->deferred_since(cell) != TRP_CLOCK_NEVER) {
+        return true;
+    }
+
+    return extension->is_busy != nullptr && extension->is_busy(cell) &&
+           cell->dispatcher->now + MOVE_CLOSE_NS - MOVE_WAIT_NS < shard->until_ns;
 }
 
 bool trp_move_stops_timers(const troupe_actor_t *cell)
@@ -118,8 +125,11 @@ static void move_note_own_work(const trp_local_t *local, trp_entity_t *entity)
     troupe_actor_t *cell = entity->cell;
     const bool has_own_work =
         trp_cell_has_timers(cell) || trp_cell_children(cell) > 0 || trp_instance_is_subscribed(local->d, entity);
-    if (has_own_work && !config->options.is_singleton && !trp_kind_has_topics(config->kind) &&
-        !trp_entity_is_unused(local->d, entity) && trp_entity_extra(entity) != nullptr) {
+    if (!has_own_work || config->options.is_singleton || trp_kind_has_topics(config->kind)) {
+        return;
+    }
+
+    if (!trp_entity_is_unused(local->d, entity) && trp_entity_extra(entity) != nullptr) {
         entity->extra->must_restart = true;
     }
 }
@@ -154,11 +164,13 @@ static bool move_entity_is_done(const trp_local_t *local, trp_entity_t *entity)
     }
 
     const bool has_work = trp_cell_has_mail(entity->cell) || trp_transaction_is_open(local, entity);
-    if (now + (has_work ? 0 : MOVE_CLOSE_NS - MOVE_WAIT_NS) < shard->until_ns) {
+    const uint64_t early_ns = has_work ? 0 : MOVE_CLOSE_NS - MOVE_WAIT_NS;
+    if (now + early_ns < shard->until_ns) {
         return false;
     }
-    trp_stored_log(entity, TROUPE_LOG_WARN, "entity.move_forced",
-                   has_work ? "it has not worked off its mail in 10 s" : "it has waited too long for an answer");
+
+    const char *reason = has_work ? "it has not worked off its mail in 10 s" : "it has waited too long for an answer";
+    trp_stored_log(entity, TROUPE_LOG_WARN, "entity.move_forced", reason);
     return true;
 }
 
@@ -224,8 +236,9 @@ void trp_move_step(trp_local_t *local, trp_shard_t *shard)
     /* Without the database, the entities cannot work off their mail. So their time begins again when it is back. */
     const bool is_paused =
         shard->region->config->options.is_durable && !trp_shard_is_lost(local, shard) && !trp_lease_held(local, shard);
-    const uint64_t poll_at = now + (is_paused ? MOVE_PAUSED_POLL_NS : MOVE_POLL_NS);
+    uint64_t poll_at = now + MOVE_POLL_NS;
     if (is_paused) {
+        poll_at = now + MOVE_PAUSED_POLL_NS;
         shard->until_ns = now + MOVE_CLOSE_NS;
     }
 

@@ -45,23 +45,30 @@ static troupe_err_t erase_finish(troupe_actor_t *self, troupe_ref_t asker)
 /* The log comes first, for its last number. The state is deleted last, so the entity never loads with a part of its data. */
 static troupe_err_t erase_take_rows(trp_entity_t *entity, const trp_read_t *read)
 {
-    const bool has_cells = read->query.range == TROUPE_STORE_CELLS;
-    troupe_store_row_t row = {0};
-    troupe_err_t err = read->error;
-    for (trp_view_t rows = trp_buf_view(&read->rows); err == TROUPE_OK && trp_rows_take(&rows, &row);) {
+    TROUPE_TRY(read->error);
+
+    troupe_store_row_t row = {};
+    for (trp_view_t rows = trp_buf_view(&read->rows); trp_rows_take(&rows, &row);) {
         if (row.name.size == 0) {
             entity->seq = trp_max(entity->seq, row.seq);
         } else {
-            err = trp_transaction_write(
-                entity, &(troupe_store_row_t){.op = TROUPE_STORE_DELETE, .key = row.key, .name = row.name});
+            TROUPE_TRY(trp_transaction_write(
+                entity, &(troupe_store_row_t){.op = TROUPE_STORE_DELETE, .key = row.key, .name = row.name}));
         }
     }
-    TROUPE_TRY(err);
-    if (read->is_full || !has_cells) { /* The next page of cells lacks those that were deleted. */
-        const troupe_store_query_t log = {TROUPE_STORE_LOG, .from.seq = row.seq + 1};
-        const troupe_store_query_t cells = {TROUPE_STORE_CELLS, .from.name = {"", has_cells}};
+
+    const bool has_cells = read->query.range == TROUPE_STORE_CELLS;
+    if (read->is_full || !has_cells) {
+        /* The next page of cells lacks those that were deleted. */
+        troupe_store_query_t next = {.range = TROUPE_STORE_CELLS, .from.name.data = ""};
+        if (has_cells) {
+            next.from.name.size = 1; /* It begins behind the state, which has no name. */
+        } else if (read->is_full) {
+            next = (troupe_store_query_t){.range = TROUPE_STORE_LOG, .from.seq = row.seq + 1};
+        }
+
         trp_transaction_settle(entity->cell->dispatcher, entity->cell);
-        return erase_read(entity, read->asker, read->is_full && !has_cells ? log : cells);
+        return erase_read(entity, read->asker, next);
     }
 
     trp_cell_set_loading(entity->cell, false);
@@ -75,7 +82,13 @@ static void erase_take_page(troupe_actor_t *self, void *context)
 {
     const trp_read_t *read = context;
     trp_entity_t *entity = trp_entity_of(self);
-    const troupe_err_t err = entity->has_started ? erase_finish(self, read->asker) : erase_take_rows(entity, read);
+    troupe_err_t err = TROUPE_OK;
+    if (entity->has_started) {
+        err = erase_finish(self, read->asker);
+    } else {
+        err = erase_take_rows(entity, read);
+    }
+
     if (err != TROUPE_OK) {
         trp_stored_report(entity, "delete", entity->seq, err);
         trp_ask_reply_fail(self->dispatcher, read->asker, err);
@@ -105,9 +118,10 @@ void trp_erase_take(trp_local_t *local, trp_entity_t *entity, trp_message_t *req
     trp_dispatcher_t *d = local->d;
     const trp_kind_config_t *config = trp_entity_config(entity);
     const troupe_ref_t asker = trp_message_sender(d, request);
-    troupe_err_t err = TROUPE_OK;
     trp_balance_take(d, TRP_USER);
     trp_message_free(&d->pool, request);
+
+    troupe_err_t err = TROUPE_OK;
     if (!config->options.is_durable || config->extension.on_cell != nullptr) {
         err = TROUPE_EPERM;
     } else if (erase_is_ending(entity->cell) || entity->is_deleted) {

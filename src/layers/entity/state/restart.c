@@ -19,11 +19,12 @@ static bool restart_applies(const trp_entity_t *entity)
 static troupe_store_row_t restart_row(const trp_entity_t *entity, troupe_store_op_t op)
 {
     static const char key[TROUPE_ENTITY_KEY_SIZE_MAX + 1];
+    const uint64_t time_ms = op == TROUPE_STORE_PUT ? TRP_RESTART_DUE_MS : 0;
     return (troupe_store_row_t){.op = op,
                                 .shard = trp_entity_config(entity)->kind->id + entity->shard->number,
                                 .key = {.data = key, .size = sizeof(key)},
                                 .name = trp_entity_key(entity),
-                                .time_ms = op == TROUPE_STORE_PUT ? TRP_RESTART_DUE_MS : 0};
+                                .time_ms = time_ms};
 }
 
 troupe_err_t trp_restart_note_consumer(trp_entity_t *entity)
@@ -46,14 +47,19 @@ troupe_err_t trp_restart_note_consumer(trp_entity_t *entity)
 /* An entity that has failed may have left a cell of which this instance knows nothing. */
 troupe_err_t trp_restart_delete(trp_entity_t *entity)
 {
+    if (!restart_applies(entity)) {
+        return TROUPE_OK;
+    }
+
     troupe_store_row_t row = restart_row(entity, TROUPE_STORE_DELETE);
-    return restart_applies(entity) ? trp_transaction_write(entity, &row) : TROUPE_OK;
+    return trp_transaction_write(entity, &row);
 }
 
 void trp_restart_cancel(const trp_entity_t *entity)
 {
     const trp_entity_extra_t *extra = entity->extra;
-    if (extra == nullptr || !(extra->is_consumer || extra->was_consumer) || !restart_applies(entity)) {
+    const bool has_cell = extra != nullptr && (extra->is_consumer || extra->was_consumer);
+    if (!has_cell || !restart_applies(entity)) {
         return;
     }
 

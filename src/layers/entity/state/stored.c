@@ -11,13 +11,21 @@
 
 trp_entity_extra_t *trp_entity_extra(trp_entity_t *entity)
 {
-    if (entity->extra == nullptr && (entity->extra = trp_calloc(1, sizeof(*entity->extra))) != nullptr) {
-        entity->extra->entity = entity;
-        trp_buf_init(&entity->extra->saved, TRP_TRANSACTION_SIZE_MAX);
-        trp_buf_init(&entity->extra->unknown, TRP_TRANSACTION_SIZE_MAX);
-        trp_buf_init(&entity->extra->unknown_events, TRP_TRANSACTION_SIZE_MAX);
+    if (entity->extra != nullptr) {
+        return entity->extra;
     }
-    return entity->extra;
+
+    trp_entity_extra_t *extra = trp_calloc(1, sizeof(*extra));
+    if (extra == nullptr) {
+        return nullptr;
+    }
+
+    extra->entity = entity;
+    trp_buf_init(&extra->saved, TRP_TRANSACTION_SIZE_MAX);
+    trp_buf_init(&extra->unknown, TRP_TRANSACTION_SIZE_MAX);
+    trp_buf_init(&extra->unknown_events, TRP_TRANSACTION_SIZE_MAX);
+    entity->extra = extra;
+    return extra;
 }
 
 troupe_err_t trp_stored_decode(trp_types_t *types, const troupe_store_row_t *row, troupe_message_t *ret_message)
@@ -40,8 +48,11 @@ troupe_err_t trp_stored_decode(trp_types_t *types, const troupe_store_row_t *row
         message.size = 0;
     } else if (!trp_types_fits(types, message.type, message.size)) {
         return TROUPE_EBODY;
-    } else if ((body = trp_memdup(row->body.data, row->body.size)) == nullptr) { /* A row is not aligned. */
-        return TROUPE_ENOMEM;
+    } else {
+        body = trp_memdup(row->body.data, row->body.size); /* A row is not aligned. */
+        if (body == nullptr) {
+            return TROUPE_ENOMEM;
+        }
     }
 
     message.body = body;
@@ -52,7 +63,12 @@ troupe_err_t trp_stored_decode(trp_types_t *types, const troupe_store_row_t *row
 void trp_stored_free(trp_types_t *types, const troupe_message_t *message)
 {
     const trp_type_t *type = trp_types_at(types, message->type.id);
-    (type->decode != nullptr ? type->free_object : trp_free)((void *)(uintptr_t)message->body);
+    void *body = (void *)(uintptr_t)message->body;
+    if (type->decode != nullptr) {
+        type->free_object(body);
+    } else {
+        trp_free(body);
+    }
 }
 
 troupe_err_t trp_stored_deliver(troupe_actor_t *self, troupe_receive_fn fn, const troupe_store_row_t *row)
@@ -67,12 +83,18 @@ troupe_err_t trp_stored_deliver(troupe_actor_t *self, troupe_receive_fn fn, cons
 troupe_err_t trp_stored_note_unknown(trp_entity_t *entity, const troupe_store_row_t *row, bool is_state)
 {
     trp_types_t *types = entity->cell->dispatcher->types;
-    const trp_view_t body = trp_view_make(row->body.data, row->body.size);
     troupe_type_t id;
-    const troupe_layout_t *layout = trp_types_find(types, row->type.data, row->type.size, &id) == TROUPE_OK
-                                        ? trp_types_at(types, id.id)->layout
-                                        : nullptr;
-    const trp_unknown_t unknown = layout != nullptr ? trp_unknown_find(layout, body) : TRP_UNKNOWN_NONE;
+    if (trp_types_find(types, row->type.data, row->type.size, &id) != TROUPE_OK) {
+        return TROUPE_OK;
+    }
+
+    const troupe_layout_t *layout = trp_types_at(types, id.id)->layout;
+    if (layout == nullptr) {
+        return TROUPE_OK;
+    }
+
+    const trp_view_t body = trp_view_make(row->body.data, row->body.size);
+    const trp_unknown_t unknown = trp_unknown_find(layout, body);
     if (unknown == TRP_UNKNOWN_NONE) {
         return TROUPE_OK;
     }
@@ -81,7 +103,10 @@ troupe_err_t trp_stored_note_unknown(trp_entity_t *entity, const troupe_store_ro
     if (extra == nullptr) {
         return TROUPE_ENOMEM;
     }
-    extra->would_erase |= unknown == TRP_UNKNOWN_CHOICE;
+
+    if (unknown == TRP_UNKNOWN_CHOICE) {
+        extra->would_erase = true;
+    }
     if (is_state) {
         trp_buf_clear(&extra->unknown);
         extra->unknown_type = trp_types_first_id(types, id.id);
@@ -89,8 +114,11 @@ troupe_err_t trp_stored_note_unknown(trp_entity_t *entity, const troupe_store_ro
     }
 
     const troupe_err_t err = trp_unknown_add_element(&extra->unknown_events, layout, body);
-    extra->would_erase |= err == TROUPE_ETOOBIG;
-    return err == TROUPE_ETOOBIG ? TROUPE_OK : err;
+    if (err == TROUPE_ETOOBIG) {
+        extra->would_erase = true;
+        return TROUPE_OK;
+    }
+    return err;
 }
 
 /* The state that is being saved becomes the one that the next save inherits from. */
@@ -135,7 +163,9 @@ troupe_err_t trp_stored_keep_unknown(const trp_entity_t *entity, troupe_type_t t
     const uint16_t id = trp_types_first_id(entity->cell->dispatcher->types, type.id);
     troupe_err_t err = TROUPE_EVERSION;
     trp_buf_clear(out);
-    if (layout != nullptr && !extra->would_erase && (extra->unknown.size == 0 || extra->unknown_type == id)) {
+
+    const bool is_same_type = extra->unknown.size == 0 || extra->unknown_type == id;
+    if (layout != nullptr && !extra->would_erase && is_same_type) {
         err = trp_unknown_merge(layout, trp_view_make(row->body.data, row->body.size), trp_buf_view(&extra->unknown),
                                 trp_buf_view(&extra->unknown_events), out);
     }

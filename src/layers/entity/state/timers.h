@@ -3,8 +3,8 @@
 
 /* Durable timers of a running entity. Each is a cell whose name is "t" and its key, with its period as `seq`.
  *
- * That cell has no room for a trace context. So a sampled context is the
- * body of a second timer, which never fires. Its key is derived from the first's, and its `version` is the first's time.
+ * That cell has no room for a trace context. So a sampled context is the body of a second timer, which never fires. Its
+ * key is derived from the first's, and its `version` is the first's time.
  *
  * Thread rule: owner dispatcher. */
 

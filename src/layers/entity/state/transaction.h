@@ -65,13 +65,6 @@ void trp_transaction_fini(trp_local_t *local);
  *
  * Thread rule: owner dispatcher. */
 
-typedef enum trp_guard_state {
-    TRP_GUARD_NONE = 0,
-    TRP_GUARD_WANTED,
-    TRP_GUARD_STORED,
-    TRP_GUARD_SUSPECT, /* Stored, and it is this entity's turn. */
-} trp_guard_state_t;
-
 #define TRP_GUARD_NAME "ttroupe:\x01"
 
 static inline bool trp_cell_is_guard(const troupe_store_row_t *row)
