@@ -23,7 +23,7 @@ troupe_err_t trp_rpc_post(const trp_rpc_t *rpc, troupe_ref_t servant, uint64_t i
             .size = frame.size,
             .type = rpc->request_type.id, /* Never a local type. */
         };
-        return trp_external_batchers_send(rpc->outboxes, &message, space_deadline_ns, is_last);
+        return trp_external_batchers_send(rpc->batchers, &message, space_deadline_ns, is_last);
     }
 
     const trp_external_letter_t letter = {.to = servant,
