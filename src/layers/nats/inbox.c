@@ -36,11 +36,13 @@ uint64_t trp_nats_siphash(const uint8_t key[TRP_NATS_KEY_SIZE], uint64_t first, 
     const uint64_t words[] = {first, second, UINT64_C(16) << 56};
     uint64_t v[] = {low ^ UINT64_C(0x736f6d6570736575), high ^ UINT64_C(0x646f72616e646f6d),
                     low ^ UINT64_C(0x6c7967656e657261), high ^ UINT64_C(0x7465646279746573)};
+
     for (size_t i = 0; i < TRP_ARRAY_LEN(words); i++) {
         v[3] ^= words[i];
         inbox_mix(v, 2);
         v[0] ^= words[i];
     }
+
     v[2] ^= 0xff;
     inbox_mix(v, 4);
     return v[0] ^ v[1] ^ v[2] ^ v[3];
@@ -61,6 +63,7 @@ bool trp_nats_inbox_read(trp_view_t subject, trp_nats_inbox_t *ret_inbox)
     if (subject.size != TRP_NATS_INBOX_SIZE || !trp_nats_has_prefix(subject, TRP_NATS_TEXT(TRP_NATS_INBOX))) {
         return false;
     }
+
     const char *digits = (const char *)subject.data + strlen(TRP_NATS_INBOX);
     return trp_text_parse_hex(digits, 16, &ret_inbox->signer) &&
            trp_text_parse_hex(digits + 16, 16, &ret_inbox->asker.node) &&

@@ -96,6 +96,7 @@ static bool json_cache_find(const trp_nats_json_cache_t *cache, uint64_t hash, u
     if (head.type != type || !trp_view_equal(trp_view_make(its_key, head.key_size), key)) {
         return false;
     }
+
     *ret_json = trp_view_make(its_key + head.key_size, head.json_size);
     return true;
 }
@@ -119,6 +120,7 @@ static void json_cache_add(trp_nats_json_cache_t *cache, uint64_t hash, uint16_t
     uint8_t *at = trp_nats_put(cache->records.data + cache->records.size, trp_view_make(&head, sizeof(head)));
     (void)trp_nats_put(trp_nats_put(at, key), trp_buf_view(&cache->json));
     cache->records.size += size;
+
     if (object != nullptr) {
         cache->objects_size += trp_body_weight(trp_body_ref(object));
     }

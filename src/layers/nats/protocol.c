@@ -56,11 +56,13 @@ static inline const uint8_t *protocol_find_below(const uint8_t *at, const uint8_
     const uint64_t ones = UINT64_C(0x0101010101010101);
     for (; end - at >= 8; at += 8) {
         const uint64_t bytes = trp_load_le64(at);
+        /* The subtraction sets the top bit of the first byte below the bound. `~bytes` excludes 128 and above. */
         const uint64_t found = (bytes - ones * bound) & ~bytes & ones << 7;
         if (found != 0) {
             return at + __builtin_ctzll(found) / 8;
         }
     }
+
     while (at < end && *at >= bound) {
         at++;
     }
@@ -76,21 +78,25 @@ static const uint8_t *protocol_split(const uint8_t *start, size_t size, trp_view
         if (*at != ' ' && *at != '\r' && *at != '\n' && *at != '\t') {
             continue;
         }
+
         if (at > start && len < PROTOCOL_WORDS_MAX) {
             words[len++] = trp_view_make(start, (size_t)(at - start));
         }
         if (*at == '\r' && at + 1 < end && at[1] == '\n') {
             at++;
         }
+
         if (*at == '\n') {
             *ret_len = len;
             return at;
         }
+
         start = at + 1;
     }
     return nullptr;
 }
 
+/* `name` is in capitals, and the word may be in any case. */
 static inline bool protocol_is(trp_view_t word, const char *name)
 {
     bool is_equal = word.size == strlen(name);
@@ -109,6 +115,7 @@ static bool protocol_number(trp_view_t word, uint64_t *ret_number)
         }
         number = number * 10 + (uint64_t)(word.data[i] - '0');
     }
+
     *ret_number = number;
     return true;
 }
@@ -133,6 +140,7 @@ static trp_nats_op_kind_t protocol_publish(trp_view_t input, const trp_view_t *w
     if (size > TRP_NATS_PAYLOAD_SIZE_MAX) {
         return protocol_bad(op, TRP_NATS_ERROR_PAYLOAD);
     }
+
     const uint8_t *payload = input.data + op->size;
     op->size += size + 2;
     if (op->size > input.size) {
@@ -141,6 +149,7 @@ static trp_nats_op_kind_t protocol_publish(trp_view_t input, const trp_view_t *w
     if (payload[size] != '\r' || payload[size + 1] != '\n') {
         return protocol_bad(op, TRP_NATS_ERROR_OPERATION);
     }
+
     op->message.subject = words[1];
     op->message.reply = len > len_min ? words[2] : trp_view_make(nullptr, 0);
     op->message.headers = trp_view_make(payload, headers_size);
@@ -159,6 +168,7 @@ static trp_nats_op_kind_t protocol_other(const trp_view_t *words, size_t len, co
         op->sid = words[len - 1];
         return TRP_NATS_OP_SUB;
     }
+
     if (protocol_is(words[0], "UNSUB")) {
         if (len != 2 && len != 3) {
             return protocol_bad(op, TRP_NATS_ERROR_PARSER);
@@ -169,11 +179,13 @@ static trp_nats_op_kind_t protocol_other(const trp_view_t *words, size_t len, co
         op->sid = words[1];
         return TRP_NATS_OP_UNSUB;
     }
+
     const trp_view_t start = {.data = words[0].data, .size = trp_min(words[0].size, strlen("CONNECT"))};
     if (protocol_is(start, "CONNECT")) {
         op->message.body = trp_view_make(start.data + start.size, (size_t)(end - start.data) - start.size);
         return TRP_NATS_OP_CONNECT;
     }
+
     if (protocol_is(words[0], "PING")) {
         return TRP_NATS_OP_PING;
     }
@@ -189,6 +201,7 @@ trp_nats_op_kind_t trp_nats_parse(trp_view_t input, trp_nats_op_t *ret_op)
     if (end == nullptr) {
         return input.size < TRP_NATS_LINE_SIZE_MAX ? TRP_NATS_OP_PARTIAL : protocol_bad(ret_op, TRP_NATS_ERROR_LINE);
     }
+
     ret_op->size = (size_t)(end - input.data) + 1;
     if (len == 0) {
         return protocol_bad(ret_op, TRP_NATS_ERROR_OPERATION);
@@ -231,6 +244,8 @@ static bool protocol_option(trp_json_reader_t *json, trp_view_t key, trp_nats_co
         {"auth_token", nullptr, connect->token},
         {"name", nullptr, connect->name},
     };
+
+    /* An option that is null is skipped, like an unknown one. */
     const char first = trp_json_peek(json);
     for (size_t i = 0; i < TRP_ARRAY_LEN(options) && first != 'n'; i++) {
         if (!trp_view_equal_string(key, options[i].key)) {
@@ -242,9 +257,11 @@ static bool protocol_option(trp_json_reader_t *json, trp_view_t key, trp_nats_co
         *options[i].flag = first == 't';
         return trp_json_take_word(json, first == 't' ? "true" : "false");
     }
+
     if (trp_view_equal_string(key, "protocol")) {
         connect->modes.takes_info = first >= '1' && first <= '9';
     }
+
     return trp_json_skip(json, PROTOCOL_JSON_DEPTH_MAX);
 }
 
@@ -255,6 +272,7 @@ bool trp_nats_parse_connect(trp_view_t text, trp_nats_connect_t *ret_connect)
     if (!trp_text_is_utf8(text.data, text.size) || !trp_json_take(&json, '{')) {
         return false;
     }
+
     for (bool has_more = trp_json_peek(&json) != '}'; has_more; has_more = trp_json_take(&json, ',')) {
         trp_json_string_t key;
         if (!trp_json_take_string(&json, &key) || !trp_json_take(&json, ':') ||
@@ -296,6 +314,7 @@ bool trp_nats_headers_add(trp_buf_t *out, trp_view_t name, trp_view_t value)
     if (name.size > UINT8_MAX || size > out->capacity - out->size) {
         return false;
     }
+
     uint8_t *at = out->data + out->size;
     at[0] = (uint8_t)name.size;
     trp_store_le16(at + 1, (uint16_t)value.size);
@@ -304,6 +323,7 @@ bool trp_nats_headers_add(trp_buf_t *out, trp_view_t name, trp_view_t value)
     return true;
 }
 
+/* Takes a line that ends with CR LF, and returns it without them. */
 static bool protocol_line(trp_view_t *rest, trp_view_t *ret_line)
 {
     *ret_line = protocol_cut(rest, '\n');
@@ -317,24 +337,29 @@ bool trp_nats_headers_read(trp_buf_t *out, trp_view_t text)
     if (!protocol_line(&text, &line) || !trp_nats_has_prefix(line, PROTOCOL_VERSION)) {
         return false;
     }
+
     const size_t skipped = trp_min(line.size, PROTOCOL_VERSION.size + 1);
     const trp_view_t status = {.data = line.data + skipped, .size = line.size - skipped};
     const bool is_alone = text.size == PROTOCOL_CRLF.size;
     if ((status.size > 0 || is_alone) && !trp_nats_headers_add(out, PROTOCOL_STATUS, status)) {
         return false;
     }
+
     while (protocol_line(&text, &line)) {
         if (line.size == 0) {
             return text.size == 0;
         }
+
         const trp_view_t name = protocol_cut(&line, ':');
         if (line.size > 0 && line.data[0] == ' ') {
             line = trp_view_make(line.data + 1, line.size - 1);
         }
+
         if (line.data == nullptr || !protocol_is_name(name) || !trp_nats_headers_add(out, name, line)) {
             return false;
         }
     }
+
     return false;
 }
 
@@ -373,7 +398,6 @@ troupe_err_t trp_nats_headers_with_type(trp_buf_t *out, trp_view_t text, trp_vie
     trp_view_t rest = text.size > 0 ? text : TRP_NATS_TEXT("NATS/1.0\r\n\r\n");
     const trp_view_t first_line = protocol_cut(&rest, '\n');
     const trp_view_t parts[] = {first_line, TRP_NATS_TEXT("\n" TRP_NATS_TYPE_HEADER ": "), type, PROTOCOL_CRLF, rest};
-
     for (size_t i = 0; i < TRP_ARRAY_LEN(parts); i++) {
         TROUPE_TRY(trp_buf_append(out, parts[i].data, parts[i].size));
     }
@@ -387,6 +411,7 @@ bool trp_nats_headers_write(trp_view_t headers, uint8_t room[TRP_NATS_HEADERS_SI
     if (headers.size > TROUPE_PUBLISH_HEADERS_SIZE_MAX) {
         return false;
     }
+
     for (troupe_header_t header; trp_publish_headers_next(&headers, &header);) {
         const trp_view_t name = trp_view_make(header.name.data, header.name.size);
         const trp_view_t value = trp_view_make(header.value.data, header.value.size);
@@ -402,10 +427,12 @@ bool trp_nats_headers_write(trp_view_t headers, uint8_t room[TRP_NATS_HEADERS_SI
             raw = value;
             continue;
         }
+
         const bool is_status = at == room && trp_view_equal(name, PROTOCOL_STATUS);
         if (!protocol_is_one_line(value) || !(is_status || protocol_is_name(name))) {
             return false;
         }
+
         if (at == room) {
             at = trp_nats_put(at, PROTOCOL_VERSION);
         }
@@ -418,6 +445,7 @@ bool trp_nats_headers_write(trp_view_t headers, uint8_t room[TRP_NATS_HEADERS_SI
         }
         at = trp_nats_put(at, value);
     }
+
     if (at != room) {
         at = trp_nats_put(at, TRP_NATS_TEXT("\r\n\r\n"));
     }
@@ -439,12 +467,14 @@ trp_nats_subject_kind_t trp_nats_subject_kind(trp_view_t subject)
     if (subject.size == 0 || subject.size > TROUPE_TOPIC_SIZE_MAX) {
         return TRP_NATS_SUBJECT_INVALID;
     }
+
     const uint8_t *end = subject.data + subject.size;
     for (const uint8_t *start = subject.data, *at = start;; at++) {
         at = protocol_find_below(at, end, '.' + 1);
         if (at < end && *at > ' ' && *at != '.') {
             continue;
         }
+
         const trp_view_t token = {.data = start, .size = (size_t)(at - start)};
         if (token.size == 0 || (at < end && (*at != '.' || protocol_token_is(token, '>')))) {
             return TRP_NATS_SUBJECT_INVALID;
@@ -455,6 +485,7 @@ trp_nats_subject_kind_t trp_nats_subject_kind(trp_view_t subject)
         if (at == end) {
             return kind;
         }
+
         start = at + 1;
     }
 }
@@ -482,6 +513,7 @@ bool trp_nats_subjects_overlap(trp_view_t a, trp_view_t b)
             return false;
         }
     }
+
     return a.data == nullptr && b.data == nullptr;
 }
 
@@ -497,5 +529,6 @@ bool trp_nats_subject_covers(trp_view_t pattern, trp_view_t other)
             return false;
         }
     }
+
     return pattern.data == nullptr && other.data == nullptr;
 }

@@ -44,6 +44,7 @@ static trp_route_cache_topic_t *publish_resolve(trp_nats_client_t *client, trp_v
     if (trp_route_cache_resolve(cache, TRP_SPACE_TOPIC, subject, &topic) != TROUPE_OK) {
         return nullptr;
     }
+
     client->topic_id = topic->id;
     client->topic_generation = topic->generation;
     return topic;
@@ -79,10 +80,12 @@ static void publish_to_topic(trp_nats_client_t *client, const publish_t *publish
     if (trp_id_is_ask(what->sender)) {
         what->sender = trp_topic_request_begin(shard, topic, what->sender, publish->is_private);
     }
+
     /* Unlike an actor, a client need not wait for its answers. So requests are paced too. */
     if (what->sender != 0) {
         trp_publish_pace(shard, topic, TROUPE_TO_ALL, client->self->id);
     }
+
     const trp_snapshot_t *targets = topic->targets;
     const bool is_unknown = publish->requester != 0 && publish->requester != d->uid &&
                             !trp_array_has(targets->nodes, targets->node_len, publish->requester);
@@ -105,10 +108,12 @@ static void publish_send(trp_nats_client_t *client, const publish_t *publish)
     if (publish->object != nullptr) {
         what = (trp_publication_t){.sender = what.sender, .shared = trp_body_ref(publish->object), .type = what.type};
     }
+
     if (!trp_publication_fit(d, &what)) {
         publish_drop(d, publish, TROUPE_DROP_OVERLOAD);
         return;
     }
+
     if (!publish->is_first_reply || !trp_once_publish(trp_pubsub_shard_of(d), publish->subject, &what)) {
         publish_to_topic(client, publish, &what);
     }
@@ -283,6 +288,7 @@ static troupe_err_t publish_on_reply(troupe_actor_t *self, void *state, const tr
         trp_copy(text, reply->message.body, trp_min(reply->message.size, TROUPE_REFUSAL_SIZE_MAX));
         trp_nats_answer(client, subject, reply->error, text, TRP_NATS_TEXT(""));
     }
+
     trp_nats_requests_remove(&client->asked, request);
     return TROUPE_OK;
 }
@@ -297,6 +303,7 @@ static uint64_t publish_open_ask(trp_nats_client_t *client, trp_view_t reply, bo
            (client->asked.len >= PUBLISH_CROWDED_LEN_MAX && client->shard->asked_len >= PUBLISH_SHARD_ASKS)) {
         publish_forget_oldest(client);
     }
+
     trp_nats_request_t *request = trp_nats_requests_add(&client->asked, reply, d->now);
     if (request == nullptr) {
         return client->self->id;
@@ -306,6 +313,7 @@ static uint64_t publish_open_ask(trp_nats_client_t *client, trp_view_t reply, bo
         trp_nats_requests_remove(&client->asked, request);
         return client->self->id;
     }
+
     request->is_private = is_private;
     trp_ask_set_poll(client->self); /* The client may long have given up. */
     return request->asker.id;
@@ -354,6 +362,8 @@ bool trp_nats_may_request(trp_nats_client_t *client, trp_view_t reply)
     if (client->phase == TRP_NATS_AWAITING) {
         return false;
     }
+
+    /* The client is moving, so its request waits until the reply subject has a subscriber on another node. */
     const trp_route_cache_topic_t *topic = publish_resolve(client, reply);
     return topic == nullptr || topic->targets->node_len > 0 || client->nats->options.link == nullptr ||
            client->self->dispatcher->now - client->phase_since_ns >= TRP_NATS_MOVE_NS ||
@@ -375,6 +385,7 @@ static void publish_route(trp_nats_client_t *client, trp_view_t reply, publish_c
         answered->is_answered = true;
         publish->requester = answered->asker.node;
     }
+
     if (cause.asker != nullptr) {
         publish_tell_asker(client->self->dispatcher, *cause.asker, publish);
         return;
@@ -388,6 +399,7 @@ static void publish_route(trp_nats_client_t *client, trp_view_t reply, publish_c
         trp_nats_answer(client, reply, TROUPE_EOVERLOAD, nullptr, TRP_NATS_TEXT(""));
         return;
     }
+
     publish_send(client, publish);
 }
 
@@ -514,6 +526,7 @@ static TRP_NOINLINE bool publish_convert(trp_nats_client_t *client, const trp_na
     if (client->modes.is_typed) {
         return publish_typed(client, message, cause, &headers, &publish);
     }
+
     publish_route(client, message->reply, cause, &publish);
     return true;
 }
@@ -525,6 +538,7 @@ bool trp_nats_publish(trp_nats_client_t *client, const trp_nats_message_t *messa
     troupe_ref_t asker;
     const bool is_invented = subject.size == TRP_NATS_INBOX_SIZE && trp_nats_find_asker(client->nats, subject, &asker);
     const bool is_reply = answered != nullptr || is_invented;
+
     if (subject.size > TROUPE_TOPIC_SIZE_MAX) {
         trp_nats_refuse_publish(client, message, TRP_NATS_ERROR_LONG_SUBJECT, TROUPE_ETOOBIG, nullptr);
     } else if (client->modes.is_pedantic && trp_nats_subject_kind(subject) != TRP_NATS_SUBJECT_LITERAL) {
@@ -540,5 +554,6 @@ bool trp_nats_publish(trp_nats_client_t *client, const trp_nats_message_t *messa
         return publish_convert(client, message,
                                (publish_cause_t){.request = answered, .asker = is_invented ? &asker : nullptr});
     }
+
     return true;
 }

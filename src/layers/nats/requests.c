@@ -34,6 +34,7 @@ void trp_nats_requests_fini(trp_nats_requests_t *requests)
     TRP_LIST_FOREACH_SAFE (link, &requests->by_age) {
         trp_free(TRP_CONTAINER_OF(link, trp_nats_request_t, link));
     }
+
     requests_count(requests, -(int)requests->len);
     trp_map_fini(&requests->by_reply);
 }
@@ -42,14 +43,17 @@ trp_nats_request_t *trp_nats_requests_add(trp_nats_requests_t *requests, trp_vie
 {
     const uint64_t hash = requests_hash(requests, reply);
     const size_t subjects = requests->by_reply.len;
+
     trp_nats_request_t *request = trp_alloc(sizeof(*request) + reply.size);
     if (request == nullptr || trp_map_put(&requests->by_reply, hash, (uintptr_t)request) != TROUPE_OK) {
         trp_free(request);
         return nullptr;
     }
+
     *request = (trp_nats_request_t){
         .hash = hash, .since_ns = now, .size = (uint16_t)reply.size, .is_shared = requests->by_reply.len == subjects};
     memcpy(request->reply, reply.data, reply.size);
+
     trp_list_push_back(&requests->by_age, &request->link);
     requests_count(requests, 1);
     requests->size += (uint32_t)(sizeof(*request) + reply.size);
@@ -62,6 +66,7 @@ void trp_nats_requests_remove(trp_nats_requests_t *requests, trp_nats_request_t 
     if (newest != nullptr && *newest == (uintptr_t)request) {
         (void)trp_map_remove(&requests->by_reply, request->hash, nullptr);
     }
+
     trp_list_remove(&request->link);
     requests_count(requests, -1);
     requests->kept_len -= request->is_kept;

@@ -44,6 +44,7 @@ static troupe_err_t typed_begin_fetch(trp_nats_t *nats, const char *name, uint64
         }
         running += is_running;
     }
+
     if (unused == nullptr) {
         return TROUPE_EEXIST;
     }
@@ -131,6 +132,7 @@ static troupe_err_t typed_pack_any(trp_types_t *types, const char *name, trp_vie
 {
     troupe_type_t versions[TRP_TYPES_ADOPTED_MAX];
     const size_t len = trp_types_find_versions(types, name, versions, TRP_ARRAY_LEN(versions));
+
     const trp_type_t *newest = nullptr;
     troupe_err_t err = TROUPE_ETYPE;
     for (size_t i = 0; i < len; i++) {
@@ -188,6 +190,7 @@ static troupe_err_t typed_convert(trp_nats_client_t *client, const trp_nats_mess
     if (message->reply.size > 0) {
         return TROUPE_EBODY;
     }
+
     (void)trp_text_printable(problem.text, sizeof(problem.text), typed->text);
     client->nats->options.report_skipped_field(client->nats->options.node, &problem);
     return TROUPE_OK;

@@ -33,6 +33,7 @@ static bool request_refuse(trp_js_request_t *request, const char *before, trp_vi
         trp_text_format(request->problem, sizeof(request->problem), "%s%.*s%s", before,
                         (int)trp_min(name.size, REQUEST_SHOWN_SIZE), (const char *)name.data, after);
     }
+
     for (char *at = request->problem; *at != '\0'; at++) {
         if (*at < ' ' || *at > '~') {
             *at = '?';
@@ -112,6 +113,7 @@ static bool request_take_names(trp_js_request_t *request, trp_view_t *rest)
     const trp_view_t stream = request_token(rest);
     (void)request_copy_name(stream, names->stream);
     request_replace(names->stream, '~', '.', names->topic);
+
     if (trp_nats_subject_kind(trp_view_from_string(names->topic)) != TRP_NATS_SUBJECT_LITERAL) {
         return request_refuse(request, "the stream name '", stream, "' is invalid");
     }
@@ -166,6 +168,7 @@ static bool request_duration(trp_view_t value, uint64_t *ret_ms)
         (value.size > 0 && !request_number(value, UINT64_MAX, &fraction))) {
         return false;
     }
+
     *ret_ms = (ns + TRP_NS_PER_MS - 1) / TRP_NS_PER_MS;
     return true;
 }
@@ -175,6 +178,7 @@ static bool request_object(request_parser_t *parser, trp_view_t text, request_se
     if (text.size == 0) {
         return true;
     }
+
     trp_json_reader_t json = request_reader(text);
     trp_json_reader_t whole = json;
     if (text.size > REQUEST_BODY_SIZE_MAX || !trp_text_is_utf8(text.data, text.size) ||
@@ -188,11 +192,13 @@ static bool request_object(request_parser_t *parser, trp_view_t text, request_se
         const char *start = json.at;
         (void)trp_json_skip(&json, REQUEST_DEPTH_MAX);
         const trp_view_t value = trp_view_make(start, (size_t)(json.at - start));
+
         if (!request_is_empty(value) && !take(parser, trp_durable_view(key.raw), value)) {
             return request_refuse(parser->request, "Troupe does not support the setting ",
                                   trp_view_make(key.raw.data - 1, (size_t)(json.at - key.raw.data) + 1), "");
         }
     }
+
     return true;
 }
 
@@ -240,12 +246,14 @@ static bool request_list_setting(request_parser_t *parser, trp_view_t name, trp_
     trp_json_reader_t json = request_reader(value);
     trp_view_t subject = request_string(&json, room);
     const trp_nats_subject_kind_t kind = trp_nats_subject_kind(subject);
+
     if (request_is(name, "offset")) {
         return request_number(value, INT64_MAX, &request->offset);
     }
     if (parser->has_name || !request_is(name, "subject") || kind == TRP_NATS_SUBJECT_INVALID) {
         return false;
     }
+
     parser->has_name = true;
     request->is_lookup = request->call == TRP_JS_STREAM_NAMES && kind == TRP_NATS_SUBJECT_LITERAL;
     if (request->is_lookup && request_skip(&subject, TRP_JS_APPEND)) {
@@ -253,6 +261,7 @@ static bool request_list_setting(request_parser_t *parser, trp_view_t name, trp_
     } else if (subject.size < sizeof(request->filter)) {
         memcpy(request->filter, subject.data, subject.size);
     }
+
     return request->is_lookup || request->filter[0] != '\0';
 }
 
@@ -267,6 +276,7 @@ static bool request_stream_setting(request_parser_t *parser, trp_view_t name, tr
                request_refuse(request, "the setting \"subjects\" must be [\"" TRP_JS_APPEND,
                               trp_view_from_string(request->names.topic), "\"]");
     }
+
     if (request_is(name, "duplicate_window")) {
         return request_number(value, INT64_MAX, &window_ns) && window_ns == trp_clock_from_ms(TRP_DURABLE_ID_AGE_MS);
     }
@@ -288,6 +298,7 @@ static bool request_description(trp_js_request_t *request, trp_view_t value)
     if (text.size == 0 || text.size >= sizeof(request->description)) {
         return request_refuse(request, "a ", TRP_NATS_TEXT("description"), " must be a text of at most 511 bytes");
     }
+
     memcpy(request->description, text.data, text.size);
     request->description[text.size] = '\0';
     return true;
@@ -300,17 +311,21 @@ static bool request_consumer_setting(request_parser_t *parser, trp_view_t name, 
         parser->has_name |= request_is(name, "durable_name");
         return request_says(value, "", request->names.consumer);
     }
+
     if (request_is(name, "filter_subject")) {
         return request_says(value, TRP_JS_APPEND, request->names.topic);
     }
+
     if (request_is(name, "deliver_policy")) {
         parser->starts_at_end = request_is(value, "\"new\"");
         parser->starts_at_seq = request_is(value, "\"by_start_sequence\"");
         return parser->starts_at_end || parser->starts_at_seq || request_is(value, "\"all\"");
     }
+
     if (request_is(name, "opt_start_seq")) {
         return request_number(value, INT64_MAX, &request->start_seq);
     }
+
     if (request_is(name, "max_ack_pending")) { /* Go's library asks for 65,536 by itself. */
         uint64_t len = UINT64_MAX;
         const bool is_good = request_is(value, "-1") || request_number(value, INT64_MAX, &len);
@@ -318,10 +333,12 @@ static bool request_consumer_setting(request_parser_t *parser, trp_view_t name, 
         request->stated_window = len != UINT64_MAX ? len : 0;
         return is_good;
     }
+
     if (request_is(name, "max_deliver")) {
         request->tries_max = TROUPE_CONSUMER_TRIES_UNLIMITED;
         return request_is(value, "-1") || request_number(value, INT32_MAX, &request->tries_max);
     }
+
     if (request_is(name, "max_waiting")) {
         return request_number(value, INT32_MAX, &request->stated_waiting);
     }
@@ -332,6 +349,7 @@ static bool request_consumer_setting(request_parser_t *parser, trp_view_t name, 
         return request_duration(value, &request->ack_timeout_ms) &&
                request_number(request_token(&value), REQUEST_NS_MAX, &request->stated_timeout_ns);
     }
+
     return request_fixed_setting(parser, name, value);
 }
 
@@ -387,6 +405,7 @@ static bool request_create(request_parser_t *parser, trp_view_t filter, trp_view
         return request_refuse(request, "", TRP_NATS_TEXT("opt_start_seq"),
                               " and the deliver_policy by_start_sequence need each other");
     }
+
     if (parser->starts_at_end) {
         request->start_seq = TROUPE_DURABLE_END;
     }
@@ -417,10 +436,12 @@ static bool request_ack(request_parser_t *parser, trp_view_t rest, trp_view_t bo
     for (size_t i = 0; i < TOKENS_LEN; i++) {
         tokens[i] = request_token(&rest);
     }
+
     if (!has_names || !request_number(tokens[SEQ], INT64_MAX, &settlement->lease.seq) ||
         !request_number(rest, UINT64_MAX, &settlement->lease.id)) {
         return request_refuse(request, "the subject belongs to no delivery", TRP_NATS_TEXT(""), "");
     }
+
     if (body.size == 0 || request_is(body, "+ACK") || request_is(body, "+OK")) {
         settlement->verdict = TROUPE_LEASE_DONE;
     } else if (request_is(body, "+WPI")) {
@@ -457,6 +478,7 @@ static trp_js_call_t request_take_call(trp_view_t *subject)
         {"$JS.API.STREAM.NAMES", TRP_JS_STREAM_NAMES},
         {"$JS.API.INFO", TRP_JS_INFO},
     };
+
     for (size_t i = 0; i < TRP_ARRAY_LEN(calls); i++) {
         if (request_skip(subject, calls[i].prefix)) {
             return calls[i].call;
@@ -471,6 +493,7 @@ bool trp_js_request_parse(trp_view_t subject, trp_view_t body, trp_js_request_t 
     trp_view_t rest = subject;
     *request = (trp_js_request_t){.call = request_take_call(&rest)};
     const trp_js_call_t call = request->call;
+
     if (trp_nats_subject_kind(subject) != TRP_NATS_SUBJECT_LITERAL) {
         return request_refuse(request,
                               "Troupe supports no wildcard or empty token in a name or a filter_subject: ", rest, "");
@@ -481,6 +504,7 @@ bool trp_js_request_parse(trp_view_t subject, trp_view_t body, trp_js_request_t 
     if (call == TRP_JS_CONSUMER_CREATE && !request_object(&parser, body, request_check_push)) {
         return false;
     }
+
     if (call >= TRP_JS_STREAM_CREATE && !request_take_names(request, &rest)) {
         return false;
     }
@@ -490,6 +514,7 @@ bool trp_js_request_parse(trp_view_t subject, trp_view_t body, trp_js_request_t 
     if (call == TRP_JS_UNKNOWN || rest.size > 0) {
         return request_refuse(request, "Troupe does not support the call ", subject, "");
     }
+
     if (call == TRP_JS_NEXT) {
         return request_number(body, INT64_MAX, &request->batch) || request_object(&parser, body, request_pull_setting);
     }
@@ -531,6 +556,7 @@ const char *trp_js_check_call(const trp_nats_user_t *user, trp_js_call_t call, c
         return rights_may_use_stream(user, names->topic) ? nullptr
                                                          : "the user may neither append to this stream nor consume it";
     }
+
     if (!rights_may_use_consumer(user, TRP_NATS_CONSUME, names)) {
         return "this consumer needs a `consume` line, and no `deny-consume` line";
     }
