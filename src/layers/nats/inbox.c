@@ -53,7 +53,8 @@ trp_view_t trp_nats_inbox_write(const trp_nats_inbox_t *inbox, uint8_t room[TRP_
     const uint64_t words[] = {inbox->signer, inbox->asker.node, inbox->asker.id, inbox->signature};
     uint8_t *digits = trp_nats_put(room, TRP_NATS_TEXT(TRP_NATS_INBOX));
     for (size_t i = 0; i < 64; i++) {
-        digits[i] = (uint8_t)"0123456789abcdef"[words[i / 16] >> (60 - i % 16 * 4) & 15];
+        const size_t shift = 60 - i % 16 * 4;
+        digits[i] = (uint8_t)"0123456789abcdef"[(words[i / 16] >> shift) & 15];
     }
     return trp_view_make(room, TRP_NATS_INBOX_SIZE);
 }
@@ -65,8 +66,11 @@ bool trp_nats_inbox_read(trp_view_t subject, trp_nats_inbox_t *ret_inbox)
     }
 
     const char *digits = (const char *)subject.data + strlen(TRP_NATS_INBOX);
-    return trp_text_parse_hex(digits, 16, &ret_inbox->signer) &&
-           trp_text_parse_hex(digits + 16, 16, &ret_inbox->asker.node) &&
-           trp_text_parse_hex(digits + 32, 16, &ret_inbox->asker.id) &&
-           trp_text_parse_hex(digits + 48, 16, &ret_inbox->signature);
+    uint64_t *const words[] = {&ret_inbox->signer, &ret_inbox->asker.node, &ret_inbox->asker.id, &ret_inbox->signature};
+    for (size_t i = 0; i < TRP_ARRAY_LEN(words); i++) {
+        if (!trp_text_parse_hex(digits + 16 * i, 16, words[i])) {
+            return false;
+        }
+    }
+    return true;
 }

@@ -153,13 +153,18 @@ trp_view_t trp_nats_json_cache_get(trp_nats_json_cache_t *cache, trp_dispatcher_
     }
 
     const uintptr_t address = (uintptr_t)body;
-    const trp_view_t key =
-        is_object ? trp_view_make(&address, sizeof(address)) : trp_view_make(message->body, message->size);
+    trp_body_t *object = nullptr;
+    trp_view_t key = trp_view_make(message->body, message->size);
+    if (is_object) {
+        object = body;
+        key = trp_view_make(&address, sizeof(address));
+    }
+
     const uint64_t hash = trp_hash_bytes(key.data, key.size, cache->seed + type->id) | 1;
     trp_view_t json;
     if (!json_cache_find(cache, hash, type->id, key, &json)) {
         json = json_cache_write(cache, d, type, message);
-        json_cache_add(cache, hash, type->id, key, is_object ? body : nullptr);
+        json_cache_add(cache, hash, type->id, key, object);
     }
     return json;
 }

@@ -43,8 +43,14 @@ const char *trp_nats_error_remark(trp_nats_error_t error)
 static trp_view_t protocol_cut(trp_view_t *rest, char separator)
 {
     const uint8_t *end = memchr(rest->data, separator, rest->size);
-    const trp_view_t piece = {.data = rest->data, .size = end != nullptr ? (size_t)(end - rest->data) : rest->size};
-    *rest = end != nullptr ? trp_view_make(end + 1, rest->size - piece.size - 1) : trp_view_make(nullptr, 0);
+    if (end == nullptr) {
+        const trp_view_t last = *rest;
+        *rest = trp_view_make(nullptr, 0);
+        return last;
+    }
+
+    const trp_view_t piece = {.data = rest->data, .size = (size_t)(end - rest->data)};
+    *rest = trp_view_make(end + 1, rest->size - piece.size - 1);
     return piece;
 }
 
@@ -74,7 +80,11 @@ static const uint8_t *protocol_split(const uint8_t *start, size_t size, trp_view
 {
     const uint8_t *end = start + size;
     size_t len = 0;
-    for (const uint8_t *at = start; (at = protocol_find_below(at, end, ' ' + 1)) < end; at++) {
+    for (const uint8_t *at = start;; at++) {
+        at = protocol_find_below(at, end, ' ' + 1);
+        if (at >= end) {
+            return nullptr;
+        }
         if (*at != ' ' && *at != '\r' && *at != '\n' && *at != '\t') {
             continue;
         }
@@ -93,7 +103,6 @@ static const uint8_t *protocol_split(const uint8_t *start, size_t size, trp_view
 
         start = at + 1;
     }
-    return nullptr;
 }
 
 /* `name` is in capitals, and the word may be in any case. */
@@ -133,8 +142,10 @@ static trp_nats_op_kind_t protocol_publish(trp_view_t input, const trp_view_t *w
     const size_t len_min = has_headers ? 4 : 3;
     uint64_t size = 0;
     uint64_t headers_size = 0;
-    if (len < len_min || len > len_min + 1 || !protocol_number(words[len - 1], &size) ||
-        (has_headers && !protocol_number(words[len - 2], &headers_size)) || headers_size > size) {
+    if (len < len_min || len > len_min + 1 || !protocol_number(words[len - 1], &size)) {
+        return protocol_bad(op, TRP_NATS_ERROR_PARSER);
+    }
+    if ((has_headers && !protocol_number(words[len - 2], &headers_size)) || headers_size > size) {
         return protocol_bad(op, TRP_NATS_ERROR_PARSER);
     }
     if (size > TRP_NATS_PAYLOAD_SIZE_MAX) {
@@ -189,25 +200,37 @@ static trp_nats_op_kind_t protocol_other(const trp_view_t *words, size_t len, co
     if (protocol_is(words[0], "PING")) {
         return TRP_NATS_OP_PING;
     }
-    return protocol_is(words[0], "PONG") ? TRP_NATS_OP_PONG : protocol_bad(op, TRP_NATS_ERROR_OPERATION);
+    if (protocol_is(words[0], "PONG")) {
+        return TRP_NATS_OP_PONG;
+    }
+
+    return protocol_bad(op, TRP_NATS_ERROR_OPERATION);
 }
 
 trp_nats_op_kind_t trp_nats_parse(trp_view_t input, trp_nats_op_t *ret_op)
 {
     trp_view_t words[PROTOCOL_WORDS_MAX];
     size_t len = 0;
-    const uint8_t *end =
-        input.size > 0 ? protocol_split(input.data, trp_min(input.size, TRP_NATS_LINE_SIZE_MAX), words, &len) : nullptr;
+    const uint8_t *end = nullptr;
+    if (input.size > 0) {
+        end = protocol_split(input.data, trp_min(input.size, TRP_NATS_LINE_SIZE_MAX), words, &len);
+    }
     if (end == nullptr) {
-        return input.size < TRP_NATS_LINE_SIZE_MAX ? TRP_NATS_OP_PARTIAL : protocol_bad(ret_op, TRP_NATS_ERROR_LINE);
+        if (input.size < TRP_NATS_LINE_SIZE_MAX) {
+            return TRP_NATS_OP_PARTIAL;
+        }
+        return protocol_bad(ret_op, TRP_NATS_ERROR_LINE);
     }
 
     ret_op->size = (size_t)(end - input.data) + 1;
     if (len == 0) {
         return protocol_bad(ret_op, TRP_NATS_ERROR_OPERATION);
     }
-    return protocol_is(words[0], "PUB") || protocol_is(words[0], "HPUB") ? protocol_publish(input, words, len, ret_op)
-                                                                         : protocol_other(words, len, end, ret_op);
+    if (protocol_is(words[0], "PUB") || protocol_is(words[0], "HPUB")) {
+        return protocol_publish(input, words, len, ret_op);
+    }
+
+    return protocol_other(words, len, end, ret_op);
 }
 
 /* ---- CONNECT --------------------------------------------------------------------------------- */
@@ -219,7 +242,11 @@ static bool protocol_credential(trp_json_reader_t *json, char *out)
     if (!trp_json_take_string(json, &string)) {
         return false;
     }
-    const size_t size = string.raw.size < TRP_NATS_CREDENTIAL_SIZE ? trp_json_unescape(&string, out) : 0;
+
+    size_t size = 0;
+    if (string.raw.size < TRP_NATS_CREDENTIAL_SIZE) {
+        size = trp_json_unescape(&string, out);
+    }
     if (size != strlen(out)) { /* A zero byte would hide the rest of the text. */
         memset(out, 0, TRP_NATS_CREDENTIAL_SIZE);
     }
@@ -254,8 +281,10 @@ static bool protocol_option(trp_json_reader_t *json, trp_view_t key, trp_nats_co
         if (options[i].flag == nullptr) {
             return protocol_credential(json, options[i].text);
         }
-        *options[i].flag = first == 't';
-        return trp_json_take_word(json, first == 't' ? "true" : "false");
+
+        const bool is_true = first == 't';
+        *options[i].flag = is_true;
+        return trp_json_take_word(json, is_true ? "true" : "false");
     }
 
     if (trp_view_equal_string(key, "protocol")) {
@@ -281,7 +310,9 @@ bool trp_nats_parse_connect(trp_view_t text, trp_nats_connect_t *ret_connect)
         }
     }
 
-    ret_connect->modes.is_typed = ret_connect->modes.is_typed && ret_connect->modes.has_headers;
+    if (!ret_connect->modes.has_headers) {
+        ret_connect->modes.is_typed = false;
+    }
     return trp_json_take(&json, '}') && trp_json_peek(&json) == 0 && json.at == json.end;
 }
 
@@ -299,8 +330,10 @@ static bool protocol_is_one_line(trp_view_t text)
 
 static bool protocol_is_name(trp_view_t name)
 {
-    return name.size > 0 && protocol_is_one_line(name) && !protocol_has(name, ':') && !protocol_has(name, ' ') &&
-           !protocol_has(name, '\t');
+    if (name.size == 0 || !protocol_is_one_line(name)) {
+        return false;
+    }
+    return !protocol_has(name, ':') && !protocol_has(name, ' ') && !protocol_has(name, '\t');
 }
 
 bool trp_nats_header_is_valid(trp_view_t name, trp_view_t value)
@@ -327,8 +360,12 @@ bool trp_nats_headers_add(trp_buf_t *out, trp_view_t name, trp_view_t value)
 static bool protocol_line(trp_view_t *rest, trp_view_t *ret_line)
 {
     *ret_line = protocol_cut(rest, '\n');
-    return rest->data != nullptr && ret_line->size > 0 && ret_line->data[--ret_line->size] == '\r' &&
-           protocol_is_one_line(*ret_line);
+    if (rest->data == nullptr || ret_line->size == 0) {
+        return false;
+    }
+
+    ret_line->size--;
+    return ret_line->data[ret_line->size] == '\r' && protocol_is_one_line(*ret_line);
 }
 
 bool trp_nats_headers_read(trp_buf_t *out, trp_view_t text)
@@ -395,7 +432,11 @@ size_t trp_nats_headers_take(trp_buf_t *headers, const char *name, char *out, si
 
 troupe_err_t trp_nats_headers_with_type(trp_buf_t *out, trp_view_t text, trp_view_t type)
 {
-    trp_view_t rest = text.size > 0 ? text : TRP_NATS_TEXT("NATS/1.0\r\n\r\n");
+    trp_view_t rest = text;
+    if (text.size == 0) {
+        rest = TRP_NATS_TEXT("NATS/1.0\r\n\r\n");
+    }
+
     const trp_view_t first_line = protocol_cut(&rest, '\n');
     const trp_view_t parts[] = {first_line, TRP_NATS_TEXT("\n" TRP_NATS_TYPE_HEADER ": "), type, PROTOCOL_CRLF, rest};
     for (size_t i = 0; i < TRP_ARRAY_LEN(parts); i++) {
@@ -448,9 +489,13 @@ bool trp_nats_headers_write(trp_view_t headers, uint8_t room[TRP_NATS_HEADERS_SI
 
     if (at != room) {
         at = trp_nats_put(at, TRP_NATS_TEXT("\r\n\r\n"));
+        message->headers = trp_view_make(room, (size_t)(at - room));
+        message->has_raw_headers = false;
+    } else {
+        message->headers = raw;
+        message->has_raw_headers = raw.size > 0;
     }
-    message->headers = at != room ? trp_view_make(room, (size_t)(at - room)) : raw;
-    message->has_raw_headers = at == room && raw.size > 0;
+
     return message->reply.size == 0 || trp_nats_subject_kind(message->reply) != TRP_NATS_SUBJECT_INVALID;
 }
 
@@ -476,9 +521,13 @@ trp_nats_subject_kind_t trp_nats_subject_kind(trp_view_t subject)
         }
 
         const trp_view_t token = {.data = start, .size = (size_t)(at - start)};
-        if (token.size == 0 || (at < end && (*at != '.' || protocol_token_is(token, '>')))) {
+        if (token.size == 0) {
             return TRP_NATS_SUBJECT_INVALID;
         }
+        if (at < end && (*at != '.' || protocol_token_is(token, '>'))) {
+            return TRP_NATS_SUBJECT_INVALID;
+        }
+
         if (protocol_token_is(token, '*') || protocol_token_is(token, '>')) {
             kind = TRP_NATS_SUBJECT_PATTERN;
         }

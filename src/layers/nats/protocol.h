@@ -175,10 +175,12 @@ static inline bool trp_nats_has_prefix(trp_view_t text, trp_view_t prefix)
 /* Whether it names JetStream's calls or acknowledgements. Those of another domain, `$JS.NAME.API.`, are not meant. */
 static inline bool trp_nats_subject_is_jetstream(trp_view_t subject)
 {
-    return trp_nats_has_prefix(subject, TRP_NATS_TEXT("$JS.")) &&
-           (trp_nats_has_prefix(subject, TRP_NATS_TEXT("$JS.API.")) ||
-            trp_nats_has_prefix(subject, TRP_NATS_TEXT("$JS.ACK.")) ||
-            trp_nats_has_prefix(subject, TRP_NATS_TEXT("$JS.>")));
+    if (!trp_nats_has_prefix(subject, TRP_NATS_TEXT("$JS."))) {
+        return false;
+    }
+    return trp_nats_has_prefix(subject, TRP_NATS_TEXT("$JS.API.")) ||
+           trp_nats_has_prefix(subject, TRP_NATS_TEXT("$JS.ACK.")) ||
+           trp_nats_has_prefix(subject, TRP_NATS_TEXT("$JS.>"));
 }
 
 /* Whether the listener can answer the subject itself. */

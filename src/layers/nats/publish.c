@@ -58,7 +58,10 @@ const trp_snapshot_t *trp_nats_subscribers(trp_nats_client_t *client, trp_view_t
 
 static uint16_t publish_type(const publish_t *publish)
 {
-    return publish->type.id != 0 ? publish->type.id : trp_nats_type_of(publish->body).id;
+    if (publish->type.id != 0) {
+        return publish->type.id;
+    }
+    return trp_nats_type_of(publish->body).id;
 }
 
 static void publish_drop(trp_dispatcher_t *d, const publish_t *publish, troupe_drop_t reason)
@@ -72,10 +75,15 @@ static void publish_to_topic(trp_nats_client_t *client, const publish_t *publish
     trp_dispatcher_t *d = client->self->dispatcher;
     trp_pubsub_shard_t *shard = trp_pubsub_shard_of(d);
     trp_route_cache_topic_t *topic = publish_resolve(client, publish->subject);
-    if (topic == nullptr || trp_publish_is_closed(shard, topic)) {
-        publish_drop(d, publish, topic == nullptr ? TROUPE_DROP_OVERLOAD : TROUPE_DROP_STOPPED);
+    if (topic == nullptr) {
+        publish_drop(d, publish, TROUPE_DROP_OVERLOAD);
         return;
     }
+    if (trp_publish_is_closed(shard, topic)) {
+        publish_drop(d, publish, TROUPE_DROP_STOPPED);
+        return;
+    }
+
     /* Without a deadline: only the client knows how long it waits. */
     if (trp_id_is_ask(what->sender)) {
         what->sender = trp_topic_request_begin(shard, topic, what->sender, publish->is_private);
@@ -124,9 +132,13 @@ static void publish_send(trp_nats_client_t *client, const publish_t *publish)
 
 static void publish_tell_asker(trp_dispatcher_t *d, troupe_ref_t asker, const publish_t *publish)
 {
-    trp_body_t *body = publish->object != nullptr ? trp_body_ref(publish->object)
-                                                  : trp_body_with_headers(d->runtime->depot, publish_type(publish),
-                                                                          publish->body, publish->headers);
+    trp_body_t *body;
+    if (publish->object != nullptr) {
+        body = trp_body_ref(publish->object);
+    } else {
+        body = trp_body_with_headers(d->runtime->depot, publish_type(publish), publish->body, publish->headers);
+    }
+
     if (body == nullptr || trp_send_shared(d, asker, publish->sender, body) != TROUPE_OK) {
         publish_drop(d, publish, TROUPE_DROP_OVERLOAD);
     }
@@ -139,13 +151,16 @@ static TRP_NOINLINE void publish_privately(trp_nats_client_t *client, const publ
 {
     uint8_t headers[TRP_NATS_HEADERS_SIZE_MAX];
     trp_nats_message_t out = {.subject = publish->subject, .body = publish->body};
-    const bool is_fit =
-        trp_nats_headers_write(publish->headers, headers, &out) && !trp_nats_subject_is_jetstream(out.reply);
+    if (!trp_nats_headers_write(publish->headers, headers, &out) || trp_nats_subject_is_jetstream(out.reply)) {
+        publish_drop(client->self->dispatcher, publish, TROUPE_DROP_BAD_BODY);
+        return;
+    }
+
     if (!client->modes.has_headers) {
         out.headers.size = 0;
     }
-    if (!is_fit || !trp_nats_deliver_reply(client, &out)) {
-        publish_drop(client->self->dispatcher, publish, is_fit ? TROUPE_DROP_NO_SUBSCRIBER : TROUPE_DROP_BAD_BODY);
+    if (!trp_nats_deliver_reply(client, &out)) {
+        publish_drop(client->self->dispatcher, publish, TROUPE_DROP_NO_SUBSCRIBER);
     }
 }
 
@@ -186,8 +201,12 @@ const char *trp_nats_status_of(troupe_err_t error)
 /* `text` may be NULL. */
 static void publish_add_error(trp_buf_t *headers, troupe_err_t error, const char *text)
 {
+    if (text == nullptr || text[0] == '\0') {
+        text = troupe_err_text(error);
+    }
     char shown[PUBLISH_TEXT_SIZE];
-    (void)trp_text_printable(shown, sizeof(shown), text != nullptr && text[0] != '\0' ? text : troupe_err_text(error));
+    (void)trp_text_printable(shown, sizeof(shown), text);
+
     (void)trp_nats_headers_add(headers, TRP_NATS_TEXT(TRP_NATS_ERROR_TEXT_HEADER), trp_view_from_string(shown));
     (void)trp_nats_headers_add(headers, TRP_NATS_TEXT("Nats-Service-Error-Code"),
                                trp_view_from_string(trp_nats_status_of(error)));
@@ -202,22 +221,25 @@ void trp_nats_answer(trp_nats_client_t *client, trp_view_t reply, troupe_err_t e
     if (error != TROUPE_OK) {
         publish_add_error(&headers, error, text);
     }
-    publish_answer(
-        client,
-        &(publish_t){.subject = reply, .headers = trp_buf_view(&headers), .body = body, .is_first_reply = true});
+
+    const publish_t publish = {
+        .subject = reply, .headers = trp_buf_view(&headers), .body = body, .is_first_reply = true};
+    publish_answer(client, &publish);
 }
 
 bool trp_nats_answer_elsewhere(trp_nats_client_t *client, trp_view_t reply, const char *status)
 {
-    uint8_t room[PUBLISH_TEXT_SIZE];
-    trp_buf_t headers = trp_buf_fixed(room, sizeof(room));
     const trp_snapshot_t *targets = trp_nats_subscribers(client, reply);
     if (targets == nullptr || targets->node_len == 0) {
         return false;
     }
+
+    uint8_t room[PUBLISH_TEXT_SIZE];
+    trp_buf_t headers = trp_buf_fixed(room, sizeof(room));
     (void)trp_nats_headers_add(&headers, TRP_NATS_TEXT(":status"), trp_view_from_string(status));
-    publish_answer(client,
-                   &(publish_t){.subject = reply, .headers = trp_buf_view(&headers), .body = TRP_NATS_TEXT("")});
+
+    const publish_t publish = {.subject = reply, .headers = trp_buf_view(&headers), .body = TRP_NATS_TEXT("")};
+    publish_answer(client, &publish);
     return true;
 }
 
@@ -265,13 +287,30 @@ static void publish_forget_oldest(trp_nats_client_t *client)
     trp_nats_requests_remove(&client->asked, oldest);
 }
 
-static troupe_err_t publish_on_reply(troupe_actor_t *self, void *state, const troupe_reply_t *reply, void *context)
+/* Tells the client why its request has no answer, unless the ask has only run out of time. */
+static void publish_pass_failure(trp_nats_client_t *client, const trp_nats_request_t *request,
+                                 const troupe_reply_t *reply)
+{
+    const trp_view_t subject = {.data = request->reply, .size = request->size};
+    if (reply->error == TROUPE_ENOSUBSCRIBER && reply->message.size == 0) {
+        trp_nats_deliver_no_responders(client, subject);
+        return;
+    }
+
+    const uint64_t age_ns = trp_dispatcher_now(client->self->dispatcher) - request->since_ns;
+    if (age_ns < trp_clock_from_ms(TRP_NATS_REQUEST_MS - TRP_NATS_RETRY_MS)) {
+        char text[TROUPE_REFUSAL_SIZE_MAX + 1] = "";
+        trp_copy(text, reply->message.body, trp_min(reply->message.size, TROUPE_REFUSAL_SIZE_MAX));
+        trp_nats_answer(client, subject, reply->error, text, TRP_NATS_TEXT(""));
+    }
+}
+
+static troupe_err_t publish_on_reply(troupe_actor_t *, void *state, const troupe_reply_t *reply, void *context)
 {
     trp_nats_client_t *client = state;
     trp_nats_request_t *request = context;
-    const trp_view_t subject = {.data = request->reply, .size = request->size};
     if (reply->error == TROUPE_OK) {
-        publish_pass_reply(client, subject, &reply->message);
+        publish_pass_reply(client, trp_view_make(request->reply, request->size), &reply->message);
         request->is_answered = true;
         if (request->is_private) {
             trp_nats_requests_keep(&client->asked, request);
@@ -280,13 +319,8 @@ static troupe_err_t publish_on_reply(troupe_actor_t *self, void *state, const tr
             }
             return TROUPE_OK;
         }
-    } else if (!request->is_answered && reply->error == TROUPE_ENOSUBSCRIBER && reply->message.size == 0) {
-        trp_nats_deliver_no_responders(client, subject);
-    } else if (!request->is_answered && trp_dispatcher_now(self->dispatcher) - request->since_ns <
-                                            trp_clock_from_ms(TRP_NATS_REQUEST_MS - TRP_NATS_RETRY_MS)) {
-        char text[TROUPE_REFUSAL_SIZE_MAX + 1] = "";
-        trp_copy(text, reply->message.body, trp_min(reply->message.size, TROUPE_REFUSAL_SIZE_MAX));
-        trp_nats_answer(client, subject, reply->error, text, TRP_NATS_TEXT(""));
+    } else if (!request->is_answered) {
+        publish_pass_failure(client, request, reply);
     }
 
     trp_nats_requests_remove(&client->asked, request);
@@ -308,8 +342,10 @@ static uint64_t publish_open_ask(trp_nats_client_t *client, trp_view_t reply, bo
     if (request == nullptr) {
         return client->self->id;
     }
-    if (trp_ask_open(client->self, 0, TRP_NATS_REQUEST_MS, publish_on_reply, request, &request->asker.id) !=
-        TROUPE_OK) {
+
+    const troupe_err_t err =
+        trp_ask_open(client->self, 0, TRP_NATS_REQUEST_MS, publish_on_reply, request, &request->asker.id);
+    if (err != TROUPE_OK) {
         trp_nats_requests_remove(&client->asked, request);
         return client->self->id;
     }
@@ -339,18 +375,27 @@ void trp_nats_refuse_publish(trp_nats_client_t *client, const trp_nats_message_t
                              troupe_err_t code, const char *text)
 {
     if (!client->modes.is_typed || !publish_may_reply_to(client, message->reply)) {
+        if (text == nullptr) {
+            trp_nats_refuse(client, error, message->subject);
+            return;
+        }
+
         char remark[PUBLISH_TEXT_SIZE];
-        (void)trp_text_format(remark, sizeof(remark), ": %s", text != nullptr ? text : "");
-        trp_nats_refuse_with(client, error, message->subject, text != nullptr ? remark : trp_nats_error_remark(error));
+        (void)trp_text_format(remark, sizeof(remark), ": %s", text);
+        trp_nats_refuse_with(client, error, message->subject, remark);
         return;
     }
 
+    if (text == nullptr) {
+        text = trp_nats_error_label(error);
+    }
     uint8_t room[2 * PUBLISH_TEXT_SIZE];
     trp_buf_t headers = trp_buf_fixed(room, sizeof(room));
-    publish_add_error(&headers, code, text != nullptr ? text : trp_nats_error_label(error));
+    publish_add_error(&headers, code, text);
+
     trp_nats_note_refusal(client, error, message->subject);
-    publish_privately(
-        client, &(publish_t){.subject = message->reply, .headers = trp_buf_view(&headers), .body = TRP_NATS_TEXT("")});
+    const publish_t publish = {.subject = message->reply, .headers = trp_buf_view(&headers), .body = TRP_NATS_TEXT("")};
+    publish_privately(client, &publish);
 }
 
 bool trp_nats_may_request(trp_nats_client_t *client, trp_view_t reply)
@@ -365,9 +410,13 @@ bool trp_nats_may_request(trp_nats_client_t *client, trp_view_t reply)
 
     /* The client is moving, so its request waits until the reply subject has a subscriber on another node. */
     const trp_route_cache_topic_t *topic = publish_resolve(client, reply);
-    return topic == nullptr || topic->targets->node_len > 0 || client->nats->options.link == nullptr ||
-           client->self->dispatcher->now - client->phase_since_ns >= TRP_NATS_MOVE_NS ||
-           troupe_hold(client->self, TRP_NATS_RETRY_MS) != TROUPE_OK;
+    if (topic == nullptr || topic->targets->node_len > 0 || client->nats->options.link == nullptr) {
+        return true;
+    }
+    if (client->self->dispatcher->now - client->phase_since_ns >= TRP_NATS_MOVE_NS) {
+        return true;
+    }
+    return troupe_hold(client->self, TRP_NATS_RETRY_MS) != TROUPE_OK;
 }
 
 /* What a client's message replies to. Both may be NULL. */
@@ -405,7 +454,11 @@ static void publish_route(trp_nats_client_t *client, trp_view_t reply, publish_c
 
 static void publish_refuse_ask(trp_nats_client_t *client, publish_cause_t cause, troupe_err_t error, const char *text)
 {
-    (void)troupe_ask_refuse(client->self, *cause.asker, error, trp_text_is_utf8(text, strlen(text)) ? text : nullptr);
+    if (!trp_text_is_utf8(text, strlen(text))) {
+        text = nullptr;
+    }
+    (void)troupe_ask_refuse(client->self, *cause.asker, error, text);
+
     if (cause.request != nullptr) {
         cause.request->is_answered = true;
     }
@@ -441,15 +494,18 @@ static troupe_err_t publish_make_object(trp_runtime_t *runtime, publish_t *publi
     }
 
     publish->object = trp_body_with_headers(runtime->depot, type->id, publish->body, publish->headers);
-    return publish->object != nullptr ? trp_object_from_bytes(runtime, &publish->object) : TROUPE_EOVERLOAD;
+    if (publish->object == nullptr) {
+        return TROUPE_EOVERLOAD;
+    }
+    return trp_object_from_bytes(runtime, &publish->object);
 }
 
 /* Refuses a typed message. If that was a reply, its request fails, since the asker would otherwise wait until its timeout. */
 static void publish_refuse_typed(trp_nats_client_t *client, const trp_nats_message_t *message, publish_cause_t cause,
                                  troupe_err_t code, const char *text)
 {
-    trp_nats_refuse_publish(client, message, code == TROUPE_EPERM ? TRP_NATS_ERROR_TYPE : TRP_NATS_ERROR_BODY, code,
-                            text);
+    const trp_nats_error_t error = code == TROUPE_EPERM ? TRP_NATS_ERROR_TYPE : TRP_NATS_ERROR_BODY;
+    trp_nats_refuse_publish(client, message, error, code, text);
 
     char reason[PUBLISH_TEXT_SIZE];
     (void)trp_text_format(reason, sizeof(reason), "the reply was refused: %s", text);
@@ -499,6 +555,16 @@ static TRP_NOINLINE bool publish_typed(trp_nats_client_t *client, const trp_nats
     return true;
 }
 
+static bool publish_read_headers(const trp_nats_client_t *client, trp_view_t text, trp_buf_t *headers)
+{
+    if (text.size == 0 || trp_nats_headers_read(headers, text)) {
+        return true;
+    }
+
+    /* Malformed headers might name a type, so a typed client cannot send any. */
+    return !client->modes.is_typed && trp_nats_headers_keep(headers, text);
+}
+
 /* Publishes a message that has headers, is a request, or is a reply. False: it has to wait. */
 static TRP_NOINLINE bool publish_convert(trp_nats_client_t *client, const trp_nats_message_t *message,
                                          publish_cause_t cause)
@@ -507,9 +573,7 @@ static TRP_NOINLINE bool publish_convert(trp_nats_client_t *client, const trp_na
     trp_buf_t headers = trp_buf_fixed(room, sizeof(room));
     const bool is_private = message->reply.size > 0 && trp_nats_reply_is_private(client, message->reply);
 
-    /* Malformed headers might name a type, so a typed client cannot send any. */
-    bool is_fit = message->headers.size == 0 || trp_nats_headers_read(&headers, message->headers) ||
-                  (!client->modes.is_typed && trp_nats_headers_keep(&headers, message->headers));
+    bool is_fit = publish_read_headers(client, message->headers, &headers);
     if (is_fit && message->reply.size > 0 && !is_private) {
         is_fit = trp_nats_headers_add(&headers, TRP_NATS_TEXT(TRP_NATS_REPLY_HEADER), message->reply);
     }
@@ -531,10 +595,23 @@ static TRP_NOINLINE bool publish_convert(trp_nats_client_t *client, const trp_na
     return true;
 }
 
+/* A reply needs no rule that allows it, but a rule can deny it. */
+static bool publish_is_denied(const trp_nats_user_t *user, trp_view_t subject, bool is_reply)
+{
+    if (is_reply) {
+        return trp_nats_user_is_denied(user, TRP_NATS_PUBLISH, subject);
+    }
+    return !trp_nats_user_may(user, TRP_NATS_PUBLISH, subject);
+}
+
 bool trp_nats_publish(trp_nats_client_t *client, const trp_nats_message_t *message)
 {
     const trp_view_t subject = message->subject;
-    trp_nats_request_t *answered = client->given.len > 0 ? trp_nats_requests_find(&client->given, subject) : nullptr;
+    trp_nats_request_t *answered = nullptr;
+    if (client->given.len > 0) {
+        answered = trp_nats_requests_find(&client->given, subject);
+    }
+
     troupe_ref_t asker;
     const bool is_invented = subject.size == TRP_NATS_INBOX_SIZE && trp_nats_find_asker(client->nats, subject, &asker);
     const bool is_reply = answered != nullptr || is_invented;
@@ -543,16 +620,15 @@ bool trp_nats_publish(trp_nats_client_t *client, const trp_nats_message_t *messa
         trp_nats_refuse_publish(client, message, TRP_NATS_ERROR_LONG_SUBJECT, TROUPE_ETOOBIG, nullptr);
     } else if (client->modes.is_pedantic && trp_nats_subject_kind(subject) != TRP_NATS_SUBJECT_LITERAL) {
         trp_nats_refuse(client, TRP_NATS_ERROR_PUBLISH_SUBJECT, TRP_NATS_TEXT(""));
-    } else if (client->user != nullptr && (is_reply ? trp_nats_user_is_denied(client->user, TRP_NATS_PUBLISH, subject)
-                                                    : !trp_nats_user_may(client->user, TRP_NATS_PUBLISH, subject))) {
+    } else if (client->user != nullptr && publish_is_denied(client->user, subject, is_reply)) {
         trp_nats_refuse_publish(client, message, TRP_NATS_ERROR_PUBLISH, TROUPE_EPERM, nullptr);
     } else if (!is_reply && message->reply.size + message->headers.size == 0) {
         publish_send(client, &(publish_t){.subject = subject, .body = message->body, .sender = client->self->id});
     } else if (message->reply.size > 0 && !trp_nats_may_request(client, message->reply)) {
         return false;
     } else if (message->reply.size == 0 || trp_nats_check_reply(client, message->reply)) {
-        return publish_convert(client, message,
-                               (publish_cause_t){.request = answered, .asker = is_invented ? &asker : nullptr});
+        const publish_cause_t cause = {.request = answered, .asker = is_invented ? &asker : nullptr};
+        return publish_convert(client, message, cause);
     }
 
     return true;

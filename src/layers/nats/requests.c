@@ -69,7 +69,9 @@ void trp_nats_requests_remove(trp_nats_requests_t *requests, trp_nats_request_t 
 
     trp_list_remove(&request->link);
     requests_count(requests, -1);
-    requests->kept_len -= request->is_kept;
+    if (request->is_kept) {
+        requests->kept_len--;
+    }
     requests->size -= (uint32_t)(sizeof(*request) + request->size);
     trp_free(request);
 }
@@ -78,21 +80,25 @@ void trp_nats_requests_keep(trp_nats_requests_t *requests, trp_nats_request_t *r
 {
     trp_list_remove(&request->link);
     trp_list_push_back(&requests->kept, &request->link);
-    requests->kept_len += !request->is_kept;
-    request->is_kept = true;
+    if (!request->is_kept) {
+        request->is_kept = true;
+        requests->kept_len++;
+    }
 }
 
 trp_nats_request_t *trp_nats_requests_find(const trp_nats_requests_t *requests, trp_view_t reply)
 {
     trp_nats_request_t *request = trp_map_get(&requests->by_reply, requests_hash(requests, reply));
-    return request != nullptr && trp_view_equal(trp_view_make(request->reply, request->size), reply) ? request
-                                                                                                     : nullptr;
+    if (request == nullptr || !trp_view_equal(trp_view_make(request->reply, request->size), reply)) {
+        return nullptr;
+    }
+    return request;
 }
 
 trp_nats_request_t *trp_nats_requests_oldest(trp_nats_requests_t *requests)
 {
-    trp_list_link_t *link = trp_list_first(requests->kept_len > 0 ? &requests->kept : &requests->by_age);
-    return TRP_CONTAINER_OR_NULL(link, trp_nats_request_t, link);
+    trp_list_t *list = requests->kept_len > 0 ? &requests->kept : &requests->by_age;
+    return TRP_CONTAINER_OR_NULL(trp_list_first(list), trp_nats_request_t, link);
 }
 
 bool trp_nats_requests_has_open(const trp_nats_requests_t *requests, uint64_t now, uint64_t age_ns)

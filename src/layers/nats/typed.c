@@ -39,10 +39,15 @@ static troupe_err_t typed_begin_fetch(trp_nats_t *nats, const char *name, uint64
         const bool is_running = fetch->until_ns == UINT64_MAX;
         if (fetch->until_ns <= now) {
             unused = fetch;
+        } else if (fetch->key == key && is_running) {
+            return TROUPE_EBUSY;
         } else if (fetch->key == key) {
-            return is_running ? TROUPE_EBUSY : TROUPE_EEXIST;
+            return TROUPE_EEXIST;
         }
-        running += is_running;
+
+        if (is_running) {
+            running++;
+        }
     }
 
     if (unused == nullptr) {
@@ -74,7 +79,11 @@ static troupe_err_t typed_run_fetch(void *context)
 static troupe_err_t typed_on_fetched(troupe_actor_t *self, void *state, troupe_err_t result, void *context)
 {
     typed_job_t *job = context;
-    typed_end_fetch(job->nats, job->fetch, result == TROUPE_OK ? trp_clock_now() + TYPED_FETCH_PAUSE_NS : 0);
+    uint64_t until_ns = 0;
+    if (result == TROUPE_OK) {
+        until_ns = trp_clock_now() + TYPED_FETCH_PAUSE_NS;
+    }
+    typed_end_fetch(job->nats, job->fetch, until_ns);
     trp_free(job);
 
     if (self != nullptr) {
@@ -122,7 +131,10 @@ static troupe_err_t typed_pack(const trp_type_t *type, trp_view_t json, trp_nats
 {
     typed->type.id = type->id;
     TROUPE_TRY(trp_from_json_pack(type->layout, json, &typed->memory, problem, &typed->body));
-    return typed->body.size <= type->size_max ? TROUPE_OK : TROUPE_ETOOBIG;
+    if (typed->body.size > type->size_max) {
+        return TROUPE_ETOOBIG;
+    }
+    return TROUPE_OK;
 }
 
 /* Takes the first version that has all fields, and otherwise the newest. If that skips a field, the result is OK, and
@@ -151,7 +163,10 @@ static troupe_err_t typed_pack_any(trp_types_t *types, const char *name, trp_vie
     }
 
     const bool is_last = newest == nullptr || newest->id == typed->type.id;
-    return is_last ? err : typed_pack(newest, json, typed, problem);
+    if (is_last) {
+        return err;
+    }
+    return typed_pack(newest, json, typed, problem);
 }
 
 /* Writes "NAME: REASON", and returns `error`. */
@@ -181,7 +196,11 @@ static troupe_err_t typed_convert(trp_nats_client_t *client, const trp_nats_mess
         return typed_explain(typed, err, name, "this node knows no contract with that message");
     }
 
-    (void)typed_explain(typed, err, name, problem.text[0] != '\0' ? problem.text : troupe_err_text(err));
+    const char *reason = problem.text;
+    if (reason[0] == '\0') {
+        reason = troupe_err_text(err);
+    }
+    (void)typed_explain(typed, err, name, reason);
     if (err != TROUPE_OK) {
         return err;
     }

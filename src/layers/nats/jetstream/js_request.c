@@ -63,16 +63,21 @@ static bool request_skip(trp_view_t *text, const char *prefix)
 static trp_view_t request_token(trp_view_t *rest)
 {
     const uint8_t *dot = memchr(rest->data, '.', rest->size);
-    const trp_view_t token = {.data = rest->data, .size = dot != nullptr ? (size_t)(dot - rest->data) : rest->size};
-    const size_t size = token.size + (dot != nullptr);
-    *rest = trp_view_make(rest->data + size, rest->size - size);
+    if (dot == nullptr) {
+        const trp_view_t last = *rest;
+        *rest = trp_view_make(rest->data + rest->size, 0);
+        return last;
+    }
+
+    const trp_view_t token = {.data = rest->data, .size = (size_t)(dot - rest->data)};
+    *rest = trp_view_make(dot + 1, rest->size - token.size - 1);
     return token;
 }
 
 static void request_replace(const char *name, char from, char to, char out[TRP_JS_NAME_SIZE])
 {
     (void)trp_text_copy(out, TRP_JS_NAME_SIZE, name);
-    for (char *at = out; (at = strchr(at, from)) != nullptr;) {
+    for (char *at = strchr(out, from); at != nullptr; at = strchr(at, from)) {
         *at = to;
     }
 }
@@ -117,8 +122,10 @@ static bool request_take_names(trp_js_request_t *request, trp_view_t *rest)
     if (trp_nats_subject_kind(trp_view_from_string(names->topic)) != TRP_NATS_SUBJECT_LITERAL) {
         return request_refuse(request, "the stream name '", stream, "' is invalid");
     }
-    return request->call < TRP_JS_CONSUMER_INFO || request_copy_name(request_token(rest), names->consumer) ||
-           request_refuse(request, "a consumer needs a ", TRP_NATS_TEXT("durable_name"), " of at most 255 bytes");
+    if (request->call >= TRP_JS_CONSUMER_INFO && !request_copy_name(request_token(rest), names->consumer)) {
+        return request_refuse(request, "a consumer needs a ", TRP_NATS_TEXT("durable_name"), " of at most 255 bytes");
+    }
+    return true;
 }
 
 /* ---- values ---------------------------------------------------------------------------------- */
@@ -131,15 +138,23 @@ static trp_json_reader_t request_reader(trp_view_t text)
 /* Libraries send such values for the settings that a program has left out. */
 static bool request_is_empty(trp_view_t value)
 {
-    return request_is(value, "0") || request_is(value, "false") || request_is(value, "null") ||
-           request_is(value, "\"\"") || request_is(value, "[]") || request_is(value, "{}");
+    static const char *const empties[] = {"0", "false", "null", "\"\"", "[]", "{}"};
+    for (size_t i = 0; i < TRP_ARRAY_LEN(empties); i++) {
+        if (request_is(value, empties[i])) {
+            return true;
+        }
+    }
+    return false;
 }
 
 /* Empty if no string comes next. */
 static trp_view_t request_string(trp_json_reader_t *json, char room[REQUEST_BODY_SIZE_MAX])
 {
     trp_json_string_t string;
-    return trp_view_make(room, trp_json_take_string(json, &string) ? trp_json_unescape(&string, room) : 0);
+    if (!trp_json_take_string(json, &string)) {
+        return trp_view_make(room, 0);
+    }
+    return trp_view_make(room, trp_json_unescape(&string, room));
 }
 
 /* Whether the value is the string of these two parts, or a list of only that string. */
@@ -149,13 +164,18 @@ static bool request_says(trp_view_t value, const char *prefix, const char *rest)
     trp_json_reader_t json = request_reader(value);
     const bool is_list = trp_json_take(&json, '[');
     trp_view_t text = request_string(&json, room);
-    return request_skip(&text, prefix) && request_is(text, rest) && (!is_list || trp_json_take(&json, ']'));
+    if (!request_skip(&text, prefix) || !request_is(text, rest)) {
+        return false;
+    }
+    return !is_list || trp_json_take(&json, ']');
 }
 
 static bool request_number(trp_view_t text, uint64_t max, uint64_t *ret_number)
 {
     char digits[sizeof("18446744073709551615")] = "";
-    trp_copy(digits, text.data, text.size < sizeof(digits) ? text.size : 0);
+    if (text.size < sizeof(digits)) {
+        trp_copy(digits, text.data, text.size);
+    }
     return trp_text_parse_u64(digits, max, ret_number) == TROUPE_OK;
 }
 
@@ -173,6 +193,17 @@ static bool request_duration(trp_view_t value, uint64_t *ret_ms)
     return true;
 }
 
+/* Whether the text is exactly one JSON value, within the bounds. */
+static bool request_is_json(trp_view_t text)
+{
+    if (text.size > REQUEST_BODY_SIZE_MAX || !trp_text_is_utf8(text.data, text.size)) {
+        return false;
+    }
+
+    trp_json_reader_t json = request_reader(text);
+    return trp_json_skip(&json, REQUEST_DEPTH_MAX) && trp_json_peek(&json) == 0 && json.at == json.end;
+}
+
 static bool request_object(request_parser_t *parser, trp_view_t text, request_setting_fn take)
 {
     if (text.size == 0) {
@@ -180,14 +211,12 @@ static bool request_object(request_parser_t *parser, trp_view_t text, request_se
     }
 
     trp_json_reader_t json = request_reader(text);
-    trp_json_reader_t whole = json;
-    if (text.size > REQUEST_BODY_SIZE_MAX || !trp_text_is_utf8(text.data, text.size) ||
-        !trp_json_skip(&whole, REQUEST_DEPTH_MAX) || trp_json_peek(&whole) != 0 || whole.at != whole.end ||
-        !trp_json_take(&json, '{')) {
+    if (!request_is_json(text) || !trp_json_take(&json, '{')) {
         return request_refuse(parser->request, "expected a JSON object of at most 4 KiB", TRP_NATS_TEXT(""), "");
     }
-    for (trp_json_string_t key; trp_json_take_string(&json, &key) && trp_json_take(&json, ':');
-         (void)trp_json_take(&json, ',')) {
+
+    trp_json_string_t key;
+    while (trp_json_take_string(&json, &key) && trp_json_take(&json, ':')) {
         (void)trp_json_peek(&json);
         const char *start = json.at;
         (void)trp_json_skip(&json, REQUEST_DEPTH_MAX);
@@ -197,6 +226,7 @@ static bool request_object(request_parser_t *parser, trp_view_t text, request_se
             return request_refuse(parser->request, "Troupe does not support the setting ",
                                   trp_view_make(key.raw.data - 1, (size_t)(json.at - key.raw.data) + 1), "");
         }
+        (void)trp_json_take(&json, ',');
     }
 
     return true;
@@ -229,8 +259,12 @@ static bool request_fixed_setting(request_parser_t *parser, trp_view_t name, trp
         {TRP_JS_CONSUMER_CREATE, "replay_policy", "\"instant\""},
         {TRP_JS_CONSUMER_CREATE, "num_replicas", "1"},
     };
-    const trp_js_call_t call =
-        parser->request->call == TRP_JS_STREAM_UPDATE ? TRP_JS_STREAM_CREATE : parser->request->call;
+
+    trp_js_call_t call = parser->request->call;
+    if (call == TRP_JS_STREAM_UPDATE) {
+        call = TRP_JS_STREAM_CREATE;
+    }
+
     for (size_t i = 0; i < TRP_ARRAY_LEN(settings); i++) {
         if (settings[i].call == call && request_is(name, settings[i].name) && request_is(value, settings[i].value)) {
             return true;
@@ -272,9 +306,11 @@ static bool request_stream_setting(request_parser_t *parser, trp_view_t name, tr
     const bool is_update = request->call == TRP_JS_STREAM_UPDATE;
     uint64_t window_ns = 0;
     if (request_is(name, "subjects")) {
-        return request_says(value, TRP_JS_APPEND, request->names.topic) ||
-               request_refuse(request, "the setting \"subjects\" must be [\"" TRP_JS_APPEND,
-                              trp_view_from_string(request->names.topic), "\"]");
+        if (!request_says(value, TRP_JS_APPEND, request->names.topic)) {
+            return request_refuse(request, "the setting \"subjects\" must be [\"" TRP_JS_APPEND,
+                                  trp_view_from_string(request->names.topic), "\"]");
+        }
+        return true;
     }
 
     if (request_is(name, "duplicate_window")) {
@@ -286,8 +322,11 @@ static bool request_stream_setting(request_parser_t *parser, trp_view_t name, tr
     if (is_update && request_is(name, "max_bytes") && !request_is(value, "-1")) {
         return request_number(value, INT64_MAX, &request->limits.size);
     }
-    return request_is(name, "name") ? request_says(value, "", request->names.stream)
-                                    : request_fixed_setting(parser, name, value);
+
+    if (request_is(name, "name")) {
+        return request_says(value, "", request->names.stream);
+    }
+    return request_fixed_setting(parser, name, value);
 }
 
 static bool request_description(trp_js_request_t *request, trp_view_t value)
@@ -308,7 +347,9 @@ static bool request_consumer_setting(request_parser_t *parser, trp_view_t name, 
 {
     trp_js_request_t *request = parser->request;
     if (request_is(name, "durable_name") || request_is(name, "name")) {
-        parser->has_name |= request_is(name, "durable_name");
+        if (request_is(name, "durable_name")) {
+            parser->has_name = true;
+        }
         return request_says(value, "", request->names.consumer);
     }
 
@@ -358,8 +399,10 @@ static bool request_create_setting(request_parser_t *parser, trp_view_t name, tr
     if (request_is(name, "stream_name")) {
         return request_says(value, "", parser->request->names.stream);
     }
-    return request_is(name, "config") ? request_object(parser, value, request_consumer_setting)
-                                      : request_fixed_setting(parser, name, value);
+    if (request_is(name, "config")) {
+        return request_object(parser, value, request_consumer_setting);
+    }
+    return request_fixed_setting(parser, name, value);
 }
 
 /* A push consumer often has other unsupported settings, or no name. This check runs first, so the error names the cause. */
@@ -368,8 +411,11 @@ static bool request_check_push(request_parser_t *parser, trp_view_t name, trp_vi
     if (request_is(name, "config")) {
         return request_object(parser, value, request_check_push);
     }
-    return !request_is(name, "deliver_subject") ||
-           request_refuse(parser->request, "Troupe has no push consumers (", name, "); use a durable pull consumer");
+    if (request_is(name, "deliver_subject")) {
+        return request_refuse(parser->request, "Troupe has no push consumers (", name,
+                              "); use a durable pull consumer");
+    }
+    return true;
 }
 
 static bool request_pull_setting(request_parser_t *parser, trp_view_t name, trp_view_t value)
@@ -379,9 +425,17 @@ static bool request_pull_setting(request_parser_t *parser, trp_view_t name, trp_
         request->is_no_wait = true;
         return request_is(value, "true");
     }
-    return (request_is(name, "batch") && request_number(value, INT64_MAX, &request->batch)) ||
-           (request_is(name, "expires") && request_duration(value, &request->expires_ms)) ||
-           (request_is(name, "idle_heartbeat") && request_duration(value, &request->heartbeat_ms));
+
+    if (request_is(name, "batch")) {
+        return request_number(value, INT64_MAX, &request->batch);
+    }
+    if (request_is(name, "expires")) {
+        return request_duration(value, &request->expires_ms);
+    }
+    if (request_is(name, "idle_heartbeat")) {
+        return request_duration(value, &request->heartbeat_ms);
+    }
+    return false;
 }
 
 static bool request_nak_setting(request_parser_t *parser, trp_view_t name, trp_view_t value)
@@ -409,7 +463,11 @@ static bool request_create(request_parser_t *parser, trp_view_t filter, trp_view
     if (parser->starts_at_end) {
         request->start_seq = TROUPE_DURABLE_END;
     }
-    return parser->has_name || request_refuse(request, "a consumer needs a ", TRP_NATS_TEXT("durable_name"), "");
+
+    if (!parser->has_name) {
+        return request_refuse(request, "a consumer needs a ", TRP_NATS_TEXT("durable_name"), "");
+    }
+    return true;
 }
 
 /* This is JetStream's form of 12 tokens. The lease takes the places of the account's hash and of the random token. */
@@ -429,10 +487,11 @@ static bool request_ack(request_parser_t *parser, trp_view_t rest, trp_view_t bo
     enum { DELIVERIES, SEQ, CONSUMER_SEQ, TIME, PENDING, TOKENS_LEN };
     trp_js_request_t *request = parser->request;
     trp_durable_settlement_t *settlement = &request->settlement;
-    trp_view_t tokens[TOKENS_LEN];
     const bool has_names = request_skip(&rest, "_.") &&
                            request_number(request_token(&rest), UINT64_MAX, &settlement->lease.generation) &&
                            request_take_names(request, &rest);
+
+    trp_view_t tokens[TOKENS_LEN];
     for (size_t i = 0; i < TOKENS_LEN; i++) {
         tokens[i] = request_token(&rest);
     }
@@ -455,8 +514,11 @@ static bool request_ack(request_parser_t *parser, trp_view_t rest, trp_view_t bo
         settlement->verdict = TROUPE_LEASE_RETRY;
         return request_object(parser, body, request_nak_setting);
     }
-    return settlement->verdict != 0 ||
-           request_refuse(request, "Troupe does not support the acknowledgement ", body, "");
+
+    if (settlement->verdict == 0) {
+        return request_refuse(request, "Troupe does not support the acknowledgement ", body, "");
+    }
+    return true;
 }
 
 static trp_js_call_t request_take_call(trp_view_t *subject)
@@ -521,9 +583,10 @@ bool trp_js_request_parse(trp_view_t subject, trp_view_t body, trp_js_request_t 
     if (call == TRP_JS_STREAM_NAMES || call == TRP_JS_STREAM_LIST) {
         return request_object(&parser, body, request_list_setting);
     }
-    return request_object(&parser, body,
-                          call == TRP_JS_STREAM_CREATE || call == TRP_JS_STREAM_UPDATE ? request_stream_setting
-                                                                                       : request_fixed_setting);
+    if (call == TRP_JS_STREAM_CREATE || call == TRP_JS_STREAM_UPDATE) {
+        return request_object(&parser, body, request_stream_setting);
+    }
+    return request_object(&parser, body, request_fixed_setting);
 }
 
 /* ---- js rights ------------------------------------------------------------------------------- */
@@ -553,8 +616,10 @@ const char *trp_js_check_call(const trp_nats_user_t *user, trp_js_call_t call, c
         return nullptr;
     }
     if (call < TRP_JS_CONSUMER_INFO) {
-        return rights_may_use_stream(user, names->topic) ? nullptr
-                                                         : "the user may neither append to this stream nor consume it";
+        if (!rights_may_use_stream(user, names->topic)) {
+            return "the user may neither append to this stream nor consume it";
+        }
+        return nullptr;
     }
 
     if (!rights_may_use_consumer(user, TRP_NATS_CONSUME, names)) {
@@ -568,10 +633,14 @@ const char *trp_js_check_call(const trp_nats_user_t *user, trp_js_call_t call, c
 
 bool trp_js_may_see(const trp_nats_user_t *user, const trp_js_names_t *names)
 {
+    if (user == nullptr) {
+        return true;
+    }
+
     char info[TRP_JS_SUBJECT_SIZE];
     trp_text_format(info, sizeof(info), "$JS.API.STREAM.INFO.%s", names->stream);
-    return user == nullptr || (rights_may_use_stream(user, names->topic) &&
-                               !trp_nats_user_is_denied(user, TRP_NATS_PUBLISH, trp_view_from_string(info)));
+    return rights_may_use_stream(user, names->topic) &&
+           !trp_nats_user_is_denied(user, TRP_NATS_PUBLISH, trp_view_from_string(info));
 }
 
 trp_view_t trp_js_pull_subject(const trp_js_names_t *names, char room[TRP_JS_SUBJECT_SIZE])
@@ -583,14 +652,28 @@ trp_view_t trp_js_pull_subject(const trp_js_names_t *names, char room[TRP_JS_SUB
 /* A denial of the pull's subject, or of the entries' subject, wins over `consume`. */
 bool trp_js_may_pull(const trp_nats_user_t *user, const trp_js_names_t *names)
 {
-    char pull[TRP_JS_SUBJECT_SIZE];
-    char entries[TRP_JS_SUBJECT_SIZE];
     if (user == nullptr) {
         return true;
     }
+
+    char pull[TRP_JS_SUBJECT_SIZE];
+    char entries[TRP_JS_SUBJECT_SIZE];
     return rights_may_use_consumer(user, TRP_NATS_CONSUME, names) &&
            !trp_nats_user_is_denied(user, TRP_NATS_PUBLISH, trp_js_pull_subject(names, pull)) &&
            !trp_nats_user_is_denied(user, TRP_NATS_SUBSCRIBE, trp_js_subject_of(names->topic, entries));
+}
+
+static bool rights_is_denied(const trp_nats_user_t *user, const trp_js_request_t *request, trp_view_t subject)
+{
+    if (request->call == TRP_JS_NEXT) {
+        return !trp_js_may_pull(user, &request->names);
+    }
+    if (trp_nats_user_is_denied(user, TRP_NATS_PUBLISH, subject)) {
+        return true;
+    }
+
+    /* The reply to an update is that of an info. */
+    return request->call == TRP_JS_STREAM_UPDATE && !trp_js_may_see(user, &request->names);
 }
 
 const char *trp_js_check_request(const trp_nats_user_t *user, const trp_js_request_t *request, trp_view_t subject)
@@ -599,10 +682,9 @@ const char *trp_js_check_request(const trp_nats_user_t *user, const trp_js_reque
     if (user == nullptr || reason != nullptr) {
         return reason;
     }
-    bool is_denied = request->call == TRP_JS_NEXT ? !trp_js_may_pull(user, &request->names)
-                                                  : trp_nats_user_is_denied(user, TRP_NATS_PUBLISH, subject);
-    if (request->call == TRP_JS_STREAM_UPDATE) { /* Its reply is that of an info. */
-        is_denied = is_denied || !trp_js_may_see(user, &request->names);
+
+    if (rights_is_denied(user, request, subject)) {
+        return "a `deny-publish` or `deny-subscribe` line forbids this";
     }
-    return is_denied ? "a `deny-publish` or `deny-subscribe` line forbids this" : nullptr;
+    return nullptr;
 }
