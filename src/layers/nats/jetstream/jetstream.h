@@ -8,10 +8,13 @@
 #ifndef TROUPE_NATS_JETSTREAM_JETSTREAM_H
 #define TROUPE_NATS_JETSTREAM_JETSTREAM_H
 
+#include "nats/jetstream/js_request.h"
 #include "nats/state.h"
 
 /* Runs a publish to a subject under `$JS.`. False: it has done nothing, and must be tried again. */
 bool trp_nats_publish_jetstream(trp_nats_client_t *client, const trp_nats_message_t *message);
+/* Runs a request that the topic must answer. EAGAIN: it has to wait. */
+troupe_err_t trp_nats_jetstream_run(trp_nats_client_t *client, const trp_js_request_t *request, trp_view_t reply);
 /* Has the pulls checked soon. Call it after a change of the user, the subscriptions or the phase. */
 void trp_nats_jetstream_review(trp_nats_client_t *client);
 /* Whether acknowledgements or calls are on their way to a topic. */

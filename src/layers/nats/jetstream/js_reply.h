@@ -44,6 +44,8 @@ void trp_js_reply_stream(trp_nats_client_t *client, trp_view_t reply, trp_js_cal
 /* Opens the object of a reply, and writes its `type`. */
 void trp_js_write_begin(trp_json_t *json, trp_js_call_t call);
 
+#define TRP_JS_FORBIDDEN "409 Permissions Violation"
+
 /* Sends a status such as "404 No Messages" for a pull. `unsent`, unless 0, is the number of entries that the pull
  * did not get. */
 void trp_js_reply_status(trp_nats_client_t *client, trp_view_t reply, const char *status, uint64_t unsent);
