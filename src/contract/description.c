@@ -200,10 +200,12 @@ static void describe_find(describer_t *describer, describe_found_t *found, const
     if (describer->err != TROUPE_OK || trp_map_find(&describer->seen, (uintptr_t)item) != nullptr) {
         return;
     }
+
     if (found->len == TRP_DESCRIPTION_LEN_MAX) {
         describer->err = TROUPE_EFULL;
         return;
     }
+
     describer->err = trp_map_put(&describer->seen, (uintptr_t)item, 0);
     found->items[found->len++] = item;
 }
@@ -225,6 +227,7 @@ static void describe_find_method(describer_t *describer, const troupe_method_t *
     if (method->reply != nullptr) {
         describe_find(describer, &describer->messages, method->reply);
     }
+
     for (uint32_t i = 0; i < method->error_len; i++) {
         describe_find(describer, &describer->messages, method->errors[i]);
     }
@@ -241,6 +244,7 @@ static void describe_sort(describer_t *describer, describe_found_t *found)
     if (found->len > 1) {
         qsort((void *)found->items, found->len, sizeof(*found->items), describe_compare);
     }
+
     for (uint32_t i = 1; i < found->len; i++) {
         if (describe_compare(&found->items[i - 1], &found->items[i]) == 0) {
             describer->err = TROUPE_EINVAL;
@@ -255,14 +259,17 @@ static void describe_gather(describer_t *describer, const troupe_contract_t *con
     if (describer->err != TROUPE_OK) {
         return;
     }
+
     for (uint32_t i = 0; i < contract->message_len; i++) {
         describe_find(describer, &describer->messages, contract->messages[i]);
     }
+
     for (uint32_t i = 0; i < contract->service_len; i++) {
         for (uint32_t j = 0; j < contract->services[i]->method_len; j++) {
             describe_find_method(describer, &contract->services[i]->methods[j]);
         }
     }
+
     /* The list is a work queue: it grows during the loop. */
     for (uint32_t i = 0; i < describer->messages.len; i++) {
         const troupe_layout_t *layout = describer->messages.items[i];
@@ -273,6 +280,7 @@ static void describe_gather(describer_t *describer, const troupe_contract_t *con
             }
         }
     }
+
     describe_sort(describer, &describer->enums);
     describe_sort(describer, &describer->messages);
 }
@@ -321,6 +329,7 @@ static void describe_field(describer_t *describer, const troupe_layout_t *layout
     to->type = describe_type(&field->type);
     to->has_len_max = field->len_max > 0;
     to->len_max = field->len_max;
+
     if (field->key != nullptr) {
         trp_description_type_t *key = describe_take(describer, 1, sizeof(*key));
         if (key != nullptr) {
@@ -328,6 +337,7 @@ static void describe_field(describer_t *describer, const troupe_layout_t *layout
         }
         to->key = key;
     }
+
     if (field->has_default) {
         describe_default(field, (const char *)layout->defaults + field->offset, to);
     }
@@ -343,6 +353,7 @@ static const trp_description_layout_t *describe_messages(describer_t *describer)
         for (uint32_t j = 0; j < layout->field_len && fields != nullptr; j++) {
             describe_field(describer, layout, &layout->fields[j], &fields[j]);
         }
+
         messages[i] = (trp_description_layout_t){.name = troupe_text_from(layout->name),
                                                  .fields = fields,
                                                  .fields_len = layout->field_len,
@@ -355,6 +366,7 @@ static const trp_description_layout_t *describe_messages(describer_t *describer)
                                                  .has_revision = layout->revision > 0,
                                                  .revision = (uint16_t)layout->revision};
     }
+
     return messages;
 }
 
@@ -369,6 +381,7 @@ static const trp_description_choices_t *describe_enums(describer_t *describer)
             choices[j].number = (uint16_t)from->choices[j].number;
             choices[j].name = troupe_text_from(from->choices[j].name);
         }
+
         enums[i] = (trp_description_choices_t){.name = troupe_text_from(from->name),
                                                .choices = choices,
                                                .choices_len = from->choice_len,
@@ -377,6 +390,7 @@ static const trp_description_choices_t *describe_enums(describer_t *describer)
                                                .has_revision = from->revision > 0,
                                                .revision = (uint16_t)from->revision};
     }
+
     return enums;
 }
 
@@ -386,6 +400,7 @@ static void describe_method(describer_t *describer, const troupe_method_t *metho
     for (uint32_t i = 0; i < method->error_len && errors != nullptr; i++) {
         errors[i] = troupe_text_from(method->errors[i]->name);
     }
+
     to->number = method->number;
     to->name = troupe_text_from(method->name);
     to->has_request = method->request != nullptr;
@@ -394,6 +409,7 @@ static void describe_method(describer_t *describer, const troupe_method_t *metho
     to->reply = troupe_text_from(to->has_reply ? method->reply->name : nullptr);
     to->errors = errors;
     to->errors_len = method->error_len;
+
     to->oneway = (method->flags & TROUPE_METHOD_ONEWAY) != 0;
     to->idempotent = (method->flags & TROUPE_METHOD_IDEMPOTENT) != 0;
     to->stream = (method->flags & TROUPE_METHOD_STREAM) != 0;
@@ -410,6 +426,7 @@ static const trp_description_service_t *describe_services(describer_t *describer
     for (uint32_t i = 0; i < contract->service_len && services != nullptr; i++) {
         describe_find(describer, &sorted, contract->services[i]);
     }
+
     describe_sort(describer, &sorted);
     for (uint32_t i = 0; i < sorted.len; i++) {
         const troupe_service_t *from = sorted.items[i];
@@ -417,6 +434,7 @@ static const trp_description_service_t *describe_services(describer_t *describer
         for (uint32_t j = 0; j < from->method_len && methods != nullptr; j++) {
             describe_method(describer, &from->methods[j], &methods[j]);
         }
+
         services[i] = (trp_description_service_t){.name = troupe_text_from(from->name),
                                                   .methods = methods,
                                                   .methods_len = from->method_len,
@@ -425,6 +443,7 @@ static const trp_description_service_t *describe_services(describer_t *describer
                                                   .has_revision = from->revision > 0,
                                                   .revision = (uint16_t)from->revision};
     }
+
     return services;
 }
 
@@ -444,10 +463,12 @@ troupe_err_t troupe_contract_describe(const troupe_contract_t *contract, void *o
                                      .messages_len = describer.messages.len,
                                      .services = describe_services(&describer, contract),
                                      .services_len = contract->service_len};
+
     troupe_err_t err = describer.err;
     if (err == TROUPE_OK) {
         err = troupe_layout_pack(&trp_description_message, &description, out, capacity, ret_size, nullptr);
     }
+
     trp_map_fini(&describer.seen);
     troupe_memory_free(&describer.memory);
     return err;

@@ -16,6 +16,7 @@ bool trp_problem_set(troupe_problem_t *problem, const char *format, ...)
     if (problem == nullptr) {
         return false;
     }
+
     va_list args;
     va_start(args, format);
     problem->text[0] = ':';
@@ -35,6 +36,7 @@ static void problem_prepend(troupe_problem_t *problem, const char *prefix)
     if (kept > sizeof(problem->text) - 1 - size) {
         kept = sizeof(problem->text) - 1 - size;
     }
+
     memmove(text + size, text, kept);
     text[size + kept] = '\0';
     memcpy(text, prefix, prefix_size);

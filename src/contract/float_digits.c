@@ -116,6 +116,7 @@ static uint64_t digits_scale(digits_power_t power, uint64_t number)
     (void)trp_bits_multiply(power.low, number, &carry);
     const uint64_t fraction = trp_bits_multiply(power.high, number, &whole) + carry;
 
+    /* These choices follow the digits, which no branch predictor can guess, so they are sums. */
     whole += fraction < carry ? 1 : 0;
     return whole | (fraction > 1 ? 1 : 0);
 }

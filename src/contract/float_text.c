@@ -35,7 +35,6 @@ static char *float_text_put_exponent(char *at, int exponent)
     const int amount = abs(exponent);
     *at++ = 'e';
     *at++ = exponent < 0 ? '-' : '+';
-
     if (amount >= 100) {
         *at++ = (char)('0' + amount / 100);
     }
@@ -61,7 +60,6 @@ static char *float_text_put_decimal(char *at, trp_decimal_t decimal, int filled_
     const char *digits = trp_decimal_write(decimal.digits, space + sizeof(space));
     const int len = (int)(space + sizeof(space) - digits);
     const int whole_len = len + decimal.exponent;
-
     if (whole_len < -FLOAT_TEXT_LEADING_ZEROS_MAX || (whole_len > len && whole_len > filled_len)) {
         return float_text_put_exponent(float_text_put_digits(at, digits, len, 1), whole_len - 1);
     }
@@ -105,10 +103,12 @@ bool trp_float_text_parse(const char *text, size_t size, double *ret_value)
     }
     memcpy(copy, text, size);
     copy[size] = '\0';
+
     locale_t plain = newlocale(LC_ALL_MASK, "C", (locale_t)0);
     locale_t before = uselocale(plain);
     *ret_value = strtod(copy, nullptr);
     (void)uselocale(before);
+
     if (plain != (locale_t)0) {
         freelocale(plain);
     }

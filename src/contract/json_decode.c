@@ -50,6 +50,7 @@ static bool decode_wrong(const decoder_t *decoder, const char *at, const char *w
     if (trp_json_is_at_comment(decoder->json)) {
         return trp_problem_set(decoder->problem, DECODE_COMMENT_TEXT);
     }
+
     trp_json_reader_t rest = {.at = at, .end = decoder->json.end};
     if (decoder->is_for_people) {
         (void)trp_json_peek(&rest);
@@ -58,10 +59,12 @@ static bool decode_wrong(const decoder_t *decoder, const char *at, const char *w
     while (at + size < decoder->json.end && size < sizeof(shown) && (size == 0 || strchr(",}]", at[size]) == nullptr)) {
         size += 1;
     }
+
     /* Quotes stay as they are, because whoever puts the text into JSON or a log escapes it. */
     char found[sizeof(shown) + 1];
     (void)trp_text_format(found, sizeof(found), "%.*s", (int)size, at);
     (void)trp_text_printable(shown, sizeof(shown), found);
+
     if (!decoder->is_for_people) {
         return trp_problem_set(decoder->problem, "no %s: %s", wanted, shown);
     }
@@ -87,14 +90,17 @@ static bool decode_string(decoder_t *decoder, troupe_text_t *ret_text)
     if (!trp_json_take_string(&decoder->json, &string)) {
         return decode_wrong(decoder, from, "text", "a JSON string");
     }
+
     *ret_text = string.raw;
     if (!string.has_escapes) {
         return true;
     }
+
     char *data = decode_take(decoder, string.raw.size);
     if (data == nullptr) {
         return false;
     }
+
     *ret_text = (troupe_text_t){.data = data, .size = trp_json_unescape(&string, data)};
     return true;
 }
@@ -111,6 +117,7 @@ static bool decode_text(decoder_t *decoder, const troupe_layout_type_t *type, ch
     if (!decode_string(decoder, &text)) {
         return false;
     }
+
     memcpy(to, &text, sizeof(text));
     return decode_check_size(decoder, type, text.size);
 }
@@ -123,6 +130,7 @@ static bool decode_bytes(decoder_t *decoder, const troupe_layout_type_t *type, c
     if (!decode_string(decoder, &text)) {
         return false;
     }
+
     uint8_t *data = decode_take(decoder, TRP_BASE64_SIZE_MAX(text.size));
     if (data == nullptr) {
         return false;
@@ -130,6 +138,7 @@ static bool decode_bytes(decoder_t *decoder, const troupe_layout_type_t *type, c
     if (!trp_base64_decode(text.data, text.size, data, &bytes.size)) {
         return decode_wrong(decoder, from, "base64", "a string in base64");
     }
+
     bytes.data = data;
     memcpy(to, &bytes, sizeof(bytes));
     return decode_check_size(decoder, type, bytes.size);
@@ -142,6 +151,7 @@ static bool decode_short(decoder_t *decoder, char *out, size_t capacity)
     if (!trp_json_take_string(&decoder->json, &string) || string.raw.size >= capacity) {
         return false;
     }
+
     size_t size = trp_json_unescape(&string, out);
     out[size] = '\0';
     return strlen(out) == size;
@@ -155,6 +165,7 @@ static bool decode_ref(decoder_t *decoder, char *to)
     if (!decode_short(decoder, text, sizeof(text)) || troupe_ref_parse(text, &ref) != TROUPE_OK) {
         return decode_wrong(decoder, from, "ref", "an actor's reference");
     }
+
     memcpy(to, &ref, sizeof(ref));
     return true;
 }
@@ -171,6 +182,7 @@ static bool decode_enum(decoder_t *decoder, const troupe_layout_type_t *type, ch
     if (name.has_escapes && name.raw.size <= sizeof(plain)) {
         name.raw = (troupe_text_t){.data = plain, .size = trp_json_unescape(&name, plain)};
     }
+
     const troupe_layout_choice_t *choice = trp_enum_find_name(type->choices, name.raw);
     if (choice == nullptr && !decoder->has_unknown) {
         char shown[DECODE_SHOWN_SIZE];
@@ -208,6 +220,7 @@ static bool decode_digits(troupe_text_t text, uint64_t *ret_amount, bool *ret_ne
     if (!trp_json_is_number(text.data, text.size)) {
         return false;
     }
+
     *ret_negative = text.data[0] == '-';
     *ret_amount = 0;
     const char *at = text.data + (*ret_negative ? 1 : 0);
@@ -226,6 +239,7 @@ static bool decode_digits(troupe_text_t text, uint64_t *ret_amount, bool *ret_ne
             return false;
         }
     }
+
     for (; whole > 0 && *ret_amount != 0; whole--) {
         if (!decode_append_digit(ret_amount, 0)) {
             return false;
@@ -244,6 +258,7 @@ static bool decode_integer(decoder_t *decoder, troupe_value_t value, char *to)
     uint64_t amount = 0;
     bool is_negative = false;
     bool is_there = false;
+
     if (trp_json_peek(&decoder->json) == '"') {
         is_there = trp_json_take_string(&decoder->json, &string);
         if (is_there) {
@@ -258,6 +273,7 @@ static bool decode_integer(decoder_t *decoder, troupe_value_t value, char *to)
     if (is_negative ? amount > 0 - (uint64_t)kind->min : amount > kind->max) {
         return trp_problem_set(decoder->problem, "a number beyond %s", kind->name);
     }
+
     trp_value_set_integer(value, to, is_negative ? 0 - amount : amount);
     return true;
 }
@@ -272,6 +288,7 @@ static bool decode_special(decoder_t *decoder, double *ret_real)
             return true;
         }
     }
+
     return false;
 }
 
@@ -347,6 +364,7 @@ static bool decode_count(const decoder_t *decoder, bool is_map, uint32_t *ret_le
         }
         len += 1;
     } while (trp_json_take(&ahead, ','));
+
     *ret_len = len;
     return true;
 }
@@ -375,6 +393,7 @@ static bool decode_elements(decoder_t *decoder, const troupe_layout_field_t *fie
     if (element == nullptr && len > 0) {
         return false;
     }
+
     trp_field_set_elements(field, message, element, len);
     for (uint32_t i = 0; i < len; i++, element += field->element_size) {
         if ((i > 0 && !trp_json_take(&decoder->json, ',')) || !decode_element(decoder, field, element)) {
@@ -396,6 +415,7 @@ static bool decode_field(decoder_t *decoder, const troupe_layout_field_t *field,
     if (field->form != TROUPE_FORM_OPTIONAL) {
         return decode_elements(decoder, field, message);
     }
+
     if (field->type.value != TROUPE_VALUE_MESSAGE) {
         message[field->side_offset] = (char)true;
         return decode_value(decoder, &field->type, message + field->offset);
@@ -438,6 +458,7 @@ static bool decode_member(decoder_t *decoder, const troupe_layout_t *layout, tro
         return trp_json_skip(&decoder->json, TROUPE_LAYOUT_DEPTH_MAX) ||
                decode_wrong(decoder, decoder->json.at, "value", "valid JSON");
     }
+
     size_t index = (size_t)(field - layout->fields);
     const bool had_unknown_choice = decoder->has_unknown_choice;
     bool is_good = false;
@@ -448,6 +469,7 @@ static bool decode_member(decoder_t *decoder, const troupe_layout_t *layout, tro
     } else {
         is_good = decode_field(decoder, field, message);
     }
+
     seen[index / 64] |= (uint64_t)1 << index % 64;
     if (!is_good || decoder->has_unknown_choice != had_unknown_choice) {
         trp_problem_in(decoder->problem, field->name);
@@ -460,20 +482,24 @@ static bool decode_members(decoder_t *decoder, const troupe_layout_t *layout, ui
     if (trp_json_take(&decoder->json, '}')) {
         return true;
     }
+
     do {
         const char *from = decoder->json.at;
         trp_json_string_t name;
         if (!trp_json_take_string(&decoder->json, &name) || !trp_json_take(&decoder->json, ':')) {
             return decode_wrong(decoder, from, "name", "a name in double quotes and a colon");
         }
+
         char plain[DECODE_NAME_SIZE];
         if (name.has_escapes && name.raw.size <= sizeof(plain)) {
             name.raw = (troupe_text_t){.data = plain, .size = trp_json_unescape(&name, plain)};
         }
+
         if (!decode_member(decoder, layout, name.raw, seen, message)) {
             return false;
         }
     } while (trp_json_take(&decoder->json, ','));
+
     return trp_json_take(&decoder->json, '}') ||
            decode_wrong(decoder, decoder->json.at, "end of the message", "a comma or }");
 }
@@ -482,16 +508,19 @@ static bool decode_message(decoder_t *decoder, const troupe_layout_t *layout, ch
 {
     uint64_t seen[TROUPE_LAYOUT_FIELDS_MAX / 64] = {0};
     TRP_ASSERT(layout->field_len <= TROUPE_LAYOUT_FIELDS_MAX);
+
     if (decoder->depth == TROUPE_LAYOUT_DEPTH_MAX) {
         return trp_problem_set(decoder->problem, "more than %u levels of messages", TROUPE_LAYOUT_DEPTH_MAX);
     }
     if (!trp_json_take(&decoder->json, '{')) {
         return decode_wrong(decoder, decoder->json.at, "message", "a JSON object");
     }
+
     memcpy(message, layout->defaults, layout->size);
     decoder->depth += 1;
     bool is_good = decode_members(decoder, layout, seen, message);
     decoder->depth -= 1;
+
     for (uint32_t i = 0; i < layout->field_len && is_good; i++) {
         if ((seen[i / 64] >> i % 64 & 1) == 0 && !trp_field_check_missing(&layout->fields[i], decoder->problem)) {
             trp_problem_in(decoder->problem, layout->fields[i].name);

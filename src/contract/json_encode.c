@@ -192,6 +192,7 @@ static void encode_bytes(encode_t *encoder, const troupe_layout_type_t *type, tr
         encode_words(encoder, "\"");
         return;
     }
+
     encode_words(encoder, "<");
     for (size_t i = 0; i < bytes.size && i < ENCODE_BYTES_SIZE_MAX; i++) {
         encode_put_slowly(encoder, text, trp_text_format(text, sizeof(text), i > 0 ? " %02x" : "%02x", data[i]));
@@ -245,6 +246,7 @@ static void encode_enum(encode_t *encoder, const troupe_layout_type_t *type, con
     const troupe_layout_choice_t *choice = trp_enum_find(type->choices, number);
     char text[16];
     encode_either(encoder, "\"", "");
+
     if (choice != nullptr) {
         encode_words(encoder, choice->name);
     } else {
@@ -252,6 +254,7 @@ static void encode_enum(encode_t *encoder, const troupe_layout_type_t *type, con
         (void)trp_text_format(text, sizeof(text), "?%" PRIu32, number);
         encode_put_slowly(encoder, text, strlen(text));
     }
+
     encode_either(encoder, "\"", "");
 }
 
@@ -328,6 +331,7 @@ static void encode_elements(encode_t *encoder, const troupe_layout_field_t *fiel
         }
         encode_value(encoder, &field->type, element + field->value_offset);
     }
+
     if (shown < len) {
         char text[32];
         (void)trp_text_format(text, sizeof(text), ", %" PRIu32 " more", len - shown);
@@ -402,6 +406,7 @@ static troupe_err_t encode_json(encode_t *encoder, const troupe_layout_t *layout
     if (layout == nullptr || message == nullptr) {
         return TROUPE_EINVAL;
     }
+
     encode_message(encoder, layout, message);
 
     /* A layout limits the packed size. No byte of JSON stands for more packed bytes than a one-digit double does. */
@@ -436,6 +441,7 @@ const char *troupe_layout_print(const troupe_layout_t *layout, const void *messa
     encode_t encoder = {.out = out, .capacity = capacity - 1};
     encode_words(&encoder, layout->name);
     encode_message(&encoder, layout, message);
+
     if (encoder.size < capacity) {
         out[encoder.size] = '\0';
     } else {
@@ -445,6 +451,7 @@ const char *troupe_layout_print(const troupe_layout_t *layout, const void *messa
         }
         (void)trp_text_copy(out + end, capacity - end, dots);
     }
+
     return out;
 }
 

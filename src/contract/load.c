@@ -41,6 +41,7 @@ static void *load_take(loader_t *loader, size_t len, size_t size)
         (void)trp_problem_set(loader->problem, "no memory for %zu bytes", len * size);
         return nullptr;
     }
+
     memset(data, 0, len * size);
     return data;
 }
@@ -78,6 +79,7 @@ static bool load_unique(loader_t *loader, const void *items, uint32_t len, size_
 {
     static const trp_hash_kind_t kind = {
         .slot_size = sizeof(char *), .tag_size = sizeof(char *), .hash = nullptr, .is_dense = false};
+
     const size_t slot_len = trp_hash_table_slots_for(&kind, len);
     const trp_hash_table_t names = {
         .slots = load_take(loader, slot_len, kind.slot_size), .mask = slot_len - 1, .len = 0};
@@ -90,6 +92,7 @@ static bool load_unique(loader_t *loader, const void *items, uint32_t len, size_
         }
         *slot = name;
     }
+
     return names.slots != nullptr;
 }
 
@@ -114,6 +117,7 @@ static bool load_reserved(loader_t *loader, const uint16_t *from, uint32_t len, 
             return false;
         }
     }
+
     *ret_reserved = reserved;
     *ret_len = len;
     return reserved != nullptr;
@@ -143,6 +147,7 @@ static uint32_t load_find(const void *items, uint32_t len, size_t size, troupe_t
             high = middle;
         }
     }
+
     return UINT32_MAX;
 }
 
@@ -238,6 +243,7 @@ static bool load_offsets(loader_t *loader, troupe_layout_t *layout, troupe_layou
     } else if (!load_size(loader, &field->type, &size)) {
         return false;
     }
+
     field->offset = load_place(layout, size);
     field->side_offset = field->form != TROUPE_FORM_PLAIN ? load_place(layout, LOAD_ALIGN) : 0;
     return layout->size <= LOAD_STRUCT_SIZE_MAX || trp_problem_set(loader->problem, "too large a message");
@@ -307,6 +313,7 @@ static bool load_defaults(loader_t *loader, const trp_description_layout_t *from
 {
     char *defaults = load_take(loader, 1, to->size);
     to->defaults = defaults;
+
     for (uint32_t i = 0; i < to->field_len && defaults != nullptr; i++) {
         const troupe_layout_field_t *field = &to->fields[i];
         char *at = defaults + field->offset;
@@ -318,6 +325,7 @@ static bool load_defaults(loader_t *loader, const trp_description_layout_t *from
             memcpy(at, field->type.message->defaults, field->type.message->size);
         }
     }
+
     return defaults != nullptr;
 }
 
@@ -337,6 +345,7 @@ static bool load_fields(loader_t *loader, const trp_description_layout_t *from, 
             return false;
         }
     }
+
     to->fields = fields;
     loader->fields[to - loader->messages] = fields;
     to->field_len = from->fields_len;
@@ -356,16 +365,19 @@ static bool load_message(loader_t *loader, uint32_t index)
     if (loader->states[index] == LOADER_IN_PROGRESS || loader->depth == TROUPE_LAYOUT_DEPTH_MAX) {
         return trp_problem_set(loader->problem, "a message that holds itself, or too many levels");
     }
+
     loader->states[index] = LOADER_IN_PROGRESS;
     loader->depth += 1;
     to->size_max = from->size_max;
     to->error_number = from->error;
     to->revision = from->revision;
+
     if (!load_fields(loader, from, to) ||
         !load_reserved(loader, from->reserved, from->reserved_len, &to->reserved, &to->reserved_len)) {
         trp_problem_in(loader->problem, to->name);
         return false;
     }
+
     loader->depth -= 1;
     loader->states[index] = LOADER_DONE;
     return true;
@@ -382,6 +394,7 @@ static void load_elements(troupe_layout_field_t *fields, uint32_t len)
             uint32_t key = trp_value_kinds[field->key->value].size;
             field->value_offset = (key + LOAD_ALIGN - 1) / LOAD_ALIGN * LOAD_ALIGN;
         }
+
         if (field->form == TROUPE_FORM_LIST || field->form == TROUPE_FORM_MAP) {
             size = (size + LOAD_ALIGN - 1) / LOAD_ALIGN * LOAD_ALIGN;
             field->element_size = field->value_offset + size;
@@ -397,6 +410,7 @@ static bool load_layouts(loader_t *loader)
             return false;
         }
     }
+
     for (uint32_t i = 0; i < loader->from->messages_len; i++) {
         load_elements(loader->fields[i], loader->messages[i].field_len);
     }
@@ -426,6 +440,7 @@ static bool load_enum(loader_t *loader, const trp_description_choices_t *from, t
             return false;
         }
     }
+
     to->choices = choices;
     to->choice_len = from->choices_len;
     to->revision = from->revision;
@@ -449,6 +464,7 @@ static bool load_names(loader_t *loader, const void *from, size_t from_size, uin
         memcpy((char *)to + (size_t)i * to_size, &name, sizeof(name));
         last = name;
     }
+
     return true;
 }
 
@@ -460,6 +476,7 @@ static bool load_enums(loader_t *loader)
                                                 loader->enums, sizeof(*loader->enums))) {
         return false;
     }
+
     for (uint32_t i = 0; i < len; i++) {
         if (!load_enum(loader, &loader->from->enums[i], &loader->enums[i])) {
             trp_problem_in(loader->problem, loader->enums[i].name);
@@ -483,9 +500,11 @@ static bool load_messages(loader_t *loader, troupe_contract_t *contract)
                     sizeof(*loader->messages))) {
         return false;
     }
+
     for (uint32_t i = 0; i < len; i++) {
         messages[i] = &loader->messages[i];
     }
+
     contract->messages = messages;
     contract->message_len = len;
     return load_layouts(loader);
@@ -510,6 +529,7 @@ static bool load_errors(loader_t *loader, const trp_description_method_t *from, 
             return false;
         }
     }
+
     to->errors = errors;
     to->error_len = from->errors_len;
     return errors != nullptr;
@@ -537,6 +557,7 @@ static bool load_service(loader_t *loader, const trp_description_service_t *from
             return false;
         }
     }
+
     to->methods = methods;
     to->method_len = from->methods_len;
     to->revision = from->revision;
@@ -554,6 +575,7 @@ static bool load_services(loader_t *loader, troupe_contract_t *contract)
         !load_names(loader, from->services, sizeof(*from->services), from->services_len, services, sizeof(*services))) {
         return false;
     }
+
     for (uint32_t i = 0; i < from->services_len; i++) {
         pointers[i] = &services[i];
         if (!load_service(loader, &from->services[i], &services[i])) {
@@ -561,6 +583,7 @@ static bool load_services(loader_t *loader, troupe_contract_t *contract)
             return false;
         }
     }
+
     contract->services = pointers;
     contract->service_len = from->services_len;
     return true;
@@ -582,6 +605,7 @@ static troupe_err_t load_from(const void *description, size_t size, load_contrac
         err = is_good ? TROUPE_OK : loader.err;
         trp_problem_end(problem);
     }
+
     troupe_memory_free(&memory);
     return err;
 }
@@ -593,13 +617,16 @@ troupe_err_t trp_contract_load(trp_view_t description, size_t memory_max, troupe
     if (loaded == nullptr) {
         return TROUPE_ENOMEM;
     }
+
     loaded->memory = (troupe_memory_t)TROUPE_MEMORY_INIT(nullptr, 0, memory_max);
     troupe_contract_t *contract = &loaded->contract;
+
     troupe_err_t err = load_from(description.data, description.size, loaded, problem);
     if (err != TROUPE_OK) {
         troupe_contract_destroy(&contract);
         return err;
     }
+
     *ret_contract = contract;
     return TROUPE_OK;
 }
@@ -628,6 +655,7 @@ static troupe_err_t load_describe(troupe_contract_t part, const char *name, trou
     if (err == TROUPE_OK) {
         err = troupe_contract_describe(&part, data, size, &size);
     }
+
     *ret_description = trp_view_make(data, size);
     return err;
 }
@@ -648,6 +676,7 @@ static troupe_err_t load_set_hashes(load_contract_t *loaded)
         service->hash = troupe_description_hash(text.data, text.size);
         total += text.size;
     }
+
     troupe_err_t err = TROUPE_OK;
     for (uint32_t i = 0; i < all->message_len && total < LOAD_DESCRIBED_SIZE_MAX && err == TROUPE_OK; i++) {
         troupe_layout_t *layout = (troupe_layout_t *)(uintptr_t)all->messages[i];
@@ -659,6 +688,7 @@ static troupe_err_t load_set_hashes(load_contract_t *loaded)
         total += text.size;
         troupe_memory_free(&scratch);
     }
+
     return err;
 }
 
@@ -669,12 +699,14 @@ troupe_err_t troupe_contract_load(const void *description, size_t size, troupe_c
     if ((description == nullptr && size > 0) || ret_contract == nullptr) {
         return TROUPE_EINVAL;
     }
+
     troupe_contract_t *contract = nullptr;
     TROUPE_TRY(trp_contract_load(trp_view_make(description, size), LOAD_MEMORY_MAX, &contract, problem));
     if (load_set_hashes((load_contract_t *)contract) == TROUPE_ENOMEM) {
         troupe_contract_destroy(&contract);
         return TROUPE_ENOMEM;
     }
+
     *ret_contract = contract;
     return TROUPE_OK;
 }
@@ -684,6 +716,7 @@ void troupe_contract_destroy(troupe_contract_t **contract)
     if (contract == nullptr || *contract == nullptr) {
         return;
     }
+
     load_contract_t *loaded = (load_contract_t *)*contract;
     troupe_memory_free(&loaded->memory);
     trp_free(loaded);

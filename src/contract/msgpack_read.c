@@ -18,9 +18,11 @@ const uint8_t *trp_msgpack_read_rare(const uint8_t *at, const uint8_t *end, trp_
         ret_integer->is_negative = true;
         return at + 1;
     }
+
     if (left == 0 || left > sizeof(uint64_t)) {
         return nullptr;
     }
+
     /* Pads the input, so that the fast path can load eight bytes. */
     uint8_t padded[1 + sizeof(uint64_t)] = {0};
     memcpy(padded, at, left);
@@ -36,6 +38,7 @@ static const uint8_t *msgpack_read_whole(const uint8_t *at, const uint8_t *end, 
     if (next == nullptr) {
         return nullptr;
     }
+
     uint64_t amount = integer.is_negative ? 0 - integer.bits : integer.bits;
     *ret_value = integer.is_negative ? -(double)amount : (double)amount;
     return amount <= MSGPACK_REAL_MAX ? next : nullptr;
@@ -49,6 +52,7 @@ const uint8_t *trp_msgpack_read_real(const uint8_t *at, const uint8_t *end, doub
         memcpy(ret_value, &bits, sizeof(bits));
         return at + 1 + sizeof(bits);
     }
+
     if (left > (ptrdiff_t)sizeof(float) && *at == 0xca) {
         uint32_t bits = trp_load_be32(at + 1);
         float value;
@@ -56,6 +60,7 @@ const uint8_t *trp_msgpack_read_real(const uint8_t *at, const uint8_t *end, doub
         *ret_value = (double)value;
         return at + 1 + sizeof(bits);
     }
+
     return msgpack_read_whole(at, end, ret_value);
 }
 
@@ -71,6 +76,7 @@ static const uint8_t *msgpack_read_behind(const uint8_t *at, const uint8_t *end,
     for (size_t i = 1; i <= width; i++) {
         number = number << 8 | at[i];
     }
+
     *ret_number = number;
     return at + 1 + width;
 }
@@ -82,10 +88,12 @@ static const uint8_t *msgpack_read_len(const uint8_t *at, const uint8_t *end, ui
     if (at == end) {
         return nullptr;
     }
+
     if ((*at & 0xf0) == fix) {
         *ret_len = *at & 0x0f;
         return at + 1;
     }
+
     if (*at != head16 && *at != head16 + 1) {
         return nullptr;
     }
@@ -115,10 +123,12 @@ static const uint8_t *msgpack_read_block(const uint8_t *at, const uint8_t *end, 
     if (at == end || *at < head8 || *at > head8 + 2) {
         return nullptr;
     }
+
     const uint8_t *next = msgpack_read_behind(at, end, (size_t)1 << (*at - head8), &size);
     if (next == nullptr || size > (size_t)(end - next)) {
         return nullptr;
     }
+
     *ret_size = (size_t)size;
     return next + size;
 }

@@ -31,9 +31,11 @@ static TRP_ALWAYS_INLINE size_t trp_msgpack_read_common(const uint8_t *at, size_
         *ret_integer = (trp_msgpack_integer_t){.bits = at[0], .is_negative = false};
         return 1;
     }
+
     if (TRP_UNLIKELY(left <= sizeof(uint64_t) || at[0] < 0xcc || at[0] > 0xd3)) {
         return 0;
     }
+
     /* Unsigned types start at 0xcc and signed ones at 0xd0, with 1, 2, 4 or 8 bytes. Loading eight bytes and
      * shifting avoids a branch for each width. */
     unsigned width = 1u << (at[0] & 3);

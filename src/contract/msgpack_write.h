@@ -32,6 +32,7 @@ static inline uint8_t *trp_msgpack_raw(trp_msgpack_writer_t *writer, uint8_t *at
         writer->over += size;
         return at;
     }
+
     if (size > 0) {
         memcpy(at, data, size);
     }
@@ -61,7 +62,7 @@ static inline size_t trp_msgpack_wide(uint8_t *out, uint8_t head8, uint64_t numb
     return 1u + (1u << width);
 }
 
-/* 0 to 3: one, two, four or eight bytes. */
+/* 0 to 3: one, two, four or eight bytes. The sum needs no branch. */
 static inline unsigned trp_msgpack_width(uint64_t number)
 {
     return (number > UINT8_MAX ? 1u : 0u) + (number > UINT16_MAX ? 1u : 0u) + (number > UINT32_MAX ? 1u : 0u);
@@ -73,6 +74,7 @@ static inline size_t trp_msgpack_unsigned(uint8_t *out, uint64_t number)
         out[0] = (uint8_t)number;
         return 1;
     }
+
     unsigned width = trp_msgpack_width(number);
     return trp_msgpack_wide(out, 0xcc, number, width);
 }
@@ -82,10 +84,12 @@ static inline size_t trp_msgpack_signed(uint8_t *out, int64_t number)
     if (number >= 0) {
         return trp_msgpack_unsigned(out, (uint64_t)number);
     }
+
     if (number >= -32) {
         out[0] = (uint8_t)number;
         return 1;
     }
+
     unsigned width = trp_msgpack_width(2 * ~(uint64_t)number);
     return trp_msgpack_wide(out, 0xd0, (uint64_t)number, width);
 }

@@ -96,6 +96,7 @@ static void put_type(idl_t *source, const trp_description_type_t *type)
     } else {
         put_name(source, type->name);
     }
+
     if (type->has_size_max) {
         put_size(source, type->size_max);
     }
@@ -112,6 +113,7 @@ static void put_form(idl_t *source, const trp_description_field_t *field)
     } else if (is_many) {
         put(source, "[");
     }
+
     put_type(source, &field->type);
     if (is_many) {
         put(source, is_map ? "}" : "]");
@@ -119,6 +121,7 @@ static void put_form(idl_t *source, const trp_description_field_t *field)
     if (is_many && field->has_len_max) {
         put_number(source, "(", field->len_max, ")");
     }
+
     if (field->form == TROUPE_FORM_OPTIONAL) {
         put(source, "?");
     }
@@ -129,6 +132,7 @@ static void put_string(idl_t *source, troupe_text_t text)
     static const char bytes[] = "\"\\\n\r\t";
     static const char letters[] = "\"\\nrt";
     put(source, "\"");
+
     for (size_t i = 0; i < text.size; i++) {
         const char *special = text.data[i] != '\0' ? strchr(bytes, text.data[i]) : nullptr;
         if (special != nullptr) {
@@ -138,6 +142,7 @@ static void put_string(idl_t *source, troupe_text_t text)
             put_text(source, (troupe_text_t){.data = text.data + i, .size = 1});
         }
     }
+
     put(source, "\"");
 }
 
@@ -184,11 +189,13 @@ static void write_enum(idl_t *source, const trp_description_choices_t *choices)
     put(source, "\nenum ");
     put_name(source, choices->name);
     put(source, " {\n");
+
     for (uint32_t i = 0; i < choices->choices_len; i++) {
         put_number(source, "    ", choices->choices[i].number, " ");
         put_text(source, choices->choices[i].name);
         put(source, ";\n");
     }
+
     put_reserved(source, choices->reserved, choices->reserved_len);
     put(source, "}\n");
 }
@@ -199,6 +206,7 @@ static void write_message(idl_t *source, const trp_description_layout_t *layout)
     if (layout->has_error) {
         put_number(source, "", layout->error, " ");
     }
+
     put_name(source, layout->name);
     if (layout->has_size_max && layout->size_max != TROUPE_BODY_SIZE_MAX) {
         put_size(source, layout->size_max);
@@ -214,6 +222,7 @@ static void write_message(idl_t *source, const trp_description_layout_t *layout)
         put_default(source, field);
         put(source, ";\n");
     }
+
     put_reserved(source, layout->reserved, layout->reserved_len);
     put(source, is_empty ? "" : "}\n");
 }
@@ -238,14 +247,17 @@ static void write_method(idl_t *source, const trp_description_method_t *method)
         put_name(source, method->request);
     }
     put(source, ")");
+
     if (method->has_reply) {
         put(source, method->stream ? " -> stream " : " -> ");
         put_name(source, method->reply);
     }
+
     for (uint32_t i = 0; i < method->errors_len; i++) {
         put(source, i == 0 ? " raises " : ", ");
         put_name(source, method->errors[i]);
     }
+
     if (method->has_deadline_ms) {
         put_deadline(source, method->deadline_ms);
     }
@@ -254,6 +266,7 @@ static void write_method(idl_t *source, const trp_description_method_t *method)
         put(source, " permit ");
         put_string(source, method->permission);
     }
+
     put(source, ";\n");
 }
 
@@ -262,9 +275,11 @@ static void write_service(idl_t *source, const trp_description_service_t *servic
     put(source, "\nservice ");
     put_name(source, service->name);
     put(source, " {\n");
+
     for (uint32_t i = 0; i < service->methods_len; i++) {
         write_method(source, &service->methods[i]);
     }
+
     put_reserved(source, service->reserved, service->reserved_len);
     put(source, "}\n");
 }
@@ -296,6 +311,7 @@ static troupe_text_t contract_next(const trp_description_t *description, troupe_
             next = contract;
         }
     }
+
     return next;
 }
 
@@ -322,11 +338,13 @@ static uint16_t contract_revision(const idl_t *source)
             return description->services[i].revision;
         }
     }
+
     for (uint32_t i = 0; i < description->messages_len; i++) {
         if (is_own(source, description->messages[i].name)) {
             return description->messages[i].revision;
         }
     }
+
     for (uint32_t i = 0; i < description->enums_len; i++) {
         if (is_own(source, description->enums[i].name)) {
             return description->enums[i].revision;
@@ -346,19 +364,23 @@ static void write_contract(idl_t *source, troupe_text_t contract)
         put_number(source, " revision ", revision, "");
     }
     put(source, ";\n");
+
     if (troupe_text_equal(contract, description->name)) {
         write_imports(source);
     }
+
     for (uint32_t i = 0; i < description->enums_len; i++) {
         if (is_own(source, description->enums[i].name)) {
             write_enum(source, &description->enums[i]);
         }
     }
+
     for (uint32_t i = 0; i < description->messages_len; i++) {
         if (is_own(source, description->messages[i].name)) {
             write_message(source, &description->messages[i]);
         }
     }
+
     for (uint32_t i = 0; i < description->services_len; i++) {
         if (is_own(source, description->services[i].name)) {
             write_service(source, &description->services[i]);
@@ -370,8 +392,10 @@ troupe_err_t trp_description_write(const trp_description_t *description, trp_buf
 {
     TRP_ASSERT(description != nullptr);
     TRP_ASSERT(out != nullptr);
+
     idl_t source = {.description = description, .out = out, .error = TROUPE_OK};
     write_contract(&source, description->name);
+
     troupe_text_t contract = contract_next(description, (troupe_text_t){.data = nullptr, .size = 0});
     for (; contract.size > 0; contract = contract_next(description, contract)) {
         if (!troupe_text_equal(contract, description->name)) {
@@ -379,5 +403,6 @@ troupe_err_t trp_description_write(const trp_description_t *description, trp_buf
             write_contract(&source, contract);
         }
     }
+
     return source.error;
 }

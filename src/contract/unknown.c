@@ -43,6 +43,7 @@ static bool unknown_take_field(trp_view_t *in, unknown_field_t *ret_field)
         !unknown_take_value(in, &ret_field->value)) {
         return false;
     }
+
     ret_field->bytes = trp_view_make(first, number.size + ret_field->value.size);
     return true;
 }
@@ -53,6 +54,7 @@ static trp_view_t unknown_items(trp_view_t value, bool is_map, uint32_t *ret_len
     if (value.size == 0) {
         return value;
     }
+
     const uint8_t *end = value.data + value.size;
     const uint8_t *at = (is_map ? trp_msgpack_read_map : trp_msgpack_read_list)(value.data, end, ret_len);
     return at != nullptr ? trp_view_make(at, (size_t)(end - at)) : trp_view_make(end, 0);
@@ -157,6 +159,7 @@ trp_unknown_t trp_unknown_find(const troupe_layout_t *layout, trp_view_t message
                                                                            : TRP_UNKNOWN_NONE;
         worst = (trp_unknown_t)trp_max(worst, found);
     }
+
     return worst;
 }
 
@@ -207,6 +210,7 @@ static uint64_t unknown_hash(const troupe_layout_type_t *type, trp_view_t value,
                                 trp_hash_u64(hash + field.number));
         }
     }
+
     return trp_hash_u64(hash);
 }
 
@@ -221,6 +225,7 @@ const troupe_layout_field_t *trp_unknown_id_field(const troupe_layout_t *layout)
             id = field;
         }
     }
+
     return id;
 }
 
@@ -235,6 +240,7 @@ static uint64_t unknown_id(const troupe_layout_field_t *id, trp_view_t element)
             return unknown_hash(&id->type, field.value, 1) | 1u;
         }
     }
+
     return 0;
 }
 
@@ -273,6 +279,7 @@ static troupe_err_t unknown_add_items(unknown_match_t *match, trp_view_t in)
         item.id = unknown_id(id, item.value);
         match->items[match->len++] = item;
     }
+
     return TROUPE_OK;
 }
 
@@ -291,6 +298,7 @@ static troupe_err_t unknown_group(const unknown_match_t *match, bool is_by_id, t
         old->new_len = 0;
         err = hash != 0 ? trp_map_put(firsts, hash, i + 1) : TROUPE_OK;
     }
+
     for (size_t i = match->old_len; i < match->len; i++) {
         const uint64_t hash = is_by_id ? match->items[i].id : match->items[i].hash;
         const uint64_t *first = hash != 0 ? trp_map_find(firsts, hash) : nullptr;

@@ -51,6 +51,7 @@ bool trp_layout_check_size(const troupe_layout_t *layout, size_t size, troupe_pr
     if (layout->size_max == 0 || size <= layout->size_max) {
         return true;
     }
+
     (void)trp_problem_set(problem, "%zu bytes packed, at most %" PRIu32, size, layout->size_max);
     trp_problem_end(problem);
     return false;
@@ -62,6 +63,7 @@ const troupe_layout_choice_t *trp_enum_find(const troupe_layout_enum_t *choices,
     if (number - 1 < choices->choice_len && choices->choices[number - 1].number == number) {
         return &choices->choices[number - 1];
     }
+
     size_t at = 0;
     TRP_ARRAY_SEARCH(at, choices->choice_len, choices->choices[at].number < number);
     bool is_it = at < choices->choice_len && choices->choices[at].number == number;
@@ -110,6 +112,7 @@ void *trp_value_take(troupe_memory_t *memory, uint64_t size, troupe_problem_t *p
     if (memory != nullptr && size <= PTRDIFF_MAX) {
         err = troupe_memory_take(memory, (size_t)size, &data);
     }
+
     if (err != TROUPE_OK) {
         *ret_err = err;
         (void)trp_problem_set(problem, "no memory for %" PRIu64 " bytes", size);
