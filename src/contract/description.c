@@ -293,8 +293,11 @@ static trp_description_type_t describe_type(const troupe_layout_type_t *type)
     to.has_size_max = type->size_max > 0;
     to.size_max = type->size_max;
     to.has_name = type->value == TROUPE_VALUE_ENUM || type->value == TROUPE_VALUE_MESSAGE;
-    if (to.has_name) {
-        to.name = troupe_text_from(type->value == TROUPE_VALUE_ENUM ? type->choices->name : type->message->name);
+
+    if (type->value == TROUPE_VALUE_ENUM) {
+        to.name = troupe_text_from(type->choices->name);
+    } else if (type->value == TROUPE_VALUE_MESSAGE) {
+        to.name = troupe_text_from(type->message->name);
     }
     return to;
 }
@@ -303,9 +306,12 @@ static void describe_default(const troupe_layout_field_t *field, const char *at,
 {
     switch (field->type.value) {
     case TROUPE_VALUE_F32:
+        to->has_real = true;
+        to->real = (double)trp_value_f32(at);
+        break;
     case TROUPE_VALUE_F64:
         to->has_real = true;
-        to->real = field->type.value == TROUPE_VALUE_F32 ? (double)trp_value_f32(at) : trp_value_f64(at);
+        to->real = trp_value_f64(at);
         break;
     case TROUPE_VALUE_TEXT:
         to->has_text = true;
@@ -403,10 +409,13 @@ static void describe_method(describer_t *describer, const troupe_method_t *metho
 
     to->number = method->number;
     to->name = troupe_text_from(method->name);
+
+    const char *request = method->request != nullptr ? method->request->name : nullptr;
+    const char *reply = method->reply != nullptr ? method->reply->name : nullptr;
     to->has_request = method->request != nullptr;
-    to->request = troupe_text_from(to->has_request ? method->request->name : nullptr);
+    to->request = troupe_text_from(request);
     to->has_reply = method->reply != nullptr;
-    to->reply = troupe_text_from(to->has_reply ? method->reply->name : nullptr);
+    to->reply = troupe_text_from(reply);
     to->errors = errors;
     to->errors_len = method->error_len;
 
@@ -451,9 +460,13 @@ static const trp_description_service_t *describe_services(describer_t *describer
 
 troupe_err_t troupe_contract_describe(const troupe_contract_t *contract, void *out, size_t capacity, size_t *ret_size)
 {
-    if (contract == nullptr || contract->name == nullptr || (out == nullptr && capacity > 0) || ret_size == nullptr) {
+    if (contract == nullptr || contract->name == nullptr || ret_size == nullptr) {
         return TROUPE_EINVAL;
     }
+    if (out == nullptr && capacity > 0) {
+        return TROUPE_EINVAL;
+    }
+
     describer_t describer = {.memory = TROUPE_MEMORY_INIT(nullptr, 0, DESCRIBE_MEMORY_MAX)};
     describe_gather(&describer, contract);
     trp_description_t description = {.name = troupe_text_from(contract->name),

@@ -29,7 +29,8 @@ bool trp_problem_set(troupe_problem_t *problem, const char *format, ...)
 static void problem_prepend(troupe_problem_t *problem, const char *prefix)
 {
     char *text = problem->text;
-    const char *dot = text[0] == ':' || text[0] == '[' || text[0] == '\0' ? "" : ".";
+    const bool needs_dot = text[0] != ':' && text[0] != '[' && text[0] != '\0';
+    const char *dot = needs_dot ? "." : "";
     size_t prefix_size = strnlen(prefix, sizeof(problem->text) / 2);
     size_t size = prefix_size + strlen(dot);
     size_t kept = strlen(text);

@@ -52,8 +52,11 @@ static void digits_store_power(int exponent, const uint32_t words[DIGITS_WORDS_L
 
     /* No entry's low half is all ones, so rounding up never carries. */
     const bool is_exact = exponent >= 0 && exponent <= DIGITS_POWER_EXACT_MAX;
-    digits_powers[exponent - DIGITS_POWER_MIN] =
-        (digits_power_t){.high = parts[0] << 32 | parts[1], .low = (parts[2] << 32 | parts[3]) + (is_exact ? 0 : 1)};
+    digits_power_t *power = &digits_powers[exponent - DIGITS_POWER_MIN];
+    *power = (digits_power_t){.high = parts[0] << 32 | parts[1], .low = parts[2] << 32 | parts[3]};
+    if (!is_exact) {
+        power->low++;
+    }
 }
 
 static void digits_compute_powers(void)

@@ -85,8 +85,8 @@ size_t trp_float_text_format(double value, bool is_single, char text[TRP_FLOAT_T
     if (!isfinite(amount)) {
         at = float_text_put(at, isnan(amount) ? "nan" : "inf", 3);
     } else if (amount > 0) {
-        at = float_text_put_decimal(at, trp_float_digits(amount, is_single),
-                                    is_single ? FLOAT_TEXT_SINGLE_FILLED_LEN : FLOAT_TEXT_DOUBLE_FILLED_LEN);
+        const int filled_len = is_single ? FLOAT_TEXT_SINGLE_FILLED_LEN : FLOAT_TEXT_DOUBLE_FILLED_LEN;
+        at = float_text_put_decimal(at, trp_float_digits(amount, is_single), filled_len);
     } else {
         *at++ = '0';
     }
@@ -97,10 +97,11 @@ size_t trp_float_text_format(double value, bool is_single, char text[TRP_FLOAT_T
 
 bool trp_float_text_parse(const char *text, size_t size, double *ret_value)
 {
-    char copy[TRP_JSON_NUMBER_SIZE_MAX + 1];
     if (!trp_json_is_number(text, size)) {
         return false;
     }
+
+    char copy[TRP_JSON_NUMBER_SIZE_MAX + 1];
     memcpy(copy, text, size);
     copy[size] = '\0';
 

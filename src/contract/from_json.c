@@ -42,5 +42,6 @@ troupe_err_t trp_from_json_pack(const troupe_layout_t *layout, trp_view_t json, 
 
     /* An unknown value of an enum cannot be packed, and the reader has the better text for it. */
     troupe_problem_t later;
-    return from_json_write(layout, message, memory, problem->text[0] == '\0' ? problem : &later, ret_packed);
+    troupe_problem_t *target = problem->text[0] == '\0' ? problem : &later;
+    return from_json_write(layout, message, memory, target, ret_packed);
 }

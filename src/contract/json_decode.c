@@ -45,8 +45,6 @@ static bool decode_message(decoder_t *decoder, const troupe_layout_t *layout, ch
  * for programs, and `explained` the one for people. */
 static bool decode_wrong(const decoder_t *decoder, const char *at, const char *wanted, const char *explained)
 {
-    char shown[DECODE_SHOWN_SIZE];
-    size_t size = 0;
     if (trp_json_is_at_comment(decoder->json)) {
         return trp_problem_set(decoder->problem, DECODE_COMMENT_TEXT);
     }
@@ -56,8 +54,13 @@ static bool decode_wrong(const decoder_t *decoder, const char *at, const char *w
         (void)trp_json_peek(&rest);
         at = rest.at;
     }
-    while (at + size < decoder->json.end && size < sizeof(shown) && (size == 0 || strchr(",}]", at[size]) == nullptr)) {
-        size += 1;
+
+    char shown[DECODE_SHOWN_SIZE];
+    size_t size = 0;
+    for (; at + size < decoder->json.end && size < sizeof(shown); size++) {
+        if (size > 0 && strchr(",}]", at[size]) != nullptr) {
+            break;
+        }
     }
 
     /* Quotes stay as they are, because whoever puts the text into JSON or a log escapes it. */
@@ -71,8 +74,9 @@ static bool decode_wrong(const decoder_t *decoder, const char *at, const char *w
     if (trp_json_pass_number(&rest) && (size_t)(rest.at - at) > TRP_JSON_NUMBER_SIZE_MAX) {
         return trp_problem_set(decoder->problem, "a number of more than %u characters", TRP_JSON_NUMBER_SIZE_MAX);
     }
-    return trp_problem_set(decoder->problem, "expected %s, but found %s", explained,
-                           size > 0 ? shown : "the end of the input");
+
+    const char *excerpt = size > 0 ? shown : "the end of the input";
+    return trp_problem_set(decoder->problem, "expected %s, but found %s", explained, excerpt);
 }
 
 static void *decode_take(decoder_t *decoder, uint64_t size)
@@ -86,7 +90,7 @@ static void *decode_take(decoder_t *decoder, uint64_t size)
 static bool decode_string(decoder_t *decoder, troupe_text_t *ret_text)
 {
     const char *from = decoder->json.at;
-    trp_json_string_t string = {.raw = {nullptr, 0}, .has_escapes = false};
+    trp_json_string_t string = {.raw = {.data = nullptr, .size = 0}, .has_escapes = false};
     if (!trp_json_take_string(&decoder->json, &string)) {
         return decode_wrong(decoder, from, "text", "a JSON string");
     }
@@ -107,8 +111,10 @@ static bool decode_string(decoder_t *decoder, troupe_text_t *ret_text)
 
 static bool decode_check_size(const decoder_t *decoder, const troupe_layout_type_t *type, size_t size)
 {
-    return type->size_max == 0 || size <= type->size_max ||
-           trp_problem_set(decoder->problem, "%zu bytes, at most %" PRIu32, size, type->size_max);
+    if (type->size_max != 0 && size > type->size_max) {
+        return trp_problem_set(decoder->problem, "%zu bytes, at most %" PRIu32, size, type->size_max);
+    }
+    return true;
 }
 
 static bool decode_text(decoder_t *decoder, const troupe_layout_type_t *type, char *to)
@@ -174,11 +180,12 @@ static bool decode_ref(decoder_t *decoder, char *to)
 static bool decode_enum(decoder_t *decoder, const troupe_layout_type_t *type, char *to)
 {
     const char *from = decoder->json.at;
-    char plain[DECODE_NAME_SIZE];
     trp_json_string_t name;
     if (!trp_json_take_string(&decoder->json, &name)) {
         return decode_wrong(decoder, from, type->choices->name, "a name in double quotes");
     }
+
+    char plain[DECODE_NAME_SIZE];
     if (name.has_escapes && name.raw.size <= sizeof(plain)) {
         name.raw = (troupe_text_t){.data = plain, .size = trp_json_unescape(&name, plain)};
     }
@@ -191,7 +198,9 @@ static bool decode_enum(decoder_t *decoder, const troupe_layout_type_t *type, ch
         decoder->has_unknown_choice = true;
         decoder->has_unknown = true;
     }
-    trp_value_set_integer(TROUPE_VALUE_ENUM, to, choice != nullptr ? choice->number : 0);
+
+    const uint64_t number = choice != nullptr ? choice->number : 0;
+    trp_value_set_integer(TROUPE_VALUE_ENUM, to, number);
     return true;
 }
 
@@ -201,8 +210,12 @@ static bool decode_enum(decoder_t *decoder, const troupe_layout_type_t *type, ch
 static int32_t decode_exponent(const char *at, const char *end)
 {
     const bool is_negative = *at == '-';
+    if (*at == '-' || *at == '+') {
+        at++;
+    }
+
     int32_t exponent = 0;
-    for (at += *at == '-' || *at == '+' ? 1 : 0; at < end && exponent < 2 * (int32_t)TRP_JSON_NUMBER_SIZE_MAX; at++) {
+    for (; at < end && exponent < 2 * (int32_t)TRP_JSON_NUMBER_SIZE_MAX; at++) {
         exponent = exponent * 10 + (*at - '0');
     }
     return is_negative ? -exponent : exponent;
@@ -223,7 +236,8 @@ static bool decode_digits(troupe_text_t text, uint64_t *ret_amount, bool *ret_ne
 
     *ret_negative = text.data[0] == '-';
     *ret_amount = 0;
-    const char *at = text.data + (*ret_negative ? 1 : 0);
+
+    const char *at = *ret_negative ? text.data + 1 : text.data;
     const char *end = text.data + text.size;
     const char *last = at; /* One past the mantissa. */
     const char *point = nullptr;
@@ -232,12 +246,25 @@ static bool decode_digits(troupe_text_t text, uint64_t *ret_amount, bool *ret_ne
             point = last;
         }
     }
-    int32_t whole =
-        (int32_t)((point != nullptr ? point : last) - at) + (last < end ? decode_exponent(last + 1, end) : 0);
+
+    /* The first `whole` digits make the number, and all others must be zeros. */
+    const char *whole_end = point != nullptr ? point : last;
+    int32_t whole = (int32_t)(whole_end - at);
+    if (last < end) {
+        whole += decode_exponent(last + 1, end);
+    }
+
     for (; at < last; at++) {
-        if (at != point && (whole-- > 0 ? !decode_append_digit(ret_amount, (uint64_t)(*at - '0')) : *at != '0')) {
+        if (at == point) {
+            continue;
+        }
+        if (whole > 0 && !decode_append_digit(ret_amount, (uint64_t)(*at - '0'))) {
             return false;
         }
+        if (whole <= 0 && *at != '0') {
+            return false;
+        }
+        whole--;
     }
 
     for (; whole > 0 && *ret_amount != 0; whole--) {
@@ -255,8 +282,6 @@ static bool decode_integer(decoder_t *decoder, troupe_value_t value, char *to)
     const char *from = decoder->json.at;
     trp_json_string_t string;
     troupe_text_t digits = {.data = nullptr, .size = 0};
-    uint64_t amount = 0;
-    bool is_negative = false;
     bool is_there = false;
 
     if (trp_json_peek(&decoder->json) == '"') {
@@ -267,10 +292,15 @@ static bool decode_integer(decoder_t *decoder, troupe_value_t value, char *to)
     } else {
         is_there = trp_json_take_number(&decoder->json, &digits);
     }
+
+    uint64_t amount = 0;
+    bool is_negative = false;
     if (!is_there || !decode_digits(digits, &amount, &is_negative)) {
         return decode_wrong(decoder, from, kind->name, "a whole number within the field's range");
     }
-    if (is_negative ? amount > 0 - (uint64_t)kind->min : amount > kind->max) {
+
+    const uint64_t amount_max = is_negative ? 0 - (uint64_t)kind->min : kind->max;
+    if (amount > amount_max) {
         return trp_problem_set(decoder->problem, "a number beyond %s", kind->name);
     }
 
@@ -302,13 +332,21 @@ static bool decode_real(decoder_t *decoder, troupe_value_t value, char *to)
         (!trp_json_take_number(&decoder->json, &number) || !trp_float_text_parse(number.data, number.size, &real))) {
         return decode_wrong(decoder, from, trp_value_kinds[value].name, "a number");
     }
-    float narrow = (float)real;
+
     if (value == TROUPE_VALUE_F64) {
         memcpy(to, &real, sizeof(real));
-        return !isinf(real) || is_special || trp_problem_set(decoder->problem, "a number beyond f64");
+        if (isinf(real) && !is_special) {
+            return trp_problem_set(decoder->problem, "a number beyond f64");
+        }
+        return true;
     }
+
+    const float narrow = (float)real;
     memcpy(to, &narrow, sizeof(narrow));
-    return !isinf(narrow) || is_special || trp_problem_set(decoder->problem, "a number beyond f32");
+    if (isinf(narrow) && !is_special) {
+        return trp_problem_set(decoder->problem, "a number beyond f32");
+    }
+    return true;
 }
 
 static bool decode_bool(decoder_t *decoder, char *to)
@@ -316,7 +354,10 @@ static bool decode_bool(decoder_t *decoder, char *to)
     const char *from = decoder->json.at;
     bool value = trp_json_take_word(&decoder->json, "true");
     memcpy(to, &value, sizeof(value));
-    return value || trp_json_take_word(&decoder->json, "false") || decode_wrong(decoder, from, "bool", "true or false");
+    if (!value && !trp_json_take_word(&decoder->json, "false")) {
+        return decode_wrong(decoder, from, "bool", "true or false");
+    }
+    return true;
 }
 
 static bool decode_value(decoder_t *decoder, const troupe_layout_type_t *type, char *to)
@@ -349,13 +390,15 @@ static bool decode_value(decoder_t *decoder, const troupe_layout_type_t *type, c
 static bool decode_count(const decoder_t *decoder, bool is_map, uint32_t *ret_len)
 {
     trp_json_reader_t ahead = decoder->json;
-    trp_json_string_t key;
-    uint32_t len = 0;
-    if (trp_json_peek(&ahead) == (is_map ? '}' : ']')) {
+    const char closer = is_map ? '}' : ']';
+    if (trp_json_peek(&ahead) == closer) {
         *ret_len = 0;
         return true;
     }
+
+    uint32_t len = 0;
     do {
+        trp_json_string_t key;
         if (is_map && (!trp_json_take_string(&ahead, &key) || !trp_json_take(&ahead, ':'))) {
             return decode_wrong(decoder, ahead.at, "key", "a key in double quotes and a colon");
         }
@@ -371,27 +414,51 @@ static bool decode_count(const decoder_t *decoder, bool is_map, uint32_t *ret_le
 
 static bool decode_element(decoder_t *decoder, const troupe_layout_field_t *field, char *element)
 {
-    if (field->form == TROUPE_FORM_MAP &&
-        !(decode_value(decoder, field->key, element) && trp_json_take(&decoder->json, ':'))) {
-        return false;
+    if (field->form == TROUPE_FORM_MAP) {
+        if (!decode_value(decoder, field->key, element) || !trp_json_take(&decoder->json, ':')) {
+            return false;
+        }
     }
     return decode_value(decoder, &field->type, element + field->value_offset);
+}
+
+static bool decode_open(decoder_t *decoder, bool is_map)
+{
+    if (trp_json_take(&decoder->json, is_map ? '{' : '[')) {
+        return true;
+    }
+    if (is_map) {
+        return decode_wrong(decoder, decoder->json.at, "map", "a JSON object");
+    }
+    return decode_wrong(decoder, decoder->json.at, "list", "a JSON array");
+}
+
+static bool decode_close(decoder_t *decoder, bool is_map)
+{
+    if (trp_json_take(&decoder->json, is_map ? '}' : ']')) {
+        return true;
+    }
+    if (is_map) {
+        return decode_wrong(decoder, decoder->json.at, "end of the map", "a comma or }");
+    }
+    return decode_wrong(decoder, decoder->json.at, "end of the list", "a comma or ]");
 }
 
 static bool decode_elements(decoder_t *decoder, const troupe_layout_field_t *field, char *message)
 {
     bool is_map = field->form == TROUPE_FORM_MAP;
     uint32_t len = 0;
-    if (!trp_json_take(&decoder->json, is_map ? '{' : '[')) {
-        return decode_wrong(decoder, decoder->json.at, is_map ? "map" : "list",
-                            is_map ? "a JSON object" : "a JSON array");
-    }
-    if (!decode_count(decoder, is_map, &len) || !trp_field_check_len(field, len, decoder->problem)) {
+    if (!decode_open(decoder, is_map) || !decode_count(decoder, is_map, &len) ||
+        !trp_field_check_len(field, len, decoder->problem)) {
         return false;
     }
-    char *element = len > 0 ? decode_take(decoder, (uint64_t)len * field->element_size) : nullptr;
-    if (element == nullptr && len > 0) {
-        return false;
+
+    char *element = nullptr;
+    if (len > 0) {
+        element = decode_take(decoder, (uint64_t)len * field->element_size);
+        if (element == nullptr) {
+            return false;
+        }
     }
 
     trp_field_set_elements(field, message, element, len);
@@ -401,14 +468,12 @@ static bool decode_elements(decoder_t *decoder, const troupe_layout_field_t *fie
             return false;
         }
     }
-    return trp_json_take(&decoder->json, is_map ? '}' : ']') ||
-           decode_wrong(decoder, decoder->json.at, is_map ? "end of the map" : "end of the list",
-                        is_map ? "a comma or }" : "a comma or ]");
+
+    return decode_close(decoder, is_map);
 }
 
 static bool decode_field(decoder_t *decoder, const troupe_layout_field_t *field, char *message)
 {
-    void *pointed = nullptr;
     if (field->form == TROUPE_FORM_PLAIN) {
         return decode_value(decoder, &field->type, message + field->offset);
     }
@@ -420,7 +485,8 @@ static bool decode_field(decoder_t *decoder, const troupe_layout_field_t *field,
         message[field->side_offset] = (char)true;
         return decode_value(decoder, &field->type, message + field->offset);
     }
-    pointed = decode_take(decoder, field->type.message->size);
+
+    void *pointed = decode_take(decoder, field->type.message->size);
     memcpy(message + field->offset, &pointed, sizeof(pointed));
     return pointed != nullptr && decode_value(decoder, &field->type, pointed);
 }
@@ -430,21 +496,25 @@ static bool decode_field(decoder_t *decoder, const troupe_layout_field_t *field,
 /* Names the first unknown member in the problem. */
 static void decode_unknown(decoder_t *decoder, const troupe_layout_t *layout, troupe_text_t name)
 {
-    const char *names[TROUPE_LAYOUT_FIELDS_MAX];
-    char shown[DECODE_SHOWN_SIZE];
     const bool is_extra =
         decoder->depth == 1 && decoder->extra != nullptr && troupe_text_equal(name, troupe_text_from(decoder->extra));
     if (decoder->problem == nullptr || decoder->has_unknown || is_extra) {
         return;
     }
+
+    const char *names[TROUPE_LAYOUT_FIELDS_MAX];
     for (uint32_t i = 0; i < layout->field_len; i++) {
         names[i] = layout->fields[i].name;
     }
+
+    char shown[DECODE_SHOWN_SIZE];
     (void)trp_text_escape(shown, sizeof(shown), name.data, name.size);
     const char *near = trp_text_suggest(shown, names, layout->field_len);
-    (void)trp_problem_set(decoder->problem, "%s has no \"%s\"%s%s%s", layout->name, shown,
-                          near != nullptr ? ": is it \"" : "", near != nullptr ? near : "",
-                          near != nullptr ? "\"?" : "");
+    if (near != nullptr) {
+        (void)trp_problem_set(decoder->problem, "%s has no \"%s\": is it \"%s\"?", layout->name, shown, near);
+    } else {
+        (void)trp_problem_set(decoder->problem, "%s has no \"%s\"", layout->name, shown);
+    }
     decoder->has_unknown = true;
 }
 
@@ -530,23 +600,42 @@ static bool decode_message(decoder_t *decoder, const troupe_layout_t *layout, ch
     return is_good;
 }
 
+/* Decodes a text that holds one message and nothing else. */
+static bool decode_document(decoder_t *decoder, const troupe_layout_t *layout, void *ret_message)
+{
+    if (!trp_text_is_utf8(decoder->json.at, (size_t)(decoder->json.end - decoder->json.at))) {
+        return trp_problem_set(decoder->problem, "not UTF-8");
+    }
+    if (!decode_message(decoder, layout, ret_message)) {
+        return false;
+    }
+
+    if (trp_json_peek(&decoder->json) == '\0' && decoder->json.at >= decoder->json.end) {
+        return true;
+    }
+    if (trp_json_is_at_comment(decoder->json)) {
+        return trp_problem_set(decoder->problem, DECODE_COMMENT_TEXT);
+    }
+    return trp_problem_set(decoder->problem, "more text follows the message");
+}
+
 /* The caller has set the decoder's memory, problem and options. */
 static troupe_err_t decode_whole(decoder_t *decoder, const troupe_layout_t *layout, trp_view_t json, void *ret_message)
 {
     troupe_problem_t *problem = decoder->problem;
     trp_problem_clear(problem);
-    if (layout == nullptr || (json.data == nullptr && json.size > 0) || ret_message == nullptr) {
+    if (layout == nullptr || ret_message == nullptr) {
         return TROUPE_EINVAL;
     }
+    if (json.data == nullptr && json.size > 0) {
+        return TROUPE_EINVAL;
+    }
+
     const char *from = json.size > 0 ? (const char *)json.data : "";
     decoder->json = (trp_json_reader_t){.at = from, .end = from + json.size};
     decoder->err = TROUPE_EBODY;
-    bool is_good = trp_text_is_utf8(from, json.size) || trp_problem_set(problem, "not UTF-8");
-    is_good = is_good && decode_message(decoder, layout, ret_message);
-    if (is_good && (trp_json_peek(&decoder->json) != '\0' || decoder->json.at < decoder->json.end)) {
-        is_good = trp_problem_set(problem, trp_json_is_at_comment(decoder->json) ? DECODE_COMMENT_TEXT
-                                                                                 : "more text follows the message");
-    }
+
+    const bool is_good = decode_document(decoder, layout, ret_message);
     trp_problem_end(problem);
     return is_good ? TROUPE_OK : decoder->err;
 }
@@ -563,7 +652,10 @@ troupe_err_t trp_layout_read_request(const troupe_layout_t *layout, trp_view_t j
 {
     decoder_t decoder = {.memory = memory, .problem = problem, .extra = extra};
     TROUPE_TRY(decode_whole(&decoder, layout, json, ret_message));
-    return decoder.has_unknown ? TROUPE_EBODY : TROUPE_OK;
+    if (decoder.has_unknown) {
+        return TROUPE_EBODY;
+    }
+    return TROUPE_OK;
 }
 
 troupe_err_t troupe_layout_unpack_json(const troupe_layout_t *layout, const char *text, size_t size,

@@ -113,6 +113,11 @@ static bool encode_word_needs_escape(uint64_t word)
     return (borrows & ~word & TRP_UTF8_HIGH_BITS) != 0;
 }
 
+static TRP_ALWAYS_INLINE bool encode_is_plain(char byte)
+{
+    return (uint8_t)byte >= ' ' && byte != '"' && byte != '\\' && byte != 0x7f;
+}
+
 /* The number of bytes at the start that need no escape. */
 static inline size_t encode_plain_size(const char *text, size_t size)
 {
@@ -121,7 +126,7 @@ static inline size_t encode_plain_size(const char *text, size_t size)
         at += sizeof(uint64_t);
     }
 
-    while (at < size && (uint8_t)text[at] >= ' ' && text[at] != '"' && text[at] != '\\' && text[at] != 0x7f) {
+    while (at < size && encode_is_plain(text[at])) {
         at++;
     }
     return at;
@@ -195,7 +200,8 @@ static void encode_bytes(encode_t *encoder, const troupe_layout_type_t *type, tr
 
     encode_words(encoder, "<");
     for (size_t i = 0; i < bytes.size && i < ENCODE_BYTES_SIZE_MAX; i++) {
-        encode_put_slowly(encoder, text, trp_text_format(text, sizeof(text), i > 0 ? " %02x" : "%02x", data[i]));
+        const size_t size = trp_text_format(text, sizeof(text), i > 0 ? " %02x" : "%02x", data[i]);
+        encode_put_slowly(encoder, text, size);
     }
     encode_words(encoder, bytes.size > ENCODE_BYTES_SIZE_MAX ? " ...>" : ">");
 }
@@ -244,13 +250,15 @@ static void encode_enum(encode_t *encoder, const troupe_layout_type_t *type, con
 {
     uint32_t number = trp_value_u32(at);
     const troupe_layout_choice_t *choice = trp_enum_find(type->choices, number);
-    char text[16];
     encode_either(encoder, "\"", "");
 
     if (choice != nullptr) {
         encode_words(encoder, choice->name);
     } else {
-        encoder->is_invalid |= encoder->is_json && number != 0;
+        if (encoder->is_json && number != 0) {
+            encoder->is_invalid = true;
+        }
+        char text[16];
         (void)trp_text_format(text, sizeof(text), "?%" PRIu32, number);
         encode_put_slowly(encoder, text, strlen(text));
     }
@@ -305,14 +313,17 @@ static void encode_elements(encode_t *encoder, const troupe_layout_field_t *fiel
 {
     bool is_map = field->form == TROUPE_FORM_MAP;
     uint32_t len = trp_field_len(field, message);
-    uint32_t shown = encoder->is_json || len < ENCODE_ELEMENTS_MAX ? len : ENCODE_ELEMENTS_MAX;
     const char *element = trp_value_pointer(message + field->offset);
     if (encoder->is_json && (element == nullptr || !trp_field_check_len(field, len, nullptr))) {
         encoder->is_invalid = true;
         return;
     }
+
+    uint32_t shown = len;
     if (element == nullptr) {
         shown = 0; /* The short form shows an invalid message too. */
+    } else if (!encoder->is_json) {
+        shown = trp_min_u32(len, ENCODE_ELEMENTS_MAX);
     }
 
     encode_words(encoder, is_map ? "{" : "[");
@@ -435,9 +446,13 @@ troupe_err_t troupe_layout_pack_json(const troupe_layout_t *layout, const void *
 const char *troupe_layout_print(const troupe_layout_t *layout, const void *message, char *out, size_t capacity)
 {
     static const char dots[] = "...";
-    if (layout == nullptr || message == nullptr || out == nullptr || capacity == 0) {
+    if (layout == nullptr || message == nullptr) {
         return "";
     }
+    if (out == nullptr || capacity == 0) {
+        return "";
+    }
+
     encode_t encoder = {.out = out, .capacity = capacity - 1};
     encode_words(&encoder, layout->name);
     encode_message(&encoder, layout, message);
@@ -445,7 +460,8 @@ const char *troupe_layout_print(const troupe_layout_t *layout, const void *messa
     if (encoder.size < capacity) {
         out[encoder.size] = '\0';
     } else {
-        size_t end = capacity > sizeof(dots) ? capacity - sizeof(dots) : 0;
+        /* The dots must not split a UTF-8 character. */
+        size_t end = trp_sub_or_zero(capacity, sizeof(dots));
         while (end > 0 && (out[end] & 0xc0) == 0x80) {
             end -= 1;
         }

@@ -11,6 +11,7 @@
 #include "base/hash.h"
 #include "base/hash_table.h"
 #include "base/memory.h"
+#include "base/number.h"
 #include "contract/description.h"
 #include "contract/error_path.h"
 #include "contract/value.h"
@@ -126,8 +127,11 @@ static bool load_reserved(loader_t *loader, const uint16_t *from, uint32_t len, 
 static int load_compare(troupe_text_t text, const char *name)
 {
     size_t size = strlen(name);
-    int order = memcmp(text.data, name, text.size < size ? text.size : size);
-    return order != 0 ? order : (text.size > size) - (text.size < size);
+    const int order = memcmp(text.data, name, trp_min(text.size, size));
+    if (order != 0 || text.size == size) {
+        return order;
+    }
+    return text.size < size ? -1 : 1;
 }
 
 /* Binary search in an array of structs that begin with their name. UINT32_MAX: not found. */
@@ -173,6 +177,11 @@ constexpr uint32_t LOAD_ALIGN = 8;
 /* Nesting by value could make a struct grow exponentially. */
 constexpr size_t LOAD_STRUCT_SIZE_MAX = 64u * 1024u;
 
+static uint32_t load_align(uint32_t size)
+{
+    return (size + LOAD_ALIGN - 1) / LOAD_ALIGN * LOAD_ALIGN;
+}
+
 /* ---- types ----------------------------------------------------------------------------------- */
 
 static bool load_message(loader_t *loader, uint32_t index);
@@ -187,10 +196,16 @@ static bool load_type(loader_t *loader, const trp_description_type_t *from, trou
     if (!is_message && from->kind != TROUPE_VALUE_ENUM) {
         return true;
     }
-    to->message = is_message ? load_find_message(loader, from->name) : nullptr;
-    to->choices = is_message ? nullptr : load_find_enum(loader, from->name);
-    return to->message != nullptr || to->choices != nullptr ||
-           trp_problem_set(loader->problem, "a type that is not described");
+
+    if (is_message) {
+        to->message = load_find_message(loader, from->name);
+    } else {
+        to->choices = load_find_enum(loader, from->name);
+    }
+    if (to->message == nullptr && to->choices == nullptr) {
+        return trp_problem_set(loader->problem, "a type that is not described");
+    }
+    return true;
 }
 
 /* The size of a value in a struct. Lays out a message first if necessary. */
@@ -203,7 +218,8 @@ static bool load_size(loader_t *loader, const troupe_layout_type_t *type, uint32
         }
         size = type->message->size;
     }
-    *ret_size = (size + LOAD_ALIGN - 1) / LOAD_ALIGN * LOAD_ALIGN;
+
+    *ret_size = load_align(size);
     return true;
 }
 
@@ -227,9 +243,12 @@ static bool load_key(loader_t *loader, const trp_description_field_t *from, trou
     if (key == nullptr || !load_type(loader, from->key, key)) {
         return false;
     }
-    return trp_value_is_signed(key->value) || trp_value_is_unsigned(key->value) || key->value == TROUPE_VALUE_TEXT ||
-           key->value == TROUPE_VALUE_ENUM ||
-           trp_problem_set(loader->problem, "a key of the kind %s", trp_value_kinds[key->value].name);
+
+    const bool is_integer = trp_value_is_signed(key->value) || trp_value_is_unsigned(key->value);
+    if (!is_integer && key->value != TROUPE_VALUE_TEXT && key->value != TROUPE_VALUE_ENUM) {
+        return trp_problem_set(loader->problem, "a key of the kind %s", trp_value_kinds[key->value].name);
+    }
+    return true;
 }
 
 /* Assigns the field's offsets. The target of a pointer is laid out later, because it may be this message. */
@@ -245,8 +264,15 @@ static bool load_offsets(loader_t *loader, troupe_layout_t *layout, troupe_layou
     }
 
     field->offset = load_place(layout, size);
-    field->side_offset = field->form != TROUPE_FORM_PLAIN ? load_place(layout, LOAD_ALIGN) : 0;
-    return layout->size <= LOAD_STRUCT_SIZE_MAX || trp_problem_set(loader->problem, "too large a message");
+    field->side_offset = 0;
+    if (field->form != TROUPE_FORM_PLAIN) {
+        field->side_offset = load_place(layout, LOAD_ALIGN);
+    }
+
+    if (layout->size > LOAD_STRUCT_SIZE_MAX) {
+        return trp_problem_set(loader->problem, "too large a message");
+    }
+    return true;
 }
 
 static bool load_field(loader_t *loader, const trp_description_field_t *from, troupe_layout_t *layout,
@@ -255,32 +281,45 @@ static bool load_field(loader_t *loader, const trp_description_field_t *from, tr
     to->number = from->number;
     to->form = (uint8_t)from->form;
     to->len_max = from->len_max;
-    to->has_default = from->form == TROUPE_FORM_PLAIN &&
-                      (from->has_unsigned_value || from->has_signed_value || from->has_real || from->has_text);
+    const bool has_number = from->has_unsigned_value || from->has_signed_value || from->has_real;
+    to->has_default = from->form == TROUPE_FORM_PLAIN && (has_number || from->has_text);
+
     if (from->form == 0) {
         return trp_problem_set(loader->problem, "a form that only newer versions know");
     }
-    return load_type(loader, &from->type, &to->type) && (from->form != TROUPE_FORM_MAP || load_key(loader, from, to)) &&
-           load_offsets(loader, layout, to);
+    if (!load_type(loader, &from->type, &to->type)) {
+        return false;
+    }
+    if (from->form == TROUPE_FORM_MAP && !load_key(loader, from, to)) {
+        return false;
+    }
+    return load_offsets(loader, layout, to);
 }
 
 /* ---- defaults -------------------------------------------------------------------------------- */
 
+static bool load_default_fits(const trp_description_field_t *from, const troupe_layout_type_t *type)
+{
+    const trp_value_kind_t *kind = &trp_value_kinds[type->value];
+    if (trp_value_is_signed(type->value)) {
+        return from->has_signed_value && from->signed_value >= kind->min && from->signed_value <= (int64_t)kind->max;
+    }
+    if (!from->has_unsigned_value || from->unsigned_value > kind->max) {
+        return false;
+    }
+    return type->value != TROUPE_VALUE_ENUM || trp_enum_find(type->choices, from->unsigned_value) != nullptr;
+}
+
 static bool load_default_integer(const loader_t *loader, const trp_description_field_t *from,
                                  const troupe_layout_field_t *field, char *at)
 {
-    const trp_value_kind_t *kind = &trp_value_kinds[field->type.value];
-    bool is_signed = trp_value_is_signed(field->type.value);
-    bool fits = is_signed ? from->has_signed_value && from->signed_value >= kind->min &&
-                                from->signed_value <= (int64_t)kind->max
-                          : from->has_unsigned_value && from->unsigned_value <= kind->max;
-    if (field->type.value == TROUPE_VALUE_ENUM) {
-        fits = fits && trp_enum_find(field->type.choices, from->unsigned_value) != nullptr;
-    }
-    if (!fits) {
+    if (!load_default_fits(from, &field->type)) {
         return trp_problem_set(loader->problem, "a default that does not fit");
     }
-    trp_value_set_integer(field->type.value, at, is_signed ? (uint64_t)from->signed_value : from->unsigned_value);
+
+    const bool is_signed = trp_value_is_signed(field->type.value);
+    const uint64_t number = is_signed ? (uint64_t)from->signed_value : from->unsigned_value;
+    trp_value_set_integer(field->type.value, at, number);
     return true;
 }
 
@@ -349,7 +388,9 @@ static bool load_fields(loader_t *loader, const trp_description_layout_t *from, 
     to->fields = fields;
     loader->fields[to - loader->messages] = fields;
     to->field_len = from->fields_len;
-    to->size += from->fields_len == 0 ? LOAD_ALIGN : 0;
+    if (from->fields_len == 0) {
+        to->size += LOAD_ALIGN;
+    }
     return fields != nullptr &&
            load_unique(loader, fields, from->fields_len, sizeof(*fields), offsetof(troupe_layout_field_t, name)) &&
            load_defaults(loader, from, to);
@@ -392,12 +433,11 @@ static void load_elements(troupe_layout_field_t *fields, uint32_t len)
         uint32_t size = type->message != nullptr ? type->message->size : trp_value_kinds[type->value].size;
         if (field->form == TROUPE_FORM_MAP) {
             uint32_t key = trp_value_kinds[field->key->value].size;
-            field->value_offset = (key + LOAD_ALIGN - 1) / LOAD_ALIGN * LOAD_ALIGN;
+            field->value_offset = load_align(key);
         }
 
         if (field->form == TROUPE_FORM_LIST || field->form == TROUPE_FORM_MAP) {
-            size = (size + LOAD_ALIGN - 1) / LOAD_ALIGN * LOAD_ALIGN;
-            field->element_size = field->value_offset + size;
+            field->element_size = field->value_offset + load_align(size);
         }
     }
 }
@@ -495,8 +535,13 @@ static bool load_messages(loader_t *loader, troupe_contract_t *contract)
     loader->messages = load_take(loader, len, sizeof(*loader->messages));
     loader->states = load_take(loader, len, sizeof(*loader->states));
     loader->fields = load_take(loader, len, sizeof(*loader->fields));
-    if (messages == nullptr || loader->messages == nullptr || loader->states == nullptr || loader->fields == nullptr ||
-        !load_names(loader, loader->from->messages, sizeof(*loader->from->messages), len, loader->messages,
+    if (messages == nullptr || loader->messages == nullptr) {
+        return false;
+    }
+    if (loader->states == nullptr || loader->fields == nullptr) {
+        return false;
+    }
+    if (!load_names(loader, loader->from->messages, sizeof(*loader->from->messages), len, loader->messages,
                     sizeof(*loader->messages))) {
         return false;
     }
@@ -515,8 +560,16 @@ static bool load_messages(loader_t *loader, troupe_contract_t *contract)
 /* Resolves a method's message by name. Sets NULL if `has_name` is false. */
 static bool load_named(loader_t *loader, bool has_name, troupe_text_t name, const troupe_layout_t **ret_message)
 {
-    *ret_message = has_name ? load_find_message(loader, name) : nullptr;
-    return !has_name || *ret_message != nullptr || trp_problem_set(loader->problem, "a message that is not described");
+    *ret_message = nullptr;
+    if (!has_name) {
+        return true;
+    }
+
+    *ret_message = load_find_message(loader, name);
+    if (*ret_message == nullptr) {
+        return trp_problem_set(loader->problem, "a message that is not described");
+    }
+    return true;
 }
 
 static bool load_errors(loader_t *loader, const trp_description_method_t *from, troupe_method_t *to)
@@ -539,12 +592,28 @@ static bool load_method(loader_t *loader, const trp_description_method_t *from, 
 {
     to->number = from->number;
     to->name = load_name(loader, from->name);
-    to->flags = (from->oneway ? TROUPE_METHOD_ONEWAY : 0) | (from->idempotent ? TROUPE_METHOD_IDEMPOTENT : 0) |
-                (from->stream ? TROUPE_METHOD_STREAM : 0);
     to->deadline_ms = from->deadline_ms;
-    to->permission = from->has_permission ? load_text(loader, from->permission) : nullptr;
-    return to->name != nullptr && (to->permission != nullptr || !from->has_permission) &&
-           load_named(loader, from->has_request, from->request, &to->request) &&
+
+    to->flags = 0;
+    if (from->oneway) {
+        to->flags |= TROUPE_METHOD_ONEWAY;
+    }
+    if (from->idempotent) {
+        to->flags |= TROUPE_METHOD_IDEMPOTENT;
+    }
+    if (from->stream) {
+        to->flags |= TROUPE_METHOD_STREAM;
+    }
+
+    to->permission = nullptr;
+    if (from->has_permission) {
+        to->permission = load_text(loader, from->permission);
+    }
+    if (to->name == nullptr || (from->has_permission && to->permission == nullptr)) {
+        return false;
+    }
+
+    return load_named(loader, from->has_request, from->request, &to->request) &&
            load_named(loader, from->has_reply, from->reply, &to->reply) && load_errors(loader, from, to);
 }
 
@@ -591,6 +660,15 @@ static bool load_services(loader_t *loader, troupe_contract_t *contract)
 
 /* ---- loading ----------------------------------------------------------------------------- */
 
+static bool load_tables(loader_t *loader, troupe_contract_t *contract)
+{
+    contract->name = load_name(loader, loader->from->name);
+    if (contract->name == nullptr) {
+        return false;
+    }
+    return load_enums(loader) && load_messages(loader, contract) && load_services(loader, contract);
+}
+
 /* Unpacks the description into a temporary arena, and builds the tables. */
 static troupe_err_t load_from(const void *description, size_t size, load_contract_t *loaded, troupe_problem_t *problem)
 {
@@ -599,10 +677,9 @@ static troupe_err_t load_from(const void *description, size_t size, load_contrac
     troupe_err_t err = troupe_layout_unpack(&trp_description_message, description, size, &memory, &from, problem);
     if (err == TROUPE_OK) {
         loader_t loader = {.memory = &loaded->memory, .from = &from, .err = TROUPE_EBODY, .problem = problem};
-        loaded->contract.name = load_name(&loader, from.name);
-        bool is_good = loaded->contract.name != nullptr && load_enums(&loader) &&
-                       load_messages(&loader, &loaded->contract) && load_services(&loader, &loaded->contract);
-        err = is_good ? TROUPE_OK : loader.err;
+        if (!load_tables(&loader, &loaded->contract)) {
+            err = loader.err;
+        }
         trp_problem_end(problem);
     }
 
@@ -643,11 +720,12 @@ static troupe_err_t load_describe(troupe_contract_t part, const char *name, trou
 {
     char declaring[LOAD_NAME_SIZE] = "";
     const char *dot = strrchr(name, '.');
-    void *data = nullptr;
-    size_t size = 0;
     if (dot != nullptr && (size_t)(dot - name) < sizeof(declaring)) {
         part.name = memcpy(declaring, name, (size_t)(dot - name));
     }
+
+    void *data = nullptr;
+    size_t size = 0;
     troupe_err_t err = troupe_contract_describe(&part, nullptr, 0, &size);
     if (err == TROUPE_OK) {
         err = troupe_memory_take(memory, size, &data);
@@ -684,7 +762,10 @@ static troupe_err_t load_set_hashes(load_contract_t *loaded)
             .name = all->name, .messages = &all->messages[i], .message_len = 1, .service_len = 0, .services = nullptr};
         troupe_memory_t scratch = TROUPE_MEMORY_INIT(nullptr, 0, LOAD_DESCRIBED_SIZE_MAX);
         err = load_describe(part, layout->name, &scratch, &text);
-        layout->hash = err == TROUPE_OK ? troupe_description_hash(text.data, text.size) : 0;
+        layout->hash = 0;
+        if (err == TROUPE_OK) {
+            layout->hash = troupe_description_hash(text.data, text.size);
+        }
         total += text.size;
         troupe_memory_free(&scratch);
     }

@@ -27,7 +27,10 @@ const uint8_t *trp_msgpack_read_rare(const uint8_t *at, const uint8_t *end, trp_
     uint8_t padded[1 + sizeof(uint64_t)] = {0};
     memcpy(padded, at, left);
     const uint8_t *next = trp_msgpack_read_integer(padded, padded + sizeof(padded), ret_integer);
-    return next != nullptr && (size_t)(next - padded) <= left ? at + (next - padded) : nullptr;
+    if (next == nullptr || (size_t)(next - padded) > left) {
+        return nullptr;
+    }
+    return at + (next - padded);
 }
 
 /* Reads an integer as a double, unless it could lose precision. */
@@ -69,10 +72,11 @@ const uint8_t *trp_msgpack_read_real(const uint8_t *at, const uint8_t *end, doub
 /* Reads the big-endian number of `width` bytes after the type byte. */
 static const uint8_t *msgpack_read_behind(const uint8_t *at, const uint8_t *end, size_t width, uint64_t *ret_number)
 {
-    uint64_t number = 0;
     if ((size_t)(end - at) <= width) {
         return nullptr;
     }
+
+    uint64_t number = 0;
     for (size_t i = 1; i <= width; i++) {
         number = number << 8 | at[i];
     }
@@ -97,7 +101,8 @@ static const uint8_t *msgpack_read_len(const uint8_t *at, const uint8_t *end, ui
     if (*at != head16 && *at != head16 + 1) {
         return nullptr;
     }
-    return msgpack_read_behind(at, end, *at == head16 ? 2 : 4, ret_len);
+    const size_t width = *at == head16 ? 2 : 4;
+    return msgpack_read_behind(at, end, width, ret_len);
 }
 
 const uint8_t *trp_msgpack_read_map(const uint8_t *at, const uint8_t *end, uint32_t *ret_len)
@@ -105,7 +110,10 @@ const uint8_t *trp_msgpack_read_map(const uint8_t *at, const uint8_t *end, uint3
     uint64_t len = 0;
     const uint8_t *next = msgpack_read_len(at, end, 0x80, 0xde, &len);
     *ret_len = (uint32_t)len;
-    return next != nullptr && 2 * len <= (size_t)(end - next) ? next : nullptr;
+    if (next == nullptr || 2 * len > (size_t)(end - next)) {
+        return nullptr;
+    }
+    return next;
 }
 
 const uint8_t *trp_msgpack_read_list(const uint8_t *at, const uint8_t *end, uint32_t *ret_len)
@@ -113,7 +121,10 @@ const uint8_t *trp_msgpack_read_list(const uint8_t *at, const uint8_t *end, uint
     uint64_t len = 0;
     const uint8_t *next = msgpack_read_len(at, end, 0x90, 0xdc, &len);
     *ret_len = (uint32_t)len;
-    return next != nullptr && len <= (size_t)(end - next) ? next : nullptr;
+    if (next == nullptr || len > (size_t)(end - next)) {
+        return nullptr;
+    }
+    return next;
 }
 
 /* Reads a sized block. The size has 1, 2 or 4 bytes for the types `head8`, `head8` + 1 and `head8` + 2. */
@@ -148,7 +159,10 @@ const uint8_t *trp_msgpack_read_long_text(const uint8_t *at, const uint8_t *end,
 const uint8_t *trp_msgpack_skip(const uint8_t *at, const uint8_t *end)
 {
     trp_view_t rest = trp_view_make(at, (size_t)(end - at));
-    return trp_unpack_skip(&rest) ? end - rest.size : nullptr;
+    if (!trp_unpack_skip(&rest)) {
+        return nullptr;
+    }
+    return end - rest.size;
 }
 
 const char *trp_msgpack_type_name(const uint8_t *at, const uint8_t *end)
@@ -162,9 +176,14 @@ const char *trp_msgpack_type_name(const uint8_t *at, const uint8_t *end)
         {0xc9, "ext"},        {0xcb, "float"},    {0xd3, "an integer"}, {0xd8, "ext"},
         {0xdb, "text"},       {0xdd, "a list"},   {0xdf, "a map"},      {0xff, "an integer"},
     };
+
+    if (at == end) {
+        return "nothing";
+    }
+
     size_t i = 0;
-    while (at != end && *at > ranges[i].last) {
+    while (*at > ranges[i].last) {
         i++;
     }
-    return at != end ? ranges[i].name : "nothing";
+    return ranges[i].name;
 }

@@ -48,7 +48,10 @@ static inline uint8_t *trp_msgpack_reserve(trp_msgpack_writer_t *writer, uint8_t
 /* Commits `size` bytes of the reserved space, and returns the new cursor. */
 static inline uint8_t *trp_msgpack_commit(trp_msgpack_writer_t *writer, uint8_t *at, const uint8_t *out, size_t size)
 {
-    return TRP_LIKELY(out != writer->spare) ? at + size : trp_msgpack_raw(writer, at, out, size);
+    if (TRP_LIKELY(out != writer->spare)) {
+        return at + size;
+    }
+    return trp_msgpack_raw(writer, at, out, size);
 }
 
 /* ---- writing to reserved space ----------------------------------------------------------- */
@@ -119,7 +122,9 @@ static inline size_t trp_msgpack_len(uint8_t *out, uint8_t fix, uint8_t head16, 
         out[0] = (uint8_t)(fix | len);
         return 1;
     }
-    return trp_msgpack_wide(out, (uint8_t)(head16 - 1), len, len > UINT16_MAX ? 2 : 1);
+
+    const unsigned width = len > UINT16_MAX ? 2 : 1;
+    return trp_msgpack_wide(out, (uint8_t)(head16 - 1), len, width);
 }
 
 static inline size_t trp_msgpack_map(uint8_t *out, uint32_t len)

@@ -10,6 +10,7 @@
 
 #include "base/assert.h"
 #include "base/attr.h"
+#include "base/number.h"
 #include "contract/float_text.h"
 
 constexpr uint32_t IDL_KIB = 1024;
@@ -48,8 +49,16 @@ static void put_number(idl_t *source, const char *before, uint64_t number, const
 /* Returns "bank" for "bank.account". */
 static troupe_text_t contract_of(troupe_text_t name)
 {
-    const char *dot = name.size > 0 ? memchr(name.data, '.', name.size) : nullptr;
-    return (troupe_text_t){.data = name.data, .size = dot != nullptr ? (size_t)(dot - name.data) : 0};
+    troupe_text_t contract = {.data = name.data, .size = 0};
+    if (name.size == 0) {
+        return contract;
+    }
+
+    const char *dot = memchr(name.data, '.', name.size);
+    if (dot != nullptr) {
+        contract.size = (size_t)(dot - name.data);
+    }
+    return contract;
 }
 
 static bool is_own(const idl_t *source, troupe_text_t name)
@@ -81,7 +90,9 @@ static void put_size(idl_t *source, uint32_t size)
 static void put_reserved(idl_t *source, const uint16_t *numbers, uint32_t len)
 {
     for (uint32_t i = 0; i < len; i++) {
-        put_number(source, i == 0 ? "    reserved " : ", ", numbers[i], i + 1 == len ? ";\n" : "");
+        const char *before = i == 0 ? "    reserved " : ", ";
+        const char *after = i + 1 == len ? ";\n" : "";
+        put_number(source, before, numbers[i], after);
     }
 }
 
@@ -134,8 +145,8 @@ static void put_string(idl_t *source, troupe_text_t text)
     put(source, "\"");
 
     for (size_t i = 0; i < text.size; i++) {
-        const char *special = text.data[i] != '\0' ? strchr(bytes, text.data[i]) : nullptr;
-        if (special != nullptr) {
+        const char *special = strchr(bytes, text.data[i]);
+        if (special != nullptr && text.data[i] != '\0') {
             put(source, "\\");
             put_text(source, (troupe_text_t){.data = letters + (special - bytes), .size = 1});
         } else {
@@ -163,12 +174,16 @@ static void put_choice(idl_t *source, troupe_text_t name, uint64_t number)
 
 static void put_default(idl_t *source, const trp_description_field_t *field)
 {
-    char real[TRP_FLOAT_TEXT_SIZE];
-    bool is_there = field->has_unsigned_value || field->has_signed_value || field->has_real || field->has_text;
-    put(source, is_there ? " = " : "");
+    const bool has_number = field->has_unsigned_value || field->has_signed_value || field->has_real;
+    if (!has_number && !field->has_text) {
+        return;
+    }
+
+    put(source, " = ");
     if (field->has_text) {
         put_string(source, field->text);
     } else if (field->has_real) {
+        char real[TRP_FLOAT_TEXT_SIZE];
         (void)trp_float_text_format(field->real, field->type.kind == TROUPE_VALUE_F32, real);
         put(source, real);
     } else if (field->has_signed_value && source->error == TROUPE_OK) {
@@ -202,17 +217,24 @@ static void write_enum(idl_t *source, const trp_description_choices_t *choices)
 
 static void write_message(idl_t *source, const trp_description_layout_t *layout)
 {
-    put(source, layout->has_error ? "\nerror " : "\nmessage ");
     if (layout->has_error) {
+        put(source, "\nerror ");
         put_number(source, "", layout->error, " ");
+    } else {
+        put(source, "\nmessage ");
     }
 
     put_name(source, layout->name);
     if (layout->has_size_max && layout->size_max != TROUPE_BODY_SIZE_MAX) {
         put_size(source, layout->size_max);
     }
-    bool is_empty = layout->fields_len == 0 && layout->reserved_len == 0;
-    put(source, is_empty ? " {}\n" : " {\n");
+
+    if (layout->fields_len == 0 && layout->reserved_len == 0) {
+        put(source, " {}\n");
+        return;
+    }
+
+    put(source, " {\n");
     for (uint32_t i = 0; i < layout->fields_len; i++) {
         const trp_description_field_t *field = &layout->fields[i];
         put_number(source, "    ", field->number, " ");
@@ -224,7 +246,7 @@ static void write_message(idl_t *source, const trp_description_layout_t *layout)
     }
 
     put_reserved(source, layout->reserved, layout->reserved_len);
-    put(source, is_empty ? "" : "}\n");
+    put(source, "}\n");
 }
 
 static void put_deadline(idl_t *source, uint32_t ms)
@@ -261,7 +283,10 @@ static void write_method(idl_t *source, const trp_description_method_t *method)
     if (method->has_deadline_ms) {
         put_deadline(source, method->deadline_ms);
     }
-    put(source, method->idempotent ? " idempotent" : "");
+
+    if (method->idempotent) {
+        put(source, " idempotent");
+    }
     if (method->has_permission) {
         put(source, " permit ");
         put_string(source, method->permission);
@@ -289,15 +314,24 @@ static void write_service(idl_t *source, const trp_description_service_t *servic
 /* Below 0: `a` comes first. */
 static int text_order(troupe_text_t a, troupe_text_t b)
 {
-    size_t size = a.size < b.size ? a.size : b.size;
-    int order = size > 0 ? memcmp(a.data, b.data, size) : 0;
-    return order != 0 ? order : (a.size > b.size) - (a.size < b.size);
+    const size_t size = trp_min(a.size, b.size);
+    int order = 0;
+    if (size > 0) {
+        order = memcmp(a.data, b.data, size);
+    }
+
+    if (order != 0 || a.size == b.size) {
+        return order;
+    }
+    return a.size < b.size ? -1 : 1;
 }
 
 static troupe_text_t declaration_name(const trp_description_t *description, uint32_t i)
 {
-    return i < description->enums_len ? description->enums[i].name
-                                      : description->messages[i - description->enums_len].name;
+    if (i < description->enums_len) {
+        return description->enums[i].name;
+    }
+    return description->messages[i - description->enums_len].name;
 }
 
 /* The next contract after `last`, by name, that has declarations in the description; empty at the end. */

@@ -37,13 +37,18 @@ const trp_value_kind_t trp_value_kinds[TROUPE_VALUE_MESSAGE + 1] = {
 
 bool trp_field_check_missing(const troupe_layout_field_t *field, troupe_problem_t *problem)
 {
-    return field->form != TROUPE_FORM_PLAIN || field->has_default || trp_problem_set(problem, "missing");
+    if (field->form == TROUPE_FORM_PLAIN && !field->has_default) {
+        return trp_problem_set(problem, "missing");
+    }
+    return true;
 }
 
 bool trp_field_check_len(const troupe_layout_field_t *field, uint32_t len, troupe_problem_t *problem)
 {
-    return field->len_max == 0 || len <= field->len_max ||
-           trp_problem_set(problem, "%" PRIu32 " elements, at most %" PRIu32, len, field->len_max);
+    if (field->len_max != 0 && len > field->len_max) {
+        return trp_problem_set(problem, "%" PRIu32 " elements, at most %" PRIu32, len, field->len_max);
+    }
+    return true;
 }
 
 bool trp_layout_check_size(const troupe_layout_t *layout, size_t size, troupe_problem_t *problem)

@@ -156,7 +156,10 @@ static inline const char *trp_field_at(const troupe_layout_field_t *field, const
 {
     const char *at = message + field->offset;
     bool is_pointer = field->form == TROUPE_FORM_OPTIONAL && field->type.value == TROUPE_VALUE_MESSAGE;
-    return is_pointer ? trp_value_pointer(at) : at;
+    if (is_pointer) {
+        return trp_value_pointer(at);
+    }
+    return at;
 }
 
 static inline void trp_field_set_elements(const troupe_layout_field_t *field, char *message, const void *elements,
