@@ -41,6 +41,7 @@ static void jobs_write_result(const troupe_job_result_t *result, void *context)
     jobs_wait_t *wait = context;
     trp_json_t *json = &wait->session->json;
     wait->is_answered = true;
+
     trp_admin_reply_begin(wait->session);
     trp_json_text(json, "state", troupe_job_state_name(result->state));
     if (result->value != nullptr) {
@@ -57,10 +58,12 @@ static troupe_err_t jobs_result(trp_admin_session_t *session, const trp_admin_re
     const uint64_t until_ns = trp_clock_now() + trp_clock_from_ms(request->wait_ms);
     jobs_wait_t wait = {.session = session};
     troupe_err_t err = TROUPE_OK;
+
     do {
         if (trp_admin_is_deserted(session)) {
             return TROUPE_ECANCELED;
         }
+
         wait.is_answered = false;
         err = troupe_job_wait(&session->node->base, &job, (uint32_t)trp_min(JOBS_LOOK_MS, trp_clock_left_ms(until_ns)),
                               jobs_write_result, &wait);
@@ -85,6 +88,7 @@ static troupe_err_t jobs_schedule(trp_admin_session_t *session, const trp_admin_
     if (request->order_key.size > TROUPE_ENTRY_KEY_SIZE_MAX) {
         return jobs_explain(problem, TROUPE_EINVAL, "a key has at most 255 bytes");
     }
+
     const troupe_schedule_options_t options = {.topic = topic,
                                                .name = request->schedule,
                                                .at_ms = request->at_ms,
@@ -104,6 +108,7 @@ static troupe_err_t jobs_schedule(trp_admin_session_t *session, const trp_admin_
                             "have run once in the last hour");
     }
     TROUPE_TRY(err);
+
     trp_admin_reply_begin(session);
     trp_json_u64(&session->json, "next_ms", next_ms);
     return trp_admin_reply_send(session, false);
@@ -116,6 +121,7 @@ static troupe_err_t jobs_send_schedule(const troupe_schedule_t *schedule, void *
     trp_admin_reply_begin(session);
     trp_json_array_begin(json, "schedules");
     trp_json_object_begin(json, nullptr);
+
     trp_json_bytes(json, "name", schedule->name.data, schedule->name.size);
     trp_json_u64(json, "at_ms", schedule->at_ms);
     trp_json_u64(json, "delay_ms", schedule->delay_ms);
@@ -126,6 +132,7 @@ static troupe_err_t jobs_send_schedule(const troupe_schedule_t *schedule, void *
     trp_json_u64(json, "last_ms", schedule->last_ms);
     trp_json_u64(json, "skipped", schedule->skipped);
     jobs_write_body(session, schedule->entry);
+
     trp_json_object_end(json);
     trp_json_array_end(json);
     return trp_admin_reply_send(session, true);
@@ -135,6 +142,7 @@ static troupe_err_t jobs_list(trp_admin_session_t *session, const trp_admin_requ
 {
     session->is_patient = true;
     TROUPE_TRY(troupe_schedule_list(&session->node->base, topic, request->timeout_ms, jobs_send_schedule, session));
+
     trp_admin_reply_begin(session);
     trp_json_array_begin(&session->json, "schedules");
     trp_json_array_end(&session->json);
@@ -150,6 +158,7 @@ static troupe_err_t jobs_cancel(trp_admin_session_t *session, const trp_admin_re
         return jobs_explain(problem, err, "no such schedule; see `troupe durable TOPIC schedules`");
     }
     TROUPE_TRY(err);
+
     trp_admin_reply_begin(session);
     return trp_admin_reply_send(session, false);
 }

@@ -55,6 +55,7 @@ troupe_err_t trp_entity_module_send(trp_admin_session_t *session, const trp_admi
     } else if (!trp_admin_is_over(err)) {
         err = trp_admin_pass_refusal(session, err, &refusal);
     }
+
     troupe_letter_free(&reply);
     return err;
 }

@@ -14,6 +14,7 @@ troupe_err_t troupe_inbox_entity_tell_with_headers(troupe_inbox_t *inbox, troupe
     uint8_t buffer[TROUPE_PUBLISH_HEADERS_SIZE_MAX];
     trp_view_t encoded;
     const trp_typed_body_t typed = {.type = type, .data = body, .size = size};
+
     const troupe_err_t err = trp_publish_headers_encode(headers.items, headers.len, buffer, &encoded);
     return err == TROUPE_OK ? trp_inbox_entity_tell(inbox, to, &typed, encoded, timeout_ms)
                             : trp_refusal_of_rule(TRP_CALLER(inbox), err, TRP_PUBLISH_HEADERS_RULE);
@@ -37,6 +38,7 @@ troupe_err_t troupe_inbox_entity_ask_begin(troupe_inbox_t *inbox, troupe_entity_
     trp_view_t encoded;
     options = TRP_SIZED_READ_OPTIONAL(options);
     TRP_REFUSE_IF(inbox, options == nullptr, TRP_RULE_SIZED(options));
+
     const trp_typed_body_t typed = {.type = type, .data = body, .size = size};
     const troupe_err_t err = trp_publish_headers_encode(options->headers, options->headers_len, buffer, &encoded);
     return err == TROUPE_OK ? trp_inbox_entity_ask_begin(inbox, to, &typed, encoded, options)

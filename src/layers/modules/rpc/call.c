@@ -34,6 +34,7 @@ static void search_visit(void *user, const troupe_service_info_t *info)
         search->rank = rank;
         search->servant = info->servant;
     }
+
     if (search->names_len < CALL_NAMES_MAX) {
         trp_text_copy(search->names[search->names_len], TRP_DYNAMIC_NAME_SIZE, info->name);
         search->names_len++;
@@ -64,6 +65,7 @@ static troupe_err_t call_search(trp_node_t *node, const char *name, troupe_ref_t
     if (search == nullptr) {
         return TROUPE_ENOMEM;
     }
+
     search->name = name;
     search->near = node->uid;
     troupe_services(&node->base, search_visit, search);
@@ -73,6 +75,7 @@ static troupe_err_t call_search(trp_node_t *node, const char *name, troupe_ref_t
     } else {
         search_explain(search, ret_text);
     }
+
     trp_free(search);
     return err;
 }
@@ -123,16 +126,19 @@ static troupe_err_t call_finish(trp_admin_session_t *session, const trp_dynamic_
     if (end->error == TROUPE_ECANCELED && trp_admin_is_deserted(session)) {
         return TROUPE_ECANCELED;
     }
+
     trp_admin_reply_begin(session);
     trp_json_text(json, "error", troupe_err_name(end->error));
     if (end->error != TROUPE_OK) {
         trp_json_text(json, "text", end->text);
         trp_json_bool(json, "begun", end->is_begun);
     }
+
     if (end->raised != nullptr) {
         trp_json_text(json, "raised", end->raised);
         trp_json_bytes(json, "data", end->data.data, end->data.size);
     }
+
     return trp_admin_reply_send(session, false);
 }
 
@@ -160,10 +166,12 @@ static troupe_err_t call_run(trp_admin_session_t *session, const trp_admin_reque
     if (!trp_admin_read_headers(request->headers.items, request->headers.len, headers)) {
         return trp_admin_refuse(session, TROUPE_EINVAL, "headers are NAME=VALUE, and there are 32 at most");
     }
+
     call.where.principal = request->principal;
     call.options.key = (troupe_text_t){.data = (const char *)request->key.data, .size = request->key.size};
     call.options.headers = headers;
     call.options.header_len = request->headers.len;
+
     if (request->servant != nullptr) {
         troupe_err_t err =
             trp_admin_resolve(session, request->servant, trp_clock_left_ms(deadline_ns), &call.where.servant);
@@ -194,6 +202,7 @@ troupe_err_t trp_admin_call(trp_admin_session_t *session, const trp_admin_reques
     if (err != TROUPE_OK) {
         return trp_admin_refuse(session, err, text[0] != '\0' ? text : nullptr);
     }
+
     err = call_run(session, request, deadline, &service, method);
     trp_dynamic_service_fini(&service);
     return err;

@@ -85,6 +85,7 @@ static bool setting_reaches(const trp_service_setting_t *setting, const trp_clie
     case CLIENT_ANY:
         break;
     }
+
     return true;
 }
 
@@ -126,6 +127,7 @@ const trp_service_setting_t *trp_service_setting_apply(const trp_service_setting
         trp_text_copy(ret_problem, TRP_OPTION_PROBLEM_SIZE, "is no whole number above 0");
         return nullptr;
     }
+
     return setting;
 }
 
@@ -180,9 +182,11 @@ static troupe_err_t clients_add(clients_job_t *job, const char *name, const char
                                     : "an address is troupe+tcp://host:port, "
                                       "troupe+tls://host:port or the word cluster");
     }
+
     if (trp_client_find(job->clients.items, job->clients.len, name) != nullptr) {
         return clients_complain(job, name, "is given twice; remove one");
     }
+
     job->clients.items[job->clients.len++] = client;
     return TROUPE_OK;
 }
@@ -252,6 +256,7 @@ troupe_err_t trp_clients_read(const troupe_string_list_t *pairs, trp_arena_t *ar
     TROUPE_TRY(clients_go(&job, false));
     TROUPE_TRY(clients_go(&job, true));
     TROUPE_TRY(clients_check(&job));
+
     *ret_clients = job.clients;
     return TROUPE_OK;
 }

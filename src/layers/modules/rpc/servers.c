@@ -56,6 +56,7 @@ static troupe_err_t rpc_servers_set_instances(rpc_servers_job_t *job, const char
             return TROUPE_OK;
         }
     }
+
     return trp_config_complain(job->config, &job->place,
                                RPC_SERVERS_KEY ": %s: \"%s\" is no way to have instances; give single, "
                                                "call, caller or key",
@@ -107,10 +108,12 @@ static troupe_err_t rpc_servers_take(rpc_servers_job_t *job, const char *pair)
 {
     char name[RPC_SERVERS_NAME_SIZE];
     const char *value = trp_option_split(pair, name, sizeof(name));
+
     rpc_servers_t *rpc_servers = rpc_servers_find(job, name);
     if (rpc_servers != nullptr) {
         return rpc_servers_set_instances(job, name, value, rpc_servers);
     }
+
     char *setting = strrchr(name, '.');
     if (setting != nullptr) {
         *setting = '\0';
@@ -120,6 +123,7 @@ static troupe_err_t rpc_servers_take(rpc_servers_job_t *job, const char *pair)
         }
         *setting = '.';
     }
+
     return rpc_servers_complain_name(job, name);
 }
 
@@ -151,6 +155,7 @@ static bool rpc_servers_has_word(const char *text, const char *word)
         text += here;
         text += strspn(text, " ");
     }
+
     return false;
 }
 
@@ -166,6 +171,7 @@ static bool rpc_servers_permits(void *context, troupe_text_t principal, const ch
             return true;
         }
     }
+
     return false;
 }
 
@@ -176,6 +182,7 @@ static troupe_err_t rpc_servers_read(rpc_servers_job_t *job)
 {
     troupe_config_t *config = job->config;
     const troupe_string_list_t *wanted = &config->values.serve;
+
     const troupe_serve_options_t defaults = TROUPE_SERVE_OPTIONS_INIT;
     for (size_t i = 0; i < job->len; i++) {
         job->servings[i].options = defaults;
@@ -183,6 +190,7 @@ static troupe_err_t rpc_servers_read(rpc_servers_job_t *job)
     for (size_t i = 0; i < wanted->len; i++) {
         (void)rpc_servers_take(job, wanted->items[i]);
     }
+
     rpc_servers_check_wanted(job);
     return trp_config_verdict(config);
 }
@@ -208,10 +216,12 @@ troupe_err_t troupe_config_serve(troupe_config_t *config, troupe_node_t *node, c
 {
     TRP_REFUSE_NULL(node, config);
     TRP_REFUSE_IF(node, servants == nullptr && len > 0, "servants is NULL");
+
     for (size_t i = 0; i < len; i++) {
         TRP_REFUSE_IF(node, !TRP_SIZED_IS_VALID(&servants[i]) || servants[i].service == nullptr,
                       "a servant has a wrong `size`, or no service");
     }
+
     trp_config_begin(config);
     rpc_servers_job_t job = {
         .config = config,
@@ -223,10 +233,12 @@ troupe_err_t troupe_config_serve(troupe_config_t *config, troupe_node_t *node, c
     if (job.servings == nullptr) {
         return TROUPE_ENOMEM;
     }
+
     troupe_err_t err = rpc_servers_read(&job);
     if (err == TROUPE_OK && node != nullptr) {
         err = rpc_servers_begin(&job, node);
     }
+
     trp_free(job.servings);
     return err;
 }

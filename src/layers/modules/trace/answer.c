@@ -145,26 +145,33 @@ troupe_err_t trp_answer_read(trp_answer_reader_t *reader, trp_view_t bytes, trp_
         reader->result = TROUPE_ETOOBIG;
         return reader->result;
     }
+
     const char *at = (const char *)bytes.data;
     for (size_t left = bytes.size; left > 0;) {
         if (reader->result == TROUPE_OK) {
             answer_begin(reader);
         }
+
         const llhttp_errno_t error = llhttp_execute(&reader->parser, at, left);
         if (error != HPE_OK && reader->result == TROUPE_EAGAIN) {
             reader->result = TROUPE_EPROTOCOL;
         }
+
         if (reader->result != TROUPE_OK) {
             return reader->result;
         }
+
         if (reader->parser.status_code >= 200) {
             *ret_answer = answer_take(reader);
             return TROUPE_OK;
         }
+
+        /* An interim answer has ended, and the parser has paused behind it. */
         const char *next = llhttp_get_error_pos(&reader->parser);
         left -= (size_t)(next - at);
         at = next;
     }
+
     return TROUPE_EAGAIN;
 }
 
@@ -173,10 +180,12 @@ bool trp_answer_finish(trp_answer_reader_t *reader, trp_collector_answer_t *ret_
     if (reader->result != TROUPE_EAGAIN) {
         return false;
     }
+
     (void)llhttp_finish(&reader->parser);
     if (reader->result != TROUPE_OK) {
         return false;
     }
+
     *ret_answer = answer_take(reader);
     return true;
 }
