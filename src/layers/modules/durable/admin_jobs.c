@@ -65,10 +65,14 @@ static troupe_err_t jobs_result(trp_admin_session_t *session, const trp_admin_re
         }
 
         wait.is_answered = false;
-        err = troupe_job_wait(&session->node->base, &job, (uint32_t)trp_min(JOBS_LOOK_MS, trp_clock_left_ms(until_ns)),
-                              jobs_write_result, &wait);
+        const uint32_t wait_ms = (uint32_t)trp_min(JOBS_LOOK_MS, trp_clock_left_ms(until_ns));
+        err = troupe_job_wait(&session->node->base, &job, wait_ms, jobs_write_result, &wait);
     } while (err == TROUPE_ETIMEOUT && trp_clock_now() < until_ns);
-    return wait.is_answered ? trp_admin_reply_send(session, false) : err;
+
+    if (!wait.is_answered) {
+        return err;
+    }
+    return trp_admin_reply_send(session, false);
 }
 
 /* ---- schedules ------------------------------------------------------------------------------- */
@@ -76,12 +80,12 @@ static troupe_err_t jobs_result(trp_admin_session_t *session, const trp_admin_re
 static troupe_err_t jobs_schedule(trp_admin_session_t *session, const trp_admin_request_t *request, const char *topic,
                                   troupe_problem_t *problem)
 {
-    TRP_CLEANUP(trp_admin_body_fini) trp_admin_body_t given = {0};
     troupe_type_t type;
-    uint64_t next_ms = 0;
     if (trp_admin_find_type(session, request->type, &type) != TROUPE_OK) {
         return trp_admin_refuse_type(session, request->type);
     }
+
+    TRP_CLEANUP(trp_admin_body_fini) trp_admin_body_t given = {};
     if (trp_admin_body_read(session, type, request->body, &given) != TROUPE_OK) {
         return jobs_explain(problem, TROUPE_EINVAL, given.problem);
     }
@@ -100,6 +104,7 @@ static troupe_err_t jobs_schedule(trp_admin_session_t *session, const trp_admin_
                                                .body = given.message.body,
                                                .body_size = given.message.size,
                                                .key = trp_durable_text(request->order_key)};
+    uint64_t next_ms = 0;
     const troupe_err_t err =
         troupe_schedule_set(&session->node->base, &options, request->timeout_ms, &next_ms, problem);
     if (err == TROUPE_EFULL) {
@@ -165,8 +170,13 @@ static troupe_err_t jobs_cancel(trp_admin_session_t *session, const trp_admin_re
 
 bool trp_admin_jobs_has_action(const char *action)
 {
-    return action != nullptr && (strcmp(action, "result") == 0 || strcmp(action, "schedule") == 0 ||
-                                 strcmp(action, "schedules") == 0 || strcmp(action, "cancel") == 0);
+    static const char *const actions[] = {"result", "schedule", "schedules", "cancel"};
+    for (size_t i = 0; action != nullptr && i < TRP_ARRAY_LEN(actions); i++) {
+        if (strcmp(action, actions[i]) == 0) {
+            return true;
+        }
+    }
+    return false;
 }
 
 troupe_err_t trp_admin_jobs_run(trp_admin_session_t *session, const trp_admin_request_t *request, const char *topic,
@@ -178,6 +188,8 @@ troupe_err_t trp_admin_jobs_run(trp_admin_session_t *session, const trp_admin_re
     if (strcmp(request->action, "schedule") == 0) {
         return jobs_schedule(session, request, topic, problem);
     }
-    return strcmp(request->action, "cancel") == 0 ? jobs_cancel(session, request, topic, problem)
-                                                  : jobs_list(session, request, topic);
+    if (strcmp(request->action, "cancel") == 0) {
+        return jobs_cancel(session, request, topic, problem);
+    }
+    return jobs_list(session, request, topic);
 }

@@ -16,8 +16,10 @@ troupe_err_t troupe_inbox_entity_tell_with_headers(troupe_inbox_t *inbox, troupe
     const trp_typed_body_t typed = {.type = type, .data = body, .size = size};
 
     const troupe_err_t err = trp_publish_headers_encode(headers.items, headers.len, buffer, &encoded);
-    return err == TROUPE_OK ? trp_inbox_entity_tell(inbox, to, &typed, encoded, timeout_ms)
-                            : trp_refusal_of_rule(TRP_CALLER(inbox), err, TRP_PUBLISH_HEADERS_RULE);
+    if (err != TROUPE_OK) {
+        return trp_refusal_of_rule(TRP_CALLER(inbox), err, TRP_PUBLISH_HEADERS_RULE);
+    }
+    return trp_inbox_entity_tell(inbox, to, &typed, encoded, timeout_ms);
 }
 
 troupe_err_t troupe_inbox_entity_ask_with(troupe_inbox_t *inbox, troupe_entity_t to,
@@ -25,7 +27,7 @@ troupe_err_t troupe_inbox_entity_ask_with(troupe_inbox_t *inbox, troupe_entity_t
                                           size_t size, troupe_letter_t **ret_reply)
 {
     uint8_t buffer[TROUPE_PUBLISH_HEADERS_SIZE_MAX];
-    trp_question_t question = {.type = type, .body = {body, size}};
+    trp_question_t question = {.type = type, .body = {.data = body, .size = size}};
     TROUPE_TRY(trp_publish_headers_prepare_ask(TRP_CALLER(inbox), options, buffer, &question));
     return trp_inbox_entity_ask(inbox, to, question, ret_reply);
 }
@@ -41,6 +43,8 @@ troupe_err_t troupe_inbox_entity_ask_begin(troupe_inbox_t *inbox, troupe_entity_
 
     const trp_typed_body_t typed = {.type = type, .data = body, .size = size};
     const troupe_err_t err = trp_publish_headers_encode(options->headers, options->headers_len, buffer, &encoded);
-    return err == TROUPE_OK ? trp_inbox_entity_ask_begin(inbox, to, &typed, encoded, options)
-                            : trp_refusal_of_rule(TRP_CALLER(inbox), err, TRP_PUBLISH_HEADERS_RULE);
+    if (err != TROUPE_OK) {
+        return trp_refusal_of_rule(TRP_CALLER(inbox), err, TRP_PUBLISH_HEADERS_RULE);
+    }
+    return trp_inbox_entity_ask_begin(inbox, to, &typed, encoded, options);
 }

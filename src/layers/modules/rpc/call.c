@@ -29,7 +29,14 @@ typedef struct call_search {
 static void search_visit(void *user, const troupe_service_info_t *info)
 {
     call_search_t *search = user;
-    uint32_t rank = 1 + (info->is_reachable ? 1u : 0u) + (info->servant.node == search->near);
+    uint32_t rank = 1;
+    if (info->is_reachable) {
+        rank++;
+    }
+    if (info->servant.node == search->near) {
+        rank++;
+    }
+
     if (strcmp(info->name, search->name) == 0 && rank > search->rank) {
         search->rank = rank;
         search->servant = info->servant;
@@ -44,10 +51,11 @@ static void search_visit(void *user, const troupe_service_info_t *info)
 static void search_explain(const call_search_t *search, char ret_text[TRP_DYNAMIC_TEXT_SIZE])
 {
     const char *names[CALL_NAMES_MAX];
-    char shown[TRP_DYNAMIC_NAME_SIZE];
     for (size_t i = 0; i < search->names_len; i++) {
         names[i] = search->names[i];
     }
+
+    char shown[TRP_DYNAMIC_NAME_SIZE];
     const char *near = trp_text_suggest(search->name, names, search->names_len);
     trp_text_escape(shown, sizeof(shown), search->name, strlen(search->name));
     if (near != nullptr) {
@@ -69,11 +77,13 @@ static troupe_err_t call_search(trp_node_t *node, const char *name, troupe_ref_t
     search->name = name;
     search->near = node->uid;
     troupe_services(&node->base, search_visit, search);
-    troupe_err_t err = search->rank > 0 ? TROUPE_OK : TROUPE_ENOENT;
-    if (err == TROUPE_OK) {
+
+    troupe_err_t err = TROUPE_OK;
+    if (search->rank > 0) {
         *ret_servant = search->servant;
     } else {
         search_explain(search, ret_text);
+        err = TROUPE_ENOENT;
     }
 
     trp_free(search);
@@ -84,24 +94,26 @@ troupe_err_t trp_admin_read_service(trp_admin_session_t *session, const trp_admi
                                     uint64_t deadline_ns, const char *name, trp_dynamic_service_t *ret_service,
                                     char ret_text[TRP_DYNAMIC_TEXT_SIZE])
 {
-    troupe_ref_t servant = troupe_ref_none();
-    troupe_err_t err = TROUPE_OK;
     ret_text[0] = '\0';
+
+    troupe_ref_t servant = troupe_ref_none();
     if (request->servant != nullptr) {
-        err = trp_admin_resolve(session, request->servant, trp_clock_left_ms(deadline_ns), &servant);
-        trp_text_copy(ret_text, TRP_DYNAMIC_TEXT_SIZE, err == TROUPE_ENOENT ? "no such actor" : "");
+        const troupe_err_t err = trp_admin_resolve(session, request->servant, trp_clock_left_ms(deadline_ns), &servant);
+        if (err == TROUPE_ENOENT) {
+            trp_text_copy(ret_text, TRP_DYNAMIC_TEXT_SIZE, "no such actor");
+        }
+        TROUPE_TRY(err);
     } else {
-        err = call_search(session->node, name, &servant, ret_text);
+        TROUPE_TRY(call_search(session->node, name, &servant, ret_text));
     }
-    if (err == TROUPE_OK) {
-        err = trp_dynamic_service_ask(ret_service, &session->node->base, servant, deadline_ns, ret_text);
-    }
-    if (err == TROUPE_OK && strcmp(ret_service->service.name, name) != 0) {
+
+    TROUPE_TRY(trp_dynamic_service_ask(ret_service, &session->node->base, servant, deadline_ns, ret_text));
+    if (strcmp(ret_service->service.name, name) != 0) {
         trp_text_format(ret_text, TRP_DYNAMIC_TEXT_SIZE, "that servant serves %s", ret_service->service.name);
         trp_dynamic_service_fini(ret_service);
-        err = TROUPE_ENOENT;
+        return TROUPE_ENOENT;
     }
-    return err;
+    return TROUPE_OK;
 }
 
 /* ---- answering ------------------------------------------------------------------------------- */
@@ -147,8 +159,6 @@ static troupe_err_t call_finish(trp_admin_session_t *session, const trp_dynamic_
 static troupe_err_t call_run(trp_admin_session_t *session, const trp_admin_request_t *request, uint64_t deadline_ns,
                              const trp_dynamic_service_t *service, const char *method)
 {
-    troupe_header_t headers[TRP_ADMIN_HEADERS_MAX];
-    trp_dynamic_end_t end;
     trp_dynamic_call_t call = {
         .node = &session->node->base,
         .where = TROUPE_PROXY_OPTIONS_INIT,
@@ -163,6 +173,8 @@ static troupe_err_t call_run(trp_admin_session_t *session, const trp_admin_reque
         .is_over = call_is_over,
         .context = session,
     };
+
+    troupe_header_t headers[TRP_ADMIN_HEADERS_MAX];
     if (!trp_admin_read_headers(request->headers.items, request->headers.len, headers)) {
         return trp_admin_refuse(session, TROUPE_EINVAL, "headers are NAME=VALUE, and there are 32 at most");
     }
@@ -179,6 +191,8 @@ static troupe_err_t call_run(trp_admin_session_t *session, const trp_admin_reque
             return trp_admin_refuse(session, err, nullptr);
         }
     }
+
+    trp_dynamic_end_t end;
     trp_dynamic_call(&call, &end);
     troupe_err_t err = call_finish(session, &end);
     trp_dynamic_end_fini(&end);
@@ -187,20 +201,22 @@ static troupe_err_t call_run(trp_admin_session_t *session, const trp_admin_reque
 
 troupe_err_t trp_admin_call(trp_admin_session_t *session, const trp_admin_request_t *request)
 {
-    trp_dynamic_service_t service;
     char name[TRP_DYNAMIC_NAME_SIZE];
-    char text[TRP_DYNAMIC_TEXT_SIZE];
     const char *method = nullptr;
     if (!trp_dynamic_split(request->target, name, &method)) {
         return trp_admin_refuse(session, TROUPE_EINVAL, "say SERVICE.METHOD, such as bank.teller.open");
     }
+
+    trp_dynamic_service_t service;
+    char text[TRP_DYNAMIC_TEXT_SIZE];
     uint64_t deadline = trp_clock_add(trp_clock_now(), trp_clock_from_ms(request->timeout_ms));
     troupe_err_t err = trp_admin_read_service(session, request, deadline, name, &service, text);
     if (trp_admin_is_over(err)) {
         return err;
     }
     if (err != TROUPE_OK) {
-        return trp_admin_refuse(session, err, text[0] != '\0' ? text : nullptr);
+        const char *reason = text[0] != '\0' ? text : nullptr;
+        return trp_admin_refuse(session, err, reason);
     }
 
     err = call_run(session, request, deadline, &service, method);

@@ -91,10 +91,13 @@ static bool setting_reaches(const trp_service_setting_t *setting, const trp_clie
 
 static const char *setting_reach_text(client_reach_t reach)
 {
-    return reach == CLIENT_TLS        ? "is of use with an address troupe+tls://host:port only"
-           : reach == CLIENT_ENDPOINT ? "is of use with an endpoint's address only"
-                                      : "is of no use with an endpoint, which finds out itself who "
-                                        "calls; give certificate_file or token_file";
+    if (reach == CLIENT_TLS) {
+        return "is of use with an address troupe+tls://host:port only";
+    }
+    if (reach == CLIENT_ENDPOINT) {
+        return "is of use with an endpoint's address only";
+    }
+    return "is of no use with an endpoint, which finds out itself who calls; give certificate_file or token_file";
 }
 
 static bool client_token_is_good(const char *token)
@@ -102,24 +105,36 @@ static bool client_token_is_good(const char *token)
     return strlen(token) <= CLIENTS_TOKEN_SIZE_MAX;
 }
 
+static void setting_explain_unknown(const trp_service_setting_t *table, const char *name,
+                                    char ret_problem[TRP_OPTION_PROBLEM_SIZE])
+{
+    const char *names[TRP_ARRAY_LEN(client_settings)]; /* The longest table. */
+    size_t len = 0;
+    for (; len < TRP_ARRAY_LEN(names) && table[len].name != nullptr; len++) {
+        names[len] = table[len].name;
+    }
+
+    const char *near = trp_text_suggest(name, names, len);
+    if (near != nullptr) {
+        trp_text_format(ret_problem, TRP_OPTION_PROBLEM_SIZE, "there is no such setting; did you mean %s?", near);
+    } else {
+        trp_text_format(ret_problem, TRP_OPTION_PROBLEM_SIZE, "there is no such setting; see %s",
+                        "docs/reference/options.md, Services");
+    }
+}
+
 const trp_service_setting_t *trp_service_setting_apply(const trp_service_setting_t *table, const char *name,
                                                        const char *value, void *target,
                                                        char ret_problem[TRP_OPTION_PROBLEM_SIZE])
 {
     const trp_service_setting_t *setting = setting_find(table, name);
-    uint64_t number = 0;
     if (setting == nullptr) {
-        const char *names[TRP_ARRAY_LEN(client_settings)]; /* The longest table. */
-        size_t len = 0;
-        for (; len < TRP_ARRAY_LEN(names) && table[len].name != nullptr; len++) {
-            names[len] = table[len].name;
-        }
-        const char *near = trp_text_suggest(name, names, len);
-        trp_text_format(ret_problem, TRP_OPTION_PROBLEM_SIZE,
-                        near != nullptr ? "there is no such setting; did you mean %s?"
-                                        : "there is no such setting; see %s",
-                        near != nullptr ? near : "docs/reference/options.md, Services");
-    } else if (setting->is_text) {
+        setting_explain_unknown(table, name, ret_problem);
+        return nullptr;
+    }
+
+    uint64_t number = 0;
+    if (setting->is_text) {
         memcpy((char *)target + setting->offset, &value, sizeof(value));
     } else if (trp_text_parse_setting(name, value, UINT32_MAX, &number) == TROUPE_OK && number > 0) {
         memcpy((char *)target + setting->offset, &(uint32_t){(uint32_t)number}, sizeof(uint32_t));
@@ -162,25 +177,27 @@ static bool clients_is_address(const char *value)
 static bool clients_is_setting(const troupe_string_list_t *pairs, const char *name, const char *value)
 {
     const char *dot = strrchr(name, '.');
-    return dot != nullptr && clients_has(pairs, name, (size_t)(dot - name)) &&
-           (setting_find(client_settings, dot + 1) != nullptr || !clients_is_address(value));
+    if (dot == nullptr || !clients_has(pairs, name, (size_t)(dot - name))) {
+        return false;
+    }
+    return setting_find(client_settings, dot + 1) != nullptr || !clients_is_address(value);
 }
 
 static troupe_err_t clients_add(clients_job_t *job, const char *name, const char *address)
 {
     trp_client_t client = {.service = name};
-    const char *dot = strrchr(name, '.');
     if (strncmp(address, "troupe+tls://", 13) == 0) {
         client.has_tls = true;
         client.address = address;
     } else if (strncmp(address, "troupe+tcp://", 13) == 0) {
         client.address = address;
     } else if (strcmp(address, CLIENTS_CLUSTER) != 0) {
+        const char *dot = strrchr(name, '.');
+        if (dot != nullptr && setting_find(client_settings, dot + 1) != nullptr) {
+            return clients_complain(job, name, CLIENTS_NO_SERVICE);
+        }
         return clients_complain(job, name,
-                                dot != nullptr && setting_find(client_settings, dot + 1) != nullptr
-                                    ? CLIENTS_NO_SERVICE
-                                    : "an address is troupe+tcp://host:port, "
-                                      "troupe+tls://host:port or the word cluster");
+                                "an address is troupe+tcp://host:port, troupe+tls://host:port or the word cluster");
     }
 
     if (trp_client_find(job->clients.items, job->clients.len, name) != nullptr) {
@@ -193,34 +210,43 @@ static troupe_err_t clients_add(clients_job_t *job, const char *name, const char
 
 static troupe_err_t clients_apply(clients_job_t *job, char *name, const char *value)
 {
-    static const trp_option_secret_t token = {.is_good = client_token_is_good,
-                                              .is_alone = false,
-                                              .rule = "there is no token in the file, or one beyond 3,072 bytes"};
     char *dot = strrchr(name, '.');
-    char problem[TRP_OPTION_PROBLEM_SIZE];
     *dot = '\0';
     const trp_client_t *found = trp_client_find(job->clients.items, job->clients.len, name);
     *dot = '.';
     if (found == nullptr) { /* The name's prefix is a setting, and not a service. */
         return clients_complain(job, name, CLIENTS_NO_SERVICE);
     }
+
+    char problem[TRP_OPTION_PROBLEM_SIZE];
     trp_client_t *client = &job->clients.items[found - job->clients.items];
     const trp_service_setting_t *setting = trp_service_setting_apply(client_settings, dot + 1, value, client, problem);
-    if (setting == nullptr || !setting_reaches(setting, client)) {
-        return clients_complain(job, name, setting == nullptr ? problem : setting_reach_text(setting->reach));
+    if (setting == nullptr) {
+        return clients_complain(job, name, problem);
     }
-    troupe_err_t err = setting->offset == offsetof(trp_client_t, token)
-                           ? trp_option_read_secret(&token, value, job->arena, &client->token, problem)
-                           : TROUPE_OK;
-    return err == TROUPE_ECONFIG ? clients_complain(job, name, problem) : err;
+    if (!setting_reaches(setting, client)) {
+        return clients_complain(job, name, setting_reach_text(setting->reach));
+    }
+    if (setting->offset != offsetof(trp_client_t, token)) {
+        return TROUPE_OK;
+    }
+
+    /* The value is the name of a file, whose token takes its place. */
+    static const trp_option_secret_t token = {.is_good = client_token_is_good,
+                                              .is_alone = false,
+                                              .rule = "there is no token in the file, or one beyond 3,072 bytes"};
+    const troupe_err_t err = trp_option_read_secret(&token, value, job->arena, &client->token, problem);
+    if (err == TROUPE_ECONFIG) {
+        return clients_complain(job, name, problem);
+    }
+    return err;
 }
 
 /* Reads the services first and their settings second, because the map has no order. */
 static troupe_err_t clients_go(clients_job_t *job, bool wants_settings)
 {
     const troupe_string_list_t *pairs = job->pairs;
-    troupe_err_t err = TROUPE_OK;
-    for (size_t i = 0; i < pairs->len && err == TROUPE_OK; i++) {
+    for (size_t i = 0; i < pairs->len; i++) {
         const char *value = nullptr;
         char *name = clients_name(job->arena, pairs->items[i], &value);
         if (name == nullptr) {
@@ -229,9 +255,15 @@ static troupe_err_t clients_go(clients_job_t *job, bool wants_settings)
         if (clients_is_setting(pairs, name, value) != wants_settings) {
             continue;
         }
-        err = wants_settings ? clients_apply(job, name, value) : clients_add(job, name, value);
+
+        if (wants_settings) {
+            TROUPE_TRY(clients_apply(job, name, value));
+        } else {
+            TROUPE_TRY(clients_add(job, name, value));
+        }
     }
-    return err;
+
+    return TROUPE_OK;
 }
 
 static troupe_err_t clients_check(const clients_job_t *job)
@@ -249,10 +281,11 @@ troupe_err_t trp_clients_read(const troupe_string_list_t *pairs, trp_arena_t *ar
                               char ret_problem[TRP_OPTION_PROBLEM_SIZE])
 {
     trp_client_t *items = trp_arena_take(arena, pairs->len + 1, sizeof(*items));
-    clients_job_t job = {.pairs = pairs, .arena = arena, .clients = {items, 0}, .problem = ret_problem};
     if (items == nullptr) {
         return TROUPE_ENOMEM;
     }
+
+    clients_job_t job = {.pairs = pairs, .arena = arena, .clients.items = items, .problem = ret_problem};
     TROUPE_TRY(clients_go(&job, false));
     TROUPE_TRY(clients_go(&job, true));
     TROUPE_TRY(clients_check(&job));

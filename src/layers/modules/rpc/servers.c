@@ -98,9 +98,13 @@ static troupe_err_t rpc_servers_complain_name(const rpc_servers_job_t *job, cons
             near = job->servants[i].service->name;
         }
     }
-    return trp_config_complain(job->config, &job->place, RPC_SERVERS_KEY ": this program has no service %s%s%s%s",
-                               service, near != nullptr ? "; did you mean " : "", near != nullptr ? near : "",
-                               near != nullptr ? "?" : "");
+
+    if (near == nullptr) {
+        return trp_config_complain(job->config, &job->place, RPC_SERVERS_KEY ": this program has no service %s",
+                                   service);
+    }
+    return trp_config_complain(job->config, &job->place,
+                               RPC_SERVERS_KEY ": this program has no service %s; did you mean %s?", service, near);
 }
 
 /* One "service=instances" or "service.setting=value". */
@@ -198,17 +202,20 @@ static troupe_err_t rpc_servers_read(rpc_servers_job_t *job)
 static troupe_err_t rpc_servers_begin(const rpc_servers_job_t *job, troupe_node_t *node)
 {
     troupe_string_list_t *permits = &job->config->values.permits;
-    troupe_err_t err = TROUPE_OK;
-    for (size_t i = 0; i < job->len && err == TROUPE_OK; i++) {
-        troupe_serve_options_t *options = &job->servings[i].options;
-        troupe_ref_t ref;
-        if (job->servings[i].is_wanted) {
-            options->permit = permits->len > 0 ? rpc_servers_permits : nullptr;
-            options->permit_context = permits;
-            err = troupe_serve(node, &job->servants[i], options, &ref);
+    for (size_t i = 0; i < job->len; i++) {
+        if (!job->servings[i].is_wanted) {
+            continue;
         }
+
+        troupe_serve_options_t *options = &job->servings[i].options;
+        options->permit = permits->len > 0 ? rpc_servers_permits : nullptr;
+        options->permit_context = permits;
+
+        troupe_ref_t ref;
+        TROUPE_TRY(troupe_serve(node, &job->servants[i], options, &ref));
     }
-    return err;
+
+    return TROUPE_OK;
 }
 
 troupe_err_t troupe_config_serve(troupe_config_t *config, troupe_node_t *node, const troupe_servant_t *servants,

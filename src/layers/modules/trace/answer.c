@@ -71,7 +71,10 @@ static int answer_on_value(llhttp_t *parser, const char *at, size_t size)
 static int answer_on_head_end(llhttp_t *parser)
 {
     const uint32_t status = parser->status_code;
-    return status < 200 || status == 204 || status == 304 ? ANSWER_HAS_NO_BODY : 0;
+    if (status < 200 || status == 204 || status == 304) {
+        return ANSWER_HAS_NO_BODY;
+    }
+    return 0;
 }
 
 static int answer_on_body(llhttp_t *parser, const char *at, size_t size)
