@@ -70,6 +70,7 @@ void trp_nats_requests_remove(trp_nats_requests_t *requests, trp_nats_request_t 
     trp_list_remove(&request->link);
     requests_count(requests, -1);
     if (request->is_kept) {
+        TRP_ASSERT(requests->kept_len > 0);
         requests->kept_len--;
     }
     requests->size -= (uint32_t)(sizeof(*request) + request->size);

@@ -69,6 +69,7 @@ void trp_hub_identity_unref(trp_hub_identity_t **identity_p)
         return;
     }
 
+    TRP_ASSERT(identity->refs > 0);
     identity->refs--;
     if (identity->refs == 0) {
         trp_free(identity);

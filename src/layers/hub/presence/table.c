@@ -58,6 +58,7 @@ static void presence_group_unref(trp_hub_presence_table_t *table, trp_hub_presen
         return;
     }
 
+    TRP_ASSERT(presence_group->refs > 0);
     presence_group->refs--;
     if (presence_group->refs == 0) {
         trp_table_remove(&table->groups, &presence_group->entry);

@@ -125,6 +125,7 @@ static void cursors_destroy(trp_durable_topic_t *topic, trp_cursor_t *cursor)
     trp_list_remove(&cursor->link);
     trp_table_remove(&topic->cursors_by_name, &cursor->by_name);
     trp_hash_table_fini(&cursor->by_worker);
+    TRP_ASSERT(topic->cursors_len > 0);
     topic->cursors_len--;
     trp_free(cursor);
 }
