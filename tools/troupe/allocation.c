@@ -23,7 +23,7 @@ void tool_exit_without_memory(void)
 
 void *tool_alloc(size_t size)
 {
-    void *block = malloc(size > 0 ? size : 1);
+    void *block = malloc(size > 0 ? size : 1); /* For no bytes, malloc may return NULL. */
     if (block == nullptr) {
         tool_exit_without_memory();
     }

@@ -67,7 +67,7 @@ static const tool_flag_t *args_find(const tool_command_t *command, const char *n
     if (flag == nullptr && command->reach != TOOL_LOCAL) {
         flag = args_find_in(tool_remote_flags, name, size);
     }
-    if (flag == nullptr && command->reach != TOOL_LOCAL) { /* Some only to say why they refuse it. */
+    if (flag == nullptr && command->reach != TOOL_LOCAL) { /* Some commands know these only to explain their refusal. */
         flag = args_find_in(tool_guest_flags, name, size);
     }
     return flag;
@@ -95,6 +95,7 @@ static void args_complain_flag(const tool_command_t *command, const char *name)
     if (near == nullptr && command->has_options) {
         near = trp_option_suggest(word);
     }
+
     if (near != nullptr) {
         tool_complain("%s: unknown flag --%s; did you mean --%s?", command->name, word, near);
     } else {
@@ -112,11 +113,12 @@ static bool args_number(const tool_flag_t *flag, const char *text, uint32_t *ret
         TROUPE_OK) {
         return false;
     }
+
     *ret_number = (uint32_t)number;
     return true;
 }
 
-/* Any text is good but for flags that are numbers. */
+/* Any text is good, unless the flag takes a number. */
 static bool args_is_good(const tool_flag_t *flag, const char *value)
 {
     uint32_t number = 0;
@@ -150,6 +152,7 @@ static bool args_store_common(tool_args_t *args, const tool_flag_t *flag, const 
         args->is_timed = true;
         return args_number(flag, value, &args->timeout_ms) && args->timeout_ms > 0;
     }
+
     return true;
 }
 
@@ -158,17 +161,20 @@ static bool args_store(tool_args_t *args, const tool_flag_t *flag, const char *v
     ptrdiff_t index = flag - args->command->flags;
     bool is_own = args_find_in(args->command->flags, flag->name, strlen(flag->name)) == flag;
     bool is_good = args_is_good(flag, value);
+
     if (flag->kind == TOOL_FLAG_MANY) {
         args->options[args->options_len] = value;
         args->options_len += 1;
         return true;
     }
+
     if (is_good && is_own) {
         args->given[index] = value;
     }
     if (is_good && args_store_common(args, flag, value)) {
         return true;
     }
+
     tool_complain("--%s: \"%s\" is no number, or out of range", flag->name, value);
     return false;
 }
@@ -206,6 +212,7 @@ static bool args_take_flag(tool_args_t *args, int argc, char **argv, int *at)
         }
         return true;
     }
+
     const tool_flag_t *flag = args_find(args->command, name, size);
     if (flag == nullptr) {
         args_complain_flag(args->command, name);
@@ -218,6 +225,7 @@ static bool args_take_flag(tool_args_t *args, int argc, char **argv, int *at)
         }
         return args_store(args, flag, "true");
     }
+
     if (value == nullptr && *at + 1 < argc) {
         *at += 1;
         value = argv[*at];
@@ -242,11 +250,13 @@ static bool args_take_item(tool_args_t *args, const char *item, int at)
                               : "put no blank after =, and quote a value that has blanks");
         return false;
     }
+
     if (args->len >= args->command->len_max) {
         tool_complain("%s: too many arguments, at \"%s\"; see `troupe %s --help`", args->command->name,
                       trp_text_hide_secret(shown, sizeof(shown), item), args->command->name);
         return false;
     }
+
     args->items[args->len] = item;
     args->len += 1;
     return true;
@@ -270,6 +280,7 @@ static const char *args_why_no_guest(const tool_args_t *args)
         (strcmp(name, "leave") == 0 && tool_flag(args, "node") == nullptr)) {
         return "with --seeds or --config, name a MEMBER of `troupe members`";
     }
+
     if ((strcmp(name, "tell") == 0 || strcmp(name, "ask") == 0) && args->items[0][0] == '/') {
         return "with --seeds or --config, name the actor's node too: troupe://host:port/user/x";
     }
@@ -287,6 +298,7 @@ static bool args_check_guest(const tool_args_t *args)
     if (problem != nullptr) {
         tool_complain("%s: %s", args->command->name, problem);
     }
+
     const char *file = getenv("TROUPE_CONFIG"); /* NOLINT(concurrency-mt-unsafe) */
     const bool names_node = args->socket != nullptr || args->via != nullptr || tool_flag(args, "at") != nullptr;
     if (problem == nullptr && file != nullptr && file[0] != '\0' && !args->is_guest && !names_node &&
@@ -302,11 +314,13 @@ bool tool_args_parse(const tool_command_t *command, int argc, char **argv, tool_
     memset(ret_args, 0, sizeof(*ret_args));
     ret_args->command = command;
     ret_args->timeout_ms = ARGS_TIMEOUT_MS;
+
     ret_args->options = calloc((size_t)argc + 1, sizeof(*ret_args->options));
     ret_args->settings = calloc(2 * (size_t)argc + 1, sizeof(*ret_args->settings));
     if (ret_args->options == nullptr || ret_args->settings == nullptr) {
         tool_exit_without_memory();
     }
+
     bool is_flags_end = false;
     bool is_good = true;
     *ret_is_help = false;
@@ -322,14 +336,17 @@ bool tool_args_parse(const tool_command_t *command, int argc, char **argv, tool_
             is_good = args_take_item(ret_args, argv[i], i);
         }
     }
+
     if (is_good && ret_args->socket != nullptr && ret_args->via != nullptr) {
         tool_complain("%s: give either --socket or --via", command->name);
         is_good = false;
     }
+
     if (is_good && ret_args->len < command->len_min) {
         tool_complain("%s: wants %s; see `troupe %s --help`", command->name, command->items, command->name);
         is_good = false;
     }
+
     return is_good && args_check_guest(ret_args);
 }
 
@@ -361,6 +378,7 @@ troupe_err_t tool_parse_time(const char *text, uint64_t *ret_ms)
         const char *name;
         uint64_t ms;
     } units[] = {{"ms", 1}, {"s", 1000}, {"m", 60000}, {"h", 3600000}, {"d", 86400000}};
+
     const size_t digits = strspn(text, "0123456789");
     *ret_ms = 0;
     for (size_t i = 0; digits > 0 && digits < 10 && i < TRP_ARRAY_LEN(units); i++) {
@@ -390,6 +408,7 @@ void tool_help(const tool_command_t *command)
     if (command->help != nullptr) {
         printf("\n%s", command->help);
     }
+
     printf("\nFlags:\n");
     help_flags(command->flags);
     if (command->reach != TOOL_LOCAL) {
@@ -399,6 +418,7 @@ void tool_help(const tool_command_t *command)
         help_flags(tool_guest_flags);
     }
     help_flags(tool_common_flags);
+
     if (command->reach != TOOL_LOCAL) {
         printf("\n%s%s", TOOL_REMOTE_HELP, command->reach >= TOOL_ANY_MEMBER ? TOOL_GUEST_HELP : "");
     }
@@ -416,6 +436,7 @@ void tool_help_all(void)
         trp_text_format(left, sizeof(left), "%s %s", command->name, command->items);
         printf("  %-22s %s\n", left, command->summary);
     }
+
     printf("\n`troupe COMMAND --help` says more.\n"
            "`troupe help --man`, `--bash` and `--zsh` print the man page and the completions.\n");
 }

@@ -15,7 +15,7 @@
 #include "print.h"
 #include "rpc/dynamic.h"
 
-constexpr size_t CALL_BODY_SIZE_MAX = 200u * 1024u; /* With what is escaped a request has room for it. */
+constexpr size_t CALL_BODY_SIZE_MAX = 200u * 1024u; /* A request has room for it, also with its escapes. */
 
 static const char *call_text(const cJSON *answer, const char *key)
 {
@@ -46,6 +46,7 @@ static void call_print_failure(const tool_args_t *args, const cJSON *answer)
     const char *text = call_text(answer, "text");
     const char *raised = call_text(answer, "raised");
     const char *data = call_text(answer, "data");
+
     if (!args->is_json && raised != nullptr) {
         tool_complain("%s raised %s %s", args->items[0], raised, data != nullptr ? data : "");
     } else if (!args->is_json) {
@@ -58,6 +59,7 @@ static void call_print_failure(const tool_args_t *args, const cJSON *answer)
         if (data != nullptr) {
             cJSON_AddRawToObject(shown, "data", data);
         }
+
         print_json(shown);
         cJSON_Delete(shown);
     }
@@ -99,10 +101,12 @@ static bool call_read_body(const tool_args_t *args, trp_text_file_t *ret_body)
     if (!tool_body(args->len > 1 ? args->items[1] : "", CALL_BODY_SIZE_MAX, &data, &size)) {
         return false;
     }
+
     troupe_err_t err = trp_text_file_decode(ret_body, data, size);
     if (err != TROUPE_OK) {
         tool_complain("%s", trp_text_file_explain(ret_body, "the body", nullptr, text, sizeof(text)));
     }
+
     free(data);
     return err == TROUPE_OK;
 }
@@ -113,6 +117,7 @@ static cJSON *call_request(const tool_args_t *args)
     if (!call_read_body(args, &body)) {
         return nullptr;
     }
+
     cJSON *request = tool_request("call");
     tool_request_add(request, "body", body.text, body.size);
     cJSON_AddNumberToObject(request, "timeout_ms", args->timeout_ms);
@@ -134,6 +139,7 @@ static tool_exit_t call_receive(const tool_args_t *args, tool_client_t *client)
             tool_client_complain(client);
             return code;
         }
+
         const char *reply = call_text(answer, "reply");
         bool is_last = reply == nullptr;
         if (is_last) {
@@ -142,6 +148,7 @@ static tool_exit_t call_receive(const tool_args_t *args, tool_client_t *client)
             call_print_reply(args, reply, strlen(reply));
             code = ferror(stdout) ? TOOL_FAILED : TOOL_OK;
         }
+
         cJSON_Delete(answer);
         if (is_last || code != TOOL_OK) {
             return code;
@@ -221,6 +228,7 @@ static tool_exit_t call_run(const tool_args_t *args, const troupe_proxy_options_
     trp_dynamic_call(&call, &end);
     cJSON *answer = call_answer(&end);
     tool_exit_t code = call_finish(args, answer, visit.replies);
+
     cJSON_Delete(answer);
     trp_dynamic_end_fini(&end);
     return code;
@@ -259,16 +267,19 @@ static tool_exit_t call_by_endpoint(const tool_args_t *args, const troupe_proxy_
         tool_complain("say SERVICE.METHOD, such as bank.teller.open");
         return TOOL_USAGE;
     }
+
     uint64_t deadline = trp_clock_add(trp_clock_now(), trp_clock_from_ms(args->timeout_ms));
     troupe_err_t err = trp_dynamic_service_fetch(&service, where, name, args->timeout_ms, text);
     if (err != TROUPE_OK) {
         return call_refuse(args, err, text);
     }
+
     tool_exit_t code = TOOL_FAILED;
     TRP_CLEANUP(trp_text_file_fini) trp_text_file_t body = {.text = nullptr};
     if (call_read_body(args, &body)) {
         code = call_run(args, where, deadline, &service, method, trp_view_make(body.text, body.size));
     }
+
     trp_dynamic_service_fini(&service);
     return code;
 }

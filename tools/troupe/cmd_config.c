@@ -60,6 +60,7 @@ static const char *config_hide(const char *key, char *value)
         size += trp_text_format(shown + size, sizeof(shown) - size, "%.*s%s%s", (int)(path - item), item,
                                 is_hidden ? "***" : path, value != nullptr ? "," : "");
     }
+
     return shown;
 }
 
@@ -74,12 +75,14 @@ static void config_show(const tool_args_t *args, const troupe_config_t *config, 
             (is_changed_only && source == TROUPE_CONFIG_DEFAULT)) {
             continue;
         }
+
         if (rows != nullptr) {
             config_add_json(rows, key, config_hide(key, value), config_source_name(source));
         } else {
             config_print(key, config_hide(key, value), config_source_name(source));
         }
     }
+
     if (rows != nullptr) {
         print_json(rows);
     }
@@ -147,12 +150,14 @@ tool_exit_t tool_run_config(const tool_args_t *args)
         config_describe_all();
         return TOOL_OK;
     }
+
     troupe_config_t *config = nullptr;
     char *value = tool_alloc(CONFIG_VALUE_SIZE);
     tool_exit_t code = tool_load_config(args, &config);
     if (code == TOOL_OK) {
         config_show(args, config, value);
     }
+
     troupe_config_destroy(&config);
     free(value);
     return code;

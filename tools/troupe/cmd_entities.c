@@ -28,11 +28,13 @@ static void entities_print(const tool_args_t *args, const cJSON *reply)
         print_table(cJSON_GetObjectItemCaseSensitive(reply, "kinds"), columns, ENTITIES_CLUSTER_COLUMNS_LEN);
         return;
     }
+
     print_table(cJSON_GetObjectItemCaseSensitive(reply, "kinds"), columns, TRP_ARRAY_LEN(columns));
     printf("\nStore%s\n", store == nullptr ? ": none" : "");
     if (store != nullptr) {
         print_fields(store);
     }
+
     if (cJSON_HasObjectItem(reply, "lease")) {
         printf("\nLease\n");
         print_fields(cJSON_GetObjectItemCaseSensitive(reply, "lease"));
@@ -45,6 +47,7 @@ static void entities_print_rows(const tool_args_t *args, const cJSON *reply)
         {"ROW", "row", false},        {"SEQ", "seq", true},   {"TIME_MS", "time_ms", true}, {"TYPE", "type", false},
         {"VERSION", "version", true}, {"SIZE", "size", true}, {"BODY", "body", false},
     };
+
     const cJSON *rows = cJSON_GetObjectItemCaseSensitive(reply, "rows");
     if (tool_flag(args, "show") != nullptr) {
         print_table(rows, columns, TRP_ARRAY_LEN(columns));
@@ -55,6 +58,7 @@ static void entities_print_rows(const tool_args_t *args, const cJSON *reply)
         printf("%s\n", key);
         free(key);
     }
+
     if (cJSON_HasObjectItem(reply, "cut")) {
         tool_complain("there is more; raise --limit");
     }
@@ -70,17 +74,20 @@ static cJSON *entities_print_page(trp_view_t frame, uint64_t *left)
     if (array == nullptr) {
         return cJSON_ParseWithLength(text, frame.size);
     }
+
     for (const char *row = array + 1; row < last && *left > 0; --*left) {
         const char *end = memchr(row, '\n', (size_t)(last + 1 - row));
         print_json_text(row, (size_t)(end - row));
         putchar('\n');
         row = end + strlen("\n,");
     }
+
     const size_t head_size = (size_t)(array + 1 - text);
     const size_t tail_size = (size_t)(text + frame.size - last);
     char *rest = tool_alloc(head_size + tail_size);
     memcpy(rest, text, head_size);
     memcpy(rest + head_size, last, tail_size);
+
     cJSON *page = cJSON_ParseWithLength(rest, head_size + tail_size);
     free(rest);
     return page;
@@ -100,11 +107,13 @@ static tool_exit_t entities_print_states(const tool_args_t *args, cJSON *request
             tool_client_complain(&client);
             break;
         }
+
         cJSON *page = entities_print_page(client.frame, &left);
         code = tool_client_judge(page);
         has_more = code == TOOL_OK && cJSON_HasObjectItem(page, "more");
         cJSON_Delete(page);
     }
+
     tool_client_close(&client);
     return code;
 }
@@ -120,14 +129,17 @@ static const char *entities_choose(const tool_args_t *args)
         tool_complain("entities: give a KIND, and only one of --keys, --show, --states and --delete");
         return nullptr;
     }
+
     if (is_delete && args->len < 2) {
         tool_complain("entities: --delete needs a KEY; for a singleton, give \"\"");
         return nullptr;
     }
+
     if (is_delete && tool_flag(args, "yes") == nullptr) {
         tool_complain("entities: --delete removes the state, events and timers for good; confirm with --yes");
         return nullptr;
     }
+
     if (has_states) {
         return "entity_states";
     }
@@ -137,6 +149,7 @@ static const char *entities_choose(const tool_args_t *args)
 tool_exit_t tool_run_entities(const tool_args_t *args)
 {
     static const char *const fields[] = {"target", "key"};
+
     const char *op = entities_choose(args);
     if (op == nullptr) {
         return TOOL_USAGE;
@@ -148,6 +161,7 @@ tool_exit_t tool_run_entities(const tool_args_t *args)
     for (size_t i = 0; i < args->len && i < TRP_ARRAY_LEN(fields); i++) {
         tool_request_add(request, fields[i], args->items[i], strlen(args->items[i]));
     }
+
     if (tool_flag(args, "states") != nullptr) {
         return entities_print_states(args, request);
     }
@@ -159,6 +173,7 @@ tool_exit_t tool_run_entities(const tool_args_t *args)
     if (code != TOOL_OK) {
         return code;
     }
+
     cJSON_DeleteItemFromObjectCaseSensitive(reply, "ok");
     if (args->is_json) {
         print_json(reply);
@@ -169,6 +184,7 @@ tool_exit_t tool_run_entities(const tool_args_t *args)
     } else {
         entities_print(args, reply);
     }
+
     cJSON_Delete(reply);
     return TOOL_OK;
 }

@@ -14,7 +14,7 @@
 #include "client.h"
 #include "print.h"
 
-constexpr uint64_t JOBS_NUMBER_MAX = UINT64_C(1) << 53; /* That JSON carries. */
+constexpr uint64_t JOBS_NUMBER_MAX = UINT64_C(1) << 53; /* The most that JSON carries. */
 constexpr size_t JOBS_TIME_SIZE = 32;
 
 /* ---- the request ----------------------------------------------------------------------------- */
@@ -49,6 +49,7 @@ static troupe_err_t jobs_parse_date(const char *text, uint64_t *ret_ms)
     if (end == nullptr || *end != '\0' || date.tm_mon != month || time_s <= 0) {
         return TROUPE_EINVAL;
     }
+
     *ret_ms = 1000 * (uint64_t)time_s + fraction_ms;
     return TROUPE_OK;
 }
@@ -64,6 +65,7 @@ static bool jobs_add_numbers(const tool_args_t *args, cJSON *request)
                    {"at", "at_ms", jobs_parse_date, "a date such as 2030-01-31T09:00:00Z"},
                    {"delay", "delay_ms", tool_parse_time, "a number above 0 and ms, s, m, h or d"},
                    {"every", "every_ms", tool_parse_time, "a number above 0 and ms, s, m, h or d"}};
+
     for (size_t i = 0; i < TRP_ARRAY_LEN(numbers); i++) {
         const char *text = tool_flag(args, numbers[i].flag);
         char digits[JOBS_TIME_SIZE];
@@ -78,6 +80,7 @@ static bool jobs_add_numbers(const tool_args_t *args, cJSON *request)
         (void)trp_text_format(digits, sizeof(digits), "%llu", (unsigned long long)value);
         cJSON_AddRawToObject(request, numbers[i].field, digits);
     }
+
     cJSON_AddNumberToObject(request, "wait_ms", tool_flag_number(args, "wait", 0));
     cJSON_AddNumberToObject(request, "timeout_ms", args->timeout_ms);
     return true;
@@ -107,6 +110,7 @@ static bool jobs_add_texts(const tool_args_t *args, cJSON *request)
             tool_request_add(request, texts[i][0], texts[i][1], strlen(texts[i][1]));
         }
     }
+
     return true;
 }
 
@@ -133,10 +137,12 @@ static const char *jobs_format_period(char out[JOBS_TIME_SIZE], uint64_t time_ms
         uint64_t ms;
         const char *name;
     } units[] = {{86400000, "d"}, {3600000, "h"}, {60000, "m"}, {1000, "s"}, {1, "ms"}};
+
     size_t i = 0;
     while (time_ms % units[i].ms != 0) {
         i++;
     }
+
     (void)trp_text_format(out, JOBS_TIME_SIZE, "%llu%s", (unsigned long long)(time_ms / units[i].ms), units[i].name);
     return time_ms != 0 ? out : "";
 }
@@ -146,6 +152,7 @@ static void jobs_print_schedules(const cJSON *reply)
     static const print_column_t columns[] = {
         {"NAME", "name", false}, {"NEXT", "next", false}, {"LAST", "last", false},     {"EVERY", "every", false},
         {"CRON", "cron", false}, {"ZONE", "zone", false}, {"SKIPPED", "skipped", true}};
+
     const cJSON *rows = cJSON_GetObjectItemCaseSensitive(reply, "schedules");
     char text[JOBS_TIME_SIZE];
     cJSON *row = nullptr;
@@ -155,6 +162,7 @@ static void jobs_print_schedules(const cJSON *reply)
         cJSON_AddStringToObject(row, "last", jobs_format_date(text, jobs_number(row, "last_ms")));
         cJSON_AddStringToObject(row, "every", jobs_format_period(text, jobs_number(row, "every_ms")));
     }
+
     print_table(rows, columns, TRP_ARRAY_LEN(columns));
 }
 
@@ -163,6 +171,7 @@ static tool_exit_t jobs_judge_result(const tool_args_t *args, const cJSON *reply
 {
     char *state = print_cell(reply, "state");
     char *error = print_cell(reply, "last_error");
+
     tool_exit_t code = TOOL_FAILED;
     if (strcmp(state, "done") == 0) {
         code = TOOL_OK;
@@ -176,12 +185,14 @@ static tool_exit_t jobs_judge_result(const tool_args_t *args, const cJSON *reply
                       error[0] != '\0' ? ", after this error: " : "", error);
         code = TOOL_TIMEOUT;
     }
+
     if (!args->is_json && cJSON_HasObjectItem(reply, "type")) {
         if (!print_message_json(reply)) {
             print_raw(reply, "body");
         }
         printf("\n");
     }
+
     free(state);
     free(error);
     return code;
@@ -197,6 +208,7 @@ tool_exit_t tool_run_job_action(const tool_args_t *args)
         cJSON_Delete(request);
         return TOOL_USAGE;
     }
+
     tool_args_t patient = *args;
     patient.timeout_ms += tool_flag_number(args, "wait", 0);
     tool_exit_t code = tool_call_rows(&patient, request, "schedules", &reply);
@@ -207,6 +219,7 @@ tool_exit_t tool_run_job_action(const tool_args_t *args)
     if (strcmp(action, "result") == 0) {
         code = jobs_judge_result(args, reply);
     }
+
     if (args->is_json) {
         print_json(reply);
     } else if (strcmp(action, "schedules") == 0) {
@@ -214,6 +227,7 @@ tool_exit_t tool_run_job_action(const tool_args_t *args)
     } else if (strcmp(action, "schedule") == 0) {
         printf("next: %s\n", jobs_format_date(text, jobs_number(reply, "next_ms")));
     }
+
     cJSON_Delete(reply);
     return code;
 }

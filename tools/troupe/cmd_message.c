@@ -29,10 +29,12 @@ static cJSON *message_request(const tool_args_t *args, const char *op, bool *ret
     if (type != nullptr) {
         cJSON_AddStringToObject(request, "type", type);
     }
+
     const char *key = tool_flag(args, "key");
     if (key != nullptr) {
         tool_request_add(request, "key", key, strlen(key));
     }
+
     free(body);
     return request;
 }
@@ -69,6 +71,7 @@ tool_exit_t tool_run_ask(const tool_args_t *args)
         }
         putchar('\n');
     }
+
     cJSON_Delete(reply);
     return code;
 }

@@ -69,6 +69,7 @@ static cJSON *pub_request(const tool_args_t *args, trp_view_t part, const char *
     tool_topic_add_kind(request, args);
     tool_request_add(request, "body", part.data, part.size);
     cJSON_AddNumberToObject(request, "timeout_ms", args->timeout_ms);
+
     if (mark != nullptr) {
         cJSON_AddBoolToObject(request, mark, true);
     }
@@ -81,15 +82,18 @@ static cJSON *pub_request(const tool_args_t *args, trp_view_t part, const char *
     if (tool_flag(args, "clear") != nullptr) {
         cJSON_AddStringToObject(request, "type", TOOL_CLEARED_TYPE_NAME);
     }
+
     if (tool_flag(args, "id") != nullptr) {
         tool_request_add(request, "id", tool_flag(args, "id"), strlen(tool_flag(args, "id")));
     }
+
     if (tool_flag(args, "key") != nullptr) {
         tool_request_add(request, "order_key", tool_flag(args, "key"), strlen(tool_flag(args, "key")));
     }
     if (tool_flag(args, "delay") != nullptr && tool_parse_time(tool_flag(args, "delay"), &delay_ms) == TROUPE_OK) {
         cJSON_AddNumberToObject(request, "delay_ms", (double)delay_ms);
     }
+
     cJSON_AddBoolToObject(request, "confirm", pub_is_confirmed(args));
     pub_add_audience(request, args);
     cJSON_AddNumberToObject(request, "wait_ms", tool_flag_number(args, "wait", 0));
@@ -104,6 +108,7 @@ static tool_exit_t pub_print(const tool_args_t *args, const cJSON *reply)
     const cJSON *seq = cJSON_GetObjectItemCaseSensitive(reply, "seq");
     const char *duplicate = cJSON_HasObjectItem(reply, "duplicate") ? "a duplicate, already " : "";
     bool is_confirmed = cJSON_IsNumber(subscribers) && cJSON_IsNumber(nodes);
+
     if (args->is_json) {
         print_json(reply);
     } else if (cJSON_IsNumber(seq)) {
@@ -113,6 +118,7 @@ static tool_exit_t pub_print(const tool_args_t *args, const cJSON *reply)
     } else if (is_confirmed) {
         printf("taken by %.0f subscribers on %.0f nodes\n", subscribers->valuedouble, nodes->valuedouble);
     }
+
     const char *warning = cJSON_GetStringValue(cJSON_GetObjectItemCaseSensitive(reply, "warning"));
     if (warning != nullptr && !args->is_json) {
         tool_complain("%s", warning);
@@ -165,6 +171,7 @@ static tool_exit_t pub_send(pub_t *pub, trp_view_t part, bool is_first, bool is_
             (code = tool_show_join(&pub->client, answer)) != TOOL_OK) {
             break;
         }
+
         (void)tool_show_message(&show, answer);
         (void)fflush(stdout);
         cJSON_Delete(answer);
@@ -194,6 +201,7 @@ static void pub_print_lines(const tool_args_t *args, cJSON *answer, size_t len)
     cJSON_DeleteItemFromObjectCaseSensitive(answer, "lines");
     cJSON_DeleteItemFromObjectCaseSensitive(answer, "in_doubt");
     cJSON_DeleteItemFromObjectCaseSensitive(answer, "more");
+
     for (size_t i = 0; i < len && seqs == nullptr && has_output; i++) {
         (void)pub_print(args, answer);
     }
@@ -204,6 +212,7 @@ static void pub_print_lines(const tool_args_t *args, cJSON *answer, size_t len)
             printf(args->is_json ? "{\"ok\":true,\"seq\":%llu}\n" : "stored as %llu\n", seq);
         }
     }
+
     (void)fflush(stdout);
 }
 
@@ -217,6 +226,7 @@ static tool_exit_t pub_send_lines(pub_t *pub, trp_view_t lines, size_t len)
         pub->in_doubt = pub->client.fd >= 0 ? len : 0;
         return code;
     }
+
     const size_t taken = trp_min(pub_number(answer, "lines"), len);
     const bool has_failed = cJSON_HasObjectItem(answer, "more");
     code = tool_client_judge(answer);
@@ -224,6 +234,7 @@ static tool_exit_t pub_send_lines(pub_t *pub, trp_view_t lines, size_t len)
     pub->in_doubt = pub_number(answer, "in_doubt");
     pub_print_lines(pub->args, answer, taken);
     cJSON_Delete(answer);
+
     if (has_failed) {
         code = pub_take(pub, &answer);
         code = code == TOOL_OK ? tool_client_judge(answer) : code;
@@ -239,6 +250,7 @@ static tool_exit_t pub_flush(pub_t *pub)
     const size_t last = pub->sent + pub->batch_len;
     pub->batch_size = 0;
     pub->batch_len = 0;
+
     while (pub->sent < last && pub->code == TOOL_OK) {
         size_t line = pub->sent;
         pub->code = pub_send_lines(pub, trp_view_make(at, (size_t)(end - at)), last - line);
@@ -246,6 +258,7 @@ static tool_exit_t pub_flush(pub_t *pub)
             at = (const uint8_t *)memchr(at, '\n', (size_t)(end - at)) + 1;
         }
     }
+
     return pub->code;
 }
 
@@ -267,17 +280,20 @@ static tool_exit_t pub_body(pub_t *pub, tool_input_t *input, int byte)
     bool is_first = true;
     size_t size = 0;
     const int end = input->is_text ? '\n' : EOF;
+
     for (; byte != EOF && byte != end; byte = tool_input_next(input)) {
         if (size == sizeof(part)) {
             if (pub_flush(pub) != TOOL_OK ||
                 (pub->code = pub_send(pub, trp_view_make(part, size), is_first, false)) != TOOL_OK) {
                 return pub->code;
             }
+
             is_first = false;
             size = 0;
         }
         part[size++] = (uint8_t)byte;
     }
+
     const bool joins = pub->is_batching && is_first;
     if (!joins || pub->batch_size + size >= sizeof(pub->batch) || pub->batch_len == TOPICS_BATCH_LEN ||
         input->problem != nullptr) {
@@ -286,13 +302,16 @@ static tool_exit_t pub_body(pub_t *pub, tool_input_t *input, int byte)
     if (pub->code != TOOL_OK) {
         return pub->code;
     }
+
     if (input->problem != nullptr) {
         tool_complain("the input can't be read: %s", input->problem);
         return TOOL_FAILED;
     }
+
     if (!joins) {
         return pub_send(pub, trp_view_make(part, size), is_first, true);
     }
+
     memcpy(pub->batch + pub->batch_size, part, size);
     pub->batch_size += size;
     pub->batch[pub->batch_size++] = '\n';
@@ -327,6 +346,7 @@ static tool_exit_t pub_input(pub_t *pub, FILE *stream)
     tool_exit_t code = TOOL_OK;
     bool is_lines = tool_flag(pub->args, "lines") != nullptr;
     tool_input_t input = {.stream = stream, .is_text = is_lines};
+
     do {
         int byte = tool_input_next(&input);
         if (is_lines && byte == EOF && input.problem == nullptr) {
@@ -335,9 +355,11 @@ static tool_exit_t pub_input(pub_t *pub, FILE *stream)
         }
         code = pub_body(pub, &input, byte);
     } while (is_lines && code == TOOL_OK);
+
     if (is_lines && code != TOOL_OK) {
         pub_tell_progress(pub);
     }
+
     tool_client_close(&pub->client);
     return code;
 }
@@ -390,6 +412,7 @@ tool_exit_t tool_run_pub(const tool_args_t *args)
     if (!tool_topic_check(args) || !pub_check_job(args)) {
         return TOOL_USAGE;
     }
+
     const char *problem = pub_check_value(args);
     if (problem != nullptr) {
         tool_complain("pub: %s", problem);
@@ -404,6 +427,7 @@ tool_exit_t tool_run_pub(const tool_args_t *args)
         tool_complain("%s: give either BODY or --file", args->command->name);
         return TOOL_USAGE;
     }
+
     if (pub_is_confirmed(args) && args->options_len > 0) {
         tool_complain("pub: --header does not go with --confirm or --wait");
         return TOOL_USAGE;
@@ -412,6 +436,7 @@ tool_exit_t tool_run_pub(const tool_args_t *args)
         tool_complain("pub: --id needs --durable, and does not go with --lines");
         return TOOL_USAGE;
     }
+
     pub.is_batching = tool_flag(args, "lines") != nullptr && !pub_is_confirmed(args);
     pub.fd = path != nullptr ? open(path, O_RDONLY | O_CLOEXEC) : pub.fd;
     char *copy = body != nullptr ? tool_strdup(body) : nullptr;
@@ -476,6 +501,7 @@ static tool_exit_t replay_send(pub_t *pub, const trp_view_t fields[REPLAY_FIELDS
         cJSON_Delete(answer);
         at += size;
     } while (code == TOOL_OK && at < body.size);
+
     if (code == TOOL_USAGE && has_both_forms) {
         tool_complain("if a field was renamed since the recording, remove \"json\" from its lines");
     }
@@ -505,6 +531,7 @@ static tool_exit_t replay_flush(pub_t *pub)
     trp_view_t rest = trp_view_make(pub->batch, pub->batch_size);
     size_t taken = 0;
     bool is_refused = false; /* The node has stopped at the next message that it has not taken. */
+
     for (size_t i = 0; i < pub->batch_len && pub->code == TOOL_OK; i++) {
         trp_view_t fields[REPLAY_FIELDS] = {0};
         replay->line = replay->lines[i];
@@ -515,6 +542,7 @@ static tool_exit_t replay_flush(pub_t *pub)
         for (size_t field = 0; field < REPLAY_FIELDS; field++) {
             (void)trp_view_take_block(&rest, rest.size, &fields[field]);
         }
+
         if (taken > 0) {
             taken--;
         } else if (pub->code == TOOL_OK) {
@@ -522,6 +550,7 @@ static tool_exit_t replay_flush(pub_t *pub)
             is_refused = false;
         }
     }
+
     pub->batch_len = 0;
     pub->batch_size = 0;
     return pub->code;
@@ -537,19 +566,23 @@ static void replay_add(replay_t *replay, const tool_recording_t *recording)
     for (size_t field = 0; field < REPLAY_FIELDS; field++) {
         size += TRP_VARINT_SIZE_MAX + fields[field].size;
     }
+
     const bool is_full = pub->batch_len == TOPICS_BATCH_LEN || pub->batch_size + size > sizeof(pub->batch);
     if (pub->code != TOOL_OK || (is_full && replay_flush(pub) != TOOL_OK)) {
         return;
     }
+
     if (size > sizeof(pub->batch)) {
         replay->line = recording->line;
         pub->code = replay_send(pub, fields, recording->has_both_forms);
         return;
     }
+
     trp_buf_t out = trp_buf_fixed(pub->batch + pub->batch_size, size);
     for (size_t field = 0; field < REPLAY_FIELDS; field++) {
         (void)trp_buf_append_block(&out, fields[field].data, fields[field].size);
     }
+
     pub->batch_size += out.size;
     replay->lines[pub->batch_len] = recording->line;
     replay->have_both_forms[pub->batch_len++] = recording->has_both_forms;
@@ -561,23 +594,27 @@ static tool_exit_t replay_all(replay_t *replay, tool_recording_t *recording)
     pub_t *pub = &replay->pub;
     const bool is_fast = tool_flag(pub->args, "fast") != nullptr;
     uint64_t due_ns = 0;
+
     while (pub->code == TOOL_OK && tool_recording_next(recording)) {
         due_ns = trp_clock_add(due_ns, trp_clock_from_ms(recording->pause_ms));
         while (!is_fast && trp_clock_now() < due_ns && replay_flush(pub) == TOOL_OK) {
             (void)poll(nullptr, 0, trp_clock_poll_ms(due_ns));
         }
+
         replay_add(replay, recording);
         if (pub->sent + pub->batch_len == 1) {
             (void)replay_flush(pub);
             due_ns = trp_clock_now();
         }
     }
+
     tool_exit_t code = replay_flush(pub);
     if (code == TOOL_OK && recording->problem != nullptr) {
         tool_complain("%s", recording->problem);
         replay->line = recording->line;
         code = TOOL_USAGE;
     }
+
     if (code != TOOL_OK) {
         tool_complain("replay: stopped at line %zu%s", replay->line, pub_progress(pub));
     } else if (pub->args->is_json) {
@@ -598,6 +635,7 @@ tool_exit_t tool_run_replay(const tool_args_t *args)
         tool_complain("%s can't be read: %s", args->items[0], trp_text_of_errno(errno));
         return TOOL_FAILED;
     }
+
     replay.pub.fd = fileno(file);
     FILE *stream = file;
     if (fstat(replay.pub.fd, &status) != 0 || !S_ISREG(status.st_mode)) { /* A read may wait. */
@@ -609,7 +647,9 @@ tool_exit_t tool_run_replay(const tool_args_t *args)
     tool_recording_init(&recording, stream);
     const tool_exit_t code = replay_all(&replay, &recording);
     tool_recording_fini(&recording);
+
     tool_client_close(&replay.pub.client);
+
     if (stream != file) {
         (void)fclose(stream);
     }

@@ -24,6 +24,7 @@ static tool_exit_t ready_ask(tool_client_t *client, const char *op, cJSON **answ
     cJSON_AddNumberToObject(request, "timeout_ms", client->args->timeout_ms);
     cJSON_Delete(*answer);
     *answer = nullptr;
+
     const tool_exit_t code = tool_client_send(client, request);
     return code == TOOL_OK ? tool_client_take(client, tool_client_deadline(client->args->timeout_ms), answer) : code;
 }
@@ -37,6 +38,7 @@ static tool_exit_t ready_ask_once(const tool_args_t *args, bool is_quiet, cJSON 
     if (code != TOOL_OK && !is_quiet) {
         tool_client_complain(&client);
     }
+
     tool_client_close(&client);
     return code;
 }
@@ -45,6 +47,7 @@ tool_exit_t tool_run_ready(const tool_args_t *args)
 {
     const uint32_t wait_ms = tool_flag_number(args, "wait", 0);
     const uint64_t deadline_ns = trp_clock_now() + trp_clock_from_ms(wait_ms);
+
     cJSON *answer = nullptr;
     tool_exit_t code = TOOL_OK;
     bool is_ready = false;
@@ -57,6 +60,7 @@ tool_exit_t tool_run_ready(const tool_args_t *args)
         }
         (void)usleep(READY_RETRY_US);
     }
+
     if (code == TOOL_OK && ready_member(answer, "ready") == nullptr) {
         code = tool_client_judge(answer);
     } else if (code == TOOL_OK) {
@@ -70,6 +74,7 @@ tool_exit_t tool_run_ready(const tool_args_t *args)
         const tool_exit_t failure = wait_ms > 0 ? TOOL_TIMEOUT : TOOL_FAILED;
         code = is_ready ? TOOL_OK : failure;
     }
+
     cJSON_Delete(answer);
     return code;
 }

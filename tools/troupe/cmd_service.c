@@ -37,6 +37,7 @@ static tool_exit_t service_print_contract(const tool_args_t *args)
     } else if (code == TOOL_OK) {
         print_raw(reply, "contract");
     }
+
     cJSON_Delete(reply);
     return code;
 }
@@ -68,6 +69,7 @@ static tool_exit_t service_list_at(const tool_args_t *args, const troupe_proxy_o
 {
     static const print_column_t columns[] = {
         {"SERVICE", "service", false}, {"INSTANCES", "instances", false}, {"VERSION", "version", false}};
+
     char text[TRP_DYNAMIC_TEXT_SIZE];
     cJSON *rows = cJSON_CreateArray();
     troupe_err_t err = trp_dynamic_list(where, args->timeout_ms, service_add_row, rows, text);
@@ -76,6 +78,7 @@ static tool_exit_t service_list_at(const tool_args_t *args, const troupe_proxy_o
     } else if (err == TROUPE_OK) {
         print_table(rows, columns, TRP_ARRAY_LEN(columns));
     }
+
     cJSON_Delete(rows);
     return err == TROUPE_OK ? TOOL_OK : service_complain(args, err, text);
 }
@@ -126,9 +129,11 @@ tool_exit_t tool_run_services(const tool_args_t *args)
     if (!tool_place_read(args, &place)) {
         return TOOL_USAGE;
     }
+
     if (place.where.address != nullptr) {
         return args->len > 0 ? service_print_contract_at(args, &place.where) : service_list_at(args, &place.where);
     }
+
     if (args->len > 0) {
         return service_print_contract(args);
     }
@@ -139,6 +144,7 @@ tool_exit_t tool_run_services(const tool_args_t *args)
     } else if (code == TOOL_OK) {
         print_table(rows, columns, TRP_ARRAY_LEN(columns));
     }
+
     cJSON_Delete(reply);
     return code;
 }
@@ -162,6 +168,7 @@ tool_exit_t tool_run_dump(const tool_args_t *args)
               "info --room rpc`)\n",
               stderr);
     }
+
     cJSON_Delete(reply);
     return code;
 }

@@ -22,6 +22,7 @@ static double stats_number(const cJSON *object, const char *key)
 static void stats_print_flow(const cJSON *reply, const char *key)
 {
     static const char *const parts[] = {"made", "received", "taken", "handed_over", "in_flight"};
+
     const cJSON *flow = cJSON_GetObjectItemCaseSensitive(reply, key);
     const cJSON *dropped = cJSON_GetObjectItemCaseSensitive(flow, "dropped");
     double lost = 0;
@@ -35,6 +36,7 @@ static void stats_print_flow(const cJSON *reply, const char *key)
             printf("  dropped: %-15s %16.0f\n", item->string, item->valuedouble);
         }
     }
+
     double in = stats_number(flow, "made") + stats_number(flow, "received");
     double out =
         stats_number(flow, "taken") + stats_number(flow, "handed_over") + lost + stats_number(flow, "in_flight");
@@ -52,6 +54,7 @@ static void stats_print_named_reasons(const cJSON *row, const char *name, const 
             printf("  %s %s, %s: %.0f\n", shown, text, item->string, item->valuedouble);
         }
     }
+
     free(shown);
 }
 
@@ -115,6 +118,7 @@ static void stats_print_rows(const cJSON *rows, bool is_connector, bool has_rate
         {"IN frames/s", "frames_in_per_s", true},
         {"OUT frames/s", "frames_out_per_s", true},
     };
+
     if (cJSON_GetArraySize(rows) == 0) {
         return;
     }
@@ -136,9 +140,11 @@ static void stats_print_hubs(const cJSON *rows)
         {"DELIVERIES", "deliveries", true},
         {"BACKPLANE", "backplane_state", false},
     };
+
     if (cJSON_GetArraySize(rows) == 0) {
         return;
     }
+
     print_table(rows, columns, TRP_ARRAY_LEN(columns));
     for (const cJSON *row = rows->child; row != nullptr; row = row->next) {
         stats_print_named_reasons(row, "name", "errors", "errors");
@@ -162,10 +168,12 @@ static void stats_print_table(cJSON *rows, const print_column_t *columns, size_t
     if (cJSON_GetArraySize(rows) == 0) {
         return;
     }
+
     for (cJSON *row = rows->child; row != nullptr; row = row->next) {
         stats_add_us(row, "p50", "p50_ns");
         stats_add_us(row, "p99", "p99_ns");
     }
+
     print_table(rows, columns, len);
 }
 
@@ -203,6 +211,7 @@ static void stats_print(cJSON *reply, bool has_rates)
     cJSON *methods = cJSON_DetachItemFromObjectCaseSensitive(reply, "methods");
     cJSON *called = cJSON_DetachItemFromObjectCaseSensitive(reply, "called");
     cJSON *hubs = cJSON_DetachItemFromObjectCaseSensitive(reply, "hubs");
+
     stats_print_flow(reply, "user");
     stats_print_flow(reply, "system");
     print_fields(reply);
@@ -211,6 +220,7 @@ static void stats_print(cJSON *reply, bool has_rates)
     stats_print_rows(listeners, false, has_rates);
     stats_print_rows(connectors, true, has_rates);
     stats_print_hubs(hubs);
+
     cJSON_Delete(hubs);
     cJSON_Delete(methods);
     cJSON_Delete(called);
@@ -231,12 +241,14 @@ tool_exit_t tool_run_stats(const tool_args_t *args)
     if (code != TOOL_OK) {
         return code;
     }
+
     cJSON_DeleteItemFromObjectCaseSensitive(reply, "ok");
     if (args->is_json) {
         print_json(reply);
     } else {
         stats_print(reply, rates_ms > 0);
     }
+
     cJSON_Delete(reply);
     return TOOL_OK;
 }

@@ -28,6 +28,7 @@ static tool_exit_t sub_receive(const tool_args_t *args, tool_client_t *client, c
     if (!tool_client_has_answer(client) && (args->is_timed || tool_flag_number(args, "count", 0) > 0)) {
         deadline = trp_clock_add(trp_clock_now(), trp_clock_from_ms(args->timeout_ms));
     }
+
     tool_exit_t code = tool_client_take(client, deadline, ret_reply);
     if (code == TOOL_TIMEOUT) {
         tool_complain("no message came for %u ms", args->timeout_ms);
@@ -46,6 +47,7 @@ static tool_exit_t sub_flush(tool_client_t *client, uint32_t len)
     if (len == 0) {
         return TOOL_OK;
     }
+
     cJSON *ack = tool_request("ping");
     cJSON_AddNumberToObject(ack, "limit", len);
     return tool_client_send(client, ack);
@@ -109,9 +111,11 @@ static tool_exit_t sub_receive_all(const tool_args_t *args, tool_client_t *clien
             }
             continue;
         }
+
         if (code == TOOL_OK && args->is_json && tool_show_is_continued(reply)) {
             code = tool_show_join(client, reply);
         }
+
         const bool is_last = !tool_client_has_answer(client) || left == 1;
         if (code == TOOL_OK && awaits_reader && is_last) {
             code = sub_await_reader(client);
@@ -119,10 +123,12 @@ static tool_exit_t sub_receive_all(const tool_args_t *args, tool_client_t *clien
             code = sub_flush(client, awaits_reader ? 0 : unacked_len);
             unacked_len = awaits_reader ? unacked_len : 0;
         }
+
         if (code == TOOL_OK && tool_show_message(&show, reply)) {
             left -= is_bounded ? 1 : 0;
             unacked_len += is_durable || is_acked;
         }
+
         if (code == TOOL_OK && awaits_reader && is_last) {
             code = sub_await_reader(client);
         }
@@ -130,8 +136,10 @@ static tool_exit_t sub_receive_all(const tool_args_t *args, tool_client_t *clien
             code = sub_flush(client, unacked_len);
             unacked_len = 0;
         }
+
         cJSON_Delete(reply);
     }
+
     if (code == TOOL_OK && is_durable) { /* The last answer follows the commit. */
         cJSON *reply = nullptr;
         code = tool_client_receive(client, args->timeout_ms, &reply);
@@ -148,12 +156,14 @@ static bool sub_add_answer(cJSON *request, const tool_args_t *args)
     if (args->len > 1 && !tool_body(args->items[1], TOOL_TOPIC_PART_SIZE, &body, &size)) {
         return false;
     }
+
     tool_topic_add_kind(request, args);
     tool_request_add(request, "body", body, size);
     cJSON_AddBoolToObject(request, "echo", args->len == 1);
     if (tool_flag(args, "error") != nullptr) {
         cJSON_AddStringToObject(request, "error", tool_flag(args, "error"));
     }
+
     free(body);
     return true;
 }
@@ -171,6 +181,7 @@ static tool_exit_t sub_begin(tool_client_t *client, const tool_args_t *args, boo
     const char *group = tool_flag(args, "group");
     tool_topic_add_name(request, args);
     cJSON_AddBoolToObject(request, "pattern", sub_is_pattern(args));
+
     if (is_watched || tool_flag(args, "drop") != nullptr) {
         cJSON_AddBoolToObject(request, "drop", true);
     }
@@ -191,10 +202,12 @@ static tool_exit_t sub_begin(tool_client_t *client, const tool_args_t *args, boo
     if (with_parts) {
         cJSON_AddBoolToObject(request, "parts", true);
     }
+
     if (tool_topic_command_is(args, "reply") && !sub_add_answer(request, args)) {
         cJSON_Delete(request);
         return TOOL_FAILED;
     }
+
     tool_exit_t code = tool_client_begin(client, args, request);
     if (code == TOOL_OK) {
         code = tool_client_take(client, tool_client_deadline(args->timeout_ms), ret_answer);
@@ -213,20 +226,24 @@ tool_exit_t tool_run_sub(const tool_args_t *args)
     if (!tool_topic_check(args)) {
         return TOOL_USAGE;
     }
+
     if (tool_flag(args, "rate") != nullptr &&
         (tool_flag(args, "group") != nullptr || tool_flag(args, "consumer") != nullptr)) {
         tool_complain("sub: --rate would discard the jobs of --group or --consumer");
         return TOOL_USAGE;
     }
+
     if (tool_flag(args, "last") != nullptr &&
         tool_topic_has_any_flag(args, (const char *[]){"group", "consumer", "rate", nullptr})) {
         tool_complain("sub: --last does not go with --group, --consumer or --rate");
         return TOOL_USAGE;
     }
+
     if (tool_flag(args, "once") != nullptr && tool_flag(args, "last") == nullptr) {
         tool_complain("sub: --once needs --last");
         return TOOL_USAGE;
     }
+
     bool with_parts = tool_show_of(args).is_raw || args->is_json;
     bool is_watched = tool_topic_command_is(args, "sub") && isatty(STDOUT_FILENO) &&
                       !tool_topic_has_any_flag(args, (const char *[]){"count", "once", "group", "consumer", nullptr});
@@ -238,6 +255,7 @@ tool_exit_t tool_run_sub(const tool_args_t *args)
         (void)fputs("subscribed\n", stderr); /* Scripts wait for this line. */
         code = sub_receive_all(args, &client, is_acked);
     }
+
     tool_client_close(&client);
     return code;
 }

@@ -188,6 +188,7 @@ static void top_flatten(cJSON *row)
     if (field(row, "dispatchers") == nullptr) {
         return;
     }
+
     for (size_t i = 0; i < TRP_ARRAY_LEN(rates); i++) {
         const double rate = number(field(row, rates[i]), "per_s");
         cJSON_DeleteItemFromObjectCaseSensitive(row, rates[i]);
@@ -214,10 +215,12 @@ static void top_print_list(FILE *out, const cJSON *members, const top_list_t *li
     while (columns_len < TRP_ARRAY_LEN(list->columns) && list->columns[columns_len].title != nullptr) {
         columns_len++;
     }
+
     if (cJSON_GetArraySize(rows) > 0) {
         fprintf(out, "\n%s%s", list->title, list->title[0] != '\0' ? "\n" : "");
         print_table_to(out, rows, list->columns, columns_len);
     }
+
     cJSON_Delete(rows);
     cJSON_Delete(all);
 }
@@ -234,6 +237,7 @@ static void top_print_findings(FILE *out, const cJSON *members)
               out);
     }
     cJSON_Delete(findings);
+
     cJSON *advice = findings_make(members, true);
     for (const cJSON *line = cJSON_GetArrayItem(advice, 0); line != nullptr; line = line->next) {
         fprintf(out, "%s\n", line->valuestring);
@@ -245,9 +249,11 @@ static void top_print(FILE *out, const cJSON *view, bool has_tree)
 {
     const cJSON *members = field(view, "members");
     top_print_findings(out, members);
+
     for (size_t i = 0; i < TRP_ARRAY_LEN(top_lists); i++) {
         top_print_list(out, members, &top_lists[i]);
     }
+
     if (has_tree) {
         top_print_list(out, members, &top_tree);
     }
@@ -283,10 +289,12 @@ static int top_open_keys(void)
     if ((foreground > 0 && foreground != getpgrp()) || tcgetattr(STDIN_FILENO, &top_saved_mode) != 0) {
         return -1;
     }
+
     struct termios mode = top_saved_mode;
     mode.c_lflag &= ~(tcflag_t)(ICANON | ECHO);
     mode.c_cc[VMIN] = 1;
     mode.c_cc[VSUSP] = _POSIX_VDISABLE;
+
     (void)atexit(top_restore_mode);
     (void)signal(SIGINT, top_on_signal);
     (void)signal(SIGQUIT, top_on_signal);
@@ -301,6 +309,7 @@ static void top_draw(top_screen_t *screen)
     (void)ioctl(STDOUT_FILENO, TIOCGWINSZ, &window);
     const int height = window.ws_row > 1 ? window.ws_row - 1 : 23;
     const int width = window.ws_col > 0 ? window.ws_col : 80;
+
     int lines = 0;
     int column = 0;
     for (const char *at = screen->text; *at != '\0'; at++) {
@@ -338,6 +347,7 @@ static bool top_wait(top_screen_t *screen)
             top_draw(screen);
         }
     }
+
     return true;
 }
 
@@ -350,11 +360,13 @@ static void top_show(top_screen_t *screen, const cJSON *view, bool has_tree)
     if (out == nullptr) {
         tool_exit_without_memory();
     }
+
     top_print(out, view, has_tree);
     const bool is_whole = ferror(out) == 0;
     if (fclose(out) != 0 || !is_whole || screen->text == nullptr) {
         tool_exit_without_memory();
     }
+
     top_draw(screen);
 }
 
@@ -371,6 +383,7 @@ tool_exit_t tool_run_top(const tool_args_t *args)
         code = tool_call(args, tool_request("top"), &view);
         cJSON_DeleteItemFromObjectCaseSensitive(view, "ok");
         tool_guest_hide(cJSON_GetObjectItemCaseSensitive(view, "members"));
+
         if (i > 0 && code == TOOL_OK) {
             if (args->is_json) {
                 print_json(view);
@@ -381,6 +394,7 @@ tool_exit_t tool_run_top(const tool_args_t *args)
             }
             code = fflush(stdout) == 0 ? TOOL_OK : TOOL_FAILED;
         }
+
         cJSON_Delete(view);
     }
     fputs(is_terminal ? "\r\033[K" : "", stdout);

@@ -33,11 +33,13 @@ static void findings_add_row(cJSON *rows, const cJSON *row, const cJSON *member)
         cJSON_DeleteItemFromObject(copy, "path");
         cJSON_AddStringToObject(copy, "path", findings_text(row, "entity"));
     }
+
     cJSON *report = cJSON_DetachItemFromObject(copy, "report");
     while (cJSON_IsObject(report) && report->child != nullptr) {
         cJSON_AddItemToArray(copy, cJSON_DetachItemViaPointer(report, report->child));
     }
     cJSON_Delete(report);
+
     if (!cJSON_AddItemToArray(rows, copy)) {
         cJSON_Delete(copy);
     }
@@ -55,6 +57,7 @@ cJSON *findings_gather(const cJSON *members, const char *list)
             findings_add_row(rows, row, member);
         }
     }
+
     return rows;
 }
 
@@ -119,6 +122,7 @@ static bool findings_is_news(const cJSON *rule, const cJSON *row, cJSON *named)
     if (findings_has(named, findings_text(row, key))) {
         return false;
     }
+
     cJSON_AddItemToArray(named, cJSON_CreateString(findings_text(row, key)));
     return true;
 }
@@ -153,10 +157,12 @@ static cJSON *findings_fill(const char *text, const cJSON *row)
         if (*fallback != '\0') {
             *fallback++ = '\0';
         }
+
         char *value = print_cell(row, key);
         size += trp_text_copy(out + size, sizeof(out) - size, value != nullptr && value[0] != '\0' ? value : fallback);
         free(value);
     }
+
     return cJSON_CreateString(out);
 }
 
@@ -166,9 +172,11 @@ cJSON *findings_make(const cJSON *members, bool is_advice)
     while (strcmp(file->path, "/findings.json") != 0) {
         file++;
     }
+
     cJSON *rules = cJSON_ParseWithLength(file->data, file->size);
     cJSON *findings = cJSON_CreateArray();
     cJSON *named = cJSON_CreateArray();
+
     const cJSON *rule = nullptr;
     cJSON_ArrayForEach(rule, rules)
     {
@@ -183,6 +191,7 @@ cJSON *findings_make(const cJSON *members, bool is_advice)
         }
         cJSON_Delete(rows);
     }
+
     cJSON_Delete(named);
     cJSON_Delete(rules);
     return findings;

@@ -42,18 +42,21 @@ static void local_nodes_add_program(cJSON *row, int pid)
 static void local_nodes_add(cJSON *rows, const char *path)
 {
     static const char *const keys[] = {"name", "address", "cluster", "state"};
+
     const tool_args_t args = {.socket = path, .timeout_ms = LOCAL_NODES_TIMEOUT_MS};
     tool_client_t client = {.pid = 0};
     const tool_exit_t code = tool_client_open(&client, &args);
     if (code == TOOL_UNREACHABLE) {
         return;
     }
+
     cJSON *info = nullptr;
     if (code == TOOL_OK) {
         (void)tool_client_send(&client, tool_request("info"));
         (void)tool_client_take(&client, tool_client_deadline(args.timeout_ms), &info);
         tool_client_close(&client);
     }
+
     cJSON *row = cJSON_CreateObject();
     cJSON_AddNumberToObject(row, "pid", client.pid);
     local_nodes_add_program(row, client.pid);
@@ -77,6 +80,7 @@ static cJSON *local_nodes_list(void)
             local_nodes_add(rows, path);
         }
     }
+
     return rows;
 }
 
@@ -105,9 +109,11 @@ size_t tool_local_nodes_find(const char *who, char *ret_path, size_t capacity)
             len++;
         }
     }
+
     if (len == 1 && path != nullptr) {
         (void)trp_text_copy(ret_path, capacity, path);
     }
+
     cJSON_Delete(rows);
     return len;
 }
@@ -119,12 +125,14 @@ tool_exit_t tool_run_ps(const tool_args_t *args)
         {"ADDRESS", "address", false}, {"CLUSTER", "cluster", false}, {"STATE", "state", false},
         {"SOCKET", "socket", false},
     };
+
     cJSON *rows = local_nodes_list();
     if (args->is_json) {
         print_json(rows);
     } else {
         print_table(rows, columns, TRP_ARRAY_LEN(columns));
     }
+
     cJSON_Delete(rows);
     return TOOL_OK;
 }

@@ -67,6 +67,7 @@ static void manual_command(const tool_command_t *command)
         printf(".PP\n");
         manual_text(command->help);
     }
+
     manual_flags(command->flags);
 }
 
@@ -82,10 +83,12 @@ static void manual_option(const troupe_config_option_t *option)
     if (troupe_config_variable(option->key, variable, sizeof(variable)) == TROUPE_OK) {
         printf("\n.br\n%s", variable);
     }
+
     if (option->default_text[0] != '\0') {
         printf("; default ");
         manual_text(option->default_text);
     }
+
     putchar('\n');
 }
 
@@ -97,21 +100,26 @@ void tool_write_manual(void)
            ".SH COMMON FLAGS\n",
            troupe_version_text());
     manual_flags(tool_common_flags);
+
     printf(".PP\nCommands that talk to a running node also take:\n");
     manual_flags(tool_remote_flags);
     printf(".PP\n");
     manual_text(TOOL_REMOTE_HELP);
+
     printf(".PP\nCommands that can join as a guest also take:\n");
     manual_flags(tool_guest_flags);
     printf(".PP\n");
     manual_text(TOOL_GUEST_HELP);
+
     printf(".SH COMMANDS\n");
     for (const tool_command_t *command = tool_commands; command->name != nullptr; command++) {
         manual_command(command);
     }
+
     printf(".SH NODE OPTIONS\nEach is also a key of the configuration file and a variable.\n");
     for (size_t i = 0; troupe_config_option(i) != nullptr; i++) {
         manual_option(troupe_config_option(i));
     }
+
     printf(".SH SEE ALSO\n.BR troupec (1),\n.BR troupe\\-bench (1)\n");
 }

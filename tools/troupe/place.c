@@ -27,6 +27,7 @@ bool tool_place_read(const tool_args_t *args, tool_place_t *ret_place)
     static const tool_place_t fresh = {.where = TROUPE_PROXY_OPTIONS_INIT, .tls = TROUPE_TLS_CLIENT_OPTIONS_INIT};
     *ret_place = fresh;
     ret_place->where.address = tool_flag(args, "at");
+
     const char *address = ret_place->where.address;
     bool is_secret = address != nullptr && strncmp(address, "troupe+tls://", 13) == 0;
     for (size_t i = 0; i < TRP_ARRAY_LEN(place_papers); i++) {
@@ -35,21 +36,26 @@ bool tool_place_read(const tool_args_t *args, tool_place_t *ret_place)
         if (value == nullptr) {
             continue;
         }
+
         if (!is_secret) {
             tool_complain("--%s is of use with --at troupe+tls://host:port only", paper->flag);
             return false;
         }
+
         char problem[TRP_TLS_TEXT_SIZE];
         if (paper->is_file && trp_tls_check_file(problem, value) != TROUPE_OK) {
             tool_complain("--%s: %s", paper->flag, problem);
             return false;
         }
+
         memcpy((char *)&ret_place->tls + paper->offset, &value, sizeof(value));
     }
+
     if ((ret_place->tls.certificate_file != nullptr) != (ret_place->tls.key_file != nullptr)) {
         tool_complain("--certificate-file and --key-file need each other");
         return false;
     }
+
     ret_place->where.tls = is_secret ? &ret_place->tls : nullptr;
     return true;
 }

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The flags that say by which endpoint services are called, and with which papers. */
+/* The flags that say by which endpoint services are called, and with which certificates. */
 
 #ifndef TROUPE_TOOL_PLACE_H
 #define TROUPE_TOOL_PLACE_H

@@ -75,6 +75,7 @@ bool print_allows_json_answer(const char *type, const void *question, size_t siz
     if (type != nullptr && size > 0) {
         memcpy(start, question, trp_min(size, sizeof(start) - 1));
     }
+
     const char *at = start + strspn(start, blanks);
     const char *next = *at == '{' ? at + 1 + strspn(at + 1, blanks) : "";
     return *next == '"' || *next == '}' || isatty(STDOUT_FILENO);
@@ -119,13 +120,14 @@ static char *print_from_hex(const char *hex)
         bool is_plain = c >= ' ' && c < 127 && c != '\\';
         used += (size_t)snprintf(out + used, 5, is_plain ? "%c" : "\\x%02x", c);
     }
+
     out[used] = '\0';
     return out;
 }
 
 /* ---- cells ------------------------------------------------------------------------------------- */
 
-constexpr size_t PRINT_NUMBER_SIZE = 32; /* Room for one that has no fraction, and what is between. */
+constexpr size_t PRINT_NUMBER_SIZE = 32; /* Room for a whole number and its separators. */
 
 /* The texts of an array, or the names and numbers of an object. */
 static char *print_list(const cJSON *list)
@@ -135,6 +137,7 @@ static char *print_list(const cJSON *list)
         room += cJSON_IsString(item) ? strlen(item->valuestring) + 1 : 0;
         room += cJSON_IsNumber(item) && item->string != nullptr ? strlen(item->string) + PRINT_NUMBER_SIZE : 0;
     }
+
     char *joined = tool_alloc(room);
     size_t used = 0;
     for (const cJSON *item = list->child; item != nullptr; item = item->next) {
@@ -146,6 +149,7 @@ static char *print_list(const cJSON *list)
         }
     }
     joined[used] = '\0';
+
     char *out = print_escaped(joined);
     free(joined);
     return out;
@@ -166,6 +170,7 @@ char *print_cell(const cJSON *row, const char *key)
         const char *hex = print_hex_of(row, key);
         return hex != nullptr ? print_from_hex(hex) : tool_strdup("");
     }
+
     if (cJSON_IsString(item)) {
         return print_escaped(item->valuestring);
     }
@@ -175,6 +180,7 @@ char *print_cell(const cJSON *row, const char *key)
     if (cJSON_IsArray(item) || cJSON_IsObject(item)) {
         return print_list(item);
     }
+
     return cJSON_PrintUnformatted(item);
 }
 
@@ -198,6 +204,7 @@ static size_t print_character(const char *text, size_t size)
         printf("\\x%02x", (unsigned char)text[0]);
         return 1;
     }
+
     (void)fwrite(text, 1, step, stdout);
     return step;
 }
@@ -222,6 +229,7 @@ void print_raw(const cJSON *row, const char *key)
             const char *digits = hex + 2 * (at + len);
             next[len] = (char)(print_digit(digits[0]) << 4 | print_digit(digits[1]));
         }
+
         if (is_terminal) {
             at += print_character(next, len);
         } else {
@@ -233,7 +241,7 @@ void print_raw(const cJSON *row, const char *key)
 
 /* ---- tables ------------------------------------------------------------------------------------ */
 
-/* Letters rather than bytes: what UTF-8 continues with isn't counted. */
+/* Counts characters, not bytes: the continuation bytes of UTF-8 are left out. */
 static size_t print_width(const char *text)
 {
     size_t width = 0;
@@ -252,6 +260,7 @@ static void print_padded(FILE *out, const char *text, size_t width, bool to_righ
     } else {
         fprintf(out, "%s%*s", text, is_last ? 0 : (int)pad, "");
     }
+
     fputs(is_last ? "\n" : "  ", out);
 }
 
@@ -262,6 +271,7 @@ static char *print_table_cell(const cJSON *row, const print_column_t *column)
         /* The end stays, because long names often differ only there. */
         size_t end = PRINT_CELL_MAX - 3 - PRINT_CELL_TAIL;
         const char *tail = cell + strlen(cell) - PRINT_CELL_TAIL;
+
         /* It is longer than that. NOLINTNEXTLINE(clang-analyzer-core.UndefinedBinaryOperatorResult) */
         while (end > 0 && ((unsigned char)cell[end] & 0xc0) == 0x80) {
             end -= 1; /* Not in the middle of a letter. */
@@ -269,9 +279,11 @@ static char *print_table_cell(const cJSON *row, const print_column_t *column)
         while (((unsigned char)*tail & 0xc0) == 0x80) {
             tail += 1;
         }
+
         memset(cell + end, '.', 3);
         memmove(cell + end + 3, tail, strlen(tail) + 1);
     }
+
     return cell;
 }
 
@@ -300,9 +312,11 @@ void print_table_to(FILE *out, const cJSON *rows, const print_column_t *columns,
         return;
     }
     print_widths(rows, columns, len, widths);
+
     for (size_t i = 0; i < len; i++) {
         print_padded(out, columns[i].title, widths[i], columns[i].is_number, i + 1 == len);
     }
+
     for (const cJSON *row = rows->child; row != nullptr; row = row->next) {
         for (size_t i = 0; i < len; i++) {
             char *cell = print_table_cell(row, &columns[i]);

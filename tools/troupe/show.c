@@ -60,6 +60,7 @@ static void show_fields(const cJSON *reply)
         printf("%s: ", topic);
     }
     free(topic);
+
     (void)print_message_json(reply);
     putchar('\n');
 }
@@ -74,15 +75,18 @@ tool_exit_t tool_show_join(tool_client_t *client, cJSON *first)
         if (code != TOOL_OK) {
             return code;
         }
+
         is_kept = tool_member_bytes(part, "body", &body) == TROUPE_OK;
         has_more = tool_show_is_continued(part);
         cJSON_Delete(part);
     }
+
     const size_t size = body.size;
     if (!is_kept || trp_buf_append_u8(&body, 0) != TROUPE_OK) {
         tool_complain("out of memory");
         return TOOL_FAILED;
     }
+
     cJSON_DeleteItemFromObjectCaseSensitive(first, "continued");
     cJSON_DeleteItemFromObjectCaseSensitive(first, "body");
     cJSON_DeleteItemFromObjectCaseSensitive(first, "body_hex");
@@ -91,6 +95,7 @@ tool_exit_t tool_show_join(tool_client_t *client, cJSON *first)
     } else {
         tool_request_add(first, "body", body.data, size);
     }
+
     return TOOL_OK;
 }
 
@@ -111,6 +116,7 @@ bool tool_show_message(const tool_show_t *show, cJSON *reply)
     if (cJSON_IsNumber(lost)) {
         tool_complain("too slow: %.0f messages were dropped", lost->valuedouble);
     }
+
     if (!tool_show_has_fields(show, reply)) {
         tool_complain_if_cut(reply);
     }
@@ -137,5 +143,6 @@ bool tool_show_message(const tool_show_t *show, cJSON *reply)
     } else {
         show_pair(reply, "topic", "body");
     }
+
     return is_complete;
 }
