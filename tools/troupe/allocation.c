@@ -12,7 +12,7 @@
 
 void tool_allocation_init(void)
 {
-    cJSON_InitHooks(&(cJSON_Hooks){tool_alloc, free});
+    cJSON_InitHooks(&(cJSON_Hooks){.malloc_fn = tool_alloc, .free_fn = free});
 }
 
 void tool_exit_without_memory(void)

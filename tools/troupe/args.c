@@ -85,11 +85,16 @@ static size_t args_names(const tool_flag_t *flags, const char **names, size_t le
 static void args_complain_flag(const tool_command_t *command, const char *name)
 {
     const char *names[2 * TOOL_FLAGS_MAX];
-    char word[64];
     size_t len = args_names(tool_common_flags, names, 0);
     len = args_names(command->flags, names, len);
-    len = command->reach == TOOL_LOCAL ? len : args_names(tool_remote_flags, names, len);
-    len = command->reach < TOOL_ANY_MEMBER ? len : args_names(tool_guest_flags, names, len);
+    if (command->reach != TOOL_LOCAL) {
+        len = args_names(tool_remote_flags, names, len);
+    }
+    if (command->reach >= TOOL_ANY_MEMBER) {
+        len = args_names(tool_guest_flags, names, len);
+    }
+
+    char word[64];
     trp_option_show_key(word, sizeof(word), name);
     const char *near = trp_text_suggest(word, names, len);
     if (near == nullptr && command->has_options) {
@@ -108,9 +113,11 @@ static void args_complain_flag(const tool_command_t *command, const char *name)
 static bool args_number(const tool_flag_t *flag, const char *text, uint32_t *ret_number)
 {
     const bool is_time = flag->kind == TOOL_FLAG_MS;
+    const char *suffix = is_time ? "_ms" : "";
+    const uint64_t max = is_time ? TRP_ADMIN_TIMEOUT_MAX_MS : UINT32_MAX;
+
     uint64_t number = 0;
-    if (trp_text_parse_setting(is_time ? "_ms" : "", text, is_time ? TRP_ADMIN_TIMEOUT_MAX_MS : UINT32_MAX, &number) !=
-        TROUPE_OK) {
+    if (trp_text_parse_setting(suffix, text, max, &number) != TROUPE_OK) {
         return false;
     }
 
@@ -128,7 +135,10 @@ static bool args_is_good(const tool_flag_t *flag, const char *value)
 /* Without a `value`, the key is "key=value". */
 static void args_add_setting(tool_args_t *args, const char *key, const char *value)
 {
-    args->is_guest |= args->command->reach != TOOL_LOCAL && strstr(key, "cluster.seeds") == key;
+    if (args->command->reach != TOOL_LOCAL && strstr(key, "cluster.seeds") == key) {
+        args->is_guest = true;
+    }
+
     args->settings[args->settings_len++] = key;
     if (value != nullptr) {
         args->settings[args->settings_len++] = value;
@@ -185,32 +195,59 @@ static bool args_is_bare(const tool_args_t *args, const char *name, const char *
     if (next == nullptr || strncmp(next, "--", 2) == 0) {
         return true;
     }
-    return args->command->reach != TOOL_LOCAL && trp_program_is_switch(nullptr, name) && strcmp(next, "true") != 0 &&
-           strcmp(next, "false") != 0;
+    if (args->command->reach == TOOL_LOCAL || !trp_program_is_switch(nullptr, name)) {
+        return false;
+    }
+
+    return strcmp(next, "true") != 0 && strcmp(next, "false") != 0;
+}
+
+static void args_complain_bare(const char *name)
+{
+    char key[TRP_OPTION_KEY_SIZE_MAX];
+    trp_option_show_key(key, sizeof(key), name);
+
+    const char *end = strstr(key, "...");
+    if (end == nullptr) {
+        end = key + strlen(key);
+    }
+
+    tool_complain("--%s: give its value as --%.*s=VALUE", key, (int)(end - key), key);
+}
+
+/* One option of a node at argv[*at]; its value may be the argument after it. */
+static bool args_take_setting(tool_args_t *args, int argc, char **argv, int *at)
+{
+    const char *name = argv[*at] + 2;
+    if (strchr(name, '=') != nullptr) {
+        args_add_setting(args, name, nullptr);
+        return true;
+    }
+
+    const char *next = *at + 1 < argc ? argv[*at + 1] : nullptr;
+    if (!args_is_bare(args, name, next)) {
+        *at += 1;
+        args_add_setting(args, name, next);
+        return true;
+    }
+
+    if (!trp_program_is_switch(nullptr, name)) {
+        args_complain_bare(name);
+        return false;
+    }
+
+    args_add_setting(args, name, "true");
+    return true;
 }
 
 /* One flag at argv[*at]; its value may be the argument after it. */
 static bool args_take_flag(tool_args_t *args, int argc, char **argv, int *at)
 {
     const char *name = argv[*at] + 2;
-    size_t size = strcspn(name, "=");
-    const char *value = name[size] == '=' ? name + size + 1 : nullptr;
-    if ((args->command->has_options || args->command->reach != TOOL_LOCAL) && memchr(name, '.', size) != nullptr) {
-        const bool is_bare = value == nullptr && args_is_bare(args, name, *at + 1 < argc ? argv[*at + 1] : nullptr);
-        if (is_bare && !trp_program_is_switch(nullptr, name)) {
-            char key[TRP_OPTION_KEY_SIZE_MAX];
-            trp_option_show_key(key, sizeof(key), name);
-            const char *dots = strstr(key, "...");
-            tool_complain("--%s: give its value as --%.*s=VALUE", key,
-                          dots != nullptr ? (int)(dots - key) : (int)strlen(key), key);
-            return false;
-        }
-        if (value != nullptr) {
-            args_add_setting(args, name, nullptr);
-        } else {
-            args_add_setting(args, name, is_bare ? "true" : argv[++*at]);
-        }
-        return true;
+    const size_t size = strcspn(name, "=");
+    const bool takes_settings = args->command->has_options || args->command->reach != TOOL_LOCAL;
+    if (takes_settings && memchr(name, '.', size) != nullptr) {
+        return args_take_setting(args, argc, argv, at);
     }
 
     const tool_flag_t *flag = args_find(args->command, name, size);
@@ -218,6 +255,8 @@ static bool args_take_flag(tool_args_t *args, int argc, char **argv, int *at)
         args_complain_flag(args->command, name);
         return false;
     }
+
+    const char *value = name[size] == '=' ? name + size + 1 : nullptr;
     if (flag->kind == TOOL_FLAG_BOOL) {
         if (value != nullptr) {
             tool_complain("--%s takes no value", flag->name);
@@ -237,21 +276,30 @@ static bool args_take_flag(tool_args_t *args, int argc, char **argv, int *at)
     return args_store(args, flag, value);
 }
 
+/* Whether a word without a flag is probably meant as the configuration file. */
+static bool args_seems_config(const tool_args_t *args, const char *item)
+{
+    if (!args->command->has_options) {
+        return false;
+    }
+    return args->settings_len == 0 || strcmp(item, "-c") == 0 || access(item, F_OK) == 0;
+}
+
 static bool args_take_item(tool_args_t *args, const char *item, int at)
 {
-    char shown[128];
     /* Beside options and headers, the word may be a secret that has lost its flag. */
     if (args->len >= args->command->len_max &&
         (args->command->has_options || args->options_len + args->settings_len > 0)) {
-        const bool is_file = args->command->has_options &&
-                             (args->settings_len == 0 || strcmp(item, "-c") == 0 || access(item, F_OK) == 0);
-        tool_complain("%s: too many arguments, at number %d; %s", args->command->name, at + 1,
-                      is_file ? "to read a configuration, give --config FILE"
-                              : "put no blank after =, and quote a value that has blanks");
+        const char *advice = "put no blank after =, and quote a value that has blanks";
+        if (args_seems_config(args, item)) {
+            advice = "to read a configuration, give --config FILE";
+        }
+        tool_complain("%s: too many arguments, at number %d; %s", args->command->name, at + 1, advice);
         return false;
     }
 
     if (args->len >= args->command->len_max) {
+        char shown[128];
         tool_complain("%s: too many arguments, at \"%s\"; see `troupe %s --help`", args->command->name,
                       trp_text_hide_secret(shown, sizeof(shown), item), args->command->name);
         return false;
@@ -276,8 +324,10 @@ static const char *args_why_no_guest(const tool_args_t *args)
         return "this command is about one node, so --seeds and --config would only reach its own "
                "guest; run it on that node's host, or see `troupe top`";
     }
-    if ((strcmp(name, "ping") == 0 && args->len == 0) ||
-        (strcmp(name, "leave") == 0 && tool_flag(args, "node") == nullptr)) {
+
+    const bool pings_itself = strcmp(name, "ping") == 0 && args->len == 0;
+    const bool leaves_itself = strcmp(name, "leave") == 0 && tool_flag(args, "node") == nullptr;
+    if (pings_itself || leaves_itself) {
         return "with --seeds or --config, name a MEMBER of `troupe members`";
     }
 
@@ -287,26 +337,43 @@ static const char *args_why_no_guest(const tool_args_t *args)
     return nullptr;
 }
 
+static bool args_names_node(const tool_args_t *args)
+{
+    return args->socket != nullptr || args->via != nullptr || tool_flag(args, "at") != nullptr;
+}
+
+/* Returns NULL, or what is wrong with the flags that choose between a guest and a running node. */
+static const char *args_find_guest_problem(const tool_args_t *args)
+{
+    if (args->is_guest && args_names_node(args)) {
+        return "--seeds and --config do not go with --socket, --via or --at";
+    }
+    if (args->is_guest) {
+        return args_why_no_guest(args);
+    }
+    if (args->command->reach != TOOL_LOCAL && args->settings_len > 0) {
+        return "a node's options go only with --seeds or --config";
+    }
+    return nullptr;
+}
+
 static bool args_check_guest(const tool_args_t *args)
 {
-    const char *problem = args->is_guest ? args_why_no_guest(args) : nullptr;
-    if (args->is_guest && (args->socket != nullptr || args->via != nullptr || tool_flag(args, "at") != nullptr)) {
-        problem = "--seeds and --config do not go with --socket, --via or --at";
-    } else if (!args->is_guest && args->command->reach != TOOL_LOCAL && args->settings_len > 0) {
-        problem = "a node's options go only with --seeds or --config";
-    }
+    const char *problem = args_find_guest_problem(args);
     if (problem != nullptr) {
         tool_complain("%s: %s", args->command->name, problem);
+        return false;
     }
 
     const char *file = getenv("TROUPE_CONFIG"); /* NOLINT(concurrency-mt-unsafe) */
-    const bool names_node = args->socket != nullptr || args->via != nullptr || tool_flag(args, "at") != nullptr;
-    if (problem == nullptr && file != nullptr && file[0] != '\0' && !args->is_guest && !names_node &&
-        args->command->reach != TOOL_LOCAL && args->command->reach != TOOL_ONE_NODE) {
+    const bool has_file = file != nullptr && file[0] != '\0';
+    const bool asks_default_node = !args->is_guest && !args_names_node(args);
+    if (has_file && asks_default_node && args->command->reach >= TOOL_ANY_MEMBER) {
         tool_complain("warning: this command asks this host's node, and ignores TROUPE_CONFIG; to "
                       "join that file's cluster, pass --config \"$TROUPE_CONFIG\"");
     }
-    return problem == nullptr;
+
+    return true;
 }
 
 bool tool_args_parse(const tool_command_t *command, int argc, char **argv, tool_args_t *ret_args, bool *ret_is_help)
@@ -354,21 +421,37 @@ void tool_args_fini(tool_args_t *args)
 {
     free(args->options);
     free(args->settings);
-    args->options = args->settings = nullptr;
+    args->options = nullptr;
+    args->settings = nullptr;
+}
+
+const char *tool_item(const tool_args_t *args, size_t index, const char *fallback)
+{
+    return index < args->len ? args->items[index] : fallback;
 }
 
 const char *tool_flag(const tool_args_t *args, const char *name)
 {
     const tool_flag_t *flag = args_find_in(args->command->flags, name, strlen(name));
-    return flag != nullptr ? args->given[flag - args->command->flags] : nullptr;
+    if (flag == nullptr) {
+        return nullptr;
+    }
+    return args->given[flag - args->command->flags];
 }
 
 uint32_t tool_flag_number(const tool_args_t *args, const char *name, uint32_t fallback)
 {
     const char *value = tool_flag(args, name);
-    uint32_t number = fallback;
+    if (value == nullptr) {
+        return fallback;
+    }
+
     const tool_flag_t *flag = args_find_in(args->command->flags, name, strlen(name));
-    return value != nullptr && args_number(flag, value, &number) ? number : fallback;
+    uint32_t number = 0;
+    if (!args_number(flag, value, &number)) {
+        return fallback;
+    }
+    return number;
 }
 
 /* A number without a unit would be taken for the wrong one. */
@@ -387,7 +470,11 @@ troupe_err_t tool_parse_time(const char *text, uint64_t *ret_ms)
             return TROUPE_OK;
         }
     }
-    return strcmp(text, "0") == 0 ? TROUPE_OK : TROUPE_EINVAL;
+
+    if (strcmp(text, "0") != 0) {
+        return TROUPE_EINVAL;
+    }
+    return TROUPE_OK;
 }
 
 /* ---- help -------------------------------------------------------------------------------------- */
@@ -395,16 +482,18 @@ troupe_err_t tool_parse_time(const char *text, uint64_t *ret_ms)
 static void help_flags(const tool_flag_t *flags)
 {
     for (; flags->kind != TOOL_FLAG_END; flags++) {
+        const char *gap = flags->value[0] != '\0' ? " " : "";
         char left[40];
-        trp_text_format(left, sizeof(left), "--%s%s%s", flags->name, flags->value[0] != '\0' ? " " : "", flags->value);
+        trp_text_format(left, sizeof(left), "--%s%s%s", flags->name, gap, flags->value);
         printf("  %-22s %s\n", left, flags->help);
     }
 }
 
 void tool_help(const tool_command_t *command)
 {
-    printf("troupe %s%s%s %s\n\n%c%s.\n", command->name, command->items[0] != '\0' ? " " : "", command->items,
-           "[flags]", command->summary[0] - 'a' + 'A', command->summary + 1);
+    const char *gap = command->items[0] != '\0' ? " " : "";
+    printf("troupe %s%s%s %s\n\n%c%s.\n", command->name, gap, command->items, "[flags]",
+           command->summary[0] - 'a' + 'A', command->summary + 1);
     if (command->help != nullptr) {
         printf("\n%s", command->help);
     }
@@ -420,7 +509,10 @@ void tool_help(const tool_command_t *command)
     help_flags(tool_common_flags);
 
     if (command->reach != TOOL_LOCAL) {
-        printf("\n%s%s", TOOL_REMOTE_HELP, command->reach >= TOOL_ANY_MEMBER ? TOOL_GUEST_HELP : "");
+        printf("\n%s", TOOL_REMOTE_HELP);
+    }
+    if (command->reach >= TOOL_ANY_MEMBER) {
+        printf("%s", TOOL_GUEST_HELP);
     }
     if (command->has_options) {
         trp_program_config_help(nullptr);

@@ -19,8 +19,7 @@ constexpr size_t CALL_BODY_SIZE_MAX = 200u * 1024u; /* A request has room for it
 
 static const char *call_text(const cJSON *answer, const char *key)
 {
-    const cJSON *item = cJSON_GetObjectItemCaseSensitive(answer, key);
-    return cJSON_IsString(item) ? item->valuestring : nullptr;
+    return cJSON_GetStringValue(cJSON_GetObjectItemCaseSensitive(answer, key));
 }
 
 static void call_add(cJSON *request, const char *key, const char *value)
@@ -48,9 +47,9 @@ static void call_print_failure(const tool_args_t *args, const cJSON *answer)
     const char *data = call_text(answer, "data");
 
     if (!args->is_json && raised != nullptr) {
-        tool_complain("%s raised %s %s", args->items[0], raised, data != nullptr ? data : "");
+        tool_complain("%s raised %s %s", args->items[0], raised, tool_text_or(data, ""));
     } else if (!args->is_json) {
-        tool_complain("%s: %s", args->items[0], text != nullptr ? text : "it failed");
+        tool_complain("%s: %s", args->items[0], tool_text_or(text, "it failed"));
     } else {
         cJSON *shown = cJSON_CreateObject();
         cJSON_AddStringToObject(shown, "error", call_text(answer, "error"));
@@ -68,14 +67,18 @@ static void call_print_failure(const tool_args_t *args, const cJSON *answer)
 static tool_exit_t call_judge(const cJSON *answer)
 {
     const char *error = call_text(answer, "error");
-    bool is_begun = cJSON_IsTrue(cJSON_GetObjectItemCaseSensitive(answer, "begun"));
     if (error == nullptr || strcmp(error, "TROUPE_OK") == 0) {
         return TOOL_OK;
     }
     if (strcmp(error, "TROUPE_ETIMEOUT") == 0) {
         return TOOL_TIMEOUT;
     }
-    return !is_begun && strcmp(error, "TROUPE_EINVAL") == 0 ? TOOL_USAGE : TOOL_FAILED;
+
+    const bool is_begun = cJSON_IsTrue(cJSON_GetObjectItemCaseSensitive(answer, "begun"));
+    if (!is_begun && strcmp(error, "TROUPE_EINVAL") == 0) {
+        return TOOL_USAGE;
+    }
+    return TOOL_FAILED;
 }
 
 /* The last answer. */
@@ -97,13 +100,13 @@ static bool call_read_body(const tool_args_t *args, trp_text_file_t *ret_body)
 {
     char *data = nullptr;
     size_t size = 0;
-    char text[160];
-    if (!tool_body(args->len > 1 ? args->items[1] : "", CALL_BODY_SIZE_MAX, &data, &size)) {
+    if (!tool_body(tool_item(args, 1, ""), CALL_BODY_SIZE_MAX, &data, &size)) {
         return false;
     }
 
     troupe_err_t err = trp_text_file_decode(ret_body, data, size);
     if (err != TROUPE_OK) {
+        char text[160];
         tool_complain("%s", trp_text_file_explain(ret_body, "the body", nullptr, text, sizeof(text)));
     }
 
@@ -146,7 +149,9 @@ static tool_exit_t call_receive(const tool_args_t *args, tool_client_t *client)
             code = call_finish(args, answer, replies);
         } else {
             call_print_reply(args, reply, strlen(reply));
-            code = ferror(stdout) ? TOOL_FAILED : TOOL_OK;
+            if (ferror(stdout)) {
+                code = TOOL_FAILED;
+            }
         }
 
         cJSON_Delete(answer);
@@ -158,11 +163,12 @@ static tool_exit_t call_receive(const tool_args_t *args, tool_client_t *client)
 
 static tool_exit_t call_by_node(const tool_args_t *args)
 {
-    tool_client_t client;
     cJSON *request = call_request(args);
     if (request == nullptr) {
         return TOOL_FAILED;
     }
+
+    tool_client_t client;
     tool_exit_t code = tool_client_begin(&client, args, request);
     if (code == TOOL_OK) {
         code = call_receive(args, &client);
@@ -183,7 +189,10 @@ static troupe_err_t call_on_reply(void *context, trp_view_t json)
     call_visit_t *visit = context;
     call_print_reply(visit->args, (const char *)json.data, json.size);
     visit->replies++;
-    return ferror(stdout) ? TROUPE_ECANCELED : TROUPE_OK;
+    if (ferror(stdout)) {
+        return TROUPE_ECANCELED;
+    }
+    return TROUPE_OK;
 }
 
 /* The answer that a node would give. */
@@ -203,9 +212,7 @@ static cJSON *call_answer(const trp_dynamic_end_t *end)
 static tool_exit_t call_run(const tool_args_t *args, const troupe_proxy_options_t *where, uint64_t deadline_ns,
                             const trp_dynamic_service_t *service, const char *method, trp_view_t body)
 {
-    troupe_header_t headers[TRP_ADMIN_HEADERS_MAX];
     call_visit_t visit = {.args = args, .replies = 0};
-    trp_dynamic_end_t end;
     trp_dynamic_call_t call = {
         .where = *where,
         .service = service,
@@ -218,6 +225,8 @@ static tool_exit_t call_run(const tool_args_t *args, const troupe_proxy_options_
         .on_reply = call_on_reply,
         .context = &visit,
     };
+
+    troupe_header_t headers[TRP_ADMIN_HEADERS_MAX];
     if (!trp_admin_read_headers(args->options, args->options_len, headers)) {
         tool_complain("headers are NAME=VALUE, and there are 32 at most");
         return TOOL_USAGE;
@@ -225,6 +234,8 @@ static tool_exit_t call_run(const tool_args_t *args, const troupe_proxy_options_
     call.options.key = troupe_text_from(tool_flag(args, "key"));
     call.options.headers = headers;
     call.options.header_len = args->options_len;
+
+    trp_dynamic_end_t end;
     trp_dynamic_call(&call, &end);
     cJSON *answer = call_answer(&end);
     tool_exit_t code = call_finish(args, answer, visit.replies);
@@ -234,10 +245,25 @@ static tool_exit_t call_run(const tool_args_t *args, const troupe_proxy_options_
     return code;
 }
 
+static tool_exit_t call_exit_code(troupe_err_t error)
+{
+    if (error == TROUPE_EUNREACHABLE) {
+        return TOOL_UNREACHABLE;
+    }
+    if (error == TROUPE_ETIMEOUT) {
+        return TOOL_TIMEOUT;
+    }
+    return error == TROUPE_EINVAL ? TOOL_USAGE : TOOL_FAILED;
+}
+
 /* The endpoint said nothing of the service. */
 static tool_exit_t call_refuse(const tool_args_t *args, troupe_err_t error, const char *text)
 {
-    const char *words = text[0] != '\0' ? text : troupe_err_text(error);
+    const char *words = text;
+    if (text[0] == '\0') {
+        words = troupe_err_text(error);
+    }
+
     if (args->is_json) {
         cJSON *answer = cJSON_CreateObject();
         cJSON_AddStringToObject(answer, "error", troupe_err_name(error));
@@ -247,28 +273,27 @@ static tool_exit_t call_refuse(const tool_args_t *args, troupe_err_t error, cons
     } else {
         tool_complain("%s: %s", tool_flag(args, "at"), words);
     }
-    return error == TROUPE_EUNREACHABLE ? TOOL_UNREACHABLE
-           : error == TROUPE_ETIMEOUT   ? TOOL_TIMEOUT
-           : error == TROUPE_EINVAL     ? TOOL_USAGE
-                                        : TOOL_FAILED;
+
+    return call_exit_code(error);
 }
 
 static tool_exit_t call_by_endpoint(const tool_args_t *args, const troupe_proxy_options_t *where)
 {
-    char name[TRP_DYNAMIC_NAME_SIZE];
-    char text[TRP_DYNAMIC_TEXT_SIZE];
-    const char *method = nullptr;
-    trp_dynamic_service_t service;
     if (tool_flag(args, "servant") != nullptr || tool_flag(args, "as") != nullptr) {
         tool_complain("an endpoint chooses servants itself, and knows who calls");
         return TOOL_USAGE;
     }
+
+    char name[TRP_DYNAMIC_NAME_SIZE];
+    const char *method = nullptr;
     if (!trp_dynamic_split(args->items[0], name, &method)) {
         tool_complain("say SERVICE.METHOD, such as bank.teller.open");
         return TOOL_USAGE;
     }
 
     uint64_t deadline = trp_clock_add(trp_clock_now(), trp_clock_from_ms(args->timeout_ms));
+    char text[TRP_DYNAMIC_TEXT_SIZE];
+    trp_dynamic_service_t service;
     troupe_err_t err = trp_dynamic_service_fetch(&service, where, name, args->timeout_ms, text);
     if (err != TROUPE_OK) {
         return call_refuse(args, err, text);
@@ -290,5 +315,9 @@ tool_exit_t tool_run_call(const tool_args_t *args)
     if (!tool_place_read(args, &place)) {
         return TOOL_USAGE;
     }
-    return place.where.address != nullptr ? call_by_endpoint(args, &place.where) : call_by_node(args);
+
+    if (place.where.address != nullptr) {
+        return call_by_endpoint(args, &place.where);
+    }
+    return call_by_node(args);
 }

@@ -44,21 +44,40 @@ static void config_add_json(cJSON *out, const char *key, const char *value, cons
     cJSON_AddItemToArray(out, row);
 }
 
+/* Whether the setting of that name holds a secret where the path of a file belongs. */
+static bool config_is_secret(const char *name, const char *path)
+{
+    if (strstr(path, "PRIVATE KEY-----") != nullptr) {
+        return true;
+    }
+    return trp_option_is_secret_file(name) && path[0] != '\0' && !trp_text_is_path(path);
+}
+
 /* The value with "***" for what may be a secret in place of its file. Changes `value`. The result is static. */
 static const char *config_hide(const char *key, char *value)
 {
     static char shown[2 * CONFIG_VALUE_SIZE];
     const bool is_map = trp_option_find(key)->kind == TRP_OPTION_MAP;
+    const char *separator = is_map ? "," : "";
+
     size_t size = 0;
     while (value != nullptr) {
-        const char *item = strsep(&value, is_map ? "," : "");
-        const char *equals = is_map ? strchr(item, '=') : nullptr;
-        const char *path = equals != nullptr ? equals + 1 : item;
-        const bool is_hidden =
-            strstr(path, "PRIVATE KEY-----") != nullptr ||
-            (trp_option_is_secret_file(is_map ? item : key) && path[0] != '\0' && !trp_text_is_path(path));
-        size += trp_text_format(shown + size, sizeof(shown) - size, "%.*s%s%s", (int)(path - item), item,
-                                is_hidden ? "***" : path, value != nullptr ? "," : "");
+        const char *item = strsep(&value, separator);
+        const char *equals = strchr(item, '=');
+        const char *path = item;
+        if (is_map && equals != nullptr) {
+            path = equals + 1;
+        }
+
+        const char *name = is_map ? item : key;
+        const char *visible = path;
+        if (config_is_secret(name, path)) {
+            visible = "***";
+        }
+
+        const char *comma = value != nullptr ? "," : "";
+        size +=
+            trp_text_format(shown + size, sizeof(shown) - size, "%.*s%s%s", (int)(path - item), item, visible, comma);
     }
 
     return shown;
@@ -66,7 +85,11 @@ static const char *config_hide(const char *key, char *value)
 
 static void config_show(const tool_args_t *args, const troupe_config_t *config, char *value)
 {
-    cJSON *rows = args->is_json ? cJSON_CreateArray() : nullptr;
+    cJSON *rows = nullptr;
+    if (args->is_json) {
+        rows = cJSON_CreateArray();
+    }
+
     bool is_changed_only = tool_flag(args, "changed") != nullptr;
     for (size_t i = 0; troupe_config_option(i) != nullptr; i++) {
         troupe_config_source_t source = TROUPE_CONFIG_DEFAULT;
@@ -108,13 +131,16 @@ static void config_describe(const troupe_config_option_t *option)
     if (troupe_config_variable(option->key, variable, sizeof(variable)) != TROUPE_OK) {
         return;
     }
+
+    const bool has_choices = option->choices[0] != '\0';
     printf("| `%s` | ", option->key);
-    config_print_cell(option->choices[0] != '\0' ? option->choices : option->kind);
-    if (option->max > option->min && option->choices[0] == '\0' && strcmp(option->kind, "true or false") != 0) {
+    config_print_cell(has_choices ? option->choices : option->kind);
+    if (option->max > option->min && !has_choices && strcmp(option->kind, "true or false") != 0) {
         printf(", %llu to %llu", (unsigned long long)option->min, (unsigned long long)option->max);
     }
-    printf(" | %s%s%s | ", option->default_text[0] != '\0' ? "`" : "", option->default_text,
-           option->default_text[0] != '\0' ? "`" : "");
+
+    const char *quote = option->default_text[0] != '\0' ? "`" : "";
+    printf(" | %s%s%s | ", quote, option->default_text, quote);
     config_print_cell(option->help);
     printf(" |\n");
 }
@@ -133,8 +159,8 @@ static void config_describe_all(void)
         size_t size = config_section_size(option->key);
         if (size != config_section_size(section) || memcmp(section, option->key, size) != 0) {
             section = option->key;
-            printf("%s### %.*s\n\n| key | value | default | meaning |\n|---|---|---|---|\n", i > 0 ? "\n" : "",
-                   (int)size, section);
+            const char *gap = i > 0 ? "\n" : "";
+            printf("%s### %.*s\n\n| key | value | default | meaning |\n|---|---|---|---|\n", gap, (int)size, section);
         }
         config_describe(option);
     }

@@ -23,13 +23,15 @@ static void entities_print(const tool_args_t *args, const cJSON *reply)
         {"LOADING", "loading", true}, {"STARTED", "started", true},      {"FAILED", "failed", true},
         {"MOVED", "moved", true},
     };
-    const cJSON *store = cJSON_GetObjectItemCaseSensitive(reply, "store");
+
     if (args->is_guest) { /* The other columns and the store are about one node. */
         print_table(cJSON_GetObjectItemCaseSensitive(reply, "kinds"), columns, ENTITIES_CLUSTER_COLUMNS_LEN);
         return;
     }
 
     print_table(cJSON_GetObjectItemCaseSensitive(reply, "kinds"), columns, TRP_ARRAY_LEN(columns));
+
+    const cJSON *store = cJSON_GetObjectItemCaseSensitive(reply, "store");
     printf("\nStore%s\n", store == nullptr ? ": none" : "");
     if (store != nullptr) {
         print_fields(store);
@@ -52,11 +54,13 @@ static void entities_print_rows(const tool_args_t *args, const cJSON *reply)
     if (tool_flag(args, "show") != nullptr) {
         print_table(rows, columns, TRP_ARRAY_LEN(columns));
     }
-    for (const cJSON *row = rows != nullptr ? rows->child : nullptr;
-         row != nullptr && tool_flag(args, "keys") != nullptr; row = row->next) {
-        char *key = print_cell(row, "key");
-        printf("%s\n", key);
-        free(key);
+
+    if (tool_flag(args, "keys") != nullptr) {
+        for (const cJSON *row = cJSON_GetArrayItem(rows, 0); row != nullptr; row = row->next) {
+            char *key = print_cell(row, "key");
+            printf("%s\n", key);
+            free(key);
+        }
     }
 
     if (cJSON_HasObjectItem(reply, "cut")) {
@@ -70,7 +74,10 @@ static cJSON *entities_print_page(trp_view_t frame, uint64_t *left)
 {
     const char *text = (const char *)frame.data;
     const char *last = memrchr(text, '\n', frame.size);
-    const char *array = last != nullptr ? memchr(text, '[', (size_t)(last - text)) : nullptr;
+    const char *array = nullptr;
+    if (last != nullptr) {
+        array = memchr(text, '[', (size_t)(last - text));
+    }
     if (array == nullptr) {
         return cJSON_ParseWithLength(text, frame.size);
     }
@@ -98,8 +105,9 @@ static tool_exit_t entities_print_states(const tool_args_t *args, cJSON *request
 {
     const uint32_t limit = tool_flag_number(args, "limit", 0);
     uint64_t left = limit != 0 ? limit : UINT64_MAX;
-    tool_client_t client;
     cJSON_AddBoolToObject(request, "by_line", true);
+
+    tool_client_t client;
     tool_exit_t code = tool_client_begin(&client, args, request);
     for (bool has_more = code == TOOL_OK; has_more && left > 0 && ferror(stdout) == 0;) {
         code = tool_client_take_frame(&client, tool_client_deadline(args->timeout_ms));
@@ -125,7 +133,9 @@ static const char *entities_choose(const tool_args_t *args)
     const bool has_rows = tool_flag(args, "show") != nullptr;
     const bool is_delete = tool_flag(args, "delete") != nullptr;
     const bool has_states = tool_flag(args, "states") != nullptr;
-    if (has_keys + has_rows + has_states + is_delete > (args->len > 0)) {
+    const int actions_len = has_keys + has_rows + has_states + is_delete;
+    const int actions_max = args->len > 0 ? 1 : 0;
+    if (actions_len > actions_max) {
         tool_complain("entities: give a KIND, and only one of --keys, --show, --states and --delete");
         return nullptr;
     }
@@ -143,7 +153,13 @@ static const char *entities_choose(const tool_args_t *args)
     if (has_states) {
         return "entity_states";
     }
-    return has_keys ? "entity_keys" : has_rows ? "entity_rows" : is_delete ? "entity_delete" : "entities";
+    if (has_keys) {
+        return "entity_keys";
+    }
+    if (has_rows) {
+        return "entity_rows";
+    }
+    return is_delete ? "entity_delete" : "entities";
 }
 
 tool_exit_t tool_run_entities(const tool_args_t *args)
@@ -154,9 +170,8 @@ tool_exit_t tool_run_entities(const tool_args_t *args)
     if (op == nullptr) {
         return TOOL_USAGE;
     }
-    const bool is_stored = strcmp(op, "entities") != 0;
+
     cJSON *request = tool_request(op);
-    cJSON *reply = nullptr;
     cJSON_AddNumberToObject(request, "timeout_ms", args->timeout_ms);
     for (size_t i = 0; i < args->len && i < TRP_ARRAY_LEN(fields); i++) {
         tool_request_add(request, fields[i], args->items[i], strlen(args->items[i]));
@@ -165,10 +180,15 @@ tool_exit_t tool_run_entities(const tool_args_t *args)
     if (tool_flag(args, "states") != nullptr) {
         return entities_print_states(args, request);
     }
+
+    const bool is_stored = strcmp(op, "entities") != 0;
     if (is_stored) {
-        const uint32_t limit = tool_flag(args, "keys") != nullptr ? 0 : ENTITIES_SHOW_LIMIT;
+        const bool has_keys = tool_flag(args, "keys") != nullptr;
+        const uint32_t limit = has_keys ? 0 : ENTITIES_SHOW_LIMIT;
         cJSON_AddNumberToObject(request, "limit", tool_flag_number(args, "limit", limit));
     }
+
+    cJSON *reply = nullptr;
     tool_exit_t code = tool_call_rows(args, request, "rows", &reply);
     if (code != TOOL_OK) {
         return code;

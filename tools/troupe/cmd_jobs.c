@@ -27,7 +27,7 @@ static troupe_err_t jobs_parse_seq(const char *text, uint64_t *ret_seq)
 /* timegm would turn 30 February into a day of March. */
 static troupe_err_t jobs_parse_date(const char *text, uint64_t *ret_ms)
 {
-    struct tm date = {0};
+    struct tm date = {};
     const char *rest = strptime(text, "%Y-%m-%dT%H:%M:%S", &date);
     if (rest == nullptr) {
         return TROUPE_EINVAL;
@@ -43,10 +43,14 @@ static troupe_err_t jobs_parse_date(const char *text, uint64_t *ret_ms)
     }
 
     const char *end = strptime(rest, "%z", &date);
+    if (end == nullptr || *end != '\0') {
+        return TROUPE_EINVAL;
+    }
+
     const long offset_s = date.tm_gmtoff;
     const int month = date.tm_mon;
     const time_t time_s = timegm(&date) - offset_s;
-    if (end == nullptr || *end != '\0' || date.tm_mon != month || time_s <= 0) {
+    if (date.tm_mon != month || time_s <= 0) {
         return TROUPE_EINVAL;
     }
 
@@ -68,15 +72,17 @@ static bool jobs_add_numbers(const tool_args_t *args, cJSON *request)
 
     for (size_t i = 0; i < TRP_ARRAY_LEN(numbers); i++) {
         const char *text = tool_flag(args, numbers[i].flag);
-        char digits[JOBS_TIME_SIZE];
-        uint64_t value = 0;
         if (text == nullptr) {
             continue;
         }
+
+        uint64_t value = 0;
         if (numbers[i].parse(text, &value) != TROUPE_OK || value == 0 || value > JOBS_NUMBER_MAX) {
             tool_complain("durable: --%s takes %s", numbers[i].flag, numbers[i].form);
             return false;
         }
+
+        char digits[JOBS_TIME_SIZE];
         (void)trp_text_format(digits, sizeof(digits), "%llu", (unsigned long long)value);
         cJSON_AddRawToObject(request, numbers[i].field, digits);
     }
@@ -90,16 +96,21 @@ static bool jobs_add_texts(const tool_args_t *args, cJSON *request)
 {
     const char *action = args->items[1];
     const bool has_body = strcmp(action, "schedule") == 0;
-    const size_t len_min = has_body || strcmp(action, "cancel") == 0 ? 3 : 2;
-    if (args->len < len_min || (args->len > len_min && !has_body)) {
-        tool_complain("durable: %s %s", action,
-                      args->len < len_min ? "needs a schedule's name" : "takes no further word");
+    const bool has_name = has_body || strcmp(action, "cancel") == 0;
+    const size_t len_min = has_name ? 3 : 2;
+    if (args->len < len_min) {
+        tool_complain("durable: %s needs a schedule's name", action);
         return false;
     }
+    if (args->len > len_min && !has_body) {
+        tool_complain("durable: %s takes no further word", action);
+        return false;
+    }
+
     const char *const texts[][2] = {{"topic", args->items[0]},
                                     {"action", action},
-                                    {"schedule", args->len > 2 ? args->items[2] : nullptr},
-                                    {"body", args->len > 3 ? args->items[3] : nullptr},
+                                    {"schedule", tool_item(args, 2, nullptr)},
+                                    {"body", tool_item(args, 3, nullptr)},
                                     {"consumer", tool_flag(args, "consumer")},
                                     {"cron", tool_flag(args, "cron")},
                                     {"zone", tool_flag(args, "zone")},
@@ -119,7 +130,10 @@ static bool jobs_add_texts(const tool_args_t *args, cJSON *request)
 static uint64_t jobs_number(const cJSON *row, const char *key)
 {
     const cJSON *item = cJSON_GetObjectItemCaseSensitive(row, key);
-    return cJSON_IsNumber(item) ? (uint64_t)item->valuedouble : 0;
+    if (!cJSON_IsNumber(item)) {
+        return 0;
+    }
+    return (uint64_t)item->valuedouble;
 }
 
 static const char *jobs_format_date(char out[JOBS_TIME_SIZE], uint64_t time_ms)
@@ -181,8 +195,8 @@ static tool_exit_t jobs_judge_result(const tool_args_t *args, const cJSON *reply
         tool_complain("durable: there is no such job, its result has expired, or its consumer "
                       "stores no results");
     } else {
-        tool_complain("durable: the job has not ended; its state is %s%s%s", state,
-                      error[0] != '\0' ? ", after this error: " : "", error);
+        const char *before = error[0] != '\0' ? ", after this error: " : "";
+        tool_complain("durable: the job has not ended; its state is %s%s%s", state, before, error);
         code = TOOL_TIMEOUT;
     }
 
@@ -200,10 +214,7 @@ static tool_exit_t jobs_judge_result(const tool_args_t *args, const cJSON *reply
 
 tool_exit_t tool_run_job_action(const tool_args_t *args)
 {
-    const char *action = args->items[1];
     cJSON *request = tool_request("durable");
-    cJSON *reply = nullptr;
-    char text[JOBS_TIME_SIZE];
     if (!jobs_add_texts(args, request) || !jobs_add_numbers(args, request)) {
         cJSON_Delete(request);
         return TOOL_USAGE;
@@ -211,10 +222,13 @@ tool_exit_t tool_run_job_action(const tool_args_t *args)
 
     tool_args_t patient = *args;
     patient.timeout_ms += tool_flag_number(args, "wait", 0);
+    cJSON *reply = nullptr;
     tool_exit_t code = tool_call_rows(&patient, request, "schedules", &reply);
     if (code != TOOL_OK) {
         return code;
     }
+
+    const char *action = args->items[1];
     cJSON_DeleteItemFromObjectCaseSensitive(reply, "ok");
     if (strcmp(action, "result") == 0) {
         code = jobs_judge_result(args, reply);
@@ -225,6 +239,7 @@ tool_exit_t tool_run_job_action(const tool_args_t *args)
     } else if (strcmp(action, "schedules") == 0) {
         jobs_print_schedules(reply);
     } else if (strcmp(action, "schedule") == 0) {
+        char text[JOBS_TIME_SIZE];
         printf("next: %s\n", jobs_format_date(text, jobs_number(reply, "next_ms")));
     }
 

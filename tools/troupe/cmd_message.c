@@ -17,12 +17,14 @@ static cJSON *message_request(const tool_args_t *args, const char *op, bool *ret
 {
     char *body = nullptr;
     size_t size = 0;
-    if (!tool_body(args->len > 1 ? args->items[1] : nullptr, MESSAGE_BODY_SIZE_MAX, &body, &size)) {
+    if (!tool_body(tool_item(args, 1, nullptr), MESSAGE_BODY_SIZE_MAX, &body, &size)) {
         return nullptr;
     }
-    cJSON *request = tool_request(op);
+
     const char *type = tool_flag(args, "type");
     *ret_allows_json = print_allows_json_answer(type, body, size);
+
+    cJSON *request = tool_request(op);
     tool_request_add(request, "target", args->items[0], strlen(args->items[0]));
     tool_request_add(request, "body", body, size);
     cJSON_AddNumberToObject(request, "timeout_ms", args->timeout_ms);
@@ -41,8 +43,12 @@ static cJSON *message_request(const tool_args_t *args, const char *op, bool *ret
 
 static tool_exit_t message_finish(const tool_args_t *args, cJSON *request)
 {
+    if (request == nullptr) {
+        return TOOL_FAILED;
+    }
+
     cJSON *reply = nullptr;
-    tool_exit_t code = request != nullptr ? tool_call(args, request, &reply) : TOOL_FAILED;
+    tool_exit_t code = tool_call(args, request, &reply);
     if (code == TOOL_OK && args->is_json) {
         print_json(reply);
     }
@@ -60,8 +66,12 @@ tool_exit_t tool_run_ask(const tool_args_t *args)
 {
     bool allows_json = false;
     cJSON *request = message_request(args, "ask", &allows_json);
+    if (request == nullptr) {
+        return TOOL_FAILED;
+    }
+
     cJSON *reply = nullptr;
-    tool_exit_t code = request != nullptr ? tool_call(args, request, &reply) : TOOL_FAILED;
+    tool_exit_t code = tool_call(args, request, &reply);
     if (code == TOOL_OK && args->is_json) {
         print_json(reply);
     } else if (code == TOOL_OK) {

@@ -64,7 +64,6 @@ static void pub_add_audience(cJSON *request, const tool_args_t *args)
 static cJSON *pub_request(const tool_args_t *args, trp_view_t part, const char *mark)
 {
     cJSON *request = tool_request(args->command->name);
-    uint64_t delay_ms = 0;
     tool_topic_add_name(request, args);
     tool_topic_add_kind(request, args);
     tool_request_add(request, "body", part.data, part.size);
@@ -90,6 +89,8 @@ static cJSON *pub_request(const tool_args_t *args, trp_view_t part, const char *
     if (tool_flag(args, "key") != nullptr) {
         tool_request_add(request, "order_key", tool_flag(args, "key"), strlen(tool_flag(args, "key")));
     }
+
+    uint64_t delay_ms = 0;
     if (tool_flag(args, "delay") != nullptr && tool_parse_time(tool_flag(args, "delay"), &delay_ms) == TROUPE_OK) {
         cJSON_AddNumberToObject(request, "delay_ms", (double)delay_ms);
     }
@@ -106,7 +107,8 @@ static tool_exit_t pub_print(const tool_args_t *args, const cJSON *reply)
     const cJSON *subscribers = cJSON_GetObjectItemCaseSensitive(reply, "subscribers");
     const cJSON *nodes = cJSON_GetObjectItemCaseSensitive(reply, "nodes");
     const cJSON *seq = cJSON_GetObjectItemCaseSensitive(reply, "seq");
-    const char *duplicate = cJSON_HasObjectItem(reply, "duplicate") ? "a duplicate, already " : "";
+    const bool is_duplicate = cJSON_HasObjectItem(reply, "duplicate");
+    const char *duplicate = is_duplicate ? "a duplicate, already " : "";
     bool is_confirmed = cJSON_IsNumber(subscribers) && cJSON_IsNumber(nodes);
 
     if (args->is_json) {
@@ -123,7 +125,11 @@ static tool_exit_t pub_print(const tool_args_t *args, const cJSON *reply)
     if (warning != nullptr && !args->is_json) {
         tool_complain("%s", warning);
     }
-    return !is_confirmed || subscribers->valuedouble > 0 ? TOOL_OK : TOOL_FAILED;
+
+    if (!is_confirmed || subscribers->valuedouble > 0) {
+        return TOOL_OK;
+    }
+    return TOOL_FAILED;
 }
 
 /* Takes the node's next answer, which may be a refusal. Lines wait for slow subscribers without a deadline, unless
@@ -132,7 +138,11 @@ static tool_exit_t pub_take(pub_t *pub, cJSON **ret_answer)
 {
     const tool_args_t *args = pub->args;
     bool is_patient = (tool_flag(args, "lines") != nullptr || tool_topic_command_is(args, "replay")) && !args->is_timed;
-    uint32_t timeout_ms = is_patient ? UINT32_MAX : args->timeout_ms + tool_flag_number(args, "wait", 0);
+    uint32_t timeout_ms = UINT32_MAX;
+    if (!is_patient) {
+        timeout_ms = args->timeout_ms + tool_flag_number(args, "wait", 0);
+    }
+
     tool_exit_t code = tool_client_take(&pub->client, tool_client_deadline(timeout_ms), ret_answer);
     if (code != TOOL_OK) {
         tool_client_complain(&pub->client);
@@ -144,32 +154,46 @@ static tool_exit_t pub_take(pub_t *pub, cJSON **ret_answer)
 static tool_exit_t pub_exchange(pub_t *pub, cJSON *request, bool is_first, cJSON **ret_answer)
 {
     tool_client_t *client = &pub->client;
-    struct pollfd idle = {client->fd, POLLIN, 0};
+    struct pollfd idle = {.fd = client->fd, .events = POLLIN};
     if (is_first && client->fd >= 0 && poll(&idle, 1, 0) > 0) {
         tool_client_close(client);
     }
-    tool_exit_t code =
-        client->fd < 0 ? tool_client_begin(client, pub->args, request) : tool_client_send(client, request);
-    return code == TOOL_OK ? pub_take(pub, ret_answer) : code;
+
+    tool_exit_t code = TOOL_OK;
+    if (client->fd < 0) {
+        code = tool_client_begin(client, pub->args, request);
+    } else {
+        code = tool_client_send(client, request);
+    }
+    if (code != TOOL_OK) {
+        return code;
+    }
+
+    return pub_take(pub, ret_answer);
 }
 
 /* The replies to a request come before the node's last answer. */
 static tool_exit_t pub_send(pub_t *pub, trp_view_t part, bool is_first, bool is_last)
 {
     const tool_show_t show = tool_show_of(pub->args);
-    cJSON *answer = nullptr;
     if (is_first && tool_topic_command_is(pub->args, "request")) {
         pub->allows_json =
             pub->args->is_json || print_allows_json_answer(tool_flag(pub->args, "type"), part.data, part.size);
     }
-    tool_exit_t code = pub_exchange(pub, pub_request(pub->args, part, is_last ? nullptr : "parts"), is_first, &answer);
+
+    const char *mark = is_last ? nullptr : "parts";
+    cJSON *answer = nullptr;
+    tool_exit_t code = pub_exchange(pub, pub_request(pub->args, part, mark), is_first, &answer);
     while (code == TOOL_OK && cJSON_IsTrue(cJSON_GetObjectItemCaseSensitive(answer, "more"))) {
         if (!pub->allows_json) {
             cJSON_DeleteItemFromObjectCaseSensitive(answer, "json");
         }
-        if (tool_show_is_continued(answer) && tool_show_has_fields(&show, answer) &&
-            (code = tool_show_join(&pub->client, answer)) != TOOL_OK) {
-            break;
+
+        if (tool_show_is_continued(answer) && tool_show_has_fields(&show, answer)) {
+            code = tool_show_join(&pub->client, answer);
+            if (code != TOOL_OK) {
+                break;
+            }
         }
 
         (void)tool_show_message(&show, answer);
@@ -177,12 +201,21 @@ static tool_exit_t pub_send(pub_t *pub, trp_view_t part, bool is_first, bool is_
         cJSON_Delete(answer);
         code = pub_take(pub, &answer);
     }
-    code = code == TOOL_OK ? tool_client_judge(answer) : code;
+
+    if (code == TOOL_OK) {
+        code = tool_client_judge(answer);
+    }
     if (code == TOOL_OK && is_last && tool_topic_command_is(pub->args, "pub")) {
         code = pub_print(pub->args, answer);
     }
-    pub->sent += code == TOOL_OK && is_last ? 1 : 0;
-    pub->in_doubt = is_last && pub->client.fd >= 0 && (code == TOOL_TIMEOUT || code == TOOL_UNREACHABLE);
+
+    if (code == TOOL_OK && is_last) {
+        pub->sent++;
+    }
+    const bool is_unanswered = code == TOOL_TIMEOUT || code == TOOL_UNREACHABLE;
+    const bool is_in_doubt = is_last && pub->client.fd >= 0 && is_unanswered;
+    pub->in_doubt = is_in_doubt ? 1 : 0;
+
     cJSON_Delete(answer);
     return code;
 }
@@ -190,7 +223,10 @@ static tool_exit_t pub_send(pub_t *pub, trp_view_t part, bool is_first, bool is_
 static size_t pub_number(const cJSON *answer, const char *key)
 {
     const cJSON *number = cJSON_GetObjectItemCaseSensitive(answer, key);
-    return cJSON_IsNumber(number) && number->valueint > 0 ? (size_t)number->valueint : 0;
+    if (!cJSON_IsNumber(number) || number->valueint <= 0) {
+        return 0;
+    }
+    return (size_t)number->valueint;
 }
 
 /* Prints for each of `len` lines what a `pub` of that line alone would. */
@@ -205,7 +241,9 @@ static void pub_print_lines(const tool_args_t *args, cJSON *answer, size_t len)
     for (size_t i = 0; i < len && seqs == nullptr && has_output; i++) {
         (void)pub_print(args, answer);
     }
-    for (const cJSON *run = seqs != nullptr ? seqs->child : nullptr; run != nullptr && run->next != nullptr;
+
+    /* `seqs` has two numbers for each run of entries: the first entry's, and the run's length. */
+    for (const cJSON *run = cJSON_GetArrayItem(seqs, 0); run != nullptr && run->next != nullptr;
          run = run->next->next) {
         const unsigned long long first = (unsigned long long)run->valuedouble;
         for (unsigned long long seq = first; seq < first + (unsigned)run->next->valueint; seq++) {
@@ -219,8 +257,9 @@ static void pub_print_lines(const tool_args_t *args, cJSON *answer, size_t len)
 /* Sends `len` lines, of which the node may take only the first few. If it then fails, a refusal follows its answer. */
 static tool_exit_t pub_send_lines(pub_t *pub, trp_view_t lines, size_t len)
 {
+    const bool is_durable = tool_flag(pub->args, "durable") != nullptr;
+    const char *mark = is_durable ? "by_line" : "lines";
     cJSON *answer = nullptr;
-    const char *mark = tool_flag(pub->args, "durable") != nullptr ? "by_line" : "lines";
     tool_exit_t code = pub_exchange(pub, pub_request(pub->args, lines, mark), true, &answer);
     if (code != TOOL_OK) {
         pub->in_doubt = pub->client.fd >= 0 ? len : 0;
@@ -237,7 +276,9 @@ static tool_exit_t pub_send_lines(pub_t *pub, trp_view_t lines, size_t len)
 
     if (has_failed) {
         code = pub_take(pub, &answer);
-        code = code == TOOL_OK ? tool_client_judge(answer) : code;
+        if (code == TOOL_OK) {
+            code = tool_client_judge(answer);
+        }
         cJSON_Delete(answer);
     }
     return code;
@@ -266,7 +307,7 @@ static tool_exit_t pub_flush(pub_t *pub)
 static ssize_t pub_read(void *context, char *data, size_t size)
 {
     pub_t *pub = context;
-    struct pollfd input = {pub->fd, POLLIN, 0};
+    struct pollfd input = {.fd = pub->fd, .events = POLLIN};
     if (poll(&input, 1, 0) <= 0 && pub->flush(pub) != TOOL_OK) {
         return 0;
     }
@@ -283,8 +324,10 @@ static tool_exit_t pub_body(pub_t *pub, tool_input_t *input, int byte)
 
     for (; byte != EOF && byte != end; byte = tool_input_next(input)) {
         if (size == sizeof(part)) {
-            if (pub_flush(pub) != TOOL_OK ||
-                (pub->code = pub_send(pub, trp_view_make(part, size), is_first, false)) != TOOL_OK) {
+            if (pub_flush(pub) == TOOL_OK) {
+                pub->code = pub_send(pub, trp_view_make(part, size), is_first, false);
+            }
+            if (pub->code != TOOL_OK) {
                 return pub->code;
             }
 
@@ -295,8 +338,8 @@ static tool_exit_t pub_body(pub_t *pub, tool_input_t *input, int byte)
     }
 
     const bool joins = pub->is_batching && is_first;
-    if (!joins || pub->batch_size + size >= sizeof(pub->batch) || pub->batch_len == TOPICS_BATCH_LEN ||
-        input->problem != nullptr) {
+    const bool is_full = pub->batch_size + size >= sizeof(pub->batch) || pub->batch_len == TOPICS_BATCH_LEN;
+    if (!joins || is_full || input->problem != nullptr) {
         (void)pub_flush(pub);
     }
     if (pub->code != TOOL_OK) {
@@ -322,7 +365,10 @@ static tool_exit_t pub_body(pub_t *pub, tool_input_t *input, int byte)
 /* A guest learns only when it leaves whether other nodes have taken its messages. */
 static const char *pub_progress(const pub_t *pub)
 {
-    return pub->sent > 0 && !pub->args->is_guest ? "; the lines before it were sent" : "";
+    if (pub->sent == 0 || pub->args->is_guest) {
+        return "";
+    }
+    return "; the lines before it were sent";
 }
 
 static void pub_tell_progress(const pub_t *pub)
@@ -367,11 +413,12 @@ static tool_exit_t pub_input(pub_t *pub, FILE *stream)
 static bool pub_check_job(const tool_args_t *args)
 {
     const char *delay = tool_flag(args, "delay");
-    uint64_t delay_ms = 0;
     if (tool_flag(args, "durable") == nullptr && (delay != nullptr || tool_flag(args, "key") != nullptr)) {
         tool_complain("pub: --key and --delay need --durable");
         return false;
     }
+
+    uint64_t delay_ms = 0;
     if (delay != nullptr && (tool_parse_time(delay, &delay_ms) != TROUPE_OK || delay_ms > TROUPE_ENTRY_DELAY_MAX_MS)) {
         tool_complain("pub: --delay takes a number and ms, s, m, h or d, up to 366d");
         return false;
@@ -402,13 +449,43 @@ static const char *pub_check_value(const tool_args_t *args)
     return nullptr;
 }
 
+/* Opens the BODY, the --file or standard input, and sends it. */
+static tool_exit_t pub_send_input(pub_t *pub)
+{
+    const tool_args_t *args = pub->args;
+    const char *path = tool_flag(args, "file");
+    if (path != nullptr) {
+        pub->fd = open(path, O_RDONLY | O_CLOEXEC);
+    }
+
+    const char *body = tool_item(args, 1, "-");
+    char *copy = nullptr;
+    FILE *input = nullptr;
+    if (strcmp(body, "-") != 0) {
+        copy = tool_strdup(body);
+        input = fmemopen(copy, strlen(copy), "r");
+    } else if (pub->fd >= 0) {
+        input = fopencookie(pub, "r", (cookie_io_functions_t){.read = pub_read});
+    }
+
+    tool_exit_t code = TOOL_FAILED;
+    if (input == nullptr) {
+        tool_complain("%s can't be read: %s", tool_text_or(path, "the body"), trp_text_of_errno(errno));
+    } else {
+        code = pub_input(pub, input);
+        (void)fclose(input);
+    }
+
+    if (path != nullptr && pub->fd >= 0) {
+        (void)close(pub->fd);
+    }
+    free(copy);
+    return code;
+}
+
 /* Also runs `request`. */
 tool_exit_t tool_run_pub(const tool_args_t *args)
 {
-    pub_t pub = {.flush = pub_flush, .args = args, .client = {.args = args, .fd = -1}, .fd = STDIN_FILENO};
-    const char *path = tool_flag(args, "file");
-    const char *body = args->len > 1 && strcmp(args->items[1], "-") != 0 ? args->items[1] : nullptr;
-    const bool is_durable = tool_flag(args, "durable") != nullptr;
     if (!tool_topic_check(args) || !pub_check_job(args)) {
         return TOOL_USAGE;
     }
@@ -418,12 +495,15 @@ tool_exit_t tool_run_pub(const tool_args_t *args)
         tool_complain("pub: %s", problem);
         return TOOL_USAGE;
     }
+
+    pub_t pub = {.flush = pub_flush, .args = args, .client = {.args = args, .fd = -1}, .fd = STDIN_FILENO};
     if (tool_flag(args, "clear") != nullptr) {
         const tool_exit_t code = pub_send(&pub, trp_view_from_string(""), true, true);
         tool_client_close(&pub.client);
         return code;
     }
-    if (path != nullptr && args->len > 1) {
+
+    if (tool_flag(args, "file") != nullptr && args->len > 1) {
         tool_complain("%s: give either BODY or --file", args->command->name);
         return TOOL_USAGE;
     }
@@ -432,30 +512,15 @@ tool_exit_t tool_run_pub(const tool_args_t *args)
         tool_complain("pub: --header does not go with --confirm or --wait");
         return TOOL_USAGE;
     }
+
+    const bool is_durable = tool_flag(args, "durable") != nullptr;
     if (tool_flag(args, "id") != nullptr && (!is_durable || tool_flag(args, "lines") != nullptr)) {
         tool_complain("pub: --id needs --durable, and does not go with --lines");
         return TOOL_USAGE;
     }
 
     pub.is_batching = tool_flag(args, "lines") != nullptr && !pub_is_confirmed(args);
-    pub.fd = path != nullptr ? open(path, O_RDONLY | O_CLOEXEC) : pub.fd;
-    char *copy = body != nullptr ? tool_strdup(body) : nullptr;
-    FILE *input = copy != nullptr ? fmemopen(copy, strlen(copy), "r") : nullptr;
-    if (body == nullptr && pub.fd >= 0) {
-        input = fopencookie(&pub, "r", (cookie_io_functions_t){.read = pub_read});
-    }
-    tool_exit_t code = TOOL_FAILED;
-    if (input == nullptr) {
-        tool_complain("%s can't be read: %s", path != nullptr ? path : "the body", trp_text_of_errno(errno));
-    } else {
-        code = pub_input(&pub, input);
-        (void)fclose(input);
-    }
-    if (path != nullptr && pub.fd >= 0) {
-        (void)close(pub.fd);
-    }
-    free(copy);
-    return code;
+    return pub_send_input(&pub);
 }
 
 /* ---- replay ---------------------------------------------------------------------------------- */
@@ -484,10 +549,11 @@ static tool_exit_t replay_send(pub_t *pub, const trp_view_t fields[REPLAY_FIELDS
     size_t at = 0;
     do {
         const size_t size = trp_min(body.size - at, TOOL_TOPIC_PART_SIZE);
+        const uint8_t *part = size > 0 ? body.data + at : nullptr;
+
         cJSON *request = tool_request("pub");
-        cJSON *answer = nullptr;
         tool_request_add(request, "topic", fields[REPLAY_TOPIC].data, fields[REPLAY_TOPIC].size);
-        tool_request_add(request, "body", size > 0 ? body.data + at : nullptr, size);
+        tool_request_add(request, "body", part, size);
         if (fields[REPLAY_TYPE].size > 0) {
             tool_request_add(request, "type", fields[REPLAY_TYPE].data, fields[REPLAY_TYPE].size);
         }
@@ -496,8 +562,13 @@ static tool_exit_t replay_send(pub_t *pub, const trp_view_t fields[REPLAY_FIELDS
         }
         pub_add_audience(request, pub->args);
         cJSON_AddBoolToObject(request, "parts", at + size < body.size);
+
+        cJSON *answer = nullptr;
         code = pub_exchange(pub, request, at == 0, &answer);
-        code = code == TOOL_OK ? tool_client_judge(answer) : code;
+        if (code == TOOL_OK) {
+            code = tool_client_judge(answer);
+        }
+
         cJSON_Delete(answer);
         at += size;
     } while (code == TOOL_OK && at < body.size);
@@ -505,7 +576,10 @@ static tool_exit_t replay_send(pub_t *pub, const trp_view_t fields[REPLAY_FIELDS
     if (code == TOOL_USAGE && has_both_forms) {
         tool_complain("if a field was renamed since the recording, remove \"json\" from its lines");
     }
-    pub->sent += code == TOOL_OK;
+
+    if (code == TOOL_OK) {
+        pub->sent++;
+    }
     return code;
 }
 
@@ -513,12 +587,16 @@ static tool_exit_t replay_send(pub_t *pub, const trp_view_t fields[REPLAY_FIELDS
 static tool_exit_t replay_send_packed(pub_t *pub, trp_view_t packed, size_t *ret_len)
 {
     cJSON *request = tool_request("pub");
-    cJSON *answer = nullptr;
     cJSON_AddStringToObject(request, "topic", "");
     tool_request_add(request, "packed_messages", packed.data, packed.size);
     pub_add_audience(request, pub->args);
+
+    cJSON *answer = nullptr;
     tool_exit_t code = pub_exchange(pub, request, true, &answer);
-    code = code == TOOL_OK ? tool_client_judge(answer) : code;
+    if (code == TOOL_OK) {
+        code = tool_client_judge(answer);
+    }
+
     *ret_len = pub_number(answer, "lines");
     pub->sent += *ret_len;
     cJSON_Delete(answer);
@@ -533,12 +611,13 @@ static tool_exit_t replay_flush(pub_t *pub)
     bool is_refused = false; /* The node has stopped at the next message that it has not taken. */
 
     for (size_t i = 0; i < pub->batch_len && pub->code == TOOL_OK; i++) {
-        trp_view_t fields[REPLAY_FIELDS] = {0};
         replay->line = replay->lines[i];
         if (taken == 0 && !is_refused) {
             pub->code = replay_send_packed(pub, rest, &taken);
             is_refused = true;
         }
+
+        trp_view_t fields[REPLAY_FIELDS] = {};
         for (size_t field = 0; field < REPLAY_FIELDS; field++) {
             (void)trp_view_take_block(&rest, rest.size, &fields[field]);
         }
@@ -628,9 +707,12 @@ static tool_exit_t replay_all(replay_t *replay, tool_recording_t *recording)
 tool_exit_t tool_run_replay(const tool_args_t *args)
 {
     replay_t replay = {.pub = {.flush = replay_flush, .args = args, .client = {.args = args, .fd = -1}}};
-    tool_recording_t recording;
-    struct stat status;
-    FILE *file = args->len > 0 && strcmp(args->items[0], "-") != 0 ? fopen(args->items[0], "re") : stdin;
+
+    const char *path = tool_item(args, 0, "-");
+    FILE *file = stdin;
+    if (strcmp(path, "-") != 0) {
+        file = fopen(path, "re");
+    }
     if (file == nullptr) {
         tool_complain("%s can't be read: %s", args->items[0], trp_text_of_errno(errno));
         return TOOL_FAILED;
@@ -638,12 +720,15 @@ tool_exit_t tool_run_replay(const tool_args_t *args)
 
     replay.pub.fd = fileno(file);
     FILE *stream = file;
+    struct stat status;
     if (fstat(replay.pub.fd, &status) != 0 || !S_ISREG(status.st_mode)) { /* A read may wait. */
         stream = fopencookie(&replay.pub, "r", (cookie_io_functions_t){.read = pub_read});
     }
     if (stream == nullptr) {
         tool_exit_without_memory();
     }
+
+    tool_recording_t recording;
     tool_recording_init(&recording, stream);
     const tool_exit_t code = replay_all(&replay, &recording);
     tool_recording_fini(&recording);

@@ -26,7 +26,10 @@ static tool_exit_t ready_ask(tool_client_t *client, const char *op, cJSON **answ
     *answer = nullptr;
 
     const tool_exit_t code = tool_client_send(client, request);
-    return code == TOOL_OK ? tool_client_take(client, tool_client_deadline(client->args->timeout_ms), answer) : code;
+    if (code != TOOL_OK) {
+        return code;
+    }
+    return tool_client_take(client, tool_client_deadline(client->args->timeout_ms), answer);
 }
 
 /* Unless `is_quiet`, it says why there is no answer. */
@@ -34,7 +37,9 @@ static tool_exit_t ready_ask_once(const tool_args_t *args, bool is_quiet, cJSON 
 {
     tool_client_t client;
     tool_exit_t code = tool_client_open(&client, args);
-    code = code == TOOL_OK ? ready_ask(&client, "ready", answer) : code;
+    if (code == TOOL_OK) {
+        code = ready_ask(&client, "ready", answer);
+    }
     if (code != TOOL_OK && !is_quiet) {
         tool_client_complain(&client);
     }

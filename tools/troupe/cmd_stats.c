@@ -16,7 +16,10 @@
 static double stats_number(const cJSON *object, const char *key)
 {
     const cJSON *item = cJSON_GetObjectItemCaseSensitive(object, key);
-    return cJSON_IsNumber(item) ? item->valuedouble : 0;
+    if (!cJSON_IsNumber(item)) {
+        return 0;
+    }
+    return item->valuedouble;
 }
 
 static void stats_print_flow(const cJSON *reply, const char *key)
@@ -24,13 +27,14 @@ static void stats_print_flow(const cJSON *reply, const char *key)
     static const char *const parts[] = {"made", "received", "taken", "handed_over", "in_flight"};
 
     const cJSON *flow = cJSON_GetObjectItemCaseSensitive(reply, key);
-    const cJSON *dropped = cJSON_GetObjectItemCaseSensitive(flow, "dropped");
-    double lost = 0;
     printf("%s messages\n", key);
     for (size_t i = 0; i < TRP_ARRAY_LEN(parts); i++) {
         printf("  %-24s %16.0f\n", parts[i], stats_number(flow, parts[i]));
     }
-    for (const cJSON *item = dropped != nullptr ? dropped->child : nullptr; item != nullptr; item = item->next) {
+
+    const cJSON *dropped = cJSON_GetObjectItemCaseSensitive(flow, "dropped");
+    double lost = 0;
+    for (const cJSON *item = cJSON_GetArrayItem(dropped, 0); item != nullptr; item = item->next) {
         lost += item->valuedouble;
         if (item->valuedouble > 0) {
             printf("  dropped: %-15s %16.0f\n", item->string, item->valuedouble);
@@ -40,8 +44,9 @@ static void stats_print_flow(const cJSON *reply, const char *key)
     double in = stats_number(flow, "made") + stats_number(flow, "received");
     double out =
         stats_number(flow, "taken") + stats_number(flow, "handed_over") + lost + stats_number(flow, "in_flight");
+    const char *verdict = in == out ? "holds" : "moving";
     printf("  %-24s %16.0f\n  made + received = taken + handed over + dropped + in flight: %s\n", "dropped", lost,
-           in == out ? "holds" : "moving");
+           verdict);
 }
 
 /* Prints a row's failures, by reason. `name` is the member that has the row's name. */
@@ -49,7 +54,7 @@ static void stats_print_named_reasons(const cJSON *row, const char *name, const 
 {
     const cJSON *reasons = cJSON_GetObjectItemCaseSensitive(row, key);
     char *shown = print_cell(row, name);
-    for (const cJSON *item = reasons != nullptr ? reasons->child : nullptr; item != nullptr; item = item->next) {
+    for (const cJSON *item = cJSON_GetArrayItem(reasons, 0); item != nullptr; item = item->next) {
         if (item->valuedouble > 0) {
             printf("  %s %s, %s: %.0f\n", shown, text, item->string, item->valuedouble);
         }
@@ -122,7 +127,13 @@ static void stats_print_rows(const cJSON *rows, bool is_connector, bool has_rate
     if (cJSON_GetArraySize(rows) == 0) {
         return;
     }
-    print_table(rows, columns, TRP_ARRAY_LEN(columns) - (has_rates ? 0 : 2));
+
+    size_t len = TRP_ARRAY_LEN(columns);
+    if (!has_rates) {
+        len -= 2; /* The last two columns are rates. */
+    }
+    print_table(rows, columns, len);
+
     for (const cJSON *row = rows->child; row != nullptr; row = row->next) {
         stats_print_notes(row);
     }
@@ -197,7 +208,8 @@ static void stats_print_called(cJSON *rows)
         {"IN bytes", "bytes_in", true}, {"RETRIES", "retries", true},
     };
     stats_print_table(rows, columns, TRP_ARRAY_LEN(columns));
-    for (const cJSON *row = rows != nullptr ? rows->child : nullptr; row != nullptr; row = row->next) {
+
+    for (const cJSON *row = cJSON_GetArrayItem(rows, 0); row != nullptr; row = row->next) {
         stats_print_named_reasons(row, "method", "failed", "failed");
     }
 }
@@ -230,13 +242,15 @@ static void stats_print(cJSON *reply, bool has_rates)
 
 tool_exit_t tool_run_stats(const tool_args_t *args)
 {
-    cJSON *reply = nullptr;
-    cJSON *request = tool_request("stats");
     uint32_t rates_ms = tool_flag_number(args, "rates", 0);
     tool_args_t patient = *args;
     patient.timeout_ms += rates_ms;
+
+    cJSON *request = tool_request("stats");
     cJSON_AddNumberToObject(request, "timeout_ms", args->timeout_ms);
     cJSON_AddNumberToObject(request, "wait_ms", rates_ms);
+
+    cJSON *reply = nullptr;
     tool_exit_t code = tool_call(&patient, request, &reply);
     if (code != TOOL_OK) {
         return code;

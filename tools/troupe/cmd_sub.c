@@ -35,7 +35,11 @@ static tool_exit_t sub_receive(const tool_args_t *args, tool_client_t *client, c
     } else if (code != TOOL_OK) {
         tool_client_complain(client);
     }
-    return code == TOOL_OK ? tool_client_judge(*ret_reply) : code;
+
+    if (code != TOOL_OK) {
+        return code;
+    }
+    return tool_client_judge(*ret_reply);
 }
 
 /* Writes the output, and only then acknowledges `len` messages. */
@@ -53,20 +57,29 @@ static tool_exit_t sub_flush(tool_client_t *client, uint32_t len)
     return tool_client_send(client, ack);
 }
 
+static bool sub_has_unread_output(void)
+{
+    int unread = 0;
+    return ioctl(STDOUT_FILENO, FIONREAD, &unread) == 0 && unread > 0;
+}
+
 /* Writes the output, and waits until the pipe's reader has taken all of it. No event announces that. */
 static tool_exit_t sub_await_reader(tool_client_t *client)
 {
-    struct pollfd end = {.fd = STDOUT_FILENO};
-    int unread = 0;
     const tool_exit_t code = sub_flush(client, 0);
-    for (uint64_t pause_us = 20; code == TOOL_OK && ioctl(STDOUT_FILENO, FIONREAD, &unread) == 0 && unread > 0;
-         pause_us = trp_min(2 * pause_us, SUB_READ_LOOK_MAX_US)) {
+    if (code != TOOL_OK) {
+        return code;
+    }
+
+    struct pollfd end = {.fd = STDOUT_FILENO};
+    for (uint64_t pause_us = 20; sub_has_unread_output(); pause_us = trp_min(2 * pause_us, SUB_READ_LOOK_MAX_US)) {
         if (ppoll(&end, 1, &(struct timespec){.tv_nsec = (long)pause_us * 1000}, nullptr) > 0 &&
-            ioctl(STDOUT_FILENO, FIONREAD, &unread) == 0 && unread > 0) {
+            sub_has_unread_output()) {
             return TOOL_FAILED; /* The reader has gone. */
         }
     }
-    return code;
+
+    return TOOL_OK;
 }
 
 /* The marker goes to standard error, so that the output has only messages. Returns the result of --once. */
@@ -84,6 +97,12 @@ static tool_exit_t sub_tell_marker(tool_client_t *client, const cJSON *marker)
     return code;
 }
 
+static bool sub_writes_to_pipe(void)
+{
+    struct stat output;
+    return fstat(STDOUT_FILENO, &output) == 0 && S_ISFIFO(output.st_mode);
+}
+
 /* Prints messages until there were enough. A job, or an entry of a durable topic, is acknowledged once it is written.
  * Messages that have come together share an acknowledgement, and a write as far as a shared pipe keeps it whole.
  *
@@ -95,9 +114,8 @@ static tool_exit_t sub_receive_all(const tool_args_t *args, tool_client_t *clien
     uint32_t left = tool_flag_number(args, "count", 0);
     const bool is_bounded = left > 0;
     const bool is_durable = tool_flag(args, "consumer") != nullptr;
-    struct stat output;
-    const bool awaits_reader =
-        is_durable && !is_bounded && fstat(STDOUT_FILENO, &output) == 0 && S_ISFIFO(output.st_mode);
+    const bool awaits_reader = is_durable && !is_bounded && sub_writes_to_pipe();
+
     uint32_t unacked_len = 0;
     tool_exit_t code = TOOL_OK;
     while (code == TOOL_OK && (!is_bounded || left > 0)) {
@@ -120,13 +138,21 @@ static tool_exit_t sub_receive_all(const tool_args_t *args, tool_client_t *clien
         if (code == TOOL_OK && awaits_reader && is_last) {
             code = sub_await_reader(client);
         } else if (code == TOOL_OK && __fpending(stdout) + client->frame.size > PIPE_BUF) {
-            code = sub_flush(client, awaits_reader ? 0 : unacked_len);
-            unacked_len = awaits_reader ? unacked_len : 0;
+            if (awaits_reader) {
+                code = sub_flush(client, 0);
+            } else {
+                code = sub_flush(client, unacked_len);
+                unacked_len = 0;
+            }
         }
 
         if (code == TOOL_OK && tool_show_message(&show, reply)) {
-            left -= is_bounded ? 1 : 0;
-            unacked_len += is_durable || is_acked;
+            if (is_bounded) {
+                left--;
+            }
+            if (is_durable || is_acked) {
+                unacked_len++;
+            }
         }
 
         if (code == TOOL_OK && awaits_reader && is_last) {
@@ -178,7 +204,6 @@ static tool_exit_t sub_begin(tool_client_t *client, const tool_args_t *args, boo
                              cJSON **ret_answer)
 {
     cJSON *request = tool_request(args->command->name);
-    const char *group = tool_flag(args, "group");
     tool_topic_add_name(request, args);
     cJSON_AddBoolToObject(request, "pattern", sub_is_pattern(args));
 
@@ -191,6 +216,8 @@ static tool_exit_t sub_begin(tool_client_t *client, const tool_args_t *args, boo
     if (tool_flag(args, "last") != nullptr) {
         cJSON_AddBoolToObject(request, "values", true);
     }
+
+    const char *group = tool_flag(args, "group");
     if (group != nullptr) {
         tool_request_add(request, "group", group, strlen(group));
         cJSON_AddBoolToObject(request, "confirm", tool_topic_command_is(args, "sub"));
@@ -221,8 +248,6 @@ static tool_exit_t sub_begin(tool_client_t *client, const tool_args_t *args, boo
 /* Also runs `reply`. */
 tool_exit_t tool_run_sub(const tool_args_t *args)
 {
-    tool_client_t client = {.args = args, .fd = -1};
-    cJSON *answer = nullptr;
     if (!tool_topic_check(args)) {
         return TOOL_USAGE;
     }
@@ -247,8 +272,14 @@ tool_exit_t tool_run_sub(const tool_args_t *args)
     bool with_parts = tool_show_of(args).is_raw || args->is_json;
     bool is_watched = tool_topic_command_is(args, "sub") && isatty(STDOUT_FILENO) &&
                       !tool_topic_has_any_flag(args, (const char *[]){"count", "once", "group", "consumer", nullptr});
+
+    tool_client_t client = {.args = args, .fd = -1};
+    cJSON *answer = nullptr;
     tool_exit_t code = sub_begin(&client, args, with_parts, is_watched, &answer);
-    code = code == TOOL_OK ? tool_client_judge(answer) : code;
+    if (code == TOOL_OK) {
+        code = tool_client_judge(answer);
+    }
+
     const bool is_acked = cJSON_IsTrue(cJSON_GetObjectItemCaseSensitive(answer, "confirm"));
     cJSON_Delete(answer);
     if (code == TOOL_OK) {

@@ -176,15 +176,16 @@ static const cJSON *field(const cJSON *object, const char *key)
 
 static double number(const cJSON *object, const char *key)
 {
-    return cJSON_IsNumber(field(object, key)) ? field(object, key)->valuedouble : 0;
+    if (!cJSON_IsNumber(field(object, key))) {
+        return 0;
+    }
+    return field(object, key)->valuedouble;
 }
 
 /* Turns the nested figures of a member's row into numbers. */
 static void top_flatten(cJSON *row)
 {
     static const char *const rates[] = {"made", "received", "taken", "handed_over", "dropped"};
-    const cJSON *dispatcher = nullptr;
-    double busiest = 0;
     if (field(row, "dispatchers") == nullptr) {
         return;
     }
@@ -194,10 +195,15 @@ static void top_flatten(cJSON *row)
         cJSON_DeleteItemFromObjectCaseSensitive(row, rates[i]);
         cJSON_AddNumberToObject(row, rates[i], rate);
     }
+
+    const cJSON *dispatcher = nullptr;
+    double busiest = 0;
     cJSON_ArrayForEach(dispatcher, field(row, "dispatchers"))
     {
         const double percent = number(dispatcher, "busy_percent");
-        busiest = percent > busiest ? percent : busiest;
+        if (percent > busiest) {
+            busiest = percent;
+        }
     }
     cJSON_AddNumberToObject(row, "busy", busiest);
 }
@@ -206,18 +212,20 @@ static void top_print_list(FILE *out, const cJSON *members, const top_list_t *li
 {
     cJSON *all = findings_gather(members, list->key);
     cJSON *rows = cJSON_CreateArray();
-    size_t columns_len = 0;
     for (int i = 0; all->child != nullptr && (list->order == nullptr || i < TOP_ROWS); i++) {
         cJSON *first = findings_take_largest(all, list->order);
         top_flatten(first);
         cJSON_AddItemToArray(rows, first);
     }
+
+    size_t columns_len = 0;
     while (columns_len < TRP_ARRAY_LEN(list->columns) && list->columns[columns_len].title != nullptr) {
         columns_len++;
     }
 
     if (cJSON_GetArraySize(rows) > 0) {
-        fprintf(out, "\n%s%s", list->title, list->title[0] != '\0' ? "\n" : "");
+        const char *line_end = list->title[0] != '\0' ? "\n" : "";
+        fprintf(out, "\n%s%s", list->title, line_end);
         print_table_to(out, rows, list->columns, columns_len);
     }
 
@@ -299,35 +307,56 @@ static int top_open_keys(void)
     (void)signal(SIGINT, top_on_signal);
     (void)signal(SIGQUIT, top_on_signal);
     (void)signal(SIGTERM, top_on_signal);
-    return tcsetattr(STDIN_FILENO, TCSANOW, &mode) == 0 ? STDIN_FILENO : -1;
+
+    if (tcsetattr(STDIN_FILENO, TCSANOW, &mode) != 0) {
+        return -1;
+    }
+    return STDIN_FILENO;
 }
 
 /* Wrapping is off meanwhile, because some characters take two columns. */
 static void top_draw(top_screen_t *screen)
 {
-    struct winsize window = {0};
+    struct winsize window = {};
     (void)ioctl(STDOUT_FILENO, TIOCGWINSZ, &window);
     const int height = window.ws_row > 1 ? window.ws_row - 1 : 23;
     const int width = window.ws_col > 0 ? window.ws_col : 80;
 
     int lines = 0;
+    for (const char *at = screen->text; *at != '\0'; at++) {
+        if (*at == '\n') {
+            lines++;
+        }
+    }
+
+    const int pages = (lines - 1) / height + 1;
+    if (pages > 1) {
+        screen->page = (screen->page + pages) % pages;
+    } else {
+        screen->page = 0;
+    }
+
+    fputs("\033[H\033[J\033[?7l", stdout);
+    int line = 0;
     int column = 0;
     for (const char *at = screen->text; *at != '\0'; at++) {
-        lines += *at == '\n';
-    }
-    const int pages = (lines - 1) / height + 1;
-    screen->page = pages > 1 ? (screen->page + pages) % pages : 0;
-    lines = 0;
-    fputs("\033[H\033[J\033[?7l", stdout);
-    for (const char *at = screen->text; *at != '\0'; at++) {
-        column = *at == '\n' ? 0 : column + (((unsigned char)*at & 0xc0) != 0x80);
-        if (lines / height == screen->page &&
-            (*at == '\n' || (column > screen->left && column <= screen->left + width))) {
+        if (((unsigned char)*at & 0xc0) != 0x80) { /* The further bytes of a character take no column. */
+            column++;
+        }
+
+        const bool is_in_window = column > screen->left && column <= screen->left + width;
+        if (line / height == screen->page && (*at == '\n' || is_in_window)) {
             putchar(*at);
         }
-        lines += *at == '\n';
+
+        if (*at == '\n') {
+            line++;
+            column = 0;
+        }
     }
-    printf("%d/%d   %.*s\033[?7h", screen->page + 1, pages, width > 8 ? width - 8 : 0, TOP_KEYS_HELP);
+
+    const int help_width = width > 8 ? width - 8 : 0;
+    printf("%d/%d   %.*s\033[?7h", screen->page + 1, pages, help_width, TOP_KEYS_HELP);
     (void)fflush(stdout);
 }
 
@@ -341,8 +370,17 @@ static bool top_wait(top_screen_t *screen)
         if (read(keys.fd, &key, 1) != 1 || key == 'q') {
             return false;
         }
-        screen->page += (key == ' ') - (key == 'b');
-        screen->left += 20 * ((key == 'l') - (key == 'h' && screen->left > 0));
+
+        if (key == ' ') {
+            screen->page++;
+        } else if (key == 'b') {
+            screen->page--;
+        } else if (key == 'l') {
+            screen->left += 20;
+        } else if (key == 'h' && screen->left > 0) {
+            screen->left -= 20;
+        }
+
         if (screen->text != nullptr) {
             top_draw(screen);
         }
@@ -353,9 +391,10 @@ static bool top_wait(top_screen_t *screen)
 
 static void top_show(top_screen_t *screen, const cJSON *view, bool has_tree)
 {
-    size_t size = 0;
     free(screen->text);
     screen->text = nullptr;
+
+    size_t size = 0;
     FILE *out = open_memstream(&screen->text, &size);
     if (out == nullptr) {
         tool_exit_without_memory();
@@ -375,10 +414,20 @@ tool_exit_t tool_run_top(const tool_args_t *args)
 {
     const bool is_terminal = isatty(STDOUT_FILENO) && !args->is_json;
     const bool has_tree = tool_flag(args, "tree") != nullptr;
-    const uint64_t count = tool_flag_number(args, "count", is_terminal ? UINT32_MAX : 1);
-    top_screen_t screen = {.keys_fd = is_terminal ? top_open_keys() : -1};
+    const uint32_t default_count = is_terminal ? UINT32_MAX : 1;
+    const uint64_t count = tool_flag_number(args, "count", default_count);
+
+    top_screen_t screen = {.keys_fd = -1};
+    if (is_terminal) {
+        screen.keys_fd = top_open_keys();
+    }
+
     tool_exit_t code = TOOL_OK;
-    for (uint64_t i = 0; i <= count && code == TOOL_OK && (i == 0 || top_wait(&screen)); i++) {
+    for (uint64_t i = 0; i <= count && code == TOOL_OK; i++) {
+        if (i > 0 && !top_wait(&screen)) {
+            break;
+        }
+
         cJSON *view = nullptr;
         code = tool_call(args, tool_request("top"), &view);
         cJSON_DeleteItemFromObjectCaseSensitive(view, "ok");
@@ -392,12 +441,17 @@ tool_exit_t tool_run_top(const tool_args_t *args)
             } else {
                 top_print(stdout, view, has_tree);
             }
-            code = fflush(stdout) == 0 ? TOOL_OK : TOOL_FAILED;
+            if (fflush(stdout) != 0) {
+                code = TOOL_FAILED;
+            }
         }
 
         cJSON_Delete(view);
     }
-    fputs(is_terminal ? "\r\033[K" : "", stdout);
+
+    if (is_terminal) {
+        fputs("\r\033[K", stdout);
+    }
     free(screen.text);
     return code;
 }

@@ -10,21 +10,32 @@
 
 #include "tool.h"
 
+static void completion_table(const tool_flag_t *flags, void (*write)(const tool_flag_t *flag))
+{
+    for (; flags->kind != TOOL_FLAG_END; flags++) {
+        write(flags);
+    }
+}
+
 static void completion_flags(const tool_command_t *command, void (*write)(const tool_flag_t *flag))
 {
-    const tool_flag_t *const tables[] = {command->flags, tool_common_flags, tool_remote_flags, tool_guest_flags};
-    const size_t len = 2u + (command->reach != TOOL_LOCAL) + (command->reach >= TOOL_ANY_MEMBER);
-    for (size_t i = 0; i < len; i++) {
-        for (const tool_flag_t *flag = tables[i]; flag->kind != TOOL_FLAG_END; flag++) {
-            write(flag);
-        }
+    completion_table(command->flags, write);
+    completion_table(tool_common_flags, write);
+    if (command->reach != TOOL_LOCAL) {
+        completion_table(tool_remote_flags, write);
+    }
+    if (command->reach >= TOOL_ANY_MEMBER) {
+        completion_table(tool_guest_flags, write);
     }
 }
 
 /* "a|b", or "" if the option takes any value. */
 static const char *completion_choices(const troupe_config_option_t *option)
 {
-    return strcmp(option->kind, "true or false") == 0 ? "true|false" : option->choices;
+    if (strcmp(option->kind, "true or false") == 0) {
+        return "true|false";
+    }
+    return option->choices;
 }
 
 static void completion_words(const char *choices)
@@ -105,8 +116,10 @@ static void zsh_text(const char *text)
     for (; *text != '\0'; text++) {
         if (*text == '\'') {
             (void)fputs("'\\''", stdout);
+        } else if (strchr("[]:\\", *text) != nullptr) {
+            printf("\\%c", *text);
         } else {
-            printf("%s%c", strchr("[]:\\", *text) != nullptr ? "\\" : "", *text);
+            putchar(*text);
         }
     }
 }
@@ -114,7 +127,9 @@ static void zsh_text(const char *text)
 static void zsh_flag(const tool_flag_t *flag)
 {
     const bool has_value = flag->kind != TOOL_FLAG_BOOL;
-    printf(" \\\n        '%s--%s%s[", flag->kind == TOOL_FLAG_MANY ? "*" : "", flag->name, has_value ? "=" : "");
+    const char *repeats = flag->kind == TOOL_FLAG_MANY ? "*" : "";
+    const char *equals = has_value ? "=" : "";
+    printf(" \\\n        '%s--%s%s[", repeats, flag->name, equals);
     zsh_text(flag->help);
     putchar(']');
 
@@ -139,7 +154,8 @@ static void zsh_option(const troupe_config_option_t *option)
         completion_words(completion_choices(option));
         printf(")'\n");
     } else {
-        printf("%s'\n", strcmp(option->kind, "path") == 0 ? "_files" : " ");
+        const bool is_path = strcmp(option->kind, "path") == 0;
+        printf("%s'\n", is_path ? "_files" : " ");
     }
 }
 
@@ -169,8 +185,9 @@ void tool_write_zsh_completion(void)
            "case $words[1] in\n");
 
     for (const tool_command_t *command = tool_commands; command->name != nullptr; command++) {
-        printf("%s)\n    _arguments -S%s%s", command->name, command->len_max > 0 ? " '*: :_default'" : "",
-               command->has_options ? " $troupe_options" : "");
+        const char *items = command->len_max > 0 ? " '*: :_default'" : "";
+        const char *options = command->has_options ? " $troupe_options" : "";
+        printf("%s)\n    _arguments -S%s%s", command->name, items, options);
         completion_flags(command, zsh_flag);
         printf("\n    ;;\n");
     }

@@ -18,16 +18,25 @@ static const char *findings_text(const cJSON *object, const char *key)
 
 static void findings_add_row(cJSON *rows, const cJSON *row, const cJSON *member)
 {
+    if (!cJSON_IsObject(row)) {
+        return;
+    }
+
     const char *name = findings_text(member, "name");
-    cJSON *copy = cJSON_IsObject(row) ? cJSON_Duplicate(row, true) : nullptr;
     const char *program = findings_text(member, "program_name");
     char label[2 * TROUPE_NODE_ADDRESS_SIZE];
-    if (name[0] == '\0') { /* A guest's port changes, so its address says little. */
-        const bool is_named = cJSON_IsTrue(cJSON_GetObjectItem(member, "guest")) && *program != '\0';
-        (void)trp_text_format(label, sizeof(label), "%s%s%s", is_named ? program : "", is_named ? "@" : "",
-                              findings_text(member, "address"));
+    if (name[0] == '\0') {
+        const char *address = findings_text(member, "address");
+        /* A guest's port changes, so its address says little. */
+        if (cJSON_IsTrue(cJSON_GetObjectItem(member, "guest")) && *program != '\0') {
+            (void)trp_text_format(label, sizeof(label), "%s@%s", program, address);
+        } else {
+            (void)trp_text_copy(label, sizeof(label), address);
+        }
         name = label;
     }
+
+    cJSON *copy = cJSON_Duplicate(row, true);
     cJSON_AddStringToObject(copy, "node", name[0] != '\0' ? name : "this node");
     if (findings_text(row, "entity")[0] != '\0') { /* An entity's path tells a reader nothing. */
         cJSON_DeleteItemFromObject(copy, "path");
@@ -47,13 +56,18 @@ static void findings_add_row(cJSON *rows, const cJSON *row, const cJSON *member)
 
 cJSON *findings_gather(const cJSON *members, const char *list)
 {
+    const bool lists_members = strcmp(list, "members") == 0;
     cJSON *rows = cJSON_CreateArray();
     const cJSON *member = nullptr;
     cJSON_ArrayForEach(member, members)
     {
         const cJSON *found = cJSON_GetObjectItem(cJSON_GetObjectItem(member, "report"), list);
-        findings_add_row(rows, strcmp(list, "members") == 0 ? member : found, member);
-        for (const cJSON *row = cJSON_IsArray(found) ? found->child : nullptr; row != nullptr; row = row->next) {
+        findings_add_row(rows, lists_members ? member : found, member);
+        if (!cJSON_IsArray(found)) {
+            continue;
+        }
+
+        for (const cJSON *row = found->child; row != nullptr; row = row->next) {
             findings_add_row(rows, row, member);
         }
     }
@@ -64,7 +78,10 @@ cJSON *findings_gather(const cJSON *members, const char *list)
 static double findings_number(const cJSON *row, const char *key)
 {
     const cJSON *item = cJSON_GetObjectItem(row, key);
-    return cJSON_IsNumber(item) ? item->valuedouble : 0;
+    if (!cJSON_IsNumber(item)) {
+        return 0;
+    }
+    return item->valuedouble;
 }
 
 cJSON *findings_take_largest(cJSON *rows, const char *key)
@@ -94,9 +111,14 @@ static bool findings_match(const cJSON *rule, const cJSON *row)
 {
     const char *state = findings_text(row, "state");
     const cJSON *states = cJSON_GetObjectItem(rule, "states");
-    return (states == nullptr || findings_has(states, state)) &&
-           !findings_has(cJSON_GetObjectItem(rule, "unless"), state) &&
-           findings_number(row, findings_text(rule, "field")) >= findings_number(rule, "min");
+    if (states != nullptr && !findings_has(states, state)) {
+        return false;
+    }
+    if (findings_has(cJSON_GetObjectItem(rule, "unless"), state)) {
+        return false;
+    }
+
+    return findings_number(row, findings_text(rule, "field")) >= findings_number(rule, "min");
 }
 
 /* The rows that match the rule. The caller deletes the array. */
@@ -159,7 +181,9 @@ static cJSON *findings_fill(const char *text, const cJSON *row)
         }
 
         char *value = print_cell(row, key);
-        size += trp_text_copy(out + size, sizeof(out) - size, value != nullptr && value[0] != '\0' ? value : fallback);
+        const bool has_value = value != nullptr && value[0] != '\0';
+        const char *shown = has_value ? value : fallback;
+        size += trp_text_copy(out + size, sizeof(out) - size, shown);
         free(value);
     }
 
@@ -183,7 +207,9 @@ cJSON *findings_make(const cJSON *members, bool is_advice)
         const bool is_wanted = cJSON_IsTrue(cJSON_GetObjectItem(rule, "advice")) == is_advice;
         const char *order = cJSON_GetStringValue(cJSON_GetObjectItem(rule, "field"));
         cJSON *rows = findings_select(members, rule);
-        for (cJSON *row = nullptr; (row = findings_take_largest(rows, order)) != nullptr;) {
+
+        while (rows->child != nullptr) {
+            cJSON *row = findings_take_largest(rows, order);
             if (findings_is_news(rule, row, named) && is_wanted) {
                 cJSON_AddItemToArray(findings, findings_fill(findings_text(rule, "text"), row));
             }

@@ -29,10 +29,14 @@ static void local_nodes_add_program(cJSON *row, int pid)
     if (file == nullptr && errno == ENOMEM) {
         tool_exit_without_memory();
     }
-    text[file != nullptr ? fread(text, 1, sizeof(text) - 1, file) : 0] = '\0';
+
+    size_t size = 0;
     if (file != nullptr) {
+        size = fread(text, 1, sizeof(text) - 1, file);
         fclose(file);
     }
+    text[size] = '\0';
+
     const char *slash = strrchr(text, '/');
     const char *name = slash != nullptr ? slash + 1 : text;
     tool_request_add(row, "program", name, strlen(name));
@@ -62,7 +66,7 @@ static void local_nodes_add(cJSON *rows, const char *path)
     local_nodes_add_program(row, client.pid);
     for (size_t i = 0; i < TRP_ARRAY_LEN(keys); i++) {
         const char *value = cJSON_GetStringValue(cJSON_GetObjectItemCaseSensitive(info, keys[i]));
-        cJSON_AddStringToObject(row, keys[i], value != nullptr ? value : "?");
+        cJSON_AddStringToObject(row, keys[i], tool_text_or(value, "?"));
     }
     cJSON_AddStringToObject(row, "socket", path);
     cJSON_AddItemToArray(rows, row);

@@ -33,7 +33,10 @@ static void manual_text(const char *text)
             (void)fputs("|\\:", stdout);
             break;
         case '\n':
-            (void)fputs(text[1] == '\n' || text[1] == '\0' ? "\n" : "\n\\&", stdout);
+            putchar('\n');
+            if (text[1] != '\n' && text[1] != '\0') {
+                (void)fputs("\\&", stdout);
+            }
             break;
         default:
             putchar(*text);
@@ -60,9 +63,19 @@ static void manual_command(const tool_command_t *command)
     manual_text(command->items);
     printf("\n%c", toupper((unsigned char)command->summary[0]));
     manual_text(command->summary + 1);
-    printf(".%s%s%s\n", command->reach == TOOL_LOCAL ? " Takes no \\-\\-socket." : "",
-           command->reach >= TOOL_ANY_MEMBER ? " Can join as a guest." : "",
-           command->has_options ? " Takes the NODE OPTIONS below." : "");
+    putchar('.');
+
+    if (command->reach == TOOL_LOCAL) {
+        printf(" Takes no \\-\\-socket.");
+    }
+    if (command->reach >= TOOL_ANY_MEMBER) {
+        printf(" Can join as a guest.");
+    }
+    if (command->has_options) {
+        printf(" Takes the NODE OPTIONS below.");
+    }
+    putchar('\n');
+
     if (command->help != nullptr) {
         printf(".PP\n");
         manual_text(command->help);
@@ -73,13 +86,14 @@ static void manual_command(const tool_command_t *command)
 
 static void manual_option(const troupe_config_option_t *option)
 {
-    char variable[128] = "";
     printf(".TP\n\\fB\\-\\-");
     manual_text(option->key);
     printf("\\fR=\\fI");
     manual_text(option->choices[0] != '\0' ? option->choices : option->kind);
     printf("\\fR\n");
     manual_text(option->help);
+
+    char variable[128] = "";
     if (troupe_config_variable(option->key, variable, sizeof(variable)) == TROUPE_OK) {
         printf("\n.br\n%s", variable);
     }

@@ -77,7 +77,10 @@ bool print_allows_json_answer(const char *type, const void *question, size_t siz
     }
 
     const char *at = start + strspn(start, blanks);
-    const char *next = *at == '{' ? at + 1 + strspn(at + 1, blanks) : "";
+    const char *next = "";
+    if (*at == '{') {
+        next = at + 1 + strspn(at + 1, blanks);
+    }
     return *next == '"' || *next == '}' || isatty(STDOUT_FILENO);
 }
 
@@ -118,7 +121,11 @@ static char *print_from_hex(const char *hex)
     for (size_t i = 0; i < len; i++) {
         int c = print_digit(hex[2 * i]) << 4 | print_digit(hex[2 * i + 1]);
         bool is_plain = c >= ' ' && c < 127 && c != '\\';
-        used += (size_t)snprintf(out + used, 5, is_plain ? "%c" : "\\x%02x", c);
+        if (is_plain) {
+            out[used++] = (char)c;
+        } else {
+            used += (size_t)snprintf(out + used, 5, "\\x%02x", c);
+        }
     }
 
     out[used] = '\0';
@@ -134,18 +141,22 @@ static char *print_list(const cJSON *list)
 {
     size_t room = 1;
     for (const cJSON *item = list->child; item != nullptr; item = item->next) {
-        room += cJSON_IsString(item) ? strlen(item->valuestring) + 1 : 0;
-        room += cJSON_IsNumber(item) && item->string != nullptr ? strlen(item->string) + PRINT_NUMBER_SIZE : 0;
+        if (cJSON_IsString(item)) {
+            room += strlen(item->valuestring) + 1;
+        } else if (cJSON_IsNumber(item) && item->string != nullptr) {
+            room += strlen(item->string) + PRINT_NUMBER_SIZE;
+        }
     }
 
     char *joined = tool_alloc(room);
     size_t used = 0;
     for (const cJSON *item = list->child; item != nullptr; item = item->next) {
         if (cJSON_IsString(item)) {
-            used += (size_t)snprintf(joined + used, room - used, "%s%s", used > 0 ? "," : "", item->valuestring);
+            const char *comma = used > 0 ? "," : "";
+            used += (size_t)snprintf(joined + used, room - used, "%s%s", comma, item->valuestring);
         } else if (cJSON_IsNumber(item) && item->string != nullptr) {
-            used += (size_t)snprintf(joined + used, room - used, "%s%s: %.0f", used > 0 ? ", " : "", item->string,
-                                     item->valuedouble);
+            const char *comma = used > 0 ? ", " : "";
+            used += (size_t)snprintf(joined + used, room - used, "%s%s: %.0f", comma, item->string, item->valuedouble);
         }
     }
     joined[used] = '\0';
@@ -158,9 +169,17 @@ static char *print_list(const cJSON *list)
 /* The member, or its more readable form if the node has sent one. */
 static const cJSON *print_member(const cJSON *row, const char *key)
 {
-    const char *other = strcmp(key, "body") == 0 ? "json" : strcmp(key, "version") == 0 ? "version_hash" : key;
-    const cJSON *item = other != key ? cJSON_GetObjectItemCaseSensitive(row, other) : nullptr;
-    return item != nullptr ? item : cJSON_GetObjectItemCaseSensitive(row, key);
+    const cJSON *item = nullptr;
+    if (strcmp(key, "body") == 0) {
+        item = cJSON_GetObjectItemCaseSensitive(row, "json");
+    } else if (strcmp(key, "version") == 0) {
+        item = cJSON_GetObjectItemCaseSensitive(row, "version_hash");
+    }
+
+    if (item != nullptr) {
+        return item;
+    }
+    return cJSON_GetObjectItemCaseSensitive(row, key);
 }
 
 char *print_cell(const cJSON *row, const char *key)
@@ -168,7 +187,10 @@ char *print_cell(const cJSON *row, const char *key)
     const cJSON *item = print_member(row, key);
     if (item == nullptr) {
         const char *hex = print_hex_of(row, key);
-        return hex != nullptr ? print_from_hex(hex) : tool_strdup("");
+        if (hex != nullptr) {
+            return print_from_hex(hex);
+        }
+        return tool_strdup("");
     }
 
     if (cJSON_IsString(item)) {
@@ -198,8 +220,13 @@ void print_fields(const cJSON *object)
 /* Prints the first character so that it cannot control a terminal, and returns its size. */
 static size_t print_character(const char *text, size_t size)
 {
-    const bool is_layout = text[0] == '\n' || text[0] == '\t' || (text[0] == '\r' && size > 1 && text[1] == '\n');
-    const size_t step = is_layout ? 1 : trp_text_printable_size(text, size);
+    const bool is_crlf = text[0] == '\r' && size > 1 && text[1] == '\n';
+    const bool is_layout = text[0] == '\n' || text[0] == '\t' || is_crlf;
+    size_t step = 1;
+    if (!is_layout) {
+        step = trp_text_printable_size(text, size);
+    }
+
     if (step == 0) {
         printf("\\x%02x", (unsigned char)text[0]);
         return 1;
@@ -209,23 +236,25 @@ static size_t print_character(const char *text, size_t size)
     return step;
 }
 
-void print_raw(const cJSON *row, const char *key)
+static void print_raw_text(const char *text, bool is_terminal)
 {
-    static int is_terminal = -1; /* Asked once, because `sub --raw` prints many bodies. */
-    is_terminal = is_terminal < 0 ? isatty(STDOUT_FILENO) : is_terminal;
-    const char *text = cJSON_GetStringValue(cJSON_GetObjectItemCaseSensitive(row, key));
-    const char *hex = text == nullptr ? print_hex_of(row, key) : nullptr;
-    if (text != nullptr && !is_terminal) {
+    if (!is_terminal) {
         fputs(text, stdout);
-    } else if (text != nullptr) {
-        for (size_t at = 0, size = strlen(text); at < size;) {
-            at += print_character(text + at, size - at);
-        }
+        return;
     }
-    for (size_t at = 0, size = hex != nullptr ? strlen(hex) / 2 : 0; at < size;) {
-        char next[4]; /* The longest character of UTF-8. */
+
+    for (size_t at = 0, size = strlen(text); at < size;) {
+        at += print_character(text + at, size - at);
+    }
+}
+
+static void print_raw_hex(const char *hex, bool is_terminal)
+{
+    char next[4]; /* The longest character of UTF-8. */
+    const size_t len_max = is_terminal ? sizeof(next) : 1;
+    for (size_t at = 0, size = strlen(hex) / 2; at < size;) {
         size_t len = 0;
-        for (; len < (is_terminal ? sizeof(next) : 1) && at + len < size; len++) {
+        for (; len < len_max && at + len < size; len++) {
             const char *digits = hex + 2 * (at + len);
             next[len] = (char)(print_digit(digits[0]) << 4 | print_digit(digits[1]));
         }
@@ -239,6 +268,25 @@ void print_raw(const cJSON *row, const char *key)
     }
 }
 
+void print_raw(const cJSON *row, const char *key)
+{
+    static int is_terminal = -1; /* Asked once, because `sub --raw` prints many bodies. */
+    if (is_terminal < 0) {
+        is_terminal = isatty(STDOUT_FILENO);
+    }
+
+    const char *text = cJSON_GetStringValue(cJSON_GetObjectItemCaseSensitive(row, key));
+    if (text != nullptr) {
+        print_raw_text(text, is_terminal != 0);
+        return;
+    }
+
+    const char *hex = print_hex_of(row, key);
+    if (hex != nullptr) {
+        print_raw_hex(hex, is_terminal != 0);
+    }
+}
+
 /* ---- tables ------------------------------------------------------------------------------------ */
 
 /* Counts characters, not bytes: the continuation bytes of UTF-8 are left out. */
@@ -246,19 +294,22 @@ static size_t print_width(const char *text)
 {
     size_t width = 0;
     for (; *text != '\0'; text++) {
-        width += ((unsigned char)*text & 0xc0) != 0x80;
+        if (((unsigned char)*text & 0xc0) != 0x80) {
+            width++;
+        }
     }
     return width;
 }
 
 static void print_padded(FILE *out, const char *text, size_t width, bool to_right, bool is_last)
 {
-    size_t own = print_width(text);
-    size_t pad = own < width ? width - own : 0;
+    const size_t pad = trp_sub_or_zero(width, print_width(text));
     if (to_right) {
         fprintf(out, "%*s%s", (int)pad, "", text);
+    } else if (is_last) {
+        fputs(text, out);
     } else {
-        fprintf(out, "%s%*s", text, is_last ? 0 : (int)pad, "");
+        fprintf(out, "%s%*s", text, (int)pad, "");
     }
 
     fputs(is_last ? "\n" : "  ", out);
@@ -293,8 +344,7 @@ static void print_widths(const cJSON *rows, const print_column_t *columns, size_
         ret_widths[i] = print_width(columns[i].title);
         for (const cJSON *row = rows->child; row != nullptr; row = row->next) {
             char *cell = print_table_cell(row, &columns[i]);
-            size_t width = print_width(cell);
-            ret_widths[i] = width > ret_widths[i] ? width : ret_widths[i];
+            ret_widths[i] = trp_max(ret_widths[i], print_width(cell));
             free(cell);
         }
     }
@@ -307,10 +357,11 @@ void print_table(const cJSON *rows, const print_column_t *columns, size_t len)
 
 void print_table_to(FILE *out, const cJSON *rows, const print_column_t *columns, size_t len)
 {
-    size_t widths[PRINT_COLUMNS_MAX];
     if (!cJSON_IsArray(rows) || len > PRINT_COLUMNS_MAX) {
         return;
     }
+
+    size_t widths[PRINT_COLUMNS_MAX];
     print_widths(rows, columns, len, widths);
 
     for (size_t i = 0; i < len; i++) {

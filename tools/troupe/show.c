@@ -25,7 +25,7 @@ static void show_pair(const cJSON *object, const char *left_key, const char *rig
 static void show_headers(const cJSON *reply)
 {
     const cJSON *headers = cJSON_GetObjectItemCaseSensitive(reply, "headers");
-    for (const cJSON *at = headers != nullptr ? headers->child : nullptr; at != nullptr; at = at->next) {
+    for (const cJSON *at = cJSON_GetArrayItem(headers, 0); at != nullptr; at = at->next) {
         (void)fputs("> ", stdout);
         show_pair(at, "name", "value");
     }
@@ -107,12 +107,11 @@ static bool show_is_cleared(const cJSON *reply)
 
 bool tool_show_message(const tool_show_t *show, cJSON *reply)
 {
-    const cJSON *lost = cJSON_GetObjectItemCaseSensitive(reply, "lost_before");
-    bool is_complete = !tool_show_is_continued(reply);
     const cJSON *missed = cJSON_GetObjectItemCaseSensitive(reply, "missed");
     if (cJSON_IsNumber(missed)) {
         tool_complain("%.0f entries expired before they were read", missed->valuedouble);
     }
+    const cJSON *lost = cJSON_GetObjectItemCaseSensitive(reply, "lost_before");
     if (cJSON_IsNumber(lost)) {
         tool_complain("too slow: %.0f messages were dropped", lost->valuedouble);
     }
@@ -123,6 +122,8 @@ bool tool_show_message(const tool_show_t *show, cJSON *reply)
     if (show->has_headers) {
         show_headers(reply);
     }
+
+    const bool is_complete = !tool_show_is_continued(reply);
     if (show->is_json) {
         cJSON_DeleteItemFromObjectCaseSensitive(reply, "ok");
         cJSON_DeleteItemFromObjectCaseSensitive(reply, "more");
@@ -135,7 +136,9 @@ bool tool_show_message(const tool_show_t *show, cJSON *reply)
         show_fields(reply);
     } else if (show->is_raw) {
         print_raw(reply, "body");
-        (void)fputs(is_complete && show->has_newline ? "\n" : "", stdout);
+        if (is_complete && show->has_newline) {
+            putchar('\n');
+        }
     } else if (show_is_cleared(reply)) {
         char *topic = print_cell(reply, "topic");
         printf("%s is cleared\n", topic);

@@ -108,6 +108,8 @@ extern const tool_flag_t tool_guest_flags[];
 bool tool_args_parse(const tool_command_t *command, int argc, char **argv, tool_args_t *ret_args, bool *ret_is_help);
 void tool_args_fini(tool_args_t *args);
 
+/* The argument at that index among those that are not flags, or `fallback` if there are fewer. */
+const char *tool_item(const tool_args_t *args, size_t index, const char *fallback);
 /* The flag's value; NULL when it was not given. */
 const char *tool_flag(const tool_args_t *args, const char *name);
 /* The number given, or `fallback`. Numbers were checked when they were read. */
@@ -123,6 +125,11 @@ void tool_help_all(void);
 void tool_write_manual(void);
 void tool_write_bash_completion(void);
 void tool_write_zsh_completion(void);
+
+static inline const char *tool_text_or(const char *text, const char *fallback)
+{
+    return text != nullptr ? text : fallback;
+}
 
 /* Words on standard error, after "troupe: ". */
 void tool_complain(const char *format, ...) TRP_PRINTF(1, 2);

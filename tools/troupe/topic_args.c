@@ -30,7 +30,12 @@ bool tool_topic_check(const tool_args_t *args)
             return false;
         }
     }
-    const char *error = tool_topic_command_is(args, "reply") ? tool_flag(args, "error") : nullptr;
+
+    if (!tool_topic_command_is(args, "reply")) {
+        return true;
+    }
+
+    const char *error = tool_flag(args, "error");
     if (error != nullptr && trp_error_find(error) == TROUPE_OK) {
         tool_complain("reply: no error has that name; one is EBUSY");
         return false;
