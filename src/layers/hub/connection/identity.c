@@ -3,6 +3,7 @@
 
 #include "hub/connection/identity.h"
 
+#include "base/assert.h"
 #include "base/clock.h"
 #include "base/memory.h"
 #include "hub/codec/broadcast_message.h"
