@@ -10,7 +10,7 @@
 
 #include "base/number.h"
 
-/* No clock can fail on Linux: all exist since long before the oldest kernel that we run on. */
+/* Reading a clock cannot fail, because every supported kernel has all of these clocks. */
 
 uint64_t trp_clock_now(void)
 {

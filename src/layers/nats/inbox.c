@@ -48,15 +48,17 @@ uint64_t trp_nats_siphash(const uint8_t key[TRP_NATS_KEY_SIZE], uint64_t first, 
     return v[0] ^ v[1] ^ v[2] ^ v[3];
 }
 
-trp_view_t trp_nats_inbox_write(const trp_nats_inbox_t *inbox, uint8_t room[TRP_NATS_INBOX_SIZE])
+trp_view_t trp_nats_inbox_write(const trp_nats_inbox_t *inbox, uint8_t buffer[TRP_NATS_INBOX_SIZE])
 {
     const uint64_t words[] = {inbox->signer, inbox->asker.node, inbox->asker.id, inbox->signature};
-    uint8_t *digits = trp_nats_put(room, TRP_NATS_TEXT(TRP_NATS_INBOX));
+    uint8_t *digits = trp_nats_put(buffer, TRP_NATS_TEXT(TRP_NATS_INBOX));
+
+    /* Each word becomes 16 hexadecimal digits, the most significant first. */
     for (size_t i = 0; i < 64; i++) {
         const size_t shift = 60 - i % 16 * 4;
         digits[i] = (uint8_t)"0123456789abcdef"[(words[i / 16] >> shift) & 15];
     }
-    return trp_view_make(room, TRP_NATS_INBOX_SIZE);
+    return trp_view_make(buffer, TRP_NATS_INBOX_SIZE);
 }
 
 bool trp_nats_inbox_read(trp_view_t subject, trp_nats_inbox_t *ret_inbox)

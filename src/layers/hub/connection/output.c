@@ -85,6 +85,7 @@ static TRP_NOINLINE bool socket_send_packed(trp_hub_connection_t *connection, co
         return false;
     }
 
+    /* The first view is left free for the frame's head. */
     trp_view_t views[] = {{}, trp_buf_view(packed)};
     return trp_ws_send_views(connection->socket, TRP_WS_BINARY, views, TRP_ARRAY_LEN(views), packed->size) == TROUPE_OK;
 }

@@ -328,7 +328,7 @@ static void write_wants(trp_replication_t *replication)
     }
 }
 
-/* This and the next return whether all are written. */
+/* Returns whether all changes were written. */
 static bool write_changes(trp_replication_t *replication)
 {
     trp_hub_presence_change_t *change = trp_hub_presence_change_oldest(&replication->unsent);
@@ -339,6 +339,7 @@ static bool write_changes(trp_replication_t *replication)
     return change == nullptr;
 }
 
+/* Returns whether all unlisted entries were written. */
 static bool write_unlisted(trp_replication_t *replication)
 {
     TRP_LIST_FOREACH_SAFE (link, &replication->own.unlisted) {
