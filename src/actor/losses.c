@@ -37,6 +37,7 @@ void trp_runtime_report_losses(trp_runtime_t *runtime, uint64_t total)
     total = trp_min(total, atomic_load(&runtime->lost_tells)); /* Anybody can send such a message. */
     uint64_t reported = atomic_load(&runtime->reported_losses);
     while (reported < total && !atomic_compare_exchange_weak(&runtime->reported_losses, &reported, total)) {
+        /* A failed exchange has loaded the current value, so try again. */
     }
 }
 

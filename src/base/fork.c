@@ -40,6 +40,7 @@ static void fork_set(int fd, uint64_t identity)
     /* Raises the length to cover the descriptor, unless another thread raises it further. */
     int len = atomic_load(&fork_len);
     while (len <= fd && !atomic_compare_exchange_weak(&fork_len, &len, fd + 1)) {
+        /* A failed exchange has loaded the current value, so try again. */
     }
 }
 

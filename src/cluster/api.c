@@ -170,7 +170,7 @@ troupe_err_t troupe_cluster_event_type(troupe_node_t *node, troupe_type_t *ret_t
     return TROUPE_OK;
 }
 
-/* ---- outages ---------------------------------------------------------------------------------- */
+/* ---- outages --------------------------------------------------------------------------------- */
 
 static void api_subscribe_to_outages(trp_dispatcher_t *d, void *payload, size_t size)
 {

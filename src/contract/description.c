@@ -134,7 +134,7 @@ static const troupe_layout_field_t service_fields[] = {
 };
 static const troupe_layout_t service_layout = LAYOUT(service);
 
-/* ---- the description --------------------------------------------------------------------- */
+/* ---- the description ------------------------------------------------------------------------- */
 
 typedef trp_description_t trp_description_whole_t;
 static const trp_description_t description_defaults;
@@ -456,7 +456,7 @@ static const trp_description_service_t *describe_services(describer_t *describer
     return services;
 }
 
-/* ---- contracts --------------------------------------------------------------------------- */
+/* ---- contracts ------------------------------------------------------------------------------- */
 
 troupe_err_t troupe_contract_describe(const troupe_contract_t *contract, void *out, size_t capacity, size_t *ret_size)
 {

@@ -39,7 +39,7 @@ typedef struct decoder {
 
 static bool decode_message(decoder_t *decoder, const troupe_layout_t *layout, char *message);
 
-/* ---- errors and memory ------------------------------------------------------------------- */
+/* ---- errors and memory ----------------------------------------------------------------------- */
 
 /* Reports an unexpected value at `at`, and quotes it up to the next comma or bracket. `wanted` is the short word
  * for programs, and `explained` the one for people. */

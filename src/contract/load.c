@@ -658,7 +658,7 @@ static bool load_services(loader_t *loader, troupe_contract_t *contract)
     return true;
 }
 
-/* ---- loading ----------------------------------------------------------------------------- */
+/* ---- loading --------------------------------------------------------------------------------- */
 
 static bool load_tables(loader_t *loader, troupe_contract_t *contract)
 {

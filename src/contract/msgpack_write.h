@@ -54,7 +54,7 @@ static inline uint8_t *trp_msgpack_commit(trp_msgpack_writer_t *writer, uint8_t 
     return trp_msgpack_raw(writer, at, out, size);
 }
 
-/* ---- writing to reserved space ----------------------------------------------------------- */
+/* ---- writing to reserved space --------------------------------------------------------------- */
 
 /* All return the encoded size. To avoid a branch for each width, a number is stored as eight bytes, and the next
  * value overwrites the excess. */

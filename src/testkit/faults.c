@@ -67,7 +67,7 @@ troupe_err_t trp_faults_remove_machine(troupe_sim_t *sim, uint32_t index)
     return troupe_sim_crash(sim, index);
 }
 
-/* ---- the store ----------------------------------------------------------------------------------- */
+/* ---- the store ------------------------------------------------------------------------------- */
 
 troupe_err_t troupe_sim_store_delay(troupe_sim_t *sim, uint32_t index, uint32_t delay_ms)
 {

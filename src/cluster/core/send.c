@@ -12,7 +12,7 @@
 
 constexpr int GOSSIP_SEND_DRAWS = 4; /* Random draws per wanted member, before falling back to a scan. */
 
-/* ---- sending ---------------------------------------------------------------------------------- */
+/* ---- sending --------------------------------------------------------------------------------- */
 
 bool trp_gossip_send(trp_cluster_core_t *core, uint64_t to, const trp_wire_t *wire, const trp_items_t *items)
 {
@@ -130,7 +130,7 @@ void trp_gossip_send_stop(trp_cluster_core_t *core, trp_stop_reason_t reason)
     trp_view_stop(core, reason);
 }
 
-/* ---- items ------------------------------------------------------------------------------------ */
+/* ---- items ----------------------------------------------------------------------------------- */
 
 void trp_gossip_removed_item(uint64_t uid, trp_item_t *ret_item)
 {
@@ -229,7 +229,7 @@ bool trp_gossip_send_rumors(trp_cluster_core_t *core, uint64_t to, const trp_wir
     return trp_gossip_send(core, to, &full, &core->items);
 }
 
-/* ---- gossip ----------------------------------------------------------------------------------- */
+/* ---- gossip ---------------------------------------------------------------------------------- */
 
 static bool gossip_send_may_hear(const trp_cluster_core_t *core, const trp_member_t *member, uint64_t except,
                                  bool is_guest)

@@ -43,7 +43,7 @@ void trp_anti_entropy_compare(trp_cluster_core_t *core, uint64_t with, uint64_t 
     trp_anti_entropy_begin(core, with);
 }
 
-/* ---- vectors ---------------------------------------------------------------------------------- */
+/* ---- vectors --------------------------------------------------------------------------------- */
 
 static uint64_t anti_entropy_range_first(size_t range)
 {
@@ -117,7 +117,7 @@ void trp_anti_entropy_on_sync(trp_cluster_core_t *core, uint64_t from, const trp
     }
 }
 
-/* ---- records ---------------------------------------------------------------------------------- */
+/* ---- records --------------------------------------------------------------------------------- */
 
 /* Appends an item. If the message is full, sends it first. */
 static void anti_entropy_put(trp_cluster_core_t *core, uint64_t to, const trp_item_t *item)

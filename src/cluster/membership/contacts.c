@@ -16,7 +16,7 @@
 constexpr int CONTACT_FRESH_FACTOR = 4;     /* An answer is valid for this many seek intervals. */
 constexpr uint32_t CONTACTS_PER_ROUND = 16; /* Average calls per round of a non-candidate. */
 
-/* ---- queries ---------------------------------------------------------------------------------- */
+/* ---- queries --------------------------------------------------------------------------------- */
 
 trp_contact_t *trp_contacts_find(trp_cluster_core_t *core, const char *address)
 {
@@ -102,7 +102,7 @@ bool trp_contact_is_silent(const trp_cluster_core_t *core, const trp_contact_t *
     return core->time.now - heard_at >= core->timings.seed_timeout;
 }
 
-/* ---- forgetting ------------------------------------------------------------------------------- */
+/* ---- forgetting ------------------------------------------------------------------------------ */
 
 /* Keeps contacts that are connected, and members that may only be unreachable. */
 static bool contact_is_gone(const trp_cluster_core_t *core, const trp_contact_t *contact)
@@ -162,7 +162,7 @@ void trp_contacts_fini(trp_cluster_core_t *core)
     core->join.contacts_len = 0;
 }
 
-/* ---- adding ----------------------------------------------------------------------------------- */
+/* ---- adding ---------------------------------------------------------------------------------- */
 
 static troupe_err_t contacts_append(trp_cluster_core_t *core, const char *address, trp_contact_origin_t origin)
 {

@@ -441,7 +441,7 @@ void trp_voters_on_set(trp_cluster_core_t *core, const trp_wire_t *wire, trp_unp
 constexpr int PROPOSE_CHECK_DELAY_MS = 20;
 constexpr int PROPOSE_NOTE_INTERVAL_MS = 10000;
 
-/* ---- removing --------------------------------------------------------------------------------- */
+/* ---- removing -------------------------------------------------------------------------------- */
 
 static bool propose_is_gone(const trp_cluster_core_t *core, const trp_member_t *member)
 {
@@ -654,7 +654,7 @@ static void propose_push_on(trp_cluster_core_t *core)
     }
 }
 
-/* ---- unknown voters --------------------------------------------------------------------------- */
+/* ---- unknown voters -------------------------------------------------------------------------- */
 
 /* A settled uid that has neither a member nor a tombstone here. Its record may just not have arrived yet. It never
  * will if the member was removed while a proposal that added it was held elsewhere, and was settled later. */

@@ -60,7 +60,7 @@ bool trp_voters_has(const trp_cluster_core_t *core, uint64_t uid);
 /* Whether a member with that up number has entered the settled set and left it again. */
 bool trp_voters_is_out(const trp_cluster_core_t *core, uint64_t uid, uint64_t up_number);
 
-/* ---- for the proposer -------------------------------------------------------------------------- */
+/* ---- for the proposer ------------------------------------------------------------------------ */
 
 /* Derived from a member's position in the change that adds it, so every node computes the same. */
 static inline uint64_t trp_voters_up_number(uint64_t epoch, size_t place)

@@ -83,7 +83,7 @@ troupe_err_t trp_wire_decode(trp_unpack_zone_t **zone_p, trp_view_t message, trp
     return TROUPE_OK;
 }
 
-/* ---- writing items ---------------------------------------------------------------------------- */
+/* ---- writing items --------------------------------------------------------------------------- */
 
 static void item_put_status(trp_pack_t *pack, const trp_item_t *item, size_t extra)
 {
@@ -197,7 +197,7 @@ bool trp_items_add(trp_items_t *items, const trp_item_t *item, size_t size_max)
     return true;
 }
 
-/* ---- reading items ---------------------------------------------------------------------------- */
+/* ---- reading items --------------------------------------------------------------------------- */
 
 static bool item_take_status(trp_unpack_t *fields, trp_item_t *item)
 {

@@ -254,7 +254,7 @@ void trp_session_origin_close(trp_session_origin_t *source)
     trp_drain_gate_notify(source->drain_gate);
 }
 
-/* ---- totals of ended sessions -------------------------------------------------------------------- */
+/* ---- totals of ended sessions ---------------------------------------------------------------- */
 
 void trp_session_origin_add_totals(trp_session_origin_t *source, const troupe_traffic_t *traffic,
                                    troupe_session_end_t end)
@@ -292,7 +292,7 @@ void trp_session_origin_get_totals(const trp_session_origin_t *source, troupe_tr
     }
 }
 
-/* ---- datagrams --------------------------------------------------------------------------------- */
+/* ---- datagrams ------------------------------------------------------------------------------- */
 
 void trp_gateway_drops_get(const trp_gateway_drops_t *drops, troupe_datagram_drops_t *ret_drops)
 {

@@ -52,7 +52,7 @@ static void options_complete(troupe_hub_options_t *options)
     options->limits = limits_complete(&options->limits);
 }
 
-/* ---- validation -------------------------------------------------------------------------- */
+/* ---- validation ------------------------------------------------------------------------------ */
 
 static bool is_array(const void *items, size_t len)
 {

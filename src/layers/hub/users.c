@@ -11,6 +11,7 @@ troupe_hub_t *trp_hub_enter(const troupe_hub_t *hub)
     troupe_hub_t *entered = (troupe_hub_t *)(uintptr_t)hub;
     uint32_t users = atomic_load(&entered->users);
     while (users != 0 && !atomic_compare_exchange_weak(&entered->users, &users, users + 1)) {
+        /* A failed exchange has loaded the current value, so try again. */
     }
     return users != 0 ? entered : nullptr;
 }

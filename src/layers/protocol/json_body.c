@@ -20,7 +20,7 @@
 constexpr double JSON_INTEGER_MAX = 9007199254740992.0;
 constexpr size_t JSON_NUMBER_SIZE_MAX = 63; /* cJSON reads no more. */
 
-/* ---- the scan: recursive, to TROUPE_BODY_DEPTH_MAX levels at most ----------------------------- */
+/* ---- the scan: recursive, to TROUPE_BODY_DEPTH_MAX levels at most ---------------------------- */
 
 typedef struct json_scan {
     trp_json_reader_t json;

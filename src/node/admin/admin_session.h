@@ -50,7 +50,7 @@ typedef struct trp_admin_session {
 troupe_err_t trp_admin_run_module(trp_admin_session_t *session, const trp_admin_request_t *request, trp_admin_op_t op,
                                   const char *command);
 
-/* ---- answering: all return OK, or the error that ends the session ------------------------------ */
+/* ---- answering: all return OK, or the error that ends the session ---------------------------- */
 
 /* Begins {"ok":true,...; the operation adds members and ends with _send. */
 void trp_admin_reply_begin(trp_admin_session_t *session);

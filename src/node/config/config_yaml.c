@@ -23,7 +23,7 @@ static trp_config_place_t config_place(const config_reader_t *reader, const trp_
     return (trp_config_place_t){.source = TROUPE_CONFIG_FILE, .origin = reader->origin, .line = node->line};
 }
 
-/* ---- values ----------------------------------------------------------------------------------- */
+/* ---- values ---------------------------------------------------------------------------------- */
 
 static troupe_err_t config_check_scalar(config_reader_t *reader, const char *key, const trp_yaml_node_t *node)
 {
@@ -152,7 +152,7 @@ static troupe_err_t config_read_value(config_reader_t *reader, const trp_option_
     return trp_config_complain(reader->config, &place, "%s: must be %s", key, config_shape_name(option));
 }
 
-/* ---- sections --------------------------------------------------------------------------------- */
+/* ---- sections -------------------------------------------------------------------------------- */
 
 static troupe_err_t config_read_mapping(config_reader_t *reader, const char *section, const trp_yaml_node_t *mapping);
 
@@ -313,7 +313,7 @@ static troupe_err_t config_read_mapping(config_reader_t *reader, const char *sec
     return trp_config_verdict(reader->config);
 }
 
-/* ---- documents -------------------------------------------------------------------------------- */
+/* ---- documents ------------------------------------------------------------------------------- */
 
 static bool config_is_text(const char *line, size_t size)
 {

@@ -223,7 +223,7 @@ static bool option_is_unset(const trp_option_t *option, const trp_option_values_
     return text == nullptr || text[0] == '\0';
 }
 
-/* ---- showing ---------------------------------------------------------------------------------- */
+/* ---- showing --------------------------------------------------------------------------------- */
 
 /* Writes the choice of that number, counted from 1; "" when there is none. */
 static void option_choice(const trp_option_t *option, uint32_t number, char ret_text[TRP_OPTION_KEY_SIZE_MAX])
@@ -318,7 +318,7 @@ static troupe_err_t option_fail(const option_job_t *job, const char *value, cons
     return TROUPE_ECONFIG;
 }
 
-/* ---- numbers ---------------------------------------------------------------------------------- */
+/* ---- numbers --------------------------------------------------------------------------------- */
 
 static uint64_t option_unit(const char *unit)
 {
@@ -423,7 +423,7 @@ static troupe_err_t option_set_bool(const option_job_t *job, const char *value)
     return TROUPE_OK;
 }
 
-/* ---- choices ---------------------------------------------------------------------------------- */
+/* ---- choices --------------------------------------------------------------------------------- */
 
 static troupe_err_t option_set_choice(const option_job_t *job, const char *value)
 {
@@ -452,7 +452,7 @@ static troupe_err_t option_set_choice(const option_job_t *job, const char *value
     return option_fail(job, value, advice);
 }
 
-/* ---- texts ------------------------------------------------------------------------------------ */
+/* ---- texts ----------------------------------------------------------------------------------- */
 
 static troupe_err_t option_check_address(const option_job_t *job, const char *value)
 {
@@ -479,7 +479,7 @@ static troupe_err_t option_set_text(const option_job_t *job, const char *value)
     return TROUPE_OK;
 }
 
-/* ---- lists ------------------------------------------------------------------------------------ */
+/* ---- lists ----------------------------------------------------------------------------------- */
 
 static troupe_err_t option_check_element(const option_job_t *job, const char *value)
 {
@@ -521,7 +521,7 @@ static troupe_err_t option_set_list(const option_job_t *job, const char *const *
     return TROUPE_OK;
 }
 
-/* ---- all kinds -------------------------------------------------------------------------------- */
+/* ---- all kinds ------------------------------------------------------------------------------- */
 
 troupe_err_t trp_option_assign(const trp_option_t *option, trp_option_values_t *values, trp_arena_t *arena,
                                const char *const *items, size_t len, char ret_problem[TRP_OPTION_PROBLEM_SIZE])

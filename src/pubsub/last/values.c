@@ -115,6 +115,7 @@ static TRP_COLD values_slot_t *values_make_slot(trp_values_t *values, uint32_t i
     const uint32_t chunk_end = (id / VALUES_CHUNK_LEN + 1) * VALUES_CHUNK_LEN;
     uint32_t end = trp_values_id_end(values);
     while (end < chunk_end && !atomic_compare_exchange_weak(&values->id_end, &end, chunk_end)) {
+        /* A failed exchange has loaded the current value, so try again. */
     }
 
     values_slot_t *none = nullptr;

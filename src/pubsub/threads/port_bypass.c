@@ -71,7 +71,7 @@ static trp_route_cache_topic_t *bypass_find_topic(trp_pubsub_shard_t *shard, con
 {
     trp_route_cache_topic_t *topic = nullptr;
     if (publish->name.size > 0) {
-        (void)!trp_route_cache_resolve(&shard->cache, TRP_SPACE_TOPIC, publish->name, &topic);
+        (void)trp_route_cache_resolve(&shard->cache, TRP_SPACE_TOPIC, publish->name, &topic);
     } else if (!trp_route_cache_is_stale(&shard->cache)) {
         topic = trp_route_cache_at(&shard->cache, publish->handle.id, publish->handle.generation);
     }

@@ -139,6 +139,7 @@ troupe_err_t trp_page_read(trp_view_t data, trp_page_t *ret_page)
     trp_page_t page = {.rows = data};
     troupe_store_row_t row;
     while (trp_page_take_row(&data, &row)) {
+        /* Each call advances `data`. */
     }
     page.rows.size -= data.size;
 

@@ -24,7 +24,7 @@ static trp_framer_result_t framer_more(trp_framer_state_t *state, trp_view_t byt
     return TRP_FRAMER_MORE;
 }
 
-/* ---- a size before the body ------------------------------------------------------------------- */
+/* ---- a size before the body ------------------------------------------------------------------ */
 
 /* Cuts a frame whose header and body sizes are known. */
 static trp_framer_result_t framer_cut(const trp_framer_t *framer, trp_framer_state_t *state, trp_view_t bytes,
@@ -109,7 +109,7 @@ static trp_framer_result_t next_varint(const trp_framer_t *framer, trp_framer_st
     return framer_more(state, bytes, bytes.size + 1);
 }
 
-/* ---- custom framing ------------------------------------------------------------------------ */
+/* ---- custom framing -------------------------------------------------------------------------- */
 
 /* The custom function needs more bytes. That is an error once a frame of the maximum size is buffered. */
 static trp_framer_result_t custom_more(const trp_framer_t *framer, trp_framer_state_t *state, trp_view_t bytes,
@@ -178,7 +178,7 @@ static trp_framer_result_t next_custom(const trp_framer_t *framer, trp_framer_st
     return TRP_FRAMER_FRAME;
 }
 
-/* ---- delimiters ------------------------------------------------------------------- */
+/* ---- delimiters ------------------------------------------------------------------------------ */
 
 static trp_framer_result_t delimited_found(const trp_framer_t *framer, trp_view_t bytes, size_t at,
                                            trp_framed_t *ret_frame)
@@ -240,7 +240,7 @@ static trp_framer_result_t next_delimited(const trp_framer_t *framer, trp_framer
     return framer_more(state, bytes, trp_max(framer->delimiter_size, bytes.size + 1));
 }
 
-/* ---- all kinds ------------------------------------------------------------------------------------- */
+/* ---- all kinds ------------------------------------------------------------------------------- */
 
 static trp_framer_result_t next_none(const trp_framer_t *framer, trp_framer_state_t *state, trp_view_t bytes,
                                      trp_framed_t *ret_frame)
@@ -279,7 +279,7 @@ trp_framer_result_t trp_framer_next_other(const trp_framer_t *framer, trp_framer
     return next_none(framer, state, bytes, ret_frame);
 }
 
-/* ---- options --------------------------------------------------------------------------------- */
+/* ---- limits ---------------------------------------------------------------------------------- */
 
 /* NOLINTNEXTLINE(misc-redundant-expression): the two limits may diverge. */
 static_assert(TROUPE_FRAME_SIZE_MAX <= TROUPE_BULK_SIZE_MAX, "a frame becomes a message's body");
@@ -467,7 +467,7 @@ bool trp_framer_is_same(const trp_framer_t *one, const trp_framer_t *other)
     return has_same_length && has_same_delimiter && has_same_functions;
 }
 
-/* ---- headers --------------------------------------------------------------------------- */
+/* ---- headers --------------------------------------------------------------------------------- */
 
 /* init_length ensures that the size fits the prefix. */
 static size_t head_length(const trp_framer_t *framer, size_t body_size, uint8_t *ret_head)
@@ -529,15 +529,15 @@ troupe_err_t trp_framer_head(const trp_framer_t *framer, size_t body_size, uint8
     return TROUPE_OK;
 }
 
-/* ---- bodies and trailers -------------------------------------------------------------- */
+/* ---- bodies and trailers --------------------------------------------------------------------- */
 
-static bool check_holds(trp_view_t bytes, const trp_framer_t *framer)
+static bool framer_has_delimiter(trp_view_t bytes, const trp_framer_t *framer)
 {
     return bytes.size > 0 && memmem(bytes.data, bytes.size, framer->delimiter, framer->delimiter_size) != nullptr;
 }
 
 /* Whether the body's end and the delimiter form an earlier match, as with body "a" and delimiter "aa". */
-static bool check_ends_early(const trp_framer_t *framer, trp_view_t body)
+static bool framer_ends_early(const trp_framer_t *framer, trp_view_t body)
 {
     uint8_t seam[2 * TROUPE_DELIMITER_SIZE_MAX];
     size_t size = framer->delimiter_size;
@@ -550,7 +550,7 @@ static bool check_ends_early(const trp_framer_t *framer, trp_view_t body)
 
     memcpy(seam, body.data + body.size - kept, kept);
     memcpy(seam + kept, framer->delimiter, size);
-    return check_holds(trp_view_make(seam, kept + size - 1), framer);
+    return framer_has_delimiter(trp_view_make(seam, kept + size - 1), framer);
 }
 
 /* Checks that the receiver would parse the same body. EINVAL: invalid UTF-8 text, an early delimiter, or a line that
@@ -569,7 +569,7 @@ static troupe_err_t framer_check(const trp_framer_t *framer, trp_view_t body)
     }
 
     bool loses_cr = framer->kind == TROUPE_FRAMING_LINE && body.size > 0 && body.data[body.size - 1] == '\r';
-    if (loses_cr || check_holds(body, framer) || check_ends_early(framer, body)) {
+    if (loses_cr || framer_has_delimiter(body, framer) || framer_ends_early(framer, body)) {
         return TRP_REFUSAL(TRP_CALLER_AS("a send to a client", nullptr),
                            "the body contains the framing's delimiter, or ends with a part of it");
     }

@@ -201,7 +201,7 @@ troupe_err_t trp_writer_put_body(trp_gateway_session_t *session, trp_body_t *bod
     return writer_count(session, writer_append(session, &parts, body, is_copied), frames);
 }
 
-/* ---- conflation ----------------------------------------------------------------------------------- */
+/* ---- conflation ------------------------------------------------------------------------------ */
 
 /* Only the growth over the replaced frame counts against the limit. */
 static troupe_err_t writer_put_conflated(trp_gateway_session_t *session, uint64_t key, const trp_parts_t *parts)
@@ -303,6 +303,7 @@ void trp_writer_send_some(trp_gateway_session_t *session)
 void trp_writer_push(trp_gateway_session_t *session)
 {
     while (writer_has_more(session) && writer_send(session)) {
+        /* Send until nothing is left, or the socket takes no more. */
     }
 
     if (TRP_UNLIKELY(session->output.size > 0 || session->slow_client_rank > 0)) {

@@ -197,7 +197,7 @@ void trp_gateway_session_watch(trp_gateway_session_t *session);
 /* NULL if `self` is not a session's actor. */
 trp_gateway_session_t *trp_gateway_session_of(const troupe_actor_t *self);
 
-/* ---- hooks of the actor module ----------------------------------------------------------------- */
+/* ---- hooks of the actor module --------------------------------------------------------------- */
 
 void trp_gateway_session_on_ended(trp_dispatcher_t *d, void *attachment);
 void trp_gateway_session_on_overrun(void *attachment);

@@ -135,7 +135,7 @@ static void top_sessions_free(trp_scatter_gather_t *base)
     trp_top_sessions_fini(&((top_sessions_gather_t *)base)->top);
 }
 
-/* ---- the calling thread -------------------------------------------------------------------------------- */
+/* ---- the calling thread ---------------------------------------------------------------------- */
 
 static int top_sessions_compare(const void *a, const void *b)
 {
@@ -185,7 +185,7 @@ void trp_top_sessions_fini(trp_top_sessions_t *top)
     *top = (trp_top_sessions_t){.rows = nullptr};
 }
 
-/* ---- comparing snapshots --------------------------------------------------------------------------------- */
+/* ---- comparing snapshots --------------------------------------------------------------------- */
 
 static int top_sessions_compare_ids(const void *a, const void *b)
 {
@@ -263,7 +263,7 @@ static void sessions_free(trp_scatter_gather_t *base)
     trp_free(((sessions_gather_t *)base)->rows);
 }
 
-/* ---- a visit: the calling thread ----------------------------------------------------------------------- */
+/* ---- a visit: the calling thread ------------------------------------------------------------- */
 
 static troupe_err_t sessions_take(trp_gateway_t *gateway, const trp_session_origin_t *source, uint64_t deadline_ns,
                                   sessions_gather_t **ret_gather)

@@ -76,7 +76,7 @@ troupe_err_t trp_tls_client_configure(const troupe_tls_client_options_t *options
     return TROUPE_OK;
 }
 
-/* ---- the context ------------------------------------------------------------------------------ */
+/* ---- the context ----------------------------------------------------------------------------- */
 
 /* A TLS 1.3 server may send tickets at any time. The latest is kept. */
 static int client_on_ticket(SSL *ssl, SSL_SESSION *ticket)

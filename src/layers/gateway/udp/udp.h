@@ -78,7 +78,7 @@ typedef struct trp_datagram_queue {
     trp_datagram_piece_t *piece; /* The piece being filled, or NULL. */
 } trp_datagram_queue_t;
 
-/* ---- runs (write.c) -------------------------------------------------------------------- */
+/* ---- runs (write.c) -------------------------------------------------------------------------- */
 
 /* Queues `len` equal-sized datagrams at `data`, by reference to `body`. Returns false without memory, or above the
  * node's output limit. */
@@ -169,7 +169,7 @@ struct trp_datagram_socket {
     trp_datagram_tally_t tally;    /* Since the last turn. */
 };
 
-/* ---- the socket (udp_socket.c) ---------------------------------------------------------------- */
+/* ---- the socket (udp_socket.c) --------------------------------------------------------------- */
 
 /* Initializes zeroed memory as the actor's socket, and starts polling. Closes the descriptor on failure. */
 troupe_err_t trp_datagram_socket_create(trp_datagram_socket_t *udp_socket, troupe_actor_t *self,
@@ -189,7 +189,7 @@ void trp_datagram_socket_report(trp_datagram_socket_t *udp_socket);
 /* Arms the idle alarm if there are open peers. */
 void trp_datagram_socket_arm(trp_datagram_socket_t *udp_socket);
 
-/* ---- peers (peer.c) ------------------------------------------------------------------- */
+/* ---- peers (peer.c) -------------------------------------------------------------------------- */
 
 extern const trp_transport_t trp_transport_datagram;
 
@@ -214,7 +214,7 @@ void trp_datagram_peer_release(trp_datagram_peer_t *peer);
 /* Detaches the peer from a socket that is closing. */
 void trp_datagram_peer_detach(trp_datagram_peer_t *peer);
 
-/* ---- reading and writing ----------------------------------------------------------------------- */
+/* ---- reading and writing --------------------------------------------------------------------- */
 
 /* Reads and handles up to TRP_GATEWAY_READS_MAX batches. Call outside callbacks. (read.c) */
 void trp_datagram_read(trp_datagram_socket_t *udp_socket);

@@ -159,7 +159,7 @@ static void redis_destroy(troupe_backplane_t *backplane)
     trp_free(redis);
 }
 
-/* ---- creation ---------------------------------------------------------------------------- */
+/* ---- creation -------------------------------------------------------------------------------- */
 
 static bool options_are_good(const troupe_redis_options_t *options)
 {

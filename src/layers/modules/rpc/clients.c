@@ -71,7 +71,7 @@ static troupe_err_t clients_complain(const clients_job_t *job, const char *name,
     return TROUPE_ECONFIG;
 }
 
-/* ---- settings ---------------------------------------------------------------------------------- */
+/* ---- settings -------------------------------------------------------------------------------- */
 
 static bool setting_reaches(const trp_service_setting_t *setting, const trp_client_t *client)
 {
@@ -146,7 +146,7 @@ const trp_service_setting_t *trp_service_setting_apply(const trp_service_setting
     return setting;
 }
 
-/* ---- services ---------------------------------------------------------------------------------- */
+/* ---- services -------------------------------------------------------------------------------- */
 
 /* Returns a copy of the name in "name=value", or NULL without memory. */
 static char *clients_name(trp_arena_t *arena, const char *pair, const char **ret_value)

@@ -102,7 +102,7 @@ troupe_ref_t trp_proxy_session_host(troupe_proxy_t *proxy);
 /* The troupe_instances_t of the servant that gets the calls for this key. KEY if there is none. */
 uint32_t trp_proxy_instances(troupe_proxy_t *proxy, troupe_text_t key);
 
-/* ---- requests ---------------------------------------------------------------------------- */
+/* ---- requests -------------------------------------------------------------------------------- */
 
 typedef struct trp_rpc_request {
     troupe_proxy_t *proxy;

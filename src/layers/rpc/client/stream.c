@@ -14,7 +14,7 @@
 #include "base/memory.h"
 #include "base/number.h"
 
-/* ---- batches ----------------------------------------------------------------------------- */
+/* ---- batches --------------------------------------------------------------------------------- */
 
 /* Takes the first reply off a batch. False: no complete reply is left. */
 static bool stream_cut(trp_view_t *rest, bool is_local, trp_answer_body_t *ret_item)

@@ -125,7 +125,7 @@ bool trp_service_directory_find(trp_service_directory_t *directory, const trp_se
 /* Fills in the other fields for `choice->servant`. False: the servant is unknown, or serves another service. */
 bool trp_service_directory_look_up(trp_service_directory_t *directory, const char *name, trp_balancer_choice_t *choice);
 
-/* ---- version checks ---------------------------------------------------------------------- */
+/* ---- version checks -------------------------------------------------------------------------- */
 
 /* A servant whose version has not been compared with an entry's. Taking it sets the verdict to ASKED. */
 typedef struct trp_unjudged {

@@ -21,14 +21,14 @@
 
 void trp_fallback_route_prepare(trp_peer_t *peer);
 
-/* ---- dials ---- */
+/* ---- dials ----------------------------------------------------------------------------------- */
 
 /* The peer's own dial is about to begin or to wait for its turn. False: its address is not to be dialled. */
 bool trp_fallback_route_on_dial(trp_link_t *link, trp_peer_t *peer);
 /* That dial has failed. Returns whether the failure is worth a report. */
 bool trp_fallback_route_on_failure(trp_link_t *link, trp_peer_t *peer);
 
-/* ---- sessions ---- */
+/* ---- sessions -------------------------------------------------------------------------------- */
 
 void trp_fallback_route_begin_session(trp_link_t *link, trp_peer_t *peer);
 void trp_fallback_route_end_session(trp_link_t *link, trp_peer_t *peer);

@@ -292,7 +292,7 @@ troupe_err_t trp_batcher_post_release(trp_link_t *link, const trp_peer_t *peer, 
     return TROUPE_OK;
 }
 
-/* ---- epoch changes ----------------------------------------------------------- */
+/* ---- epoch changes --------------------------------------------------------------------------- */
 
 /* Hands over the open frame. The link thread drops it if its epoch has ended. */
 static void batcher_end_frame(trp_batcher_t *batcher, trp_out_t *out)

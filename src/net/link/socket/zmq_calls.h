@@ -44,6 +44,7 @@ static inline void trp_zmq_refresh(void *socket)
     int events = 0;
     size_t size = sizeof(events);
     while (zmq_getsockopt(socket, ZMQ_EVENTS, &events, &size) != 0 && errno == EINTR) {
+        /* A signal has interrupted the call, so repeat it. */
     }
 }
 
