@@ -18,6 +18,7 @@ trc_token_kind_t trc_parser_next(trc_parser_t *parser, trc_place_t *ret_place)
     while (trc_token_is_remark(source->tokens[parser->next].kind)) {
         parser->next += 1;
     }
+
     const trc_token_t *token = &source->tokens[parser->next];
     *ret_place = (trc_place_t){.source = source, .begin = token->begin, .end = token->end};
     parser->next += token->kind != TRC_TOKEN_END ? 1 : 0;
@@ -50,6 +51,7 @@ static uint32_t build_find_token(const trc_source_t *source, uint32_t offset)
             high = middle;
         }
     }
+
     return low;
 }
 
@@ -88,6 +90,7 @@ static const char *build_doc(trc_parser_t *parser, trc_place_t place)
         begin -= 1;
         size += source->tokens[begin].end - source->tokens[begin].begin;
     }
+
     char *doc = nullptr;
     size_t used = 0;
     for (uint32_t i = begin; i < end; i++) {
@@ -95,6 +98,7 @@ static const char *build_doc(trc_parser_t *parser, trc_place_t place)
         if (token->kind != TRC_TOKEN_DOC || !build_begins_line(source, i)) {
             continue;
         }
+
         if (doc == nullptr) {
             doc = trc_arena_take(&parser->session->arena, size + 1);
         } else {
@@ -105,6 +109,7 @@ static const char *build_doc(trc_parser_t *parser, trc_place_t place)
         used += line_size;
         token->is_taken = true;
     }
+
     return doc;
 }
 
@@ -138,6 +143,7 @@ void trc_build_import(trc_parser_t *parser, trc_place_t place)
     trc_import_t *import = trc_arena_take(&parser->session->arena, sizeof(*import));
     import->path = path->text;
     import->place = place;
+
     trc_import_t **end = &parser->contract->imports;
     while (*end != nullptr) {
         end = &(*end)->next;
@@ -195,6 +201,7 @@ trc_declaration_t *trc_build_declaration(trc_parser_t *parser, trc_declaration_k
     declaration->doc = build_doc(parser, place);
     declaration->place = place;
     build_sort_out(declaration, ring);
+
     if (parser->last_built != nullptr) {
         parser->last_built->next = declaration;
     } else {

@@ -30,6 +30,7 @@ trc_type_t *trc_build_optional(trc_parser_t *parser, trc_place_t place, trc_type
         trc_report_error(&parser->session->report, place, "one `?` is enough");
         return inner;
     }
+
     trc_type_t *type = type_make(parser, TRC_FORM_OPTIONAL, place);
     type->inner = inner;
     return type;
@@ -82,16 +83,19 @@ trc_raised_t *trc_build_raised(trc_parser_t *parser, trc_raised_t *list, trc_pat
 {
     trc_raised_t *raised = trc_arena_take(&parser->session->arena, sizeof(*raised));
     raised->path = path;
+
     size_t len = 0;
     trc_raised_t *last = list;
     for (; last != nullptr && last->next != nullptr; last = last->next) {
         len += 1;
     }
+
     if (len == TRC_RAISED_MAX) {
         trc_report_error(&parser->session->report, path.name.place, "a method raises at most %u errors",
                          TRC_RAISED_MAX);
         return list;
     }
+
     if (last == nullptr) {
         return raised;
     }

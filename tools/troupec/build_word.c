@@ -47,6 +47,7 @@ static bool word_parse(const char *text, const word_unit_t *units, size_t len, u
             value = UINT64_MAX;
         }
     }
+
     for (size_t i = 0; i < len; i++) {
         if (strcmp(at, units[i].name) == 0) {
             if (ckd_mul(&value, value, units[i].factor)) {
@@ -56,6 +57,7 @@ static bool word_parse(const char *text, const word_unit_t *units, size_t len, u
             return true;
         }
     }
+
     return false;
 }
 
@@ -85,6 +87,7 @@ trc_number_t trc_build_size(trc_parser_t *parser, trc_place_t place)
                              "a limit is wanted, such as 100, 64KiB or 1MiB; 256MiB at "
                              "most");
     }
+
     return (trc_number_t){.value = (uint32_t)value, .place = place};
 }
 
@@ -117,11 +120,13 @@ static void word_build_string(trc_parser_t *parser, trc_constant_t *constant)
     const char *end = place.source->text + place.end - 1;
     char *text = trc_arena_take(&parser->session->arena, place.end - place.begin);
     constant->text = text;
+
     while (from < end) {
         char byte = *from++;
         if (byte == '\\') {
             byte = word_unescape(*from++);
         }
+
         if (byte == '\0') {
             uint32_t begin = (uint32_t)(from - 2 - place.source->text);
             trc_report_error(&parser->session->report,
@@ -131,6 +136,7 @@ static void word_build_string(trc_parser_t *parser, trc_constant_t *constant)
                             "there are \\n, \\r, \\t, \\\" and \\\\; other characters stand for "
                             "themselves");
         }
+
         text[constant->size++] = byte;
     }
 }
@@ -146,6 +152,7 @@ static void word_build_number(trc_parser_t *parser, trc_constant_t *constant)
         }
         from = trc_arena_format(&parser->session->arena, "-%s", digits);
     }
+
     constant->text = from;
     constant->size = strlen(from);
 }
@@ -155,6 +162,7 @@ trc_constant_t *trc_build_constant(trc_parser_t *parser, trc_constant_kind_t kin
     trc_constant_t *constant = trc_arena_take(&parser->session->arena, sizeof(*constant));
     constant->kind = kind;
     constant->place = place;
+
     if (kind == TRC_CONSTANT_STRING) {
         word_build_string(parser, constant);
     } else if (kind == TRC_CONSTANT_NUMBER) {
@@ -163,6 +171,7 @@ trc_constant_t *trc_build_constant(trc_parser_t *parser, trc_constant_kind_t kin
         constant->text = word_text(parser, place);
         constant->size = strlen(constant->text);
     }
+
     return constant;
 }
 

@@ -46,6 +46,7 @@ bool trc_c_can_include(const char *path)
     if (strpbrk(path, "\"\\") != nullptr || strstr(path, "??") != nullptr) {
         return false;
     }
+
     for (size_t step = 1; size > 0 && step > 0; path += step, size -= step) {
         step = trp_text_printable_size(path, size);
     }
@@ -82,6 +83,7 @@ void trc_c_comment(trc_out_t *out, size_t indent, const char *text, const char *
     if (text == nullptr && note == nullptr) {
         return;
     }
+
     trc_out_format(out, "%*s/* ", (int)indent, "");
     trc_c_comment_lines(out, indent, text);
     trc_out_format(out, "%s%s */\n", text != nullptr && note != nullptr ? " " : "", note != nullptr ? note : "");
@@ -116,6 +118,7 @@ void trc_c_string(trc_out_t *out, const char *text, size_t size)
             i += plain - 1;
         }
     }
+
     trc_out_put(out, "\"");
 }
 
@@ -133,16 +136,20 @@ static void c_wrap(trc_out_t *out, const char *const *items, size_t len, size_t 
             column = 0;
             gap = indent;
         }
+
         trc_out_format(out, "%*s%s%s", (int)gap, "", items[i], after);
         column += gap + width;
     }
+
     trc_out_put(out, "\n");
 }
 
 void trc_c_function(trc_out_t *out, const trc_signature_t *signature)
 {
     char tail[C_WIDTH];
+
     (void)trp_text_format(tail, sizeof(tail), ")%s", signature->tail);
+
     trc_out_format(out, "%s%s(", signature->type, signature->name);
     c_wrap(out, signature->parameters, signature->len, strlen(signature->type) + strlen(signature->name) + 1,
            strspn(signature->type, " ") + C_INDENT, tail);

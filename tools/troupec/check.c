@@ -9,11 +9,13 @@ bool trc_check(trc_session_t *session, trc_contract_t *contract)
     trc_check_names(session, contract);
     trc_check_types(session, contract);
     trc_check_methods(session, contract);
+
     if (session->report.len == errors) {
         trc_check_sizes(session, contract);
     }
     if (session->report.len == errors) {
         trc_check_generated(session, contract);
     }
+
     return session->report.len == errors;
 }

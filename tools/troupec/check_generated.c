@@ -49,6 +49,7 @@ static void generated_add(generated_t *generated, trc_place_t place, const char 
         generated->names = larger;
         generated->capacity = capacity;
     }
+
     generated->names[generated->len++] = (generated_name_t){.text = text, .place = place};
 }
 
@@ -82,17 +83,20 @@ static void generated_add_contract(generated_t *generated, const trc_contract_t 
 {
     static const char *const *const suffixes[] = {generated_enum, generated_message, generated_message,
                                                   generated_service};
+
     const trc_declaration_t *at = contract->declarations;
     for (; at != nullptr; at = at->next) {
         const char *prefix = trc_c_name(generated->arena, at);
         const char *upper = trc_c_upper(generated->arena, prefix);
         generated_add_all(generated, at->name.place, prefix, suffixes[at->kind]);
         generated_add_members(generated, prefix, at);
+
         if (at->kind == TRC_ENUM) {
             generated_add(generated, at->name.place, trc_arena_format(generated->arena, "%s_NONE", upper));
         } else if (at->kind != TRC_SERVICE) {
             generated_add(generated, at->name.place, trc_arena_format(generated->arena, "%s_INIT", upper));
         }
+
         if (at->kind == TRC_ERROR) {
             generated_add_all(generated, at->name.place, prefix, generated_error);
             generated_add(generated, at->name.place, upper);
@@ -126,6 +130,7 @@ static void generated_check_names(trc_session_t *session, const trc_contract_t *
             (own->place.source == last.source && own->place.begin == last.begin)) {
             continue;
         }
+
         last = own->place;
         trc_report_error(&session->report, own->place, "this would be called `%s` in C, as another thing is",
                          own->text);
@@ -176,6 +181,7 @@ static void generated_check_declaration(trc_session_t *session, const trc_declar
     if (declaration->kind != TRC_SERVICE) {
         generated_check_included(session, declaration->name.place, trc_arena_format(arena, "%s_t", prefix));
     }
+
     for (const trc_member_t *at = declaration->members; at != nullptr; at = at->next) {
         const char *name = at->name.text;
         if (declaration->kind == TRC_ENUM) {
@@ -200,6 +206,7 @@ static void generated_warn_system(trc_session_t *session, const trc_contract_t *
             generated_add(&own, at->name.place, trc_c_name(scratch, at)); /* The tag. */
         }
     }
+
     for (size_t i = 0; i < own.len; i++) {
         if (trc_system_has_name(own.names[i].text)) {
             trc_report_error(&session->warnings, own.names[i].place, "a system header also defines the C name `%s`",
@@ -220,6 +227,7 @@ void trc_check_generated(trc_session_t *session, const trc_contract_t *contract)
             generated_add_contract(&generated, at);
         }
     }
+
     if (generated.len > 0) {
         qsort(generated.names, generated.len, sizeof(generated_name_t), generated_compare);
     }
@@ -228,6 +236,7 @@ void trc_check_generated(trc_session_t *session, const trc_contract_t *contract)
         generated_warn_system(session, contract, &scratch);
     }
     trp_arena_fini(&scratch);
+
     for (const trc_declaration_t *at = contract->declarations; at != nullptr; at = at->next) {
         generated_check_declaration(session, at);
         if (trc_declaration_has_fields(at)) {

@@ -13,12 +13,14 @@ static void methods_check_message(trc_session_t *session, const trc_contract_t *
     if (path == nullptr) {
         return;
     }
+
     const char *name = path->name.text;
     if (path->scope.text == nullptr && trc_builtin_find(name) != nullptr) {
         trc_report_error(&session->report, path->name.place, "a method takes and gives messages");
         trc_report_hint(&session->report, "message NAME { 1 value: %s; }", name);
         return;
     }
+
     const trc_declaration_t *target = trc_resolve(session, contract, path, "message");
     if (target != nullptr && target->kind != TRC_MESSAGE) {
         trc_report_error(&session->report, path->name.place, "`%s` is no message but a%s %s", name,
@@ -35,6 +37,7 @@ static void methods_check_number(trc_session_t *session, const trc_raised_t *fir
                              raised->path.name.text);
             return;
         }
+
         if (other->path.target != nullptr && other->path.target->number.value == raised->path.target->number.value) {
             trc_report_error(&session->report, raised->path.name.place,
                              "`%s` and `%s` both have number %u: they could not be told apart",
@@ -52,12 +55,14 @@ static void methods_check_raised(trc_session_t *session, const trc_contract_t *c
         if (target == nullptr) {
             continue;
         }
+
         if (target->kind != TRC_ERROR) {
             trc_report_error(&session->report, raised->path.name.place, "`%s` is no error but a%s %s",
                              target->name.text, target->kind == TRC_ENUM ? "n" : "", trc_kind_name(target->kind));
             raised->path.target = nullptr;
             continue;
         }
+
         methods_check_number(session, method->raised, raised);
     }
 }
@@ -68,6 +73,7 @@ static void methods_check(trc_session_t *session, const trc_contract_t *contract
     methods_check_message(session, contract, method->input);
     methods_check_message(session, contract, method->output);
     methods_check_raised(session, contract, method);
+
     if (method->is_oneway && method->raised != nullptr) {
         trc_report_error(&session->report, method->raised->path.name.place,
                          "nobody waits for the errors of a `oneway` method");
@@ -88,6 +94,7 @@ static void methods_check_errors(trc_session_t *session, const trc_contract_t *c
         if (error->kind != TRC_ERROR) {
             continue;
         }
+
         for (size_t i = 0; i < len; i++) {
             if (seen[i]->number.value == error->number.value) {
                 trc_report_error(&session->report, error->number.place, "error number %u is taken",
@@ -96,6 +103,7 @@ static void methods_check_errors(trc_session_t *session, const trc_contract_t *c
                 break;
             }
         }
+
         seen[len++] = error;
     }
 }
@@ -103,6 +111,7 @@ static void methods_check_errors(trc_session_t *session, const trc_contract_t *c
 void trc_check_methods(trc_session_t *session, trc_contract_t *contract)
 {
     methods_check_errors(session, contract);
+
     const trc_declaration_t *service = contract->declarations;
     for (; service != nullptr; service = service->next) {
         const trc_member_t *method = service->kind == TRC_SERVICE ? service->members : nullptr;

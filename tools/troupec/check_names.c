@@ -48,6 +48,7 @@ static bool names_is_snake(const char *name)
     if (name[0] < 'a' || name[0] > 'z') {
         return false;
     }
+
     for (const char *at = name; *at != '\0'; at++) {
         if (names_is_upper(*at) || (*at == '_' && (at[1] == '_' || at[1] == '\0'))) {
             return false;
@@ -70,6 +71,7 @@ static const char *names_to_snake(trp_arena_t *arena, const char *name)
             snake[size++] = names_is_upper(name[i]) ? (char)(name[i] - 'A' + 'a') : name[i];
         }
     }
+
     while (size > 0 && snake[size - 1] == '_') {
         size -= 1;
     }
@@ -142,6 +144,7 @@ static void names_check_numbers(trc_session_t *session, const trc_declaration_t 
     size_t reserved_len = 0;
     const trc_member_t **members = trc_members_sorted(&session->arena, declaration->members, &len);
     const trc_member_t **reserved = trc_members_sorted(&session->arena, declaration->reserved, &reserved_len);
+
     for (size_t i = 1; i < len; i++) {
         if (members[i - 1]->number.value == members[i]->number.value && members[i]->number.value != 0) {
             trc_report_error(&session->report, members[i]->number.place, "number %u is taken",
@@ -149,10 +152,12 @@ static void names_check_numbers(trc_session_t *session, const trc_declaration_t 
             trc_report_other(&session->report, members[i - 1]->number.place, "it is here");
         }
     }
+
     for (size_t i = 0, at = 0; i < len; i++) {
         while (at < reserved_len && reserved[at]->number.value < members[i]->number.value) {
             at += 1;
         }
+
         if (at < reserved_len && reserved[at]->number.value == members[i]->number.value) {
             trc_report_error(&session->report, members[i]->number.place, "number %u is reserved",
                              members[i]->number.value);
@@ -184,6 +189,7 @@ static void names_check_members(trc_session_t *session, const trc_declaration_t 
                          names_len_max(declaration));
         return;
     }
+
     const trc_name_t **names =
         trc_arena_take(&session->arena, (declaration->members_len + 1) * sizeof(const trc_name_t *));
     size_t len = 0;
@@ -195,6 +201,7 @@ static void names_check_members(trc_session_t *session, const trc_declaration_t 
         }
         names[len++] = &member->name;
     }
+
     names_check_twice(session, names, len, names_what(declaration));
     names_check_numbers(session, declaration);
     if (declaration->kind == TRC_ENUM && len == 0) {
@@ -229,6 +236,7 @@ void trc_check_names(trc_session_t *session, const trc_contract_t *contract)
 {
     names_check_contract(session, contract);
     names_check_contracts(session, contract);
+
     const trc_name_t *names[TRC_DECLARATIONS_MAX];
     size_t len = 0;
     const trc_declaration_t *declaration = contract->declarations;
@@ -238,13 +246,16 @@ void trc_check_names(trc_session_t *session, const trc_contract_t *contract)
                              TRC_DECLARATIONS_MAX);
             break;
         }
+
         names_check_spelling(session, &declaration->name);
         if (trc_builtin_find(declaration->name.text) != nullptr) {
             trc_report_error(&session->report, declaration->name.place, "`%s` is a type of the language",
                              declaration->name.text);
         }
+
         names_check_members(session, declaration);
         names[len++] = &declaration->name;
     }
+
     names_check_twice(session, names, len, "declaration");
 }

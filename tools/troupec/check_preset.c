@@ -89,6 +89,7 @@ static void preset_check_enum(trc_session_t *session, const trc_declaration_t *c
         preset->u = choice->number.value;
         return;
     }
+
     trc_report_error(&session->report, preset->place, "this is no value of `%s`", choices->name.text);
     for (choice = choices->members; choice != nullptr && len < TRC_MEMBERS_MAX; choice = choice->next) {
         candidates[len++] = choice->name.text;
@@ -112,6 +113,7 @@ void trc_check_preset(trc_session_t *session, const trc_member_t *field)
 {
     const trc_type_t *type = field->type;
     trc_constant_t *preset = field->preset;
+
     if (type->form == TRC_FORM_OPTIONAL) {
         trc_report_error(&session->report, preset->place,
                          "what is optional is absent by default: it can't have another one");

@@ -36,11 +36,13 @@ static uint32_t sizes_of_field(const trc_member_t *field)
     if (part != nullptr) {
         return part->struct_size;
     }
+
     if (type->form == TRC_FORM_PLAIN || type->form == TRC_FORM_OPTIONAL) {
         const trc_type_t *plain = type->form == TRC_FORM_PLAIN ? type : type->inner;
         uint32_t size = (sizes_of_builtin(plain->value) + SIZES_ALIGN - 1) / SIZES_ALIGN;
         return (size + (type->form == TRC_FORM_OPTIONAL ? 1 : 0)) * SIZES_ALIGN;
     }
+
     return 2 * SIZES_ALIGN;
 }
 
@@ -57,9 +59,11 @@ static void sizes_add_field(trc_session_t *session, trc_declaration_t *message, 
         sizes_complain_circle(session, part, field);
         return;
     }
+
     if (part != nullptr) {
         sizes_check(session, part);
     }
+
     uint32_t nesting = part != nullptr ? part->nesting : 0;
     if (nesting >= TRC_NESTING_MAX) {
         trc_report_error(&session->report, field->place, "more than %u messages are in one another", TRC_NESTING_MAX);
@@ -76,10 +80,12 @@ static void sizes_check(trc_session_t *session, trc_declaration_t *message)
     if (message->is_visited) {
         return;
     }
+
     message->is_visited = true;
     for (const trc_member_t *field = message->members; field != nullptr; field = field->next) {
         sizes_add_field(session, message, field);
     }
+
     message->nesting = message->nesting_below + 1;
     if (message->struct_size > TRC_STRUCT_SIZE_MAX) {
         trc_report_error(&session->report, message->name.place,

@@ -56,6 +56,7 @@ static void types_complain(trc_session_t *session, const trc_contract_t *contrac
     for (size_t i = 0; i < TRC_BUILTINS_LEN && is_type; i++) {
         candidates[len++] = trc_builtins[i].name;
     }
+
     const trc_declaration_t *declaration = contract->declarations;
     for (; declaration != nullptr && len < TYPES_CANDIDATES_MAX; declaration = declaration->next) {
         candidates[len++] = declaration->name.text;
@@ -83,6 +84,7 @@ static const trc_contract_t *types_find_scope(trc_session_t *session, const trc_
             candidates[len++] = import->contract->name.text;
         }
     }
+
     trc_report_error(&session->report, scope->place, "no contract `%s` is imported", scope->text);
     (void)trc_report_suggest(&session->report, scope->text, candidates, len);
     return nullptr;
@@ -95,10 +97,12 @@ trc_declaration_t *trc_resolve(trc_session_t *session, const trc_contract_t *con
     if (scope == nullptr) {
         return nullptr;
     }
+
     path->target = trc_contract_find(scope, path->name.text);
     if (path->target == nullptr) {
         types_complain(session, scope, &path->name, what);
     }
+
     return path->target;
 }
 
@@ -111,10 +115,12 @@ static void types_resolve_plain(trc_session_t *session, const trc_contract_t *co
         type->value = builtin->value;
         return;
     }
+
     const trc_declaration_t *target = trc_resolve(session, contract, &type->path, "type");
     if (target == nullptr) {
         return;
     }
+
     if (target->kind == TRC_ENUM) {
         type->value = TROUPE_VALUE_ENUM;
     } else if (target->kind == TRC_MESSAGE) {
@@ -194,6 +200,7 @@ static void types_check_limit(trc_session_t *session, const trc_declaration_t *m
     if (type->form != TRC_FORM_PLAIN || type->limit.value <= whole) {
         return;
     }
+
     trc_report_error(&session->report, type->limit.place, "`%s` may have %u bytes, but the whole %s has at most %u",
                      field->name.text, type->limit.value, trc_kind_name(message->kind), whole);
     trc_report_hint(&session->report, "say how large it may be: %s %s(1MiB)", trc_kind_name(message->kind),

@@ -65,6 +65,7 @@ static trc_exit_t command_fmt_file(const trc_arguments_t *arguments, const char 
             command_save(&session, &out, path);
         }
     }
+
     trc_out_fini(&out);
     return trc_command_end(&session, code);
 }
@@ -78,9 +79,9 @@ trc_exit_t trc_command_fmt(const trc_arguments_t *arguments)
     }
     return worst;
 }
+
 /* ---- check ------------------------------------------------------------------------------------- */
 
-/* The changes of one kind, a line each. */
 /* A message that a contract uses, and whether it does so within a list's element that has no id. */
 typedef struct command_use {
     const troupe_layout_t *layout;
@@ -103,6 +104,7 @@ static troupe_err_t command_add_use(command_uses_t *uses, const troupe_layout_t 
     if (TRP_ARRAY_RESERVE(uses->queue, uses->capacity, uses->len + 1, 8) != TROUPE_OK) {
         return TROUPE_ENOMEM;
     }
+
     uses->queue[uses->len++] = (command_use_t){.layout = layout, .lacks_id = lacks_id};
     return trp_map_put(&uses->seen, key, 1);
 }
@@ -127,6 +129,7 @@ static troupe_err_t command_find_uses(command_uses_t *uses, const troupe_contrac
     return err;
 }
 
+/* The changes, by kind, a line each. */
 typedef struct command_changes {
     command_uses_t uses; /* In the old contract. */
     trc_out_t breaking;
@@ -183,6 +186,7 @@ static void command_tell_order(const command_changes_t *changes)
         [TRP_ORDER_JSON] = "no order helps a client that uses these names in JSON, as a browser does; for such\n"
                            "    clients, keep the old name, and add the new one with a new number",
     };
+
     const char *title = "order of deploys:\n";
     for (size_t i = 0; i < TRP_ORDER_LEN; i++) {
         const trp_buf_t *places = &changes->order[i].buf;
@@ -205,6 +209,7 @@ static void command_tell_rollback(const command_changes_t *changes)
         [TRP_ROLLBACK_CHOICE] = "the old program cannot save an entity that has stored these",
         [TRP_ROLLBACK_UNREADABLE] = "the old program cannot load these new messages, or values beyond its limits",
     };
+
     const bool is_blocked =
         changes->rollback[TRP_ROLLBACK_CHOICE].buf.size > 0 || changes->rollback[TRP_ROLLBACK_UNREADABLE].buf.size > 0;
     const bool is_lossy = changes->rollback[TRP_ROLLBACK_ELEMENT].buf.size > 0;
@@ -219,6 +224,7 @@ static void command_tell_rollback(const command_changes_t *changes)
             (void)printf("    %s:\n%.*s", limits[i], (int)places->size, places->data);
         }
     }
+
     if (has_fields) {
         (void)puts("    after an event with a new field, the old program can save only a state that has\n"
                    "    exactly one list of that message");
@@ -240,9 +246,11 @@ static void command_tell_changes(const command_changes_t *changes)
         (void)printf("can be rolled over: yes%s\n",
                      compatible->size > 0 ? ", these changes break nothing:" : ", nothing changed");
     }
+
     if (compatible->size > 0) {
         (void)fwrite(compatible->data, 1, compatible->size, stdout);
     }
+
     if (compatible->size > 0 && breaking->size == 0) {
         command_tell_order(changes);
         command_tell_rollback(changes);
@@ -287,16 +295,18 @@ static trc_exit_t command_compare(trc_session_t *session, const troupe_contract_
     return change == TROUPE_CHANGE_BREAKING ? TRC_EXIT_NO : TRC_EXIT_OK;
 }
 
-/* As peers do it that meet: revisions say which is the new one. */
+/* The revisions say which contract is the new one, as they do when two nodes meet. */
 static trc_exit_t command_judge(trc_session_t sessions[2], const trc_contract_t *contracts[2])
 {
     const size_t old = contracts[1]->revision < contracts[0]->revision ? 1 : 0;
     const size_t new = 1 - old;
     const trc_exit_t code = command_compare(&sessions[0], trc_layout_make(&sessions[old], contracts[old]),
                                             trc_layout_make(&sessions[new], contracts[new]));
+
     if (old != 0) {
         (void)printf("note: the first file has the higher revision, and so is the new one\n");
     }
+
     if (code == TRC_EXIT_NO && contracts[new]->revision == contracts[old]->revision) {
         (void)printf("hint: raise the revision, `contract %s revision %u;`: else nodes can't tell\n"
                      "      which is the new one, and refuse only what breaks either way round\n",
@@ -312,6 +322,7 @@ trc_exit_t trc_command_check(const trc_arguments_t *arguments)
     trc_exit_t code = TRC_EXIT_OK;
     size_t len = arguments->files_len;
     TRP_ASSERT(len <= TRP_ARRAY_LEN(sessions));
+
     for (size_t i = 0; i < len; i++) {
         trc_command_begin(arguments, &sessions[i]);
         contracts[i] = trc_load_file(&sessions[i], arguments->files[i]);
@@ -319,6 +330,7 @@ trc_exit_t trc_command_check(const trc_arguments_t *arguments)
     if (contracts[0] != nullptr && contracts[1] != nullptr) {
         code = command_judge(sessions, contracts);
     }
+
     for (size_t i = 0; i < len; i++) {
         trc_exit_t ended = trc_command_end(&sessions[i], code);
         code = ended > code ? ended : code;
@@ -332,6 +344,7 @@ trc_exit_t trc_command_json(const trc_arguments_t *arguments)
 {
     trc_session_t session;
     trc_command_begin(arguments, &session);
+
     const trc_contract_t *contract = trc_load_file(&session, arguments->files[0]);
     if (contract != nullptr) {
         trc_out_t out;
@@ -340,6 +353,7 @@ trc_exit_t trc_command_json(const trc_arguments_t *arguments)
         (void)fwrite(out.buf.data, 1, out.buf.size, stdout);
         trc_out_fini(&out);
     }
+
     return trc_command_end(&session, TRC_EXIT_OK);
 }
 
@@ -347,6 +361,7 @@ trc_exit_t trc_command_describe(const trc_arguments_t *arguments)
 {
     trc_session_t session;
     trc_command_begin(arguments, &session);
+
     const trc_contract_t *contract = trc_load_file(&session, arguments->files[0]);
     const trc_description_t description =
         contract != nullptr ? trc_layout_describe_all(&session, contract) : (trc_description_t){0};

@@ -40,9 +40,11 @@ static bool command_c_generate(trc_session_t *session, const trc_contract_t *con
     trc_out_init(&source);
     trc_generate_header(session, contract, &header);
     trc_generate_source(session, contract, &source);
+
     bool is_good = session->report.len == 0 &&
                    command_c_save(session, &header, trc_arena_format(&session->arena, "%s.h", base)) &&
                    command_c_save(session, &source, trc_arena_format(&session->arena, "%s.c", base));
+
     trc_out_fini(&header);
     trc_out_fini(&source);
     return is_good;
@@ -70,6 +72,7 @@ static void command_c_depend(const trc_session_t *session, trc_out_t *depfile)
             trc_out_put_bytes(depfile, path, 1);
         }
     }
+
     trc_out_put(depfile, "\n");
 }
 
@@ -96,7 +99,6 @@ static bool command_c_write_ts(trc_session_t *session, const trc_arguments_t *ar
                                         arguments->is_nats ? "mts" : "d.ts");
     trc_out_t out;
     trc_out_init(&out);
-
     trc_generator_t generator = {.session = session, .contract = contract, .out = &out};
     if (arguments->is_nats) {
         trc_generate_ts_nats(&generator, arguments->exposed, arguments->exposed_len);
@@ -131,6 +133,7 @@ static trc_exit_t command_c_run(const trc_arguments_t *arguments, command_c_writ
         trc_exit_t code = command_c_file(arguments, arguments->files[i], write, &depfile);
         worst = code > worst ? code : worst;
     }
+
     if (arguments->depfile != nullptr && worst == TRC_EXIT_OK) {
         const char *reason = trc_out_save(&depfile, arguments->depfile);
         if (reason != nullptr) {
@@ -138,6 +141,7 @@ static trc_exit_t command_c_run(const trc_arguments_t *arguments, command_c_writ
             worst = TRC_EXIT_WRONG;
         }
     }
+
     trc_out_fini(&depfile);
     return worst;
 }

@@ -78,6 +78,7 @@ static size_t format_width_of(const format_t *format, uint32_t from, uint32_t to
 
 /* ---- what may be before a token ---------------------------------------------------------------- */
 
+/* No space comes before such a token. */
 static bool format_clings(trc_token_kind_t kind)
 {
     return kind == TRC_TOKEN_SEMICOLON || kind == TRC_TOKEN_COMMA || kind == TRC_TOKEN_COLON ||
@@ -85,6 +86,7 @@ static bool format_clings(trc_token_kind_t kind)
            kind == TRC_TOKEN_PAREN_CLOSE || kind == TRC_TOKEN_SQUARE_CLOSE;
 }
 
+/* No space comes after such a token. */
 static bool format_holds(trc_token_kind_t kind)
 {
     return kind == TRC_TOKEN_PAREN_OPEN || kind == TRC_TOKEN_SQUARE_OPEN || kind == TRC_TOKEN_DOT ||
@@ -114,11 +116,13 @@ static void format_look(format_t *format)
     uint32_t depth = 0;
     trc_token_kind_t before = TRC_TOKEN_SEMICOLON;
     format->flags = trc_arena_take(&format->session->arena, format->source->tokens_len + 1);
+
     for (uint32_t i = 0; i < format->source->tokens_len; i++) {
         trc_token_kind_t kind = format_kind(format, i);
         if (trc_token_is_remark(kind)) {
             continue;
         }
+
         format->flags[i] = format_flags(before, kind, depth);
         depth += kind == TRC_TOKEN_BRACE_OPEN ? 1 : 0;
         depth -= kind == TRC_TOKEN_BRACE_CLOSE ? 1 : 0;
@@ -142,6 +146,7 @@ static void format_end_line(format_t *format)
     line->text = trc_arena_text(&format->session->arena, (const char *)format->line.buf.data, format->line.buf.size);
     line->has_gap = format->has_gap;
     format->has_gap = false;
+
     if (format->last != nullptr) {
         format->last->next = line;
     } else {
@@ -181,6 +186,7 @@ static void format_put_remark(format_t *format, uint32_t index)
             return;
         }
     }
+
     format_put(format, index);
     format_end_line(format);
     format_begin_line(format, FORMAT_INDENT_MORE);
@@ -209,12 +215,14 @@ static void format_put_statement(format_t *format, uint32_t end)
             format_put_remark(format, format->at);
             continue;
         }
+
         if (format_is_full(format, format->at, end)) {
             format_end_line(format);
             format_begin_line(format, FORMAT_INDENT_MORE);
         }
         format_put(format, format->at);
     }
+
     format_end_line(format);
 }
 
@@ -240,6 +248,7 @@ static uint32_t format_find_block_end(const format_t *format, uint32_t open)
             break;
         }
     }
+
     bool is_empty = depth == 0 && close == open + 1;
     bool is_short = depth == 0 && format_lines_between(format, open, close) == 0 &&
                     format_width_of(format, format->at, close) <= TRC_LINE_SIZE_MAX;
@@ -279,6 +288,7 @@ static void format_step(format_t *format)
     format->is_inside = format->is_inside && !is_end;
     format->is_first = false;
     format->is_after_end = is_end;
+
     if (is_end || trc_token_is_remark(kind)) {
         format_put_alone(format);
     } else {
@@ -286,6 +296,7 @@ static void format_step(format_t *format)
         format->is_first = format_kind(format, format->at - 1) == TRC_TOKEN_BRACE_OPEN;
         format->is_inside = format->is_inside || format->is_first;
     }
+
     if (format->at < format->source->tokens_len && format_is_behind(format, format->at)) {
         format_attach(format, format->at);
         format->at += 1;
@@ -311,6 +322,7 @@ static const format_line_t *format_print_group(const format_line_t *line, trc_ou
         }
         trc_out_put(out, "\n");
     }
+
     return end;
 }
 
@@ -323,6 +335,7 @@ void trc_format(trc_session_t *session, const trc_source_t *source, trc_out_t *o
         format_step(&format);
     }
     trc_out_fini(&format.line);
+
     const format_line_t *line = format.first;
     while (line != nullptr) {
         line = format_print_group(line, out);

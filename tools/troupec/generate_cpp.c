@@ -62,6 +62,7 @@ static const char *cpp_type(trc_generator_t *generator, const trc_type_t *type)
     if (type->form == TRC_FORM_PLAIN) {
         return cpp_plain_type(generator, type);
     }
+
     const char *inner = cpp_plain_type(generator, type->inner);
     if (type->form == TRC_FORM_MAP) {
         return CPP_TEXT(generator, "::std::map<%s, %s>", cpp_plain_type(generator, type->key), inner);
@@ -83,11 +84,13 @@ static void cpp_enum(trc_generator_t *generator, const trc_declaration_t *choice
 {
     cpp_open(generator, "enum class", choices);
     trc_out_put(generator->out, "    none = 0,\n");
+
     for (const trc_member_t *choice = choices->members; choice != nullptr; choice = choice->next) {
         trc_c_comment(generator->out, 4, choice->doc, nullptr);
         trc_out_format(generator->out, "    %s = %u,\n", cpp_name(generator, choice->name.text, false),
                        choice->number.value);
     }
+
     trc_out_put(generator->out, "};\n");
 }
 
@@ -121,6 +124,7 @@ static void cpp_message(trc_generator_t *generator, trc_declaration_t *message)
     if (message->is_written) {
         return;
     }
+
     message->is_written = true;
     for (const trc_member_t *field = message->members; field != nullptr; field = field->next) {
         trc_declaration_t *held = cpp_held(message, field);
@@ -128,20 +132,25 @@ static void cpp_message(trc_generator_t *generator, trc_declaration_t *message)
             cpp_message(generator, held);
         }
     }
+
     cpp_open(generator, "struct", message);
     message->is_complete = true;
+
     for (const trc_member_t *field = message->members; field != nullptr; field = field->next) {
         const trc_declaration_t *held = cpp_held(message, field);
         trc_c_comment(generator->out, 4, field->doc, nullptr);
         trc_out_format(generator->out, "    %s %s", cpp_type(generator, field->type), field->name.text);
+
         /* An initializer needs the destructors of all that the field holds. */
         if (held == nullptr || held->is_complete) {
             cpp_initializer(generator, field);
         } else {
             message->is_complete = false;
         }
+
         trc_out_put(generator->out, ";\n");
     }
+
     trc_out_put(generator->out, "};\n");
 }
 
@@ -155,6 +164,7 @@ static void cpp_service(trc_generator_t *generator, const trc_declaration_t *ser
                        input != nullptr ? CPP_TEXT(generator, " %s request; ", cpp_path(generator, input->target))
                                         : "");
     }
+
     trc_out_put(generator->out, "};\n");
 }
 
@@ -167,16 +177,19 @@ static void cpp_declarations(trc_generator_t *generator)
             trc_out_format(generator->out, "struct %s;\n", cpp_name(generator, at->name.text, false));
         }
     }
+
     for (trc_declaration_t *at = first; at != nullptr; at = at->next) {
         if (at->kind == TRC_ENUM) {
             cpp_enum(generator, at);
         }
     }
+
     for (trc_declaration_t *at = first; at != nullptr; at = at->next) {
         if (trc_declaration_has_fields(at)) {
             cpp_message(generator, at);
         }
     }
+
     for (trc_declaration_t *at = first; at != nullptr; at = at->next) {
         if (at->kind == TRC_SERVICE) {
             cpp_service(generator, at);
@@ -209,11 +222,13 @@ static void cpp_message_traits(trc_generator_t *generator, const trc_declaration
         }
         trc_out_put(out, ");\n");
     }
+
     trc_out_put(out, "    }\n    template <template <class, class> class As_> struct members_ {\n");
     for (const trc_member_t *field = message->members; field != nullptr; field = field->next) {
         trc_out_format(out, "        As_<%s, decltype(::%s_t::%s)> %s;\n", cpp_type(generator, field->type), c_name,
                        field->name.text, field->name.text);
     }
+
     trc_out_put(out, "    };\n};\n");
 }
 
@@ -234,6 +249,7 @@ static void cpp_method_traits(trc_generator_t *generator, const trc_declaration_
     for (const trc_raised_t *at = method->raised; at != nullptr; at = at->next) {
         trc_out_format(generator->out, "%s%s", cpp_path(generator, at->path.target), at->next != nullptr ? ", " : "");
     }
+
     trc_out_put(generator->out, ">;\n};\n");
 }
 
@@ -244,6 +260,7 @@ static void cpp_service_traits(trc_generator_t *generator, const trc_declaration
     const char *path = cpp_path(generator, service);
     size_t len = 0;
     const trc_member_t **methods = trc_members_sorted(arena, service->members, &len);
+
     trc_out_format(generator->out,
                    "\ntemplate <> struct service_of<%s> {\n"
                    "    static constexpr auto table = &::%s_service;\n"
@@ -254,6 +271,7 @@ static void cpp_service_traits(trc_generator_t *generator, const trc_declaration
                        cpp_method_name(generator, service, methods[i]));
     }
     trc_out_put(generator->out, ">;\n};\n");
+
     for (size_t i = 0; i < len; i++) {
         cpp_method_traits(generator, service, methods[i], i);
     }
@@ -263,6 +281,7 @@ void trc_generate_cpp(trc_session_t *session, const trc_contract_t *contract, tr
 {
     trc_generator_t generator = {.session = session, .contract = contract, .out = out};
     const char *guard = trc_c_guard(&session->arena, contract);
+
     trc_generate_begin(&generator);
     trc_out_format(out, "\n#ifndef %sPP_\n#define %sPP_\n\n", guard, guard);
     trc_out_format(out,
@@ -273,15 +292,18 @@ void trc_generate_cpp(trc_session_t *session, const trc_contract_t *contract, tr
                    "#include \"%s.h\"\n"
                    "#pragma GCC diagnostic pop\n",
                    trc_source_name(contract->source));
+
     for (const trc_import_t *import = contract->imports; import != nullptr; import = import->next) {
         trc_out_format(out, "#include \"%s.hpp\"\n", import->path);
     }
+
     trc_generate_macro_guards(&generator, true);
     trc_out_put(out, "\n");
     trc_c_comment(out, 0, contract->doc, nullptr);
     trc_out_format(out, "namespace %s {\n\n", cpp_namespace(&generator, contract));
     cpp_declarations(&generator);
     trc_out_put(out, "\n}\n\nnamespace troupe::detail {\n");
+
     for (const trc_declaration_t *at = contract->declarations; at != nullptr; at = at->next) {
         if (trc_declaration_has_fields(at)) {
             cpp_message_traits(&generator, at);
@@ -289,6 +311,7 @@ void trc_generate_cpp(trc_session_t *session, const trc_contract_t *contract, tr
             cpp_service_traits(&generator, at);
         }
     }
+
     trc_out_put(out, "\n}\n");
     trc_generate_macro_guards(&generator, false);
     trc_out_put(out, "\n#endif\n");

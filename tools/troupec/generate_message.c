@@ -40,6 +40,7 @@ static const char *message_element(trc_generator_t *generator, const trc_declara
     if (type->inner->value == TROUPE_VALUE_MESSAGE) {
         return trc_arena_format(arena, "struct %s", trc_c_name(arena, type->inner->path.target));
     }
+
     return trc_c_type(arena, type->inner);
 }
 
@@ -64,6 +65,7 @@ static void message_member(trc_generator_t *generator, const trc_declaration_t *
     const trc_type_t *type = field->type;
     const char *name = field->name.text;
     trc_c_comment(out, MESSAGE_INDENT, field->doc, message_note(generator, type));
+
     if (type->form == TRC_FORM_PLAIN) {
         trc_out_format(out, "    %s %s;\n", trc_c_type(&generator->session->arena, type), name);
     } else if (type->form != TRC_FORM_OPTIONAL) {
@@ -122,6 +124,7 @@ const char *trc_generate_preset(trc_generator_t *generator, const trc_member_t *
     trp_arena_t *arena = &generator->session->arena;
     const trc_type_t *type = field->type;
     const trc_constant_t *preset = field->preset;
+
     if (type->value == TROUPE_VALUE_BOOL) {
         return preset->u != 0 ? "true" : "false";
     }
@@ -138,6 +141,7 @@ const char *trc_generate_preset(trc_generator_t *generator, const trc_member_t *
     if (trc_value_is_unsigned(type->value)) {
         return trc_arena_format(arena, "%lluu", (unsigned long long)preset->u);
     }
+
     /* The lowest number has no literal in C. */
     return preset->i == INT64_MIN ? "INT64_MIN" : trc_arena_format(arena, "%lld", (long long)preset->i);
 }
@@ -157,6 +161,7 @@ static size_t message_values(trc_generator_t *generator, const trc_member_t *fie
         ret_values[1] = is_message ? nullptr : message_blank(generator, type->inner);
         return is_message ? 1 : 2;
     }
+
     ret_values[0] = "0";
     ret_values[1] = "0";
     return 2;
@@ -176,6 +181,7 @@ static void message_macro_values(trc_out_t *out, const char *const *values, size
     trc_out_t line;
     trc_out_init(&line);
     trc_out_format(&line, "%*s", (int)MESSAGE_MACRO_INDENT, "");
+
     for (size_t i = 0; i < len; i++) {
         const char *text = (const char *)line.buf.data;
         size_t width = trc_source_width(values[i], strlen(values[i])) + (i + 1 < len ? 1 : 0);
@@ -188,6 +194,7 @@ static void message_macro_values(trc_out_t *out, const char *const *values, size
         }
         trc_out_format(&line, "%s%s", values[i], i + 1 < len ? "," : "");
     }
+
     message_macro_line(out, (const char *)line.buf.data, line.buf.size);
     trc_out_fini(&line);
 }
@@ -196,6 +203,7 @@ static void message_init(trc_generator_t *generator, const trc_declaration_t *me
 {
     trp_arena_t *arena = &generator->session->arena;
     trc_out_t *out = generator->out;
+
     const char *values[2 * TRC_FIELDS_MAX] = {"0"};
     size_t len = 0;
     for (const trc_member_t *field = message->members; field != nullptr; field = field->next) {
@@ -214,15 +222,19 @@ void trc_generate_message(trc_generator_t *generator, const trc_declaration_t *m
 {
     trc_out_t *out = generator->out;
     const char *name = trc_c_name(&generator->session->arena, message);
+
     trc_out_put(out, "\n");
     trc_c_comment(out, 0, message->doc, nullptr);
     trc_out_format(out, "typedef struct %s {\n", name);
+
     for (const trc_member_t *field = message->members; field != nullptr; field = field->next) {
         message_member(generator, message, field);
     }
+
     if (message->members == nullptr) {
         trc_out_put(out, "    char unused; /* C has no empty structs. */\n");
     }
+
     trc_out_format(out, "} %s_t;\n", name);
     message_init(generator, message);
     if (message->kind == TRC_ERROR) {

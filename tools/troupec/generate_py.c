@@ -35,6 +35,7 @@ static const char *py_avoid_keyword(trc_generator_t *generator, const char *name
         "from",  "global",   "if",    "import", "in",   "is",     "lambda", "nonlocal", "not",
         "or",    "pass",     "raise", "return", "try",  "while",  "with",   "yield",
     };
+
     for (size_t i = 0; i < TRP_ARRAY_LEN(keywords); i++) {
         if (strcmp(name, keywords[i]) == 0) {
             return PY_TEXT(generator, "%s_", name);

@@ -33,6 +33,7 @@ static size_t servant_errors(trc_generator_t *generator, const char *name, const
     if (len == 0) {
         return 0;
     }
+
     qsort(errors, len, sizeof(errors[0]), servant_compare_errors);
     trc_out_format(generator->out, "static const troupe_layout_t *const %s_%s_errors[] = {\n", name, method->name.text);
     for (size_t i = 0; i < len; i++) {
@@ -69,26 +70,31 @@ static void servant_method(trc_generator_t *generator, const char *name, const t
     trp_arena_t *arena = &generator->session->arena;
     const trc_method_t *method = member->method;
     const char *flags = servant_flags(arena, method);
+
     trc_out_put(generator->out, "    {\n");
     trc_generate_entry(generator, 8, "number", trc_arena_format(arena, "%u", member->number.value));
     trc_generate_entry(generator, 8, "name", trc_arena_format(arena, "\"%s\"", member->name.text));
     servant_layout(generator, "request", method->input);
     servant_layout(generator, "reply", method->output);
+
     if (errors_len > 0) {
         trc_generate_entry(generator, 8, "errors", trc_arena_format(arena, "%s_%s_errors", name, member->name.text));
         trc_generate_entry(generator, 8, "error_len", trc_arena_format(arena, "%zu", errors_len));
     }
+
     if (flags != nullptr) {
         trc_generate_entry(generator, 8, "flags", flags);
     }
     if (method->deadline_ms.value != 0) {
         trc_generate_entry(generator, 8, "deadline_ms", trc_arena_format(arena, "%u", method->deadline_ms.value));
     }
+
     if (method->permit.text != nullptr) {
         trc_out_put(generator->out, "        .permission = ");
         trc_c_string(generator->out, method->permit.text, strlen(method->permit.text));
         trc_out_put(generator->out, ",\n");
     }
+
     trc_out_put(generator->out, "    },\n");
 }
 
@@ -108,6 +114,7 @@ static void servant_description(trc_generator_t *generator, const char *name, co
     trc_out_t *out = generator->out;
     size_t line = 0;
     trc_out_format(out, "static const char %s_description[] = {\n", name);
+
     for (size_t i = 0; i < description->size; i++) {
         if (i == 0 || out->buf.size - line > SERVANT_LINE_SIZE_MAX) {
             trc_out_put(out, i == 0 ? "    \"" : "\"\n    \"");
@@ -115,6 +122,7 @@ static void servant_description(trc_generator_t *generator, const char *name, co
         }
         servant_byte(out, description->data[i]);
     }
+
     trc_out_put(out, "\",\n};\n");
 }
 
@@ -123,16 +131,20 @@ static void servant_service(trc_generator_t *generator, const char *name, const 
     trp_arena_t *arena = &generator->session->arena;
     const trc_description_t description = trc_layout_describe(generator->session, service);
     servant_description(generator, name, &description);
+
     trc_out_format(generator->out, "const troupe_service_t %s_service = {\n    .name = \"%s.%s\",\n", name,
                    service->contract->name.text, service->name.text);
+
     if (service->members_len > 0) {
         trc_generate_entry(generator, 4, "methods", trc_arena_format(arena, "%s_table", name));
         trc_generate_entry(generator, 4, "method_len", trc_arena_format(arena, "%zu", service->members_len));
     }
+
     trc_generate_history_entries(generator, service);
     trc_generate_entry(generator, 4, "hash",
                        trc_arena_format(arena, "UINT64_C(0x%016llx)", (unsigned long long)description.hash));
     trc_generate_entry(generator, 4, "description", trc_arena_format(arena, "%s_description", name));
+
     /* Without the zero that ends a string. */
     trc_generate_entry(generator, 4, "description_size", trc_arena_format(arena, "%zu", description.size));
     trc_out_put(generator->out, "};\n");
@@ -149,6 +161,7 @@ static void servant_function(trc_generator_t *generator, const char *name, const
                                       "const void *request"};
     const char *member = method->name.text;
     bool has_input = method->method->input != nullptr;
+
     trc_out_put(out, "\n");
     const trc_signature_t signature = {.type = "static troupe_err_t ",
                                        .name = trc_arena_format(arena, "%s_serve_%s", name, member),
@@ -156,9 +169,11 @@ static void servant_function(trc_generator_t *generator, const char *name, const
                                        .len = 4,
                                        .tail = ""};
     trc_c_function(out, &signature);
+
     trc_out_format(out, "{\n    const %s_methods_t *methods = troupe_call_methods(call);\n", name);
     trc_out_put(out, has_input ? "" : "    (void)request;\n");
     trc_out_format(out, "    if (methods->%s == NULL) {\n        return TROUPE_EMETHOD;\n    }\n", member);
+
     /* The parentheses keep a macro with parameters, such as `major`, from expanding. */
     trc_out_format(out, "    return (methods->%s)(self, state, call%s);\n}\n", member, has_input ? ", request" : "");
 }
@@ -173,6 +188,7 @@ static void servant_functions(trc_generator_t *generator, const char *name, cons
         servant_function(generator, name, methods[i]);
         names[i] = trc_arena_format(arena, "%s_serve_%s", name, methods[i]->name.text);
     }
+
     if (len > 0) {
         trc_out_format(generator->out, "\nstatic const troupe_method_fn %s_functions[] = {\n", name);
         trc_c_elements(generator->out, names, len);
@@ -203,6 +219,7 @@ static void servant_make(trc_generator_t *generator, const char *name, bool has_
     if (has_methods) {
         trc_out_format(out, "    servant.functions = %s_functions;\n", name);
     }
+
     trc_out_put(out, "    servant.methods = methods;\n    servant.behavior = behavior;\n"
                      "    return servant;\n}\n");
 }
@@ -211,6 +228,7 @@ void trc_generate_servant(trc_generator_t *generator, const trc_declaration_t *s
 {
     trp_arena_t *arena = &generator->session->arena;
     trc_out_t *out = generator->out;
+
     const char *name = trc_c_name(arena, service);
     size_t len = 0;
     const trc_member_t **methods = trc_members_sorted(arena, service->members, &len);
@@ -218,6 +236,7 @@ void trc_generate_servant(trc_generator_t *generator, const trc_declaration_t *s
     for (size_t i = 0; i < len; i++) {
         errors[i] = servant_errors(generator, name, methods[i]);
     }
+
     if (len > 0) {
         trc_out_format(out, "static const troupe_method_t %s_table[] = {\n", name);
         for (size_t i = 0; i < len; i++) {
@@ -225,6 +244,7 @@ void trc_generate_servant(trc_generator_t *generator, const trc_declaration_t *s
         }
         trc_out_put(out, "};\n");
     }
+
     trc_generate_reserved(generator, service);
     servant_service(generator, name, service);
     servant_functions(generator, name, methods, len);

@@ -49,11 +49,13 @@ void trc_generate_error(trc_generator_t *generator, const trc_declaration_t *err
     service_parameters_t raise = {.items = {"troupe_call_t *call", trc_arena_format(arena, "const %s_t *data", name)},
                                   .len = 2};
     service_parameters_t result = {.items = {"const troupe_result_t *result"}, .len = 1};
+
     trc_out_put(generator->out, "\n");
     trc_c_comment(generator->out, 0, trc_arena_format(arena, "Answers a call with the error `%s`.", error->name.text),
                   nullptr);
     service_function(generator, "troupe_err_t ", trc_arena_format(arena, "%s_raise", name), &raise,
                      trc_arena_format(arena, "    return troupe_call_raise(call, &%s_layout, data);\n", name));
+
     trc_out_put(generator->out, "\n");
     trc_c_comment(generator->out, 0, "Its data, when that is what a call ended with; else NULL.", nullptr);
     service_function(generator, trc_arena_format(arena, "const %s_t *", name),
@@ -75,12 +77,14 @@ static void service_methods(trc_generator_t *generator, const trc_declaration_t 
     trc_out_put(out, "\n");
     trc_c_comment(out, 0, "What serves it. A method that is NULL is none to callers.", nullptr);
     trc_out_format(out, "typedef struct %s_methods {\n", name);
+
     for (const trc_member_t *method = service->members; method != nullptr; method = method->next) {
         service_parameters_t parameters = {.items = {"troupe_actor_t *self", "void *state", "troupe_call_t *call"},
                                            .len = 3};
         if (method->method->input != nullptr) {
             service_add(&parameters, service_pointer(generator, method->method->input, "request"));
         }
+
         trc_c_comment(out, 4, method->doc, nullptr);
         const trc_signature_t signature = {.type = "    troupe_err_t ",
                                            .name = trc_arena_format(arena, "(*%s)", method->name.text),
@@ -89,9 +93,11 @@ static void service_methods(trc_generator_t *generator, const trc_declaration_t 
                                            .tail = ";"};
         trc_c_function(out, &signature);
     }
+
     if (service->members == nullptr) {
         trc_out_put(out, "    char unused; /* C has no empty structs. */\n");
     }
+
     trc_out_format(out, "} %s_methods_t;\n\n", name);
     trc_c_comment(out, 0, "For troupe_serve. Both are borrowed; `behavior` may be NULL.", nullptr);
     trc_generate_servant_head(generator, name, ";");
@@ -136,14 +142,17 @@ static void service_calls(trc_generator_t *generator, const service_call_t *call
     const service_parameters_t result = {.items = {"troupe_result_t *result"}, .len = 1};
     const service_parameters_t slot = {.items = {"troupe_slot_t **ret_slot"}, .len = 1};
     const service_parameters_t reply = {.items = {"troupe_result_fn on_result", "void *context"}, .len = 2};
+
     if (call->method->is_oneway) {
         service_call(generator, call, &none, &none, "", "troupe_proxy_send(&call)");
         return;
     }
+
     if (!call->method->is_stream) {
         service_call(generator, call, &none, &result, "", "troupe_proxy_call(&call, result)");
         trc_out_put(generator->out, "\n");
     }
+
     service_call(generator, call, &none, &slot, "_begin", "troupe_proxy_begin(&call, ret_slot)");
     trc_out_put(generator->out, "\n");
     service_call(generator, call, &self, &reply, "_ask", "troupe_proxy_ask(self, &call, on_result, context)");
@@ -158,12 +167,14 @@ static void service_reply(trc_generator_t *generator, const service_call_t *call
     service_parameters_t reply = {.items = {"troupe_call_t *call", service_pointer(generator, output, "reply")},
                                   .len = 2};
     const char *type = trc_arena_format(arena, "const %s_t *", trc_c_name(arena, output->target));
+
     trc_out_put(generator->out, "\n");
     service_function(generator, type, trc_arena_format(arena, "%s_result", call->name), &result,
                      trc_arena_format(arena,
                                       "    bool is_good = result->error == TROUPE_OK;\n"
                                       "    return is_good ? (%s)result->reply : NULL;\n",
                                       type));
+
     trc_out_put(generator->out, "\n");
     service_function(generator, "troupe_err_t ", trc_arena_format(arena, "%s_reply", call->name), &reply,
                      "    return troupe_call_reply(call, reply);\n");
@@ -187,11 +198,13 @@ void trc_generate_service(trc_generator_t *generator, const trc_declaration_t *s
     size_t len = 0;
     const char *name = trc_c_name(arena, service);
     const trc_member_t **methods = trc_members_sorted(arena, service->members, &len);
+
     trc_c_section(out, service->name.text);
     trc_out_put(out, "\n");
     trc_c_comment(out, 0, service->doc, nullptr);
     trc_out_format(out, "extern const troupe_service_t %s_service;\n", name);
     service_methods(generator, service, name);
+
     if (len > 0) {
         trc_out_put(out, "\n");
         trc_c_comment(out, 0,
@@ -200,6 +213,7 @@ void trc_generate_service(trc_generator_t *generator, const trc_declaration_t *s
                       "Answering, in a function of the servant: _reply, or _raise of an error.",
                       nullptr);
     }
+
     for (size_t i = 0; i < len; i++) {
         const service_call_t call = {.name = trc_arena_format(arena, "%s_%s", name, methods[i]->name.text),
                                      .service = name,
@@ -208,6 +222,7 @@ void trc_generate_service(trc_generator_t *generator, const trc_declaration_t *s
         trc_out_put(out, "\n");
         trc_c_comment(out, 0, methods[i]->doc, service_note(arena, methods[i]->method));
         service_calls(generator, &call);
+
         if (methods[i]->method->output != nullptr) {
             service_reply(generator, &call);
         }

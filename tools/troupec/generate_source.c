@@ -37,10 +37,12 @@ void trc_generate_reserved(trc_generator_t *generator, const trc_declaration_t *
     if (len == 0) {
         return;
     }
+
     const char **numbers = trc_arena_take(arena, len * sizeof(*numbers));
     for (size_t i = 0; i < len; i++) {
         numbers[i] = trc_arena_format(arena, "%u", reserved[i]->number.value);
     }
+
     trc_out_format(generator->out, "static const uint16_t %s_reserved[] = {\n", trc_c_name(arena, declaration));
     trc_c_elements(generator->out, numbers, len);
     trc_out_put(generator->out, "};\n");
@@ -56,6 +58,7 @@ void trc_generate_history_entries(trc_generator_t *generator, const trc_declarat
         trc_generate_entry(generator, 4, "reserved",
                            trc_arena_format(arena, "%s_reserved", trc_c_name(arena, declaration)));
     }
+
     if (declaration->contract->revision > 0) {
         source_number(generator, 4, "revision", declaration->contract->revision);
     }
@@ -71,6 +74,7 @@ void trc_generate_macro_guards(trc_generator_t *generator, bool is_hiding)
             if (!trc_system_breaks_member(name)) {
                 continue;
             }
+
             /* The pragmas form a stack, so a name that several structs have may repeat. */
             if (is_hiding) {
                 trc_out_format(generator->out, "\n#pragma push_macro(\"%s\")\n#undef %s\n", name, name);
@@ -90,6 +94,7 @@ static void source_enum(trc_generator_t *generator, const trc_declaration_t *cho
     const char *name = trc_c_name(arena, choices);
     size_t len = 0;
     const trc_member_t **sorted = trc_members_sorted(arena, choices->members, &len);
+
     trc_out_format(out, "static const troupe_layout_choice_t %s_numbers[] = {\n", name);
     const char **items = trc_arena_take(arena, (len + 1) * sizeof(*items));
     for (size_t i = 0; i < len; i++) {
@@ -97,6 +102,7 @@ static void source_enum(trc_generator_t *generator, const trc_declaration_t *cho
     }
     trc_c_elements(out, items, len);
     trc_out_put(out, "};\n");
+
     trc_generate_reserved(generator, choices);
     trc_out_format(out, "const troupe_layout_enum_t %s_choices = {\n    .name = \"%s.%s\",\n", name,
                    choices->contract->name.text, choices->name.text);
@@ -119,9 +125,11 @@ static void source_type(trc_generator_t *generator, size_t indent, const char *p
                          : type->value == TROUPE_VALUE_MESSAGE ? "MESSAGE"
                                                                : trc_c_upper(arena, type->path.name.text));
     trc_generate_entry(generator, indent, trc_arena_format(arena, "%svalue", prefix), value);
+
     if (type->limit.value != 0) {
         source_number(generator, indent, trc_arena_format(arena, "%ssize_max", prefix), type->limit.value);
     }
+
     if (type->path.target != nullptr) {
         bool is_enum = type->value == TROUPE_VALUE_ENUM;
         trc_generate_entry(
@@ -147,10 +155,12 @@ static void source_elements(trc_generator_t *generator, const char *name, const 
         trc_generate_entry(generator, 8, "key", trc_arena_format(arena, "&%s_%s_key", name, field->name.text));
         trc_generate_entry(generator, 8, "value_offset", trc_arena_format(arena, "offsetof(%s, value)", element));
     }
+
     trc_generate_entry(generator, 8, "side_offset", source_offset(arena, name, "", field->name.text, "_len"));
     if (type->limit.value != 0) {
         source_number(generator, 8, "len_max", type->limit.value);
     }
+
     trc_generate_entry(generator, 8, "element_size", trc_arena_format(arena, "sizeof(%s)", element));
 }
 
@@ -166,14 +176,17 @@ static void source_field(trc_generator_t *generator, const char *name, const trc
     trc_generate_entry(generator, 8, "form", trc_arena_format(arena, "TROUPE_FORM_%s", forms[type->form]));
     source_type(generator, 8, "type.", plain);
     trc_generate_entry(generator, 8, "offset", source_offset(arena, name, "", field->name.text, ""));
+
     if (type->form == TRC_FORM_OPTIONAL && plain->value != TROUPE_VALUE_MESSAGE) {
         trc_generate_entry(generator, 8, "side_offset", source_offset(arena, name, "has_", field->name.text, ""));
     } else if (type->form == TRC_FORM_LIST || type->form == TRC_FORM_MAP) {
         source_elements(generator, name, field);
     }
+
     if (field->preset != nullptr) {
         trc_generate_entry(generator, 8, "has_default", "true");
     }
+
     trc_out_put(generator->out, "    },\n");
 }
 
@@ -208,6 +221,7 @@ static void source_message(trc_generator_t *generator, trc_declaration_t *messag
     trp_arena_t *arena = &generator->session->arena;
     trc_out_t *out = generator->out;
     const char *name = trc_c_name(arena, message);
+
     source_keys(generator, name, message);
     source_fields(generator, name, message);
     trc_generate_reserved(generator, message);
@@ -216,17 +230,21 @@ static void source_message(trc_generator_t *generator, trc_declaration_t *messag
                    trc_c_upper(arena, name));
     trc_out_format(out, "const troupe_layout_t %s_layout = {\n    .name = \"%s.%s\",\n", name,
                    message->contract->name.text, message->name.text);
+
     if (message->members_len > 0) {
         trc_generate_entry(generator, 4, "fields", trc_arena_format(arena, "%s_fields", name));
         source_number(generator, 4, "field_len", message->members_len);
     }
+
     trc_generate_history_entries(generator, message);
     trc_generate_entry(generator, 4, "defaults", trc_arena_format(arena, "&%s_defaults", name));
     trc_generate_entry(generator, 4, "size", trc_arena_format(arena, "sizeof(%s_t)", name));
     source_number(generator, 4, "size_max", trc_declaration_limit(message));
+
     if (message->kind == TRC_ERROR) {
         source_number(generator, 4, "error_number", message->number.value);
     }
+
     trc_generate_entry(generator, 4, "hash",
                        trc_arena_format(arena, "UINT64_C(0x%016llx)",
                                         (unsigned long long)trc_layout_hash(generator->session, message)));
@@ -249,6 +267,7 @@ void trc_generate_source(trc_session_t *session, const trc_contract_t *contract,
     (void)trc_layout_make(session, contract);
     trc_out_format(out, "\n#include \"%s.h\"\n\n#include <stddef.h>\n", trc_source_name(contract->source));
     trc_generate_macro_guards(&generator, true);
+
     trc_declaration_t *declaration = contract->declarations;
     for (; declaration != nullptr; declaration = declaration->next) {
         trc_c_section(out, declaration->name.text);
@@ -261,5 +280,6 @@ void trc_generate_source(trc_session_t *session, const trc_contract_t *contract,
             source_message(&generator, declaration);
         }
     }
+
     trc_generate_macro_guards(&generator, false);
 }

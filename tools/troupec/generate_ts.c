@@ -29,6 +29,7 @@ static const char *ts_name(trc_generator_t *generator, const char *name)
             *to++ = (char)(at == name || at[-1] == '_' ? toupper((unsigned char)*at) : *at);
         }
     }
+
     *to = '\0';
     return text;
 }
@@ -92,6 +93,7 @@ static const char *ts_type(trc_generator_t *generator, const trc_type_t *type, b
     if (type->form != TRC_FORM_MAP) {
         return value;
     }
+
     const char *key = ts_plain_type(generator, type->key, is_input);
     if (type->key->value == TROUPE_VALUE_ENUM) {
         return TS_TEXT(generator, "{ [key in %s]?: %s }", key, value);
@@ -112,12 +114,14 @@ static void ts_message(trc_generator_t *generator, const trc_declaration_t *mess
     if (message->members == nullptr && is_input) { /* An empty type would accept any field. */
         trc_out_put(generator->out, "        [field: string]: never;\n");
     }
+
     for (const trc_member_t *field = message->members; field != nullptr; field = field->next) {
         const bool may_omit = ts_may_omit(field, is_input);
         ts_comment(generator, 8, field->doc);
         trc_out_format(generator->out, "        %s%s: %s%s;\n", field->name.text, may_omit ? "?" : "",
                        ts_type(generator, field->type, is_input), may_omit && is_input ? " | null" : "");
     }
+
     trc_out_put(generator->out, "    };\n");
 }
 
@@ -138,6 +142,7 @@ static void ts_namespace(trc_generator_t *generator, const trc_contract_t *contr
     trc_out_put(generator->out, "\n");
     ts_comment(generator, 0, contract->doc);
     trc_out_format(generator->out, "export %s %s {\n", keyword, ts_name(generator, contract->name.text));
+
     for (const trc_declaration_t *at = contract->declarations; at != nullptr; at = at->next) {
         if (at->kind == TRC_ENUM) {
             ts_enum(generator, at);
@@ -148,6 +153,7 @@ static void ts_namespace(trc_generator_t *generator, const trc_contract_t *contr
             ts_message(generator, at, true);
         }
     }
+
     trc_out_put(generator->out, "}\n");
 }
 
@@ -193,6 +199,7 @@ static const trc_declaration_t *ts_find(trc_generator_t *generator, const char *
             return found;
         }
     }
+
     TS_ERROR(generator, "there is no %s `%s`", trc_kind_name(kind), name);
     return nullptr;
 }
@@ -207,12 +214,14 @@ static void ts_service(trc_generator_t *generator, const trc_exposed_t *exposed,
     if (service == nullptr) {
         return;
     }
+
     if (exposed->methods == nullptr) {
         for (const trc_member_t *method = service->members; method != nullptr; method = method->next) {
             write(generator, service, method, exposed);
         }
         return;
     }
+
     char *rest = TS_TEXT(generator, "%s", exposed->methods);
     for (char *word = strtok_r(rest, " ", &rest); word != nullptr; word = strtok_r(nullptr, " ", &rest)) {
         const trc_member_t *method = trc_declaration_find(service, word);
@@ -238,6 +247,7 @@ static const char *ts_pattern(trc_generator_t *generator, const char *pattern, c
             *to++ = *at;
         }
     }
+
     *to = '\0';
     return text;
 }
@@ -277,10 +287,12 @@ static void ts_action(trc_generator_t *generator, const trc_declaration_t *servi
     if (name == nullptr) {
         name = TS_TEXT(generator, "%s.%s", service->contract->name.text, service->name.text);
     }
+
     if (method->is_stream) {
         TS_ERROR(generator, "`%s.%s` is a stream, which a hub cannot expose", service->name.text, member->name.text);
         trc_report_hint(&generator->session->report, "list the other methods with --methods");
     }
+
     ts_comment(generator, 4, member->doc);
     trc_out_format(generator->out, "    %s(%s): %s;\n",
                    ts_quote(generator, TS_TEXT(generator, "%s:%s", name, member->name.text)),
@@ -355,6 +367,7 @@ static ts_nats_message_t ts_nats_message(trc_generator_t *generator, const char 
     if (message == nullptr) {
         return (ts_nats_message_t){.name = "", .types = "never, never"};
     }
+
     return (ts_nats_message_t){
         .name = TS_TEXT(generator, "%s.%s", message->contract->name.text, message->name.text),
         .types = TS_TEXT(generator, "%s, %s", ts_path(generator, message, false), ts_path(generator, message, true))};

@@ -81,6 +81,7 @@ static void json_field(trp_json_t *json, const trc_member_t *field)
     if (type->inner != nullptr) {
         json_number(json, "len_max", type->limit.value);
     }
+
     json_preset(json, field);
 }
 
@@ -93,6 +94,7 @@ static void json_method(trp_json_t *json, const trc_method_t *method)
     json_true(json, "idempotent", method->is_idempotent);
     json_number(json, "deadline_ms", method->deadline_ms.value);
     json_text(json, "permission", method->permit.text);
+
     if (method->raised != nullptr) {
         trp_json_array_begin(json, "raises");
         for (const trc_raised_t *raised = method->raised; raised != nullptr; raised = raised->next) {
@@ -108,11 +110,13 @@ static void json_member(trp_json_t *json, const trc_member_t *member)
     json_number(json, "number", member->number.value);
     json_text(json, "name", member->name.text);
     json_text(json, "doc", member->doc);
+
     if (member->type != nullptr) {
         json_field(json, member);
     } else if (member->method != nullptr) {
         json_method(json, member->method);
     }
+
     trp_json_object_end(json);
 }
 
@@ -121,6 +125,7 @@ static void json_member(trp_json_t *json, const trc_member_t *member)
 static void json_declaration(trp_json_t *json, const trc_declaration_t *declaration)
 {
     static const char *const members[] = {"values", "fields", "fields", "methods"};
+
     trp_json_object_begin(json, nullptr);
     json_number(json, "number", declaration->number.value);
     json_text(json, "name", declaration->name.text);
@@ -128,11 +133,13 @@ static void json_declaration(trp_json_t *json, const trc_declaration_t *declarat
     if (trc_declaration_has_fields(declaration)) {
         json_number(json, "size_max", trc_declaration_limit(declaration));
     }
+
     trp_json_array_begin(json, members[declaration->kind]);
     for (const trc_member_t *at = declaration->members; at != nullptr; at = at->next) {
         json_member(json, at);
     }
     trp_json_array_end(json);
+
     if (declaration->reserved != nullptr) {
         trp_json_array_begin(json, "reserved");
         for (const trc_member_t *at = declaration->reserved; at != nullptr; at = at->next) {
@@ -140,6 +147,7 @@ static void json_declaration(trp_json_t *json, const trc_declaration_t *declarat
         }
         trp_json_array_end(json);
     }
+
     trp_json_object_end(json);
 }
 
@@ -148,17 +156,20 @@ void trc_json(const trc_contract_t *contract, trc_out_t *out)
     static const char *const kinds[] = {"enums", "messages", "errors", "services"};
     trp_json_t json = {
         .out = &out->buf, .indent_depth = JSON_DEPTH_SPREAD, .style = TRP_JSON_SHORT_QUOTES | TRP_JSON_ESCAPE_DEL};
+
     trp_json_object_begin(&json, nullptr);
     json_text(&json, "contract", contract->name.text);
     if (contract->revision > 0) {
         json_number(&json, "revision", contract->revision);
     }
     json_text(&json, "doc", contract->doc);
+
     trp_json_array_begin(&json, "imports");
     for (const trc_import_t *import = contract->imports; import != nullptr; import = import->next) {
         json_text(&json, nullptr, import->contract->name.text);
     }
     trp_json_array_end(&json);
+
     for (trc_declaration_kind_t kind = TRC_ENUM; kind <= TRC_SERVICE; kind++) {
         trp_json_array_begin(&json, kinds[kind]);
         const trc_declaration_t *declaration = contract->declarations;
@@ -169,9 +180,11 @@ void trc_json(const trc_contract_t *contract, trc_out_t *out)
         }
         trp_json_array_end(&json);
     }
+
     trp_json_object_end(&json);
     if (trp_json_finish(&json) != TROUPE_OK) {
         trc_session_die("out of memory");
     }
+
     trc_out_put(out, "\n");
 }

@@ -28,6 +28,7 @@ static const uint16_t *layout_reserved(trp_arena_t *arena, const trc_declaration
     for (size_t i = 0; i < len; i++) {
         numbers[i] = (uint16_t)sorted[i]->number.value;
     }
+
     *ret_len = (uint32_t)len;
     return len > 0 ? numbers : nullptr;
 }
@@ -86,6 +87,7 @@ static void layout_fill_field(trp_arena_t *arena, troupe_layout_t *message, cons
     const trc_type_t *plain = type->inner != nullptr ? type->inner : type;
     bool is_many = type->form == TRC_FORM_LIST || type->form == TRC_FORM_MAP;
     bool is_pointer = is_many || (type->inner != nullptr && plain->value == TROUPE_VALUE_MESSAGE);
+
     field->number = (uint16_t)member->number.value;
     field->name = member->name.text;
     field->form = (uint8_t)((int)type->form + TROUPE_FORM_PLAIN);
@@ -99,6 +101,7 @@ static void layout_fill_field(trp_arena_t *arena, troupe_layout_t *message, cons
         field->len_max = type->limit.value;
         field->element_size = LAYOUT_ALIGN;
     }
+
     if (type->key != nullptr) {
         troupe_layout_type_t *key = trc_arena_take(arena, sizeof(*key));
         *key = layout_type(type->key);
@@ -115,6 +118,7 @@ static void layout_set_integer(const trc_constant_t *preset, troupe_value_t valu
     const uint8_t u8 = (uint8_t)number;
     const uint16_t u16 = (uint16_t)number;
     const uint32_t u32 = (uint32_t)number;
+
     if (value == TROUPE_VALUE_BOOL || value == TROUPE_VALUE_U8 || value == TROUPE_VALUE_I8) {
         memcpy(at, &u8, sizeof(u8));
     } else if (value == TROUPE_VALUE_U16 || value == TROUPE_VALUE_I16) {
@@ -152,6 +156,7 @@ static void layout_fill_defaults(trp_arena_t *arena, troupe_layout_t *message, c
             memcpy(defaults + field->offset, field->type.message->defaults, field->type.message->size);
         }
     }
+
     message->defaults = defaults;
 }
 
@@ -200,6 +205,7 @@ static void layout_fill_errors(trp_arena_t *arena, const trc_method_t *from, tro
     for (const trc_raised_t *raised = from->raised; raised != nullptr; raised = raised->next) {
         errors[method->error_len++] = raised->path.target->layout;
     }
+
     if (method->error_len > 0) {
         qsort(errors, method->error_len, sizeof(*errors), layout_compare_errors);
         method->errors = errors;
@@ -225,10 +231,12 @@ static troupe_service_t *layout_make_service(trp_arena_t *arena, const trc_decla
     size_t len = 0;
     const trc_member_t **members = trc_members_sorted(arena, declaration->members, &len);
     troupe_service_t *service = trc_arena_take(arena, sizeof(*service));
+
     troupe_method_t *methods = trc_arena_take(arena, (len + 1) * sizeof(*methods));
     for (size_t i = 0; i < len; i++) {
         layout_fill_method(arena, members[i], &methods[i]);
     }
+
     service->name = layout_name(arena, declaration);
     service->methods = methods;
     service->method_len = (uint32_t)len;
@@ -268,6 +276,7 @@ static const troupe_contract_t *layout_make_contract(trp_arena_t *arena, const t
     troupe_contract_t *made = trc_arena_take(arena, sizeof(*made));
     const troupe_layout_t **messages = trc_arena_take(arena, TRC_DECLARATIONS_MAX * sizeof(*messages));
     const troupe_service_t **services = trc_arena_take(arena, TRC_DECLARATIONS_MAX * sizeof(*services));
+
     trc_declaration_t *at = contract->declarations;
     for (; at != nullptr; at = at->next) {
         if (at->kind == TRC_SERVICE) {
@@ -277,6 +286,7 @@ static const troupe_contract_t *layout_make_contract(trp_arena_t *arena, const t
             messages[made->message_len++] = at->layout;
         }
     }
+
     made->name = contract->name.text;
     made->messages = messages;
     made->services = services;
@@ -292,6 +302,7 @@ const troupe_contract_t *trc_layout_make(trc_session_t *session, const trc_contr
     for (const trc_contract_t *at = session->contracts; at != nullptr; at = at->next) {
         layout_fill(arena, at);
     }
+
     return layout_make_contract(arena, contract);
 }
 
@@ -308,6 +319,7 @@ static trc_description_t layout_describe(trc_session_t *session, trp_arena_t *ar
     if (err == TROUPE_OK) {
         err = troupe_contract_describe(contract, data, size, &size);
     }
+
     if (err != TROUPE_OK) {
         trc_report_error(&session->report, about->name.place, "`%s` can't be described: %s", about->name.text,
                          troupe_err_text(err));
@@ -326,6 +338,7 @@ static uint32_t layout_reach(trc_declaration_t *message)
     uint32_t len = 0;
     message->reached_from = message;
     message->next_reached = nullptr;
+
     for (const trc_declaration_t *at = message; at != nullptr; at = at->next_reached, len++) {
         for (const trc_member_t *field = at->members; field != nullptr; field = field->next) {
             const trc_type_t *type = field->type->inner != nullptr ? field->type->inner : field->type;
@@ -338,6 +351,7 @@ static uint32_t layout_reach(trc_declaration_t *message)
             }
         }
     }
+
     return len;
 }
 
@@ -350,6 +364,7 @@ uint64_t trc_layout_hash(trc_session_t *session, trc_declaration_t *message)
     if (message->reach > 0) {
         return message->hash;
     }
+
     const uint32_t reach = layout_reach(message);
     const trc_declaration_t *same = message;
     while (same != nullptr && same->reach != reach) {

@@ -53,6 +53,7 @@ static bool load_is_text(trc_session_t *session, const trc_source_t *source)
         }
         line = next;
     }
+
     return true;
 }
 
@@ -65,6 +66,7 @@ static trc_contract_t *load_parse(trc_session_t *session, trc_source_t *source)
         trc_scan(session, source);
         trc_parse(session, contract);
     }
+
     contract->is_whole = session->report.len == errors;
     return contract;
 }
@@ -77,6 +79,7 @@ trc_source_t *trc_load_source(trc_session_t *session, const char *path)
         trc_report_error(&session->report, (trc_place_t){0}, "%s can't be read: %s", path, reason);
         return nullptr;
     }
+
     (void)load_parse(session, source);
     return session->report.len == 0 ? source : nullptr;
 }
@@ -93,6 +96,7 @@ static const char *load_look_in(trc_session_t *session, const char *folder, int 
     if (realpath(full, real) == nullptr) {
         return nullptr;
     }
+
     *ret_identity = trc_arena_text(&session->arena, real, strlen(real));
     return full;
 }
@@ -128,6 +132,7 @@ static void load_complain_circle(trc_session_t *session, const trc_import_t *imp
     for (const trc_contract_t *at = from; at != target; at = at->importer) {
         way = trc_arena_format(&session->arena, "%s -> %s", at->source->path, way);
     }
+
     trc_report_error(&session->report, import->place, "this import leads in a circle");
     trc_report_hint(&session->report, "%s -> %s: put what both need into a third contract", target->source->path, way);
 }
@@ -138,15 +143,18 @@ static bool load_may_import(trc_session_t *session, const trc_import_t *import)
         trc_report_error(&session->report, import->place, "nothing can be imported here");
         return false;
     }
+
     if (import->path[0] == '/' || import->path[0] == '\0') {
         trc_report_error(&session->report, import->place, "an import is a path from the file's own folder");
         return false;
     }
+
     if (!trc_c_can_include(import->path)) {
         trc_report_error(&session->report, import->place,
                          "C can't include a path with a quote, a backslash, a trigraph or a control character");
         return false;
     }
+
     if (session->contracts_len >= TRC_FILES_MAX) {
         trc_report_error(&session->report, import->place, "more than %u files are imported", TRC_FILES_MAX);
         return false;
@@ -166,6 +174,7 @@ static trc_contract_t *load_import_file(trc_session_t *session, const trc_import
         trc_report_error(&session->report, import->place, "this can't be imported: %s", reason);
         return nullptr;
     }
+
     trc_contract_t *contract = load_parse(session, source);
     contract->identity = identity;
     contract->importer = from;
@@ -198,12 +207,14 @@ static bool load_finish(trc_session_t *session, trc_contract_t *contract)
     contract->next = session->contracts;
     session->contracts = contract;
     session->contracts_len += 1;
+
     contract->is_loading = true;
     for (trc_import_t *import = contract->imports; import != nullptr; import = import->next) {
         load_import(session, import, contract);
         contract->is_whole = contract->is_whole && import->contract != nullptr;
     }
     contract->is_loading = false;
+
     /* If a part is missing, the checks would only report the consequences. */
     contract->is_whole = contract->is_whole && trc_check(session, contract);
     return contract->is_whole;
@@ -218,6 +229,7 @@ const trc_contract_t *trc_load_file(trc_session_t *session, const char *path)
         trc_report_error(&session->report, (trc_place_t){0}, "%s can't be read: %s", path, reason);
         return nullptr;
     }
+
     trc_contract_t *contract = load_parse(session, source);
     if (realpath(path, real) != nullptr) {
         contract->identity = trc_arena_text(&session->arena, real, strlen(real));

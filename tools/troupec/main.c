@@ -50,6 +50,7 @@ static void main_help(FILE *out)
         const trc_command_t *command = &main_commands[i];
         (void)fprintf(out, "  troupec %s %s\n           %s\n", command->name, command->usage, command->help);
     }
+
     (void)fputs("\n--import DIR names a folder in which imports are looked for; there may be several.\n"
                 "Ends with 0, 1 when the answer is no, 2 for wrong arguments, 3 when a contract is\n"
                 "wrong or a file can't be read or written.\n",
@@ -65,6 +66,7 @@ static const trc_command_t *main_find(const char *name)
             return &main_commands[i];
         }
     }
+
     const char *near = trp_text_suggest(name, names, TRP_ARRAY_LEN(names));
     (void)fprintf(stderr, "troupec: there is no command %s%s%s; see `troupec --help`\n", name,
                   near != nullptr ? ", but " : "", near != nullptr ? near : "");
@@ -95,6 +97,7 @@ static const char **main_find_exposed(const char *flag, trc_arguments_t *argumen
         {"reply", &last->reply, last->topic != nullptr},
         {"action", &last->name, last->topic != nullptr},
     };
+
     for (size_t i = 0; i < TRP_ARRAY_LEN(options); i++) {
         if (options[i].applies && *options[i].value == nullptr && strcmp(flag, options[i].flag) == 0) {
             return options[i].value;
@@ -111,6 +114,7 @@ static const char **main_find_value(const trc_command_t *command, const char *fl
     if (size == 0 || known == nullptr || known[size] != ' ') {
         return nullptr;
     }
+
     if (strcmp(flag, "out") == 0) {
         return &arguments->out;
     }
@@ -120,6 +124,7 @@ static const char **main_find_value(const trc_command_t *command, const char *fl
     if (strcmp(flag, "import") == 0 && arguments->folders_len < TRC_FOLDERS_MAX) {
         return &arguments->folders[arguments->folders_len++];
     }
+
     return main_find_exposed(flag, arguments);
 }
 
@@ -130,20 +135,24 @@ static bool main_take_flag(const trc_command_t *command, char **argv, int *at, t
         arguments->is_check = true;
         return true;
     }
+
     if (strcmp(flag, "cpp") == 0 && strstr(command->flags, "cpp ") != nullptr) {
         arguments->is_cpp = true;
         return true;
     }
+
     if (strcmp(flag, "nats") == 0 && strstr(command->flags, "nats ") != nullptr) {
         arguments->is_nats = true;
         return true;
     }
+
     const char **value = main_find_value(command, flag, arguments);
     if (value == nullptr || argv[*at + 1] == nullptr) {
         (void)fprintf(stderr, "troupec %s: %s %s; see `troupec --help`\n", command->name, argv[*at],
                       value == nullptr ? "can't be given here" : "wants a value");
         return false;
     }
+
     *at += 1;
     *value = argv[*at];
     return true;
@@ -163,6 +172,7 @@ static bool main_read(const trc_command_t *command, char **argv, trc_arguments_t
             return false;
         }
     }
+
     if (arguments->files_len < command->files_min) {
         (void)fprintf(stderr, "usage: troupec %s %s\n", command->name, command->usage);
         return false;
@@ -178,10 +188,12 @@ int main(int argc, char **argv)
         main_help(stderr);
         return TRC_EXIT_USAGE;
     }
+
     if (strcmp(argv[1], "--help") == 0 || strcmp(argv[1], "help") == 0) {
         main_help(stdout);
         return TRC_EXIT_OK;
     }
+
     if (strcmp(argv[1], "--version") == 0) {
         (void)printf("troupec %s\n", troupe_version_text());
         return TRC_EXIT_OK;
@@ -191,6 +203,7 @@ int main(int argc, char **argv)
     if (command == nullptr || !main_read(command, argv + 2, &arguments)) {
         return TRC_EXIT_USAGE;
     }
+
     trc_exit_t code = command->run(&arguments);
     return fflush(stdout) != 0 && code == TRC_EXIT_OK ? (int)TRC_EXIT_WRONG : (int)code;
 }

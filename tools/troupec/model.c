@@ -43,11 +43,13 @@ const trc_member_t **trc_members_sorted(trp_arena_t *arena, const trc_member_t *
     for (const trc_member_t *member = members; member != nullptr; member = member->next) {
         len += 1;
     }
+
     const trc_member_t **sorted = trc_arena_take(arena, (len + 1) * sizeof(const trc_member_t *));
     for (size_t i = 0; i < len; i++) {
         sorted[i] = members;
         members = members->next;
     }
+
     qsort(sorted, len, sizeof(const trc_member_t *), member_compare);
     *ret_len = len;
     return sorted;

@@ -39,12 +39,15 @@ void trc_out_format(trc_out_t *out, const char *format, ...)
     va_start(args, format);
     va_list again;
     va_copy(again, args);
+
     int size = vsnprintf(nullptr, 0, format, args);
     if (size < 0 || trp_buf_reserve(&out->buf, (size_t)size + 1) != TROUPE_OK) {
         trc_session_die("out of memory");
     }
+
     (void)vsnprintf((char *)out->buf.data + out->buf.size, (size_t)size + 1, format, again);
     out->buf.size += (size_t)size;
+
     va_end(again);
     va_end(args);
 }
@@ -57,6 +60,7 @@ static bool out_is_saved(const trc_out_t *out, const char *path)
     if (file == nullptr) {
         return false;
     }
+
     char *old = trp_alloc(out->buf.size + 1);
     bool is_same = old != nullptr && fread(old, 1, out->buf.size + 1, file) == out->buf.size &&
                    memcmp(old, out->buf.data, out->buf.size) == 0;
@@ -70,10 +74,12 @@ const char *trc_out_save(const trc_out_t *out, const char *path)
     if (out->buf.size > 0 && out_is_saved(out, path)) {
         return nullptr;
     }
+
     FILE *file = fopen(path, "we");
     if (file == nullptr) {
         return trp_text_of_errno(errno);
     }
+
     bool is_written = fwrite(out->buf.data, 1, out->buf.size, file) == out->buf.size;
     int number = errno;
     if (fclose(file) != 0 && is_written) {

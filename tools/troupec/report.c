@@ -40,6 +40,7 @@ void trc_report_error(trc_report_t *report, trc_place_t place, const char *forma
     if (at >= TRC_ERRORS_MAX) {
         return;
     }
+
     va_list args;
     va_start(args, format);
     report->errors[at] = (trc_error_t){
@@ -63,6 +64,7 @@ void trc_report_hint(trc_report_t *report, const char *format, ...)
     if (error == nullptr) {
         return;
     }
+
     va_list args;
     va_start(args, format);
     error->hint = report_format(report->arena, format, args);
@@ -100,6 +102,7 @@ static int report_compare(const void *a, const void *b)
     if (x->place.begin != y->place.begin) {
         return x->place.begin < y->place.begin ? -1 : 1;
     }
+
     return x->order < y->order ? -1 : 1;
 }
 
@@ -146,14 +149,17 @@ static void report_print_line(const trc_place_t *place, const trc_position_t *po
     if (end - begin > REPORT_LINE_MAX) {
         end = begin + REPORT_LINE_MAX;
     }
+
     while (begin < place->begin && report_is_middle(text[begin])) {
         begin += 1;
     }
     while (end > place->begin && report_is_middle(text[end])) {
         end -= 1;
     }
+
     (void)fprintf(out, "%*s", REPORT_INDENT, "");
     report_put_text(text + begin, end - begin, out);
+
     (void)fprintf(out, "\n%*s", REPORT_INDENT, "");
     report_put_blank(text + begin, place->begin - begin, out);
     (void)fputc('^', out);
@@ -172,6 +178,7 @@ static void report_print_place(const trc_place_t *place, const char *kind, const
         report_put_line(kind, text, out);
         return;
     }
+
     trc_position_t position = trc_source_position(place->source, place->begin);
     report_put_text(place->source->path, strlen(place->source->path), out);
     (void)fprintf(out, ":%u:%u: ", position.line, position.column);
@@ -193,6 +200,7 @@ void trc_report_print(trc_report_t *report, FILE *out)
             report_put_line("hint: ", error->hint, out);
         }
     }
+
     if (report->len > len) {
         (void)fprintf(out, "troupec: and %zu more %s\n", report->len - len,
                       report->is_warnings ? "warnings" : "errors");

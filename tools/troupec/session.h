@@ -20,8 +20,8 @@
 #include "model.h"
 #include "report.h"
 
-constexpr uint32_t TRC_FILES_MAX = 64;   /* That one contract leads to, itself counted. */
-constexpr uint32_t TRC_FOLDERS_MAX = 16; /* In which imports are looked for. */
+constexpr uint32_t TRC_FILES_MAX = 64;   /* The files that one contract leads to, itself counted. */
+constexpr uint32_t TRC_FOLDERS_MAX = 16; /* The folders in which imports are looked for. */
 
 typedef struct trc_session {
     trp_arena_t arena;

@@ -14,10 +14,12 @@
 trc_source_t *trc_source_make(trp_arena_t *arena, const char *path, const char *text, size_t size)
 {
     TRP_ASSERT(size <= TRC_SOURCE_SIZE_MAX);
+
     trc_source_t *source = trc_arena_take(arena, sizeof(*source));
     source->path = trc_arena_text(arena, path, strlen(path));
     source->text = trc_arena_take(arena, size + 2);
     source->size = (uint32_t)size;
+
     if (size > 0) {
         memcpy(source->text, text, size);
     }
@@ -31,6 +33,7 @@ static void source_mend_line_ends(char *text)
     for (const char *at = text; *at != '\0'; at++) {
         balance += at[0] == '\n' ? -1 : at[0] == '\r' && at[1] != '\n';
     }
+
     for (char *at = text; *at != '\0' && balance > 0; at++) {
         *at = at[0] == '\r' && at[1] != '\n' ? '\n' : *at;
     }
@@ -43,6 +46,7 @@ static trc_source_t *source_read_stream(trp_arena_t *arena, const char *path, FI
     char *text = trc_arena_take(&scratch, TRC_SOURCE_SIZE_MAX + 1);
     errno = 0;
     size_t size = fread(text, 1, TRC_SOURCE_SIZE_MAX + 1, stream);
+
     trc_source_t *source = nullptr;
     trp_text_file_t file = {.text = nullptr};
     if (ferror(stream)) {
@@ -55,6 +59,7 @@ static trc_source_t *source_read_stream(trp_arena_t *arena, const char *path, FI
         source_mend_line_ends(file.text);
         source = trc_source_make(arena, path, file.text, file.size);
     }
+
     trp_text_file_fini(&file);
     trp_arena_fini(&scratch);
     return source;
@@ -65,11 +70,13 @@ trc_source_t *trc_source_read(trp_arena_t *arena, const char *path, const char *
     if (strcmp(path, "-") == 0) {
         return source_read_stream(arena, "standard input", stdin, ret_reason);
     }
+
     FILE *stream = fopen(path, "re");
     if (stream == nullptr) {
         *ret_reason = trp_text_of_errno(errno);
         return nullptr;
     }
+
     trc_source_t *source = source_read_stream(arena, path, stream, ret_reason);
     (void)fclose(stream);
     return source;
@@ -93,6 +100,7 @@ size_t trc_source_width(const char *text, size_t size)
 trc_position_t trc_source_position(const trc_source_t *source, uint32_t offset)
 {
     TRP_ASSERT(offset <= source->size);
+
     trc_position_t position = {.line = 1, .column = 1, .line_begin = 0, .line_end = 0};
     for (uint32_t i = 0; i < offset; i++) {
         if (source->text[i] == '\n') {
@@ -100,7 +108,9 @@ trc_position_t trc_source_position(const trc_source_t *source, uint32_t offset)
             position.line_begin = i + 1;
         }
     }
+
     position.column += (uint32_t)trc_source_width(source->text + position.line_begin, offset - position.line_begin);
+
     const char *end = memchr(source->text + offset, '\n', source->size - offset);
     position.line_end = end != nullptr ? (uint32_t)(end - source->text) : source->size;
     return position;

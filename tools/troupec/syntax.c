@@ -38,6 +38,7 @@ static bool syntax_suggest(trc_parser_t *parser, const char *word, const char *c
             candidates_len += 1;
         }
     }
+
     return trc_report_suggest(&parser->session->report, word, candidates, candidates_len);
 }
 
@@ -49,6 +50,7 @@ static void syntax_list(trc_parser_t *parser, const char *const *expected, size_
         const char *between = i == 0 ? "" : i + 1 == len ? " or " : ", ";
         size += trp_text_format(text + size, sizeof(text) - size, "%s%s", between, expected[i]);
     }
+
     trc_report_hint(&parser->session->report, "%s may stand here", text);
 }
 
@@ -59,18 +61,22 @@ static void syntax_hint(trc_parser_t *parser, trc_place_t place, const char *con
     if (is_word && syntax_suggest(parser, word, expected, len)) {
         return;
     }
+
     if (is_word && (syntax_expects(expected, len, "`reserved`") || parser->before.kind == TRC_TOKEN_ERROR)) {
         trc_report_hint(&parser->session->report, "its number comes first, as in `1 %s`", word);
         return;
     }
+
     if (is_word && syntax_expects(expected, len, "a name")) {
         trc_report_hint(&parser->session->report, "`%s` is a word of the language: take another name", word);
         return;
     }
+
     if (syntax_expects(expected, len, "`contract`")) {
         trc_report_hint(&parser->session->report, "a file begins with `contract NAME;`");
         return;
     }
+
     if (len > 0 && len <= SYNTAX_SHOWN_MAX) {
         syntax_list(parser, expected, len);
     }
@@ -81,6 +87,7 @@ void trc_syntax_error(trc_parser_t *parser, trc_place_t place, const char *const
     trc_report_t *report = &parser->session->report;
     const trc_source_t *source = place.source;
     uint32_t before = parser->before.end;
+
     /* Where something was forgotten: right behind the last token. */
     trc_place_t gap = {.source = source, .begin = before, .end = before};
     bool is_end = place.begin == source->size;

@@ -50,6 +50,7 @@ bool trc_system_is_standard(const char *name)
         "max_align_t",    "int_fast*_t",   "int_least*_t",   "uint_fast*_t",   "uint_least*_t",
         "SIG_ATOMIC_M??", "INT_FAST*_M??", "INT_LEAST*_M??", "UINT_FAST*_MAX", "UINT_LEAST*_MAX",
     };
+
     for (size_t i = 0; i < TRP_ARRAY_LEN(patterns); i++) {
         if (fnmatch(patterns[i], name, 0) == 0) {
             return trc_system_has_name(name);
