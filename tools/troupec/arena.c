@@ -34,7 +34,11 @@ char *trc_arena_format(trp_arena_t *arena, const char *format, ...)
     va_copy(again, args);
 
     int size = vsnprintf(nullptr, 0, format, args);
-    char *text = trc_arena_take(arena, size > 0 ? (size_t)size + 1 : 1);
+    if (size < 0) {
+        size = 0;
+    }
+
+    char *text = trc_arena_take(arena, (size_t)size + 1);
     if (size > 0) {
         (void)vsnprintf(text, (size_t)size + 1, format, again);
     }

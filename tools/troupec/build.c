@@ -21,7 +21,10 @@ trc_token_kind_t trc_parser_next(trc_parser_t *parser, trc_place_t *ret_place)
 
     const trc_token_t *token = &source->tokens[parser->next];
     *ret_place = (trc_place_t){.source = source, .begin = token->begin, .end = token->end};
-    parser->next += token->kind != TRC_TOKEN_END ? 1 : 0;
+    if (token->kind != TRC_TOKEN_END) {
+        parser->next += 1;
+    }
+
     parser->before = parser->last;
     parser->last = *token;
     return token->kind;
@@ -34,8 +37,11 @@ const char *trc_parser_quote(trc_parser_t *parser, trc_place_t place)
     if (text[0] == '"') {
         return "a string";
     }
-    return size <= PARSER_QUOTE_MAX ? trc_arena_format(&parser->session->arena, "`%.*s`", size, text)
-                                    : trc_arena_format(&parser->session->arena, "`%.*s...`", PARSER_QUOTE_MAX, text);
+    if (size <= PARSER_QUOTE_MAX) {
+        return trc_arena_format(&parser->session->arena, "`%.*s`", size, text);
+    }
+
+    return trc_arena_format(&parser->session->arena, "`%.*s...`", PARSER_QUOTE_MAX, text);
 }
 
 /* The index of the first token that begins at `offset` or behind it. */
@@ -85,7 +91,6 @@ static const char *build_doc(trc_parser_t *parser, trc_place_t place)
     uint32_t end = build_find_token(source, place.begin);
     uint32_t begin = end;
     size_t size = 0;
-    const char *line = nullptr;
     while (begin > 0 && trc_token_is_remark(source->tokens[begin - 1].kind)) {
         begin -= 1;
         size += source->tokens[begin].end - source->tokens[begin].begin;
@@ -104,6 +109,8 @@ static const char *build_doc(trc_parser_t *parser, trc_place_t place)
         } else {
             doc[used++] = '\n';
         }
+
+        const char *line = nullptr;
         size_t line_size = build_doc_line(source, token, &line);
         memcpy(doc + used, line, line_size);
         used += line_size;
@@ -170,23 +177,35 @@ trc_member_t *trc_build_member(trc_parser_t *parser, trc_place_t place, trc_numb
     member->number = number;
     member->name = name;
     member->place = place;
-    member->doc = name.text != nullptr ? build_doc(parser, place) : nullptr;
+    if (name.text != nullptr) {
+        member->doc = build_doc(parser, place);
+    }
     return member;
 }
 
 /* Opens the ring and puts its members where they belong. */
 static void build_sort_out(trc_declaration_t *declaration, trc_member_t *ring)
 {
+    if (ring == nullptr) {
+        return;
+    }
+
+    trc_member_t *member = ring->next;
+    ring->next = nullptr;
+
     trc_member_t **members_end = &declaration->members;
     trc_member_t **reserved_end = &declaration->reserved;
-    trc_member_t *member = ring != nullptr ? ring->next : nullptr;
     while (member != nullptr) {
-        trc_member_t *next = member != ring ? member->next : nullptr;
+        trc_member_t *next = member->next;
         member->next = nullptr;
-        trc_member_t ***end = member->name.text != nullptr ? &members_end : &reserved_end;
-        **end = member;
-        *end = &member->next;
-        declaration->members_len += member->name.text != nullptr ? 1 : 0;
+        if (member->name.text != nullptr) {
+            *members_end = member;
+            members_end = &member->next;
+            declaration->members_len += 1;
+        } else {
+            *reserved_end = member;
+            reserved_end = &member->next;
+        }
         member = next;
     }
 }

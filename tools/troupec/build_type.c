@@ -59,7 +59,9 @@ trc_type_t *trc_build_map(trc_parser_t *parser, trc_place_t place, trc_type_t *k
 trc_method_t *trc_build_result(trc_parser_t *parser, const trc_path_t *output, bool is_stream)
 {
     trc_method_t *method = trc_arena_take(&parser->session->arena, sizeof(*method));
-    method->output = output != nullptr ? trc_build_path(parser, *output) : nullptr;
+    if (output != nullptr) {
+        method->output = trc_build_path(parser, *output);
+    }
     method->is_stream = is_stream;
     return method;
 }

@@ -108,8 +108,12 @@ static char word_unescape(char letter)
 {
     static const char letters[] = "\"\\nrt";
     static const char bytes[] = "\"\\\n\r\t";
-    const char *at = letter != '\0' ? strchr(letters, letter) : nullptr;
-    return at != nullptr ? bytes[at - letters] : '\0';
+
+    const char *at = strchr(letters, letter);
+    if (letter == '\0' || at == nullptr) {
+        return '\0';
+    }
+    return bytes[at - letters];
 }
 
 /* Takes off quotes and resolves what a backslash begins. */
@@ -124,7 +128,8 @@ static void word_build_string(trc_parser_t *parser, trc_constant_t *constant)
     while (from < end) {
         char byte = *from++;
         if (byte == '\\') {
-            byte = word_unescape(*from++);
+            byte = word_unescape(*from);
+            from++;
         }
 
         if (byte == '\0') {

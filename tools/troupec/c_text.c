@@ -20,7 +20,9 @@ const char *trc_c_upper(trp_arena_t *arena, const char *name)
 {
     char *upper = trc_arena_text(arena, name, strlen(name));
     for (char *at = upper; *at != '\0'; at++) {
-        *at = *at >= 'a' && *at <= 'z' ? (char)(*at - 'a' + 'A') : *at;
+        if (*at >= 'a' && *at <= 'z') {
+            *at = (char)(*at - 'a' + 'A');
+        }
     }
     return upper;
 }
@@ -53,27 +55,52 @@ bool trc_c_can_include(const char *path)
     return size == 0;
 }
 
+/* Whether the byte at `i` would complete a comment's mark, or the trigraph of a backslash. */
+static bool c_completes_mark(const char *text, size_t i)
+{
+    if (i == 0) {
+        return false;
+    }
+    if (text[i] == '*') {
+        return text[i - 1] == '/';
+    }
+
+    const bool follows_questions = i > 1 && text[i - 2] == '?' && text[i - 1] == '?';
+    return text[i] == '/' && (text[i - 1] == '*' || follows_questions);
+}
+
 /* A space parts what would begin or end a comment, and the trigraph of a backslash. */
 static void c_comment_text(trc_out_t *out, const char *text, size_t size)
 {
     for (size_t i = 0; i < size;) {
-        size_t plain = text[i] == '\t' ? 1 : trp_text_printable_size(text + i, size - i);
-        bool is_mark = i > 0 && ((text[i - 1] == '*' && text[i] == '/') || (text[i - 1] == '/' && text[i] == '*') ||
-                                 (i > 1 && text[i - 2] == '?' && text[i - 1] == '?' && text[i] == '/'));
-        trc_out_put(out, is_mark || plain == 0 ? " " : "");
+        const size_t plain = trc_source_visible_size(text + i, size - i);
+        if (plain == 0) {
+            trc_out_put(out, " ");
+            i += 1;
+            continue;
+        }
+
+        if (c_completes_mark(text, i)) {
+            trc_out_put(out, " ");
+        }
         trc_out_put_bytes(out, text + i, plain);
-        i += plain > 0 ? plain : 1;
+        i += plain;
     }
 }
 
 void trc_c_comment_lines(trc_out_t *out, size_t indent, const char *text)
 {
     while (text != nullptr) {
-        const char *end = strchr(text, '\n');
-        c_comment_text(out, text, end != nullptr ? (size_t)(end - text) : strlen(text));
-        text = end != nullptr ? end + 1 : nullptr;
-        if (text != nullptr) {
-            trc_out_format(out, "\n%*s *%s", (int)indent, "", *text != '\n' && *text != '\0' ? " " : "");
+        const size_t size = strcspn(text, "\n");
+        c_comment_text(out, text, size);
+        if (text[size] == '\0') {
+            return;
+        }
+
+        text += size + 1;
+        trc_out_format(out, "\n%*s *", (int)indent, "");
+        if (*text != '\n' && *text != '\0') {
+            trc_out_put(out, " ");
         }
     }
 }
@@ -86,7 +113,13 @@ void trc_c_comment(trc_out_t *out, size_t indent, const char *text, const char *
 
     trc_out_format(out, "%*s/* ", (int)indent, "");
     trc_c_comment_lines(out, indent, text);
-    trc_out_format(out, "%s%s */\n", text != nullptr && note != nullptr ? " " : "", note != nullptr ? note : "");
+    if (text != nullptr && note != nullptr) {
+        trc_out_put(out, " ");
+    }
+    if (note != nullptr) {
+        trc_out_put(out, note);
+    }
+    trc_out_put(out, " */\n");
 }
 
 void trc_c_section(trc_out_t *out, const char *name)
@@ -106,8 +139,9 @@ void trc_c_string(trc_out_t *out, const char *text, size_t size)
     for (size_t i = 0; i < size; i++) {
         unsigned char byte = (unsigned char)text[i];
         size_t plain = trp_text_printable_size(text + i, size - i);
-        if (byte == '"' || byte == '\\' || (byte == '?' && i > 0 && text[i - 1] == '?')) {
-            /* Two question marks begin what C once had for keyboards without braces. */
+        /* Two question marks would begin a trigraph. */
+        const bool is_second_question = byte == '?' && i > 0 && text[i - 1] == '?';
+        if (byte == '"' || byte == '\\' || is_second_question) {
             trc_out_format(out, "\\%c", byte);
         } else if (byte == '\n' || byte == '\t') {
             trc_out_put(out, byte == '\n' ? "\\n" : "\\t");

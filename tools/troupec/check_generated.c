@@ -111,23 +111,27 @@ static int generated_compare(const void *a, const void *b)
     const generated_name_t *x = a;
     const generated_name_t *y = b;
     int order = strcmp(x->text, y->text);
-    if (order != 0 || x->place.source != y->place.source) {
-        return order != 0 ? order : strcmp(x->place.source->path, y->place.source->path);
+    if (order != 0) {
+        return order;
     }
-    return x->place.begin < y->place.begin ? -1 : x->place.begin > y->place.begin;
+    if (x->place.source != y->place.source) {
+        return strcmp(x->place.source->path, y->place.source->path);
+    }
+    return trc_compare(x->place.begin, y->place.begin);
 }
 
 /* One complaint for two things, however many of their names meet. */
 static void generated_check_names(trc_session_t *session, const trc_contract_t *contract, const generated_t *generated)
 {
-    trc_place_t last = {0};
+    trc_place_t last = {};
     for (size_t i = 1; i < generated->len; i++) {
         const generated_name_t *a = &generated->names[i - 1];
         const generated_name_t *b = &generated->names[i];
         const generated_name_t *own = b->place.source == contract->source ? b : a;
         const generated_name_t *other = own == a ? b : a;
-        if (strcmp(a->text, b->text) != 0 || own->place.source != contract->source ||
-            (own->place.source == last.source && own->place.begin == last.begin)) {
+
+        const bool is_told = own->place.source == last.source && own->place.begin == last.begin;
+        if (strcmp(a->text, b->text) != 0 || own->place.source != contract->source || is_told) {
             continue;
         }
 
@@ -147,8 +151,14 @@ static void generated_check_struct(trc_session_t *session, const trc_declaration
         if (form == TRC_FORM_PLAIN) {
             continue;
         }
-        const char *side =
-            trc_arena_format(&session->arena, form == TRC_FORM_OPTIONAL ? "has_%s" : "%s_len", field->name.text);
+
+        const char *side = nullptr;
+        if (form == TRC_FORM_OPTIONAL) {
+            side = trc_arena_format(&session->arena, "has_%s", field->name.text);
+        } else {
+            side = trc_arena_format(&session->arena, "%s_len", field->name.text);
+        }
+
         const trc_member_t *other = trc_declaration_find(message, side);
         if (other != nullptr) {
             trc_report_error(&session->report, other->name.place, "the struct in C has a member `%s` already", side);
@@ -159,15 +169,25 @@ static void generated_check_struct(trc_session_t *session, const trc_declaration
 
 /* ---- system headers ---------------------------------------------------------------------------- */
 
+/* Whether the name is the include guard of one of the session's contracts. */
+static bool generated_is_guard(trc_session_t *session, const char *name)
+{
+    if (strstr(name, "_TROUPE_H") == nullptr) {
+        return false;
+    }
+
+    for (const trc_contract_t *at = session->contracts; at != nullptr; at = at->next) {
+        if (at->name.text != nullptr && strcmp(name, trc_c_guard(&session->arena, at)) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* Refuses a type or an enum value that a header defines which the generated code itself includes. */
 static void generated_check_included(trc_session_t *session, trc_place_t place, const char *name)
 {
-    bool is_taken = trc_system_is_standard(name);
-    for (const trc_contract_t *at = session->contracts; at != nullptr; at = at->next) {
-        is_taken = is_taken || (strstr(name, "_TROUPE_H") != nullptr && at->name.text != nullptr &&
-                                strcmp(name, trc_c_guard(&session->arena, at)) == 0);
-    }
-    if (is_taken) {
+    if (trc_system_is_standard(name) || generated_is_guard(session, name)) {
         trc_report_error(&session->report, place, "the C name `%s` is taken by a header that the generated code needs",
                          name);
         trc_report_hint(&session->report, "choose another name");

@@ -23,8 +23,9 @@ static void methods_check_message(trc_session_t *session, const trc_contract_t *
 
     const trc_declaration_t *target = trc_resolve(session, contract, path, "message");
     if (target != nullptr && target->kind != TRC_MESSAGE) {
-        trc_report_error(&session->report, path->name.place, "`%s` is no message but a%s %s", name,
-                         target->kind == TRC_SERVICE ? "" : "n", trc_kind_name(target->kind));
+        const char *article_end = target->kind == TRC_SERVICE ? "" : "n";
+        trc_report_error(&session->report, path->name.place, "`%s` is no message but a%s %s", name, article_end,
+                         trc_kind_name(target->kind));
     }
 }
 
@@ -57,8 +58,9 @@ static void methods_check_raised(trc_session_t *session, const trc_contract_t *c
         }
 
         if (target->kind != TRC_ERROR) {
+            const char *article_end = target->kind == TRC_ENUM ? "n" : "";
             trc_report_error(&session->report, raised->path.name.place, "`%s` is no error but a%s %s",
-                             target->name.text, target->kind == TRC_ENUM ? "n" : "", trc_kind_name(target->kind));
+                             target->name.text, article_end, trc_kind_name(target->kind));
             raised->path.target = nullptr;
             continue;
         }
@@ -78,8 +80,9 @@ static void methods_check(trc_session_t *session, const trc_contract_t *contract
         trc_report_error(&session->report, method->raised->path.name.place,
                          "nobody waits for the errors of a `oneway` method");
     }
-    size_t size = method->permit.text != nullptr ? strlen(method->permit.text) : 1;
-    if (size == 0 || size > TRC_PERMIT_SIZE_MAX) {
+
+    const char *permit = method->permit.text;
+    if (permit != nullptr && (permit[0] == '\0' || strlen(permit) > TRC_PERMIT_SIZE_MAX)) {
         trc_report_error(&session->report, method->permit.place, "a permission has 1 to %u bytes", TRC_PERMIT_SIZE_MAX);
     }
 }
@@ -114,8 +117,11 @@ void trc_check_methods(trc_session_t *session, trc_contract_t *contract)
 
     const trc_declaration_t *service = contract->declarations;
     for (; service != nullptr; service = service->next) {
-        const trc_member_t *method = service->kind == TRC_SERVICE ? service->members : nullptr;
-        for (; method != nullptr; method = method->next) {
+        if (service->kind != TRC_SERVICE) {
+            continue;
+        }
+
+        for (const trc_member_t *method = service->members; method != nullptr; method = method->next) {
             methods_check(session, contract, method);
         }
     }

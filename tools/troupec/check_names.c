@@ -50,7 +50,8 @@ static bool names_is_snake(const char *name)
     }
 
     for (const char *at = name; *at != '\0'; at++) {
-        if (names_is_upper(*at) || (*at == '_' && (at[1] == '_' || at[1] == '\0'))) {
+        const bool is_stray_underscore = *at == '_' && (at[1] == '_' || at[1] == '\0');
+        if (names_is_upper(*at) || is_stray_underscore) {
             return false;
         }
     }
@@ -63,12 +64,16 @@ static const char *names_to_snake(trp_arena_t *arena, const char *name)
     char *snake = trc_arena_take(arena, 2 * strlen(name) + 1);
     size_t size = 0;
     for (size_t i = 0; name[i] != '\0'; i++) {
-        bool begins = i > 0 && names_is_upper(name[i]) && !names_is_upper(name[i - 1]);
-        if ((begins || name[i] == '_') && size > 0 && snake[size - 1] != '_') {
+        const bool begins = i > 0 && names_is_upper(name[i]) && !names_is_upper(name[i - 1]);
+        const bool is_in_word = size > 0 && snake[size - 1] != '_';
+        if ((begins || name[i] == '_') && is_in_word) {
             snake[size++] = '_';
         }
-        if (name[i] != '_') {
-            snake[size++] = names_is_upper(name[i]) ? (char)(name[i] - 'A' + 'a') : name[i];
+
+        if (names_is_upper(name[i])) {
+            snake[size++] = (char)(name[i] - 'A' + 'a');
+        } else if (name[i] != '_') {
+            snake[size++] = name[i];
         }
     }
 
@@ -76,7 +81,11 @@ static const char *names_to_snake(trp_arena_t *arena, const char *name)
         size -= 1;
     }
     snake[size] = '\0';
-    return size > 0 && snake[0] >= 'a' ? snake : "";
+
+    if (size == 0 || snake[0] < 'a') {
+        return "";
+    }
+    return snake;
 }
 
 static void names_check_spelling(trc_session_t *session, const trc_name_t *name)
@@ -123,7 +132,7 @@ static int names_compare(const void *a, const void *b)
     if (order != 0) {
         return order;
     }
-    return x->place.begin < y->place.begin ? -1 : x->place.begin > y->place.begin;
+    return trc_compare(x->place.begin, y->place.begin);
 }
 
 static void names_check_twice(trc_session_t *session, const trc_name_t **names, size_t len, const char *what)
@@ -213,8 +222,10 @@ static void names_check_contract(trc_session_t *session, const trc_contract_t *c
 {
     const char *name = contract->name.text;
     names_check_spelling(session, &contract->name);
-    if (strcmp(name, "trp") == 0 || strcmp(name, "troupe") == 0 || strncmp(name, "troupe_", 7) == 0 ||
-        strncmp(name, "trp_", 4) == 0) {
+
+    const bool is_internal = strcmp(name, "trp") == 0 || strncmp(name, "trp_", 4) == 0;
+    const bool is_public = strcmp(name, "troupe") == 0 || strncmp(name, "troupe_", 7) == 0;
+    if (is_internal || is_public) {
         trc_report_error(&session->report, contract->name.place,
                          "`%s` is Troupe's own: the generated code would meet its functions", name);
     }

@@ -25,7 +25,9 @@ static bool preset_parse_digits(const char *text, uint64_t *ret_value)
     char *end = nullptr;
     errno = 0;
     *ret_value = strtoull(text, &end, 10);
-    return errno == 0 && text[0] >= '0' && text[0] <= '9' && *end == '\0';
+
+    const bool begins_with_digit = text[0] >= '0' && text[0] <= '9';
+    return errno == 0 && begins_with_digit && *end == '\0';
 }
 
 static bool preset_parse_unsigned(trc_constant_t *preset, uint64_t max)
@@ -35,62 +37,105 @@ static bool preset_parse_unsigned(trc_constant_t *preset, uint64_t max)
 
 static bool preset_parse_signed(trc_constant_t *preset, uint64_t max)
 {
+    const bool is_negative = preset->text[0] == '-';
+    const char *digits = preset->text;
+    if (is_negative) {
+        digits += 1;
+        max += 1;
+    }
+
     uint64_t size = 0;
-    bool is_negative = preset->text[0] == '-';
-    if (!preset_parse_digits(preset->text + (is_negative ? 1 : 0), &size) || size > max + (is_negative ? 1 : 0)) {
+    if (!preset_parse_digits(digits, &size) || size > max) {
         return false;
     }
-    /* So written that the lowest number has its place, too. */
-    preset->i = is_negative && size > 0 ? -(int64_t)(size - 1) - 1 : (int64_t)size;
+
+    if (is_negative && size > 0) {
+        /* The size of the lowest number does not fit an int64_t, so it cannot simply be negated. */
+        preset->i = -(int64_t)(size - 1) - 1;
+    } else {
+        preset->i = (int64_t)size;
+    }
     return true;
 }
 
 static bool preset_parse_float(trc_constant_t *preset, bool is_short)
 {
-    char *end = nullptr;
     if (preset->text[strspn(preset->text, "0123456789.eE+-")] != '\0') {
         return false;
     }
-    preset->f = is_short ? (double)strtof(preset->text, &end) : strtod(preset->text, &end);
+
+    char *end = nullptr;
+    if (is_short) {
+        preset->f = (double)strtof(preset->text, &end);
+    } else {
+        preset->f = strtod(preset->text, &end);
+    }
     return *end == '\0' && isfinite(preset->f);
+}
+
+/* The highest value of an integer type. */
+static uint64_t preset_integer_max(troupe_value_t value)
+{
+    if (trc_value_is_signed(value)) {
+        const unsigned bits = 8u << (value - TROUPE_VALUE_I8);
+        return UINT64_MAX >> (64 - bits + 1);
+    }
+
+    const unsigned bits = 8u << (value - TROUPE_VALUE_U8);
+    return UINT64_MAX >> (64 - bits);
+}
+
+static bool preset_parse_integer(trc_constant_t *preset, bool is_signed, uint64_t max)
+{
+    if (preset->kind != TRC_CONSTANT_NUMBER) {
+        return false;
+    }
+    if (is_signed) {
+        return preset_parse_signed(preset, max);
+    }
+    return preset_parse_unsigned(preset, max);
 }
 
 static void preset_check_integer(trc_session_t *session, troupe_value_t value, trc_constant_t *preset)
 {
-    bool is_signed = trc_value_is_signed(value);
-    unsigned bits = 8u << (value - (is_signed ? TROUPE_VALUE_I8 : TROUPE_VALUE_U8));
-    uint64_t max = UINT64_MAX >> (64 - bits + (is_signed ? 1 : 0));
-    bool is_good = preset->kind == TRC_CONSTANT_NUMBER &&
-                   (is_signed ? preset_parse_signed(preset, max) : preset_parse_unsigned(preset, max));
-    if (!is_good) {
-        preset_complain(session, preset,
-                        trc_arena_format(&session->arena, "a whole number from %s%llu to %llu", is_signed ? "-" : "",
-                                         is_signed ? (unsigned long long)max + 1 : 0ull, (unsigned long long)max));
+    const bool is_signed = trc_value_is_signed(value);
+    const unsigned long long max = preset_integer_max(value);
+    if (preset_parse_integer(preset, is_signed, max)) {
+        return;
     }
+
+    const char *sign = is_signed ? "-" : "";
+    const unsigned long long lowest = is_signed ? max + 1 : 0;
+    preset_complain(session, preset,
+                    trc_arena_format(&session->arena, "a whole number from %s%llu to %llu", sign, lowest, max));
 }
 
 /* ---- words ------------------------------------------------------------------------------------- */
 
 static void preset_check_bool(trc_session_t *session, trc_constant_t *preset)
 {
-    preset->u = strcmp(preset->text, "true") == 0 ? 1 : 0;
-    if (preset->kind != TRC_CONSTANT_WORD || (preset->u == 0 && strcmp(preset->text, "false") != 0)) {
+    const bool is_true = strcmp(preset->text, "true") == 0;
+    preset->u = is_true ? 1 : 0;
+    if (preset->kind != TRC_CONSTANT_WORD || (!is_true && strcmp(preset->text, "false") != 0)) {
         preset_complain(session, preset, "`true` or `false`");
     }
 }
 
 static void preset_check_enum(trc_session_t *session, const trc_declaration_t *choices, trc_constant_t *preset)
 {
-    const char *candidates[TRC_MEMBERS_MAX];
-    size_t len = 0;
-    const trc_member_t *choice =
-        preset->kind == TRC_CONSTANT_WORD ? trc_declaration_find(choices, preset->text) : nullptr;
+    const trc_member_t *choice = nullptr;
+    if (preset->kind == TRC_CONSTANT_WORD) {
+        choice = trc_declaration_find(choices, preset->text);
+    }
     if (choice != nullptr) {
         preset->u = choice->number.value;
         return;
     }
 
     trc_report_error(&session->report, preset->place, "this is no value of `%s`", choices->name.text);
+
+    const char *candidates[TRC_MEMBERS_MAX];
+    size_t len = 0;
     for (choice = choices->members; choice != nullptr && len < TRC_MEMBERS_MAX; choice = choice->next) {
         candidates[len++] = choice->name.text;
     }

@@ -38,9 +38,11 @@ static uint32_t sizes_of_field(const trc_member_t *field)
     }
 
     if (type->form == TRC_FORM_PLAIN || type->form == TRC_FORM_OPTIONAL) {
-        const trc_type_t *plain = type->form == TRC_FORM_PLAIN ? type : type->inner;
-        uint32_t size = (sizes_of_builtin(plain->value) + SIZES_ALIGN - 1) / SIZES_ALIGN;
-        return (size + (type->form == TRC_FORM_OPTIONAL ? 1 : 0)) * SIZES_ALIGN;
+        uint32_t size = (sizes_of_builtin(trc_type_plain(type)->value) + SIZES_ALIGN - 1) / SIZES_ALIGN;
+        if (type->form == TRC_FORM_OPTIONAL) {
+            size += 1; /* For `has_x`. */
+        }
+        return size * SIZES_ALIGN;
     }
 
     return 2 * SIZES_ALIGN;
@@ -69,7 +71,11 @@ static void sizes_add_field(trc_session_t *session, trc_declaration_t *message, 
         trc_report_error(&session->report, field->place, "more than %u messages are in one another", TRC_NESTING_MAX);
         return;
     }
-    message->nesting_below = nesting > message->nesting_below ? nesting : message->nesting_below;
+
+    if (nesting > message->nesting_below) {
+        message->nesting_below = nesting;
+    }
+
     /* Both are bounded, so the sum is no larger than a number may be. */
     message->struct_size += sizes_of_field(field);
 }

@@ -49,9 +49,10 @@ static bool types_suggest_import(trc_session_t *session, const trc_contract_t *c
 static void types_complain(trc_session_t *session, const trc_contract_t *contract, const trc_name_t *name,
                            const char *what)
 {
+    trc_report_error(&session->report, name->place, "there is no %s `%s`", what, name->text);
+
     const char *candidates[TYPES_CANDIDATES_MAX];
     size_t len = 0;
-    trc_report_error(&session->report, name->place, "there is no %s `%s`", what, name->text);
     bool is_type = strcmp(what, "type") == 0;
     for (size_t i = 0; i < TRC_BUILTINS_LEN && is_type; i++) {
         candidates[len++] = trc_builtins[i].name;
@@ -61,21 +62,26 @@ static void types_complain(trc_session_t *session, const trc_contract_t *contrac
     for (; declaration != nullptr && len < TYPES_CANDIDATES_MAX; declaration = declaration->next) {
         candidates[len++] = declaration->name.text;
     }
-    if (!(is_type && types_suggest_foreign(session, name->text)) &&
-        !types_suggest_import(session, contract, name->text)) {
-        (void)trc_report_suggest(&session->report, name->text, candidates, len);
+
+    if (is_type && types_suggest_foreign(session, name->text)) {
+        return;
     }
+    if (types_suggest_import(session, contract, name->text)) {
+        return;
+    }
+    (void)trc_report_suggest(&session->report, name->text, candidates, len);
 }
 
 /* The contract that the path is about; NULL, with an error, when it is not imported. */
 static const trc_contract_t *types_find_scope(trc_session_t *session, const trc_contract_t *contract,
                                               const trc_name_t *scope)
 {
-    const char *candidates[TRC_FILES_MAX];
-    size_t len = 0;
     if (scope->text == nullptr || strcmp(scope->text, contract->name.text) == 0) {
         return contract;
     }
+
+    const char *candidates[TRC_FILES_MAX];
+    size_t len = 0;
     for (const trc_import_t *import = contract->imports; import != nullptr; import = import->next) {
         if (strcmp(import->contract->name.text, scope->text) == 0) {
             return import->contract;
@@ -110,7 +116,10 @@ trc_declaration_t *trc_resolve(trc_session_t *session, const trc_contract_t *con
 
 static void types_resolve_plain(trc_session_t *session, const trc_contract_t *contract, trc_type_t *type)
 {
-    const trc_builtin_t *builtin = type->path.scope.text == nullptr ? trc_builtin_find(type->path.name.text) : nullptr;
+    const trc_builtin_t *builtin = nullptr;
+    if (type->path.scope.text == nullptr) {
+        builtin = trc_builtin_find(type->path.name.text);
+    }
     if (builtin != nullptr) {
         type->value = builtin->value;
         return;
@@ -126,16 +135,18 @@ static void types_resolve_plain(trc_session_t *session, const trc_contract_t *co
     } else if (target->kind == TRC_MESSAGE) {
         type->value = TROUPE_VALUE_MESSAGE;
     } else {
+        const char *article_end = target->kind == TRC_ERROR ? "n" : "";
         trc_report_error(&session->report, type->path.name.place, "`%s` is a%s %s, no type", target->name.text,
-                         target->kind == TRC_ERROR ? "n" : "", trc_kind_name(target->kind));
+                         article_end, trc_kind_name(target->kind));
     }
 }
 
 static void types_check_plain(trc_session_t *session, const trc_contract_t *contract, trc_type_t *type)
 {
     types_resolve_plain(session, contract, type);
-    if (type->limit.place.source != nullptr && type->value != 0 && type->value != TROUPE_VALUE_TEXT &&
-        type->value != TROUPE_VALUE_BYTES) {
+
+    const bool takes_limit = type->value == TROUPE_VALUE_TEXT || type->value == TROUPE_VALUE_BYTES;
+    if (type->limit.place.source != nullptr && type->value != 0 && !takes_limit) {
         trc_report_error(&session->report, type->limit.place, "`%s` has no limit", type->path.name.text);
         trc_report_hint(&session->report, "limits are for text, bytes, lists and maps");
     }
@@ -155,8 +166,9 @@ static void types_check_inner(trc_session_t *session, const trc_contract_t *cont
 static void types_check_key(trc_session_t *session, const trc_contract_t *contract, trc_type_t *type)
 {
     types_check_inner(session, contract, type);
-    bool is_key = trc_value_is_signed(type->value) || trc_value_is_unsigned(type->value) ||
-                  type->value == TROUPE_VALUE_TEXT || type->value == TROUPE_VALUE_ENUM;
+
+    const bool is_integer = trc_value_is_signed(type->value) || trc_value_is_unsigned(type->value);
+    const bool is_key = is_integer || type->value == TROUPE_VALUE_TEXT || type->value == TROUPE_VALUE_ENUM;
     if (type->form == TRC_FORM_PLAIN && type->value != 0 && !is_key) {
         trc_report_error(&session->report, type->place, "`%s` can't be the key of a map", type->path.name.text);
         trc_report_hint(&session->report, "keys are integers, text or enums");
@@ -195,7 +207,7 @@ static void types_check(trc_session_t *session, const trc_contract_t *contract, 
 /* A part that may be larger than the whole is a mistake of one of the two. */
 static void types_check_limit(trc_session_t *session, const trc_declaration_t *message, const trc_member_t *field)
 {
-    const trc_type_t *type = field->type->inner != nullptr ? field->type->inner : field->type;
+    const trc_type_t *type = trc_type_plain(field->type);
     uint32_t whole = trc_declaration_limit(message);
     if (type->form != TRC_FORM_PLAIN || type->limit.value <= whole) {
         return;
@@ -211,8 +223,11 @@ void trc_check_types(trc_session_t *session, trc_contract_t *contract)
 {
     trc_declaration_t *declaration = contract->declarations;
     for (; declaration != nullptr; declaration = declaration->next) {
-        trc_member_t *field = trc_declaration_has_fields(declaration) ? declaration->members : nullptr;
-        for (; field != nullptr; field = field->next) {
+        if (!trc_declaration_has_fields(declaration)) {
+            continue;
+        }
+
+        for (trc_member_t *field = declaration->members; field != nullptr; field = field->next) {
             types_check(session, contract, field->type);
             types_check_limit(session, declaration, field);
             if (field->preset != nullptr) {

@@ -41,24 +41,27 @@ static void command_save(trc_session_t *session, const trc_out_t *out, const cha
 {
     const char *reason = trc_out_save(out, path);
     if (reason != nullptr) {
-        trc_report_error(&session->report, (trc_place_t){0}, "%s can't be written: %s", path, reason);
+        trc_report_error(&session->report, (trc_place_t){}, "%s can't be written: %s", path, reason);
     }
 }
 
 static trc_exit_t command_fmt_file(const trc_arguments_t *arguments, const char *path)
 {
     trc_session_t session;
-    trc_out_t out;
-    trc_exit_t code = TRC_EXIT_OK;
     trc_command_begin(arguments, &session);
+    trc_out_t out;
     trc_out_init(&out);
+
+    trc_exit_t code = TRC_EXIT_OK;
     const trc_source_t *source = trc_load_source(&session, path);
     if (source != nullptr) {
         trc_format(&session, source, &out);
         bool is_same = out.buf.size == source->size && memcmp(out.buf.data, source->text, source->size) == 0;
         if (arguments->is_check) {
-            code = is_same ? TRC_EXIT_OK : TRC_EXIT_NO;
-            (void)printf("%s%s", is_same ? "" : path, is_same ? "" : "\n");
+            if (!is_same) {
+                code = TRC_EXIT_NO;
+                (void)printf("%s\n", path);
+            }
         } else if (strcmp(path, "-") == 0) {
             (void)fwrite(out.buf.data, 1, out.buf.size, stdout);
         } else if (!is_same) {
@@ -75,7 +78,9 @@ trc_exit_t trc_command_fmt(const trc_arguments_t *arguments)
     trc_exit_t worst = TRC_EXIT_OK;
     for (size_t i = 0; i < arguments->files_len; i++) {
         trc_exit_t code = command_fmt_file(arguments, arguments->files[i]);
-        worst = code > worst ? code : worst;
+        if (code > worst) {
+            worst = code;
+        }
     }
     return worst;
 }
@@ -111,22 +116,24 @@ static troupe_err_t command_add_use(command_uses_t *uses, const troupe_layout_t 
 
 static troupe_err_t command_find_uses(command_uses_t *uses, const troupe_contract_t *contract)
 {
-    troupe_err_t err = TROUPE_OK;
-    for (uint32_t i = 0; err == TROUPE_OK && i < contract->message_len; i++) {
-        err = command_add_use(uses, contract->messages[i], false);
+    for (uint32_t i = 0; i < contract->message_len; i++) {
+        TROUPE_TRY(command_add_use(uses, contract->messages[i], false));
     }
-    while (err == TROUPE_OK && uses->len > 0) {
-        const command_use_t use = uses->queue[--uses->len];
-        for (uint32_t i = 0; err == TROUPE_OK && i < use.layout->field_len; i++) {
+
+    while (uses->len > 0) {
+        uses->len--;
+        const command_use_t use = uses->queue[uses->len];
+        for (uint32_t i = 0; i < use.layout->field_len; i++) {
             const troupe_layout_field_t *field = &use.layout->fields[i];
             if (field->type.value == TROUPE_VALUE_MESSAGE) {
                 const bool lacks_id =
                     field->form == TROUPE_FORM_LIST && trp_unknown_id_field(field->type.message) == nullptr;
-                err = command_add_use(uses, field->type.message, use.lacks_id || lacks_id);
+                TROUPE_TRY(command_add_use(uses, field->type.message, use.lacks_id || lacks_id));
             }
         }
     }
-    return err;
+
+    return TROUPE_OK;
 }
 
 /* The changes, by kind, a line each. */
@@ -142,8 +149,8 @@ typedef struct command_changes {
 static void command_add_change(void *context, troupe_change_t change, const char *place, const char *text)
 {
     command_changes_t *changes = context;
-    trc_out_format(change == TROUPE_CHANGE_BREAKING ? &changes->breaking : &changes->compatible, "    %s %s\n", place,
-                   text);
+    trc_out_t *out = change == TROUPE_CHANGE_BREAKING ? &changes->breaking : &changes->compatible;
+    trc_out_format(out, "    %s %s\n", place, text);
     (void)snprintf(changes->place, sizeof(changes->place), "%s", place);
 }
 
@@ -214,10 +221,16 @@ static void command_tell_rollback(const command_changes_t *changes)
         changes->rollback[TRP_ROLLBACK_CHOICE].buf.size > 0 || changes->rollback[TRP_ROLLBACK_UNREADABLE].buf.size > 0;
     const bool is_lossy = changes->rollback[TRP_ROLLBACK_ELEMENT].buf.size > 0;
     const bool has_fields = is_lossy || changes->rollback[TRP_ROLLBACK_FIELD].buf.size > 0;
-    (void)printf("can be rolled back: %s\n", is_blocked   ? "only until an entity has stored the new data:"
-                                             : is_lossy   ? "only at the risk of losing stored fields:"
-                                             : has_fields ? "yes, with limits for stored data:"
-                                                          : "yes");
+    const char *verdict = "yes";
+    if (is_blocked) {
+        verdict = "only until an entity has stored the new data:";
+    } else if (is_lossy) {
+        verdict = "only at the risk of losing stored fields:";
+    } else if (has_fields) {
+        verdict = "yes, with limits for stored data:";
+    }
+    (void)printf("can be rolled back: %s\n", verdict);
+
     for (size_t i = 0; i < TRP_ROLLBACK_LEN; i++) {
         const trp_buf_t *places = &changes->rollback[i].buf;
         if (places->size > 0) {
@@ -237,14 +250,17 @@ static void command_tell_changes(const command_changes_t *changes)
     const trp_buf_t *compatible = &changes->compatible.buf;
     if (breaking->size > 0) {
         (void)printf("can be rolled over: no, because\n%.*s", (int)breaking->size, breaking->data);
-        (void)printf("%s", compatible->size > 0 ? "what else changed breaks nothing:\n" : "");
+        if (compatible->size > 0) {
+            (void)puts("what else changed breaks nothing:");
+        }
     } else if (changes->order[TRP_ORDER_JSON].buf.size > 0) {
         (void)puts("can be rolled over: yes, in the order below, unless JSON has the old names:");
     } else if (command_needs_order(changes)) {
         (void)puts("can be rolled over: yes, in the order below:");
+    } else if (compatible->size > 0) {
+        (void)puts("can be rolled over: yes, these changes break nothing:");
     } else {
-        (void)printf("can be rolled over: yes%s\n",
-                     compatible->size > 0 ? ", these changes break nothing:" : ", nothing changed");
+        (void)puts("can be rolled over: yes, nothing changed");
     }
 
     if (compatible->size > 0) {
@@ -257,41 +273,66 @@ static void command_tell_changes(const command_changes_t *changes)
     }
 }
 
-static trc_exit_t command_compare(trc_session_t *session, const troupe_contract_t *before,
-                                  const troupe_contract_t *after)
+static void command_changes_init(command_changes_t *changes)
 {
-    troupe_change_t change = TROUPE_CHANGE_NONE;
-    command_changes_t changes = {0};
-    trc_out_init(&changes.breaking);
-    trc_out_init(&changes.compatible);
+    *changes = (command_changes_t){};
+    trc_out_init(&changes->breaking);
+    trc_out_init(&changes->compatible);
+
     for (size_t i = 0; i < TRP_ROLLBACK_LEN; i++) {
-        trc_out_init(&changes.rollback[i]);
+        trc_out_init(&changes->rollback[i]);
     }
     for (size_t i = 0; i < TRP_ORDER_LEN; i++) {
-        trc_out_init(&changes.order[i]);
+        trc_out_init(&changes->order[i]);
     }
+}
+
+static void command_changes_fini(command_changes_t *changes)
+{
+    trp_map_fini(&changes->uses.seen);
+    trp_free(changes->uses.queue);
+    trc_out_fini(&changes->breaking);
+    trc_out_fini(&changes->compatible);
+
+    for (size_t i = 0; i < TRP_ROLLBACK_LEN; i++) {
+        trc_out_fini(&changes->rollback[i]);
+    }
+    for (size_t i = 0; i < TRP_ORDER_LEN; i++) {
+        trc_out_fini(&changes->order[i]);
+    }
+}
+
+static troupe_err_t command_find_changes(command_changes_t *changes, const troupe_contract_t *before,
+                                         const troupe_contract_t *after, troupe_change_t *ret_change)
+{
+    if (before == nullptr || after == nullptr) {
+        return TROUPE_EINVAL;
+    }
+    TROUPE_TRY(command_find_uses(&changes->uses, before));
+
     trp_comparison_t comparison = {.on_change = command_add_change,
                                    .on_rollback = command_add_rollback,
                                    .on_order = command_add_order,
                                    .lacks_id = command_lacks_id,
-                                   .context = &changes};
-    troupe_err_t err = before != nullptr && after != nullptr ? command_find_uses(&changes.uses, before) : TROUPE_EINVAL;
-    err = err == TROUPE_OK ? trp_compare_run(&comparison, before, after, &change) : err;
+                                   .context = changes};
+    return trp_compare_run(&comparison, before, after, ret_change);
+}
+
+static trc_exit_t command_compare(trc_session_t *session, const troupe_contract_t *before,
+                                  const troupe_contract_t *after)
+{
+    command_changes_t changes;
+    command_changes_init(&changes);
+
+    troupe_change_t change = TROUPE_CHANGE_NONE;
+    const troupe_err_t err = command_find_changes(&changes, before, after, &change);
     if (err == TROUPE_OK) {
         command_tell_changes(&changes);
     } else {
-        trc_report_error(&session->report, (trc_place_t){0}, "these can't be compared: %s", troupe_err_text(err));
+        trc_report_error(&session->report, (trc_place_t){}, "these can't be compared: %s", troupe_err_text(err));
     }
-    trp_map_fini(&changes.uses.seen);
-    trp_free(changes.uses.queue);
-    trc_out_fini(&changes.breaking);
-    trc_out_fini(&changes.compatible);
-    for (size_t i = 0; i < TRP_ROLLBACK_LEN; i++) {
-        trc_out_fini(&changes.rollback[i]);
-    }
-    for (size_t i = 0; i < TRP_ORDER_LEN; i++) {
-        trc_out_fini(&changes.order[i]);
-    }
+
+    command_changes_fini(&changes);
     return change == TROUPE_CHANGE_BREAKING ? TRC_EXIT_NO : TRC_EXIT_OK;
 }
 
@@ -319,7 +360,6 @@ trc_exit_t trc_command_check(const trc_arguments_t *arguments)
 {
     trc_session_t sessions[2];
     const trc_contract_t *contracts[2] = {nullptr, nullptr};
-    trc_exit_t code = TRC_EXIT_OK;
     size_t len = arguments->files_len;
     TRP_ASSERT(len <= TRP_ARRAY_LEN(sessions));
 
@@ -327,13 +367,17 @@ trc_exit_t trc_command_check(const trc_arguments_t *arguments)
         trc_command_begin(arguments, &sessions[i]);
         contracts[i] = trc_load_file(&sessions[i], arguments->files[i]);
     }
+
+    trc_exit_t code = TRC_EXIT_OK;
     if (contracts[0] != nullptr && contracts[1] != nullptr) {
         code = command_judge(sessions, contracts);
     }
 
     for (size_t i = 0; i < len; i++) {
         trc_exit_t ended = trc_command_end(&sessions[i], code);
-        code = ended > code ? ended : code;
+        if (ended > code) {
+            code = ended;
+        }
     }
     return code;
 }
@@ -363,8 +407,11 @@ trc_exit_t trc_command_describe(const trc_arguments_t *arguments)
     trc_command_begin(arguments, &session);
 
     const trc_contract_t *contract = trc_load_file(&session, arguments->files[0]);
-    const trc_description_t description =
-        contract != nullptr ? trc_layout_describe_all(&session, contract) : (trc_description_t){0};
+    trc_description_t description = {};
+    if (contract != nullptr) {
+        description = trc_layout_describe_all(&session, contract);
+    }
+
     const bool is_written = description.size > 0 && fwrite(description.data, description.size, 1, stdout) == 1;
     return trc_command_end(&session, is_written ? TRC_EXIT_OK : TRC_EXIT_WRONG);
 }

@@ -13,7 +13,7 @@ static bool command_c_save(trc_session_t *session, const trc_out_t *out, const c
 {
     const char *reason = trc_out_save(out, path);
     if (reason != nullptr) {
-        trc_report_error(&session->report, (trc_place_t){0}, "%s can't be written: %s", path, reason);
+        trc_report_error(&session->report, (trc_place_t){}, "%s can't be written: %s", path, reason);
     }
     return reason == nullptr;
 }
@@ -22,20 +22,22 @@ static bool command_c_save(trc_session_t *session, const trc_out_t *out, const c
 static const char *command_c_base(trc_session_t *session, const trc_arguments_t *arguments,
                                   const trc_contract_t *contract)
 {
-    return arguments->out == nullptr
-               ? contract->source->path
-               : trc_arena_format(&session->arena, "%s/%s", arguments->out, trc_source_name(contract->source));
+    if (arguments->out == nullptr) {
+        return contract->source->path;
+    }
+    return trc_arena_format(&session->arena, "%s/%s", arguments->out, trc_source_name(contract->source));
 }
 
 static bool command_c_generate(trc_session_t *session, const trc_contract_t *contract, const char *base)
 {
-    trc_out_t header;
-    trc_out_t source;
     if (!trc_c_can_include(trc_source_name(contract->source))) {
-        trc_report_error(&session->report, (trc_place_t){0}, "%s: C can't include a file of this name",
+        trc_report_error(&session->report, (trc_place_t){}, "%s: C can't include a file of this name",
                          contract->source->path);
         return false;
     }
+
+    trc_out_t header;
+    trc_out_t source;
     trc_out_init(&header);
     trc_out_init(&source);
     trc_generate_header(session, contract, &header);
@@ -68,7 +70,11 @@ static void command_c_depend(const trc_session_t *session, trc_out_t *depfile)
         trc_out_put(depfile, " \\\n  ");
         const char *path = at->identity != nullptr ? at->identity : at->source->path;
         for (; *path != '\0'; path++) {
-            trc_out_put(depfile, *path == ' ' || *path == '#' ? "\\" : *path == '$' ? "$" : "");
+            if (*path == ' ' || *path == '#') {
+                trc_out_put(depfile, "\\");
+            } else if (*path == '$') {
+                trc_out_put(depfile, "$");
+            }
             trc_out_put_bytes(depfile, path, 1);
         }
     }
@@ -95,8 +101,10 @@ static bool command_c_write(trc_session_t *session, const trc_arguments_t *argum
 static bool command_c_write_ts(trc_session_t *session, const trc_arguments_t *arguments, const trc_contract_t *contract,
                                trc_out_t *depfile)
 {
-    const char *path = trc_arena_format(&session->arena, "%s.%s", command_c_base(session, arguments, contract),
-                                        arguments->is_nats ? "mts" : "d.ts");
+    const char *extension = arguments->is_nats ? "mts" : "d.ts";
+    const char *path =
+        trc_arena_format(&session->arena, "%s.%s", command_c_base(session, arguments, contract), extension);
+
     trc_out_t out;
     trc_out_init(&out);
     trc_generator_t generator = {.session = session, .contract = contract, .out = &out};
@@ -127,11 +135,14 @@ static trc_exit_t command_c_file(const trc_arguments_t *arguments, const char *p
 static trc_exit_t command_c_run(const trc_arguments_t *arguments, command_c_write_fn write)
 {
     trc_out_t depfile;
-    trc_exit_t worst = TRC_EXIT_OK;
     trc_out_init(&depfile);
+
+    trc_exit_t worst = TRC_EXIT_OK;
     for (size_t i = 0; i < arguments->files_len; i++) {
         trc_exit_t code = command_c_file(arguments, arguments->files[i], write, &depfile);
-        worst = code > worst ? code : worst;
+        if (code > worst) {
+            worst = code;
+        }
     }
 
     if (arguments->depfile != nullptr && worst == TRC_EXIT_OK) {
@@ -160,8 +171,10 @@ static const char *command_c_check_exposed(const trc_exposed_t *exposed, bool is
     if (exposed->name != nullptr || exposed->key_member != nullptr) {
         return "--name, --key-member and --action describe a hub, and do not go with --nats";
     }
-    return exposed->topic != nullptr && exposed->message == nullptr ? "with --nats, each --topic needs --message"
-                                                                    : nullptr;
+    if (exposed->topic != nullptr && exposed->message == nullptr) {
+        return "with --nats, each --topic needs --message";
+    }
+    return nullptr;
 }
 
 trc_exit_t trc_command_ts(const trc_arguments_t *arguments)

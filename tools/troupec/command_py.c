@@ -16,7 +16,10 @@ static const char *command_py_folder(trp_arena_t *arena, const trc_arguments_t *
     }
 
     const char *slash = strrchr(path, '/');
-    return slash != nullptr ? trc_arena_text(arena, path, (size_t)(slash - path)) : ".";
+    if (slash == nullptr) {
+        return ".";
+    }
+    return trc_arena_text(arena, path, (size_t)(slash - path));
 }
 
 static void command_py_write(trc_session_t *session, const trc_contract_t *contract, const char *folder)
@@ -29,7 +32,10 @@ static void command_py_write(trc_session_t *session, const trc_contract_t *contr
     trc_out_init(&out);
     trc_generate_py(&(trc_generator_t){.session = session, .contract = contract, .out = &out}, is_in_package);
 
-    const char *reason = session->report.len == 0 ? trc_out_save(&out, path) : nullptr;
+    const char *reason = nullptr;
+    if (session->report.len == 0) {
+        reason = trc_out_save(&out, path);
+    }
     if (reason != nullptr) {
         trc_report_error(&session->report, (trc_place_t){}, "%s can't be written: %s", path, reason);
     }

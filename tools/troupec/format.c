@@ -53,7 +53,9 @@ static uint32_t format_lines_between(const format_t *format, uint32_t from, uint
 {
     uint32_t lines = 0;
     for (uint32_t i = format->source->tokens[from].end; i < format->source->tokens[to].begin; i++) {
-        lines += format->source->text[i] == '\n' ? 1 : 0;
+        if (format->source->text[i] == '\n') {
+            lines += 1;
+        }
     }
     return lines;
 }
@@ -71,7 +73,9 @@ static size_t format_width_of(const format_t *format, uint32_t from, uint32_t to
     for (uint32_t i = from; i <= to; i++) {
         const trc_token_t *token = &format->source->tokens[i];
         width += trc_source_width(format->source->text + token->begin, token->end - token->begin);
-        width += (format->flags[i] & FORMAT_SPACE) != 0 ? 1 : 0;
+        if ((format->flags[i] & FORMAT_SPACE) != 0) {
+            width += 1;
+        }
     }
     return width;
 }
@@ -103,12 +107,33 @@ static bool format_breaks(trc_token_kind_t before, trc_token_kind_t kind)
  * none. `depth` counts the braces around the token, its own included. */
 static uint8_t format_flags(trc_token_kind_t before, trc_token_kind_t kind, uint32_t depth)
 {
-    bool is_tight = depth > 1 || before == TRC_TOKEN_BRACE_OPEN;
-    if (format_clings(kind) || format_holds(before) || (kind == TRC_TOKEN_BRACE_CLOSE && is_tight) ||
-        (before == TRC_TOKEN_BRACE_OPEN && depth > 1)) {
+    const bool is_tight = depth > 1 || before == TRC_TOKEN_BRACE_OPEN;
+    const bool is_tight_close = kind == TRC_TOKEN_BRACE_CLOSE && is_tight;
+    const bool follows_map_open = before == TRC_TOKEN_BRACE_OPEN && depth > 1;
+    if (format_clings(kind) || format_holds(before)) {
         return 0;
     }
-    return FORMAT_SPACE | (format_breaks(before, kind) ? FORMAT_BREAK : 0);
+    if (is_tight_close || follows_map_open) {
+        return 0;
+    }
+
+    uint8_t flags = FORMAT_SPACE;
+    if (format_breaks(before, kind)) {
+        flags |= FORMAT_BREAK;
+    }
+    return flags;
+}
+
+/* The number of open braces after a token. */
+static uint32_t format_depth_after(trc_token_kind_t kind, uint32_t depth)
+{
+    if (kind == TRC_TOKEN_BRACE_OPEN) {
+        return depth + 1;
+    }
+    if (kind == TRC_TOKEN_BRACE_CLOSE) {
+        return depth - 1;
+    }
+    return depth;
 }
 
 static void format_look(format_t *format)
@@ -124,8 +149,7 @@ static void format_look(format_t *format)
         }
 
         format->flags[i] = format_flags(before, kind, depth);
-        depth += kind == TRC_TOKEN_BRACE_OPEN ? 1 : 0;
-        depth -= kind == TRC_TOKEN_BRACE_CLOSE ? 1 : 0;
+        depth = format_depth_after(kind, depth);
         before = kind;
     }
 }
@@ -134,7 +158,10 @@ static void format_look(format_t *format)
 
 static void format_begin_line(format_t *format, uint32_t indent)
 {
-    indent += format->is_inside ? FORMAT_INDENT : 0;
+    if (format->is_inside) {
+        indent += FORMAT_INDENT;
+    }
+
     trp_buf_clear(&format->line.buf);
     trc_out_format(&format->line, "%*s", (int)indent, "");
     format->is_fresh = true;
@@ -195,16 +222,17 @@ static void format_put_remark(format_t *format, uint32_t index)
 /* Whether the line must end before that token, for what can't be parted from it has no room. */
 static bool format_is_full(const format_t *format, uint32_t index, uint32_t end)
 {
-    uint32_t to = index;
     if (format->is_fresh || (format->flags[index] & FORMAT_BREAK) == 0) {
         return false;
     }
+
+    uint32_t to = index;
     while (to < end && (format->flags[to + 1] & FORMAT_BREAK) == 0 && !format_is_remark(format, to + 1)) {
         to += 1;
     }
-    return trc_source_width((const char *)format->line.buf.data, format->line.buf.size) +
-               format_width_of(format, index, to) >
-           TRC_LINE_SIZE_MAX;
+
+    const size_t width = trc_source_width((const char *)format->line.buf.data, format->line.buf.size);
+    return width + format_width_of(format, index, to) > TRC_LINE_SIZE_MAX;
 }
 
 static void format_put_statement(format_t *format, uint32_t end)
@@ -242,8 +270,7 @@ static uint32_t format_find_block_end(const format_t *format, uint32_t open)
     uint32_t close = open + 1;
     uint32_t depth = 1;
     for (;; close++) {
-        depth += format_kind(format, close) == TRC_TOKEN_BRACE_OPEN ? 1 : 0;
-        depth -= format_kind(format, close) == TRC_TOKEN_BRACE_CLOSE ? 1 : 0;
+        depth = format_depth_after(format_kind(format, close), depth);
         if (depth == 0 || format_is_remark(format, close)) {
             break;
         }
@@ -252,7 +279,10 @@ static uint32_t format_find_block_end(const format_t *format, uint32_t open)
     bool is_empty = depth == 0 && close == open + 1;
     bool is_short = depth == 0 && format_lines_between(format, open, close) == 0 &&
                     format_width_of(format, format->at, close) <= TRC_LINE_SIZE_MAX;
-    return is_empty || is_short ? close : open;
+    if (is_empty || is_short) {
+        return close;
+    }
+    return open;
 }
 
 /* The last token of the statement that begins here. */
@@ -285,7 +315,9 @@ static void format_step(format_t *format)
     trc_token_kind_t kind = format_kind(format, format->at);
     bool is_end = kind == TRC_TOKEN_BRACE_CLOSE;
     format->has_gap = format_wants_gap(format);
-    format->is_inside = format->is_inside && !is_end;
+    if (is_end) {
+        format->is_inside = false;
+    }
     format->is_first = false;
     format->is_after_end = is_end;
 
@@ -294,13 +326,21 @@ static void format_step(format_t *format)
     } else {
         format_put_statement(format, format_find_end(format));
         format->is_first = format_kind(format, format->at - 1) == TRC_TOKEN_BRACE_OPEN;
-        format->is_inside = format->is_inside || format->is_first;
+        if (format->is_first) {
+            format->is_inside = true;
+        }
     }
 
     if (format->at < format->source->tokens_len && format_is_behind(format, format->at)) {
         format_attach(format, format->at);
         format->at += 1;
     }
+}
+
+/* Whether a line's remark shares its column with that of the line before. */
+static bool format_continues_group(const format_line_t *line)
+{
+    return line != nullptr && line->remark != nullptr && !line->has_gap;
 }
 
 /* Neighbouring lines have their remarks in one column. Returns the line behind them. */
@@ -310,12 +350,17 @@ static const format_line_t *format_print_group(const format_line_t *line, trc_ou
     const format_line_t *end = line;
     do {
         size_t width = trc_source_width(end->text, strlen(end->text));
-        column = width > column ? width : column;
+        if (width > column) {
+            column = width;
+        }
         end = end->next;
-    } while (line->remark != nullptr && end != nullptr && end->remark != nullptr && !end->has_gap);
+    } while (line->remark != nullptr && format_continues_group(end));
+
     for (; line != end; line = line->next) {
         size_t width = trc_source_width(line->text, strlen(line->text));
-        trc_out_put(out, line->has_gap ? "\n" : "");
+        if (line->has_gap) {
+            trc_out_put(out, "\n");
+        }
         trc_out_put(out, line->text);
         if (line->remark != nullptr) {
             trc_out_format(out, "%*s%s", (int)(column - width) + 1, "", line->remark);

@@ -17,16 +17,17 @@
 /* A name that C++ cannot use gets an underscore, in which no name of a contract ends. */
 static const char *cpp_name(trc_generator_t *generator, const char *name, bool is_taken)
 {
-    is_taken = is_taken || trc_name_is_keyword(name) || trc_system_breaks_member(name);
-    return is_taken ? CPP_TEXT(generator, "%s_", name) : name;
+    if (is_taken || trc_name_is_keyword(name) || trc_system_breaks_member(name)) {
+        return CPP_TEXT(generator, "%s_", name);
+    }
+    return name;
 }
 
 static const char *cpp_namespace(trc_generator_t *generator, const trc_contract_t *contract)
 {
     const char *name = contract->name.text;
-    return cpp_name(generator, name,
-                    trc_system_breaks_namespace(name) || strcmp(name, "std") == 0 || strcmp(name, "main") == 0 ||
-                        strcmp(name, "troupe") == 0);
+    const bool is_reserved = strcmp(name, "std") == 0 || strcmp(name, "main") == 0 || strcmp(name, "troupe") == 0;
+    return cpp_name(generator, name, trc_system_breaks_namespace(name) || is_reserved);
 }
 
 /* "::bank::account" */
@@ -67,8 +68,13 @@ static const char *cpp_type(trc_generator_t *generator, const trc_type_t *type)
     if (type->form == TRC_FORM_MAP) {
         return CPP_TEXT(generator, "::std::map<%s, %s>", cpp_plain_type(generator, type->key), inner);
     }
-    const char *optional = type->inner->value == TROUPE_VALUE_MESSAGE ? "troupe::box" : "std::optional";
-    return CPP_TEXT(generator, "::%s<%s>", type->form == TRC_FORM_LIST ? "std::vector" : optional, inner);
+    if (type->form == TRC_FORM_LIST) {
+        return CPP_TEXT(generator, "::std::vector<%s>", inner);
+    }
+    if (type->inner->value == TROUPE_VALUE_MESSAGE) {
+        return CPP_TEXT(generator, "::troupe::box<%s>", inner);
+    }
+    return CPP_TEXT(generator, "::std::optional<%s>", inner);
 }
 
 /* ---- structs ----------------------------------------------------------------------------------- */
@@ -113,9 +119,16 @@ static void cpp_initializer(trc_generator_t *generator, const trc_member_t *fiel
 /* The other message of this contract that a field holds in any form, or NULL. */
 static trc_declaration_t *cpp_held(const trc_declaration_t *message, const trc_member_t *field)
 {
-    const trc_type_t *type = field->type->form == TRC_FORM_PLAIN ? field->type : field->type->inner;
-    trc_declaration_t *held = type->value == TROUPE_VALUE_MESSAGE ? type->path.target : nullptr;
-    return held != nullptr && held != message && held->contract == message->contract ? held : nullptr;
+    const trc_type_t *type = trc_type_plain(field->type);
+    if (type->value != TROUPE_VALUE_MESSAGE) {
+        return nullptr;
+    }
+
+    trc_declaration_t *held = type->path.target;
+    if (held == message || held->contract != message->contract) {
+        return nullptr;
+    }
+    return held;
 }
 
 /* A message after those that it holds by value. The recursion is bounded by TRC_NESTING_MAX. */
@@ -160,9 +173,11 @@ static void cpp_service(trc_generator_t *generator, const trc_declaration_t *ser
     for (const trc_member_t *at = service->members; at != nullptr; at = at->next) {
         const trc_path_t *input = at->method->input;
         trc_c_comment(generator->out, 4, at->doc, nullptr);
-        trc_out_format(generator->out, "    struct %s {%s};\n", cpp_method_name(generator, service, at),
-                       input != nullptr ? CPP_TEXT(generator, " %s request; ", cpp_path(generator, input->target))
-                                        : "");
+        trc_out_format(generator->out, "    struct %s {", cpp_method_name(generator, service, at));
+        if (input != nullptr) {
+            trc_out_format(generator->out, " %s request; ", cpp_path(generator, input->target));
+        }
+        trc_out_put(generator->out, "};\n");
     }
 
     trc_out_put(generator->out, "};\n");
@@ -203,6 +218,7 @@ static void cpp_message_traits(trc_generator_t *generator, const trc_declaration
 {
     trc_out_t *out = generator->out;
     const char *c_name = trc_c_name(&generator->session->arena, message);
+    const char *parameters = message->members != nullptr ? "auto &convert, auto &m, auto &c" : "auto &...";
     trc_out_format(out,
                    "\ntemplate <> struct message_of<%s> {\n"
                    "    using c_type = ::%s_t;\n"
@@ -210,7 +226,8 @@ static void cpp_message_traits(trc_generator_t *generator, const trc_declaration
                    "    static constexpr auto layout = &::%s_layout;\n"
                    "    static void fields(%s)\n    {\n",
                    cpp_path(generator, message), c_name, message->contract->name.text, message->name.text, c_name,
-                   message->members != nullptr ? "auto &convert, auto &m, auto &c" : "auto &...");
+                   parameters);
+
     for (const trc_member_t *field = message->members; field != nullptr; field = field->next) {
         const trc_type_t *type = field->type;
         const char *name = field->name.text;
@@ -237,17 +254,29 @@ static void cpp_method_traits(trc_generator_t *generator, const trc_declaration_
 {
     const trc_method_t *method = member->method;
     const char *path = cpp_path(generator, service);
-    const char *form = method->is_oneway ? "TROUPE_METHOD_ONEWAY" : method->is_stream ? "TROUPE_METHOD_STREAM" : "0";
+    const char *form = "0";
+    if (method->is_oneway) {
+        form = "TROUPE_METHOD_ONEWAY";
+    } else if (method->is_stream) {
+        form = "TROUPE_METHOD_STREAM";
+    }
+
+    const char *reply = "void";
+    if (method->output != nullptr) {
+        reply = cpp_path(generator, method->output->target);
+    }
+
     trc_out_format(generator->out,
                    "\ntemplate <> struct method_of<%s::%s> {\n"
                    "    static constexpr uint32_t index = %zu, form = %s;\n"
                    "    using service = %s;\n"
                    "    using reply = %s;\n"
                    "    using errors = list<",
-                   path, cpp_method_name(generator, service, member), index, form, path,
-                   method->output != nullptr ? cpp_path(generator, method->output->target) : "void");
+                   path, cpp_method_name(generator, service, member), index, form, path, reply);
+
     for (const trc_raised_t *at = method->raised; at != nullptr; at = at->next) {
-        trc_out_format(generator->out, "%s%s", cpp_path(generator, at->path.target), at->next != nullptr ? ", " : "");
+        const char *comma = at->next != nullptr ? ", " : "";
+        trc_out_format(generator->out, "%s%s", cpp_path(generator, at->path.target), comma);
     }
 
     trc_out_put(generator->out, ">;\n};\n");
@@ -267,7 +296,8 @@ static void cpp_service_traits(trc_generator_t *generator, const trc_declaration
                    "    using methods = list<",
                    path, trc_c_name(arena, service));
     for (size_t i = 0; i < len; i++) {
-        trc_out_format(generator->out, "%s\n        %s::%s", i > 0 ? "," : "", path,
+        const char *comma = i > 0 ? "," : "";
+        trc_out_format(generator->out, "%s\n        %s::%s", comma, path,
                        cpp_method_name(generator, service, methods[i]));
     }
     trc_out_put(generator->out, ">;\n};\n");

@@ -97,7 +97,10 @@ static void header_includes(trc_generator_t *generator)
     }
 
     trc_out_put(generator->out, "#include <troupe/typed.h>\n");
-    trc_out_put(generator->out, contract->imports != nullptr ? "\n" : "");
+
+    if (contract->imports != nullptr) {
+        trc_out_put(generator->out, "\n");
+    }
     for (const trc_import_t *import = contract->imports; import != nullptr; import = import->next) {
         trc_out_format(generator->out, "#include \"%s.h\"\n", import->path);
     }
@@ -111,7 +114,10 @@ void trc_generate_header(trc_session_t *session, const trc_contract_t *contract,
     trc_generate_begin(&generator);
     trc_out_put(out, "\n");
     trc_c_comment(out, 0, contract->doc, nullptr);
-    trc_out_format(out, "%s#ifndef %s\n#define %s\n\n", contract->doc != nullptr ? "\n" : "", guard, guard);
+    if (contract->doc != nullptr) {
+        trc_out_put(out, "\n");
+    }
+    trc_out_format(out, "#ifndef %s\n#define %s\n\n", guard, guard);
     header_includes(&generator);
 
     trc_out_put(out, "\nTROUPE_BEGIN_DECLS\n");

@@ -55,7 +55,13 @@ static const char *message_note(trc_generator_t *generator, const trc_type_t *ty
     if (plain->limit.value == 0) {
         return nullptr;
     }
-    const char *what = plain->form == TRC_FORM_LIST ? "elements" : plain->form == TRC_FORM_MAP ? "entries" : "bytes";
+
+    const char *what = "bytes";
+    if (plain->form == TRC_FORM_LIST) {
+        what = "elements";
+    } else if (plain->form == TRC_FORM_MAP) {
+        what = "entries";
+    }
     return trc_arena_format(arena, "At most %u %s.", plain->limit.value, what);
 }
 
@@ -105,7 +111,9 @@ static const char *message_blank(trc_generator_t *generator, const trc_type_t *t
 static const char *message_float(trp_arena_t *arena, const trc_constant_t *preset, bool is_short)
 {
     bool is_whole = strpbrk(preset->text, ".eE") == nullptr;
-    return trc_arena_format(arena, "%s%s%s", preset->text, is_whole ? ".0" : "", is_short ? "f" : "");
+    const char *fraction = is_whole ? ".0" : "";
+    const char *suffix = is_short ? "f" : "";
+    return trc_arena_format(arena, "%s%s%s", preset->text, fraction, suffix);
 }
 
 static const char *message_text(trp_arena_t *arena, const trc_constant_t *preset)
@@ -143,7 +151,10 @@ const char *trc_generate_preset(trc_generator_t *generator, const trc_member_t *
     }
 
     /* The lowest number has no literal in C. */
-    return preset->i == INT64_MIN ? "INT64_MIN" : trc_arena_format(arena, "%lld", (long long)preset->i);
+    if (preset->i == INT64_MIN) {
+        return "INT64_MIN";
+    }
+    return trc_arena_format(arena, "%lld", (long long)preset->i);
 }
 
 /* The initializers of a field's members, two at most. Returns how many. */
@@ -151,15 +162,24 @@ static size_t message_values(trc_generator_t *generator, const trc_member_t *fie
 {
     const trc_type_t *type = field->type;
     if (type->form == TRC_FORM_PLAIN) {
-        ret_values[0] =
-            field->preset != nullptr ? trc_generate_preset(generator, field) : message_blank(generator, type);
+        if (field->preset != nullptr) {
+            ret_values[0] = trc_generate_preset(generator, field);
+        } else {
+            ret_values[0] = message_blank(generator, type);
+        }
         return 1;
     }
+
+    if (type->form == TRC_FORM_OPTIONAL && type->inner->value == TROUPE_VALUE_MESSAGE) {
+        ret_values[0] = "0";
+        ret_values[1] = nullptr;
+        return 1;
+    }
+
     if (type->form == TRC_FORM_OPTIONAL) {
-        bool is_message = type->inner->value == TROUPE_VALUE_MESSAGE;
-        ret_values[0] = is_message ? "0" : "false";
-        ret_values[1] = is_message ? nullptr : message_blank(generator, type->inner);
-        return is_message ? 1 : 2;
+        ret_values[0] = "false";
+        ret_values[1] = message_blank(generator, type->inner);
+        return 2;
     }
 
     ret_values[0] = "0";
@@ -170,9 +190,14 @@ static size_t message_values(trc_generator_t *generator, const trc_member_t *fie
 /* One line of a macro, with its backslash where all of them stand. */
 static void message_macro_line(trc_out_t *out, const char *text, size_t size)
 {
-    size_t width = trc_source_width(text, size);
+    const size_t width = trc_source_width(text, size);
+    size_t gap = 1;
+    if (width < MESSAGE_MACRO_WIDTH) {
+        gap = MESSAGE_MACRO_WIDTH + 1 - width;
+    }
+
     trc_out_put_bytes(out, text, size);
-    trc_out_format(out, "%*s\\\n", (int)(width < MESSAGE_MACRO_WIDTH ? MESSAGE_MACRO_WIDTH + 1 - width : 1), "");
+    trc_out_format(out, "%*s\\\n", (int)gap, "");
 }
 
 /* As many values on each line as there is room for. */
@@ -184,7 +209,8 @@ static void message_macro_values(trc_out_t *out, const char *const *values, size
 
     for (size_t i = 0; i < len; i++) {
         const char *text = (const char *)line.buf.data;
-        size_t width = trc_source_width(values[i], strlen(values[i])) + (i + 1 < len ? 1 : 0);
+        const char *comma = i + 1 < len ? "," : "";
+        size_t width = trc_source_width(values[i], strlen(values[i])) + strlen(comma);
         if (i > 0 && trc_source_width(text, line.buf.size) + 1 + width > MESSAGE_MACRO_WIDTH) {
             message_macro_line(out, text, line.buf.size);
             trp_buf_clear(&line.buf);
@@ -192,7 +218,8 @@ static void message_macro_values(trc_out_t *out, const char *const *values, size
         } else if (i > 0) {
             trc_out_put(&line, " ");
         }
-        trc_out_format(&line, "%s%s", values[i], i + 1 < len ? "," : "");
+
+        trc_out_format(&line, "%s%s", values[i], comma);
     }
 
     message_macro_line(out, (const char *)line.buf.data, line.buf.size);
@@ -209,10 +236,14 @@ static void message_init(trc_generator_t *generator, const trc_declaration_t *me
     for (const trc_member_t *field = message->members; field != nullptr; field = field->next) {
         len += message_values(generator, field, values + len);
     }
+    if (len == 0) {
+        len = 1; /* For the member `unused`. */
+    }
+
     const char *head = trc_arena_format(arena, "#define %s_INIT", trc_c_upper(arena, trc_c_name(arena, message)));
     message_macro_line(out, head, strlen(head));
     message_macro_line(out, "    {", 5);
-    message_macro_values(out, values, len > 0 ? len : 1);
+    message_macro_values(out, values, len);
     trc_out_put(out, "    }\n");
 }
 

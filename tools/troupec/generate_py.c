@@ -64,7 +64,10 @@ static const char *py_class_name(trc_generator_t *generator, const trc_declarati
 /* Within its class, a field such as `bytes` hides the built-in type of that name. */
 static const char *py_builtin(trc_generator_t *generator, const trc_declaration_t *message, const char *name)
 {
-    return trc_declaration_find(message, name) != nullptr ? PY_TEXT(generator, "_builtins.%s", name) : name;
+    if (trc_declaration_find(message, name) == nullptr) {
+        return name;
+    }
+    return PY_TEXT(generator, "_builtins.%s", name);
 }
 
 /* ---- literals ---------------------------------------------------------------------------------- */
@@ -155,7 +158,7 @@ static const char *py_field_type(trc_generator_t *generator, const trc_declarati
                                  const trc_member_t *field)
 {
     const trc_type_t *type = field->type;
-    const char *value = py_plain_type(generator, message, type->form == TRC_FORM_PLAIN ? type : type->inner);
+    const char *value = py_plain_type(generator, message, trc_type_plain(type));
 
     if (type->form == TRC_FORM_OPTIONAL) {
         return PY_TEXT(generator, "%s | None = None", value);
@@ -174,7 +177,10 @@ static const char *py_field_type(trc_generator_t *generator, const trc_declarati
     }
 
     /* Every class has the method `mro`, which a dataclass would take for the field's default. */
-    return strcmp(field->name.text, "mro") == 0 ? PY_TEXT(generator, "%s = _dataclasses.field()", value) : value;
+    if (strcmp(field->name.text, "mro") == 0) {
+        return PY_TEXT(generator, "%s = _dataclasses.field()", value);
+    }
+    return value;
 }
 
 /* Fields are given by name, because their order in a contract may change. Slots refuse a misspelt attribute. */
@@ -201,7 +207,8 @@ static void py_enum(trc_generator_t *generator, const trc_declaration_t *choices
     trc_out_format(generator->out, "\n\n%s", head);
 
     for (const trc_member_t *value = choices->members; value != nullptr; value = value->next) {
-        const char *item = PY_TEXT(generator, "\"%s\"%s", value->name.text, value->next != nullptr ? "," : "]");
+        const char *after = value->next != nullptr ? "," : "]";
+        const char *item = PY_TEXT(generator, "\"%s\"%s", value->name.text, after);
         if (value != choices->members && column + 1 + strlen(item) > py_line_size_max) {
             column = strlen(head);
             trc_out_format(generator->out, "\n%*s", (int)column, "");
@@ -233,9 +240,11 @@ static void py_begin(trc_generator_t *generator, bool is_in_package)
                                 "import dataclasses as _dataclasses\n"
                                 "import typing as _typing\n\n"
                                 "import troupe as _troupe\n");
+
+    const char *from = is_in_package ? "from . " : "";
     for (const trc_import_t *import = contract->imports; import != nullptr; import = import->next) {
         const char *module = trc_generate_py_module(&generator->session->arena, import->contract);
-        trc_out_format(generator->out, "%simport %s as _%s\n", is_in_package ? "from . " : "", module, module);
+        trc_out_format(generator->out, "%simport %s as _%s\n", from, module, module);
     }
 }
 

@@ -50,11 +50,14 @@ static const char *servant_flags(trp_arena_t *arena, const trc_method_t *method)
     if (method->is_stream) {
         flags = "TROUPE_METHOD_STREAM";
     }
-    if (method->is_idempotent) {
-        flags = flags != nullptr ? trc_arena_format(arena, "%s | TROUPE_METHOD_IDEMPOTENT", flags)
-                                 : "TROUPE_METHOD_IDEMPOTENT";
+
+    if (!method->is_idempotent) {
+        return flags;
     }
-    return flags;
+    if (flags == nullptr) {
+        return "TROUPE_METHOD_IDEMPOTENT";
+    }
+    return trc_arena_format(arena, "%s | TROUPE_METHOD_IDEMPOTENT", flags);
 }
 
 static void servant_layout(trc_generator_t *generator, const char *name, const trc_path_t *path)
@@ -171,11 +174,14 @@ static void servant_function(trc_generator_t *generator, const char *name, const
     trc_c_function(out, &signature);
 
     trc_out_format(out, "{\n    const %s_methods_t *methods = troupe_call_methods(call);\n", name);
-    trc_out_put(out, has_input ? "" : "    (void)request;\n");
+    if (!has_input) {
+        trc_out_put(out, "    (void)request;\n");
+    }
     trc_out_format(out, "    if (methods->%s == NULL) {\n        return TROUPE_EMETHOD;\n    }\n", member);
 
     /* The parentheses keep a macro with parameters, such as `major`, from expanding. */
-    trc_out_format(out, "    return (methods->%s)(self, state, call%s);\n}\n", member, has_input ? ", request" : "");
+    const char *request = has_input ? ", request" : "";
+    trc_out_format(out, "    return (methods->%s)(self, state, call%s);\n}\n", member, request);
 }
 
 /* All of them, in the order of the service's table. */

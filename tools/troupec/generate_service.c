@@ -126,11 +126,13 @@ static void service_call(trc_generator_t *generator, const service_call_t *call,
     for (size_t i = 0; i < last->len; i++) {
         service_add(&parameters, last->items[i]);
     }
+
+    const char *request = has_input ? "request" : "NULL";
     const char *body = trc_arena_format(arena,
                                         "    troupe_request_t call = {proxy, NULL, %s, options};\n"
                                         "    call.method = &%s_service.methods[%zu];\n"
                                         "    return %s;\n",
-                                        has_input ? "request" : "NULL", call->service, call->index, end);
+                                        request, call->service, call->index, end);
     service_function(generator, "troupe_err_t ", trc_arena_format(arena, "%s%s", call->name, suffix), &parameters,
                      body);
 }
@@ -183,10 +185,14 @@ static void service_reply(trc_generator_t *generator, const service_call_t *call
 /* "Raises no_funds, closed." */
 static const char *service_note(trp_arena_t *arena, const trc_method_t *method)
 {
-    const char *note = nullptr;
+    if (method->raised == nullptr) {
+        return nullptr;
+    }
+
+    const char *note = "Raises ";
     for (const trc_raised_t *raised = method->raised; raised != nullptr; raised = raised->next) {
-        note = trc_arena_format(arena, "%s%s%s", note != nullptr ? note : "Raises ", raised->path.target->name.text,
-                                raised->next != nullptr ? ", " : ".");
+        const char *after = raised->next != nullptr ? ", " : ".";
+        note = trc_arena_format(arena, "%s%s%s", note, raised->path.target->name.text, after);
     }
     return note;
 }

@@ -68,8 +68,11 @@ void trc_generate_macro_guards(trc_generator_t *generator, bool is_hiding)
 {
     const trc_declaration_t *at = generator->contract->declarations;
     for (; at != nullptr; at = at->next) {
-        const trc_member_t *member = at->kind != TRC_ENUM ? at->members : nullptr;
-        for (; member != nullptr; member = member->next) {
+        if (at->kind == TRC_ENUM) {
+            continue;
+        }
+
+        for (const trc_member_t *member = at->members; member != nullptr; member = member->next) {
             const char *name = member->name.text;
             if (!trc_system_breaks_member(name)) {
                 continue;
@@ -115,15 +118,23 @@ static void source_enum(trc_generator_t *generator, const trc_declaration_t *cho
 
 /* ---- fields ------------------------------------------------------------------------------------ */
 
+/* The end of the name of the type's TROUPE_VALUE_ constant. */
+static const char *source_value_name(trp_arena_t *arena, const trc_type_t *type)
+{
+    if (type->value == TROUPE_VALUE_ENUM) {
+        return "ENUM";
+    }
+    if (type->value == TROUPE_VALUE_MESSAGE) {
+        return "MESSAGE";
+    }
+    return trc_c_upper(arena, type->path.name.text);
+}
+
 /* The members of a troupe_layout_type_t; `prefix` is "type." within a field. */
 static void source_type(trc_generator_t *generator, size_t indent, const char *prefix, const trc_type_t *type)
 {
     trp_arena_t *arena = &generator->session->arena;
-    const char *value =
-        trc_arena_format(arena, "TROUPE_VALUE_%s",
-                         type->value == TROUPE_VALUE_ENUM      ? "ENUM"
-                         : type->value == TROUPE_VALUE_MESSAGE ? "MESSAGE"
-                                                               : trc_c_upper(arena, type->path.name.text));
+    const char *value = trc_arena_format(arena, "TROUPE_VALUE_%s", source_value_name(arena, type));
     trc_generate_entry(generator, indent, trc_arena_format(arena, "%svalue", prefix), value);
 
     if (type->limit.value != 0) {
@@ -132,9 +143,10 @@ static void source_type(trc_generator_t *generator, size_t indent, const char *p
 
     if (type->path.target != nullptr) {
         bool is_enum = type->value == TROUPE_VALUE_ENUM;
-        trc_generate_entry(
-            generator, indent, trc_arena_format(arena, "%s%s", prefix, is_enum ? "choices" : "message"),
-            trc_arena_format(arena, "&%s_%s", trc_c_name(arena, type->path.target), is_enum ? "choices" : "layout"));
+        const char *member = is_enum ? "choices" : "message";
+        const char *table = is_enum ? "choices" : "layout";
+        trc_generate_entry(generator, indent, trc_arena_format(arena, "%s%s", prefix, member),
+                           trc_arena_format(arena, "&%s_%s", trc_c_name(arena, type->path.target), table));
     }
 }
 
@@ -169,7 +181,8 @@ static void source_field(trc_generator_t *generator, const char *name, const trc
     static const char *const forms[] = {"PLAIN", "OPTIONAL", "LIST", "MAP"};
     trp_arena_t *arena = &generator->session->arena;
     const trc_type_t *type = field->type;
-    const trc_type_t *plain = type->inner != nullptr ? type->inner : type;
+    const trc_type_t *plain = trc_type_plain(type);
+
     trc_out_put(generator->out, "    {\n");
     source_number(generator, 8, "number", field->number.value);
     trc_generate_entry(generator, 8, "name", trc_arena_format(arena, "\"%s\"", field->name.text));
@@ -225,9 +238,11 @@ static void source_message(trc_generator_t *generator, trc_declaration_t *messag
     source_keys(generator, name, message);
     source_fields(generator, name, message);
     trc_generate_reserved(generator, message);
-    bool is_long = 3 * strlen(name) + 32 > SOURCE_WIDTH;
-    trc_out_format(out, "static const %s_t %s_defaults =%s%s_INIT;\n", name, name, is_long ? "\n    " : " ",
-                   trc_c_upper(arena, name));
+
+    const bool is_long = 3 * strlen(name) + 32 > SOURCE_WIDTH;
+    const char *gap = is_long ? "\n    " : " ";
+    trc_out_format(out, "static const %s_t %s_defaults =%s%s_INIT;\n", name, name, gap, trc_c_upper(arena, name));
+
     trc_out_format(out, "const troupe_layout_t %s_layout = {\n    .name = \"%s.%s\",\n", name,
                    message->contract->name.text, message->name.text);
 

@@ -77,7 +77,8 @@ static void json_field(trp_json_t *json, const trc_member_t *field)
         json_plain(json, type->key);
         trp_json_object_end(json);
     }
-    json_plain(json, type->inner != nullptr ? type->inner : type);
+
+    json_plain(json, trc_type_plain(type));
     if (type->inner != nullptr) {
         json_number(json, "len_max", type->limit.value);
     }

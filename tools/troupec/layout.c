@@ -38,12 +38,13 @@ static const uint16_t *layout_reserved(trp_arena_t *arena, const trc_declaration
 static void layout_fill_enum(trp_arena_t *arena, const trc_declaration_t *declaration)
 {
     size_t len = 0;
-    troupe_layout_enum_t *choices = declaration->choices;
     const trc_member_t **sorted = trc_members_sorted(arena, declaration->members, &len);
     troupe_layout_choice_t *items = trc_arena_take(arena, (len + 1) * sizeof(*items));
     for (size_t i = 0; i < len; i++) {
         items[i] = (troupe_layout_choice_t){.number = sorted[i]->number.value, .name = sorted[i]->name.text};
     }
+
+    troupe_layout_enum_t *choices = declaration->choices;
     choices->name = layout_name(arena, declaration);
     choices->choices = items;
     choices->choice_len = (uint32_t)len;
@@ -55,13 +56,13 @@ static void layout_fill_enum(trp_arena_t *arena, const trc_declaration_t *declar
 
 static troupe_layout_type_t layout_type(const trc_type_t *type)
 {
-    const trc_declaration_t *target = type->path.target;
-    return (troupe_layout_type_t){
-        .value = type->value,
-        .size_max = type->limit.value,
-        .message = type->value == TROUPE_VALUE_MESSAGE ? target->layout : nullptr,
-        .choices = type->value == TROUPE_VALUE_ENUM ? target->choices : nullptr,
-    };
+    troupe_layout_type_t made = {.value = type->value, .size_max = type->limit.value};
+    if (type->value == TROUPE_VALUE_MESSAGE) {
+        made.message = type->path.target->layout;
+    } else if (type->value == TROUPE_VALUE_ENUM) {
+        made.choices = type->path.target->choices;
+    }
+    return made;
 }
 
 static uint32_t layout_size_of(const trc_type_t *type)
@@ -69,7 +70,10 @@ static uint32_t layout_size_of(const trc_type_t *type)
     if (type->value == TROUPE_VALUE_MESSAGE) {
         return type->path.target->layout->size;
     }
-    return type->value == TROUPE_VALUE_ENUM ? (uint32_t)sizeof(int) : trc_builtin_find(type->path.name.text)->c_size;
+    if (type->value == TROUPE_VALUE_ENUM) {
+        return (uint32_t)sizeof(int);
+    }
+    return trc_builtin_find(type->path.name.text)->c_size;
 }
 
 /* Room for a member at the end of the struct. Returns its offset. */
@@ -84,7 +88,7 @@ static void layout_fill_field(trp_arena_t *arena, troupe_layout_t *message, cons
                               troupe_layout_field_t *field)
 {
     const trc_type_t *type = member->type;
-    const trc_type_t *plain = type->inner != nullptr ? type->inner : type;
+    const trc_type_t *plain = trc_type_plain(type);
     bool is_many = type->form == TRC_FORM_LIST || type->form == TRC_FORM_MAP;
     bool is_pointer = is_many || (type->inner != nullptr && plain->value == TROUPE_VALUE_MESSAGE);
 
@@ -93,10 +97,18 @@ static void layout_fill_field(trp_arena_t *arena, troupe_layout_t *message, cons
     field->form = (uint8_t)((int)type->form + TROUPE_FORM_PLAIN);
     field->type = layout_type(plain);
     field->has_default = member->preset != nullptr;
-    field->offset = layout_take(message, is_pointer ? (uint32_t)sizeof(void *) : layout_size_of(plain));
-    if (is_many || !is_pointer) {
-        field->side_offset = type->inner != nullptr ? layout_take(message, sizeof(uint32_t)) : 0;
+
+    if (is_pointer) {
+        field->offset = layout_take(message, sizeof(void *));
+    } else {
+        field->offset = layout_take(message, layout_size_of(plain));
     }
+
+    /* The member `x_len` of a list or a map, or `has_x` of an optional value. */
+    if (is_many || (type->inner != nullptr && !is_pointer)) {
+        field->side_offset = layout_take(message, sizeof(uint32_t));
+    }
+
     if (is_many) {
         field->len_max = type->limit.value;
         field->element_size = LAYOUT_ALIGN;
@@ -166,10 +178,11 @@ static void layout_fill_defaults(trp_arena_t *arena, troupe_layout_t *message, c
 static void layout_fill_message(trp_arena_t *arena, const trc_declaration_t *declaration)
 {
     troupe_layout_t *message = declaration->layout;
-    size_t len = 0;
     if (message->defaults != nullptr) {
         return;
     }
+
+    size_t len = 0;
     const trc_member_t **members = trc_members_sorted(arena, declaration->members, &len);
     troupe_layout_field_t *fields = trc_arena_take(arena, (len + 1) * sizeof(*fields));
     for (size_t i = 0; i < len; i++) {
@@ -179,10 +192,13 @@ static void layout_fill_message(trp_arena_t *arena, const trc_declaration_t *dec
         }
         layout_fill_field(arena, message, members[i], &fields[i]);
     }
+    if (len == 0) {
+        message->size += LAYOUT_ALIGN; /* C has no empty structs. */
+    }
+
     message->name = layout_name(arena, declaration);
     message->fields = fields;
     message->field_len = (uint32_t)len;
-    message->size += len == 0 ? LAYOUT_ALIGN : 0;
     message->size_max = trc_declaration_limit(declaration);
     message->error_number = declaration->number.value;
     message->revision = declaration->contract->revision;
@@ -217,12 +233,26 @@ static void layout_fill_method(trp_arena_t *arena, const trc_member_t *member, t
     const trc_method_t *from = member->method;
     method->name = member->name.text;
     method->number = (uint16_t)member->number.value;
-    method->request = from->input != nullptr ? from->input->target->layout : nullptr;
-    method->reply = from->output != nullptr ? from->output->target->layout : nullptr;
     method->deadline_ms = from->deadline_ms.value;
     method->permission = from->permit.text;
-    method->flags = (from->is_oneway ? TROUPE_METHOD_ONEWAY : 0) |
-                    (from->is_idempotent ? TROUPE_METHOD_IDEMPOTENT : 0) | (from->is_stream ? TROUPE_METHOD_STREAM : 0);
+
+    if (from->input != nullptr) {
+        method->request = from->input->target->layout;
+    }
+    if (from->output != nullptr) {
+        method->reply = from->output->target->layout;
+    }
+
+    if (from->is_oneway) {
+        method->flags |= TROUPE_METHOD_ONEWAY;
+    }
+    if (from->is_idempotent) {
+        method->flags |= TROUPE_METHOD_IDEMPOTENT;
+    }
+    if (from->is_stream) {
+        method->flags |= TROUPE_METHOD_STREAM;
+    }
+
     layout_fill_errors(arena, from, method);
 }
 
@@ -312,7 +342,6 @@ const troupe_contract_t *trc_layout_make(trc_session_t *session, const trc_contr
 static trc_description_t layout_describe(trc_session_t *session, trp_arena_t *arena, const trc_declaration_t *about,
                                          const troupe_contract_t *contract)
 {
-    trc_description_t description = {0};
     size_t size = 0;
     troupe_err_t err = troupe_contract_describe(contract, nullptr, 0, &size);
     uint8_t *data = trc_arena_take(arena, size + 1);
@@ -323,12 +352,9 @@ static trc_description_t layout_describe(trc_session_t *session, trp_arena_t *ar
     if (err != TROUPE_OK) {
         trc_report_error(&session->report, about->name.place, "`%s` can't be described: %s", about->name.text,
                          troupe_err_text(err));
-        return description;
+        return (trc_description_t){};
     }
-    description.data = data;
-    description.size = size;
-    description.hash = troupe_description_hash(data, size);
-    return description;
+    return (trc_description_t){.data = data, .size = size, .hash = troupe_description_hash(data, size)};
 }
 
 /* Links all messages that this one leads to by `next_reached`. Returns their number. */
@@ -341,7 +367,7 @@ static uint32_t layout_reach(trc_declaration_t *message)
 
     for (const trc_declaration_t *at = message; at != nullptr; at = at->next_reached, len++) {
         for (const trc_member_t *field = at->members; field != nullptr; field = field->next) {
-            const trc_type_t *type = field->type->inner != nullptr ? field->type->inner : field->type;
+            const trc_type_t *type = trc_type_plain(field->type);
             trc_declaration_t *target = type->path.target;
             if (type->value == TROUPE_VALUE_MESSAGE && target->reached_from != message) {
                 target->reached_from = message;
@@ -370,10 +396,16 @@ uint64_t trc_layout_hash(trc_session_t *session, trc_declaration_t *message)
     while (same != nullptr && same->reach != reach) {
         same = same->next_reached;
     }
-    trp_arena_t scratch = TRP_ARENA_INIT;
-    message->hash = same != nullptr ? same->hash : layout_describe(session, &scratch, message, &contract).hash;
+
+    if (same != nullptr) {
+        message->hash = same->hash;
+    } else {
+        trp_arena_t scratch = TRP_ARENA_INIT;
+        message->hash = layout_describe(session, &scratch, message, &contract).hash;
+        trp_arena_fini(&scratch);
+    }
+
     message->reach = reach;
-    trp_arena_fini(&scratch);
     return message->hash;
 }
 

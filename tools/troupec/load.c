@@ -44,7 +44,11 @@ static bool load_is_text(trc_session_t *session, const trc_source_t *source)
     uint32_t line = 0;
     while (line < source->size) {
         const char *end = memchr(source->text + line, '\n', source->size - line);
-        uint32_t next = end != nullptr ? (uint32_t)(end - source->text) + 1 : source->size;
+        uint32_t next = source->size;
+        if (end != nullptr) {
+            next = (uint32_t)(end - source->text) + 1;
+        }
+
         if (!trp_text_is_utf8(source->text + line, next - line) ||
             memchr(source->text + line, '\0', next - line) != nullptr) {
             trc_report_error(&session->report, (trc_place_t){.source = source, .begin = line, .end = line},
@@ -76,7 +80,7 @@ trc_source_t *trc_load_source(trc_session_t *session, const char *path)
     const char *reason = nullptr;
     trc_source_t *source = trc_source_read(&session->arena, path, &reason);
     if (source == nullptr) {
-        trc_report_error(&session->report, (trc_place_t){0}, "%s can't be read: %s", path, reason);
+        trc_report_error(&session->report, (trc_place_t){}, "%s can't be read: %s", path, reason);
         return nullptr;
     }
 
@@ -90,9 +94,11 @@ trc_source_t *trc_load_source(trc_session_t *session, const char *path)
 static const char *load_look_in(trc_session_t *session, const char *folder, int folder_size, const char *path,
                                 const char **ret_identity)
 {
-    char real[PATH_MAX];
-    const char *between = folder_size > 0 && folder[folder_size - 1] != '/' ? "/" : "";
+    const bool needs_slash = folder_size > 0 && folder[folder_size - 1] != '/';
+    const char *between = needs_slash ? "/" : "";
     const char *full = trc_arena_format(&session->arena, "%.*s%s%s", folder_size, folder, between, path);
+
+    char real[PATH_MAX];
     if (realpath(full, real) == nullptr) {
         return nullptr;
     }
@@ -106,7 +112,11 @@ static const char *load_look(trc_session_t *session, const trc_contract_t *from,
                              const char **ret_identity)
 {
     const char *slash = strrchr(from->source->path, '/');
-    int size = slash != nullptr ? (int)(slash - from->source->path) + 1 : 0;
+    int size = 0;
+    if (slash != nullptr) {
+        size = (int)(slash - from->source->path) + 1;
+    }
+
     const char *found = load_look_in(session, from->source->path, size, path, ret_identity);
     for (size_t i = 0; i < session->folders_len && found == nullptr; i++) {
         const char *folder = session->folders[i];
@@ -162,14 +172,17 @@ static bool load_may_import(trc_session_t *session, const trc_import_t *import)
     return true;
 }
 
-static bool load_finish(trc_session_t *session, trc_contract_t *contract);
+static trc_contract_t *load_finish(trc_session_t *session, trc_contract_t *contract);
 
 /* Reads what is imported for the first time. */
 static trc_contract_t *load_import_file(trc_session_t *session, const trc_import_t *import, trc_contract_t *from,
                                         const char *path, const char *identity)
 {
     const char *reason = "there is no such file";
-    trc_source_t *source = path != nullptr ? trc_source_read(&session->arena, path, &reason) : nullptr;
+    trc_source_t *source = nullptr;
+    if (path != nullptr) {
+        source = trc_source_read(&session->arena, path, &reason);
+    }
     if (source == nullptr) {
         trc_report_error(&session->report, import->place, "this can't be imported: %s", reason);
         return nullptr;
@@ -178,17 +191,22 @@ static trc_contract_t *load_import_file(trc_session_t *session, const trc_import
     trc_contract_t *contract = load_parse(session, source);
     contract->identity = identity;
     contract->importer = from;
-    return load_finish(session, contract) ? contract : nullptr;
+    return load_finish(session, contract);
 }
 
 static void load_import(trc_session_t *session, trc_import_t *import, trc_contract_t *from)
 {
-    const char *identity = nullptr;
     if (!load_may_import(session, import)) {
         return;
     }
+
+    const char *identity = nullptr;
     const char *path = load_look(session, from, import->path, &identity);
-    trc_contract_t *known = path != nullptr ? load_find_loaded(session, identity) : nullptr;
+    trc_contract_t *known = nullptr;
+    if (path != nullptr) {
+        known = load_find_loaded(session, identity);
+    }
+
     if (known == nullptr) {
         import->contract = load_import_file(session, import, from, path, identity);
     } else if (known->is_loading) {
@@ -200,9 +218,9 @@ static void load_import(trc_session_t *session, trc_import_t *import, trc_contra
 
 /* ---- the whole --------------------------------------------------------------------------------- */
 
-/* Takes a parsed contract into the session, with all that it imports, and checks it. The recursion is as deep
- * as files import one another: TRC_FILES_MAX. */
-static bool load_finish(trc_session_t *session, trc_contract_t *contract)
+/* Takes a parsed contract into the session, with all that it imports, and checks it. Returns it, or NULL if something is
+ * wrong. The recursion is as deep as files import one another: TRC_FILES_MAX. */
+static trc_contract_t *load_finish(trc_session_t *session, trc_contract_t *contract)
 {
     contract->next = session->contracts;
     session->contracts = contract;
@@ -211,34 +229,39 @@ static bool load_finish(trc_session_t *session, trc_contract_t *contract)
     contract->is_loading = true;
     for (trc_import_t *import = contract->imports; import != nullptr; import = import->next) {
         load_import(session, import, contract);
-        contract->is_whole = contract->is_whole && import->contract != nullptr;
+        if (import->contract == nullptr) {
+            contract->is_whole = false;
+        }
     }
     contract->is_loading = false;
 
     /* If a part is missing, the checks would only report the consequences. */
-    contract->is_whole = contract->is_whole && trc_check(session, contract);
-    return contract->is_whole;
+    if (contract->is_whole) {
+        contract->is_whole = trc_check(session, contract);
+    }
+    return contract->is_whole ? contract : nullptr;
 }
 
 const trc_contract_t *trc_load_file(trc_session_t *session, const char *path)
 {
     const char *reason = nullptr;
-    char real[PATH_MAX];
     trc_source_t *source = trc_source_read(&session->arena, path, &reason);
     if (source == nullptr) {
-        trc_report_error(&session->report, (trc_place_t){0}, "%s can't be read: %s", path, reason);
+        trc_report_error(&session->report, (trc_place_t){}, "%s can't be read: %s", path, reason);
         return nullptr;
     }
 
     trc_contract_t *contract = load_parse(session, source);
+    char real[PATH_MAX];
     if (realpath(path, real) != nullptr) {
         contract->identity = trc_arena_text(&session->arena, real, strlen(real));
     }
-    return load_finish(session, contract) ? contract : nullptr;
+
+    return load_finish(session, contract);
 }
 
 const trc_contract_t *trc_load_text(trc_session_t *session, const char *path, const char *text, size_t size)
 {
     trc_contract_t *contract = load_parse(session, trc_source_make(&session->arena, path, text, size));
-    return load_finish(session, contract) ? contract : nullptr;
+    return load_finish(session, contract);
 }

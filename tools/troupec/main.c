@@ -68,8 +68,11 @@ static const trc_command_t *main_find(const char *name)
     }
 
     const char *near = trp_text_suggest(name, names, TRP_ARRAY_LEN(names));
-    (void)fprintf(stderr, "troupec: there is no command %s%s%s; see `troupec --help`\n", name,
-                  near != nullptr ? ", but " : "", near != nullptr ? near : "");
+    if (near != nullptr) {
+        (void)fprintf(stderr, "troupec: there is no command %s, but %s; see `troupec --help`\n", name, near);
+    } else {
+        (void)fprintf(stderr, "troupec: there is no command %s; see `troupec --help`\n", name);
+    }
     return nullptr;
 }
 
@@ -78,10 +81,16 @@ static const char **main_find_exposed(const char *flag, trc_arguments_t *argumen
 {
     const bool is_service = strcmp(flag, "service") == 0;
     const bool is_first = is_service || strcmp(flag, "topic") == 0;
-    if (arguments->exposed_len == (is_first ? TRC_ARGUMENTS_MAX : 0)) {
+    if (is_first && arguments->exposed_len == TRC_ARGUMENTS_MAX) {
         return nullptr;
     }
-    arguments->exposed_len += is_first;
+    if (is_first) {
+        arguments->exposed_len += 1;
+    }
+    if (arguments->exposed_len == 0) {
+        return nullptr;
+    }
+
     trc_exposed_t *last = &arguments->exposed[arguments->exposed_len - 1];
     const struct {
         const char *flag;
@@ -148,8 +157,8 @@ static bool main_take_flag(const trc_command_t *command, char **argv, int *at, t
 
     const char **value = main_find_value(command, flag, arguments);
     if (value == nullptr || argv[*at + 1] == nullptr) {
-        (void)fprintf(stderr, "troupec %s: %s %s; see `troupec --help`\n", command->name, argv[*at],
-                      value == nullptr ? "can't be given here" : "wants a value");
+        const char *problem = value == nullptr ? "can't be given here" : "wants a value";
+        (void)fprintf(stderr, "troupec %s: %s %s; see `troupec --help`\n", command->name, argv[*at], problem);
         return false;
     }
 
@@ -182,7 +191,6 @@ static bool main_read(const trc_command_t *command, char **argv, trc_arguments_t
 
 int main(int argc, char **argv)
 {
-    trc_arguments_t arguments = {.files_len = 0};
     (void)signal(SIGPIPE, SIG_IGN);
     if (argc < 2) {
         main_help(stderr);
@@ -198,12 +206,17 @@ int main(int argc, char **argv)
         (void)printf("troupec %s\n", troupe_version_text());
         return TRC_EXIT_OK;
     }
-    arguments.is_cpp = strcmp(argv[1], "--cpp") == 0; /* Short for `c --cpp`. */
-    const trc_command_t *command = main_find(arguments.is_cpp ? "c" : argv[1]);
+
+    trc_arguments_t arguments = {.is_cpp = strcmp(argv[1], "--cpp") == 0}; /* Short for `c --cpp`. */
+    const char *name = arguments.is_cpp ? "c" : argv[1];
+    const trc_command_t *command = main_find(name);
     if (command == nullptr || !main_read(command, argv + 2, &arguments)) {
         return TRC_EXIT_USAGE;
     }
 
     trc_exit_t code = command->run(&arguments);
-    return fflush(stdout) != 0 && code == TRC_EXIT_OK ? (int)TRC_EXIT_WRONG : (int)code;
+    if (fflush(stdout) != 0 && code == TRC_EXIT_OK) {
+        code = TRC_EXIT_WRONG;
+    }
+    return (int)code;
 }

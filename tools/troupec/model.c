@@ -34,7 +34,7 @@ static int member_compare(const void *a, const void *b)
 {
     const trc_member_t *x = *(const trc_member_t *const *)a;
     const trc_member_t *y = *(const trc_member_t *const *)b;
-    return x->number.value < y->number.value ? -1 : x->number.value > y->number.value;
+    return trc_compare(x->number.value, y->number.value);
 }
 
 const trc_member_t **trc_members_sorted(trp_arena_t *arena, const trc_member_t *members, size_t *ret_len)

@@ -171,6 +171,21 @@ struct trc_contract {
     trc_declaration_t *declarations;
 };
 
+/* The type inside a list, a map or `?`, or else the type itself. */
+static inline const trc_type_t *trc_type_plain(const trc_type_t *type)
+{
+    return type->inner != nullptr ? type->inner : type;
+}
+
+/* Orders two numbers, for qsort. */
+static inline int trc_compare(uint32_t a, uint32_t b)
+{
+    if (a == b) {
+        return 0;
+    }
+    return a < b ? -1 : 1;
+}
+
 /* Whether it is one of those that can be packed: a message or an error. */
 static inline bool trc_declaration_has_fields(const trc_declaration_t *declaration)
 {

@@ -86,5 +86,9 @@ const char *trc_out_save(const trc_out_t *out, const char *path)
         is_written = false;
         number = errno;
     }
-    return is_written ? nullptr : trp_text_of_errno(number);
+
+    if (is_written) {
+        return nullptr;
+    }
+    return trp_text_of_errno(number);
 }

@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/number.h"
 #include "base/text.h"
 
 constexpr int REPORT_INDENT = 4;
@@ -20,7 +21,10 @@ static const char *report_format(trp_arena_t *arena, const char *format, va_list
 {
     char text[1024];
     int size = vsnprintf(text, sizeof(text), format, args);
-    return trc_arena_text(arena, text, size > 0 ? strlen(text) : 0);
+    if (size <= 0) {
+        return trc_arena_text(arena, text, 0);
+    }
+    return trc_arena_text(arena, text, strlen(text));
 }
 
 static size_t report_file(const trc_report_t *report, size_t len, const trc_source_t *source)
@@ -55,7 +59,10 @@ void trc_report_error(trc_report_t *report, trc_place_t place, const char *forma
 /* NULL when there was no room for the last error. */
 static trc_error_t *report_last(trc_report_t *report)
 {
-    return report->len > 0 && report->len <= TRC_ERRORS_MAX ? &report->errors[report->len - 1] : nullptr;
+    if (report->len == 0 || report->len > TRC_ERRORS_MAX) {
+        return nullptr;
+    }
+    return &report->errors[report->len - 1];
 }
 
 void trc_report_hint(trc_report_t *report, const char *format, ...)
@@ -74,7 +81,11 @@ void trc_report_hint(trc_report_t *report, const char *format, ...)
 bool trc_report_suggest(trc_report_t *report, const char *word, const char *const *candidates, size_t len)
 {
     /* Nobody would see it, and there may be many. */
-    const char *near = report_last(report) != nullptr ? trp_text_suggest(word, candidates, len) : nullptr;
+    if (report_last(report) == nullptr) {
+        return false;
+    }
+
+    const char *near = trp_text_suggest(word, candidates, len);
     if (near != nullptr) {
         trc_report_hint(report, "did you mean `%s`?", near);
     }
@@ -110,9 +121,14 @@ static int report_compare(const void *a, const void *b)
 static void report_put_text(const char *text, size_t size, FILE *out)
 {
     for (size_t i = 0; i < size;) {
-        size_t shown = text[i] == '\t' ? 1 : trp_text_printable_size(text + i, size - i);
-        (void)fwrite(shown > 0 ? text + i : "?", 1, shown > 0 ? shown : 1, out);
-        i += shown > 0 ? shown : 1;
+        const size_t shown = trc_source_visible_size(text + i, size - i);
+        if (shown > 0) {
+            (void)fwrite(text + i, 1, shown, out);
+            i += shown;
+        } else {
+            (void)fputc('?', out);
+            i += 1;
+        }
     }
 }
 
@@ -188,11 +204,13 @@ static void report_print_place(const trc_place_t *place, const char *kind, const
 
 void trc_report_print(trc_report_t *report, FILE *out)
 {
-    size_t len = report->len < TRC_ERRORS_MAX ? report->len : TRC_ERRORS_MAX;
+    const size_t len = trp_min(report->len, TRC_ERRORS_MAX);
     qsort(report->errors, len, sizeof(report->errors[0]), report_compare);
+
+    const char *kind = report->is_warnings ? "warning: " : "error: ";
     for (size_t i = 0; i < len; i++) {
         const trc_error_t *error = &report->errors[i];
-        report_print_place(&error->place, report->is_warnings ? "warning: " : "error: ", error->text, out);
+        report_print_place(&error->place, kind, error->text, out);
         if (error->other.source != nullptr) {
             report_print_place(&error->other, "", error->other_text, out);
         }
@@ -202,7 +220,7 @@ void trc_report_print(trc_report_t *report, FILE *out)
     }
 
     if (report->len > len) {
-        (void)fprintf(out, "troupec: and %zu more %s\n", report->len - len,
-                      report->is_warnings ? "warnings" : "errors");
+        const char *kinds = report->is_warnings ? "warnings" : "errors";
+        (void)fprintf(out, "troupec: and %zu more %s\n", report->len - len, kinds);
     }
 }

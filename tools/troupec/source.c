@@ -31,11 +31,17 @@ static void source_mend_line_ends(char *text)
 {
     long balance = 0;
     for (const char *at = text; *at != '\0'; at++) {
-        balance += at[0] == '\n' ? -1 : at[0] == '\r' && at[1] != '\n';
+        if (at[0] == '\n') {
+            balance -= 1;
+        } else if (at[0] == '\r' && at[1] != '\n') {
+            balance += 1;
+        }
     }
 
     for (char *at = text; *at != '\0' && balance > 0; at++) {
-        *at = at[0] == '\r' && at[1] != '\n' ? '\n' : *at;
+        if (at[0] == '\r' && at[1] != '\n') {
+            *at = '\n';
+        }
     }
 }
 
@@ -92,9 +98,19 @@ size_t trc_source_width(const char *text, size_t size)
 {
     size_t width = 0;
     for (size_t i = 0; i < size; i++) {
-        width += ((unsigned char)text[i] & 0xc0u) != 0x80u ? 1 : 0;
+        if (((unsigned char)text[i] & 0xc0u) != 0x80u) {
+            width += 1;
+        }
     }
     return width;
+}
+
+size_t trc_source_visible_size(const char *text, size_t size)
+{
+    if (text[0] == '\t') {
+        return 1;
+    }
+    return trp_text_printable_size(text, size);
 }
 
 trc_position_t trc_source_position(const trc_source_t *source, uint32_t offset)
@@ -112,6 +128,9 @@ trc_position_t trc_source_position(const trc_source_t *source, uint32_t offset)
     position.column += (uint32_t)trc_source_width(source->text + position.line_begin, offset - position.line_begin);
 
     const char *end = memchr(source->text + offset, '\n', source->size - offset);
-    position.line_end = end != nullptr ? (uint32_t)(end - source->text) : source->size;
+    position.line_end = source->size;
+    if (end != nullptr) {
+        position.line_end = (uint32_t)(end - source->text);
+    }
     return position;
 }

@@ -51,6 +51,9 @@ const char *trc_source_name(const trc_source_t *source);
 /* The characters of a text in UTF-8. */
 size_t trc_source_width(const char *text, size_t size);
 
+/* The bytes of the first character if it is printable or a tab, and otherwise 0. */
+size_t trc_source_visible_size(const char *text, size_t size);
+
 trc_position_t trc_source_position(const trc_source_t *source, uint32_t offset);
 
 #endif

@@ -47,7 +47,12 @@ static void syntax_list(trc_parser_t *parser, const char *const *expected, size_
     char text[256] = "";
     size_t size = 0;
     for (size_t i = 0; i < len; i++) {
-        const char *between = i == 0 ? "" : i + 1 == len ? " or " : ", ";
+        const char *between = ", ";
+        if (i == 0) {
+            between = "";
+        } else if (i + 1 == len) {
+            between = " or ";
+        }
         size += trp_text_format(text + size, sizeof(text) - size, "%s%s", between, expected[i]);
     }
 
@@ -57,7 +62,9 @@ static void syntax_list(trc_parser_t *parser, const char *const *expected, size_
 static void syntax_hint(trc_parser_t *parser, trc_place_t place, const char *const *expected, size_t len)
 {
     const char *word = trc_build_name(parser, place).text;
-    bool is_word = (word[0] >= 'a' && word[0] <= 'z') || (word[0] >= 'A' && word[0] <= 'Z');
+    const bool is_lower = word[0] >= 'a' && word[0] <= 'z';
+    const bool is_upper = word[0] >= 'A' && word[0] <= 'Z';
+    const bool is_word = is_lower || is_upper;
     if (is_word && syntax_suggest(parser, word, expected, len)) {
         return;
     }
@@ -90,9 +97,10 @@ void trc_syntax_error(trc_parser_t *parser, trc_place_t place, const char *const
 
     /* Where something was forgotten: right behind the last token. */
     trc_place_t gap = {.source = source, .begin = before, .end = before};
-    bool is_end = place.begin == source->size;
-    if (syntax_expects(expected, len, "`;`") &&
-        (is_end || source->text[place.begin] == '}' || syntax_is_new_line(source, before, place))) {
+
+    const bool is_end = place.begin == source->size;
+    const bool ends_statement = is_end || source->text[place.begin] == '}' || syntax_is_new_line(source, before, place);
+    if (syntax_expects(expected, len, "`;`") && ends_statement) {
         trc_report_error(report, gap, "a `;` is missing here");
     } else if (is_end) {
         trc_report_error(report, gap, "the file ends too early");
