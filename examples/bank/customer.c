@@ -26,6 +26,7 @@ static troupe_err_t withdraw(troupe_proxy_t *teller, int64_t cents)
         printf("sign in first\n");
         err = TROUPE_OK;
     }
+
     troupe_result_free(&result);
     return err;
 }
@@ -54,14 +55,17 @@ int main(int argc, char **argv)
         fprintf(stderr, "usage: bank-customer SEED\n");
         return EXIT_FAILURE;
     }
+
     troupe_joined_t *member = NULL;
     if (troupe_join(TROUPE_WITH(join, .seeds = argv[1]), &member) != TROUPE_OK) {
         return EXIT_FAILURE; /* It has logged the reason. */
     }
+
     troupe_err_t err = run(member->node);
     if (err != TROUPE_OK) {
         fprintf(stderr, "%s\n", troupe_err_text(err));
     }
+
     troupe_err_t leave_err = troupe_leave(&member);
     return err == TROUPE_OK && leave_err == TROUPE_OK ? EXIT_SUCCESS : EXIT_FAILURE;
 }

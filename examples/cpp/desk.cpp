@@ -23,6 +23,7 @@ int main()
 {
     troupe::node node;
     node.serve<Desk>();
+
     const auto desk = node.connect<lexicon::desk>();
     for (const char *word : {"actor", "thread"}) {
         try {

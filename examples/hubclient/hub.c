@@ -34,6 +34,7 @@ static troupe_err_t on_say(troupe_hub_request_t *request)
 {
     talk_line_t line = *(const talk_line_t *)request->message;
     line.user = request->session->user;
+
     const troupe_hub_broadcast_t said = {
         .to = {.kind = TROUPE_HUB_GROUP, .id = TROUPE_TEXT(ROOM)},
         .action = "talk:said",
@@ -49,9 +50,11 @@ static troupe_err_t setup(troupe_node_t *node, troupe_config_t *config, void *us
     static const troupe_hub_group_rule_t rule = {.prefix = ROOM, .history_len = 100};
     (void)config;
     (void)user;
+
     const troupe_hub_options_t *options =
         TROUPE_WITH(hub, .handlers = &talk, .handler_len = 1, .group_rules = &rule, .group_rule_len = 1,
                     .authenticate = authenticate, .hooks.may_join = may_join);
+
     troupe_hub_t *hub = NULL;
     TROUPE_TRY(troupe_hub_open(node, options, &hub));
     return troupe_hub_listen(hub, TROUPE_WITH(listener, .address = listen_address), NULL);

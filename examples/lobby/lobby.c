@@ -22,6 +22,7 @@ static troupe_err_t session_init(troupe_actor_t *self, void *state, const void *
 {
     char topic[3 * NAME_SIZE + sizeof("online.")];
     (void)state;
+
     /* Without the escape, the name `*` would be a pattern, and `a.b` would hide from the watch below. */
     TROUPE_TRY(troupe_topic_escape("online.", troupe_text_from(args), topic, sizeof(topic)));
     TROUPE_TRY(troupe_topic_subscribe(self, topic, NULL));
@@ -45,6 +46,7 @@ static troupe_err_t session_receive(troupe_actor_t *self, void *state, const tro
         troupe_topic_unescape(presence.topic, name, sizeof(name)) == TROUPE_OK) {
         printf("%s %s.\n", name, presence.subscribers > 0 ? "is online" : "has left");
     }
+
     return troupe_follower_receive(node, message, show_notice, state);
 }
 
@@ -61,18 +63,22 @@ int main(int argc, char **argv)
         fprintf(stderr, "usage: lobby SEED NAME, with a NAME of less than %d bytes\n", NAME_SIZE);
         return EXIT_FAILURE;
     }
+
     setvbuf(stdout, NULL, _IOLBF, 0);
     troupe_joined_t *member = NULL;
     if (troupe_join(TROUPE_WITH(join, .seeds = argv[1]), &member) != TROUPE_OK) {
         return EXIT_FAILURE; /* It has logged the reason. */
     }
+
     const troupe_err_t err =
         troupe_node_spawn(member->node, &session, TROUPE_WITH(spawn, .args = name, .args_size = sizeof(name)), NULL);
     if (err != TROUPE_OK) {
         fprintf(stderr, "%s\n", troupe_err_text(err));
     }
+
     while (err == TROUPE_OK && getchar() != EOF) {
     }
+
     const troupe_err_t leave_err = troupe_leave(&member);
     return err == TROUPE_OK && leave_err == TROUPE_OK ? EXIT_SUCCESS : EXIT_FAILURE;
 }

@@ -31,6 +31,7 @@ static troupe_err_t greeter_receive(troupe_actor_t *self, void *state, const tro
     if (message->size > NAME_SIZE_MAX) {
         return troupe_reply_error(self, TROUPE_ETOOBIG);
     }
+
     (void)snprintf(text, sizeof(text), "Hello, %.*s! You are number %u.", (int)message->size,
                    (const char *)message->body, ++*count);
     return troupe_reply(self, TROUPE_TYPE_BYTES, text, strlen(text));

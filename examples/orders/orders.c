@@ -60,9 +60,11 @@ static troupe_err_t order_place(troupe_actor_t *self, void *state, troupe_call_t
         order->cents = request->cents;
         TROUPE_TRY(order_commit(self, order, "placed"));
     }
+
     if (order->slot == 0) {
         TROUPE_TRY(troupe_entity_timer_every(self, SLOT_TIMER, SLOT_RETRY_MS, TROUPE_TYPE_TEXT, "", 0));
     }
+
     return shop_orders_place_reply(call, order);
 }
 
@@ -83,6 +85,7 @@ static troupe_err_t order_receive(troupe_actor_t *self, void *state, const troup
     if (order->slot != 0) { /* A second answer. */
         return TROUPE_OK;
     }
+
     order->slot = answer->slot;
     TROUPE_TRY(troupe_entity_timer_cancel(self, SLOT_TIMER));
     return order_commit(self, order, "scheduled");
@@ -105,6 +108,7 @@ static troupe_err_t serve_orders(troupe_node_t *node)
     static const troupe_behavior_t behavior = {
         .name = "order", .state_size = sizeof(shop_order_t), .receive = order_receive};
     static const shop_orders_methods_t methods = {.place = order_place, .show = order_show};
+
     const troupe_servant_t servant = shop_orders_servant(&methods, &behavior);
     const troupe_kind_options_t *kind = TROUPE_WITH(kind, .is_durable = true, .restore = restore);
     return troupe_serve(node, &servant, TROUPE_WITH(serve, .kind = kind), NULL);

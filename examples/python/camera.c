@@ -14,12 +14,14 @@ static troupe_err_t on_result(troupe_actor_t *self, void *state, const troupe_re
 {
     (void)self;
     (void)state;
+
     const size_t number = (uintptr_t)context;
     if (reply->error == TROUPE_OK) {
         printf("frame %zu: %.*s\n", number, (int)reply->message.size, (const char *)reply->message.body);
     } else if (reply->error != TROUPE_ENOSUBSCRIBER) {
         printf("frame %zu: %s\n", number, troupe_err_text(reply->error));
     }
+
     (void)fflush(stdout);
     return TROUPE_OK;
 }
@@ -33,8 +35,10 @@ static troupe_err_t on_tick(troupe_actor_t *self, void *state, const troupe_mess
     const troupe_request_options_t *options = TROUPE_WITH(request, .headers = headers, .headers_len = 2);
     const size_t number = ++*(size_t *)state;
     (void)tick;
+
     memset(frame, 0, sizeof(frame));
     frame[number % HEIGHT][2 * number % WIDTH] = 255;
+
     return troupe_request(self, "frames", options, TROUPE_TYPE_BULK, frame, sizeof(frame), 5000, on_result,
                           (void *)(uintptr_t)number);
 }

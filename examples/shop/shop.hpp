@@ -53,9 +53,11 @@ struct Payments {
         const bill &due = call.request;
         const auto delay = due.card.number == "slow" ? 1500ms : 20ms;
         co_await self.sleep(delay);
+
         if (due.card.number == "bad") {
             throw raised(declined{});
         }
+
         troupe_logf(self.raw_node(), TROUPE_LOG_INFO, "shop.charged", "%s pays %ld", due.id.c_str(), due.cents);
     }
 };
@@ -93,8 +95,10 @@ struct Cart {
         if (state.lines.size() == lines_max) {
             throw raised(cart_full{});
         }
+
         const catalog::quote quote{call.request};
         state.lines.push_back(co_await self.call(prices, quote));
+
         self.durable_after(abandon_timer, patience, Abandon{});
         save(self);
         co_return state;
@@ -136,6 +140,7 @@ struct Cart {
         if (state.lines.empty()) {
             throw raised(cart_empty{});
         }
+
         const uint32_t number = state.orders.empty() ? 1 : state.orders.front().number + 1;
         order next{std::string(customer), number, state.lines, 0};
         for (const line &each : state.lines) {

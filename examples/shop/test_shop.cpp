@@ -43,9 +43,11 @@ int main()
             shop::start(node, 2min);
             return TROUPE_OK;
         };
+
         troupe_sim_t *sim = nullptr;
         troupe::check(troupe_sim_create(&options, &sim));
         troupe::check(troupe_sim_start_all(sim));
+
         buy_through_a_crash(sim, 1 + seed % 2);
         troupe_sim_destroy(&sim);
     }

@@ -17,6 +17,7 @@ static troupe_err_t cart_receive(troupe_actor_t *self, void *state, const troupe
         *customer = message->sender;
         return troupe_timer_once(self, CART_TIMER, CART_EXPIRY_MS, TROUPE_TYPE_BYTES, NULL, 0);
     }
+
     troupe_stop(self);
     return troupe_tell(self, *customer, TROUPE_TYPE_TEXT, "expired", strlen("expired"));
 }

@@ -41,6 +41,7 @@ static troupe_err_t watch_receive(troupe_actor_t *self, void *state, const troup
     if (call == NULL) { /* The caller has gone, and so will this actor. */
         return TROUPE_OK;
     }
+
     watch->cents += watch->cents % 7 - 3;
     const market_quote_t quote = {troupe_text_from(watch->name), watch->cents};
     troupe_err_t err = market_feed_watch_reply(call, &quote);
@@ -52,6 +53,7 @@ static troupe_err_t watch_on_due(troupe_actor_t *self, void *state, troupe_due_t
     const watch_t *watch = state;
     (void)self;
     (void)due;
+
     if (event == TROUPE_DUE_ENDED) {
         printf("nobody listens to %s any more\n", watch->name);
         fflush(stdout);
@@ -66,6 +68,7 @@ static troupe_err_t setup(troupe_node_t *node, troupe_config_t *config, void *us
         .name = "watch", .state_size = sizeof(watch_t), .receive = watch_receive};
     (void)config;
     (void)user;
+
     troupe_servant_t servant = market_feed_servant(&methods, &behavior);
     servant.on_due = watch_on_due;
     return troupe_serve(node, &servant, TROUPE_WITH(serve, .instances = TROUPE_INSTANCE_CALL), NULL);

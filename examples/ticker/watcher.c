@@ -29,9 +29,11 @@ static troupe_err_t watch(troupe_proxy_t *feed)
         if (err != TROUPE_OK) {
             break;
         }
+
         const market_quote_t *quote = market_feed_watch_result(&result);
         printf("%.*s %" PRId64 "\n", (int)quote->name.size, quote->name.data, quote->cents);
     }
+
     troupe_slot_cancel(&slot);
     troupe_result_free(&result);
     return err;
@@ -52,14 +54,17 @@ int main(int argc, char **argv)
         fprintf(stderr, "usage: ticker-watcher SEED\n");
         return EXIT_FAILURE;
     }
+
     troupe_joined_t *member = NULL;
     if (troupe_join(TROUPE_WITH(join, .seeds = argv[1]), &member) != TROUPE_OK) {
         return EXIT_FAILURE; /* It has logged the reason. */
     }
+
     troupe_err_t err = run(member->node);
     if (err != TROUPE_OK) {
         fprintf(stderr, "%s\n", troupe_err_text(err));
     }
+
     troupe_err_t leave_err = troupe_leave(&member);
     return err == TROUPE_OK && leave_err == TROUPE_OK ? EXIT_SUCCESS : EXIT_FAILURE;
 }
