@@ -825,6 +825,27 @@ static void a_clear_that_is_lost_in_an_outage_comes_with_the_repair(void)
     stage_end();
 }
 
+static void a_guest_gets_the_clears_of_its_own_outage(void)
+{
+    /* After the longer time, the guest has forgotten the quiet topics. */
+    for (uint32_t quiet_ms = 0; quiet_ms <= 600000; quiet_ms += 600000) {
+        begin_with_guests(1);
+        retain_through(scene.guest, stage.ports[0], 0, 5);
+        screen_t *screen = screen_catch_up(screen_open(scene.guest + 1, "px.>"));
+        stage_sleep(quiet_ms);
+
+        REQUIRE_OK(troupe_sim_partition(stage.sim, (uint32_t[]){scene.guest + 1}, 1));
+        stage_sleep(40000);
+        clear_through(scene.guest, stage.ports[0], 1);
+        REQUIRE_OK(troupe_sim_heal(stage.sim));
+        stage_sleep(20000);
+
+        check_whole(screen_catch_up(screen));
+        CHECK_EQ_U64(screen->messages, 5 + 4 + 1);
+        stage_end();
+    }
+}
+
 static void old_clears_keep_no_topic(void)
 {
     begin(1, 0);
@@ -916,6 +937,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_guests_values_outlive_its_outage_and_repair_its_subscribers),
     CHECK_CASE(a_guest_replays_everything_behind_the_notice_of_its_outage),
     CHECK_CASE(a_clear_that_is_lost_in_an_outage_comes_with_the_repair),
+    CHECK_CASE(a_guest_gets_the_clears_of_its_own_outage),
     CHECK_CASE(old_clears_keep_no_topic),
     CHECK_CASE(values_that_queue_in_a_slow_link_are_not_missed),
     CHECK_CASE(a_deploy_of_the_servers_leaves_a_guests_values),

@@ -18,9 +18,13 @@
 struct trp_notes {
     /* The notes of adjacent topic ids share a chunk. Ids are reused, so ever new topics do not make the map grow. */
     trp_map_t chunks;
+    /* From an outage to the next marker. A quiet topic may have lost its note, so a tombstone needs none. */
+    bool is_repairing;
 };
 
 void trp_notes_clear(trp_notes_t *notes);
+/* After an outage, every value is news again. The subscriber may have kept its view, so it must also get tombstones. */
+void trp_notes_outdate(trp_notes_t *notes);
 
 /* Notes a live message. Its time is that of its arrival. */
 void trp_notes_take_live(trp_notes_t *notes, const trp_route_cache_topic_t *topic, const trp_publication_t *what,

@@ -219,7 +219,9 @@ static bool replay_catch_up(trp_pubsub_shard_t *shard, trp_replay_t *replay)
     if (trp_caught_up_send(shard->d, subscription->actor, &marker) != TROUPE_OK) {
         return false;
     }
+
     replay->stage = TRP_REPLAY_LIVE;
+    replay->notes.is_repairing = false;
     return true;
 }
 
@@ -319,7 +321,6 @@ void trp_replay_take_ack(trp_pubsub_shard_t *shard, const trp_acked_message_t *a
 static void replay_reset(trp_pubsub_shard_t *shard, trp_replay_t *replay)
 {
     trp_fetch_remove_sources(shard, replay);
-    trp_notes_clear(&replay->notes);
     replay->stage = TRP_REPLAY_WAITING;
     replay->pauses = 0;
 }
@@ -366,6 +367,7 @@ troupe_err_t trp_replay_begin(trp_pubsub_shard_t *shard, trp_subscription_t *sub
 
     trp_replay_t *replay = replay_of(subscription);
     replay_reset(shard, replay);
+    trp_notes_clear(&replay->notes);
     replay->tag = tag;
     replay->timeout_ms = timeout_ms;
     if (subscription->state != TRP_SUBSCRIPTION_PENDING) {
@@ -385,6 +387,7 @@ void trp_replay_wake(trp_pubsub_shard_t *shard, trp_subscription_t *subscription
 static void replay_free(trp_pubsub_shard_t *shard, trp_replay_t *replay)
 {
     replay_reset(shard, replay);
+    trp_notes_clear(&replay->notes);
     trp_alarm_cancel(shard->d, &replay->alarm);
     replay->subscription->notes = nullptr;
     trp_free(replay);
@@ -404,6 +407,7 @@ void trp_replay_restart_all(trp_pubsub_shard_t *shard)
     TRP_MAP_FOREACH (entry, &shard->replays) {
         trp_replay_t *replay = (trp_replay_t *)(uintptr_t)entry->value;
         replay_reset(shard, replay);
+        trp_notes_outdate(&replay->notes);
         trp_alarm_set(shard->d, &replay->alarm, shard->d->now);
     }
 }
