@@ -49,14 +49,8 @@ static TRP_ALWAYS_INLINE size_t trp_msgpack_read_common(const uint8_t *at, size_
 static inline const uint8_t *trp_msgpack_read_integer(const uint8_t *at, const uint8_t *end,
                                                       trp_msgpack_integer_t *ret_integer)
 {
-    size_t size = 0;
-    if (at < end) {
-        size = trp_msgpack_read_common(at, (size_t)(end - at), ret_integer);
-    }
-    if (TRP_LIKELY(size > 0)) {
-        return at + size;
-    }
-    return trp_msgpack_read_rare(at, end, ret_integer);
+    const size_t size = at < end ? trp_msgpack_read_common(at, (size_t)(end - at), ret_integer) : 0;
+    return TRP_LIKELY(size > 0) ? at + size : trp_msgpack_read_rare(at, end, ret_integer);
 }
 
 /* A float of either width, or an integer that a double can hold: languages with one kind of numbers
