@@ -827,12 +827,12 @@ static void a_clear_that_is_lost_in_an_outage_comes_with_the_repair(void)
 
 static void a_guest_gets_the_clears_of_its_own_outage(void)
 {
-    /* After the longer time, the guest has forgotten the quiet topics. */
-    for (uint32_t quiet_ms = 0; quiet_ms <= 600000; quiet_ms += 600000) {
+    /* A guest with many quiet topics forgets some. */
+    for (uint32_t len = 5; len <= TOPICS_MAX; len += TOPICS_MAX - 5) {
         begin_with_guests(1);
-        retain_through(scene.guest, stage.ports[0], 0, 5);
+        retain_through(scene.guest, stage.ports[0], 0, len);
         screen_t *screen = screen_catch_up(screen_open(scene.guest + 1, "px.>"));
-        stage_sleep(quiet_ms);
+        stage_sleep(600000);
 
         REQUIRE_OK(troupe_sim_partition(stage.sim, (uint32_t[]){scene.guest + 1}, 1));
         stage_sleep(40000);
@@ -841,7 +841,7 @@ static void a_guest_gets_the_clears_of_its_own_outage(void)
         stage_sleep(20000);
 
         check_whole(screen_catch_up(screen));
-        CHECK_EQ_U64(screen->messages, 5 + 4 + 1);
+        CHECK_EQ_U64(screen->messages, 2 * len);
         stage_end();
     }
 }
