@@ -15,6 +15,8 @@
 #include "node/module.h"
 
 constexpr uint32_t JOBS_LOOK_MS = 250; /* How often a wait checks that its client is still there. */
+/* A reply has one body, which leaves room for this much JSON beside its bytes. */
+constexpr uint32_t JOBS_JSON_SIZE_MAX = TRP_ADMIN_REPLY_SIZE_MAX / 4;
 
 static troupe_err_t jobs_explain(troupe_problem_t *problem, troupe_err_t err, const char *text)
 {
@@ -26,7 +28,7 @@ static void jobs_write_body(trp_admin_session_t *session, const troupe_entry_t *
 {
     trp_json_bytes(&session->json, "type", entry->type_name.data, entry->type_name.size);
     trp_json_bytes(&session->json, "body", entry->bytes.data, entry->bytes.size);
-    trp_admin_write_entry_json(session, entry->type_name, entry->bytes, TRP_ADMIN_JSON_SIZE_MAX);
+    trp_admin_write_entry_json(session, entry->type_name, entry->bytes, JOBS_JSON_SIZE_MAX);
 }
 
 /* ---- results --------------------------------------------------------------------------------- */
