@@ -87,9 +87,10 @@ trc_raised_t *trc_build_raised(trc_parser_t *parser, trc_raised_t *list, trc_pat
     raised->path = path;
 
     size_t len = 0;
-    trc_raised_t *last = list;
-    for (; last != nullptr && last->next != nullptr; last = last->next) {
-        len += 1;
+    trc_raised_t *last = nullptr;
+    for (trc_raised_t *item = list; item != nullptr; item = item->next) {
+        last = item;
+        len++;
     }
 
     if (len == TRC_RAISED_MAX) {
