@@ -108,10 +108,10 @@ def a_program_publishes_requests_replies_and_consumes():
         a.follow("jobs", followed.put)
         assert followed.get(timeout=PATIENCE).as_(kinds.Point) == kinds.Point(x=2)
 
-        b.consume("trees", "w", lambda _: kinds.Tree(name="x" * 100000), results=True)
+        b.consume("trees", "w", lambda _: kinds.Tree(name='"' * 60000), results=True)
         command = ["troupe", "durable", "trees", "result", "--consumer=w", f"--seq={a.append('trees', '')}",
                    "--wait=30s", "--seeds", SEED]
-        assert json.loads(subprocess.check_output(command))["name"] == "x" * 100000
+        assert json.loads(subprocess.check_output(command))["name"] == '"' * 60000  # Its JSON has 120 KB.
 
 
 @case
