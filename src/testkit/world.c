@@ -14,7 +14,7 @@
 #include "base/memory.h"
 #include "base/text.h"
 
-constexpr int WORLD_MILLION = 1000000;
+constexpr int64_t WORLD_MILLION = 1000000;
 constexpr uint32_t WORLD_SPARE_IPS = 250;
 
 trp_world_t trp_world;
