@@ -28,7 +28,7 @@ def c_flags():
         return ["-lnats"]
     loader = glob.glob(f"{NATS_ROOT}/usr/lib/*/ld-linux*.so.*")[0]
     folder = os.path.dirname(loader)
-    return [f"--sysroot={NATS_ROOT}", f"-B{folder}", f"-L{folder}", "-lnats",
+    return [f"--sysroot={NATS_ROOT}", f"-B{folder}", f"-L{folder}", f"-Wl,-rpath-link,{folder}", "-lnats",
             f"-Wl,--dynamic-linker={loader},--disable-new-dtags,-rpath={folder}"]
 
 

@@ -73,7 +73,9 @@ def test_a_conversation_is_as_with_jetstream(_, edge):
         state = worker.state()
         equal((state["num_pending"], state["num_ack_pending"], state["delivered"]["stream_seq"]), (1, 1, 2))
         second = worker.next(batch=3, no_wait=True, expires=60000 * MS)
-        equal(worker.read().headers, timeout(2))
+        end = worker.read().headers
+        if server is edge or end != EMPTY:  # nats-server 2.15 ends such a pull as an empty one.
+            equal(end, timeout(2))
         worker.settle(second)
         equal(worker.next(no_wait=True).headers, EMPTY)
         equal(worker.next(batch=4, expires=20 * MS).headers, timeout(4))

@@ -24,7 +24,7 @@ user trader
 user many
     token many
     publish m.>
-    allow-type market.>
+    allow-type market.u0 market.u1 market.u2 market.u3 market.u4 market.u5
 user plain
     token plain
     publish m.> jobs
@@ -290,9 +290,8 @@ def test_only_two_types_are_fetched_at_a_time():
     before, clients = cluster.fetches(), [typed(cluster.edge, "many") for _ in range(6)]
     cluster.market.process.send_signal(signal.SIGSTOP)  # Each fetch now waits for it.
     for number, client in enumerate(clients):
-        client.send(pub("m.a", "{}", headers=named(f"market.unknown{number}")))
-    until(lambda: cluster.fetches() >= before + 2)
-    equal(cluster.fetches(), before + 2)
+        client.send(pub("m.a", "{}", headers=named(f"market.u{number}")))
+    equal(until(lambda: (begun := cluster.fetches() - before) >= 2 and begun), 2)
 
     cluster.market.process.send_signal(signal.SIGCONT)
     for client in clients:
