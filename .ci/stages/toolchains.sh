@@ -24,7 +24,7 @@ stage_nats() {
 
 stage_python() {
     conda_install python 'python>=3.15' numpy # Other packages lag behind, so their cases skip.
-    configure_and_build asan build/asan troupec troupe-python troupe-python-peer troupe-camera
+    configure_and_build asan build/asan troupec troupe-python troupe-python-peer troupe-camera troupe-orders
     tests build/asan -L '^python$'
     build/conda/python/bin/python --version
     TROUPE_TEST_NEEDS_ALL='' TROUPE_TEST_PYTHON=$PWD/build/conda/python/bin/python tests build/asan -L '^python$'
