@@ -52,9 +52,9 @@ static inline void trp_tsan_take(const void *address)
 #define TRP_TSAN_TAKE(address) (__tsan_acquire != nullptr ? __tsan_acquire(address) : (void)0)
 
 /* Hides this thread's memory accesses from the sanitizer, or shows them again. Calls come in pairs. */
-static inline void trp_tsan_hide(bool is_hidden)
+static inline void trp_tsan_hide_in_any_build(bool is_hidden)
 {
-    if (!trp_tsan_is_marked()) {
+    if (__tsan_ignore_thread_begin == nullptr) {
         return;
     }
 
@@ -62,6 +62,14 @@ static inline void trp_tsan_hide(bool is_hidden)
         __tsan_ignore_thread_begin();
     } else {
         __tsan_ignore_thread_end();
+    }
+}
+
+/* The same, except in an instrumented build. */
+static inline void trp_tsan_hide(bool is_hidden)
+{
+    if (trp_tsan_is_marked()) {
+        trp_tsan_hide_in_any_build(is_hidden);
     }
 }
 
