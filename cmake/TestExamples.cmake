@@ -32,8 +32,8 @@ run_project("${SOURCE_DIR}/tests/install" "${BUILD_DIR}/installed-version")
 set(program "${BUILD_DIR}/installed-version/version-pc")
 run("${CMAKE_COMMAND}" -E env "PKG_CONFIG_PATH=${prefix}/${LIBDIR}/pkgconfig"
     "LD_LIBRARY_PATH=${prefix}/${LIBDIR}" sh -c
-    "cc '${SOURCE_DIR}/tests/install/version.c' -o '${program}' \
-     $(pkg-config --cflags --libs troupe) && '${program}'")
+    "pkg-config --cflags --libs troupe | xargs cc '${SOURCE_DIR}/tests/install/version.c' -o '${program}' \
+     && '${program}'")
 
 # The README's first program, by pkg-config and by find_package.
 run("${CMAKE_COMMAND}" -E env "PKG_CONFIG_PATH=${prefix}/${LIBDIR}/pkgconfig" "LD_LIBRARY_PATH=${prefix}/${LIBDIR}"

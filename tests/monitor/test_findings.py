@@ -112,7 +112,8 @@ def the_loss_of_the_only_store_is_named_on_the_other_nodes():
         views.expect_row("stores", Node="shop-1", State="gone")
         assert views.page.texts("#consumers-panel:not([hidden]) p") == ["Not known without the store"]
         fleet[2].start()
-        views.expect(HEALTHY, ".")
+        views.expect(HEALTHY)  # After some seconds, a note says that the topic has no consumer.
+        assert not any(line.startswith("!") for lines in views.lines() for line in lines)
 
 
 def stored_jobs_and_dead_letters_show_as_soon_as_their_node_is_up():
