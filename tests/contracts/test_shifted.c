@@ -157,6 +157,7 @@ static troupe_err_t speaker_init(troupe_actor_t *self, void *state, const void *
     CHECK_OK(order_type(troupe_actor_node(self), &speaking, &type));
     CHECK_OK(troupe_topic_open(troupe_actor_node(self), SHIFTED_TOPIC, strlen(SHIFTED_TOPIC), NULL,
                                &topic));
+    CHECK_ERR(troupe_message_body(self, type, speaking.layout, &order, NULL), TROUPE_EINVAL);
     CHECK_OK(troupe_message_body(self, type, speaking.layout, &order, &body));
     CHECK_OK(troupe_tell_shared(self, *(const troupe_ref_t *)args, body));
     CHECK_OK(troupe_publish_shared(self, topic, body));

@@ -164,6 +164,9 @@ static tool_exit_t pub_exchange(pub_t *pub, cJSON *request, bool is_first, cJSON
         code = tool_client_begin(client, pub->args, request);
     } else {
         code = tool_client_send(client, request);
+        if (code != TOOL_OK) {
+            tool_client_complain(client);
+        }
     }
     if (code != TOOL_OK) {
         return code;

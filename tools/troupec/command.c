@@ -239,8 +239,8 @@ static void command_tell_rollback(const command_changes_t *changes)
     }
 
     if (has_fields) {
-        (void)puts("    after an event with a new field, the old program can save only a state that has\n"
-                   "    exactly one list of that message");
+        (void)puts("    if an entity stores one of these messages as an event, first deploy a version\n"
+                   "    that has the new fields but does not set them, so that you can roll back to it");
     }
 }
 

@@ -192,6 +192,7 @@ static troupe_err_t send_bad_objects(troupe_actor_t *self, probe_t *probe, void 
     CHECK_ERR(troupe_body_create_object(self, (troupe_type_t){999}, &object, &body), TROUPE_ETYPE);
     CHECK_ERR(troupe_body_create_object(self, TROUPE_TYPE_BYTES, &object, &body), TROUPE_EINVAL);
     CHECK_ERR(troupe_body_create_object(self, object_type, &none, &body), TROUPE_EINVAL);
+    CHECK_ERR(troupe_body_create_object(self, object_type, &object, NULL), TROUPE_EINVAL);
     CHECK_NULL(body);
     CHECK_ERR(troupe_tell(self, sink_refs[0], object_type, object, sizeof(object_t)),
               TROUPE_EINVAL);
