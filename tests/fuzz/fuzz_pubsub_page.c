@@ -28,8 +28,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
         return 0;
     }
 
-    if (trp_page_token(message.page.key, 0) == TRP_PAGE_TOKEN_CLEAR || trp_page_token_age_ns(message.page.cursor) < 0 ||
-        message.name.size > TRP_ATOM_SIZE_MAX) {
+    if (trp_page_token_key(trp_page_token(message.page.key, 0)) == 0 ||
+        trp_page_token_age_ns(message.page.cursor) < 0 || message.name.size > TRP_ATOM_SIZE_MAX) {
         abort();
     }
 

@@ -846,6 +846,65 @@ static void a_guest_gets_the_clears_of_its_own_outage(void)
     }
 }
 
+static void a_guest_gets_a_clear_that_another_node_has_sent_in_its_outage(void)
+{
+    begin_with_guests(1);
+    retain_through(scene.guest, stage.ports[0], 0, 5);
+    screen_t *screen = screen_catch_up(screen_open(scene.guest + 1, "px.>"));
+    troupe_port_t *tool = NULL;
+    REQUIRE_OK(troupe_port_open(stage_node(0), &tool));
+
+    REQUIRE_OK(troupe_sim_partition(stage.sim, (uint32_t[]){scene.guest + 1}, 1));
+    stage_sleep(40000);
+    clear_through(0, tool, 1);
+    troupe_port_close(&tool);
+    REQUIRE_OK(troupe_sim_heal(stage.sim));
+    stage_sleep(20000);
+
+    check_whole(screen_catch_up(screen));
+    CHECK_EQ_U64(screen->messages, 5 + 4 + 1);
+    stage_end();
+}
+
+static void a_node_takes_a_topic_over_with_a_clear_and_a_value(void)
+{
+    begin(3, 0);
+    retain(0, 0, 1);
+    stage_sleep(1000);
+
+    troupe_topic_t topic = topic_open(stage_node(1), 0);
+    REQUIRE_OK(troupe_port_publish_with(stage.ports[1], topic, TROUPE_WITH(publish, .retain = true),
+                                        TROUPE_TYPE_CLEARED, NULL, 0, 3000));
+    troupe_topic_close(stage_node(1), &topic);
+    retain(1, 0, 1);
+    CHECK_EQ_U64(kept(0), 0);
+
+    for (uint32_t node = 0; node < 3; node++) {
+        check_whole(screen_catch_up(screen_open(node, "px.>")));
+    }
+    stage_end();
+}
+
+/* The screen's node remembers fewer quiet topics than these. */
+static void a_screen_of_many_topics_gets_the_clears_of_its_feeds_outage(void)
+{
+    begin_with_guests(1);
+    retain_through(scene.guest, stage.ports[0], 0, TOPICS_MAX);
+    screen_t *screen = screen_catch_up(screen_open(0, "px.>"));
+
+    REQUIRE_OK(troupe_sim_partition(stage.sim, &scene.guest, 1));
+    for (uint32_t i = 0; i < TOPICS_MAX; i += TOPICS_MAX / 5) {
+        clear_through(scene.guest, stage.ports[0], i);
+    }
+    stage_sleep(40000);
+    REQUIRE_OK(troupe_sim_heal(stage.sim));
+    stage_sleep(20000);
+
+    screen_read_all(screen);
+    check_whole(screen);
+    stage_end();
+}
+
 static void old_clears_keep_no_topic(void)
 {
     begin(1, 0);
@@ -938,6 +997,9 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_guest_replays_everything_behind_the_notice_of_its_outage),
     CHECK_CASE(a_clear_that_is_lost_in_an_outage_comes_with_the_repair),
     CHECK_CASE(a_guest_gets_the_clears_of_its_own_outage),
+    CHECK_CASE(a_guest_gets_a_clear_that_another_node_has_sent_in_its_outage),
+    CHECK_CASE(a_node_takes_a_topic_over_with_a_clear_and_a_value),
+    CHECK_CASE(a_screen_of_many_topics_gets_the_clears_of_its_feeds_outage),
     CHECK_CASE(old_clears_keep_no_topic),
     CHECK_CASE(values_that_queue_in_a_slow_link_are_not_missed),
     CHECK_CASE(a_deploy_of_the_servers_leaves_a_guests_values),

@@ -23,7 +23,7 @@ void trp_notes_clear(trp_notes_t *notes)
         trp_free((void *)(uintptr_t)entry->value);
     }
     trp_map_fini(&notes->chunks);
-    notes->is_repairing = false;
+    notes->has_view = false;
 }
 
 void trp_notes_outdate(trp_notes_t *notes)
@@ -35,7 +35,7 @@ void trp_notes_outdate(trp_notes_t *notes)
                 (notes_note_t){.generation = chunk[i].generation, .is_clear = chunk[i].is_clear, .time_ns = INT64_MIN};
         }
     }
-    notes->is_repairing = notes->chunks.len > 0;
+    notes->has_view = notes->chunks.len > 0;
 }
 
 static notes_note_t notes_make(const trp_route_cache_topic_t *topic, const trp_publication_t *what, int64_t time_ns)
@@ -90,11 +90,11 @@ bool trp_notes_take_value(trp_notes_t *notes, const trp_route_cache_topic_t *top
     const notes_note_t value = notes_make(topic, what, (int64_t)asked_ns - age_ns);
     notes_note_t *note = notes_place(notes, topic->id);
     if (note == nullptr) {
-        return !value.is_clear || notes->is_repairing;
+        return !value.is_clear || notes->has_view;
     }
     if (note->generation != value.generation) {
         *note = value;
-        return !value.is_clear || notes->is_repairing;
+        return !value.is_clear || notes->has_view;
     }
 
     /* The sender's last message may be older than its value, if a newer one was lost or not sent to this node. And a

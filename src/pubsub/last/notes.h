@@ -18,8 +18,9 @@
 struct trp_notes {
     /* The notes of adjacent topic ids share a chunk. Ids are reused, so ever new topics do not make the map grow. */
     trp_map_t chunks;
-    /* From an outage to the next marker. A quiet topic may have lost its note, so a tombstone needs none. */
-    bool is_repairing;
+    /* The first replay is over. From then on, the subscriber may show a quiet topic that has lost its note, so it gets
+     * tombstones without one. */
+    bool has_view;
 };
 
 void trp_notes_clear(trp_notes_t *notes);

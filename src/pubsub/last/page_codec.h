@@ -20,8 +20,9 @@ constexpr size_t TRP_PAGE_SIZE_MAX = 26 + TRP_ATOM_SIZE_MAX;
  * 0, and a cursor has the id of a topic. */
 constexpr uint32_t TRP_PAGE_INDEX_SHIFT = 24;
 constexpr uint32_t TRP_PAGE_CURSOR_END = UINT32_MAX;
-/* This token makes another source remove its value of the topic. */
-constexpr uint64_t TRP_PAGE_TOKEN_CLEAR = 0;
+/* These tokens have the key 0, which no page has. They make another source give up its value of the topic. */
+constexpr uint64_t TRP_PAGE_TOKEN_CLEAR = 0;     /* It leaves a tombstone. */
+constexpr uint64_t TRP_PAGE_TOKEN_SUPERSEDE = 1; /* It leaves none, because the sender has a newer value. */
 
 typedef struct trp_last_page {
     uint64_t node;          /* The other end; 0: this node. */

@@ -221,7 +221,7 @@ static bool replay_catch_up(trp_pubsub_shard_t *shard, trp_replay_t *replay)
     }
 
     replay->stage = TRP_REPLAY_LIVE;
-    replay->notes.is_repairing = false;
+    replay->notes.has_view = true;
     return true;
 }
 

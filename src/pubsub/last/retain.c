@@ -68,7 +68,7 @@ static void retain_supersede(trp_pubsub_shard_t *shard, const trp_route_cache_to
     const trp_publication_t clear = retain_clear_of(what);
     TRP_MAP_FOREACH (source, &shard->sources) {
         if (source->value == TRP_SOURCE_REACHABLE) {
-            (void)trp_remote_send_value(shard, topic, source->key, &clear, TRP_PAGE_TOKEN_CLEAR);
+            (void)trp_remote_send_value(shard, topic, source->key, &clear, TRP_PAGE_TOKEN_SUPERSEDE);
         }
     }
 }

@@ -281,20 +281,52 @@ void trp_values_remove(trp_pubsub_shard_t *shard, const trp_route_cache_topic_t 
     values_remove(shard, topic, false);
 }
 
-void trp_values_clear(trp_pubsub_shard_t *shard, const trp_route_cache_topic_t *topic, const trp_publication_t *clear)
+/* A new tombstone takes the turn of the oldest. */
+static void values_add_tombstone(trp_pubsub_shard_t *shard, const trp_route_cache_topic_t *topic)
 {
     trp_values_t *values = shard->pubsub->values;
-    if (!trp_values_has(values, topic->id) || trp_values_store(shard, topic, clear) != TROUPE_OK) {
-        return;
-    }
-
-    /* The new tombstone takes the turn of the oldest. */
     const uint32_t turn = atomic_fetch_add(&values->clears, 1) % VALUES_TOMBSTONES_LEN;
     const uint32_t oldest = atomic_exchange(&values->tombstones[turn], topic->id);
+
     trp_route_cache_topic_t *its_topic = nullptr;
     if (oldest != 0 && oldest != topic->id &&
         trp_route_cache_resolve_any(&shard->cache, oldest, &its_topic) == TROUPE_OK) {
         values_remove(shard, its_topic, true);
+    }
+}
+
+void trp_values_clear(trp_pubsub_shard_t *shard, const trp_route_cache_topic_t *topic, const trp_publication_t *clear)
+{
+    if (trp_values_has(shard->pubsub->values, topic->id) && trp_values_store(shard, topic, clear) == TROUPE_OK) {
+        values_add_tombstone(shard, topic);
+    }
+}
+
+/* Takes over the body, unless the topic has no value. */
+static bool values_replace_body(trp_pubsub_t *pubsub, uint32_t id, trp_body_t *body)
+{
+    TRP_LOCK(values_lock_of(pubsub->values, id));
+    values_slot_t *slot = values_slot(pubsub->values, id);
+    if (slot == nullptr || values_body_size(slot->value.body) == 0) {
+        return false;
+    }
+
+    trp_value_t value = slot->value;
+    value.body = body;
+    values_set(pubsub, slot, values_tag(slot), value);
+    return true;
+}
+
+void trp_values_bury(trp_pubsub_shard_t *shard, const trp_route_cache_topic_t *topic)
+{
+    const trp_publication_t clear = {.data = "", .type = TROUPE_TYPE_CLEARED.id};
+    trp_body_t *tombstone = values_body_of(shard->d->runtime->depot, &clear);
+    if (tombstone == nullptr) {
+        trp_values_remove(shard, topic);
+    } else if (values_replace_body(shard->pubsub, topic->id, tombstone)) {
+        values_add_tombstone(shard, topic);
+    } else {
+        trp_body_unref(tombstone);
     }
 }
 

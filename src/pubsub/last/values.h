@@ -36,6 +36,9 @@ troupe_err_t trp_values_store(trp_pubsub_shard_t *shard, const trp_route_cache_t
                               const trp_publication_t *what);
 /* Replaces the topic's value, if it has one, by a tombstone. */
 void trp_values_clear(trp_pubsub_shard_t *shard, const trp_route_cache_topic_t *topic, const trp_publication_t *clear);
+/* The same for the clear of another node. The tombstone keeps the value's holder, sender and time, so it cannot hide a
+ * value that has followed the clear. */
+void trp_values_bury(trp_pubsub_shard_t *shard, const trp_route_cache_topic_t *topic);
 /* Removes the topic's value or tombstone. */
 void trp_values_remove(trp_pubsub_shard_t *shard, const trp_route_cache_topic_t *topic);
 /* Removes the values of a dispatcher that ends. */
