@@ -10,11 +10,13 @@ import datetime
 import decimal
 import enum
 import json
+import logging.handlers
 import math
 import queue
 import subprocess
 import sys
 import threading
+import time
 import types
 import uuid
 from pathlib import Path
@@ -494,6 +496,21 @@ def wrong_arguments_raise():
                  lambda: node.consume("t", "c", print)):
         with raises(troupe.Stopped, "closed"):
             call()
+
+
+@case
+def a_handler_that_always_raises_logs_few_errors_and_refuses_each_request():
+    records = logging.handlers.BufferingHandler(1000)
+    logging.getLogger("troupe").addHandler(records)
+    with troupe.Node() as node, node.subscribe("broken", lambda message: 1 / 0):
+        began = time.monotonic()
+        for _ in range(200):
+            with raises(troupe.Failed, "ZeroDivisionError"):
+                node.request("broken")
+        periods = 1 + (time.monotonic() - began) // 10
+
+    logging.getLogger("troupe").removeHandler(records)
+    assert 10 <= sum(record.exc_info is not None for record in records.buffer) <= 10 * periods
 
 
 @case

@@ -3,10 +3,30 @@
 
 """The package's logger. A client may choose a topic's name, which must neither forge a line nor steer a terminal."""
 
+import collections
 import logging
+import time
 import traceback
 
 log = logging.getLogger("troupe")
+
+FAILURES_MAX, FAILURES_PERIOD = 10, 10.0
+
+
+class FailureLimit:
+    """A traceback takes long to write, so a handler that raises on every message would slow its whole topic."""
+
+    def __init__(self) -> None:
+        self._logged_at: collections.deque[float] = collections.deque(maxlen=FAILURES_MAX)
+
+    def choose_level(self) -> int:
+        """Only so many failures in each period are errors."""
+        now = time.monotonic()
+        if len(self._logged_at) == FAILURES_MAX and now - self._logged_at[0] < FAILURES_PERIOD:
+            return logging.DEBUG
+
+        self._logged_at.append(now)
+        return logging.ERROR
 
 
 def printable(text: str) -> str:
