@@ -309,6 +309,17 @@ static void a_slow_subscriber_counts_as_working_soon_after_its_last_failure(void
     check_nothing_is_lost_and_end();
 }
 
+/* To leave it behind would help nobody, and lose the good messages behind the bad ones. */
+static void a_lone_subscriber_that_fails_for_long_slows_its_publisher_and_loses_nothing(void)
+{
+    begin(FAILS, (troupe_subscribe_options_t){0});
+    feed(SOURCE, 60000);
+
+    scene.trouble = FAILS_IN_TURNS;
+    scene.period = 1;
+    check_nothing_is_lost_and_end();
+}
+
 static const check_case_t cases[] = {
     CHECK_CASE(the_others_go_on_if_a_slow_subscriber_blocks),
     CHECK_CASE(the_others_go_on_if_a_slow_subscriber_holds),
@@ -321,6 +332,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_subscriber_that_mostly_works_slows_nobody_and_loses_nothing),
     CHECK_CASE(a_subscriber_that_fails_rarely_but_in_bursts_loses_nothing),
     CHECK_CASE(a_slow_subscriber_counts_as_working_soon_after_its_last_failure),
+    CHECK_CASE(a_lone_subscriber_that_fails_for_long_slows_its_publisher_and_loses_nothing),
 };
 
 CHECK_MAIN("simulator.left_behind", cases)
