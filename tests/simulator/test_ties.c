@@ -247,6 +247,29 @@ static void the_half_with_the_database_wins_and_the_other_runs_no_entity(void)
     scene_end();
 }
 
+static void a_half_that_cannot_learn_the_verdict_is_not_ready_after_a_blackout(void)
+{
+    begin(2);
+    set_outage(1);
+    cut_off(0);
+    troupe_sim_sleep(scene.sim, 20000);
+    CHECK(troupe_node_is_ready(troupe_sim_node(scene.sim, 0)));
+    troupe_sim_sleep(scene.sim, 20000);
+    CHECK(is_up(0) && !troupe_node_is_ready(troupe_sim_node(scene.sim, 0)));
+    CHECK(troupe_node_is_ready(troupe_sim_node(scene.sim, 1)));
+    scene_end();
+
+    /* A survivor is ready again when the database has failed over. */
+    begin(2);
+    set_outage(3);
+    crash(0, 60000);
+    CHECK_FALSE(troupe_node_is_ready(troupe_sim_node(scene.sim, 1)));
+    set_outage(0);
+    troupe_sim_sleep(scene.sim, 15000);
+    CHECK(troupe_node_is_ready(troupe_sim_node(scene.sim, 1)));
+    scene_end();
+}
+
 static void an_hour_without_the_database_harms_no_pair(void)
 {
     begin(2);
@@ -598,6 +621,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(entities_do_not_pause_in_a_tie_that_the_lowest_address_wins),
     CHECK_CASE(entities_pause_in_a_tie_once_every_voter_can_swap),
     CHECK_CASE(the_half_with_the_database_wins_and_the_other_runs_no_entity),
+    CHECK_CASE(a_half_that_cannot_learn_the_verdict_is_not_ready_after_a_blackout),
     CHECK_CASE(an_hour_without_the_database_harms_no_pair),
     CHECK_CASE(the_loser_waits_out_a_cut_of_an_hour),
     CHECK_CASE(a_database_that_takes_no_write_ends_a_tie_like_one_that_is_away),

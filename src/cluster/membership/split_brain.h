@@ -36,6 +36,9 @@ bool trp_split_brain_on_seeker(trp_cluster_core_t *core, bool is_guest);
 /* Whether this side has been in a tie for so long that the other half may have won it in the database. */
 bool trp_split_brain_awaits_witness(const trp_cluster_core_t *core);
 
+/* Whether this side has lacked the database's verdict for longer than a blackout, so that it may have lost long ago. */
+bool trp_split_brain_is_in_doubt(const trp_cluster_core_t *core);
+
 /* ---- keep all -------------------------------------------------------------------------------- */
 
 /* Membership with `keep-all`, where every side of a split goes on.
