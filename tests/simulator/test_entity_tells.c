@@ -274,12 +274,22 @@ static void on_the_last_server_a_tell_from_a_stop_callback_returns_an_error(void
     }
 }
 
+static void the_last_servers_stop_takes_no_saved_state_for_a_lost_tell(void)
+{
+    scene_prepare(1, false);
+    scene_begin();
+    (void)scene_do(0, "a", "add?");
+    CHECK_OK(stop_node(0, STOP_MS));
+    scene_end();
+}
+
 static const check_case_t cases[] = {
     CHECK_CASE(tells_wait_through_a_long_outage_of_the_database),
     CHECK_CASE(tells_that_fill_the_space_in_an_outage_stay),
     CHECK_CASE(tells_to_a_mistyped_kind_give_way_when_the_space_is_used_up),
     CHECK_CASE(an_early_stop_waits_for_the_nodes_own_kinds),
     CHECK_CASE(the_last_server_lets_its_entities_finish_their_tells_to_each_other),
+    CHECK_CASE(the_last_servers_stop_takes_no_saved_state_for_a_lost_tell),
     CHECK_CASE(entities_that_tell_at_each_tick_do_not_fail_the_stop),
     CHECK_CASE(a_stop_fails_if_it_drops_a_tell_to_a_kind_that_nobody_offers),
     CHECK_CASE(a_stop_fails_wherever_an_outage_has_left_a_tell),
