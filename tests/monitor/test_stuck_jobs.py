@@ -85,6 +85,18 @@ except troupe.Timeout as error:
             pass
 
 
+def a_job_that_has_failed_is_still_a_problem_after_a_restart() -> None:
+    program = """
+workers = node.consume("jobs", "billing", lambda entry: 1 / 0, backoff=3600)
+node.append("jobs", "bill")"""
+    with node_with_store() as node, python_guest(node, "py", program):
+        wait(30, "the job has failed", lambda: describe(node)["retrying"] == 1)
+        node.end()
+        node.start()
+        wait(60, "it is up", lambda: node.get("/ready")[0] == 200)
+        Views(node).expect(r"! Jobs of billing in the durable topic jobs keep failing\.", seconds=90)
+
+
 def a_dead_letter_names_its_error_and_its_command() -> None:
     program = """
 workers = node.consume("jobs", "billing", lambda entry: entry.give_up("no such <b>customer</b>"), timeout=5, tries=3)
@@ -115,6 +127,7 @@ with SHARED:
     sys.exit(run([
         a_hung_job_is_named_with_its_worker_although_others_finish,
         jobs_that_keep_failing_are_counted_with_their_latest_error,
+        a_job_that_has_failed_is_still_a_problem_after_a_restart,
         a_dead_letter_names_its_error_and_its_command,
         entries_that_nobody_reads_are_noted_also_after_a_restart,
     ]))

@@ -33,6 +33,10 @@ void trp_status_note_failure(const trp_durable_topic_t *topic, trp_cursor_t *cur
                              bool is_planned)
 {
     trp_durable_status_t *status = &cursor->status.now;
+    if (is_planned && status->error_seq == 0) {
+        status->failing_ns = 0; /* It was only the guess of status_renew. */
+    }
+
     status->error_seq = item->seq;
     status->error_ns = troupe_now(topic->self);
     (void)trp_text_copy(status->error, sizeof(status->error), trp_status_item_error(item));
@@ -97,6 +101,9 @@ static void status_renew(const trp_durable_topic_t *topic, trp_cursor_t *cursor)
 
     if (status->retrying == 0) {
         status->failing_ns = 0;
+    } else if (status->error_seq == 0 && status->failing_ns == 0) {
+        /* The store does not say whether these retries were planned. A restart must not hide a failure. */
+        status->failing_ns = troupe_now(topic->self);
     }
 
     status->running_seq = 0;
