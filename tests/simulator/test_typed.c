@@ -346,11 +346,32 @@ static void a_codec_of_the_program_is_never_skipped(void)
     stage_end();
 }
 
+static void a_probe_keeps_a_contracts_message(void)
+{
+    stage_begin(2, 0);
+    const kinds_tree_t tree = {.name = TROUPE_TEXT("tea")};
+    for (uint32_t node = 0; node < 2; node++) {
+        troupe_probe_t *probe = NULL;
+        REQUIRE_OK(troupe_sim_probe(stage.sim, node, &probe));
+        const troupe_type_t type = TROUPE_TYPE_OF(stage_node(node), kinds_tree);
+        stage_sleep(1000);
+        REQUIRE_OK(troupe_port_tell(stage.ports[0], troupe_probe_ref(probe), troupe_ref_none(),
+                                    TROUPE_BODY(stage_node(0), kinds_tree, &tree), 1000));
+
+        troupe_message_t message;
+        REQUIRE_OK(troupe_probe_expect(probe, 1000, &message));
+        const kinds_tree_t *kept = message.body;
+        REQUIRE(message.type.id == type.id && kept->name.size == 3);
+        CHECK(memcmp(kept->name.data, "tea", 3) == 0);
+    }
+    stage_end();
+}
+
 static const check_case_t cases[] = {
     CHECK_CASE(every_kind_of_field_arrives_without_the_codec),  CHECK_CASE(subscribers_of_one_dispatcher_get_the_same),
     CHECK_CASE(padding_and_absent_fields_arrive_as_before),     CHECK_CASE(only_a_large_message_needs_the_codec),
     CHECK_CASE(an_invalid_message_gets_the_error_of_the_codec), CHECK_CASE(the_limit_of_a_type_is_exact),
-    CHECK_CASE(a_codec_of_the_program_is_never_skipped),
+    CHECK_CASE(a_codec_of_the_program_is_never_skipped),        CHECK_CASE(a_probe_keeps_a_contracts_message),
 };
 
 CHECK_MAIN("simulator.typed", cases)
