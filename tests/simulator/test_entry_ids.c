@@ -263,6 +263,42 @@ static void a_stop_fails_if_a_closed_producer_could_not_store_its_entries(void)
     end();
 }
 
+static troupe_err_t ignore_receipt(troupe_actor_t *, void *, const troupe_reply_t *, void *)
+{
+    return TROUPE_OK;
+}
+
+static troupe_err_t asker_init(troupe_actor_t *self, void *, const void *)
+{
+    troupe_ref_t own_producer;
+    TROUPE_TRY(troupe_producer_spawn(self, TOPIC, &own_producer));
+    for (uint32_t i = 0; i < 3; i++) {
+        TROUPE_TRY(troupe_producer_ask(self, own_producer, TROUPE_TYPE_TEXT, "tea", 3, HOUR_MS, ignore_receipt, NULL));
+    }
+    return troupe_timer_once(self, 1, 1000, TROUPE_TYPE_TEXT, "end", 3);
+}
+
+static troupe_err_t asker_receive(troupe_actor_t *self, void *, const troupe_message_t *)
+{
+    troupe_stop(self);
+    return TROUPE_OK;
+}
+
+/* The actor may be the session of an outside client, which must not decide the result of a later stop. */
+static void the_entries_of_an_actor_that_ends_without_their_receipts_are_logged(void)
+{
+    static const troupe_behavior_t asker = {.init = asker_init, .receive = asker_receive};
+    begin();
+    REQUIRE_OK(troupe_sim_store_full(stage.sim, true));
+    (void)stage_spawn(GUEST, &asker, NULL);
+    stage_sleep(2000);
+
+    CHECK_EQ_U64(work_count_warnings("durable.entries_abandoned topic=jobs count=3"), 1);
+    troupe_producer_close(&producer);
+    CHECK_OK(troupe_node_stop(stage_node(GUEST), TROUPE_STOP_DEFAULT));
+    end();
+}
+
 static void entries_that_a_flush_has_reported_fail_no_stop(void)
 {
     begin();
@@ -299,6 +335,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_closed_producer_finishes_its_queue_before_the_stop),
     CHECK_CASE(a_stop_waits_while_a_closed_producer_tries_again),
     CHECK_CASE(a_stop_fails_if_a_closed_producer_could_not_store_its_entries),
+    CHECK_CASE(the_entries_of_an_actor_that_ends_without_their_receipts_are_logged),
     CHECK_CASE(entries_that_a_flush_has_reported_fail_no_stop),
     CHECK_CASE(dead_letters_have_no_bound_of_their_own),
 };
