@@ -11,6 +11,7 @@
 #include "base/assert.h"
 #include "base/attr.h"
 #include "base/number.h"
+#include "base/view.h"
 #include "contract/float_text.h"
 
 constexpr uint32_t IDL_KIB = 1024;
@@ -314,16 +315,7 @@ static void write_service(idl_t *source, const trp_description_service_t *servic
 /* Below 0: `a` comes first. */
 static int text_order(troupe_text_t a, troupe_text_t b)
 {
-    const size_t size = trp_min(a.size, b.size);
-    int order = 0;
-    if (size > 0) {
-        order = memcmp(a.data, b.data, size);
-    }
-
-    if (order != 0 || a.size == b.size) {
-        return order;
-    }
-    return a.size < b.size ? -1 : 1;
+    return trp_view_compare(trp_view_make(a.data, a.size), trp_view_make(b.data, b.size));
 }
 
 static troupe_text_t declaration_name(const trp_description_t *description, uint32_t i)

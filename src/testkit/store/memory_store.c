@@ -18,6 +18,7 @@
 #include "base/memory.h"
 #include "base/number.h"
 #include "base/text.h"
+#include "base/view.h"
 #include "store/rows.h"
 
 typedef enum memory_table {
@@ -58,15 +59,7 @@ static int memory_compare_numbers(uint64_t a, uint64_t b)
 
 static int memory_compare_texts(troupe_text_t a, troupe_text_t b)
 {
-    const size_t size = trp_min(a.size, b.size);
-    int order = 0;
-    if (size > 0) {
-        order = memcmp(a.data, b.data, size);
-    }
-    if (order != 0) {
-        return order;
-    }
-    return memory_compare_numbers(a.size, b.size);
+    return trp_view_compare(trp_view_make(a.data, a.size), trp_view_make(b.data, b.size));
 }
 
 static int memory_compare(const memory_node_t *node, const troupe_store_row_t *row)

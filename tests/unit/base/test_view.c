@@ -77,6 +77,11 @@ static void views_compare_by_content(void)
 {
     CHECK(trp_view_equal(trp_view_from_string("ab"), trp_view_make("abc", 2)));
     CHECK(!trp_view_equal(trp_view_from_string("ab"), trp_view_from_string("ac")));
+
+    CHECK(trp_view_compare(trp_view_from_string("ab"), trp_view_from_string("b")) < 0);
+    CHECK(trp_view_compare(trp_view_from_string("ab"), trp_view_from_string("a")) > 0);
+    CHECK(trp_view_compare(trp_view_from_string("ab"), trp_view_make("abc", 2)) == 0);
+    CHECK(trp_view_compare((trp_view_t){0}, trp_view_from_string("a")) < 0);
     CHECK(!trp_view_equal(trp_view_from_string("ab"), trp_view_from_string("a")));
     CHECK(trp_view_equal(trp_view_make(NULL, 0), trp_view_from_string("")));
     CHECK(!trp_view_equal_string(trp_view_make("a\0", 2), "a"));
