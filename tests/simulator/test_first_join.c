@@ -125,6 +125,30 @@ static void an_actors_publishes_that_no_other_node_wants_are_not_lost(void)
     stage_end();
 }
 
+static troupe_err_t ignore_reply(troupe_actor_t *, void *, const troupe_reply_t *, void *)
+{
+    return TROUPE_OK;
+}
+
+static troupe_err_t requester_init(troupe_actor_t *self, void *, const void *)
+{
+    return troupe_request(self, "news", nullptr, EMPTY, 1000, ignore_reply, nullptr);
+}
+
+static void an_actors_request_that_a_local_subscriber_answers_is_not_lost(void)
+{
+    static const troupe_behavior_t requester = {.init = requester_init, .receive = counter_receive};
+    begin();
+    (void)stage_spawn(GUEST, &requester, nullptr);
+    stage_sleep(100);
+    CHECK_EQ_U64(scene.taken[GUEST], 1);
+
+    join();
+    CHECK_OK(troupe_node_stop(stage_node(GUEST), 10000));
+    CHECK(!has_warned("node."));
+    stage_end();
+}
+
 static void a_guest_that_never_joins_has_lost_the_publishes_without_a_local_receiver(void)
 {
     begin();
@@ -183,6 +207,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_threads_publish_waits_for_the_join),
     CHECK_CASE(an_actors_publishes_that_have_missed_a_subscriber_fail_the_stop),
     CHECK_CASE(an_actors_publishes_that_no_other_node_wants_are_not_lost),
+    CHECK_CASE(an_actors_request_that_a_local_subscriber_answers_is_not_lost),
     CHECK_CASE(a_guest_that_never_joins_has_lost_the_publishes_without_a_local_receiver),
     CHECK_CASE(an_actors_tell_to_another_node_fails_the_stop),
     CHECK_CASE(an_actors_tell_to_an_entity_waits_for_the_join),

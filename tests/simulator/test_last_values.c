@@ -453,6 +453,7 @@ static void beyond_the_bound_a_new_topic_fails_and_no_value_is_evicted(void)
     CHECK(publish(0, stage.ports[0], 1, &options, 3 * MIB) == TROUPE_EOVERLOAD);
     check_whole(screen_catch_up(screen_open(1, "px.>")));
 
+    clear(0, len); /* A clear needs no space, even if its topic has no value here. */
     clear(0, 0);
     clear(0, 1);
     CHECK_OK(publish(0, stage.ports[0], len, &options, 4));
