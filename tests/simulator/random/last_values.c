@@ -514,12 +514,36 @@ static troupe_err_t last_screen_act(troupe_actor_t *self, last_screen_t *screen)
     return is_free && choice == 3 ? TROUPE_EFAILED : TROUPE_OK;
 }
 
+/* A tombstone has no number, so it stands for the topic's newest clear. If it hides a later value for good, the screen
+ * does not converge. */
+static void last_show_tombstone(troupe_actor_t *self, last_screen_t *screen)
+{
+    troupe_text_t name;
+    (void)troupe_message_subscription(self, nullptr, &name);
+    const uint32_t topic = (uint32_t)strtoul(name.data + strlen("px."), nullptr, 10);
+
+    uint32_t number = last.newest[topic];
+    while (number != 0 && !last.publishes[number].is_clear) {
+        number = last.publishes[number].previous;
+    }
+    if (record_check("last-order", number == 0, EXCUSE_NONE)) {
+        record_fail("last-order", "node %u gets a clear of px.%u that nobody has sent", screen->life->host, topic);
+    }
+
+    if (screen->is_fenced) {
+        screen->replay.view[topic] = (last_head_t){.number = number};
+    }
+}
+
 static troupe_err_t last_screen_show(troupe_actor_t *self, last_screen_t *screen, const troupe_message_t *message)
 {
     last_head_t head = {};
     troupe_text_t text;
     if (troupe_message_header(self, "number", &text)) {
         head.number = (uint32_t)strtoul(text.data, nullptr, 10);
+    } else if (message->type.id == TROUPE_TYPE_CLEARED.id) {
+        last_show_tombstone(self, screen);
+        return TROUPE_OK;
     } else {
         memcpy(&head, message->body, sizeof(head));
     }
