@@ -158,7 +158,7 @@ static const char *verdict_on_life(const cell_life_t *life)
     const bool is_last_worker = cell->what == WHAT_SOLE_JOB && life->process->receives && life->process->closes_first;
     /* Jobs that were on their way to the last worker are lost on their sender's node, whose stop must say so. */
     const bool has_lost_jobs =
-        cell->what == WHAT_SOLE_JOB && cell->when == WHEN_CLOSES_FIRST && lacks_receiver() && has_lost_messages(life);
+        cell->what == WHAT_SOLE_JOB && subject_leaves() && lacks_receiver() && has_lost_messages(life);
     const bool lacks_database = cell->when == WHEN_LEAVES_WITHOUT_DATABASE && host == 1;
     if (life->stop_error != TROUPE_OK && !is_last_worker && !has_lost_jobs && !lacks_database) {
         (void)snprintf(problem, sizeof(problem), "a stop fails: %s, on host %u", troupe_err_name(life->stop_error),

@@ -190,6 +190,18 @@ void deliveries_answer(uint32_t number, troupe_err_t result)
     }
 }
 
+bool deliveries_has_lost_jobs(void)
+{
+    for (uint32_t number = 1; number <= deliveries.len; number++) {
+        const delivery_t *item = &deliveries.items[number];
+        if (item->sender->choices[STEP_TOPIC] == TOPIC_JOBS && item->seen == 0 &&
+            (item->owed & readers_staying()) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* ---- the audit ------------------------------------------------------------------------------- */
 
 static uint64_t count_drops(troupe_drop_t reason)

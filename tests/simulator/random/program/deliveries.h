@@ -19,6 +19,8 @@ void deliveries_accept(uint32_t number);
 uint32_t deliveries_see(const step_t *reader, const void *body);
 /* A request has its result. */
 void deliveries_answer(uint32_t number, troupe_err_t result);
+/* Whether a job is unseen, and no member that was owed it stays. A stop reports such jobs. */
+bool deliveries_has_lost_jobs(void);
 
 /* Behind a fault a link stalls, lets its senders go, and drops what its queue cannot hold. Returns the count of those
  * drops, or 0 if the plan has no fault. */

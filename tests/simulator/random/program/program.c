@@ -94,6 +94,16 @@ void step_run_actor(step_t *step, troupe_node_t *node, const troupe_behavior_t *
     }
 }
 
+static void step_quit(const step_t *step, troupe_node_t *node)
+{
+    program.quitting |= 1u << step->host;
+    const troupe_err_t stop_error =
+        step->choices[STEP_STYLE] ? troupe_node_leave(node) : troupe_node_stop(node, PROGRAM_PATIENCE_MS);
+    if (stop_error != TROUPE_ETIMEOUT || !deliveries_has_lost_jobs()) {
+        MUST(stop_error);
+    }
+}
+
 static void step_run(troupe_node_t *node, void *user)
 {
     step_t *step = user;
@@ -102,8 +112,7 @@ static void step_run(troupe_node_t *node, void *user)
                                             .priority = step->choices[STEP_TOPIC] == TOPIC_PRIORITY};
     troupe_sim_sleep(record.sim, step->begin_ms > record_now() ? step->begin_ms - record_now() : 0);
     if (step->kind == PLAN_QUIT) {
-        program.quitting |= 1u << step->host;
-        MUST(step->choices[STEP_STYLE] ? troupe_node_leave(node) : troupe_node_stop(node, PROGRAM_PATIENCE_MS));
+        step_quit(step, node);
     } else if (step->kind == PLAN_CROWD) {
         crowd_run(step, node);
     } else if (step->kind == PLAN_SCREEN) {
