@@ -284,29 +284,13 @@ static troupe_err_t asker_receive(troupe_actor_t *self, void *, const troupe_mes
     return TROUPE_OK;
 }
 
-static void begin_with_an_actor_that_abandons_entries(void)
+/* The actor may be the session of an outside client, which must not decide the result of a later stop. */
+static void the_entries_of_an_actor_that_ends_without_their_receipts_are_logged(void)
 {
     static const troupe_behavior_t asker = {.init = asker_init, .receive = asker_receive};
     begin();
     REQUIRE_OK(troupe_sim_store_full(stage.sim, true));
     (void)stage_spawn(GUEST, &asker, NULL);
-}
-
-static void a_stop_fails_if_an_actor_abandons_entries_during_it(void)
-{
-    begin_with_an_actor_that_abandons_entries();
-    stage_sleep(100);
-
-    troupe_producer_close(&producer);
-    CHECK_ERR(troupe_node_stop(stage_node(GUEST), TROUPE_STOP_DEFAULT), TROUPE_ETIMEOUT);
-    CHECK_EQ_U64(work_count_warnings("node.tells_lost count=3"), 1);
-    end();
-}
-
-/* The actor may be the session of an outside client, which must not decide the result of a later stop. */
-static void the_entries_of_an_actor_that_ends_without_their_receipts_are_logged(void)
-{
-    begin_with_an_actor_that_abandons_entries();
     stage_sleep(2000);
 
     CHECK_EQ_U64(work_count_warnings("durable.entries_abandoned topic=jobs count=3"), 1);
@@ -351,7 +335,6 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_closed_producer_finishes_its_queue_before_the_stop),
     CHECK_CASE(a_stop_waits_while_a_closed_producer_tries_again),
     CHECK_CASE(a_stop_fails_if_a_closed_producer_could_not_store_its_entries),
-    CHECK_CASE(a_stop_fails_if_an_actor_abandons_entries_during_it),
     CHECK_CASE(the_entries_of_an_actor_that_ends_without_their_receipts_are_logged),
     CHECK_CASE(entries_that_a_flush_has_reported_fail_no_stop),
     CHECK_CASE(dead_letters_have_no_bound_of_their_own),

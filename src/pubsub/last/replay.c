@@ -230,7 +230,7 @@ static void replay_step(trp_pubsub_shard_t *shard, trp_replay_t *replay)
 {
     trp_dispatcher_t *d = shard->d;
     trp_alarm_cancel(d, &replay->alarm);
-    if (replay->subscription->state == TRP_SUBSCRIPTION_PENDING || atomic_load(&shard->pubsub->runtime->is_stopping)) {
+    if (replay->subscription->state == TRP_SUBSCRIPTION_PENDING || atomic_load(&shard->pubsub->is_stopping)) {
         return;
     }
 
